@@ -147,8 +147,10 @@ function nextStep(answer: RankedController, { reconcilesPerSecond, seconds }: Lo
 function settingOf(answer: RankedController, { parts }: Load): string {
   const { decision, syncPeriodSeconds: today, recommendedSeconds, rangeSeconds, workers, inputs } = answer;
   const before = inputs.workers?.value;
-  if (recommendedSeconds === null || rangeSeconds === null)
-    return workers === before ? "raise the rate limit" : `workers: ${before} -> ${workers}`;
+  if (recommendedSeconds === null || rangeSeconds === null) {
+    if (workers !== before) return `workers: ${before} -> ${workers}`;
+    return answer.limit === "workers" ? "less work: no more workers can be set" : "raise the rate limit";
+  }
   if (today === null) return `any period from ${roundedDuration(usualPeriod(...rangeSeconds))}`;
   if (decision === "keep") return "keep the period";
   const change = `period: ${today === 0 ? "off" : exactDuration(today)} -> ${exactDuration(recommendedSeconds)}`;

@@ -54,6 +54,8 @@ function headline(answer: Recommendation): string {
       answer.shortestSafeSeconds === null && answer.load?.isBacklogged
         ? "the queue does not drain"
         : "no sync period alone helps";
+    if (workers === before && answer.limit === "workers")
+      return `Workers: ${before}, and no more can be set    (${why})`;
     return `${workers === before ? "Raise the client's rate limit" : `Workers: ${before} -> ${workers}`}    (${why})`;
   }
   const [shortest, longest] = rangeSeconds;

@@ -16,6 +16,7 @@ import {
   readCpu,
   readGauges,
   readHistory,
+  readKubernetesMinor,
   readProcess,
   readSeries,
   sameInstance,
@@ -173,6 +174,7 @@ async function measureTarget(
       endedSecondsAgo: endedSecondsAgo === undefined ? null : Math.round(endedSecondsAgo),
       ...(series.errors.length === 0 && { errorShare: null }),
     },
+    kubernetesMinor: await readKubernetesMinor(query, ofProcess, now),
     notes: [...notesOn(endedSecondsAgo, exported, given), ...(measured.notes ?? [])],
   };
 }

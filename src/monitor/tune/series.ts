@@ -112,6 +112,17 @@ export async function readProcess(history: History, ofProcess: Selectors["ofProc
   };
 }
 
+/** The oldest minor version among the replicas. Only the programs of Kubernetes export one. */
+export async function readKubernetesMinor(
+  query: Query,
+  ofProcess: Selectors["ofProcess"],
+  now: number | undefined,
+): Promise<number | undefined> {
+  const builds = await query(ofProcess("kubernetes_build_info"), now);
+  const minors = builds.flatMap(({ labels }) => /^v1\.(\d+)\./.exec(labels["git_version"] ?? "")?.[1] ?? []);
+  return minors.length > 0 ? Math.min(...minors.map(Number)) : undefined;
+}
+
 /** The kubelet knows the limit of a container. Its series have the pod in common with the controller's. */
 export async function readCpu(
   gauge: Gauge,

@@ -38,6 +38,8 @@ export interface Measurement {
   readonly waitSeconds?: number | undefined;
   readonly load?: MeasuredLoad | undefined;
   readonly pressure?: Pressure | undefined;
+  /** Such as 31, if the process is a program of Kubernetes 1.31. */
+  readonly kubernetesMinor?: number | undefined;
   /** What the user must know about the inputs, such as a flag that the history contradicts. */
   readonly notes?: readonly string[];
 }

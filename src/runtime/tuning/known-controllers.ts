@@ -1,12 +1,16 @@
 import { parseDuration, pluralize, roundedDuration } from "../base/index.ts";
-import { type Inputs, inputsFrom, ROUND_OF_REQUEUES, type Values } from "./inputs.ts";
+import { type Inputs, inputsFrom, type Measurement, ROUND_OF_REQUEUES, type Values } from "./inputs.ts";
 
 /** How users configure a controller. The functions return a line to paste, or a comment if there is no such setting. */
 export interface Settings {
   readonly period: (duration: string) => string;
   readonly workers: (count: number) => string;
-  /** The rate limit of its client. */
+  /** No more workers are advised. `reason` is a sentence. */
+  readonly mostWorkers?: { readonly count: number; readonly reason: string };
+  /** The rate limit of its client, in calls per second. */
   readonly qps: (rate: number, burst?: number) => string;
+  /** Its client gets these multiples of the rate limit and the burst that the user sets. */
+  readonly clientFactors?: { readonly qps: number; readonly burst: number };
   /** What holds unless a flag or a measurement says otherwise. */
   readonly defaults?: Partial<Values>;
   /** Each requeue ends with a write to the object, which causes a second reconcile. */
@@ -24,7 +28,8 @@ function goDuration(duration: string): string {
 const CONTROLLER_RUNTIME: Settings = {
   period: (duration) => `SyncPeriod: ptr.To(${goDuration(duration)})  // controller-runtime's cache.Options`,
   workers: (count) => `MaxConcurrentReconciles: ${count}  // controller-runtime's controller.Options`,
-  qps: (rate, burst) => `QPS: ${rate}${burst ? `, Burst: ${burst}` : ""}  // client-go's rest.Config`,
+  // client-go creates no client from a QPS without a Burst.
+  qps: (rate, burst = 2 * rate) => `QPS: ${rate}, Burst: ${burst}  // client-go's rest.Config`,
 };
 
 const CLIENT_GO: Settings = {
@@ -64,13 +69,42 @@ function kubeApiFlags(rate: number, burst: number | undefined): string {
   return `--kube-api-qps=${rate}${burst ? ` --kube-api-burst=${burst}` : ""}`;
 }
 
-function controllerManager(name: string): Settings {
+const CLIENT_FACTORS: ReadonlyMap<string, Settings["clientFactors"]> = new Map([
+  ["garbage_collector_attempt_to_delete", { qps: 2, burst: 1 }],
+  ["namespace", { qps: 20, burst: 100 }],
+]);
+
+/** `name` is that of the queue in the flag for its workers. */
+function controllerManager(queue: string, name: string, kubernetesMinor: number | undefined): Settings {
+  const clientFactors = CLIENT_FACTORS.get(queue);
+  const asFlag = (calls: number): number => Math.ceil(calls / (clientFactors?.qps ?? 1));
+  const share = clientFactors ? `; this one gets ${clientFactors.qps} times the rate` : "";
   return {
-    period: (duration) => `--min-resync-period=${duration}  # all controllers of kube-controller-manager`,
+    period: BUILT_IN.has(queue)
+      ? (duration) => `--min-resync-period=${duration}  # all controllers of kube-controller-manager`
+      : CLIENT_GO.period,
     workers: (count) => `--concurrent-${name}-syncs=${count}  # kube-controller-manager`,
-    qps: (rate, burst) => `${kubeApiFlags(rate, burst)}  # each controller of kube-controller-manager`,
+    // The flags take 32 bits, but the program starts all workers immediately, and each needs memory.
+    mostWorkers: { count: 1_000, reason: "The advice for kube-controller-manager ends at 1000 workers." },
+    qps: (rate, burst) =>
+      `${kubeApiFlags(asFlag(rate), burst && asFlag(burst))}  # each controller of kube-controller-manager${share}`,
+    ...(clientFactors && { clientFactors }),
     defaults: { kubeApiQps: 20, kubeApiBurst: 30 },
+    ...restrictionsOf(queue, kubernetesMinor),
   };
+}
+
+/** kube-controller-manager exits if it does not know a flag, or if a value is out of range. */
+function restrictionsOf(queue: string, kubernetesMinor: number | undefined): Partial<Settings> {
+  if (queue === "endpoint_slice")
+    return {
+      mostWorkers: { count: 50, reason: "kube-controller-manager accepts at most 50 workers for this controller." },
+    };
+  if (queue !== "daemonset") return {};
+  if (kubernetesMinor === undefined)
+    return { workers: (count) => `# Only with Kubernetes 1.32 or newer: --concurrent-daemonset-syncs=${count}` };
+  const reason = `Kubernetes 1.${kubernetesMinor} always has 2 workers for this controller. To set more, upgrade to 1.32 or newer.`;
+  return kubernetesMinor < 32 ? { mostWorkers: { count: 2, reason } } : {};
 }
 
 const EXTERNAL_SECRETS: Omit<Settings, "period"> = {
@@ -158,16 +192,27 @@ function crossplaneQps(rate: number): string {
   return `# The client needs a --max-reconcile-rate of at least ${Math.ceil(rate / 5)}.`;
 }
 
-export function settingsOf(controller: string, { resync, workers }: Inputs): Settings {
+export function settingsOf(controller: string, { inputs, kubernetesMinor }: Measurement): Settings {
+  const { resync, workers } = inputs;
   if (resync?.value === "spread") return LIBRARY;
   // Operators also name their queues after built-in kinds, but kube-controller-manager does not use controller-runtime.
   const builtIn = BUILT_IN.get(controller) ?? OTHER_BUILT_IN.get(controller);
-  if (builtIn !== undefined && !workers?.source.startsWith("controller_runtime_")) {
-    const settings = controllerManager(builtIn);
-    return BUILT_IN.has(controller) ? settings : { ...CLIENT_GO, workers: settings.workers, qps: settings.qps };
-  }
+  if (builtIn !== undefined && !workers?.source.startsWith("controller_runtime_"))
+    return controllerManager(controller, builtIn, kubernetesMinor);
   const other = workers?.source.startsWith("workqueue_") ? CLIENT_GO : CONTROLLER_RUNTIME;
   return KNOWN.find(([pattern]) => pattern.test(controller))?.[1](controller) ?? other;
+}
+
+/** Limits the `needed` workers to what can be set, but never to fewer than there are. */
+export function allowedWorkers(needed: number, today: number, { mostWorkers }: Settings): number {
+  return Math.max(today, Math.min(needed, mostWorkers?.count ?? Infinity));
+}
+
+/** Replaces the rate limit that the user sets with the one that the controller's client gets. */
+export function withClientLimit(values: Values, { clientFactors }: Settings): Values {
+  const { kubeApiQps, kubeApiBurst = 0 } = values;
+  if (!clientFactors || kubeApiQps === undefined) return values;
+  return { ...values, kubeApiQps: kubeApiQps * clientFactors.qps, kubeApiBurst: kubeApiBurst * clientFactors.burst };
 }
 
 /** Counts the two reconciles of a requeue as one. Measurements take the second for another object, or for a change. */

@@ -68,7 +68,7 @@ export interface Obstacle {
   readonly limit: Exclude<Limit, "workers" | "period">;
   readonly evidence: string;
   readonly remedy: string;
-  /** The rate limit to set. */
+  /** The calls per second to allow. */
   readonly qps?: number;
 }
 
@@ -82,11 +82,18 @@ const SLOW_CALL_SECONDS = 0.1;
 /** With fewer calls per reconcile, reconciles read only the cache. */
 const FEW_CALLS = 0.1;
 
-/** The order matters: a higher rate limit makes rejections worse, and a process without CPU measures slow calls. */
-export function obstacleOf(pressure: Pressure, kubeApiQps: number | undefined): Obstacle | undefined {
+/**
+ * The client may make `qpsFactor` times `kubeApiQps` calls per second.
+ * The order matters: a higher rate limit makes rejections worse, and a process without CPU measures slow calls.
+ */
+export function obstacleOf(
+  pressure: Pressure,
+  kubeApiQps: number | undefined,
+  qpsFactor: number,
+): Obstacle | undefined {
   return (
     rejected(pressure) ??
-    throttled(pressure, kubeApiQps) ??
+    throttled(pressure, kubeApiQps, qpsFactor) ??
     starved(pressure) ??
     slow(pressure) ??
     conflicting(pressure)
@@ -104,17 +111,19 @@ function rejected({ process: { rejectionsPerSecond = 0, requestsPerSecond = 0 } 
   };
 }
 
-function throttled(pressure: Pressure, kubeApiQps: number | undefined): Obstacle | undefined {
+function throttled(pressure: Pressure, kubeApiQps: number | undefined, qpsFactor: number): Obstacle | undefined {
   const { requestsPerSecond: calls } = pressure.process;
   const share = workerTimeOf(pressure).rateLimiter;
   // The defaults of client-go and of controller-runtime before 0.21. Leader election has a client of its own.
-  const reached = (kubeApiQps === undefined ? [5, 20] : [kubeApiQps]).find(
+  const reached = (kubeApiQps === undefined ? [5, 20] : [kubeApiQps * qpsFactor]).find(
     (qps) => calls !== undefined && calls >= 0.98 * qps && calls <= 1.02 * qps + 0.5,
   );
   if (share === null ? reached === undefined || !pressure.isOverloaded : share < THROTTLED_SHARE) return undefined;
   // A key waits only once, so the queue does not show how many calls are wanted.
-  const wanted = (calls ?? kubeApiQps ?? 0) * Math.min(5, Math.max(2, 1 / (1 - (share ?? 1))));
-  const qps = Math.max(100, 50 * Math.round(wanted / 50));
+  const wanted =
+    (calls === undefined ? (kubeApiQps ?? 0) : calls / qpsFactor) * Math.min(5, Math.max(2, 1 / (1 - (share ?? 1))));
+  // The setting can apply to other controllers too, so it must not fall.
+  const qps = qpsFactor * Math.max(100, Math.ceil(2 * (kubeApiQps ?? 0)), 50 * Math.round(wanted / 50));
   return {
     limit: "rate-limiter",
     evidence:

@@ -1,7 +1,14 @@
 import { exactDuration, pluralize, roundedDuration } from "../base/index.ts";
 import type { Recommendation } from "./answer.ts";
 import { type Inputs, inputsFrom, type Measurement, type Values, valuesOf } from "./inputs.ts";
-import { limitReasons, perObject, type Settings, settingsOf } from "./known-controllers.ts";
+import {
+  allowedWorkers,
+  limitReasons,
+  perObject,
+  type Settings,
+  settingsOf,
+  withClientLimit,
+} from "./known-controllers.ts";
 import { workerTimeOf } from "./limit.ts";
 import { MAX_ERROR_SHARE, withHeadroom } from "./load.ts";
 import {
@@ -41,7 +48,7 @@ export function recommend(
   measurement: Measurement,
   behaviorOf: typeof predict = predict,
 ): Recommendation {
-  const settings = settingsOf(controller, measurement.inputs);
+  const settings = settingsOf(controller, measurement);
   return withRemedy(byModel(controller, measurement, settings, behaviorOf), measurement.pressure, settings);
 }
 
@@ -83,7 +90,7 @@ function byModel(
   };
   if (missing.length > 0) return unknown;
 
-  const values = valuesOf(inputs) as Values;
+  const values = withClientLimit(valuesOf(inputs) as Values, settings);
   const conflict = conflictIn(values);
   if (conflict !== undefined) return { ...unknown, missing: [conflict] };
   const today = values.syncPeriodSeconds || undefined;
@@ -229,7 +236,7 @@ function bestPeriod({ values, settings, today, safe, longest, behavior }: Situat
     rangeSeconds: [rounded(shortest) ?? 0, rounded(longest) ?? 0],
     mostObjects: mostObjects(values, period),
     apply: period === today ? null : settings.period(exactDuration(period)),
-    reasons: [loadReason(values, period, today), benefitReason(values, period)],
+    reasons: [loadReason(values, settings, period, today), benefitReason(values, period)],
   };
 }
 
@@ -254,6 +261,8 @@ function moreCapacity({ values, settings, today, safe, longest }: Situation): Ad
   const period = today !== undefined && today <= longest ? today : wholeUnits(Math.min(longest, DEFAULT_PERIOD), 0);
   const capacity = capacityFor(values, period);
   const workers = capacity.workers > values.workers ? capacity.workers : undefined;
+  const allowed = allowedWorkers(capacity.workers, values.workers, settings);
+  const isEnough = allowed >= capacity.workers;
   const requeue = shortestSafeRequeueSeconds(values);
   const helpsToRequeue =
     requeue > (values.requeueAfterSeconds ?? Infinity) &&
@@ -263,22 +272,33 @@ function moreCapacity({ values, settings, today, safe, longest }: Situation): Ad
     capacity.qps && `a client rate limit of ${capacity.qps} calls per second`,
   ];
   const lines = [
-    workers && settings.workers(workers),
+    allowed > values.workers && settings.workers(allowed),
     capacity.qps && settings.qps(capacity.qps),
-    period !== today && settings.period(exactDuration(period)),
+    isEnough && period !== today && settings.period(exactDuration(period)),
   ];
   const alternative = helpsToRequeue ? ` Or requeue less often: after more than ${roundedDuration(requeue)}.` : "";
   return {
     decision: "add-workers",
     limit: limitOf(capacity),
-    workers: workers ?? values.workers,
+    workers: allowed,
     requeueAfterSeconds: helpsToRequeue ? rounded(requeue) : null,
-    apply: lines.filter(Boolean).join("\n"),
+    apply: lines.filter(Boolean).join("\n") || null,
     reasons: [
       noPeriodReason(values, safe, longest),
       `With ${remedies.filter(Boolean).join(" and ")}, ${exactDuration(period)} is safe.${alternative}`,
+      ...(isEnough ? [] : [shortageReason({ ...values, workers: allowed, kubeApiQps: 0 }, settings)]),
     ],
   };
+}
+
+/** Says what the most workers that can be set achieve. */
+function shortageReason(values: Values, { mostWorkers }: Settings): string {
+  const safe = shortestSafeSeconds(values);
+  const result =
+    safe === Infinity
+      ? "no period is safe, so the controller needs less work"
+      : `the period must be at least ${roundedDuration(safe)}`;
+  return `${mostWorkers?.reason} With ${pluralize(values.workers, "worker")}, ${result}.`;
 }
 
 function noPeriodReason(values: Values, safe: number, longest: number): string {
@@ -303,7 +323,7 @@ function drainReason({ values, today, behavior }: Situation, measured: number | 
   return `${takes} At ${exactDuration(today)}, the next one ${drainSeconds >= today ? "begins" : "can begin"} before it has ended.`;
 }
 
-function loadReason(values: Values, period: number, today: number | undefined): string {
+function loadReason(values: Values, settings: Settings, period: number, today: number | undefined): string {
   const { utilization, drainSeconds } = predict(values, period);
   const needs = today === undefined || today === period ? undefined : capacityFor(values, today);
   const isThrottled = capacityFor(values, shortestSafeSeconds(values) * 0.99).qps !== undefined;
@@ -312,6 +332,7 @@ function loadReason(values: Values, period: number, today: number | undefined): 
     `At ${exactDuration(period)}, the ${values.workers === 1 ? "worker is" : "workers are"} busy ${percent(utilization)} of the time.`,
     needs &&
       needs.workers > values.workers &&
+      needs.workers === allowedWorkers(needs.workers, values.workers, settings) &&
       !needs.qps &&
       `With ${needs.workers} workers, ${exactDuration(today ?? 0)} would be safe.`,
     blocksChanges && `At any period, a change during a resync waits up to ${roundedDuration(drainSeconds)}.`,

@@ -2,7 +2,7 @@
 import { pluralize, roundedDuration } from "../base/index.ts";
 import type { Recommendation } from "./answer.ts";
 import { valuesOf } from "./inputs.ts";
-import type { Settings } from "./known-controllers.ts";
+import { allowedWorkers, type Settings } from "./known-controllers.ts";
 import { notRuledOut, type Obstacle, obstacleOf, type Pressure, workersToDrain } from "./limit.ts";
 import { MAX_ERROR_SHARE } from "./load.ts";
 
@@ -22,7 +22,7 @@ export function withRemedy(answer: Recommendation, pressure: Pressure | undefine
   const hasEnded = typeof answer.load?.endedSecondsAgo === "number";
   if (!pressure || hasEnded || (!pressure.isOverloaded && modeled.limit === null)) return modeled;
 
-  const obstacle = firstObstacle(modeled, pressure);
+  const obstacle = firstObstacle(modeled, pressure, settings);
   if (!obstacle) return withEnoughWorkers(modeled, pressure, settings);
   if (pressure.isOverloaded || modeled.limit !== "period") return blockedBy(obstacle, modeled, pressure, settings);
   // The longer period also spares the API server and the CPU.
@@ -36,8 +36,8 @@ function errorShareOf({ load, inputs }: Recommendation): number {
   return load?.errorShare ?? inputs.errorShare?.value ?? 0;
 }
 
-function firstObstacle(answer: Recommendation, pressure: Pressure): Obstacle | undefined {
-  const obstacle = obstacleOf(pressure, answer.inputs.kubeApiQps?.value);
+function firstObstacle(answer: Recommendation, pressure: Pressure, { clientFactors }: Settings): Obstacle | undefined {
+  const obstacle = obstacleOf(pressure, answer.inputs.kubeApiQps?.value, clientFactors?.qps ?? 1);
   // These two explain why reconciles fail.
   if (answer.limit !== "errors" || obstacle?.limit === "api-server" || obstacle?.limit === "errors") return obstacle;
   return {
@@ -95,18 +95,20 @@ function withEnoughWorkers(answer: Recommendation, pressure: Pressure, settings:
   if (pressure.awaitsResyncs || pressure.busyWorkers < 0.8 * workers) return answer;
 
   const needed = Math.max(workersToDrain(pressure, workers, objects), answer.workers ?? 0);
+  const allowed = allowedWorkers(needed, workers, settings);
   const mayBeResyncs = answer.load?.parts.some(({ causes, share }) => share >= 0.5 && causes.includes("resyncs"));
   return {
     ...answer,
     ...NO_PERIOD,
     decision: "add-workers",
     limit: "workers",
-    workers: needed,
-    apply: settings.workers(needed),
+    workers: allowed,
+    apply: allowed > workers ? settings.workers(allowed) : null,
     reasons: [
       ...backlogOf(pressure),
       `${workers === 1 ? "The worker is" : `All ${workers} workers are`} busy, and a reconcile takes ${roundedDuration(pressure.busyWorkers / pressure.reconcilesPerSecond)}.`,
       `A full queue hides how much work arrives, so ${needed} workers are an estimate. Check again after the change.`,
+      ...(settings.mostWorkers && allowed < needed ? [settings.mostWorkers.reason] : []),
     ],
     notRuledOut: [
       ...doubts,

@@ -115,6 +115,36 @@ describe("an overloaded controller", () => {
     );
   });
 
+  it.each([
+    ["deployment", 400, 2_000],
+    ["garbage_collector_attempt_to_delete", 400, 1_000],
+    ["namespace", 400, 100],
+    ["namespace", 20, 100],
+  ])("named %s, at %d calls per second, gets --kube-api-qps=%d", async (name, calls, qps) => {
+    const { apply } = await tune({ ...THROTTLED, [WORKERS]: undefined, rest_client_requests_total: calls }, 20, name);
+    expect(apply).toContain(`--kube-api-qps=${qps} --kube-api-burst=${2 * qps} `);
+  });
+
+  it.each([
+    [["v1.31.4-eks-2d5f260"], null],
+    [["v1.32.0", "v1.31.4"], null],
+    [["v1.32.0"], "--concurrent-daemonset-syncs=9  # kube-controller-manager"],
+    [["v0.0.0-master"], "# Only with Kubernetes 1.32 or newer: --concurrent-daemonset-syncs=9"],
+  ])("for DaemonSets in %j gets %s", async (versions, apply) => {
+    const others = prometheus({ [WORKERS]: undefined, [WORK]: 2, rest_client_requests_total: 1, [CALLS]: 0 }, 20, [
+      "daemonset",
+    ]);
+    const builds = versions.map((version) => ({ labels: { git_version: version }, samples: [] }));
+    const query: Query = (promql, at) =>
+      promql.startsWith("kubernetes_build_info") ? Promise.resolve(builds) : others(promql, at);
+    const ranking = await rankControllers({}, { query, selector: "", historySeconds: 3_600 });
+    expect(ranking.controllers).toMatchObject([{ limit: "workers", apply }]);
+    expect(renderRanking(ranking)).toContain(apply ? "workers: 2 -> 9" : "no more workers can be set");
+    expect(ranking.controllers.map(renderRecommendation).join("")).toMatch(
+      apply ? /^Workers: 2 -> 9/ : /^Workers: 2, and no more can be set[^]*upgrade to\s+1\.32/,
+    );
+  });
+
   it("gets no higher rate limit if the API server rejects calls", async () => {
     expect(await tune({ ...THROTTLED, 429: 2 })).toMatchObject({ limit: "api-server", apply: null });
   });

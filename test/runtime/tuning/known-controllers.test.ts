@@ -39,7 +39,7 @@ test.each([
 });
 
 test.each([
-  ["orders", "MaxConcurrentReconciles: 8", "QPS: 73"],
+  ["orders", "MaxConcurrentReconciles: 8", "QPS: 73, Burst: 146"],
   ["cronjob", "--concurrent-cron-job-syncs=8", "--kube-api-qps=73"],
   ["machineset", "--machineset-concurrency=8", "--kube-api-qps=73"],
   ["externalsecret", "--concurrent=8", "--client-qps=73"],
@@ -77,6 +77,50 @@ test("the default limit of kube-controller-manager's client applies to reconcile
   expect(advice("job", busy).reasons.at(-1)).toMatch(/20 calls per second.*--calls/);
   expect(advice("job", { ...busy, callsPerReconcile: 1 }).apply).toMatch(/^--kube-api-qps=43 /);
   expect(advice("job", { ...busy, callsPerReconcile: 1, kubeApiQps: 43 })).toMatchObject({ decision: "keep" });
+});
+
+const SLOW = { objects: 15_000, reconcileSeconds: 0.5, workers: 2, syncPeriodSeconds: 240, repairWithinSeconds: 300 };
+
+test.each([
+  ["endpoint_slice", {}, 50, "--concurrent-service-endpoint-syncs=50  # kube-controller-manager", "at least 5.6m"],
+  ["endpoint_slice", { workers: 50 }, 50, null, "accepts at most 50 workers"],
+  ["endpoint_slice", { workers: 50, syncPeriodSeconds: 3_600 }, 50, null, "accepts at most 50 workers"],
+  ["endpoint_slice", { workers: 50, changesPerSecond: 100 }, 50, null, "no period is safe"],
+  ["endpoint", {}, 70, "--concurrent-endpoint-syncs=70  # kube-controller-manager", "4m is safe"],
+  ["job", { objects: 1e9 }, 1_000, "--concurrent-job-syncs=1000  # kube-controller-manager", "ends at 1000"],
+])("%s with %j gets %d workers", (controller, values, workers, apply, reason) => {
+  const answer = advice(controller, { ...SLOW, ...values });
+  expect(answer).toMatchObject({ decision: "add-workers", limit: "workers", workers, apply });
+  expect(answer.reasons.join(" ")).toContain(reason);
+});
+
+test.each([
+  ["endpoint", true],
+  ["endpoint_slice", false],
+])("a longer period for %s names more workers as an alternative: %s", (controller, isNamed) => {
+  const { reasons } = advice(controller, { ...SLOW, repairWithinSeconds: 86_400 });
+  expect(reasons.join(" ").includes("With 70 workers")).toBe(isNamed);
+});
+
+test.each([
+  [undefined, "# Only with Kubernetes 1.32 or newer: --concurrent-daemonset-syncs=70"],
+  [31, null],
+  [32, "--concurrent-daemonset-syncs=70  # kube-controller-manager"],
+])("the workers for DaemonSets in minor version %s are set by %s", (kubernetesMinor, apply) => {
+  expect(recommend("daemonset", { inputs: inputsFrom("flag", SLOW), missing: [], kubernetesMinor }).apply).toBe(apply);
+});
+
+test.each([
+  ["endpoint", 926],
+  ["garbage_collector_attempt_to_delete", 463],
+  ["namespace", 47],
+])("926 calls per second of %s need --kube-api-qps=%d", (controller, kubeApiQps) => {
+  const calling = { ...SLOW, objects: 20_000, reconcileSeconds: 0.02, workers: 10, callsPerReconcile: 5 };
+  expect(advice(controller, calling).apply).toMatch(new RegExp(`^--kube-api-qps=${kubeApiQps} `));
+  expect(advice(controller, { ...calling, kubeApiQps })).toMatchObject({
+    decision: "keep",
+    inputs: { kubeApiQps: { value: kubeApiQps } },
+  });
 });
 
 test("each refresh of external-secrets counts against its --client-qps", () => {
