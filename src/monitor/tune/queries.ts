@@ -152,7 +152,7 @@ async function measureTarget(
     valuesOf(known),
   );
   const { pressure } = measured;
-  const cpu = pressure && (await readCpu(gauge, ofProcess, latest, pressure.seconds, exported.resync !== undefined));
+  const cpu = pressure && (await readCpu(gauge, ofProcess, latest, pressure, exported.resync !== undefined));
   // A counter that does not exist has measured nothing.
   const unmeasured = { errorShare: series.errors, recoveredTriggers: series.recoveredTriggers } as Readonly<
     Record<string, readonly Series[]>

@@ -2,6 +2,7 @@
 import {
   type Inputs,
   inputsFrom,
+  type Pressure,
   type ProcessUse,
   resyncObjects,
   resyncReconcileSeconds,
@@ -123,26 +124,37 @@ export async function readKubernetesMinor(
   return minors.length > 0 ? Math.min(...minors.map(Number)) : undefined;
 }
 
+/** Containers that serve the metrics of another one. The label `container` of a target names the one with the scraped port. */
+const METRICS_PROXY = /^proxy$|(^|-)(rbac|o?auth2?|metrics)-proxy(-|$)/;
+
+/** The share of throttled periods of each container that can be the one with this replica. */
+function throttlingQuery({ labels }: Series, { seconds, process }: Pressure): string {
+  const pod = matchersOf(
+    ["cluster", "namespace", "pod"].filter((name) => name in labels),
+    labels,
+  );
+  const scraped = labels["container"] ?? "";
+  const isOwn = scraped !== "" && !METRICS_PROXY.test(scraped);
+  const matchers = scraped === "" ? pod : `${pod},container${isOwn ? "=" : "!="}${JSON.stringify(scraped)}`;
+  const rate = (name: string): string => `rate(container_cpu_${name}_total{${matchers}}[${Math.ceil(seconds)}s])`;
+  const share = `${rate("cfs_throttled_periods")} / (${rate("cfs_periods")} > 0)`;
+  if (isOwn || process.usedCores === undefined) return share;
+  // A container that uses much less CPU than the process does not contain it.
+  return `${share} unless on (container) (sum by (container) (${rate("usage_seconds")}) < ${process.usedCores / 2})`;
+}
+
 /** The kubelet knows the limit of a container. Its series have the pod in common with the controller's. */
 export async function readCpu(
   gauge: Gauge,
   ofProcess: Selectors["ofProcess"],
   replicas: readonly Series[],
-  seconds: number,
+  pressure: Pressure,
   isLibrary: boolean,
 ): Promise<ProcessUse> {
   const shares: number[] = [];
-  const pods = replicas
-    .filter(({ labels }) => labels["pod"])
-    .map(({ labels }) =>
-      matchersOf(
-        ["cluster", "namespace", "pod", "container"].filter((name) => name in labels),
-        labels,
-      ),
-    );
-  for (const pod of new Set(pods)) {
-    const rate = (name: string): string => `rate(container_cpu_cfs_${name}_total{${pod}}[${Math.ceil(seconds)}s])`;
-    const share = await gauge(`${rate("throttled_periods")} / (${rate("periods")} > 0)`);
+  const queries = replicas.filter(({ labels }) => labels["pod"]).map((replica) => throttlingQuery(replica, pressure));
+  for (const promql of new Set(queries)) {
+    const share = await gauge(promql);
     if (share !== undefined) shares.push(share);
   }
   return {

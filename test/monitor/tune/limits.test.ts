@@ -145,6 +145,21 @@ describe("an overloaded controller", () => {
     );
   });
 
+  it.each([
+    ["manager", /container="manager"\}[^ ]* > 0\)\)$/],
+    ["proxy-operator", /container="proxy-operator"/],
+    ["kube-rbac-proxy", /container!="kube-rbac-proxy".* unless .*usage_seconds.* < 0\.025\)\)$/],
+    ["oauth-proxy", /container!="oauth-proxy"/],
+  ])("that is scraped through the container %s gets the CPU limit of %s", async (container, wanted) => {
+    const others = prometheus({});
+    const query: Query = async (promql, at) => {
+      if (promql.includes("container_cpu_")) return [one([[0, wanted.test(promql) ? 0.95 : 0]])];
+      return (await others(promql, at)).map(({ labels, samples }) => ({ labels: { ...labels, container }, samples }));
+    };
+    const measurement = await measureWithPrometheus("orders", {}, { query, selector: "", historySeconds: 3_600 });
+    expect(recommend("orders", measurement).limit).toBe("cpu");
+  });
+
   it("gets no higher rate limit if the API server rejects calls", async () => {
     expect(await tune({ ...THROTTLED, 429: 2 })).toMatchObject({ limit: "api-server", apply: null });
   });
