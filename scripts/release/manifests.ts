@@ -4,9 +4,12 @@ import { join } from "node:path";
 import { stringify } from "yaml";
 import { archiveName, fail, type Platform, sha256, version } from "./files.ts";
 
-const PLATFORMS: readonly Platform[] = ["linux", "darwin"].flatMap((os) =>
-  ["amd64", "arm64"].map((arch) => ({ os, arch })),
-);
+/** Node does not support single executables for macOS on x64. */
+const PLATFORMS: readonly Platform[] = [
+  { os: "linux", arch: "amd64" },
+  { os: "linux", arch: "arm64" },
+  { os: "darwin", arch: "arm64" },
+];
 const CHECKSUMS = "checksums.txt";
 
 const [folder = "", homepage = "", ...others] = process.argv.slice(2);

@@ -10,7 +10,7 @@ import { root, version } from "../../scripts/release/files.ts";
 import { read } from "../docs/markdown.ts";
 
 const HOME = "https://git.example.com/team/stalewatch";
-const PLATFORMS = ["linux-amd64", "linux-arm64", "darwin-amd64", "darwin-arm64"];
+const PLATFORMS = ["linux-amd64", "linux-arm64", "darwin-arm64"];
 
 function script(name, ...args) {
   return spawnSync(process.execPath, [`scripts/release/${name}.ts`, ...args], {
