@@ -5,6 +5,7 @@ on:
     tags: ["v[0-9]+.[0-9]+.[0-9]+"]
 permissions:
   contents: read
+concurrency: release-${{ github.ref }}
 jobs:
   test:
     uses: ./.github/workflows/test.yaml
@@ -32,6 +33,7 @@ jobs:
           name: executable-${{ matrix.runner }}
           path: release/*.tar.gz
           if-no-files-found: error
+          overwrite: true
 
   publish:
     needs: [test, long, executable]
@@ -55,6 +57,11 @@ jobs:
           node-version: 24
           package-manager-cache: false
       - uses: azure/setup-helm@v4
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - run: go install github.com/google/go-containerregistry/cmd/crane@v0.21.6
       - uses: sigstore/cosign-installer@v4.0.0
       - uses: docker/setup-qemu-action@v3
       - uses: docker/setup-buildx-action@v3
@@ -66,7 +73,7 @@ jobs:
       - name: Create the files of the release
         run: |
           image="${REGISTRY:?set this variable of the repository}/${GITHUB_REPOSITORY,,}"
-          printf 'IMAGE=%s\nVERSION=%s\n' "$image" "${GITHUB_REF_NAME#v}" >>"$GITHUB_ENV"
+          echo "IMAGE=$image" >>"$GITHUB_ENV"
           npm ci --ignore-scripts # this job can sign and publish
           # npm accepts provenance only for a package that names its repository.
           npm pkg set "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
@@ -79,29 +86,10 @@ jobs:
           registry: ${{ vars.REGISTRY }}
           username: ${{ github.actor }}
           password: ${{ github.token }}
-      - id: image
-        uses: docker/build-push-action@v6
-        with:
-          context: .
-          platforms: linux/amd64,linux/arm64
-          build-args: COMMIT=${{ github.sha }}
-          tags: ${{ env.IMAGE }}:${{ env.VERSION }}
-          provenance: mode=max
-          sbom: true
-          push: true
-      - name: Sign the image, and publish and sign the chart
-        run: |
-          cosign sign --yes "$IMAGE@$DIGEST"
-          helm push "$RUNNER_TEMP/release/stalewatch-chart-$VERSION.tgz" "oci://$IMAGE/charts" 2>&1 | tee "$RUNNER_TEMP/pushed"
-          cosign sign --yes "$IMAGE/charts/stalewatch@$(grep -o 'sha256:[0-9a-f]*' "$RUNNER_TEMP/pushed")"
-        env:
-          DIGEST: ${{ steps.image.outputs.digest }}
       - uses: actions/attest-build-provenance@v3
         with:
           subject-path: ${{ runner.temp }}/release/*
-      - name: Publish the package and the release
-        run: |
-          npm publish --provenance --access public "$RUNNER_TEMP/release/stalewatch-$VERSION.tgz"
-          gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md." "$RUNNER_TEMP"/release/*
+      - name: Publish what is not yet published
+        run: scripts/release/publish.sh "$GITHUB_REF_NAME" "$GITHUB_SHA" "$IMAGE" "$RUNNER_TEMP/release"
         env:
           GH_TOKEN: ${{ github.token }}
