@@ -5,7 +5,7 @@ import { type Inputs, inputsFrom, type Measurement, ROUND_OF_REQUEUES, type Valu
 export interface Settings {
   readonly period: (duration: string) => string;
   readonly workers: (count: number) => string;
-  /** No more workers are advised. `reason` is a sentence. */
+  /** The most workers to set, or 0 without such a setting. `reason` is a sentence. */
   readonly mostWorkers?: { readonly count: number; readonly reason: string };
   /** The rate limit of its client, in calls per second. */
   readonly qps: (rate: number, burst?: number) => string;
@@ -69,6 +69,7 @@ function kubeApiFlags(rate: number, burst: number | undefined): string {
   return `--kube-api-qps=${rate}${burst ? ` --kube-api-burst=${burst}` : ""}`;
 }
 
+const CLIENT_DEFAULTS: Partial<Values> = { kubeApiQps: 20, kubeApiBurst: 30 };
 const CLIENT_FACTORS: ReadonlyMap<string, Settings["clientFactors"]> = new Map([
   ["garbage_collector_attempt_to_delete", { qps: 2, burst: 1 }],
   ["namespace", { qps: 20, burst: 100 }],
@@ -89,7 +90,7 @@ function controllerManager(queue: string, name: string, kubernetesMinor: number 
     qps: (rate, burst) =>
       `${kubeApiFlags(asFlag(rate), burst && asFlag(burst))}  # each controller of kube-controller-manager${share}`,
     ...(clientFactors && { clientFactors }),
-    defaults: { kubeApiQps: 20, kubeApiBurst: 30 },
+    defaults: CLIENT_DEFAULTS,
     ...restrictionsOf(queue, kubernetesMinor),
   };
 }
@@ -104,7 +105,9 @@ function restrictionsOf(queue: string, kubernetesMinor: number | undefined): Par
   if (kubernetesMinor === undefined)
     return { workers: (count) => `# Only with Kubernetes 1.32 or newer: --concurrent-daemonset-syncs=${count}` };
   const reason = `Kubernetes 1.${kubernetesMinor} always has 2 workers for this controller. To set more, upgrade to 1.32 or newer.`;
-  return kubernetesMinor < 32 ? { mostWorkers: { count: 2, reason } } : {};
+  return kubernetesMinor < 32
+    ? { mostWorkers: { count: 0, reason }, defaults: { ...CLIENT_DEFAULTS, workers: 2 } }
+    : {};
 }
 
 const EXTERNAL_SECRETS: Omit<Settings, "period"> = {

@@ -107,7 +107,10 @@ test.each([
   [31, null],
   [32, "--concurrent-daemonset-syncs=70  # kube-controller-manager"],
 ])("the workers for DaemonSets in minor version %s are set by %s", (kubernetesMinor, apply) => {
-  expect(recommend("daemonset", { inputs: inputsFrom("flag", SLOW), missing: [], kubernetesMinor }).apply).toBe(apply);
+  for (const workers of [undefined, 1, 2]) {
+    const inputs = inputsFrom("flag", { ...SLOW, workers });
+    expect(recommend("daemonset", { inputs, missing: [], kubernetesMinor }).apply).toBe(apply);
+  }
 });
 
 test.each([
