@@ -36,28 +36,18 @@ export function renderAdvice(answer: Recommendation): string {
   return `${headline(answer)}\n${bullets(answer.reasons)}${apply ? `\nSet:\n${apply}` : ""}${doubts}`;
 }
 
+function capacityHeadline({ decision, limit, workers, inputs, shortestSafeSeconds, load }: Recommendation): string {
+  if (decision === "not-enough-data" && limit) return `Limit: ${LIMITS[limit]}    (more workers do not help)`;
+  const before = inputs.workers?.value;
+  const why =
+    shortestSafeSeconds === null && load?.isBacklogged ? "the queue does not drain" : "no sync period alone helps";
+  if (workers !== before) return `Workers: ${before} -> ${workers}    (${why})`;
+  return `${limit === "workers" ? `Workers: ${before}, and no more can be set` : "Raise the client's rate limit"}    (${why})`;
+}
+
 function headline(answer: Recommendation): string {
-  const {
-    decision,
-    syncPeriodSeconds: today,
-    recommendedSeconds,
-    rangeSeconds,
-    shortestSafeSeconds,
-    workers,
-    inputs,
-  } = answer;
-  if (recommendedSeconds === null || rangeSeconds === null) {
-    if (decision === "not-enough-data" && answer.limit)
-      return `Limit: ${LIMITS[answer.limit]}    (more workers do not help)`;
-    const before = inputs.workers?.value;
-    const why =
-      answer.shortestSafeSeconds === null && answer.load?.isBacklogged
-        ? "the queue does not drain"
-        : "no sync period alone helps";
-    if (workers === before && answer.limit === "workers")
-      return `Workers: ${before}, and no more can be set    (${why})`;
-    return `${workers === before ? "Raise the client's rate limit" : `Workers: ${before} -> ${workers}`}    (${why})`;
-  }
+  const { decision, syncPeriodSeconds: today, recommendedSeconds, rangeSeconds, shortestSafeSeconds } = answer;
+  if (recommendedSeconds === null || rangeSeconds === null) return capacityHeadline(answer);
   const [shortest, longest] = rangeSeconds;
   const roundedUp = (seconds: number): string =>
     roundedDuration(

@@ -263,10 +263,7 @@ function moreCapacity({ values, settings, today, safe, longest }: Situation): Ad
   const workers = capacity.workers > values.workers ? capacity.workers : undefined;
   const allowed = allowedWorkers(capacity.workers, values.workers, settings);
   const isEnough = allowed >= capacity.workers;
-  const requeue = shortestSafeRequeueSeconds(values);
-  const helpsToRequeue =
-    requeue > (values.requeueAfterSeconds ?? Infinity) &&
-    requeue < Math.min(period, values.repairWithinSeconds ?? Infinity);
+  const requeue = longerRequeueSeconds(values, period);
   const remedies = [
     workers && `${workers} workers`,
     capacity.qps && `a client rate limit of ${capacity.qps} calls per second`,
@@ -276,12 +273,12 @@ function moreCapacity({ values, settings, today, safe, longest }: Situation): Ad
     capacity.qps && settings.qps(capacity.qps),
     isEnough && period !== today && settings.period(exactDuration(period)),
   ];
-  const alternative = helpsToRequeue ? ` Or requeue less often: after more than ${roundedDuration(requeue)}.` : "";
+  const alternative = requeue ? ` Or requeue less often: after more than ${roundedDuration(requeue)}.` : "";
   return {
     decision: "add-workers",
     limit: limitOf(capacity),
     workers: allowed,
-    requeueAfterSeconds: helpsToRequeue ? rounded(requeue) : null,
+    requeueAfterSeconds: rounded(requeue),
     apply: lines.filter(Boolean).join("\n") || null,
     reasons: [
       noPeriodReason(values, safe, longest),
@@ -289,6 +286,13 @@ function moreCapacity({ values, settings, today, safe, longest }: Situation): Ad
       ...(isEnough ? [] : [shortageReason({ ...values, workers: allowed, kubeApiQps: 0 }, settings)]),
     ],
   };
+}
+
+/** The requeue interval that helps instead of more capacity, if there is one. */
+function longerRequeueSeconds(values: Values, period: number): number | undefined {
+  const { requeueAfterSeconds = Infinity, repairWithinSeconds = Infinity } = values;
+  const requeue = shortestSafeRequeueSeconds(values);
+  return requeue > requeueAfterSeconds && requeue < Math.min(period, repairWithinSeconds) ? requeue : undefined;
 }
 
 /** Says what the most workers that can be set achieve. */
