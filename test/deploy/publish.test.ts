@@ -37,7 +37,7 @@ function registries({ hasPlaceholder = true } = {}) {
   if (hasPlaceholder) writeFileSync(path("placeholder"), '"0.0.0"');
   return {
     publish: ({ broken = "", commit = "first" } = {}) =>
-      spawnSync("scripts/release/publish.sh", ["v1.2.3", commit, "registry.test/team", folder.path], {
+      spawnSync(join(root, "scripts/release/publish.sh"), ["v1.2.3", commit, "registry.test/team", folder.path], {
         cwd: root,
         env: { PATH: `${folder.path}:${process.env["PATH"]}`, BROKEN: broken },
         encoding: "utf8",
