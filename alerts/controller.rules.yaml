@@ -45,6 +45,38 @@ groups:
             or
             label_replace(ALERTS{alertname=~"StalewatchStaleReads|StalewatchWatchStalled", alertstate="firing"}, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?")
           )
+  - name: stalewatch.availability
+    rules:
+      - record: controller:stalewatch_known:group
+        expr: |-
+          group by (cluster, namespace, job, controller, name) (
+            (controller_runtime_max_concurrent_reconciles unless on (cluster, job, instance) stalewatch_check_threshold_seconds)
+            or
+            leader_election_master_status and on (cluster, job, instance) (controller_runtime_max_concurrent_reconciles unless on (cluster, job, instance) stalewatch_check_threshold_seconds)
+            or
+            last_over_time(controller:stalewatch_known:group[1d]) and on (cluster, namespace, job) up
+          )
+      - alert: StalewatchControllerDown
+        expr: |-
+          sum by (cluster, namespace, job) (up and on (cluster, namespace, job) controller:stalewatch_known:group)
+          and
+          (max by (cluster, namespace, job) (leader_election_master_status) or max by (cluster, namespace, job) (up)) == 0
+          unless on (cluster, namespace, job)
+          ((
+            (label_replace(controller:stalewatch_known:group, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?") or label_replace(controller:stalewatch_known:group, "program", "$1", "controller", "(.+)"))
+            and on (cluster, program) (ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="critical"} or ALERTS{alertname="StalewatchControllerNotAnswering", alertstate="firing", severity="warning"} or program:stalewatch_alerts:group{severity!="info"})
+            or
+            controller:stalewatch_known:group and on (cluster, name) label_replace(ALERTS{alertname="StalewatchLeaderMissing", alertstate="firing"}, "name", "$1", "owner_name", "(.+)")
+            or
+            controller:stalewatch_known:group and on (cluster) ALERTS{alertname="StalewatchApiServerUnreachable", alertstate="firing", severity="critical"}
+          ) unless on (cluster, namespace, job) ALERTS{alertname="StalewatchControllerDown", alertstate="firing"})
+        for: 10m
+        keep_firing_for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} {{ if gt $value 0.0 }}has no leader{{ else }}is down{{ end }}{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: '{{ if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can scrape none of its replicas.{{ end }} Changes to its objects have no effect until one works again.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchControllerDown", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` (or $labels.cluster "") (or $labels.namespace "") (or $labels.owner_kind "") (or $labels.owner_name "") (or $labels.check "") (or $labels.cause "") (or $labels.program "") (or $labels.target "") (or $labels.job "") (or $labels.controller "") | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}'
   - name: stalewatch.controllers
     rules:
       - record: controller:stale_sync_skips:total

@@ -40,6 +40,7 @@ describe("the rules for a controller without a sidecar", () => {
     expect(names.map((name) => name.replace("Stalewatch", ""))).toEqual([
       "WatchFailing",
       "EventsLost",
+      "ControllerDown",
       "ControllerStopped",
       "WatchStalled",
       "WorkerHung",
@@ -63,6 +64,8 @@ describe("the rules for a controller without a sidecar", () => {
     async () => {
       const series = await idleController();
       expect(series.map(({ metric }) => metric)).toContain("stalewatch_longest_stale_sync_wait_seconds");
+      expect(series.map(({ metric }) => metric)).toContain("controller_runtime_max_concurrent_reconciles");
+      series.push({ metric: "up", labels: {}, value: 1, healthy: 1 });
       const fired = (one: RuleFile): unknown[] => firedAlerts(one, series, 30).map(({ labels }) => labels["alertname"]);
       expect(fired(file)).toEqual([]);
       expect(fired(ruleFile())).toEqual(["StalewatchDown"]);

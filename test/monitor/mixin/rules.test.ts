@@ -17,6 +17,7 @@ it("keeps the names of the alerts, because routes and silences depend on them", 
     "StalewatchCacheLagging",
     "StalewatchCacheNeverSynced",
     "StalewatchCacheStalled",
+    "StalewatchControllerDown",
     "StalewatchControllerNotAnswering",
     "StalewatchControllerStopped",
     "StalewatchDown",
@@ -258,6 +259,20 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     ];
     expect(renderedAlerts(ruleFile(), series, { StalewatchControllerNotAnswering: 6 })).toMatchObject([
       { description: `This has lasted for 3m 0s or more. Next: stalewatch controllers${argument}` },
+    ]);
+  });
+
+  it("tells a controller without a leader from one that is down", () => {
+    const series = [
+      seriesNamed("up", { job: "operator" }, 1, 1),
+      seriesNamed("controller_runtime_max_concurrent_reconciles", { job: "operator", controller: "runner" }, 1, 1),
+      seriesNamed("leader_election_master_status", { job: "operator", name: "lock" }, 0, 1),
+    ];
+    expect(renderedAlerts(ruleFile({ controllerOnly: true }), series, { StalewatchControllerDown: 15 })).toMatchObject([
+      {
+        summary: "operator has no leader",
+        description: expect.stringMatching(/^No replica .* holds the lease\. .* Next: kubectl get pods -A$/) as string,
+      },
     ]);
   });
 

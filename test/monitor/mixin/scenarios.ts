@@ -1,6 +1,7 @@
 import type { RuleFile } from "../../../src/monitor/mixin/index.ts";
 import { answerCases } from "./cases/answers.ts";
 import { apiServerCases } from "./cases/api-server.ts";
+import { downCase } from "./cases/availability.ts";
 import { cacheCases } from "./cases/caches.ts";
 import { controllerCases } from "./cases/controllers.ts";
 import { jobCases } from "./cases/jobs.ts";
@@ -14,6 +15,7 @@ export const cases: readonly RuleCase[] = [
   ...apiServerCases,
   ...cacheCases,
   ...answerCases,
+  downCase,
   ...controllerCases,
   stalledWatchCase,
   ...selfCases,

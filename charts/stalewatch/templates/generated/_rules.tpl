@@ -708,7 +708,7 @@ generated: {
         },
         {
           "record": "program:stalewatch_other_alerts:group",
-          "expr": "group by ({{ $.clusterLabel }}, program, severity) (\n  program:stalewatch_alerts:group\n  or\n  (label_replace(ALERTS{alertname=~\"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining\", alertstate=\"firing\"}, \"program\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics)?\") or label_replace(ALERTS{alertname=~\"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining\", alertstate=\"firing\"}, \"program\", \"$1\", \"controller\", \"(.+)\"))\n)",
+          "expr": "group by ({{ $.clusterLabel }}, program, severity) (\n  program:stalewatch_alerts:group\n  or\n  (label_replace(ALERTS{alertname=~\"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining\", alertstate=\"firing\"}, \"program\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics)?\") or label_replace(ALERTS{alertname=~\"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining\", alertstate=\"firing\"}, \"program\", \"$1\", \"controller\", \"(.+)\"))\n  or\n  (label_replace(controller:stalewatch_known:group * on ({{ $.clusterLabel }}, namespace, job) group_left (severity) group by ({{ $.clusterLabel }}, namespace, job, severity) (\n  ALERTS{alertname=\"StalewatchControllerDown\", alertstate=\"firing\", severity=\"critical\"}\n), \"program\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics)?\") or label_replace(controller:stalewatch_known:group * on ({{ $.clusterLabel }}, namespace, job) group_left (severity) group by ({{ $.clusterLabel }}, namespace, job, severity) (\n  ALERTS{alertname=\"StalewatchControllerDown\", alertstate=\"firing\", severity=\"critical\"}\n), \"program\", \"$1\", \"controller\", \"(.+)\"))\n)",
         },
         {
           "alert": "StalewatchControllerNotAnswering",
@@ -772,6 +772,38 @@ generated: {
             {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchWriteLoop.md",
+            {{- end }}
+            {{- if $.grafanaUrl }}
+            "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",
+            {{- end }}
+          },
+        },
+      ],
+    },
+    {
+      "name": "stalewatch.availability",
+      "rules": [
+        {
+          "record": "controller:stalewatch_known:group",
+          "expr": "group by ({{ $.clusterLabel }}, namespace, job, controller, name) (\n  (controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }})\n  or\n  leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} and on ({{ $.clusterLabel }}, job, instance) (controller_runtime_max_concurrent_reconciles{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} unless on ({{ $.clusterLabel }}, job, instance) stalewatch_check_threshold_seconds{{ with $.selector }}{{ printf "{%s}" . }}{{ end }})\n  or\n  last_over_time(controller:stalewatch_known:group[1d]) and on ({{ $.clusterLabel }}, namespace, job) up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}\n)",
+        },
+        {
+          "alert": "StalewatchControllerDown",
+          "expr": "sum by ({{ $.clusterLabel }}, namespace, job) (up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} and on ({{ $.clusterLabel }}, namespace, job) controller:stalewatch_known:group)\nand\n(max by ({{ $.clusterLabel }}, namespace, job) (leader_election_master_status{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}) or max by ({{ $.clusterLabel }}, namespace, job) (up{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }})) == 0\nunless on ({{ $.clusterLabel }}, namespace, job)\n((\n  (label_replace(controller:stalewatch_known:group, \"program\", \"$1\", \"job\", \"(?:.+/)?(.+?)(?:-metrics)?\") or label_replace(controller:stalewatch_known:group, \"program\", \"$1\", \"controller\", \"(.+)\"))\n  and on ({{ $.clusterLabel }}, program) (ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\", severity=\"critical\"} or ALERTS{alertname=\"StalewatchControllerNotAnswering\", alertstate=\"firing\", severity=\"warning\"} or program:stalewatch_alerts:group{severity!=\"info\"})\n  or\n  controller:stalewatch_known:group and on ({{ $.clusterLabel }}, name) label_replace(ALERTS{alertname=\"StalewatchLeaderMissing\", alertstate=\"firing\"}, \"name\", \"$1\", \"owner_name\", \"(.+)\")\n  or\n  controller:stalewatch_known:group and on ({{ $.clusterLabel }}) ALERTS{alertname=\"StalewatchApiServerUnreachable\", alertstate=\"firing\", severity=\"critical\"}\n) unless on ({{ $.clusterLabel }}, namespace, job) ALERTS{alertname=\"StalewatchControllerDown\", alertstate=\"firing\"})",
+          "for": "10m",
+          {{- if not $.noKeepFiringFor }}
+          "keep_firing_for": "10m",
+          {{- end }}
+          "labels": {"severity":"critical"},
+          "annotations": {
+            "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.job }} {{ "{{" }} if gt $value 0.0 }}has no leader{{ "{{" }} else }}is down{{ "{{" }} end }}{{ "{{" }} with query \"vector(time())\" }} (as of {{ "{{" }} . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }} UTC){{ "{{" }} end }}",
+            {{- if $.runbookUrl }}
+            "description": "{{ "{{" }} if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ "{{" }} else }}Prometheus can scrape none of its replicas.{{ "{{" }} end }} Changes to its objects have no effect until one works again.{{ "{{" }} with query \"vector(time())\" }} {{ "{{" }} with printf `min(ALERTS_FOR_STATE{alertname=\"StalewatchControllerDown\", {{ $.clusterLabel }}=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.owner_kind \"\") (or $labels.owner_name \"\") (or $labels.check \"\") (or $labels.cause \"\") (or $labels.program \"\") (or $labels.target \"\") (or $labels.job \"\") (or $labels.controller \"\") | query }}First seen {{ "{{" }} . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }}, last{{ "{{" }} else }}Last{{ "{{" }} end }} seen {{ "{{" }} . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }} UTC.{{ "{{" }} end }} Next: kubectl get pods {{ "{{" }} with $labels.namespace }}-n {{ "{{" }} . }}{{ "{{" }} else }}-A{{ "{{" }} end }}\nRunbook: {{ $.runbookUrl }}/StalewatchControllerDown.md",
+            {{- else }}
+            "description": "{{ "{{" }} if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ "{{" }} else }}Prometheus can scrape none of its replicas.{{ "{{" }} end }} Changes to its objects have no effect until one works again.{{ "{{" }} with query \"vector(time())\" }} {{ "{{" }} with printf `min(ALERTS_FOR_STATE{alertname=\"StalewatchControllerDown\", {{ $.clusterLabel }}=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.owner_kind \"\") (or $labels.owner_name \"\") (or $labels.check \"\") (or $labels.cause \"\") (or $labels.program \"\") (or $labels.target \"\") (or $labels.job \"\") (or $labels.controller \"\") | query }}First seen {{ "{{" }} . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }}, last{{ "{{" }} else }}Last{{ "{{" }} end }} seen {{ "{{" }} . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }} UTC.{{ "{{" }} end }} Next: kubectl get pods {{ "{{" }} with $labels.namespace }}-n {{ "{{" }} . }}{{ "{{" }} else }}-A{{ "{{" }} end }}",
+            {{- end }}
+            {{- if $.runbookUrl }}
+            "runbook_url": "{{ $.runbookUrl }}/StalewatchControllerDown.md",
             {{- end }}
             {{- if $.grafanaUrl }}
             "dashboard_url": "{{ $.grafanaUrl }}/d/stalewatch-controllers?from=now-3h&to=now{{ "{{" }} with $labels.{{ $.clusterLabel }} }}&var-cluster={{ "{{" }} . | urlquery }}{{ "{{" }} end }}{{ "{{" }} with $labels.controller }}&var-controller={{ "{{" }} . | urlquery }}{{ "{{" }} end }}",

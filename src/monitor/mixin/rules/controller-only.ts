@@ -11,7 +11,7 @@ export function withoutSidecar(groups: readonly RuleGroup[]): readonly RuleGroup
   };
   const kept = groups
     .flatMap(({ alerts }) => alerts)
-    .filter(({ expr }) => !sourcesOf(expr).some((name) => SIDECAR_METRIC.test(name)));
+    .filter(({ expr, needsNoSidecar }) => needsNoSidecar ?? !sourcesOf(expr).some((name) => SIDECAR_METRIC.test(name)));
   const read = new Set(kept.flatMap(({ expr }) => sourcesOf(expr)));
   return groups
     .map((group) => ({

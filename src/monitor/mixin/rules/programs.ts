@@ -14,6 +14,7 @@ import type { AlertRule } from "./definition.ts";
 
 export const NOT_ANSWERING = "StalewatchControllerNotAnswering";
 export const WATCH_STALLED = "StalewatchWatchStalled";
+export const CONTROLLER_DOWN = "StalewatchControllerDown";
 
 /** Adds the label `program` to the series of an alert. */
 type Link = (expr: string) => string;
@@ -56,6 +57,9 @@ export function ofQueues(expr: string): string {
 export const PROGRAM_ALERTS = "program:stalewatch_alerts:group";
 export const REPORTED = "controller:stalewatch_reported:group";
 
+/** Recorded series: the controllers of each process, and the `name` of its leases, also while it is down. */
+export const KNOWN_CONTROLLERS = "controller:stalewatch_known:group";
+
 /** `alerts` is one name, or several with `|` between them. */
 export function firing(alerts: AlertRule["name"], severity?: Severity): string {
   const operator = alerts.includes("|") ? "=~" : "=";
@@ -63,7 +67,7 @@ export function firing(alerts: AlertRule["name"], severity?: Severity): string {
 }
 
 /** A program has the name of the scrape job or of the controller. */
-function ofController(expr: string): string {
+export function ofController(expr: string): string {
   return `(${ofJob(expr)} or ${link("controller", "(.+)")(expr)})`;
 }
 
@@ -81,6 +85,9 @@ export const programAlerts: string = anyOf("cluster, program", [
 export const otherAlerts: string = anyOf("cluster, program", [
   PROGRAM_ALERTS,
   ofController(firing(`${CAUSES}|StalewatchQueueNotDraining`)),
+  ofController(
+    `${KNOWN_CONTROLLERS} * on (${PROCESS}) group_left (severity) ${anyOf(PROCESS, [firing(CONTROLLER_DOWN, "critical")])}`,
+  ),
 ]);
 
 function labelled(severity: Severity, expr: string): string {

@@ -3,6 +3,7 @@ import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
 import { annotationsOf } from "./annotations.ts";
 import { answerRules } from "./answers.ts";
 import { apiServerRules } from "./api-server.ts";
+import { availabilityRules } from "./availability.ts";
 import { cacheRules } from "./caches.ts";
 import { withoutSidecar } from "./controller-only.ts";
 import { controllerRules } from "./controllers.ts";
@@ -12,7 +13,15 @@ import { jobRules } from "./jobs.ts";
 import { ownerLabelRecords, withOwnerLabels } from "./owner-labels.ts";
 import { selfRules } from "./self.ts";
 
-const groups: readonly RuleGroup[] = [jobRules, apiServerRules, cacheRules, answerRules, controllerRules, selfRules];
+const groups: readonly RuleGroup[] = [
+  jobRules,
+  apiServerRules,
+  cacheRules,
+  answerRules,
+  availabilityRules,
+  controllerRules,
+  selfRules,
+];
 
 /** All alerts, in the order of the generated files. */
 export const alerts: readonly AlertRule[] = groups.flatMap((group) => group.alerts);
