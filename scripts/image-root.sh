@@ -12,9 +12,20 @@ ldd "$node" | grep -o '/[^ ]*' | while read -r library; do
   mkdir -p "$root$(dirname "$library")"
   cp -L "$library" "$root$library"
 done
+# Before 2.34, glibc loads these libraries only when it resolves a name, and without nsswitch.conf it prefers DNS to /etc/hosts.
+libc=$(ldd "$node" | grep -o '/[^ ]*/libc\.so\.6' || true)
+for name in libnss_files.so.2 libnss_dns.so.2 libresolv.so.2; do
+  library="${libc%/*}/$name"
+  if [ -e "$library" ]; then cp -L "$library" "$root$library"; fi
+done
+echo 'hosts: files dns' > "$root/etc/nsswitch.conf"
 printf 'root:x:0:0:root:/:/none\nnonroot:x:65532:65532:nonroot:/:/none\n' > "$root/etc/passwd"
 mkdir "$root/app/dist"
 cp -r bin package.json LICENSE "$root/app/"
+# The image has neither a shell nor /usr/bin/env, so the first line names Node itself.
+sed -i '1s|.*|#!/usr/local/bin/node|' "$root/app/bin/stalewatch.js"
+chmod a+x "$root/app/bin/stalewatch.js"
+ln -sf ../../../app/bin/stalewatch.js "$root/usr/local/bin/stalewatch"
 cp -r dist/cli dist/commit "$root/app/dist/"
 # For `stalewatch explain`.
 mkdir "$root/app/docs"

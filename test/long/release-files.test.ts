@@ -231,6 +231,10 @@ describeReal("the files of a release", [...clusterTools, "kubectl", "crane"], ()
       expect(result).toEqual({ code: 0, stdout: expect.stringContaining(printed), stderr: "" });
     });
 
+    test("has stalewatch in its PATH", async () => {
+      expect(await image.run("stalewatch", "version")).toMatchObject({ code: 0, stderr: "" });
+    });
+
     test("is the same as an archive", async () => {
       await output("npm", "run", "image", "--", join(work, "image.tar"));
       await output("crane", "push", join(work, "image.tar"), `${address}/archive`);

@@ -138,7 +138,7 @@ describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
   }
 
   function askSidecar(...args: string[]): Promise<string> {
-    const command = ["/usr/local/bin/node", "/app/bin/stalewatch.js", ...args, "--sidecar=http://localhost:8083"];
+    const command = ["stalewatch", ...args, "--sidecar=http://localhost:8083"];
     return installed.kubectl("exec", "deploy/stalewatch", "--", ...command);
   }
 
