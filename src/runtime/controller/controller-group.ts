@@ -340,6 +340,7 @@ function notSynced(informers: InformerSet, timeoutMs: number): StalewatchError {
   return new StalewatchError(
     "CACHE_SYNC_TIMEOUT",
     `caches did not sync within ${formatDuration(timeoutMs)}: ${causes.join(", ")}`,
+    "allow list and watch of these types in the role, install missing CustomResourceDefinitions, or raise cacheSyncTimeoutMs of a Manager if the lists are slow",
   );
 }
 

@@ -198,6 +198,9 @@ describe("a group of controllers", () => {
     expect(rig.manager.status().state).toBe("syncing");
     await rig.settle(1);
     await expect(rig.ended).rejects.toThrow(/^caches did not sync within 2m: jobs.v1.batch \(.*forbidden/);
+    await expect(rig.ended).rejects.toMatchObject({
+      remedy: expect.stringContaining("allow list and watch") as string,
+    });
     expect(rig.cluster.openWatches()).toBe(0);
   });
 
