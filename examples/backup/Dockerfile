@@ -2,6 +2,6 @@ FROM node:24-slim
 WORKDIR /app
 COPY package*.json stalewatch-*.tgz ./
 RUN npm ci --omit=dev
-COPY *.ts ./
+COPY *.ts *.mts ./
 USER 65532
 CMD ["node", "main.ts"]

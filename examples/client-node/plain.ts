@@ -46,6 +46,9 @@ jobs.on("change", ({ metadata }) => enqueue(metadata?.namespace, metadata?.owner
 for (const { metadata } of reports.list()) enqueue(metadata?.namespace, metadata?.name);
 
 collectDefaultMetrics();
+// Prometheus reaches a pod at its own address. Elsewhere, only this machine may read the metrics.
+const host = process.env["KUBERNETES_SERVICE_HOST"] ? undefined : "127.0.0.1";
 express()
   .get("/metrics", async (_, response) => response.type(register.contentType).send(await register.metrics()))
-  .listen(Number(process.env["PORT"] ?? 8080), "127.0.0.1");
+  .listen({ port: Number(process.env["PORT"] ?? 8080), host });
+process.once("SIGTERM", () => void queue.then(() => process.exit()));

@@ -1,4 +1,7 @@
-# Permissions of the controller. Bind them to its service account.
+apiVersion: v1
+kind: ServiceAccount
+metadata: { name: job-runner, namespace: default }
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -36,3 +39,10 @@ rules:
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
     verbs: [create]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: { name: job-runner }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: job-runner }
+subjects:
+  - { kind: ServiceAccount, name: job-runner, namespace: default }

@@ -6,6 +6,7 @@ import { Controller, loadCluster, Manager, removeFinalizer, resources } from "st
 import { isFinishedJob } from "stalewatch/patterns";
 import { jobRunner } from "../../examples/job-runner/job-runner.ts";
 import { BLOCK_MOVE, FINALIZER, terraformRuns } from "../../examples/job-runner/terraform-run.ts";
+import { objectsOf } from "../real/chart/tools.ts";
 import {
   type ClusterAccess,
   clusterTools,
@@ -91,7 +92,8 @@ describeReal("the example controller on a real API server", clusterTools, () => 
   });
 
   test("runs from start to end as leader with the permissions in rbac.yaml", async () => {
-    const { rules } = parse(readFileSync(join(example, "rbac.yaml"), "utf8")) as { rules: Rule[] };
+    const objects = objectsOf(readFileSync(join(example, "rbac.yaml"), "utf8"));
+    const rules: Rule[] = objects.find(({ kind }) => kind === "ClusterRole")?.["rules"];
     const credentials = await access.user("job-runner", rules);
     await using stage = await Stage.set(access, [], access.kubeconfig({ credentials }));
     const manager = await stage.run(jobRunner(), "", true);
