@@ -93,17 +93,20 @@ function renderSummary(answer: JobsAnswer, namespaces: readonly string[]): strin
 }
 
 function renderCounts({ findings, healthy, counts: { failed, unknown }, objects, unread }: JobsAnswer): string {
-  const ofAll = `of ${pluralize(objects["jobs"] ?? 0, "Job")}`;
+  // The counts are of the Jobs that exist, but the table also has those that only a sidecar knows.
+  const deleted = findings.filter((finding) => finding.deleted).length;
+  const ofAll = `of ${pluralize((objects["jobs"] ?? 0) + deleted, "Job")}`;
   const known = `${healthy} ${ofAll} healthy${unknown > 0 ? `, ${unknown} unknown` : ""}`;
   // A failed Job that could not be evaluated has no finding either.
   const isEarlier = !findings.some(({ state }) => state === "failed") && !mayHideFindings(unread);
-  const failures = failed > 0 ? `, ${failed} failed${isEarlier ? " earlier" : ""}` : "";
+  const remark = deleted > 0 ? ` (${deleted} deleted)` : "";
+  const failures = failed + deleted > 0 ? `, ${failed + deleted} failed${isEarlier ? " earlier" : remark}` : "";
   return `${healthy === 0 && unknown > 0 ? `${unknown} ${ofAll} unknown` : known}${failures}`;
 }
 
 /** Counts of Jobs alone would contradict a table that lists something else. */
 function renderOthers({ findings, healthy, objects }: JobsAnswer): string {
-  if (findings.length === 0 || healthy < (objects["jobs"] ?? 0)) return "";
+  if (findings.length === 0 || healthy < (objects["jobs"] ?? 0) || findings.some(({ deleted }) => deleted)) return "";
   const byKind = Map.groupBy(findings, ({ object: { kind } }) => (kind === "Job" ? "deleted Job" : oneLine(kind)));
   const counts = Array.from(byKind, ([kind, { length }]) => pluralize(length, kind));
   return `, but ${counts.join(" and ")} ${findings.length === 1 ? "has" : "have"} a finding`;

@@ -97,6 +97,8 @@ export interface Finding extends FindingCore {
   readonly node?: string;
   /** Why entries of the object's annotation silence nothing. `evidence` has these lines too. */
   readonly silenceMistakes?: readonly string[];
+  /** The failed Job no longer exists, so only a source that has seen it has this finding. */
+  readonly deleted?: true;
   /** The last message of a failed container. May contain secrets: never put it into metrics, alerts or logs. */
   readonly terminationMessage?: string;
   /** The log that matters. Its text is read only on request. */

@@ -34,7 +34,7 @@ export const stuckSince: MetricDefinition<FindingLabel | "reason" | "severity" |
 export const failedSince: typeof stuckSince = {
   ...stuckSince,
   name: "stalewatch_failed_since_timestamp_seconds",
-  help: "Unix time at which the Job failed. Present until a later run of its owner finishes or the Job is deleted.",
+  help: "Unix time at which the Job failed. Present until a later run of its owner finishes or a user deletes the Job.",
   labels: { ...stuckSince.labels, check: [jobFailed.id], reason: Object.keys(jobFailed.reasons) },
 };
 
@@ -47,6 +47,15 @@ export const findingInfo: MetricDefinition<FindingLabel | "message"> = {
     ...objectLabels,
     message: "open",
   },
+  stability: "ALPHA",
+  perObject: true,
+};
+
+export const failedDeleted: MetricDefinition<"namespace" | "owner_kind" | "owner_name" | "name"> = {
+  name: "stalewatch_failed_job_deleted_info",
+  type: "gauge",
+  help: "Always 1. The TTL of this failed Job has deleted it, so only the sidecar still knows it. Present for findings that raise an alert.",
+  labels: { namespace: "open", owner_kind: "open", owner_name: "open", name: "open" },
   stability: "ALPHA",
   perObject: true,
 };
@@ -113,6 +122,7 @@ export const jobsMetrics: readonly MetricDefinition[] = [
   stuckSince,
   failedSince,
   findingInfo,
+  failedDeleted,
   stuckObjects,
   silencedObjects,
   checkThreshold,

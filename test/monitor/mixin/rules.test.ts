@@ -276,6 +276,38 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     ]);
   });
 
+  it.each([
+    ["in a pod", { pod: "stalewatch-a" }, {}, "kubectl -n monitoring exec stalewatch-a -c stalewatch -- "],
+    [
+      "without honorLabels",
+      { pod: "stalewatch-a" },
+      { namespaceLabel: "exported_namespace" },
+      "kubectl -n monitoring exec stalewatch-a -c stalewatch -- ",
+    ],
+    ["outside a pod", {}, {}, ""],
+  ])("says that a failed Job is gone, and how to ask a sidecar %s", (_, pod: Labels, settings: RuleSettings, exec) => {
+    const target = { job: "stalewatch", instance: "a", namespace: "monitoring", ...pod };
+    const job = { ...target, [settings.namespaceLabel ?? "namespace"]: "shop", owner_kind: "CronJob", name: "run-1" };
+    const failed = (owner_name: string): Series => ({
+      ...stuck({ ...job, owner_name, check: "job-failed" }),
+      metric: "stalewatch_failed_since_timestamp_seconds",
+    });
+    const series = [
+      sidecar,
+      seriesNamed("stalewatch_check_start_timestamp_seconds", target, 0, 0),
+      seriesNamed("stalewatch_check_start_timestamp_seconds", { ...target, instance: "b", pod: "other" }, 0, 0),
+      seriesNamed("stalewatch_failed_job_deleted_info", { ...job, owner_name: "gone" }, 1),
+      failed("gone"),
+      failed("kept"),
+    ];
+    const failure = "It failed 2m 0s ago, and no later run has succeeded.";
+    const rendered = renderedAlerts(ruleFile(settings), series, { StalewatchJobFailed: 7 });
+    expect(Object.fromEntries(rendered.map(({ owner_name, description }) => [owner_name, description]))).toEqual({
+      gone: `${failure} Job run-1 is gone: its TTL has deleted it, and only the sidecar still knows it. Next: ${exec}stalewatch jobs -n shop --logs --sidecar 127.0.0.1:8083`,
+      kept: `${failure} Next: stalewatch jobs -n shop --logs`,
+    });
+  });
+
   it("merges findings of two severities if the user overrides the severity", () => {
     const series = [sidecar, stuck({}), stuck({ name: "report-2", severity: "critical" })];
     const file = ruleFile({ severities: [["StalewatchJobStuck", "info"]] });

@@ -66,6 +66,12 @@ async function jobsOn(screen: object, ...argv: string[]): Promise<{ code: number
   return { code, out: terminal.stdout(), err: terminal.stderr() };
 }
 
+/** Returns the line below the table. Like the command of an alert, it gives an address without a scheme. */
+async function summary(): Promise<string | undefined> {
+  const { out } = await jobs(`--sidecar=${new URL(sidecar.urls.status ?? "").host}`);
+  return out.trimEnd().split("\n").at(-1);
+}
+
 describe("a failed Job", () => {
   const proxy = { initContainerStatuses: [{ name: "a-proxy", state: ended(143) }] };
   it.each<[string, string, PodDraft]>([
@@ -220,6 +226,29 @@ describe("a failed Job with a TTL", () => {
     run("c", "Complete");
     await remove("c");
     expect(await reported()).toEqual([]);
+  });
+
+  it("is marked as deleted from its removal until its end, and counts below the table", async () => {
+    const mark =
+      /^stalewatch_failed_job_deleted_info\{namespace="default",owner_kind="CronJob",owner_name="export",name="a"\} 1$/m;
+    run("a", "Failed");
+    await cluster.settle();
+    expect(await metrics()).not.toMatch(mark);
+    expect(await summary()).toBe("0 of 1 Job healthy, 1 failed.");
+
+    await remove("a");
+    expect(await metrics()).toMatch(mark);
+    expect(await answer()).toMatchObject({ findings: [{ deleted: true }], counts: { failed: 0 } });
+    expect(await summary()).toBe("0 of 1 Job healthy, 1 failed (1 deleted).");
+
+    const conditions = [{ type: "Failed", status: "True", lastTransitionTime: time() }];
+    addJob(cluster, "alone", { status: { conditions } });
+    await cluster.settle();
+    expect(await summary()).toBe("0 of 2 Jobs healthy, 2 failed (1 deleted).");
+
+    run("b", "Complete");
+    await cluster.settle();
+    expect(await metrics()).not.toMatch(mark);
   });
 
   it.each([

@@ -119,7 +119,10 @@ export class Evaluator {
     const removed = this.runs.removedJob(key, view, now);
     const subject = removed && { resource: resources.jobs, object: removed.job, order: removedJobOrder };
     const evaluation = subject && evaluateObject(subject, view, now, this.#options.thresholds);
-    if (evaluation?.finding) return { ...evaluation, dueAt: earlier(evaluation.dueAt, removed?.untilMs) };
+    if (evaluation?.finding) {
+      const finding: Finding = { ...evaluation.finding, deleted: true };
+      return { ...evaluation, finding, dueAt: earlier(evaluation.dueAt, removed?.untilMs) };
+    }
     this.runs.forget(key);
     return undefined;
   }

@@ -17,6 +17,7 @@ import {
 import {
   checkStart,
   checkThreshold,
+  failedDeleted,
   failedSince,
   findingInfo,
   silencedObjects,
@@ -34,6 +35,7 @@ export class Findings {
   readonly #byType: Map<string, TypeFindings> = new Map();
   readonly #since: Readonly<Record<"stuck" | "failed", Family<keyof typeof stuckSince.labels, Gauge>>>;
   readonly #info: Family<keyof typeof findingInfo.labels, Gauge>;
+  readonly #deleted: Family<keyof typeof failedDeleted.labels, Gauge>;
   readonly #stuck: Tally<keyof typeof stuckObjects.labels>;
   readonly #silenced: Tally<keyof typeof silencedObjects.labels>;
   /** In the order of the last list, which makes the next sort fast. */
@@ -46,6 +48,7 @@ export class Findings {
     if (this.firstSights) env.meter.gauge(checkStart).labels({}).set(this.firstSights.startSeconds);
     this.#since = { stuck: env.meter.gauge(stuckSince), failed: env.meter.gauge(failedSince) };
     this.#info = env.meter.gauge(findingInfo);
+    this.#deleted = env.meter.gauge(failedDeleted);
     env.meter.onCollect(() => this.#linkCauses());
     this.#stuck = new Tally(env.meter.gauge(stuckObjects));
     this.#silenced = new Tally(env.meter.gauge(silencedObjects));
@@ -132,6 +135,10 @@ export class Findings {
     const info = { ...labels, message: messageLabel(finding.message) };
     if (by === -1) this.#info.remove(info);
     else this.#info.labels(info).set(1);
+    if (!finding.deleted) return;
+    const job = { namespace, owner_kind: labels.owner_kind, owner_name: labels.owner_name, name: labels.name };
+    if (by === -1) this.#deleted.remove(job);
+    else this.#deleted.labels(job).set(1);
   }
 }
 
@@ -159,7 +166,7 @@ function labelsOf(resource: string, finding: Finding): LabelValues<keyof typeof 
 }
 
 /** Fields that the metrics depend on. */
-const PUBLISHED = ["state", "check", "reason", "severity", "since", "cause", "causedBy", "message"] as const;
+const PUBLISHED = ["state", "check", "reason", "severity", "since", "cause", "causedBy", "message", "deleted"] as const;
 
 /** Compares two findings about the same object. */
 function haveSameSeries(a: Finding, b: Finding): boolean {

@@ -34,6 +34,15 @@ function ownersWith(matchers: string): string {
   return `group by (cluster, namespace, owner_kind, owner_name, cause, severity) (owner:stalewatch_new_finding_since:min{${matchers}})`;
 }
 
+const DELETED = "stalewatch_failed_job_deleted_info{cluster=%q, object_namespace=%q, owner_kind=%q, owner_name=%q}";
+
+/** Runs a command in the pod that has exported the deleted Job. Only a metric without an object has the namespace of that pod. */
+const IN_SIDECAR = [
+  `{{ with ${lookUp(`stalewatch_check_start_timestamp_seconds{pod!="", namespace!=""} and on (cluster, job, instance) ${DELETED}`)} }}`,
+  '{{ with . | sortByLabel "pod" | first }}kubectl -n {{ .Labels.namespace }} exec {{ .Labels.pod }} -c stalewatch -- {{ end }}',
+  "{{ end }}",
+].join("");
+
 const AFFECTED = "cluster=%q, cause=%q";
 const SCHEDULER = schedulerCause(DEFAULT_SCHEDULER);
 /** Causes that raise one alert in each namespace. */
@@ -107,8 +116,8 @@ owner:stalewatch_old_finding:group`,
       name: "StalewatchJobFailed",
       ...perOwner('check="job-failed"', "has failed"),
       when: "the last run of a CronJob or another Job has failed",
-      description: "It failed {{ $value | humanizeDuration }} ago, and no later run has succeeded.",
-      next: `${LIST_JOBS} --logs`,
+      description: `It failed {{ $value | humanizeDuration }} ago, and no later run has succeeded.{{ with ${lookUp(DELETED)} }} Job {{ . | sortByLabel "name" | first | label "name" }} is gone: its TTL has deleted it, and only the sidecar still knows it.{{ end }}`,
+      next: `${IN_SIDECAR}${LIST_JOBS} --logs{{ if ${lookUp(DELETED)} }} --sidecar 127.0.0.1:8083{{ end }}`,
     },
     {
       name: "StalewatchJobOwnerStuck",
