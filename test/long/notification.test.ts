@@ -60,7 +60,7 @@ test("the three commands of the README deliver the test alert", async () => {
   await expect.poll(() => webhook.received(), POLLING).toContain("firing StalewatchTest");
 });
 
-test("helm test passes, and remarks on the inhibitions of the stack", async () => {
+test("helm test succeeds, and remarks on the inhibitions of the stack", async () => {
   const output = await inRelease("test", "stalewatch", "--logs");
   expect(output).toMatch(/^ok +scrape +Prometheus monitoring\/stack scrapes the sidecar$/m);
   expect(output).toMatch(

@@ -31,6 +31,9 @@ const objectsOfRelease = async (name: string): Promise<Json[]> =>
 const ofKind = (objects: readonly Json[], kind: string): Json | undefined =>
   objects.findLast((each) => each["kind"] === kind);
 
+const podOf = async (...args: string[]): Promise<unknown> =>
+  ofKind(objectsOf(await template(...args)), "Deployment")?.["spec"].template;
+
 /** Values with a number and a Boolean in each place where text is meant. */
 const textValues = (n: string, b: string): string => `
   image: { repository: ${n}, tag: ${n} }
@@ -207,8 +210,6 @@ describeReal("the templates of the chart", ["helm"], () => {
   });
 
   test("change the pod with each permission, which the sidecar would notice only after an hour", async () => {
-    const podOf = async (...args: string[]): Promise<unknown> =>
-      ofKind(objectsOf(await template(...args)), "Deployment")?.["spec"].template;
     const rules = "rbac: {extraRules: [{apiGroups: [keda.sh], resources: [scaledjobs], verbs: [list, watch]}]}";
     expect(await podOf("-f", fileWith(rules))).not.toEqual(await podOf());
     expect(await podOf("--set=networkPolicy.enabled=false")).toEqual(await podOf());

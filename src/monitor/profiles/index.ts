@@ -1,7 +1,6 @@
 // profiles/: how the objects of a type show that their controller has answered.
 // Start with profile.ts, then digest.ts and rules/rule.ts.
 export {
-  type DatedRefusal,
   type FailedWebhook,
   type Forbidden,
   type NotServed,

@@ -134,7 +134,7 @@ describe("a condition that quotes the API server", () => {
     ["is about the account of a tenant", failing("a", forbidden("update", { account: "shop:deployer" }))],
     ["is younger than the threshold", failing("a", forbidden("update"), "1m")],
     ["names a missing type in one object", failing("a", NO_KIND)],
-  ])("is no finding if it %s", async (_, object) => {
+  ])("is not a finding if it %s", async (_, object) => {
     expect((await inspected([object, widget("b"), ...operator()])).finding).toBeNull();
   });
 

@@ -157,11 +157,7 @@ describe("the controllers in a dump", () => {
   it.each<[string, readonly WireObject[], Options]>([
     ["no objects", [], {}],
     ["only leases", [manager], {}],
-    [
-      "only a manifest",
-      [{ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "a" }, spec: {} } as WireObject],
-      {},
-    ],
+    ["only a manifest", [{ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "a" }, spec: {} }], {}],
     ["only another namespace", [deployment("a", 2)], { namespaces: ["other"] }],
   ])("are not an all-clear if it has %s", async (_, objects, options) => {
     await expect(answerFor(objects, options)).rejects.toMatchObject({ code: "NO_OBJECTS" });

@@ -1,7 +1,7 @@
 // Adds to the problem of a controller its cause, from the best evidence: its pod, a refusal, its log, its metrics, and last what remains.
 import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
 import { noAnswer } from "../../checks/index.ts";
-import { type NoLog, WHY_NO_LOG } from "../../findings/index.ts";
+import { WHY_NO_LOG } from "../../findings/index.ts";
 import type { ProgramLog } from "../../logs/index.ts";
 import type { Refusal } from "../../profiles/index.ts";
 import type { ControllerView } from "../answer.ts";
@@ -38,28 +38,29 @@ export function explain(
   isNamed: boolean,
   context: QueryContext,
 ): Explained {
-  const { process, pods } = program;
-  const isOpen = problem !== undefined && needsCause(problem);
-  const namespace = process.workload?.object.metadata.namespace ?? "";
-  const result = (isOpen || isNamed) && pods.log ? context.inspection?.logOf(namespace, pods.log) : undefined;
-  const read = typeof result === "object" ? result : undefined;
-  const noLog = typeof result === "string" ? result : undefined;
-  const since = isOpen ? Date.parse(problem.since ?? "") || 0 : 0;
-  const logged = read && causeInLog(read, process, pods, { since, now: context.now });
-  const shown = omitUndefined({ log: read && shownLog(read, logged), noLog });
-  if (!isOpen) return { problem, ...shown };
-  // Without times, no line is known to be recent.
-  const isUndated = read?.endsAt === 0 && (read.log.lines?.length ?? 0) > 0;
-  const explanation = explanationOf(problem, program, logged, read !== undefined && !isUndated);
+  if (!problem || !needsCause(problem)) return { problem, ...(isNamed && examineLog(program, 0, context).shown) };
+  const { shown, logged, whyUnread } = examineLog(program, Date.parse(problem.since ?? "") || 0, context);
+  const explanation = explanationOf(problem, program, logged, whyUnread === undefined);
   if (!explanation) return { problem: withLogStep(problem, program), ...shown };
-  const whyUnread = isUndated ? "its lines have no times" : whyNotRead(result);
   const checks = explanation.isWhatRemains ? checksBehind(problem, program, whyUnread, context) : {};
-  return { problem: { ...withExplanation(problem, explanation, process), ...checks }, ...shown };
+  return { problem: { ...withExplanation(problem, explanation, program.process), ...checks }, ...shown };
 }
 
-function whyNotRead(result: ProgramLog | NoLog | undefined): string | undefined {
-  if (result === undefined) return "stalewatch controllers --logs reads it from a cluster or a bundle";
-  return typeof result === "string" ? WHY_NO_LOG[result] : undefined;
+interface ExaminedLog {
+  readonly shown: Omit<Explained, "problem">;
+  readonly logged?: LoggedCause | undefined;
+  /** Why it rules nothing out. */
+  readonly whyUnread?: string;
+}
+
+function examineLog({ process, pods }: Program, since: number, { inspection, now }: QueryContext): ExaminedLog {
+  const read = pods.log && inspection?.logOf(process.workload?.object.metadata.namespace ?? "", pods.log);
+  if (read === undefined)
+    return { shown: {}, whyUnread: "stalewatch controllers --logs reads it from a cluster or a bundle" };
+  if (typeof read === "string") return { shown: { noLog: read }, whyUnread: WHY_NO_LOG[read] };
+  const logged = causeInLog(read, process, pods, { since, now });
+  const isUndated = read.endsAt === 0 && read.log.lines?.length !== 0;
+  return { shown: { log: shownLog(read, logged) }, logged, ...(isUndated && { whyUnread: "its lines have no times" }) };
 }
 
 function needsCause({ check, severity, cause, dependsOnOther, reason }: Problem): boolean {

@@ -103,7 +103,7 @@ function keyOfSubject({ involvedObject }: DeepReadonly<Event>): string {
   return namespace ? `${namespace}/${name}` : name;
 }
 
-/** A program may act as the ServiceAccount of a tenant. If its own is not known, one in the object's namespace is taken for a tenant's. */
+/** A program may act as the ServiceAccount of a tenant. If its own is not known, one in the object's namespace is treated as a tenant's. */
 export function isOwn(refusal: Refusal, process: Process, object?: Digest): boolean {
   if (refusal.cause !== "forbidden" || refusal.account === accountOf(process)) return true;
   const isKnown = accountOf(process) !== undefined && !process.link?.isGuess;

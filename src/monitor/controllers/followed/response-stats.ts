@@ -41,14 +41,14 @@ export class ResponseStats {
     this.acknowledgesChanges ||= wanted === handled && wanted !== undefined && wanted !== 1;
     this.finishesWork ||= object.isReconciled && object.work === undefined;
     this.hasRuns ||= run !== undefined;
-    if (object.copies?.equal) this.#addCopied(object.copies.equal);
+    this.#addCopied(object);
     if (statusWrite?.at !== undefined && statusWrite.at > this.#managerAt)
       [this.#managerAt, this.manager] = [statusWrite.at, statusWrite.managers.split("\n")[0]];
     if (isListed && object.isReconciled && needOf(object) === undefined) this.#addListed(timeOfAnswer(object));
   }
 
-  #addCopied(fields: readonly string[]): void {
-    for (const field of fields) if (this.copiedFields.size < MAX_FIELDS) this.copiedFields.add(field);
+  #addCopied({ copies }: Digest): void {
+    for (const field of copies?.equal ?? []) if (this.copiedFields.size < MAX_FIELDS) this.copiedFields.add(field);
   }
 
   /** Timers move the time of the write that has the handled spec, so only a short time proves something. */

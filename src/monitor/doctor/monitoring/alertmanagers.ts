@@ -75,7 +75,10 @@ export async function* examineAlertmanagers(
   const list = <T extends KubeObject>(type: Resource<T>, labelSelector: string): Promise<readonly DeepReadonly<T>[]> =>
     findServed(served.types, type) ? listAll(client, type, { labelSelector, signal }) : Promise.resolve([]);
   const lists = await Promise.all([list(alertmanagers, ""), list(routes, OWN_LABEL)]).catch(whyFailed);
-  if (typeof lists === "string") return yield skipped("route", `cannot check where the alerts go: ${lists}`);
+  if (typeof lists === "string") {
+    yield skipped("route", `cannot check where the alerts go: ${lists}`);
+    return;
+  }
   const [all, own] = lists;
   const { metadata, spec } = rules.reader ?? {};
   const namespaces = spec?.alerting?.alertmanagers?.map(({ namespace }) => namespace || metadata?.namespace) ?? [];
@@ -135,7 +138,6 @@ function brokenRoute(found: Found, title: string): Diagnosis | undefined {
   if (!route) return undefined;
   const { metadata, spec } = found.alertmanager;
   const name = `AlertmanagerConfig ${keyOf(route.metadata)}`;
-  const failure = (message: string, remedy: string): Diagnosis => ({ check: "route", ok: false, message, remedy });
   const selector = spec?.alertmanagerConfigSelector;
   const strategy = spec?.alertmanagerConfigMatcherStrategy?.type ?? "OnNamespace";
   if (!selector) return failure(`${title} selects no AlertmanagerConfig`, "set its alertmanagerConfigSelector");
@@ -155,6 +157,10 @@ function brokenRoute(found: Found, title: string): Diagnosis | undefined {
     `${title} gives ${name} only the alerts about namespace ${metadata.namespace}`,
     `set its alertmanagerConfigMatcherStrategy.type to ${STRATEGY} (below alertmanager.alertmanagerSpec in kube-prometheus-stack)`,
   );
+}
+
+function failure(message: string, remedy: string): Diagnosis {
+  return { check: "route", ok: false, message, remedy };
 }
 
 function remedyForReceiver(config: Json, found: Found): string {

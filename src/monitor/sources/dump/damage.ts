@@ -1,5 +1,6 @@
 // Repairs or recognizes what people and tools remove from an object before they hand it over.
 import { isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
+import type { DeepReadonly, KubeObject, UndecodableObject } from "../../../runtime/kube/index.ts";
 import { textOf } from "../../language/index.ts";
 import { mapIn } from "../../profiles/index.ts";
 import type { ItemType } from "./item-types.ts";
@@ -78,7 +79,7 @@ function keyOf({ kind, namespace, name }: Name): string {
 }
 
 /** It was never in a cluster. */
-export function isManifest(json: Json): boolean {
+function isManifest(json: Json): boolean {
   const { uid, creationTimestamp, resourceVersion } = mapIn(json, "metadata");
   return !uid && !creationTimestamp && !resourceVersion && Object.keys(mapIn(json, "status")).length === 0;
 }
@@ -103,4 +104,11 @@ export function lacksStatus({ apiVersion, kind }: ItemType, json: Json): boolean
   return recordsIn(mapIn(json, "metadata")["managedFields"]).some(
     ({ subresource, fieldsV1 }) => subresource === "status" && isRecord(fieldsV1) && "f:status" in fieldsV1,
   );
+}
+
+type Decoded<T extends KubeObject> = { readonly object: DeepReadonly<T> } | UndecodableObject;
+
+/** A damaged object counts as one that cannot be decoded. */
+export function withDamage<T extends KubeObject>(decoded: Decoded<T>, damage: string | undefined): Decoded<T> {
+  return damage === undefined || "why" in decoded ? decoded : { object: decoded.object, why: damage };
 }

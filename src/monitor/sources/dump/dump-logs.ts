@@ -19,8 +19,8 @@ const PATHS: readonly RegExp[] = [
 export class DumpLogs implements LogFiles {
   readonly #files: Map<string, () => Bytes> = new Map();
   readonly #archived: Map<string, ArchiveReader> = new Map();
-  /** One pass over an archive serves all who wait. */
-  readonly #passes: Map<
+  /** An archive is read once for all who wait. */
+  readonly #readings: Map<
     ArchiveReader,
     { readonly wanted: Set<string>; readonly read: Promise<ReadonlyMap<string, Lines>> }
   > = new Map();
@@ -46,21 +46,21 @@ export class DumpLogs implements LogFiles {
     if (open) return await tailOf(open()).catch(() => "NotInDump");
     const archive = this.#archived.get(key);
     if (!archive) return "NotInDump";
-    const pass = this.#passes.get(archive) ?? this.#planPass(archive);
-    pass.wanted.add(key);
-    return (await pass.read).get(key) ?? "NotInDump";
+    const reading = this.#readings.get(archive) ?? this.#planReading(archive);
+    reading.wanted.add(key);
+    return (await reading.read).get(key) ?? "NotInDump";
   }
 
-  #planPass(archive: ArchiveReader): {
+  #planReading(archive: ArchiveReader): {
     readonly wanted: Set<string>;
     readonly read: Promise<ReadonlyMap<string, Lines>>;
   } {
     const wanted = new Set<string>();
     const read = setImmediate().then(() => {
-      this.#passes.delete(archive);
+      this.#readings.delete(archive);
       return tailsIn(archive, wanted);
     });
-    this.#passes.set(archive, { wanted, read });
+    this.#readings.set(archive, { wanted, read });
     return { wanted, read };
   }
 }
@@ -73,7 +73,7 @@ async function tailsIn(archive: ArchiveReader, wanted: ReadonlySet<string>): Pro
       if (key !== undefined && wanted.has(key) && file.link === undefined) tails.set(key, await tailOf(file.open()));
     }
   } catch {
-    // The first pass has reported the damage.
+    // The damage was reported when the objects were read.
   }
   return tails;
 }

@@ -20,7 +20,7 @@ import {
 } from "../../objects/index.ts";
 import { recordedTypes } from "../checked-types.ts";
 import { UnreadParts } from "../unread.ts";
-import { Identities, lacksStatus, NO_STATUS } from "./damage.ts";
+import { Identities, lacksStatus, NO_STATUS, withDamage } from "./damage.ts";
 import { DumpLogs } from "./dump-logs.ts";
 import { DumpTimes } from "./dump-times.ts";
 import { compareWithKnown, MANIFEST, type ObjectProblem } from "./duplicates.ts";
@@ -167,7 +167,7 @@ export class Dump {
     return this.notes().filter(({ message }) => !this.#serious.has(message));
   }
 
-  /** Notes something in a folder or an archive that is no object. */
+  /** Notes something in a folder or an archive that is not an object. */
   noteAside(file: string, line: number | undefined, message: string): void {
     this.#asides.add(file, line, message);
   }
@@ -315,7 +315,7 @@ export class Dump {
     if (this.#identities.repair(kind, json) && type) this.note(file, line, NO_UID, oneLine(`${kind} ${name}`));
     if (position.isDeletion && isRecord(json["metadata"])) this.#deleted.add(json["metadata"]["uid"]);
     const isDeleted = isRecord(json["metadata"]) && this.#deleted.has(json["metadata"]["uid"]);
-    const damage = lacksStatus(itemType, json) ? NO_STATUS : undefined;
+    const damage = !isDeleted && lacksStatus(itemType, json) ? NO_STATUS : undefined;
     const problem = this.#digests?.add({ file, isDeleted, damage }, { ...groupVersionOf(apiVersion), kind }, json);
     // `#keep` has the same notes for its types.
     if (problem && !type) this.#noteObject(position, problem, oneLine(`${kind} ${name}`));
@@ -324,12 +324,7 @@ export class Dump {
     if (type.isOtherVersion)
       this.note(file, line, `${oneLine(kind)} of ${oneLine(apiVersion)} is read as ${resource.version}`);
     const result = this.#objects.read(resource, this.#keptFields(position, resource, json));
-    const isDamaged = damage !== undefined && !isDeleted && !("why" in result);
-    return this.#keep(resource, {
-      position,
-      name,
-      result: isDamaged ? { object: result.object, why: damage } : result,
-    });
+    return this.#keep(resource, { position, name, result: withDamage(result, damage) });
   }
 
   /** Keeps a custom resource until it is known whether its type controls Jobs. */

@@ -16,6 +16,7 @@ import { linkKey, type Links } from "../links/links.ts";
 import { Roles } from "../links/roles.ts";
 import { hasOwnChecks, type Unchecked, whyNotByConventions } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
+import { withDamage } from "./damage.ts";
 import type { Origin } from "./dump.ts";
 import { compareWithKnown, type Identity, MANIFEST, type ObjectProblem } from "./duplicates.ts";
 
@@ -74,9 +75,7 @@ export class DumpedDigests {
 
   #addTo(dumped: DumpedType, { file, isDeleted, damage }: Origin, json: Json): ObjectProblem | undefined {
     const { type, objects, known } = dumped;
-    const decoded = this.#decoder.read(dumped.resource, json);
-    const result =
-      damage === undefined || isDeleted || "why" in decoded ? decoded : { object: decoded.object, why: damage };
+    const result = withDamage(this.#decoder.read(dumped.resource, json), damage);
     if ("why" in result) {
       const message = `${described(type.kind, result.object)} in ${file} cannot be decoded: ${result.why}`;
       this.#unread.set(dumped, { what: pluralOf(type), namespace: null, required: true, message });

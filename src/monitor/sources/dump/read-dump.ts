@@ -123,14 +123,16 @@ interface Reading {
 const MAGIC_BYTES = 6;
 const PACKED = /\.(?:t?[gx]z|zip|tar)$/i;
 
+function isCutArchive({ name }: Input, start: string): boolean {
+  return start.length < MAGIC_BYTES && PACKED.test(name);
+}
+
 async function readInput(file: Input, reading: Reading): Promise<void> {
   const { dump, signal, archives, isInXz } = reading;
   try {
     const { start, bytes, close, usesXz = false, isCompressed } = await decompressed(file.open(), { xz: !isInXz });
     try {
-      if (!isCompressed && start.length < MAGIC_BYTES && PACKED.test(file.name))
-        throw new Error("unexpected end of file");
-      if (/\.tar$/.test(file.name) && !file.isNamed && /^\0+$/.test(start)) return; // has no files
+      if (!isCompressed && isCutArchive(file, start)) throw new Error("unexpected end of file");
       const format = archiveFormat(start);
       const compression = unsupportedCompression(start);
       if (compression) dump.noteUnread(file.name, undefined, `is compressed with ${compression}: unpack it first`);
@@ -153,6 +155,8 @@ async function readInput(file: Input, reading: Reading): Promise<void> {
 async function readContent(file: Input, start: string, bytes: Bytes, reading: Reading): Promise<void> {
   const { dump, onRecording, expectsRecording } = reading;
   const { name, path, size, isNamed = false } = file;
+  // A tar archive without files consists of zeros.
+  if (name.endsWith(".tar") && !isNamed && /^\0+$/.test(start)) return undefined;
   if (!onRecording || !((expectsRecording && isNamed) || isRecording(start))) return await readFile(file, bytes, dump);
   // A pipe has no size.
   const reopen = path !== undefined && size ? () => file.open() : undefined;
