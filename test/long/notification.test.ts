@@ -23,7 +23,7 @@ beforeAll(async () => {
   monitoring = await installStack(node());
   webhook = await startWebhook(node());
 });
-afterAll(() => webhook[Symbol.asyncDispose]());
+afterAll(() => webhook?.[Symbol.asyncDispose]());
 
 function inRelease(...args: readonly string[]): Promise<string> {
   return helm(...args, "-n", "stalewatch", `--kubeconfig=${node().kubeconfig()}`);

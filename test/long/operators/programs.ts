@@ -16,8 +16,10 @@ export async function pushProgram(
   path: string,
   ...others: readonly string[]
 ): Promise<void> {
-  // A static program has none.
-  const libraries = (await run("ldd", requireTool(tool)).catch(() => "")).match(/\/\S+/g) ?? [];
+  // ldd does not name the loader of a program that needs no library.
+  const libraries = new Set(
+    `${await run("ldd", "/bin/sh")}${await run("ldd", requireTool(tool)).catch(() => "")}`.match(/\/\S+/g),
+  );
   const fill = (folder: string): void => {
     cpSync(realpathSync(requireTool(tool)), join(folder, path));
     for (const file of [...libraries, ...others]) cpSync(realpathSync(file), join(folder, file), { recursive: true });
