@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { gzipSync } from "node:zlib";
+import { constants, gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { main } from "../../../src/cli/index.ts";
 import type { ReplayAnswer } from "../../../src/monitor/answers/index.ts";
@@ -51,11 +51,21 @@ describe.each([
     for (const input of [recording, ...archives]) expect(await run([...command, "-"], input)).toEqual(expected);
   });
 
-  it("names the damage of a recording, and of the archive around it", async () => {
-    for (const whole of [gzipSync(recording), gzipSync(await tar(files))]) {
-      const { out, err } = await run([...command, "-"], whole.subarray(0, -4));
-      expect(out).toMatch(row);
-      expect(err).toMatch(/^(?:warning|error): .*unexpected end of file/m);
+  it("names the damage of the archive around a recording", async () => {
+    const { out, err } = await run([...command, "-"], gzipSync(await tar(files)).subarray(0, -4));
+    expect(out).toMatch(row);
+    expect(err).toMatch(/^(?:warning|error): .*unexpected end of file/m);
+  });
+
+  it("reads what a killed recorder has left, with a note", async () => {
+    const whole = textOf([listed(0, objects), event(20, "MODIFIED", job)]);
+    const cut = `${whole}{"at":"${after(21)}","type":"MODI`;
+    const flushed = [whole, cut].map((text) => gzipSync(text, { finishFlush: constants.Z_SYNC_FLUSH }));
+    for (const left of [cut, ...flushed, gzipSync(recording).subarray(0, -4)]) {
+      const { code, out, err } = await run([...command, "-"], left);
+      expect([code, out]).toEqual([0, expect.stringMatching(row)]);
+      expect(err).toMatch(/^note: .* is truncated/m);
+      expect(err).not.toContain("warning");
     }
   });
 
@@ -89,6 +99,11 @@ describe("the Jobs in a recording", () => {
       err: expect.stringContaining("lacks namespace other"),
     });
     expect((await jobs("-f", fileOf(textOf([end(1)])))).code).toBe(1);
+  });
+
+  it("give no all-clear if it ends within a list", async () => {
+    const { code, err } = await jobs("-f", fileOf(textOf([...healthy, listed(0, [cronJob])]).slice(0, -20)));
+    expect([code, err]).toEqual([1, expect.stringContaining("ends within a list")]);
   });
 
   it("make the answer for a dump next to it incomplete", async () => {

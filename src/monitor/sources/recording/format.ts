@@ -2,17 +2,29 @@ import { once } from "node:events";
 import { open } from "node:fs/promises";
 import type { Writable } from "node:stream";
 import { finished, pipeline } from "node:stream/promises";
-import { createGzip } from "node:zlib";
-import { type Clock, fileProblem, isRecord, type Json, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
+import { constants, createGzip, type Gzip } from "node:zlib";
+import {
+  type Clock,
+  fileProblem,
+  isRecord,
+  type Json,
+  oneLine,
+  parseJson,
+  StalewatchError,
+  type Timer,
+} from "../../../runtime/base/index.ts";
 import type { Recording } from "../dump/format.ts";
 import { type DigestLine, parseDigestLine } from "./digest-lines.ts";
-import { type Line, linesOf } from "./lines.ts";
+import { isEarlyEnd, type Line, linesOf } from "./lines.ts";
 
 /**
  * Increases only if an earlier Stalewatch would misread the recording: new fields and types do not need it. Version 1 has `unreadable` for
  * `undecodable`. A recording without `formatVersion` has version 1 or 2.
  */
 const FORMAT_VERSION = 2;
+
+/** Leaves a busy process time to have each line in the file after five seconds. A flush costs about 50 bytes. */
+const FLUSH_AFTER_MS = 2_000;
 
 /**
  * A line of a recording (docs/files.md). Times are wall time in milliseconds here, and RFC 3339 with milliseconds in the file. `sentAt` is the
@@ -53,21 +65,25 @@ export interface RecordedSample {
 
 /**
  * Writes lines in the order of the calls, each with its time, and the first with the format version. Compresses them if the name of the
- * file ends with .gz.
+ * file ends with .gz. A process that is killed loses only the lines of its last seconds.
  */
 export class RecordingFile {
   readonly #path: string;
   readonly #clock: Clock;
   readonly #out: Writable;
+  readonly #gzip: Gzip | undefined;
   readonly #closed: Promise<void>;
   #lastAt = 0;
   #isEmpty = true;
   #drained: Promise<void> | undefined;
+  /** Set while gzip may hold back lines. */
+  #flushTimer: Timer | undefined;
 
   private constructor(path: string, clock: Clock, file: Writable) {
     this.#path = path;
     this.#clock = clock;
     const gzip = path.endsWith(".gz") ? createGzip() : undefined;
+    this.#gzip = gzip;
     this.#out = gzip ?? file;
     this.#closed = gzip ? pipeline(gzip, file) : finished(file);
     this.#closed.catch(() => {}); // thrown by the next call
@@ -101,7 +117,11 @@ export class RecordingFile {
 
   /** Resolves when the file is complete. */
   async close(): Promise<void> {
-    await this.write("END");
+    try {
+      await this.write("END");
+    } finally {
+      this.#flushTimer?.cancel();
+    }
     this.#out.end();
     await this.#checked(this.#closed);
   }
@@ -118,11 +138,21 @@ export class RecordingFile {
   async #write(texts: readonly string[]): Promise<void> {
     let hasRoom = true;
     for (const text of texts) hasRoom = this.#out.write(text) && hasRoom;
+    this.#flushSoon();
     if (hasRoom) return;
     this.#drained ??= this.#checked(Promise.race([once(this.#out, "drain"), this.#closed])).finally(() => {
       this.#drained = undefined;
     });
     await this.#drained;
+  }
+
+  #flushSoon(): void {
+    const gzip = this.#gzip;
+    if (!gzip) return;
+    this.#flushTimer ??= this.#clock.setTimer(() => {
+      this.#flushTimer = undefined;
+      gzip.flush(constants.Z_SYNC_FLUSH);
+    }, FLUSH_AFTER_MS);
   }
 
   async #checked(done: Promise<unknown>): Promise<void> {
@@ -150,7 +180,7 @@ const IGNORED: Gaps = { addFile: () => {}, addRemark: () => {} };
 /**
  * Yields the lines of a recording in order of time. Skips what is beyond a limit, and the types of lines that later versions may write.
  * Throws `BAD_RECORDING` with the number of an invalid line, or `RECORDING_TOO_NEW` at a line with a newer format version, after all lines
- * before it.
+ * before it. A file may end anywhere after its first line, as that of a killed recorder does.
  */
 export async function* readRecording(
   { name, bytes }: Recording,
@@ -162,6 +192,8 @@ export async function* readRecording(
   let lastAt = Number.NEGATIVE_INFINITY;
   let lastType: string | undefined;
   let skipped: string | undefined;
+  /** If the file is truncated, what it has of its last line. */
+  let cut: string | undefined;
   const skip = (message: string): void => {
     skipped ??= message;
     gaps.addFile(message);
@@ -170,12 +202,15 @@ export async function* readRecording(
     for await (const next of linesOf(bytes)) {
       line += 1;
       isReading = false;
+      if (lastType !== undefined && isCutLine(next)) {
+        cut = next.text;
+        continue;
+      }
       const json = jsonOf(next, `${name} line ${line}`, skip);
       if (json) {
         checkVersion(json, name);
-        const at = timeIn(json);
+        const at = timeIn(json, lastAt);
         const read = parseLine(json, at, line);
-        if (at < lastAt) throw new Error("it is older than the previous line");
         lastAt = at;
         lastType = read?.type ?? lastType;
         if (read) yield read;
@@ -184,19 +219,44 @@ export async function* readRecording(
       isReading = true;
     }
   } catch (error) {
-    if (error instanceof StalewatchError) throw error;
-    throw unreadable(
-      `${name} line ${isReading ? line + 1 : line}`,
-      error,
-      lastAt === Number.NEGATIVE_INFINITY && !isReading,
-    );
+    if (lastType === undefined || !isEarlyEnd(error)) {
+      throw unreadable(error, { name, line, isReading, lastAt });
+    }
+    cut ??= "";
   }
-  if (lastType === undefined) {
-    if (skipped !== undefined) throw new StalewatchError("BAD_RECORDING", skipped);
-  } else if (lastType !== "END") gaps.addRemark(describeOpenEnd(name, lastAt));
+  if (lastType !== undefined) reportEnd({ name, lastType, lastAt, cut }, gaps);
+  else if (skipped !== undefined) throw new StalewatchError("BAD_RECORDING", skipped);
 }
 
-function unreadable(where: string, cause: unknown, mayBeDump: boolean): StalewatchError {
+interface Ending {
+  readonly name: string;
+  readonly lastType: string;
+  readonly lastAt: number;
+  readonly cut: string | undefined;
+}
+
+const LIST_START = /^\{"at":"[^"]*","type":"(?:LISTED|DIGESTS)"/;
+
+function reportEnd({ name, lastType, lastAt, cut }: Ending, gaps: Gaps): void {
+  // The recording may have no other list of this type.
+  if (LIST_START.test(cut ?? "")) gaps.addFile(`${name} ends within a list, whose objects are skipped`);
+  if (lastType !== "END") gaps.addRemark(describeOpenEnd(name, lastAt));
+  else if (cut !== undefined) gaps.addRemark(`${name} is truncated after its END line`);
+}
+
+function isCutLine({ text, isOpen }: Line): boolean {
+  return isOpen === true && text.startsWith("{") && parseJson(text) === undefined;
+}
+
+interface Progress extends Pick<Ending, "name" | "lastAt"> {
+  readonly line: number;
+  readonly isReading: boolean;
+}
+
+function unreadable(cause: unknown, { name, line, isReading, lastAt }: Progress): StalewatchError {
+  if (cause instanceof StalewatchError) return cause;
+  const where = `${name} line ${isReading ? line + 1 : line}`;
+  const mayBeDump = lastAt === Number.NEGATIVE_INFINITY && !isReading;
   const remedy = mayBeDump ? "use stalewatch jobs -f for files with objects" : "";
   return new StalewatchError("BAD_RECORDING", `cannot read ${where}: ${fileProblem(cause)}`, remedy, { cause });
 }
@@ -276,9 +336,10 @@ function textIn(json: Json, key: string): string {
   return text;
 }
 
-function timeIn(json: Json): number {
+function timeIn(json: Json, lastAt: number): number {
   const at = Date.parse(textIn(json, "at"));
   if (Number.isNaN(at)) throw new Error('"at" is not a time');
+  if (at < lastAt) throw new Error("it is older than the previous line");
   return at;
 }
 

@@ -17,9 +17,16 @@ export interface Line {
   readonly text: string;
   /** What is beyond a limit. Continues "it has". */
   readonly excess?: string | undefined;
+  /** The file ends before its "\n". */
+  readonly isOpen?: boolean;
 }
 
-/** Yields the lines of a recording. What surrounds a paste becomes empty lines. */
+/** Whether the error says that a gzip stream lacks its end. */
+export function isEarlyEnd(error: unknown): boolean {
+  return error instanceof Error && "code" in error && error.code === "Z_BUF_ERROR";
+}
+
+/** Yields the lines of a recording. What surrounds a paste becomes empty lines. Throws at an early end, after the last part of a line. */
 export async function* linesOf(bytes: Bytes): AsyncGenerator<Line, void, void> {
   const paste = new PasteFilter();
   /** The start of a long line. As bytes it is outside of the heap, so that a small heap suffices to refuse it. */
@@ -33,18 +40,24 @@ export async function* linesOf(bytes: Bytes): AsyncGenerator<Line, void, void> {
     [start, size] = [[], 0];
     return { text: text && (paste.clean(text) ?? ""), excess };
   };
-  for await (const pieces of textPieces((await decompressed(bytes)).bytes)) {
-    for (const piece of pieces) {
-      const isLast = piece.endsWith("\n");
-      if (size > 0 || !isLast) {
-        size += Buffer.byteLength(piece);
-        if (size > MAX_LINE_BYTES) start = [];
-        else start.push(Buffer.from(piece));
+  const keep = (piece: string): void => {
+    size += Buffer.byteLength(piece);
+    if (size > MAX_LINE_BYTES) start = [];
+    else start.push(Buffer.from(piece));
+  };
+  try {
+    for await (const pieces of textPieces((await decompressed(bytes)).bytes)) {
+      for (const piece of pieces) {
+        const isLast = piece.endsWith("\n");
+        if (size > 0 || !isLast) keep(piece);
+        if (isLast) yield lineWith(piece);
       }
-      if (isLast) yield lineWith(piece);
     }
+  } catch (error) {
+    if (size > 0 && isEarlyEnd(error)) yield { ...lineWith(""), isOpen: true };
+    throw error;
   }
-  if (size > 0) yield lineWith("");
+  if (size > 0) yield { ...lineWith(""), isOpen: true };
 }
 
 interface Size {
