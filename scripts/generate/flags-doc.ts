@@ -38,8 +38,11 @@ You can also set most flags with the variable in their row. A command with \`--c
 without the leading dashes. The command line overrides variables, and variables override the file. Separate several values with commas, or use a list
 in the file. As in kubectl, a flag may come before the command, and \`-n=shop\`, \`-nshop\` and \`-Aw\` work.
 
-A duration has units from \`ms\` to \`d\`, such as \`90s\` or \`2d3h\`. A time needs a zone, such as \`2026-06-01T11:00Z\`, \`2026-06-01 11:00:00 UTC\` or
+A duration has units from \`ms\` to \`w\`, also as words or capitals, such as \`90s\`, \`2d3h\`, \`24H\` or \`1 day\`. \`5M\` is refused, because it may mean months.
+A time needs a zone, such as \`2026-06-01T11:00Z\`, \`2026-06-01 11:00:00 UTC\` or
 \`2026-06-01 13:00:00+0200\`. Settings files and annotations accept the same forms. A silence may also end on a date, which means the start of that day in UTC.
+
+Curly quotes around a value count as quotes, and a no-break space next to it as a space. A settings file cannot be indented with tabs.
 
 ${entries.map((entry) => commandSection(entry, rows, topics)).join("\n")}
 ${[...topics].map(([topic, inTopic]) => `## ${topic}\n\n${sharedTable(inTopic)}`).join("\n")}

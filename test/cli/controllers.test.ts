@@ -158,7 +158,7 @@ describe("stalewatch controllers of a cluster", () => {
     ["group: example.com, resource: widgets, acknowledges: state.seen", '"state.seen" is not a path'],
     ["resource: secrets", "Stalewatch never reads Secrets"],
     ['resource: "*"', "and thus Secrets"],
-    ["group: example.com, resource: widgets, schedule: {every: 5 days, last: status.at}", '"5 days" is not a'],
+    ["group: example.com, resource: widgets, schedule: {every: 5 moons, last: status.at}", '"5 moons" is not a'],
   ])("rejects the profile %s", async (profile, problem) => {
     const { code, out, err } = await withProfile(profile);
     expect({ code, out }).toEqual({ code: 2, out: "" });

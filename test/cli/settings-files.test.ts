@@ -32,6 +32,9 @@ describe("a settings file", () => {
   it.each<readonly [string, (text: string) => string | Uint8Array]>([
     ...FILE_FORMS,
     ["separators around it", (text) => `---\n# A comment\n---\n${text}---\n`],
+    ["no-break spaces", (text) => text.replaceAll(" ", "\u00a0").replaceAll("\n", "\u00a0\n")],
+    ["curly quotes", (text) => text.replaceAll(/: '?([^'\n]+)'?$/gm, ": “$1”")],
+    ["tabs around values", (text) => text.replaceAll(/: (.*)/g, ":\t$1\t")],
   ])("means the same with %s", async (_, convert) => {
     for (const flag of FLAGS) {
       const clean = await read(flag, FILES[flag]);
@@ -39,6 +42,26 @@ describe("a settings file", () => {
       expect(clean).not.toEqual(await read(flag, ""));
       expect(await read(flag, convert(FILES[flag])), flag).toEqual(clean);
     }
+  });
+
+  it("may have commas and comments next to curly quotes", async () => {
+    const { settings } = await read("config", "namespace: [“a”, ‘b’] # “c”\ncontext: “it's: a, b” # d");
+    expect(settings).toMatchObject({ namespaces: ["a", "b"], context: "it's: a, b" });
+  });
+
+  it.each([
+    ['"“a”:\u00a0b"', "“a”:\u00a0b"],
+    ["|-\n  “a”:\u00a0b", "“a”:\u00a0b"],
+    ["a\u00a0b, “c”, d", "a\u00a0b, “c”, d"],
+    ["“a”, b", "“a”, b"],
+    ["a:\u00a0b", "a:\u00a0b"],
+  ])("keeps the typography in the text %j", async (value, context) => {
+    expect((await read("config", `context: ${value}`)).settings).toMatchObject({ context });
+  });
+
+  it.each(FLAGS)("for --%s names a tab that indents", async (flag) => {
+    const text = FILES[flag].replace("\n  ", "\n\t");
+    await expect(read(flag, text)).rejects.toThrow("line 2 is indented with a tab: use spaces");
   });
 
   it("loses no document", async () => {
@@ -107,4 +130,15 @@ it.each([
   const paths = names.map((name) => join(folder, name));
   const { files } = await readSettings(fileFlags, { options: { filename: [paths.join(",")] }, env: {} });
   expect(files).toEqual(paths);
+});
+
+it("takes flags and variables as they are copied from a document", async () => {
+  const options = { namespace: ["“shop”,\u00a0‘batch’"], syncPeriod: "“1\u00a0Day”", traceNoop: "True" };
+  const settings = await readSettings<RunSettings>(runFlags, { options, env: { STALEWATCH_CONTEXT: "demo\u00a0" } });
+  expect(settings).toMatchObject({
+    namespaces: ["shop", "batch"],
+    syncPeriodMs: 86_400_000,
+    traceNoop: true,
+    context: "demo",
+  });
 });

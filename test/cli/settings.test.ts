@@ -85,7 +85,7 @@ describe("a setting", () => {
 
 describe("an invalid setting", () => {
   it.each([
-    [["--sync-period", "10 minutes"], 'invalid --sync-period "10 minutes": write it as "30s", "10m" or "1h30m"'],
+    [["--sync-period", "10 moments"], 'invalid --sync-period "10 moments": write it as "30s", "10m" or "1h30m"'],
     [["--sync-period", "-1m"], 'invalid --sync-period "-1m": use a duration above 0'],
     [["--concurrency", "0"], 'invalid --concurrency "0": use an integer from 1 to 1000'],
     [["--concurrency", "two"], 'invalid --concurrency "two": use an integer from 1 to 1000'],

@@ -1,6 +1,6 @@
 import { messageOf, omitUndefined, StalewatchError } from "../../runtime/base/index.ts";
 import { checkProfile, frameworks, type Profile } from "../../monitor/profiles/index.ts";
-import { checkPattern, parseInterval, parsePath, parseTest } from "../../monitor/language/index.ts";
+import { checkPattern, type OnDoubt, parseInterval, parsePath, parseTest } from "../../monitor/language/index.ts";
 import { UsageError } from "../errors.ts";
 import type { Flag } from "./definition.ts";
 import { splitPaths } from "./lists.ts";
@@ -60,6 +60,7 @@ const KEYS = ["group", "resource", "namespaced", "like", ...TEXTS, ...LISTS, ...
 const SCHEDULE_KEYS = ["name", "every", "last", "due", "unless", "provesWatch"];
 
 const FIELDS = {
+  fieldSelector: checkFieldSelector,
   controllerFrom: parsePath,
   acknowledges: parsePath,
   handledSpec: parsePath,
@@ -78,6 +79,10 @@ const FIELDS = {
   workload: checkPattern,
 };
 const SCHEDULE_FIELDS = { every: parseInterval, last: parsePath, due: parsePath, unless: parseTest };
+
+function checkFieldSelector(selector: string, onDoubt: OnDoubt): void {
+  if (/["'“”‘’]/.test(selector)) onDoubt("remove the quotes around its values");
+}
 
 function profileOf(entry: Entry): Profile {
   const own = Object.fromEntries([

@@ -118,7 +118,7 @@ export const duration: ValueType<number> = {
 
 /** Milliseconds, or 0. */
 export const durationOrZero: ValueType<number> = {
-  parse: (value) => (/^0[a-z]*$/.test(value) ? 0 : duration.parse(value)),
+  parse: (value) => (/^0\s*[a-z]*$/i.test(value) ? 0 : duration.parse(value)),
   format: (ms) => (ms === 0 ? "0" : formatDuration(ms)),
 };
 
@@ -142,7 +142,8 @@ function range(min: number, max: number, what: string, isValid: (value: number) 
 export function oneOf<const V extends readonly string[]>(...values: V): ValueType<V[number]> {
   return {
     parse: (value) =>
-      values.find((other) => other === value) ?? fail(`use ${values.slice(0, -1).join(", ")} or ${values.at(-1)}`),
+      values.find((other) => other.toLowerCase() === value.toLowerCase()) ??
+      fail(`use ${values.slice(0, -1).join(", ")} or ${values.at(-1)}`),
   };
 }
 

@@ -21,6 +21,8 @@ export function warnAboutType(
   for (const [key, valid, remedy] of NAMES) {
     const name = entry.text(key);
     const isPattern = hasPatterns && (key === "group" || (key === "resource" && name === "*"));
+    // A profile finds its kind in any case.
+    if (hasPatterns && key === "kind" && /^[a-z][-a-z\d]*$/i.test(name ?? "")) continue;
     if (name === undefined || valid.test(isPattern ? name.replaceAll("*", "a") : name)) continue;
     warn(`${entry.where}: ${key} "${name}" probably matches nothing: use ${remedy}`);
   }

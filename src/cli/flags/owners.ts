@@ -6,7 +6,7 @@ import {
   type OwnerRules,
   type OwnerSchedule,
 } from "../../monitor/objects/index.ts";
-import { checkPattern, parseInterval, parsePath, parseTest } from "../../monitor/language/index.ts";
+import { checkName, checkPattern, parseInterval, parsePath, parseTest } from "../../monitor/language/index.ts";
 import { isSecret, NEVER_READS_SECRETS } from "../../runtime/kube/index.ts";
 import type { Flag, ParseContext } from "./definition.ts";
 import { splitPaths } from "./lists.ts";
@@ -60,6 +60,7 @@ function readRules(path: string, { flag, warn }: ParseContext): readonly OwnerRu
     }
     const rules = rulesOf(entry);
     warnAboutFields(entry, warn, { phase: parsePath, activeJob: parsePath, finalizers: checkPattern });
+    warnAboutFields(entry, warn, { ready: checkName, agreeing: checkName, working: checkName });
     for (const schedule of entry.entries("schedules", SCHEDULE_KEYS)) {
       warnAboutFields(schedule, warn, { every: parseInterval, last: parsePath, enabledBy: parseTest });
     }

@@ -1,4 +1,5 @@
-import { isRecord } from "../../runtime/base/index.ts";
+import { existsSync } from "node:fs";
+import { bareValue, isRecord } from "../../runtime/base/index.ts";
 import type { Alias } from "./aliases.ts";
 import { attributeOf, type Flag, type Flags, type FlagTable, nameOf, parseFlag, type Remarks } from "./definition.ts";
 
@@ -69,12 +70,18 @@ function userValue(flag: Flag<unknown>, { options, env }: Sources): UserValue | 
   if (flag.only === "file") return undefined;
   const name = nameOf(flag);
   const option = flag.withoutFlag ? undefined : options[attributeOf(name)];
-  if (option !== undefined) return { flag, source: "flag", texts: [option].flat().map(String), where: `--${name}` };
+  if (option !== undefined)
+    return { flag, source: "flag", texts: [option].flat().map(String).map(asMeant), where: `--${name}` };
   const variable = variableOf(flag);
   const text = variable === undefined ? undefined : env[variable];
   return text === undefined || text === ""
     ? undefined
-    : { flag, source: "variable", texts: [text], where: variable ?? "" };
+    : { flag, source: "variable", texts: [asMeant(text)], where: variable ?? "" };
+}
+
+/** A shell passes on the curly quotes and no-break spaces of a command that was copied from a document. */
+function asMeant(text: string): string {
+  return /[^ -~\r\n]/.test(text) && !existsSync(text) ? bareValue(text) : text;
 }
 
 /** `--sync-period` is STALEWATCH_SYNC_PERIOD. */
@@ -84,7 +91,7 @@ export function variableOf(flag: Flag<unknown>): string | undefined {
 
 function splitLists({ repeatable, only, split }: Flag<unknown>, { texts, isMap }: UserValue): readonly string[] {
   if (!repeatable || only === "file" || isMap) return texts;
-  return texts.flatMap((text) => split?.(text) ?? text.split(",").map((each) => each.trim())).filter(Boolean);
+  return texts.flatMap((text) => split?.(text) ?? text.split(",").map(bareValue)).filter(Boolean);
 }
 
 async function readConfigFile(

@@ -75,7 +75,7 @@ function checkOf(entry: Entry, onDeprecated: OnDeprecated): string {
 }
 
 function parseAge(text: string): number {
-  if (text === "never") return Number.POSITIVE_INFINITY;
+  if (text.toLowerCase() === "never") return Number.POSITIVE_INFINITY;
   const ms = parseDuration(text);
   if (ms < 0) throw new Error("use an age of 0 or more");
   return ms;

@@ -1,4 +1,14 @@
-import { type Alias, type Document, isScalar, isSeq, LineCounter, type Node, parseAllDocuments, visit } from "yaml";
+import {
+  type Alias,
+  type Document,
+  isScalar,
+  isSeq,
+  LineCounter,
+  type Node,
+  parseAllDocuments,
+  visit,
+  type YAMLError,
+} from "yaml";
 import {
   fileProblem,
   isRecord,
@@ -11,6 +21,7 @@ import {
   yamlProblem,
 } from "../../runtime/base/index.ts";
 import { unknownName, UsageError } from "../errors.ts";
+import { withPlainTypography } from "./typography.ts";
 
 /** Much more than any configuration needs. The parser uses a kilobyte for each level of nesting. */
 const MAX_LENGTH = 128 * 1_024;
@@ -67,16 +78,14 @@ interface ParsedDocument {
 
 /** Returns the documents that are not empty. */
 function parse(path: string, flag: string): readonly ParsedDocument[] {
-  const lineCounter = new LineCounter();
-  // Warnings would go to standard error and quote the file.
-  const documents = parseAllDocuments(read(path, flag), { lineCounter, prettyErrors: false, logLevel: "error" });
+  const text = read(path, flag);
+  const { documents, lineCounter, problem } = parseAsMeant(text);
   const lineAt = (offset = 0): number => lineCounter.linePos(offset).line;
   const lineOf = (node: Node | undefined): number => lineAt(node?.range?.[0]);
   const invalid = (line: number, error: unknown): UsageError => {
     return new UsageError(`${oneLine(path)} line ${line} is not valid YAML: ${yamlProblem(error)}`);
   };
-  const [problem] = "empty" in documents ? documents.errors : documents.flatMap(({ errors }) => errors);
-  if (problem) throw invalid(lineAt(problem.pos[0]), problem);
+  if (problem) throw tabError(path, text, lineAt(problem.pos[0])) ?? invalid(lineAt(problem.pos[0]), problem);
   return documents.flatMap((document) => {
     const { contents } = document;
     if (contents === null || (isScalar(contents) && contents.value === null)) return [];
@@ -91,6 +100,41 @@ function parse(path: string, flag: string): readonly ParsedDocument[] {
       throw invalid(lineOf(aliases.find((alias) => !alias.resolve(document)) ?? aliases[0]), error);
     }
   });
+}
+
+interface Stream {
+  readonly documents: readonly Document.Parsed[];
+  readonly lineCounter: LineCounter;
+  readonly problem: YAMLError | undefined;
+}
+
+/** If only the text as it is written is valid, its curly quotes and no-break spaces are part of a sentence. */
+function parseAsMeant(text: string): Stream {
+  const plain = withPlainTypography(text);
+  const meant = parseStream(plain);
+  if (!meant.problem || plain === text) return meant;
+  const written = parseStream(text);
+  return written.problem ? meant : written;
+}
+
+function parseStream(text: string): Stream {
+  const lineCounter = new LineCounter();
+  // Warnings would go to standard error and quote the file.
+  const documents = parseAllDocuments(text, { lineCounter, prettyErrors: false, logLevel: "error" });
+  const [problem] = "empty" in documents ? documents.errors : documents.flatMap(({ errors }) => errors);
+  return { documents, lineCounter, problem };
+}
+
+/** The width of a tab is unknown. The parser may take its line as the rest of a value, and complain about the line before. */
+function tabError(path: string, text: string, line: number): UsageError | undefined {
+  const lines = text.split("\n").slice(line - 1);
+  const next = lines.findIndex((each, index) => index > 0 && each.trim() !== "");
+  const offset = [0, next].find((index) => /^[ -]*\t\s*[^\s#]/.test(lines[index] ?? ""));
+  if (offset === undefined) return undefined;
+  return new UsageError(
+    `${oneLine(path)} line ${line + offset} is indented with a tab`,
+    "use spaces, as YAML requires",
+  );
 }
 
 function read(path: string, flag: string): string {

@@ -2,7 +2,7 @@
 // Start with paths.ts.
 export { MAX_DEPTH, shallow } from "./nesting.ts";
 export { fieldOf, literalPath, parsePath, parseTest, type Path, type Test } from "./paths.ts";
-export { checkPattern, matcherOf, type OnDoubt } from "./patterns.ts";
+export { checkName, checkPattern, matcherOf, type OnDoubt } from "./patterns.ts";
 export {
   type Interval,
   invalidInterval,

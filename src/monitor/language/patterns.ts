@@ -21,3 +21,8 @@ export function matcherOf(pattern: string): (text: string) => boolean {
 export function checkPattern(pattern: string, onDoubt: OnDoubt): void {
   if (/[^\w./*-]|(?:^|[/-])\.\*/.test(pattern)) onDoubt("use one name, in which only * is special");
 }
+
+/** For a text that is compared as it is, such as the type of a condition. */
+export function checkName(name: string, onDoubt: OnDoubt): void {
+  if (/[,|"'“”‘’]/.test(name)) onDoubt("use one name for each item of the list, such as [One, Two]");
+}

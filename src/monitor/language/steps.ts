@@ -1,4 +1,4 @@
-import { isRecord } from "../../runtime/base/index.ts";
+import { inCurlyQuotes, isRecord } from "../../runtime/base/index.ts";
 import { matcherOf, type OnDoubt } from "./patterns.ts";
 
 /** One part of a path. */
@@ -27,7 +27,7 @@ export function bracketStep(text: string, onDoubt: OnDoubt): Step {
     const name = unquoted(field) ?? field;
     return filterStep(name, operator === undefined ? isSet : comparison(name, operator, wanted, onDoubt));
   }
-  if (/[=!<>~&|?,"'^$]|^[-\d]*:[-\d:]*$/.test(selector)) onDoubt(USE_BRACKETS);
+  if (/[=!<>~&|?,"'“”‘’^$]|^[-\d]*:[-\d:]*$/.test(selector)) onDoubt(USE_BRACKETS);
   return keyStep(selector.replaceAll("\\.", "."));
 }
 
@@ -77,9 +77,9 @@ export function comparison(
 ): (value: unknown) => boolean {
   const quoted = unquoted(text.trim());
   const wanted = quoted ?? text.trim();
-  if (quoted === undefined && /^[~<>=]|^null$|["'*|]|&&|[,\s]\S+=/.test(wanted)) {
+  if (quoted === undefined && /^[~<>=]|^null$|["'“”‘’*|,;]|&&|\s(?:or\s|\S+=)/i.test(wanted)) {
     onDoubt("compare with one value, and put it in quotes if it is meant literally");
-  }
+  } else if (/[\t\u00a0]/.test(wanted)) onDoubt("replace the tab or no-break space in the value with a space");
   // Booleans are true, and the status of a condition is True.
   const truth = /^(?:true|false)$/i.test(wanted) ? wanted.toLowerCase() : undefined;
   const equals = (value: unknown): boolean => {
@@ -107,5 +107,5 @@ function isPresent(value: unknown): boolean {
 
 function unquoted(text: string): string | undefined {
   const [, double, single] = QUOTED.exec(text) ?? [];
-  return double ?? single;
+  return double ?? single ?? inCurlyQuotes(text);
 }

@@ -36,7 +36,7 @@ export function profileFor(
     if (!matcherOf(group)(type.group) || (type.group === "" && type.kind === "Secret")) return false;
     if (resource === "*") return true;
     if (type.resource !== undefined) return resource === type.resource;
-    return kind === undefined ? isPluralOf(type.kind, resource) : kind === type.kind;
+    return kind === undefined ? isPluralOf(type.kind, resource) : kind.toLowerCase() === type.kind.toLowerCase();
   });
 }
 

@@ -1,19 +1,24 @@
 import { StalewatchError } from "./errors.ts";
 
-const UNITS: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1_000,
-  m: 60_000,
-  min: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
+const SPELLINGS: readonly (readonly [ms: number, spellings: string])[] = [
+  [1, "ms msec msecs millisecond milliseconds"],
+  [1_000, "s sec secs second seconds"],
+  [60_000, "m min mins minute minutes"],
+  [3_600_000, "h hr hrs hour hours"],
+  [86_400_000, "d day days"],
+  [604_800_000, "w week weeks"],
+];
+const UNITS: ReadonlyMap<string, number> = new Map(
+  SPELLINGS.flatMap(([ms, spellings]) => spellings.split(" ").map((unit) => [unit, ms])),
+);
 
-const PART = /(\d+(?:\.\d+)?)\s?(ms|min|s|m|h|d)\s?/gy;
+const PART = /(\d+(?:\.\d+)?)\s*([a-z]+)(?:,?\s*(?:and\s+)?(?=\d))?/giy;
 const GO_PART = /(\d+(?:\.\d+)?)(ms|s|m|h)/gy;
 
-/** Parses a duration such as "300ms", "1h30m", "2d3h", "3 h 5 min" or "0". Returns milliseconds. Throws `BAD_DURATION`. */
+/** Parses a duration such as "300ms", "1h30m", "2d3h", "3 h 5 min", "24H", "1 day" or "0". Returns milliseconds. Throws `BAD_DURATION`. */
 export function parseDuration(text: string): number {
+  // Without hours or seconds next to it, a capital M may mean months.
+  if (/M(?![a-zA-Z])/.test(text) && !/\d\s*[hs]/i.test(text)) throw invalid(text);
   return sumOf(text, PART);
 }
 
@@ -28,13 +33,15 @@ function sumOf(text: string, part: RegExp): number {
   if (unsigned === "0") return 0;
   let [total, length] = [0, 0];
   for (const [whole, amount, unit = ""] of unsigned.matchAll(part)) {
-    total += Number(amount) * (UNITS[unit] ?? Number.NaN);
+    total += Number(amount) * (UNITS.get(unit.toLowerCase()) ?? Number.NaN);
     length += whole.length;
   }
-  if (length === 0 || length < unsigned.length || !Number.isFinite(total)) {
-    throw new StalewatchError("BAD_DURATION", `"${text}" is not a duration`, 'write it as "30s", "10m" or "1h30m"');
-  }
+  if (length === 0 || length < unsigned.length || !Number.isFinite(total)) throw invalid(text);
   return trimmed.startsWith("-") ? -total : total;
+}
+
+function invalid(text: string): StalewatchError {
+  return new StalewatchError("BAD_DURATION", `"${text}" is not a duration`, 'write it as "30s", "10m" or "1h30m"');
 }
 
 /** Formats milliseconds with at most two units: "350ms", "1.5s", "12m5s", "2d4h". */

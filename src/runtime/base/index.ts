@@ -59,7 +59,7 @@ export {
   type SpanOptions,
   type Tracer,
 } from "./telemetry.ts";
-export { compareText, pluralize, similarName } from "./text.ts";
+export { bareValue, compareText, CURLY_QUOTED, inCurlyQuotes, pluralize, similarName } from "./text.ts";
 export { parseTime } from "./time.ts";
 export { TokenBucket } from "./token-bucket.ts";
 export type { ExchangeRequest, ExchangeResponse, Transport } from "./transport.ts";

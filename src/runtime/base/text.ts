@@ -31,3 +31,19 @@ function typosBetween(from: string, to: string): number {
   }
   return typos.at(-1) ?? 0;
 }
+
+/** The source of a pattern for text in the quotes that word processors and chats put in place of straight ones. Captures the text. */
+export const CURLY_QUOTED: string = String.raw`[“”„‘’‚«]([^\n]*?)[“”‘’»]`;
+
+const WHOLLY_QUOTED = new RegExp(`^${CURLY_QUOTED}$`);
+
+/** Returns undefined unless one pair of curly quotes encloses the whole text. */
+export function inCurlyQuotes(text: string): string | undefined {
+  const quoted = WHOLLY_QUOTED.exec(text)?.[1];
+  return quoted === undefined || /[“”„‘«»]/.test(quoted) ? undefined : quoted;
+}
+
+/** Removes what a document or a chat leaves around a value: curly quotes, and white space of any kind. */
+export function bareValue(text: string): string {
+  return (inCurlyQuotes(text.trim()) ?? text).trim();
+}

@@ -16,7 +16,8 @@ const TIME = new RegExp(`^${DATE}(?:[T ]${CLOCK}(?: ?(?:${ZONE}))?)?$`, "i");
  * "impossible" for a time that has the right form but does not exist, such as on June 31, and undefined for any other text.
  */
 export function parseTime(text: string): ParsedTime | "impossible" | undefined {
-  const [, date, day, clock, seconds = ":00", fraction = "", utc, hours, minutes = "00"] = TIME.exec(text.trim()) ?? [];
+  const [, date, day, clock, seconds = ":00", fraction = "", utc, hours, minutes = "00"] =
+    TIME.exec(text.trim().replaceAll(/\s+/g, " ")) ?? [];
   if (date === undefined) return undefined;
   const zone = hours === undefined ? "Z" : `${hours}:${minutes}`;
   const ms = Date.parse(`${date}T${clock ?? "00:00"}${seconds}${fraction.slice(0, 4)}${zone}`);

@@ -45,6 +45,10 @@ describe("a test", () => {
     ['{.spec.hold}="%"', "true", "false"],
     ["! $.spec.%", "held", "hold"],
     ["spec.modes=%", "b", "c"],
+    ["spec.modes=“%”", "b", "c"],
+    ["spec.modes\u00a0=\t‘%’", "b", "c"],
+    ["status.conditions[type=„%“]", "Ready", "Synced"],
+    ["metadata.annotations[“example.com/%”]", "hold", "held"],
     ["spec.config.job=%", "j2", "j1"],
     ['status.conditions[?(@.type=="%")].status=False', "Ready", "Synced"],
     ["status.conditions[?(@.type != '%')]", "Synced", "Ready"],
@@ -81,6 +85,12 @@ describe("what probably matches nothing still opens, with a warning", () => {
     { paused: "spec.mode=off*" },
     { paused: "spec.mode=null" },
     { paused: "spec.mode='off" },
+    { paused: "spec.mode=“off" },
+    { paused: "spec.mode=manual,off" },
+    { paused: "spec.mode=“manual”,“off”" },
+    { paused: "spec.mode=manual or off" },
+    { paused: "spec.mode=on\u00a0hold" },
+    { fieldSelector: "spec.mode=“off”" },
     { paused: "spec.a=1 && spec.b=2" },
     { paused: ["spec.hold", "spec.a=1,spec.b=2"] },
     { failing: "status.conditions[type=Ready,status=False]" },
@@ -97,9 +107,10 @@ describe("what probably matches nothing still opens, with a warning", () => {
 
   it.each([
     { phase: "phase" },
+    { ready: ["Ready,Synced"] },
     { activeJob: "status.jobs[0" },
     { finalizers: ["^example"] },
-    { schedules: [{ name: "sync", every: "5 days", last: "status.at" }] },
+    { schedules: [{ name: "sync", every: "5 moons", last: "status.at" }] },
     { schedules: [{ name: "sync", every: "5m", last: "status.at", enabledBy: "spec.size>1" }] },
   ])("in an owner: %j", (fields) => {
     expect(warningsOf(ownersFlag, fields)).toEqual([expect.stringMatching(/^file line 2: .* matches nothing: /)]);

@@ -20,6 +20,14 @@ describe("parseDuration", () => {
     ["2d3h", 183_600_000],
     ["1.5d", 129_600_000],
     ["5 min", 300_000],
+    ["1 day", 86_400_000],
+    ["24H", 86_400_000],
+    ["20 Minutes", 1_200_000],
+    ["20 MIN", 1_200_000],
+    ["1H30M", 5_400_000],
+    ["5M30S", 330_000],
+    ["2\u00a0hrs,\t5 mins and 1 second", 7_501_000],
+    ["1w", 604_800_000],
     [spacedDuration(10_980), 10_980_000],
   ])("parses %j as %d ms", (text, ms) => {
     expect(parseDuration(text) + 0).toBe(ms);
@@ -30,10 +38,13 @@ describe("parseDuration", () => {
     " ",
     "5",
     "1h30",
-    "1w",
+    "1 month",
+    "1 day and",
+    "1,5h",
+    "1 constructor",
+    "1D 5M",
     "5M",
     "- 5s",
-    "5S",
     "s",
     "1h-30m",
     "--5s",
@@ -55,7 +66,7 @@ test("a duration that no number can hold is rejected", () => {
   expect(() => parseDuration(`${"9".repeat(400)}s`)).toThrow(expect.objectContaining({ code: "BAD_DURATION" }));
 });
 
-test.each(["1d", "5min", "1h 30m"])("parseGoDuration rejects %j, as Go does", (text) => {
+test.each(["1d", "5min", "1h 30m", "24H", "1 hour"])("parseGoDuration rejects %j, as Go does", (text) => {
   expect(() => parseGoDuration(text)).toThrow(expect.objectContaining({ code: "BAD_DURATION" }));
 });
 
