@@ -13,6 +13,6 @@ export { jobFailed } from "./ending/job-failed.ts";
 export { noProgress } from "./no-progress.ts";
 export * from "./order.ts";
 export { sidecarNotExiting } from "./running/sidecar-not-exiting.ts";
-export { type Silence, silenceOf } from "./silences.ts";
+export { type Silence, silenceOf, silenceOfJob } from "./silences.ts";
 export { unschedulable } from "./starting/unschedulable.ts";
 export { volumeMount } from "./starting/volume-mount.ts";

@@ -1,10 +1,10 @@
-import { oneLine, parseTime } from "../../runtime/base/index.ts";
-import type { DeepReadonly, KubeObject } from "../../runtime/kube/index.ts";
-import { annotationNames } from "../objects/index.ts";
+import { bareValue, oneLine, parseTime } from "../../runtime/base/index.ts";
+import type { DeepReadonly, Job, KubeObject } from "../../runtime/kube/index.ts";
+import { annotationNames, type ClusterView, cronJobOf, findAnnotation } from "../objects/index.ts";
 import { renamedCheck } from "./deprecated.ts";
 import { allChecks } from "./order.ts";
 
-const SILENCE_ENTRY = /^([\w-]+) *=(.*)$/;
+const SILENCE_ENTRY = /^([\w-]+)\s*=(.*)$/;
 
 const SILENCE_MISTAKE = `annotation ${annotationNames.silence}: `;
 
@@ -18,14 +18,15 @@ export interface Silence {
 }
 
 /** A date without a time ends the silence at midnight UTC, when that day begins. Invalid entries silence nothing. */
-export function silenceOf({ metadata }: DeepReadonly<KubeObject>, checkId: string, now: number): Silence {
+export function silenceOf(object: DeepReadonly<KubeObject>, checkId: string, now: number): Silence {
   const mistakes: string[] = [];
   const remarks: string[] = [];
   let untilMs: number | undefined;
-  for (const entry of metadata.annotations?.[annotationNames.silence]?.split(",") ?? []) {
-    const [, typed = "", until = ""] = SILENCE_ENTRY.exec(entry.trim()) ?? [];
+  const annotation = findAnnotation(object, annotationNames.silence);
+  for (const entry of annotation ? bareValue(annotation.text).split(",").map(bareValue) : []) {
+    const [, typed = "", until = ""] = SILENCE_ENTRY.exec(entry) ?? [];
     const id = renamedCheck(typed) ?? typed;
-    const end = endOfSilence(entry.trim(), until.trim());
+    const end = endOfSilence(entry, bareValue(until));
     if (typeof end === "string") {
       mistakes.push(SILENCE_MISTAKE + oneLine(end));
     } else if (!allChecks.some((check) => check.id === id)) {
@@ -37,6 +38,16 @@ export function silenceOf({ metadata }: DeepReadonly<KubeObject>, checkId: strin
     }
   }
   return { untilMs, mistakes, remarks };
+}
+
+/** Adds a mistake if the annotation that would silence the check of a Job is on one of its pods or on its CronJob instead. */
+export function silenceOfJob(job: DeepReadonly<Job>, checkId: string, cluster: ClusterView, now: number): Silence {
+  const silence = silenceOf(job, checkId, now);
+  if (silence.untilMs !== undefined) return silence;
+  const others = [cronJobOf(job, cluster), ...cluster.podsOf(job.metadata.uid)];
+  if (!others.some((other) => other && silenceOf(other, checkId, now).untilMs !== undefined)) return silence;
+  const mistake = `${SILENCE_MISTAKE}${checkId} is silenced only on a pod, a template or the CronJob: annotate the Job`;
+  return { ...silence, mistakes: [...silence.mistakes, mistake] };
 }
 
 /** Returns wall time in milliseconds, or the mistake in the entry. */

@@ -1,7 +1,7 @@
 // objects/: what Jobs, pods, CronJobs, leases and owners say about their state.
 // Start with cluster/cluster-view.ts, which is all that a check can read.
 export { isNodeBusy, memoryClause } from "./causes/containers.ts";
-export { annotationNames } from "./cluster/annotations.ts";
+export { annotationNames, findAnnotation, type PlacedAnnotation } from "./cluster/annotations.ts";
 export { PULL_REASONS, pullDetail, pullProblem } from "./causes/images.ts";
 export { autoscalerRefusal, NO_VICTIMS, withTaints } from "./causes/scheduling.ts";
 export { stepsForCause } from "./causes/steps.ts";
@@ -87,6 +87,7 @@ export {
   typeKey,
   typeOfOwner,
 } from "./owners/owner-type.ts";
+export { inOtherCase, ownerTypesOf } from "./owners/spelling.ts";
 export {
   conditionSince,
   conditionsOf,

@@ -40,6 +40,14 @@ describe("the annotation stalewatch.dev/silence", () => {
     expect(finding?.silenceMistakes).toEqual(finding?.evidence.slice(-1));
   });
 
+  it.each([
+    "“job-ignored=2026-02-01”",
+    "job-ignored\u00a0=\t‘2026-02-01’",
+    "job-ignored=2026-02-01\u00a000:00\u00a0UTC",
+  ])("accepts %j, as documents write it", (annotation) => {
+    expect(silenced(annotation, 600).finding?.silencedUntil).toBe("2026-02-01T00:00:00Z");
+  });
+
   it("reports an unknown check", () => {
     const { finding } = silenced("job-ignord=2026-02-01", 600);
     expect(finding).not.toHaveProperty("silencedUntil");

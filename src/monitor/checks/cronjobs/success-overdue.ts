@@ -1,4 +1,4 @@
-import { formatDuration, parseDuration } from "../../../runtime/base/index.ts";
+import { bareValue, formatDuration, parseDuration } from "../../../runtime/base/index.ts";
 import type { CronJob, DeepReadonly } from "../../../runtime/kube/index.ts";
 import {
   changes,
@@ -12,7 +12,14 @@ import {
   sinceOf,
   warningAfter,
 } from "../../findings/index.ts";
-import { annotationNames, historyOf, isTemplate, runsOf } from "../../objects/index.ts";
+import {
+  annotationNames,
+  findAnnotation,
+  historyOf,
+  isTemplate,
+  type PlacedAnnotation,
+  runsOf,
+} from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
 const { succeedWithin } = annotationNames;
@@ -38,14 +45,14 @@ export const successOverdue: Check<CronJob> = {
     NoRecentSuccess: "its last success is too long ago",
     InvalidSucceedWithin: `its annotation ${succeedWithin} is invalid`,
   },
-  needsThreshold: ({ metadata }) => metadata.annotations?.[succeedWithin] === undefined,
+  needsThreshold: (cronJob) => !findAnnotation(cronJob, succeedWithin),
   evaluate(cronJob, cluster) {
     const { metadata, spec } = cronJob;
-    const text = metadata.annotations?.[succeedWithin];
-    if (text === undefined && isTemplate(cronJob)) return undefined;
+    const annotation = findAnnotation(cronJob, succeedWithin);
+    if (!annotation && isTemplate(cronJob)) return undefined;
     const created = sinceOf(metadata.creationTimestamp, "CronJob metadata.creationTimestamp");
-    const limitMs = text === undefined ? undefined : limitIn(text);
-    if (Number.isNaN(limitMs)) return created && invalidAnnotation(cronJob, created);
+    const limitMs = annotation && limitIn(annotation.text);
+    if (annotation && Number.isNaN(limitMs)) return created && invalidAnnotation(cronJob, annotation, created);
     const { lastSuccessMs } = historyOf(runsOf(cluster.jobsOf(metadata.uid)), cronJob);
     const hasSucceeded = Number.isFinite(lastSuccessMs);
     const since = hasSucceeded ? { sinceMs: lastSuccessMs, sinceSource: "last success" } : created;
@@ -71,16 +78,15 @@ export const successOverdue: Check<CronJob> = {
 /** Returns milliseconds, or NaN unless the text is a positive duration. */
 function limitIn(text: string): number {
   try {
-    const ms = parseDuration(text);
+    const ms = parseDuration(bareValue(text));
     return ms > 0 ? ms : Number.NaN;
   } catch {
     return Number.NaN;
   }
 }
 
-function invalidAnnotation(cronJob: DeepReadonly<CronJob>, created: Since): RawFinding {
-  const { annotations } = cronJob.metadata;
-  const text = quoted(annotations?.[succeedWithin]);
+function invalidAnnotation(cronJob: DeepReadonly<CronJob>, annotation: PlacedAnnotation, created: Since): RawFinding {
+  const text = quoted(annotation.text);
   return {
     reason: "InvalidSucceedWithin",
     ...created,
@@ -88,7 +94,7 @@ function invalidAnnotation(cronJob: DeepReadonly<CronJob>, created: Since): RawF
     message: `Annotation ${succeedWithin} is "${text}", but must be a positive duration such as 26h or 8d`,
     evidence: [`${nameOf("CronJob", cronJob)}: annotation ${succeedWithin} "${text}"`],
     next: [
-      printObject("cronjob", cronJob, "Correct the annotation where the CronJob comes from.", ".metadata.annotations"),
+      printObject("cronjob", cronJob, "Correct the annotation where the CronJob comes from.", annotation.path),
       changes.setSucceedWithin(cronJob, succeedWithin),
     ],
   };

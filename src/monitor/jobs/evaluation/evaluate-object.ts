@@ -9,7 +9,7 @@ import {
   type Resource,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { type Check, type CheckInfo, type Silence, silenceOf, type Stage } from "../../checks/index.ts";
+import { type Check, type CheckInfo, type Silence, silenceOf, silenceOfJob, type Stage } from "../../checks/index.ts";
 import {
   ageSeconds,
   type AgeThresholds,
@@ -114,7 +114,10 @@ function firstFinding<T extends KubeObject>(subject: Subject<T>, stage: Stage<T>
     const thresholds = thresholdsOf(raw, check, { object, cluster, rules });
     times.push(nextThresholdAt(raw.sinceMs, now, thresholds));
     if (raw.isNormalWhileYoung && severityAt(now - raw.sinceMs, thresholds) === undefined) continue;
-    const silence = silenceOf(raw.silencedBy ?? object, check.id, now);
+    const silence =
+      isJobType(subject.resource) && !raw.silencedBy
+        ? silenceOfJob(object as DeepReadonly<KubeObject> as DeepReadonly<Job>, check.id, cluster, now)
+        : silenceOf(raw.silencedBy ?? object, check.id, now);
     times.push(silence.untilMs, raw.untilMs, raw.infoFromMs, raw.pendingUntilMs);
     return { check, raw, thresholds, finding: findingOf(subject, check, raw, { cluster, now, thresholds, silence }) };
   }

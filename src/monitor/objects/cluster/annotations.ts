@@ -1,3 +1,5 @@
+import type { CronJob, DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
+
 /** Every annotation that Stalewatch reads. Recordings contain no others, because an annotation may contain a secret. */
 export const annotationNames = {
   /** `image-pull=2026-12-31`. Separate several entries with commas. */
@@ -19,3 +21,24 @@ export const annotationNames = {
   /** Kueue's name of a Workload that someone else creates. Before Kueue 0.18, only a label. */
   prebuiltWorkload: "kueue.x-k8s.io/prebuilt-workload-name",
 } as const;
+
+export interface PlacedAnnotation {
+  readonly text: string;
+  /** Where the object has it, such as `.metadata.annotations`. */
+  readonly path: string;
+}
+
+/** Returns an annotation of the object, or else of the Job template or the pod template of a CronJob, where people put it too. */
+export function findAnnotation(object: DeepReadonly<KubeObject>, name: string): PlacedAnnotation | undefined {
+  const job = (object as Partial<DeepReadonly<CronJob>>).spec?.jobTemplate;
+  return (
+    placed(object.metadata.annotations?.[name], ".metadata.annotations") ??
+    placed(job?.metadata?.annotations?.[name], ".spec.jobTemplate.metadata.annotations") ??
+    placed(job?.spec?.template?.metadata?.annotations?.[name], ".spec.jobTemplate.spec.template.metadata.annotations")
+  );
+}
+
+/** The spec of a custom resource may have any value there. */
+function placed(text: unknown, path: string): PlacedAnnotation | undefined {
+  return typeof text === "string" ? { text, path } : undefined;
+}

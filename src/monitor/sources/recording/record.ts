@@ -3,6 +3,7 @@ import {
   apiVersionOf,
   type ContainerStatus,
   controllerOf,
+  type CronJob,
   type DeepReadonly,
   type Event,
   groupVersionOf,
@@ -129,6 +130,7 @@ function readable(resource: Resource, object: DeepReadonly<KubeObject>, owners: 
     return { ...identity, spec, status: { conditions: status.conditions?.filter(({ type }) => type === "Ready") } };
   }
   if (resource === resources.events && !isAboutEvaluated(object, owners)) return identity;
+  if (resource === resources.cronJobs) return withReadTemplates(withReadAnnotations(object) as CronJob);
   if (resource !== resources.pods) return withReadAnnotations(object);
   const pod = object as DeepReadonly<Pod>;
   if (isOfJob(pod)) return withoutTerminationMessages(withReadAnnotations(pod) as Pod);
@@ -174,6 +176,18 @@ function withReadAnnotations(object: DeepReadonly<KubeObject>): KubeObject {
   const { metadata } = copy;
   for (const name of Object.keys(metadata.annotations ?? {})) if (!READ.has(name)) delete metadata.annotations?.[name];
   return copy;
+}
+
+/** Changes the CronJob. */
+function withReadTemplates(cronJob: CronJob): CronJob {
+  const { jobTemplate } = cronJob.spec;
+  for (const template of [jobTemplate, jobTemplate?.spec?.template]) {
+    if (!template?.metadata) continue;
+    const read = Object.entries(template.metadata.annotations ?? {}).filter(([name]) => READ.has(name));
+    if (read.length > 0) template.metadata = { annotations: Object.fromEntries(read) };
+    else delete template.metadata;
+  }
+  return cronJob;
 }
 
 /** Changes the pod. A container may write a secret when it terminates. */

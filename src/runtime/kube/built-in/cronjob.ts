@@ -1,5 +1,6 @@
 import type { ObjectMeta, Time } from "../objects.ts";
 import {
+  map,
   message,
   messages,
   objectMetaShape,
@@ -14,7 +15,7 @@ import {
   time,
 } from "../shape.ts";
 
-/** The fields of a CronJob that caches keep. Has only the TTL and the images of the Job template. */
+/** The fields of a CronJob that caches keep. Has only the annotations, the TTL and the images of the Job template. */
 export interface CronJob {
   metadata: ObjectMeta;
   spec: CronJobSpec;
@@ -29,12 +30,16 @@ export interface CronJobSpec {
   suspend?: boolean;
   successfulJobsHistoryLimit?: number;
   failedJobsHistoryLimit?: number;
-  jobTemplate?: { spec?: JobTemplateSpec };
+  jobTemplate?: { metadata?: TemplateMeta; spec?: JobTemplateSpec };
+}
+
+interface TemplateMeta {
+  annotations?: Record<string, string>;
 }
 
 interface JobTemplateSpec {
   ttlSecondsAfterFinished?: number;
-  template?: { spec?: Images };
+  template?: { metadata?: TemplateMeta; spec?: Images };
 }
 
 interface Images {
@@ -68,11 +73,18 @@ export const objectReferenceShape: Shape<ObjectReference> = shape<ObjectReferenc
   fieldPath: string(7),
 });
 
+const templateMetaShape = shape<TemplateMeta>({ annotations: map(12) });
 const imageShape = shape<{ image?: string }>({ image: string(2) });
 const imagesShape = shape<Images>({ containers: messages(2, imageShape), initContainers: messages(20, imageShape) });
 const jobTemplateShape = shape<JobTemplateSpec>({
   ttlSecondsAfterFinished: optionalInt(8),
-  template: struct(6, shape<{ spec?: Images }>({ spec: struct(2, imagesShape) })),
+  template: struct(
+    6,
+    shape<{ metadata?: TemplateMeta; spec?: Images }>({
+      metadata: struct(1, templateMetaShape),
+      spec: struct(2, imagesShape),
+    }),
+  ),
 });
 
 /** Field numbers: k8s.io/api batch/v1 generated.proto. */
@@ -90,7 +102,8 @@ export const cronJobShape: Shape<CronJob> = shape<CronJob>({
       failedJobsHistoryLimit: optionalInt(7),
       jobTemplate: struct(
         5,
-        shape<{ spec?: object }>({
+        shape<{ metadata?: TemplateMeta; spec?: object }>({
+          metadata: struct(1, templateMetaShape),
           spec: struct(2, jobTemplateShape),
         }),
       ),

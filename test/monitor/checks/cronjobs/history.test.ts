@@ -145,6 +145,22 @@ describe("success-overdue", () => {
     expect(findingAt({ ...template, metadata: cronJob().metadata }, { thresholds }, LAST_MS)).toBeUndefined();
   });
 
+  it.each([
+    ["the Job template", (metadata: object) => ({ metadata })],
+    ["the pod template", (metadata: object) => ({ spec: { template: { metadata } } })],
+  ])("takes the annotations of %s, unless the CronJob has its own", (_, templateWith) => {
+    const annotations = {
+      "stalewatch.dev/succeed-within": "“30 minutes”",
+      "stalewatch.dev/silence": "success-overdue=2030-01-01",
+    };
+    const spec = { suspend: true, jobTemplate: templateWith({ annotations }) };
+    expect(findingAt(cronJob({ spec, status }), {}, successMs + 30 * MINUTE)).toMatchObject({
+      reason: "NoRecentSuccess",
+      silencedUntil: "2030-01-01T00:00:00Z",
+    });
+    expect(findingAt(within("1h", { spec, status }), {}, successMs + 30 * MINUTE)).toBeUndefined();
+  });
+
   it.each(["", "26", "daily", "0", "-1h"])("reports the annotation %j", (text) => {
     expect(findingAt(within(text, { status }), { thresholds }, successMs)).toMatchObject({
       reason: "InvalidSucceedWithin",

@@ -1,0 +1,18 @@
+// Finds the owners that a user has probably meant.
+import { controllerOf, type DeepReadonly, type Job } from "../../../runtime/kube/index.ts";
+import { typeKey, typeOfOwner } from "./owner-type.ts";
+
+/** Returns the `typeKey` of each type that controls one of these Jobs. */
+export function ownerTypesOf(jobs: Iterable<DeepReadonly<Job>>): readonly string[] {
+  const keys = new Set<string>();
+  for (const job of jobs) {
+    const owner = controllerOf(job);
+    if (owner) keys.add(typeKey(typeOfOwner(owner)));
+  }
+  return [...keys];
+}
+
+/** Returns the key that differs from `typed` only in its case, unless `typed` is among the keys. */
+export function inOtherCase(typed: string, keys: readonly string[]): string | undefined {
+  return keys.includes(typed) ? undefined : keys.find((key) => key.toLowerCase() === typed.toLowerCase());
+}
