@@ -20,6 +20,7 @@ import {
 import type { Answers, Feature, FeatureOptions } from "./answers.ts";
 import { answersOfDump } from "./dump.ts";
 import { type NamedReplay, readDumpOrRecording } from "./read-files.ts";
+import { withUnmatched } from "./unmatched.ts";
 
 export interface FilesOptions extends DumpOptions, FeatureOptions, OnceOptions, Query {
   /** The user's profiles. A recording contains those that it was made with. */
@@ -52,7 +53,7 @@ export async function answersOfFiles(feature: Feature, options: FilesOptions): P
   if (feature === "controllers") requireControllers(dump, digests, options);
   else requireJobs(dump, options);
   const inspection = new Inspection();
-  const answers = answersOfDump(dump, digests, { ...options, inspection });
+  const answers = withUnmatched(answersOfDump(dump, digests, { ...options, inspection }), dump, digests, options);
   if (dump.logs.isEmpty) return answers;
   if (options.inspect?.logTimeoutMs !== undefined) await readProgramLogs(answers, inspection, dump.logs, options);
   return { ...answers, logs: dump.logs };

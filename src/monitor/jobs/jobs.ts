@@ -1,6 +1,8 @@
+import { oneLine } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, resources } from "../../runtime/kube/index.ts";
 import { blamesController, type Finding } from "../findings/index.ts";
-import { answerFrom, lacksPods, type Source, type UnreadParts } from "../sources/index.ts";
+import { inOtherCase, ownerTypesOf, typeKey } from "../objects/index.ts";
+import { answerFrom, lacksPods, type Source, type Unread, type UnreadParts } from "../sources/index.ts";
 import type { JobsAnswer, JobsQuery } from "./answer.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
 import { pageFindings } from "./page-state.ts";
@@ -48,7 +50,11 @@ export class Jobs {
       { findings, isUnread: hasReadAll ? () => false : isUnread, keptJobs: () => this.#evaluation.keptJobs() },
       query,
     );
-    return answerFrom(source, query, { ...selected, notes: this.#notes(), unread: parts });
+    return answerFrom(source, query, {
+      ...selected,
+      notes: this.#notes(),
+      unread: [...parts, ...this.#misspelledOwners()],
+    });
   }
 
   /** Unlike `answer`, it visits no healthy Job. */
@@ -72,6 +78,18 @@ export class Jobs {
       unread.addType(resources.jobs, undefined, "the sidecar has not evaluated all objects yet");
     this.#evaluation.addUnread?.(unread);
     return unread;
+  }
+
+  /** The API server lists a type by its plural, but Jobs name their owner by its kind. */
+  #misspelledOwners(): readonly Unread[] {
+    const { ownerRules } = this.#source;
+    const owners = ownerRules.length > 0 ? ownerTypesOf(this.#source.list(resources.jobs)) : [];
+    return ownerRules.flatMap(({ resource }) => {
+      const meant = inOtherCase(typeKey(resource), owners);
+      if (meant === undefined) return [];
+      const message = oneLine(`the owner ${typeKey(resource)} controls no Job: did you mean ${meant}?`);
+      return { what: "owners", namespace: null, required: false, message };
+    });
   }
 
   #notes(): readonly string[] {

@@ -1,5 +1,6 @@
 import type { InformerHandler } from "../../runtime/cache/index.ts";
 import type { DeepReadonly, KubeObject, Lease, Outage, Pod, Resource } from "../../runtime/kube/index.ts";
+import type { OwnerRules } from "../objects/index.ts";
 import type { HeadWatch } from "../lag/index.ts";
 import type { Digest, Observation, ProfiledType } from "../profiles/index.ts";
 import type { Details } from "./details/details.ts";
@@ -20,6 +21,8 @@ export interface Source {
   readonly startedAt: number;
   /** The objects of the types that have a profile. */
   readonly digests: DigestSource;
+  /** Include the owners that the user has named. */
+  readonly ownerRules: readonly OwnerRules[];
 
   now(): number;
   /** Until when it would have seen a change of these types. With `object`, also of that object, and only in its namespace. */

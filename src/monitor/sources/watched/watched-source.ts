@@ -17,7 +17,7 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import { HeadSet, type HeadWatch, LocalCaches } from "../../lag/index.ts";
-import { isBuiltIn, lookupResources, type OwnerOptions } from "../../objects/index.ts";
+import { isBuiltIn, lookupResources, type OwnerOptions, type OwnerRules } from "../../objects/index.ts";
 import { type Target, targetCacheView, type TargetGroup, Targets } from "../../targets/index.ts";
 import { skipUndecodable } from "../changes.ts";
 import { cachedScope } from "../scopes.ts";
@@ -69,6 +69,7 @@ export class WatchedSource implements Source {
   readonly isOnce = false;
   readonly startedAt: number;
   readonly digests: WatchedDigests;
+  readonly ownerRules: readonly OwnerRules[];
   readonly client: KubeClient;
   readonly discovery: Discovery;
   readonly heads: HeadSet;
@@ -91,6 +92,7 @@ export class WatchedSource implements Source {
     this.#options = options;
     this.#env = env;
     this.namespaces = namespaces;
+    this.ownerRules = options.ownerRules ?? [];
     this.startedAt = env.clock.now();
     const limits = omitUndefined({ qps, burst });
     const client = (this.client = new KubeClient({ ...connection, watchIntervalMs: WATCH_INTERVAL_MS, ...limits }));

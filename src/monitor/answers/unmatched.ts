@@ -1,0 +1,62 @@
+// An API server says that it does not serve a type. A dump may also just have no object of it, so these remarks change no exit code.
+import { oneLine, similarName } from "../../runtime/base/index.ts";
+import { resources } from "../../runtime/kube/index.ts";
+import { captfOwners, inOtherCase, ownerResource, type OwnerRules, ownerTypesOf, typeKey } from "../objects/index.ts";
+import { type Profile, profileFor } from "../profiles/index.ts";
+import { type AnswerBase, type Dump, type DumpedDigests, pluralOf, type Unread } from "../sources/index.ts";
+import type { Answers } from "./answers.ts";
+
+interface Wanted {
+  readonly profiles?: readonly Profile[];
+  readonly ownerRules?: readonly OwnerRules[];
+}
+
+/** Names the user's profiles and owners for which the dump has no object. */
+export function withUnmatched(answers: Answers, dump: Dump, digests: DumpedDigests, wanted: Wanted): Answers {
+  const { profiles = [], ownerRules = [] } = wanted;
+  return {
+    ...answers,
+    jobs: (query) => withRemarks(answers.jobs(query), "owners", unmatchedOwners(ownerRules, dump)),
+    controllers: (query) => withRemarks(answers.controllers(query), "profiles", unmatchedProfiles(profiles, digests)),
+  };
+}
+
+function withRemarks<A extends AnswerBase>(answer: A, what: string, messages: readonly string[]): A {
+  const remarks: readonly Unread[] = messages.map((message) => {
+    return { what, namespace: null, required: false, message: oneLine(message) };
+  });
+  return { ...answer, unread: [...answer.unread, ...remarks] };
+}
+
+function unmatchedProfiles(profiles: readonly Profile[], digests: DumpedDigests): readonly string[] {
+  if (profiles.length === 0) return [];
+  const types = digests.list().types.map(({ type }) => type);
+  return profiles
+    .filter((profile) => !types.some(({ group, kind }) => profileFor([profile], { group, kind })))
+    .map((profile) => {
+      const name = pluralOf(profile);
+      const kind = profile.kind === undefined ? "" : ` with kind ${profile.kind}`;
+      const remedy = suggestion(name, types.map(pluralOf)) ?? "check its group, resource and kind";
+      return `the profile of ${name}${kind} matches no type in the dump: ${remedy}`;
+    });
+}
+
+function unmatchedOwners(ownerRules: readonly OwnerRules[], { snapshot }: Dump): readonly string[] {
+  const missing = ownerRules.filter(
+    (rules) => !captfOwners.includes(rules) && [...snapshot.list(ownerResource(rules))].length === 0,
+  );
+  if (missing.length === 0) return [];
+  const owners = ownerTypesOf(snapshot.list(resources.jobs));
+  return missing.flatMap(({ resource }) => {
+    const name = typeKey(resource);
+    // The answer names a kind in another case, whatever its source.
+    if (inOtherCase(name, owners) !== undefined) return [];
+    const remedy = suggestion(name, owners) ?? `check its group and kind, or add ${pluralOf(resource)} to the dump`;
+    return `the owner ${name} matches no type in the dump: ${remedy}`;
+  });
+}
+
+function suggestion(typed: string, names: readonly string[]): string | undefined {
+  const similar = similarName(typed, names);
+  return similar === undefined || similar === typed ? undefined : `did you mean ${similar}?`;
+}
