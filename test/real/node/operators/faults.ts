@@ -35,7 +35,7 @@ export const lostPermission: FaultOf = ({ neededPermission }, { workload }) => {
   };
 };
 
-export const lostCrd: FaultOf = ({ watchedCrd, types }, installation) => {
+export const lostCrd: FaultOf = ({ watchedCrd, types, objectNamespace }, installation) => {
   const { workload } = installation;
   const deletesObjects = types.includes(watchedCrd);
   const install = async (): Promise<void> => {
@@ -46,6 +46,16 @@ export const lostCrd: FaultOf = ({ watchedCrd, types }, installation) => {
   return {
     deletesObjects,
     async cause() {
+      const inNamespace = (...args: string[]): Promise<string> =>
+        kubectl(workload.node, "-n", objectNamespace, ...args);
+      if (deletesObjects) {
+        // Finalizers would keep the CRD.
+        const names = (await inNamespace("get", watchedCrd, "--output=name")).trim().split("\n");
+        await inNamespace("delete", "--wait=false", ...names);
+        const left = (await inNamespace("get", watchedCrd, "--output=name")).split("\n").filter(Boolean);
+        if (left.length > 0)
+          await inNamespace("patch", ...left, "--type=merge", '--patch={"metadata":{"finalizers":null}}');
+      }
       await kubectl(workload.node, "delete", "crd", watchedCrd);
       await workload.restart(); // a cache that has synced once stays usable
     },
