@@ -110,9 +110,10 @@ for name in kube-apiserver kube-controller-manager kube-scheduler kubectl; do
 done
 for name in elector resync-peer; do build "$name" real-components "./cmd/$name"; done
 build jaeger jaeger github.com/jaegertracing/jaeger/cmd/all-in-one
-# Without service discovery, whose cloud clients take most of the time to build.
+# Only with the service discovery for Kubernetes, because the cloud clients take most of the time to build.
 prometheus=github.com/prometheus/prometheus/cmd/prometheus@v0.316.0
-provide prometheus-3 "$prometheus" from_module prometheus-3 "$prometheus" remove_all_sd
+discovery=remove_all_sd,enable_kubernetes_sd
+provide prometheus-3 "$prometheus $discovery" from_module prometheus-3 "$prometheus" "$discovery"
 build informer-bench real-components ./cmd/informer-bench
 metrics=k8s.io/kube-state-metrics/v2@v2.20.0
 provide kube-state-metrics "$metrics" from_module kube-state-metrics "$metrics" ""

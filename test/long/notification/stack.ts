@@ -28,7 +28,7 @@ const ALERTMANAGER_CONFIG = {
 export async function installStack(node: RealNode): Promise<NodeNamespace> {
   await pushProgram(node, "prometheus-operator", "bin/operator");
   await pushProgram(node, "prometheus-config-reloader", "bin/prometheus-config-reloader");
-  await pushProgram(node, "prometheus", "bin/prometheus");
+  await pushProgram(node, "prometheus-3", "bin/prometheus");
   await pushProgram(node, "prometheus-alertmanager", "bin/alertmanager", "/usr/share/prometheus/alertmanager");
   await installOperatorCrds(node);
   const namespace = await NodeNamespace.create(node, "monitoring");
@@ -81,7 +81,7 @@ export async function installStack(node: RealNode): Promise<NodeNamespace> {
       apiVersion,
       kind: "Prometheus",
       metadata,
-      spec: { ...stackSpec("stack"), image: imageOf("prometheus"), version: "v2.42.0", alerting },
+      spec: { ...stackSpec("stack"), image: imageOf("prometheus-3"), version: "v3.5.0", alerting },
     },
   ]);
   const areReady = async (): Promise<boolean> => {
