@@ -51,6 +51,9 @@ const NO_RESOURCE = new RegExp(`could not find the requested resource \\([a-z]+ 
 export const COLLECTION_NOT_FOUND: RegExp = new RegExp(
   `/apis/(?<group>${NAME})/v\\w{1,20}/(?:namespaces/${NAME}/)?(?<name>[a-z0-9]{1,63})(?:\\?\\S{0,500})?\\.? (?:Message: (?:Not Found|404)|-> APINotFoundError)`,
 );
+const OF_LIBRARY = new RegExp(
+  `"resources":\\["([a-z0-9]{1,63})\\.v\\w{1,20}\\.(${NAME})"[^\\]]*\\],"reason":"not_found"`,
+);
 const NO_KIND = new RegExp(`no matches for kind "(\\w{1,63})" in (?:version|group) "(${NAME})[/"]`);
 
 export function refusalIn(message: string): Refusal | undefined {
@@ -83,7 +86,7 @@ function problemOfWebhook(text: string): FailedWebhook["problem"] {
 }
 
 function notServedIn(text: string): NotServed | undefined {
-  const [, first, second] = NO_RESOURCE.exec(text) ?? NO_KIND.exec(text) ?? [];
+  const [, first, second] = NO_RESOURCE.exec(text) ?? NO_KIND.exec(text) ?? OF_LIBRARY.exec(text) ?? [];
   const { name = first, group = second } = COLLECTION_NOT_FOUND.exec(text)?.groups ?? {};
   return name === undefined || group === undefined ? undefined : { cause: "type-not-served", name, group };
 }

@@ -279,6 +279,12 @@ describe("the log of a controller that is silent", () => {
     expect((await inspected(SILENT, { log })).finding?.cause).toBe(cause);
   });
 
+  it("names the type that our library misses", async () => {
+    const line =
+      '{"message":"Cannot watch resource types","count":1,"resources":["gadgets.v1.example.com"],"reason":"not_found"}';
+    expect((await inspected(SILENT, { log: logOf(["1h", line]) })).why).toContain("it needs gadgets.example.com");
+  });
+
   it("is masked", async () => {
     const row = await inspected(SILENT, {
       log: logOf(

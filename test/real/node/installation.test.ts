@@ -142,6 +142,12 @@ describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
     return installed.kubectl("exec", "deploy/stalewatch", "--", ...command);
   }
 
+  async function rowOfBackups(): Promise<Json | undefined> {
+    const rows: Json[] = JSON.parse(await askSidecar("controllers", "-o", "json")).controllers;
+    expect(rows.flatMap(({ name, workload }) => [name, workload?.name])).not.toContain("stalewatch");
+    return rows.find(({ resources }) => resources.includes("backups.example.com"));
+  }
+
   const jobsOfSidecar = (namespace: string): Promise<string> => askSidecar("jobs", "-n", namespace);
 
   test("is scraped only with the token of Prometheus", async () => {
@@ -188,12 +194,6 @@ describe("the chart in a restricted namespace", { timeout: 300_000 }, () => {
     expect(await installed.kubectl("logs", "deploy/stalewatch")).not.toMatch(/"level":"error"/i);
   });
 });
-
-async function rowOfBackups(): Promise<Json | undefined> {
-  const rows: Json[] = JSON.parse(await askSidecar("controllers", "-o", "json")).controllers;
-  expect(rows.flatMap(({ name, workload }) => [name, workload?.name])).not.toContain("stalewatch");
-  return rows.find(({ resources }) => resources.includes("backups.example.com"));
-}
 
 /** Applies a manifest of the example with one change. */
 async function apply(name: string, text: string, replacement: string): Promise<void> {
