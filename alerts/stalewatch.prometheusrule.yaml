@@ -263,9 +263,9 @@ spec:
               or
               (label_replace(ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining", alertstate="firing"}, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?") or label_replace(ALERTS{alertname=~"StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors|StalewatchQueueNotDraining", alertstate="firing"}, "program", "$1", "controller", "(.+)"))
               or
-              (label_replace(controller:stalewatch_known:group * on (cluster, namespace, job) group_left (severity) group by (cluster, namespace, job, severity) (
+              (label_replace(controller:stalewatch_known:group * ignoring (controller, name, severity) group_left (severity) group by (cluster, namespace, job, severity) (
               ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"}
-            ), "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?") or label_replace(controller:stalewatch_known:group * on (cluster, namespace, job) group_left (severity) group by (cluster, namespace, job, severity) (
+            ), "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?") or label_replace(controller:stalewatch_known:group * ignoring (controller, name, severity) group_left (severity) group by (cluster, namespace, job, severity) (
               ALERTS{alertname="StalewatchControllerDown", alertstate="firing", severity="critical"}
             ), "program", "$1", "controller", "(.+)"))
             )

@@ -170,9 +170,9 @@ describe("stalewatch jobs -f", () => {
     expect(err).toMatch(/^warning: the dump does not show when .* Job shop\/export-1 may be stuck: .* --at .*\n$/);
   });
 
-  it("warns if a dump has no Jobs", async () => {
+  it("notes that a dump has no Jobs", async () => {
     const { err, out } = await jobs(jsonList([wirePod("a-x", wireJob("a"), "ImagePullBackOff")]), "--at", AT);
-    expect(err).toMatch(/^warning: standard input: there are no Jobs, [^\n]+\n$/);
+    expect(err).toMatch(/^note: standard input: there are no Jobs, [^\n]+\n$/);
     expect(out).toMatch(/^shop +Pod\/a-x +warning +\S+ +image-pull /m);
   });
 

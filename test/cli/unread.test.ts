@@ -240,7 +240,6 @@ describe("what was not read in a dump", () => {
     ["a table", { "pods.json": "NAME   READY\na-x    1/1\n" }, 1, `${ONE_UNKNOWN} Not read: files, pods.`],
     ["a pod", { "pods.json": jsonList([{ ...pod, spec: 7 }]) }, 1, `${ONE_UNKNOWN} Not read: pods.`],
     ["an object without a kind", { "x.yaml": "metadata: {}" }, 1, `${UNKNOWN}: 2 of 2 Jobs healthy. Not read: files.`],
-    ["a file without objects", { "x.yaml": "members: {}" }, 0, HEALTHY],
     [
       "a lease",
       { "x.json": JSON.stringify({ ...lease, spec: 7 }) },
@@ -254,6 +253,13 @@ describe("what was not read in a dump", () => {
     expect(result.err.split("\n").filter((line) => !line.includes("there are no pods"))).toHaveLength(
       Object.keys(files).length + 1,
     );
+  });
+
+  it("is not a file without objects", async () => {
+    const folder = folderOf({ "jobs.json": jobsFile, "pods.json": podsFile, "x.yaml": "members: {}" });
+    const { code, err } = await jobs("-f", folder, "--at", "2026-01-03T00:00:00Z");
+    expect(code).toBe(0);
+    expect(err).not.toContain("x.yaml");
   });
 
   it("an object in another namespace does not count", async () => {

@@ -90,9 +90,13 @@ describe("built-in shapes", () => {
     const jobTemplate = spec?.shape?.fields.find(({ name }) => name === "jobTemplate");
     expect(JSON.stringify(jobTemplate).match(/(?<="name":")\w+/g)).toEqual([
       "jobTemplate",
+      "metadata",
+      "annotations",
       "spec",
       "ttlSecondsAfterFinished",
       "template",
+      "metadata",
+      "annotations",
       "spec",
       "containers",
       "image",

@@ -86,7 +86,7 @@ export const otherAlerts: string = anyOf("cluster, program", [
   PROGRAM_ALERTS,
   ofController(firing(`${CAUSES}|StalewatchQueueNotDraining`)),
   ofController(
-    `${KNOWN_CONTROLLERS} * on (${PROCESS}) group_left (severity) ${anyOf(PROCESS, [firing(CONTROLLER_DOWN, "critical")])}`,
+    `${KNOWN_CONTROLLERS} * ignoring (controller, name, severity) group_left (severity) ${anyOf(PROCESS, [firing(CONTROLLER_DOWN, "critical")])}`,
   ),
 ]);
 

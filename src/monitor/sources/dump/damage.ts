@@ -100,8 +100,12 @@ export const NO_STATUS = "it has no status, so it was cut or edited, and its sta
 /** Whether the object had a status that the file lacks. */
 export function lacksStatus({ apiVersion, kind }: ItemType, json: Json): boolean {
   if (isRecord(json["status"]) || isManifest(json)) return false;
-  if (!apiVersion.includes(".") && WITH_STATUS.has(kind)) return true;
-  return recordsIn(mapIn(json, "metadata")["managedFields"]).some(
+  const { uid, resourceVersion, managedFields } = mapIn(json, "metadata");
+  if (!apiVersion.includes(".") && WITH_STATUS.has(kind)) {
+    // An example that someone has written has a UID, and nothing else that the API server adds.
+    return !uid || resourceVersion !== undefined || managedFields !== undefined;
+  }
+  return recordsIn(managedFields).some(
     ({ subresource, fieldsV1 }) => subresource === "status" && isRecord(fieldsV1) && "f:status" in fieldsV1,
   );
 }

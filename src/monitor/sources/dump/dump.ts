@@ -312,10 +312,11 @@ export class Dump {
     this.#hasObjects = true;
     this.times.addWrites(file, json);
     const type = this.#types.find(apiVersion, kind);
+    const isCut = lacksStatus(itemType, json);
     if (this.#identities.repair(kind, json) && type) this.note(file, line, NO_UID, oneLine(`${kind} ${name}`));
     if (position.isDeletion && isRecord(json["metadata"])) this.#deleted.add(json["metadata"]["uid"]);
     const isDeleted = isRecord(json["metadata"]) && this.#deleted.has(json["metadata"]["uid"]);
-    const damage = !isDeleted && lacksStatus(itemType, json) ? NO_STATUS : undefined;
+    const damage = !isDeleted && isCut ? NO_STATUS : undefined;
     const problem = this.#digests?.add({ file, isDeleted, damage }, { ...groupVersionOf(apiVersion), kind }, json);
     // `#keep` has the same notes for its types.
     if (problem && !type) this.#noteObject(position, problem, oneLine(`${kind} ${name}`));
