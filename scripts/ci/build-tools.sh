@@ -166,6 +166,16 @@ prometheus_operator() {
 pinned="$(cat "$tools"/prometheus-operator/go.{mod,sum} | sha256sum | cut -c1-64)"
 provide prometheus-operator "$pinned" prometheus_operator prometheus-operator operator
 provide prometheus-config-reloader "$pinned" prometheus_operator prometheus-config-reloader prometheus-config-reloader
+
+# support_bundle MODULE@VERSION: builds it in a copy, because go install refuses a module that replaces others.
+support_bundle() {
+  (cd "$work" && go mod download "$1")
+  cp -r --no-preserve=mode "$(go env GOMODCACHE)/$1" "$work/troubleshoot"
+  local tags=netgo,containers_image_ostree_stub,exclude_graphdriver_devicemapper,exclude_graphdriver_btrfs,containers_image_openpgp
+  (cd "$work/troubleshoot" && CGO_ENABLED=0 go build -tags "$tags" -gcflags='all=-N -l -dwarf=false' -ldflags="-s -w" -o "$bin/support-bundle" ./cmd/troubleshoot)
+}
+troubleshoot=github.com/replicatedhq/troubleshoot@v0.133.0
+provide support-bundle "$troubleshoot" support_bundle "$troubleshoot"
 provide traefik traefik=3.7.1 from_conda_forge traefik traefik=3.7.1
 
 # gateway_crds MODULE@VERSION: keeps the standard CRDs of the Gateway API.

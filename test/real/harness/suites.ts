@@ -25,6 +25,7 @@ export type Tool =
   | "sealed-secrets"
   | "prometheus-operator"
   | "prometheus-config-reloader"
+  | "support-bundle"
   | "traefik"
   | "external-secrets"
   | "kopf"
