@@ -26,8 +26,8 @@ export function inspectOptionsOf(
   const other = otherSourceOf(settings);
   if (other !== undefined && other !== "--filename" && logs)
     throw new UsageError(`--logs cannot be used with ${other}`, "remove one");
-  if (other !== undefined && prometheus !== undefined)
-    throw new UsageError(`--prometheus cannot be used with ${other}`, "remove one");
+  // A variable may have set it for another command.
+  if (other !== undefined && prometheus !== undefined) note(context.terminal, `metrics are not read with ${other}`);
   return {
     logTimeoutMs: wantsLogs(settings, context.terminal) ? (requestTimeoutMs ?? LOGS_TIMEOUT_MS) : undefined,
     readMetrics: prometheus === undefined ? undefined : () => readMetrics({ ...settings, prometheus }, context),
@@ -48,8 +48,8 @@ async function readMetrics(
 ): Promise<ProgramMetrics | string> {
   const { connectPrometheus } = await import("./clients/prometheus.ts");
   const requestTimeoutMs = settings.requestTimeoutMs ?? METRICS_TIMEOUT_MS;
-  await using connection = await connectPrometheus({ ...settings, requestTimeoutMs, signal });
   try {
+    await using connection = await connectPrometheus({ ...settings, requestTimeoutMs, signal });
     return await readProgramMetrics((promql) => connection.query(promql), settings.prometheusSelector);
   } catch (error) {
     if (!(error instanceof StalewatchError)) throw error;

@@ -63,11 +63,9 @@ describe("stalewatch controllers of a cluster", () => {
     expect(out).toMatch(/^deployment +critical /m);
   });
 
-  it.each([
-    ["--logs", "--watch"],
-    ["--prometheus=http://127.0.0.1:1", "--filename=dump.yaml"],
-  ])("refuses %s with %s", async (...argv) => {
-    expect(await controllers(argv)).toMatchObject({ code: 2, err: expect.stringContaining(" cannot be used with ") });
+  it("refuses --logs with --watch", async () => {
+    const err = expect.stringContaining("--logs cannot be used with --watch");
+    expect(await controllers(["--logs", "--watch"])).toMatchObject({ code: 2, err });
   });
 
   it("reports nothing if the controller has answered", async () => {
@@ -230,6 +228,11 @@ describe("stalewatch controllers -f", () => {
   ])("evaluates a dump as of %s", async (at, row) => {
     const { out } = await controllers(["-f", "FOLDER/dump", `--at=${at}`], files);
     expect(out).toMatch(row);
+  });
+
+  it("notes that it reads no metrics", async () => {
+    const { code, err } = await controllers(["-f", "FOLDER/dump", "--prometheus=http://127.0.0.1:1"], files);
+    expect({ code, err }).toEqual({ code: 0, err: "note: metrics are not read with --filename\n" });
   });
 
   it("describes one controller of a dump", async () => {
