@@ -29,7 +29,8 @@ const RUN_ELSEWHERE = [
   'export PATH="$PWD/release:$PATH"',
   "stalewatch wait --fail-fast --logs -- helm upgrade ", // node/wait.test.ts
   "npm run image -- ",
-  "kubectl -n monitoring ", // test/long/notification.test.ts
+  "kubectl -n monitoring create secret ", // test/long/notification.test.ts
+  "kubectl -n monitoring patch alertmanager ",
   "helm install ", // chart.test.ts
   "npm install ../stalewatch/", // installs the packed product
 ];

@@ -25,9 +25,11 @@ const rulesReviews: Resource<RulesReview> = defineResource<RulesReview>({
 const NO_NAMESPACE = "all.namespaces";
 const VERBS = ["list", "watch"];
 
-/** The types of Kubernetes without a profile whose status shows an answer to a change. */
+/** The types of Kubernetes without a profile whose objects show an answer to a change, a creation or a deletion. */
 const CHECKABLE: ReadonlySet<string> = new Set([
   "horizontalpodautoscalers",
+  "namespaces",
+  "persistentvolumeclaims",
   "poddisruptionbudgets",
   "replicasets",
   "replicationcontrollers",
