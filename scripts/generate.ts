@@ -31,9 +31,9 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   ...Object.fromEntries(Object.entries(dashboardFiles()).map(([name, text]) => [`dashboards/${name}`, () => text])),
   "docs/alerts.md": () => alertsDoc(read("docs/alerts.md") ?? ""),
   "docs/field-cases.md": fieldCasesDoc,
-  "docs/metrics.md": metricsDoc,
-  "docs/flags.md": renderFlagsPage,
-  "docs/checks.md": checksDoc,
+  "docs/reference/metrics.md": metricsDoc,
+  "docs/reference/flags.md": renderFlagsPage,
+  "docs/reference/checks.md": checksDoc,
   "docs/controllers.md": () => controllersDoc(read("docs/controllers.md") ?? ""),
   ...Object.fromEntries(Object.entries(referencePages()).map(([name, page]) => [`docs/reference/${name}`, page])),
   ...Object.fromEntries(

@@ -11,7 +11,7 @@ import {
   workloadOrder,
 } from "../../src/monitor/checks/index.ts";
 
-/** Generates docs/checks.md from the checks. */
+/** Generates docs/reference/checks.md from the checks. */
 export function checksDoc(): string {
   const [owner] = captfOwners;
   return `# Checks
@@ -39,7 +39,7 @@ count from the first evaluation that finds the problem, and \`sinceSource\` is \
 \`--state-dir\`, so that a restart neither resolves an alert nor raises it again. In \`deploy/stalewatch.yaml\`, the folder survives a restart of the
 container, but not a new pod. To keep it longer, mount a PersistentVolumeClaim there.
 
-The thresholds are our proposals unless a source says otherwise. Change them with [\`--thresholds\`](jobs.md#thresholds).
+The thresholds are our proposals unless a source says otherwise. Change them with [\`--thresholds\`](../jobs.md#thresholds).
 
 ## Root causes
 
@@ -54,10 +54,10 @@ A cause may be pending or silenced. A finding of severity \`info\`, or of a chec
 | kube-controller-manager has no leader | skipped runs, and findings about the Job, CronJob or TTL controller |
 | kube-scheduler has no leader | pods that it does not schedule |
 | Kueue has no leader | queued Jobs, \`WorkloadMissing\`, \`WorkloadIgnored\`, \`kueue-suspended\` and \`kueue-quota-leak\` |
-| a Lease has no leader | the rows of its [controllers](controllers.md) |
+| a Lease has no leader | the rows of its [controllers](../controllers.md) |
 | a controller of kube-controller-manager is critical, or a scheduler does not answer | findings about the Job, CronJob or TTL controller, or pods that it does not schedule |
 | the controller \`kueue\` does not answer, or is scaled to zero | the same as if Kueue has no leader |
-| the [API server is late](lag.md#the-api-servers-own-cache) | findings about those controllers, schedulers and leases that are at most twice as old as its lag |
+| the [API server is late](../lag.md#the-api-servers-own-cache) | findings about those controllers, schedulers and leases that are at most twice as old as its lag |
 
 Only a sidecar knows that the API server is late. The last three causes do not change the metrics of a finding, and Alertmanager inhibits their alerts.
 

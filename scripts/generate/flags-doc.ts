@@ -20,7 +20,7 @@ type Entry = Pick<Command<unknown>, "argument"> & {
 const CONNECTION = new Set(["kubeconfig", "context", ...Object.values(connectionFlags as FlagTable).map(nameOf)]);
 const OTHER = "Other shared flags";
 
-/** Generates docs/flags.md. A flag that several commands share has one row. */
+/** Generates docs/reference/flags.md. A flag that several commands share has one row. */
 export async function renderFlagsPage(): Promise<string> {
   const entries = await Promise.all(
     commands.map(async ({ name, summary, load }) => ({ ...((await load()).command as Entry), name, summary })),

@@ -13,7 +13,7 @@ that link to traces.
   \`namespace\`, which is the namespace of the object, to \`exported_namespace\`.
 - Counters start at 0. A histogram appears with its first observation.
 - Metrics with one series per object export at most \`--max-series\` objects (default 5000). \`stalewatch_series_dropped_total\` counts the others.
-- Stability: every metric [keeps](releases.md#promises) its name, type and labels. ALPHA, BETA and STABLE show how mature it is.
+- Stability: every metric [keeps](../releases.md#promises) its name, type and labels. ALPHA, BETA and STABLE show how mature it is.
 - \`process_*\` and \`nodejs_*\` describe the process. They come from the Prometheus client and are not listed here.
 
 ## OTLP
@@ -22,7 +22,7 @@ OpenTelemetry's standard variables turn the export on:
 
 | variable | exports |
 |---|---|
-| \`OTEL_EXPORTER_OTLP_ENDPOINT\`, such as \`http://collector:4318\` | [traces](traces.md) of reconciles |
+| \`OTEL_EXPORTER_OTLP_ENDPOINT\`, such as \`http://collector:4318\` | [traces](../traces.md) of reconciles |
 | \`OTEL_TRACES_EXPORTER=console\` | the same traces, to standard output: you need no collector |
 | \`OTEL_METRICS_EXPORTER=otlp\` or \`OTEL_EXPORTER_OTLP_METRICS_ENDPOINT\` | all metrics of \`/metrics\`, with the same names and labels |
 | \`OTEL_METRICS_EXPORTER=prometheus\` | no metrics with OTLP: \`/metrics\` serves them |
@@ -44,7 +44,7 @@ The cluster determines the values of labels in *italics*. [checks.md](checks.md)
 /** Longer lists of values would make the table hard to read. */
 const MAX_VALUES = 20;
 
-/** Writes docs/metrics.md from the catalog. */
+/** Writes docs/reference/metrics.md from the catalog. */
 export function metricsDoc(): string {
   const rows = [...catalog, findingLabelsWith(["label_KEY"])].toSorted((a, b) => (a.name < b.name ? -1 : 1)).map(row);
   return `${INTRODUCTION}${rows.join("\n")}\n`;

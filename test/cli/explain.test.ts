@@ -18,7 +18,7 @@ describe("stalewatch explain", () => {
       const page = await explain(id.toUpperCase());
       expect(page).toEqual({ code: 0, out: expect.stringMatching(`^## ${id}\n`) as string, err: "" });
     }
-    expect(read("docs/checks.md")).toContain((await explain("image-pull")).out);
+    expect(read("docs/reference/checks.md")).toContain((await explain("image-pull")).out);
   });
 
   it.each([

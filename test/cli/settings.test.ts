@@ -153,7 +153,7 @@ describe("an invalid setting", () => {
   });
 });
 
-it("is documented in docs/flags.md", async () => {
+it("is documented in docs/reference/flags.md", async () => {
   const page = await renderFlagsPage();
   const missing = Object.values(runFlags as FlagTable)
     .map(nameOf)
@@ -162,7 +162,7 @@ it("is documented in docs/flags.md", async () => {
   expect(page).toContain("| `--sync-period DURATION` | `STALEWATCH_SYNC_PERIOD` | `10h` |");
 });
 
-it("has a section in docs/flags.md for each command, and one row for a flag that commands share", async () => {
+it("has a section in docs/reference/flags.md for each command, and one row for a flag that commands share", async () => {
   const page = await renderFlagsPage();
   for (const { name } of commands) expect(page).toContain(`\n## ${name}\n`);
   expect(page).toContain("| `--step DURATION` |");

@@ -74,7 +74,7 @@ describe("deprecated names are missing", () => {
       cwd: ROOT,
       exclude: ["docs/upgrade-d025546.md", "**/node_modules"],
     });
-    expect(pages).toContain("docs/flags.md");
+    expect(pages).toContain("docs/reference/flags.md");
     const found = pages.flatMap((page) =>
       (readFileSync(join(ROOT, page), "utf8").match(OLD_NAME) ?? []).map((name) => `${page}: ${name}`),
     );

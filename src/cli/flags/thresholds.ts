@@ -12,7 +12,7 @@ export const thresholdsFlag: Flag<ThresholdRules> = {
   usage: "--thresholds FILE",
   help: "YAML file with the ages at which findings become a warning or critical",
   default: [],
-  defaultHelp: "the ages in docs/checks.md",
+  defaultHelp: "the ages in docs/reference/checks.md",
   parse: (paths, context) => readThresholds(paths.at(-1) ?? "", context),
   format: () => "",
 };

@@ -22,7 +22,7 @@ export const noAnswer: CheckInfo = {
   ],
   thresholds: criticalAfter(2 * 60_000),
   severity:
-    "warning after 2m, which start at the [deadline](controllers.md#what-waits) of the object. It is [critical](controllers.md#when-it-is-critical) if the process is dead and has work to do, or if it is silent about several objects. It is info if the controller is scaled to zero, is not installed, or is an operator that has answered newer objects without ever touching this one",
+    "warning after 2m, which start at the [deadline](../controllers.md#what-waits) of the object. It is [critical](../controllers.md#when-it-is-critical) if the process is dead and has work to do, or if it is silent about several objects. It is info if the controller is scaled to zero, is not installed, or is an operator that has answered newer objects without ever touching this one",
   reasons: {
     ChangeNotAcknowledged: "a change of the spec is not acknowledged",
     NeverReconciled: "a new object was never reconciled",

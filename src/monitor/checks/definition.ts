@@ -3,7 +3,7 @@ import type { DeepReadonly, KubeObject } from "../../runtime/kube/index.ts";
 import type { AgeThresholds, CheckId, RawFinding } from "../findings/index.ts";
 import type { ClusterView } from "../objects/index.ts";
 
-/** Describes a check for users: in docs/checks.md, and in `stalewatch explain`. */
+/** Describes a check for users: in docs/reference/checks.md, and in `stalewatch explain`. */
 export interface CheckInfo {
   /** Stable id that says what is wrong, such as `image-pull`. */
   readonly id: CheckId;
@@ -51,7 +51,7 @@ export interface Check<T extends KubeObject> extends CheckInfo {
 
 /** Checks that apply to objects in the same state. */
 export interface Stage<T extends KubeObject> {
-  /** The state, as docs/checks.md names it. */
+  /** The state, as docs/reference/checks.md names it. */
   readonly stage: string;
   applies(object: DeepReadonly<T>, cluster: ClusterView): boolean;
   readonly checks: readonly Check<T>[];
@@ -63,7 +63,7 @@ export interface Stage<T extends KubeObject> {
   readonly stateless?: true;
 }
 
-/** Describes a check in Markdown, for docs/checks.md and `stalewatch explain`. */
+/** Describes a check in Markdown, for docs/reference/checks.md and `stalewatch explain`. */
 export function renderCheckInfo(info: CheckInfo): string {
   const { id, description, explanation, detects, healthyCase, thresholds, reasons, remedy, sources } = info;
   const { severity = describeThresholds(thresholds), kubectlReasons = [] } = info;

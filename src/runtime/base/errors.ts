@@ -4,7 +4,7 @@ import { inspect } from "node:util";
 import { oneLine, withoutCredentials } from "./safe-text.ts";
 
 /**
- * Base class of all errors of Stalewatch. docs/errors.md lists the codes, which are stable. The message names the object or flag, and
+ * Base class of all errors of Stalewatch. docs/reference/errors.md lists the codes, which are stable. The message names the object or flag, and
  * ends with the remedy. Errors never contain tokens, headers or the contents of Secrets.
  */
 export class StalewatchError extends Error {

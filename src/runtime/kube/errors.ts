@@ -19,7 +19,7 @@ export interface ApiErrorOptions {
 
 /**
  * A request that the API server rejected or did not answer. The message never contains headers or tokens. `code` is `API_` plus the
- * reason in capitals (docs/errors.md).
+ * reason in capitals (docs/reference/errors.md).
  */
 export class ApiError extends StalewatchError {
   override readonly name: string = "ApiError";
