@@ -1,8 +1,8 @@
 import { resolveEnv, StalewatchError, withAliases, withoutCredentials } from "../base/index.ts";
 import type { Cluster, LoadClusterOptions } from "./api.ts";
-import { Credentials } from "./credentials.ts";
-import { selectCluster } from "./select-cluster.ts";
-import { parseProxy, proxyFromEnvironment } from "./select-proxy.ts";
+import { Credentials } from "./auth/credentials.ts";
+import { selectCluster } from "./auth/select-cluster.ts";
+import { parseProxy, proxyFromEnvironment } from "./transport/select-proxy.ts";
 
 /**
  * Loads the configuration of a cluster, like controller-runtime. Does not connect to it yet. Throws `KUBECONFIG_NOT_FOUND`,
@@ -10,7 +10,7 @@ import { parseProxy, proxyFromEnvironment } from "./select-proxy.ts";
  */
 export async function loadCluster(options: LoadClusterOptions = {}): Promise<Cluster> {
   // The transport loads an HTTP client. Commands that need no cluster should not pay for it.
-  const { UndiciTransport } = await import("./transport.ts");
+  const { UndiciTransport } = await import("./transport/transport.ts");
   const { cluster: entry, user, server, ...selected } = await selectCluster(options);
   const env = resolveEnv(options.env);
   const url = serverUrl(server, options.overrides?.server ? "--server" : "server in the kubeconfig");

@@ -2,7 +2,7 @@ import { isAbort, messageOf, oneLine, StalewatchError } from "../base/index.ts";
 import { admissionRemedy } from "./forbidden.ts";
 import { ruleToAdd } from "./permissions.ts";
 import { rbacNameOf, type Resource } from "./resource.ts";
-import { TransportFailure } from "./transport-failure.ts";
+import { TransportFailure } from "./transport/failure.ts";
 
 export interface ApiErrorOptions {
   /** HTTP status, or 0 without a usable response. */

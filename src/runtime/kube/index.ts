@@ -77,7 +77,7 @@ export {
   type ServedTypes,
   type UnreadVersion,
 } from "./served-types.ts";
-export { proxiedAgents } from "./proxied-agents.ts";
+export { proxiedAgents } from "./transport/proxied-agents.ts";
 export { type FieldRequirement, type LabelMatcher, parseFieldSelector, parseLabelSelector } from "./selectors.ts";
 export {
   bool,
@@ -104,5 +104,5 @@ export { JsonObjects } from "./wire/codec.ts";
 export { DecodeError } from "./wire/frames.ts";
 export { project } from "./wire/json-reader.ts";
 export { readBody } from "./responses.ts";
-export { TransportFailure } from "./transport-failure.ts";
+export { TransportFailure } from "./transport/failure.ts";
 export type { ClientUsage } from "./request-executor.ts";

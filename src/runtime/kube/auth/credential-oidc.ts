@@ -9,15 +9,15 @@ import {
   version,
   withoutCredentials,
   withTimeout,
-} from "../base/index.ts";
+} from "../../base/index.ts";
 import { type Credential, pemOf, problemOf } from "./credential-values.ts";
 import type { ProviderConfig, UserEntry } from "./kubeconfig-entries.ts";
 import { loadKubeconfig } from "./kubeconfig-file.ts";
 import { isSameClient, saveTokens } from "./kubeconfig-tokens.ts";
-import { readBody } from "./responses.ts";
-import { proxyFromEnvironment } from "./select-proxy.ts";
-import { createAgent } from "./transport-agent.ts";
-import { TransportFailure } from "./transport-failure.ts";
+import { readBody } from "../responses.ts";
+import { proxyFromEnvironment } from "../transport/select-proxy.ts";
+import { createAgent } from "../transport/agent.ts";
+import { TransportFailure } from "../transport/failure.ts";
 
 /** As in kubectl, a token that expires sooner is refreshed. */
 const MIN_VALIDITY_MS = 10_000;

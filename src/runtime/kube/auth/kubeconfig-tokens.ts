@@ -1,7 +1,7 @@
 // The only change that Stalewatch makes to a kubeconfig. Many providers accept a refresh token once, so kubectl needs the new one.
 import { readFile, realpath, rm, writeFile } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
-import { type Clock, codesOf, decodeText, isRecord, type Json, parseJson, sleep } from "../base/index.ts";
+import { type Clock, codesOf, decodeText, isRecord, type Json, parseJson, sleep } from "../../base/index.ts";
 import type { ProviderConfig } from "./kubeconfig-entries.ts";
 import { parseKubeconfig, readKubeconfig } from "./kubeconfig-file.ts";
 import { replaceFile } from "./replace-file.ts";

@@ -1,12 +1,18 @@
 import type { Dispatcher } from "undici";
-import { type Clock, type ExchangeRequest, type ExchangeResponse, getOrCreate, type Transport } from "../base/index.ts";
+import {
+  type Clock,
+  type ExchangeRequest,
+  type ExchangeResponse,
+  getOrCreate,
+  type Transport,
+} from "../../base/index.ts";
 import { ConnectionCheck } from "./connection-check.ts";
-import type { Credentials } from "./credentials.ts";
-import { requestError } from "./errors.ts";
+import type { Credentials } from "../auth/credentials.ts";
+import { requestError } from "../errors.ts";
 import { gunzipped, ResponseBody } from "./response-body.ts";
-import { createAgent } from "./transport-agent.ts";
-import { describeFailure, TransportFailure } from "./transport-failure.ts";
-import type { TlsOptions } from "./transport-trust.ts";
+import { createAgent } from "./agent.ts";
+import { describeFailure, TransportFailure } from "./failure.ts";
+import type { TlsOptions } from "./trust.ts";
 
 type Pool = ExchangeRequest["pool"] | "check";
 

@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
-import { resolveEnv, StalewatchError } from "../base/index.ts";
-import type { KubeConfigLike, LoadClusterOptions } from "./api.ts";
+import { resolveEnv, StalewatchError } from "../../base/index.ts";
+import type { KubeConfigLike, LoadClusterOptions } from "../api.ts";
 import { isKubeConfig, looksLikeContent, requireClusterOptions } from "./kubeconfig-input.ts";
 import { entriesOfLoaded, merge, selectContext, type SelectedCluster, withOverrides } from "./kubeconfig.ts";
 

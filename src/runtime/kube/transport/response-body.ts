@@ -1,8 +1,8 @@
 import { createGunzip, type Gunzip } from "node:zlib";
 import type { Dispatcher } from "undici";
-import { type Clock, networkErrorsOf, type Timer } from "../base/index.ts";
+import { type Clock, networkErrorsOf, type Timer } from "../../base/index.ts";
 import { Batch } from "./batch.ts";
-import { TransportFailure } from "./transport-failure.ts";
+import { TransportFailure } from "./failure.ts";
 
 /**
  * Stops reading from the socket while this many bytes are waiting for the reader. While it decodes more than that, the next buffers of the

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { chmod, chown, open, rename, rm, stat, writeFile } from "node:fs/promises";
-import { codesOf } from "../base/index.ts";
+import { codesOf } from "../../base/index.ts";
 
 /** The file is mounted into a container, is in a read-only folder, has another owner, or has a name that leaves no room for a suffix. */
 const NOT_REPLACEABLE: ReadonlySet<string> = new Set(["EBUSY", "EACCES", "EPERM", "EROFS", "ENAMETOOLONG"]);

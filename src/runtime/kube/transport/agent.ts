@@ -1,6 +1,6 @@
 import { Agent, buildConnector, type Dispatcher } from "undici";
-import { ProxyRoute } from "./transport-proxy.ts";
-import { secureOptions, type TlsOptions } from "./transport-trust.ts";
+import { ProxyRoute } from "./proxy.ts";
+import { secureOptions, type TlsOptions } from "./trust.ts";
 
 /** The API server closes idle connections after 90 s. */
 const KEEP_ALIVE_MS = 60_000;

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
-import { oneLine, withoutCredentials } from "../base/index.ts";
+import { oneLine, withoutCredentials } from "../../base/index.ts";
 import type { ExecConfig } from "./kubeconfig-entries.ts";
 
 const MAX_LENGTH = 400;

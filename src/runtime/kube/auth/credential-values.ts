@@ -1,4 +1,4 @@
-import { codesOf, messageOf, oneLine, readText } from "../base/index.ts";
+import { codesOf, messageOf, oneLine, readText } from "../../base/index.ts";
 import { looksLikeContent } from "./kubeconfig-input.ts";
 
 /** What a credential plugin or an OIDC provider returns. */

@@ -1,6 +1,6 @@
 // What users pass in place of a path or a name may contain credentials, so errors must not quote it.
-import { isRecord, StalewatchError } from "../base/index.ts";
-import type { KubeConfigLike, LoadClusterOptions } from "./api.ts";
+import { isRecord, StalewatchError } from "../../base/index.ts";
+import type { KubeConfigLike, LoadClusterOptions } from "../api.ts";
 
 const METHODS: readonly (keyof KubeConfigLike)[] = ["getClusters", "getUsers", "getContexts", "getCurrentContext"];
 

@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { isatty } from "node:tty";
-import { type Env, isRecord, oneLine, parseJson, type Timer } from "../base/index.ts";
+import { type Env, isRecord, oneLine, parseJson, type Timer } from "../../base/index.ts";
 import { pluginComplaint } from "./credential-plugin-errors.ts";
 import { type Credential, pemOf } from "./credential-values.ts";
 import type { ClusterEntry, ExecConfig } from "./kubeconfig-entries.ts";
-import { TransportFailure } from "./transport-failure.ts";
+import { TransportFailure } from "../transport/failure.ts";
 
 interface PluginOptions {
   readonly exec: ExecConfig;

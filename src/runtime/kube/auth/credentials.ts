@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
-import { type Env, omitUndefined, readText } from "../base/index.ts";
+import { type Env, omitUndefined, readText } from "../../base/index.ts";
 import type { OidcProvider } from "./credential-oidc.ts";
 import { CredentialPlugin } from "./credential-plugin.ts";
 import { type Credential, pemOf, problemOf } from "./credential-values.ts";
 import type { ClusterEntry, UserEntry } from "./kubeconfig-entries.ts";
-import { TransportFailure } from "./transport-failure.ts";
-import type { TlsOptions } from "./transport-trust.ts";
+import { TransportFailure } from "../transport/failure.ts";
+import type { TlsOptions } from "../transport/trust.ts";
 
 type Headers = Record<string, string | string[]>;
 

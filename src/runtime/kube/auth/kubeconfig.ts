@@ -1,5 +1,5 @@
-import { isRecord, oneLine, StalewatchError } from "../base/index.ts";
-import type { Cluster, ConnectionOverrides, KubeConfigLike } from "./api.ts";
+import { isRecord, oneLine, StalewatchError } from "../../base/index.ts";
+import type { Cluster, ConnectionOverrides, KubeConfigLike } from "../api.ts";
 import type { ClusterEntry, Kubeconfig, UserEntry } from "./kubeconfig-entries.ts";
 import { looksLikeContent } from "./kubeconfig-input.ts";
 

@@ -8,7 +8,7 @@ import {
   StalewatchError,
   withoutPaste,
   yamlProblem,
-} from "../base/index.ts";
+} from "../../base/index.ts";
 import { entriesOf, type Kubeconfig } from "./kubeconfig-entries.ts";
 import { looksLikeContent } from "./kubeconfig-input.ts";
 

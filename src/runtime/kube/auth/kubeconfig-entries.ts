@@ -1,7 +1,7 @@
 // The entries of a kubeconfig. Their fields have the names of client-node, so the entries of a loaded `KubeConfig` need no conversion.
 import type { Cluster, Context, User } from "@kubernetes/client-node";
 import { resolve, sep } from "node:path";
-import { isRecord, type Json, omitUndefined, recordsIn } from "../base/index.ts";
+import { isRecord, type Json, omitUndefined, recordsIn } from "../../base/index.ts";
 
 type Optional<T> = { readonly [K in keyof T]?: T[K] | undefined };
 

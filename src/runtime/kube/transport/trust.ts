@@ -1,8 +1,8 @@
 import { readdirSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { type ConnectionOptions, createSecureContext, getCACertificates } from "node:tls";
-import { readTextSync } from "../base/index.ts";
-import { MAX_PEM_BYTES } from "./credential-values.ts";
+import { readTextSync } from "../../base/index.ts";
+import { MAX_PEM_BYTES } from "../auth/credential-values.ts";
 
 export interface TlsOptions {
   ca?: string | Buffer;

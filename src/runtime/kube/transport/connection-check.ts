@@ -1,4 +1,4 @@
-import { type Clock, pause, withTimeout } from "../base/index.ts";
+import { type Clock, pause, withTimeout } from "../../base/index.ts";
 
 /** Together, a half-open connection is found within 15 s. */
 const INTERVAL_MS = 8_000;

@@ -1,6 +1,6 @@
 // Chooses a proxy as Go does: https://pkg.go.dev/golang.org/x/net/http/httpproxy#Config
 import { BlockList, isIP } from "node:net";
-import { StalewatchError } from "../base/index.ts";
+import { StalewatchError } from "../../base/index.ts";
 
 type Variables = Readonly<Record<string, string | undefined>>;
 

@@ -1,6 +1,6 @@
 import type { Dispatcher } from "undici";
 import { proxyFromEnvironment } from "./select-proxy.ts";
-import type { TlsOptions } from "./transport-trust.ts";
+import type { TlsOptions } from "./trust.ts";
 
 /**
  * For other servers than the API server: returns a function that creates agents with one connection through the proxy in the environment,
@@ -11,6 +11,6 @@ export async function proxiedAgents(server: URL): Promise<((tls: TlsOptions) => 
   const proxy = proxyFromEnvironment(server.origin, process.env["KUBERNETES_SERVICE_HOST"] ? {} : process.env);
   if (!proxy) return undefined;
   // Importing the library must not load undici.
-  const { createAgent } = await import("./transport-agent.ts");
+  const { createAgent } = await import("./agent.ts");
   return (tls) => createAgent({ server, proxy, tls, connections: 1 });
 }

@@ -4,9 +4,9 @@ import type { Socket } from "node:net";
 import { unescape } from "node:querystring";
 import { checkServerIdentity, type ConnectionOptions } from "node:tls";
 import { buildConnector } from "undici";
-import { messageOf, networkErrorsOf } from "../base/index.ts";
-import { TransportFailure } from "./transport-failure.ts";
-import { secureOptions, type TlsOptions } from "./transport-trust.ts";
+import { messageOf, networkErrorsOf } from "../../base/index.ts";
+import { TransportFailure } from "./failure.ts";
+import { secureOptions, type TlsOptions } from "./trust.ts";
 
 const DEFAULT_PORTS: Readonly<Record<string, number>> = { "http:": 80, "https:": 443 };
 const SOCKS_PORT = 1_080;

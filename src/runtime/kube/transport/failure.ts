@@ -1,4 +1,4 @@
-import { messageOf, type NetworkErrorKind, networkErrorsOf } from "../base/index.ts";
+import { messageOf, type NetworkErrorKind, networkErrorsOf } from "../../base/index.ts";
 
 export type TransportReason =
   | "Unreachable"
