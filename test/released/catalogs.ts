@@ -33,14 +33,14 @@ export async function monitoring(workspace: Workspace): Promise<readonly string[
 export function reference(workspace: Workspace): readonly string[] {
   const words = new Set(packedTexts(workspace, "dist/**/*.{js,cjs}").flatMap((code) => code.match(/\w+/g) ?? []));
   const rows = workspace
-    .read(`${PACKAGE}/docs/metrics.md`)
+    .read(`${PACKAGE}/docs/reference/metrics.md`)
     .matchAll(/^\| `(\w+)` \| (gauge|counter|histogram)[^|]*\|([^|]*)/gm);
   const metrics = [...rows].flatMap(([, name = "", type, labels = ""]) => [
     `documented metric ${name} ${type}`,
     ...matchesIn(labels, /[*`](\w+)[*`]/g).map((label) => `documented metric ${name}{${label}}`),
     ...(words.has(name) ? [`metric ${name}`] : []),
   ]);
-  const cells = matchesIn(workspace.read(`${PACKAGE}/docs/errors.md`), /^\| (`[^|]*`) \|/gm);
+  const cells = matchesIn(workspace.read(`${PACKAGE}/docs/reference/errors.md`), /^\| (`[^|]*`) \|/gm);
   const codes = matchesIn(cells.join(), /`([A-Z][A-Z\d_]*)`/g);
   return [...metrics, ...codes.filter((code) => words.has(code)).map((code) => `error code ${code}`)];
 }
