@@ -30,7 +30,7 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "alerts/alertmanager.yaml": () => yaml(alertmanagerFile(), alertmanagerNotes.file),
   ...Object.fromEntries(Object.entries(dashboardFiles()).map(([name, text]) => [`dashboards/${name}`, () => text])),
   "docs/alerts.md": () => alertsDoc(read("docs/alerts.md") ?? ""),
-  "docs/field-cases.md": fieldCasesDoc,
+  "test/field/README.md": fieldCasesDoc,
   "docs/reference/metrics.md": metricsDoc,
   "docs/reference/flags.md": renderFlagsPage,
   "docs/reference/checks.md": checksDoc,

@@ -56,7 +56,7 @@ function rowOf({ id, url }: { readonly id: string; readonly url: string }, probl
   return `| [${id}](${url}) | ${problem} | ${result.replaceAll("|", "\\|")} |`;
 }
 
-/** Generates docs/field-cases.md. */
+/** Generates test/field/README.md. */
 export async function fieldCasesDoc(): Promise<string> {
   const { text } = await fieldCaseTable();
   return `${INTRODUCTION}\n${text}`;

@@ -6,7 +6,7 @@ import { iso } from "./time.ts";
 
 const FOLDER = "test/field/recordings";
 
-/** Only the cases that docs/field-cases.md replays have a recording in Git. */
+/** Only the cases that test/field/README.md replays have a recording in Git. */
 export const DOCUMENTED: readonly FieldCase[] = fieldCases.filter(
   ({ id }) => id === "image-never-pulled" || id === "owner-ignores-failure",
 );

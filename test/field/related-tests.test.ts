@@ -1,4 +1,4 @@
-// docs/field-cases.md names a related test for reports that no case reproduces. Vitest itself says whether `npm test` runs that test.
+// test/field/README.md names a related test for reports that no case reproduces. Vitest itself says whether `npm test` runs that test.
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

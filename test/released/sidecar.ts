@@ -101,7 +101,7 @@ export async function routes(workspace: Workspace, promised: readonly string[]):
   await using scene = await Scene.start(workspace);
   const targets = workspace.read("config/targets.yaml").replaceAll("TARGET_PORT", String(scene.targetPort));
   workspace.write("targets.yaml", `${targets}thresholds: config/thresholds.yaml\n`);
-  const documented = matchesIn(workspace.read(`${PACKAGE}/docs/api.md`), /(\/api\/v1\/[a-z-]+)/g);
+  const documented = matchesIn(workspace.read(`${PACKAGE}/docs/reference/api.md`), /(\/api\/v1\/[a-z-]+)/g);
   const candidates = new Set([
     "metrics /metrics",
     ...["/healthz", "/readyz", "/readyz/ping"].map((path) => `health ${path}`),

@@ -56,7 +56,7 @@ export interface StatusSources {
 const DEFAULT_LIMIT = 500;
 const MAX_LIMIT = 10_000;
 
-/** Serves the status page, and the JSON API under `/api/v1/`, as described in docs/api.md. */
+/** Serves the status page, and the JSON API under `/api/v1/`, as described in docs/reference/api.md. */
 export function statusApp(sources: StatusSources, env: AppEnv): RequestListener {
   const { clock } = env;
   const pages = new Pages("status", env);

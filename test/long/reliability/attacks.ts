@@ -8,7 +8,7 @@ import { readYamlBombs } from "./yaml-bombs.ts";
 
 export interface Attack {
   readonly name: string;
-  /** Limit for the median duration of a health check, if docs/api.md promises less than for other attacks. */
+  /** Limit for the median duration of a health check, if docs/reference/api.md promises less than for other attacks. */
   readonly healthMs?: number;
   /** Attacks the sidecar until the signal aborts. Resolves with the maximum memory of other processes, if it starts any. */
   readonly run?: (sidecar: Sidecar, signal: AbortSignal) => Promise<number | void>;
