@@ -38,3 +38,12 @@ export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   return sorted[Math.floor(sorted.length / 2)] ?? Number.NaN;
 }
+
+/** Takes the same figures of several runs. Returns each figure from the run in which its ratio is the median. */
+export function medianFigures(runs: readonly (readonly Comparison[])[]): Comparison[] {
+  const byName = Map.groupBy(runs.flat(), ({ name, peer }) => `${name} ${peer}`);
+  return [...byName.values()].flatMap((figures) => {
+    const sorted = figures.toSorted((a, b) => a.ratio - b.ratio || a.ours - b.ours);
+    return sorted[Math.floor(sorted.length / 2)] ?? [];
+  });
+}

@@ -5,9 +5,9 @@ import { missingLine, missingTools } from "../test/real/harness/suites.ts";
 import { type Benchmark, compare, type Comparison, limit } from "./benchmark.ts";
 import { BuiltSidecar } from "./load/built-sidecar.ts";
 import { BusyCluster } from "./load/busy-cluster.ts";
-import { usageUnderLoad } from "./load/exporter.ts";
-import { measurePeer, PEER } from "./load/kube-state-metrics.ts";
+import { PEER, startFullPeer } from "./load/kube-state-metrics.ts";
 import { checkFindings, type ClusterSize, LARGE, namespaceOf, stuckChecks } from "./load/runs.ts";
+import { usageSideBySide } from "./load/side-by-side.ts";
 
 /** 50,050 Jobs and 150,000 pods. Every pod belongs to a Job, which is the worst case: the sidecar caches no others. */
 const LIMITS: ClusterSize = { ...LARGE, podsPerJob: 3, spread: { namespaces: 10_000, nodes: 5_000 } };
@@ -32,10 +32,8 @@ export const clusterLimits: Benchmark = {
     await using cluster = await BusyCluster.start(LIMITS);
     const { ours, underLoad } = await measureSidecar(cluster);
     const start = performance.now();
-    const peer = await measurePeer(cluster, ({ pid }) => ({
-      ...usageOf(pid),
-      seconds: (performance.now() - start) / 1_000,
-    }));
+    await using started = await startFullPeer(cluster);
+    const peer = { ...usageOf(started.pid), seconds: (performance.now() - start) / 1_000 };
     const versus = (name: string, unit: string, goal: number, value: (used: FirstAnswer) => number): Comparison =>
       compare({ name, unit, ours: value(ours), peer: PEER, peerValue: value(peer), goal });
     return [
@@ -51,7 +49,8 @@ async function measureSidecar(cluster: BusyCluster): Promise<{ ours: FirstAnswer
   await using sidecar = await BuiltSidecar.start(cluster);
   const ours = { ...usageOf(sidecar.pid), ...(await sidecar.used()) };
   checkAnswer(await sidecar.jobs(), cluster);
-  const { maximumResidentBytes } = await usageUnderLoad(cluster, sidecar, EVENTS_PER_SECOND);
+  await usageSideBySide(cluster, [sidecar], { eventsPerSecond: EVENTS_PER_SECOND, scrapesMeanwhile: true });
+  const { maximumResidentBytes } = usageOf(sidecar.pid);
   checkFindings((await sidecar.jobs()).findings, LIMITS);
   const underLoad = [
     limit(`maximum resident memory at ${EVENTS_PER_SECOND} events/s`, "MiB", maximumResidentBytes / MIB, 512),

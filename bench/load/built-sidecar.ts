@@ -9,7 +9,7 @@ import { eventually, freePort } from "../../test/real/harness/daemon.ts";
 import { Sidecar } from "../../test/real/harness/sidecar.ts";
 import type { BusyCluster } from "./busy-cluster.ts";
 
-const START_MS = 600_000;
+const START_MS = 1_200_000;
 const LOOK_MS = 250;
 const root = join(import.meta.dirname, "../..");
 
@@ -29,15 +29,15 @@ export interface Used {
 /** `stalewatch run` as users install it, because Node needs more memory to run the source. Its heap is as small as in its container. */
 export class BuiltSidecar implements AsyncDisposable {
   readonly page: string;
+  readonly telemetryPage: string;
   readonly #sidecar: Sidecar;
   readonly #observer: string;
-  readonly #folder: string;
 
-  private constructor(sidecar: Sidecar, observer: string, folder: string) {
+  private constructor(sidecar: Sidecar, observer: string) {
     this.#sidecar = sidecar;
     this.#observer = observer;
-    this.#folder = folder;
     this.page = `${sidecar.urls.metrics}/metrics`;
+    this.telemetryPage = this.page;
   }
 
   /** Builds the package. Resolves when the sidecar has evaluated all objects. */
@@ -45,14 +45,13 @@ export class BuiltSidecar implements AsyncDisposable {
     { kubeconfig, size }: Pick<BusyCluster, "kubeconfig" | "size">,
     args: readonly string[] = [],
   ): Promise<BuiltSidecar> {
-    const folder = mkdtempSync(join(tmpdir(), "stalewatch-built-"));
     const port = await freePort();
     const env = {
       NODE_OPTIONS: [...CONTAINER, `--import=${join(import.meta.dirname, "observer.js")}`].join(" "),
       STALEWATCH_TEST_OBSERVER: `${port}`,
     };
-    const sidecar = await Sidecar.start({ kubeconfig, args, env, bin: buildCommand(folder) });
-    const built = new BuiltSidecar(sidecar, `http://127.0.0.1:${port}`, folder);
+    const sidecar = await Sidecar.start({ kubeconfig, args, env, bin: builtCommand() });
+    const built = new BuiltSidecar(sidecar, `http://127.0.0.1:${port}`);
     const isReady = async (): Promise<boolean> =>
       (await built.jobs()).findings.length >= size.stuck && (await built.#queued()) === 0;
     await eventually("the sidecar has evaluated all objects", isReady, { timeoutMs: START_MS, everyMs: LOOK_MS });
@@ -71,19 +70,18 @@ export class BuiltSidecar implements AsyncDisposable {
     return this.#sidecar.api("controllers");
   }
 
-  /** Starts to measure the event loop, which uses some CPU time. The start of the sidecar does that too. */
-  async measure(): Promise<void> {
-    await fetch(`${this.#observer}/measure`);
+  /** Returns the longest block of the event loop since the last call of this method or of `used`. */
+  async longestBlockMs(): Promise<number> {
+    return ((await (await fetch(`${this.#observer}/block`)).json()) as Used).longestBlockMs;
   }
 
-  /** Stops to measure the event loop. */
+  /** Forces a full garbage collection. */
   async used(): Promise<Used> {
     return (await (await fetch(`${this.#observer}/used`)).json()) as Used;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#sidecar[Symbol.asyncDispose]();
-    rmSync(this.#folder, { recursive: true });
   }
 
   /** Returns the number of keys that are ready or in progress, in all controllers. */
@@ -91,6 +89,17 @@ export class BuiltSidecar implements AsyncDisposable {
     const { controllers } = await this.#sidecar.api<QueuesAnswer>("queues?limit=0");
     return controllers.reduce((sum, { totals }) => sum + totals.depth + totals.processing, 0);
   }
+}
+
+let command: string | undefined;
+
+/** Builds the package once per process. */
+function builtCommand(): string {
+  if (command !== undefined) return command;
+  const folder = mkdtempSync(join(tmpdir(), "stalewatch-built-"));
+  process.once("exit", () => rmSync(folder, { recursive: true }));
+  command = buildCommand(folder);
+  return command;
 }
 
 /** Builds the package in this folder and returns the path of the command. Without the source next to it, it runs the bundle. */

@@ -32,7 +32,7 @@ export class BusyCluster implements AsyncDisposable {
     return new BusyCluster(size, process, folder, kubeconfig, await process.next<Objects>());
   }
 
-  /** Sets the number of events per second. Returns the number of events so far. */
+  /** Sets the number of events per second. Returns the number of events so far. With 0, it first lets starting Jobs start. */
   async changeRate(perSecond: number): Promise<number> {
     this.#process.send(`rate ${perSecond}`);
     return (await this.#process.next<{ events: number }>()).events;

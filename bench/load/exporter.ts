@@ -1,69 +1,58 @@
+import { readdirSync, readFileSync } from "node:fs";
 import { get } from "node:http";
-import { setTimeout as sleep } from "node:timers/promises";
-import { usageOf } from "../../test/real/harness/process-usage.ts";
-import { median } from "../benchmark.ts";
-import type { BusyCluster } from "./busy-cluster.ts";
+import { samplesOf } from "../../test/real/harness/sidecar.ts";
 
-/** Common interval between two scrapes. */
-export const WINDOW_SECONDS = 30;
-/** Node compiles code that runs often. */
-const WARM_UP_MS = 10_000;
-const SCRAPES = 5;
-const BETWEEN_SCRAPES_MS = 1_000;
-
-/** What an exporter uses. */
-export interface ExporterUsage {
-  readonly cpuPerEventUs: number;
-  /** CPU time of WINDOW_SECONDS with one scrape. */
-  readonly cpuWithScrapeSeconds: number;
-  readonly scrapeMs: number;
-  readonly maximumResidentBytes: number;
-}
-
-/** A process that watches the cluster, and the URL of its metrics. */
+/** A process that watches the cluster. */
 export interface Exporter {
   readonly pid: number;
+  /** URL of its metrics about the cluster. */
   readonly page: string;
+  /** URL of its metrics about itself. */
+  readonly telemetryPage: string;
 }
 
-/** Measures a process from outside while the cluster changes. */
-export async function usageUnderLoad(
-  cluster: BusyCluster,
-  { pid, page }: Exporter,
-  eventsPerSecond: number,
-): Promise<ExporterUsage> {
-  await cluster.changeRate(eventsPerSecond);
-  await sleep(WARM_UP_MS);
-  const began = usageOf(pid).cpuSeconds;
-  const from = await cluster.changeRate(eventsPerSecond);
-  await sleep(WINDOW_SECONDS * 1_000);
-  const events = (await cluster.changeRate(0)) - from;
-  const eventsCpu = usageOf(pid).cpuSeconds - began;
+/** What Prometheus 3 sends by default. */
+const SCRAPE_HEADERS: Readonly<Record<string, string>> = {
+  accept: [
+    "application/openmetrics-text;version=1.0.0;escaping=allow-utf-8;q=0.6",
+    "application/openmetrics-text;version=0.0.1;q=0.5",
+    "text/plain;version=1.0.0;escaping=allow-utf-8;q=0.4",
+    "text/plain;version=0.0.4;q=0.3",
+    "*/*;q=0.2",
+  ].join(","),
+  "accept-encoding": "gzip",
+};
 
-  const times: number[] = [];
-  let scrapesCpu = 0;
-  for (let round = 0; round < SCRAPES; round += 1) {
-    await cluster.changeRate(eventsPerSecond);
-    await sleep(BETWEEN_SCRAPES_MS);
-    await cluster.changeRate(0);
-    const before = usageOf(pid).cpuSeconds;
-    times.push(await millisecondsOf(page));
-    scrapesCpu += usageOf(pid).cpuSeconds - before;
-  }
-  return {
-    cpuPerEventUs: (eventsCpu * 1e6) / events,
-    cpuWithScrapeSeconds: eventsCpu + scrapesCpu / SCRAPES,
-    scrapeMs: median(times),
-    maximumResidentBytes: usageOf(pid).maximumResidentBytes,
-  };
-}
-
-/** Time from the request to the last byte. */
-function millisecondsOf(url: string): Promise<number> {
+/** Returns the milliseconds from the request to the last byte. */
+export function scrape({ page }: Exporter): Promise<number> {
   const start = performance.now();
   return new Promise((resolve, reject) => {
-    get(url, (response) => {
+    get(page, { headers: SCRAPE_HEADERS }, (response) => {
+      if (response.statusCode !== 200) reject(new Error(`${page} answered with ${response.statusCode}`));
       response.resume().once("end", () => resolve(performance.now() - start));
     }).once("error", reject);
   });
+}
+
+/** The scheduler counts nanoseconds per thread, while `usageOf` has steps of 10 ms. Node and Go keep their threads. */
+export function cpuMsOf({ pid }: Exporter): number {
+  return sumOverThreads(pid, "schedstat", /^(\d+)/) / 1e6;
+}
+
+/** Counts how often any of its threads has gone to sleep. */
+export function wakeUpsOf({ pid }: Exporter): number {
+  return sumOverThreads(pid, "status", /^voluntary_ctxt_switches:\s+(\d+)/m);
+}
+
+/** Counts the garbage collections of its whole heap. Go has no others. */
+export async function fullCollectionsOf({ telemetryPage }: Exporter): Promise<number> {
+  const text = await (await fetch(telemetryPage)).text();
+  const ofNode = samplesOf(text, "nodejs_gc_duration_seconds_count", { kind: "major" });
+  return ofNode[0] ?? samplesOf(text, "go_gc_duration_seconds_count")[0] ?? 0;
+}
+
+function sumOverThreads(pid: number, file: string, pattern: RegExp): number {
+  return readdirSync(`/proc/${pid}/task`)
+    .map((thread) => Number(pattern.exec(readFileSync(`/proc/${pid}/task/${thread}/${file}`, "utf8"))?.[1]))
+    .reduce((sum, value) => sum + value, 0);
 }

@@ -8,8 +8,10 @@ import type { Exporter } from "./exporter.ts";
 
 export const PEER: Tool = "kube-state-metrics";
 /** The types that a BusyCluster has objects of. */
-export const PEER_RESOURCES: readonly string[] = ["jobs", "cronjobs", "pods", "nodes", "namespaces"];
-const PEER_START_MS = 600_000;
+const PEER_RESOURCES: readonly string[] = ["jobs", "cronjobs", "pods", "nodes", "namespaces"];
+/** What the alerts KubeJobNotCompleted and KubeJobFailed of the kubernetes-mixin read. */
+const MIXIN_METRICS: readonly string[] = ["kube_job_status_start_time", "kube_job_status_active", "kube_job_failed"];
+const PEER_START_MS = 1_200_000;
 /** Like a Prometheus server, because each scrape needs memory. */
 const PEER_LOOK_MS = 15_000;
 
@@ -21,7 +23,11 @@ export interface Peer {
 }
 
 /** Starts kube-state-metrics for these resource types. The caller stops the process. */
-export async function startPeer(kubeconfig: string, resources: readonly string[]): Promise<Peer> {
+export async function startPeer(
+  kubeconfig: string,
+  resources: readonly string[],
+  args: readonly string[] = [],
+): Promise<Peer> {
   const [port, telemetryPort] = [await freePort(), await freePort()];
   const process = new Child(requireTool(PEER), [
     `--kubeconfig=${kubeconfig}`,
@@ -33,6 +39,7 @@ export async function startPeer(kubeconfig: string, resources: readonly string[]
     `--port=${port}`,
     "--telemetry-host=127.0.0.1",
     `--telemetry-port=${telemetryPort}`,
+    ...args,
   ]);
   return {
     process,
@@ -41,28 +48,39 @@ export async function startPeer(kubeconfig: string, resources: readonly string[]
   };
 }
 
-/** Starts kube-state-metrics, and calls `measure` when a page has all Jobs and pods. */
-export async function measurePeer<T>(cluster: BusyCluster, measure: (peer: Exporter) => T | Promise<T>): Promise<T> {
-  const { process, page } = await startPeer(cluster.kubeconfig, PEER_RESOURCES);
-  await using peer = process;
-  const { jobs, pods } = cluster.objects;
-  const isReady = async (): Promise<boolean> => (await objectsOn(page)) === jobs + pods;
-  await eventually("kube-state-metrics serves all objects", isReady, {
-    timeoutMs: PEER_START_MS,
-    everyMs: PEER_LOOK_MS,
-  });
-  // Without await, the peer would be stopped first.
-  return await Promise.race([measure({ pid: peer.pid, page }), peer.failed]);
+/** A kube-state-metrics that serves all objects of a cluster. */
+export type ReadyPeer = Exporter & AsyncDisposable;
+
+/** Starts kube-state-metrics with all its metrics for the types of the cluster. */
+export async function startFullPeer({ kubeconfig, objects }: BusyCluster): Promise<ReadyPeer> {
+  return whenReady(await startPeer(kubeconfig, PEER_RESOURCES), "kube_pod_info{", objects.pods);
 }
 
-/** Returns the number of Jobs and pods on a page of kube-state-metrics. */
-function objectsOn(page: string): Promise<number> {
+/** Starts kube-state-metrics with only the metrics that the kubernetes-mixin needs for Jobs. It then watches no pods. */
+export async function startMixinPeer({ kubeconfig, objects }: BusyCluster): Promise<ReadyPeer> {
+  const peer = await startPeer(kubeconfig, ["jobs"], [`--metric-allowlist=${MIXIN_METRICS.join(",")}`]);
+  return whenReady(peer, "kube_job_status_active{", objects.jobs);
+}
+
+async function whenReady({ process, page, telemetryPage }: Peer, series: string, count: number): Promise<ReadyPeer> {
+  const isReady = async (): Promise<boolean> => (await countSeries(page, series)) === count;
+  try {
+    const limits = { timeoutMs: PEER_START_MS, everyMs: PEER_LOOK_MS };
+    await Promise.race([eventually("kube-state-metrics serves all objects", isReady, limits), process.failed]);
+  } catch (thrown) {
+    await process[Symbol.asyncDispose]();
+    throw thrown;
+  }
+  return { pid: process.pid, page, telemetryPage, [Symbol.asyncDispose]: () => process[Symbol.asyncDispose]() };
+}
+
+function countSeries(page: string, series: string): Promise<number> {
   return new Promise((resolve, reject) => {
     get(page, (response) => {
       let objects = 0;
       createInterface({ input: response })
         .on("line", (line) => {
-          if (line.startsWith("kube_job_info{") || line.startsWith("kube_pod_info{")) objects += 1;
+          if (line.startsWith(series)) objects += 1;
         })
         .once("error", reject)
         .once("close", () => resolve(objects));

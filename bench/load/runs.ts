@@ -76,8 +76,8 @@ export function checkFindings(
 ): void {
   const found = Map.groupBy(findings, ({ check, state }) => `${check} ${state}`);
   const checks = stuckChecks();
-  const wrong = checks.some((check) => found.get(`${check} stuck`)?.length !== stuck / checks.length);
-  if (!wrong && found.size === checks.length) return;
+  const wrong = checks.some((check) => (found.get(`${check} stuck`)?.length ?? 0) !== stuck / checks.length);
+  if (!wrong && findings.length === stuck) return;
   const counts = [...found].map(([name, { length }]) => `${length} ${name}`);
   throw new Error(`expected ${stuck} findings of ${checks.join(", ")}, got ${counts.join(", ")}`);
 }

@@ -92,6 +92,7 @@ export {
   optionalBool,
   optionalInt,
   optionalString,
+  quantities,
   shape,
   type Shape,
   string,

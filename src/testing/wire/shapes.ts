@@ -9,6 +9,7 @@ import {
   optionalBool,
   optionalInt,
   optionalString,
+  quantities,
   resources,
   shape,
   type Shape,
@@ -30,27 +31,44 @@ export const objectShapes: Readonly<
 
 function builtInShapes(): typeof objectShapes {
   const pod = shapeOf(resources.pods);
-  const container = extend(nested(nested(pod, "spec"), "containers"), {
-    command: strings(3),
-    args: strings(4),
-    env: messages(7, untyped({ name: string(1), value: string(2) })),
-    terminationMessagePath: string(13),
-    imagePullPolicy: string(14),
-    terminationMessagePolicy: string(20),
+  const ip = untyped({ ip: string(1) });
+  const projectedContainer = nested(nested(pod, "spec"), "containers");
+  const requirements = extend(nested(projectedContainer, "resources"), { requests: quantities(2) });
+  const container = extend(
+    projectedContainer,
+    {
+      command: strings(3),
+      args: strings(4),
+      env: messages(7, untyped({ name: string(1), value: string(2) })),
+      volumeMounts: messages(9, untyped({ name: string(1), readOnly: bool(2), mountPath: string(3) })),
+      terminationMessagePath: string(13),
+      imagePullPolicy: string(14),
+      terminationMessagePolicy: string(20),
+    },
+    { resources: requirements },
+  );
+  const toleration = untyped({
+    key: string(1),
+    operator: string(2),
+    value: string(3),
+    effect: string(4),
+    tolerationSeconds: optionalInt(5),
   });
   const podSpec = extend(
     nested(pod, "spec"),
-    { dnsPolicy: string(6) },
+    { dnsPolicy: string(6), tolerations: messages(22, toleration) },
     { containers: container, initContainers: container },
   );
   const containerStatus = extend(nested(nested(pod, "status"), "containerStatuses"), {
     image: string(6),
     imageID: string(7),
     containerID: string(8),
+    resources: message(11, requirements),
+    volumeMounts: messages(12, untyped({ name: string(1), mountPath: string(2), readOnly: bool(3) })),
   });
   const podStatus = extend(
     nested(pod, "status"),
-    { hostIP: string(5), podIP: string(6), qosClass: string(9) },
+    { hostIP: string(5), podIP: string(6), qosClass: string(9), podIPs: messages(12, ip), hostIPs: messages(16, ip) },
     { containerStatuses: containerStatus, initContainerStatuses: containerStatus },
   );
   const metadata = message(1, objectMetaShape);

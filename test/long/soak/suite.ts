@@ -66,10 +66,10 @@ async function* readingsOf(
   seconds: number,
 ): AsyncGenerator<Reading, void, void> {
   const firstVersion = versionOf(await scrape(sidecar));
+  await sidecar.used();
   await cluster.changeRate(EVENTS_PER_SECOND);
   const start = performance.now();
   for (let at = 1; at <= READINGS; at += 1) {
-    await sidecar.measure();
     const from = performance.now();
     const before = usageOf(sidecar.pid).cpuSeconds;
     await pause(start + (at * seconds * 1_000) / READINGS - from);

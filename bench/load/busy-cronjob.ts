@@ -1,0 +1,144 @@
+import { type Clock, systemClock } from "../../src/runtime/base/index.ts";
+import { resources } from "../../src/runtime/kube/index.ts";
+import { FINISH, HealthyRun, type RunOptions, START, type Step } from "./healthy-run.ts";
+import { jobTemplate, type Series, timestamp } from "./run-states.ts";
+import { type ClusterSize, namespaceOf, PODS_PER_JOB, RUNS, runsAt } from "./runs.ts";
+
+const MINUTE_MS = 60_000;
+const HOUR_MS = 3_600_000;
+/** How long the runs before the benchmark took. At the rates of the benchmarks, later runs take about as long. */
+const RUN_MS = 9 * MINUTE_MS;
+
+/** The clock of the API server, which can create objects in the past. */
+export class BackdatingClock implements Clock {
+  readonly monotonic: Clock["monotonic"] = systemClock.monotonic;
+  readonly setTimer: Clock["setTimer"] = systemClock.setTimer;
+  #backdatedTo: number | undefined;
+
+  now(): number {
+    return this.#backdatedTo ?? systemClock.now();
+  }
+
+  at(time: number, write: () => void): void {
+    this.#backdatedTo = time;
+    write();
+    this.#backdatedTo = undefined;
+  }
+}
+
+export interface BusyCronJobOptions extends RunOptions {
+  readonly size: ClusterSize;
+  readonly clock: BackdatingClock;
+}
+
+/** A CronJob with finished Jobs and a running one. The running Jobs of the first CronJobs are stuck. */
+export class BusyCronJob {
+  /** It is in the middle of `nextRun`, or its Job has expired. */
+  isBusy = false;
+  readonly #options: BusyCronJobOptions;
+  readonly #series: Series;
+  /** The oldest first. */
+  readonly #runs: HealthyRun[] = [];
+  #number: number;
+  #stuckJob: { readonly name: string; readonly pods: readonly string[] } | undefined;
+
+  constructor(index: number, options: BusyCronJobOptions) {
+    const { objects, size, random, clock } = options;
+    const namespace = namespaceOf(index, size);
+    const name = `export-${index}`;
+    const unsaved = { index, namespace, owner: { name, uid: "" }, pods: size.podsPerJob ?? PODS_PER_JOB };
+    // The benchmark starts the runs, at its own rate.
+    const spec = { schedule: "0 0 29 2 *", jobTemplate: jobTemplate(unsaved), successfulJobsHistoryLimit: RUNS - 1 };
+    const { uid } = objects.create(resources.cronJobs, { metadata: { name, namespace }, spec }).metadata;
+    this.#options = options;
+    this.#series = { ...unsaved, owner: { name, uid } };
+
+    const isStuck = index < size.stuck;
+    let startedAt = clock.now() - MINUTE_MS - (RUNS - 1 + random() / 2) * RUN_MS;
+    this.#number = Math.floor(startedAt / MINUTE_MS);
+    for (let place = 1; place <= (isStuck ? RUNS - 1 : RUNS); place += 1) {
+      const run = this.#addRun();
+      run.skip(START, startedAt);
+      if (place < RUNS) run.skip(FINISH, startedAt + RUN_MS * (0.8 + random() / 6));
+      clock.at(startedAt, () => run.write());
+      startedAt += RUN_MS;
+    }
+    if (isStuck) this.#createStuckJob(index);
+    else this.#writeStatus();
+  }
+
+  /** Finishes the running Job, deletes the oldest one and starts another. Yields the milliseconds to wait before each step. */
+  *nextRun(): Generator<number, void, void> {
+    if (this.#stuckJob) return this.#replaceStuckJob(this.#stuckJob);
+    this.isBusy = true;
+    yield* this.#take(this.#running, FINISH);
+    this.#writeStatus();
+    this.#options.objects.delete(resources.jobs, (this.#runs.shift() as HealthyRun).ref);
+    const run = this.#addRun();
+    yield* this.#take(run, START.slice(0, 1));
+    this.#writeStatus();
+    yield* this.#take(run, START.slice(1));
+    this.isBusy = false;
+  }
+
+  /** Gives the running Job a deadline that it has long exceeded. Returns its name. */
+  expire(): string {
+    const { objects, clock } = this.#options;
+    const { ref } = this.#running;
+    const status = { startTime: timestamp(clock.now() - HOUR_MS) };
+    objects.patch(resources.jobs, ref, { spec: { activeDeadlineSeconds: 600 }, status });
+    this.isBusy = true;
+    return ref.name;
+  }
+
+  get #running(): HealthyRun {
+    return this.#runs.at(-1) as HealthyRun;
+  }
+
+  #addRun(): HealthyRun {
+    this.#number += 1;
+    this.#runs.push(new HealthyRun(this.#series, this.#number, this.#options));
+    return this.#running;
+  }
+
+  *#take(run: HealthyRun, steps: readonly Step[]): Generator<number, void, void> {
+    for (const step of steps) {
+      yield step.afterMs * (0.5 + this.#options.random());
+      run.take(step, this.#options.clock.now());
+    }
+  }
+
+  #writeStatus(): void {
+    const { ref, uid, reached } = this.#running;
+    const isActive = reached.complete === undefined;
+    const status = {
+      active: isActive ? [{ apiVersion: "batch/v1", kind: "Job", ...ref, uid }] : null,
+      lastScheduleTime: timestamp(reached.created),
+      lastSuccessfulTime: timestamp(this.#runs.at(isActive ? -2 : -1)?.reached.complete),
+    };
+    const { namespace, owner } = this.#series;
+    this.#options.objects.patch(resources.cronJobs, { namespace, name: owner.name }, { status });
+  }
+
+  #createStuckJob(number: number): void {
+    const { objects, size, clock } = this.#options;
+    const run = runsAt(clock.now(), size)(this.#series.index, this.#series.owner, number);
+    clock.at(clock.now() - HOUR_MS, () => {
+      const { name, uid } = objects.create(resources.jobs, run.job).metadata;
+      const pods = run.pods(uid).map((draft) => objects.create(resources.pods, draft).metadata.name);
+      this.#stuckJob = { name, pods };
+    });
+  }
+
+  #replaceStuckJob(job: { readonly name: string; readonly pods: readonly string[] }): void {
+    const { objects, size } = this.#options;
+    const { namespace, index } = this.#series;
+    for (const name of job.pods) {
+      objects.patch(resources.pods, { namespace, name }, { metadata: { finalizers: null } });
+      objects.delete(resources.pods, { namespace, name }, { gracePeriodSeconds: 0 });
+    }
+    objects.delete(resources.jobs, { namespace, name: job.name });
+    this.#number += 1;
+    this.#createStuckJob(this.#number * size.cronJobs + index);
+  }
+}

@@ -1,0 +1,31 @@
+import { compare, type Comparison, NO_GOAL } from "../benchmark.ts";
+import { BuiltSidecar } from "./built-sidecar.ts";
+import type { BusyCluster } from "./busy-cluster.ts";
+import type { Exporter } from "./exporter.ts";
+import { PEER, startFullPeer, startMixinPeer } from "./kube-state-metrics.ts";
+
+/** The sidecar and its two peers, which watch the same cluster. */
+export interface ThreePrograms extends AsyncDisposable {
+  readonly sidecar: BuiltSidecar;
+  /** The sidecar, kube-state-metrics, and kube-state-metrics with the metrics of the mixin. */
+  readonly all: readonly Exporter[];
+}
+
+/** Starts one after the other, so that the embedded API server sends one list at a time. */
+export async function startThreePrograms(cluster: BusyCluster): Promise<ThreePrograms> {
+  await using stack = new AsyncDisposableStack();
+  const sidecar = stack.use(await BuiltSidecar.start(cluster));
+  const full = stack.use(await startFullPeer(cluster));
+  const mixin = stack.use(await startMixinPeer(cluster));
+  const started = stack.move();
+  return { sidecar, all: [sidecar, full, mixin], [Symbol.asyncDispose]: () => started.disposeAsync() };
+}
+
+/** Takes the values of `ThreePrograms.all`. The goal is for the first peer. */
+export function versusPeers(name: string, unit: string, goal: number, values: readonly number[]): Comparison[] {
+  const [ours = Number.NaN, full = Number.NaN, mixin = Number.NaN] = values;
+  return [
+    compare({ name, unit, ours, peer: PEER, peerValue: full, goal }),
+    compare({ name, unit, ours, peer: `${PEER} for the mixin`, peerValue: mixin, goal: NO_GOAL }),
+  ];
+}
