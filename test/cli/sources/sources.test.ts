@@ -128,7 +128,7 @@ if (isFullRun)
   });
 
 test("the exceptions are those in the manual", () => {
-  const page = readFileSync(new URL("../../../docs/jobs.md", import.meta.url), "utf8");
+  const page = readFileSync(new URL("../../../docs/reference/jobs.md", import.meta.url), "utf8");
   const section = page.split(/^#+ /m).find((text) => text.startsWith("What a source cannot know")) ?? "";
   const cells = section.match(/^\|[^|]*/gm)?.join("") ?? "";
   expect(Array.from(cells.matchAll(/`(.*?)`/g), ([, field]) => field)).toEqual(Object.keys(CANNOT_KNOW));
