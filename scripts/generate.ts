@@ -16,7 +16,7 @@ import { apiModel, entryPoints } from "./generate/api-model.ts";
 import { alertsDoc } from "./generate/alerts-doc.ts";
 import { architectureDoc } from "./generate/architecture-doc.ts";
 import { chartFiles } from "./generate/chart.ts";
-import { controllersDoc } from "./generate/controllers-doc.ts";
+import { controllersDoc, profilesDoc } from "./generate/controllers-doc.ts";
 import { fieldCasesDoc } from "./generate/field-cases-doc.ts";
 import { metricsDoc } from "./generate/metrics-doc.ts";
 import { referencePages } from "./generate/reference-doc.ts";
@@ -34,7 +34,8 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "docs/reference/metrics.md": metricsDoc,
   "docs/reference/flags.md": renderFlagsPage,
   "docs/reference/checks.md": checksDoc,
-  "docs/controllers.md": () => controllersDoc(read("docs/controllers.md") ?? ""),
+  "docs/reference/controllers.md": () => controllersDoc(read("docs/reference/controllers.md") ?? ""),
+  "docs/reference/profiles.md": () => profilesDoc(read("docs/reference/profiles.md") ?? ""),
   ...Object.fromEntries(Object.entries(referencePages()).map(([name, page]) => [`docs/reference/${name}`, page])),
   ...Object.fromEntries(
     entryPoints.map((entry) => [`etc/${entry.replace("/", "-")}.api.md`, () => apiModel(entry).report]),

@@ -4,10 +4,14 @@ import { withBlock } from "./blocks.ts";
 
 const PROFILE_SOURCE = "src/monitor/profiles/profile.ts";
 
-/** Returns docs/controllers.md with its tables of the rules, of the built-in profiles and of the keys of a profile. */
+/** Returns docs/reference/controllers.md with its table of the rules. */
 export function controllersDoc(text: string): string {
-  const withRules = withBlock(text, "rules", rulesTable());
-  return withBlock(withBlock(withRules, "profiles", profilesTable()), "keys", keysTable());
+  return withBlock(text, "rules", rulesTable());
+}
+
+/** Returns docs/reference/profiles.md with its tables of the built-in profiles and of the keys of a profile. */
+export function profilesDoc(text: string): string {
+  return withBlock(withBlock(text, "profiles", profilesTable()), "keys", keysTable());
 }
 
 function rulesTable(): string {

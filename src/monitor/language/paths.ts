@@ -1,4 +1,4 @@
-// The paths and tests of `--controllers` and `--owners` (docs/controllers.md#paths-tests-and-patterns).
+// The paths and tests of `--controllers` and `--owners` (docs/reference/profiles.md#paths-tests-and-patterns).
 import { isRecord, StalewatchError } from "../../runtime/base/index.ts";
 import { opened } from "./nesting.ts";
 import type { OnDoubt } from "./patterns.ts";
