@@ -13,7 +13,7 @@ import { type Unchecked, UNCHECKED_REASONS } from "../unchecked.ts";
 import type { Unread } from "../unread.ts";
 
 /**
- * A line about the profiled types (docs/files.md). Earlier releases skip these lines, because they do not know their types.
+ * A line about the profiled types (docs/reference/files.md). Earlier releases skip these lines, because they do not know their types.
  *
  * In the file, each of the `types` of PROFILES has its `origin` and `profile`, so that a replay needs no `--controllers`. DIGESTS is a complete list in
  * `object.items`. DIGEST has a digest in `object`, and a `change` of ADDED, MODIFIED or DELETED. An `undecodable` object has only its UID, and

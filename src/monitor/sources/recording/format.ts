@@ -27,7 +27,7 @@ const FORMAT_VERSION = 2;
 const FLUSH_AFTER_MS = 2_000;
 
 /**
- * A line of a recording (docs/files.md). Times are wall time in milliseconds here, and RFC 3339 with milliseconds in the file. `sentAt` is the
+ * A line of a recording (docs/reference/files.md). Times are wall time in milliseconds here, and RFC 3339 with milliseconds in the file. `sentAt` is the
  * time of the request of a list or scrape. Without it, lag has no upper bound. digest-lines.ts has the lines about profiled types.
  */
 export type RecordedLine = { readonly at: number; readonly line: number; readonly sentAt: number | undefined } & (
