@@ -27,7 +27,7 @@ export interface LagBounds {
  *
  * Upper bound: a consistent read that did not return the change was sent before it was committed. Events and bookmarks prove nothing
  * here, because they can be delayed. Lower bound: a change that has arrived, or that a read returned, was committed before.
- * docs/lag.md explains why both are true.
+ * docs/reference/lag.md explains why both are true.
  *
  * Example: a read that is sent at 10 s returns version 100. Version 101 is committed at 12 s and arrives at the head watch at 13 s. At
  * 20 s, the cache is still at version 100. Its lag is 8 s, and the bounds are 20 - 13 = 7 s and 20 - 10 = 10 s.

@@ -46,7 +46,7 @@ export interface Outcome {
   readonly fed: number;
 }
 
-/** Time from a probe until the closing bookmark that confirms it, with a margin (docs/lag.md). */
+/** Time from a probe until the closing bookmark that confirms it, with a margin (docs/reference/lag.md). */
 const CONFIRMATION_MS = 3_000;
 const ROUNDING_MS = 0.01;
 
