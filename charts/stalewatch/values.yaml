@@ -47,7 +47,7 @@ monitoring:
   rules: true
   dashboards: true
   # Flags of `stalewatch rules` and `stalewatch dashboards` without the leading dashes, such as `cluster-label: k8s_cluster`.
-  # docs/install.md lists those that the chart takes.
+  # docs/reference/chart.md lists those that the chart takes.
   config: {}
   # Of the monitor. If empty, Prometheus accepts any certificate, because the default one is self-signed.
   tlsConfig: {}
