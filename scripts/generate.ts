@@ -29,7 +29,7 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "alerts/stalewatch.prometheusrule.yaml": () => yaml(operatorRules()),
   "alerts/alertmanager.yaml": () => yaml(alertmanagerFile(), alertmanagerNotes.file),
   ...Object.fromEntries(Object.entries(dashboardFiles()).map(([name, text]) => [`dashboards/${name}`, () => text])),
-  "docs/alerts.md": () => alertsDoc(read("docs/alerts.md") ?? ""),
+  "docs/reference/alerts.md": () => alertsDoc(read("docs/reference/alerts.md") ?? ""),
   "test/field/README.md": fieldCasesDoc,
   "docs/reference/metrics.md": metricsDoc,
   "docs/reference/flags.md": renderFlagsPage,

@@ -3,11 +3,11 @@ import { type AlertRule, alerts } from "../../src/monitor/mixin/index.ts";
 
 const HEADER = "| alert | fires if | for | threshold | severity |\n|---|---|---|---|---|\n";
 
-/** Replaces the table of alerts in docs/alerts.md. */
+/** Replaces the table of alerts in docs/reference/alerts.md. */
 export function alertsDoc(page: string): string {
   const rows = alerts.map((alert) => {
     const { name, when, severity = "as the finding" } = alert;
-    return `| [${name}](runbooks/${name}.md) | ${when} | ${alert.for} | ${thresholdOf(alert)} | ${severity} |\n`;
+    return `| [${name}](../runbooks/${name}.md) | ${when} | ${alert.for} | ${thresholdOf(alert)} | ${severity} |\n`;
   });
   return page.replace(/^\| alert \| fires if .*\n(?:\|.*\n)*/m, HEADER + rows.join(""));
 }

@@ -9,7 +9,7 @@ import { firedAlerts, keyOf, type Order, secondsAt } from "./victoria-metrics-ru
 const file = ruleFile(PORTABLE);
 const byLength = Map.groupBy(cases, ({ minutes }) => Math.ceil((minutes[2] + 5) / 80) * 80);
 
-// The differences that docs/alerts.md lists. Any other one fails.
+// The differences that docs/reference/alerts.md lists. Any other one fails.
 
 /** A range excludes its first moment, so an outage of exactly 8 minutes is just long enough. */
 const OUTAGE = / 8 minutes$|restart as a new pod$/;

@@ -136,7 +136,7 @@ export const ruleFlags: Flags<Omit<RuleSettings, "controllerOnly"> & ConfigSetti
   ),
   thresholds: list(
     "--threshold ALERT=VALUE",
-    "value at which an alert fires; docs/alerts.md lists the alerts that have one",
+    "value at which an alert fires; docs/reference/alerts.md lists the alerts that have one",
     perAlert(parseThreshold),
   ),
   durations: list("--for ALERT=DURATION", "how long a problem must last before the alert fires", perAlert(parseFor)),

@@ -18,7 +18,7 @@ export interface AlertRule {
   readonly for: string;
   /** How long the alert keeps firing after that. The default bridges a restart. */
   readonly keepFiringFor?: string;
-  /** When it fires, for docs/alerts.md. */
+  /** When it fires, for docs/reference/alerts.md. */
   readonly when: string;
   /** The problem in one line. A template, like `description` and `next`. */
   readonly summary: string;
