@@ -116,7 +116,7 @@ const EXTERNAL_SECRETS: Omit<Settings, "period"> = {
   defaults: { externalDrift: true, syncPeriodSeconds: 36_000, kubeApiQps: 50, kubeApiBurst: 100 },
 };
 
-/** By the name of the queue. Names are not unique, so each line says which program it is for. docs/sync-period.md lists their defaults. */
+/** By the name of the queue. Names are not unique, so each line says which program it is for. docs/reference/tune.md lists their defaults. */
 const KNOWN: readonly (readonly [RegExp, (name: string) => Settings])[] = [
   [
     /^machine(set|deployment|pool|healthcheck)?$/,
