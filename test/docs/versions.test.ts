@@ -15,9 +15,9 @@ test.each(["README.md", "docs/releases.md"])("%s promises the oldest tested vers
   expect(read(path).match(/Kubernetes 1\.\d+ or newer/g)).toEqual([`Kubernetes 1.${oldest} or newer`]);
 });
 
-test("docs/releases.md calls exactly the tested versions tested", () => {
+test("docs/evidence.md calls exactly the tested versions tested", () => {
   const newest = Number(/k8s\.io\/kubernetes v1\.(\d+)/.exec(read("tools/real-components/go.mod"))?.[1]);
-  const rows = read("docs/releases.md").matchAll(/^\| 1\.(\d+)[^|]*\| (?!no \|)/gm);
+  const rows = read("docs/evidence.md").matchAll(/^\| 1\.(\d+) \|/gm);
   expect(Array.from(rows, ([, minor]) => Number(minor)).toReversed()).toEqual([...tested, newest]);
 });
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, vi } from "vitest";
 import { CI_KUBERNETES, missingTools, requireTool } from "./suites.ts";
 
-/** Tested besides the version that `scripts/ci/build-tools.sh --all` builds. docs/releases.md names them. */
+/** Tested besides the version that `scripts/ci/build-tools.sh --all` builds. docs/evidence.md names them. */
 export const OLDER_VERSIONS: readonly [string, ...string[]] = ["1.29.4", "1.31.4", CI_KUBERNETES];
 
 const INSTALL_MS = 600_000;
