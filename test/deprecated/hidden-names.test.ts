@@ -69,10 +69,10 @@ describe("deprecated names are missing", () => {
     expect(err).not.toMatch(/limits|parents|leader|heartbeat|concurrency|feature-gates/);
   });
 
-  it("from the docs, except for the upgrade steps", async () => {
+  it("from the docs", async () => {
     const pages = globSync(["README.md", "{docs,examples,charts}/**/*.md"], {
       cwd: ROOT,
-      exclude: ["docs/upgrade-d025546.md", "**/node_modules"],
+      exclude: ["**/node_modules"],
     });
     expect(pages).toContain("docs/reference/flags.md");
     const found = pages.flatMap((page) =>

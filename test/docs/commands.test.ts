@@ -70,7 +70,7 @@ describe("commands in the docs", () => {
     // This table lists the flags of other programs.
     const text = read(document).replace(/^## Well-known controllers\n\n(\|.*\n)+/m, "");
     // The first column of the upgrade steps names old flags.
-    const current = document === "docs/upgrade-d025546.md" ? text.replaceAll(/^\|[^|]*/gm, "") : text;
+    const current = document === "CHANGELOG.md" ? text.replaceAll(/^\|[^|]*/gm, "") : text;
     const named = codeSpans(current).filter((code) => /^--\S/.test(code));
     expect(named.filter((flag) => !known.has(flag.replace(/[= ].*/, "")))).toEqual([]);
   });
