@@ -26,7 +26,8 @@ import { isOnlyOwnNamespace } from "../own-namespace.ts";
 import { querySidecar } from "../clients/sidecar.ts";
 import { note } from "../terminal.ts";
 import { fileFlags } from "../flags/files.ts";
-import { type Question, type QuestionSettings, runQuestion } from "../question.ts";
+import type { Question, QuestionSettings } from "../question.ts";
+import { runQuestion } from "../run-question.ts";
 
 type ControllersSettings = QuestionSettings &
   LogSettings &

@@ -8,7 +8,8 @@ import { cronJobNameOf, notFound } from "../named-job.ts";
 import { querySidecar, requireApplied } from "../clients/sidecar.ts";
 import { type SidecarAnswer, unreadBySidecar } from "../unread.ts";
 import { fileFlags } from "../flags/files.ts";
-import { type Question, type QuestionSettings, runQuestion } from "../question.ts";
+import type { Question, QuestionSettings } from "../question.ts";
+import { runQuestion } from "../run-question.ts";
 import { isInNamespaces } from "../../monitor/sources/index.ts";
 
 type CronJobsSettings = QuestionSettings & CronSettings;

@@ -36,7 +36,8 @@ import { podListing } from "../tables/pod.ts";
 import { querySidecar, requireApplied } from "../clients/sidecar.ts";
 import { note } from "../terminal.ts";
 import { countsBySidecar, mayHideFindings, type SidecarAnswer, unreadBySidecar } from "../unread.ts";
-import { type Question, type QuestionSettings, runQuestion } from "../question.ts";
+import type { Question, QuestionSettings } from "../question.ts";
+import { runQuestion } from "../run-question.ts";
 
 type JobsSettings = QuestionSettings &
   CheckSettings &

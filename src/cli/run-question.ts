@@ -1,0 +1,106 @@
+import { omitUndefined, systemClock, version } from "../runtime/base/index.ts";
+import { answersOfFiles, askCluster, type ClusterOptions } from "../monitor/answers/index.ts";
+import type { AnswerBase } from "../monitor/sources/index.ts";
+import type { Context } from "./commands/definition.ts";
+import { EXIT, UsageError } from "./errors.ts";
+import { namespacesOf } from "./flags/common.ts";
+import { checkWatch } from "./flags/selection.ts";
+import { ListProgress } from "./list-progress.ts";
+import { printListing } from "./listing.ts";
+import { openCluster } from "./open-cluster.ts";
+import { inAllowedNamespaces } from "./own-namespace.ts";
+import type { Question, QuestionSettings } from "./question.ts";
+import { progressOf, renderTime } from "./read-files.ts";
+import { note, showProgress, warn } from "./terminal.ts";
+import { printRemarks } from "./unread.ts";
+
+/** Asks the source that the flags select, and prints the answer. Returns the exit code. */
+export async function runQuestion<A extends AnswerBase>(
+  question: Question<A>,
+  settings: QuestionSettings,
+  context: Context,
+): Promise<number> {
+  const { terminal } = context;
+  if (settings.watch) {
+    checkWatch(settings);
+    // A watch loads most of the sidecar.
+    const { watchCluster } = await import("./watch.ts");
+    return await watchCluster(question, settings, context);
+  }
+  const whole = await answerOf(question, settings, context);
+  const answer = question.select?.(whole) ?? whole;
+  const selected = namespacesOf(settings);
+  const namespaces = selected.length > 0 ? selected : (answer.namespaces ?? []);
+  printRemarks(terminal, answer);
+  question.check?.(whole, namespaces);
+  const listing = question.listing(answer, { namespaces, isWide: settings.output === "wide" });
+  await printListing(terminal, settings, { answer, listing, footer: renderTime(answer) });
+  return question.exitCode?.(answer) ?? EXIT.success;
+}
+
+async function answerOf<A extends AnswerBase>(
+  question: Question<A>,
+  settings: QuestionSettings,
+  context: Context,
+): Promise<A> {
+  if (settings.sidecar !== undefined) return await question.askSidecar();
+  if (settings.files.length > 0) return await fromFiles(question, settings, context);
+  if (settings.at !== undefined) throw new UsageError("--at requires --filename");
+  return await fromCluster(question, settings, context);
+}
+
+async function fromFiles<A extends AnswerBase>(
+  question: Question<A>,
+  settings: QuestionSettings,
+  { terminal, signal }: Context,
+): Promise<A> {
+  const { files: paths, at, selector } = settings;
+  const namespaces = namespacesOf(settings);
+  const answers = await answersOfFiles(question.feature, {
+    ...question.options,
+    inspect: question.inspect,
+    paths,
+    namespaces,
+    selector,
+    stdin: terminal.stdin,
+    now: systemClock.now(),
+    onProgress: progressOf(terminal),
+    onProblem: (problem) => warn(terminal, problem),
+    ...omitUndefined({ signal, at }),
+  }).finally(() => showProgress(terminal, ""));
+  const answer = question.ask(answers, namespaces);
+  return (await question.complete?.(answer, answers.logs)) ?? answer;
+}
+
+async function fromCluster<A extends AnswerBase>(
+  question: Question<A>,
+  settings: QuestionSettings,
+  { terminal, signal }: Context,
+): Promise<A> {
+  await using cluster = await openCluster(settings, terminal);
+  const timeoutMs = settings.requestTimeoutMs ?? 30_000;
+  const answer = await inAllowedNamespaces(
+    { ...question, cluster, settings, timeoutMs, terminal, signal },
+    async (namespaces) => {
+      using progress = new ListProgress(terminal);
+      const options: ClusterOptions = {
+        ...question.options,
+        inspect: question.inspect,
+        cluster,
+        namespaces,
+        selector: settings.selector,
+        timeoutMs,
+        signal,
+        userAgent: `stalewatch/${version}`,
+        onPage: progress.onPage,
+        onTypes: progress.onTypes,
+        onWait(why) {
+          progress.end();
+          note(terminal, why);
+        },
+      };
+      return await askCluster(question.feature, options, (answers) => question.ask(answers, []));
+    },
+  );
+  return (await question.complete?.(answer, cluster.transport)) ?? answer;
+}
