@@ -9,43 +9,43 @@ import type { Unread, UnreadParts } from "./unread.ts";
 import type { Unchecked } from "./unchecked.ts";
 
 /**
- * Where objects come from: a list of a cluster, its watches, a dump or a recording. Features read nothing else, so each of them answers in
- * the same way for all four. Times are wall time in milliseconds, and an empty list of namespaces means all.
+ * Where objects come from: a list of a cluster, its watches, a dump or a recording. A feature that reads only this interface
+ * answers in the same way for all four. Times are wall time in milliseconds, and an empty list of namespaces means all.
  */
 export interface Source {
-  /** The namespaces that it has read. */
+  /** The namespaces that the source has read. */
   readonly namespaces: readonly string[];
-  /** It saw each object once, and no change. */
+  /** True if the source saw each object once, and no change. */
   readonly isOnce: boolean;
-  /** From when on it knows the changes. */
+  /** The time since which the source has seen changes. */
   readonly startedAt: number;
   /** The objects of the types that have a profile. */
   readonly digests: DigestSource;
-  /** Include the owners that the user has named. */
+  /** The rules for the owners of Jobs, including those that the user has configured. */
   readonly ownerRules: readonly OwnerRules[];
 
   now(): number;
-  /** Until when it would have seen a change of these types. With `object`, also of that object, and only in its namespace. */
+  /** Until when the source would have seen a change of these types. With `object`, also of that object, and only in its namespace. */
   knownUntil(types: readonly Resource[], object?: DeepReadonly<KubeObject>): number;
 
-  /** The types whose objects it has for the checks. There may be more later. */
+  /** The types whose objects the checks can read. The source may add types later. */
   types(): readonly Resource[];
   /** An object that cannot be decoded has only its metadata. */
   list<T extends KubeObject>(type: Resource<T>): readonly DeepReadonly<T>[];
-  /** Undefined if it does not know the type. */
+  /** The number of objects. Undefined if the source does not know the type. */
   count(type: Resource, namespaces: readonly string[]): number | undefined;
   podsOf(uid: string, namespace?: string): readonly DeepReadonly<Pod>[];
   /** Calls the handler for each object, and then for each change. Skips states that cannot be decoded. */
   follow<T extends KubeObject>(type: Resource<T>, handler: InformerHandler<T>): void;
 
-  /** Also those of other namespaces if it may read them, because a controller usually runs in another namespace than its objects. */
+  /** The Leases of all namespaces that the source may read, because a controller usually runs in another namespace than its objects. */
   leases(): Leases;
   /** The targets that respond, without those on standby. */
   processes(): readonly ScrapedProcess[];
   serverLag(): ServerLag;
 
   unread(): UnreadParts;
-  /** What it could not read of these types or of all, and how to fix that: one line each. */
+  /** What the source could not read of these types or of all, and how to fix that: one line each. */
   notes(types?: readonly Resource[]): readonly string[];
   describe(): SourceInfo;
 }
@@ -54,28 +54,28 @@ export interface Source {
 export interface SourceInfo {
   /** As of when objects in the oldest file were evaluated. Only for dumps. */
   readonly oldestAt?: string;
-  /** Those of the notes that change no exit code. Only for dumps. */
+  /** The notes that change no exit code. Only for dumps. */
   readonly remarks?: readonly string[];
   /** What `at` comes from. Only for files. */
   readonly atSource?: string;
   /** Only during an outage of the API server, which explains what is unread. */
   readonly outage?: Outage | undefined;
-  /** Only from watches or a recording of some namespaces, and from a command that may read only its own. */
+  /** The namespaces that were read. Only set for watches or a recording of some namespaces, and if a command may read only its own. */
   readonly namespaces?: readonly string[];
 }
 
 export interface Leases {
   readonly items: readonly DeepReadonly<Lease>[];
-  /** Until when it would have seen a renewal. Defaults to now. */
+  /** Until when the source would have seen a renewal. Defaults to now. */
   readonly knownUntil?: number | undefined;
-  /** Why those of some namespaces are missing. */
+  /** Why the Leases of some namespaces are missing. */
   readonly problem?: string | undefined;
 }
 
 export interface ScrapedProcess {
   readonly name: string;
   readonly queues: readonly { readonly name: string; readonly depth: number; readonly longestRunningSeconds: number }[];
-  /** Its workers are known to wait for the client's rate limiter. */
+  /** The workers of the process are known to wait for the client's rate limiter. */
   readonly isThrottled: boolean;
   readonly caches: readonly {
     readonly name: string;
@@ -87,7 +87,7 @@ export interface ScrapedProcess {
 
 /** How far the API server's watch cache is behind etcd. Controllers receive each change that late, and so does Stalewatch. */
 export interface ServerLag {
-  /** 0 if it is not behind, and infinite if there is no upper bound. */
+  /** The upper bound of the lag: 0 if the watch cache is up to date, and infinite if there is no upper bound. */
   readonly atMostMs: number;
   /** Set if the lag may exceed the budget. */
   readonly problem?: string | undefined;
@@ -99,7 +99,7 @@ export interface DigestSource {
   follow(observer: DigestObserver): void;
   coverageOf(type: ProfiledType, namespaces: readonly string[]): Coverage;
   unread(): readonly Unread[];
-  /** The types without a profile that it does not deliver. */
+  /** The types without a profile that the source does not deliver. */
   unchecked(): readonly Unchecked[];
   notes(): readonly string[];
   links(): Links;
@@ -121,7 +121,7 @@ export interface DigestObserver {
 
 export interface Suspect {
   readonly object: Digest;
-  /** The finding would differ from the one at `knownUntil`. */
+  /** True if the finding of the object has changed since `knownUntil`, so that no earlier read confirms it. */
   readonly isNew: boolean;
 }
 
@@ -129,6 +129,6 @@ export interface Suspect {
 export interface Coverage {
   /** Until when a missing answer is certain. */
   readonly knownUntil: number;
-  /** Why they may be missing or old. */
+  /** Why the objects may be missing or old. */
   readonly problem?: string | undefined;
 }
