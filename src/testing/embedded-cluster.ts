@@ -6,17 +6,18 @@ import {
   type Transport,
   VirtualClock,
 } from "../runtime/base/index.ts";
-import type { Cluster } from "../runtime/kube/index.ts";
+import type { Cluster, ObjectRef } from "../runtime/kube/index.ts";
 import { Activity, settleInRealTime } from "./activity.ts";
 import { AccessRules, type Denial } from "./api/access.ts";
 import { handleRequest } from "./api/request-handler.ts";
 import type { Backend } from "./api/backend.ts";
 import type { ServerRequest, ServerResponse } from "./api/request.ts";
 import { ClusterObjects } from "./cluster-objects.ts";
-import { connectionRefused, connectionReset } from "./errors.ts";
+import { connectionRefused, connectionReset, notFound } from "./errors.ts";
 import { FaultControl } from "./faults/fault-control.ts";
 import { RequestFaults } from "./faults/request-faults.ts";
 import { builtInResources } from "./resources/built-in.ts";
+import { ContainerLogs } from "./storage/container-logs.ts";
 import { cleanNamespaces, collectGarbage } from "./storage/garbage-collector.ts";
 import { ObjectDeleter } from "./storage/object-deleter.ts";
 import { ObjectWriter } from "./storage/object-writer.ts";
@@ -26,6 +27,8 @@ import { HttpListener, kubeconfigFor } from "./transport/http-listener.ts";
 import { InProcessTransport } from "./transport/in-process-transport.ts";
 import { Replica } from "./watching/replica.ts";
 import { OpenWatches } from "./watching/watch-stream.ts";
+
+const PODS: ResourceRef = { group: "", resource: "pods" };
 
 export interface ClusterOptions extends StateOptions {
   /** Defaults to a new VirtualClock or, with `http`, to the system clock. */
@@ -159,6 +162,14 @@ export class EmbeddedCluster implements AsyncDisposable {
     return this.#backend.access.forbid(denial);
   }
 
+  /** Adds lines to the log of a container, which `pods/log` serves. Throws a `StatusError` with code 404 if the pod does not exist. */
+  writeLog(pod: ObjectRef, container: string, text: string): void {
+    const { logs, resources } = this.#backend;
+    const found = this.objects.get(PODS, pod);
+    if (!found) throw notFound(resources.require(PODS), pod.name);
+    logs.append(found.metadata.uid, container, text);
+  }
+
   /** The resourceVersion of the latest write to any resource type. */
   currentVersion(): string {
     const { store } = this.#backend;
@@ -255,6 +266,7 @@ function createBackend(clock: Clock, activity: Activity, options: StateOptions):
     ...storage,
     random,
     access: new AccessRules(),
+    logs: new ContainerLogs(store, clock),
     replicas,
     watches,
     requestFaults,

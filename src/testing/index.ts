@@ -9,7 +9,7 @@ export { type ClusterOptions, type Commit, EmbeddedCluster, type StateOptions } 
 export { StatusError } from "./errors.ts";
 export { type Failure, type FaultControl } from "./faults/fault-control.ts";
 export { type RequestFault, type RequestMatch } from "./faults/request-faults.ts";
-export { OUTCOME_ANNOTATION, type PodOutcome } from "./simulation/pod-outcome.ts";
+export { LOG_ANNOTATION, OUTCOME_ANNOTATION, type PodOutcome } from "./simulation/pod-outcome.ts";
 export { simulateJobs, type SimulationOptions } from "./simulation/simulate-jobs.ts";
 export { type DeleteOptions } from "./storage/object-deleter.ts";
 export { type ResourceRef, type ResourceDefinition } from "./storage/served-resource.ts";

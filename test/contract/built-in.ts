@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { KubeClient, metadataOf, type Resource, resources, subresourceOf } from "../../src/index.ts";
-import { type Client, configMap, names, pod } from "./target.ts";
+import { type Call, type Client, configMap, names, pod } from "./target.ts";
 
 const labels = { app: "web" };
 const spec = {
@@ -95,6 +95,33 @@ export function builtInContract(client: () => Promise<Client>): void {
       await kube.create(eviction, { metadata }, { dryRun: true });
       expect((await kube.create(eviction, { metadata })).status).toBe("Success");
       await expect(kube.create(eviction, { metadata })).rejects.toMatchObject({ code: "API_NOT_FOUND" });
+    });
+
+    test("answers requests for the log of a pod that has no node", async () => {
+      const { api } = await connect();
+      const containers = ["main", "proxy"].map((name) => ({ name, image: "busybox" }));
+      const initContainers = [{ name: "init", image: "busybox" }];
+      await api.create(api.pods, { ...pod("a"), spec: { containers, initContainers } });
+      const answerTo = async (path: string, call: Call = {}) => {
+        const { status, json } = await api.call("GET", `${api.pods}/${path}`, call);
+        return [status, json?.message];
+      };
+      expect(await answerTo("a/log?container=main")).toEqual([204, undefined]);
+      expect(await answerTo("a/log")).toEqual([
+        400,
+        "a container name must be specified for pod a, choose one of: [init main proxy]",
+      ]);
+      expect(await answerTo("a/log?container=other")).toEqual([400, "container other is not valid for pod a"]);
+      expect(await answerTo("b/log")).toEqual([404, 'pods "b" not found']);
+      expect(await answerTo("a/log", { as: "nobody" })).toEqual([403, expect.stringContaining('resource "pods/log"')]);
+      expect((await api.call("DELETE", `${api.pods}/a/log`)).status).toBe(405);
+      expect((await api.get("/api/v1")).json.resources).toContainEqual({
+        name: "pods/log",
+        singularName: "",
+        namespaced: true,
+        kind: "Pod",
+        verbs: ["get"],
+      });
     });
 
     test("issues a token, or names the missing permission", async () => {

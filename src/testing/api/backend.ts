@@ -1,5 +1,6 @@
 import type { Random } from "../../runtime/base/index.ts";
 import type { RequestFaults } from "../faults/request-faults.ts";
+import type { ContainerLogs } from "../storage/container-logs.ts";
 import type { Storage } from "../storage/garbage-collector.ts";
 import type { Replica } from "../watching/replica.ts";
 import type { OpenWatches } from "../watching/watch-stream.ts";
@@ -9,6 +10,7 @@ import type { AccessRules } from "./access.ts";
 export interface Backend extends Storage {
   readonly random: Random;
   readonly access: AccessRules;
+  readonly logs: ContainerLogs;
   readonly replicas: readonly Replica[];
   readonly watches: OpenWatches;
   readonly requestFaults: RequestFaults;

@@ -130,7 +130,7 @@ function entriesIn(resources: ResourceRegistry, group: string, version: string):
   const entries = reviewsOf(group, version);
   for (const resource of resources.all()) {
     if (resource.group === group && resource.version === version)
-      entries.push(...entriesOf(resource), ...subresourceEntries(resource));
+      entries.push(...entriesOf(resource), ...subresourceEntries(resource), ...logEntries(resource));
   }
   return entries;
 }
@@ -160,6 +160,10 @@ function subresourceEntries({ plural, namespaced, subresource }: ServedResource)
   const { type, verbs } = SUBRESOURCES[subresource];
   const { group, version, kind } = type;
   return [{ name: `${plural}/${subresource}`, singularName: "", namespaced, group, version, kind, verbs }];
+}
+
+function logEntries({ id, namespaced, kind }: ServedResource): Entry[] {
+  return id === "pods" ? [{ name: "pods/log", singularName: "", namespaced, kind, verbs: ["get"] }] : [];
 }
 
 function reviewsOf(group: string, version: string): Entry[] {

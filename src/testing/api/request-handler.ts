@@ -5,6 +5,7 @@ import { jsonCodec } from "../wire/json-codec.ts";
 import { negotiate } from "../wire/negotiate.ts";
 import { review } from "./reviews.ts";
 import { AGGREGATED, discover, discoverAggregated } from "./discovery.ts";
+import { answerPodLog } from "./pod-log.ts";
 import { readOptions, selectionOf } from "./read-options.ts";
 import { list, readOne, watch } from "./read.ts";
 import type { Backend } from "./backend.ts";
@@ -33,7 +34,10 @@ export async function handleRequest(backend: Backend, request: ServerRequest): P
     const faulted = await backend.requestFaults.before(target, request.replica);
     if (faulted) throw faulted;
     backend.access.check({ ...path, user, verb: target.verb });
-    const response = answerSubresource(backend, request, target) ?? (await answer(backend, request, target));
+    const response =
+      answerPodLog(backend, target) ??
+      answerSubresource(backend, request, target) ??
+      (await answer(backend, request, target));
     backend.requestFaults.after(target, request.replica);
     return response;
   } catch (error) {

@@ -85,9 +85,13 @@ export function requestedVerb(method: string, { name, subresource, query }: ApiP
 }
 
 function isServed(resource: ServedResource, { namespace, name, subresource }: ApiPath): boolean {
-  const isKnown = subresource === "status" ? resource.status : subresource === resource.subresource;
-  if (subresource !== undefined && !isKnown) return false;
+  if (subresource !== undefined && !hasSubresource(resource, subresource)) return false;
   return resource.namespaced ? namespace !== undefined || !name : namespace === undefined;
+}
+
+function hasSubresource(resource: ServedResource, name: string): boolean {
+  if (name === "status") return resource.status;
+  return name === "log" ? resource.id === "pods" : name === resource.subresource;
 }
 
 function isAllowed(verb: Verb, resource: ServedResource, { namespace, subresource }: ApiPath): boolean {

@@ -18,6 +18,9 @@ export type PodOutcome =
 /** Annotation of a Job: `succeeds 2s`, `fails 500ms`, `runs-on`, `image-pull-fails`, `unschedulable`, `not-scheduled` or `over-quota`. */
 export const OUTCOME_ANNOTATION = "simulation.stalewatch.dev/outcome";
 
+/** Annotation of a Job: the lines that its containers write to their logs when they start. */
+export const LOG_ANNOTATION = "simulation.stalewatch.dev/log";
+
 /** The deprecated name of `OUTCOME_ANNOTATION`. */
 export const FATE_ANNOTATION = "simulation.stalewatch/fate";
 

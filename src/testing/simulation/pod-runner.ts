@@ -40,11 +40,13 @@ interface Container {
 export class PodRunner {
   readonly #cluster: EmbeddedCluster;
   readonly #outcomeOf: (pod: Pod) => PodOutcome;
+  readonly #logOf: (pod: Pod) => string | undefined;
   readonly #timers: Map<string, Timer> = new Map();
 
-  constructor(cluster: EmbeddedCluster, outcomeOf: (pod: Pod) => PodOutcome) {
+  constructor(cluster: EmbeddedCluster, outcomeOf: (pod: Pod) => PodOutcome, logOf: (pod: Pod) => string | undefined) {
     this.#cluster = cluster;
     this.#outcomeOf = outcomeOf;
+    this.#logOf = logOf;
   }
 
   notice(type: "ADDED" | "MODIFIED" | "DELETED", pod: Pod): void {
@@ -87,9 +89,16 @@ export class PodRunner {
     this.#kubeletEvent(pod, "Normal", "Created", ({ name }) => `Created container: ${name}`);
     this.#kubeletEvent(pod, "Normal", "Started", ({ name }) => `Started container ${name}`);
     this.#report(pod, { phase: "Running", hasSandbox: true, state: { running: { startedAt: this.#now() } } });
+    this.#writeLogs(pod);
     if (outcome.end === "succeeds" || outcome.end === "fails") {
       this.#later(pod, outcome.afterMs, (current) => this.#exit(current, outcome.end === "succeeds" ? 0 : 1));
     }
+  }
+
+  #writeLogs(pod: Pod): void {
+    const text = this.#logOf(pod);
+    if (text === undefined) return;
+    for (const { name } of pod.spec.containers ?? []) this.#cluster.writeLog(pod.metadata, name, text);
   }
 
   /** The kubelet alternates between a pull and backoff. */

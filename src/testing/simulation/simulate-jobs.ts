@@ -2,7 +2,7 @@ import { requireOneName, type Timer } from "../../runtime/base/index.ts";
 import { controllerOf, type Job, keyOf, type Pod, resources } from "../../runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../embedded-cluster.ts";
 import { releasePod, syncJob } from "./job-controller.ts";
-import { annotatedOutcome, type PodOutcome } from "./pod-outcome.ts";
+import { annotatedOutcome, LOG_ANNOTATION, type PodOutcome } from "./pod-outcome.ts";
 import { PodRunner } from "./pod-runner.ts";
 
 /** The Job controller collects pod events for this long (syncJobBatchPeriod). */
@@ -17,8 +17,8 @@ export interface SimulationOptions {
 
 /**
  * Simulates the Job controller, the scheduler and the kubelet on an embedded cluster, with the statuses, conditions and Events of
- * Kubernetes 1.37. The annotation `simulation.stalewatch.dev/outcome` on a Job, or else `outcome`, decides how its pods end. Returns a
- * function that stops the simulation.
+ * Kubernetes 1.37. The annotation `simulation.stalewatch.dev/outcome` on a Job, or else `outcome`, decides how its pods end, and
+ * `simulation.stalewatch.dev/log` is their log. Returns a function that stops the simulation.
  *
  * Not supported: indexed completion, pod failure and success policies, TTL, container restarts.
  */
@@ -48,10 +48,11 @@ export function simulateJobs(cluster: EmbeddedCluster, options: SimulationOption
     const job = owner?.kind === "Job" ? objects.get(resources.jobs, { namespace, name: owner.name }) : undefined;
     return job?.metadata.uid === owner?.uid ? job : undefined;
   };
-  const runner = new PodRunner(cluster, (pod) => {
+  const outcomeOfPod = (pod: Pod): PodOutcome => {
     const job = jobOf(pod);
     return job ? outcomeOf(job) : { end: "runs-on" };
-  });
+  };
+  const runner = new PodRunner(cluster, outcomeOfPod, (pod) => jobOf(pod)?.metadata.annotations?.[LOG_ANNOTATION]);
 
   const stopJobs = objects.onChange(resources.jobs, ({ object }) => enqueue(keyOf(object.metadata), 0));
   const stopPods = objects.onChange(resources.pods, ({ type, object: pod }) => {
