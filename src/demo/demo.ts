@@ -1,51 +1,29 @@
 import { exactDuration, isAbort, pluralize, systemClock, whenAborted } from "../runtime/base/index.ts";
 import type { CachesAnswer, CacheView, SyncPeriodAnswer } from "../runtime/status/index.ts";
-import type { ControllersAnswer, ControllerView } from "../monitor/controllers/index.ts";
 import { shellQuoted } from "../monitor/findings/index.ts";
-import type { JobsAnswer } from "../monitor/jobs/index.ts";
 import { resources } from "../runtime/kube/index.ts";
 import type { Manager } from "../runtime/manager/index.ts";
-import type { Recommendation } from "../runtime/tuning/index.ts";
+import { type CommandLine, Commands } from "./commands.ts";
+import { upgradeWithFailingHook } from "./helm-stand-in.ts";
+import { changeTerraformRuns, countJobs, createTerraformRuns, RUNNER } from "./job-runner.ts";
+import { createJob, deleteJob, FAILING_INVOICES, NAMESPACE, pushImage, updateJob } from "./jobs.ts";
 import { Narrator } from "./narrator.ts";
 import { createProblems, FAILED_CRONJOB, OPERATOR, WAITING_JOB } from "./problems.ts";
-import {
-  changeTerraformRuns,
-  countJobs,
-  createJob,
-  createTerraformRuns,
-  deleteJob,
-  EXTERNAL,
-  NAMESPACE,
-  openStage,
-  pushImage,
-  REPORTED_AFTER_MS,
-  RUNNER,
-  type Stage,
-  type StageOptions,
-  updateJob,
-} from "./stage.ts";
+import { REPORT_OPERATOR, startReportOperator } from "./report-operator.ts";
+import { startRoutine } from "./routine.ts";
+import { EXTERNAL, openStage, REPORTED_AFTER_MS, type Stage, type StageOptions } from "./stage.ts";
 
-export interface DemoOptions extends StageOptions {
+export interface DemoOptions extends StageOptions, CommandLine {
   /** With a limit, the scenes follow each other without pauses. Defaults to running until `signal` aborts. */
   readonly forMs?: number;
   readonly signal: AbortSignal;
   readonly write: (text: string) => void;
   readonly color: boolean;
-  /** The words with which the reader starts Stalewatch. */
-  readonly invocation: readonly string[];
-  /** Renders an answer like `stalewatch jobs`. */
-  readonly renderJobs: (answer: JobsAnswer) => string;
-  /** Renders an answer like `stalewatch controllers`. */
-  readonly renderControllers: (answer: ControllersAnswer) => string;
-  /** Renders an answer like `stalewatch lag`. */
-  readonly renderLag: (answer: Pick<CachesAnswer, "caches" | "delays">) => string;
-  /** Renders an answer like `stalewatch tune`. */
-  readonly renderAdvice: (answer: Recommendation) => string;
 }
 
 /**
- * Shows how Stalewatch finds a stuck Job, stale caches, a silent controller and a better sync period, then keeps running for users who want to look around.
- * Stops everything before it returns. Rejects with `DEMO_TIMEOUT` if something does not happen in time.
+ * Shows how Stalewatch explains Jobs and controllers, and finds stale caches and a better sync period. Then keeps running for users who want
+ * to look around. Stops everything before it returns. Rejects with `DEMO_TIMEOUT` if something does not happen in time.
  */
 export async function runDemo(options: DemoOptions): Promise<void> {
   const { forMs, signal } = options;
@@ -53,11 +31,14 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   await using stage = await openStage(options);
   const ended = AbortSignal.any([stop, stage.failed]);
   const narrator = new Narrator({ ...options, pauses: forMs === undefined, clock: systemClock, signal: ended });
-  const demo = new Demo(stage, options, narrator);
+  const demo = new Demo(stage, { ...options, signal: ended }, narrator);
   narrator.say(`Status page: ${stage.urls.status}/`);
-  narrator.say("Seven scenes play in a simulated cluster. Then it is yours to explore.");
+  narrator.say("Ten scenes play in a simulated cluster. Then it is yours to explore.");
   try {
     await demo.findStuckJob();
+    await demo.explainFailedJob();
+    await demo.explainRefusedOperator();
+    await demo.explainFailedHook();
     await demo.tolerateStaleCache();
     await demo.findStaleCache();
     await demo.findSilentJob();
@@ -65,7 +46,6 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     await demo.recover();
     await demo.tuneSyncPeriod();
     await demo.leaveProblems();
-    await whenAborted(ended);
     stage.failed.throwIfAborted();
   } catch (error) {
     if (stage.failed.aborted) throw stage.failed.reason;
@@ -77,18 +57,18 @@ const STUCK_JOB = "nightly-export";
 const SILENT_JOB = "train-ranker";
 const RUNS = ["index", "invoice", "backup"];
 
-/** Each method is a scene. All results come from the sidecar's own endpoints. A fault lasts until it was seen, however slow the machine is. */
+/** Each method is a scene. All results come from the sidecar's own endpoints, or from `wait`. A fault lasts until it was seen, however slow the machine is. */
 class Demo {
   readonly #stage: Stage;
   readonly #options: DemoOptions;
   readonly #narrator: Narrator;
-  readonly #program: string;
+  readonly #commands: Commands;
 
   constructor(stage: Stage, options: DemoOptions, narrator: Narrator) {
     this.#stage = stage;
     this.#options = options;
     this.#narrator = narrator;
-    this.#program = options.invocation.map(shellQuoted).join(" ");
+    this.#commands = new Commands(stage, options, narrator);
   }
 
   async findStuckJob(): Promise<void> {
@@ -96,13 +76,64 @@ class Demo {
     this.#narrator.say(
       `The image of Job ${STUCK_JOB} does not exist. Kubernetes retries forever, so the Job never fails.`,
     );
-    createJob(this.#stage, { name: STUCK_JOB }, { image: "export:v9", outcome: "image-pull-fails" });
-    await this.#showJobs("the stuck Job", (findings) => findings.some(({ check }) => check === "image-pull"));
+    createJob(this.#stage.cluster, { name: STUCK_JOB }, { image: "export:v9", outcome: "image-pull-fails" });
+    await this.#commands.showJobs("the stuck Job", (findings) => findings.some(({ check }) => check === "image-pull"));
     this.#narrator.say(
       `\nThe demo reports this after ${REPORTED_AFTER_MS / 1_000} seconds. The default is 10 minutes.`,
     );
     await this.#narrator.pause();
-    pushImage(this.#stage, STUCK_JOB);
+    pushImage(this.#stage.cluster, STUCK_JOB);
+  }
+
+  async explainFailedJob(): Promise<void> {
+    const { cluster } = this.#stage;
+    const job = { namespace: "billing", name: "invoices" };
+    this.#narrator.title("A failed Job, and the line of its log that says why");
+    this.#narrator.say(`Job ${job.name} fails. Kubernetes only says that it has reached its backoff limit.`);
+    createJob(cluster, job, FAILING_INVOICES);
+    await this.#commands.showJobs(
+      "the failed Job",
+      (findings) => findings.some(({ check, log }) => check === "job-failed" && log?.line),
+      job.namespace,
+    );
+    await this.#narrator.pause();
+    deleteJob(cluster, job);
+  }
+
+  async explainRefusedOperator(): Promise<void> {
+    this.#narrator.title("An operator that lacks a permission");
+    this.#narrator.say(
+      `The operator ${REPORT_OPERATOR} is ready, but gets nothing done. Stalewatch has no profile for it.`,
+    );
+    await using operator = startReportOperator(this.#stage.cluster, this.#options.log);
+    this.#commands.showControllers(await this.#commands.untilStatus(REPORT_OPERATOR, "warning"));
+    this.#narrator.say(`\nThe demo reports this after ${REPORTED_AFTER_MS / 1_000} seconds. The default is 2 minutes.`);
+    await this.#narrator.pause();
+    operator.grantPermission();
+    await this.#commands.untilStatus(REPORT_OPERATOR, "ok");
+    this.#narrator.say(
+      "The simulated cluster has no roles, so the demo grants the permission itself. The operator works again.",
+    );
+  }
+
+  async explainFailedHook(): Promise<void> {
+    const { cluster, kubeconfig } = this.#stage;
+    const { signal } = this.#options;
+    this.#narrator.title("A Helm upgrade whose hook fails");
+    this.#narrator.say(
+      "The demo does not run Helm. A stand-in creates the Job of the hook, and deletes it with its log when it has failed.",
+    );
+    const helm = `helm upgrade shop ./chart -n ${NAMESPACE} --kubeconfig ${shellQuoted(kubeconfig)}`;
+    this.#narrator.say(`\n$ ${this.#commands.program} wait --logs -- ${helm}`);
+    await this.#options.waitAround({
+      name: "helm",
+      run: () => upgradeWithFailingHook(cluster, signal),
+      cluster: cluster.connect(),
+      namespace: NAMESPACE,
+      write: (text) => this.#narrator.say(this.#commands.forThisCluster(text).replace(/\n$/, "")),
+      signal,
+    });
+    await this.#narrator.pause();
   }
 
   async tolerateStaleCache(): Promise<void> {
@@ -114,10 +145,11 @@ class Demo {
     await this.#narrator.until("the first list", async () => (await this.#cachedJobs()) > 0);
     const others = await this.#cachedJobs();
     runnerEvents.pause(resources.jobs);
-    createTerraformRuns(this.#stage, RUNS);
-    await this.#narrator.until("the Jobs", () => countJobs(this.#stage) >= RUNS.length);
+    createTerraformRuns(this.#stage.cluster, RUNS);
+    await this.#narrator.until("the Jobs", () => countJobs(this.#stage.cluster) >= RUNS.length);
     await this.#narrator.until("skipped reconciles", async () => (await this.#skippedReconciles()) >= RUNS.length);
-    const [created, cached] = [countJobs(this.#stage), (await this.#cachedJobs()) - others];
+    const created = countJobs(this.#stage.cluster);
+    const cached = (await this.#cachedJobs()) - others;
     this.#narrator.say(
       `The API server has ${pluralize(created, "new Job")}, the cache ${cached}. Many controllers would now create them again.`,
     );
@@ -125,7 +157,7 @@ class Demo {
     await this.#narrator.until("the cache", async () => (await this.#cachedJobs()) >= others + created);
     const skipped = await this.#skippedReconciles();
     this.#narrator.say(
-      `This one skips ${skipped} reconciles until its cache is up to date. There are still ${countJobs(this.#stage)} Jobs.`,
+      `This one skips ${skipped} reconciles until its cache is up to date. There are still ${countJobs(this.#stage.cluster)} Jobs.`,
     );
     await this.#narrator.pause();
   }
@@ -138,18 +170,18 @@ class Demo {
     external.events.pause();
     // For the next scene, which would have to wait.
     createJob(
-      this.#stage,
+      this.#stage.cluster,
       { name: SILENT_JOB },
       { image: "train:v2", outcome: "not-scheduled", schedulerName: "volcano" },
     );
-    updateJob(this.#stage, STUCK_JOB);
+    updateJob(this.#stage.cluster, STUCK_JOB);
     const changedAt = Date.now();
     const cache = await this.#narrator.until("the lag", async () => {
       const current = await this.#cache(EXTERNAL);
       return (current?.state === "lagging" || current?.state === "stalled") && current;
     });
     const lagMs = Date.parse(cache.observedAt ?? "") - changedAt;
-    this.#command("lag", this.#options.renderLag({ caches: [cache], delays: [] }));
+    this.#commands.print("lag", this.#options.renderLag({ caches: [cache], delays: [] }));
     this.#narrator.say(`\nThe true lag is ${(lagMs / 1_000).toFixed(1)} seconds.`);
     await this.#narrator.pause();
     external.events.resume();
@@ -160,11 +192,11 @@ class Demo {
     this.#narrator.say(
       `The scheduler of Job ${SILENT_JOB} does not run. Kubernetes reports no event and no condition.`,
     );
-    await this.#showJobs("the Job without a scheduler", (findings) =>
+    await this.#commands.showJobs("the Job without a scheduler", (findings) =>
       findings.some(({ object }) => object.name === SILENT_JOB),
     );
     await this.#narrator.pause();
-    deleteJob(this.#stage, SILENT_JOB);
+    deleteJob(this.#stage.cluster, { name: SILENT_JOB });
   }
 
   async findSilentController(): Promise<void> {
@@ -173,11 +205,11 @@ class Demo {
       `The watches of the controller ${RUNNER} are dead, and ${RUNS.length} TerraformRuns have changed.`,
     );
     this.#stage.runnerEvents.pause();
-    changeTerraformRuns(this.#stage, RUNS);
-    const answer = await this.#untilStatus(RUNNER, "critical");
+    changeTerraformRuns(this.#stage.cluster, RUNS);
+    const answer = await this.#commands.untilStatus(RUNNER, "critical");
     const health = await this.#get("runnerHealth", "/healthz");
     this.#narrator.say(`\n$ curl ${this.#stage.urls.runnerHealth}/healthz\n${health.trim()}`);
-    this.#command("controllers", this.#options.renderControllers(answer));
+    this.#commands.showControllers(answer);
     this.#narrator.say(`\nThe demo reports this after ${REPORTED_AFTER_MS / 1_000} seconds. The default is 2 minutes.`);
     await this.#narrator.pause();
     this.#stage.runnerEvents.resume();
@@ -189,8 +221,8 @@ class Demo {
       `The image of Job ${STUCK_JOB} exists now, Job ${SILENT_JOB} is deleted, and both controllers receive events again.`,
     );
     await this.#narrator.until("the cache of the target", async () => (await this.#cache(EXTERNAL))?.state === "fresh");
-    await this.#untilStatus(RUNNER, "ok");
-    await this.#showJobs("the Job", (findings) => findings.length === 0);
+    await this.#commands.untilStatus(RUNNER, "ok");
+    await this.#commands.showJobs("the Job", (findings) => findings.length === 0);
     await this.#narrator.pause();
   }
 
@@ -218,20 +250,23 @@ class Demo {
       return (JSON.parse(text) as SyncPeriodAnswer).controllers.find(({ decision }) => decision === "change");
     });
     this.#narrator.say(`Waiting objects at 1s: ${chartOf(depths)}. The queue never drains.`);
-    this.#command("tune orders", this.#options.renderAdvice(answer), status);
+    this.#commands.print("tune orders", this.#options.renderAdvice(answer), status);
     return answer.recommendedSeconds ?? 0;
   }
 
+  /** Resolves after an abort. */
   async leaveProblems(): Promise<void> {
-    const { urls, kubeconfig } = this.#stage;
-    const program = this.#program;
+    const { urls, kubeconfig, external } = this.#stage;
+    const { program } = this.#commands;
     this.#narrator.title("Look around until you press Ctrl-C");
     this.#narrator.say(
-      "The cluster gets three new problems: with a Job, a CronJob, and an operator that has no profile.",
+      "The cluster gets four new problems: with a Job, a CronJob, a cache, and an operator that has no profile.",
     );
     await createProblems(this.#stage, this.#narrator);
+    external.events.pause();
+    using _routine = startRoutine(this.#stage);
     await this.#stage.restartSidecar();
-    await this.#untilStatus(OPERATOR, "warning");
+    await this.#commands.untilStatus(OPERATOR, "warning");
     await this.#get("health", "/readyz");
     this.#narrator.say(`
   page       ${urls.status}/
@@ -241,7 +276,7 @@ class Demo {
   controller ${urls.runnerMetrics}/metrics
   health     ${urls.health}/readyz?verbose
 
-Find them on the page, or in another terminal. The simulated containers have no logs.
+Find them on the page, or in another terminal.
 
   export KUBECONFIG=${shellQuoted(kubeconfig)}
   ${program} jobs
@@ -253,37 +288,7 @@ Find them on the page, or in another terminal. The simulated containers have no 
   ${program} controllers ${OPERATOR}
   ${program} lag --all --sidecar ${urls.status}
   kubectl get jobs,pods -A`);
-  }
-
-  #command(name: string, output: string, url: string = this.#stage.urls.status): void {
-    this.#narrator.say(`\n$ ${this.#program} ${name} --sidecar ${url}\n${output.trimEnd()}`);
-  }
-
-  /** Returns an answer with only this controller. */
-  #untilStatus(controller: string, status: ControllerView["status"]): Promise<ControllersAnswer> {
-    return this.#narrator.until(`the status ${status} of ${controller}`, async () => {
-      const answer = await this.#answer<ControllersAnswer>("/api/v1/controllers");
-      const controllers = answer.controllers.filter(({ name }) => name === controller);
-      return controllers[0]?.status === status && { ...answer, controllers };
-    });
-  }
-
-  /** Waits for the expected findings, and prints them. */
-  async #showJobs(what: string, isExpected: (findings: JobsAnswer["findings"]) => boolean): Promise<void> {
-    const answer = await this.#narrator.until(what, async () => {
-      const jobs = await this.#answer<JobsAnswer>("/api/v1/jobs");
-      return isExpected(jobs.findings) && jobs.unread.length === 0 && jobs;
-    });
-    this.#command("jobs", this.#options.renderJobs(answer));
-  }
-
-  /** Adds the kubeconfig to the printed commands. Without it, they would use the cluster of the reader. */
-  async #answer<T>(path: string): Promise<T> {
-    const text = await this.#get("status", path);
-    const kubectl = `kubectl --kubeconfig ${shellQuoted(this.#stage.kubeconfig)} `;
-    return JSON.parse(text, (_, value: unknown) =>
-      typeof value === "string" ? value.replace(/^kubectl /, () => kubectl) : value,
-    ) as T;
+    await whenAborted(this.#options.signal);
   }
 
   /** The cache of Jobs in a target. */

@@ -1,4 +1,11 @@
-import { type ExchangeRequest, type Log, resolveEnv, type Transport } from "../runtime/base/index.ts";
+import {
+  type ExchangeRequest,
+  type Log,
+  resolveEnv,
+  sleep,
+  systemClock,
+  type Transport,
+} from "../runtime/base/index.ts";
 import { InformerSet } from "../runtime/cache/index.ts";
 import { Listener, metricsApp } from "../runtime/server/index.ts";
 import { KubeClient, type Resource, resources } from "../runtime/kube/index.ts";
@@ -46,6 +53,7 @@ export async function startExternalController(
 export class DelayedEvents implements Transport {
   readonly exchange: Transport["exchange"];
   #pausedPath = "";
+  #slow: { readonly path: string; readonly ms: number } | undefined;
   #resumed: PromiseWithResolvers<void> | undefined;
 
   constructor(transport: Pick<Transport, "exchange">) {
@@ -57,13 +65,18 @@ export class DelayedEvents implements Transport {
 
   /** Defaults to the watches of all types. */
   pause(type?: Resource): void {
-    this.#pausedPath = type ? `/${type.resource}?` : "";
+    this.#pausedPath = type ? pathOf(type) : "";
     this.#resumed ??= Promise.withResolvers();
   }
 
   resume(): void {
     this.#resumed?.resolve();
     this.#resumed = undefined;
+  }
+
+  /** From now on, the events of this type arrive `ms` later. */
+  slowDown(type: Resource, ms: number): void {
+    this.#slow = { path: pathOf(type), ms };
   }
 
   /** The connections belong to the wrapped transport. */
@@ -74,9 +87,15 @@ export class DelayedEvents implements Transport {
   async *#delayed(path: string, body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const chunk of body) {
       if (path.includes(this.#pausedPath)) await this.#resumed?.promise;
+      if (this.#slow && path.includes(this.#slow.path)) await sleep(systemClock, this.#slow.ms);
       yield chunk;
     }
   }
+}
+
+/** The part of a request's path that names the type. */
+function pathOf({ resource }: Resource): string {
+  return `/${resource}?`;
 }
 
 function isWatch({ path }: ExchangeRequest): boolean {

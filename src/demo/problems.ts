@@ -1,8 +1,9 @@
 // The problems that the demo leaves to explore. They are backdated, so that the commands find them with their default thresholds.
 import { rfc3339 } from "../monitor/findings/index.ts";
 import { isFinishedJob, KubeClient, type OwnerReference, resources } from "../runtime/kube/index.ts";
+import { createJob, FAILING_INVOICES, NAMESPACE } from "./jobs.ts";
 import type { Narrator } from "./narrator.ts";
-import { backups, createJob, NAMESPACE, type Stage } from "./stage.ts";
+import { backups, type Stage } from "./stage.ts";
 
 export const WAITING_JOB = "export";
 export const FAILED_CRONJOB = "invoices";
@@ -31,8 +32,8 @@ export async function createProblems(stage: Stage, narrator: Narrator): Promise<
   });
   await stage.backdate(clock.now() - dueMinute * MINUTE_MS, async () => {
     const run = { name: `${FAILED_CRONJOB}-${dueMinute}`, ownerReferences: [owner] };
-    createJob(stage, { name: WAITING_JOB }, { image: "export:v8", outcome: "unschedulable", cpu: "16" });
-    createJob(stage, run, { image: "invoices:v3", outcome: "fails 1s" });
+    createJob(stage.cluster, { name: WAITING_JOB }, { image: "export:v8", outcome: "unschedulable", cpu: "16" });
+    createJob(stage.cluster, run, FAILING_INVOICES);
     await client.patch(
       backups,
       { namespace: NAMESPACE, name: "orders" },

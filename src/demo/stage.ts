@@ -2,26 +2,16 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Log, sleep, systemClock } from "../runtime/base/index.ts";
-import { Controller, type ManagedController } from "../runtime/controller/index.ts";
-import {
-  type Cluster,
-  controllerOf,
-  defineResource,
-  loadCluster,
-  type ObjectMeta,
-  type Resource,
-  resources,
-} from "../runtime/kube/index.ts";
-import type { Profile } from "../monitor/profiles/index.ts";
+import { Controller } from "../runtime/controller/index.ts";
+import { type Cluster, defineResource, loadCluster, type Resource, resources } from "../runtime/kube/index.ts";
 import { MetricsEndpoint, type Target } from "../monitor/targets/index.ts";
 import { Manager, type ManagerOptions } from "../runtime/manager/index.ts";
-import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../testing/index.ts";
+import { EmbeddedCluster, simulateJobs } from "../testing/index.ts";
 import { DelayedEvents, type ExternalController, startExternalController } from "./external-controller.ts";
+import { jobRunner, RUNNER, runnerProfile, terraformRuns } from "./job-runner.ts";
+import { OPERATOR_USERS, reports } from "./report-operator.ts";
 import { RunningSidecar, type SidecarUrls } from "./running-sidecar.ts";
 
-export const NAMESPACE = "shop";
-/** Name of the controller of TerraformRuns, as a target. */
-export const RUNNER = "job-runner";
 /** Name of the external controller, as a target and as its cache. */
 export const EXTERNAL = "billing";
 
@@ -63,9 +53,9 @@ export async function openStage({ version, log }: StageOptions): Promise<Stage> 
       lateMs = ageMs;
       return work().finally(() => (lateMs = 0));
     };
-    const cluster = await EmbeddedCluster.start({ http: true, clock });
+    const cluster = await EmbeddedCluster.start({ http: true, clock, users: OPERATOR_USERS });
     closers.push(() => cluster[Symbol.asyncDispose]());
-    for (const type of [terraformRuns, backups]) cluster.register({ ...type, subresources: ["status"] });
+    for (const type of [terraformRuns, backups, reports]) cluster.register({ ...type, subresources: ["status"] });
     closers.push(simulateJobs(cluster));
 
     const folder = await mkdtemp(join(tmpdir(), "stalewatch-"));
@@ -102,6 +92,7 @@ export async function openStage({ version, log }: StageOptions): Promise<Stage> 
         cluster: connection,
         targets,
         profiles: [runnerProfile],
+        keepLogs: true,
         ...times,
         version,
         env: { log },
@@ -171,41 +162,6 @@ function ordersController({ objects }: EmbeddedCluster, cluster: Cluster, log: L
   };
 }
 
-/** `outcome` is a value of `OUTCOME_ANNOTATION`. */
-export function createJob(
-  { cluster }: Stage,
-  metadata: Pick<ObjectMeta, "name" | "ownerReferences">,
-  {
-    image,
-    outcome,
-    cpu = "100m",
-    ...pod
-  }: { readonly image: string; readonly outcome: string; readonly cpu?: string; readonly schedulerName?: string },
-): void {
-  const containers = [{ name: "main", image: `registry.example.com/${image}`, resources: { requests: { cpu } } }];
-  cluster.objects.create(resources.jobs, {
-    metadata: { ...metadata, namespace: NAMESPACE, annotations: { [OUTCOME_ANNOTATION]: outcome } },
-    spec: { backoffLimit: 0, template: { spec: { restartPolicy: "Never", containers, ...pod } } },
-  });
-}
-
-export function deleteJob({ cluster }: Stage, name: string): void {
-  cluster.objects.delete(resources.jobs, { namespace: NAMESPACE, name });
-}
-
-/** Makes the image available. The simulated kubelet pulls it within 10 seconds. */
-export function pushImage({ cluster }: Stage, name: string): void {
-  const metadata = { annotations: { [OUTCOME_ANNOTATION]: "succeeds 1s" } };
-  cluster.objects.patch(resources.jobs, { namespace: NAMESPACE, name }, { metadata });
-}
-
-const terraformRuns = defineResource({
-  group: "example.com",
-  version: "v1",
-  kind: "TerraformRun",
-  resource: "terraformruns",
-});
-
 /** Has no profile. */
 export const backups: Resource = defineResource({
   group: "example.com",
@@ -213,51 +169,3 @@ export const backups: Resource = defineResource({
   kind: "Backup",
   resource: "backups",
 });
-
-const runnerProfile: Profile = {
-  controller: RUNNER,
-  group: terraformRuns.group,
-  resource: terraformRuns.resource,
-  acknowledges: ["status.observedGeneration"],
-  queue: RUNNER,
-  tested: true,
-};
-
-/** Creates one Job per run. Only its cache shows that the Job exists. */
-function jobRunner(): ManagedController {
-  const containers = [{ name: "main", image: "registry.example.com/terraform:v1" }];
-  return new Controller(RUNNER, {
-    for: terraformRuns,
-    owns: [resources.jobs],
-    async reconcile({ object: run, cached, write }) {
-      if (cached(resources.jobs).ownedBy(run).length === 0) {
-        const spec = { template: { spec: { restartPolicy: "Never", containers } } };
-        await write.create(resources.jobs, { metadata: { generateName: `${run.metadata.name}-` }, spec });
-      }
-      await write.patchStatus(
-        run,
-        { phase: "Applying", observedGeneration: run.metadata.generation },
-        { fieldManager: RUNNER },
-      );
-    },
-  });
-}
-
-export function createTerraformRuns({ cluster }: Stage, names: readonly string[]): void {
-  for (const name of names) cluster.objects.create(terraformRuns, { metadata: { name, namespace: NAMESPACE } });
-}
-
-export function changeTerraformRuns({ cluster }: Stage, names: readonly string[]): void {
-  for (const name of names)
-    cluster.objects.patch(terraformRuns, { namespace: NAMESPACE, name }, { spec: { revision: "v2" } });
-}
-
-/** Returns how many Jobs belong to TerraformRuns. */
-export function countJobs({ cluster }: Stage): number {
-  return cluster.objects.list(resources.jobs).filter((job) => controllerOf(job)?.kind === terraformRuns.kind).length;
-}
-
-/** Makes a change that every cache of Jobs should receive. */
-export function updateJob({ cluster }: Stage, name: string): void {
-  cluster.objects.patch(resources.jobs, { namespace: NAMESPACE, name }, { metadata: { labels: { updated: "true" } } });
-}

@@ -3,7 +3,8 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { promisify } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { packedProduct } from "../real/harness/index.ts";
+import { describeReal, eventually, packedProduct, Prometheus } from "../real/harness/index.ts";
+import { panelsWithoutData } from "./alerts/panels.ts";
 
 /** Without the variables of npm, with which the demo would print npx. */
 const ENV = { PATH: process.env["PATH"], TMPDIR: process.env["TMPDIR"] };
@@ -40,7 +41,7 @@ async function play(during: (output: string) => Promise<void>): Promise<string> 
 }
 
 describe("stalewatch demo, in real time", { timeout: 400_000 }, () => {
-  it("finds a stuck Job, tolerates a stale cache, finds a stale cache and a silent controller, and cleans up", async () => {
+  it("explains Jobs, an operator and a hook, tolerates a stale cache, finds a stale cache and a silent controller, and cleans up", async () => {
     let urls: readonly string[] = [];
     const output = await play(async (text) => {
       urls = text.match(/http:\/\/127\.0\.0\.1:\d+\/\S+/g) ?? [];
@@ -48,7 +49,8 @@ describe("stalewatch demo, in real time", { timeout: 400_000 }, () => {
       for (const url of urls) expect((await fetch(url)).status).toBe(200);
       expect(existsSync(kubeconfigIn(text))).toBe(true);
       expect(await explore(text)).toEqual({
-        jobs: expect.stringMatching(/Job\/export +warning +\d\dm[^]*4 of 6 Jobs healthy, 1 failed.\nexit 0/),
+        // The CronJob prices has its first run at the next full minute.
+        jobs: expect.stringMatching(/Job\/export +warning +\d\dm[^]*(?:5 of 7|6 of 8) Jobs healthy, 1 failed.\nexit 0/),
         "jobs export": expect.stringContaining("Insufficient cpu"),
         "explain unschedulable": expect.stringContaining("## unschedulable"),
         "wait job/export": expect.stringContaining("Job shop/export is blocked.\nexit 10"),
@@ -58,11 +60,32 @@ describe("stalewatch demo, in real time", { timeout: 400_000 }, () => {
         "lag --all": expect.stringMatching(/^billing /m),
       });
     });
-    const [, first = "", second = "", third = "", silent = "", unanswered = "", fourth = ""] = output.split(
-      /^(?:A stuck Job|A .+ stale cache|A stale cache .+ process|A Job without any error|A silent controller .+|Recovery)$/m,
+    const [
+      ,
+      first = "",
+      failed = "",
+      refused = "",
+      hook = "",
+      second = "",
+      third = "",
+      silent = "",
+      unanswered = "",
+      fourth = "",
+    ] = output.split(
+      /^(?:A stuck Job|A failed Job, .+|An operator that .+|A Helm upgrade .+|A .+ stale cache|A stale cache .+ process|A Job without any error|A silent controller .+|Recovery)$/m,
     );
+    // A copied command must not reach the cluster of the reader.
+    expect(output.slice(0, output.indexOf("export KUBECONFIG"))).not.toMatch(/kubectl (?!--kubeconfig )/);
     expect(first).toMatch(/^shop +Job\/nightly-export +warning +\d+s +image-pull /m);
     expect(first).toMatch(/^ {2}kubectl --kubeconfig \S+ -n shop get pod nightly-export-\w+ -o jsonpath=.+$/m);
+
+    expect(failed).toMatch(/^billing +Job\/invoices .* job-failed .* Its log says: ERROR: bucket pdfs not found$/m);
+
+    expect(refused).toMatch(/^report-operator +warning .* ops\/reports lacks the permission to create configmaps/m);
+    expect(refused).toMatch(/ create role .* --verb=create && .* --serviceaccount=ops:reports\n[^]*works again\./);
+
+    expect(hook).toContain("The demo does not run Helm.");
+    expect(hook).toMatch(/Its log says: ERROR: column "coupon" [^]* \(deleted\)[^]*^Job shop\/migrate has failed\.$/m);
 
     const [, skipped] = /skips (\d+) reconciles .* There are still 3 Jobs\./.exec(second) ?? [];
     expect(Number(skipped)).toBeGreaterThanOrEqual(3);
@@ -86,6 +109,22 @@ describe("stalewatch demo, in real time", { timeout: 400_000 }, () => {
     );
     for (const url of urls) await expect(fetch(url)).rejects.toThrow("fetch failed");
     expect(existsSync(kubeconfigIn(output))).toBe(false);
+  });
+});
+
+describeReal("the dashboards", ["prometheus"], () => {
+  it("have data in every panel at the end of the demo", { timeout: 600_000 }, async () => {
+    await play(async (text) => {
+      const addresses = text.match(/127\.0\.0\.1:\d+(?=\/metrics$)/gm) ?? [];
+      const scrapes = addresses.map((address) => ({ job_name: address, static_configs: [{ targets: [address] }] }));
+      await using prometheus = await Prometheus.start({ config: { scrape_configs: scrapes } });
+      const hasAllData = async (): Promise<boolean> => {
+        expect(await panelsWithoutData(prometheus)).toEqual([]);
+        return true;
+      };
+      // A rate needs two runs of the CronJob.
+      await eventually("all panels have data", hasAllData, { timeoutMs: 180_000, everyMs: 5_000 });
+    });
   });
 });
 

@@ -1,15 +1,19 @@
-import { version } from "../../runtime/base/index.ts";
+import { resolveEnv, version } from "../../runtime/base/index.ts";
 import { stopOnSignals } from "../../runtime/controller/index.ts";
-import { runDemo } from "../../demo/index.ts";
+import { runDemo, type WrappedProgram } from "../../demo/index.ts";
 import type { Command } from "./definition.ts";
 import { invocation } from "./installation.ts";
 import { EXIT } from "../errors.ts";
 import { duration, flag } from "../flags/definition.ts";
 import { logFlags, type LogSettings, openLog } from "../flags/run.ts";
+import { withLinesOf } from "../logs.ts";
 import { renderControllers } from "../tables/controllers.ts";
 import { renderJobs } from "../tables/jobs.ts";
 import { renderLag } from "../tables/lag.ts";
 import { renderAdvice } from "../tables/tune.ts";
+import type { Terminal } from "../terminal.ts";
+import { waitAround } from "../wait/around.ts";
+import type { Child } from "../wait/child.ts";
 
 type DemoSettings = LogSettings & { readonly forMs?: number };
 
@@ -35,9 +39,21 @@ export const command: Command<DemoSettings> = {
       invocation: invocation(terminal.env),
       renderAdvice,
       renderControllers: (answer) => renderControllers(answer, [], terminal),
-      renderJobs: (answer) => renderJobs(answer, [], terminal),
+      renderJobs: (answer) => renderJobs({ ...answer, findings: withLinesOf(answer.findings, 0) }, [], terminal),
       renderLag: (answer) => renderLag(answer, terminal),
+      waitAround: (program) => waitAroundProgram(program, terminal),
     });
     return EXIT.success;
   },
 };
+
+function waitAroundProgram(program: WrappedProgram, terminal: Terminal): Promise<number> {
+  const { name, run, cluster, namespace, write, signal } = program;
+  // Only an abort stops it, and the program has that signal itself.
+  const start = (): Promise<Child> => Promise.resolve({ name, ended: run(), stop: () => {} });
+  return waitAround(
+    start,
+    { namespace, names: [], failFast: false, logs: true, requestTimeoutMs: 30_000 },
+    { cluster, terminal: { ...terminal, out: write, err: write }, signal, env: resolveEnv() },
+  );
+}

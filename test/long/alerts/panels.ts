@@ -37,6 +37,16 @@ export async function resultsOf(prometheus: Prometheus, expr: string): ReturnTyp
   return (await prometheus.query(filledIn(expr))).filter(({ value }) => value[1] !== "NaN");
 }
 
+/** Returns the titles of the panels of all dashboards that none of their queries fills. */
+export async function panelsWithoutData(prometheus: Prometheus): Promise<readonly string[]> {
+  const titles: string[] = [];
+  for (const { type, title, targets = [] } of dashboards.flatMap(({ panels }) => panels)) {
+    const results = await Promise.all(targets.map(({ expr }) => resultsOf(prometheus, expr)));
+    if (type !== "row" && results.flat().length === 0) titles.push(title);
+  }
+  return titles;
+}
+
 async function get<T>({ url }: Prometheus, path: string, parameters: Record<string, string>): Promise<T> {
   const response = await fetch(`${url}/api/v1/${path}?${new URLSearchParams(parameters).toString()}`);
   const { data, error } = (await response.json()) as { data?: T; error?: string };

@@ -1,0 +1,96 @@
+import type { ControllersAnswer, ControllerView } from "../monitor/controllers/index.ts";
+import { shellQuoted } from "../monitor/findings/index.ts";
+import type { JobsAnswer } from "../monitor/jobs/index.ts";
+import type { Cluster } from "../runtime/kube/index.ts";
+import type { CachesAnswer } from "../runtime/status/index.ts";
+import type { Recommendation } from "../runtime/tuning/index.ts";
+import type { Narrator } from "./narrator.ts";
+import type { Stage } from "./stage.ts";
+
+/** A call of `stalewatch wait --logs` around a program that runs in this process. */
+export interface WrappedProgram {
+  readonly name: string;
+  /** Resolves with the exit code. */
+  readonly run: () => Promise<number>;
+  readonly cluster: Pick<Cluster, "server" | "transport">;
+  readonly namespace: string;
+  readonly write: (text: string) => void;
+  readonly signal: AbortSignal;
+}
+
+/** The parts of the command line that the demo uses. */
+export interface CommandLine {
+  /** The words with which the reader starts Stalewatch. */
+  readonly invocation: readonly string[];
+  /** Renders an answer like `stalewatch jobs` on a terminal. */
+  readonly renderJobs: (answer: JobsAnswer) => string;
+  /** Renders an answer like `stalewatch controllers`. */
+  readonly renderControllers: (answer: ControllersAnswer) => string;
+  /** Renders an answer like `stalewatch lag`. */
+  readonly renderLag: (answer: Pick<CachesAnswer, "caches" | "delays">) => string;
+  /** Renders an answer like `stalewatch tune`. */
+  readonly renderAdvice: (answer: Recommendation) => string;
+  /** Resolves with the exit code of `stalewatch wait`. */
+  readonly waitAround: (program: WrappedProgram) => Promise<number>;
+}
+
+/** Waits for the answers of the sidecar that a scene expects, and prints them below the command that gives the same. */
+export class Commands {
+  /** How the reader starts Stalewatch in a shell. */
+  readonly program: string;
+  readonly #stage: Stage;
+  readonly #commandLine: CommandLine;
+  readonly #narrator: Narrator;
+
+  constructor(stage: Stage, commandLine: CommandLine, narrator: Narrator) {
+    this.program = commandLine.invocation.map(shellQuoted).join(" ");
+    this.#stage = stage;
+    this.#commandLine = commandLine;
+    this.#narrator = narrator;
+  }
+
+  print(command: string, output: string, url: string = this.#stage.urls.status): void {
+    this.#narrator.say(`\n$ ${this.program} ${command} --sidecar ${url}\n${output.trimEnd()}`);
+  }
+
+  /** Waits for the expected findings in one namespace or in all, and prints them. */
+  async showJobs(
+    what: string,
+    isExpected: (findings: JobsAnswer["findings"]) => boolean,
+    namespace?: string,
+  ): Promise<void> {
+    const selection = namespace === undefined ? "" : `&selector=&namespace=${namespace}`;
+    const answer = await this.#narrator.until(what, async () => {
+      const jobs = await this.#answer<JobsAnswer>(`/api/v1/jobs?logs${selection}`);
+      return isExpected(jobs.findings) && jobs.unread.length === 0 && jobs;
+    });
+    const { selector: _, ...unselected } = answer;
+    this.print(namespace === undefined ? "jobs" : `jobs -n ${namespace}`, this.#commandLine.renderJobs(unselected));
+  }
+
+  showControllers(answer: ControllersAnswer): void {
+    this.print("controllers", this.#commandLine.renderControllers(answer));
+  }
+
+  /** Returns an answer with only this controller. */
+  untilStatus(controller: string, status: ControllerView["status"]): Promise<ControllersAnswer> {
+    return this.#narrator.until(`the status ${status} of ${controller}`, async () => {
+      const answer = await this.#answer<ControllersAnswer>("/api/v1/controllers");
+      const controllers = answer.controllers.filter(({ name }) => name === controller);
+      return controllers[0]?.status === status && { ...answer, controllers };
+    });
+  }
+
+  /** Adds the kubeconfig to the commands in a text. Without it, they would use the cluster of the reader. */
+  forThisCluster(text: string): string {
+    const kubectl = `kubectl --kubeconfig ${shellQuoted(this.#stage.kubeconfig)} `;
+    return text.replaceAll(/(?<=^ *|&& )kubectl /gm, () => kubectl);
+  }
+
+  async #answer<T>(path: string): Promise<T> {
+    const text = await this.#narrator.read(`${this.#stage.urls.status}${path}`);
+    return JSON.parse(text, (_, value: unknown) =>
+      typeof value === "string" ? this.forThisCluster(value) : value,
+    ) as T;
+  }
+}

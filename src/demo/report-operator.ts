@@ -1,0 +1,87 @@
+// An operator that has no profile, and whose ServiceAccount lacks a permission.
+import { type Log, messageOf, type Transport } from "../runtime/base/index.ts";
+import {
+  Controller,
+  defineInterval,
+  type ManagedController,
+  type ObjectWithConditions,
+  setConditions,
+} from "../runtime/controller/index.ts";
+import { defineResource, type Resource, resources } from "../runtime/kube/index.ts";
+import { Manager } from "../runtime/manager/index.ts";
+import type { EmbeddedCluster } from "../testing/index.ts";
+import { NAMESPACE } from "./jobs.ts";
+
+export const REPORT_OPERATOR = "report-operator";
+
+const HOME = "ops";
+const ACCOUNT = "reports";
+const USER = `system:serviceaccount:${HOME}:${ACCOUNT}`;
+const TOKEN = "report-operator-token";
+
+/** For the option `users` of the cluster. */
+export const OPERATOR_USERS: Readonly<Record<string, string>> = { [TOKEN]: USER };
+
+export const reports: Resource<ObjectWithConditions> = defineResource<ObjectWithConditions>({
+  group: "example.com",
+  version: "v1",
+  kind: "Report",
+  resource: "reports",
+});
+
+const Retry = defineInterval({ name: "Retry", type: "backoff", duration: "1s" });
+
+export interface ReportOperator extends AsyncDisposable {
+  grantPermission(): void;
+}
+
+/** Starts the operator, and gives it one Report. The cluster must serve `reports`, and know `OPERATOR_USERS`. */
+export function startReportOperator(cluster: EmbeddedCluster, log: Log): ReportOperator {
+  const { objects, clock } = cluster;
+  objects.create(resources.deployments, {
+    metadata: { namespace: HOME, name: REPORT_OPERATOR },
+    spec: { replicas: 1, template: { spec: { serviceAccountName: ACCOUNT } } },
+    status: { observedGeneration: 1, replicas: 1, readyReplicas: 1 },
+  });
+  objects.create(reports, { metadata: { namespace: NAMESPACE, name: "sales" } });
+  const grantPermission = cluster.forbid({ user: USER, verb: "create", resource: resources.configMaps.resource });
+  const connection = cluster.connect();
+  const manager = new Manager({
+    controllers: [reportController()],
+    cluster: { ...connection, transport: withToken(connection.transport) },
+    env: { clock, log },
+  });
+  // A failure shows as a Report without a status.
+  void manager.run({ signal: new AbortController().signal }).catch(() => {});
+  return { grantPermission, [Symbol.asyncDispose]: () => manager[Symbol.asyncDispose]() };
+}
+
+/** Writes a ConfigMap for each Report. Like most operators, it copies an error into a condition, and tries again. */
+function reportController(): ManagedController {
+  return new Controller(REPORT_OPERATOR, {
+    for: reports,
+    owns: [resources.configMaps],
+    intervals: [Retry],
+    async reconcile(context) {
+      const { object: report, cached, write, requeue } = context;
+      try {
+        if (cached(resources.configMaps).ownedBy(report).length === 0) {
+          await write.create(resources.configMaps, { metadata: { name: report.metadata.name } });
+        }
+      } catch (error) {
+        await setConditions(context, { type: "Ready", status: "False", reason: "Failed", message: messageOf(error) });
+        return requeue.after(Retry);
+      }
+      await setConditions(context, { type: "Ready", status: "True", reason: "Written" });
+      return undefined;
+    },
+  });
+}
+
+function withToken(transport: Transport): Transport {
+  const authorization = `Bearer ${TOKEN}`;
+  return {
+    exchange: (request) => transport.exchange({ ...request, headers: { ...request.headers, authorization } }),
+    close: () => transport.close(),
+  };
+}
