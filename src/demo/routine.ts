@@ -10,7 +10,7 @@ import type { Stage } from "./stage.ts";
 const CRONJOB = "prices";
 const PRICES: Work = { image: "prices:v5", outcome: "succeeds 3s" };
 const MINUTE_MS = 60_000;
-/** The controller then hears of its new Job before it sees its own write of the status, and waits for its cache. */
+/** The controller then receives its new Job before its own write of the status, and waits for its cache. */
 const EVENT_DELAY_MS = 200;
 
 /** A TerraformRun repeats, and a CronJob runs every minute. */
