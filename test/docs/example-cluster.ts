@@ -1,15 +1,21 @@
 // The cluster in the manual's examples. Its time is virtual, so each run gives the same objects.
 import { defineResource, KubeClient, resources } from "../../src/runtime/kube/index.ts";
-import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs, VirtualClock } from "../../src/testing/index.ts";
+import {
+  EmbeddedCluster,
+  OUTCOME_ANNOTATION,
+  simulateJobs,
+  type StateOptions,
+  VirtualClock,
+} from "../../src/testing/index.ts";
 
 const MINUTE = 60_000;
 const SCALED_JOBS = { group: "keda.sh", version: "v1alpha1", kind: "ScaledJob", resource: "scaledjobs" };
 const BACKUPS = { group: "example.com", version: "v1", kind: "Backup", resource: "backups" };
 
 /** Starts a cluster without problems, at 07:00. */
-export async function emptyCluster(): Promise<EmbeddedCluster> {
+export async function emptyCluster(options: Pick<StateOptions, "users"> = {}): Promise<EmbeddedCluster> {
   const clock = new VirtualClock({ startMs: Date.parse("2026-06-01T07:00:00Z") });
-  const cluster = await EmbeddedCluster.start({ http: true, clock, progressNotifyMs: 10 * MINUTE });
+  const cluster = await EmbeddedCluster.start({ ...options, http: true, clock, progressNotifyMs: 10 * MINUTE });
   simulateJobs(cluster);
   return cluster;
 }

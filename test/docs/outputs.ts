@@ -1,9 +1,5 @@
 // In a block with the language `console`, the text after `$ stalewatch …` is what that command prints. `npm run generate` writes it.
 import { spawnSync } from "node:child_process";
-import { mkdtempDisposableSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { mock } from "node:test";
 import { parseArgs } from "node:util";
 import { main, type Terminal } from "../../src/cli/index.ts";
 import { waitForJobs } from "../../src/cli/wait/wait.ts";
@@ -16,6 +12,8 @@ import { scrapes } from "../monitor/tune/scrapes.ts";
 import { LoopbackServer } from "../runtime/kube/loopback-server.ts";
 import { addJob, emptyCluster, troubledCluster } from "./example-cluster.ts";
 import { documents, read } from "./markdown.ts";
+import { afterFailedJob, aroundFailingHook, withRefusedOperator } from "./readme-scenes.ts";
+import { runIn } from "./run-in.ts";
 
 const BLOCK = /^```console\n\$ (.*)\n[\s\S]*?^```/gm;
 const COLUMNS = 100;
@@ -27,7 +25,11 @@ type Scene = (argv: readonly string[], terminal: Terminal) => Promise<unknown>;
 
 const withoutCluster: Scene = (argv, terminal) => main(argv, { terminal });
 
+/** By the whole command line without its filters, or else by the name of the command. */
 const scenes: Readonly<Record<string, Scene>> = {
+  "jobs -n billing": afterFailedJob,
+  "controllers report-operator": withRefusedOperator,
+  "wait --logs -- helm upgrade shop ./chart -n shop": aroundFailingHook,
   jobs: inTroubledCluster,
   cronjobs: inTroubledCluster,
   controllers: inTroubledCluster,
@@ -57,7 +59,7 @@ export async function withOutputs(page: string): Promise<string> {
 async function outputOf(line: string): Promise<string> {
   const [command = "", ...filters] = line.split(" | ");
   const [program, ...argv] = command.split(" ");
-  const scene = scenes[argv[0] ?? ""];
+  const scene = scenes[argv.join(" ")] ?? scenes[argv[0] ?? ""];
   if (program !== "stalewatch" || !scene) throw new Error(`test/docs/outputs.ts has no scene for ${line}`);
   const isPiped = filters.length > 0;
   let [screen, pipe] = ["", ""];
@@ -71,16 +73,7 @@ async function outputOf(line: string): Promise<string> {
 
 async function inTroubledCluster(argv: readonly string[], terminal: Terminal): Promise<void> {
   await using cluster = await troubledCluster();
-  using folder = mkdtempDisposableSync(join(tmpdir(), "stalewatch-docs-"));
-  const kubeconfig = join(folder.path, "kubeconfig");
-  writeFileSync(kubeconfig, cluster.kubeconfig());
-  // Commands read the system's date.
-  mock.timers.enable({ apis: ["Date"], now: cluster.clock.now() });
-  try {
-    await main([...argv, `--kubeconfig=${kubeconfig}`], { terminal });
-  } finally {
-    mock.timers.reset();
-  }
+  await runIn(cluster, argv, terminal);
 }
 
 /** The command prints how long it has waited, so this passes the virtual clock to its implementation. */
