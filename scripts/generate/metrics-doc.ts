@@ -46,8 +46,23 @@ const MAX_VALUES = 20;
 
 /** Writes docs/reference/metrics.md from the catalog. */
 export function metricsDoc(): string {
-  const rows = [...catalog, findingLabelsWith(["label_KEY"])].toSorted((a, b) => (a.name < b.name ? -1 : 1)).map(row);
-  return `${INTRODUCTION}${rows.join("\n")}\n`;
+  return `${INTRODUCTION}${allMetrics().map(row).join("\n")}\n`;
+}
+
+/** Writes docs/metrics.md. Programs read the names of the metrics from the table in this file of the package. */
+export function metricNamesDoc(): string {
+  const rows = allMetrics().map(({ name, type }) => `| \`${name}\` | ${type} |\n`);
+  return `# Names of the metrics
+
+[The reference](reference/metrics.md) has their labels and descriptions.
+
+| metric | type |
+|---|---|
+${rows.join("")}`;
+}
+
+function allMetrics(): readonly MetricDefinition[] {
+  return [...catalog, findingLabelsWith(["label_KEY"])].toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 function row({ name, type, help, labels, perObject, stability }: MetricDefinition): string {
