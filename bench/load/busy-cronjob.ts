@@ -6,6 +6,7 @@ import { type ClusterSize, namespaceOf, PODS_PER_JOB, RUNS, runsAt } from "./run
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
 /** How long the runs before the benchmark took. At the rates of the benchmarks, later runs take about as long. */
 const RUN_MS = 9 * MINUTE_MS;
 
@@ -19,10 +20,11 @@ export class BackdatingClock implements Clock {
     return this.#backdatedTo ?? systemClock.now();
   }
 
-  at(time: number, write: () => void): void {
+  at<R>(time: number, write: () => R): R {
     this.#backdatedTo = time;
-    write();
+    const result = write();
     this.#backdatedTo = undefined;
+    return result;
   }
 }
 
@@ -31,7 +33,10 @@ export interface BusyCronJobOptions extends RunOptions {
   readonly clock: BackdatingClock;
 }
 
-/** A CronJob with finished Jobs and a running one. The running Jobs of the first CronJobs are stuck. */
+/**
+ * A daily CronJob with finished Jobs and a running one. The running Jobs of the first CronJobs are stuck. The benchmark starts runs at its
+ * own rate, and each counts as that of the next day, so that all runs fit the schedule and none is overdue.
+ */
 export class BusyCronJob {
   /** It is in the middle of `nextRun`, or its Job has expired. */
   isBusy = false;
@@ -39,7 +44,8 @@ export class BusyCronJob {
   readonly #series: Series;
   /** The oldest first. */
   readonly #runs: HealthyRun[] = [];
-  #number: number;
+  /** Wall time at which the newest run was due. */
+  #scheduledAt: number;
   #stuckJob: { readonly name: string; readonly pods: readonly string[] } | undefined;
 
   constructor(index: number, options: BusyCronJobOptions) {
@@ -47,15 +53,19 @@ export class BusyCronJob {
     const namespace = namespaceOf(index, size);
     const name = `export-${index}`;
     const unsaved = { index, namespace, owner: { name, uid: "" }, pods: size.podsPerJob ?? PODS_PER_JOB };
-    // The benchmark starts the runs, at its own rate.
-    const spec = { schedule: "0 0 29 2 *", jobTemplate: jobTemplate(unsaved), successfulJobsHistoryLimit: RUNS - 1 };
-    const { uid } = objects.create(resources.cronJobs, { metadata: { name, namespace }, spec }).metadata;
+    const lastDue = new Date(Math.floor((clock.now() - random() * 12 * HOUR_MS) / MINUTE_MS) * MINUTE_MS);
+    const schedule = `${lastDue.getUTCMinutes()} ${lastDue.getUTCHours()} * * *`;
+    const spec = { schedule, jobTemplate: jobTemplate(unsaved), successfulJobsHistoryLimit: RUNS - 1 };
+    const isStuck = index < size.stuck;
+    const createdAt = isStuck ? clock.now() : clock.now() - 30 * DAY_MS;
+    const { uid } = clock.at(createdAt, () =>
+      objects.create(resources.cronJobs, { metadata: { name, namespace }, spec }),
+    ).metadata;
     this.#options = options;
     this.#series = { ...unsaved, owner: { name, uid } };
+    this.#scheduledAt = lastDue.getTime() - RUNS * DAY_MS;
 
-    const isStuck = index < size.stuck;
     let startedAt = clock.now() - MINUTE_MS - (RUNS - 1 + random() / 2) * RUN_MS;
-    this.#number = Math.floor(startedAt / MINUTE_MS);
     for (let place = 1; place <= (isStuck ? RUNS - 1 : RUNS); place += 1) {
       const run = this.#addRun();
       run.skip(START, startedAt);
@@ -96,8 +106,8 @@ export class BusyCronJob {
   }
 
   #addRun(): HealthyRun {
-    this.#number += 1;
-    this.#runs.push(new HealthyRun(this.#series, this.#number, this.#options));
+    this.#scheduledAt += DAY_MS;
+    this.#runs.push(new HealthyRun(this.#series, this.#scheduledAt / MINUTE_MS, this.#options));
     return this.#running;
   }
 
@@ -113,7 +123,7 @@ export class BusyCronJob {
     const isActive = reached.complete === undefined;
     const status = {
       active: isActive ? [{ apiVersion: "batch/v1", kind: "Job", ...ref, uid }] : null,
-      lastScheduleTime: timestamp(reached.created),
+      lastScheduleTime: timestamp(this.#scheduledAt),
       lastSuccessfulTime: timestamp(this.#runs.at(isActive ? -2 : -1)?.reached.complete),
     };
     const { namespace, owner } = this.#series;
@@ -138,7 +148,7 @@ export class BusyCronJob {
       objects.delete(resources.pods, { namespace, name }, { gracePeriodSeconds: 0 });
     }
     objects.delete(resources.jobs, { namespace, name: job.name });
-    this.#number += 1;
-    this.#createStuckJob(this.#number * size.cronJobs + index);
+    this.#scheduledAt += DAY_MS;
+    this.#createStuckJob(Math.floor(this.#scheduledAt / DAY_MS) * size.cronJobs + index);
   }
 }
