@@ -99,7 +99,9 @@ function dueRuns(facts: CronJobFacts, now: number): DueRuns {
   const { times, more } = schedule && from ? schedule.missed(from.sinceMs, now) : { times: [], more: false };
   // "@every" counts from the last run.
   const nextMs = schedule?.next(from && !more ? (times.at(-1) ?? from.sinceMs) : now);
-  const overdue = overdueRun(facts, now);
+  // The first comparison of time zones loads their data, which a cluster whose runs start on time never needs.
+  const isStarting = now < (times[0] ?? now) + CONTROLLER_GRACE_MS;
+  const overdue = isStarting ? undefined : overdueRun(facts, now);
   const dueMs = overdue?.doubtUntilMs ?? now;
   const reportedMs = overdue ? Math.max(overdue.since.sinceMs + overdue.graceMs, dueMs) : Number.POSITIVE_INFINITY;
   const missedRuns = now < dueMs ? 0 : times.filter((ms) => ms <= now - CONTROLLER_GRACE_MS).length;

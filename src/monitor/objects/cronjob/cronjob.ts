@@ -86,13 +86,20 @@ export function cronJobFacts(cronJob: DeepReadonly<CronJob>, source: CronJobSour
   };
 }
 
+/** All checks of one evaluation ask for the same facts. */
+let lastObserved: { readonly cluster: ClusterView; readonly now: number; readonly facts: CronJobFacts } | undefined;
+
 /** Like `cronJobFacts`, for checks. */
 export function observedFacts(cronJob: DeepReadonly<CronJob>, cluster: ClusterView, now: number): CronJobFacts {
-  return cronJobFacts(cronJob, {
+  if (lastObserved?.cluster === cluster && lastObserved.now === now && lastObserved.facts.cronJob === cronJob)
+    return lastObserved.facts;
+  const facts = cronJobFacts(cronJob, {
     runs: () => runsOf(cluster.jobsOf(cronJob.metadata.uid)),
     seenSince: (what, token) => cluster.seenSince(cronJob, what, token, now),
     cronTimeZone: cluster.cronTimeZone,
   });
+  lastObserved = { cluster, now, facts };
+  return facts;
 }
 
 /** The CronJob of this run. Undefined if it has none, or if that is not known. */
