@@ -1,5 +1,4 @@
 import type { Field, Shape } from "../shape.ts";
-import { RecentParts } from "./recent-parts.ts";
 import { emptySlots, InternTable } from "./strings.ts";
 
 /** A compiled shape. Both readers use it to find the fields of a message. */
@@ -29,8 +28,6 @@ export interface PlannedField {
   readonly inlined: number | undefined;
   /** Statistics for strings, lists and maps in this field. */
   readonly sharing: Sharing;
-  /** For messages, lists and maps that objects may share, with statistics on how often their bytes repeat. */
-  readonly recent: { readonly parts: RecentParts; readonly sharing: Sharing } | undefined;
 }
 
 export function compileShape(shape: Shape<unknown>): Plan {
@@ -58,11 +55,9 @@ function planField(field: Field, slot: number, isParentShared: boolean): Planned
   const { name, pointer, required = false, drop = [], hasQuantities = false, inlined } = field;
   const plan = field.shape ? compile(field.shape, isParentShared || name !== "metadata") : EMPTY_PLAN;
   const empty = field.shape ? EMPTY : "";
-  const isPart = field.shape ? plan.sharing !== undefined : field.repeated || field.type === "map";
-  const recent = isPart ? { parts: new RecentParts(), sharing: new Sharing() } : undefined;
   const kind = kindOf(field);
   const sharing = new Sharing();
-  return { name, slot, kind, pointer, required, empty, plan, drop, hasQuantities, inlined, sharing, recent };
+  return { name, slot, kind, pointer, required, empty, plan, drop, hasQuantities, inlined, sharing };
 }
 
 function kindOf(field: Field): PlannedField["kind"] {

@@ -1,7 +1,6 @@
 import { DecodeError } from "./frames.ts";
 import { EMPTY, type ObjectBuilder, type Plan, type PlannedField } from "./object-builder.ts";
-import { MAX_PART_BYTES } from "./recent-parts.ts";
-import { ObjectStringCache, TimeFormatter } from "./strings.ts";
+import { TimeFormatter } from "./strings.ts";
 
 const VARINT = 0;
 export const BYTES = 2;
@@ -104,7 +103,6 @@ export class ProtobufReader {
   readonly #values: unknown[];
   readonly #cursor: ProtobufCursor = new ProtobufCursor();
   readonly #times: TimeFormatter = new TimeFormatter();
-  readonly #objectStrings: ObjectStringCache = new ObjectStringCache();
   /** View of the cursor's bytes. */
   #view: DataView = new DataView(new ArrayBuffer(0));
   /** Hash of the last value. */
@@ -120,7 +118,6 @@ export class ProtobufReader {
     if (this.#cursor.bytes !== bytes) this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     this.#cursor.bytes = bytes;
     this.#cursor.at = start;
-    this.#objectStrings.clear();
     return this.#message(plan, end, 0);
   }
 
@@ -165,35 +162,6 @@ export class ProtobufReader {
       case "time":
       case "microTime":
         return this.#time(field.kind, tag, end);
-      default:
-        return before === undefined ? this.#recentPart(field, tag, end, top) : this.#part(field, tag, end, top, before);
-    }
-  }
-
-  /** Does not decode bytes that the field has had recently. */
-  #recentPart(field: PlannedField, tag: number, end: number, top: number): unknown {
-    const { recent } = field;
-    if (!recent?.sharing.isWorthwhile()) return this.#part(field, tag, end, top, undefined);
-    const cursor = this.#cursor;
-    const start = cursor.at;
-    do cursor.at = cursor.open(tag, end);
-    while (field.kind !== "message" && this.#isRepeated(tag, end));
-    const stop = cursor.at;
-    const part = stop - start > MAX_PART_BYTES ? undefined : recent.parts.slotFor(this.#view, start, stop);
-    if (part?.hasBytes(this.#view, start, stop)) {
-      this.#hash = part.hash;
-      return recent.sharing.countHit(part.value);
-    }
-    cursor.at = start;
-    const value = this.#part(field, tag, end, top, undefined);
-    if (!part) return value;
-    part.setBytes(this.#view, start, stop);
-    part.hash = this.#hash;
-    return (part.value = value);
-  }
-
-  #part(field: PlannedField, tag: number, end: number, top: number, before: unknown): unknown {
-    switch (field.kind) {
       case "message":
         return this.#nested(field, tag, end, top);
       case "map":
@@ -267,8 +235,7 @@ export class ProtobufReader {
       const part = cursor.varint();
       if (part >>> 3 === 1) values[to] = this.#text(part, stop);
       else if (drop.length > 0 && drop.includes(values[to] as string)) cursor.skip(part, stop);
-      else if (part >>> 3 === 2)
-        values[to + 1] = hasQuantities ? this.#quantity(part, stop) : this.#mapText(part, stop);
+      else if (part >>> 3 === 2) values[to + 1] = hasQuantities ? this.#quantity(part, stop) : this.#text(part, stop);
       else cursor.skip(part, stop);
       hash = Math.imul(hash ^ this.#hash, 31);
     }
@@ -296,7 +263,7 @@ export class ProtobufReader {
     }
     const cursor = this.#cursor;
     const stop = cursor.open(tag, end);
-    const text = this.#objectStrings.read(cursor.bytes, cursor.at, stop);
+    const text = cursor.bytes.toString("utf8", cursor.at, stop);
     cursor.at = stop;
     this.#hash = text.length;
     return text;
@@ -307,21 +274,6 @@ export class ProtobufReader {
     const stop = cursor.open(tag, end);
     const text = cursor.at < stop ? this.#text(cursor.varint(), stop) : "";
     cursor.close(stop);
-    return text;
-  }
-
-  /** Label values often repeat a string of the same object, or of other objects. */
-  #mapText(tag: number, end: number): string {
-    const cursor = this.#cursor;
-    const { at } = cursor;
-    const stop = cursor.open(tag, end);
-    const text = this.#objectStrings.find(cursor.bytes, cursor.at, stop);
-    if (text === undefined) {
-      cursor.at = at;
-      return this.#text(tag, end);
-    }
-    cursor.at = stop;
-    this.#hash = text.length;
     return text;
   }
 

@@ -4,7 +4,7 @@ import { DecodeError } from "./frames.ts";
 const MAX_LENGTH = 48;
 const SLOTS = 8_192;
 const WORDS_PER_ROW = MAX_LENGTH / 4;
-export const FNV_PRIME = 0x01000193;
+const FNV_PRIME = 0x01000193;
 
 /**
  * Recently decoded strings. Strings that repeat between objects, such as namespaces, labels and reasons, exist only once in memory.
@@ -81,7 +81,7 @@ export function emptySlots<T>(count: number): (T | undefined)[] {
 }
 
 /** Returns the last four bytes, or all bytes of a shorter string. */
-export function lastWord(view: DataView, start: number, end: number): number {
+function lastWord(view: DataView, start: number, end: number): number {
   if (end - start >= 4) return view.getInt32(end - 4, true);
   let word = 0;
   for (let at = start; at < end; at += 1) word = (word << 8) | view.getUint8(at);
@@ -90,49 +90,6 @@ export function lastWord(view: DataView, start: number, end: number): number {
 
 function slotOf(hash: number): number {
   return (hash ^ (hash >>> 15)) & (SLOTS - 1);
-}
-
-const MAX_OBJECT_STRINGS = 8;
-
-/**
- * Caches strings that are unique to the current object, such as its name, UID and resourceVersion. A Job repeats its name and UID in its
- * labels.
- */
-export class ObjectStringCache {
-  readonly #texts: string[] = [];
-  readonly #starts: number[] = [];
-  readonly #ends: number[] = [];
-  #count = 0;
-
-  /** Call this before each object. */
-  clear(): void {
-    this.#count = 0;
-  }
-
-  read(bytes: Buffer, start: number, end: number): string {
-    const text = bytes.toString("utf8", start, end);
-    if (this.#count === MAX_OBJECT_STRINGS) return text;
-    this.#texts[this.#count] = text;
-    this.#starts[this.#count] = start;
-    this.#ends[this.#count] = end;
-    this.#count += 1;
-    return text;
-  }
-
-  /** Returns the cached string with the same bytes. */
-  find(bytes: Buffer, start: number, end: number): string | undefined {
-    for (let at = 0; at < this.#count; at += 1) {
-      const from = this.#starts[at] as number;
-      if ((this.#ends[at] as number) - from === end - start && areEqual(bytes, from, start, end))
-        return this.#texts[at];
-    }
-    return undefined;
-  }
-}
-
-function areEqual(bytes: Buffer, other: number, start: number, end: number): boolean {
-  for (let at = start; at < end; at += 1) if (bytes[at] !== bytes[other + at - start]) return false;
-  return true;
 }
 
 const CACHED_TIMES = 1_024;
