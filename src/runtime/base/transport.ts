@@ -15,8 +15,8 @@ export interface ExchangeRequest {
   /** The request fails if no data arrives for this long. */
   idleTimeoutMs?: number;
   /**
-   * Time between two reads of the response body, or less while megabytes arrive. Data that arrives in between is read together, because
-   * waking up for each small event costs more than the event. Data that arrives later is read immediately. With an interval, each read may
+   * Time between two chunks of the response body, or less while megabytes arrive. Data that arrives in between is returned together, which
+   * costs less CPU time than each small event alone. Data that arrives later is returned immediately. With an interval, each chunk may
    * overwrite the bytes of the previous one: copy what you keep. Defaults to 0.
    */
   readIntervalMs?: number;

@@ -15,7 +15,7 @@ class Connection {
   unsent = 0;
   reads = 0;
   received = 0;
-  #buffered = 0;
+  buffered = 0;
   #isPaused = false;
   readonly #clock = new VirtualClock();
   readonly #body: ResponseBody;
@@ -36,9 +36,9 @@ class Connection {
   async run(ms: number, bytesPerMs = 0): Promise<void> {
     for (let at = 0; at < ms; at += 1) {
       this.unsent += bytesPerMs;
-      const sent = Math.min(this.unsent, SOCKET_BYTES - this.#buffered);
+      const sent = Math.min(this.unsent, SOCKET_BYTES - this.buffered);
       this.unsent -= sent;
-      this.#buffered += sent;
+      this.buffered += sent;
       this.#deliver();
       await this.#clock.advance(1);
       await setImmediate();
@@ -46,9 +46,9 @@ class Connection {
   }
 
   #deliver(): void {
-    while (!this.#isPaused && this.#buffered > 0) {
-      const size = Math.min(this.#buffered, READ_BYTES);
-      this.#buffered -= size;
+    while (!this.#isPaused && this.buffered > 0) {
+      const size = Math.min(this.buffered, READ_BYTES);
+      this.buffered -= size;
       this.#body.push(new Uint8Array(size));
     }
   }
@@ -62,25 +62,26 @@ class Connection {
 }
 
 describe("a read interval", () => {
-  it("does not limit a backlog to one socket buffer per interval", async () => {
+  it.each([
+    ["a backlog", 200 * SOCKET_BYTES, 0],
+    ["a steady stream", 0, KIB],
+    ["a stream of one socket buffer per millisecond", 0, SOCKET_BYTES],
+  ])("never leaves %s in the socket after a quiet time", async (_, backlog, bytesPerMs) => {
     const connection = new Connection();
-    connection.unsent = 200 * SOCKET_BYTES;
-    await connection.run(8 * INTERVAL_MS);
-    expect(connection.received).toBe(200 * SOCKET_BYTES);
+    await connection.run(2 * INTERVAL_MS, 10);
+    connection.unsent = backlog;
+    for (let ms = 0; ms < INTERVAL_MS; ms += 1) {
+      await connection.run(1, bytesPerMs);
+      expect(connection.buffered).toBe(0);
+    }
+    expect(connection.unsent).toBe(0);
   });
 
-  it("lets the sender of several socket buffers per interval catch up in each one", async () => {
+  it("hands over many bytes before its end", async () => {
     const connection = new Connection();
-    const bytesPerMs = (10 * SOCKET_BYTES) / 256;
-    await connection.run(4 * INTERVAL_MS, bytesPerMs);
-    const unsent: number[] = [];
-    for (let ms = 0; ms < 4 * INTERVAL_MS; ms += 1) {
-      await connection.run(1, bytesPerMs);
-      unsent.push(connection.unsent);
-    }
-    const intervals = [0, 1, 2, 3].map((nth) => unsent.slice(nth * INTERVAL_MS, (nth + 1) * INTERVAL_MS));
-    expect(intervals.map((one) => Math.min(...one))).toEqual([0, 0, 0, 0]);
-    expect(Math.max(...unsent)).toBeLessThan(INTERVAL_MS * bytesPerMs);
+    await connection.run(10, 10);
+    await connection.run(40, SOCKET_BYTES);
+    expect(connection.received).toBeGreaterThan(30 * SOCKET_BYTES);
   });
 
   it("hands over the bytes of a busy stream once per interval, and all of them", async () => {

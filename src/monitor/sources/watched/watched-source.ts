@@ -58,8 +58,8 @@ export interface WatchedOptions extends Partial<OwnerOptions>, DigestChoice {
   readonly version: string;
 }
 
-/** Waking up costs more than reading an event. Findings appear up to this much later. */
-const WATCH_INTERVAL_MS = 250;
+/** Events cost less together than alone. Findings appear up to this much later. */
+const WATCH_INTERVAL_MS = 500;
 /** Its Workloads are cached for the checks, and own no Jobs. */
 const KUEUE = lookupResources.workloads.group;
 

@@ -14,18 +14,16 @@ export interface AgentOptions {
   readonly tls: TlsOptions;
   /** Null means no limit. */
   readonly connections: number | null;
-  readonly highWaterMark?: number | undefined;
 }
 
 /** Creates a pool of HTTP/1.1 connections to one server, directly or through a proxy. Throws if the client certificate is invalid. */
-export function createAgent({ server, proxy, tls, connections, highWaterMark }: AgentOptions): Dispatcher {
+export function createAgent({ server, proxy, tls, connections }: AgentOptions): Dispatcher {
   const pool = { connections, keepAliveTimeout: KEEP_ALIVE_MS, keepAliveMaxTimeout: KEEP_ALIVE_MS, allowH2: false };
   const socket = {
     allowH2: false,
     timeout: CONNECT_TIMEOUT_MS,
     keepAlive: true,
     keepAliveInitialDelay: TCP_KEEP_ALIVE_MS,
-    ...(highWaterMark && { highWaterMark }),
   };
   const isTls = server.protocol === "https:";
   const toServer = buildConnector({ ...(isTls && secureOptions(tls)), ...socket } as buildConnector.BuildOptions);

@@ -32,18 +32,16 @@ export class Batch {
     return this.#size >= MAX_BYTES;
   }
 
-  /** Overwrites what `take` has returned. `size` is that of all chunks. */
-  add(chunks: readonly Uint8Array[], size: number): void {
-    const needed = this.#size + size;
+  /** Overwrites what `take` has returned. */
+  add(chunk: Uint8Array): void {
+    const needed = this.#size + chunk.length;
     if (this.#bytes.length < needed) {
       const larger = Buffer.allocUnsafeSlow(2 * needed);
       this.#bytes.copy(larger, 0, 0, this.#size);
       this.#bytes = larger;
     }
-    for (const chunk of chunks) {
-      this.#bytes.set(chunk, this.#size);
-      this.#size += chunk.length;
-    }
+    this.#bytes.set(chunk, this.#size);
+    this.#size = needed;
   }
 
   isDue(now: number): boolean {

@@ -9,15 +9,6 @@ import { TransportFailure } from "./failure.ts";
  * socket grow old, and only a full garbage collection frees them (bench/profiles.ts).
  */
 const MAX_BUFFERED_BYTES = 32 * 1024;
-/**
- * A rest is shortened until only this much arrives per rest. A socket may hold little more, and while it is full, the API server cannot
- * send: a large list would take minutes, and a busy cache would fall behind.
- */
-const BYTES_PER_REST = 40 * 1024;
-/** If less has arrived during a rest, the socket was not full, and nothing waits at the sender. */
-const FULL_SOCKET_BYTES = 56 * 1024;
-/** The next rest may then last until about this much arrives. The API server buffers 200 events of a busy watch, besides the sockets. */
-const BYTES_PER_LONG_REST = 384 * 1024;
 
 interface Waiter {
   resolve(result: IteratorResult<Uint8Array, undefined>): void;
@@ -32,39 +23,39 @@ export interface ResponseBodyOptions {
   readonly failureOf: (error: unknown) => unknown;
 }
 
-/** Turns the callbacks of undici for a response body into an async iterator. Much faster than a Node stream for many small chunks. */
+/**
+ * Turns the callbacks of undici for a response body into an async iterator. Much faster than a Node stream for many small chunks.
+ *
+ * While the reader waits, the socket is always read, also between two intervals: after a quiet time, the API server buffers only 20 events
+ * of a watch, and ends the watch if they have waited for 100 ms (test/long/burst.test.ts).
+ */
 export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined> {
   readonly #controller: Dispatcher.DispatchController;
   readonly #options: ResponseBodyOptions;
+  /** What has arrived and is not in the batch, whose bytes the reader may still use. */
   #chunks: Uint8Array[] = [];
   #size = 0;
   readonly #batch: Batch;
-  /** Hands over the batch on time while the body does not rest. */
+  /** Set while the reader waits for the end of the interval. */
   #dueTimer: Timer | undefined;
   #paused = false;
-  /** Between two reads, the body first rests. Then it collects what has arrived in the meantime. */
-  #phase: "reading" | "resting" | "collecting" = "reading";
-  #restMs: number;
-  #wasLong = true;
-  #bytesSinceRest = 0;
   #waiter: Waiter | undefined;
   #end: { readonly error?: unknown } | undefined;
 
   constructor(controller: Dispatcher.DispatchController, options: ResponseBodyOptions) {
     this.#controller = controller;
     this.#options = options;
-    this.#restMs = options.readIntervalMs;
     this.#batch = new Batch(options.readIntervalMs);
   }
 
   push(chunk: Uint8Array): void {
     if (chunk.length === 0) return;
+    if (this.#dueTimer && this.#chunks.length === 0 && !this.#batch.isFull) return this.#batch.add(chunk);
     // One read of the socket may contain many HTTP chunks, each with one watch event. Returns them together.
-    if (this.#waiter && this.#chunks.length === 0 && this.#phase === "reading") queueMicrotask(() => this.#serve());
+    if (this.#waiter && this.#chunks.length === 0) queueMicrotask(() => this.#serve());
     this.#chunks.push(chunk);
     this.#size += chunk.length;
-    const mostBytes = this.#waiter && this.#phase === "collecting" ? BYTES_PER_LONG_REST : MAX_BUFFERED_BYTES;
-    if (!this.#paused && (this.#phase === "resting" || this.#size >= mostBytes)) {
+    if (!this.#paused && this.#size >= MAX_BUFFERED_BYTES) {
       this.#paused = true;
       this.#controller.pause();
     }
@@ -88,7 +79,7 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
     this.#chunks = [];
     this.#size = 0;
     this.#batch.clear();
-    this.#dueTimer?.cancel();
+    this.#cancelDueTimer();
     if (!this.#end) {
       this.#end = {};
       this.#controller.abort(new DOMException("reader stopped", "AbortError"));
@@ -102,73 +93,47 @@ export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined
 
   #serve(): void {
     const waiter = this.#waiter;
-    if (!waiter || (this.#phase !== "reading" && !this.#end)) return;
-    // Resuming the socket may call `push` or `finish` synchronously.
-    this.#waiter = undefined;
-    const value = this.#options.readIntervalMs > 0 ? this.#takeBatch() : this.#takeAll();
-    if (value) return waiter.resolve({ done: false, value });
-    this.#waiter = waiter;
-    if (this.#chunks.length > 0 || (this.#end && this.#batch.size > 0)) this.#serve();
-    else if (this.#end) {
+    if (!waiter) return;
+    const value = this.#options.readIntervalMs > 0 ? this.#takeBatch() : this.#takeChunks();
+    if (value) {
       this.#waiter = undefined;
+      waiter.resolve({ done: false, value });
+    } else if (this.#end) {
       const { error } = this.#end;
+      this.#waiter = undefined;
       this.#end = {};
       if (error === undefined) waiter.resolve({ done: true, value: undefined });
       else waiter.reject(this.#options.failureOf(error));
     }
+    // Comes last, because it may call `push` or `finish` synchronously.
+    this.#resume();
   }
 
-  #takeAll(): Uint8Array | undefined {
-    const [chunks, size] = [this.#chunks, this.#size];
-    if (chunks.length === 0) return undefined;
+  #takeChunks(): Uint8Array | undefined {
+    const bytes = this.#chunks.length > 1 ? Buffer.concat(this.#chunks, this.#size) : this.#chunks[0];
     this.#chunks = [];
     this.#size = 0;
-    this.#resume();
-    return chunks.length === 1 ? chunks[0] : Buffer.concat(chunks, size);
+    return bytes;
   }
 
-  /** Empties the socket as often as it fills, but returns the bytes only once per interval. */
+  /** Returns the bytes once per interval, or sooner if they are many. */
   #takeBatch(): Uint8Array | undefined {
     const { clock } = this.#options;
-    const [batch, size] = [this.#batch, this.#size];
-    if (size + batch.size === 0) return undefined;
-    batch.add(this.#chunks, size);
-    this.#bytesSinceRest += size;
+    const batch = this.#batch;
+    for (const chunk of this.#chunks) batch.add(chunk);
     this.#chunks = [];
     this.#size = 0;
+    this.#cancelDueTimer();
+    if (batch.size === 0) return undefined;
     const now = clock.monotonic();
-    // What still waits in the socket belongs to the same batch.
-    const isComplete = !this.#paused && batch.isDue(now);
-    const value = this.#end || isComplete || batch.isFull ? batch.take(now) : undefined;
-    // An empty read says nothing about the rate: the next bytes may be on their way.
-    const readsOn = size === 0 || this.#paused;
+    if (this.#end || batch.isFull || batch.isDue(now)) return batch.take(now);
+    this.#dueTimer = clock.setTimer(() => this.#serve(), batch.msUntilDue(now));
+    return undefined;
+  }
+
+  #cancelDueTimer(): void {
     this.#dueTimer?.cancel();
-    if (readsOn && !value) this.#dueTimer = clock.setTimer(() => this.#serve(), batch.msUntilDue(now));
-    if (readsOn) this.#resume();
-    else if (!this.#end) this.#rest(batch.msUntilDue(now));
-    return value;
-  }
-
-  #rest(mostMs: number): void {
-    const isLong = this.#bytesSinceRest < FULL_SOCKET_BYTES;
-    // A full socket hides how much the sender has held back during a long rest.
-    const sent = !isLong && this.#wasLong ? Math.max(BYTES_PER_LONG_REST, this.#bytesSinceRest) : this.#bytesSinceRest;
-    const fittingMs = Math.floor((this.#restMs * (isLong ? BYTES_PER_LONG_REST : BYTES_PER_REST)) / sent);
-    this.#wasLong = isLong;
-    this.#restMs = Math.min(mostMs, Math.max(1, fittingMs));
-    this.#bytesSinceRest = 0;
-    this.#phase = "resting";
-    this.#options.clock.setTimer(() => this.#collect(), this.#restMs);
-  }
-
-  #collect(): void {
-    this.#phase = "collecting";
-    this.#resume();
-    // Runs after the event loop has read the socket.
-    setImmediate(() => {
-      this.#phase = "reading";
-      this.#serve();
-    });
+    this.#dueTimer = undefined;
   }
 
   #resume(): void {

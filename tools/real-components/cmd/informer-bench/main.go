@@ -20,6 +20,7 @@ import (
 	"syscall"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
@@ -47,14 +48,15 @@ func main() {
 	kubeconfig := flag.String("kubeconfig", "", "path of the kubeconfig")
 	namespace := flag.String("namespace", "", "namespace to watch; defaults to all")
 	protobuf := flag.Bool("protobuf", true, "use protobuf, as controllers in Go do, instead of JSON")
+	node := flag.String("node", "", "watch the pods of this node, with a field selector, instead of Jobs")
 	flag.Parse()
-	if err := run(*kubeconfig, *namespace, *protobuf, os.Stdin, os.Stdout); err != nil {
+	if err := run(*kubeconfig, *namespace, *node, *protobuf, os.Stdin, os.Stdout); err != nil {
 		fmt.Fprintln(os.Stderr, "informer-bench:", err)
 		os.Exit(1)
 	}
 }
 
-func run(kubeconfig, namespace string, protobuf bool, in io.Reader, out io.Writer) error {
+func run(kubeconfig, namespace, node string, protobuf bool, in io.Reader, out io.Writer) error {
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	if err != nil {
 		return fmt.Errorf("cannot read kubeconfig: %w", err)
@@ -71,8 +73,18 @@ func run(kubeconfig, namespace string, protobuf bool, in io.Reader, out io.Write
 
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	factory := informers.NewSharedInformerFactoryWithOptions(client, 0, informers.WithNamespace(namespace))
-	informer := factory.Batch().V1().Jobs().Informer()
+	onNode := informers.WithTweakListOptions(func(options *metav1.ListOptions) {
+		if node != "" {
+			options.FieldSelector = "spec.nodeName=" + node
+		}
+	})
+	factory := informers.NewSharedInformerFactoryWithOptions(client, 0, informers.WithNamespace(namespace), onNode)
+	var informer cache.SharedIndexInformer
+	if node == "" {
+		informer = factory.Batch().V1().Jobs().Informer()
+	} else {
+		informer = factory.Core().V1().Pods().Informer()
+	}
 	var count atomic.Int64
 	_, err = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
 		AddFunc:    func(any) { count.Add(1) },
