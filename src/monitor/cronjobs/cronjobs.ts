@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { type Clock, type Env, pause } from "../../runtime/base/index.ts";
+import { type Clock, type Env, pauseUntilTick } from "../../runtime/base/index.ts";
 import {
   type CronJob,
   type DeepReadonly,
@@ -68,7 +68,7 @@ export class CronJobs {
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     do {
       while (!this.advance()) await setImmediate();
-    } while (await pause(this.#clock, UPDATE_INTERVAL_MS, signal));
+    } while (await pauseUntilTick(this.#clock, UPDATE_INTERVAL_MS, signal));
   }
 
   /** Updates some of the CronJobs that time alone has changed. Returns whether none is left. */

@@ -1,4 +1,4 @@
-import { type Env, getOrCreate, pause } from "../../runtime/base/index.ts";
+import { type Env, getOrCreate, pauseUntilTick } from "../../runtime/base/index.ts";
 import type { Informer } from "../../runtime/cache/index.ts";
 import { CacheLag, STALLED_AFTER_MS } from "./cache-lag.ts";
 import { unsyncedStatus } from "./first-list.ts";
@@ -48,7 +48,7 @@ export class LocalCaches {
     });
     while (!signal.aborted) {
       for (const informer of informers()) this.#relistIfNecessary(informer);
-      await pause(env.clock, EVALUATION_INTERVAL_MS, signal);
+      await pauseUntilTick(env.clock, EVALUATION_INTERVAL_MS, signal);
     }
     unpublish();
     for (const informer of this.#caches.keys()) retractLag(env.meter, labelsOf(informer));

@@ -1,4 +1,4 @@
-import { type Clock, pause } from "../../runtime/base/index.ts";
+import { type Clock, pauseUntilTick } from "../../runtime/base/index.ts";
 import type { CacheView } from "../../runtime/status/index.ts";
 
 const INTERVAL_MS = 30_000;
@@ -17,7 +17,7 @@ export class LagHistory {
 
   /** Resolves after the abort. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
-    while (await pause(this.#clock, INTERVAL_MS, signal)) {
+    while (await pauseUntilTick(this.#clock, INTERVAL_MS, signal)) {
       const at = new Date(this.#clock.now()).toISOString();
       this.#samples = new Map(
         this.caches().map((cache) => {

@@ -63,6 +63,19 @@ export async function pause(clock: Clock, delayMs: number, signal: AbortSignal):
   return !signal.aborted;
 }
 
+/** Node may fire a timer up to a millisecond before `monotonic` has reached its time. */
+const EARLY_TIMER_MS = 2;
+
+/**
+ * Like `pause`, but ends at the next multiple of the interval. Periodic tasks whose intervals are multiples of each other then wake the
+ * process together.
+ */
+export function pauseUntilTick(clock: Clock, intervalMs: number, signal: AbortSignal): Promise<boolean> {
+  const now = clock.monotonic();
+  const ticks = Math.floor((now + EARLY_TIMER_MS) / intervalMs) + 1;
+  return pause(clock, Math.ceil(ticks * intervalMs - now), signal);
+}
+
 /** Returns a number in [0, 1). The only source of randomness. */
 export type Random = () => number;
 

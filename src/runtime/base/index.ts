@@ -18,6 +18,7 @@ export {
   endsWithin,
   type Env,
   pause,
+  pauseUntilTick,
   type Random,
   resolveEnv,
   seededRandom,
@@ -31,10 +32,12 @@ export {
 export * from "./errors.ts";
 export { parseSeries, type Sample, TYPE_LINE } from "./exposition.ts";
 export { decodeText, FileDecoder, readText, readTextSync } from "./file-text.ts";
+export { IdleTimer } from "./idle-timer.ts";
 export { isRecord, type Json, parseJson, recordsIn } from "./json.ts";
 export { type NetworkErrorKind, networkErrorsOf } from "./network-errors.ts";
 export { PasteFilter, withoutEscapes, withoutPaste } from "./paste.ts";
 export { oneLine, terminalJson, withoutCredentials } from "./safe-text.ts";
+export { TimeSlices } from "./time-slices.ts";
 export { Supervisor } from "./supervisor.ts";
 export {
   type Attributes,

@@ -1,4 +1,4 @@
-import type { Clock, Env, Timer } from "../base/index.ts";
+import { type Env, IdleTimer } from "../base/index.ts";
 import {
   ApiError,
   type KubeObject,
@@ -127,37 +127,4 @@ function idleTimeout(resource: Resource): ApiError {
 function listError(resource: Resource, reason: string, what: string): ApiError {
   const name = resourceName(resource);
   return new ApiError({ status: 0, reason, message: `list ${name}: ${what}`, resource: name });
-}
-
-/** Calls `onIdle` if `reset` is not called for `limitMs`. Sets a new timer only when the last one fires, because resets are frequent. */
-export class IdleTimer {
-  readonly #clock: Clock;
-  readonly #limitMs: number;
-  readonly #onIdle: () => void;
-  #resetAt: number;
-  #timer: Timer;
-
-  constructor(clock: Clock, limitMs: number, onIdle: () => void) {
-    this.#clock = clock;
-    this.#limitMs = limitMs;
-    this.#onIdle = onIdle;
-    this.#resetAt = clock.monotonic();
-    this.#timer = this.#start(limitMs);
-  }
-
-  reset(): void {
-    this.#resetAt = this.#clock.monotonic();
-  }
-
-  stop(): void {
-    this.#timer.cancel();
-  }
-
-  #start(delayMs: number): Timer {
-    return this.#clock.setTimer(() => {
-      const leftMs = this.#resetAt + this.#limitMs - this.#clock.monotonic();
-      this.#timer = this.#start(leftMs > 0 ? leftMs : this.#limitMs);
-      if (leftMs <= 0) this.#onIdle();
-    }, delayMs);
-  }
 }

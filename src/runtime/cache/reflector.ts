@@ -1,4 +1,4 @@
-import { messageOf } from "../base/index.ts";
+import { IdleTimer, messageOf } from "../base/index.ts";
 import {
   ApiError,
   compareVersions,
@@ -10,7 +10,7 @@ import {
   type WatchEvent,
 } from "../kube/index.ts";
 import type { InformerState, ObservedWatch, RelistRequest, WatchObserver } from "./api.ts";
-import { type CompleteList, IdleTimer, listByWatch, listPages, type ListSource, readVersion } from "./list.ts";
+import { type CompleteList, listByWatch, listPages, type ListSource, readVersion } from "./list.ts";
 import { type CacheCounters, cacheCounters, reasonOf, type RelistReason } from "./metrics.ts";
 import { ObjectValidator, type ObjectValidatorOptions } from "./object-validator.ts";
 import { requestedDelay, Retries, type RetriesOptions } from "./retries.ts";

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { sleep, systemClock, VirtualClock } from "../../../src/runtime/base/index.ts";
+import { pauseUntilTick, sleep, systemClock, VirtualClock } from "../../../src/runtime/base/index.ts";
 
 describe("sleep", () => {
   test("resolves after the delay", async () => {
@@ -68,5 +68,30 @@ describe("systemClock", () => {
     vi.advanceTimersByTime(delay);
     expect(run).not.toHaveBeenCalled();
     expect(vi.getTimerCount()).toBe(0);
+  });
+});
+
+describe("pauseUntilTick", () => {
+  test("ends the pauses of tasks that started at different times together", async () => {
+    const clock = new VirtualClock();
+    const { signal } = new AbortController();
+    const ends: number[] = [];
+    for (const intervalMs of [5_000, 5_000, 10_000]) {
+      await clock.advance(700);
+      void pauseUntilTick(clock, intervalMs, signal).then(() => ends.push(clock.monotonic()));
+    }
+    await clock.advance(10_000);
+    expect(ends).toEqual([5_000, 5_000, 10_000]);
+  });
+
+  test("does not end twice at one tick if a timer fires early", async () => {
+    const clock = new VirtualClock();
+    await clock.advance(4_999 - clock.monotonic());
+    let hasEnded = false;
+    void pauseUntilTick(clock, 5_000, new AbortController().signal).then(() => (hasEnded = true));
+    await clock.advance(5_000);
+    expect(hasEnded).toBe(false);
+    await clock.advance(1);
+    expect(hasEnded).toBe(true);
   });
 });

@@ -7,6 +7,7 @@ import {
   messageOf,
   omitUndefined,
   pause,
+  pauseUntilTick,
 } from "../../../runtime/base/index.ts";
 import {
   type DeepReadonly,
@@ -155,7 +156,7 @@ export class LookupReader {
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     this.#signal = signal;
     for (const type of this.#queues.keys()) this.#start(type);
-    while (await pause(this.#clock, REFRESH_MS, signal)) this.#refresh();
+    while (await pauseUntilTick(this.#clock, REFRESH_MS, signal)) this.#refresh();
     await this.whenIdle();
   }
 

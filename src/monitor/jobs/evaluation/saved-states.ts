@@ -6,7 +6,7 @@ import {
   fileProblem,
   isRecord,
   type Log,
-  pause,
+  pauseUntilTick,
   readTextSync,
 } from "../../../runtime/base/index.ts";
 import type { ObservedState } from "../../findings/index.ts";
@@ -105,7 +105,7 @@ export class SavedStates {
   async run({ signal }: { readonly signal: AbortSignal }): Promise<void> {
     while (!signal.aborted) {
       await this.#save();
-      await pause(this.#clock, SAVE_EVERY_MS, signal);
+      await pauseUntilTick(this.#clock, SAVE_EVERY_MS, signal);
     }
     await this.#save();
   }

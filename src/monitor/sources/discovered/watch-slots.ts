@@ -1,4 +1,4 @@
-import { Deadline, type Env, pause } from "../../../runtime/base/index.ts";
+import { Deadline, type Env, pauseUntilTick } from "../../../runtime/base/index.ts";
 import {
   type KubeClient,
   type KubeObject,
@@ -110,7 +110,7 @@ export class WatchSlots {
       this.#admit();
       this.#isSettled ||= this.#all().every(({ refusal, watch }) => watch !== undefined || refusal !== NOT_LISTED_YET);
       await apply();
-      await pause(clock, round ? BUSY_INTERVAL_MS : INTERVAL_MS, AbortSignal.any([signal, this.#wake.signal]));
+      await pauseUntilTick(clock, round ? BUSY_INTERVAL_MS : INTERVAL_MS, AbortSignal.any([signal, this.#wake.signal]));
     }
     for (const { watch } of this.#all()) watch?.stop.abort();
     await round;

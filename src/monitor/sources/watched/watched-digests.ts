@@ -1,4 +1,4 @@
-import { pause } from "../../../runtime/base/index.ts";
+import { pause, pauseUntilTick } from "../../../runtime/base/index.ts";
 import {
   type Discovery,
   type KubeClient,
@@ -83,7 +83,7 @@ export class WatchedDigests implements DigestSource {
           void this.readLinks(signal);
         }
         await this.confirm(signal);
-      } while (await pause(env.clock, CONFIRM_INTERVAL_MS, signal));
+      } while (await pauseUntilTick(env.clock, CONFIRM_INTERVAL_MS, signal));
     } finally {
       await this.close();
     }
@@ -92,7 +92,7 @@ export class WatchedDigests implements DigestSource {
 
   /** Slow lists of roles and details must not delay a confirmation. */
   async #keepReading(signal: AbortSignal): Promise<void> {
-    while (await pause(this.#options.env.clock, CONFIRM_INTERVAL_MS, signal))
+    while (await pauseUntilTick(this.#options.env.clock, CONFIRM_INTERVAL_MS, signal))
       await Promise.all([this.readLinks(signal), this.details.refresh(signal)]);
   }
 

@@ -9,12 +9,11 @@ import {
 import { ConnectionCheck } from "./connection-check.ts";
 import type { Credentials } from "../auth/credentials.ts";
 import { requestError } from "../errors.ts";
-import { gunzipped, ResponseBody } from "./response-body.ts";
+import { gunzipped } from "./response-body.ts";
 import { createAgent } from "./agent.ts";
+import { type Pool, UndiciExchange } from "./exchange.ts";
 import { describeFailure, TransportFailure } from "./failure.ts";
 import type { TlsOptions } from "./trust.ts";
-
-type Pool = ExchangeRequest["pool"] | "check";
 
 /** Maximum number of connections. Unlimited for watches, because each one keeps its connection for minutes. */
 const MAX_CONNECTIONS: Readonly<Record<Pool, number | null>> = {
@@ -92,8 +91,9 @@ export class UndiciTransport implements Transport {
       method: request.method,
       headers: { ...request.headers, ...(asksForGzip && { "accept-encoding": "gzip" }), ...headers },
       body: request.body ?? null,
-      headersTimeout: request.idleTimeoutMs ?? 0,
-      bodyTimeout: request.idleTimeoutMs ?? 0,
+      // While a request has one of these timeouts, undici wakes the process twice per second. The exchange has its own.
+      headersTimeout: 0,
+      bodyTimeout: 0,
     };
     dispatcher.dispatch(options, exchange);
     const response = await exchange.response.promise;
@@ -126,8 +126,8 @@ export class UndiciTransport implements Transport {
     if (this.#fingerprint !== fingerprint) this.#retirePools();
     this.#fingerprint = fingerprint;
     return connection === undefined
-      ? getOrCreate(this.#dispatchers, pool, () => this.#createDispatcher(pool, MAX_CONNECTIONS[pool], tls))
-      : getOrCreate(this.#dispatchers, `connection ${connection}`, () => this.#createDispatcher("watches", 1, tls));
+      ? getOrCreate(this.#dispatchers, pool, () => this.#createDispatcher(MAX_CONNECTIONS[pool], tls))
+      : getOrCreate(this.#dispatchers, `connection ${connection}`, () => this.#createDispatcher(1, tls));
   }
 
   /** New requests use new connections. Requests in progress end first, and a watch may take minutes. */
@@ -155,11 +155,9 @@ export class UndiciTransport implements Transport {
     return new TransportFailure("ConnectionLost", `client of ${this.host} is closed`, "");
   }
 
-  #createDispatcher(pool: Pool, connections: number | null, tls: TlsOptions): Dispatcher {
-    // Otherwise Node reads 64 KiB ahead between two reads of a watch, and wakes up for each event.
-    const highWaterMark = pool === "watches" ? 1 : undefined;
+  #createDispatcher(connections: number | null, tls: TlsOptions): Dispatcher {
     try {
-      return createAgent({ server: this.#server, proxy: this.#proxy, tls, connections, highWaterMark });
+      return createAgent({ server: this.#server, proxy: this.#proxy, tls, connections });
     } catch (thrown) {
       throw describeFailure(thrown, this.#server.origin);
     }
@@ -190,97 +188,4 @@ async function untilAborted<R>(work: Promise<R>, signal: AbortSignal | undefined
 /** The URL of an API server behind a gateway may contain a path. */
 function pathUnder(server: URL, path: string): string {
   return server.pathname === "/" ? path : `${server.pathname.replace(/\/$/, "")}${path}`;
-}
-
-type Headers = Readonly<Record<string, string | string[] | undefined>>;
-
-interface ExchangeOptions {
-  readonly server: string;
-  readonly pool: Pool;
-  readonly clock: Clock;
-  readonly onSettled: () => void;
-}
-
-/** Turns the callbacks of undici for one request into a promise of a response. */
-class UndiciExchange implements Dispatcher.DispatchHandler {
-  readonly request: Omit<ExchangeRequest, "pool">;
-  readonly options: ExchangeOptions;
-  readonly response: PromiseWithResolvers<ExchangeResponse> = Promise.withResolvers();
-  /** Monotonic time of the start or of the latest data. */
-  lastDataAt: number;
-  /** Set if the signal, `beforeSend` or `close` ended the request. Replaces the error of undici. */
-  #cancellation: { readonly error: unknown } | undefined;
-  #controller: Dispatcher.DispatchController | undefined;
-  #body: ResponseBody | undefined;
-
-  constructor(request: Omit<ExchangeRequest, "pool">, options: ExchangeOptions) {
-    this.request = request;
-    this.options = options;
-    this.lastDataAt = options.clock.monotonic();
-    request.signal?.addEventListener("abort", this.#abort, { once: true });
-  }
-
-  /** Runs when a connection is available, before anything is sent. An error cancels the request and keeps the connection. */
-  onRequestStart(controller: Dispatcher.DispatchController): void {
-    this.#controller = controller;
-    if (this.#cancellation) return controller.abort(this.#cancellation.error as Error);
-    try {
-      this.request.beforeSend?.();
-    } catch (error) {
-      this.#cancellation = { error };
-      throw error;
-    }
-  }
-
-  onResponseStart(controller: Dispatcher.DispatchController, status: number, headers: Headers): void {
-    if (status < 200) return;
-    this.#body = new ResponseBody(controller, {
-      clock: this.options.clock,
-      readIntervalMs: this.request.readIntervalMs ?? 0,
-      failureOf: (error) => this.#failure(error),
-    });
-    this.response.resolve({ status, headers: singleHeaders(headers), body: this.#body });
-  }
-
-  onResponseData(_controller: Dispatcher.DispatchController, chunk: Buffer): void {
-    this.lastDataAt = this.options.clock.monotonic();
-    this.#body?.push(chunk);
-  }
-
-  onResponseEnd(): void {
-    this.#settled();
-    this.#body?.finish();
-  }
-
-  onResponseError(_controller: Dispatcher.DispatchController, error: Error): void {
-    this.#settled();
-    if (this.#body) this.#body.finish({ error });
-    else this.response.reject(this.#failure(error));
-  }
-
-  /** Fails the request with this error. undici cannot remove a request that still waits for a connection, so `onRequestStart` aborts it. */
-  cancel(error: Error): void {
-    this.#cancellation = { error };
-    if (this.#controller) this.#controller.abort(error);
-    else this.response.reject(error);
-  }
-
-  readonly #abort = (): void => this.cancel(this.request.signal?.reason as Error);
-
-  #settled(): void {
-    this.request.signal?.removeEventListener("abort", this.#abort);
-    this.options.onSettled();
-  }
-
-  #failure(error: unknown): unknown {
-    return this.#cancellation ? this.#cancellation.error : describeFailure(error, this.options.server);
-  }
-}
-
-function singleHeaders(incoming: Headers): Record<string, string> {
-  const headers: Record<string, string> = {};
-  for (const [name, value] of Object.entries(incoming)) {
-    if (value !== undefined) headers[name] = Array.isArray(value) ? value.join(", ") : value;
-  }
-  return headers;
 }

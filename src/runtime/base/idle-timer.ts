@@ -1,0 +1,39 @@
+import type { Clock, Timer } from "./env.ts";
+
+/** Calls `onIdle` if `reset` is not called for `limitMs`. Sets a new timer only when the last one fires, because resets are frequent. */
+export class IdleTimer {
+  readonly #clock: Clock;
+  readonly #limitMs: number;
+  readonly #onIdle: () => void;
+  #resetAt: number;
+  #timer: Timer;
+
+  constructor(clock: Clock, limitMs: number, onIdle: () => void) {
+    this.#clock = clock;
+    this.#limitMs = limitMs;
+    this.#onIdle = onIdle;
+    this.#resetAt = clock.monotonic();
+    this.#timer = this.#start(limitMs);
+  }
+
+  /** The limit has passed since the last reset. */
+  get isIdle(): boolean {
+    return this.#clock.monotonic() >= this.#resetAt + this.#limitMs;
+  }
+
+  reset(): void {
+    this.#resetAt = this.#clock.monotonic();
+  }
+
+  stop(): void {
+    this.#timer.cancel();
+  }
+
+  #start(delayMs: number): Timer {
+    return this.#clock.setTimer(() => {
+      const leftMs = this.#resetAt + this.#limitMs - this.#clock.monotonic();
+      this.#timer = this.#start(leftMs > 0 ? leftMs : this.#limitMs);
+      if (leftMs <= 0) this.#onIdle();
+    }, delayMs);
+  }
+}
