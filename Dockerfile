@@ -16,6 +16,8 @@ COPY --from=build /image /
 # Any user works, and the root file system can be read-only.
 USER 65532:65532
 ENV NODE_ENV=production
+# By default, the heap gets only half of the container's limit. The rest of the process needs about 130 MiB.
+ENV NODE_OPTIONS=--max-old-space-size-percentage=65
 EXPOSE 8444 8082
 ENTRYPOINT ["/usr/local/bin/node", "/app/bin/stalewatch.js"]
 CMD ["run"]

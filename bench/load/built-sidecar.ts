@@ -13,8 +13,8 @@ const START_MS = 1_200_000;
 const LOOK_MS = 250;
 const root = join(import.meta.dirname, "../..");
 
-/** Node's defaults in a container of 512 MiB, the limit in deploy/. */
-export const CONTAINER: readonly string[] = ["--max-old-space-size=256", "--max-semi-space-size=1"];
+/** The heap of the image in a container of 512 MiB, the limit in deploy/. */
+export const CONTAINER: readonly string[] = ["--max-old-space-size=332", "--max-semi-space-size=1"];
 
 /** What observer.js measures. */
 export interface Used {

@@ -4,7 +4,7 @@ import { median } from "../benchmark.ts";
 import type { BusyCluster } from "./busy-cluster.ts";
 import { cpuMsOf, type Exporter, fullCollectionsOf, scrape, wakeUpsOf } from "./exporter.ts";
 
-export const SCRAPE_INTERVAL_SECONDS = 30;
+const SCRAPE_INTERVAL_SECONDS = 30;
 /** Node compiles the code that runs often. */
 const WARM_UP_SECONDS = 60;
 /** Go collects garbage at least every two minutes. */

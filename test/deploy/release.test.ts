@@ -56,7 +56,11 @@ describe("the image without Docker", () => {
   test("has the settings of the Dockerfile", () => {
     expect(configOf(read("Dockerfile"))).toEqual({
       User: "65532:65532",
-      Env: [expect.stringMatching(/^PATH=.*\/usr\/local\/bin:/), "NODE_ENV=production"],
+      Env: [
+        expect.stringMatching(/^PATH=.*\/usr\/local\/bin:/),
+        "NODE_ENV=production",
+        "NODE_OPTIONS=--max-old-space-size-percentage=65",
+      ],
       ExposedPorts: { "8444/tcp": {}, "8082/tcp": {} },
       Entrypoint: ["/usr/local/bin/node", "/app/bin/stalewatch.js"],
       Cmd: ["run"],

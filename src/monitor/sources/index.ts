@@ -40,3 +40,4 @@ export type { WatchedResource } from "./watched/watched-resources.ts";
 export { type Task, type WatchedOptions, WatchedSource } from "./watched/watched-source.ts";
 export { linkTypes } from "./links/link-reader.ts";
 export { describeNote } from "./dump/notes.ts";
+export { cacheTransformOf } from "./watched/cached-pod.ts";

@@ -8,7 +8,7 @@ import {
   resourceName,
   type Scope,
 } from "../kube/index.ts";
-import { Informer } from "./informer.ts";
+import { Informer, type InformerOptions } from "./informer.ts";
 
 export interface InformerSetOptions {
   client: ListerWatcher;
@@ -17,6 +17,8 @@ export interface InformerSetOptions {
   resyncPeriodMs?: number;
   /** Delays after failures. */
   backoff?: Partial<BackoffOptions>;
+  /** Returns the `transform` for the caches of a type, or undefined. */
+  transformOf?: <T extends KubeObject>(resource: Resource<T>) => InformerOptions<T>["transform"];
   /** Delays the start of the cache of this type until the promise settles. A rejection is logged, unless the signal has aborted. */
   startWhen?: (resource: Resource, signal: AbortSignal) => Promise<void> | undefined;
   env?: Partial<Env>;
@@ -47,7 +49,15 @@ export class InformerSet implements AsyncDisposable {
     const known = this.#informers.get(key);
     // The key contains the resource, so this informer caches objects of type T.
     if (known) return known as unknown as Informer<T>;
-    const informer = new Informer({ ...this.#options, resource, scope, name: name ?? this.#nameFor(resource, scope) });
+    const { transformOf, ...shared } = this.#options;
+    const transform = transformOf?.(resource);
+    const informer = new Informer({
+      ...shared,
+      ...(transform && { transform }),
+      resource,
+      scope,
+      name: name ?? this.#nameFor(resource, scope),
+    });
     this.#informers.set(key, informer as unknown as Informer);
     if (this.#signal) this.#start(informer as unknown as Informer, this.#signal);
     return informer;

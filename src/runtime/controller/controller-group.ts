@@ -11,7 +11,7 @@ import {
   whenAborted,
   withTimeout,
 } from "../base/index.ts";
-import { type Informer, InformerSet, type InformerStatus } from "../cache/index.ts";
+import { type Informer, InformerSet, type InformerSetOptions, type InformerStatus } from "../cache/index.ts";
 import { KubeClient, type LiveReader, type Resource, resourceName, type Writer } from "../kube/index.ts";
 import { type CatchUp, createCatchUp } from "./consistency/catch-up.ts";
 import type { ManagedController } from "./controller.ts";
@@ -58,6 +58,7 @@ export interface ControllerGroupOptions extends BaseManagerOptions {
   independent?: boolean;
   /** For optional resource types: starts the cache of a type when this promise resolves, or immediately if there is none. */
   startWhen?: (resource: Resource, signal: AbortSignal) => Promise<void> | undefined;
+  transformOf?: InformerSetOptions["transformOf"];
   /** Called whenever a controller asks for a cache, before that cache has objects if it is new. */
   onCache?: (informer: Informer) => void;
 }
@@ -212,14 +213,14 @@ export class ControllerGroup {
   async #run(options: ControllerGroupRun): Promise<void> {
     const { signal: stop, client, electionClient = client, namespace = "default" } = options;
     const env = resolveEnv(options.env);
-    const { leaderElection, cacheName, cacheBackoff, startWhen, independent } = this.#options;
+    const { leaderElection, cacheName, cacheBackoff, startWhen, transformOf, independent } = this.#options;
     const lease = leaderElection && { namespace, ...leaderElection.lease };
     const leadership = lease && new Leadership({ client: electionClient, ...leaderElection, lease }, client, env);
     const informers = new InformerSet({
       client,
       resyncPeriodMs: this.#syncPeriodMs,
       env,
-      ...omitUndefined({ name: cacheName, backoff: cacheBackoff, startWhen }),
+      ...omitUndefined({ name: cacheName, backoff: cacheBackoff, startWhen, transformOf }),
     });
     this.#informers = informers;
     const host: ControllerHost = {

@@ -5,6 +5,7 @@ import { type Resource, resources, whenServed } from "../../../runtime/kube/inde
 import type { OwnerOptions, OwnerRules } from "../../objects/index.ts";
 import {
   cacheName,
+  cacheTransformOf,
   eachNamespace,
   isExpected,
   optionalTypes,
@@ -82,6 +83,7 @@ export function jobsEvaluators(
       cacheName: cacheName(namespaces, namespace),
       independent: true,
       startWhen,
+      transformOf: cacheTransformOf,
       onCache: (informer) => source.caches.add(informer),
       ...omitUndefined({ syncPeriod: syncPeriodMs, featureGates }),
     });

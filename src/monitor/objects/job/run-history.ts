@@ -1,7 +1,8 @@
-import { compareText, getOrCreate } from "../../../runtime/base/index.ts";
+import { compareText } from "../../../runtime/base/index.ts";
 import { type CronJob, type DeepReadonly, isFinishedJob, type Job } from "../../../runtime/kube/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
 import { type CronJobRun, latestMs, runOf } from "../cronjob/cronjob-run.ts";
+import { ListMemo } from "./list-memo.ts";
 import { hasOnlyRandomName, seriesOf } from "./series.ts";
 
 /** How long the successful runs took, in milliseconds. */
@@ -27,12 +28,12 @@ export interface RunHistory {
   readonly failures: readonly CronJobRun[];
 }
 
-/** All runs of a series ask about the same list, as long as the `ClusterView` does not change. An entry lives only as long as its list. */
-const knownRuns: WeakMap<readonly DeepReadonly<Job>[], readonly CronJobRun[]> = new WeakMap();
-const histories: WeakMap<readonly (CronJobRun | DeepReadonly<Job>)[], RunHistory> = new WeakMap();
+/** All runs of a series ask about the same list, as long as the `ClusterView` does not change. */
+const knownRuns: ListMemo<DeepReadonly<Job>, readonly CronJobRun[]> = new ListMemo();
+const histories: ListMemo<CronJobRun | DeepReadonly<Job>, RunHistory> = new ListMemo();
 
 export function runsOf(jobs: readonly DeepReadonly<Job>[]): readonly CronJobRun[] {
-  return getOrCreate(knownRuns, jobs, () => jobs.map(runOf));
+  return knownRuns.get(jobs, () => jobs.map(runOf));
 }
 
 /** The Jobs of the same series, including this one if it exists. Empty for a single Job. */
@@ -44,7 +45,7 @@ export function siblingsOf(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "j
 /** The history of the series that the Job belongs to. */
 export function historyAround(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "jobsOf">): RunHistory {
   const jobs = siblingsOf(job, cluster);
-  return getOrCreate(histories, jobs, () => summarize(jobs.filter(isFinishedJob).map(runOf)));
+  return histories.get(jobs, () => summarize(jobs.filter(isFinishedJob).map(runOf)));
 }
 
 /** How long the runs took that did the same work. A name that only looks random may say what the Job works on, so the images must match. */
@@ -65,7 +66,7 @@ export function comparableDurations(
 
 /** Takes the runs in any order. The status of their CronJob may know of a success whose Job was deleted. */
 export function historyOf(runs: readonly CronJobRun[], cronJob?: DeepReadonly<CronJob>): RunHistory {
-  const history = getOrCreate(histories, runs, () => summarize(runs));
+  const history = histories.get(runs, () => summarize(runs));
   const successMs = latestMs([cronJob?.status.lastSuccessfulTime]);
   if (successMs <= history.lastSuccessMs) return history;
   const failures = history.failures.filter(({ finishedAt }) => latestMs([finishedAt]) >= successMs);

@@ -1,8 +1,9 @@
-import { compareText, getOrCreate } from "../../../runtime/base/index.ts";
+import { compareText } from "../../../runtime/base/index.ts";
 import type { Condition, DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
 import type { RawFinding } from "../../findings/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
 import { createdMs, hasStarted } from "./job.ts";
+import { ListMemo } from "./list-memo.ts";
 import { durationsOf, historyAround, siblingsOf } from "./run-history.ts";
 
 /** Only a pod that lacks room gets its turn when another one ends. */
@@ -44,11 +45,11 @@ export function movingLine(
 }
 
 /** All waiting Jobs of a series ask about the same list. The oldest first. */
-const started: WeakMap<readonly DeepReadonly<Job>[], readonly DeepReadonly<Job>[]> = new WeakMap();
+const started: ListMemo<DeepReadonly<Job>, readonly DeepReadonly<Job>[]> = new ListMemo();
 
 function startedBefore(job: DeepReadonly<Job>, cluster: ClusterView): readonly DeepReadonly<Job>[] {
   const siblings = siblingsOf(job, cluster);
-  const sorted = getOrCreate(started, siblings, () => siblings.filter(hasStarted).sort(byCreation));
+  const sorted = started.get(siblings, () => siblings.filter(hasStarted).sort(byCreation));
   const own = createdMs(job);
   const end = sorted.findLastIndex((other) => createdMs(other) <= own) + 1;
   return sorted.slice(Math.max(0, end - MAX_AHEAD), end).filter(({ metadata }) => metadata.uid !== job.metadata.uid);
