@@ -82,6 +82,11 @@ export class Features implements Answers {
     return this.useJobs().answer(query, this.findings({ ...query, all: true }));
   }
 
+  /** Like `jobs`, but does not block the event loop in a large cluster. */
+  jobsInSlices(query: JobsQuery): Promise<JobsAnswer> {
+    return this.useJobs().answerInSlices(query, this.findings({ ...query, all: true }), this.#options.env.clock);
+  }
+
   cronJobs(query: Query): CronJobsAnswer {
     return this.useCronJobs().answer(query);
   }

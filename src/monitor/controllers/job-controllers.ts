@@ -1,3 +1,4 @@
+import { compareText } from "../../runtime/base/index.ts";
 import { controllerOf, type DeepReadonly, type Job, keyOf } from "../../runtime/kube/index.ts";
 import { noAnswer } from "../checks/index.ts";
 import { causeOfController, controllerCause, type Finding, needsAttention } from "../findings/index.ts";
@@ -50,7 +51,7 @@ export function jobControllerViews(sources: JobSources, options: QueryContext): 
     if (objects === undefined) return [];
     const waiting = options.findings
       .filter(({ cause }) => cause === CAUSES[name])
-      .toSorted((a, b) => (b.ageSeconds ?? 0) - (a.ageSeconds ?? 0) || keyOf(a.object).localeCompare(keyOf(b.object)));
+      .toSorted((a, b) => (b.ageSeconds ?? 0) - (a.ageSeconds ?? 0) || compareText(keyOf(a.object), keyOf(b.object)));
     const lastAnswerAt = sources.activity.lastAnswerAt(name);
     const lateness = name === "cronjob" ? durationsView(sources.delays.cronjob_schedule) : null;
     const view: ControllerView = {

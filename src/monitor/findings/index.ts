@@ -18,6 +18,14 @@ export {
 } from "./root-causes.ts";
 export { identifier, kubectl, shellQuoted, shell } from "./shell.ts";
 export * from "./since.ts";
-export { countJobs, countYoung, type FindingGroup, groupsOf, type JobCounts, ObjectCounts } from "./summary.ts";
+export {
+  countJobs,
+  JobCounter,
+  countYoung,
+  type FindingGroup,
+  groupsOf,
+  type JobCounts,
+  ObjectCounts,
+} from "./summary.ts";
 export * from "./text.ts";
 export * from "./thresholds.ts";

@@ -42,32 +42,63 @@ export interface JobCounts {
   readonly counts: Readonly<Record<"running" | "succeeded" | "failed" | "stuck" | "queued" | "unknown", number>>;
 }
 
+/** Counts Jobs one by one, so that a caller can pause in between. */
+export class JobCounter {
+  readonly #isUnread: (job: DeepReadonly<Job>) => boolean;
+  /** By UID. */
+  readonly #states: ReadonlyMap<string, Exclude<Finding["state"], "pending">>;
+  /** By name. */
+  readonly #troubled: ReadonlyMap<string, ReturnType<typeof troubledJobOf>>;
+  /** Names in `#states` and `#troubled`. */
+  readonly #names: ReadonlySet<string>;
+  readonly #counts: Record<keyof JobCounts["counts"], number> = {
+    running: 0,
+    succeeded: 0,
+    failed: 0,
+    stuck: 0,
+    queued: 0,
+    unknown: 0,
+  };
+  #healthy = 0;
+
+  /** `findings` includes the pending ones. */
+  constructor(findings: readonly Finding[], isUnread: (job: DeepReadonly<Job>) => boolean) {
+    this.#isUnread = isUnread;
+    this.#states = new Map(findings.flatMap(({ object, state }) => (state === "pending" ? [] : [[object.uid, state]])));
+    this.#troubled = Map.groupBy(findings.flatMap(troubledJobOf), ({ name }) => name);
+    this.#names = new Set([...this.#troubled.keys(), ...findings.map(({ object }) => object.name)]);
+  }
+
+  get result(): JobCounts {
+    return { healthy: this.#healthy, counts: { ...this.#counts } };
+  }
+
+  add(job: DeepReadonly<Job>): void {
+    const { metadata } = job;
+    // One lookup for most Jobs, because each one misses the caches of the CPU.
+    const isNamed = this.#names.has(metadata.name);
+    const state = (isNamed ? this.#states.get(metadata.uid) : undefined) ?? this.#stateWithoutFinding(job);
+    this.#counts[state] += 1;
+    const isTroubled =
+      isNamed && this.#troubled.get(metadata.name)?.some(({ namespace }) => namespace === (metadata.namespace ?? ""));
+    if (!isTroubled && (state === "running" || state === "succeeded")) this.#healthy += 1;
+  }
+
+  #stateWithoutFinding(job: DeepReadonly<Job>): keyof JobCounts["counts"] {
+    const result = resultOf(job);
+    return result !== "failed" && this.#isUnread(job) ? "unknown" : result;
+  }
+}
+
 /** `findings` includes the pending ones. */
 export function countJobs(
   jobs: readonly DeepReadonly<Job>[],
   findings: readonly Finding[],
   isUnread: (job: DeepReadonly<Job>) => boolean,
 ): JobCounts {
-  const states = new Map(findings.flatMap(({ object, state }) => (state === "pending" ? [] : [[object.uid, state]])));
-  const counts = { running: 0, succeeded: 0, failed: 0, stuck: 0, queued: 0, unknown: 0 };
-  const stateOf = (job: DeepReadonly<Job>): keyof typeof counts => {
-    const result = resultOf(job);
-    return result !== "failed" && isUnread(job) ? "unknown" : result;
-  };
-  const troubled = Map.groupBy(findings.flatMap(troubledJobOf), ({ name }) => name);
-  const names = new Set([...troubled.keys(), ...findings.map(({ object }) => object.name)]);
-  let healthy = 0;
-  for (const job of jobs) {
-    // One lookup for most Jobs, because each one misses the caches of the CPU.
-    const isNamed = names.size > 0 && names.has(job.metadata.name);
-    const state = (isNamed ? states.get(job.metadata.uid) : undefined) ?? stateOf(job);
-    counts[state] += 1;
-    const isFine =
-      !isNamed ||
-      !troubled.get(job.metadata.name)?.some(({ namespace }) => namespace === (job.metadata.namespace ?? ""));
-    if (isFine && (state === "running" || state === "succeeded")) healthy += 1;
-  }
-  return { healthy, counts };
+  const counter = new JobCounter(findings, isUnread);
+  for (const job of jobs) counter.add(job);
+  return counter.result;
 }
 
 /** The Job that a finding is about, itself or through a pod. A finding that outlasts its Job says nothing about a new one with that name. */

@@ -23,6 +23,8 @@ interface Evaluated {
   readonly findings: readonly Finding[];
   readonly isUnread: (job: DeepReadonly<Job>) => boolean;
   readonly keptJobs: JobsEvaluation["keptJobs"];
+  /** Counts the Jobs of a selection that is not narrow, which may be many. */
+  readonly countAll: typeof countJobs;
 }
 
 const MAX_YOUNG = 20;
@@ -60,7 +62,7 @@ function selectAll(source: Source, evaluated: Evaluated, query: JobsQuery): Sele
   const jobs =
     namespaces.length === 0 ? all : all.filter(({ metadata }) => isInNamespaces(namespaces, metadata.namespace));
   const objects = countObjects(source, namespaces);
-  return { objects, ...countJobs(jobs, findings, evaluated.isUnread), findings };
+  return { objects, ...evaluated.countAll(jobs, findings, evaluated.isUnread), findings };
 }
 
 /** Types that only explain others are left out if they have no objects. */

@@ -15,9 +15,9 @@ export function partsOf({ options, source, features, caches, logs }: ClusterMoni
   const targets = (): readonly TargetView[] => source.targets.status().map(targetView);
   const withKeptLogs = (findings: readonly Finding[]): readonly Finding[] =>
     logs ? findings.map((finding) => logs.explain(finding)) : findings;
-  const jobs = (query: JobsQuery & { readonly logs?: boolean }): JobsAnswer => {
+  const jobs = async (query: JobsQuery & { readonly logs?: boolean }): Promise<JobsAnswer> => {
     // Without a selector or a name, this route has always ignored the namespaces.
-    const answer = features.jobs(isNarrow(query) ? query : { all: query.all === true });
+    const answer = await features.jobsInSlices(isNarrow(query) ? query : { all: query.all === true });
     return logs && query.logs ? { ...answer, findings: withKeptLogs(answer.findings), keepsLogs: true } : answer;
   };
   return [

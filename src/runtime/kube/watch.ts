@@ -77,12 +77,18 @@ async function* readEvents<T extends KubeObject>(
   for await (const chunk of response.body) {
     const all = frames.push(chunk);
     // Empties the array, because a generator keeps its variables until the next chunk.
-    while (all.length > 0)
+    while (all.length > 0) {
+      const bytes = bytesIn(all.slice(0, EVENTS_AT_ONCE));
       yield all.splice(0, EVENTS_AT_ONCE).map((frame) => decodeEvent(decoder, open(frame), subject));
-    // Node reads up to 2 MiB from each socket in one turn.
-    if (yielder.isDue(chunk.length)) await yielder.yield();
+      // A chunk may have a megabyte, and Node reads up to 2 MiB from each socket in one turn.
+      if (yielder.isDue(bytes)) await yielder.yield();
+    }
   }
   if (frames.pending > 0) throw new StreamError("BrokenFrame", "stream ended in the middle of an event");
+}
+
+function bytesIn(frames: readonly Span[]): number {
+  return frames.reduce((sum, { start, end }) => sum + end - start, 0);
 }
 
 /** Throws `ApiError` for an ERROR event. */

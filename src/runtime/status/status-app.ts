@@ -24,7 +24,7 @@ interface Query {
 }
 
 /** Called for every request, with the values of `?limit=`, `?all`, `?logs`, `?namespace=`, `?selector=`, `?name=` and `?owner=`. */
-export type Routes = Readonly<Record<string, (query: Query) => object>>;
+export type Routes = Readonly<Record<string, (query: Query) => object | Promise<object>>>;
 
 /** What a part of a process adds to the API and the page. */
 export interface StatusPart {
@@ -87,10 +87,10 @@ export function statusApp(sources: StatusSources, env: AppEnv): RequestListener 
           return sendError(response, 400, "BAD_QUERY", messageOf(error));
         }
         const query = { limit, all: isSet("all"), logs: isSet("logs"), namespaces, selector, name, owner };
-        await pages.send(request, response, JSON.stringify([path, query]), () => {
+        await pages.send(request, response, JSON.stringify([path, query]), async () => {
           const json = JSON.stringify({
             at: new Date(clock.now()).toISOString(),
-            ...answer(query),
+            ...(await answer(query)),
           });
           return { contentType: "application/json; charset=utf-8", body: Buffer.from(`${terminalJson(json)}\n`) };
         });

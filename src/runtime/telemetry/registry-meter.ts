@@ -10,6 +10,7 @@ import {
   type Meter,
   type MetricDefinition,
   StalewatchError,
+  TimeSlices,
 } from "../base/index.ts";
 import { BucketCounts } from "./bucket-counts.ts";
 import { seriesDropped } from "./catalog.ts";
@@ -93,12 +94,22 @@ export class RegistryMeter implements Meter {
     return family && { ...family, values: family.values.map((one) => withExemplar(counts?.fill(one) ?? one)) };
   }
 
-  /** Calls `update`, and returns the text of each family by its name. The bytes are shared. */
+  /** Updates the gauges, and returns the text of each family by its name. The bytes are shared. Series may change between two families. */
   protected async collect(format: Format): Promise<ReadonlyMap<string, readonly Buffer[]>> {
-    this.update();
+    const slices = new TimeSlices(this.#options.clock);
+    for (const update of this.#collectors) {
+      this.#attempt("collect", update);
+      await slices.yieldIfOver();
+    }
     const rendered = new Map<string, readonly Buffer[]>();
-    for (const [name, texts] of this.#texts) rendered.set(name, [await (texts[format] ??= this.#render(name, format))]);
-    for (const table of this.#tables) rendered.set(table.header.name, await table.render(format));
+    for (const [name, texts] of this.#texts) {
+      rendered.set(name, [await (texts[format] ??= this.#render(name, format))]);
+      await slices.yieldIfOver();
+    }
+    for (const table of this.#tables) {
+      rendered.set(table.header.name, await table.render(format));
+      await slices.yieldIfOver();
+    }
     return rendered;
   }
 

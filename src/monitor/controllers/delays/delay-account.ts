@@ -38,28 +38,30 @@ export class DelayAccount {
 
   /** The median of the best estimates. */
   usualMs(): number {
-    const estimates = this.#recent.map(
+    const estimates = this.#sorted(
       ({ lowerBoundMs, upperBoundMs, observedMs }) => observedMs ?? (lowerBoundMs + upperBoundMs) / 2,
     );
-    return percentile(
-      estimates.toSorted((a, b) => a - b),
-      0.5,
-    );
+    return percentile(estimates, 0.5);
   }
 
   /** Returns undefined before the first value. */
   percentiles(): DelayPercentiles | undefined {
     if (this.#count === 0) return undefined;
-    const lower = this.#recent.map(({ lowerBoundMs }) => lowerBoundMs).toSorted((a, b) => a - b);
-    const upper = this.#recent.map(({ upperBoundMs }) => upperBoundMs).toSorted((a, b) => a - b);
+    const lower = this.#sorted(({ lowerBoundMs }) => lowerBoundMs);
+    const upper = this.#sorted(({ upperBoundMs }) => upperBoundMs);
     const boundsAt = (part: number): DelayBounds => ({
       lowerBoundMs: percentile(lower, part),
       upperBoundMs: percentile(upper, part),
     });
     return { count: this.#count, p50: boundsAt(0.5), p90: boundsAt(0.9), p99: boundsAt(0.99) };
   }
+
+  /** A typed array is sorted without a callback, which is several times as fast. */
+  #sorted(valueOf: (bounds: DelayBounds) => number): Float64Array {
+    return new Float64Array(this.#recent.map(valueOf)).sort();
+  }
 }
 
-function percentile(sorted: readonly number[], part: number): number {
+function percentile(sorted: Float64Array, part: number): number {
   return sorted[Math.ceil(part * sorted.length) - 1] ?? 0;
 }

@@ -1,4 +1,4 @@
-import { type Clock, KeyedHeap, type Timer } from "../../../runtime/base/index.ts";
+import { type Clock, KeyedHeap, TimeSlices, type Timer } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, isUndecodable, type KubeObject, refOf } from "../../../runtime/kube/index.ts";
 import type { Evaluator } from "./evaluator.ts";
 
@@ -17,8 +17,6 @@ export interface DirectEvaluationOptions {
 
 /** The events of a Job and of its pods arrive in several turns of the event loop. An evaluation between them would find a problem. */
 const MAX_WAITING_TURNS = 8;
-/** The event loop gets a turn after this many evaluations, which take about two milliseconds. */
-const PER_TURN = 32;
 /** Timers use monotonic time, so they miss a step of the wall clock. */
 const MAX_DELAY_MS = 3_600_000;
 
@@ -99,9 +97,11 @@ export class DirectEvaluation {
     const { evaluator, seenUntil, enqueue, clock } = this.#options;
     const now = seenUntil();
     const wallNow = clock.now();
-    for (const key of this.#changed.values().take(PER_TURN)) {
+    const slice = new TimeSlices(clock);
+    for (const key of this.#changed.values().take(this.#changed.size)) {
       this.#changed.delete(key);
       if (evaluator.looksWrong(key) || !this.#evaluate(key, now, wallNow)) enqueue(key);
+      if (slice.isOver) return;
     }
   }
 
