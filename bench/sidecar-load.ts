@@ -21,14 +21,22 @@ export const sidecarLoad: Benchmark = {
   name: "sidecar-load",
   missing: () => (missingTools([PEER]).length > 0 ? missingLine([PEER]) : undefined),
   async run() {
+    await using cluster = await BusyCluster.start(LARGE);
     const runs: Comparison[][] = [];
-    while (runs.length < RUNS) runs.push(await measure());
+    while (runs.length < RUNS) {
+      runs.push(await measure(cluster));
+      console.error(`sidecar-load, run ${runs.length}: ${runs.at(-1)?.map(describe).join("; ")}`);
+    }
     return medianFigures(runs);
   },
 };
 
-async function measure(): Promise<Comparison[]> {
-  await using cluster = await BusyCluster.start(LARGE);
+function describe({ name, ours, peerValue }: Comparison): string {
+  return `${name}: ${ours.toFixed(1)} of ${peerValue.toFixed(1)}`;
+}
+
+/** Starts the programs again, so that each run has new processes. */
+async function measure(cluster: BusyCluster): Promise<Comparison[]> {
   await using programs = await startThreePrograms(cluster);
   const { sidecar } = programs;
   const blockWhileListingMs = await sidecar.longestBlockMs();
@@ -50,6 +58,14 @@ async function measure(): Promise<Comparison[]> {
     ...versusPeers("maximum resident memory", "MiB", 0.1, of("maximumResidentMib")),
     ...versusPeers("scrape of /metrics over HTTP", "ms", 1 / 500, of("scrapeMs")),
     ...versusPeers("full garbage collections", "", NO_GOAL, of("fullCollections")),
+    compare({
+      name: "events per second",
+      unit: "",
+      ours: usages[0]?.eventsPerSecond ?? Number.NaN,
+      peer: "planned",
+      peerValue: EVENTS_PER_SECOND,
+      goal: NO_GOAL,
+    }),
     limit("heap", "MiB", heapBytes / MIB, 256),
     limit("longest event loop block while listing", "ms", blockWhileListingMs, 50),
     limit(`longest event loop block at ${EVENTS_PER_SECOND} events/s`, "ms", longestBlockMs, 50),
@@ -79,5 +95,6 @@ async function slowestFinding(cluster: BusyCluster, sidecar: BuiltSidecar): Prom
     times.push(performance.now() - start);
   }
   await cluster.changeRate(0);
+  await cluster.restoreJobs();
   return Math.max(...times);
 }

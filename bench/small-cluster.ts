@@ -24,7 +24,8 @@ async function measure(): Promise<Comparison[]> {
   await using cluster = await BusyCluster.start(SIZE);
   await using programs = await startThreePrograms(cluster);
   const usages = await usageSideBySide(cluster, programs.all, LOAD);
-  const [wakeUps = Number.NaN] = await idleWakeUps([programs.sidecar]);
+  const scrapedWakeUps = await idleWakeUps(programs.sidecar, { isScraped: true });
+  const wakeUps = await idleWakeUps(programs.sidecar, { isScraped: false });
   checkFindings((await programs.sidecar.jobs()).findings, SIZE);
   const of = (field: keyof Usage): number[] => usages.map((usage) => usage[field]);
   return [
@@ -32,5 +33,6 @@ async function measure(): Promise<Comparison[]> {
     ...versusPeers("small cluster: maximum resident memory", "MiB", 1.2, of("maximumResidentMib")),
     ...versusPeers("small cluster: full garbage collections", "", NO_GOAL, of("fullCollections")),
     limit("wake-ups per second without events", "", wakeUps, 3),
+    { ...limit("the same with scrapes", "", scrapedWakeUps, 3), goal: NO_GOAL },
   ];
 }

@@ -10,7 +10,7 @@ import { Sidecar } from "../../test/real/harness/sidecar.ts";
 import type { BusyCluster } from "./busy-cluster.ts";
 
 const START_MS = 1_200_000;
-const LOOK_MS = 250;
+const LOOK_MS = 1_000;
 const root = join(import.meta.dirname, "../..");
 
 /** The heap of the image in a container of 512 MiB, the limit in deploy/. */

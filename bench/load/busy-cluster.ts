@@ -44,6 +44,12 @@ export class BusyCluster implements AsyncDisposable {
     return (await this.#process.next<{ name: string }>()).name;
   }
 
+  /** Makes the Jobs of `expireJob` healthy again. */
+  async restoreJobs(): Promise<void> {
+    this.#process.send("restore");
+    await this.#process.next();
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#process[Symbol.asyncDispose]();
     rmSync(this.#folder, { recursive: true });

@@ -7,8 +7,8 @@ import { type ClusterSize, namespaceOf, PODS_PER_JOB, RUNS, runsAt } from "./run
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
-/** How long the runs before the benchmark took. At the rates of the benchmarks, later runs take about as long. */
-const RUN_MS = 9 * MINUTE_MS;
+/** How long the runs before the benchmark took. No Job counts as long-running while the programs start. */
+const RUN_MS = 60 * MINUTE_MS;
 
 /** The clock of the API server, which can create objects in the past. */
 export class BackdatingClock implements Clock {
@@ -38,12 +38,11 @@ export interface BusyCronJobOptions extends RunOptions {
  * own rate, and each counts as that of the next day, so that all runs fit the schedule and none is overdue.
  */
 export class BusyCronJob {
-  /** It is in the middle of `nextRun`, or its Job has expired. */
-  isBusy = false;
   readonly #options: BusyCronJobOptions;
   readonly #series: Series;
   /** The oldest first. */
   readonly #runs: HealthyRun[] = [];
+  #state: "idle" | "changing" | "expired" = "idle";
   /** Wall time at which the newest run was due. */
   #scheduledAt: number;
   #stuckJob: { readonly name: string; readonly pods: readonly string[] } | undefined;
@@ -77,10 +76,14 @@ export class BusyCronJob {
     else this.#writeStatus();
   }
 
+  get isBusy(): boolean {
+    return this.#state !== "idle";
+  }
+
   /** Finishes the running Job, deletes the oldest one and starts another. Yields the milliseconds to wait before each step. */
   *nextRun(): Generator<number, void, void> {
     if (this.#stuckJob) return this.#replaceStuckJob(this.#stuckJob);
-    this.isBusy = true;
+    this.#state = "changing";
     yield* this.#take(this.#running, FINISH);
     this.#writeStatus();
     this.#options.objects.delete(resources.jobs, (this.#runs.shift() as HealthyRun).ref);
@@ -88,7 +91,7 @@ export class BusyCronJob {
     yield* this.#take(run, START.slice(0, 1));
     this.#writeStatus();
     yield* this.#take(run, START.slice(1));
-    this.isBusy = false;
+    this.#state = "idle";
   }
 
   /** Gives the running Job a deadline that it has long exceeded. Returns its name. */
@@ -97,8 +100,16 @@ export class BusyCronJob {
     const { ref } = this.#running;
     const status = { startTime: timestamp(clock.now() - HOUR_MS) };
     objects.patch(resources.jobs, ref, { spec: { activeDeadlineSeconds: 600 }, status });
-    this.isBusy = true;
+    this.#state = "expired";
     return ref.name;
+  }
+
+  /** Undoes `expire`. Returns false if there was nothing to undo. */
+  restore(): boolean {
+    if (this.#state !== "expired") return false;
+    this.#options.objects.patch(resources.jobs, this.#running.ref, { spec: { activeDeadlineSeconds: null } });
+    this.#state = "idle";
+    return true;
   }
 
   get #running(): HealthyRun {

@@ -1,6 +1,6 @@
 // Serves an embedded cluster with CronJobs, their Jobs and pods, and prints a line when it is ready. Arguments: the path to which it writes
-// its kubeconfig, and a ClusterSize as JSON. Each command gets one line: "rate N" makes N events per second from now on, and "expire" makes
-// a healthy Job stuck.
+// its kubeconfig, and a ClusterSize as JSON. Each command gets one line: "rate N" makes N events per second from now on, "expire" makes a
+// healthy Job stuck, and "restore" undoes that.
 import { writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -50,15 +50,18 @@ setInterval(() => {
 
 for await (const line of createInterface({ input: process.stdin })) {
   const [command, value] = line.split(" ");
-  if (command === "expire") {
-    print({ name: cronJobs.findLast(({ isBusy }) => !isBusy)?.expire() });
-    continue;
-  }
-  rate = Number(value);
-  if (rate === 0) await Promise.all(inProgress);
-  print({ events: Number(cluster.currentVersion()) - firstVersion });
+  if (command === "expire") print({ name: cronJobs.findLast(({ isBusy }) => !isBusy)?.expire() });
+  else if (command === "restore") print({ restored: cronJobs.filter((cronJob) => cronJob.restore()).length });
+  else print({ events: await changeRate(Number(value)) });
 }
 process.exit();
+
+/** Returns the number of events so far. */
+async function changeRate(perSecond: number): Promise<number> {
+  rate = perSecond;
+  if (rate === 0) await Promise.all(inProgress);
+  return Number(cluster.currentVersion()) - firstVersion;
+}
 
 function startRun(): void {
   const cronJob = cronJobs[(startedRuns * STRIDE) % cronJobs.length] as BusyCronJob;

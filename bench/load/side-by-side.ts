@@ -20,6 +20,8 @@ export interface Load {
 
 /** What one program has used. */
 export interface Usage {
+  /** Less than planned if the machine is too busy. */
+  readonly eventsPerSecond: number;
   /** Includes the scrapes that ran meanwhile. */
   readonly cpuPerEventUs: number;
   /** With one scrape per interval. */
@@ -42,16 +44,19 @@ export async function usageSideBySide(
 
   const collectionsBefore = await Promise.all(programs.map(fullCollectionsOf));
   const eventsBefore = await cluster.changeRate(eventsPerSecond);
-  const windowCpuMs = await increaseOf(programs, cpuMsOf, () => scrapeFor(WINDOW_SECONDS, scraped));
+  const cpuBefore = programs.map(cpuMsOf);
+  await scrapeFor(WINDOW_SECONDS, scraped);
+  const cpuAfter = programs.map(cpuMsOf);
   const events = (await cluster.changeRate(eventsPerSecond)) - eventsBefore;
   const collections = await Promise.all(programs.map(fullCollectionsOf));
 
   const usages: Usage[] = [];
   for (const [index, program] of programs.entries()) {
-    const cpuMs = windowCpuMs[index] ?? Number.NaN;
+    const cpuMs = (cpuAfter[index] ?? Number.NaN) - (cpuBefore[index] ?? Number.NaN);
     const scrapes = await measureScrapes(program, cpuMs / WINDOW_SECONDS);
     const missingCpuMsPerSecond = scrapesMeanwhile ? 0 : scrapes.cpuMs / SCRAPE_INTERVAL_SECONDS;
     usages.push({
+      eventsPerSecond: events / WINDOW_SECONDS,
       cpuPerEventUs: (cpuMs * 1_000) / events,
       cpuMsPerSecond: cpuMs / WINDOW_SECONDS + missingCpuMsPerSecond,
       fullCollections: (collections[index] ?? Number.NaN) - (collectionsBefore[index] ?? Number.NaN),
@@ -63,10 +68,11 @@ export async function usageSideBySide(
   return usages;
 }
 
-/** Returns how often per second each process wakes up while it is only scraped. */
-export async function idleWakeUps(programs: readonly Exporter[]): Promise<number[]> {
-  const wakeUps = await increaseOf(programs, wakeUpsOf, () => scrapeFor(IDLE_SECONDS, programs));
-  return wakeUps.map((count) => count / IDLE_SECONDS);
+/** Returns how often per second a process wakes up while nothing changes. */
+export async function idleWakeUps(program: Exporter, { isScraped }: { readonly isScraped: boolean }): Promise<number> {
+  const before = wakeUpsOf(program);
+  await scrapeFor(IDLE_SECONDS, isScraped ? [program] : []);
+  return (wakeUpsOf(program) - before) / IDLE_SECONDS;
 }
 
 /** Waits for whole intervals, each with a scrape in its middle. */
@@ -76,16 +82,6 @@ async function scrapeFor(seconds: number, programs: readonly Exporter[]): Promis
     await sleep(halfMs);
     await Promise.all([sleep(halfMs), ...programs.map(scrape)]);
   }
-}
-
-async function increaseOf(
-  programs: readonly Exporter[],
-  counter: (program: Exporter) => number,
-  during: () => Promise<void>,
-): Promise<number[]> {
-  const before = programs.map(counter);
-  await during();
-  return programs.map((program, index) => counter(program) - (before[index] ?? Number.NaN));
 }
 
 /** Returns the median time of a scrape, and its mean CPU time without that of the events meanwhile. */

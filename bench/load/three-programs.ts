@@ -11,12 +11,16 @@ export interface ThreePrograms extends AsyncDisposable {
   readonly all: readonly Exporter[];
 }
 
-/** Starts one after the other, so that the embedded API server sends one list at a time. */
 export async function startThreePrograms(cluster: BusyCluster): Promise<ThreePrograms> {
   await using stack = new AsyncDisposableStack();
-  const sidecar = stack.use(await BuiltSidecar.start(cluster));
-  const full = stack.use(await startFullPeer(cluster));
-  const mixin = stack.use(await startMixinPeer(cluster));
+  const starts = [
+    BuiltSidecar.start(cluster).then((program) => stack.use(program)),
+    startFullPeer(cluster).then((program) => stack.use(program)),
+    startMixinPeer(cluster).then((program) => stack.use(program)),
+  ] as const;
+  // If one fails, the others are stopped after they have started.
+  await Promise.allSettled(starts);
+  const [sidecar, full, mixin] = await Promise.all(starts);
   const started = stack.move();
   return { sidecar, all: [sidecar, full, mixin], [Symbol.asyncDispose]: () => started.disposeAsync() };
 }
