@@ -82,7 +82,10 @@ export class BusyCronJob {
 
   /** Finishes the running Job, deletes the oldest one and starts another. Yields the milliseconds to wait before each step. */
   *nextRun(): Generator<number, void, void> {
-    if (this.#stuckJob) return this.#replaceStuckJob(this.#stuckJob);
+    if (this.#stuckJob) {
+      this.#replaceStuckJob(this.#stuckJob);
+      return;
+    }
     this.#state = "changing";
     yield* this.#take(this.#running, FINISH);
     this.#writeStatus();
