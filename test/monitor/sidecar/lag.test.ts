@@ -98,6 +98,7 @@ describe("the lag of the sidecar's own caches", () => {
   });
 
   it("reveals a cache with a dead watch, which is relisted", async () => {
+    await cluster.settle({ advance: 5_000 - (cluster.clock.monotonic() % 5_000) }); // the sidecar looks at such ticks
     await using sidecar = await start();
     await cluster.settle({ advance: 10_000 });
     delayMs = 10_000_000;

@@ -112,6 +112,7 @@ describe("the status page", () => {
   });
 
   it("keeps the last 60 samples of each cache's lag", async () => {
+    await cluster.settle({ advance: 30_000 - (cluster.clock.monotonic() % 30_000) }); // samples are taken at such ticks
     await using sidecar = await startSidecar(cluster);
     await cluster.settle({ advance: 35 * MINUTE });
     const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
