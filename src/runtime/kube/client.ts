@@ -190,9 +190,8 @@ export class KubeClient implements LiveReader, Writer {
     requireArguments("update", resource, object);
     requireLive(resource, object);
     const path = objectPath(resource, object.metadata, options?.subresource);
-    return this.#sendForObject<T>(
-      this.#write("PUT", path, subjectOf("update", resource, object.metadata), object, options),
-    );
+    const subject = { ...subjectOf("update", resource, object.metadata), subresource: options?.subresource };
+    return this.#sendForObject<T>(this.#write("PUT", path, subject, object, options));
   }
 
   async patch<T extends KubeObject>(
@@ -205,7 +204,8 @@ export class KubeClient implements LiveReader, Writer {
     const path = objectPath(resource, ref, options?.subresource);
     const { body, contentType, isIdempotent } = patchBody(identified(patch, resource, ref), options?.resourceVersion);
     const force = patch.type === "apply" && patch.force === true;
-    const request = this.#write("PATCH", path, subjectOf("patch", resource, ref), body, { ...options, force });
+    const subject = { ...subjectOf("patch", resource, ref), subresource: options?.subresource };
+    const request = this.#write("PATCH", path, subject, body, { ...options, force });
     return this.#sendForObject<T>({ ...request, contentType, isIdempotent });
   }
 

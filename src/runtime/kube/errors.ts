@@ -74,6 +74,8 @@ export interface Subject {
   readonly name: string;
   /** Undefined for a path. */
   readonly resource?: Resource;
+  /** Set for a write of the status, which needs its own permission. */
+  readonly subresource?: string | undefined;
   readonly namespace?: string | undefined;
 }
 
@@ -153,7 +155,7 @@ function reasonOf(status: Status, code: number): string {
   return status.reason || (REASONS[code] ?? "Unknown");
 }
 
-function remedyFor(reason: string, { verb, name, resource, namespace }: Subject): string {
+function remedyFor(reason: string, { verb, name, resource, subresource, namespace }: Subject): string {
   const isRead = verb === "list" || verb === "watch";
   switch (reason) {
     case "Forbidden":
@@ -161,7 +163,7 @@ function remedyFor(reason: string, { verb, name, resource, namespace }: Subject)
       // A cache needs both verbs.
       return ruleToAdd({
         group: resource.group,
-        resource: rbacNameOf(resource),
+        resource: subresource ? `${resource.resource}/${subresource}` : rbacNameOf(resource),
         verbs: isRead ? ["list", "watch"] : [verb],
         namespace,
       });

@@ -34,3 +34,20 @@ test.each([
   expect(String(error)).toContain(remedy);
   expect(String(error).includes("Role")).toBe(remedy.includes("Role"));
 });
+
+test.each([
+  [{}, "jobs"],
+  [{ subresource: "status" }, "jobs/status"],
+] as const)("a write with the options %j needs a rule for %s", async (options, resource) => {
+  await using rig = await Rig.make();
+  const job = { namespace: "shop", name: "a" };
+  rig.cluster.objects.create(resources.jobs, { metadata: job, spec: {} });
+  const live = await rig.client.get(resources.jobs, job);
+  for (const verb of ["update", "patch"] as const) {
+    rig.cluster.faults.failRequests({ match: { verb }, status: 403, reason: "Forbidden", message: "denied" });
+  }
+  const patched = rig.client.patch(resources.jobs, job, { type: "merge", body: {} }, options);
+  await expect(patched).rejects.toThrow(`resources: ["${resource}"], verbs: ["patch"]`);
+  const updated = live && rig.client.update(resources.jobs, live, options);
+  await expect(updated).rejects.toThrow(`resources: ["${resource}"], verbs: ["update"]`);
+});
