@@ -345,9 +345,20 @@ describe("the metrics of a controller", () => {
     longestSeconds: [sample(0)],
     depth: [sample(0)],
     earlierDepth: [sample(0)],
-    reconciles: [sample(5, { controller: "widget", result: "error" })],
+    reconciles: [sample(5, { controller: "widget", result: "success" })],
     requests: [sample(90, { code: "200" })],
   };
+  const FAILING = { ...CALM, reconciles: [sample(5, { controller: "widget", result: "error" })] };
+
+  it("name no cause, and advise no restart, if failing reconciles fit as well as a frozen watch", async () => {
+    const { finding, why } = await inspected(SILENT, { log: "", metrics: FAILING });
+    expect(finding?.cause).toBeNull();
+    expect(why).toMatch(/most of its reconciles fail, but its watch may also have stopped$/);
+    expect(finding?.next.map(({ text }) => text)).toEqual([
+      "Read their errors.",
+      "Read the state of the oldest object.",
+    ]);
+  });
 
   it.each([
     [{}, "frozen-watch", /has probably stopped$/],
@@ -372,7 +383,7 @@ describe("the metrics of a controller", () => {
       written: "40m",
       status: { observedGeneration: 1, conditions },
     });
-    const row = await inspected([unfinished, widget("b"), ...operator(), pod()], { metrics: CALM });
+    const row = await inspected([unfinished, widget("b"), ...operator(), pod()], { metrics: FAILING });
     expect(row.finding?.cause).toBe("reconcile-errors");
   });
 

@@ -104,9 +104,11 @@ function explanationOfSilence(
   const known = measured && causeInMetrics(measured, queue);
   if (known) return known;
   const read = { log: hasLog, metrics: (metrics?.longestSeconds.length ?? 0) > 0 };
-  if (looksUnseen(waiting))
-    return workload.object.downSince === undefined ? frozenWatch(waiting, workload, pods, read) : undefined;
-  return measured && failingReconciles(measured, queue);
+  const failing = measured && failingReconciles(measured, queue);
+  if (!looksUnseen(waiting)) return failing;
+  // The reconciles of the waiting objects may fail before they write. Or a single bad object fails, and the watch has stopped.
+  if (failing) return { text: `${failing.text}, but its watch may also have stopped`, next: failing.next };
+  return workload.object.downSince === undefined ? frozenWatch(waiting, workload, pods, read) : undefined;
 }
 
 function withExplanation(problem: Problem, { cause, text, next }: Explanation, process: Process): Problem {

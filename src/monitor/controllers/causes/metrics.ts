@@ -38,7 +38,7 @@ export function causeInMetrics(measured: Measured, queue: string): Explanation |
   return { cause: "deep-queue", text, next: [{ text: "Find out what limits its workers.", command }] };
 }
 
-/** A bad object fails in each retry too, so this explains only objects that the controller has seen. */
+/** A bad object fails in each retry too, so this is the cause only for objects that the controller has seen. */
 export function failingReconciles({ metrics, workload, pods }: Measured, queue: string): Explanation | undefined {
   const own = metrics.reconciles.filter(({ labels }) => labels["controller"] === queue);
   const errors = sumOf(own.filter(({ labels }) => labels["result"] === "error"));
