@@ -24,8 +24,8 @@ async function measure(): Promise<Comparison[]> {
   await using cluster = await BusyCluster.start(SIZE);
   await using programs = await startThreePrograms(cluster);
   const usages = await usageSideBySide(cluster, programs.all, LOAD);
-  const scrapedWakeUps = await idleWakeUps(programs.sidecar, { isScraped: true });
-  const wakeUps = await idleWakeUps(programs.sidecar, { isScraped: false });
+  const scrapedWakeUps = await idleWakeUps(programs.sidecar, { seconds: 60, isScraped: true });
+  const wakeUps = await idleWakeUps(programs.sidecar, { seconds: 180, isScraped: false });
   checkFindings((await programs.sidecar.jobs()).findings, SIZE);
   const of = (field: keyof Usage): number[] => usages.map((usage) => usage[field]);
   return [

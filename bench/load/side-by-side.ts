@@ -9,7 +9,6 @@ const SCRAPE_INTERVAL_SECONDS = 30;
 const WARM_UP_SECONDS = 60;
 /** Go collects garbage at least every two minutes. */
 const WINDOW_SECONDS = 240;
-const IDLE_SECONDS = 60;
 const SCRAPES = 3;
 
 export interface Load {
@@ -69,10 +68,13 @@ export async function usageSideBySide(
 }
 
 /** Returns how often per second a process wakes up while nothing changes. */
-export async function idleWakeUps(program: Exporter, { isScraped }: { readonly isScraped: boolean }): Promise<number> {
+export async function idleWakeUps(
+  program: Exporter,
+  { seconds, isScraped }: { readonly seconds: number; readonly isScraped: boolean },
+): Promise<number> {
   const before = wakeUpsOf(program);
-  await scrapeFor(IDLE_SECONDS, isScraped ? [program] : []);
-  return (wakeUpsOf(program) - before) / IDLE_SECONDS;
+  await scrapeFor(seconds, isScraped ? [program] : []);
+  return (wakeUpsOf(program) - before) / seconds;
 }
 
 /** Waits for whole intervals, each with a scrape in its middle. */

@@ -14,7 +14,7 @@ that link to traces.
 - Counters start at 0. A histogram appears with its first observation.
 - Metrics with one series per object export at most \`--max-series\` objects (default 5000). \`stalewatch_series_dropped_total\` counts the others.
 - Stability: every metric [keeps](../releases.md#promises) its name, type and labels. ALPHA, BETA and STABLE show how mature it is.
-- \`process_*\` and \`nodejs_*\` describe the process. They come from the Prometheus client and are not listed here. The delay of the event loop is sampled once per second.
+- \`process_*\` and \`nodejs_*\` describe the process. They come from the Prometheus client and are not listed here. The delay of the event loop is sampled every two seconds.
 
 ## OTLP
 

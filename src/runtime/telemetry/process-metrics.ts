@@ -11,7 +11,7 @@ const EXCLUDED = [/_total$/, /^nodejs_eventloop_utilization_/, /^nodejs_eventloo
 const NEVER_MS = 2 ** 31 - 1;
 
 /** Each sample of the event loop's delay wakes the process, so the default of 10 ms is expensive for an idle one. */
-const SAMPLE_INTERVAL_MS = 1_000;
+const SAMPLE_INTERVAL_MS = 2_000;
 
 /** Node reports the time between two samples, of which only the excess is a delay. */
 const INCLUDES_INTERVAL = /^nodejs_eventloop_lag_(max|mean|p\d+)_seconds$/;

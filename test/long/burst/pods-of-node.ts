@@ -3,7 +3,7 @@ import { Informer, KubeClient, loadCluster, resources } from "../../../src/index
 
 const [kubeconfig = "", node = ""] = process.argv.slice(2);
 const { transport } = await loadCluster({ kubeconfig });
-const client = new KubeClient({ transport, watchIntervalMs: 500 });
+const client = new KubeClient({ transport, watchIntervalMs: 250 });
 const informer = new Informer({ client, resource: resources.pods, scope: { fieldSelector: `spec.nodeName=${node}` } });
 const running = informer.run({ signal: new AbortController().signal });
 await informer.whenSynced();

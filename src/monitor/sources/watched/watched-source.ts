@@ -59,7 +59,7 @@ export interface WatchedOptions extends Partial<OwnerOptions>, DigestChoice {
 }
 
 /** Events cost less together than alone. Findings appear up to this much later. */
-const WATCH_INTERVAL_MS = 500;
+const WATCH_INTERVAL_MS = 250;
 /** Its Workloads are cached for the checks, and own no Jobs. */
 const KUEUE = lookupResources.workloads.group;
 
