@@ -15,6 +15,8 @@ const TICK_MS = 5;
 const DEFAULT_NODES = 500;
 /** A prime number, so that stuck and healthy CronJobs take turns. */
 const STRIDE = 7_919;
+/** About twice what 1,000 events per second need. On a machine that is too busy, the rate then falls, and no backlog grows. */
+const MAX_RUNS_IN_PROGRESS = 500;
 
 const [kubeconfig = "", json = ""] = process.argv.slice(2);
 const size = JSON.parse(json) as ClusterSize;
@@ -65,7 +67,7 @@ async function changeRate(perSecond: number): Promise<number> {
 
 function startRun(): void {
   const cronJob = cronJobs[(startedRuns * STRIDE) % cronJobs.length] as BusyCronJob;
-  if (cronJob.isBusy) return;
+  if (cronJob.isBusy || inProgress.size >= MAX_RUNS_IN_PROGRESS) return;
   const run: Promise<void> = takeSteps(cronJob).finally(() => inProgress.delete(run));
   inProgress.add(run);
 }

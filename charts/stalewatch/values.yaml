@@ -89,7 +89,7 @@ rbac:
 networkPolicy:
   enabled: true
 
-# Measured: 100 MiB with 1,000 pods, and up to 343 MiB with 50,000 Jobs and 100,000 pods.
+# docs/evidence.md has what the sidecar needs. The limit is tight for 100,000 pods of Jobs.
 # There is no CPU limit, because throttling makes the caches lag.
 resources:
   requests:
