@@ -5,6 +5,12 @@ import { ResponseBody } from "./response-body.ts";
 
 export type Pool = ExchangeRequest["pool"] | "check";
 
+/** A network runs in real time, also if the caller has a virtual clock. A response that is not read must not keep the process alive. */
+const networkClock: Clock = {
+  ...systemClock,
+  setTimer: (run, delayMs) => systemClock.setTimer(run, delayMs, { unref: true }),
+};
+
 type Headers = Readonly<Record<string, string | string[] | undefined>>;
 
 interface ExchangeOptions {
@@ -46,8 +52,7 @@ export class UndiciExchange implements Dispatcher.DispatchHandler {
     }
     const { idleTimeoutMs } = this.request;
     this.#idleTimer?.stop();
-    // A network runs in real time, also if the caller has a virtual clock.
-    if (idleTimeoutMs) this.#idleTimer = new IdleTimer(systemClock, idleTimeoutMs, () => this.#timeOut(controller));
+    if (idleTimeoutMs) this.#idleTimer = new IdleTimer(networkClock, idleTimeoutMs, () => this.#timeOut(controller));
   }
 
   onResponseStart(controller: Dispatcher.DispatchController, status: number, headers: Headers): void {
