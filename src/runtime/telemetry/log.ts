@@ -1,4 +1,5 @@
-import { styleText } from "node:util";
+// An old Node lacks the function, and a named import would fail before the check of the version.
+import * as util from "node:util";
 import {
   type Clock,
   type Log,
@@ -92,8 +93,8 @@ function textLine(json: string, color: boolean): string {
   const { time, level, message, ...fields } = JSON.parse(json) as Record<string, unknown> & {
     level: keyof typeof styles;
   };
-  const paint = (style: Parameters<typeof styleText>[0], text: string): string =>
-    color ? styleText(style, text, { validateStream: false }) : text;
+  const paint = (style: Parameters<typeof util.styleText>[0], text: string): string =>
+    color ? util.styleText(style, text, { validateStream: false }) : text;
   const pairs = Object.entries(fields).map(
     ([name, value]) => `${paint("gray", `${oneLine(name)}=`)}${fieldText(value)}`,
   );

@@ -1,4 +1,5 @@
-import { hash } from "node:crypto";
+// An old Node lacks the function, and a named import would fail before the check of the version.
+import * as crypto from "node:crypto";
 import { noSuchResource, StatusError } from "../errors.ts";
 import type { ServedResource, ResourceRegistry } from "../storage/served-resource.ts";
 import { jsonCodec } from "../wire/json-codec.ts";
@@ -107,7 +108,7 @@ async function answerOther(
 
 function aggregatedResponse(document: object, request: ServerRequest): ServerResponse {
   const body = Buffer.from(JSON.stringify(document));
-  const etag = `"${hash("sha256", body)}"`;
+  const etag = `"${crypto.hash("sha256", body)}"`;
   if (request.headers["if-none-match"] === etag) return { status: 304, headers: { etag }, body: Buffer.alloc(0) };
   return { status: 200, headers: { "content-type": AGGREGATED, etag }, body };
 }
