@@ -14,7 +14,7 @@ const LOOK_MS = 1_000;
 const root = join(import.meta.dirname, "../..");
 
 /** The heap of the image in a container of 512 MiB, the limit in deploy/. */
-export const CONTAINER: readonly string[] = ["--max-old-space-size=332", "--max-semi-space-size=1"];
+const CONTAINER: readonly string[] = ["--max-old-space-size=332", "--max-semi-space-size=1"];
 
 /** What observer.js measures. */
 export interface Used {

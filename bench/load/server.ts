@@ -79,7 +79,10 @@ async function takeSteps(cronJob: BusyCronJob): Promise<void> {
 function count(resource: Resource): number {
   let total = 0;
   // Unlike `list`, this copies no object.
-  objects.where(resource, () => (total += 1) < 0);
+  objects.where(resource, () => {
+    total += 1;
+    return false;
+  });
   return total;
 }
 

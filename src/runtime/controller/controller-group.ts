@@ -58,6 +58,7 @@ export interface ControllerGroupOptions extends BaseManagerOptions {
   independent?: boolean;
   /** For optional resource types: starts the cache of a type when this promise resolves, or immediately if there is none. */
   startWhen?: (resource: Resource, signal: AbortSignal) => Promise<void> | undefined;
+  /** Returns the `transform` for the caches of a type, or undefined. */
   transformOf?: InformerSetOptions["transformOf"];
   /** Called whenever a controller asks for a cache, before that cache has objects if it is new. */
   onCache?: (informer: Informer) => void;

@@ -6,7 +6,6 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { CONTAINER } from "../../../bench/load/built-sidecar.ts";
 import {
   clusterTools,
   describeReal,
@@ -37,7 +36,8 @@ async function measure(cluster: RealCluster, attack: Attack): Promise<Result> {
   const args = attack.target
     ? [`--target=evil=http://127.0.0.1:${(target.address() as AddressInfo).port}`, "--target-interval=5s"]
     : [];
-  const env = { NODE_OPTIONS: CONTAINER.join(" ") };
+  // Node's defaults in a container of 512 MiB. The image allows a larger heap, but the executable and the package do not.
+  const env = { NODE_OPTIONS: "--max-old-space-size=256 --max-semi-space-size=1" };
   await using sidecar = await Sidecar.start({ kubeconfig: cluster.kubeconfig(), args, env });
   const hasFound = async (): Promise<boolean> =>
     (await sidecar.api<{ findings: object[] }>("jobs")).findings.length === JOBS;
