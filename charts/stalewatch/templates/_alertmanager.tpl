@@ -20,7 +20,7 @@
   {{- with include "stalewatch.select" (dict "root" $ "prometheus" . "object" $object) }}
     {{- $left = append $left (printf "%s does not select the route: %s." $title .) }}
   {{- else }}
-    {{- $found = append $found (printf "%s selects the route. The Secrets of the receiver must be in its namespace." $title) }}
+    {{- $found = append $found (printf "%s selects the route. The Secrets of the receiver must be in namespace %s." $title $namespace) }}
   {{- end }}
   {{- if eq (dig "alertmanagerConfigMatcherStrategy" "type" "OnNamespace" .spec) "OnNamespace" }}
     {{- $patch := toJson (dict "spec" (dict "alertmanagerConfigMatcherStrategy" (dict "type" $strategy))) }}

@@ -55,13 +55,19 @@ export async function examineCoverage(
     const denied = new Set((await Promise.all(scopes.map((one) => deniedIn(client, types, one, signal)))).flat());
     const all = `${pluralize(types.length, "other type")} with a status`;
     if (denied.size === 0) return { message: `can list and watch ${all}` };
-    const advice =
-      namespaces.length > 0 ? "add those that you may read yourself" : "set rbac.installedTypes=true, or add these";
+    const advice = adviceFor([...denied], namespaces);
     const message = `cannot list or watch ${denied.size} of ${all}. To check their controllers too, ${advice} to your Helm values:`;
     return { message, values: helmValues([...denied]) };
   } catch (error) {
     return { message: `skipped the types without a profile: ${messageOf(error)}`, skipped: true };
   }
+}
+
+/** `rbac.installedTypes` adds only custom types, and only to a ClusterRole. */
+function adviceFor(denied: readonly NamedType[], namespaces: readonly string[]): string {
+  if (namespaces.length > 0) return "add those that you may read yourself";
+  const hasCustomType = denied.some(({ group }) => !isOfKubernetes(group));
+  return hasCustomType ? "set rbac.installedTypes=true, or add these" : "add these";
 }
 
 async function deniedIn(

@@ -419,6 +419,16 @@ describe("the types without a profile", () => {
     });
   });
 
+  it.each([
+    ["example.com", "too, set rbac.installedTypes=true, or add these to"],
+    ["policy", "too, add these to"],
+  ])("suggests rbac.installedTypes only if it would add a type, for the group %s", async (denied, advice) => {
+    register("poddisruptionbudgets", { group: denied });
+    cluster.forbid({ group: denied });
+    const found = await diagnoses({});
+    expect(found.find(({ check }) => check === "coverage")?.message).toContain(advice);
+  });
+
   it("needs no more reviews for 300 types than for one", async () => {
     const reviews = async (): Promise<number> => {
       const inner = cluster.transport();

@@ -182,7 +182,11 @@ function examineInhibitions(config: Json, title: string): Diagnosis {
   const alert = { alertname: "StalewatchControllerNotAnswering" };
   const critical = { ...alert, severity: "critical", program: "one" };
   if (!isInhibited(config, critical, { ...alert, severity: "warning", program: "another" }))
-    return { check, ok: true, message: `in ${title}, a critical program hides no warning about another` };
-  const message = `in ${title}, a critical program hides the warnings about all others. Replace its inhibit_rules, which are these values in kube-prometheus-stack:`;
+    return {
+      check,
+      ok: true,
+      message: `in ${title}, a critical alert about one controller hides no warning about another`,
+    };
+  const message = `in ${title}, a critical alert about one controller would hide the warnings about all others. To prevent that, replace its inhibit_rules. In kube-prometheus-stack, set these values:`;
   return { check, ok: true, message, values: stackInhibitionValues() };
 }
