@@ -53,6 +53,14 @@ describe("stalewatch explain", () => {
     }
   });
 
+  it("knows the test alert of the chart, which is the first that a user gets", async () => {
+    expect(await explain("StalewatchTest")).toEqual({
+      code: 0,
+      out: expect.stringMatching(/^# StalewatchTest\n\n.*needs no action.*monitoring\.testAlert/) as string,
+      err: "",
+    });
+  });
+
   it("prints JSON and YAML", async () => {
     const json = async (...argv: string[]): Promise<unknown> => JSON.parse((await explain(...argv, "-o", "json")).out);
     const check = await json("image-pull");

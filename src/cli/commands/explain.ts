@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { allChecks, type CheckInfo, renamedCheck, renderCheckInfo } from "../../monitor/checks/index.ts";
-import { alerts as alertRules, ruleFile } from "../../monitor/mixin/index.ts";
+import { alerts as alertRules, ruleFile, TEST_ALERT } from "../../monitor/mixin/index.ts";
 import type { Command } from "./definition.ts";
 import { locationOf, readPackaged } from "./installation.ts";
 import { renamedAlert } from "../deprecated.ts";
@@ -59,6 +59,7 @@ function explain(typed: string): Explanation {
   }
   const alert = alerts.find(isTyped);
   if (alert !== undefined) return explainAlert(alert);
+  if (isTyped(TEST_ALERT.name)) return explainTestAlert();
   const names = [...new Set([...allChecks.flatMap((other) => [other.id, ...reasonsOf(other)]), ...alerts])];
   throw unknownName("unknown check, reason or alert", typed, names, "run stalewatch explain to list all");
 }
@@ -88,4 +89,9 @@ function explainAlert(alert: string): Explanation {
   const text = runbook.replace(RELATIVE_LINK, (_, path: string) => `](${locationOf(posix.join(RUNBOOKS, path))})`);
   const rules = ruleFile().groups.flatMap((group) => group.rules.filter((rule) => rule.alert === alert));
   return { result: { alert, rules, runbook: text }, text };
+}
+
+function explainTestAlert(): Explanation {
+  const text = `# ${TEST_ALERT.name}\n\n${TEST_ALERT.description}\n`;
+  return { result: { alert: TEST_ALERT.name, rules: [], runbook: text }, text };
 }

@@ -6,5 +6,5 @@ export * from "./rules/rule-file.ts";
 export { templateProblem } from "./rules/template.ts";
 export { selectorProblem } from "./selector.ts";
 export type { MixinSettings } from "./settings.ts";
-export { testAlertGroup } from "./rules/test-alert.ts";
+export { TEST_ALERT, testAlertGroup } from "./rules/test-alert.ts";
 export { stackInhibitionValues } from "./alertmanager/config.ts";
