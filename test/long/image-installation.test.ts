@@ -29,6 +29,10 @@ const LOOKED_UP = ["events", "nodes"];
 /** Their types are needed only if they are installed, and this cluster has none. */
 const UNINSTALLED_GROUPS = new Set(builtInProfiles.map(({ group }) => group).filter((group) => !isBuiltIn(group)));
 
+/** What doctor says in this cluster with all permissions of the chart: it has types without a profile, and no Prometheus Operator. */
+const OTHER_TYPES = /^cannot list or watch \d+ of \d+ other types with a status/;
+const NO_PROMETHEUS = /^no Prometheus object exists/;
+
 /** Returns what fails in the running sidecar without this permission. This test observes the other permissions only with doctor. */
 function featuresOf(verb: string, resource: string): string[] {
   // With WatchList, a cache syncs without a list. Its probes need one.
@@ -58,6 +62,7 @@ describeReal("an installation with the image", [...clusterTools, "helm", "kubect
     await using pod = await start();
     await pod.whenReady(isReady);
     expect(await doctorProblems()).toEqual([
+      expect.stringMatching(OTHER_TYPES),
       expect.stringContaining("servicemonitors"),
       expect.stringContaining("prometheusrules"),
     ]);
@@ -90,7 +95,8 @@ describeReal("an installation with the image", [...clusterTools, "helm", "kubect
     const all = ((await cluster.raw.get(ROLE))["rules"] as Rule[]).flatMap(({ apiGroups, resources = [], verbs }) =>
       resources.flatMap((resource) => verbs.map((verb) => ({ apiGroups, resources: [resource], verbs: [verb] }))),
     );
-    expect(await doctorProblems()).toEqual([]);
+    const usual = [OTHER_TYPES, NO_PROMETHEUS, NO_PROMETHEUS];
+    expect(await doctorProblems()).toEqual(usual.map((pattern) => expect.stringMatching(pattern)));
     for (const removed of all) {
       if (removed.apiGroups?.some((group) => UNINSTALLED_GROUPS.has(group))) continue;
       const [verb, resource] = [removed.verbs.join(), removed.resources.join()];
@@ -101,7 +107,7 @@ describeReal("an installation with the image", [...clusterTools, "helm", "kubect
       await expect
         .poll(brokenFeatures, { timeout: 40_000, interval: 500, message: `${verb} ${resource}` })
         .toEqual(wanted);
-      const problems = await doctorProblems();
+      const problems = (await doctorProblems()).filter((problem) => !usual.some((pattern) => pattern.test(problem)));
       expect(problems.join()).toContain(verb);
       for (const problem of problems) expect(problem).toContain(resource);
       expect(await brokenFeatures()).toEqual(wanted);
