@@ -1,7 +1,8 @@
 import { chmodSync, existsSync, globSync, mkdirSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { packedProduct } from "../real/harness/packed-product.ts";
+import { clusterTools, describeReal, packedProduct, RealCluster } from "../real/harness/index.ts";
+import { FAILED_JOB_ROW, namespaceWithFailedJob } from "./installation/failed-job.ts";
 import { Machine, NODE_20, pin, type Shell } from "./installation/machine.ts";
 import { loadEntryPoints, loads } from "./installation/programs.ts";
 
@@ -14,18 +15,27 @@ beforeAll(async () => {
 afterAll(() => machine[Symbol.dispose]());
 
 /** test/long/node-versions.test.ts covers the installation in a project. */
-describe("other ways to install with Node 20", () => {
+describeReal("other ways to install with Node 20", clusterTools, () => {
   let url: string;
+  let cluster: RealCluster;
+  let kubeconfig: string;
 
   beforeAll(async () => {
     url = await machine.gitUrl();
+    cluster = await RealCluster.start();
+    kubeconfig = cluster.kubeconfig({ namespace: await namespaceWithFailedJob(cluster) });
   });
+  afterAll(() => cluster.stop());
 
   test.each([
     ["a tarball", () => `file:${packedProduct().tarball}`],
     ["a Git URL", () => url],
-  ])("npx runs the demo from %s", async (_, source) => {
-    const shell = machine.shell().withPath(node20).with({ npm_config_cache: machine.emptyFolder() });
+  ])("npx runs jobs and the demo from %s", async (_, source) => {
+    const shell = machine
+      .shell()
+      .withPath(node20)
+      .with({ npm_config_cache: machine.emptyFolder(), KUBECONFIG: kubeconfig });
+    expect(await shell.output("npx", "--yes", source(), "jobs", "--all")).toMatch(FAILED_JOB_ROW);
     expect(await shell.output("npx", "--yes", source(), "demo", "--for", "1s")).toContain("A stuck Job");
   });
 

@@ -7,16 +7,8 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { archiveName, root, thisPlatform, version } from "../../scripts/release/files.ts";
 import { freePort, pause } from "../real/harness/daemon.ts";
-import {
-  clusterTools,
-  Daemon,
-  describeReal,
-  eventually,
-  Kubelet,
-  RealCluster,
-  requireTool,
-} from "../real/harness/index.ts";
-import { createJob, endOf } from "../real/jobs.ts";
+import { clusterTools, Daemon, describeReal, RealCluster, requireTool } from "../real/harness/index.ts";
+import { FAILED_JOB_ROW, namespaceWithFailedJob } from "./installation/failed-job.ts";
 
 const PATIENCE = { timeoutMs: 180_000 };
 
@@ -119,11 +111,7 @@ describeReal("the files of a release", [...clusterTools, "kubectl", "crane"], ()
   beforeAll(async () => {
     work = mkdtempSync(join(tmpdir(), "stalewatch-release-"));
     cluster = await RealCluster.start();
-    namespace = await cluster.namespace("release");
-    await using _kubelet = new Kubelet(cluster, { namespace, plan: () => ["running", "failed"] });
-    await createJob(cluster, namespace, "migrate");
-    const path = `/apis/batch/v1/namespaces/${namespace}/jobs/migrate`;
-    await eventually("the Job fails", async () => endOf(await cluster.raw.get(path)) === "Failed", PATIENCE);
+    namespace = await namespaceWithFailedJob(cluster);
   });
   afterAll(async () => {
     await cluster.stop();
@@ -151,8 +139,8 @@ describeReal("the files of a release", [...clusterTools, "kubectl", "crane"], ()
 
     test.each([
       ["stalewatch version", 0, new RegExp(`^stalewatch ${version}, Node 24.*, commit [\\da-f]{40}\n$`)],
-      ["stalewatch jobs --all", 0, /Job\/migrate .* job-failed/],
-      ["kubectl stalewatch jobs --all", 0, /Job\/migrate .* job-failed/],
+      ["stalewatch jobs --all", 0, FAILED_JOB_ROW],
+      ["kubectl stalewatch jobs --all", 0, FAILED_JOB_ROW],
       ["stalewatch controllers", 0, /^job +ok /m],
       ["stalewatch wait job/migrate", 10, /exited with code 1/],
       ["stalewatch explain StalewatchJobStuck", 0, /\]\(docs\/jobs\.md/],
@@ -224,11 +212,12 @@ describeReal("the files of a release", [...clusterTools, "kubectl", "crane"], ()
     });
 
     test.each([
-      ["explain StalewatchDown", "# StalewatchDown"],
-      ["demo --for 5s", "A stuck Job"],
+      ["jobs --all", FAILED_JOB_ROW],
+      ["explain StalewatchDown", /# StalewatchDown/],
+      ["demo --for 5s", /A stuck Job/],
     ])("runs %s", async (line, printed) => {
       const result = await image.run(...config.Entrypoint, ...line.split(" "));
-      expect(result).toEqual({ code: 0, stdout: expect.stringContaining(printed), stderr: "" });
+      expect(result).toEqual({ code: 0, stdout: expect.stringMatching(printed), stderr: "" });
     });
 
     test("has stalewatch in its PATH", async () => {
