@@ -50,6 +50,31 @@ describeReal("the harness", clusterTools, () => {
     expect(await eventually("Job bad finishes", () => ended("bad"))).toBe("Failed");
   });
 
+  test("the simulated kubelet does not start the container of a deleted pod", async () => {
+    const cluster = sharedCluster();
+    const namespace = await cluster.namespace("deleted");
+    const pods = `/api/v1/namespaces/${namespace}/pods`;
+    const isIn = async (phase: string, name: string): Promise<boolean> => {
+      const { status } = await cluster.raw.get(`${pods}/${name}`);
+      return status.phase === phase && status.containerStatuses !== undefined;
+    };
+    const create = (name: string): Promise<Json> =>
+      cluster.raw.post(pods, {
+        metadata: { name, finalizers: ["example.com/keep"] },
+        spec: { restartPolicy: "Never", containers: [{ name: "main", image: "main" }] },
+      });
+    await using _kubelet = new Kubelet(cluster, {
+      namespace,
+      plan: () => [{ waiting: "ContainerCreating" }, { seconds: 5 }, "running"],
+    });
+    await create("deleted");
+    await eventually("its container waits", () => isIn("Pending", "deleted"));
+    await cluster.raw.delete(`${pods}/deleted`);
+    await create("later");
+    await eventually("a later pod runs", () => isIn("Running", "later"));
+    expect(await isIn("Failed", "deleted")).toBe(true);
+  });
+
   test("the proxy delays, blocks and breaks only the watches of its resource type", async () => {
     const cluster = sharedCluster();
     const namespace = await cluster.namespace("proxy");

@@ -83,6 +83,8 @@ export class Kubelet implements AsyncDisposable {
     const calls = deleting ? [...this.#termination(pod), this.#removal(pod)] : this.#calls(pod);
     if (calls.length > 0) this.#seen.add(seen);
     for (const call of calls) {
+      // A deletion ends the plan. The API server would refuse to start a container that has terminated.
+      if (!deleting && this.#seen.has(`${pod.metadata.uid} deleting`)) return;
       if (!(await this.#patiently(call))) return;
     }
   }
