@@ -1,13 +1,24 @@
 // Both promises of docs/releases.md, for each folder in test/released.
 import { describe, it } from "vitest";
 import { entryPointsWithoutProgram } from "../released/library.ts";
-import { lostNames } from "../released/parts.ts";
-import { releases } from "../released/releases.ts";
+import { lostNames, PARTS_WITHOUT_FILES } from "../released/parts.ts";
+import { type Release, releases } from "../released/releases.ts";
 import { productIn } from "../released/workspace.ts";
 import { packedProduct } from "./harness/packed-product.ts";
 
+describe("the packed product, for the users of all releases", { timeout: 300_000 }, () => {
+  it.concurrent.for(PARTS_WITHOUT_FILES)("keeps the %s", async (part, { expect }) => {
+    const promised = new Set(releases().flatMap(({ names }) => names[part] ?? []));
+    expect(promised.size).toBeGreaterThan(0);
+    const all = { ...(releases().at(-1) as Release), names: { [part]: [...promised] } };
+    expect(await lostNames(productIn(packedProduct().project), all, part)).toEqual([]);
+  });
+});
+
 describe.for(releases())("the packed product, for a user of release $name", { timeout: 300_000 }, (release) => {
-  it.concurrent.for(Object.keys(release.names))("keeps the %s", async (part, { expect }) => {
+  const parts = Object.keys(release.names).filter((part) => !PARTS_WITHOUT_FILES.includes(part));
+
+  it.concurrent.for(parts)("keeps the %s", async (part, { expect }) => {
     expect(await lostNames(productIn(packedProduct().project), release, part)).toEqual([]);
   });
 

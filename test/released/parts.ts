@@ -34,6 +34,15 @@ const OBSERVERS: Readonly<Record<string, Observer>> = {
   alertLabels,
 };
 
+/** Their observers read no file of a release, so one observation serves all releases. */
+export const PARTS_WITHOUT_FILES: readonly string[] = [
+  "exports",
+  "commands",
+  "exitCodes",
+  "permissions",
+  "alertLabels",
+];
+
 export const PARTS: readonly string[] = Object.keys(OBSERVERS);
 
 /** Returns the sorted names that a part of the product offers to a user with the files in the folder. */
