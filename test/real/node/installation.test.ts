@@ -85,14 +85,17 @@ describe("the controller of the tutorial as two pods", { timeout: 300_000 }, () 
 
 describe("a copy of that controller", { timeout: 600_000 }, () => {
   test.concurrent.for([
-    { name: "first", scenarios: [FROZEN_WATCHES, BAD_IMAGE] },
-    { name: "second", scenarios: [LOST_PERMISSION, OUT_OF_MEMORY] },
-    { name: "third", scenarios: [UNTRUSTED_WEBHOOK, LOST_CRD] },
-  ])("gets the cause and the cure of $scenarios.0.name and of $scenarios.1.name", async ({ name, scenarios }) => {
-    const operator = copyOfExample(name);
+    { prefix: "first", scenario: FROZEN_WATCHES },
+    { prefix: "second", scenario: BAD_IMAGE },
+    { prefix: "third", scenario: LOST_PERMISSION },
+    { prefix: "fourth", scenario: OUT_OF_MEMORY },
+    { prefix: "fifth", scenario: UNTRUSTED_WEBHOOK },
+    { prefix: "sixth", scenario: LOST_CRD },
+  ])("gets the cause and the cure of $scenario.name", async ({ prefix, scenario }) => {
+    const operator = copyOfExample(prefix);
     const installation = await operator.install(node());
     await using _ = installation.workload;
-    for (const scenario of scenarios) await expectCauseAndCure(scenario, operator, installation);
+    await expectCauseAndCure(scenario, operator, installation);
     await kubectl(node(), "-n", operator.namespace, "delete", "deployment", operator.deployment);
   });
 });
