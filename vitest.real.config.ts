@@ -8,7 +8,7 @@ import { sourceConditions } from "./vitest.config.ts";
 // `test.env` would not reach the global setup.
 process.env["KUBEBUILDER_ASSETS"] ??= ciKubernetesFolder;
 
-/** For suites that share nothing. More would starve each other on the two cores of CI. */
+/** More suites would starve each other on the two cores of CI. */
 const ONE_PER_CORE = { fileParallelism: true, maxWorkers: 2, sequence: { groupOrder: 1 } };
 
 /** It abandons a node, which the start of another would remove. */

@@ -1,14 +1,21 @@
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
-/** The slowest first. In a fresh clone, Vitest goes by the size of a file, and one of these could start last and run alone. */
+/**
+ * The slowest first. In a fresh clone, Vitest goes by the size of a file, and one of these could start last and run alone.
+ * Suites on a node mostly wait, so each runs next to suites that need the processor.
+ */
 const SLOWEST = [
+  "real/node/installation",
+  "real/released",
   "real/package",
   "real/chart",
-  "real/released",
-  "real/status-page",
-  "real/node/installation",
-  "real/node/wait",
   "real/node/faults",
+  "real/status-page",
+  "real/node/wait",
+  "real/runbooks",
+  "real/node/failed-jobs",
+  "real/documented-controllers",
+  "real/node/changes",
   "monitor/mixin/rules",
   "cli/sources/sources",
   "docs/runtime-guide",
@@ -27,9 +34,9 @@ function rankOf({ moduleId }: TestSpecification): number {
 }
 
 export class SlowestFirst extends BaseSequencer {
-  /** Keeps the files of a project together, because only they can share a worker. */
+  /** Keeps the files of a project together if they share workers. */
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const byProject = Map.groupBy(await super.sort(files), ({ project }) => project);
+    const byProject = Map.groupBy(await super.sort(files), ({ project }) => project.config.isolate || project);
     return [...byProject.values()].flatMap((own) => own.toSorted((a, b) => rankOf(a) - rankOf(b)));
   }
 }

@@ -6,7 +6,8 @@ import { type Credentials, RawClient } from "./raw-client.ts";
 
 declare module "vitest" {
   interface ProvidedContext {
-    cluster: ClusterAddress | undefined;
+    /** One per worker. */
+    clusters: readonly ClusterAddress[];
   }
 }
 
@@ -139,9 +140,9 @@ function certificateFiles(directory: string, name: string): Certificate | undefi
   }
 }
 
-/** Returns the cluster that all suites share. Call it in a hook or test inside `describeReal(..., clusterTools, ...)`. */
+/** Returns the cluster that the suites of this worker share. Call it in a hook or test inside `describeReal(..., clusterTools, ...)`. */
 export function sharedCluster(): ClusterAccess {
-  const address = inject("cluster");
+  const address = inject("clusters")[Number(process.env["VITEST_POOL_ID"]) - 1];
   if (address === undefined) throw new Error("the shared cluster was not started");
   return new ClusterAccess(address);
 }

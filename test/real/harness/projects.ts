@@ -13,13 +13,14 @@ export function suitesIn(folder: "real" | "long", source: RegExp = /^/): string[
 }
 
 /**
- * Vitest starts the shared cluster only if it runs a suite of the project `shared`. The suite's own file must call `sharedCluster`.
- * `separate` are options for the other suites.
+ * Vitest starts shared clusters only if it runs a suite of the project `shared`. The suite's own file must call `sharedCluster`.
+ * `options` apply to both projects.
  */
-export function projectsOf(folder: "real" | "long", separate: object = {}): TestProjectInlineConfiguration[] {
+export function projectsOf(folder: "real" | "long", options: object = {}): TestProjectInlineConfiguration[] {
   const shared = suitesIn(folder, /\bsharedCluster\(/).map((suite) => `test/${folder}/${suite}.test.ts`);
+  const globalSetup = ["test/real/harness/global-setup.ts"];
   return [
-    { extends: true, test: { name: "shared", include: shared, globalSetup: ["test/real/harness/global-setup.ts"] } },
-    { extends: true, test: { name: "separate", include: [`test/${folder}/*.test.ts`], exclude: shared, ...separate } },
+    { extends: true, test: { name: "shared", include: shared, globalSetup, ...options } },
+    { extends: true, test: { name: "separate", include: [`test/${folder}/*.test.ts`], exclude: shared, ...options } },
   ];
 }
