@@ -28,6 +28,8 @@ const CACHED = ["jobs", "cronjobs", "pods", "leases", "workloads"];
 const LOOKED_UP = ["events", "nodes"];
 /** Their types are needed only if they are installed, and this cluster has none. */
 const UNINSTALLED_GROUPS = new Set(builtInProfiles.map(({ group }) => group).filter((group) => !isBuiltIn(group)));
+/** Doctor lists them only if a Prometheus evaluates the rules. The suite `notification` has one. */
+const ROUTES = "alertmanagerconfigs";
 
 /** What doctor says in this cluster with all permissions of the chart: it has types without a profile, and no Prometheus Operator. */
 const OTHER_TYPES = /^cannot list or watch \d+ of \d+ other types with a status/;
@@ -95,11 +97,12 @@ describeReal("an installation with the image", [...clusterTools, "helm", "kubect
     const all = ((await cluster.raw.get(ROLE))["rules"] as Rule[]).flatMap(({ apiGroups, resources = [], verbs }) =>
       resources.flatMap((resource) => verbs.map((verb) => ({ apiGroups, resources: [resource], verbs: [verb] }))),
     );
-    const usual = [OTHER_TYPES, NO_PROMETHEUS, NO_PROMETHEUS];
-    expect(await doctorProblems()).toEqual(usual.map((pattern) => expect.stringMatching(pattern)));
+    const usual = await doctorProblems();
+    expect(usual).toEqual([OTHER_TYPES, NO_PROMETHEUS, NO_PROMETHEUS].map((pattern) => expect.stringMatching(pattern)));
     for (const removed of all) {
       if (removed.apiGroups?.some((group) => UNINSTALLED_GROUPS.has(group))) continue;
       const [verb, resource] = [removed.verbs.join(), removed.resources.join()];
+      if (resource === ROUTES) continue;
       await cluster.raw.patch(ROLE, { rules: all.filter((rule) => rule !== removed) });
       await using pod = await start();
       await pod.whenReady(async () => (await api<JobsAnswer>("jobs")).at !== "");
@@ -107,9 +110,9 @@ describeReal("an installation with the image", [...clusterTools, "helm", "kubect
       await expect
         .poll(brokenFeatures, { timeout: 40_000, interval: 500, message: `${verb} ${resource}` })
         .toEqual(wanted);
-      const problems = (await doctorProblems()).filter((problem) => !usual.some((pattern) => pattern.test(problem)));
-      expect(problems.join()).toContain(verb);
-      for (const problem of problems) expect(problem).toContain(resource);
+      const problems = (await doctorProblems()).filter((problem) => !usual.includes(problem));
+      expect.soft(problems.join(), resource).toContain(verb);
+      for (const problem of problems) expect.soft(problem).toContain(resource);
       expect(await brokenFeatures()).toEqual(wanted);
       console.log(`without ${verb} ${resource}: ${wanted[0] ?? problems[0]}`);
     }
@@ -201,13 +204,15 @@ async function brokenFeatures(): Promise<string[]> {
   ];
 }
 
-/** Includes the checks that doctor skips for a missing permission. */
+/** Includes the checks that doctor skips for a missing permission, and the Helm values that it suggests. */
 async function doctorProblems(): Promise<string[]> {
   const token = await cluster.serviceAccountToken("stalewatch", "stalewatch", 600);
   const kubeconfig = cluster.kubeconfig({ credentials: { token } });
   const { stdout } = await stalewatch("doctor", "--metrics-secure", `--kubeconfig=${kubeconfig}`, "-o", "json");
   const diagnoses = JSON.parse(stdout) as Diagnosis[];
-  return diagnoses.filter(({ ok, message }) => !ok || message.startsWith("cannot")).map(({ message }) => message);
+  return diagnoses
+    .filter(({ ok, message }) => !ok || message.startsWith("cannot"))
+    .map(({ message, values = "" }) => `${message}\n${values}`);
 }
 
 /** Creates the resource type of Kueue, a Job without pods, and a Job on a lost node. The checks of the Jobs need events and nodes. */
