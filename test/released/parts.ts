@@ -37,6 +37,7 @@ const OBSERVERS: Readonly<Record<string, Observer>> = {
 /** Their observers read no file of a release, so one observation serves all releases. */
 export const PARTS_WITHOUT_FILES: readonly string[] = [
   "exports",
+  "declarations",
   "commands",
   "exitCodes",
   "permissions",
