@@ -14,6 +14,7 @@ import {
   eventually,
   type Json,
   requireTool,
+  reserveDefaultPorts,
   sharedCluster,
 } from "./harness/index.ts";
 
@@ -37,7 +38,8 @@ async function missRun(path: string): Promise<void> {
 }
 
 describeReal("examples/cronjob", [...clusterTools, "kubectl"], () => {
-  test("runs with the commands of its README", async () => {
+  test("runs with the commands of its README", { timeout: 720_000 }, async () => {
+    await using _ports = await reserveDefaultPorts();
     const access = sharedCluster();
     const namespace = await access.namespace("cronjob");
     const cwd = join(root, "examples/cronjob");

@@ -13,6 +13,7 @@ import {
   packedProduct,
   Prometheus,
   requireTool,
+  reserveDefaultPorts,
   sharedCluster,
 } from "./harness/index.ts";
 import { createJob } from "./jobs.ts";
@@ -50,6 +51,7 @@ describeReal("the commands of the README", [...clusterTools, "kubectl", "prometh
   let prometheus: Prometheus;
 
   beforeAll(async () => {
+    running.use(await reserveDefaultPorts());
     const access = sharedCluster();
     namespace = await access.namespace("readme-commands");
     directory = join(packedProduct().project, namespace);
