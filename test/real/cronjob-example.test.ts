@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { inspect, promisify } from "node:util";
 import { loadCluster, type Log, Manager } from "stalewatch";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { cronJobController } from "../../examples/cronjob/controller.ts";
 import { codeBlocks, codeSpans, read, root } from "../docs/markdown.ts";
@@ -38,8 +38,12 @@ async function missRun(path: string): Promise<void> {
 }
 
 describeReal("examples/cronjob", [...clusterTools, "kubectl"], () => {
-  test("runs with the commands of its README", { timeout: 720_000 }, async () => {
-    await using _ports = await reserveDefaultPorts();
+  beforeAll(async () => {
+    const ports = await reserveDefaultPorts();
+    return () => ports[Symbol.asyncDispose]();
+  });
+
+  test("runs with the commands of its README", async () => {
     const access = sharedCluster();
     const namespace = await access.namespace("cronjob");
     const cwd = join(root, "examples/cronjob");
