@@ -1,4 +1,4 @@
-// An old Node lacks the function, and a named import would fail before the check of the version.
+// An old Node lacks `styleText`, and a named import would fail before the check of the version.
 import * as util from "node:util";
 import {
   type Clock,

@@ -1,4 +1,4 @@
-// An old Node lacks the function, and a named import would fail before the check of the version.
+// An old Node lacks `hash`, and a named import would fail before the check of the version.
 import * as crypto from "node:crypto";
 import { noSuchResource, StatusError } from "../errors.ts";
 import type { ServedResource, ResourceRegistry } from "../storage/served-resource.ts";
