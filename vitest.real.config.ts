@@ -11,9 +11,6 @@ process.env["KUBEBUILDER_ASSETS"] ??= ciKubernetesFolder;
 /** More suites would starve each other on the two cores of CI. */
 const ONE_PER_CORE = { fileParallelism: true, maxWorkers: 2, sequence: { groupOrder: 1 } };
 
-/** It abandons a node, which the start of another would remove. */
-const HARNESS = ["test/real/node/harness.test.ts"];
-
 const config: ReturnType<typeof defineConfig> = defineConfig({
   plugins: [packedLibrary],
   resolve: { conditions: sourceConditions },
@@ -32,12 +29,10 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
         test: {
           name: "node",
           include: ["test/real/node/*.test.ts"],
-          exclude: HARNESS,
           maxConcurrency: 10,
           ...ONE_PER_CORE,
         },
       },
-      { extends: true, test: { name: "harness", include: HARNESS } },
     ],
   },
 });

@@ -59,7 +59,8 @@ describeReal("controllers in the docs", [...clusterTools, "kubectl", "promtool"]
 
   beforeAll(async () => {
     access = sharedCluster();
-    installed = await InstalledPackage.create("prom-client@15");
+    installed = await InstalledPackage.copy();
+    await installed.install("prom-client@15");
   }, 300_000);
   afterAll(() => installed?.[Symbol.asyncDispose]());
 

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { cp, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -29,6 +29,14 @@ export class InstalledPackage implements AsyncDisposable {
     const installed = new InstalledPackage(folder, tarball);
     await installed.install(tarball, ...others);
     return installed;
+  }
+
+  /** Copies the installation that all suites share, which is much faster than another one. */
+  static async copy(): Promise<InstalledPackage> {
+    const folder = await mkdtemp(join(tmpdir(), "stalewatch-package-"));
+    const { project, tarball } = packedProduct();
+    await cp(project, folder, { recursive: true, verbatimSymlinks: true });
+    return new InstalledPackage(folder, tarball);
   }
 
   /** Rejects if npm has to override a peer dependency, of which it would otherwise only warn. */

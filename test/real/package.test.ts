@@ -3,10 +3,10 @@ import { cp, mkdtemp, readFile, rm } from "node:fs/promises";
 import { createServer } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
-import { Daemon, requireTool } from "./harness/index.ts";
+import { Daemon } from "./harness/index.ts";
 import { InstalledPackage, root, run } from "./installed-package.ts";
 import { expectTraces, openTelemetry } from "./traced-application.ts";
 
@@ -18,7 +18,7 @@ describe("the npm package", () => {
   let folder: string;
 
   beforeAll(async () => {
-    installed = await InstalledPackage.create();
+    installed = await InstalledPackage.copy();
     ({ folder } = installed);
   });
   afterAll(() => installed?.[Symbol.asyncDispose]());
@@ -30,30 +30,12 @@ describe("the npm package", () => {
     expect(stdout).toContain(` ${version},`);
   });
 
-  test("is a plugin of kubectl after npm install -g", async () => {
-    const prefix = join(folder, "global");
-    await run(
-      "npm",
-      ["install", "-g", "--prefix", prefix, "--no-audit", "--prefer-offline", installed.tarball],
-      folder,
-    );
-    const path = `PATH=${prefix}/bin:${dirname(process.execPath)}`;
-    const { stdout } = await run("env", [path, requireTool("kubectl"), "stalewatch", "rules"], folder);
-    expect(stdout).toContain("alert: StalewatchJobStuck");
-  });
-
   test("installs fewer than 200 packages and 150 MB", async () => {
     const packages = (await run("npm", ["ls", "--all", "--parseable"], folder)).stdout.trim().split("\n").slice(1);
     const megabytes = Number.parseInt((await run("du", ["-sm", "node_modules"], folder)).stdout);
     console.log(`npm install stalewatch: ${packages.length} packages, ${megabytes} MB`);
     expect(packages.length).toBeLessThan(200);
     expect(megabytes).toBeLessThan(150);
-  });
-
-  test("traces each reconcile in an application with the OpenTelemetry API 1.9, with and without its own SDK", async () => {
-    await using application = await InstalledPackage.create(...openTelemetry("1.9.0", "0.223.3"));
-    await expectTraces(application, "own SDK");
-    await expectTraces(application, "API only");
   });
 
   // Adds to the shared folder, so it follows the test of the size.

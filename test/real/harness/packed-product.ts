@@ -36,7 +36,8 @@ export async function installProduct(project: string): Promise<void> {
   await exec("npm", ["pack", "--pack-destination", project], { cwd: root });
   writeFileSync(join(project, "package.json"), '{ "private": true }\n');
   const tarballs = globSync(join(project, "*.tgz"));
-  await exec("npm", ["install", "--prefer-offline", "--no-audit", "--no-fund", ...tarballs], { cwd: project });
+  const options = ["--prefer-offline", "--no-audit", "--no-fund", "--strict-peer-deps"];
+  await exec("npm", ["install", ...options, ...tarballs], { cwd: project });
 }
 
 /** A global setup of Vitest. Installs the package, unless the process that started Vitest has done that. */
