@@ -151,6 +151,13 @@ export function referredKindIn(json: Json): string | undefined {
   return kind?.slice(0, MAX_NAME_LENGTH);
 }
 
+/** The controller or the class of controllers that the spec asks for. */
+export function namedControllerIn(json: Json): string | undefined {
+  const { controller, controllerName, managedBy } = mapIn(json, "spec");
+  const name = [controller, controllerName, managedBy].find((value) => typeof value === "string");
+  return name?.slice(0, MAX_NAME_LENGTH) || undefined;
+}
+
 /** Since when a workload has had no ready pod. Undefined if it has one, or if no controller has counted them. */
 export function downSinceIn(json: Json, statusWrittenAt: number | undefined): number | undefined {
   const { readyReplicas, numberReady, observedGeneration } = mapIn(json, "status");

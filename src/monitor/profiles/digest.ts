@@ -44,6 +44,8 @@ export interface Digest extends KubeObject, LatestWrites {
   readonly isUnfinished?: boolean;
   /** It has never been reconciled, and may have been paused until its last change. */
   readonly mayBeResumed?: boolean;
+  /** The controller that its spec asks for, if only the conventions describe its type. */
+  readonly namedController?: string;
 }
 
 /** The facts that link a Deployment, StatefulSet or DaemonSet to the types that it answers. */

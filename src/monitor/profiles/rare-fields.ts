@@ -1,6 +1,6 @@
 import { type Json, omitUndefined, recordsIn } from "../../runtime/base/index.ts";
 import { textOf, timeIn } from "../language/index.ts";
-import { hasInactivePauseSwitch, isOfKubernetes, mapIn } from "./conventions.ts";
+import { hasInactivePauseSwitch, isOfKubernetes, mapIn, namedControllerIn } from "./conventions.ts";
 import { copiesIn } from "./copies.ts";
 import type { Digest } from "./digest.ts";
 import { lastRunIn } from "./last-run.ts";
@@ -8,7 +8,7 @@ import { isErrorType } from "./meanings.ts";
 import type { Profile } from "./profile.ts";
 import { type DatedRefusal, refusalIn } from "./refusal.ts";
 
-type RareFields = Pick<Digest, "refusal" | "lastRun" | "copies" | "isUnfinished" | "mayBeResumed">;
+type RareFields = Pick<Digest, "refusal" | "lastRun" | "copies" | "isUnfinished" | "mayBeResumed" | "namedController">;
 
 /** The fields of a digest that most objects lack, and that take no memory then. `isAssumed`: the conventions describe the type. */
 export function rareFieldsIn(json: Json, digest: Digest, { group }: Profile, isAssumed: boolean): RareFields {
@@ -22,6 +22,7 @@ export function rareFieldsIn(json: Json, digest: Digest, { group }: Profile, isA
     lastRun: isActive && isAssumed && run === undefined ? lastRunIn(json) : undefined,
     isUnfinished: (isActive && isUnfinishedIn(json, handled)) || undefined,
     mayBeResumed: (!isReconciled && wanted !== 1 && hasInactivePauseSwitch(json)) || undefined,
+    namedController: isAssumed ? namedControllerIn(json) : undefined,
   });
 }
 

@@ -132,3 +132,19 @@ describe.each(rules.map(({ name }) => name))("the rule %s", (name) => {
     expect(await warningAbout(healthy, siblings)).toBeUndefined();
   });
 });
+
+describe.each(["controller", "controllerName", "managedBy"])("a new object with spec.%s", (field) => {
+  const naming = (name: string): Shape => ({ spec: { [field]: name } });
+  const newObject = { ...naming("blue"), created: "20m", status: undefined };
+
+  it("waits if that controller has answered other objects", async () => {
+    expect(await warningAbout(newObject, others(naming("blue")))).toMatch(/^No answer to the creation/);
+  });
+
+  it.each([
+    ["name another one", naming("green")],
+    ["name none", {}],
+  ])("does not wait if the answered objects %s", async (_, shape) => {
+    expect(await warningAbout(newObject, others(shape))).toBeUndefined();
+  });
+});

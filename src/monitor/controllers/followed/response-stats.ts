@@ -3,6 +3,7 @@ import { type Digest, needOf, type ProfiledType } from "../../profiles/index.ts"
 
 const MAX_SAMPLES = 15;
 const MAX_FIELDS = 20;
+const MAX_CONTROLLERS = 100;
 /** A later write of the status is a new event, and not the answer to the last change. */
 const MAX_ANSWER_MS = 3_600_000;
 /** For a type that only the conventions describe: while its usual time is unknown, at least, and at most. */
@@ -24,6 +25,8 @@ export class ResponseStats {
   hasRuns = false;
   /** The fields whose status equals their spec in some object. */
   readonly copiedFields: Set<string> = new Set();
+  /** The controllers that reconciled objects ask for. */
+  readonly answeringControllers: Set<string> = new Set();
   /** The field manager of the latest write of a status. */
   manager: string | undefined;
   readonly #type: ProfiledType;
@@ -42,6 +45,7 @@ export class ResponseStats {
     this.finishesWork ||= object.isReconciled && object.work === undefined;
     this.hasRuns ||= run !== undefined;
     this.#addCopied(object);
+    this.#addController(object);
     if (statusWrite?.at !== undefined && statusWrite.at > this.#managerAt)
       [this.#managerAt, this.manager] = [statusWrite.at, statusWrite.managers.split("\n")[0]];
     if (isListed && object.isReconciled && needOf(object) === undefined) this.#addListed(timeOfAnswer(object));
@@ -49,6 +53,11 @@ export class ResponseStats {
 
   #addCopied({ copies }: Digest): void {
     for (const field of copies?.equal ?? []) if (this.copiedFields.size < MAX_FIELDS) this.copiedFields.add(field);
+  }
+
+  #addController({ isReconciled, namedController }: Digest): void {
+    if (!isReconciled || namedController === undefined) return;
+    if (this.answeringControllers.size < MAX_CONTROLLERS) this.answeringControllers.add(namedController);
   }
 
   /** Timers move the time of the write that has the handled spec, so only a short time proves something. */

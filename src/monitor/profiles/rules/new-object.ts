@@ -16,6 +16,8 @@ export const newObject: Rule = {
     if (!creation || needOf(object) !== "NeverReconciled") return undefined;
     // The type may have no status that a controller writes.
     if (type.isAssumed && !hasReconciled) return undefined;
+    const { namedController } = object;
+    if (namedController !== undefined && !context.stats.answeringControllers.has(namedController)) return undefined;
     const wait = answerable(object, "NeverReconciled", creation, context);
     const graceMs = Math.max(wait.graceMs, Math.max(workUntil(history, context), busyUntil) - creation.sinceMs);
     // An operator may leave objects to another instance. The controllers of the control plane have none.

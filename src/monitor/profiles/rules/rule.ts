@@ -69,6 +69,8 @@ export interface Siblings {
     readonly finishesWork: boolean;
     /** The fields whose status equals their spec in some object. */
     readonly copiedFields: ReadonlySet<string>;
+    /** The controllers that reconciled objects ask for. */
+    readonly answeringControllers: ReadonlySet<string>;
   };
   readonly ownsWorkload: (object: Digest) => boolean;
   readonly hasReconciled: boolean;
