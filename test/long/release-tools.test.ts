@@ -92,7 +92,7 @@ const BREAKS: readonly Break[] = [
   },
   {
     what: "an ignored value of the chart",
-    files: "chart/templates/*",
+    files: "chart/templates/*.*",
     from: ".Values.priorityClassName",
     to: '""',
     part: "chart",
