@@ -12,17 +12,24 @@ type RareFields = Pick<Digest, "refusal" | "lastRun" | "copies" | "isUnfinished"
 
 /** The fields of a digest that most objects lack, and that take no memory then. `isAssumed`: the conventions describe the type. */
 export function rareFieldsIn(json: Json, digest: Digest, { group }: Profile, isAssumed: boolean): RareFields {
-  const { state, handled, run, isReconciled, wanted } = digest;
+  const { state, handled, isReconciled, wanted } = digest;
   const isActive = state === "active";
   const copies = isActive && isAssumed && handled === undefined ? copiesIn(json) : undefined;
   if (isOfKubernetes(group)) return omitUndefined({ copies });
   return omitUndefined({
     copies,
     refusal: isActive || state === "failing" ? refusalOfConditions(json) : undefined,
-    lastRun: isActive && isAssumed && run === undefined ? lastRunIn(json) : undefined,
     isUnfinished: (isActive && isUnfinishedIn(json, handled)) || undefined,
     mayBeResumed: (!isReconciled && wanted !== 1 && hasInactivePauseSwitch(json)) || undefined,
-    namedController: isAssumed ? namedControllerIn(json) : undefined,
+    ...(isAssumed && assumedFieldsIn(json, digest)),
+  });
+}
+
+/** A profile would name these itself. */
+function assumedFieldsIn(json: Json, { state, run }: Digest): RareFields {
+  return omitUndefined({
+    lastRun: state === "active" && run === undefined ? lastRunIn(json) : undefined,
+    namedController: namedControllerIn(json),
   });
 }
 
