@@ -6,7 +6,7 @@ export type Bytes = AsyncIterable<Uint8Array>;
 /** The magic number of a tar archive is within its first block. */
 const START_BYTES = 512;
 /** Skipping a large file in an archive takes several times as long with the default of 16 KiB. */
-const CHUNK_BYTES = 128 * 1_024;
+export const CHUNK_BYTES: number = 128 * 1_024;
 
 interface Peeked {
   /** The first 512 bytes, one character each. */

@@ -3,7 +3,7 @@ import { lstat, readdir, realpath, stat } from "node:fs/promises";
 import { join, posix, relative, resolve } from "node:path";
 import { fileProblem, oneLine, parseTime, StalewatchError } from "../../../runtime/base/index.ts";
 import { type ArchivedFile, archiveFormat, tarFiles, zipFiles } from "./archives.ts";
-import { type Bytes, decompressed, isXz, unsupportedCompression } from "./bytes.ts";
+import { type Bytes, CHUNK_BYTES, decompressed, isXz, unsupportedCompression } from "./bytes.ts";
 import { Dump, type DumpFile, type DumpSettings } from "./dump.ts";
 import type { ArchiveReader } from "./dump-logs.ts";
 import { FolderFiles, TIMESTAMP } from "./folder-files.ts";
@@ -104,7 +104,15 @@ async function leadsInto(link: string, paths: readonly string[]): Promise<boolea
 }
 
 function fileAt(path: string, { size, mtimeMs }: Stats): Input {
-  return { name: oneLine(path), path, size, modifiedMs: mtimeMs, open: () => createReadStream(path) };
+  // Whole chunks for thousands of small files would cause many garbage collections. A pipe has no size.
+  const highWaterMark = size > 0 && size < CHUNK_BYTES ? size : undefined;
+  return {
+    name: oneLine(path),
+    path,
+    size,
+    modifiedMs: mtimeMs,
+    open: () => createReadStream(path, { highWaterMark }),
+  };
 }
 
 /** The state of reading one file on disk, including the archives in it. */
