@@ -144,7 +144,10 @@ describe.each(["controller", "controllerName", "managedBy"])("a new object with 
   it.each([
     ["name another one", naming("green")],
     ["name none", {}],
-  ])("does not wait if the answered objects %s", async (_, shape) => {
-    expect(await warningAbout(newObject, others(shape))).toBeUndefined();
+  ])("is only listed, also with a second one, if the answered objects %s", async (_, shape) => {
+    const waiting = [widget("a", newObject), widget("d", newObject)];
+    const { controllers } = await answerOf([...waiting, ...others(shape), ...widgetOperator()]);
+    const row = controllers.find(({ resources }) => resources.includes(WIDGETS));
+    expect(row).toMatchObject({ status: "info", waitingObjects: [{ name: "a" }, { name: "d" }] });
   });
 });

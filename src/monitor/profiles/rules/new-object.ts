@@ -16,10 +16,11 @@ export const newObject: Rule = {
     if (!creation || needOf(object) !== "NeverReconciled") return undefined;
     // The type may have no status that a controller writes.
     if (type.isAssumed && !hasReconciled) return undefined;
-    const { namedController } = object;
-    if (namedController !== undefined && !context.stats.answeringControllers.has(namedController)) return undefined;
     const wait = answerable(object, "NeverReconciled", creation, context);
     const graceMs = Math.max(wait.graceMs, Math.max(workUntil(history, context), busyUntil) - creation.sinceMs);
+    const { namedController } = object;
+    const isForOther = namedController !== undefined && !context.stats.answeringControllers.has(namedController);
+    if (isForOther) return { ...wait, graceMs, isHeld: true, isRemark: true };
     // An operator may leave objects to another instance. The controllers of the control plane have none.
     const mayIgnore = !type.policy.isBuiltIn || !isOfKubernetes(type.group);
     const isRemark = (wait.isOvertaken && mayIgnore) || (isSeen(object) && !hasReconciled);
