@@ -44,7 +44,10 @@ function nameIn(argument: string, kind: string, prefix: RegExp): string {
 
 /** What to look for. A Job comes before an owner with the same name. */
 export function lookupsOf(argument: string): readonly Pick<JobsQuery, "name" | "owner" | "pod">[] {
-  if (POD_TYPE.test(argument)) return [{ owner: argument, pod: nameIn(argument, "Pod", POD_TYPE) }];
+  if (POD_TYPE.test(argument)) {
+    const pod = nameIn(argument, "Pod", POD_TYPE);
+    return [{ owner: `pod/${pod}`, pod }];
+  }
   if (OWNER.test(argument) && !JOB_TYPE.test(argument)) return [{ owner: argument }];
   const name = jobNameOf(argument);
   // Alerts name the runs of a tool that sets no owner as `Job/prefix-*`.

@@ -156,13 +156,12 @@ function orFound(byOwner: JobsAnswer, byName: JobsAnswer): JobsAnswer {
 }
 
 function exitCodeOf(answer: JobsAnswer, request: JobsSettings): number {
-  const { findings, unread, selector, objects, owners, jobs = [] } = answer;
+  const { findings, unread, selector, objects, owners, jobs = [], pods = [] } = answer;
   const isSilenced = findings.some(({ silencedUntil }) => silencedUntil !== undefined);
   // An earlier run has no finding. It counts only if the user has asked for that run.
   const hasFailed = !owners && jobs.some(({ state }) => state === "failed") && !isSilenced;
   if (hasFailed || findings.some(needsAttention)) return EXIT.found;
-  if (answer.pods)
-    return answer.pods.some(({ phase }) => phase === null) || mayHideFindings(unread) ? EXIT.failure : EXIT.success;
+  if (pods.some(({ phase }) => phase === null)) return EXIT.failure;
   const isUnknown = jobs.some(({ state }) => state === "unknown") || (selector !== undefined && !objects["jobs"]);
   const isPartial = answer.jobs === undefined && isOnlyOwnNamespace(answer, request);
   return isUnknown || isPartial || mayHideFindings(unread) ? EXIT.failure : EXIT.success;

@@ -25,26 +25,40 @@ export function ownerListing(answer: JobsAnswer, view: ListingView, terminal: Pi
   };
 }
 
-function renderOwner(
+export function renderOwner(
   namespace: string,
   owners: readonly OwnerName[],
   answer: JobsAnswer,
   terminal: Pick<Terminal, "color">,
 ): string {
-  const jobs = (answer.jobs ?? []).filter((job) => job.namespace === namespace);
-  const findings = answer.findings.filter(({ object }) => object.namespace === namespace);
   const fields = [
     ["Name:", owners[0]?.name ?? ""],
     ["Namespace:", namespace || "<none>"],
     ["Kind:", owners.map(({ kind }) => kind).join(", ")],
   ];
-  const isUnknown = mayHideFindings(answer.unread) || jobs.some(({ state }) => state === "unknown");
-  const verdict = isUnknown ? "Cannot determine whether it has a problem.\n" : "No problem found.\n";
+  const isUnknown = mayHideFindings(answer.unread) || hasUnknownJob(namespace, answer);
+  const verdict = isUnknown ? "Cannot determine whether it has a problem." : "No problem found.";
+  return aligned(fields, "") + renderOwned(namespace, verdict, answer, terminal);
+}
+
+export function hasUnknownJob(namespace: string, { jobs = [] }: JobsAnswer): boolean {
+  return jobs.some((job) => job.namespace === namespace && job.state === "unknown");
+}
+
+/** The Jobs and findings in a namespace. `verdict` takes the place of findings if there are none. */
+export function renderOwned(
+  namespace: string,
+  verdict: string,
+  answer: JobsAnswer,
+  terminal: Pick<Terminal, "color">,
+): string {
+  const jobs = (answer.jobs ?? []).filter((job) => job.namespace === namespace);
+  const findings = answer.findings.filter(({ object }) => object.namespace === namespace);
   const details = findings.slice(0, MAX_FINDINGS).map((finding) => renderFinding(finding, terminal));
   const omitted = findings.length - details.length;
   return [
-    aligned(fields, "") + renderRuns(jobs, Date.parse(answer.at)),
-    ...(details.length > 0 ? details : [verdict]),
+    renderRuns(jobs, Date.parse(answer.at)),
+    ...(details.length > 0 ? details : [`${verdict}\n`]),
     ...(omitted > 0 ? [`And ${pluralize(omitted, "more finding")}: --no-headers lists all.\n`] : []),
   ].join("\n");
 }

@@ -4,17 +4,24 @@ import type { Listing, ListingView } from "../listing.ts";
 import { formatAge } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
-import { aligned, renderFinding } from "./job.ts";
+import { aligned } from "./job.ts";
 import { jobsListing } from "./jobs.ts";
+import { hasUnknownJob, renderOwned, renderOwner } from "./owner.ts";
 
 /** A pod that keeps failing may have dozens of events. */
 const MAX_STEPS = 30;
 
-/** Tells the story of the pod with this name, or of one for each namespace that has one. */
+/** Tells the story of the pod with this name, or of one for each namespace that has one, and lists the Jobs that it owns. */
 export function podListing(answer: JobsAnswer, view: ListingView, terminal: Pick<Terminal, "color">): Listing {
-  const { pods = [], unread } = answer;
+  const { pods = [], owners = [], unread } = answer;
   const gaps = unread.length > 0 ? `\n${notRead(unread).trimStart()}\n` : "";
-  const page = (): string => pods.map((pod) => renderPod(pod, answer, terminal)).join("\n") + gaps;
+  // Jobs may name a pod that is gone, or that was not read.
+  const absent = owners.filter((owner) => !pods.some(({ namespace }) => namespace === owner.namespace));
+  const page = (): string =>
+    [
+      ...pods.map((pod) => renderPod(pod, answer, terminal)),
+      ...absent.map((owner) => renderOwner(owner.namespace, [owner], answer, terminal)),
+    ].join("\n") + gaps;
   return { ...jobsListing(answer, view, terminal), page };
 }
 
@@ -26,11 +33,8 @@ function renderPod(pod: PodView, answer: JobsAnswer, terminal: Pick<Terminal, "c
     ...(owner ? [["Owner:", `${owner.kind}/${owner.name}`]] : []),
     ["Phase:", phase ?? "unknown"],
   ];
-  const details = answer.findings
-    .filter(({ object }) => object.namespace === namespace)
-    .map((finding) => renderFinding(finding, terminal));
-  const verdict = details.length > 0 ? details : [`${verdictOf(pod, answer)}\n`];
-  return [aligned(fields, "") + renderStory(pod, Date.parse(answer.at)), ...verdict].join("\n");
+  const owned = renderOwned(namespace, verdictOf(pod, answer), answer, terminal);
+  return aligned(fields, "") + renderStory(pod, Date.parse(answer.at)) + owned;
 }
 
 function renderStory({ story, hasEvents }: PodView, now: number): string {
@@ -42,7 +46,8 @@ function renderStory({ story, hasEvents }: PodView, now: number): string {
   return rows.length > 0 ? `Story${hasEvents ? "" : " without events"}${omitted}:\n${aligned(rows, "  ")}` : "";
 }
 
-function verdictOf({ phase, failures }: PodView, { unread }: JobsAnswer): string {
-  if (phase === null || mayHideFindings(unread)) return "Cannot determine whether the pod has a problem.";
+function verdictOf({ namespace, phase, failures }: PodView, answer: JobsAnswer): string {
+  if (phase === null || mayHideFindings(answer.unread)) return "Cannot determine whether the pod has a problem.";
+  if (hasUnknownJob(namespace, answer)) return "Cannot determine whether its Jobs have a problem.";
   return failures.length > 0 ? "It has no problem now, but a container has failed earlier." : "No problem found.";
 }

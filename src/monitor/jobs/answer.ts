@@ -69,7 +69,7 @@ export interface JobsQuery extends Query {
   readonly name?: string | undefined;
   /** `NAME` or `KIND/NAME` of a CronJob, of another owner of Jobs, or of any object with a finding. */
   readonly owner?: string | undefined;
-  /** The name of a pod. Only a list or a dump that has evaluated it can answer, and other sources use `owner`. */
+  /** The name of a pod. A list or a dump that has evaluated it answers with the pod and its Jobs. Other sources use `owner`. */
   readonly pod?: string | undefined;
   /** Include pending findings. */
   readonly all?: boolean;

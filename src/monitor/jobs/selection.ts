@@ -145,14 +145,15 @@ function selectOwners(source: Source, evaluated: Evaluated, namespaces: readonly
   };
 }
 
+/** Selects the pods with this name, and what they own. */
 function selectPods(source: Source, evaluated: Evaluated, namespaces: readonly string[], name: string): Selection {
   const pods = source
     .list(resources.pods)
     .filter(({ metadata }) => metadata.name === name && isInNamespaces(namespaces, metadata.namespace));
-  const uids = uidsOf(pods);
-  const findings = evaluated.findings.filter(({ object }) => uids.has(object.uid));
-  const views = pods.map((pod) => podViewOf(pod, source));
-  return { pods: views, objects: { jobs: 0, pods: pods.length }, ...countJobs([], [], evaluated.isUnread), findings };
+  // An owner is selected with its own findings.
+  const owned = selectOwners(source, evaluated, namespaces, `pod/${name}`);
+  const objects = { ...owned.objects, pods: pods.length + (owned.objects["pods"] ?? 0) };
+  return { ...owned, pods: pods.map((pod) => podViewOf(pod, source)), objects };
 }
 
 function uidsOf(objects: readonly DeepReadonly<KubeObject>[]): ReadonlySet<string> {

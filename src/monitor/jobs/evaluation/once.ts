@@ -4,7 +4,7 @@ import type { Finding } from "../../findings/index.ts";
 import { Snapshot } from "../../objects/index.ts";
 import type { DumpSource, Leases, ListedSource } from "../../sources/index.ts";
 import type { Dependency } from "./dependencies.ts";
-import { evaluatedTypes } from "./evaluated-types.ts";
+import { type EvaluatedType, evaluatedTypes } from "./evaluated-types.ts";
 import type { JobsEvaluation } from "./evaluation.ts";
 import { type CheckOptions, Evaluator } from "./evaluator.ts";
 import { LookupReader, ObjectsWithLookups } from "./lookups.ts";
@@ -15,17 +15,17 @@ import { namedPods, podsWithoutJob } from "./single-pods.ts";
 // Evaluations of objects that were seen once.
 
 export interface OnceOptions extends CheckOptions {
-  /** Evaluates only the pods with this name. */
+  /** Evaluates the pods with this name, instead of those that have lost their Job. */
   readonly pod?: string | undefined;
 }
 
 /** Evaluates each object of a dump as of the time of its files. */
 export function evaluateDump(source: DumpSource, checks: OnceOptions): JobsEvaluation {
   const { snapshot, objects, ownerRules } = source;
-  const types = evaluatedTypes(ownerRules).filter(({ resource }) => resource !== resources.pods);
+  const types = withoutPods(evaluatedTypes(ownerRules));
   const evaluation = new OfflineEvaluation(snapshot, {
     ...checksOf(checks),
-    types: checks.pod === undefined ? [...types, podsWithoutJob(snapshot)] : [namedPods(checks.pod)],
+    types: [...types, checks.pod === undefined ? podsWithoutJob(snapshot) : namedPods(checks.pod)],
     objects,
     hasUnreadPods: (job) => source.unread().hides(job, () => snapshot.podsOf(job.metadata.uid).length),
     once: true,
@@ -57,7 +57,7 @@ export async function evaluateList(
   );
   const evaluation = new OfflineEvaluation(snapshot, {
     ...checksOf(options),
-    types: options.pod === undefined ? types : [namedPods(options.pod)],
+    types: options.pod === undefined ? types : [...withoutPods(types), namedPods(options.pod)],
     // A Job that has failed is reported even then.
     hasUnreadPods: () => !snapshot.knows(resources.pods),
     objects: new ObjectsWithLookups(snapshot, lookups),
@@ -91,6 +91,10 @@ export function evaluateLeases(leases: Leases["items"], checks: CheckOptions, no
   const evaluation = new OfflineEvaluation(snapshot, { ...checksOf(checks), types, once: true });
   evaluation.evaluateAll(now);
   return evaluation.findings.list(now, { all: true });
+}
+
+function withoutPods(types: readonly EvaluatedType[]): readonly EvaluatedType[] {
+  return types.filter(({ resource }) => resource !== resources.pods);
 }
 
 function checksOf({ thresholds = [], cronTimeZone }: CheckOptions): CheckOptions {

@@ -10,11 +10,13 @@ import {
 import {
   Availability,
   type Cluster,
+  controllerOf,
   Discovery,
   isNotFound,
   KubeClient,
   type KubeObject,
   type ListPage,
+  metadataOf,
   outageOf,
   type Resource,
   resourceName,
@@ -149,11 +151,33 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     await Promise.all(others.map((type) => this.#tryToRead(type, signal)));
   }
 
-  /** Lists the pods with this name, and their events. Rejects if pods cannot be listed. */
+  /**
+   * Lists the pods with this name and their events, and all checked types if such a pod controls a Job. Without a Job, it rejects if pods
+   * cannot be listed.
+   */
   async readPod(name: string, signal: AbortSignal): Promise<void> {
+    if (await this.#hasJobOfPod(name, signal)) {
+      await this.readCheckedTypes(signal);
+      // The answer already says that pods were not read.
+      if (!this.snapshot.knows(resources.pods)) return;
+    }
     const value = name.replaceAll(/[\\,=]/g, String.raw`\$&`);
     await this.read(resources.pods, signal, `metadata.name=${value}`);
     await this.#tryToRead(resources.events, signal, `involvedObject.kind=Pod,involvedObject.name=${value}`);
+  }
+
+  /** Few pods control Jobs, so a user who may read only pods still gets an answer. */
+  async #hasJobOfPod(name: string, signal: AbortSignal): Promise<boolean> {
+    try {
+      const pages = await this.#pagesOf(metadataOf(resources.jobs), this.namespaces, signal);
+      const owners = pages.flatMap(({ items }) => items.map(controllerOf));
+      return owners.some((owner) => owner?.kind === resources.pods.kind && owner.name === name);
+    } catch (error) {
+      signal.throwIfAborted();
+      const problem = `cannot list the Jobs that the pod may own: ${messageOf(error)}`;
+      this.unread().addLookup(resources.jobs, undefined, problem);
+      return false;
+    }
   }
 
   async #tryToRead(type: Resource, signal: AbortSignal, fieldSelector?: string): Promise<void> {

@@ -1,0 +1,107 @@
+// What `stalewatch jobs pod/NAME` says about a pod that owns a Job.
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { main } from "../../src/cli/index.ts";
+import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import { resources } from "../../src/runtime/kube/index.ts";
+import { EmbeddedCluster } from "../../src/testing/index.ts";
+import { startSidecar } from "../monitor/sidecar/rig.ts";
+import { folderOf } from "../monitor/sources/files.ts";
+import { memoryTerminal } from "./memory-terminal.ts";
+import { dump } from "./sources/sources.ts";
+
+const spec = { restartPolicy: "Never", containers: [{ name: "main", image: "busybox" }] };
+const OWNED = {
+  owners: [{ kind: "Pod", namespace: "default", name: "launcher" }],
+  jobs: [{ name: "load", state: "failed" }],
+  findings: [{ check: "job-failed", object: { name: "load" } }],
+};
+
+let cluster: EmbeddedCluster;
+beforeEach(async () => {
+  cluster = await EmbeddedCluster.start({ http: true });
+});
+afterEach(() => cluster[Symbol.asyncDispose]());
+
+function addPod(name: string): void {
+  cluster.objects.create(resources.pods, { metadata: { name }, spec, status: { phase: "Succeeded" } });
+}
+
+function addJob(name: string, pod: string, type: "Failed" | "Complete"): void {
+  const uid = cluster.objects.list(resources.pods).find(({ metadata }) => metadata.name === pod)?.metadata.uid;
+  const ownerReferences = [{ apiVersion: "v1", kind: "Pod", name: pod, uid: uid ?? "gone", controller: true }];
+  const conditions = [{ type, status: "True", lastTransitionTime: new Date(cluster.clock.now()).toISOString() }];
+  const job = { metadata: { name, ownerReferences }, spec: { template: { spec } }, status: { conditions } };
+  cluster.objects.create(resources.jobs, job);
+}
+
+function live(): readonly string[] {
+  return ["--kubeconfig", join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig")];
+}
+
+async function ask(name: string, source: readonly string[]): Promise<{ code: number; page: string; json: JobsAnswer }> {
+  const page = memoryTerminal();
+  const json = memoryTerminal();
+  const code = await main(["jobs", name, "--exit-code", ...source], { terminal: page });
+  await main(["jobs", name, "-o", "json", ...source], { terminal: json });
+  return { code, page: page.stdout(), json: JSON.parse(json.stdout()) as JobsAnswer };
+}
+
+describe.each([
+  ["a cluster", live],
+  ["a dump", () => ["-f", dump(cluster)]],
+])("in %s", (_, source) => {
+  it.each(["pod/launcher", "po/launcher"])("%s shows the pod and its failed Job", async (name) => {
+    addPod("launcher");
+    addJob("load", "launcher", "Failed");
+    const { code, page, json } = await ask(name, source());
+    expect(json).toMatchObject({ ...OWNED, pods: [{ name: "launcher", phase: "Succeeded" }] });
+    expect(page).toMatch(/Phase: +Succeeded\n[^]*Jobs:\n +load +failed[^]*Job load has failed/);
+    expect(code).toBe(10);
+  });
+
+  it("the failed Job of another pod does not count", async () => {
+    addPod("launcher");
+    addPod("other");
+    addJob("load", "launcher", "Complete");
+    addJob("foreign", "other", "Failed");
+    const { code, page, json } = await ask("pod/launcher", source());
+    expect(json).toMatchObject({ jobs: [{ name: "load" }], findings: [] });
+    expect(page).toContain("No problem found.");
+    expect(code).toBe(0);
+  });
+});
+
+it("shows the Jobs of a pod that the dump lacks", async () => {
+  addPod("launcher");
+  addJob("load", "launcher", "Failed");
+  const job = { ...cluster.objects.list(resources.jobs)[0], apiVersion: "batch/v1", kind: "Job" };
+  const { code, page, json } = await ask("pod/launcher", ["-f", folderOf({ "job.json": JSON.stringify(job) })]);
+  expect(json).toMatchObject({ ...OWNED, pods: [] });
+  expect(page).toMatch(/Kind: +Pod\nJobs:\n +load +failed/);
+  expect(code).toBe(10);
+});
+
+it("shows the Jobs to a user who may not list pods", async () => {
+  addPod("launcher");
+  addJob("load", "launcher", "Failed");
+  cluster.forbid({ resource: "pods" });
+  expect(await ask("pod/launcher", live())).toMatchObject({ code: 10, json: OWNED });
+});
+
+it("shows the pod to a user who may not list Jobs, and says what it lacks", async () => {
+  addPod("launcher");
+  cluster.forbid({ resource: "jobs" });
+  const { code, page, json } = await ask("pod/launcher", live());
+  expect(json).toMatchObject({ pods: [{ name: "launcher" }], unread: [{ what: "jobs.batch", required: false }] });
+  expect(page).toMatch(/No problem found\.\n[^]*jobs\.batch/);
+  expect(code).toBe(0);
+});
+
+it.each(["pod/launcher", "po/launcher"])("a sidecar shows the Jobs of %s", async (name) => {
+  addPod("launcher");
+  addJob("load", "launcher", "Failed");
+  await using sidecar = await startSidecar(cluster);
+  const source = [`--sidecar=${sidecar.urls.status}`];
+  await expect.poll(() => ask(name, source), { timeout: 10_000 }).toMatchObject({ code: 10, json: OWNED });
+});
