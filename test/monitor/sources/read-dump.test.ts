@@ -189,9 +189,9 @@ describe("a problem affects no other object:", () => {
       ["is skipped: it has no UID, so it is a manifest"],
     ],
     [
-      "no status",
+      "no status, which leaves the metadata",
       [{ ...two[0], status: undefined }],
-      [],
+      ["a"],
       [expect.stringMatching(/^Job a cannot be decoded: it has no status/)],
     ],
     ["an invalid status", [{ ...two[0], status: 7 }], [], ["Job a cannot be decoded: field status is not an object"]],

@@ -1,7 +1,7 @@
 import { Deadline } from "../../../runtime/base/index.ts";
 import { resources } from "../../../runtime/kube/index.ts";
 import type { Finding } from "../../findings/index.ts";
-import { Snapshot } from "../../objects/index.ts";
+import { isDeleting, Snapshot } from "../../objects/index.ts";
 import type { DumpSource, Leases, ListedSource } from "../../sources/index.ts";
 import type { Dependency } from "./dependencies.ts";
 import { type EvaluatedType, evaluatedTypes } from "./evaluated-types.ts";
@@ -27,7 +27,9 @@ export function evaluateDump(source: DumpSource, checks: OnceOptions): JobsEvalu
     ...checksOf(checks),
     types: [...types, checks.pod === undefined ? podsWithoutJob(snapshot) : namedPods(checks.pod)],
     objects,
-    hasUnreadPods: (job) => source.unread().hides(job, () => snapshot.podsOf(job.metadata.uid).length),
+    // The metadata of a Job shows that its deletion is blocked.
+    hasUnreadPods: (job) =>
+      !isDeleting(job) && source.unread().hides(job, () => snapshot.podsOf(job.metadata.uid).length),
     once: true,
   });
   evaluation.evaluateEach((object, evaluate) => objects.evaluate(object, evaluate));

@@ -1,7 +1,16 @@
 // Repairs or recognizes what people and tools remove from an object before they hand it over.
 import { isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
-import type { DeepReadonly, KubeObject, UndecodableObject } from "../../../runtime/kube/index.ts";
+import {
+  asUndecodable,
+  type DeepReadonly,
+  type KubeObject,
+  type Pod,
+  type Resource,
+  resources,
+  type UndecodableObject,
+} from "../../../runtime/kube/index.ts";
 import { textOf } from "../../language/index.ts";
+import { isDeleting, isTracked } from "../../objects/index.ts";
 import { mapIn } from "../../profiles/index.ts";
 import type { ItemType } from "./item-types.ts";
 
@@ -108,6 +117,19 @@ export function lacksStatus({ apiVersion, kind }: ItemType, json: Json): boolean
   return recordsIn(managedFields).some(
     ({ subresource, fieldsV1 }) => subresource === "status" && isRecord(fieldsV1) && "f:status" in fieldsV1,
   );
+}
+
+/** What the checks may see of an object that lacks its status: its metadata, and the rest only if they will not miss the status. */
+export function usablePart<T extends KubeObject>(resource: Resource, object: DeepReadonly<T>): DeepReadonly<T> {
+  const { metadata } = object as DeepReadonly<KubeObject>;
+  return isEvaluatedByDeletion(resource, object) ? object : (asUndecodable({ metadata }) as DeepReadonly<T>);
+}
+
+/** The checks of a deletion need only metadata. CronJobs have none. */
+function isEvaluatedByDeletion(resource: Resource, object: DeepReadonly<KubeObject>): boolean {
+  if (!isDeleting(object) || resource === resources.cronJobs) return false;
+  // With another finalizer, only the status tells a pod that has ended from one that does not terminate.
+  return resource !== resources.pods || isTracked(object as DeepReadonly<Pod>) || !object.metadata.finalizers?.length;
 }
 
 type Decoded<T extends KubeObject> = { readonly object: DeepReadonly<T> } | UndecodableObject;

@@ -20,7 +20,7 @@ import {
 } from "../../objects/index.ts";
 import { recordedTypes } from "../checked-types.ts";
 import { UnreadParts } from "../unread.ts";
-import { Identities, lacksStatus, NO_STATUS, withDamage } from "./damage.ts";
+import { Identities, lacksStatus, NO_STATUS, usablePart } from "./damage.ts";
 import { DumpLogs } from "./dump-logs.ts";
 import { DumpTimes } from "./dump-times.ts";
 import { compareWithKnown, MANIFEST, type ObjectProblem } from "./duplicates.ts";
@@ -262,7 +262,7 @@ export class Dump {
       : "there are no pods, so findings can be wrong or missing";
     this.note(name, undefined, message);
     // Jobs that have finished or wait need not have pods.
-    if (hasPods || jobs.some(({ status }) => status.active))
+    if (hasPods || this.snapshot.listDecodable(resources.jobs).some(({ status }) => status.active))
       this.unread.addAbsent(hasPods ? resources.jobs : resources.pods, message);
   }
 
@@ -325,7 +325,11 @@ export class Dump {
     if (type.isOtherVersion)
       this.note(file, line, `${oneLine(kind)} of ${oneLine(apiVersion)} is read as ${resource.version}`);
     const result = this.#objects.read(resource, this.#keptFields(position, resource, json));
-    return this.#keep(resource, { position, name, result: withDamage(result, damage) });
+    if (damage === undefined || "why" in result) return this.#keep(resource, { position, name, result });
+    this.#keep(resource, { position, name, result: { object: result.object, why: damage } });
+    // A whole copy says more, even an older one.
+    if (this.snapshot.find(resource, result.object.metadata)) return undefined;
+    return this.#keep(resource, { position, name, result: { object: usablePart(resource, result.object) } });
   }
 
   /** Keeps a custom resource until it is known whether its type controls Jobs. */
