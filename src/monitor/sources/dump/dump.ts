@@ -20,7 +20,7 @@ import {
 } from "../../objects/index.ts";
 import { recordedTypes } from "../checked-types.ts";
 import { UnreadParts } from "../unread.ts";
-import { Identities, lacksStatus, NO_STATUS, usablePart } from "./damage.ts";
+import { Identities, lacksStatus, NO_STATUS, usablePart, withDamage } from "./damage.ts";
 import { DumpLogs } from "./dump-logs.ts";
 import { DumpTimes } from "./dump-times.ts";
 import { compareWithKnown, MANIFEST, type ObjectProblem } from "./duplicates.ts";
@@ -325,11 +325,14 @@ export class Dump {
     if (type.isOtherVersion)
       this.note(file, line, `${oneLine(kind)} of ${oneLine(apiVersion)} is read as ${resource.version}`);
     const result = this.#objects.read(resource, this.#keptFields(position, resource, json));
-    if (damage === undefined || "why" in result) return this.#keep(resource, { position, name, result });
-    this.#keep(resource, { position, name, result: { object: result.object, why: damage } });
-    // A whole copy says more, even an older one.
-    if (this.snapshot.find(resource, result.object.metadata)) return undefined;
-    return this.#keep(resource, { position, name, result: { object: usablePart(resource, result.object) } });
+    this.#keep(resource, { position, name, result: withDamage(result, damage) });
+    return damage === undefined ? undefined : this.#keepUsablePart(resource, { position, name, result });
+  }
+
+  /** An object without its status does not replace a whole copy. */
+  #keepUsablePart(resource: Resource, { position, name, result }: Decoded<KubeObject>): void {
+    if ("why" in result || this.snapshot.find(resource, result.object.metadata)) return;
+    this.#keep(resource, { position, name, result: { object: usablePart(resource, result.object) } });
   }
 
   /** Keeps a custom resource until it is known whether its type controls Jobs. */
