@@ -6,7 +6,7 @@ import { messageOf, oneLine, pluralize, StalewatchError } from "../runtime/base/
 import type { Context } from "./commands/definition.ts";
 import { UsageError } from "./errors.ts";
 import type { PrometheusSettings } from "./flags/prometheus.ts";
-import { LOGS_TIMEOUT_MS, type LogSettings, MAX_PRINTED_LOGS, wantsLogs } from "./logs.ts";
+import { type LogSettings, logsTimeoutOf, MAX_PRINTED_LOGS, wantsLogs } from "./logs.ts";
 import { selectControllers, type ShownAnswer } from "./named-controller.ts";
 import type { QuestionSettings } from "./question.ts";
 import { note, type Terminal } from "./terminal.ts";
@@ -22,14 +22,14 @@ export function inspectOptionsOf(
   name: string | undefined,
   context: Context,
 ): InspectOptions {
-  const { logs, prometheus, requestTimeoutMs } = settings;
+  const { logs, prometheus } = settings;
   const other = otherSourceOf(settings);
   if (other !== undefined && other !== "--filename" && logs)
     throw new UsageError(`--logs cannot be used with ${other}`, "remove one");
   // A variable may have set it for another command.
   if (other !== undefined && prometheus !== undefined) note(context.terminal, `metrics are not read with ${other}`);
   return {
-    logTimeoutMs: wantsLogs(settings, context.terminal) ? (requestTimeoutMs ?? LOGS_TIMEOUT_MS) : undefined,
+    logTimeoutMs: wantsLogs(settings, context.terminal) ? logsTimeoutOf(settings) : undefined,
     readMetrics: prometheus === undefined ? undefined : () => readMetrics({ ...settings, prometheus }, context),
     named:
       name === undefined ? undefined : (answer) => selectControllers(answer, name).controllers.map((one) => one.name),

@@ -3,14 +3,15 @@ import { pluralize, systemClock } from "../runtime/base/index.ts";
 import { type Finding, WHY_NO_LOG } from "../monitor/findings/index.ts";
 import { type LogSource, withLogs, withoutLogLines } from "../monitor/logs/index.ts";
 import { UsageError } from "./errors.ts";
+import { DEFAULT_REQUEST_TIMEOUT_MS, type SidecarSettings } from "./flags/common.ts";
 import { type Flags, toggle } from "./flags/definition.ts";
 import type { ListingSettings } from "./listing.ts";
 import { note, type Terminal } from "./terminal.ts";
 
 /** So many findings show their last lines. The others show only the line that says why. */
 export const MAX_PRINTED_LOGS = 10;
-/** For all logs together. */
-export const LOGS_TIMEOUT_MS = 2_000;
+/** Logs that nobody has asked for must not delay the answer. */
+const UNREQUESTED_LOGS_TIMEOUT_MS = 2_000;
 
 export interface LogSettings {
   readonly logs?: boolean;
@@ -32,15 +33,20 @@ export function wantsLogs({ logs, noLogs, output }: LogSettings & ListingSetting
   return logs ?? (!noLogs && isTable && terminal.isOutputTerminal === true);
 }
 
+/** For all logs together. */
+export function logsTimeoutOf({ logs, requestTimeoutMs }: LogSettings & SidecarSettings): number {
+  return requestTimeoutMs ?? (logs ? DEFAULT_REQUEST_TIMEOUT_MS : UNREQUESTED_LOGS_TIMEOUT_MS);
+}
+
 export interface LogRequest {
   readonly transport: LogSource;
-  /** Defaults to two seconds. Files take as long as they need. */
-  readonly timeoutMs: number | undefined;
+  /** Files take as long as they need. */
+  readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
 }
 
 export function readLogs(findings: readonly Finding[], request: LogRequest): Promise<readonly Finding[]> {
-  const timeoutMs = "linesOf" in request.transport ? Number.POSITIVE_INFINITY : (request.timeoutMs ?? LOGS_TIMEOUT_MS);
+  const timeoutMs = "linesOf" in request.transport ? Number.POSITIVE_INFINITY : request.timeoutMs;
   return withLogs(findings, { ...request, clock: systemClock, timeoutMs });
 }
 

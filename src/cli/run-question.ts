@@ -3,7 +3,7 @@ import { answersOfFiles, askCluster, type ClusterOptions } from "../monitor/answ
 import type { AnswerBase } from "../monitor/sources/index.ts";
 import type { Context } from "./commands/definition.ts";
 import { EXIT, UsageError } from "./errors.ts";
-import { namespacesOf } from "./flags/common.ts";
+import { DEFAULT_REQUEST_TIMEOUT_MS, namespacesOf } from "./flags/common.ts";
 import { checkWatch } from "./flags/selection.ts";
 import { ListProgress } from "./list-progress.ts";
 import { printListing } from "./listing.ts";
@@ -78,7 +78,7 @@ async function fromCluster<A extends AnswerBase>(
   { terminal, signal }: Context,
 ): Promise<A> {
   await using cluster = await openCluster(settings, terminal);
-  const timeoutMs = settings.requestTimeoutMs ?? 30_000;
+  const timeoutMs = settings.requestTimeoutMs ?? DEFAULT_REQUEST_TIMEOUT_MS;
   const answer = await inAllowedNamespaces(
     { ...question, cluster, settings, timeoutMs, terminal, signal },
     async (namespaces) => {

@@ -20,6 +20,7 @@ import { listingFlags } from "../listing.ts";
 import {
   type LogSettings,
   logsFlags,
+  logsTimeoutOf,
   MAX_PRINTED_LOGS,
   NO_LOGS_IN_FILES,
   noteMissingLogs,
@@ -122,7 +123,7 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsAnswe
     async complete(answer, transport) {
       if (!transport && request.logs) note(terminal, NO_LOGS_IN_FILES);
       if (!logs || !transport) return answer;
-      const findings = await readLogs(answer.findings, { transport, timeoutMs: request.requestTimeoutMs, signal });
+      const findings = await readLogs(answer.findings, { transport, timeoutMs: logsTimeoutOf(request), signal });
       return { ...answer, findings: showingLogs(findings, request, context) };
     },
     check(answer, namespaces) {

@@ -69,6 +69,8 @@ export const terminationMessagesFlag: Flag<boolean> = toggle(
   { default: true },
 );
 
+export const DEFAULT_REQUEST_TIMEOUT_MS = 30_000;
+
 /** Queries a running sidecar instead of the cluster. */
 export interface SidecarSettings {
   readonly sidecar?: string;
