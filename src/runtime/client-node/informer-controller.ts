@@ -18,7 +18,7 @@ import { Reconciles } from "./attribution.ts";
 import { BuiltInformer } from "./built-informer.ts";
 import { withResource } from "./declared-resource.ts";
 import { InformerFeed } from "./informer-feed.ts";
-import { registerMetrics } from "./metrics.ts";
+import { reserveMetrics } from "./metrics.ts";
 import { shareTelemetry } from "./shared-telemetry.ts";
 import { UnrecordedWrites } from "./unrecorded-writes.ts";
 import { withPlainList } from "./version-0.ts";
@@ -128,7 +128,7 @@ export class InformerController<T extends ListedObject, N extends string = never
       cacheBackoff: CACHE_BACKOFF,
       ...omitUndefined({ syncPeriod, shutdownTimeoutMs }),
     });
-    registerMetrics(this.#env.meter);
+    reserveMetrics(this.#env.meter);
   }
 
   /** Triggers a reconcile of one object, for example from an event handler of another informer. See `Controller.enqueue`. */

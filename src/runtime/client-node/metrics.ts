@@ -1,7 +1,8 @@
-import type { Meter, MetricDefinition } from "../base/index.ts";
+import type { MetricDefinition } from "../base/index.ts";
 import { cacheMetrics } from "../cache/index.ts";
 import { controllerMetrics, electionMetrics, workqueueMetrics } from "../controller/index.ts";
 import { invalidObjectsTotal, requestDurationSeconds, requestsTotal } from "../kube/index.ts";
+import type { ApplicationMeter } from "../telemetry/index.ts";
 import { tuningMetrics } from "../tuning/index.ts";
 
 /** What an `InformerController` can record. It leaves the names of other metrics, such as those of an election, to the application. */
@@ -15,7 +16,6 @@ const METRICS: readonly MetricDefinition[] = [
   ...tuningMetrics,
 ];
 
-/** Creates each family before its first value, because `Registry.merge` copies only those that exist. */
-export function registerMetrics(meter: Meter): void {
-  for (const metric of METRICS) meter[metric.type](metric);
+export function reserveMetrics(meter: ApplicationMeter): void {
+  for (const metric of METRICS) meter.reserve(metric);
 }

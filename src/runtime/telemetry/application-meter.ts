@@ -1,5 +1,15 @@
 import { isAsyncFunction } from "node:util/types";
-import { Burst, type Env, getOrCreate, type MetricDefinition, version } from "../base/index.ts";
+import {
+  Burst,
+  type Counter,
+  type Env,
+  type Family,
+  type Gauge,
+  getOrCreate,
+  type Histogram,
+  type MetricDefinition,
+  version,
+} from "../base/index.ts";
 import { buildInfo } from "./catalog.ts";
 import { contentTypes, counterName, type FamilyValues, withGoBounds } from "./format.ts";
 import type { Scrape } from "./prometheus-meter.ts";
@@ -9,7 +19,20 @@ import { DEFAULT_MAX_SERIES, RegistryMeter } from "./registry-meter.ts";
 export interface ApplicationRegistry {
   registerMetric(metric: object): void;
   getSingleMetric(name: string): unknown;
+  removeSingleMetric?(name: string): void;
 }
+
+/** A family as a registry holds it. The registry checks `name` for duplicates, but serves the name that `get` returns. */
+interface Entry {
+  name: string;
+  readonly type: MetricDefinition["type"];
+  readonly aggregator: "sum";
+  get(): Promise<FamilyValues>;
+  reset(): void;
+}
+
+/** Starts the name of an entry that leaves its real name to the application. */
+const RESERVED = "stalewatch_reserved_";
 
 const NO_REGISTRY: ApplicationRegistry = { registerMetric() {}, getSingleMetric() {} };
 
@@ -19,6 +42,9 @@ const meters: WeakMap<ApplicationRegistry, ApplicationMeter> = new WeakMap();
 export class ApplicationMeter extends RegistryMeter {
   readonly #registry: ApplicationRegistry;
   readonly #conflicts: Burst<string>;
+  /** By the real name. */
+  readonly #reserved: Map<string, Entry> = new Map();
+  readonly #used: Set<string> = new Set();
   /** A scrape reads all families at once, so they share one update. */
   #update: Promise<void> | undefined;
 
@@ -52,17 +78,60 @@ export class ApplicationMeter extends RegistryMeter {
     return { contentType: contentTypes.text, body: Buffer.concat([...families.values()].flat()) };
   }
 
-  protected override added({ name, type, help }: MetricDefinition): void {
+  override counter<L extends string>(definition: MetricDefinition<L>): Family<L, Counter> {
+    return this.#use(definition, super.counter(definition));
+  }
+
+  override gauge<L extends string>(definition: MetricDefinition<L>): Family<L, Gauge> {
+    return this.#use(definition, super.gauge(definition));
+  }
+
+  override histogram<L extends string>(definition: MetricDefinition<L>): Family<L, Histogram> {
+    return this.#use(definition, super.histogram(definition));
+  }
+
+  /**
+   * Adds a family before its first use, because `Registry.merge` copies only those that exist. Until that use, the application can still
+   * register a metric of this name, which then replaces the family.
+   */
+  reserve(definition: MetricDefinition): void {
+    const { name, type } = definition;
+    if (this.#used.has(name) || this.#reserved.has(name)) return;
+    if (!this.#registry.removeSingleMetric || this.#isTaken(name)) return void this[type](definition);
+    super[type](definition);
+    const entry = this.#entryOf(definition, RESERVED + name);
+    this.#reserved.set(name, entry);
+    this.#registry.registerMetric(entry);
+  }
+
+  /** Registers a family under its real name at its first use. */
+  #use<F>(definition: MetricDefinition, family: F): F {
+    const { name } = definition;
+    if (this.#used.has(name)) return family;
+    this.#used.add(name);
+    const reserved = this.#reserved.get(name);
+    if (reserved) this.#registry.removeSingleMetric?.(RESERVED + name);
+    if (this.#isTaken(name)) this.#conflicts.add(name);
+    else this.#registry.registerMetric(reserved ? Object.assign(reserved, { name }) : this.#entryOf(definition, name));
+    return family;
+  }
+
+  #isTaken(name: string): boolean {
     // A registry for OpenMetrics removes `_total` from the `name` of its counters.
-    if ([name, counterName(name)].some((taken) => this.#registry.getSingleMetric(taken)))
-      return this.#conflicts.add(name);
+    return [name, counterName(name)].some((taken) => this.#registry.getSingleMetric(taken));
+  }
+
+  #entryOf({ name, type, help }: MetricDefinition, registeredName: string): Entry {
     const get = async (): Promise<FamilyValues> => {
+      const isReserved = entry.name.startsWith(RESERVED);
+      // A merged registry keeps the entry, and must not serve two families of one name.
+      if (isReserved && this.#isTaken(name)) return { name: entry.name, help, type, values: [] };
       await (this.#update ??= Promise.resolve().then(() => this.#updateOnce()));
       const family = (await this.valuesOf(name)) ?? { name, help, type, values: [] };
-      return { ...withGoBounds(family), name: metric.name };
+      return { ...withGoBounds(family), name: entry.name.replace(RESERVED, "") };
     };
-    const metric = { name, type, aggregator: "sum", get, reset: (): void => {} };
-    this.#registry.registerMetric(metric);
+    const entry: Entry = { name: registeredName, type, aggregator: "sum", get, reset(): void {} };
+    return entry;
   }
 
   #updateOnce(): void {

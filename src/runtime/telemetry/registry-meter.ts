@@ -77,9 +77,6 @@ export class RegistryMeter implements Meter {
     return () => void this.#collectors.delete(own);
   }
 
-  /** Called for each new family. */
-  protected added(_definition: MetricDefinition): void {}
-
   /** Updates the gauges that are computed on demand. */
   protected update(): void {
     for (const update of this.#collectors) this.#attempt("collect", update);
@@ -141,7 +138,6 @@ export class RegistryMeter implements Meter {
     });
     if (type === "counter") family.fill();
     this.#families.set(definition.name, family);
-    this.added(definition);
     return family;
   }
 

@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { trace } from "@opentelemetry/api";
-import { Registry } from "prom-client";
+import { Gauge, Registry } from "prom-client";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { InformerController } from "../../../src/client-node.ts";
 import { resources } from "../../../src/index.ts";
@@ -86,10 +86,31 @@ it("a registry that is merged before run has all metrics of the controller, and 
   });
   const merged = Registry.merge([registry, new Registry()]);
   await controller.run(stop);
-  expect(merged.getMetricsAsArray()).toEqual(registry.getMetricsAsArray());
+  expect(new Set(merged.getMetricsAsArray())).toEqual(new Set(registry.getMetricsAsArray()));
   expect(pages[0]).toMatch(/^store_resource_version\{.*resource="jobs".*\} 1$/m);
   expect(pages[0]).toMatch(/^stale_sync_skips_total\{.*resource="jobs".*\} 0$/m);
   expect(pages[0]).toContain("# TYPE rest_client_requests_total counter");
   expect(pages[0]).toContain("# TYPE stalewatch_unattributed_writes_total counter");
   expect(pages[0]).not.toContain("leader_election");
+  expect(pages[0]).not.toContain("reserved");
+});
+
+it.each([
+  "workqueue_depth",
+  "rest_client_requests_total",
+  "controller_runtime_reconcile_total",
+  "store_resource_version",
+])("the application's metric %s replaces ours, although it comes after the constructor", async (name) => {
+  const registry = new Registry();
+  const stop = new AbortController();
+  const env = { log: noopLog };
+  const controller = new InformerController("report", { for: source, registry, env, reconcile: () => stop.abort() });
+  new Gauge({ name, help: "Own.", registers: [registry] }).set(7);
+  const merged = Registry.merge([registry, new Registry()]);
+  await controller.run(stop);
+  for (const page of [await registry.metrics(), await merged.metrics()]) {
+    const lines = page.split("\n").filter((line) => new RegExp(`^(# TYPE )?${name}\\b`).test(line));
+    expect(lines).toEqual([`# TYPE ${name} gauge`, `${name} 7`]);
+  }
+  expect(await registry.getSingleMetricAsString("workqueue_adds_total")).toMatch(/^workqueue_adds_total\{/m);
 });
