@@ -230,6 +230,7 @@ export class ControllerGroup {
       env,
       syncPeriodMs: this.#syncPeriodMs,
       fieldManager: this.#options.fieldManager,
+      clientFieldManager: client instanceof KubeClient ? client.chosenFieldManager : undefined,
       writeSpans: new WriteSpans(),
       cacheOf: (resource, scope) => {
         const informer = informers.get(resource, scope);

@@ -22,13 +22,16 @@ interface Names {
   readonly controller: string;
   /** The option of the Manager. */
   readonly fieldManager?: string | undefined;
+  /** The option of the client that the program has passed to the Manager. */
+  readonly clientFieldManager?: string | undefined;
 }
 
 /**
  * The field manager of a write that names none. Undefined leaves it to the client. A raw apply patch must keep the client's: under another
  * name, it would conflict with the fields that release 0.2.0 has applied, and could not remove them.
  */
-export function defaultFieldManager({ controller, fieldManager }: Names, patch?: Patch): string | undefined {
+export function defaultFieldManager(names: Names, patch?: Patch): string | undefined {
+  const { controller, fieldManager = names.clientFieldManager } = names;
   if (fieldManager !== undefined) return fieldManager;
   return patch?.type !== "apply" && isFieldManager(controller) ? controller : undefined;
 }

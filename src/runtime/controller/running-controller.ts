@@ -42,6 +42,8 @@ export interface ControllerHost {
   readonly syncPeriodMs: number;
   /** Replaces the names of the controllers in their writes. */
   readonly fieldManager?: string | undefined;
+  /** Does the same if `fieldManager` is not set, except in `apply` and `applyStatus`. */
+  readonly clientFieldManager?: string | undefined;
   readonly writeSpans: WriteSpans;
   readonly env: Env;
 }
@@ -154,6 +156,7 @@ export class RunningController {
     const shared: PartitionOptions = {
       controller: name,
       fieldManager: host.fieldManager,
+      clientFieldManager: host.clientFieldManager,
       resource,
       options,
       intervals,

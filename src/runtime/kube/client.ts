@@ -95,22 +95,23 @@ export function minorOf(gitVersion: string): number {
 
 /** A client for one API server. It does not close the transport. */
 export class KubeClient implements LiveReader, Writer {
+  /** The option `fieldManager`. Undefined if it was not set. */
+  readonly chosenFieldManager: string | undefined;
   readonly #executor: RequestExecutor;
   readonly #quietExecutor: () => RequestExecutor;
   readonly #codec: Codec;
   readonly #env: Env;
   readonly #pool: ExchangeRequest["pool"];
-  readonly #fieldManager: string;
   readonly #watchIntervalMs: number;
   readonly #decoders: WeakMap<Resource, ObjectDecoder<KubeObject>> = new WeakMap();
   readonly #discovery: DiscoveryReader;
 
   constructor(options: ClientOptions) {
-    const { transport, userAgent = "stalewatch", qps = 0, burst = 1, fieldManager = "stalewatch" } = options;
+    const { transport, userAgent = "stalewatch", qps = 0, burst = 1 } = options;
     this.#codec = codecOf(transport);
     this.#env = resolveEnv(options.env);
     this.#pool = options.pool ?? "requests";
-    this.#fieldManager = fieldManager;
+    this.chosenFieldManager = options.fieldManager;
     this.#watchIntervalMs = options.watchIntervalMs ?? 10;
     const throttle = qps > 0 ? new TokenBucket(1_000 / qps, Math.max(burst, 1)) : undefined;
     const shared = { transport, throttle, userAgent, codec: this.#codec };
@@ -284,7 +285,13 @@ export class KubeClient implements LiveReader, Writer {
     path: string,
     subject: Subject,
     body: unknown,
-    { fieldManager = this.#fieldManager, dryRun, signal, beforeSend, force }: WriteOptions & { force?: boolean } = {},
+    {
+      fieldManager = this.chosenFieldManager ?? "stalewatch",
+      dryRun,
+      signal,
+      beforeSend,
+      force,
+    }: WriteOptions & { force?: boolean } = {},
   ): ApiRequest {
     const query = { fieldManager, dryRun: dryRun ? "All" : undefined, force: force ? true : undefined };
     return { ...this.#request(method, withQuery(path, query), subject, body), signal, beforeSend };

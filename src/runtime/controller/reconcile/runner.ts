@@ -36,6 +36,7 @@ import { RecordingWriter } from "./writer.ts";
 export interface ReconcileRunnerOptions {
   readonly controller: string;
   readonly fieldManager?: string | undefined;
+  readonly clientFieldManager?: string | undefined;
   readonly resource: Resource;
   readonly options: Pick<ControllerOptions<KubeObject, string>, "reconcile" | "onDeleted" | "onWatchEvent">;
   readonly intervals: readonly Interval[];
@@ -178,7 +179,8 @@ export class ReconcileRunner {
     { entry, object, fallback, trace }: FoundReconcile,
     signal: AbortSignal,
   ): { calls: ReconcileCalls; write: RecordingWriter<KubeObject>; context: ReconcileContext } {
-    const { controller, fieldManager, resource, client, caches, gate, recorder, env } = this.#options;
+    const { controller, fieldManager, clientFieldManager, resource, client, caches, gate, recorder, env } =
+      this.#options;
     const { key, triggers } = entry;
     const { span } = trace;
     const owner = `controller ${controller} for ${key}`;
@@ -187,6 +189,7 @@ export class ReconcileRunner {
     const write = new RecordingWriter({
       controller,
       fieldManager,
+      clientFieldManager,
       client,
       calls,
       resource,

@@ -34,6 +34,7 @@ import type { WriteSpans } from "./tracing.ts";
 export interface RecordingWriterOptions<T extends KubeObject> {
   readonly controller: string;
   readonly fieldManager?: string | undefined;
+  readonly clientFieldManager?: string | undefined;
   readonly client: Writer;
   readonly calls: ReconcileCalls;
   /** The reconciled object and its type. */
