@@ -50,6 +50,13 @@ type AsJson<V> = V extends Date
       ? { [K in keyof V as K extends `_${infer Name}` ? Name : K]: AsJson<V[K]> }
       : V;
 
+/**
+ * The fields that a draft may have besides those that caches keep. Without them, TypeScript rejects a value that has none of the kept
+ * fields. With `unknown`, it rejects every value whose type is an interface or a class.
+ */
+// oxlint-disable-next-line typescript/no-explicit-any
+export type OtherFields = Record<string, any>;
+
 /** The type of cached objects. All users of a cache share them, so do not change them. */
 export type DeepReadonly<T> = T extends (infer E)[]
   ? readonly DeepReadonly<E>[]

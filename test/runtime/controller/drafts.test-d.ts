@@ -1,10 +1,13 @@
-import type { V1Job } from "@kubernetes/client-node";
+import type { V1Container, V1Job, V1ObjectMeta } from "@kubernetes/client-node";
 import { expectTypeOf, test } from "vitest";
 import {
+  type CronJob,
   type Draft,
   type DraftOf,
+  type Event,
   type Job,
   type Live,
+  type Pod,
   type ReconcileContext,
   resources,
   setOwner,
@@ -13,6 +16,8 @@ import {
 import { type Run, runs } from "./objects.ts";
 
 declare const context: ReconcileContext<Run>;
+declare const modelMeta: V1ObjectMeta;
+declare const pod: Pod;
 declare const job: V1Job;
 const { write, object } = context;
 const metadata = { name: "a" };
@@ -40,4 +45,24 @@ test("only a typed draft rejects a misspelled field", () => {
 
 test("an implementation of Writer can rely on the metadata of a draft", () => {
   expectTypeOf<Parameters<Writer["create"]>[1]>().toEqualTypeOf<Draft>();
+});
+
+test("a typed draft takes values that have none of the fields that caches keep", () => {
+  const name = "main";
+  const requests = { name, resources: { requests: { cpu: "1" } }, lifecycle: { preStop: { sleep: { seconds: 5 } } } };
+  const limits = { name, resources: { limits: { cpu: 2, "nvidia.com/gpu": 1 } } };
+  const labeled = { labels: { app: "shop" } };
+  const jobTemplate = { metadata: labeled, spec: { template: { metadata: labeled, spec: {} } } };
+  const source = { host: "node-1" };
+  expectTypeOf({ metadata, spec: { containers: [requests] } }).toExtend<DraftOf<Pod>>();
+  expectTypeOf({ metadata, spec: { containers: [limits] } }).toExtend<DraftOf<Pod>>();
+  expectTypeOf({ metadata, spec: { containers: [] as V1Container[] } }).toExtend<DraftOf<Pod>>();
+  expectTypeOf({ metadata, spec: { jobTemplate } }).toExtend<DraftOf<CronJob>>();
+  expectTypeOf({ metadata, spec: { jobTemplate: { metadata: modelMeta } } }).toExtend<DraftOf<CronJob>>();
+  expectTypeOf({ metadata, involvedObject: {}, source }).toExtend<DraftOf<Event>>();
+});
+
+test("a limit of a cached pod can be read as a string", () => {
+  const memory: string | undefined = pod.spec.containers?.[0]?.resources?.limits?.["memory"];
+  void memory;
 });

@@ -1,4 +1,4 @@
-import type { ObjectMeta, Time } from "../objects.ts";
+import type { ObjectMeta, OtherFields, Time } from "../objects.ts";
 import {
   map,
   message,
@@ -30,7 +30,7 @@ export interface CronJobSpec {
   suspend?: boolean;
   successfulJobsHistoryLimit?: number;
   failedJobsHistoryLimit?: number;
-  jobTemplate?: { metadata?: TemplateMeta; spec?: JobTemplateSpec };
+  jobTemplate?: { metadata?: OtherFields & TemplateMeta; spec?: JobTemplateSpec };
 }
 
 interface TemplateMeta {
@@ -39,7 +39,7 @@ interface TemplateMeta {
 
 interface JobTemplateSpec {
   ttlSecondsAfterFinished?: number;
-  template?: { metadata?: TemplateMeta; spec?: Images };
+  template?: { metadata?: OtherFields & TemplateMeta; spec?: Images };
 }
 
 interface Images {

@@ -1,4 +1,4 @@
-import type { ObjectMeta, Time } from "../objects.ts";
+import type { ObjectMeta, OtherFields, Time } from "../objects.ts";
 import { int, message, microTime, objectMetaShape, type Shape, shape, string, struct, time } from "../shape.ts";
 import { type ObjectReference, objectReferenceShape } from "./cronjob.ts";
 
@@ -8,7 +8,7 @@ export interface Event {
   involvedObject?: ObjectReference;
   reason?: string;
   message?: string;
-  source?: { component?: string };
+  source?: OtherFields & { component?: string };
   firstTimestamp?: Time;
   lastTimestamp?: Time;
   count?: number;

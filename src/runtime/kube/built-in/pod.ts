@@ -1,4 +1,4 @@
-import type { Condition, ObjectMeta, Time } from "../objects.ts";
+import type { Condition, ObjectMeta, OtherFields, Time } from "../objects.ts";
 import {
   bool,
   conditionShape,
@@ -49,11 +49,12 @@ export interface PodContainer {
   image?: string;
   /** "Always" makes an init container a sidecar container. */
   restartPolicy?: string;
-  resources?: object & { limits?: Record<string, string> };
+  /** A cache has each limit as a string. A draft may also have numbers. */
+  resources?: OtherFields & { limits?: OtherFields };
   /** Probes and hooks only show that they are set. */
   livenessProbe?: unknown;
   startupProbe?: unknown;
-  lifecycle?: object & { postStart?: unknown };
+  lifecycle?: OtherFields & { postStart?: unknown };
 }
 
 interface SchedulingGate {
