@@ -10,7 +10,7 @@ import { note, type Terminal } from "./terminal.ts";
 
 /** So many findings show their last lines. The others show only the line that says why. */
 export const MAX_PRINTED_LOGS = 10;
-/** Logs that nobody has asked for must not delay the answer. */
+/** Logs that the user has not asked for must not delay the answer. */
 const UNREQUESTED_LOGS_TIMEOUT_MS = 2_000;
 
 export interface LogSettings {
