@@ -98,7 +98,7 @@ const FORBIDDEN: readonly Rule[] = [
     (subject) => [
       changeTemplate(subject, "Remove what the security context constraints forbid, such as a fixed runAsUser,"),
       {
-        text: "Or let the pod's ServiceAccount use a constraint that allows it.",
+        text: "Or let the pod's ServiceAccount use a constraint that allows it. Everyone who can create pods in its namespace then can too.",
         command: "kubectl get securitycontextconstraints",
       },
     ],

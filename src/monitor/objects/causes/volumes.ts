@@ -54,7 +54,7 @@ function secretProviders(subject: Subject, text: string): NextStep {
 
 function grantAccess(subject: Subject, what: string): NextStep {
   const account = subject.pod?.spec.serviceAccountName;
-  const text = `Give the identity of ${account ? `ServiceAccount ${quoted(account)}` : "the pod's ServiceAccount"} permission to read ${what}.`;
+  const text = `Give the identity of ${account ? `ServiceAccount ${quoted(account)}` : "the pod's ServiceAccount"} permission to read ${what}, but only if everyone who can create pods in its namespace may have it.`;
   return account
     ? { text, command: inNamespace(subject)`describe serviceaccount ${account}` }
     : printSpec(subject, text, "serviceAccountName");
