@@ -112,7 +112,7 @@ class Demo {
     operator.grantPermission();
     await this.#commands.untilStatus(REPORT_OPERATOR, "ok");
     this.#narrator.say(
-      "The simulated cluster has no roles, so the demo grants the permission itself. The operator works again.",
+      "The simulated cluster does not enforce roles, so the demo grants the permission itself. The operator works again.",
     );
   }
 

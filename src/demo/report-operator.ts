@@ -22,7 +22,7 @@ const TOKEN = "report-operator-token";
 /** For the option `users` of the cluster. */
 export const OPERATOR_USERS: Readonly<Record<string, string>> = { [TOKEN]: USER };
 
-export const reports: Resource<ObjectWithConditions> = defineResource<ObjectWithConditions>({
+const reports: Resource<ObjectWithConditions> = defineResource<ObjectWithConditions>({
   group: "example.com",
   version: "v1",
   kind: "Report",
@@ -35,7 +35,29 @@ export interface ReportOperator extends AsyncDisposable {
   grantPermission(): void;
 }
 
-/** Starts the operator, and gives it one Report. The cluster must serve `reports`, and know `OPERATOR_USERS`. */
+const RBAC = "rbac.authorization.k8s.io";
+
+function roleType(kind: string): Resource {
+  const resource = `${kind.toLowerCase()}s`;
+  return defineResource({ group: RBAC, version: "v1", kind, resource, namespaced: !kind.startsWith("Cluster") });
+}
+
+/** Adds the type and the role of the operator. The cluster does not enforce roles, but Stalewatch advises no grant without them. */
+export function installReports(cluster: EmbeddedCluster): void {
+  cluster.register({ ...reports, subresources: ["status"] });
+  for (const kind of ["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"]) cluster.register(roleType(kind));
+  const metadata = { name: REPORT_OPERATOR };
+  const role = { metadata, rules: [{ apiGroups: [reports.group], resources: ["reports/status"], verbs: ["patch"] }] };
+  const binding = {
+    metadata,
+    roleRef: { apiGroup: RBAC, kind: "ClusterRole", name: REPORT_OPERATOR },
+    subjects: [{ kind: "ServiceAccount", namespace: HOME, name: ACCOUNT }],
+  };
+  cluster.objects.create(roleType("ClusterRole"), role);
+  cluster.objects.create(roleType("ClusterRoleBinding"), binding);
+}
+
+/** Starts the operator, and gives it one Report. The cluster needs `installReports` and `OPERATOR_USERS`. */
 export function startReportOperator(cluster: EmbeddedCluster, log: Log): ReportOperator {
   const { objects, clock } = cluster;
   objects.create(resources.deployments, {

@@ -9,7 +9,7 @@ import { Manager, type ManagerOptions } from "../runtime/manager/index.ts";
 import { EmbeddedCluster, simulateJobs } from "../testing/index.ts";
 import { DelayedEvents, type ExternalController, startExternalController } from "./external-controller.ts";
 import { jobRunner, RUNNER, runnerProfile, terraformRuns } from "./job-runner.ts";
-import { OPERATOR_USERS, reports } from "./report-operator.ts";
+import { installReports, OPERATOR_USERS } from "./report-operator.ts";
 import { RunningSidecar, type SidecarUrls } from "./running-sidecar.ts";
 
 /** Name of the external controller, as a target and as its cache. */
@@ -55,7 +55,8 @@ export async function openStage({ version, log }: StageOptions): Promise<Stage> 
     };
     const cluster = await EmbeddedCluster.start({ http: true, clock, users: OPERATOR_USERS });
     closers.push(() => cluster[Symbol.asyncDispose]());
-    for (const type of [terraformRuns, backups, reports]) cluster.register({ ...type, subresources: ["status"] });
+    for (const type of [terraformRuns, backups]) cluster.register({ ...type, subresources: ["status"] });
+    installReports(cluster);
     closers.push(simulateJobs(cluster));
 
     const folder = await mkdtemp(join(tmpdir(), "stalewatch-"));

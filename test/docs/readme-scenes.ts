@@ -5,7 +5,7 @@ import { waitAround } from "../../src/cli/wait/around.ts";
 import { scopeOf } from "../../src/cli/wait/command-scope.ts";
 import { upgradeWithFailingHook } from "../../src/demo/helm-stand-in.ts";
 import { createJob, FAILING_INVOICES } from "../../src/demo/jobs.ts";
-import { OPERATOR_USERS, reports, startReportOperator } from "../../src/demo/report-operator.ts";
+import { installReports, OPERATOR_USERS, startReportOperator } from "../../src/demo/report-operator.ts";
 import { noopLog, resolveEnv, seededRandom } from "../../src/runtime/base/index.ts";
 import { emptyCluster } from "./example-cluster.ts";
 import { runIn } from "./run-in.ts";
@@ -21,7 +21,7 @@ export async function afterFailedJob(argv: readonly string[], terminal: Terminal
 
 export async function withRefusedOperator(argv: readonly string[], terminal: Terminal): Promise<void> {
   await using cluster = await emptyCluster({ users: OPERATOR_USERS });
-  cluster.register({ ...reports, subresources: ["status"] });
+  installReports(cluster);
   await using _operator = startReportOperator(cluster, noopLog);
   await cluster.settle({ advance: 3 * MINUTE });
   await runIn(cluster, argv, terminal);

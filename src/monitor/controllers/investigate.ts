@@ -1,10 +1,11 @@
 // Picks the worst problem of a row, and collects what can explain it. Pods and Events are listed only for a row in trouble.
 import type { Wait } from "../profiles/index.ts";
 import type { ControllerView } from "./answer.ts";
-import { explain, type Program } from "./causes/explain.ts";
+import { explain } from "./causes/explain.ts";
 import { evidenceInMetrics } from "./causes/metrics.ts";
 import { podsOf } from "./causes/pods.ts";
 import { metricsOfWorkload } from "./causes/program-metrics.ts";
+import type { Program } from "./causes/program.ts";
 import { quotedRefusals } from "./causes/refusals.ts";
 import type { Loop } from "./followed/write-loops.ts";
 import { hungProblem, lostTypeProblem, refusalProblem } from "./problems/hampered.ts";
@@ -37,10 +38,12 @@ export function investigate(row: Row, examined: readonly Examined[], context: Qu
   const metrics = process.workload && typeof all === "object" ? metricsOfWorkload(all, process.workload) : undefined;
   // A sidecar lists them before the threshold, so that a finding has its cause from the start.
   const needsPods = isNamed || isTroubled(row, examined, now);
-  const pods = needsPods ? podsOf(process, details, now) : {};
+  const listed = needsPods ? podsOf(process, details, now) : undefined;
   const refusals = examined.flatMap(({ objects, waits }) =>
-    quotedRefusals(objects, waits, { process, startedAt: pods.startedAt }, context),
+    quotedRefusals(objects, waits, { process, startedAt: listed?.startedAt }, context),
   );
+  // Only its log can confirm what an Event says.
+  const pods = listed ?? (refusals.length > 0 ? podsOf(process, details, now) : {});
   const program: Program = { process, pods, metrics, refusals: refusals.toSorted((a, b) => a.since - b.since) };
   const worst = worstOf([
     ...examined.flatMap(({ problems }) => problems),

@@ -111,7 +111,7 @@ describe("a condition that quotes the API server", () => {
     const row = await inspected([failing("a", forbidden("update")), widget("b"), ...operator(), pod()]);
     expect(row).toMatchObject({ status: "warning", finding: { reason: "RequestRefused", cause: "forbidden" } });
     expect(row.why).toBe(
-      "It cannot reconcile Widget shop/a: ServiceAccount ops/widget-operator lacks the permission to update statefulsets.apps in namespace shop",
+      "It cannot reconcile Widget shop/a: a condition says that ServiceAccount ops/widget-operator lacks the permission to update statefulsets.apps in namespace shop",
     );
     const role = "ops-widget-operator-update-statefulsets.apps";
     expect(row.finding?.next[1]?.text).toContain(
@@ -124,10 +124,11 @@ describe("a condition that quotes the API server", () => {
     ]);
   });
 
-  it("grants it in the cluster if two namespaces need it", async () => {
+  it("grants it in one namespace even if two need it", async () => {
     const elsewhere = failing("b", forbidden("update", { scope: 'in the namespace "web"' }), "10m", "web");
     const row = await inspected([failing("a", forbidden("update")), elsewhere, ...operator()]);
-    expect(commandsOf(row)[1]).toMatch(/^kubectl create clusterrole /);
+    expect(commandsOf(row)[1]).toMatch(/^kubectl -n shop create role /);
+    expect(row.why).toMatch(/ in namespace shop and elsewhere$/);
   });
 
   it.each([
@@ -140,7 +141,9 @@ describe("a condition that quotes the API server", () => {
 
   it("is a finding if most objects name a missing type", async () => {
     const row = await inspected([failing("a", NO_KIND), failing("b", NO_KIND), ...operator()]);
-    expect(row.why).toMatch(/: it needs Gadget.example.com, which the API server does not serve$/);
+    expect(row.why).toMatch(
+      /: a condition says that it needs Gadget.example.com, which the API server does not serve$/,
+    );
   });
 
   it("grants nothing to an account that no workload is known to have", async () => {

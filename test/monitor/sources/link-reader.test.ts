@@ -34,7 +34,9 @@ it("lists each kind once when types or workloads change, at most every ten minut
   expect(await refreshAfter(0)).toEqual([]);
   reader.setTypes([WIDGET], SERVED);
   expect(await refreshAfter(0)).toEqual(KINDS);
-  expect(reader.links.types).toEqual({ "example.com/Widget": { byName: ["ops/alpha"], byGroup: [], releases: [] } });
+  expect(reader.links.types).toEqual({
+    "example.com/Widget": { byName: ["ops/alpha"], byGroup: [], clusterWide: ["ops/alpha"], releases: [] },
+  });
   reader.noteWorkload();
   expect(await refreshAfter(9)).toEqual([]);
   expect(await refreshAfter(1)).toEqual(KINDS);

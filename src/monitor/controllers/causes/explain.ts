@@ -3,29 +3,20 @@ import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import { WHY_NO_LOG } from "../../findings/index.ts";
 import type { ProgramLog } from "../../logs/index.ts";
-import type { Refusal } from "../../profiles/index.ts";
 import type { ControllerView } from "../answer.ts";
+import { refusalProblem } from "../problems/hampered.ts";
 import type { Problem } from "../problems/problem.ts";
 import { guessRemark } from "../process/diagnosis.ts";
 import type { Process } from "../process/processes.ts";
 import type { QueryContext } from "../row.ts";
 import type { Explanation } from "./explanation.ts";
 import { frozenWatch, looksUnseen } from "./frozen-watch.ts";
-import { causeInLog, type LoggedCause } from "./log.ts";
+import { causeInLog, type LoggedCause, type Trouble } from "./log.ts";
 import { causeInMetrics, failingReconciles } from "./metrics.ts";
-import { logStep, type ProgramPods } from "./pods.ts";
-import { missingMetrics, type ProgramMetrics } from "./program-metrics.ts";
-import { explainRefusal } from "./refusal-text.ts";
-import type { QuotedRefusal } from "./refusals.ts";
-
-/** All that is known about the program of one row. */
-export interface Program {
-  readonly process: Process;
-  readonly pods: ProgramPods;
-  readonly refusals: readonly QuotedRefusal[];
-  /** Undefined without `--prometheus`, or if that has failed. */
-  readonly metrics: ProgramMetrics | undefined;
-}
+import { logStep } from "./pods.ts";
+import { missingMetrics } from "./program-metrics.ts";
+import type { Program } from "./program.ts";
+import { explainReports } from "./refusal-text.ts";
 
 interface Explained extends Pick<ControllerView, "log" | "noLog"> {
   readonly problem: Problem | undefined;
@@ -38,12 +29,20 @@ export function explain(
   isNamed: boolean,
   context: QueryContext,
 ): Explained {
-  if (!problem || !needsCause(problem)) return { problem, ...(isNamed && examineLog(program, 0, context).shown) };
-  const { shown, logged, whyUnread } = examineLog(program, Date.parse(problem.since ?? "") || 0, context);
+  if (!problem || !needsCause(problem))
+    return { problem, ...(isNamed && examineLog(program, { since: 0 }, context).shown) };
+  const { shown, logged, whyUnread } = examineLog(program, troubleOf(problem, program), context);
+  if (problem.reason === "RequestRefused" && logged && !program.pods.failure)
+    return { problem: refusalProblem(program, context, logged.reports), ...shown };
   const explanation = explanationOf(problem, program, logged, whyUnread === undefined);
   if (!explanation) return { problem: withLogStep(problem, program), ...shown };
   const checks = explanation.isWhatRemains ? checksBehind(problem, program, whyUnread, context) : {};
   return { problem: { ...withExplanation(problem, explanation, program.process), ...checks }, ...shown };
+}
+
+function troubleOf({ since, waiting }: Problem, { refusals }: Program): Trouble {
+  const oldest = waiting?.assessment.due[0] ?? refusals[0];
+  return { since: Date.parse(since ?? "") || 0, namespace: oldest?.object.metadata.namespace };
 }
 
 interface ExaminedLog {
@@ -53,12 +52,12 @@ interface ExaminedLog {
   readonly whyUnread?: string;
 }
 
-function examineLog({ process, pods }: Program, since: number, { inspection, now }: QueryContext): ExaminedLog {
+function examineLog({ process, pods }: Program, trouble: Trouble, { inspection, now }: QueryContext): ExaminedLog {
   const read = pods.log && inspection?.logOf(process.workload?.object.metadata.namespace ?? "", pods.log);
   if (read === undefined)
     return { shown: {}, whyUnread: "stalewatch controllers --logs reads it from a cluster or a bundle" };
   if (typeof read === "string") return { shown: { noLog: read }, whyUnread: WHY_NO_LOG[read] };
-  const logged = causeInLog(read, process, pods, { since, now });
+  const logged = causeInLog(read, process, pods, trouble, now);
   const isUndated = read.endsAt === 0 && read.log.lines?.length !== 0;
   return { shown: { log: shownLog(read, logged) }, logged, ...(isUndated && { whyUnread: "its lines have no times" }) };
 }
@@ -86,8 +85,9 @@ function explanationOf(
       ? { ...logged, text: `${failure.text}, and ${logged.text}` }
       : { ...failure, cause: problem.cause ?? "not-running" };
   if (problem.reason === "RequestRefused" || problem.reason === "WorkerHangs") return undefined;
-  if (refusals.length > 0 && process.stoppedAt === undefined)
-    return explainRefusal(refusals.map(({ refusal }) => refusal) as [Refusal], process);
+  const [oldest, ...others] = refusals;
+  if (oldest && process.stoppedAt === undefined)
+    return explainReports([oldest, ...others, ...(logged?.reports ?? [])], process);
   // A target's own metrics have named a cause, or it does not run.
   return logged ?? (problem.cause === null ? explanationOfSilence(problem, program, hasLog) : undefined);
 }

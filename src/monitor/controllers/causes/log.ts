@@ -1,13 +1,14 @@
 // Picks the error in a log that explains why its program does not work.
 import { changes, type LogLine } from "../../findings/index.ts";
 import type { ClientError, ProgramLog } from "../../logs/index.ts";
-import type { Refusal } from "../../profiles/index.ts";
 import type { Process } from "../process/processes.ts";
 import { typeOf } from "../process/workloads.ts";
 import type { Explanation } from "./explanation.ts";
+import { isOfCache, isOfElection } from "./grant.ts";
 import { logStep, type ProgramPods } from "./pods.ts";
-import { explainRefusal } from "./refusal-text.ts";
+import { explainReports } from "./refusal-text.ts";
 import { isOwn, LONGEST_RETRY_MS } from "./refusals.ts";
+import type { Report } from "./report.ts";
 
 /** Clients try a watch or a Lease again at least once a minute. */
 const RECENT_MS = 3 * 60_000;
@@ -18,14 +19,23 @@ const SLACK_MS = 2_000;
 
 export interface LoggedCause extends Explanation {
   readonly line: LogLine;
+  /** Empty unless a refusal is the cause. */
+  readonly reports: readonly Report[];
 }
 
-/** `since` is when the trouble began. An error that has ended before cannot be its cause. */
+export interface Trouble {
+  /** When it began. An error that has ended before cannot be its cause. */
+  readonly since: number;
+  /** That of the object that has waited longest. */
+  readonly namespace?: string | undefined;
+}
+
 export function causeInLog(
   read: ProgramLog,
   process: Process,
   pods: ProgramPods,
-  { since, now }: { since: number; now: number },
+  { since, namespace }: Trouble,
+  now: number,
 ): LoggedCause | undefined {
   const fitting = pods.failure ? fatalErrors(read) : currentErrors(read, since, now);
   const errors = fitting
@@ -34,8 +44,10 @@ export function causeInLog(
   const [first] = errors;
   if (!first || !process.workload) return undefined;
   const line = { text: first.text, isCause: true };
-  const refusals = errors.flatMap(({ refusal }) => refusal ?? []);
-  if (first.refusal) return { ...explainRefusal(refusals as [Refusal], process), line };
+  // A program that ends at a refusal has usually not begun to reconcile.
+  const about = pods.failure ? process.workload.object.metadata.namespace : namespace;
+  const reports = errors.flatMap((error) => reportOf(error, about) ?? []);
+  if (first.refusal) return { ...explainReports(reports as [Report], process), line, reports };
   // One failure is normal when an API server restarts.
   const isRepeated = first.isLasting || errors.filter(({ activity }) => activity === first.activity).length > 1;
   if (!isRepeated && !pods.failure) return undefined;
@@ -52,8 +64,15 @@ export function causeInLog(
     ),
   ];
   return first.activity === "lease"
-    ? { cause: "lease-failed", text: "it cannot get or renew its Lease", next, line }
-    : { cause: "watch-failed", text: "it cannot list or watch its objects", next, line };
+    ? { cause: "lease-failed", text: "it cannot get or renew its Lease", next, line, reports }
+    : { cause: "watch-failed", text: "it cannot list or watch its objects", next, line, reports };
+}
+
+function reportOf({ refusal, activity, text }: ClientError, namespace: string | undefined): Report | undefined {
+  if (refusal?.cause !== "forbidden") return refusal && { refusal, source: "log", namespace };
+  const fitsActivity = (activity === "watch" && isOfCache(refusal)) || (activity === "lease" && isOfElection(refusal));
+  // The error of a reconcile can quote a spec, and that can imitate the words of a client.
+  return { refusal, source: "log", namespace, isOfClient: fitsActivity && !/reconcil/i.test(text) };
 }
 
 /** A cache that does not fill stops everything, and a refusal says more than a timeout. */

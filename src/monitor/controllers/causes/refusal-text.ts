@@ -4,10 +4,26 @@ import type { FailedWebhook, Forbidden, NotServed, Refusal } from "../../profile
 import type { Process } from "../process/processes.ts";
 import { typeOf } from "../process/workloads.ts";
 import type { Explanation } from "./explanation.ts";
-import { accountOf } from "./refusals.ts";
+import { adviseGrant } from "./grant.ts";
+import { kubectlNameOf } from "./permissions.ts";
+import { type Report, SOURCES } from "./report.ts";
 
-/** Explains the first. The others show in how many namespaces a permission is missing. */
-export function explainRefusal([refusal, ...others]: readonly [Refusal, ...Refusal[]], process: Process): Explanation {
+/** Explains the first. Another report of the same missing permission may prove more. */
+export function explainReports(reports: readonly [Report, ...Report[]], process: Process): Explanation {
+  const [{ refusal, source }] = reports;
+  if (refusal.cause === "forbidden") {
+    const same = reports.filter((report) => isSamePermission(report.refusal, refusal));
+    return withRestart(describePermission(same as [Report<Forbidden>], process), process);
+  }
+  const { text, next } = refusal.cause === "webhook-failed" ? describeWebhook(refusal) : describeType(refusal);
+  return withRestart({ cause: refusal.cause, text: `${SOURCES[source]} says that ${text}`, next }, process);
+}
+
+export function explainMissingType(type: NotServed, process: Process): Explanation {
+  return withRestart({ cause: type.cause, ...describeType(type) }, process);
+}
+
+function withRestart(explanation: Explanation, process: Process): Explanation {
   const { workload } = process;
   const restart = workload
     ? [
@@ -18,52 +34,36 @@ export function explainRefusal([refusal, ...others]: readonly [Refusal, ...Refus
         ),
       ]
     : [];
-  const { text, next } = describe(refusal, others, process);
-  return { cause: refusal.cause, text, next: [...next, ...restart] };
+  return { ...explanation, next: [...explanation.next, ...restart] };
 }
 
-function describe(refusal: Refusal, others: readonly Refusal[], process: Process): Explanation {
-  if (refusal.cause === "webhook-failed") return describeWebhook(refusal);
-  if (refusal.cause === "type-not-served") return describeType(refusal);
-  const { verb, resource, group, namespace } = refusal;
-  const isElsewhereToo = others.some(
-    (other) =>
-      other.cause === "forbidden" &&
-      other.verb === verb &&
-      other.resource === resource &&
-      other.group === group &&
-      other.namespace !== namespace,
-  );
-  return describePermission(refusal, isElsewhereToo ? undefined : namespace, process);
+/** In any namespace. */
+function isSamePermission(other: Refusal, { account, verb, resource, group }: Forbidden): boolean {
+  if (other.cause !== "forbidden") return false;
+  return other.account === account && other.verb === verb && other.resource === resource && other.group === group;
 }
 
 function describePermission(
-  { account, verb, resource, group }: Forbidden,
-  namespace: string | undefined,
+  reports: readonly [Report<Forbidden>, ...Report<Forbidden>[]],
   process: Process,
 ): Explanation {
+  const { report, steps } = adviseGrant(reports, process);
+  const { account, verb, namespace } = report.refusal;
   const [home = "", name = ""] = account.split("/");
-  const [plural = "", subresource] = resource.split("/");
-  const type = group === "" ? plural : `${plural}.${group}`;
-  const whole = subresource === undefined ? type : `${type}/${subresource}`;
-  // A cache needs both.
-  const verbs = verb === "list" || verb === "watch" ? ["list", "watch"] : [verb];
+  const whole = kubectlNameOf(report.refusal);
+  const [type = "", subresource] = whole.split("/");
   const scope = namespace === undefined ? "--all-namespaces" : shell`-n ${namespace}`;
   const part = subresource === undefined ? "" : shell` --subresource=${subresource}`;
   const check = {
-    text: "Check that the permission is still missing: this then prints no.",
+    text: "Check that the permission is still missing: this then prints no. That does not show that the program needs it.",
     command: `${shell`kubectl auth can-i ${verb} ${type} --as=system:serviceaccount:${home}:${name}`}${part} ${scope}`,
   };
-  const rule = `{apiGroups: ["${group}"], resources: ["${resource}"], verbs: ["${verbs.join('", "')}"]}`;
-  const add = { text: `Add this rule to its role, where that comes from: ${rule}.` };
-  // Anyone who can write a status or cause a line in a log can name an account.
-  const isVerified = account === accountOf(process);
-  const serviceAccount = { metadata: { namespace: home, name, uid: "", resourceVersion: "" } };
-  const grant = isVerified ? [changes.grantPermission(serviceAccount, { verbs, resource: whole, namespace })] : [];
-  const where = namespace === undefined ? "" : ` in namespace ${namespace}`;
+  const others = reports.some(({ refusal }) => refusal.namespace !== namespace) ? " and elsewhere" : "";
+  const where = namespace === undefined ? "" : ` in namespace ${namespace}${others}`;
   return {
-    text: `ServiceAccount ${account} lacks the permission to ${verb} ${whole}${where}`,
-    next: [check, add, ...grant],
+    cause: "forbidden",
+    text: `${SOURCES[report.source]} says that ServiceAccount ${account} lacks the permission to ${verb} ${whole}${where}`,
+    next: [check, ...steps],
   };
 }
 

@@ -10,11 +10,12 @@ import {
   type Wait,
 } from "../../profiles/index.ts";
 import type { Process } from "../process/processes.ts";
+import { accountOf } from "../process/proof.ts";
 import type { ControllerObjects, QueryContext } from "../row.ts";
+import type { Report } from "./report.ts";
 
 /** Times are wall time in milliseconds. */
-export interface QuotedRefusal {
-  readonly refusal: Refusal;
+export interface QuotedRefusal extends Report {
   readonly type: ProfiledType;
   readonly object: Digest;
   readonly since: number;
@@ -37,9 +38,11 @@ export function quotedRefusals(
   context: QueryContext,
 ): readonly QuotedRefusal[] {
   const { type, refused, size } = objects.waits;
-  const inConditions = [...refused.values()].filter(context.isSelected).flatMap((object) => {
-    const { refusal, statusWrite, createdAt = 0 } = object;
-    return refusal ? { refusal, type, object, since: refusal.at ?? statusWrite?.at ?? createdAt } : [];
+  const inConditions = [...refused.values()].filter(context.isSelected).flatMap((object): QuotedRefusal | [] => {
+    const { metadata, refusal, statusWrite, createdAt = 0 } = object;
+    if (!refusal) return [];
+    const since = refusal.at ?? statusWrite?.at ?? createdAt;
+    return { refusal, source: "condition", namespace: metadata.namespace, type, object, since };
   });
   const all = [...inConditions, ...inEvents(objects, waits, startedAt, context)];
   const lackingType = new Set(
@@ -66,10 +69,14 @@ function inEvents(
   return context.details.events(type).items.flatMap((event) => {
     const { object, from } = troubled.get(keyOfSubject(event)) ?? {};
     if (!object || from === undefined || event.type !== "Warning") return [];
+    // The API server accepts an Event about an object of another namespace.
+    const { namespace } = object.metadata;
+    if (namespace !== undefined && event.metadata.namespace !== namespace) return [];
     const isCurrent = lastMs(event) >= Math.max(from - SAME_RECONCILE_MS, startedAt, context.now - LONGEST_RETRY_MS);
     const refusal = isCurrent ? refusalIn(event.message ?? "") : undefined;
     const firstAt = Date.parse(event.firstTimestamp ?? event.eventTime ?? "") || lastMs(event);
-    return refusal ? { refusal, type, object, since: Math.max(firstAt, object.specWrite?.at ?? 0) } : [];
+    const since = Math.max(firstAt, object.specWrite?.at ?? 0);
+    return refusal ? { refusal, source: "event", namespace, type, object, since } : [];
   });
 }
 
@@ -105,13 +112,7 @@ function keyOfSubject({ involvedObject }: DeepReadonly<Event>): string {
 
 /** A program may act as the ServiceAccount of a tenant. If its own is not known, one in the object's namespace is treated as a tenant's. */
 export function isOwn(refusal: Refusal, process: Process, object?: Digest): boolean {
-  if (refusal.cause !== "forbidden" || refusal.account === accountOf(process)) return true;
-  const isKnown = accountOf(process) !== undefined && !process.link?.isGuess;
+  if (refusal.cause !== "forbidden" || refusal.account === accountOf(process.workload)) return true;
+  const isKnown = accountOf(process.workload) !== undefined && !process.link?.isGuess;
   return !isKnown && !refusal.account.startsWith(`${object?.metadata.namespace}/`);
-}
-
-/** As NAMESPACE/NAME. */
-export function accountOf({ workload }: Process): string | undefined {
-  const account = workload?.object.workload?.account;
-  return account && `${workload?.object.metadata.namespace}/${account}`;
 }

@@ -3,11 +3,11 @@ import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import { atMost, rfc3339, type Severity, severityAt } from "../../findings/index.ts";
-import type { Refusal } from "../../profiles/index.ts";
-import type { Program } from "../causes/explain.ts";
 import type { Explanation } from "../causes/explanation.ts";
 import { highest, hungWorker } from "../causes/metrics.ts";
-import { explainRefusal } from "../causes/refusal-text.ts";
+import type { Program } from "../causes/program.ts";
+import { explainMissingType, explainReports } from "../causes/refusal-text.ts";
+import type { Report } from "../causes/report.ts";
 import { objectsOf } from "../process/diagnosis.ts";
 import type { QueryContext, Row } from "../row.ts";
 import { thresholdsOf } from "./assess.ts";
@@ -16,9 +16,13 @@ import { nameOf, type Problem, silencedUntil, stepFor } from "./problem.ts";
 /** Nothing waits for this worker, and some reconciles take many minutes. */
 const HUNG_WITHOUT_WAITS_SECONDS = 3_600;
 
-/** It answers, but the API server refuses what it writes. */
-export function refusalProblem({ refusals, process }: Program, context: QueryContext): Problem | undefined {
-  const [oldest] = refusals;
+/** It answers, but the API server refuses what it writes. Its log may confirm that. */
+export function refusalProblem(
+  { refusals, process }: Program,
+  context: QueryContext,
+  logged: readonly Report[] = [],
+): Problem | undefined {
+  const [oldest, ...later] = refusals;
   if (!oldest || (process.state !== "leading" && process.state !== "running" && process.state !== "unknown"))
     return undefined;
   const { type, object, since } = oldest;
@@ -27,7 +31,7 @@ export function refusalProblem({ refusals, process }: Program, context: QueryCon
     severityAt(context.now - since, thresholdsOf(object, noAnswer, context.thresholds)),
   );
   if (severity === undefined) return undefined;
-  const explanation = explainRefusal(refusals.map(({ refusal }) => refusal) as [Refusal], process);
+  const explanation = explainReports([oldest, ...later, ...logged], process);
   const others = refusals.some((other) => other.object !== object) ? " and others" : "";
   const problem = problemOf(
     explanation,
@@ -59,7 +63,7 @@ export function hungProblem({ metrics, process, pods }: Program, context: QueryC
 export function lostTypeProblem({ lostType, process }: Row, context: QueryContext): Problem | undefined {
   if (lostType === undefined) return undefined;
   const [name = "", ...group] = lostType.split(".");
-  const explanation = explainRefusal([{ cause: "type-not-served", name, group: group.join(".") }], process);
+  const explanation = explainMissingType({ cause: "type-not-served", name, group: group.join(".") }, process);
   const facts = { severity: "info", since: undefined, objects: objectsOf(process) } as const;
   const problem = problemOf(
     { ...explanation, text: `the API server does not serve ${lostType}, whose status it may write` },

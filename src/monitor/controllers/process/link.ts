@@ -25,6 +25,8 @@ export interface Link {
   /** Each continues "it". */
   readonly reasons: readonly string[];
   readonly isGuess: boolean;
+  /** Roles have left only one ServiceAccount, so that no Event or Lease has chosen it. */
+  readonly isByRole: boolean;
   /** Among which nothing decides. */
   readonly candidates: readonly Workload[];
 }
@@ -40,6 +42,7 @@ export interface LinkSources {
 interface Evidence {
   readonly reason: string;
   readonly isGuess?: boolean;
+  readonly isRole?: boolean;
   /** `candidates` is empty before the first evidence. */
   readonly workloads?: (candidates: readonly Workload[]) => readonly Workload[];
   /** The holders of these Leases fit too. */
@@ -48,17 +51,19 @@ interface Evidence {
 
 export function linkOf(clues: Clues, sources: LinkSources): Link {
   let candidates: readonly Workload[] = [];
+  let isByRole = false;
   const used: Evidence[] = [];
   for (const evidence of evidenceFor(clues, sources)) {
     const fits = fitting(evidence, candidates, clues.type, sources);
     if (fits.length === 0 || fits.length === candidates.length) continue;
     candidates = fits;
     used.push(evidence);
+    if (evidence.isRole && shareAccount(fits)) isByRole = true;
     if (new Set(fits.map(({ object }) => object.metadata.name)).size > 1) continue;
     const isGuess = used.some((one) => one.isGuess);
-    return { workloads: fits, reasons: used.map(({ reason }) => reason), isGuess, candidates: [] };
+    return { workloads: fits, reasons: used.map(({ reason }) => reason), isGuess, isByRole, candidates: [] };
   }
-  return { workloads: [], reasons: [], isGuess: false, candidates };
+  return { workloads: [], reasons: [], isGuess: false, isByRole: false, candidates };
 }
 
 /** For a program whose workload is not known, or whose Lease has no holder. */
@@ -120,14 +125,16 @@ function evidenceFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
     {
       // Another program may have a more exact role that it never uses.
       reason: `may write their status, and ${ofManager}`,
+      isRole: true,
       workloads() {
         const writers = withAccounts([...byName, ...byGroup, ...links.admins]);
         return workloads.fitting(namedAfter(manager)).filter((workload) => writers.includes(workload));
       },
     },
-    { reason: `may write the status of ${pluralOf(type)}`, workloads: () => withAccounts(byName) },
+    { reason: `may write the status of ${pluralOf(type)}`, isRole: true, workloads: () => withAccounts(byName) },
     {
       reason: `may write each status in ${type.group}`,
+      isRole: true,
       workloads: (left) => (left.length > 0 ? [] : withAccounts(byGroup)),
     },
     {

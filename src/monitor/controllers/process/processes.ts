@@ -6,6 +6,7 @@ import type { Links } from "../../sources/index.ts";
 import { type Election, electionsAmong } from "./elections.ts";
 import { type Clues, leasesOf, type Link, linkOf, type LinkSources, sharedDomainsOf } from "./link.ts";
 import { isNamed } from "./names.ts";
+import { hasNamespace, type Proof, proofOf } from "./proof.ts";
 import type { Workload, Workloads } from "./workloads.ts";
 
 /** What Leases and workloads say about the process of a controller. Times are wall time in milliseconds. */
@@ -25,9 +26,11 @@ export interface Process {
   readonly isNamed: boolean;
   /** How the evidence has led to it, or why it has not. Undefined if no evidence was needed. */
   readonly link?: Link | undefined;
+  /** What links the ServiceAccount of its workload to its type. Undefined if it has no type. */
+  readonly proof?: Proof;
 }
 
-type State = Omit<Process, "isNamed" | "link">;
+type State = Omit<Process, "isNamed" | "link" | "proof">;
 
 /** Where to look for a process. */
 export interface Wanted extends Pick<Profile, "lease" | "workload"> {
@@ -89,7 +92,9 @@ export class Processes {
     // A shard with a workload of its own can stop alone.
     const shards = own.filter(({ workload }) => workload && state.workload && workload !== state.workload);
     for (const lease of allLeases) if (!shards.some((shard) => shard.lease === lease)) this.#claimed.add(lease);
-    return { ...state, isNamed: named.length + workloads.length > 0, link };
+    const pinned = hasNamespace(wanted.workload) ? workloads : [];
+    const proof = proofOf(state.workload, { clues, link, pinned }, this.#evidence.links);
+    return { ...state, isNamed: named.length + workloads.length > 0, link, proof };
   }
 
   /** The stopped processes that no earlier call of `of` has returned, such as an operator whose types may not be read. */

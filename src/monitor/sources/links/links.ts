@@ -17,6 +17,8 @@ export interface TypeLinks {
   readonly byName: readonly string[];
   /** The accounts that may write each status in its group. */
   readonly byGroup: readonly string[];
+  /** Those of both lists that a ClusterRoleBinding allows it. Empty in a recording that lacks it. */
+  readonly clusterWide: readonly string[];
   /** Those of its CustomResourceDefinition. */
   readonly releases: readonly string[];
 }

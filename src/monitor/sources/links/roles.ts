@@ -60,9 +60,11 @@ export class Roles {
       const accounts = type.namespaced ? somewhere : everywhere;
       const byName = [...(accounts.get(`${type.group}/${type.resource}`) ?? [])].toSorted();
       const byGroup = [...(accounts.get(`${type.group}/*`) ?? [])].toSorted();
+      const inCluster = [type.resource, "*"].flatMap((name) => [...(everywhere.get(`${type.group}/${name}`) ?? [])]);
+      const clusterWide = [...new Set(inCluster)].toSorted();
       const releases = this.#releases.get(pluralOf(type)) ?? [];
       return byName.length + byGroup.length + releases.length > 0
-        ? [[linkKey(type), { byName, byGroup, releases }]]
+        ? [[linkKey(type), { byName, byGroup, clusterWide, releases }]]
         : [];
     });
     // The copy does not keep the text of a file or a response in memory.

@@ -95,9 +95,15 @@ function linksIn({ links }: Json): Links {
   check(types, "the types of the links", {});
   const entries = Object.entries(types).map(([key, type]) => {
     check(type, "a link", {});
+    const clusterWide = type["clusterWide"] === undefined ? [] : textsIn(type, "clusterWide");
     return [
       key,
-      { byName: textsIn(type, "byName"), byGroup: textsIn(type, "byGroup"), releases: textsIn(type, "releases") },
+      {
+        byName: textsIn(type, "byName"),
+        byGroup: textsIn(type, "byGroup"),
+        clusterWide,
+        releases: textsIn(type, "releases"),
+      },
     ] as const;
   });
   return {

@@ -82,11 +82,13 @@ export async function expectCauseAndCure(
       },
     ]);
     const commands = problems[0]?.finding?.next.flatMap(({ command }) => command ?? []) ?? [];
+    const checks = commands.filter((command) => command.includes(" can-i "));
+    for (const command of checks)
+      expect((await runAsPrinted(installation.workload.node, command)).output).toMatch(/^no$/m);
     await fault.cureByHand?.();
-    for (const command of commands) {
+    for (const command of commands.filter((other) => !checks.includes(other))) {
       const { code, output } = await runAsPrinted(installation.workload.node, command);
-      if (command.includes(" can-i ")) expect(output).toMatch(/^no$/m);
-      else expect({ command, code, output }).toMatchObject({ code: 0 });
+      expect({ command, code, output }).toMatchObject({ code: 0 });
     }
     await installation.workload.whenRolledOut();
     await eventually(`${operator.name} answers`, () => installation.answered(), { ...PATIENCE, everyMs: 1_000 });

@@ -23,13 +23,15 @@ export const lostPermission: FaultOf = ({ neededPermission }, { workload }) => {
   const { role, verbs } = neededPermission;
   const rules: Rule[] = named(workload.manifestsOf("ClusterRole"), role)["rules"];
   const path = `${ROLES}/${role}`;
+  const restore = async (): Promise<void> => void (await workload.node.raw.patch(path, { rules }));
   return {
+    ...(neededPermission.resource === "secrets" && { cureByHand: restore }),
     async cause() {
       await workload.node.raw.patch(path, { rules: rules.flatMap((rule) => without(rule, neededPermission)) });
       if (verbs.includes("watch")) await workload.restart(); // an open watch keeps working
     },
     async repair() {
-      await workload.node.raw.patch(path, { rules });
+      await restore();
       await workload.whenRolledOut();
     },
   };

@@ -1,0 +1,87 @@
+// Decides whether and how a grant is printed. A tenant can write Events, and often the text that a condition or a log repeats.
+import { changes, type NextStep } from "../../findings/index.ts";
+import type { Forbidden } from "../../profiles/index.ts";
+import type { Process } from "../process/processes.ts";
+import { accountOf } from "../process/proof.ts";
+import { dangerOf, kubectlNameOf } from "./permissions.ts";
+import { type Report, SOURCES } from "./report.ts";
+
+export interface Advice {
+  readonly report: Report<Forbidden>;
+  /** The steps give this much. */
+  readonly gives: "command" | "rule" | "nothing";
+  readonly steps: readonly NextStep[];
+}
+
+/** The reports are about one permission. The first of those that prove the most decides. */
+export function adviseGrant(reports: readonly [Report<Forbidden>, ...Report<Forbidden>[]], process: Process): Advice {
+  const all = reports.map((report) => adviceFor(report, process)) as [Advice, ...Advice[]];
+  return all.find(({ gives }) => gives === "command") ?? all.find(({ gives }) => gives === "rule") ?? all[0];
+}
+
+function adviceFor(report: Report<Forbidden>, process: Process): Advice {
+  const { refusal } = report;
+  const doubt = doubtAboutAccount(report, process);
+  if (doubt !== undefined) return { report, gives: "nothing", steps: [{ text: `Grant nothing yet: ${doubt}.` }] };
+  const { group, resource, namespace } = refusal;
+  const verbs = neededVerbs(refusal);
+  const rule = `{apiGroups: ${listOf([group])}, resources: ${listOf([resource])}, verbs: ${listOf(verbs)}}`;
+  const objection = dangerOf(refusal) ?? doubtAboutScope(report);
+  if (objection !== undefined) {
+    const text = `No command is printed, because ${objection}. Only if the program's own manifests have this rule, restore it: ${rule}.`;
+    return { report, gives: "rule", steps: [{ text }] };
+  }
+  const [home = "", name = ""] = refusal.account.split("/");
+  const account = { metadata: { namespace: home, name, uid: "", resourceVersion: "" } };
+  const steps = [
+    { text: `Add this rule to its role, where that comes from: ${rule}.` },
+    changes.grantPermission(account, { verbs, resource: kubectlNameOf(refusal), namespace }),
+  ];
+  return { report, gives: "command", steps };
+}
+
+const HOW_TO_PROVE = "set workload to NAMESPACE/NAME in a profile";
+
+function doubtAboutAccount(report: Report<Forbidden>, { workload, proof }: Process): string | undefined {
+  const { refusal, source } = report;
+  const { account, namespace } = refusal;
+  if (account !== accountOf(workload))
+    return `only ${SOURCES[source]} links ServiceAccount ${account} to this controller. Find out which account the controller runs as`;
+  if (proof === "cluster") return undefined;
+  // The workload may be a tenant's, so its text counts only for the namespace that it comes from.
+  const origin = source === "log" ? workload?.object.metadata.namespace : report.namespace;
+  const staysAtOrigin = namespace !== undefined && namespace === origin;
+  if (staysAtOrigin && (source === "log" || proof === "namespace")) return undefined;
+  return proof === "namespace"
+    ? `only a RoleBinding links ServiceAccount ${account} to this controller, and the admin of any namespace can create one. If the account is right, ${HOW_TO_PROVE}`
+    : `only a name links ServiceAccount ${account} to this controller, and anyone can choose a name. If the account is right, let Stalewatch read the roles, or ${HOW_TO_PROVE}`;
+}
+
+function doubtAboutScope({ refusal, source, namespace, isOfClient }: Report<Forbidden>): string | undefined {
+  if (isOfClient || (namespace !== undefined && refusal.namespace === namespace)) return undefined;
+  return source === "log"
+    ? "a log can repeat the text of any object, and the permission reaches beyond the namespace of the one that waits"
+    : `the users of an object can choose what ${SOURCES[source]} says, and the permission is not limited to the object's namespace`;
+}
+
+const CACHE_VERBS: readonly string[] = ["list", "watch"];
+const ELECTION_VERBS: readonly string[] = ["get", "create", "update"];
+
+/** A refusal names only the first request that has failed. */
+function neededVerbs(refusal: Forbidden): readonly string[] {
+  if (isOfCache(refusal)) return CACHE_VERBS;
+  return isOfElection(refusal) ? ELECTION_VERBS : [refusal.verb];
+}
+
+export function isOfCache({ verb }: Forbidden): boolean {
+  return CACHE_VERBS.includes(verb);
+}
+
+export function isOfElection({ verb, resource, group, namespace }: Forbidden): boolean {
+  const isLease = resource === "leases" && group === "coordination.k8s.io";
+  return isLease && namespace !== undefined && ELECTION_VERBS.includes(verb);
+}
+
+function listOf(texts: readonly string[]): string {
+  return `[${texts.map((text) => JSON.stringify(text)).join(", ")}]`;
+}

@@ -1,0 +1,71 @@
+// Knows the permissions that no printed command may grant.
+import type { Forbidden } from "../../profiles/index.ts";
+
+const READS: ReadonlySet<string> = new Set(["get", "list", "watch"]);
+const WRITES: ReadonlySet<string> = new Set(["create", "update", "patch", "delete", "deletecollection"]);
+
+/** Others, such as exec, attach, token, proxy and ephemeralcontainers, run programs or return credentials. */
+const PLAIN_SUBRESOURCES: ReadonlySet<string> = new Set(["status", "finalizers", "scale"]);
+
+/** kubectl searches all groups for a name without a group, and accepts singular and short names. */
+const CORE_TYPES: ReadonlySet<string> = new Set([
+  "configmaps",
+  "endpoints",
+  "events",
+  "persistentvolumeclaims",
+  "pods",
+  "podtemplates",
+  "replicationcontrollers",
+  "serviceaccounts",
+  "services",
+]);
+/** These hold the limits of a tenant. A Role for `namespaces` covers its own namespace, with the labels for pod security. */
+const CORE_TYPES_TO_READ: ReadonlySet<string> = new Set([
+  "limitranges",
+  "namespaces",
+  "nodes",
+  "persistentvolumes",
+  "resourcequotas",
+]);
+
+const ACCESS_GROUPS: readonly string[] = [
+  "admissionregistration.k8s.io",
+  "authentication.k8s.io",
+  "authorization.k8s.io",
+  "authorization.openshift.io",
+  "certificates.k8s.io",
+  "oauth.openshift.io",
+  "rbac.authorization.k8s.io",
+  "security.openshift.io",
+];
+const ACCESS_TYPE = /^(?:cluster)?role(?:binding)?s?$|token/;
+
+const LABEL = "[a-z0-9](?:[a-z0-9-]*[a-z0-9])?";
+const RESOURCE = new RegExp(`^${LABEL}(?:/${LABEL})?$`);
+const GROUP = new RegExp(`^(?:${LABEL}(?:\\.${LABEL})*)?$`);
+
+/** Continues "because". Undefined for an ordinary permission. */
+export function dangerOf({ verb, resource, group }: Forbidden): string | undefined {
+  if (!RESOURCE.test(resource) || !GROUP.test(group)) return "this is not the name of exactly one resource type";
+  const [plural = "", subresource] = resource.split("/");
+  if (/^secrets?$/.test(plural)) return "Secrets hold credentials";
+  // kubectl completes the start of a group.
+  const isOfAccess = group !== "" && ACCESS_GROUPS.some((other) => other.startsWith(group));
+  if (isOfAccess || ACCESS_TYPE.test(plural) || !(READS.has(verb) || WRITES.has(verb)))
+    return "this permission can lead to further ones";
+  if (subresource !== undefined && !PLAIN_SUBRESOURCES.has(subresource))
+    return "a subresource such as exec, token or proxy can run programs or return credentials";
+  return group === "" ? dangerInCore(verb, plural) : undefined;
+}
+
+function dangerInCore(verb: string, plural: string): string | undefined {
+  if (CORE_TYPES.has(plural)) return undefined;
+  if (!CORE_TYPES_TO_READ.has(plural)) return "kubectl may read this name as that of another type";
+  return READS.has(verb) ? undefined : "this permission can lift the limits of a namespace or a node";
+}
+
+/** Such as `widgets.example.com/status`. */
+export function kubectlNameOf({ resource, group }: Forbidden): string {
+  const [plural = "", ...subresource] = resource.split("/");
+  return [group === "" ? plural : `${plural}.${group}`, ...subresource].join("/");
+}

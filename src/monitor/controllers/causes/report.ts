@@ -1,0 +1,13 @@
+import type { Refusal } from "../../profiles/index.ts";
+
+/** A text says that the API server has refused a request. That may be false. */
+export interface Report<R extends Refusal = Refusal> {
+  readonly refusal: R;
+  readonly source: keyof typeof SOURCES;
+  /** That of the object which the text is about. Undefined if that has none, or is not known. */
+  readonly namespace: string | undefined;
+  /** The cache or the election of the program has logged it. These repeat no text of an object. */
+  readonly isOfClient?: boolean;
+}
+
+export const SOURCES = { condition: "a condition", event: "an Event", log: "its log" } as const;

@@ -1,0 +1,43 @@
+// Finds what links a ServiceAccount to a type. Anyone can give a workload, a Lease or the source of an Event any name.
+import { linkKey, type Links } from "../../sources/index.ts";
+import type { Clues, Link } from "./link.ts";
+import type { Workload } from "./workloads.ts";
+
+/**
+ * cluster: a ClusterRoleBinding lets it write the status of the type, or a profile names its namespace. namespace: only RoleBindings let
+ * anyone write that status, and the admin of a namespace can create those. name: all else.
+ */
+export type Proof = "cluster" | "namespace" | "name";
+
+interface Found {
+  readonly clues: Clues | undefined;
+  /** Undefined if a profile has named the workload or its Lease. */
+  readonly link: Link | undefined;
+  /** The workloads that a profile names together with their namespace. */
+  readonly pinned: readonly Workload[];
+}
+
+export function proofOf(workload: Workload | undefined, { clues, link, pinned }: Found, links: Links): Proof {
+  // Without clues, an object may have named its controller.
+  if (!workload || !clues) return "name";
+  if (pinned.includes(workload)) return "cluster";
+  if (link && !(link.isByRole && link.workloads.includes(workload))) return "name";
+  return proofByRoles(accountOf(workload) ?? "", clues, links);
+}
+
+function proofByRoles(account: string, { type }: Clues, links: Links): Proof {
+  const { byName = [], byGroup = [], clusterWide = [] } = links.types[linkKey(type)] ?? {};
+  if (clusterWide.length > 0) return clusterWide.includes(account) ? "cluster" : "name";
+  return byName.includes(account) || byGroup.includes(account) ? "namespace" : "name";
+}
+
+/** Whether the `workload` of a profile names one namespace. */
+export function hasNamespace(pattern: string | undefined): boolean {
+  return /^[a-z\d-]+\//.test(pattern ?? "");
+}
+
+/** As NAMESPACE/NAME. */
+export function accountOf(workload: Workload | undefined): string | undefined {
+  const account = workload?.object.workload?.account;
+  return account && `${workload?.object.metadata.namespace}/${account}`;
+}
