@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import { waitAround } from "../../src/cli/wait/around.ts";
-import type { Child } from "../../src/cli/wait/child.ts";
-import { scopeOf } from "../../src/cli/wait/command-scope.ts";
+import { waitAround, type WrappedCommand } from "../../src/cli/wait/command/around.ts";
+import type { Child } from "../../src/cli/wait/command/child.ts";
+import { scopeOf } from "../../src/cli/wait/command/programs.ts";
 import type { WaitRequest } from "../../src/cli/wait/observer.ts";
 import { waitForJobs } from "../../src/cli/wait/wait.ts";
 import { resolveEnv, seededRandom, type Transport } from "../../src/runtime/base/index.ts";
@@ -65,6 +65,8 @@ function rejectedJob(name: string, message: string): void {
 }
 
 const pull = (message: string) => () => jobWith("a", { waiting: { reason: "ErrImagePull", message } });
+const notCreated = (error: string) => () =>
+  jobWith("a", { waiting: { reason: "CreateContainerError", message: `container create failed: ${error}` } });
 const quota = (used: number) => () =>
   rejectedJob("a", `exceeded quota: small, requested: cpu=2, used: cpu=${used}, limited: cpu=${used + 1}`);
 
@@ -93,6 +95,15 @@ function inNamespace(): Transport {
 
 function withLog(status: number): Transport {
   return withLogs(() => (status === 200 ? "step 1\nstep 2\n" : status), cluster.transport());
+}
+
+function badJob(metadata: object = {}, name = "a"): void {
+  jobWith(name, { waiting: { reason: "InvalidImageName" } }, { metadata });
+}
+
+function hook(deletePolicy?: string) {
+  const policy = deletePolicy === undefined ? {} : { "helm.sh/hook-delete-policy": deletePolicy };
+  return { annotations: { "helm.sh/hook": "pre-upgrade", ...policy } };
 }
 
 function fakeChild() {
@@ -133,7 +144,12 @@ describe("waiting for Jobs", () => {
   });
 
   /** Resolves after the first look. */
-  async function start(request: Partial<WaitRequest> = {}, transport: Transport = cluster.transport(), child?: Child) {
+  async function start(
+    request: Partial<WaitRequest> = {},
+    transport: Transport = cluster.transport(),
+    child?: Child,
+    command: Partial<WrappedCommand> = {},
+  ) {
     const [terminal, stop] = [memoryTerminal(), new AbortController()];
     stops.push(stop);
     let result: number | string = "waiting";
@@ -147,7 +163,7 @@ describe("waiting for Jobs", () => {
     const env = resolveEnv({ clock: cluster.clock, random: seededRandom(1) });
     const context = { cluster: { server: "embedded", transport }, terminal, signal: stop.signal, env };
     const waiting = child
-      ? waitAround(() => Promise.resolve(child), { ...defaults, names: [], ...request }, context)
+      ? waitAround({ ...command, start: () => Promise.resolve(child) }, { ...defaults, names: [], ...request }, context)
       : waitForJobs({ ...defaults, ...request }, context);
     waiting.then(
       (code) => (result = code),
@@ -318,6 +334,9 @@ describe("waiting for Jobs", () => {
     const config = { reason: "CreateContainerConfigError", message: 'secret "db" not found' };
 
     it.each([
+      ["a command that the image lacks, with crun", 0, notCreated("executable file `migrat` not found in $PATH")],
+      ["the same with runc", 0, notCreated('unable to start container process: exec: "/a": stat /a: no such file')],
+      ["another error of the runtime", 300, notCreated("context deadline exceeded")],
       ["a missing image", 0, pull("registry.example/a:1: not found")],
       ["an image for another platform", 0, pull("no match for platform in manifest")],
       ["an invalid image name", 0, () => jobWith("a", { waiting: { reason: "InvalidImageName" } })],
@@ -520,6 +539,220 @@ describe("waiting for Jobs", () => {
       expect(await wait.after(SECOND)).toBe(1);
       expect(wait.err()).toMatch(/timed out: sending SIGTERM to helm[^]*saw no new Job in namespace default/);
     });
+
+    async function around(line: string, request: Partial<WaitRequest> = {}, more: Partial<WrappedCommand> = {}) {
+      const child = fakeChild();
+      const { helm, kubeconfig: connection = {} } = scopeOf(line.split(" "), {}) ?? {};
+      const wait = await start({ failFast: true, ...request }, undefined, child, { helm, connection, ...more });
+      return { ...wait, child };
+    }
+
+    const UPGRADE = "helm upgrade shop ./chart";
+    const instance = (name: string) => ({ labels: { "app.kubernetes.io/instance": name } });
+    const owned = (kind: string) => ({
+      ownerReferences: [{ apiVersion: "x/v1", kind, name: "o", uid: "o", controller: true }],
+    });
+    const manualRun = { ...owned("CronJob"), annotations: { "cronjob.kubernetes.io/instantiate": "manual" } };
+
+    it.each([
+      [UPGRADE, {}],
+      [UPGRADE, instance("shop")],
+      [UPGRADE, { labels: { release: "shop" } }],
+      [UPGRADE, { labels: { ...instance("shop").labels, release: "prometheus" } }],
+      [UPGRADE, { ...instance("shop-db"), annotations: { "meta.helm.sh/release-name": "shop" } }],
+      ["helm install --generate-name ./chart", instance("chart-1")],
+      ["./deploy.sh", instance("billing")],
+      ["kubectl create job a --from=cronjob/o", manualRun],
+    ])("stops %s for a Job with %j", async (line, metadata) => {
+      const wait = await around(line);
+      badJob(metadata);
+      await wait.after(5 * SECOND);
+      expect(wait.child.stops).toBe(1);
+    });
+
+    it.each([
+      [UPGRADE, instance("billing"), "release billing"],
+      [UPGRADE, { labels: { release: "billing" } }, "release billing"],
+      [UPGRADE, { annotations: { "meta.helm.sh/release-name": "billing" } }, "release billing"],
+      [UPGRADE, { annotations: { "argocd.argoproj.io/tracking-id": "x" } }, "Argo CD"],
+      [UPGRADE, owned("ScaledJob"), "ScaledJob o"],
+      [UPGRADE, manualRun, "CronJob o"],
+      ["./deploy.sh", owned("ScaledJob"), "ScaledJob o"],
+    ])("lets %s finish despite a Job with %j", async (line, metadata, party) => {
+      const wait = await around(line);
+      badJob(metadata);
+      expect([await wait.after(10 * SECOND), wait.child.stops]).toEqual(["waiting", 0]);
+      wait.child.exit(0);
+      expect(await wait.after(SECOND)).toBe(0);
+      expect(wait.steps()).toContainEqual(expect.stringMatching(new RegExp(`^a \\(of ${party}\\): .*Image`)));
+      expect(wait.out()).not.toContain("is blocked");
+    });
+
+    it("reads the release from the pod, if the Job has no such label", async () => {
+      const wait = await around(UPGRADE);
+      badJob();
+      cluster.objects.patch(resources.pods, "default/a-x", { metadata: instance("billing") });
+      await wait.after(10 * SECOND);
+      expect(wait.child.stops).toBe(0);
+    });
+
+    it("explains the Job of an operator if the command fails, and stops for it if it is named", async () => {
+      const [unnamed, named] = [await around(UPGRADE), await around(UPGRADE, { names: ["a"] })];
+      badJob(owned("Database"));
+      await named.after(10 * SECOND);
+      expect([unnamed.child.stops, named.child.stops]).toEqual([0, 1]);
+      unnamed.child.exit(1);
+      expect(await unnamed.after(SECOND)).toBe(1);
+      expect(unnamed.out()).toMatch(/Check: +image-pull/);
+    });
+
+    it.each([
+      ["embedded", 1],
+      ["https://other", 0],
+    ])("stops a command that uses the API server %s %d times", async (server, stops) => {
+      const wait = await around(UPGRADE, {}, { server });
+      badJob();
+      await wait.after(5 * SECOND);
+      expect(wait.child.stops).toBe(stops);
+    });
+
+    it.each([
+      [
+        "helm rollback shop 3",
+        /pending-rollback.*\n +helm -n default history shop\n.*\n +helm -n default rollback shop 3 --no-hooks\n$/,
+      ],
+      [
+        "helm --kube-context prod delete shop",
+        /uninstalling[^]*helm -n default uninstall shop --no-hooks --kube-context=prod\n$/,
+      ],
+      ["helm test shop", /is blocked\.\n$/],
+      ["helm secrets upgrade shop ./chart", /is blocked\.\n$/],
+    ])("prints the cause at once, and lets %s end", async (line, end) => {
+      const wait = await around(line, { timeoutMs: 20 * SECOND });
+      badJob(hook());
+      await wait.after(2 * SECOND);
+      expect(wait.out()).toMatch(/Check: +image-pull/);
+      expect([await wait.after(30 * SECOND), wait.child.stops]).toEqual(["waiting", 0]);
+      wait.child.exit(1);
+      expect(await wait.after(2 * SECOND)).toBe(1);
+      expect(wait.out()).toMatch(end);
+      expect(wait.out().split("Check:")).toHaveLength(2);
+    });
+
+    it("lets a rollback finish after the timeout", async () => {
+      const wait = await around("helm rollback shop", { timeoutMs: 5 * SECOND });
+      expect([await wait.after(10 * SECOND), wait.child.stops]).toEqual(["waiting", 0]);
+      wait.child.exit(0);
+      expect(await wait.after(SECOND)).toBe(0);
+    });
+
+    it.each([
+      ["a hook without before-hook-creation", hook("hook-succeeded,hook-failed"), false, true],
+      ["the same, which Helm has deleted", hook("hook-succeeded,hook-failed"), true, false],
+      ["a hook with before-hook-creation", hook("hook-failed, before-hook-creation"), false, false],
+      ["a hook with the default policy", hook(), false, false],
+      ["a hook with a generated name", { ...hook("hook-failed"), generateName: "a" }, false, false],
+      ["a Job of the release", { annotations: { "meta.helm.sh/release-name": "shop" } }, false, true],
+    ])("says whether to delete %s", async (_, metadata, isDeleted, blocks) => {
+      const wait = await around(`${UPGRADE} --kube-context prod`);
+      badJob(metadata);
+      await wait.after(10 * SECOND);
+      if (isDeleted) remove("a");
+      wait.child.exit(1);
+      expect(await wait.after(2 * SECOND)).toBe(10);
+      expect(wait.out().endsWith("     kubectl -n default delete job a --context=prod\n")).toBe(blocks);
+    });
+
+    it("says to delete an earlier hook that has succeeded, but none of another release", async () => {
+      const wait = await around(UPGRADE);
+      runningJob("first", { metadata: hook("hook-succeeded") });
+      finish("first", "Complete");
+      badJob({ ...hook("hook-succeeded"), ...instance("billing") }, "other");
+      badJob(hook());
+      await wait.after(5 * SECOND);
+      wait.child.exit(1);
+      await wait.after(2 * SECOND);
+      expect(wait.out().match(/delete job \w+$/gm)).toEqual(["delete job first"]);
+    });
+
+    it("quotes the log of a hook that crashes at once, and stops nothing", async () => {
+      const child = fakeChild();
+      const transport = withLogs(() => "FATAL: no such table\n", cluster.transport());
+      const wait = await start({ failFast: true, logs: true }, transport, child);
+      runningJob("a");
+      failPod("a");
+      cluster.objects.patch(resources.jobs, "default/a", { status: { active: 0, failed: 1 } });
+      await wait.after(SECOND);
+      expect(wait.steps().at(-1)).toMatch(/code 3.* Its log says: FATAL: no such table$/);
+      expect([await wait.after(10 * SECOND), child.stops]).toEqual(["waiting", 0]);
+    });
+
+    it("says how to wait for the Jobs that still run", async () => {
+      const wait = await around("kubectl apply -f .");
+      for (const name of ["a", "b", "c"]) runningJob(name);
+      finish("b", "Complete");
+      wait.child.exit(0);
+      expect(await wait.after(SECOND)).toBe(0);
+      expect(wait.err()).toMatch(/^note: .*: stalewatch wait job\/a job\/c -n default\n$/);
+    });
+
+    describe("that succeeds before its named Job", () => {
+      const apply = (request: Partial<WaitRequest> = {}) => around("kubectl apply -f .", { names: ["a"], ...request });
+
+      it.each([
+        ["new", "Complete", 0],
+        ["new", "Failed", 10],
+        ["older", "Complete", 0],
+        ["older", "Failed", 10],
+      ] as const)("goes on until the %s Job is %s", async (age, result, code) => {
+        if (age === "older") runningJob("a");
+        const wait = await apply();
+        if (age === "new") runningJob("a");
+        wait.child.exit(0);
+        expect(await wait.after(10 * SECOND)).toBe("waiting");
+        if (result === "Failed") failPod("a");
+        finish("a", result);
+        expect(await wait.after(2 * SECOND)).toBe(code);
+      });
+
+      it("does not take the success of the Job that a late watch still shows", async () => {
+        runningJob("a");
+        finish("a", "Complete");
+        const wait = await apply();
+        cluster.faults.delay(resources.jobs, 5 * SECOND);
+        remove("a");
+        addJob(cluster, "a");
+        wait.child.exit(0);
+        expect(await wait.after(20 * SECOND)).toBe("waiting");
+        finish("a", "Failed");
+        expect(await wait.after(20 * SECOND)).toBe(10);
+      });
+
+      it("ends at the timeout", async () => {
+        const wait = await apply({ timeoutMs: 5 * SECOND });
+        runningJob("a");
+        wait.child.exit(0);
+        expect(await wait.after(10 * SECOND)).toBe(1);
+      });
+
+      it.each([
+        ["was never created", () => {}],
+        ["was deleted by the command", () => [runningJob("a"), remove("a")]],
+      ])("ends with a note if the Job %s", async (_, meanwhile) => {
+        const wait = await apply();
+        meanwhile();
+        wait.child.exit(0);
+        expect(await wait.after(2 * SECOND)).toBe(0);
+        expect(wait.err()).toContain("there is no Job default/a to wait for");
+      });
+
+      it("ends at once if the command fails", async () => {
+        const wait = await apply();
+        runningJob("a");
+        wait.child.exit(3);
+        expect(await wait.after(2 * SECOND)).toBe(3);
+      });
+    });
   });
 });
 
@@ -556,7 +789,8 @@ describe("stalewatch wait", () => {
       }),
     ],
     ["-n shop -- job/a", ""],
-    ["-n shop -- a", ""],
+    ["-n shop", "job.batch/a patched (no change)\njob.batch/old pruned\n"],
+    ["-n shop job.batch/old pruned job.batch/a not labeled configmap/x annotated", ""],
   ])("takes %j with the input %j", async (line, input) => {
     const conditions = [{ type: "Complete", status: "True" }];
     addJob(cluster, "a", { metadata: { namespace: "shop" }, status: { conditions } });
@@ -581,18 +815,27 @@ describe("stalewatch wait", () => {
     expect(await run(`-- ${process.execPath} -e process.exit(7)`)).toMatchObject({ code: 7, out: "" });
   });
 
-  it("exits with 127 if the command does not exist", async () => {
-    const err = expect.stringMatching(/^error: cannot run no-such-program: command not found/) as string;
-    expect(await run("-- no-such-program upgrade")).toEqual({ code: 127, out: "", err });
+  it.each(["a", "sync"])("waits for the Job %s after --, whether or not a program has that name", async (name) => {
+    addJob(cluster, name, { status: { conditions: [{ type: "Complete", status: "True" }] } });
+    const out = expect.stringContaining(`job/${name}: succeeded`) as string;
+    expect(await run(`-- ${name}`)).toMatchObject({ code: 0, out });
   });
 
   it.each([
-    ["helm upgrade a ./b -n shop --kube-context=prod", { namespace: "shop", context: "prod" }],
-    ["/bin/helm upgrade a ./b", { namespace: "of-helm" }],
-    ["kubectl -nshop --kubeconfig k create job a -- sh -n x", { namespace: "shop", kubeconfig: "k" }],
-    ["sh -n deploy.sh", {}],
-  ])("follows %s to its cluster", (line, scope) => {
-    expect(scopeOf(line.split(" "), { HELM_NAMESPACE: "of-helm" })).toEqual(scope);
+    ["--timeout 0 -- migrate", 1],
+    ["-- migrate", 127],
+    ["--timeout 0 -- migrate now", 127],
+  ])("exits from %j with %d if there is neither a Job nor a program", async (line, code) => {
+    expect(await run(line)).toMatchObject({ code });
+  });
+
+  it("takes a verb of kubectl as a name where kubectl has not written it", async () => {
+    expect((await run("job/a patched --timeout 0")).out).toContain("job/patched: not created yet");
+  });
+
+  it("exits with 127 if the command does not exist", async () => {
+    const err = expect.stringMatching(/^error: cannot run no-such-program: command not found/) as string;
+    expect(await run("-- no-such-program upgrade")).toEqual({ code: 127, out: "", err });
   });
 
   it.each([

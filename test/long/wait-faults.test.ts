@@ -1,13 +1,17 @@
-import { describe, test } from "vitest";
+import { describe, expect as expectNow, test } from "vitest";
+import { requireTool } from "../real/harness/index.ts";
 import { BUSYBOX, useNode } from "../real/harness/node/index.ts";
 import { failing } from "../real/node/faults/failing.ts";
 import type { Fault } from "../real/node/faults/fault.ts";
 import { healthy } from "../real/node/faults/healthy.ts";
 import { notStarting } from "../real/node/faults/not-starting.ts";
+import { runAsPrinted } from "../real/node/faults/printed.ts";
 import { slow } from "../real/node/faults/slow.ts";
 import { cause } from "../real/node/faults/suite.ts";
-import { NodeNamespace } from "../real/node/node-namespace.ts";
-import { installRelease, startWait } from "../real/node/wait-process.ts";
+import { AWAITS_EXIT, NodeNamespace } from "../real/node/node-namespace.ts";
+import { installRelease, releaseIn, startWait } from "../real/node/wait-process.ts";
+
+const BAD_IMAGE = { main: { image: `${BUSYBOX}:v9` } };
 
 const FAULTS = [...failing, ...healthy, ...notStarting, ...slow];
 
@@ -53,7 +57,7 @@ describe("stalewatch wait on a real node", { timeout: 600_000 }, () => {
 
   test("ends Helm within 15 seconds at a hook with a missing tag", async ({ expect }) => {
     const release = await installRelease(await NodeNamespace.create(node(), "helm"));
-    release.setHook({ main: { image: `${BUSYBOX}:v9` } });
+    release.setHook(BAD_IMAGE);
     const startedAt = performance.now();
     using wait = release.upgrade(["--fail-fast"]);
     const { exit, output } = await wait.result();
@@ -61,6 +65,97 @@ describe("stalewatch wait on a real node", { timeout: 600_000 }, () => {
     console.log(`${output}ended after ${seconds.toFixed(1)} s`);
     expect(exit).toBe(10);
     expect(seconds).toBeLessThan(15);
+  });
+
+  describe("around Helm", () => {
+    type Release = ReturnType<typeof releaseIn>;
+
+    async function resultOf(started: ReturnType<typeof startWait>) {
+      using wait = started;
+      const result = await wait.result();
+      console.log(result.output);
+      return result;
+    }
+
+    /** Shows that the corrected upgrade fails without the steps, if there are any, and works after them. */
+    async function expectRecovery(release: Release, output: string, steps: number): Promise<void> {
+      const commands = output.split("Before the next upgrade:")[1]?.match(/(?<=^ {5})\S.*/gm) ?? [];
+      expectNow(commands).toHaveLength(steps);
+      const upgrade = () => resultOf(release.upgrade(["--fail-fast"], "--install"));
+      if (steps > 0) expectNow(await upgrade()).toMatchObject({ exit: 1 });
+      for (const command of commands) expectNow(await runAsPrinted(node(), command)).toMatchObject({ code: 0 });
+      expectNow(await upgrade()).toMatchObject({ exit: 0 });
+      expectNow(await release.status()).toBe("deployed");
+    }
+
+    test("deploys a healthy release while the hook of another one is stuck", async ({ expect }) => {
+      const namespace = await NodeNamespace.create(node(), "two-releases");
+      const shop = await installRelease(namespace);
+      const billing = await installRelease(namespace, "billing");
+      shop.setHook({ script: AWAITS_EXIT }, { name: "shop", labels: { "app.kubernetes.io/instance": "shop" } });
+      const ofBilling = { name: "billing", labels: { "app.kubernetes.io/instance": "billing" } };
+      billing.setHook(BAD_IMAGE, ofBilling);
+      using healthy = shop.upgrade(["--fail-fast"]);
+      const pod = await namespace.podIn("Running");
+      const failure = await resultOf(billing.upgrade(["--fail-fast"]));
+      expect(failure).toEqual({ exit: 10, output: expect.stringMatching(/billing is blocked\.\n$/) });
+      await healthy.printed("not found in the registry");
+      await namespace.exit(pod, 0);
+      expect(await resultOf(healthy)).toEqual({ exit: 0, output: expect.stringContaining("(of release billing)") });
+      expect(await shop.status()).toBe("deployed");
+      billing.setHook({}, ofBilling);
+      await expectRecovery(billing, failure.output, 0);
+    });
+
+    test("recovers from a stuck hook of an installation", async ({ expect }) => {
+      const release = releaseIn(await NodeNamespace.create(node(), "helm-install"));
+      release.setHook(BAD_IMAGE, { event: "pre-install" });
+      const { exit, output } = await resultOf(release.around(["--fail-fast"], "install", "shop", release.chart));
+      expect([exit, output]).toEqual([10, expect.stringContaining("helm upgrade --install")]);
+      release.setHook({}, { event: "pre-install" });
+      await expectRecovery(release, output, 0);
+    });
+
+    test("recovers from a stuck hook of an upgrade, without before-hook-creation", async ({ expect }) => {
+      const release = await installRelease(await NodeNamespace.create(node(), "helm-stays"));
+      const hook = { deletePolicy: "hook-succeeded,hook-failed" };
+      release.setHook(BAD_IMAGE, hook);
+      const { exit, output } = await resultOf(release.upgrade(["--fail-fast"]));
+      expect(exit).toBe(10);
+      release.setHook({}, hook);
+      await expectRecovery(release, output, 1);
+    });
+
+    test.for([
+      ["rollback shop 1", "pre-rollback", "pending-rollback"],
+      ["uninstall shop", "pre-delete", "uninstalling"],
+    ] as const)("lets helm %s end at a stuck hook, and recovers", async ([line, event, status], { expect }) => {
+      const release = releaseIn(await NodeNamespace.create(node(), event));
+      release.setHook(BAD_IMAGE, { event });
+      await release.install();
+      const { exit, output } = await resultOf(release.around(["--fail-fast"], ...line.split(" "), "--timeout=30s"));
+      expect([exit, output]).toEqual([1, expect.stringMatching(/Check: +image-pull[^]*\nError: /)]);
+      expect(await release.status()).toBe(status);
+      release.setHook({}, { event });
+      await expectRecovery(release, output, 2);
+    });
+
+    test("quotes the log of a hook that crashes, before Helm ends", async ({ expect }) => {
+      const release = await installRelease(await NodeNamespace.create(node(), "helm-crash"));
+      release.setHook({ script: "echo 'FATAL: no such table'; exit 1" });
+      using wait = release.upgrade(["--fail-fast", "--logs"]);
+      await wait.printed("Its log says: FATAL: no such table");
+      expect(await release.status()).toBe("pending-upgrade");
+      wait.child.kill("SIGTERM");
+      await resultOf(wait);
+    });
+  });
+
+  test("goes on after kubectl until the named Job is stuck", async ({ expect }) => {
+    const { name } = await NodeNamespace.create(node(), "kubectl");
+    const create = ["create", "job", "migrate", "-n", name, `--image=${BUSYBOX}:v9`];
+    using wait = startWait(node().kubeconfig(), "job/migrate", "--fail-fast", "--", requireTool("kubectl"), ...create);
+    expect(await wait.result()).toEqual({ exit: 10, output: expect.stringMatching(/created[^]*migrate is blocked/) });
   });
 
   test.concurrent.for(CASES.map((row, index) => [...row, index] as const))(

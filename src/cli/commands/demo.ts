@@ -12,8 +12,8 @@ import { renderJobs } from "../tables/jobs.ts";
 import { renderLag } from "../tables/lag.ts";
 import { renderAdvice } from "../tables/tune.ts";
 import type { Terminal } from "../terminal.ts";
-import { waitAround } from "../wait/around.ts";
-import type { Child } from "../wait/child.ts";
+import { waitAround } from "../wait/command/around.ts";
+import type { Child } from "../wait/command/child.ts";
 
 type DemoSettings = LogSettings & { readonly forMs?: number };
 
@@ -52,7 +52,7 @@ function waitAroundProgram(program: WrappedProgram, terminal: Terminal): Promise
   // Only an abort stops it, and the program has that signal itself.
   const start = (): Promise<Child> => Promise.resolve({ name, ended: run(), stop: () => {} });
   return waitAround(
-    start,
+    { start },
     { namespace, names: [], failFast: false, logs: true, requestTimeoutMs: 30_000 },
     { cluster, terminal: { ...terminal, out: write, err: write }, signal, env: resolveEnv() },
   );

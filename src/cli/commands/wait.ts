@@ -1,7 +1,7 @@
 import { constants } from "node:os";
-import { resolveEnv, version } from "../../runtime/base/index.ts";
+import { resolveEnv } from "../../runtime/base/index.ts";
 import { stopOnSignals } from "../../runtime/controller/index.ts";
-import { KubeClient, resources } from "../../runtime/kube/index.ts";
+import { resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { errorText, UsageError } from "../errors.ts";
 import {
@@ -19,8 +19,10 @@ import { selectorFlags } from "../flags/selection.ts";
 import { openCluster } from "../open-cluster.ts";
 import { listOne } from "../own-namespace.ts";
 import { note } from "../terminal.ts";
-import { CannotStartError, startChild } from "../wait/child.ts";
-import { scopeOf } from "../wait/command-scope.ts";
+import { CannotStartError, type Child, startChild } from "../wait/command/child.ts";
+import { serverOf, withConnectionOf } from "../wait/command/connection.ts";
+import { scopeOf } from "../wait/command/programs.ts";
+import { findJob } from "../wait/find-job.ts";
 import { isJobName, startsWithJob } from "../wait/names.ts";
 import type { WaitContext, WaitRequest } from "../wait/observer.ts";
 import { type Selection, selectionOf, type SelectionSettings } from "../wait/selection.ts";
@@ -101,8 +103,7 @@ async function runForJobs(selection: Selection, settings: WaitSettings, context:
   } catch (error) {
     if (!signal.aborted) throw error;
   }
-  note(context.terminal, "interrupted: this does not stop any Job");
-  return endBy(String(signal.reason).includes("SIGTERM") ? "SIGTERM" : "SIGINT", context);
+  return interrupted(signal, context);
 }
 
 async function runAround(
@@ -111,32 +112,58 @@ async function runAround(
   settings: WaitSettings,
   context: Context,
 ): Promise<number> {
-  const { terminal, signal = new AbortController().signal } = context;
-  const { namespace: ofCommand, ...connection } = scopeOf(commandLine, terminal.env);
-  const scoped = { ...selection, namespace: selection.namespace ?? ofCommand };
-  const { waitAround } = await import("../wait/around.ts");
+  const { terminal } = context;
+  const scope = scopeOf(commandLine, terminal.env);
+  const scoped = { ...selection, namespace: selection.namespace ?? scope?.namespace };
+  const connection = withConnectionOf(scope, settings);
+  const { waitAround } = await import("../wait/command/around.ts");
+  const afterCommand = new AbortController();
+  const signal = context.signal ?? afterCommand.signal;
+  const start = async (): Promise<Child> => {
+    const child = await startChild(commandLine, terminal);
+    // Until then, signals are for the command.
+    if (!context.signal) void child.ended.then(() => abortOnSignals(afterCommand));
+    return child;
+  };
+  // `--` may also come before the bare names of Jobs.
+  const [first = ""] = commandLine;
+  const mayBeJobs = commandLine.every(isJobName) && settings.selector === undefined;
+  const mayBeOneJob = mayBeJobs && commandLine.length === 1;
+  const asJobs = (): Promise<number> =>
+    runForJobs({ ...scoped, names: [...new Set([...scoped.names, ...commandLine])] }, settings, context);
   const wait: Wait = async (request, waitContext) => {
+    if (mayBeOneJob && (await findJob(first, request, waitContext))) {
+      note(terminal, `waiting for the Job ${first}: to run a program with that name, give its path`);
+      return await asJobs();
+    }
     try {
-      return await waitAround(() => startChild(commandLine, terminal), request, waitContext);
+      const server = await serverOf(scope);
+      return await waitAround({ start, helm: scope?.helm, server, connection }, request, waitContext);
     } catch (error) {
       if (!(error instanceof CannotStartError)) throw error;
-      // `--` may also come before the bare names of Jobs.
-      if (commandLine.every(isJobName) && (await hasJob(commandLine[0] ?? "", request, waitContext))) {
-        return await runForJobs({ ...scoped, names: [...scoped.names, ...commandLine] }, settings, context);
-      }
+      if (mayBeOneJob && error.exitCode === 127 && settings.timeoutMs !== undefined) return await asJobs();
+      if (mayBeJobs && (await findJob(first, request, waitContext))) return await asJobs();
       terminal.err(errorText(error, false));
       return error.exitCode;
     }
   };
-  const exitCode = await inCluster(scoped, { ...connection, ...settings }, { ...context, signal }, wait);
-  return exitCode === 128 + constants.signals.SIGINT ? endBy("SIGINT", context) : exitCode;
+  try {
+    const exitCode = await inCluster(scoped, connection, { ...context, signal }, wait);
+    return exitCode === 128 + constants.signals.SIGINT ? endBy("SIGINT", context) : exitCode;
+  } catch (error) {
+    if (!afterCommand.signal.aborted) throw error;
+    return interrupted(afterCommand.signal, context);
+  }
 }
 
-async function hasJob(name: string, { namespace }: WaitRequest, { cluster, signal }: WaitContext): Promise<boolean> {
-  const client = new KubeClient({ transport: cluster.transport, userAgent: `stalewatch/${version}` });
-  const pages = client.list(resources.jobs, { namespace, fieldSelector: `metadata.name=${name}`, signal });
-  for await (const { items } of pages) if (items.length > 0) return true;
-  return false;
+function abortOnSignals(controller: AbortController): void {
+  const signal = stopOnSignals();
+  signal.addEventListener("abort", () => controller.abort(signal.reason), { once: true });
+}
+
+function interrupted({ reason }: AbortSignal, context: Context): number {
+  note(context.terminal, "interrupted: this does not stop any Job");
+  return endBy(String(reason).includes("SIGTERM") ? "SIGTERM" : "SIGINT", context);
 }
 
 type Wait = (request: WaitRequest, context: WaitContext) => Promise<number>;

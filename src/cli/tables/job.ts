@@ -108,12 +108,17 @@ export function renderFinding(finding: Finding, terminal: Pick<Terminal, "color"
     ...(noLog === undefined ? [] : [["No log:", WHY_NO_LOG[noLog]]]),
     ...(silencedUntil === undefined ? [] : [["Silenced until:", silencedUntil]]),
   ];
-  const steps = next.flatMap(({ text, command }, index) => [
+  const steps = stepLines(next);
+  const title = `${paintFindings(terminal)(statusOf(finding), "STATUS")}: ${oneLine(headline)}\n`;
+  return title + aligned(fields, "  ") + section("Evidence", evidence) + section("Next", steps) + renderLog(finding);
+}
+
+/** Numbers the steps, and puts each command below its text. */
+export function stepLines(steps: Finding["next"]): readonly string[] {
+  return steps.flatMap(({ text, command }, index) => [
     `${index + 1}. ${text}`,
     ...(command === undefined ? [] : [`   ${command}`]),
   ]);
-  const title = `${paintFindings(terminal)(statusOf(finding), "STATUS")}: ${oneLine(headline)}\n`;
-  return title + aligned(fields, "  ") + section("Evidence", evidence) + section("Next", steps) + renderLog(finding);
 }
 
 function section(title: string, lines: readonly string[]): string {

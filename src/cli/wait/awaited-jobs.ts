@@ -19,6 +19,7 @@ export interface AwaitedJob {
   readonly job?: DeepReadonly<Job>;
   /** Never changes once it is set. */
   readonly outcome?: Outcome;
+  readonly isGone?: boolean;
 }
 
 /** Names or labels. With neither, all Jobs count that no CronJob has scheduled. */
@@ -31,56 +32,77 @@ export interface JobSelection {
 export class AwaitedJobs {
   readonly #jobs: Map<string, AwaitedJob> = new Map();
   readonly #isSelected: (job: DeepReadonly<Job>) => boolean;
-  /** The UIDs of the Jobs that are older than a command. Undefined without a command. */
-  readonly #older: Set<string> | undefined;
-  #hasCommandStarted = false;
+  /** The UIDs of the Jobs that are older than a command. They are followed, but do not count. */
+  readonly #older: Set<string> = new Set();
+  /** By name, the UID of each Job that the API server has shown before the watch. */
+  readonly #expected: Map<string, string> = new Map();
+  #phase: "before command" | "during command" | "without command";
 
   /** With `isAroundCommand`, only Jobs count that are created after `commandStarts`, and of each name the newest. */
   constructor(selection: JobSelection, isAroundCommand: boolean) {
     this.#isSelected = matcherOf(selection);
-    this.#older = isAroundCommand ? new Set() : undefined;
+    this.#phase = isAroundCommand ? "before command" : "without command";
     for (const name of isAroundCommand ? [] : selection.names) this.#jobs.set(name, { name });
   }
 
   commandStarts(): void {
-    this.#hasCommandStarted = true;
+    this.#phase = "during command";
+  }
+
+  /** From now on, the `existing` Jobs count whatever their age. Of the others, only new ones count that were not given up. */
+  commandHasEnded(existing: readonly DeepReadonly<Job>[]): void {
+    this.#phase = "without command";
+    for (const job of existing) {
+      const { name, uid } = job.metadata;
+      this.#older.delete(uid);
+      if (this.#jobs.get(name)?.job?.metadata.uid === uid) continue;
+      this.#expected.set(name, uid);
+      this.#jobs.set(name, stateOf(job, undefined));
+    }
+    for (const { name, outcome } of this.list()) {
+      if (outcome === "deleted" || outcome === "lost") this.#jobs.delete(name);
+    }
   }
 
   /** Takes the changes of the Jobs of one namespace. */
   readonly observe: InformerHandler<Job> = (event) => {
     const { name, uid } = event.object.metadata;
-    if (this.#older) {
-      if (!this.#hasCommandStarted) this.#older.add(uid);
-      if (this.#older.has(uid)) return;
-      if (this.#jobs.get(name)?.job?.metadata.uid !== uid) this.#jobs.delete(name);
-    }
+    if ((this.#expected.get(name) ?? uid) !== uid) return;
+    this.#expected.delete(name);
+    if (this.#phase === "before command") this.#older.add(uid);
+    if (this.#phase !== "without command" && this.#jobs.get(name)?.job?.metadata.uid !== uid) this.#jobs.delete(name);
     this.#note(event);
   };
 
   #note(event: InformerEvent<Job>): void {
     const { name, uid } = event.object.metadata;
     const known = this.#jobs.get(name);
-    if (known ? known.outcome !== undefined : !this.#isSelected(event.object)) return;
+    if (!known && !this.#isSelected(event.object)) return;
     // Only a list can show a successor without the deletion, and only a deletion can be undecodable.
-    if ((known?.job && known.job.metadata.uid !== uid) || isUndecodable(event.object)) {
-      this.#jobs.set(name, { ...known, name, outcome: "lost" });
-      return;
+    const isLost = (known?.job !== undefined && known.job.metadata.uid !== uid) || isUndecodable(event.object);
+    if (known?.outcome) {
+      if (isLost || event.type === "delete") this.#jobs.set(name, { ...known, isGone: true });
+    } else if (isLost) {
+      this.#jobs.set(name, { ...known, name, outcome: "lost", isGone: true });
+    } else {
+      const removal = event.type === "delete" && event.tombstone ? "lost" : "deleted";
+      this.#jobs.set(name, stateOf(event.object, event.type === "delete" ? removal : undefined));
     }
-    const job = event.object;
-    const removal = event.type === "delete" && (event.tombstone ? "lost" : "deleted");
-    const outcome = isFinishedJob(job) ? resultOf(job) : removal;
-    this.#jobs.set(name, { name, job, ...(outcome && { outcome }) });
   }
 
   owns(pod: DeepReadonly<Pod>): boolean {
     const owner = controllerOf(pod);
-    if (!owner) return false;
-    return this.#jobs.has(owner.name) && this.#older?.has(owner.uid) !== true;
+    return owner !== undefined && this.#jobs.has(owner.name) && !this.#older.has(owner.uid);
   }
 
   list(): readonly AwaitedJob[] {
-    return [...this.#jobs.values()];
+    return [...this.#jobs.values()].filter(({ job }) => !job || !this.#older.has(job.metadata.uid));
   }
+}
+
+function stateOf(job: DeepReadonly<Job>, removal: Outcome | undefined): AwaitedJob {
+  const outcome = isFinishedJob(job) ? resultOf(job) : removal;
+  return { name: job.metadata.name, job, ...(outcome && { outcome }), isGone: removal !== undefined };
 }
 
 function matcherOf({ names, selector }: JobSelection): (job: DeepReadonly<Job>) => boolean {

@@ -22,8 +22,12 @@ export interface NamedJob {
 /** `job/NAME` and `job NAME` in the spellings of kubectl. */
 const TYPE = /^jobs?(?:\.v1)?(?:\.batch)?(?:\/|$)/i;
 const NAME = /^[a-z\d](?:[-.a-z\d]*[a-z\d])?$/;
-/** What kubectl prints after `TYPE/NAME`. */
-const RESULT = /^(?:created|configured|unchanged|replaced|serverside-applied)$/;
+/** What `kubectl create`, `apply` and `replace` print after `TYPE/NAME`. */
+const APPLIED = "created|configured|unchanged|replaced|serverside-applied";
+/** What other subcommands print. People write `job/a labeled` for two Jobs, but kubectl always writes `job.batch/a`. */
+const CHANGED = String.raw`patched(?: \(no change\))?|annotated|(?:not |un)?labeled|edited|scaled|condition met|(?:image|env|resource requirements|serviceaccount) updated`;
+const REMOVED = "pruned|deleted";
+const REPORT = new RegExp(String.raw`(?<!\S)([^\s/]+/\S+) (?:(${APPLIED})|${CHANGED}|(${REMOVED}))(?: |$)`, "g");
 const MAX_BYTES = 64 * 2 ** 20;
 
 /** Whether the words after `--` name Jobs instead of a command. */
@@ -37,17 +41,24 @@ export function isJobName(word: string): boolean {
 
 /** Also takes the output of `kubectl create`. Throws a `UsageError`, also for a name that no Job can ever have. */
 export function jobsInArguments(args: readonly string[]): readonly NamedJob[] {
-  const words = args.flatMap((word) => word.trim().split(/\s+/));
+  const words = withoutVerbs(args.flatMap((word) => word.trim().split(/\s+/)));
   const [first = ""] = words;
   const isType = TYPE.exec(first)?.[0] === first && !first.endsWith("/");
-  return words.slice(isType ? 1 : 0).flatMap((word, index, all): readonly NamedJob[] => {
-    const isResult = RESULT.test(word) && all[index - 1]?.includes("/") === true;
-    const isOtherKind = word.includes("/") && !TYPE.test(word) && RESULT.test(all[index + 1] ?? "");
-    if (isResult || isOtherKind) return [];
+  return words.slice(isType ? 1 : 0).map((word): NamedJob => {
     const name = word.includes("/") ? word.replace(TYPE, "") : word;
-    if (NAME.test(name)) return [{ name }];
+    if (NAME.test(name)) return { name };
     throw new UsageError(`"${oneLine(word)}" is not the name of a Job`, "use job/NAME, and -n for the namespace");
   });
+}
+
+/** Reads what kubectl reports as an object and a verb, and keeps only the Jobs that still exist. */
+function withoutVerbs(words: readonly string[]): readonly string[] {
+  const text = words.join(" ").replaceAll(REPORT, (report, object: string, applied?: string, removed?: string) => {
+    if (!applied && /^jobs?\//i.test(object)) return report;
+    return TYPE.test(object) && !removed ? `${object} ` : "";
+  });
+  // An empty word stays, because it is a variable that a script has not set.
+  return [...text.split(" ").filter(Boolean), ...words.filter((word) => word === "")];
 }
 
 /** Takes manifests, or what `kubectl create`, `apply` or `get -o name` prints. Throws a `UsageError` if there is no Job. */

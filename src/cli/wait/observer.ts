@@ -27,6 +27,9 @@ export interface WaitContext {
   readonly env: Env;
 }
 
+/** Returns whose Job it is, if it is not that of the command. */
+type OtherPartyOf = (state: JobState) => string | undefined;
+
 /** Between two looks at the caches, which cause no requests. */
 export const LOOK_INTERVAL_MS = 250;
 /** How long the end waits for the pods, Events and logs that explain it. */
@@ -38,18 +41,20 @@ export class Observer {
   readonly #context: WaitContext;
   readonly #monitor: ClusterMonitor;
   readonly #awaited: AwaitedJobs;
+  readonly #otherPartyOf: OtherPartyOf | undefined;
   readonly #progress: Progress;
   /** Monotonic time. */
   readonly #startedAt: number;
   /** The elapsed time at which each current kind of finding was first seen. Undefined before the first look. */
   #firstSights: ReadonlyMap<string, number> | undefined;
 
-  constructor(awaited: AwaitedJobs, request: WaitRequest, context: WaitContext) {
+  constructor(awaited: AwaitedJobs, request: WaitRequest, context: WaitContext, otherPartyOf?: OtherPartyOf) {
     const { namespace, logs, thresholds = [], terminationMessages = true } = request;
     const { cluster, terminal, env } = context;
     this.#request = request;
     this.#context = context;
     this.#awaited = awaited;
+    this.#otherPartyOf = otherPartyOf;
     this.#monitor = new ClusterMonitor(
       {
         cluster,
@@ -96,17 +101,17 @@ export class Observer {
   }
 
   /** Jobs and pods have separate watches, and the checks run after both. */
-  async lookAfterSettling(): Promise<Look> {
+  async lookAfterSettling({ isQuiet = false }: { readonly isQuiet?: boolean } = {}): Promise<Look> {
     const { signal, env } = this.#context;
     await sleep(env.clock, LOOK_INTERVAL_MS, signal);
     const isReady = (): boolean => !this.#lacksJobs() && this.#knowsFailedPods() && this.keptLogs?.isIdle !== false;
     await this.#settle(EXPLAIN_MS, isReady);
-    return this.look();
+    return isQuiet ? this.#read() : this.look();
   }
 
   /** Also prints the gaps that are too young for a line of progress. */
-  printGaps(last: Look): void {
-    this.#progress.printGaps(last, this.#elapsedMs());
+  printGaps(): void {
+    this.#progress.printGaps(this.#elapsedMs());
   }
 
   /** Waits until all changes so far are evaluated and `isReady`, but at most `limitMs`. */
@@ -132,6 +137,12 @@ export class Observer {
 
   /** Prints what has changed. */
   look(): Look {
+    const look = this.#read();
+    this.#progress.print(look, this.#elapsedMs());
+    return look;
+  }
+
+  #read(): Look {
     const { namespace, selector } = this.#request;
     const { source, features } = this.#monitor;
     const answer = features.jobs({ all: true, namespaces: [namespace] });
@@ -146,13 +157,13 @@ export class Observer {
       const { uid } = job.metadata;
       const finding = findings.get(uid);
       const seenSeconds = finding ? seenSecondsOf(finding) : 0;
-      return { ...state, pods: source.podsOf(uid, namespace), finding, seenSeconds, isUnread: gaps.hides(job) };
+      const known = { ...state, pods: source.podsOf(uid, namespace), finding, seenSeconds, isUnread: gaps.hides(job) };
+      const logLine = finding && this.keptLogs?.explain(finding).log?.line;
+      return { ...known, logLine, otherParty: this.#otherPartyOf?.(known) };
     });
     // The answer adds failed lookups, but also Jobs whose lookup is merely in progress.
     const unread = [...gaps.list(), ...answer.unread.filter(({ required }) => !required)];
-    const look = { jobs, unread, outage: answer.outage };
-    this.#progress.print(look, this.#elapsedMs());
-    return look;
+    return { jobs, unread, outage: answer.outage };
   }
 
   /** Returns how long each finding has been seen. A warning that is older than the command counts as always seen. */

@@ -21,6 +21,7 @@ const LASTING: readonly Lasting[] = [
   { check: "image-pull", afterSeconds: 0, reasons: ["InvalidImageName", "ErrImageNeverPull"] },
   { check: "image-pull", afterSeconds: 0, details: ["NotFound", "WrongPlatform"] },
   { check: "image-pull", afterSeconds: ROLLOUT_SECONDS, details: ["Unauthorized"] },
+  { check: "container-config", afterSeconds: 0, details: ["NotFound"] },
   { check: "container-config", afterSeconds: ROLLOUT_SECONDS, details: ["Invalid"] },
   { check: "service-account-missing", afterSeconds: ROLLOUT_SECONDS },
   { check: "volume-mount", afterSeconds: ROLLOUT_SECONDS, reasons: ["VolumeClaimNotFound"] },

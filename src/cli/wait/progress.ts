@@ -25,6 +25,7 @@ export class Progress {
   /** The elapsed time at which each current gap began. */
   #gaps: ReadonlyMap<string, number> = new Map();
   readonly #printedGaps: Set<string> = new Set();
+  #unread: readonly Unread[] = [];
   #isInOutage = false;
 
   /** `startedAt` is wall time in milliseconds. */
@@ -39,18 +40,20 @@ export class Progress {
     if (!outage && this.#isInOutage) note(this.#terminal, "the API server is available again");
     this.#isInOutage = outage !== undefined;
     this.#gaps = new Map(outage ? [] : unread.map(({ what }) => [what, this.#gaps.get(what) ?? elapsedMs]));
-    this.printGaps(look, elapsedMs - GAP_MS);
+    this.#unread = unread;
+    this.printGaps(elapsedMs - GAP_MS);
     for (const state of jobs) {
       const step = stepOf(state, this.#startedAt);
       if (this.#steps.get(state.name) === step) continue;
       this.#steps.set(state.name, step);
-      this.#terminal.out(`${formatAge(elapsedMs).padEnd(ELAPSED_WIDTH)} ${oneLine(`job/${state.name}: ${step}`)}\n`);
+      const job = state.otherParty === undefined ? state.name : `${state.name} (of ${state.otherParty})`;
+      this.#terminal.out(`${formatAge(elapsedMs).padEnd(ELAPSED_WIDTH)} ${oneLine(`job/${job}: ${step}`)}\n`);
     }
   }
 
   /** Prints the gaps of the last look that had begun at this elapsed time. */
-  printGaps({ unread }: Look, begunByMs: number): void {
-    for (const { what, message } of unread) {
+  printGaps(begunByMs: number): void {
+    for (const { what, message } of this.#unread) {
       const sinceMs = this.#gaps.get(what);
       if (sinceMs === undefined || sinceMs > begunByMs || this.#printedGaps.has(what)) continue;
       // The result needs only the Jobs. All other types explain it.

@@ -1,6 +1,7 @@
 import { formatDuration, oneLine } from "../../runtime/base/index.ts";
+import type { NextStep } from "../../monitor/findings/index.ts";
 import { EXIT } from "../errors.ts";
-import { renderFinding } from "../tables/job.ts";
+import { renderFinding, stepLines } from "../tables/job.ts";
 import { renderLog } from "../tables/jobs.ts";
 import type { Terminal } from "../terminal.ts";
 import { isBlocking, isNotable, isRetrying } from "./problems.ts";
@@ -25,12 +26,21 @@ export function report(ending: Ending, terminal: Terminal): void {
   terminal.out(`\n${oneLine(summaryOf(ending))}\n`);
 }
 
+export function reportSteps(title: string, steps: readonly NextStep[], terminal: Terminal): void {
+  if (steps.length === 0) return;
+  const safe = steps.map(({ text, command }) => ({
+    text: oneLine(text),
+    ...(command && { command: oneLine(command) }),
+  }));
+  terminal.out(`\n${[`${title}:`, ...stepLines(safe)].join("\n  ")}\n`);
+}
+
 /** For Jobs that have not all succeeded. */
 export function exitCodeOf(jobs: readonly JobState[]): number {
   return jobs.some((state) => state.outcome === "failed" || isBlocked(state)) ? EXIT.found : EXIT.failure;
 }
 
-function isBlocked({ outcome, finding, isUnread }: JobState): boolean {
+export function isBlocked({ outcome, finding, isUnread }: JobState): boolean {
   return outcome === undefined && !isUnread && finding !== undefined && isBlocking(finding);
 }
 

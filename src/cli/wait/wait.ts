@@ -9,10 +9,15 @@ import { exitCodeOf, report } from "./report.ts";
 import { isStuckForGood, type JobState } from "./steps.ts";
 
 /** Follows Jobs until all have succeeded, one cannot succeed, or the time is over. Returns the exit code. Rejects after an abort. */
-export async function waitForJobs(request: WaitRequest, context: WaitContext): Promise<number> {
-  const { namespace, timeoutMs } = request;
+export function waitForJobs(request: WaitRequest, context: WaitContext): Promise<number> {
   const observer = new Observer(new AwaitedJobs(request, false), request, context);
-  const last = await observer.runDuring(() => lastLook(observer, request, context));
+  return observer.runDuring(() => awaitResult(observer, request, context));
+}
+
+/** Like `waitForJobs`, with an observer that runs already. */
+export async function awaitResult(observer: Observer, request: WaitRequest, context: WaitContext): Promise<number> {
+  const { namespace, timeoutMs } = request;
+  const last = await lastLook(observer, request, context);
   if (haveSucceeded(last.jobs)) return EXIT.success;
   const jobs = await withLogsOf(last.jobs, observer.keptLogs, request, context);
   report({ jobs, namespace, timeoutMs: isHopeless(jobs, request) ? undefined : timeoutMs }, context.terminal);
@@ -33,7 +38,7 @@ async function lastLook(observer: Observer, request: WaitRequest, context: WaitC
     const last = await observer.lookAfterSettling();
     if (haveSucceeded(last.jobs)) return last;
     if (!isOver(last)) continue;
-    observer.printGaps(last);
+    observer.printGaps();
     return last;
   }
 }

@@ -136,6 +136,29 @@ export function undoRollout(workload: Target, type: string): NextStep {
   };
 }
 
+/** A release of Helm. */
+interface Release {
+  readonly name: string;
+  readonly namespace: string;
+}
+
+/** Without a revision, Helm takes the one before the rollback that is pending. */
+export function rollBackWithoutHooks({ name, namespace }: Release, revision: string | undefined): NextStep {
+  const goal = revision === undefined ? "return to the revision that ran before this rollback" : "repeat the rollback";
+  const target = revision === undefined ? shell`${name}` : shell`${name} ${revision}`;
+  return {
+    text: `If so, ${goal}, without hooks. What they should do, such as undoing a migration, stays undone.`,
+    command: `${shell`helm -n ${namespace} rollback`} ${target} --no-hooks`,
+  };
+}
+
+export function uninstallWithoutHooks({ name, namespace }: Release): NextStep {
+  return {
+    text: "If so, finish without hooks. That deletes the objects of the release, and skips what the hooks should do, such as a backup. To keep the release instead, roll back to its last revision with --no-hooks.",
+    command: shell`helm -n ${namespace} uninstall ${name} --no-hooks`,
+  };
+}
+
 export function raiseMemoryLimit(workload: Target, type: string, container: string, limit: string): NextStep {
   return {
     text: "Raise its memory limit, and do the same where the workload comes from. That replaces its pods, which may then take more of their node.",

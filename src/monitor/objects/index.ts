@@ -25,6 +25,7 @@ export {
   explainExit,
   type FailedRun,
   logOfRun,
+  missingExecutableIn,
   stepAfterKill,
   wordsAboutExit,
 } from "./pod/container-exit.ts";

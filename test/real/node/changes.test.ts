@@ -17,6 +17,9 @@ const KUEUE = "/apis/kueue.x-k8s.io/v1beta2";
 /** installation.test.ts runs these in the faults that they cure. */
 const CURES_OF_CONTROLLERS = ["grantPermission", "raiseMemoryLimit", "restartWorkload", "undoRollout"];
 
+/** The long suite wait-faults runs these after Helm has failed. */
+const CURES_OF_RELEASES = ["rollBackWithoutHooks", "uninstallWithoutHooks"];
+
 const node = useNode();
 
 async function run<A extends unknown[]>(
@@ -223,7 +226,9 @@ const scenarios: Record<string, Scenario> = {
 
 describe("a step that changes something", { timeout: 300_000 }, () => {
   test("has a test", () => {
-    expect([...Object.keys(scenarios), ...CURES_OF_CONTROLLERS].toSorted()).toEqual(Object.keys(changes).toSorted());
+    expect([...Object.keys(scenarios), ...CURES_OF_CONTROLLERS, ...CURES_OF_RELEASES].toSorted()).toEqual(
+      Object.keys(changes).toSorted(),
+    );
   });
 
   test.concurrent.for(Object.entries(scenarios))("does what it promises: %s", async ([name, scenario]) => {

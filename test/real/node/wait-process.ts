@@ -26,31 +26,50 @@ export function startWait(kubeconfig: string, ...args: readonly string[]) {
   };
 }
 
-/** Installs a release without hooks. Its upgrades can have one. */
-export async function installRelease({ node, name: namespace }: NodeNamespace) {
-  const chart = join(node.directory, `chart-${namespace}`);
+interface Hook {
+  readonly name?: string;
+  readonly event?: string;
+  readonly deletePolicy?: string;
+  readonly labels?: object;
+}
+
+/** A chart without hooks, and the commands for its release. */
+export function releaseIn({ node, name: namespace }: NodeNamespace, release = "shop") {
+  const chart = join(node.directory, `chart-${namespace}-${release}`);
   mkdirSync(join(chart, "templates"), { recursive: true });
-  writeFileSync(join(chart, "Chart.yaml"), stringify({ apiVersion: "v2", name: "shop", version: "1.0.0" }));
+  writeFileSync(join(chart, "Chart.yaml"), stringify({ apiVersion: "v2", name: release, version: "1.0.0" }));
   const kubeconfig = node.kubeconfig();
   const scope = ["-n", namespace, `--kubeconfig=${kubeconfig}`];
-  await helm("install", "shop", chart, ...scope);
+  /** Only Helm is given the namespace. */
+  const around = (flags: readonly string[], ...args: readonly string[]) =>
+    startWait(kubeconfig, ...flags, "--", "helm", ...args, "-n", namespace);
   return {
-    setHook(draft: JobDraft, deletePolicy = "before-hook-creation"): void {
-      const annotations = { "helm.sh/hook": "pre-upgrade", "helm.sh/hook-delete-policy": deletePolicy };
+    chart,
+    around,
+    install: () => helm("install", release, chart, ...scope),
+    setHook(draft: JobDraft, hook: Hook = {}): void {
+      const { name = "migrate", event = "pre-upgrade", deletePolicy = "before-hook-creation", labels } = hook;
+      const annotations = { "helm.sh/hook": event, "helm.sh/hook-delete-policy": deletePolicy };
       const job = {
         apiVersion: "batch/v1",
         kind: "Job",
-        metadata: { name: "migrate", annotations },
+        metadata: { name, labels, annotations },
         spec: jobSpecOf(draft),
       };
-      writeFileSync(join(chart, "templates/hook.yaml"), stringify(job));
+      writeFileSync(join(chart, `templates/${name}.yaml`), stringify(job));
     },
-    /** Only Helm is given the namespace. */
     upgrade: (flags: readonly string[], ...helmFlags: readonly string[]) =>
-      startWait(kubeconfig, ...flags, "--", "helm", "upgrade", "shop", chart, "-n", namespace, ...helmFlags),
+      around(flags, "upgrade", release, chart, ...helmFlags),
     async status(): Promise<string> {
-      return (JSON.parse(await helm("status", "shop", "-o=json", ...scope)) as { info: { status: string } }).info
+      return (JSON.parse(await helm("status", release, "-o=json", ...scope)) as { info: { status: string } }).info
         .status;
     },
   };
+}
+
+/** Installs a release without hooks. Its upgrades can have one. */
+export async function installRelease(namespace: NodeNamespace, name?: string) {
+  const release = releaseIn(namespace, name);
+  await release.install();
+  return release;
 }

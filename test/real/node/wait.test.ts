@@ -140,7 +140,7 @@ describe("stalewatch wait", () => {
       const namespace = await NodeNamespace.create(cluster, "helm-deleted");
       const release = await installRelease(namespace);
       // The log of the first attempt is there for ten seconds.
-      release.setHook({ script: FATAL, spec: { backoffLimit: 1 } }, "hook-failed");
+      release.setHook({ script: FATAL, spec: { backoffLimit: 1 } }, { deletePolicy: "hook-failed" });
       using wait = release.upgrade(["--logs"]);
       const output = expect.stringMatching(
         /job-failed.*\n.*\n +Why: .*exited with code 1 .* Its log says: FATAL: password/,

@@ -1,6 +1,6 @@
 import type { Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { isNodeBusy, stepsForCause, waitingContainers, waitingLine } from "../../objects/index.ts";
+import { isNodeBusy, missingExecutableIn, stepsForCause, waitingContainers, waitingLine } from "../../objects/index.ts";
 import { firstLines, quoted, readEvents, sinceIn, warningAfter } from "../../findings/index.ts";
 
 const REASONS = {
@@ -39,6 +39,8 @@ export const containerConfig: Check<Job> = {
       reason: first.reason,
       ...sinceIn(first),
       ...(first.reason === "CreateContainerConfigError" && !isNodeBusy(first.message) && { detail: "Invalid" }),
+      // With containerd, such a container is created, and fails.
+      ...(first.reason === "CreateContainerError" && missingExecutableIn(first.message) && { detail: "NotFound" }),
       message: `Container ${first.container} cannot be created${first.message && `: ${quoted(first.message)}`}`,
       pods: waiting.map(({ pod }) => pod),
       evidence: firstLines(waiting.map(waitingLine)),

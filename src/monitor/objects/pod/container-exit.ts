@@ -62,13 +62,20 @@ export function describeExit(exit: ContainerExit, words = ""): string {
   return `exited with code ${exitCode} (${NO_PROCESS.get(reason) ?? EXIT_CODES[exitCode] ?? "application error"})`;
 }
 
-const MISSING_FILE = /exec: "([^"]+)": .*(?:no such file|not found)/;
+/** As runc and crun report it. */
+const MISSING_FILE = /exec: "([^"]+)": .*(?:no such file|not found)|executable file `([^`]+)` not found/;
+
+/** Returns the command that an image lacks, if the error of the container runtime is about that. */
+export function missingExecutableIn(error: string): string | undefined {
+  const [, ofRunc, ofCrun] = MISSING_FILE.exec(error) ?? [];
+  return ofRunc ?? ofCrun;
+}
 
 /** Each layer of the container runtime says that it has failed, before the innermost says why. */
 const LAYERS = /^.*(?:unable to start container process|starting container process caused|OCI runtime \w+ failed):? /;
 
 function startProblem(error: string): string {
-  const [, file] = MISSING_FILE.exec(error) ?? [];
+  const file = missingExecutableIn(error);
   if (file) return `its image has no executable ${quoted(file)}`;
   return gistOf(error.replace(LAYERS, "").replace(/: unknown$/, ""));
 }

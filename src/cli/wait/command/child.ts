@@ -2,8 +2,8 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { constants } from "node:os";
 import { basename } from "node:path";
-import { codesOf, fileProblem, oneLine, StalewatchError } from "../../runtime/base/index.ts";
-import type { Terminal } from "../terminal.ts";
+import { codesOf, fileProblem, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
+import type { Terminal } from "../../terminal.ts";
 
 /** A command that has started. */
 export interface Child {

@@ -1,0 +1,43 @@
+// Reads a command line as Helm and kubectl do.
+
+/** The flags of a program, without their dashes. */
+export interface Syntax {
+  /** Long flags that take the next word. Any other one has a value only after `=`. */
+  readonly withValue: ReadonlySet<string>;
+  /** The long names of letters. A letter that is not here hides the rest of its word. */
+  readonly letters: Readonly<Record<string, string>>;
+}
+
+export interface Arguments {
+  /** The subcommand and its operands. */
+  readonly operands: readonly string[];
+  /** The values of each flag by its long name, in their order. A switch has the value `true`. */
+  readonly flags: ReadonlyMap<string, readonly string[]>;
+}
+
+export function parseArguments(args: readonly string[], { withValue, letters }: Syntax): Arguments {
+  const words = [...args];
+  const operands: string[] = [];
+  const flags = new Map<string, readonly string[]>();
+  const add = (name: string, attached: string | undefined): void => {
+    const value = attached ?? (withValue.has(name) ? words.shift() : "true");
+    if (value !== undefined) flags.set(name, [...(flags.get(name) ?? []), value]);
+  };
+  /** `-in shop` is `-i -n shop`. */
+  const addLetters = (joined: string): void => {
+    const name = letters[joined.charAt(0)];
+    const rest = joined.slice(1);
+    if (name === undefined) return;
+    if (rest !== "" && (withValue.has(name) || rest.startsWith("="))) return add(name, rest.replace(/^=/, ""));
+    add(name, undefined);
+    addLetters(rest);
+  };
+  for (let word = words.shift(); word !== undefined; word = words.shift()) {
+    const [, name, attached] = /^--([^=]+)(?:=(.*))?$/s.exec(word) ?? [];
+    if (word === "--") operands.push(...words.splice(0));
+    else if (name !== undefined) add(name, attached);
+    else if (/^-./.test(word)) addLetters(word.slice(1));
+    else operands.push(word);
+  }
+  return { operands, flags };
+}

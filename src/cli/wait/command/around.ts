@@ -1,0 +1,213 @@
+import { endsWithin, StalewatchError } from "../../../runtime/base/index.ts";
+import { shell } from "../../../monitor/findings/index.ts";
+import { EXIT } from "../../errors.ts";
+import type { ClusterSettings } from "../../flags/common.ts";
+import { note } from "../../terminal.ts";
+import { AwaitedJobs } from "../awaited-jobs.ts";
+import { findJob } from "../find-job.ts";
+import { withLogsOf } from "../logs.ts";
+import { LOOK_INTERVAL_MS, Observer, type WaitContext, type WaitRequest } from "../observer.ts";
+import { isBlocked, report, reportSteps } from "../report.ts";
+import { isStuckForGood, type JobState } from "../steps.ts";
+import { awaitResult } from "../wait.ts";
+import type { Child } from "./child.ts";
+import { catchesSigterm, stepsAfterFailure } from "./helm.ts";
+import { otherPartyOf } from "./ownership.ts";
+import type { HelmCall } from "./programs.ts";
+
+/** Helm notices a failed hook itself, and then deletes it or rolls back. */
+const OWN_END_MS = 5_000;
+
+export interface WrappedCommand {
+  readonly start: () => Promise<Child>;
+  readonly helm?: HelmCall | undefined;
+  /** The API server of the command, if it is known. */
+  readonly server?: string | undefined;
+  /** For the commands that `wait` prints. */
+  readonly connection?: ClusterSettings;
+}
+
+/** Why `wait` gives up on the command. */
+type Reason = "problem" | "timeout";
+
+interface Verdict {
+  readonly jobs: readonly JobState[];
+  /** Undefined if the command has ended. */
+  readonly reason?: Reason;
+}
+
+const REASONS: Readonly<Record<Reason, string>> = { problem: "a Job cannot succeed", timeout: "timed out" };
+
+/** Runs a command, and explains the Jobs that start meanwhile. Returns the exit code. Never leaves the command running. */
+export function waitAround(command: WrappedCommand, request: WaitRequest, context: WaitContext): Promise<number> {
+  return new CommandWait(command, request, context).run();
+}
+
+class CommandWait {
+  readonly #command: WrappedCommand;
+  readonly #request: WaitRequest;
+  readonly #context: WaitContext;
+  readonly #awaited: AwaitedJobs;
+  readonly #observer: Observer;
+
+  constructor(command: WrappedCommand, request: WaitRequest, context: WaitContext) {
+    this.#command = command;
+    this.#request = request;
+    this.#context = context;
+    this.#awaited = new AwaitedJobs(request, true);
+    this.#observer = new Observer(this.#awaited, request, context, (state) => this.#otherPartyOf(state));
+  }
+
+  run(): Promise<number> {
+    return this.#observer.runDuring(async () => {
+      // Without the list, each older Job would count as a new one.
+      if (!this.#observer.hasListed()) {
+        throw new StalewatchError(
+          "EVALUATION_TIMEOUT",
+          `the command was not run: cannot list and watch the Jobs in namespace ${this.#request.namespace}`,
+          "check the connection and your permissions, or increase --request-timeout",
+        );
+      }
+      this.#awaited.commandStarts();
+      const child = await this.#command.start();
+      try {
+        return await this.#accompany(child);
+      } finally {
+        // An error in explaining must not break a deployment.
+        if (this.#context.signal.aborted) child.stop();
+        await child.ended;
+      }
+    });
+  }
+
+  #otherPartyOf(state: JobState): string | undefined {
+    const { server, helm } = this.#command;
+    const watched = this.#context.cluster.server;
+    if (server !== undefined && server !== watched) return `the cluster ${watched}, while the command uses ${server}`;
+    return this.#request.names.length > 0 ? undefined : otherPartyOf(state, helm);
+  }
+
+  async #accompany(child: Child): Promise<number> {
+    const { helm } = this.#command;
+    const { jobs, reason } = await this.#follow(child, (seen) => this.#reasonToGiveUp(seen));
+    if (!reason) return await this.#afterOwnEnd(child, jobs, []);
+    if (!helm || catchesSigterm(helm)) return await this.#stop(child, jobs, reason);
+    this.#report(await this.#suspectsIn(jobs), reason);
+    const why = `SIGTERM would kill helm ${helm.subcommand} in the middle of its work`;
+    note(this.#context.terminal, `${REASONS[reason]}, but ${why}: waiting until it ends, at its own --timeout`);
+    const last = await this.#follow(child, () => undefined);
+    return await this.#afterOwnEnd(child, last.jobs, jobs.filter(hasProblem));
+  }
+
+  #reasonToGiveUp(jobs: readonly JobState[]): Reason | undefined {
+    const isHopeless = jobs.filter(isOwn).some((state) => hasFailed(state) || isStuckForGood(state));
+    if (this.#request.failFast && isHopeless) return "problem";
+    return this.#observer.isLate() ? "timeout" : undefined;
+  }
+
+  /** Returns when the command has ended, or there is a reason to give up. */
+  async #follow(child: Child, reasonOf: (jobs: readonly JobState[]) => Reason | undefined): Promise<Verdict> {
+    const { signal, env } = this.#context;
+    let hasEnded = false;
+    const ended = child.ended.then(() => (hasEnded = true));
+    while (!(await endsWithin(ended, LOOK_INTERVAL_MS, env.clock))) {
+      signal.throwIfAborted();
+      const first = this.#observer.look().jobs;
+      if (!reasonOf(first)) continue;
+      if (first.filter(isOwn).some(hasFailed)) await endsWithin(ended, OWN_END_MS, env.clock);
+      const { jobs } = await this.#observer.lookAfterSettling();
+      const reason = reasonOf(jobs);
+      if (hasEnded) return { jobs };
+      if (reason) return { jobs, reason };
+    }
+    return await this.#observer.lookAfterSettling();
+  }
+
+  async #stop(child: Child, jobs: readonly JobState[], reason: Reason): Promise<number> {
+    note(this.#context.terminal, `${REASONS[reason]}: sending SIGTERM to ${child.name}, and waiting for it`);
+    child.stop();
+    const suspects = await this.#suspectsIn(jobs);
+    const code = await child.ended;
+    this.#report(suspects, reason);
+    this.#noteIfNone(jobs, child);
+    if (code !== EXIT.success) await this.#adviseOnHelm();
+    if (reason === "problem") return EXIT.found;
+    return code === EXIT.success ? EXIT.failure : code;
+  }
+
+  /** `explained` are the Jobs whose problem is printed already. */
+  async #afterOwnEnd(child: Child, jobs: readonly JobState[], explained: readonly JobState[]): Promise<number> {
+    const { names } = this.#request;
+    const code = await child.ended;
+    if (code === EXIT.success && names.length > 0) return await this.#awaitNamedJobs(child, jobs);
+    const news = jobs.filter(({ name }) => !explained.some((state) => state.name === name));
+    this.#report(await this.#suspectsIn(code === EXIT.success ? news.filter(isOwn) : news));
+    this.#noteIfNone(jobs, child);
+    if (code === EXIT.success) this.#noteRunning(jobs.filter(isOwn), child);
+    else await this.#adviseOnHelm();
+    return code;
+  }
+
+  /** A command such as `kubectl apply` does not wait for its Jobs. */
+  async #awaitNamedJobs(child: Child, jobs: readonly JobState[]): Promise<number> {
+    const { names, namespace } = this.#request;
+    const open = names.filter((name) => !jobs.some((state) => state.name === name && state.outcome === "succeeded"));
+    const found = await Promise.all(open.map((name) => findJob(name, this.#request, this.#context)));
+    this.#awaited.commandHasEnded(found.filter((job) => job !== undefined));
+    const awaited = this.#awaited.list();
+    for (const name of names.filter((each) => !awaited.some((state) => state.name === each))) {
+      note(this.#context.terminal, `${child.name} has ended, and there is no Job ${namespace}/${name} to wait for`);
+    }
+    return awaited.length > 0 ? await awaitResult(this.#observer, this.#request, this.#context) : EXIT.success;
+  }
+
+  /** Returns the Jobs to report, with their logs. If its own Jobs are fine, the command may have waited for that of an operator. */
+  #suspectsIn(jobs: readonly JobState[]): Promise<readonly JobState[]> {
+    const own = jobs.filter(isOwn);
+    return withLogsOf(own.some(isUnsuccessful) ? own : jobs, this.#observer.keptLogs, this.#request, this.#context);
+  }
+
+  #report(jobs: readonly JobState[], reason?: Reason): void {
+    const { namespace, timeoutMs } = this.#request;
+    this.#observer.printGaps();
+    if (!jobs.some(isUnsuccessful)) return;
+    report({ jobs, namespace, timeoutMs: reason === "timeout" ? timeoutMs : undefined }, this.#context.terminal);
+  }
+
+  #noteIfNone(jobs: readonly JobState[], { name }: Child): void {
+    if (jobs.length > 0) return;
+    note(this.#context.terminal, `saw no new Job in namespace ${this.#request.namespace} while ${name} ran`);
+  }
+
+  #noteRunning(jobs: readonly JobState[], child: Child): void {
+    const running = jobs.filter(({ outcome }) => outcome === undefined).map(({ name }) => shell`job/${name}`);
+    if (running.length === 0) return;
+    const command = `stalewatch wait ${running.join(" ")} ${shell`-n ${this.#request.namespace}`}`;
+    note(this.#context.terminal, `${child.name} has ended first. To wait for the Jobs, run: ${command}`);
+  }
+
+  async #adviseOnHelm(): Promise<void> {
+    const { helm, connection = {} } = this.#command;
+    if (!helm) return;
+    // Helm deletes some hooks just before it ends.
+    const { jobs } = await this.#observer.lookAfterSettling({ isQuiet: true });
+    const steps = stepsAfterFailure({ helm, namespace: this.#request.namespace, jobs: jobs.filter(isOwn), connection });
+    reportSteps("Before the next upgrade", steps, this.#context.terminal);
+  }
+}
+
+function isOwn({ otherParty }: JobState): boolean {
+  return otherParty === undefined;
+}
+
+function hasFailed({ outcome }: JobState): boolean {
+  return outcome === "failed";
+}
+
+function hasProblem(state: JobState): boolean {
+  return hasFailed(state) || isBlocked(state) || isStuckForGood(state);
+}
+
+function isUnsuccessful({ outcome }: JobState): boolean {
+  return outcome !== "succeeded";
+}

@@ -1,0 +1,74 @@
+// What Helm leaves behind when a hook does not succeed.
+import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
+import { changes, type NextStep, shell, shellQuoted } from "../../../monitor/findings/index.ts";
+import type { ClusterSettings } from "../../flags/common.ts";
+import { isBlocked } from "../report.ts";
+import type { JobState } from "../steps.ts";
+import { RELEASE_ANNOTATION } from "./ownership.ts";
+import type { HelmCall } from "./programs.ts";
+
+const HOOK = "helm.sh/hook";
+const DELETE_POLICY = "helm.sh/hook-delete-policy";
+
+/** SIGTERM kills the other subcommands, before they can record the end of their operation. */
+export function catchesSigterm({ subcommand }: HelmCall): boolean {
+  return subcommand === "install" || subcommand === "upgrade";
+}
+
+export interface HelmFailure {
+  readonly helm: HelmCall;
+  readonly namespace: string;
+  /** The Jobs of this call, after Helm has ended. */
+  readonly jobs: readonly JobState[];
+  readonly connection: ClusterSettings;
+}
+
+/** Returns what has to happen before a corrected upgrade can work. The commands select the cluster as Helm did, without credentials. */
+export function stepsAfterFailure({ helm, namespace, jobs, connection }: HelmFailure): readonly NextStep[] {
+  const { kubeconfig, context, server } = connection;
+  const ofKubectl = { kubeconfig, context, server };
+  const ofHelm = { kubeconfig, "kube-context": context, "kube-apiserver": server };
+  const deletions = jobs.flatMap((state) => {
+    if (!state.job || !blocksNextUpgrade(state.job, state)) return [];
+    return changes.deleteJob(state.job, `Helm cannot replace Job ${state.name}. If the chart still has that name`);
+  });
+  const hasBadHook = jobs.some(({ job, outcome }) => outcome !== "succeeded" && job && isHook(job));
+  const ofRelease = hasBadHook ? releaseSteps(helm, namespace) : [];
+  return [...deletions.map((step) => withFlags(step, ofKubectl)), ...ofRelease.map((step) => withFlags(step, ofHelm))];
+}
+
+function isHook({ metadata }: DeepReadonly<Job>): boolean {
+  return metadata.annotations?.[HOOK] !== undefined;
+}
+
+function blocksNextUpgrade(job: DeepReadonly<Job>, state: JobState): boolean {
+  const { annotations = {}, generateName } = job.metadata;
+  if (state.isGone || generateName) return false;
+  // The pod template of a Job cannot be changed, and one that cannot succeed needs another.
+  if (!isHook(job)) return RELEASE_ANNOTATION in annotations && (state.outcome === "failed" || isBlocked(state));
+  // Without the annotation, the policy is before-hook-creation.
+  const policies = annotations[DELETE_POLICY]?.split(",").map((policy) => policy.trim().toLowerCase());
+  return policies?.includes("before-hook-creation") === false;
+}
+
+/** Helm records a failed hook of a rollback or an uninstall nowhere, so the release stays in the state of that operation. */
+function releaseSteps({ subcommand, release: name, revision }: HelmCall, namespace: string): readonly NextStep[] {
+  if (subcommand === "install") {
+    return [{ text: "Install the corrected chart with helm upgrade --install: the failed release keeps its name." }];
+  }
+  if (name === undefined) return [];
+  const release = { name, namespace };
+  const look = (state: string): NextStep => ({
+    text: `See whether the release is still ${state}. Helm then refuses each upgrade.`,
+    command: shell`helm -n ${namespace} history ${name}`,
+  });
+  if (subcommand === "rollback") return [look("pending-rollback"), changes.rollBackWithoutHooks(release, revision)];
+  if (subcommand === "uninstall") return [look("uninstalling"), changes.uninstallWithoutHooks(release)];
+  return [];
+}
+
+function withFlags(step: NextStep, flags: Readonly<Record<string, string | undefined>>): NextStep {
+  if (step.command === undefined) return step;
+  const words = Object.entries(flags).flatMap(([name, value]) => (value ? `--${name}=${shellQuoted(value)}` : []));
+  return { ...step, command: [step.command, ...words].join(" ") };
+}

@@ -1,0 +1,39 @@
+// Tells the Jobs of a command from those of others in the same namespace.
+import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
+import { annotationNames } from "../../../monitor/objects/index.ts";
+import type { JobState } from "../steps.ts";
+import type { HelmCall } from "./programs.ts";
+
+/** Helm sets it on each object of a release, except on hooks. */
+export const RELEASE_ANNOTATION = "meta.helm.sh/release-name";
+
+/** Labels in which charts put the name of their release, the most reliable first. */
+const RELEASE_LABELS: readonly string[] = ["app.kubernetes.io/instance", "release"];
+
+/** Labels and annotations of the tools that deploy from Git. */
+const TOOL_MARKS: Readonly<Record<string, string>> = {
+  "argocd.argoproj.io/instance": "Argo CD",
+  "argocd.argoproj.io/tracking-id": "Argo CD",
+  "helm.toolkit.fluxcd.io/name": "Flux",
+  "kustomize.toolkit.fluxcd.io/name": "Flux",
+};
+
+/** Returns whose Job it is, such as `release billing`. Returns undefined unless something shows that it is not the command's. */
+export function otherPartyOf({ job, pods }: JobState, helm: HelmCall | undefined): string | undefined {
+  if (!job) return undefined;
+  const { ownerReferences = [], labels, annotations } = job.metadata;
+  const [owner] = ownerReferences;
+  const mayBeRunByCommand = !helm && annotations?.[annotationNames.createdByUser] !== undefined;
+  if (owner && !mayBeRunByCommand) return `${owner.kind} ${owner.name}`;
+  if (!helm) return undefined;
+  // Some charts label only the pod template.
+  const release = annotations?.[RELEASE_ANNOTATION] ?? releaseLabelIn([job, ...pods.slice(0, 1)]);
+  if (release !== undefined && helm.release !== undefined) {
+    return release === helm.release ? undefined : `release ${release}`;
+  }
+  return Object.entries(TOOL_MARKS).find(([mark]) => (labels?.[mark] ?? annotations?.[mark]) !== undefined)?.[1];
+}
+
+function releaseLabelIn(objects: readonly DeepReadonly<KubeObject>[]): string | undefined {
+  return RELEASE_LABELS.flatMap((label) => objects.flatMap(({ metadata }) => metadata.labels?.[label] || []))[0];
+}

@@ -1,0 +1,142 @@
+// What the command lines of Helm and kubectl say about their Jobs. For other programs, `-n` may mean anything.
+import { basename } from "node:path";
+import { omitUndefined } from "../../../runtime/base/index.ts";
+import type { ConnectionOverrides } from "../../../runtime/kube/index.ts";
+import type { KubeconfigSettings } from "../../flags/common.ts";
+import type { Terminal } from "../../terminal.ts";
+import { type Arguments, parseArguments, type Syntax } from "./arguments.ts";
+
+/** Where a command creates its Jobs. */
+export interface CommandScope {
+  readonly namespace: string | undefined;
+  readonly kubeconfig: KubeconfigSettings;
+  /** Empty unless the command names another API server than that of its context. */
+  readonly overrides: ConnectionOverrides;
+  readonly helm: HelmCall | undefined;
+}
+
+export interface HelmCall {
+  /** Without aliases: `uninstall` for `delete`. */
+  readonly subcommand: string;
+  /** Undefined if Helm generates the name, or the subcommand has none. */
+  readonly release: string | undefined;
+  /** The target of a rollback, if it is given. */
+  readonly revision: string | undefined;
+}
+
+type Setting = keyof KubeconfigSettings | Exclude<keyof ConnectionOverrides, "asUid"> | "namespace";
+
+interface Program extends Syntax {
+  /** The flag of each setting, and the variable that it replaces. */
+  readonly settings: Readonly<Partial<Record<Setting, readonly [flag: string, variable?: string]>>>;
+}
+
+/** Of Helm 3 and 4: all global flags, and those of the subcommands that run hooks. */
+const HELM_VALUE_FLAGS = `burst-limit ca-file cascade cert-file color colour content-cache description filter history-max key-file keyring
+  kube-apiserver kube-as-group kube-as-user kube-ca-file kube-context kube-tls-server-name kube-token kubeconfig labels name-template
+  namespace output password post-renderer post-renderer-args qps registry-config repo repository-cache repository-config set set-file
+  set-json set-literal set-string timeout username values version`;
+
+const HELM: Program = {
+  withValue: new Set(HELM_VALUE_FLAGS.split(/\s+/)),
+  letters: { f: "values", g: "generate-name", i: "install", l: "labels", n: "namespace", o: "output" },
+  settings: {
+    namespace: ["namespace", "HELM_NAMESPACE"],
+    kubeconfig: ["kubeconfig"],
+    context: ["kube-context", "HELM_KUBECONTEXT"],
+    server: ["kube-apiserver", "HELM_KUBEAPISERVER"],
+    token: ["kube-token", "HELM_KUBETOKEN"],
+    as: ["kube-as-user", "HELM_KUBEASUSER"],
+    asGroups: ["kube-as-group", "HELM_KUBEASGROUPS"],
+    certificateAuthority: ["kube-ca-file", "HELM_KUBECAFILE"],
+    tlsServerName: ["kube-tls-server-name", "HELM_KUBETLS_SERVER_NAME"],
+    insecureSkipTlsVerify: ["kube-insecure-skip-tls-verify", "HELM_KUBEINSECURE_SKIP_TLS_VERIFY"],
+  },
+};
+
+const KUBECTL_VALUE_FLAGS = `as as-group certificate-authority client-certificate client-key cluster context kubeconfig namespace server
+  tls-server-name token user`;
+
+const KUBECTL: Program = {
+  withValue: new Set(KUBECTL_VALUE_FLAGS.split(/\s+/)),
+  letters: { i: "stdin", n: "namespace", q: "quiet", R: "recursive", s: "server", t: "tty", w: "watch" },
+  settings: {
+    namespace: ["namespace"],
+    kubeconfig: ["kubeconfig"],
+    context: ["context"],
+    clusterName: ["cluster"],
+    userName: ["user"],
+    server: ["server"],
+    token: ["token"],
+    as: ["as"],
+    asGroups: ["as-group"],
+    certificateAuthority: ["certificate-authority"],
+    clientCertificate: ["client-certificate"],
+    clientKey: ["client-key"],
+    tlsServerName: ["tls-server-name"],
+    insecureSkipTlsVerify: ["insecure-skip-tls-verify"],
+  },
+};
+
+/** Some machines have `helm3` beside `helm`. */
+function programOf(path: string): Program | undefined {
+  const name = basename(path, ".exe");
+  if (/^helm(?:-?v?\d[\d.]*)?$/.test(name)) return HELM;
+  return name === "kubectl" || name === "oc" ? KUBECTL : undefined;
+}
+
+/** Returns undefined for a program other than Helm, kubectl and oc. */
+export function scopeOf([path = "", ...args]: readonly string[], env: Terminal["env"]): CommandScope | undefined {
+  const program = programOf(path);
+  if (!program) return undefined;
+  const parsed = parseArguments(args, program);
+  const valuesOf = (setting: Setting): readonly string[] => {
+    const [flag = "", variable = ""] = program.settings[setting] ?? [];
+    const ofVariable = env[variable] ?? "";
+    return parsed.flags.get(flag) ?? (setting === "asGroups" ? ofVariable.split(",") : [ofVariable]);
+  };
+  const valueOf = (setting: Setting): string | undefined => valuesOf(setting).at(-1) || undefined;
+  const groups = valuesOf("asGroups").filter(Boolean);
+  const overrides = omitUndefined({
+    clusterName: valueOf("clusterName"),
+    server: valueOf("server"),
+    userName: valueOf("userName"),
+    token: valueOf("token"),
+    as: valueOf("as"),
+    asGroups: groups.length > 0 ? groups : undefined,
+    certificateAuthority: valueOf("certificateAuthority"),
+    clientCertificate: valueOf("clientCertificate"),
+    clientKey: valueOf("clientKey"),
+    tlsServerName: valueOf("tlsServerName"),
+    insecureSkipTlsVerify: /^(?:1|t|true)$/i.test(valueOf("insecureSkipTlsVerify") ?? "") || undefined,
+  });
+  return {
+    namespace: valueOf("namespace"),
+    kubeconfig: omitUndefined({ kubeconfig: valueOf("kubeconfig"), context: valueOf("context") }),
+    // In the cluster of the context, its user may be allowed to read more than the one that the command acts as.
+    overrides: overrides.server === undefined && overrides.clusterName === undefined ? {} : overrides,
+    helm: program === HELM ? helmCallOf(parsed) : undefined,
+  };
+}
+
+const UNINSTALL_ALIASES: ReadonlySet<string> = new Set(["del", "delete", "un"]);
+
+/** The number of operands from which the first one is the release. `install CHART` generates a name. */
+const RELEASE_OPERANDS: ReadonlyMap<string, number> = new Map([
+  ["install", 2],
+  ["upgrade", 2],
+  ["rollback", 1],
+  ["uninstall", 1],
+  ["test", 1],
+]);
+
+function helmCallOf({ operands: [typed = "", ...operands] }: Arguments): HelmCall {
+  const subcommand = UNINSTALL_ALIASES.has(typed) ? "uninstall" : typed;
+  const hasSeveral = subcommand === "uninstall" && operands.length > 1;
+  const hasRelease = operands.length >= (RELEASE_OPERANDS.get(subcommand) ?? Number.POSITIVE_INFINITY) && !hasSeveral;
+  return {
+    subcommand,
+    release: hasRelease ? operands[0] : undefined,
+    revision: subcommand === "rollback" ? operands[1] : undefined,
+  };
+}
