@@ -52,6 +52,13 @@ const CASES: readonly (readonly [string, string, number, RegExp])[] = [
   ["registry-hangs", "--timeout=60s", 10, /Why: +The pull of image .* has not ended/],
 ];
 
+async function resultOf(started: ReturnType<typeof startWait>) {
+  using wait = started;
+  const result = await wait.result();
+  console.log(result.output);
+  return result;
+}
+
 describe("stalewatch wait on a real node", { timeout: 600_000 }, () => {
   const node = useNode();
 
@@ -69,13 +76,6 @@ describe("stalewatch wait on a real node", { timeout: 600_000 }, () => {
 
   describe("around Helm", () => {
     type Release = ReturnType<typeof releaseIn>;
-
-    async function resultOf(started: ReturnType<typeof startWait>) {
-      using wait = started;
-      const result = await wait.result();
-      console.log(result.output);
-      return result;
-    }
 
     /** Shows that the corrected upgrade fails without the steps, if there are any, and works after them. */
     async function expectRecovery(release: Release, output: string, steps: number): Promise<void> {

@@ -10,6 +10,10 @@ import type { HelmCall } from "./programs.ts";
 const HOOK = "helm.sh/hook";
 const DELETE_POLICY = "helm.sh/hook-delete-policy";
 
+const AFTER_INSTALL: NextStep = {
+  text: "The failed release keeps its name, unless Helm has removed it. helm upgrade --install works, but skips the pre-install and post-install hooks. To run those, uninstall the release first.",
+};
+
 /** SIGTERM kills the other subcommands, before they can record the end of their operation. */
 export function catchesSigterm({ subcommand }: HelmCall): boolean {
   return subcommand === "install" || subcommand === "upgrade";
@@ -32,30 +36,35 @@ export function stepsAfterFailure({ helm, namespace, jobs, connection }: HelmFai
     if (!state.job || !blocksNextUpgrade(state.job, state)) return [];
     return changes.deleteJob(state.job, `Helm cannot replace Job ${state.name}. If the chart still has that name`);
   });
-  const hasBadHook = jobs.some(({ job, outcome }) => outcome !== "succeeded" && job && isHook(job));
-  const ofRelease = hasBadHook ? releaseSteps(helm, namespace) : [];
+  const badEvents = jobs.flatMap(({ job, outcome }) => (job && outcome !== "succeeded" ? eventsOf(job) : []));
+  const ofRelease = badEvents.length > 0 ? releaseSteps(helm, namespace, badEvents) : [];
   return [...deletions.map((step) => withFlags(step, ofKubectl)), ...ofRelease.map((step) => withFlags(step, ofHelm))];
 }
 
-function isHook({ metadata }: DeepReadonly<Job>): boolean {
-  return metadata.annotations?.[HOOK] !== undefined;
+/** Such as `pre-upgrade`. Empty unless the Job is a hook. */
+function eventsOf({ metadata }: DeepReadonly<Job>): readonly string[] {
+  return listIn(metadata.annotations?.[HOOK]) ?? [];
+}
+
+function listIn(annotation: string | undefined): readonly string[] | undefined {
+  return annotation?.split(",").map((word) => word.trim().toLowerCase());
 }
 
 function blocksNextUpgrade(job: DeepReadonly<Job>, state: JobState): boolean {
   const { annotations = {}, generateName } = job.metadata;
   if (state.isGone || generateName) return false;
   // The pod template of a Job cannot be changed, and one that cannot succeed needs another.
-  if (!isHook(job)) return RELEASE_ANNOTATION in annotations && (state.outcome === "failed" || isBlocked(state));
+  if (!(HOOK in annotations))
+    return RELEASE_ANNOTATION in annotations && (state.outcome === "failed" || isBlocked(state));
   // Without the annotation, the policy is before-hook-creation.
-  const policies = annotations[DELETE_POLICY]?.split(",").map((policy) => policy.trim().toLowerCase());
-  return policies?.includes("before-hook-creation") === false;
+  return listIn(annotations[DELETE_POLICY])?.includes("before-hook-creation") === false;
 }
 
 /** Helm records a failed hook of a rollback or an uninstall nowhere, so the release stays in the state of that operation. */
-function releaseSteps({ subcommand, release: name, revision }: HelmCall, namespace: string): readonly NextStep[] {
-  if (subcommand === "install") {
-    return [{ text: "Install the corrected chart with helm upgrade --install: the failed release keeps its name." }];
-  }
+function releaseSteps(helm: HelmCall, namespace: string, badEvents: readonly string[]): readonly NextStep[] {
+  const { subcommand, release: name, revision } = helm;
+  const isOnlyForInstall = badEvents.every((event) => event.endsWith("-install"));
+  if (subcommand === "install" || isOnlyForInstall) return [AFTER_INSTALL];
   if (name === undefined) return [];
   const release = { name, namespace };
   const look = (state: string): NextStep => ({
