@@ -105,6 +105,41 @@ function plant({ objects }: EmbeddedCluster): void {
       containerStatuses: [{ name: "main", state: { waiting }, lastState: { terminated } }],
     },
   });
+  plantFailedJob(objects, namespace);
+}
+
+/** The end of a log, as `FallbackToLogsOnError` reports it. The last 250 characters start inside the first credential. */
+const LAST_WORDS = [
+  `+ DB_PASS=${"secret-before-the-cut".repeat(12)}`,
+  "+ mysql -uroot -psecret-in-trace shop",
+  "shown-cause: cannot open app:secret-in-address@tcp(db:3306)/shop",
+].join("\n");
+
+/** Creates a Job that has just failed. Its container has written credentials, and Events repeat them. */
+function plantFailedJob(objects: EmbeddedCluster["objects"], namespace: string): void {
+  const name = "failed";
+  const now = `${new Date().toISOString().slice(0, 19)}Z`;
+  const { uid } = objects.create(resources.jobs, {
+    metadata: { name, namespace },
+    spec: { ttlSecondsAfterFinished: 60, template: { spec: { containers: [container] } } },
+    status: { failed: 1, conditions: [{ type: "Failed", status: "True", lastTransitionTime: now }] },
+  }).metadata;
+  const labels = { "batch.kubernetes.io/job-name": name, "batch.kubernetes.io/controller-uid": uid };
+  const ownerReferences = [{ apiVersion: "batch/v1", kind: "Job", name, uid, controller: true }];
+  const terminated = { exitCode: 137, reason: "Error", message: LAST_WORDS, finishedAt: now };
+  const pod = objects.create(resources.pods, {
+    metadata: { name: "failed-x", namespace, labels, ownerReferences },
+    spec: { containers: [container] },
+    status: { phase: "Failed", containerStatuses: [{ name: "main", state: { terminated } }] },
+  });
+  objects.create(resources.events, {
+    metadata: { name: "probe", namespace },
+    involvedObject: { kind: "Pod", namespace, name: "failed-x", uid: pod.metadata.uid },
+    type: "Warning",
+    reason: "Unhealthy",
+    message: "Liveness probe failed: shown-probe + redis-cli -a secret-in-event ping",
+    lastTimestamp: now,
+  });
 }
 
 interface Stage {
@@ -185,8 +220,14 @@ const bin = join(import.meta.dirname, "../../bin/stalewatch.js");
 const ports = ["metrics", "health-probe", "status"].map((name) => `--${name}-bind-address=127.0.0.1:0`);
 
 /** Starts the sidecar. Resolves with its log, which grows, and its URLs. */
-async function startSidecar({ flags: { kubeconfig, owners, targets }, env }: Stage) {
-  const options = ["--log-level=debug", "--trace-noop", "--watch-resource=v1/configmaps", ...ports];
+async function startSidecar({ flags: { kubeconfig, owners, targets }, env, folder }: Stage) {
+  const options = [
+    "--log-level=debug",
+    "--trace-noop",
+    "--watch-resource=v1/configmaps",
+    `--state-dir=${folder}`,
+    ...ports,
+  ];
   const child: ChildProcess = spawn(process.execPath, [bin, "run", kubeconfig, owners, ...targets, ...options], {
     env: { ...process.env, ...env },
   });
@@ -214,14 +255,27 @@ function readsSecrets({ url = "" }: IncomingMessage): boolean {
 }
 
 describe("secrets that the process reads", () => {
-  it("appear in no log, metric, answer or trace of the sidecar", async () => {
+  it("appear in no log, metric, answer, trace or file of the sidecar", async () => {
     const planted = await stage();
     const { child, log, urls } = await startSidecar(planted);
     const pages = ["caches", "jobs?all", "queues", "requeues", "targets"].map(
       (path) => `${urls.get("status")}/api/v1/${path}`,
     );
     pages.push(`${urls.get("health")}/readyz?verbose`, `${urls.get("metrics")}/metrics`);
-    const shown = ["shown-job", "shown-image", "shown-kubelet-message", "shown-target", "shown-path", "shown-cache"];
+    pages.push(
+      ...["", "?finding=shop/Job/failed/job-failed", "api/v1/events?once"].map(
+        (path) => `${urls.get("status")}/${path}`,
+      ),
+    );
+    const shown = [
+      "shown-job",
+      "shown-image",
+      "shown-kubelet-message",
+      "shown-target",
+      "shown-path",
+      "shown-cache",
+      "shown-cause",
+    ];
     let answers = "";
     await expect
       .poll(async () => {
@@ -238,6 +292,9 @@ describe("secrets that the process reads", () => {
     expect(secretsIn(log.join(""))).toEqual([]);
     expect(secretsIn(answers)).toEqual([]);
     expect(secretsIn(exported)).toEqual([]);
+    const state = readFileSync(join(planted.folder, "observed-states.json"), "utf8");
+    expect(state).toContain("failed-x");
+    expect(secretsIn(state)).toEqual([]);
     expect(planted.requests.filter(readsSecrets)).toEqual([]);
     expect(answers).toContain("Stalewatch never reads Secrets"); // why the lag of the target's cache is unknown
     // The other ends do get what they need.
@@ -250,11 +307,22 @@ describe("secrets that the process reads", () => {
   it.each<[string, readonly string[], readonly string[]]>([
     ["doctor", ["--watch-resource=v1/configmaps"], ["shown-target", "is reachable"]],
     ["lag", ["--for=1h", "--output=json"], ["shown-target", "shown-cache"]],
-    ["jobs", ["--output=yaml"], ["shown-job", "shown-image", "shown-kubelet-message"]],
+    ["jobs", ["--output=yaml"], ["shown-job", "shown-image", "shown-kubelet-message", "shown-cause"]],
+    ["jobs", ["--namespace=shop", "failed"], ["shown-cause"]],
+    ["jobs", ["--namespace=shop", "pod/failed-x", "--output=json"], ["shown-cause", "shown-probe"]],
+    ["wait", ["--namespace=shop", "job/failed"], ["shown-cause"]],
     [
       "record",
       [],
-      ["shown-job", "shown-image", "shown-kubelet-message", "shown-cache", "run-overdue=", "shown-widget"],
+      [
+        "shown-job",
+        "shown-image",
+        "shown-kubelet-message",
+        "shown-cache",
+        "run-overdue=",
+        "shown-widget",
+        "shown-probe",
+      ],
     ],
   ])("appear in no output or recording of stalewatch %s", async (command, options, shown) => {
     const { flags, requests, folder } = await stage();
@@ -264,6 +332,7 @@ describe("secrets that the process reads", () => {
       doctor: [kubeconfig, owners, ...targets],
       lag: [kubeconfig, ...targets],
       jobs: [kubeconfig, owners],
+      wait: [kubeconfig],
       record: [kubeconfig, owners, ...targets, `--controllers=${folder}/profiles`, `--output=${file}`],
     }[command];
     const terminal = { ...memoryTerminal(), interactive: true };

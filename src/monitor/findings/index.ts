@@ -5,6 +5,7 @@ export type { CheckId } from "./check-ids.ts";
 export * from "./finding.ts";
 export { causeLabel, exportedLabelName, messageLabel, ownerLabelName, ownerLabelValue } from "./labels.ts";
 export * from "./log.ts";
+export { masked, withMaskedMessages } from "./mask/mask.ts";
 export { NodeBlame, nodeCause } from "./node-blame.ts";
 export {
   blamesController,

@@ -2,6 +2,7 @@ import { oneLine } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, keyOf, type KubeObject } from "../../runtime/kube/index.ts";
 import type { CheckId } from "./check-ids.ts";
 import type { NextStep } from "./finding.ts";
+import { masked } from "./mask/mask.ts";
 import { identifier, kubectl, shell } from "./shell.ts";
 
 /** Returns `Job shop/export-1`, safe to print. */
@@ -59,9 +60,14 @@ export function firstLines(lines: readonly string[]): readonly string[] {
 /** A registry may answer with a page of HTML. */
 const MAX_LENGTH = 300;
 
-/** Makes text from an API object safe to print, and shortens it to 300 characters. */
+/** A name stays as it is, even if it starts like a token. */
+const OBJECT_NAME = /^[a-z\d.-]*$/;
+
+/** Makes text from an API object safe to print: masks it, and shortens it to 300 characters. */
 export function quoted(text: string | undefined): string {
-  return oneLine(shortened(withoutPadding(text ?? ""), MAX_LENGTH));
+  if (!text) return "";
+  const whole = OBJECT_NAME.test(text) ? text : masked(text);
+  return oneLine(shortened(withoutPadding(whole), MAX_LENGTH));
 }
 
 /** Limits the time of the search. */

@@ -10,7 +10,7 @@ import {
   type Pod,
   resources,
 } from "../../runtime/kube/index.ts";
-import { countJobs, type Finding, firstLines, quoted, rfc3339 } from "../findings/index.ts";
+import { countJobs, type Finding, firstLines, masked, quoted, rfc3339 } from "../findings/index.ts";
 import {
   byName,
   conditionOf,
@@ -46,7 +46,7 @@ export function jobViewOf(
   const isOpen = !isFinishedJob(job) && !isFinishing(job);
   return {
     ...known,
-    failure: [failure?.reason, failure?.message].filter(Boolean).join(": ") || null,
+    failure: [failure?.reason, masked(failure?.message ?? "")].filter(Boolean).join(": ") || null,
     ...(isOpen && (isSuspended(job) ? { suspended: true } : { wantedPods: wantedPods(job) })),
     ...(failedIndexes && { failedIndexes }),
     ...(failures.length > 0 && { failures }),

@@ -1,7 +1,6 @@
 import { type Clock, type Transport, withTimeout } from "../../runtime/base/index.ts";
-import { type ContainerLog, type NoLog, shortened } from "../findings/index.ts";
+import { type ContainerLog, masked, type NoLog, shortened } from "../findings/index.ts";
 import { type ClientError, clientErrorsIn, type TimedLine } from "./client-errors.ts";
-import { masked } from "./mask.ts";
 import { MAX_LINES, Tail } from "./tail.ts";
 import { tellingLine } from "./telling-line.ts";
 
@@ -12,7 +11,7 @@ const MAX_TELLING_LENGTH = 300;
 
 /** The logs in a dump. */
 export interface LogFiles {
-  /** The lines may start with their time. */
+  /** The lines come from a `Tail`, which masks them. They may start with their time. */
   linesOf(namespace: string, log: ContainerLog): Promise<readonly string[] | NoLog>;
 }
 
@@ -64,7 +63,7 @@ export async function readProgramLog(
   const lines = timedLines(stamped);
   const errors = clientErrorsIn(lines).map((error) => ({
     ...error,
-    text: shortened(masked(error.text), MAX_TELLING_LENGTH),
+    text: asQuote(error.text),
   }));
   const texts = lines.map(({ text }) => text);
   return { log: withText(log, texts), errors, endsAt: lines.at(-1)?.at ?? 0 };
@@ -127,8 +126,13 @@ function whyMissing(status: number, lines: readonly string[]): NoLog | undefined
 }
 
 function withText(log: ContainerLog, all: readonly string[]): ContainerLog {
-  const lines = all.slice(-SHOWN_LINES).map((line) => shortened(masked(line), MAX_SHOWN_LENGTH));
+  const lines = all.slice(-SHOWN_LINES).map((line) => shortened(line, MAX_SHOWN_LENGTH));
   const telling = tellingLine(all, log.isUnfinished !== true);
   if (!telling) return { ...log, lines };
-  return { ...log, lines, line: { ...telling, text: shortened(masked(telling.text), MAX_TELLING_LENGTH) } };
+  return { ...log, lines, line: { ...telling, text: asQuote(telling.text) } };
+}
+
+/** Decoding JSON or joining two lines can reveal a credential that the masked lines did not show as one. */
+function asQuote(text: string): string {
+  return shortened(masked(text), MAX_TELLING_LENGTH);
 }

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type LogSubject, withLogs as read } from "../../../src/monitor/logs/index.ts";
-import { masked } from "../../../src/monitor/logs/mask.ts";
+import { type LogSubject, Tail, withLogs as read } from "../../../src/monitor/logs/index.ts";
 import { VirtualClock } from "../../../src/runtime/base/index.ts";
 import { type Answer, withLogs } from "./kubelet.ts";
 
@@ -73,32 +72,24 @@ describe("reading a log", () => {
     const text = "error: cannot open postgres://app:***@db/shop";
     expect(log).toMatchObject({ lines: [text], line: { text } });
   });
-});
 
-describe("the mask", () => {
-  it.each([
-    ["redis://:p@ss@cache:6379", "redis://:***@cache:6379"],
-    ["Authorization: Basic YWRtaW4=", "Authorization: Basic ***"],
-    ["sent Bearer abc.DEF-123456", "sent Bearer ***"],
-    ["DB_PASSWORD=hunter2 USER=app", "DB_PASSWORD=*** USER=app"],
-    ['{"apiKey":"two words","user":"app"}', '{"apiKey":"***","user":"app"}'],
-    [String.raw`{\"token\":\"abc\"}`, String.raw`{\"token\":\"***\"}`],
-    ["password: hunter22", "password: ***"],
-    ["+ login --password hunter2", "+ login --password ***"],
-    ["GET /f?X-Amz-Signature=1f2e&x=1", "GET /f?X-Amz-Signature=***&x=1"],
-    [`got eyJ${"a".repeat(12)}.${"b".repeat(12)}.c back`, "got *** back"],
-    ["aB3/".repeat(16), "***"],
-  ])("hides the credential in %s", (line, expected) => {
-    expect(masked(line)).toBe(expected);
+  it("masks a key whose lines have times", async () => {
+    const key = ["aB3/".repeat(16), "Zm9vYg==", "-----END PRIVATE KEY-----"];
+    const stamped = key.map((line) => `2026-01-02T03:04:05.000000001Z ${line}`);
+    const { log } = (await readOne(stamped.join("\n"))) ?? {};
+    expect(log?.lines?.map((line) => line.slice(31))).toEqual(["***", "***", "-----END PRIVATE KEY-----"]);
   });
 
-  it.each([
-    'FATAL: password authentication failed for user "app"',
-    "invalid token: expired",
-    "the bearer authentication has failed",
-    'secret "db" not found',
-    "cannot reach https://example.com:8443/a@b",
-  ])("leaves %s", (line) => {
-    expect(masked(line)).toBe(line);
+  it("masks a line before it loses its middle", () => {
+    // The end that stays starts inside the name.
+    const line = `${"x ".repeat(10_000)}password=hunter2 ${"y".repeat(8_175)}`;
+    const tail = new Tail();
+    tail.add(Buffer.from(`${line}\n`));
+    expect(tail.end()[0]).toMatch(/ \.\.\. \w+=\*\*\* y/);
+  });
+
+  it("masks what only the decoded message of JSON shows", async () => {
+    const { log } = (await readOne(String.raw`{"level":"error","msg":"bad login: pass\u0077ord=hunter2"}`)) ?? {};
+    expect(log?.line?.text).toBe("bad login: password=***");
   });
 });

@@ -10,7 +10,16 @@ import {
   type OwnerRules,
   phaseOf,
 } from "../../objects/index.ts";
-import { bySince, firstSeen, nameOf, printObject, quoted, type Since, warningAfter } from "../../findings/index.ts";
+import {
+  bySince,
+  firstSeen,
+  masked,
+  nameOf,
+  printObject,
+  quoted,
+  type Since,
+  warningAfter,
+} from "../../findings/index.ts";
 
 /** An owner that has just become unready is not worth a lookup. */
 const WARNING_MS = 5 * 60_000;
@@ -89,7 +98,7 @@ const ALREADY_EXISTS = /\bjobs?\.batch "([a-z0-9.-]{1,253})" already exists/;
 const MAX_LENGTH = 2_000;
 
 function rejectionIn(message: string | undefined, since: Since | undefined): Rejection | [] {
-  const text = (message ?? "").slice(0, MAX_LENGTH);
+  const text = masked(message ?? "").slice(0, MAX_LENGTH);
   const job = ALREADY_EXISTS.exec(text)?.[1];
   return job !== undefined && since ? { ...since, job, text } : [];
 }

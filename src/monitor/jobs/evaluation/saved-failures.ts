@@ -1,25 +1,26 @@
 import { isRecord } from "../../../runtime/base/index.ts";
 import { JsonObjects, resources } from "../../../runtime/kube/index.ts";
+import { withMaskedMessages } from "../../findings/index.ts";
 import { annotationNames, type LastWords, type PodFailure } from "../../objects/index.ts";
 import type { KeptFailure } from "./run-memory.ts";
 
-/** Leaves out what may contain a secret: the termination message, and annotations that no check reads. */
+/** Leaves out what may contain a secret: the termination message, and annotations that no check reads. Masks other messages. */
 export function withoutSecrets({ job, failure, ...others }: KeptFailure): KeptFailure {
   const silence = job.metadata.annotations?.[annotationNames.silence];
   const annotations = silence === undefined ? {} : { [annotationNames.silence]: silence };
   const container = failure?.container && { ...failure.container, terminationMessage: "" };
-  return {
+  return withMaskedMessages({
     job: { ...job, metadata: { ...job.metadata, annotations } },
     failure: failure && { ...failure, container },
     ...others,
-  };
+  });
 }
 
-/** Reads what `withoutSecrets` has returned from JSON. Throws an error if it has another format. */
+/** Reads what `withoutSecrets` has returned from JSON. Throws an error if it has another format. Earlier releases masked nothing. */
 export function failuresIn(saved: unknown): readonly KeptFailure[] {
   const objects = new JsonObjects();
   return (Array.isArray(saved) ? saved : [saved]).map((entry: unknown) => {
-    const { job, failure, words, sawOwner } = isRecord(entry) ? entry : {};
+    const { job, failure, words, sawOwner } = isRecord(entry) ? withMaskedMessages(entry) : {};
     const decoded = objects.read(resources.jobs, job);
     const isValid = (failure === undefined || isFailure(failure)) && (words === undefined || isWords(words));
     if ("why" in decoded || !isValid) throw new Error("it contains an invalid failed Job");

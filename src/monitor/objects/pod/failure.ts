@@ -5,6 +5,7 @@ import type { ContainerFailure, PodFailure } from "../cluster/cluster-view.ts";
 import { conditionOf } from "../job/job.ts";
 import { exitOf, hasNeverRun, hasProcess, isSignaled } from "./container-exit.ts";
 import { endOf, isNativeSidecar } from "./pod.ts";
+import { quotedTerminationMessage } from "./termination-message.ts";
 
 /** Returns undefined if nothing in the pod has failed, or if its containers only stopped because it was deleted. */
 export function failureOf(pod: DeepReadonly<Pod>): PodFailure | undefined {
@@ -45,9 +46,6 @@ function hasExited({ state, lastState }: DeepReadonly<ContainerStatus>): boolean
   return Boolean(state?.terminated?.exitCode || lastState?.terminated?.exitCode);
 }
 
-/** With `terminationMessagePolicy: FallbackToLogsOnError`, the message is a log, whose last lines matter. */
-const MAX_MESSAGE_LENGTH = 250;
-
 function containerFailure(
   { name, state, lastState }: DeepReadonly<ContainerStatus>,
   pod: DeepReadonly<Pod>,
@@ -57,16 +55,13 @@ function containerFailure(
   const ended = (wasStopped ? undefined : state?.terminated) ?? lastState?.terminated;
   if (!ended?.exitCode) return undefined;
   const isLost = !hasProcess(ended) && !hasNeverRun(ended);
-  const message = isLost ? "" : (ended.message?.trim() ?? "");
   return {
     ...exitOf(pod, name, ended),
     name: quoted(name),
     atMs: sinceOf(ended.finishedAt, "")?.sinceMs ?? 0,
     exitCode: ended.exitCode,
     reason: quoted(ended.reason),
-    terminationMessage: quoted(
-      message.length > MAX_MESSAGE_LENGTH ? `...${message.slice(-MAX_MESSAGE_LENGTH)}` : message,
-    ),
+    terminationMessage: isLost ? "" : quotedTerminationMessage(ended.message),
     previous: ended !== state?.terminated,
   };
 }

@@ -19,6 +19,7 @@ import {
   resources,
   type Scope,
 } from "../../../runtime/kube/index.ts";
+import { withMaskedMessages } from "../../findings/index.ts";
 import {
   annotationNames,
   isBuiltIn,
@@ -105,7 +106,7 @@ function discoveryFor(
 function objectLines(file: RecordingFile, resource: Resource, scope: Scope, owners: OwnerOptions): TypeLines {
   const [apiVersion, kind] = [apiVersionOf(resource), resource.kind];
   return {
-    recorded: (object) => ({ apiVersion, kind, ...readable(resource, object, owners) }),
+    recorded: (object) => ({ apiVersion, kind, ...withMaskedMessages(readable(resource, object, owners)) }),
     list({ sentAt, resourceVersion, undecodable }, pages) {
       const object = { apiVersion, kind: `${kind}List`, metadata: { resourceVersion } };
       return file.writeList("LISTED", { sentAt, ...scope, undecodable, object }, pages);
