@@ -130,6 +130,15 @@ describe("waiting for Jobs", () => {
     expect(wait.out()).toMatch(/Check: +job-failed[^]*Next:\n +1\. [^]*\nJob default\/a has failed\.\n$/);
   });
 
+  it("masks a credential in the message of a condition", async () => {
+    const conditions = [{ type: "Failed", status: "True", reason: "Failed", message: "rejected: password=hunter2" }];
+    addJob(cluster, "a", { status: { conditions } });
+    const wait = await start();
+    expect(await wait.after(2 * SECOND)).toBe(10);
+    expect(wait.steps()).toEqual([expect.stringContaining("rejected: password=")]);
+    expect(wait.out()).not.toContain("hunter2");
+  });
+
   it("waits for the pod that explains a failure", async () => {
     runningJob("a");
     const wait = await start();

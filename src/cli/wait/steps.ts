@@ -1,6 +1,6 @@
 import { pluralize } from "../../runtime/base/index.ts";
 import type { DeepReadonly, Job, Pod } from "../../runtime/kube/index.ts";
-import { type ContainerLog, type Finding, type LogLine, withLogLine } from "../../monitor/findings/index.ts";
+import { type ContainerLog, type Finding, type LogLine, masked, withLogLine } from "../../monitor/findings/index.ts";
 import {
   conditionOf,
   finishedSince,
@@ -55,7 +55,7 @@ function resultOf(job: DeepReadonly<Job>, outcome: string, startedAt: number): s
   const ageMs = startedAt - (finishedSince(job)?.sinceMs ?? startedAt);
   const { reason, message } = conditionOf(job, "Failed") ?? {};
   const result = ageMs >= OLD_RESULT_MS ? `${outcome} ${formatAge(ageMs)} ago` : outcome;
-  return [result, reason, message].filter(Boolean).join(": ");
+  return [result, reason, message && masked(message)].filter(Boolean).join(": ");
 }
 
 /** Names no pod, so that a Job with many pods prints few lines. */
