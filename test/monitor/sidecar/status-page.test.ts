@@ -14,6 +14,7 @@ import { Manager } from "../../../src/runtime/manager/index.ts";
 import { dashboardFiles, ruleFile } from "../../../src/monitor/mixin/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { addJob, addPod } from "../jobs/rig.ts";
+import { FakeTarget } from "./fake-target.ts";
 import { type Rig, startSidecar } from "./rig.ts";
 
 const MINUTE = 60_000;
@@ -28,6 +29,8 @@ const time = (): string => `${new Date(cluster.clock.now()).toISOString().slice(
 const headlineOf = (page: string): string | undefined => /<h1[^>]*>(.*?)<\/h1>/.exec(page)?.[1];
 const statusOf = (page: string): string | undefined =>
   /<b>deployment<\/b> <span class="status (\w+)">.*?<\/svg> (\w+)/.exec(page)?.slice(1).join(" ");
+const countOf = (page: string, id: string): number =>
+  Number(new RegExp(`id="count-${id}".*?<b[^>]*>(\\d+)`, "s").exec(page)?.[1]);
 const pageOf = async (sidecar: Rig, path = "/"): Promise<string> => (await sidecar.get("status", path)).body;
 
 function addFailedJob(message = ""): void {
@@ -188,6 +191,8 @@ describe("the controllers on the status page", () => {
       "critical critical",
     ]);
     expect(page).not.toContain("All clear");
+    expect(countOf(page, "controllers")).toBe(1);
+    expect(page).toMatch(/<b>deployment<\/b>.*<summary>1 controller known to answer/s);
     expect(page).toContain('href="?show=controllers"');
     for (const path of ["/?show=controllers", "/?show=controllers&q=default/cart"]) {
       const list = await pageOf(sidecar, path);
@@ -203,7 +208,8 @@ describe("the controllers on the status page", () => {
     expect(statusOf(await pageOf(sidecar))).toBe("calm idle");
     await changeDeployments({ isAnswered: true });
     const page = await pageOf(sidecar);
-    expect(statusOf(page)).toBe("ok ok");
+    expect([statusOf(page), countOf(page, "controllers")]).toEqual(["ok ok", 0]);
+    expect(page).not.toContain('id="ok-controllers"');
     expect(page).toMatch(/All clear.*2 of 7 controllers are known to answer\./s);
   });
 
@@ -239,6 +245,7 @@ describe("the controllers on the status page", () => {
     await changeDeployments({ annotations: { "stalewatch.dev/silence": "no-answer=2999-12-31" } });
     const page = await pageOf(sidecar);
     expect([headlineOf(page), statusOf(page)]).toEqual(["There are no Jobs", "calm silenced"]);
+    expect(countOf(page, "controllers")).toBe(0);
   });
 
   it("names the controllers that it cannot read, and profiles without a type", async () => {
@@ -259,6 +266,55 @@ describe("the controllers on the status page", () => {
     expect((await events.next()).value).toHaveProperty("controllers.listed.0.waiting", 2);
     await cluster.settle({ advance: 2_000 });
     expect((await events.next()).value).not.toHaveProperty("controllers");
+  });
+});
+
+describe("the targets on the status page", () => {
+  const sectionsOf = (page: string): readonly string[] => page.match(/(?<=<section id=")[\w-]+(?=-section)/g) ?? [];
+  const rowOf = (page: string): string | undefined =>
+    /<li><svg class="icon (\w+)"[^\n]*?<b>kcm<\/b><span[^>]*>([^<]*)/.exec(page)?.slice(1).join(": ");
+
+  async function pageWith(prepare: (target: FakeTarget) => void): Promise<string> {
+    const target = new FakeTarget(cluster.clock);
+    prepare(target);
+    await using sidecar = await startSidecar(cluster, { targets: [{ ...target.as("kcm"), scope: "all" }] });
+    await cluster.settle({ advance: 20_000 });
+    addJob(cluster, "export", { spec: { suspend: true } });
+    await cluster.settle({ advance: 2 * MINUTE });
+    return await pageOf(sidecar);
+  }
+
+  it("ticks a target whose caches are measured", async () => {
+    const page = await pageWith((target) =>
+      target.store({ group: "", resource: "pods", value: cluster.currentVersion() }),
+    );
+    expect([rowOf(page), countOf(page, "targets")]).toEqual(["ok: up", 0]);
+    expect(page).toContain("All clear");
+    expect(sectionsOf(page).slice(0, 2)).toEqual(["controllers", "caches"]);
+  });
+
+  it("gives no tick and no all-clear for a target that exports no cache version, and lists it first", async () => {
+    const page = await pageWith(() => {});
+    expect(headlineOf(page)).toBe("Stalewatch cannot tell whether the caches of kcm are stale");
+    expect([rowOf(page), countOf(page, "targets")]).toEqual(["warning: not measured", 1]);
+    expect(page).not.toContain("All clear");
+    expect(sectionsOf(page).slice(0, 2)).toEqual(["targets", "controllers"]);
+  });
+
+  it("gives no tick and no all-clear if the lag of all caches of a target is unknown", async () => {
+    const page = await pageWith((target) => target.store({ group: "example.com", resource: "runs", value: "1" }));
+    expect(rowOf(page)).toBe("warning: not measured");
+    expect(page).toMatch(/<p class="why">[^<]*runs/);
+    expect(page).not.toContain("All clear");
+  });
+
+  it("lists a stale cache before the healthy controllers, and gives its target no tick", async () => {
+    const page = await pageWith((target) =>
+      target.store({ group: "batch", resource: "jobs", value: cluster.currentVersion() }),
+    );
+    expect(headlineOf(page)).toBe("The cache of jobs.batch in kcm has stalled");
+    expect([rowOf(page), countOf(page, "targets")]).toEqual(["warning: stale", 0]);
+    expect(sectionsOf(page).slice(0, 2)).toEqual(["caches", "controllers"]);
   });
 });
 

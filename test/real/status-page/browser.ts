@@ -52,10 +52,11 @@ const SCREENS = [
   // A desktop at 200 % zoom, and the narrowest screen with columns.
   { width: 640, height: 400, colorScheme: "light", hasAxe: false },
   { width: 801, height: 600, colorScheme: "light", hasAxe: false },
+  { width: 390, height: 844, colorScheme: "light", hasAxe: false },
   { width: 320, height: 640, colorScheme: "dark", hasAxe: true },
 ] as const;
 
-/** Returns the violations that axe reports, and the screens on which the page scrolls sideways. Opens all folded lists. */
+/** Returns the violations that axe reports, the screens on which the page scrolls sideways, and text that leaves its cell. Opens all folded lists. */
 export async function defectsOf(page: Page): Promise<readonly string[]> {
   const defects: string[] = [];
   if (await page.evaluate("!window.axe")) await page.evaluate(axe.source);
@@ -65,6 +66,12 @@ export async function defectsOf(page: Page): Promise<readonly string[]> {
     await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
     const used = await page.evaluate(() => document.documentElement.scrollWidth);
     if (used > width) defects.push(`${used} px wide on a screen of ${width} px`);
+    const overflowing = await page
+      .locator(".counters .name, td, th")
+      .evaluateAll((cells) =>
+        cells.filter((cell) => cell.scrollWidth > cell.clientWidth + 1).map((cell) => cell.textContent),
+      );
+    defects.push(...overflowing.map((text) => `"${text}" overflows its cell at ${width} px`));
     if (!hasAxe) continue;
     const violations = await page.evaluate<axe.Result[]>(
       'axe.run({ resultTypes: ["violations"], rules: { "target-size": { enabled: true } } }).then((all) => all.violations)',

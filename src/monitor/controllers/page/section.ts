@@ -25,7 +25,7 @@ type WaitingObject = PageController["waitingObjects"][number];
 
 const ID = "controllers";
 const SHOWN_TYPES = 3;
-/** More controllers that are ok would push the other sections off the screen. */
+/** More controllers that are ok would push the other sections off the screen. While there is a problem, all are folded. */
 const SHOWN_OK = 8;
 
 export const controllersSection: Section<ControllersPage["state"]> = {
@@ -33,6 +33,13 @@ export const controllersSection: Section<ControllersPage["state"]> = {
   render: renderControllers,
   lists: (page) => ({ [ID]: () => renderControllers(page) }),
   answers: ({ controllers }) => answersFor(controllers.listed.filter(({ hasProblem }) => hasProblem)),
+  counters({ controllers: { listed } }) {
+    const stopped = listed.filter(({ hasProblem, finding }) => hasProblem && finding?.check !== "write-loop");
+    const unknown = listed.filter(({ status }) => status === "unknown").length;
+    const tone = stopped.some(({ status }) => status === "critical") ? "critical" : "warning";
+    const note = `of ${listed.length}${unknown > 0 ? `, ${unknown} unknown` : ""}`;
+    return [[ID, "Stopped controllers", stopped.length, tone, note]];
+  },
   notes({ controllers: { listed, notes }, caches, outage }) {
     const names = listed.filter(({ status }) => status === "unknown").map(({ name }) => name);
     const isServerBehind = caches.some(({ isServer, state }) => isServer && state !== "fresh");
@@ -82,7 +89,7 @@ function typesOf(resources: readonly string[]): string {
   return more > 1 ? `${resources.slice(0, SHOWN_TYPES).join(", ")} and ${more} more` : resources.join(", ");
 }
 
-function renderControllers(page: ControllersPage): Content {
+function renderControllers(page: ControllersPage, answer?: Answer): Content {
   const all = page.state.controllers.listed.filter(({ name, program, status, why, resources, ...lists }) => {
     const objects = [...lists.waitingObjects, ...lists.loops].map(nameOf);
     return matches(page, name, program, status, why, ...resources, ...objects);
@@ -90,7 +97,7 @@ function renderControllers(page: ControllersPage): Content {
   const foldable = page.view.show || page.view.q ? [] : all;
   const idle = foldable.filter(({ status }) => status === "idle");
   const answering = foldable.filter(({ status }) => status === "ok");
-  const ok = answering.length > SHOWN_OK ? answering : [];
+  const ok = answer?.tone === "ok" && answering.length <= SHOWN_OK ? [] : answering;
   const others = joinStopped(all.filter((controller) => !idle.includes(controller) && !ok.includes(controller)));
   const summary = `${pluralize(idle.length, "idle controller")}, with nothing to answer`;
   const coverage = renderCoverage(page);
@@ -99,7 +106,8 @@ function renderControllers(page: ControllersPage): Content {
     { id: ID, title: "Controllers", note: "Whether they answer changes, worst first", empty: "None is known yet." },
     (all.length > 0 || coverage) && [
       others.length > 0 && table(page, others),
-      ok.length > 0 && folded("ok-controllers", `${ok.length} controllers that answer`, table(page, ok)),
+      ok.length > 0 &&
+        folded("ok-controllers", `${pluralize(ok.length, "controller")} known to answer`, table(page, ok)),
       idle.length > 0 && folded("idle-controllers", summary, table(page, idle)),
       coverage,
     ],

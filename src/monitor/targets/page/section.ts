@@ -1,5 +1,6 @@
 import {
   age,
+  type Answer,
   type Content,
   html,
   icon,
@@ -10,10 +11,13 @@ import {
   runbook,
   type Section,
   section,
+  sentence,
+  staleCaches,
+  type Tone,
 } from "../../../runtime/status/page/index.ts";
 import type { TargetView } from "../views.ts";
 
-type PageTarget = Pick<TargetView, "name" | "up" | "message" | "remedy" | "lastSuccessAt" | "leader" | "caches">;
+type PageTarget = Pick<TargetView, "name" | "up" | "message" | "remedy" | "lastSuccessAt" | "leader">;
 
 export interface TargetsState extends Pick<PageState, "otherQueues"> {
   readonly targets: readonly PageTarget[];
@@ -21,8 +25,8 @@ export interface TargetsState extends Pick<PageState, "otherQueues"> {
 
 export function targetsState(targets: readonly TargetView[]): TargetsState {
   return {
-    targets: targets.map(({ name, up, message, remedy, lastSuccessAt, leader, caches }) => {
-      return { name, up, message, remedy, lastSuccessAt, leader, caches };
+    targets: targets.map(({ name, up, message, remedy, lastSuccessAt, leader }) => {
+      return { name, up, message, remedy, lastSuccessAt, leader };
     }),
     otherQueues: targets.flatMap(({ name: target, queues }) =>
       queues.map(({ name: controller, depth, longestRunningSeconds: longestSeconds }) => {
@@ -32,49 +36,91 @@ export function targetsState(targets: readonly TargetView[]): TargetsState {
   };
 }
 
-export const targetsSection: Section<PageState & TargetsState> = {
+type State = PageState & TargetsState;
+
+export const targetsSection: Section<State> = {
   place: "narrow",
   render: renderTargets,
   lists: (page) => ({ targets: () => renderTargets(page) }),
-  answers: ({ targets }) =>
-    targets.filter(isDown).map((target) => ({
-      tone: "warning",
-      headline: `Target ${target.name} is down`,
-      why: targetProblem(target),
-      next: runbook("StalewatchTargetDown"),
-    })),
-  counters: ({ targets }) => [
-    ["targets", "Targets down", targets.filter(isDown).length, "warning", `of ${targets.length}`],
-  ],
+  answers: (state) => unmeasured(state).map(answerFor),
+  counters(state) {
+    const down = state.targets.filter(({ up }) => up === false).length;
+    const note = `of ${state.targets.length}${down > 0 ? `, ${down} down` : ""}`;
+    return [["targets", "Targets not measured", unmeasured(state).length, "warning", note]];
+  },
 };
 
-function isDown({ up }: PageTarget): boolean {
-  return up === false;
+/** Worst first. Only a target with measured caches, none of them stale, is ok. */
+const TONES = {
+  down: "warning",
+  "not measured": "warning",
+  stale: "warning",
+  "not scraped yet": "calm",
+  standby: "calm",
+  up: "ok",
+} as const satisfies Record<string, Tone>;
+
+interface Row {
+  readonly target: PageTarget;
+  readonly status: keyof typeof TONES;
+  readonly text: string;
 }
 
-function targetProblem({ message, remedy }: PageTarget): string {
-  return [message, remedy].filter(Boolean).join(": ");
+/** Worst first. */
+function rowsOf({ targets, caches }: State): readonly Row[] {
+  const order = Object.keys(TONES);
+  const cachesOf = ({ name }: PageTarget): PageState["caches"] =>
+    caches.filter(({ target, own, isServer }) => target === name && !own && !isServer);
+  return targets
+    .map((target) => rowOf(target, cachesOf(target)))
+    .toSorted((a, b) => order.indexOf(a.status) - order.indexOf(b.status));
 }
 
-function renderTargets(page: Page<PageState & TargetsState>): Content {
-  const targets = page.state.targets.filter(({ name, message }) => matches(page, name, message));
-  const items = targets
-    .toSorted((a, b) => Number(a.up) - Number(b.up))
-    .map((target) => {
-      const { name, up, lastSuccessAt, caches, leader } = target;
-      const tone = up === null ? "calm" : up ? "ok" : "warning";
-      const text = {
-        calm: "not scraped yet",
-        ok: "up",
-        warning: html`down${lastSuccessAt && html` for ${age(lastSuccessAt, page.now)}`}`,
-      }[tone];
-      return html`<li>${icon(tone, tone)}<b>${name}</b><span class="nowrap ${up ? "soft" : tone}">${text}</span>
-      <span class="under">${targetProblem(target) || `${pluralize(caches, "cache")}${leader ? ", leader" : ""}`}</span></li>`;
+function rowOf(target: PageTarget, caches: PageState["caches"]): Row {
+  const { up, message, remedy, leader } = target;
+  const problem = [message, remedy].flatMap((text) => (text ? sentence(text) : [])).join(" ");
+  if (up === null) return { target, status: "not scraped yet", text: problem };
+  if (!up) return { target, status: "down", text: problem };
+  const unknown = caches.filter(({ state }) => state === "unknown");
+  if (unknown.length === caches.length) {
+    if (leader === false && !problem) return { target, status: "standby", text: "Only the leader may have caches." };
+    const reason = unknown.find((cache) => cache.message)?.message ?? "the lag of none of its caches is known yet";
+    return { target, status: "not measured", text: problem || sentence(reason) };
+  }
+  const stale = staleCaches(caches);
+  const facts = [
+    pluralize(caches.length, "cache"),
+    stale.length > 0 && `${stale.length} stale`,
+    unknown.length > 0 && `${unknown.length} unknown`,
+    leader && "leader",
+  ];
+  return { target, status: stale.length > 0 ? "stale" : "up", text: problem || facts.filter(Boolean).join(", ") };
+}
+
+function unmeasured(state: State): readonly Row[] {
+  return rowsOf(state).filter(({ status }) => status === "down" || status === "not measured");
+}
+
+function answerFor({ target: { name }, status, text }: Row): Answer {
+  if (status === "down") {
+    return { tone: "warning", headline: `Target ${name} is down`, why: text, next: runbook("StalewatchTargetDown") };
+  }
+  return { tone: "warning", headline: `Stalewatch cannot tell whether the caches of ${name} are stale`, why: text };
+}
+
+function renderTargets(page: Page<State>): Content {
+  const items = rowsOf(page.state)
+    .filter(({ target, text }) => matches(page, target.name, text))
+    .map(({ target: { name, lastSuccessAt }, status, text }) => {
+      const tone = TONES[status];
+      const duration = status === "down" && lastSuccessAt && html` for ${age(lastSuccessAt, page.now)}`;
+      return html`<li>${icon(tone, tone)}<b>${name}</b><span class="nowrap ${tone === "ok" ? "soft" : tone}">${status}${duration}</span>
+      <span class="under">${text}</span></li>`;
     });
   const empty = "There is no target. Add a controller with --target to see the lag of its caches.";
   return section(
     page,
-    { id: "targets", title: "Targets", note: "Processes whose caches are measured", empty },
+    { id: "targets", title: "Targets", note: "Other processes whose caches Stalewatch measures", empty },
     items.length > 0 && html`<ul class="notes">${items}</ul>`,
   );
 }

@@ -14,8 +14,15 @@ export {
   UNKNOWN,
 } from "./html.ts";
 export { type Answer, type FindingList, type Layout, runbook, type Section } from "./layout.ts";
-export { apiServerSection, cachesSection, isHealthyCache, ownCacheProblem } from "./sections/caches.ts";
-export { lateRequeuesSection, queuesSection } from "./sections/queues.ts";
+export {
+  apiServerSection,
+  cachesSection,
+  isHealthyCache,
+  ownCacheProblem,
+  sentence,
+  staleCaches,
+} from "./sections/caches.ts";
+export { queuesSection } from "./sections/queues.ts";
 export { syncPeriodSection } from "./sections/sync-period.ts";
 export type { PageState } from "./state.ts";
 export { linkTo, matches, type Page, section, stateLine, type View } from "./view.ts";

@@ -22,7 +22,7 @@ type Counter = readonly [id: string, name: string, count: number, tone: Tone, no
 
 /** One topic of the page. `S` has the fields of the state that it reads. */
 export interface Section<S extends PageState = PageState> {
-  /** `top` is below the answer, the others are two columns below that. */
+  /** `top` is below the answer, the others are two columns below that. A section with a problem moves to the top of the wide one. */
   readonly place?: "top" | "wide" | "narrow";
   render?(page: Page<S>, answer?: Answer): Content;
   /** Its lists that `?show=` shows alone, by their ids. */

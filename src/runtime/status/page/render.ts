@@ -1,6 +1,7 @@
 // The status page. These functions run on the server and in the browser.
-import { age, clockText, command, type Content, html, type Html, icon } from "./html.ts";
+import { age, clockText, command, type Content, html, type Html, icon, type Tone } from "./html.ts";
 import { type Answer, answerOf, type Layout, MAY_BE_OUTDATED, outageAnswer, type Section } from "./layout.ts";
+import type { PageState } from "./state.ts";
 import { linkTo, type Page, stateLine } from "./view.ts";
 
 export function renderMain(layout: Layout, page: Page): Html {
@@ -17,12 +18,23 @@ export function renderMain(layout: Layout, page: Page): Html {
 function everything(layout: Layout, page: Page): Html {
   const { findings, sections } = layout;
   const answer = page.view.q && findings ? undefined : answerOf(layout, page.state);
+  const troubled = withProblems(sections, page.state);
+  const render = (section: Section): Content => section.render?.(page, answer);
   const at = (place: Section["place"]): Content =>
-    sections.map((section) => section.place === place && section.render?.(page, answer));
+    sections.filter((section) => section.place === place && !troubled.includes(section)).map(render);
   return html`<div class="top" id="top">${answer ? answerSection(page, answer) : findings?.matches(page)}${counters(layout, page)}</div>
     ${at("top")}${notes(layout, page)}
-    <div class="lower" id="lower"><div>${at("wide")}</div>
+    <div class="lower" id="lower"><div>${troubled.map(render)}${at("wide")}</div>
     <div class="narrow">${at("narrow")}</div></div>`;
+}
+
+/** Returns the sections of the two columns that have a problem, in the order in which `answerOf` chooses. */
+function withProblems(sections: readonly Section[], state: PageState): readonly Section[] {
+  const tonesOf = (section: Section): readonly Tone[] => section.answers?.(state).map(({ tone }) => tone) ?? [];
+  const isCritical = (section: Section): boolean => tonesOf(section).includes("critical");
+  return sections
+    .filter((section) => section.place !== "top" && tonesOf(section).length > 0)
+    .toSorted((a, b) => Number(isCritical(b)) - Number(isCritical(a)));
 }
 
 function answerSection(page: Page, { tone, headline, why, next, since, more }: Answer): Html {

@@ -77,7 +77,7 @@ function cacheAnswer(cache: StaleCache): Answer {
   return { tone, headline, why: `${why} ${sentence(message ?? `the lag is ${lagText(cache)}`)}`, next: runbook(alert) };
 }
 
-function sentence(text: string): string {
+export function sentence(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
@@ -125,10 +125,10 @@ const LAGGING_SERVER: StaleState = {
   alert: "StalewatchApiServerStale",
 };
 
-type StaleCache = PageCache & StaleState;
+export type StaleCache = PageCache & StaleState;
 
 /** Worst first. A cache of this process that has never synced usually lacks an optional permission, which the notes name. */
-function staleCaches(caches: readonly PageCache[]): readonly StaleCache[] {
+export function staleCaches(caches: readonly PageCache[]): readonly StaleCache[] {
   return Object.entries(STALE_STATES).flatMap(([state, meaning]) =>
     caches
       .filter((cache) => cache.state === state && cache.own?.synced !== false)

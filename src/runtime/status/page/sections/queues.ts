@@ -14,10 +14,6 @@ export const queuesSection: Section = {
     const note = lateRequeues[0] ? `by up to ${spacedDuration(lateRequeues[0].lateSeconds)}` : "in this process";
     return [["requeues", "Late requeues", late, "warning", note]];
   },
-};
-
-/** Apart from the queues, because any other problem is a better answer. */
-export const lateRequeuesSection: Section = {
   answers: ({ lateRequeues }) =>
     lateRequeues.map((late) => ({
       tone: "warning",
