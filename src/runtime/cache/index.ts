@@ -25,6 +25,7 @@ export {
   listFailures,
   reasonOf,
 } from "./metrics.ts";
+export type { RelayingClient } from "./served-scope.ts";
 export { Reflector } from "./reflector.ts";
 export { Retries } from "./retries.ts";
 export type { Draft, Sink } from "./sink.ts";

@@ -38,10 +38,12 @@ import {
   cacheLabels,
   informerProcessingLatencySeconds,
   publishGauges,
+  publishScope,
 } from "./metrics.ts";
 import { Reflector } from "./reflector.ts";
 import { resyncPeriodically } from "./resync.ts";
 import { cacheSink } from "./sink.ts";
+import { servedScope } from "./served-scope.ts";
 import { Store } from "./store.ts";
 
 export interface InformerOptions<T extends KubeObject> {
@@ -78,6 +80,7 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
   readonly name: string;
   readonly resource: Resource<T>;
   readonly scope: Scope;
+  readonly #servedScope: Scope | undefined;
   readonly #env: Env;
   readonly #resyncPeriodMs: number;
   readonly #counters: CacheCounters;
@@ -105,6 +108,7 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
     this.name = name;
     this.resource = resource;
     this.scope = scope;
+    this.#servedScope = servedScope(options.client, resource, scope);
     this.#env = env;
     this.#resyncPeriodMs = resyncPeriodMs;
     this.#counters = counters;
@@ -248,7 +252,9 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
   }
 
   async #run(signal: AbortSignal): Promise<void> {
-    const unpublish = publishGauges(this.#env.meter, cacheLabels(this.name, this.resource), {
+    const labels = cacheLabels(this.name, this.resource);
+    const unpublishScope = publishScope(this.#env.meter, labels, this.#servedScope);
+    const unpublish = publishGauges(this.#env.meter, labels, {
       version: () => this.#store.version,
       queued: () => this.#deltas.size,
     });
@@ -256,6 +262,7 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
       await Promise.all([this.#reflector.run(signal), this.#resync(signal)]);
     } finally {
       unpublish();
+      unpublishScope();
       this.#deltas.close();
       this.#conditions.close(signal.reason);
     }

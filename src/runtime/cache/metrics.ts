@@ -17,6 +17,7 @@ import {
   isUnauthorized,
   isVersionTooLarge,
   type Resource,
+  type Scope,
   versionToMetric,
 } from "../kube/index.ts";
 
@@ -92,6 +93,14 @@ const informerStoreResourceVersion: MetricDefinition<CacheLabel> = {
   stability: "ALPHA",
 };
 
+const cacheScopeInfo: MetricDefinition<CacheLabel | "cache_namespace" | "label_selector" | "field_selector"> = {
+  name: "stalewatch_cache_scope_info",
+  type: "gauge",
+  help: "Namespace and selectors of the cache, always 1. An empty label means all. Absent if the scope is unknown.",
+  labels: { ...cache, cache_namespace: "open", label_selector: "open", field_selector: "open" },
+  stability: "ALPHA",
+};
+
 const informerQueuedItems: MetricDefinition<CacheLabel> = {
   name: "informer_queued_items",
   type: "gauge",
@@ -152,6 +161,7 @@ const handlerErrorsTotal: MetricDefinition<ResourceLabel> = {
 export const cacheMetrics: readonly MetricDefinition[] = [
   storeResourceVersion,
   informerStoreResourceVersion,
+  cacheScopeInfo,
   informerQueuedItems,
   informerProcessingLatencySeconds,
   watchRestartsTotal,
@@ -244,6 +254,20 @@ export function publishGauges(
     stop();
     for (const family of families) family.remove(labels);
   };
+}
+
+/** Exports the scope of one cache, if it is known. Returns a function that removes the series. */
+export function publishScope(meter: Meter, cacheName: LabelValues<CacheLabel>, scope: Scope | undefined): () => void {
+  if (!scope) return () => {};
+  const family = meter.gauge(cacheScopeInfo);
+  const labels = {
+    ...cacheName,
+    cache_namespace: scope.namespace ?? "",
+    label_selector: scope.labelSelector ?? "",
+    field_selector: scope.fieldSelector ?? "",
+  };
+  family.labels(labels).set(1);
+  return () => family.remove(labels);
 }
 
 /** Returns the reason under which a failure is counted. */

@@ -69,6 +69,12 @@ export class BuiltInformer<T extends ListedObject> {
     this.#connect = connect;
   }
 
+  /** The namespace and the selectors of its requests. */
+  get scope(): Scope {
+    const { namespace: _, ...selectors } = this.#scope;
+    return this.#resource.namespaced ? this.#scope : selectors;
+  }
+
   on(verb: string, callback: (value: never) => void): void {
     this.#events.on(verb, callback as () => void);
   }

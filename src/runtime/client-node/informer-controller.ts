@@ -1,5 +1,5 @@
 import { type Env, omitUndefined, requireKnownOptions, resolveEnv, StalewatchError } from "../base/index.ts";
-import { CLIENT_NODE_PREFIX } from "../cache/index.ts";
+import { CLIENT_NODE_PREFIX, type RelayingClient } from "../cache/index.ts";
 import {
   type BaseManagerOptions,
   Controller,
@@ -188,7 +188,8 @@ export class InformerController<T extends ListedObject, N extends string = never
         else yield* feed.list(signal);
       },
       watch: (resource: Resource, options) => feedOf(resource).watch(options),
-    } as ListerWatcher;
+      relayedScope: (resource: Resource) => feedOf(resource).provenScope,
+    } as RelayingClient;
   }
 }
 

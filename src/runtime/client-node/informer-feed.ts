@@ -6,10 +6,12 @@ import {
   type ListPage,
   type Resource,
   resourceName,
+  type Scope,
   type WatchEvent,
   type WatchOptions,
 } from "../kube/index.ts";
 import type { InformerSource, ListedObject } from "./api.ts";
+import { BuiltInformer } from "./built-informer.ts";
 import { DeclaredResource } from "./declared-resource.ts";
 import { LiveList } from "./live-list.ts";
 import { unsupportedVersion } from "./versions.ts";
@@ -73,6 +75,12 @@ export class InformerFeed {
       informer.on(verb, ofConnection[verb]);
       this.#removeListeners.push(() => informer.off(verb, ofConnection[verb]));
     }
+  }
+
+  /** Undefined for an informer of client-node: its URL is private, and a declared scope may omit a selector unnoticed. */
+  get provenScope(): Scope | undefined {
+    const informer: unknown = this.#source.informer;
+    return informer instanceof BuiltInformer ? informer.scope : undefined;
   }
 
   close(): void {

@@ -35,6 +35,28 @@ test("exports the last 15 digits of the resourceVersion under both names while t
   expect((await scraped(meter)).filter((line) => line.startsWith("store_resource_version{"))).toEqual([]);
 });
 
+test.each([
+  [true, {}, 'cache_namespace="",label_selector="",field_selector=""'],
+  [true, { namespace: "shop" }, 'cache_namespace="shop",label_selector="",field_selector=""'],
+  [false, { namespace: "shop" }, 'cache_namespace="",label_selector="",field_selector=""'],
+  [true, { labelSelector: "a in (b,c)" }, 'cache_namespace="",label_selector="a in (b,c)",field_selector=""'],
+  [true, { fieldSelector: "metadata.name=a" }, 'cache_namespace="",label_selector="",field_selector="metadata.name=a"'],
+])("exports the scope while the informer runs: namespaced %s, %j", async (namespaced, scope, labels) => {
+  const meter = new PrometheusMeter({ catalog: cacheMetrics, processMetrics: false });
+  const clock = new VirtualClock();
+  const resource = { ...things, namespaced };
+  const informer = new Informer({ client: new ScriptedServer(), resource, scope, env: { meter, clock } });
+  const scopes = async () => (await scraped(meter)).filter((line) => line.startsWith("stalewatch_cache_scope_info{"));
+  expect(await scopes()).toEqual([]);
+  const stop = new AbortController();
+  const running = informer.run({ signal: stop.signal });
+  await clock.advance(0);
+  expect(await scopes()).toEqual([`stalewatch_cache_scope_info${series.slice(0, -1)},${labels}} 1`]);
+  stop.abort();
+  await running;
+  expect(await scopes()).toEqual([]);
+});
+
 test("exports every series with a closed label set as 0 from the start", async () => {
   const meter = new PrometheusMeter({ catalog: cacheMetrics, processMetrics: false });
   void new Informer({ client: new ScriptedServer(), resource: things, env: { meter } });

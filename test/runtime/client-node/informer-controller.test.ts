@@ -104,6 +104,7 @@ describe("with Jobs 5 s late, a controller", () => {
       `\nstore_resource_version{name="client-node-report",group="batch",version="v1",resource="jobs"} ${version}\n`,
     );
     expect(page).toContain('rest_client_requests_total{code="201",method="POST",host="cluster.test"} 1');
+    expect(page).not.toContain("stalewatch_cache_scope_info{");
     expect(page).toMatch(/^stalewatch_build_info\{.* 1$/m);
     expect(app.warnings).toEqual([]);
     expect(app.state.jobLists).toBe(1);

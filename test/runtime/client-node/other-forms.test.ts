@@ -1,4 +1,5 @@
 // Informers that the library builds, clients of client-node 0.x, and writes of other clients.
+import { Registry } from "prom-client";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import {
   InformerController,
@@ -10,7 +11,7 @@ import {
 import { type KubeObject, resources } from "../../../src/index.ts";
 import { type LogFields, noopLog } from "../../../src/runtime/base/index.ts";
 import { BuiltInformer } from "../../../src/runtime/client-node/built-informer.ts";
-import { defineResource, KubeClient, type Resource } from "../../../src/runtime/kube/index.ts";
+import { defineResource, KubeClient, type Resource, type Scope } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const namespace = "shop";
@@ -27,10 +28,10 @@ const store = (job: object): KubeObject => cluster.objects.create(resources.jobs
 const jobCount = (): number => cluster.objects.list(resources.jobs).length;
 
 /** Like `informerSource`, but in virtual time. Returns `list` as client-node 0.x does. */
-function built({ group, version, kind, resource: plural }: Resource) {
+function built({ group, version, kind, resource: plural }: Resource, scope: Scope = {}) {
   const resource = defineResource({ group, version, kind, resource: plural, namespaced: true });
   const state = { lists: 0, connections: 0 };
-  const informer = new BuiltInformer<KubeObject>(resource, {}, (env) => {
+  const informer = new BuiltInformer<KubeObject>(resource, scope, (env) => {
     state.connections += 1;
     const close = (): Promise<void> => Promise.resolve(void (state.connections -= 1));
     return Promise.resolve({ client: new KubeClient({ transport: cluster.transport(), env }), close });
@@ -190,6 +191,26 @@ describe("recordWrites with client-node 0.x", () => {
 const job = (name: string): KubeObject => store({ metadata: { name, namespace, annotations: { a: "b" } }, spec });
 
 describe("a built informer", () => {
+  it("exports the scope of its requests until it stops, whatever is declared", async () => {
+    const registry = new Registry();
+    const controller = new InformerController("report", {
+      for: { ...built(resources.jobs, { namespace, labelSelector: "tier=gold" }), scope: { namespace } },
+      reconcile() {},
+      registry,
+      env: { clock: cluster.clock, log: noopLog },
+    });
+    const scopes = async () => (await registry.metrics()).match(/^stalewatch_cache_scope_info.*/gm);
+    const stop = new AbortController();
+    const running = controller.run(stop);
+    await advance(1_000);
+    expect(await scopes()).toEqual([
+      'stalewatch_cache_scope_info{name="client-node-report",group="batch",version="v1",resource="jobs",cache_namespace="shop",label_selector="tier=gold",field_selector=""} 1',
+    ]);
+    stop.abort();
+    await Promise.all([running, advance(1_000)]);
+    expect(await scopes()).toBeNull();
+  });
+
   it("has whole objects, and runs until its last controller ends", async () => {
     const [jobs, stored] = [built(resources.jobs), job("a")];
     {
