@@ -1,5 +1,6 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import { clusterTools, describeReal } from "../real/harness/index.ts";
+import { clusterTools, DelayingProxy, describeReal, RealCluster, samplesOf } from "../real/harness/index.ts";
+import { startProgram } from "./lag-proof/go-programs.ts";
 import {
   DELAY_SECONDS,
   FROZEN_AT_MOST_SECONDS,
@@ -15,6 +16,54 @@ import type { CheckedReading } from "./lag-proof/proof.ts";
 const BUDGET_SECONDS = 30;
 
 const isAlarm = ({ reading }: CheckedReading): boolean => !["fresh", "following", "unknown"].includes(reading.state);
+
+/** Arguments of resync-peer, and the namespace, label selector and field selector of each of its informers. */
+const SCOPES: readonly (readonly [string, readonly string[]])[] = [
+  ["--namespaces=", ["||"]],
+  ["--namespaces=orders", ["orders||"]],
+  ["--namespaces= --selector=tier=gold,!old", ["|!old,tier=gold|"]],
+  ["--namespaces= --field-selector=metadata.name!=a", ["||metadata.name!=a"]],
+  ["--namespaces= --field-selector=metadata.namespace=shop", ["shop||metadata.namespace=shop"]],
+  ["--namespaces=a,b --selector=c --more-informers", ["a|c|", "a|c|", "a|c|", "b|c|", "b|c|", "b|c|"]],
+];
+
+function scopesOn(page: string): string[] {
+  const series =
+    /^stalewatch_cache_scope_info\{cache_namespace="(.*?)",field_selector="(.*?)".*label_selector="(.*?)"/gm;
+  return [...page.matchAll(series)]
+    .map(([, namespace, fields, labels]) => `${namespace}|${labels}|${fields}`)
+    .toSorted();
+}
+
+describeReal("the scope that cacheversions.go exports", [...clusterTools, "resync-peer"], () => {
+  let cluster: RealCluster;
+  let proxy: DelayingProxy;
+
+  beforeAll(async () => {
+    cluster = await RealCluster.start({ controllerManager: false });
+    proxy = await DelayingProxy.start(cluster, { resource: "configmaps", delayMs: 0 });
+    return async () => {
+      await proxy.stop();
+      await cluster.stop();
+    };
+  });
+
+  describe.each(["HTTP/2", "HTTP/1.1"])("over %s", (protocol) => {
+    test.each(SCOPES)("with %s", async (args, scopes) => {
+      await using stack = new AsyncDisposableStack();
+      const { server } = protocol === "HTTP/2" ? cluster : proxy;
+      const program = { name: "scoped", args: args.split(" ") };
+      const url = new URL("/metrics", await startProgram(stack, cluster, server, program));
+      const scrape = async (): Promise<string> => (await fetch(url)).text();
+      await expect.poll(async () => scopesOn(await scrape()), { timeout: 30_000, interval: 200 }).toEqual(scopes);
+      const versions = async (): Promise<number[]> => samplesOf(await scrape(), "informer_store_resource_version");
+      await expect.poll(versions, { timeout: 10_000 }).toHaveLength(scopes.length);
+      const canceled = samplesOf(await scrape(), "rest_client_requests_total", { code: "<error>" });
+      // An informer that is removed may cancel a request too.
+      if (scopes.length === 1) expect(canceled).toEqual(protocol === "HTTP/2" ? [] : [1]);
+    });
+  });
+});
 
 describeReal("Go programs without a scope", [...clusterTools, "kube-scheduler", "resync-peer", "prometheus"], () => {
   let proof: GoProof;

@@ -36,7 +36,7 @@ export async function startProgram(
   stack: AsyncDisposableStack,
   access: ClusterAccess,
   server: string,
-  { name, args }: Program,
+  { name, args }: Pick<Program, "name" | "args">,
 ): Promise<URL> {
   const { directory, authority } = access;
   const kubeconfig = access.kubeconfig({ server });

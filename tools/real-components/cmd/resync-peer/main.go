@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -39,6 +40,7 @@ func main() {
 	address := flag.String("metrics-bind-address", "127.0.0.1:8080", "address of /metrics")
 	namespaces := flag.String("namespaces", "orders", "namespaces to cache, separated by commas; empty for all")
 	selector := flag.String("selector", "", "labels of the objects to cache")
+	fieldSelector := flag.String("field-selector", "", "fields of the ConfigMaps to cache")
 	moreInformers := flag.Bool("more-informers", false, "also cache ConfigMaps as unstructured objects and as metadata, and remove an informer")
 	factory := flag.Bool("factory", false, "only cache all ConfigMaps, with a factory of client-go")
 	flag.Parse()
@@ -49,6 +51,10 @@ func main() {
 
 	selected, err := labels.Parse(*selector)
 	must(err)
+	byObject := map[client.Object]cache.ByObject{}
+	if *fieldSelector != "" {
+		byObject[&corev1.ConfigMap{}] = cache.ByObject{Field: fields.ParseSelectorOrDie(*fieldSelector)}
+	}
 	cached := map[string]cache.Config{}
 	for namespace := range strings.SplitSeq(*namespaces, ",") {
 		cached[namespace] = cache.Config{}
@@ -61,6 +67,7 @@ func main() {
 			SyncPeriod:           period,
 			DefaultNamespaces:    cached,
 			DefaultLabelSelector: selected,
+			ByObject:             byObject,
 			NewInformer:          cacheversions.NewInformer("orders", scheme.Scheme),
 		},
 		Metrics: server.Options{BindAddress: *address},
