@@ -41,6 +41,28 @@ describe("targets", () => {
     expect((await specs([], "target:\n  a: http://a:1\n")).map(({ name }) => name)).toEqual(["a"]);
   });
 
+  it("take a scope after the name, in a flag, a variable and both forms of the file", async () => {
+    const found = await Promise.all([
+      specs(["--target", "a:all=http://a:1", "--target", "b=http://b:2"]),
+      specs([], "", { STALEWATCH_TARGET: "a:all=http://a:1,b=http://b:2" }),
+      specs([], "target:\n  - a:all=http://a:1\n  - b=http://b:2\n"),
+      specs([], "target:\n  a:all: http://a:1\n  b: http://b:2\n"),
+    ]);
+    for (const targets of found) {
+      expect(targets.map(({ name, url, scope }) => [name, url, scope])).toEqual([
+        ["a", "http://a:1/metrics", "all"],
+        ["b", "http://b:2/metrics", undefined],
+      ]);
+    }
+    expect(await specs(["--target", "a:unknown=pods/shop/app=a:80"])).toMatchObject([
+      { name: "a", scope: "unknown", host: { match: "app=a" } },
+    ]);
+  });
+
+  it.each(["a:shop", "a:", "a:all:all", ":all", "self:all"])("reject the name and scope %s", async (name) => {
+    await expect(specs(["--target", `${name}=http://a:1`])).rejects.toThrow("invalid target");
+  });
+
   it("share the credentials of the flags, unless the file describes them", async () => {
     const argv = ["--target", "kcm=https://10.0.0.1:10257", "--target-token-file=/t", "--target-ca-file=/ca"];
     const yaml = `

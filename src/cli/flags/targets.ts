@@ -29,7 +29,7 @@ interface TargetSpec extends Omit<MetricsEndpointOptions, "limits" | "serverName
   readonly host?: PodSelection | "api-server";
 }
 
-type TargetAddress = Pick<TargetSpec, "name" | "url" | "host">;
+type TargetAddress = Pick<TargetSpec, "name" | "url" | "host" | "scope">;
 
 export interface TargetSettings {
   readonly target: readonly TargetAddress[];
@@ -45,7 +45,7 @@ export interface TargetSettings {
 export const targetFlags: Flags<TargetSettings> = {
   target: list(
     "--target NAME=URL",
-    "also monitor the caches of another process; instead of a URL, you can name an API server path, a Service or a pod label (docs/targets.md)",
+    "also monitor the caches of another process; instead of a URL, you can name an API server path, a Service or a pod label; NAME:all=URL says that its caches have no namespaces or selectors (docs/targets.md)",
     {
       parse: parseTarget,
       format: ({ name }) => name,
@@ -73,6 +73,7 @@ export const targetFlags: Flags<TargetSettings> = {
   ),
 };
 
+const SCOPES: readonly CacheScope[] = ["all", "unknown"];
 const KEYS = ["name", "url", "scope", "token-file", "ca-file", "cert-file", "key-file", "insecure-skip-tls-verify"];
 
 function specOf(json: string): TargetSpec {
@@ -82,7 +83,7 @@ function specOf(json: string): TargetSpec {
   return checked({
     ...nameAndUrl(name, entry.required("url")),
     ...omitUndefined({
-      scope: entry.parse("scope", oneOf("all", "unknown").parse),
+      scope: entry.parse("scope", oneOf(...SCOPES).parse),
       tokenFile: entry.text("token-file"),
       caFile: entry.text("ca-file"),
       certFile: entry.text("cert-file"),
@@ -136,7 +137,12 @@ export function targetSpecs(settings: TargetSettings): readonly TargetSpec[] {
 function parseTarget(text: string): TargetAddress {
   const at = text.indexOf("=");
   if (at < 1) throw new UsageError("invalid --target", "use NAME=URL, such as kcm=https://127.0.0.1:10257/metrics");
-  return nameAndUrl(text.slice(0, at), text.slice(at + 1));
+  const [, name = text.slice(0, at), suffix] = /^([^:=]+):(\w*)=/.exec(text) ?? [];
+  const target = nameAndUrl(name, text.slice(at + 1));
+  if (suffix === undefined) return target;
+  const scope = SCOPES.find((known) => known === suffix);
+  if (!scope) invalid(name, `use ${name}:all=URL if its caches have no namespaces or selectors, or else ${name}=URL`);
+  return { ...target, scope };
 }
 
 const NAME = /^[A-Za-z0-9](?:[-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$/;
