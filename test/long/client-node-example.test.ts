@@ -28,7 +28,6 @@ const WAIT = { timeoutMs: 100_000, everyMs: 500 };
 const JOBS_LATE_MS = 5_000;
 
 /** The sidecar fills these. */
-const SIDECAR_METRIC = /stalewatch_(cache|check|controller|head|stuck|target)_/;
 
 const reportsIn = (namespace: string): string => `/apis/example.com/v1/namespaces/${namespace}/reports`;
 const total = (name: string): string => `sum(increase(controller_runtime_${name}_total[1h]))`;
@@ -133,7 +132,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
 
   // The panels show the last minute, so this must follow the skips.
   test("its metrics fill the Controllers dashboard", async () => {
-    const empty = new Set(queriesOf(/Controllers/).filter((query) => !SIDECAR_METRIC.test(query)));
+    const empty = new Set(queriesOf(/Controllers/, true));
     expect(empty.size).toBeGreaterThan(20);
     const check = async (): Promise<boolean> => {
       for (const query of empty) if ((await resultsOf(prometheus, query)).length > 0) empty.delete(query);

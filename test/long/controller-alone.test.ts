@@ -109,11 +109,9 @@ describeReal("a controller without a sidecar", TOOLS, () => {
         if (text !== "" || !panel.description?.startsWith("Needs the sidecar.")) shown[panel.title] = text;
       }
       expect(shown).toEqual({
-        "Missing leaders": "no sidecar",
         "Targets down": "no sidecar",
         "Silent clusters": "no sidecar",
         "Deepest queue": "0",
-        "Lateness of requeues": expect.stringMatching(/^[\d.]+ \S*s$/),
         "Skipped reconciles": expect.stringMatching(/^(?=.*reports report jobs: \d)(?=.*settings configmaps: \d)/s),
         "Lateness of requeues per interval": expect.stringMatching(/settings settings \S+ p99: \d/),
         ...expected,

@@ -4,7 +4,7 @@ import { parse } from "yaml";
 import { loadGrafana } from "./alerts/grafana.ts";
 import { planOf } from "./alerts/monitored-cluster.ts";
 import { headOf, scrapeJobs, shortened, startMonitoring, textOf } from "../real/alerts/monitoring.ts";
-import { firstRows, panelQueries, resultsOf } from "./alerts/panels.ts";
+import { firstRows, queriesOf, resultsOf } from "./alerts/panels.ts";
 import {
   clusterTools,
   Daemon,
@@ -125,7 +125,9 @@ describeReal(
         expect(await prometheus.query(classic)).toHaveLength(2);
         const finished = await prometheus.query("queue:workqueue_finished:total > 0");
         expect(finished.map(({ metric }) => metric["job"])).toEqual(["busy"]);
-        const quantiles = panelQueries.filter((query) => /(queue_duration|reconcile_time)_seconds_bucket/.test(query));
+        const quantiles = queriesOf(/./, true).filter((query) =>
+          /(queue_duration|reconcile_time)_seconds_bucket/.test(query),
+        );
         expect(quantiles).toHaveLength(4);
         for (const query of quantiles) expect(await resultsOf(prometheus, query), query).not.toEqual([]);
       },

@@ -111,7 +111,7 @@ export const faults: readonly Fault[] = [
     name: "lost leader",
     notifies: "on-call StalewatchLeaderMissing",
     text: /^kube-system\/kube-controller-manager has no leader\n.*that are waiting for a leader: \d+/,
-    shows: /Missing leaders: 1\n {2}Targets down: 1\n/,
+    shows: /Lease \| kube-controller-manager .*Targets down: 1\n/s,
     async inject({ cluster, controllerManager }) {
       await controllerManager.kill();
       // Shortens the lease like all other durations. A running leader could not keep one that is so short.

@@ -1,4 +1,5 @@
 import { dashboardFiles } from "../../../src/monitor/mixin/index.ts";
+import { panelsOf } from "../../monitor/mixin/dashboard-panels.ts";
 import type { Prometheus } from "../../real/harness/index.ts";
 import { type Ask, type Cell, computePanel, type Panel, type Series } from "./grafana.ts";
 
@@ -9,16 +10,26 @@ export interface Dashboard {
 
 export const STATUS_URL = "https://status.test";
 
+/** Ends the title of a panel that shows the sidecar's own queues. */
+export const OF_SIDECAR = " (sidecar)";
+
 export const dashboards: readonly Dashboard[] = Object.values(dashboardFiles({ statusUrl: STATUS_URL })).map(
   (text) => JSON.parse(text) as Dashboard,
 );
 
-/** The queries of the dashboards with such a title. */
-export function queriesOf(title: RegExp): readonly string[] {
+/**
+ * The queries of the dashboards with such a title, without those that only controller-runtime's read-your-writes fills. `alone` also
+ * leaves out what needs the sidecar.
+ */
+export function queriesOf(title: RegExp, alone = false): readonly string[] {
   return dashboards
     .filter((dashboard) => title.test(dashboard.title))
-    .flatMap(({ panels }) => panels)
-    .flatMap(({ targets = [] }) => targets.map(({ expr }) => expr));
+    .flatMap(panelsOf)
+    .filter(({ description }) => !alone || !description?.startsWith("Needs the sidecar."))
+    .flatMap(({ targets = [] }) => targets)
+    .filter(({ legendFormat = "" }) => !legendFormat.endsWith(" reads"))
+    .map(({ expr }) => expr)
+    .filter((expr) => !alone || !/stalewatch_(?:target_stale|cache_lag_upper|cache_unsynced)/.test(expr));
 }
 
 export const panelQueries: readonly string[] = queriesOf(/./);
@@ -40,9 +51,9 @@ export async function resultsOf(prometheus: Prometheus, expr: string): ReturnTyp
 /** Returns the titles of the panels of all dashboards that none of their queries fills. */
 export async function panelsWithoutData(prometheus: Prometheus): Promise<readonly string[]> {
   const titles: string[] = [];
-  for (const { type, title, targets = [] } of dashboards.flatMap(({ panels }) => panels)) {
+  for (const { title, targets = [] } of dashboards.flatMap(panelsOf)) {
     const results = await Promise.all(targets.map(({ expr }) => resultsOf(prometheus, expr)));
-    if (type !== "row" && results.flat().length === 0) titles.push(title);
+    if (results.flat().length === 0) titles.push(title);
   }
   return titles;
 }
@@ -69,7 +80,7 @@ export async function emptySyncPeriodPanels(prometheus: Prometheus, job: string)
   if (!dashboard) throw new Error("there is no dashboard Sync period");
   const ask = answersOf(prometheus, Date.now(), undefined, job);
   const titles: string[] = [];
-  for (const panel of dashboard.panels.filter(({ type }) => type !== "row")) {
+  for (const panel of panelsOf(dashboard).filter(({ title }) => !title.endsWith(OF_SIDECAR))) {
     const cells = (await computePanel(panel, ask)).flat();
     if (!cells.some(({ isLabel, value }) => !isLabel && Number.isFinite(value))) titles.push(panel.title);
   }
@@ -80,7 +91,7 @@ export async function emptySyncPeriodPanels(prometheus: Prometheus, job: string)
 export async function graphsWithTraces(prometheus: Prometheus): Promise<readonly string[]> {
   type Answer = { exemplars: { labels: Record<string, string> }[] }[];
   const titles: string[] = [];
-  for (const { title, targets = [] } of dashboards.flatMap(({ panels }) => panels)) {
+  for (const { title, targets = [] } of dashboards.flatMap(panelsOf)) {
     for (const { expr } of targets.filter(({ exemplar }) => exemplar)) {
       const answer = await get<Answer>(prometheus, "query_exemplars", { query: filledIn(expr), start: "0" });
       if (answer.some(({ exemplars }) => exemplars.some(({ labels }) => labels["trace_id"]))) titles.push(title);

@@ -1,6 +1,7 @@
 // What a person must read on the dashboards, when all is well and during each fault.
+import { panelsOf } from "../../monitor/mixin/dashboard-panels.ts";
 import { type Ask, type Cell, computePanel } from "./grafana.ts";
-import { type Dashboard, dashboards, lineOf, STATUS_URL } from "./panels.ts";
+import { type Dashboard, dashboards, lineOf, OF_SIDECAR, STATUS_URL } from "./panels.ts";
 
 /** Patterns by the title of a panel. They may use the names in PARTS, and `|` between spaces separates cells. */
 type Patterns = Readonly<Record<string, string>>;
@@ -52,7 +53,6 @@ const ROWS: Patterns = {
     "Delay of scheduled runs",
     "Delay of the Job controller",
     "Lateness of requeues per interval",
-    "Wait for a stale cache",
     "Time in the queue",
     "Duration of reconciles",
     "Request latency",
@@ -60,6 +60,7 @@ const ROWS: Patterns = {
   ...each("LEGEND: TIME", [
     "Duration of successful runs",
     "Lag",
+    "Wait for a stale cache",
     "Requested delay",
     "Longest reconcile in progress",
     "Event loop delay",
@@ -113,6 +114,7 @@ const HEALTHY: Patterns = {
   "Lateness of requeues per interval": among("shop-operator orders Tick p99: TIME"),
   "Do the controllers answer?": "(WORD | (ok|idle|pending|unknown) | Waiting: .*\n){7,8}",
   "Lateness per interval": "cronjob | schedule | .*\n",
+  "Controllers (sidecar)": "ROWS",
   Controllers: among(orders(String.raw`[1-7]\d\.\d%`, "20 s")),
 };
 
@@ -121,7 +123,7 @@ const PODS_BEHIND = among(String.raw`kube-controller-manager pods: ([3-9]\d|\d{3
 
 /** While the Job controller is late, it depends on the moment which healthy Jobs and CronJobs wait for it. */
 const LATE_JOBS: Patterns = {
-  ...each("COUNT( in red)?\n", ["Critical", "Stuck", "CronJobs with missed runs"]),
+  ...each("COUNT( in red)?\n", ["Critical", "Stuck", "CronJobs with missed runs", "Deepest queue"]),
   "Stuck, by owner": "((steady|data) | .*\n)*",
   CronJobs: among("steady | heartbeat | Missed runs: .*"),
   "Do the controllers answer?": among("job | WORD( | TEXT)? | Waiting: .*"),
@@ -241,14 +243,14 @@ export async function misreadings(
 ): Promise<string[]> {
   const expected = state === "healthy" || state in FAULTS ? { ...HEALTHY, ...FAULTS[state] } : undefined;
   const problems: string[] = [];
-  for (const panel of shown.flatMap(({ panels }) => panels).filter(({ type }) => type !== "row")) {
+  for (const panel of shown.flatMap(panelsOf)) {
     const { title, type } = panel;
     const rows = await computePanel(panel, ask);
     const lines = rows
       .map((row) => lineOf(row) + (type === "stat" && row[0]?.isRed ? " in red" : ""))
       .filter((line) => line !== "");
     const text = lines.map((line) => `${line}\n`).join("");
-    const [ofRow, whole] = [ROWS[title], expected?.[title]];
+    const [ofRow, whole] = [ROWS[title.replace(OF_SIDECAR, "")], expected?.[title]];
     const untrue = rows.flat().find((cell) => !isTrue(cell));
     const odd = lines.find((line) => !matches(line, ofRow ?? ""));
     if (ofRow === undefined || (type !== "timeseries" && !(title in HEALTHY))) problems.push(`${title} has no pattern`);

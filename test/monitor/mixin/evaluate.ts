@@ -54,13 +54,25 @@ export function firedAlerts(file: RuleFile, series: readonly Series[], minutes: 
 
 /** Returns the values of each query at a minute, rounded to three decimals. */
 export function queryResults(queries: readonly string[], series: readonly Series[], minute: number): number[][] {
+  return labelledResults(queries, series, minute).map((samples) => samples.map(({ value }) => value));
+}
+
+/** Like `queryResults`, with the labels of each value. */
+export function labelledResults(
+  queries: readonly string[],
+  series: readonly Series[],
+  minute: number,
+): { labels: Labels; value: number }[][] {
   const tests = queries.map((query) => ({
     expr: `label_replace(round(${query}, 0.001), "is", "result", "", "") or vector(0)`,
     eval_time: `${minute}m`,
   }));
   return results({ groups: [] }, series, minute, { promql_expr_test: tests }).map((got) => {
     const [line = ""] = got.split("\n");
-    return Array.from(line.matchAll(/is="result".*?\} ([^\s,]+)/g), ([, value]) => Number(value));
+    return Array.from(line.matchAll(/\{([^{}]*is="result".*?)\} ([^\s,]+)/g), ([, labels = "", value]) => ({
+      labels: parseLabels(labels),
+      value: Number(value),
+    }));
   });
 }
 
@@ -115,7 +127,7 @@ export function valuesOf(series: Series, minutes: number): string {
     if (total !== undefined) total += value ?? 0;
     if (value === undefined || !isScraped(minute)) return undefined;
     if (total === undefined || minute === series.resetAt) total = 0;
-    return /_(?:total|count|sum)$/.test(metric) ? Math.floor(total + 1e-9) : value;
+    return /_(?:total|count|sum|bucket)$/.test(metric) ? Math.floor(total + 1e-9) : value;
   });
   return values.map((value, minute) => value ?? (values[minute - 1] === undefined ? "_" : "stale")).join(" ");
 }

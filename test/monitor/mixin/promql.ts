@@ -87,13 +87,14 @@ export const foreignFamilies: readonly (readonly [string, MetricDefinition["labe
   }),
   ["capi_reconcile_stale_cache_skips_total", { controller: "open", cached_kind: "open" }],
   ...["", "_sum", "_count"].map((part) => [WAITS + part, { operation: "open", result: "open" }] as const),
+  [`${WAITS}_bucket`, { operation: "open", result: "open", le: ["0.005", "1", "1.0", "10", "10.0"] }],
   ["apiserver_watch_cache_consistent_read_total", { ...SERVED, fallback: ["true", "false", "skipped"] }],
   ["apiserver_storage_consistency_checks_total", { ...SERVED, status: ["success", "failure", "error"] }],
 ];
 
 /** Replaces the Grafana variables of a query. */
 export function filledIn(query: string, range = "5m"): string {
-  return query.replaceAll(/\$__(?:rate_interval|range)\b/g, range).replaceAll(/"\$\w+"/g, '".*"');
+  return query.replaceAll(/\$__(?:rate_interval|range)\b/g, range).replaceAll(/"\$[a-z]+"/g, '".*"');
 }
 
 /** Returns the PromQL that selects the values of a Grafana variable. */

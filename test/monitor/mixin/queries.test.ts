@@ -1,8 +1,9 @@
-import type { Dashboard, Panel } from "@grafana/grafana-foundation-sdk/dashboard";
+import type { Dashboard, Panel, RowPanel } from "@grafana/grafana-foundation-sdk/dashboard";
 import { beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import type { MetricDefinition } from "../../../src/runtime/base/index.ts";
 import { dashboardFiles, ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { panelsOf } from "./dashboard-panels.ts";
 import { exportedFamilies, filledIn, foreignFamilies, parseQuery, unknownIn, variableQuery } from "./promql.ts";
 import { promtoolMissing, promtoolOn } from "./promtool.ts";
 
@@ -83,13 +84,14 @@ describe("rules", () => {
 
 describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
   const dashboard = JSON.parse(json) as Dashboard;
-  const panels = (dashboard.panels ?? []).filter((panel): panel is Panel => panel.type !== "row");
+  const panels = panelsOf(dashboard) as Panel[];
+  const rows = (dashboard.panels ?? []).filter((panel): panel is RowPanel => panel.type === "row");
   const queries = panels.flatMap((panel) =>
     targetsOf(panel).map(({ expr, refId }) => [`${panel.title} ${refId}`, expr] as const),
   );
 
   it.each(queries)("%s only uses exported metrics and labels", (_name, expr) => {
-    expect(unknownIn(filledIn(expr), families)).toEqual([]);
+    expect(unknownIn(filledIn(expr), new Map([...families, ...foreignFamilies]))).toEqual([]);
   });
 
   it.skipIf(promtoolMissing)("has queries that are valid for promtool", () => {
@@ -107,7 +109,17 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
       name: "datasource",
       type: "datasource",
       query: "prometheus",
+      current: { text: "default", value: "default" },
     });
+  });
+
+  it("opens with one row of at most nine panels, and folds the others", () => {
+    const [first, ...others] = rows;
+    expect(first).toMatchObject({ collapsed: false, panels: [] });
+    expect(others.filter((row) => !row.collapsed || row.panels.length === 0)).toEqual([]);
+    const open = (dashboard.panels ?? []).filter(({ type }) => type !== "row");
+    expect(open.length).toBeLessThanOrEqual(9);
+    expect(dashboard.panels).toEqual([first, ...open, ...others]);
   });
 
   it("has a fixed uid, is read-only, and links to the other dashboards", () => {
@@ -168,12 +180,19 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
   );
 
   it("has panels with unique ids that do not overlap", () => {
-    const cells = (dashboard.panels ?? []).flatMap(({ gridPos: { x, y, w, h } = { x: 0, y: 0, w: 0, h: 0 } }) => {
+    const cells = [...rows, ...panels].flatMap(({ gridPos: { x, y, w, h } = { x: 0, y: 0, w: 0, h: 0 } }) => {
       expect(x + w).toBeLessThanOrEqual(24);
       return Array.from({ length: w * h }, (_, at) => `${x + (at % w)},${y + Math.floor(at / w)}`);
     });
     expect(new Set(cells).size).toBe(cells.length);
-    const ids = (dashboard.panels ?? []).map(({ id }) => id);
+    const ids = [...rows, ...panels].map(({ id }) => id);
+    expect(ids).not.toContain(undefined);
     expect(new Set(ids).size).toBe(ids.length);
   });
+});
+
+it("fits all dashboards into the annotation of kubectl apply, also with long selectors", () => {
+  const selector = `namespace=~"${"a".repeat(80)}"`;
+  const files = dashboardFiles({ selector, controllerSelector: selector, statusUrl: "https://status.test" });
+  expect(JSON.stringify(files).length).toBeLessThan(255 * 1_024);
 });

@@ -1,5 +1,6 @@
 import type { Dashboard, Panel } from "@grafana/grafana-foundation-sdk/dashboard";
 import { dashboardFiles, ruleFile, type RuleSettings } from "../../../src/monitor/mixin/index.ts";
+import { panelsOf } from "./dashboard-panels.ts";
 import { filledIn, variableQuery } from "./promql.ts";
 
 /** The settings that docs/alerts.md gives for other engines. */
@@ -13,8 +14,12 @@ export function shippedQueries(settings: RuleSettings): string[] {
   return [
     ...rules.map(({ expr }) => expr),
     ...Array.from(templates.matchAll(/printf `(.*?)`/g), ([, query = ""]) => query.replaceAll("%q", '""')),
-    ...dashboards.flatMap(({ panels = [], annotations, templating }) => {
-      const targets = [...panels.flatMap((panel) => (panel as Panel).targets ?? []), ...(annotations?.list ?? [])];
+    ...dashboards.flatMap((dashboard) => {
+      const { annotations, templating } = dashboard;
+      const targets = [
+        ...panelsOf(dashboard).flatMap((panel) => (panel as Panel).targets ?? []),
+        ...(annotations?.list ?? []),
+      ];
       return [
         ...targets.map((target) => filledIn((target as unknown as { expr: string }).expr)),
         ...(templating?.list ?? []).flatMap(({ definition }) => (definition ? variableQuery(definition) : [])),

@@ -1,12 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { dashboardFiles } from "../../../src/monitor/mixin/index.ts";
+import { panelsOf } from "./dashboard-panels.ts";
 import { type Labels, queryResults, type Series } from "./evaluate.ts";
 import { filledIn } from "./promql.ts";
 import { promtoolMissing } from "./promtool.ts";
 
-const { panels } = JSON.parse(dashboardFiles()["stalewatch-sync-period.json"] ?? "") as {
-  panels: { title: string; targets?: { expr: string }[] }[];
+const dashboard = JSON.parse(dashboardFiles()["stalewatch-sync-period.json"] ?? "") as {
+  panels: { type: string; title: string; targets?: { expr: string }[] }[];
 };
+const panels = panelsOf(dashboard).filter(({ title }) => !title.endsWith("(sidecar)"));
 
 /** The values of counters are per minute. */
 function steady(labels: Labels, values: Readonly<Record<string, number>>): Series[] {

@@ -35,34 +35,33 @@ const responses = quantileInRange(0.5, "stalewatch_controller_response_seconds",
 const jobStarts = quantileInRange(0.5, "stalewatch_job_start_delay_seconds", "cluster");
 
 /** What the objects show about their controllers. */
-export const answerPanels: readonly PanelSpec[] = [
-  {
-    type: "table",
-    title: "Do the controllers answer?",
-    description:
-      "The message says why a controller has a finding. An idle one had nothing to answer. The response time is the median in the time range, estimated from buckets. For details, run: stalewatch controllers",
-    unit: "s",
-    width: 16,
-    queries: [
-      {
-        name: "Waiting",
-        unit: "short",
-        expr: `max by (${ROW}, status, message) ((${WITH_STATUS}) * on (${ROW}) group_left (message) ${MESSAGE} or ((${WITH_STATUS}) unless on (${ROW}) ${MESSAGE}))`,
-      },
-      {
-        name: "Oldest",
-        expr: `time() - min by (${ROW}) (stalewatch_controller_waiting_since_timestamp_seconds{${CLUSTER}}) or ${WAITING} == 0`,
-      },
-      { name: "Response time", expr: `${responses} or ${labelled(jobStarts, { controller: "job" })}` },
-    ],
-  },
-  {
-    type: "table",
-    title: "Lateness per interval",
-    description:
-      "Time from when a run of an object was due until it happened, in the time range, estimated from buckets.",
-    unit: "s",
-    width: 8,
-    queries: [lateness(0.99), lateness(0.5)],
-  },
-];
+export const answers: PanelSpec = {
+  type: "table",
+  title: "Do the controllers answer?",
+  description:
+    "The message says why a controller has a finding. An idle one had nothing to answer. The response time is the median in the time range, estimated from buckets. For details, run: stalewatch controllers",
+  unit: "s",
+  width: 14,
+  queries: [
+    {
+      name: "Waiting",
+      unit: "short",
+      expr: `max by (${ROW}, status, message) ((${WITH_STATUS}) * on (${ROW}) group_left (message) ${MESSAGE} or ((${WITH_STATUS}) unless on (${ROW}) ${MESSAGE}))`,
+    },
+    {
+      name: "Oldest",
+      expr: `time() - min by (${ROW}) (stalewatch_controller_waiting_since_timestamp_seconds{${CLUSTER}}) or ${WAITING} == 0`,
+    },
+    { name: "Response time", expr: `${responses} or ${labelled(jobStarts, { controller: "job" })}` },
+  ],
+};
+
+export const latenessOfRuns: PanelSpec = {
+  type: "table",
+  title: "Lateness per interval",
+  description:
+    "Time from when a run of an object was due until it happened, in the time range, estimated from buckets.",
+  unit: "s",
+  width: 16,
+  queries: [lateness(0.99), lateness(0.5)],
+};

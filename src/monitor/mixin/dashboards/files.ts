@@ -13,6 +13,9 @@ import { syncPeriodDashboard } from "./sync-period.ts";
 /** The data source that the user selects. */
 const DATASOURCE = { type: "prometheus", uid: "${datasource}" };
 
+/** `kubectl apply` keeps the ConfigMap with all dashboards in an annotation of at most 256 KiB. */
+const INDENT = 1;
+
 /** A quantile is NaN if nothing was observed in the time range. */
 const NO_OBSERVATIONS: grafana.SpecialValueMap = {
   type: grafana.MappingType.SpecialValue,
@@ -23,7 +26,7 @@ const NO_OBSERVATIONS: grafana.SpecialValueMap = {
 export function dashboardFiles(settings: MixinSettings = {}): Readonly<Record<string, string>> {
   return Object.fromEntries(
     [jobsDashboard, controllersDashboard, syncPeriodDashboard].map((spec) => {
-      return [`stalewatch-${spec.name}.json`, `${JSON.stringify(dashboardOf(spec, settings), undefined, 2)}\n`];
+      return [`stalewatch-${spec.name}.json`, `${JSON.stringify(dashboardOf(spec, settings), undefined, INDENT)}\n`];
     }),
   );
 }
@@ -62,7 +65,13 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
         // A text would show the name of each label that an alert lacks.
         .tagKeys(renameLabels("cluster,namespace,program,controller,target,resource,owner_name,cause", settings)),
     )
-    .withVariable(new grafana.DatasourceVariableBuilder("datasource").label("Data source").type("prometheus"));
+    .withVariable(
+      new grafana.DatasourceVariableBuilder("datasource")
+        .label("Data source")
+        .type("prometheus")
+        // Otherwise Grafana selects the first data source by name.
+        .current({ text: "default", value: "default" }),
+    );
   if (settings.statusUrl) {
     builder.link(
       new grafana.DashboardLinkBuilder("Status page")
@@ -72,15 +81,25 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
   }
   const cluster = { name: "cluster", title: "Cluster", series: "stalewatch_build_info", label: "cluster" };
   for (const variable of [cluster, ...spec.variables]) builder.withVariable(variableOf(variable, settings));
-  for (const [title, panels] of Object.entries(spec.rows)) {
-    builder.withRow(new grafana.RowBuilder(title));
-    for (const panel of panels) builder.withPanel(panelOf(panel, settings));
+  for (const [index, [title, panels]] of Object.entries(spec.rows).entries()) {
+    const row = new grafana.RowBuilder(title);
+    const built = panels.map((panel) => panelOf(panel, settings));
+    // A folded row contains its panels, and those of an open row follow it.
+    if (index === 0) {
+      builder.withRow(row);
+      for (const panel of built) builder.withPanel(panel);
+    } else {
+      for (const panel of built) row.withPanel(panel);
+      builder.withRow(row.collapsed(true));
+    }
   }
   const dashboard = builder.build();
   // The builders would hide these in an overflow menu.
   for (const control of [...(dashboard.links ?? []), ...(dashboard.annotations?.list ?? [])]) delete control.placement;
   // Links to a panel need its id.
-  return { ...dashboard, panels: (dashboard.panels ?? []).map((panel, index) => ({ ...panel, id: index + 1 })) };
+  const panels = (dashboard.panels ?? []).flatMap((panel) => ("panels" in panel ? [panel, ...panel.panels] : [panel]));
+  for (const [index, panel] of panels.entries()) panel.id = index + 1;
+  return dashboard;
 }
 
 /** Selects all values by default, also of series without the label, because many users have no cluster label. */

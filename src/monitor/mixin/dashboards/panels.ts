@@ -1,6 +1,6 @@
 import type { DashboardName } from "../rules/definition.ts";
 
-/** A dashboard that answers one question. Its first row shows the problem, the others explain it. */
+/** A dashboard that answers one question. Its first row shows the problem. The others explain it, and are folded. */
 export interface DashboardSpec {
   readonly name: DashboardName;
   readonly title: string;
@@ -59,9 +59,23 @@ export const controllerVariables: readonly Variable[] = [
   { name: "controller", title: "Controller", series: `workqueue_adds_total{${PROCESS}}`, label: "name" },
 ];
 
+/** One series per sidecar. */
+export const SIDECAR: string = `stalewatch_check_threshold_seconds{${CLUSTER}, check="job-failed"}`;
+
+/** Keeps some of the series of an expression, before they are aggregated. */
+export type Filter = (series: string) => string;
+
+/** A rate outlasts its process, and a scrape job may cover the sidecar and other programs. */
+const OF_SIDECAR = `on (cluster, job, instance) last_over_time(${SIDECAR}[$__rate_interval])`;
+
+/** Separate the controllers with which the sidecar evaluates objects from those of the user. */
+export const ofPrograms: Filter = (series) => `(${series} unless ${OF_SIDECAR})`;
+export const ofSidecar: Filter = (series) => `(${series} and ${OF_SIDECAR})`;
+
 /** The increase of counters per second. */
-export function rateOf(counter: string, selector: string, by: string): string {
-  return `sum by (cluster, ${by}) (rate(${counter}{${selector}}[$__rate_interval]))`;
+export function rateOf(counter: string, selector: string, by: string, filter?: Filter): string {
+  const rate = `rate(${counter}{${selector}}[$__rate_interval])`;
+  return `sum by (cluster, ${by}) (${filter?.(rate) ?? rate})`;
 }
 
 /** A quantile of a histogram, whether Prometheus stores its native or its classic form. `sumOf` aggregates one form. */
@@ -69,8 +83,8 @@ export function histogramQuantile(quantile: number, sumOf: (suffix: string, more
   return [sumOf("", ""), sumOf("_bucket", ", le")].map((sum) => `histogram_quantile(${quantile}, ${sum})`).join(" or ");
 }
 
-export function quantileOf(quantile: number, histogram: string, selector: string, by: string): Query {
-  const expr = histogramQuantile(quantile, (suffix, le) => rateOf(histogram + suffix, selector, by + le));
+export function quantileOf(quantile: number, histogram: string, selector: string, by: string, filter?: Filter): Query {
+  const expr = histogramQuantile(quantile, (suffix, le) => rateOf(histogram + suffix, selector, by + le, filter));
   return { expr, name: `p${quantile * 100}` };
 }
 
@@ -82,13 +96,14 @@ export function durations(
   histogram: string,
   selector: string,
   by: string,
+  filter?: Filter,
 ): Pick<PanelSpec, "type" | "unit" | "queries"> {
   return {
     type: "graph",
     unit: "s",
     queries: [
-      { ...quantileOf(0.99, histogram, selector, by), exemplars: true },
-      quantileOf(0.5, histogram, selector, by),
+      { ...quantileOf(0.99, histogram, selector, by, filter), exemplars: true },
+      quantileOf(0.5, histogram, selector, by, filter),
     ],
   };
 }
@@ -112,21 +127,13 @@ export const silentClusters: PanelSpec = fromSidecar({
   description:
     "Clusters whose sidecar sent metrics in the last day, but does not now. Their problems are missing here.",
   ...problems(
-    `group by (cluster) (last_over_time(stalewatch_check_threshold_seconds{${CLUSTER}, check="job-failed"}[1d])) unless on (cluster) stalewatch_check_threshold_seconds{${CLUSTER}}`,
+    `group by (cluster) (last_over_time(${SIDECAR}[1d])) unless on (cluster) stalewatch_check_threshold_seconds{${CLUSTER}}`,
   ),
 });
 
-/** Selects a gauge of work queues. Those of client-go have only a name, and are so many that idle ones are left out. */
-export function ofEachQueue(gauge: string): string {
-  const named = `${gauge}{${PROCESS}, name=~"$controller", controller=""} > 0`;
-  return `${gauge}{${CONTROLLER}, controller!=""} or label_replace(${named}, "controller", "$1", "name", "(.+)")`;
+/** The last row of a dashboard, with panels that `ofSidecar` filters. */
+export function sidecarRow(panels: readonly PanelSpec[]): DashboardSpec["rows"] {
+  return {
+    "Does the sidecar keep up?": panels.map((panel) => fromSidecar({ ...panel, title: `${panel.title} (sidecar)` })),
+  };
 }
-
-export const queuedObjects: PanelSpec = {
-  type: "graph",
-  title: "Queued objects",
-  description:
-    "Changes have priority 0, the first list and resyncs have -100. A queue that never returns to 0 does not drain.",
-  unit: "short",
-  queries: [{ expr: `sum by (cluster, job, controller, priority) (${ofEachQueue("workqueue_depth")})` }],
-};

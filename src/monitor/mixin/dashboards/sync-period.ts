@@ -1,45 +1,88 @@
 import { ofQueues } from "../rules/programs.ts";
-import { CONTROLLER, controllerVariables, type DashboardSpec, PROCESS, queuedObjects, rateOf } from "./panels.ts";
+import {
+  CONTROLLER,
+  controllerVariables,
+  type DashboardSpec,
+  type Filter,
+  ofPrograms,
+  ofSidecar,
+  type PanelSpec,
+  PROCESS,
+  rateOf,
+  sidecarRow,
+} from "./panels.ts";
+import { QUEUE, queuedObjects } from "./queues.ts";
 
 // Each panel has a query that needs only the metrics of client-go's work queues and requests, which every controller exports.
 
 const BY = "cluster, job, controller";
 
-function gauge(name: string): string {
-  return `max by (${BY}) (${name}{${CONTROLLER}})`;
+const WORKERS = "controller_runtime_max_concurrent_reconciles";
+
+function gauge(name: string, filter: Filter = ofPrograms): string {
+  return `max by (${BY}) (${filter(`${name}{${CONTROLLER}}`)})`;
 }
 
-const PERIOD = gauge("stalewatch_sync_period_seconds");
-const WORKERS = gauge("controller_runtime_max_concurrent_reconciles");
-const OBJECTS = gauge("stalewatch_sync_period_objects");
-const WORK = `${OBJECTS} * ${gauge("stalewatch_sync_period_reconcile_seconds")} / ${WORKERS}`;
-
-const RECONCILING = rateOf("controller_runtime_reconcile_time_seconds_sum", CONTROLLER, "job, controller");
-const ACTIVE = `sum by (${BY}) (avg_over_time(controller_runtime_active_workers{${CONTROLLER}}[$__rate_interval]))`;
-
-/** The number of active workers misses short reconciles between scrapes, so it is only for a Prometheus without the classic histogram. */
-const BUSY = `(${RECONCILING} or ${ACTIVE}) / ${WORKERS}`;
-
-const QUEUE = `${PROCESS}, name=~"$controller"`;
-
-function queueRate(counter: string): string {
-  return `sum by (${BY}) (${ofQueues(`rate(${counter}{${QUEUE}}[$__rate_interval])`)})`;
+function activeWorkers(selector: string): string {
+  return `avg_over_time(controller_runtime_active_workers{${selector}}[$__rate_interval])`;
 }
 
-const DEPTHS = ofQueues(`workqueue_depth{${QUEUE}}`);
-const QUEUED = `sum by (${BY}) (${DEPTHS})`;
+function active(filter: Filter): string {
+  return `sum by (${BY}) (${filter(activeWorkers(CONTROLLER))})`;
+}
+
+function queueRate(counter: string, filter: Filter = ofPrograms): string {
+  return rateOf(counter, QUEUE, "job, controller", (series) => ofQueues(filter(series)));
+}
+
+function depths(filter: Filter): string {
+  return ofQueues(filter(`workqueue_depth{${QUEUE}}`));
+}
+
+function queued(filter: Filter): string {
+  return `sum by (${BY}) (${depths(filter)})`;
+}
 
 /** Seconds of work per second are a number of workers. */
-const WORKING = `${queueRate("workqueue_work_duration_seconds_sum")} or ${ACTIVE}`;
+function working(filter: Filter): string {
+  return `${queueRate("workqueue_work_duration_seconds_sum", filter)} or ${active(filter)}`;
+}
+
+function controllersTable(filter: Filter): PanelSpec {
+  const workers = gauge(WORKERS, filter);
+  const objects = gauge("stalewatch_sync_period_objects", filter);
+  const reconciling = rateOf("controller_runtime_reconcile_time_seconds_sum", CONTROLLER, "job, controller", filter);
+  return {
+    type: "table",
+    title: "Controllers",
+    description:
+      "A resync must be much shorter than the period. Go controllers do not export their period, and kube-controller-manager not its number of workers: run stalewatch tune CONTROLLER --prometheus URL",
+    unit: "s",
+    queries: [
+      // The number of active workers misses short reconciles between scrapes, so it is only for a Prometheus without the classic histogram.
+      { name: "Busy workers", unit: "percentunit", expr: `(${reconciling} or ${active(filter)}) / ${workers}` },
+      { name: "Queued", unit: "short", expr: queued(filter), breaksTies: true },
+      { name: "Period", expr: gauge("stalewatch_sync_period_seconds", filter) },
+      {
+        name: "Work per resync",
+        expr: `${objects} * ${gauge("stalewatch_sync_period_reconcile_seconds", filter)} / ${workers}`,
+      },
+      { name: "Recommended", expr: gauge("stalewatch_sync_period_recommended_seconds", filter) },
+      { name: "Objects", unit: "short", expr: objects },
+      { name: "Workers", unit: "short", expr: workers },
+      { name: "Active workers", unit: "short", expr: working(filter), breaksTies: true },
+    ],
+  };
+}
 
 function processRate(counter: string): string {
-  return rateOf(counter, PROCESS, "job");
+  return rateOf(counter, PROCESS, "job", ofPrograms);
 }
 
 /** A status code has no series until it occurs, so its rate is 0 in a process that counts its requests. */
 function responses(codes: string): string {
   const requests = "rest_client_requests_total";
-  return `${rateOf(requests, `${PROCESS}, code=~"${codes}"`, "job")} or 0 * ${processRate(requests)}`;
+  return `${rateOf(requests, `${PROCESS}, code=~"${codes}"`, "job", ofPrograms)} or 0 * ${processRate(requests)}`;
 }
 
 export const syncPeriodDashboard: DashboardSpec = {
@@ -49,26 +92,31 @@ export const syncPeriodDashboard: DashboardSpec = {
     "Does each resync end before the next one begins, what limits the workers, and what should --sync-period be?",
   variables: controllerVariables,
   rows: {
-    "Which period is too short?": [
+    "Which period is too short, and what limits the workers?": [
+      controllersTable(ofPrograms),
+      queuedObjects(depths(ofPrograms)),
       {
-        type: "table",
-        title: "Controllers",
+        type: "graph",
+        title: "Active workers",
         description:
-          "A resync must be much shorter than the period. Go controllers do not export their period, and kube-controller-manager not its number of workers: run stalewatch tune CONTROLLER --prometheus URL",
+          "Average number of workers that run a reconcile. If it stays at the maximum, objects wait in the queue. For kube-controller-manager, the maximum is a flag such as --concurrent-deployment-syncs.",
+        unit: "short",
+        queries: [{ expr: working(ofPrograms) }, { name: "maximum", expr: gauge(WORKERS) }],
+      },
+      {
+        type: "graph",
+        title: "Time to drain the queue",
+        description:
+          "How long the queued objects take at the current rate of reconciles. If it reaches the period, the queue never drains. Only Stalewatch's library exports its period and the duration of a resync.",
         unit: "s",
         queries: [
-          { name: "Busy workers", unit: "percentunit", expr: BUSY },
-          { name: "Queued", unit: "short", expr: QUEUED, breaksTies: true },
-          { name: "Period", expr: PERIOD },
-          { name: "Work per resync", expr: WORK },
-          { name: "Recommended", expr: gauge("stalewatch_sync_period_recommended_seconds") },
-          { name: "Objects", unit: "short", expr: OBJECTS },
-          { name: "Workers", unit: "short", expr: WORKERS },
-          { name: "Active workers", unit: "short", expr: WORKING, breaksTies: true },
+          {
+            expr: `${queued(ofPrograms)} / (${queueRate("workqueue_work_duration_seconds_count")} > 0) or ${queued(ofPrograms)} == 0`,
+          },
+          { name: "resync", expr: gauge("stalewatch_sync_period_drain_seconds") },
+          { name: "period", expr: `${gauge("stalewatch_sync_period_seconds")} > 0` },
         ],
       },
-    ],
-    "What limits the workers?": [
       {
         type: "graph",
         title: "Time of the workers",
@@ -78,7 +126,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         queries: [
           {
             name: "in reconciles",
-            expr: `${processRate("workqueue_work_duration_seconds_sum")} or sum by (cluster, job) (avg_over_time(controller_runtime_active_workers{${PROCESS}}[$__rate_interval]))`,
+            expr: `${processRate("workqueue_work_duration_seconds_sum")} or sum by (cluster, job) (${ofPrograms(activeWorkers(PROCESS))})`,
           },
           { name: "in API requests", expr: processRate("rest_client_request_duration_seconds_sum") },
           { name: "in the rate limiter", expr: processRate("rest_client_rate_limiter_duration_seconds_sum") },
@@ -110,31 +158,13 @@ export const syncPeriodDashboard: DashboardSpec = {
           { name: "retries", expr: queueRate("workqueue_retries_total") },
           {
             name: "errors",
-            expr: rateOf("controller_runtime_reconcile_total", `${CONTROLLER}, result="error"`, "job, controller"),
+            expr: rateOf(
+              "controller_runtime_reconcile_total",
+              `${CONTROLLER}, result="error"`,
+              "job, controller",
+              ofPrograms,
+            ),
           },
-        ],
-      },
-    ],
-    "How much does a resync cost?": [
-      { ...queuedObjects, queries: [{ expr: `sum by (${BY}, priority) (${DEPTHS})` }] },
-      {
-        type: "graph",
-        title: "Active workers",
-        description:
-          "Average number of workers that run a reconcile. If it stays at the maximum, objects wait in the queue. For kube-controller-manager, the maximum is a flag such as --concurrent-deployment-syncs.",
-        unit: "short",
-        queries: [{ expr: WORKING }, { name: "maximum", expr: WORKERS }],
-      },
-      {
-        type: "graph",
-        title: "Time to drain the queue",
-        description:
-          "How long the queued objects take at the current rate of reconciles. If it reaches the period, the queue never drains. Only Stalewatch's library exports its period and the duration of a resync.",
-        unit: "s",
-        queries: [
-          { expr: `${QUEUED} / (${queueRate("workqueue_work_duration_seconds_count")} > 0) or ${QUEUED} == 0` },
-          { name: "resync", expr: gauge("stalewatch_sync_period_drain_seconds") },
-          { name: "period", expr: `${PERIOD} > 0` },
         ],
       },
     ],
@@ -148,13 +178,21 @@ export const syncPeriodDashboard: DashboardSpec = {
         width: 24,
         queries: [
           { name: "enqueued", expr: queueRate("workqueue_adds_total") },
-          { expr: `${rateOf("stalewatch_reconcile_triggers_total", CONTROLLER, "job, controller, trigger")} > 0` },
+          {
+            expr: `${rateOf("stalewatch_reconcile_triggers_total", CONTROLLER, "job, controller, trigger", ofPrograms)} > 0`,
+          },
           {
             name: "recovered by a resync",
-            expr: rateOf("stalewatch_recovered_triggers_total", `${CONTROLLER}, trigger="resync"`, "job, controller"),
+            expr: rateOf(
+              "stalewatch_recovered_triggers_total",
+              `${CONTROLLER}, trigger="resync"`,
+              "job, controller",
+              ofPrograms,
+            ),
           },
         ],
       },
     ],
+    ...sidecarRow([controllersTable(ofSidecar), { ...queuedObjects(depths(ofSidecar)), width: 24 }]),
   },
 };

@@ -1,0 +1,218 @@
+import { describe, expect, it } from "vitest";
+import { dashboardFiles } from "../../../src/monitor/mixin/index.ts";
+import { requeueDelaySeconds, staleSyncWait } from "../../../src/runtime/controller/metrics.ts";
+import { panelsOf } from "./dashboard-panels.ts";
+import { type Labels, labelledResults, type Series } from "./evaluate.ts";
+import { filledIn } from "./promql.ts";
+import { promtoolMissing } from "./promtool.ts";
+
+interface Panel {
+  readonly type: string;
+  readonly title: string;
+  readonly targets: readonly { expr: string; legendFormat?: string }[];
+}
+
+const panels = Object.values(dashboardFiles()).flatMap((json) => panelsOf(JSON.parse(json) as { panels: Panel[] }));
+
+/** Returns the lines that a panel shows in minute 20, as "LEGEND: VALUE". A table has its labels in place of a legend. */
+function shown(title: string, series: readonly Series[], controller = ".*"): string[] {
+  const { targets } = panels.find((panel) => panel.title === title) as Panel;
+  const queries = targets.map(({ expr }) => filledIn(expr.replaceAll("$controller", controller)));
+  return labelledResults(queries, series, 20).flatMap((results, index) =>
+    results.map(({ labels, value }) => {
+      const legend = targets[index]?.legendFormat?.replaceAll(
+        /\{\{(\w+)\}\}/g,
+        (_, name: string) => labels[name] ?? "",
+      );
+      const name = legend ?? ["target", "resource", "state"].map((label) => labels[label] ?? "").join(" ");
+      const words = name.replaceAll(/ +/g, " ").trim();
+      return words ? `${words}: ${value}` : String(value);
+    }),
+  );
+}
+
+/** The value of a counter is per minute. */
+function steady(metric: string, labels: Labels, value: number): Series {
+  return { metric, labels, value, healthy: value };
+}
+
+/** A classic histogram that observes these values each minute. */
+function histogram(
+  name: string,
+  labels: Labels,
+  bounds: readonly (number | string)[],
+  values: readonly number[],
+): Series[] {
+  const sum = values.reduce((total, value) => total + value, 0);
+  return [
+    steady(`${name}_sum`, labels, sum),
+    steady(`${name}_count`, labels, values.length),
+    ...[...bounds, "+Inf"].map((le) => {
+      const count = values.filter((value) => le === "+Inf" || value <= Number(le)).length;
+      return steady(`${name}_bucket`, { ...labels, le: String(le) }, count);
+    }),
+  ];
+}
+
+const MANAGER = { job: "kcm", instance: "a:10257" };
+const RUNNER = { job: "runner", instance: "b:8080", controller: "machine", group: "batch", resource: "jobs" };
+const OWN = { job: "stalewatch", instance: "c:8080" };
+const sidecar = steady("stalewatch_check_threshold_seconds", { ...OWN, check: "job-failed" }, 0);
+
+function verdict(target: string, state: string, seconds?: number): Series[] {
+  const labels = { ...OWN, target, group: "batch", resource: "jobs" };
+  return [
+    sidecar,
+    steady("stalewatch_cache_state", { ...labels, state }, 1),
+    ...(seconds === undefined ? [] : [steady("stalewatch_cache_lag_lower_bound_seconds", labels, seconds)]),
+  ];
+}
+
+function reads(seconds: number, bounds: readonly (number | string)[] = [0.005, 1, 10]): Series[] {
+  const name = "controller_runtime_client_consistency_wait_duration_seconds";
+  const labels = { job: "operator", instance: "d:8080", operation: "list", result: "success" };
+  return histogram(name, labels, bounds, [seconds, seconds, ...Array.from({ length: 8 }, () => 0)]);
+}
+
+describe.skipIf(promtoolMissing)("the panels of queues", () => {
+  const deployments = { ...MANAGER, name: "deployment" };
+  const depths = [
+    steady("workqueue_depth", deployments, 889),
+    steady("workqueue_depth", { ...MANAGER, name: "job" }, 0),
+    steady("workqueue_depth", { job: "runner", name: "machine", controller: "machine" }, 6),
+  ];
+
+  it("show the depth of a queue without the label controller", () => {
+    expect(shown("Deepest queue", depths)).toEqual(["889"]);
+    expect(shown("Deepest queue", depths, "machine")).toEqual(["6"]);
+    expect(shown("Queued objects", depths)).toEqual(["kcm deployment: 889", "runner machine: 6"]);
+  });
+
+  it("show the time in such a queue, and omit an idle one", () => {
+    const series = [
+      ...histogram("workqueue_queue_duration_seconds", deployments, [10, 100], [50]),
+      ...histogram("workqueue_queue_duration_seconds", { ...MANAGER, name: "job" }, [10, 100], []),
+    ];
+    expect(shown("Time in the queue", series)).toEqual(["kcm deployment p99: 99.1", "kcm deployment p50: 55"]);
+  });
+
+  it("keep the sidecar's queues apart, also from a program in the same scrape job", () => {
+    const series = [
+      sidecar,
+      steady("workqueue_depth", { ...OWN, name: "jobs", controller: "jobs" }, 500),
+      steady("workqueue_depth", { ...OWN, instance: "e:8080", name: "orders", controller: "orders" }, 3),
+    ];
+    expect(shown("Deepest queue", series)).toEqual(["3"]);
+    expect(shown("Queued objects (sidecar)", series)).toEqual(["stalewatch jobs: 500"]);
+    expect(shown("Controllers", series)).toEqual(["3"]);
+    expect(shown("Controllers (sidecar)", series)).toEqual(["500"]);
+  });
+});
+
+describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
+  const scraped = (name: string, perMinute: number): Series =>
+    steady(`${name}_controller_stale_sync_skips_total`, { ...MANAGER, resource: "pods" }, perMinute);
+  const relayed = (controller: string, perMinute: number): Series =>
+    steady(
+      "stalewatch_target_stale_sync_skips_total",
+      { ...OWN, target: "manager", controller, resource: "pods" },
+      perMinute,
+    );
+  const direct = [scraped("replicaset", 120), scraped("horizontal_pod_autoscaler", 30)];
+  const ofSidecar = [sidecar, relayed("replicaset", 120), relayed("horizontal_pod_autoscaler", 30)];
+  const lines = ["kcm horizontalpodautoscaler pods: 0.5", "kcm replicaset pods: 2"];
+
+  it("shows the counters of Kubernetes without a sidecar", () => {
+    expect(shown("Skipped reconciles", direct)).toEqual(lines);
+  });
+
+  it("shows them once with a sidecar", () => {
+    expect(shown("Skipped reconciles", [...direct, ...ofSidecar])).toEqual(lines);
+  });
+
+  it("shows those that only the sidecar scrapes", () => {
+    expect(shown("Skipped reconciles", ofSidecar)).toEqual(lines.map((line) => line.replace("kcm", "manager")));
+  });
+
+  it("shows the controller that the link of an alert selects", () => {
+    const queues = ["replicaset", "horizontalpodautoscaler"].map((name) =>
+      steady("workqueue_adds_total", { ...MANAGER, name }, 1),
+    );
+    expect(shown("Skipped reconciles", [...direct, ...queues], "replicaset")).toEqual(["kcm replicaset pods: 2"]);
+  });
+
+  it("shows the library and Cluster API", () => {
+    const series = [
+      steady("stale_sync_skips_total", RUNNER, 60),
+      steady("capi_reconcile_stale_cache_skips_total", { job: "capi", controller: "set", cached_kind: "Machine" }, 6),
+    ];
+    expect(shown("Skipped reconciles", series)).toEqual(["runner machine jobs: 1", "capi set Machine: 0.1"]);
+  });
+});
+
+it.skipIf(promtoolMissing)("the panel Requested delay shows a fixed interval as it is", () => {
+  const series = Object.entries({ ActiveJobRequeue: 60, LagRequeue: 5 }).flatMap(([interval, seconds]) => {
+    const labels = { job: "runner", controller: "machine", interval };
+    return histogram("requeue_delay_seconds", labels, requeueDelaySeconds.buckets ?? [], [seconds, seconds]);
+  });
+  expect(shown("Requested delay", series)).toEqual([
+    "runner machine ActiveJobRequeue mean: 60",
+    "runner machine LagRequeue mean: 5",
+  ]);
+});
+
+describe.skipIf(promtoolMissing)("the waits of controller-runtime's reads", () => {
+  it.each([[[0.005, 1, 10]], [["0.005", "1.0", "10.0"]]])("show beyond the last of the buckets %j", (bounds) => {
+    expect(shown("Wait for a stale cache", reads(45, bounds))).toEqual([
+      "operator slow reads: 44.98",
+      "operator mean of all reads: 9",
+    ]);
+  });
+
+  it("show only as a mean while they are short", () => {
+    expect(shown("Wait for a stale cache", reads(2))).toEqual(["operator mean of all reads: 0.4"]);
+  });
+
+  it("are a lower bound of the lag", () => {
+    expect(shown("Lag", reads(45))).toEqual(["operator at least: 44.98"]);
+  });
+});
+
+describe.skipIf(promtoolMissing)("the verdict on a cache", () => {
+  const waiting = (seconds: number): Series => steady("stalewatch_longest_stale_sync_wait_seconds", RUNNER, seconds);
+  const waitedUntil = (until: number): Series => ({ ...waiting(0), value: 40, until });
+  const ended = (seconds: number): Series[] => [
+    waiting(0),
+    ...histogram("stale_sync_wait_seconds", RUNNER, staleSyncWait.buckets ?? [], [seconds]),
+  ];
+
+  it.each<[string, Series[], string[]]>([
+    ["the sidecar says lagging", verdict("kcm", "lagging", 12), ["kcm jobs lagging: 12"]],
+    ["the sidecar says fresh", verdict("kcm", "fresh", 12), []],
+    ["the sidecar says rewind, which has no lag", verdict("kcm", "rewind"), ["kcm jobs rewind: 0"]],
+    ["a controller has waited 31 s", [waiting(31)], ["runner jobs lagging: 31"]],
+    ["a controller has waited 30 s", [waiting(30)], []],
+    ["a long wait has just ended", [waitedUntil(20)], ["runner jobs lagging: 40"]],
+    ["a long wait ended three minutes ago", [waitedUntil(17)], []],
+    ["waits of 45 s end between scrapes", ended(45), ["runner jobs lagging: 30"]],
+    ["waits of 25 s end between scrapes", ended(25), []],
+    ["both report it", [waiting(40), ...verdict("other-name", "stalled", 44)], ["other-name jobs stalled: 44"]],
+    ["the sidecar has seen it recover", [waitedUntil(20), ...verdict("runner/b:8080", "fresh", 0)], []],
+    ["the sidecar cannot measure it", [waiting(40), ...verdict("runner", "unknown")], ["runner jobs lagging: 40"]],
+    ["the sidecar measures another program", [waiting(40), ...verdict("kcm", "fresh", 0)], ["runner jobs lagging: 40"]],
+    ["reads wait 45 s", reads(45), ["operator lagging: 44.98"]],
+    ["reads wait 25 s", reads(25), []],
+    [
+      "reads wait, and the sidecar names the cache",
+      [...reads(45), ...verdict("go", "lagging", 44)],
+      ["go jobs lagging: 44"],
+    ],
+  ])("when %s", (_name, series, rows) => {
+    expect(shown("Caches that are stale now", series)).toEqual(rows);
+    expect(shown("Stale caches", series)).toEqual([String(rows.length)]);
+  });
+
+  it("is not an all-clear without a sidecar or waits", () => {
+    expect(shown("Stale caches", [steady("workqueue_depth", { ...MANAGER, name: "job" }, 0)])).toEqual([]);
+  });
+});
