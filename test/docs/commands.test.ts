@@ -63,7 +63,7 @@ describe("commands in the docs", () => {
   it.each(documents())("%s uses existing flags", (document) => {
     const foreign = ["--enable-feature", "--agent", "--web.enable-remote-write-receiver"]; // of Prometheus
     foreign.push("--ignore-scripts", "--global"); // of npm
-    foreign.push("--reset-then-reuse-values"); // of Helm
+    foreign.push("--reset-then-reuse-values", "--no-hooks"); // of Helm
     // The changelog announces that a flag has left the help.
     const hidden = document === "CHANGELOG.md" ? Object.values(runFlags).filter((flag) => flag.hidden) : [];
     const known = new Set([...flags.values(), foreign, hidden.map((flag) => `--${nameOf(flag)}`)].flat());

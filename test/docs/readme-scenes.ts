@@ -1,8 +1,8 @@
 // The situations on the first screen of the README. They are those of the demo, on a virtual clock.
 import { parseArgs } from "node:util";
 import type { Terminal } from "../../src/cli/index.ts";
-import { waitAround } from "../../src/cli/wait/around.ts";
-import { scopeOf } from "../../src/cli/wait/command-scope.ts";
+import { waitAround } from "../../src/cli/wait/command/around.ts";
+import { scopeOf } from "../../src/cli/wait/command/programs.ts";
 import { upgradeWithFailingHook } from "../../src/demo/helm-stand-in.ts";
 import { createJob, FAILING_INVOICES } from "../../src/demo/jobs.ts";
 import { installReports, OPERATOR_USERS, startReportOperator } from "../../src/demo/report-operator.ts";
@@ -31,12 +31,15 @@ export async function withRefusedOperator(argv: readonly string[], terminal: Ter
 export async function aroundFailingHook(argv: readonly string[], terminal: Terminal): Promise<void> {
   const options = { logs: { type: "boolean", default: false } } as const;
   const { values, positionals } = parseArgs({ args: argv.slice(1), options, allowPositionals: true });
-  const { namespace = "default" } = scopeOf(positionals, {});
+  const { namespace = "default", helm } = scopeOf(positionals, {}) ?? {};
   await using cluster = await emptyCluster();
   const env = resolveEnv({ clock: cluster.clock, random: seededRandom(1) });
   const { signal } = new AbortController();
   const waiting = waitAround(
-    () => Promise.resolve({ name: "helm", ended: upgradeWithFailingHook(cluster, signal), stop: () => {} }),
+    {
+      helm,
+      start: () => Promise.resolve({ name: "helm", ended: upgradeWithFailingHook(cluster, signal), stop: () => {} }),
+    },
     { namespace, names: [], failFast: false, logs: values.logs, requestTimeoutMs: 30_000 },
     { cluster: cluster.connect(), terminal, signal, env },
   );
