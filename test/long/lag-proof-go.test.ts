@@ -97,7 +97,7 @@ describeReal("Go programs without a scope", [...clusterTools, "kube-scheduler", 
     test("a frozen watch is stalled within four minutes, and lagging before only if its filter is known", () => {
       const { stalledAfterSeconds = Infinity, frozen } = result();
       expect(stalledAfterSeconds).toBeLessThanOrEqual(FROZEN_AT_MOST_SECONDS);
-      expect(frozen.some(({ reading }) => reading.state === "lagging")).toBe(program.name === "kube-scheduler");
+      expect(frozen.some(({ reading }) => reading.state === "lagging")).toBe(program.name !== "factory");
     });
   });
 

@@ -1,11 +1,20 @@
 import { type Clock, formatDuration } from "../../runtime/base/index.ts";
+import {
+  heldVerdict,
+  LAG_BUDGET_MS,
+  STALLED_AFTER_MS,
+  VERDICT_HOLDS_MS,
+  verdictOfWrites,
+  type WriteEvidence,
+} from "../../runtime/controller/index.ts";
 import { isComparableVersion } from "../../runtime/kube/index.ts";
 import { type BookmarkEvidence, MISSED_BOOKMARKS_MS } from "./bookmarks.ts";
 import { type CacheObservation, type CacheScope, lagBounds, type LagBounds } from "./bounds.ts";
 import { SILENCE_MS } from "./cache-feed.ts";
 import type { HeadView } from "./head-table.ts";
 import type { HeadWatch } from "./head-watch.ts";
-import { LAG_BUDGET_MS, type LagStatus } from "./lag-status.ts";
+import type { LagStatus } from "./lag-status.ts";
+import { LateArrivals } from "./late-arrivals.ts";
 import { type UnprovenLag, unprovenState } from "./unproven-lag.ts";
 import { step, trustIn, type VersionState } from "./version-state.ts";
 
@@ -18,9 +27,6 @@ export interface VersionObservation {
   readonly sentAt: number;
   readonly receivedAt: number;
 }
-
-/** Even an idle cache receives a bookmark about once a minute. */
-export const STALLED_AFTER_MS = 90_000;
 
 const NO_RESPONSE = "the API server has not responded yet";
 
@@ -36,6 +42,10 @@ export interface CacheLagOptions {
   readonly isTruncated?: boolean;
   /** Whether the caller relists a cache in state "rewind". Every restore then causes a relist, although some caches may not need it. */
   readonly isRelistable?: boolean;
+  /**
+   * Whether "lagging" holds until a change arrives in time. Not for a cache whose state decides whether its objects can be used now.
+   */
+  readonly holdsVerdict?: boolean;
   readonly lagBudgetMs?: number | undefined;
   /** How long a change may stay unnoticed. A cache is "stalled" if it misses a change for 90 s, minus this time. */
   readonly noticeDelayMs?: number;
@@ -45,6 +55,7 @@ export interface CacheLagOptions {
 /** Determines the lag of one cache from repeated observations of its version. */
 export class CacheLag {
   readonly #options: CacheLagOptions;
+  readonly #arrivals: LateArrivals;
   #observation: VersionObservation = { version: "", sentAt: 0, receivedAt: 0 };
   #state: VersionState;
   /** Its version has changed since it was first observed, so that it is not the version of its first list. */
@@ -52,6 +63,7 @@ export class CacheLag {
 
   constructor(options: CacheLagOptions) {
     this.#options = options;
+    this.#arrivals = new LateArrivals(options.lagBudgetMs ?? LAG_BUDGET_MS);
     this.#state = { name: "unlisted", rewinds: options.head.table.rewinds };
   }
 
@@ -66,10 +78,49 @@ export class CacheLag {
       head.cover((newest) => this.#parse(observation.version, newest));
     }
     this.#update();
+    if (this.#options.holdsVerdict) this.#noteArrivals();
   }
 
-  /** Returns the lag at the last observation. Later reads of the API server make its bounds tighter. */
-  status(): LagStatus {
+  /** Whether the event that the cache has just received was older than the budget. That may explain a long wait of its program. */
+  get hasReceivedOldEvent(): boolean {
+    return this.#ageOfLastArrival() > (this.#options.lagBudgetMs ?? LAG_BUDGET_MS);
+  }
+
+  /** Notes that a read of its program has waited this long for the event that the cache has just received. */
+  waited(ms: number): void {
+    // With a known scope, the head watch shows more.
+    if (this.#options.scope === "unknown") this.#arrivals.waited(Math.min(ms, this.#ageOfLastArrival()));
+  }
+
+  /**
+   * Returns the lag at the last observation. Later reads of the API server make its bounds tighter. `writes` must be from the same
+   * observation.
+   */
+  status(writes?: WriteEvidence): LagStatus {
+    const { head, lagBudgetMs } = this.#options;
+    const status = this.#statusByHead();
+    // A verdict of the program outlasts the lag of the API server, for which the program is not to blame.
+    const isExcused = head.watchCache?.wasBehindSince(this.#observation.sentAt - VERDICT_HOLDS_MS) ?? false;
+    return isExcused ? status : withWrites(status, writes, lagBudgetMs);
+  }
+
+  #ageOfLastArrival(): number {
+    const view = this.#options.head.table.view();
+    return (view && this.#arrivals.ageOfLastArrival(view)) ?? 0;
+  }
+
+  #noteArrivals(): void {
+    const { head, scope } = this.#options;
+    const { sentAt, receivedAt } = this.#observation;
+    const state = this.#state;
+    const view = head.table.view();
+    if (!view || state.name !== "followed" || head.doubt !== undefined) return;
+    const isServerBehind = head.watchCache?.wasBehindSince(sentAt) ?? false;
+    if (isServerBehind || trustIn(state, head.table) !== "trusted") this.#arrivals.forget();
+    else this.#arrivals.observe(view, { version: state.version, sentAt, receivedAt, scope });
+  }
+
+  #statusByHead(): LagStatus {
     const { head, clock, scope } = this.#options;
     const { version: observed, sentAt, receivedAt } = this.#observation;
     this.#update();
@@ -122,6 +173,8 @@ export class CacheLag {
         message: `it has received neither events nor bookmarks for ${formatDuration(stillMs)}`,
       };
     }
+    const { lateMs } = this.#arrivals;
+    if (lateMs > 0 && !isServerBehind) return heldVerdict("a change", lateMs);
     if ((bounds.upperBoundMs ?? Infinity) <= lagBudgetMs) return { state: "fresh" };
     const unselected = observation.scope === "all" ? undefined : { lacksMs, stillMs };
     const { version, sentAt: at } = observation;
@@ -154,6 +207,21 @@ export class CacheLag {
   #parse(version: string, newest: bigint): bigint {
     return this.#options.isTruncated ? complete(BigInt(version), newest) : BigInt(version);
   }
+}
+
+/** Adds what the program's own writes prove. They need no head watch, and no scope. */
+export function withWrites(
+  status: LagStatus,
+  writes: WriteEvidence | undefined,
+  lagBudgetMs: number = LAG_BUDGET_MS,
+): LagStatus {
+  if (!writes || status.state === "rewind" || status.state === "never_synced") return status;
+  const verdict = verdictOfWrites(writes, lagBudgetMs);
+  if (!verdict && status.lowerBoundMs === undefined) return status;
+  // The clock of another process must not turn the range around.
+  const missingMs = Math.min(writes.missingMs, status.upperBoundMs ?? Infinity);
+  const lowerBoundMs = Math.max(status.lowerBoundMs ?? 0, missingMs);
+  return { ...status, lowerBoundMs, ...(status.state !== "stalled" && verdict) };
 }
 
 function hasNeverSynced({ version }: VersionObservation): boolean {

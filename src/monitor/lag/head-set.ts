@@ -1,10 +1,11 @@
 import type { Timer } from "../../runtime/base/index.ts";
 import { WatchLog } from "../../runtime/cache/index.ts";
+import { LAG_BUDGET_MS } from "../../runtime/controller/index.ts";
 import { type Resource, resourceName, type Scope, versionToMetric } from "../../runtime/kube/index.ts";
 import { WATCH_CACHE } from "../../runtime/status/index.ts";
 import { HeadWatch, type HeadWatchOptions, keyOf } from "./head-watch.ts";
 import { InitialEventTests } from "./first-list.ts";
-import { LAG_BUDGET_MS, type LagStatus } from "./lag-status.ts";
+import type { LagStatus } from "./lag-status.ts";
 import { headResourceVersion, type LagLabels, publishLag, retractLag } from "./metrics.ts";
 import type { ProbeInterval } from "./probe-schedule.ts";
 
@@ -28,7 +29,7 @@ interface SharedWatch {
 }
 
 /** How long a head watch runs without users. A target that restarts soon needs it again. */
-const LINGER_MS = 600_000;
+export const LINGER_MS = 600_000;
 
 /**
  * Shares head watches: callers with the same resource type and scope get the same one. Exports the latest versions, and the lag of

@@ -2,7 +2,7 @@
 // Start with cache-lag.ts and bounds.ts.
 export { BookmarkEvidence } from "./bookmarks.ts";
 export { type CacheObservation, type CacheScope, lagBounds, type LagBounds } from "./bounds.ts";
-export { CacheLag } from "./cache-lag.ts";
+export { CacheLag, withWrites } from "./cache-lag.ts";
 export {
   type AggregatedApi,
   apiServices,
@@ -11,10 +11,11 @@ export {
   NEVER_ENDS,
   unsyncedStatus,
 } from "./first-list.ts";
-export { HeadSet, type RemoteCacheStatus } from "./head-set.ts";
+export { HeadSet, LINGER_MS, type RemoteCacheStatus } from "./head-set.ts";
 export { countBefore, type HeadPoint, type HeadRead, HeadTable, type HeadView, type ReadSource } from "./head-table.ts";
 export { HeadWatch, type HeadWatchOptions } from "./head-watch.ts";
-export { LAG_BUDGET_MS, type LagStatus } from "./lag-status.ts";
+export type { LagStatus } from "./lag-status.ts";
+export { LAG_BUDGET_MS } from "../../runtime/controller/index.ts";
 export { LocalCaches } from "./local-caches.ts";
 export { headMetrics, type LagLabels, lagMetrics, publishLag, retractLag } from "./metrics.ts";
 export { followsReads, UNCONFIRMED } from "./read-test.ts";

@@ -6,7 +6,7 @@ export const LAG_STATES = [
   "fresh",
   /** Its lag is not known to exceed the budget, and the head watch is alive. No read proves that it is within the budget. */
   "following",
-  /** The lag exceeds the budget. */
+  /** The lag exceeds the budget, or it did and nothing has arrived in time since. */
   "lagging",
   /** The version has not changed for so long, although there were changes, that the watch of the cache must be dead. */
   "stalled",
@@ -38,6 +38,3 @@ export interface LagStatus extends Partial<Omit<LagBounds, "confirmedBy">> {
   /** How long before `observedAt` that read was sent. */
   readonly confirmedAgoMs?: number | undefined;
 }
-
-/** Default of `--lag-budget`: the lag up to which a cache counts as fresh. */
-export const LAG_BUDGET_MS = 30_000;

@@ -1,6 +1,7 @@
 import { type Env, getOrCreate, pauseUntilTick } from "../../runtime/base/index.ts";
 import type { Informer } from "../../runtime/cache/index.ts";
-import { CacheLag, STALLED_AFTER_MS } from "./cache-lag.ts";
+import { STALLED_AFTER_MS } from "../../runtime/controller/index.ts";
+import { CacheLag } from "./cache-lag.ts";
 import { unsyncedStatus } from "./first-list.ts";
 import type { HeadSet } from "./head-set.ts";
 import type { HeadWatch } from "./head-watch.ts";

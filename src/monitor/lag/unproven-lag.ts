@@ -42,7 +42,7 @@ function doubtAbout(lag: UnprovenLag): string | undefined {
     const mayBeDead = unselected.stillMs >= MISSED_BOOKMARKS_MS;
     const doubt = mayBeDead ? "its watch is dead or selectors exclude them" : "selectors may exclude them";
     const changes = `it lacks changes of the last ${formatDuration(unselected.lacksMs)}`;
-    return `${changes}, and ${doubt}: if it caches all objects, scrape it as a target with scope: all`;
+    return `${changes}, and ${doubt}: export its scope (docs/targets.md#scope), or use --target NAME:all=URL if it caches all objects`;
   }
   if (!head.table.keepsReads) return "no upper bound, because --probe-interval is 0";
   const isCovered = wouldSeeChanges(lag);

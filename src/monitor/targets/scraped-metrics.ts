@@ -1,5 +1,9 @@
 import { type Clock, getOrCreate, pluralize, type Sample, withTimeout } from "../../runtime/base/index.ts";
+import { cacheLateWrite, cacheMissingWrite, type WriteEvidence } from "../../runtime/controller/index.ts";
+import type { Scope } from "../../runtime/kube/index.ts";
 import type { CacheScope } from "../lag/index.ts";
+import { parseScope, SCOPE_INFO } from "./exported-scopes.ts";
+import { READ_WAIT_NAMES, type ReadWaits, readWaitsOf } from "./read-waits.ts";
 import { ScrapeError } from "./scrape/errors.ts";
 import type { Scrape, MetricsSource } from "./scrape/parser.ts";
 
@@ -10,7 +14,7 @@ export interface Target {
   /** URL for messages, without query and credentials. */
   readonly address: string;
   readonly source: MetricsSource;
-  /** Defaults to "all" for kube-controller-manager and kube-scheduler, and to "unknown" for others. */
+  /** Defaults to the scope that each cache exports, to "all" for kube-controller-manager and kube-scheduler, and else to "unknown". */
   readonly scope?: CacheScope;
 }
 
@@ -24,6 +28,10 @@ export interface ExportedCache {
   readonly resource: string;
   /** Last 15 digits of the cache's resourceVersion, "" before the first list. */
   readonly storeVersion: string;
+  /** Missing unless the target exports a valid one. */
+  readonly scope?: Scope;
+  /** Missing unless the target uses the library, and has written an object of this cache. */
+  readonly writes?: Omit<WriteEvidence, "unchangedMs">;
 }
 
 /** Reconciles that a controller skipped because a cache did not yet contain its latest writes. */
@@ -67,7 +75,10 @@ export interface TargetMetrics {
   readonly startedAt: number | undefined;
   /** Undefined without leader election. */
   readonly isLeader: boolean | undefined;
+  /** Names of the leases for which it is a candidate. */
+  readonly leases: readonly string[];
   readonly caches: readonly ExportedCache[];
+  readonly readWaits: ReadWaits;
   readonly skips: readonly StaleSyncSkips[];
   readonly queues: readonly TargetQueue[];
   readonly reconciles: readonly TargetReconciles[];
@@ -141,6 +152,10 @@ const RECONCILES: Readonly<Record<string, string>> = {
 
 const NAMES: ReadonlySet<string> = new Set([
   ...STORE_VERSIONS,
+  SCOPE_INFO,
+  cacheMissingWrite.name,
+  cacheLateWrite.name,
+  ...READ_WAIT_NAMES,
   START_TIME,
   LEADER,
   RATE_LIMITER,
@@ -178,11 +193,18 @@ export function parseTargetMetrics(scrape: Scrape): TargetMetrics {
     return items.slice(0, max);
   };
   const leaders = named((name) => name === LEADER).map(({ value }) => value === 1);
+  const leases = named((name) => name === LEADER).flatMap(({ labels }) => textOf(labels, "name") ?? []);
   const startedAt = named((name) => name === START_TIME)[0]?.value;
   return {
     startedAt: startedAt !== undefined && Number.isFinite(startedAt) && startedAt > 0 ? startedAt : undefined,
     isLeader: leaders.length === 0 ? undefined : leaders.includes(true),
-    caches: limit(MAX_CACHES, "caches", cachesOf(named((name) => STORE_VERSIONS.has(name)))),
+    leases: limit(MAX_OTHERS, "leases", leases),
+    caches: withDetails(
+      limit(MAX_CACHES, "caches", cachesOf(named((name) => STORE_VERSIONS.has(name)))),
+      scrape.samples,
+      notes,
+    ),
+    readWaits: readWaitsOf(scrape.samples),
     skips: limit(MAX_OTHERS, "counters of stale sync skips", skipsOf(named((name) => SKIPS.test(name)))),
     queues: limit(MAX_OTHERS, "work queues", queuesOf(scrape.samples)),
     reconciles: limit(MAX_OTHERS, "controllers", reconcilesOf(scrape.samples)),
@@ -222,6 +244,38 @@ function cachesOf(samples: readonly Sample[]): readonly ExportedCache[] {
     if (!caches.has(key)) caches.set(key, { name, group, version, resource, storeVersion: storeVersionOf(value) });
   }
   return [...caches.values()];
+}
+
+/** Adds the scope and the evidence of writes, whose series have the labels of the cache's version. */
+function withDetails(
+  caches: readonly ExportedCache[],
+  samples: readonly Sample[],
+  notes: string[],
+): readonly ExportedCache[] {
+  const byCache = (metric: string): ReadonlyMap<string, readonly Sample[]> =>
+    Map.groupBy(
+      samples.filter(({ name }) => name === metric),
+      ({ labels }) => ["name", "group", "version", "resource"].map((label) => labels.get(label)).join("\u0000"),
+    );
+  const scopes = byCache(SCOPE_INFO);
+  const missing = byCache(cacheMissingWrite.name);
+  const late = byCache(cacheLateWrite.name);
+  let invalid = 0;
+  const detailed = caches.map((cache): ExportedCache => {
+    const key = [cache.name, cache.group, cache.version, cache.resource].join("\u0000");
+    const [info, another] = scopes.get(key) ?? [];
+    const scope = info && !another ? parseScope(info.labels) : undefined;
+    if (info && !scope) invalid += 1;
+    const writes = missing.has(key) && { missingMs: msOf(missing.get(key)), lateMs: msOf(late.get(key)) };
+    return { ...cache, ...(scope && { scope }), ...(writes && { writes }) };
+  });
+  if (invalid > 0) notes.push(`ignored the invalid or ambiguous ${SCOPE_INFO} of ${pluralize(invalid, "cache")}`);
+  return detailed;
+}
+
+function msOf(seconds: readonly Sample[] | undefined): number {
+  const ms = (seconds?.[0]?.value ?? 0) * 1_000;
+  return isCount(ms) ? ms : 0;
 }
 
 function storeVersionOf(value: number): string {

@@ -1,5 +1,6 @@
 import { type Env, pluralize } from "../../runtime/base/index.ts";
-import { type Resource, resourceName } from "../../runtime/kube/index.ts";
+import type { WriteEvidence } from "../../runtime/controller/index.ts";
+import { type Resource, resourceName, type Scope } from "../../runtime/kube/index.ts";
 import {
   BookmarkEvidence,
   CacheLag,
@@ -12,15 +13,18 @@ import {
   type RemoteCacheStatus,
   retractLag,
   unsyncedStatus,
+  withWrites,
 } from "../lag/index.ts";
+import { ExportedScopes } from "./exported-scopes.ts";
 import { knownScope, requestsBookmarks } from "./known-caches.ts";
+import { longestReadWaitMs, type ReadWaits } from "./read-waits.ts";
 import type { ScrapeTimes } from "./scrape/parser.ts";
 import type { ResourceTypes } from "./resource-types.ts";
-import type { ExportedCache } from "./scraped-metrics.ts";
+import type { ExportedCache, TargetMetrics } from "./scraped-metrics.ts";
 
 export interface TargetCachesOptions {
   readonly target: string;
-  /** Defaults to the scope that the names of the informers imply. */
+  /** Defaults to the scope that a cache exports, or that its name implies. */
   readonly scope: CacheScope | undefined;
   /** Run by the caller. */
   readonly heads: HeadSet;
@@ -42,9 +46,19 @@ interface TargetCache extends Omit<TargetCacheStatus, "lag" | keyof LagLabels> {
   /** First scrape without the first list (monotonic milliseconds). Undefined once the cache has synced. */
   readonly unsyncedSince: number | undefined;
   /** Undefined before the cache has synced, and if its resource type cannot be watched. */
-  readonly tracked: { readonly head: HeadWatch; readonly lag: CacheLag } | undefined;
+  readonly tracked: Tracked | undefined;
+  /** First scrape with this version (monotonic milliseconds). */
+  readonly changedAt: number;
+  readonly writes: WriteEvidence | undefined;
   /** Applies while the cache is not tracked. */
   readonly state: TargetState;
+}
+
+interface Tracked {
+  readonly head: HeadWatch;
+  readonly lag: CacheLag;
+  /** The exported scope, if it is used. */
+  readonly scope: Scope | undefined;
 }
 
 interface ScrapeInfo extends ScrapeTimes {
@@ -63,10 +77,13 @@ export class TargetCaches {
   readonly #caches: Map<string, TargetCache> = new Map();
   /** Outlasts a restart of the process. */
   readonly #bookmarks: BookmarkEvidence = new BookmarkEvidence();
+  readonly #scopes: ExportedScopes;
+  #readWaits: ReadWaits | undefined;
   #duplicates = 0;
 
   constructor(options: TargetCachesOptions) {
     this.#options = options;
+    this.#scopes = new ExportedScopes(options.env.clock);
   }
 
   get size(): number {
@@ -75,7 +92,7 @@ export class TargetCaches {
 
   /** Describes what was ignored, and names the caches that have never synced. */
   notes(common?: TargetState): readonly string[] {
-    const notes: string[] = [];
+    const notes = [...this.#scopes.notes];
     if (this.#duplicates > 0)
       notes.push(`ignored ${pluralize(this.#duplicates, "cache")} with another plural of the same type`);
     const unsynced = this.status(common).filter(({ lag }) => lag.state === "never_synced");
@@ -88,9 +105,14 @@ export class TargetCaches {
   }
 
   /** Adds the caches of a scrape, and removes those that are no longer exported. */
-  async observe(exported: readonly ExportedCache[], scrape: ScrapeInfo, signal: AbortSignal): Promise<void> {
+  async observe(
+    { caches: exported, readWaits }: TargetMetrics,
+    scrape: ScrapeInfo,
+    signal: AbortSignal,
+  ): Promise<void> {
     await this.#options.types.whenDiscovered(signal);
     if (scrape.isNewProcess) this.clear();
+    this.#scopes.begin();
     const keys = new Set<string>();
     for (const cache of exported) {
       const type = this.#options.types.find(cache);
@@ -101,12 +123,16 @@ export class TargetCaches {
     }
     this.#duplicates = exported.length - keys.size;
     for (const key of this.#caches.keys()) if (!keys.has(key)) this.#remove(key);
+    if (this.#readWaits) this.#attributeWait(longestReadWaitMs(this.#readWaits, readWaits));
+    this.#readWaits = readWaits;
   }
 
   /** `common` overrides the state of all caches. */
   status(common?: TargetState): readonly TargetCacheStatus[] {
-    return Array.from(this.#caches.values(), ({ labels, storeVersion, observedAt, tracked, state }) => {
-      const lag = common || !tracked ? { ...(common ?? state), observedAt } : tracked.lag.status();
+    return Array.from(this.#caches.values(), ({ labels, storeVersion, observedAt, tracked, state, writes }) => {
+      if (common) return { ...labels, storeVersion, lag: { ...common, observedAt } };
+      const lag =
+        tracked?.lag.status(writes) ?? withWrites({ ...state, observedAt }, writes, this.#options.lagBudgetMs);
       return { ...labels, storeVersion, lag };
     });
   }
@@ -120,28 +146,42 @@ export class TargetCaches {
   /** Removes all caches and their series. */
   clear(): void {
     for (const key of this.#caches.keys()) this.#remove(key);
+    this.#readWaits = undefined;
+  }
+
+  /**
+   * A read of controller-runtime also waits for a slow write, for a first list, and after a write outside the selectors. So a wait counts
+   * only against the one cache that has received an old event when the wait ended.
+   */
+  #attributeWait(ms: number): void {
+    if (ms === 0) return;
+    const [suspect, another] = [...this.#caches.values()].filter(({ tracked }) => tracked?.lag.hasReceivedOldEvent);
+    if (!another) suspect?.tracked?.lag.waited(ms);
   }
 
   #observe(
     key: string,
-    { name, group, version, resource, storeVersion }: ExportedCache,
+    exported: ExportedCache,
     type: ReturnType<ResourceTypes["find"]>,
     { sentAt, receivedAt, isStandby }: ScrapeInfo,
   ): void {
     const { target, heads, env } = this.#options;
+    const { name, group, version, resource, storeVersion } = exported;
     const known = this.#caches.get(key);
     const isSynced = storeVersion !== "";
     const unsyncedSince = isSynced || isStandby ? undefined : (known?.unsyncedSince ?? receivedAt);
     let tracked: TargetCache["tracked"];
     let state: TargetState = { state: "unknown" };
     if ("problem" in type) state = { state: "unknown", message: type.problem };
-    else if (isSynced) tracked = known?.tracked ?? this.#track(name, type.resource);
+    else if (isSynced) tracked = this.#track(exported, type.resource, known?.tracked);
     else state = this.#unsyncedState(type.resource, receivedAt - (unsyncedSince ?? receivedAt));
-    if (!tracked && known?.tracked) heads.release(known.tracked.head);
+    if (known?.tracked && known.tracked !== tracked) heads.release(known.tracked.head);
     tracked?.lag.observe({ version: storeVersion, sentAt, receivedAt });
     const labels = { target, name, group, version, resource };
     const observedAt = env.clock.now() - (env.clock.monotonic() - receivedAt);
-    this.#caches.set(key, { labels, storeVersion, observedAt, unsyncedSince, tracked, state });
+    const changedAt = known?.storeVersion === storeVersion ? known.changedAt : receivedAt;
+    const writes = exported.writes && { ...exported.writes, unchangedMs: Math.max(0, sentAt - changedAt) };
+    this.#caches.set(key, { labels, storeVersion, observedAt, unsyncedSince, tracked, state, changedAt, writes });
   }
 
   #unsyncedState(resource: Resource, unsyncedMs: number): TargetState {
@@ -150,20 +190,24 @@ export class TargetCaches {
     return unsyncedStatus(unsyncedMs, { problem, showsProgress: false });
   }
 
-  #track(name: string, resource: Resource): TargetCache["tracked"] {
+  /** Returns `before` unless the scope has changed. */
+  #track({ name, scope: exported }: ExportedCache, resource: Resource, before: Tracked | undefined): Tracked {
     const { heads, scope, intervalMs, lagBudgetMs, env } = this.#options;
-    const known = knownScope(name, resource);
+    const admitted = scope === undefined && exported ? this.#scopes.admit(resource, exported) : undefined;
+    if (before && JSON.stringify(before.scope) === JSON.stringify(admitted)) return before;
+    const known = admitted ?? knownScope(name, resource);
     const head = heads.get(resource, known);
     const lag = new CacheLag({
       head,
       scope: scope ?? (known ? "all" : "unknown"),
       ...(requestsBookmarks(name) && { bookmarks: this.#bookmarks }),
       isTruncated: true,
+      holdsVerdict: true,
       lagBudgetMs,
       noticeDelayMs: intervalMs,
       clock: env.clock,
     });
-    return { head, lag };
+    return { head, lag, scope: admitted };
   }
 
   #remove(key: string): void {

@@ -13,6 +13,7 @@ import {
   type StaleSyncSkips,
   type Target,
   type TargetMetrics,
+  WHO_EXPORTS_VERSIONS,
 } from "./scraped-metrics.ts";
 import { TargetProcess } from "./target-process.ts";
 import { Throttling } from "./throttling.ts";
@@ -131,6 +132,8 @@ const SHARED: Failure = {
   remedy: "add one target per pod",
 };
 
+const NO_VERSIONS: Failure = { message: "it exports no cache versions", remedy: WHO_EXPORTS_VERSIONS };
+
 /** Evaluates the scrapes of one target. A failure is logged when it changes and is part of the status. */
 class TargetWatch {
   readonly address: string;
@@ -180,7 +183,7 @@ class TargetWatch {
 
   status(): TargetStatus {
     const { name, address } = this.#options.target;
-    const failure = this.#failure ?? (this.#isShared ? SHARED : undefined);
+    const failure = this.#failure ?? (this.#isShared ? SHARED : this.#whyUnmeasured());
     return {
       name,
       address,
@@ -202,6 +205,16 @@ class TargetWatch {
   /** Empty before the first successful scrape. */
   caches(): readonly TargetCacheStatus[] {
     return this.#caches.status(this.#commonState());
+  }
+
+  /** A standby is expected to have no lag. */
+  #whyUnmeasured(): Failure | undefined {
+    if (!this.#up || this.#metrics?.isLeader === false) return undefined;
+    const lags = this.caches().map(({ lag }) => lag);
+    if (lags.length === 0) return NO_VERSIONS;
+    if (lags.some(({ state, lowerBoundMs }) => state !== "unknown" || lowerBoundMs !== undefined)) return undefined;
+    const reason = lags[0]?.message;
+    return { message: `none of its caches can be measured${reason ? `: ${reason}` : ""}`, remedy: "" };
   }
 
   #commonState(): TargetState | undefined {
@@ -255,7 +268,7 @@ class TargetWatch {
     this.#throttling.observe(metrics);
     this.#skips.add(metrics, process);
     const isStandby = metrics.isLeader === false;
-    await this.#caches.observe(metrics.caches, { ...times, isNewProcess, isStandby }, signal);
+    await this.#caches.observe(metrics, { ...times, isNewProcess, isStandby }, signal);
   }
 
   #setFailure(failure: Failure | undefined): void {

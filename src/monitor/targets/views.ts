@@ -25,6 +25,8 @@ export interface TargetView {
   readonly scrapeSeconds: number | null;
   /** Null if the process does not use leader election. */
   readonly leader: boolean | null;
+  /** Names of the leases for which it is a candidate. Missing in the answers of older sidecars. */
+  readonly leases?: readonly string[];
   readonly processStartedAt: string | null;
   /** Number of times that another process responded than before. */
   readonly restarts: number;
@@ -70,6 +72,7 @@ export function targetView(status: TargetStatus): TargetView {
     lastSuccessAt: timestamp(status.lastSuccessAt),
     scrapeSeconds: seconds(status.scrapeMs),
     leader: metrics?.isLeader ?? null,
+    leases: metrics?.leases ?? [],
     processStartedAt: timestamp(metrics?.startedAt === undefined ? undefined : metrics.startedAt * 1_000),
     restarts,
     caches,

@@ -17,6 +17,16 @@ export {
   type Watch,
 } from "./api.ts";
 export { type ConditionUpdate, type ObjectWithConditions, setConditions, type StatusCondition } from "./conditions.ts";
+export { writeEvidenceOf } from "./consistency/missing-writes.ts";
+export {
+  heldVerdict,
+  LAG_BUDGET_MS,
+  LagVerdict,
+  STALLED_AFTER_MS,
+  VERDICT_HOLDS_MS,
+  verdictOfWrites,
+  type WriteEvidence,
+} from "./consistency/verdict.ts";
 export { ConsistencyError, ConsistencyStore, type ConsistencyStoreOptions } from "./consistency/own-writes.ts";
 export { Controller, type ManagedController } from "./controller.ts";
 export {
@@ -40,7 +50,14 @@ export {
   resolveController,
   setOwner,
 } from "./metadata.ts";
-export { controllerMetrics, electionMetrics, unattributedWrites, writeMetrics } from "./metrics.ts";
+export {
+  cacheLateWrite,
+  cacheMissingWrite,
+  controllerMetrics,
+  electionMetrics,
+  unattributedWrites,
+  writeMetrics,
+} from "./metrics.ts";
 export { annotationsChanged, generationChanged, labelsChanged } from "./predicates.ts";
 export { workqueueMetrics } from "./queue/metrics.ts";
 export { type AddOptions, LOW_PRIORITY, PriorityQueue, type PriorityQueueOptions } from "./queue/priority-queue.ts";

@@ -37,6 +37,25 @@ export const staleSyncLongestWait: MetricDefinition<"controller" | "group" | "re
   stability: "ALPHA",
 };
 
+export type WrittenCacheLabel = "name" | "group" | "version" | "resource";
+const writtenCacheLabels = { name: "open", group: "open", version: "open", resource: "open" } as const;
+
+export const cacheMissingWrite: MetricDefinition<WrittenCacheLabel> = {
+  name: "stalewatch_cache_missing_write_seconds",
+  type: "gauge",
+  help: "Time for which the cache has lacked a write of its own process, which is a lower bound of its lag. Absent before the first write.",
+  labels: writtenCacheLabels,
+  stability: "ALPHA",
+};
+
+export const cacheLateWrite: MetricDefinition<WrittenCacheLabel> = {
+  name: "stalewatch_cache_late_write_seconds",
+  type: "gauge",
+  help: "Last delay above 30 s of a write on its way to the cache, while the cache counts as lagging or stalled. Otherwise 0. Absent before the first write.",
+  labels: writtenCacheLabels,
+  stability: "ALPHA",
+};
+
 /** Values of the label `result` in controller-runtime's counter. */
 export type ReconcileResult = "success" | "error" | "requeue" | "requeue_after";
 
@@ -231,6 +250,8 @@ export const writeMetrics: readonly MetricDefinition[] = [
   staleSyncWait,
   unattributedWrites,
   staleSyncLongestWait,
+  cacheMissingWrite,
+  cacheLateWrite,
   recoveredTriggers,
   eventsTotal,
 ];
@@ -242,6 +263,8 @@ export const controllerMetrics: readonly MetricDefinition[] = [
   staleSyncWait,
   unattributedWrites,
   staleSyncLongestWait,
+  cacheMissingWrite,
+  cacheLateWrite,
   reconcileTotal,
   reconcileErrors,
   terminalErrors,

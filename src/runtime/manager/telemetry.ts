@@ -3,7 +3,7 @@ import type { ControllerGroup, ControllerStatus } from "../controller/index.ts";
 import type { Cluster } from "../kube/index.ts";
 import { runProcess, type Workload } from "../process/index.ts";
 import { defaultMetricsAddress, type ListenerUrls } from "../server/index.ts";
-import { cacheView, type CacheView, controllerStatus, managerLayout, pageAssets, unknownLag } from "../status/index.ts";
+import { type CacheView, controllerStatus, managerLayout, ownCacheView, pageAssets } from "../status/index.ts";
 import { createLog, PrometheusMeter } from "../telemetry/index.ts";
 import { publishSyncPeriods } from "../tuning/index.ts";
 import { guardTelemetry } from "./guard.ts";
@@ -47,10 +47,7 @@ export async function withTelemetry(telemetry: TelemetryOptions, run: (env: Env)
 function workloadOf({ options, group }: TelemetryOptions, env: Env, run: (env: Env) => Promise<void>): Workload {
   const { clock, meter } = env;
   const controllers = (): readonly ControllerStatus[] => group.status().controllers;
-  const caches = (): readonly CacheView[] =>
-    group
-      .status()
-      .caches.map((cache) => cacheView(cache, unknownLag("run the sidecar to measure the lag", clock.now())));
+  const caches = (): readonly CacheView[] => Array.from(group.informers(), (cache) => ownCacheView(cache, clock.now()));
   return {
     parts: [controllerStatus({ controllers, caches, delays: () => [] }, clock), healthChecks(options, group)],
     page: { layout: managerLayout, assets: pageAssets },

@@ -1,6 +1,12 @@
 import type { Clock } from "../base/index.ts";
-import type { InformerStatus } from "../cache/index.ts";
-import type { ControllerStatus, IntervalAccount } from "../controller/index.ts";
+import type { Informer, InformerStatus } from "../cache/index.ts";
+import {
+  type ControllerStatus,
+  type IntervalAccount,
+  LAG_BUDGET_MS,
+  verdictOfWrites,
+  writeEvidenceOf,
+} from "../controller/index.ts";
 import type { CacheView, IntervalView, LateRequeuesView, QueueView, RequeuesView, WaitingView } from "./answers.ts";
 
 // The JSON of the API. Unknown values are null.
@@ -9,6 +15,15 @@ export type LagView = Omit<
   CacheView,
   "target" | "name" | "group" | "version" | "resource" | "storeResourceVersion" | "informer"
 >;
+
+/** A cache of a Manager. Without a head watch, only its own writes can show that it is stale, and nothing shows that it is fresh. */
+export function ownCacheView(cache: Informer, now: number): CacheView {
+  const unknown = cacheView(cache.status(), unknownLag("run the sidecar to measure the lag", now));
+  const writes = writeEvidenceOf(cache);
+  const verdict = writes && verdictOfWrites(writes, LAG_BUDGET_MS);
+  if (!verdict) return unknown;
+  return { ...unknown, ...verdict, lagLowerBoundSeconds: Math.floor(writes.missingMs) / 1_000 };
+}
 
 /** The lag of a cache that nothing measures. */
 export function unknownLag(message: string, now: number): LagView {

@@ -11,6 +11,7 @@ import {
 import { type CachedResource, type ControllerCaches, groupResourceOf } from "../caches.ts";
 import { staleSyncSkips, staleSyncWait } from "../metrics.ts";
 import { CacheWaits, type CaughtUpListener, type Skip, type StaleCache } from "./cache-waits.ts";
+import { MissingWrites } from "./missing-writes.ts";
 import {
   ConsistencyStore,
   type DeletionStage,
@@ -143,6 +144,8 @@ export class ConsistencyGate {
 
   /** Records a write for `owner`. */
   wrote(owner: DeepReadonly<KubeObject>, resource: Resource, written: DeepReadonly<ObjectMeta>): void {
+    const cached = this.#caches.get(resource);
+    if (cached) MissingWrites.of(cached.cache, this.#env).wrote(cached, resource, written);
     if (!this.enabled || !this.#caches.willContain(resource, written)) return;
     const { key, uid } = ownerKey(owner);
     this.#writes.wroteAt(key, uid, groupResourceOf(resource), written.resourceVersion);
@@ -167,6 +170,7 @@ export class ConsistencyGate {
     stage: DeletionStage = "terminating",
   ): void {
     const cached = this.#caches.get(resource);
+    if (cached && uid) MissingWrites.of(cached.cache, this.#env).deleted(ref, uid);
     if (!this.enabled || !cached) return;
     const { namespace } = cached.scope;
     // That cache gets no event, so the key would wait for a bookmark.

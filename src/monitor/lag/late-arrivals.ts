@@ -1,0 +1,67 @@
+import { LagVerdict } from "../../runtime/controller/index.ts";
+import { type CacheObservation, lagBounds } from "./bounds.ts";
+import { countBefore, type HeadView } from "./head-table.ts";
+
+/** Feeds the verdict about a cache of another process with what the head watch shows. */
+export class LateArrivals {
+  readonly #budgetMs: number;
+  readonly #verdict: LagVerdict;
+  #previous: CacheObservation | undefined;
+  #last: CacheObservation | undefined;
+
+  constructor(budgetMs: number) {
+    this.#budgetMs = budgetMs;
+    this.#verdict = new LagVerdict(budgetMs);
+  }
+
+  /** The last lag above the budget while the verdict holds, and otherwise 0. */
+  get lateMs(): number {
+    return this.#last ? this.#verdict.lateMs(this.#last.sentAt) : 0;
+  }
+
+  observe(head: HeadView, cache: CacheObservation): void {
+    this.#previous = this.#last;
+    this.#last = cache;
+    if (this.#hasRecentChange(head, cache)) this.#verdict.progressed();
+    const { lowerBoundMs } = lagBounds(head, cache);
+    this.#verdict.lagged(lowerBoundMs, cache.sentAt);
+    if (lowerBoundMs === 0) this.#verdict.caughtUp();
+  }
+
+  /** Call it if the versions cannot be compared, or if the cache is not to blame for its lag. */
+  forget(): void {
+    this.#verdict.progressed();
+    this.#previous = undefined;
+    this.#last = undefined;
+  }
+
+  /**
+   * Returns the age of the event to which the cache has moved between its last two observations, if it was already missing at the first
+   * of them. With unknown selectors, that alone proves nothing: a bookmark can have the version of an event.
+   */
+  ageOfLastArrival({ points }: HeadView): number | undefined {
+    const previous = this.#previous;
+    const last = this.#last;
+    if (!previous || !last || last.version <= previous.version) return undefined;
+    const point = points[countBefore(points, (earlier) => earlier.last < last.version)];
+    if (!point || point.events === 0 || last.version < point.first) return undefined;
+    return point.lastArrival < previous.sentAt ? last.sentAt - point.lastArrival : undefined;
+  }
+
+  /** Notes a finished wait of the program for a write in this cache. */
+  waited(ms: number): void {
+    if (!this.#last) return;
+    this.#verdict.lagged(ms, this.#last.sentAt);
+    // Nothing shows whether the next write is missing already.
+    this.#verdict.caughtUp();
+  }
+
+  /** Whether the cache contains an event or a bookmark that is younger than the budget. */
+  #hasRecentChange({ points, reads }: HeadView, { version, sentAt }: CacheObservation): boolean {
+    const since = sentAt - this.#budgetMs;
+    const read = reads[countBefore(reads, (earlier) => earlier.version < version) - 1];
+    if (read && read.sentAt >= since) return true;
+    const point = points[countBefore(points, ({ first }) => first <= version) - 1];
+    return point !== undefined && point.events > 0 && point.firstArrival >= since;
+  }
+}

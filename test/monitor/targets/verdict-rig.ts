@@ -1,0 +1,27 @@
+import { HeadSet } from "../../../src/monitor/lag/index.ts";
+import { type Target, Targets } from "../../../src/monitor/targets/index.ts";
+import { resolveEnv, seededRandom } from "../../../src/runtime/base/index.ts";
+import { Discovery, KubeClient } from "../../../src/runtime/kube/index.ts";
+import type { EmbeddedCluster } from "../../../src/testing/index.ts";
+
+export interface Scraper extends AsyncDisposable {
+  readonly targets: Targets;
+}
+
+/** Scrapes targets with the default intervals of the sidecar. */
+export function startScraper(cluster: EmbeddedCluster, scraped: readonly Target[], seed: number = 1): Scraper {
+  const env = resolveEnv({ clock: cluster.clock, random: seededRandom(seed) });
+  const heads = new HeadSet({ client: new KubeClient({ transport: cluster.transport(), env }), env });
+  const discovery = new Discovery({ transport: cluster.transport(), env });
+  const targets = new Targets({ heads, env, discovery, targets: scraped, intervalMs: 15_000 });
+  const stop = new AbortController();
+  const running = Promise.all([discovery, heads, targets].map((part) => part.run({ signal: stop.signal })));
+  return {
+    targets,
+    async [Symbol.asyncDispose]() {
+      stop.abort();
+      await cluster.settle({ advance: 1_000 });
+      await running;
+    },
+  };
+}
