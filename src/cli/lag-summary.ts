@@ -52,7 +52,27 @@ export function outcomeOf({ answer: { caches, outage }, targets }: Measurement):
   const unknown = caches.filter(isUnknown);
   // A cache of this process hides nothing about a target, but an all-clear needs at least one cache that is known.
   const mayBeStale = unknown.some(({ target }) => target !== "self") || (unknown.length > 0 && !caches.some(isHealthy));
-  return mayBeStale || outage || !targets?.every(({ up }) => up) ? "unknown" : "fine";
+  const isCovered = targets?.every(
+    (target) => isMeasured(target, caches) || hasMeasuredLeader(target, targets, caches),
+  );
+  return mayBeStale || outage || !isCovered ? "unknown" : "fine";
+}
+
+/** Whether it answers, and has a cache that can have a lag. */
+function isMeasured({ name, up, leader }: TargetView, caches: readonly CacheView[]): boolean {
+  return up === true && leader !== false && caches.some((cache) => cache.target === name && !isUnmeasurable(cache));
+}
+
+/** Whether it is a standby, and the replica that does its work is measured. Without the names of leases, any leader may be that one. */
+export function hasMeasuredLeader(
+  { up, leader, leases = [] }: TargetView,
+  targets: readonly TargetView[],
+  caches: readonly CacheView[],
+): boolean {
+  if (!up || leader !== false) return false;
+  const sharesLease = (other: TargetView): boolean =>
+    leases.length === 0 || leases.some((lease) => other.leases?.includes(lease));
+  return targets.some((other) => other.leader === true && sharesLease(other) && isMeasured(other, caches));
 }
 
 /** Returns each limit of the measurement that does not change the outcome, once. */

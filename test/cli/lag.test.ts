@@ -259,7 +259,7 @@ describe("stalewatch lag --sidecar --exit-code", () => {
   it.each([
     [1, failed, "warning: the sidecar cannot scrape target orders: timed out: check it\n"],
     [1, { up: null }, "warning: target orders has not answered its first scrape yet\n"],
-    [0, { leader: false }, "note: target orders is a standby, which may start its caches only as the leader\n"],
+    [1, { leader: false }, "warning: target orders is a standby, and its leader is not measured: add a target for"],
   ])("exits with %i for a target with %j, and does not blame missing versions", async (code, target, line) => {
     const result = await withTarget(target, [own]);
     expect(result).toMatchObject({ code, err: expect.stringContaining(line) });
@@ -269,10 +269,50 @@ describe("stalewatch lag --sidecar --exit-code", () => {
 
   it("points to the recipe if a target has no versions", async () => {
     expect(await withTarget({}, [own])).toEqual({
-      code: 0,
+      code: 1,
       out: expect.stringContaining(MISSING),
       err: expect.stringMatching(/^warning: target orders has no lag in seconds: .*examples\/cacheversions\.go/),
     });
+  });
+
+  const kcm = { name: "kcm", up: true, message: null, leader: true, leases: ["kube-controller-manager"], caches: 1 };
+  const standby = { leader: false, leases: kcm.leases };
+  const secrets = cache({ target: "orders", resource: "secrets", ...unknown });
+
+  it.each([
+    [1, "exports no versions", {}, []],
+    [1, "caches only Secrets", { caches: 1 }, [secrets]],
+    [0, "caches more than Secrets", { caches: 2 }, [secrets, cache({ target: "orders" })]],
+    [0, "is its standby", standby, []],
+    [0, "is its standby, with caches", { ...standby, caches: 1 }, [cache({ target: "orders", state: "stopped" })]],
+    [1, "is the standby of another program", { ...standby, leases: ["orders"] }, []],
+  ])("exits with %i if one target is fine, and another %s", async (code, _, more, caches) => {
+    const targets = [kcm, { name: "orders", up: true, message: null, leader: null, caches: 0, ...more }];
+    const answer = { at: AT, caches: [own, cache({}), ...caches], delays: [] };
+    const result = await run(["--sidecar", await serve(answer, { status: 200, body: { targets } }), "--exit-code"]);
+    expect(result.code).toBe(code);
+    expect(result.out).toMatch(
+      code === 0 ? /^No stale caches found/m : /^Cannot determine .* Not measured: orders\.$/m,
+    );
+  });
+
+  it.each([
+    [["runner"], ["stalewatch"], ["runner"]],
+    [["runner", "cleaner"], ["stalewatch"], ["cleaner,runner"]],
+    [["runner"], ["stalewatch", "stalewatch:shop"], ["runner", "runner:shop"]],
+    [
+      ["runner", "cleaner"],
+      ["stalewatch", "stalewatch:shop"],
+      ["orders", "orders:shop"],
+    ],
+    [["runner"], ["stalewatch-like"], ["stalewatch-like"]],
+  ])("with the controllers %j, lists the caches %j of the library as %j", async (controllers, names, shown) => {
+    const staleSyncSkips = controllers.map((controller) => ({ controller, group: "", resource: "pods", total: 0 }));
+    const caches = names.map((name) => cache({ target: "orders", name, ...late }));
+    const { out } = await withTarget({ staleSyncSkips, caches: names.length }, caches);
+    expect(Array.from(out.matchAll(/^orders +(\S+)/gm), ([, name]) => name)).toEqual(shown);
+    const { out: json } = await withTarget({ staleSyncSkips }, caches, ["-o", "json"]);
+    expect(JSON.parse(json)).toMatchObject({ caches });
   });
 
   it("lets a stale cache win over a failed scrape, and fails only with the flag", async () => {
@@ -374,6 +414,21 @@ describe("stalewatch lag", () => {
           /target old has no lag in seconds: .* since 1\.36.*\n.*has no cache versions: check that it scrapes/,
         ),
       });
+  });
+
+  it("cannot determine the lag of kube-controller-manager 1.34, which exports no versions", async () => {
+    await using cluster = await EmbeddedCluster.start({ http: true });
+    const leads = 'leader_election_master_status{name="kube-controller-manager"} 1\n';
+    await using old = await MetricsServer.start(`${leads}workqueue_depth{name="deployment"} 889\n`);
+    const kubeconfig = join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
+    const argv = [`--kubeconfig=${kubeconfig}`, `--target=kcm=${old.url.href}`, "--exit-code"];
+    await vi.waitFor(async () => {
+      const { code, out, err } = await run(argv, { interactive: true, until: /: 4 of 4 caches known/ });
+      expect(err).toMatch(/target kcm has no lag in seconds: .* since 1\.36/);
+      expect(out).toMatch(/^Cannot determine whether caches are stale: .* Not measured: kcm\.$/m);
+      expect(out).not.toContain("no --target");
+      expect(code).toBe(1);
+    }, 30_000);
   });
 
   it.each([

@@ -18,8 +18,8 @@ import { duration, flag, type Flags, type FlagTable, nameOf, pickFlags, toggle }
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { runFlags, type RunSettings } from "../flags/run.ts";
 import { openTargets, targetFlags, type TargetSettings } from "../flags/targets.ts";
-import { type Measurement, notesAbout, summaryOf, type Outcome, outcomeOf } from "../lag-summary.ts";
-import { renderLag, renderLagBriefly } from "../tables/lag.ts";
+import { hasMeasuredLeader, type Measurement, notesAbout, summaryOf, type Outcome, outcomeOf } from "../lag-summary.ts";
+import { renderLag, renderLagBriefly, withControllerNames } from "../tables/lag.ts";
 import { openCluster } from "../open-cluster.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
 import { NotServedError, querySidecar } from "../clients/sidecar.ts";
@@ -60,7 +60,7 @@ export const command: Command<LagSettings> = {
     ...outputFlags,
     exitCode: toggle(
       "--exit-code",
-      "exit with 10 if a cache is lagging or stalled, or if a target's cache has never synced; otherwise with 1 if a target's cache is unknown, or if a target or the API server could not be read",
+      "exit with 10 if a cache is lagging or stalled, or if a target's cache has never synced; otherwise with 1 if a target's cache is unknown, if a target cannot be measured, or if the API server could not be read",
     ),
     ...connectionFlags,
     ...sidecarFlags(Object.values(monitorFlags as FlagTable).map(nameOf)),
@@ -76,12 +76,12 @@ export const command: Command<LagSettings> = {
     const measurement = await (settings.sidecar === undefined ? measure : askSidecar)(settings, context);
     const { answer, targets } = measurement;
     if (answer.outage) warn(terminal, answer.outage.message);
-    for (const target of targets ?? []) describeTarget(target, settings, terminal);
+    for (const target of targets ?? []) describeTarget(target, measurement, settings, terminal);
     for (const line of notesAbout(answer.caches)) note(terminal, line);
     if (!answer.outage && lacksLag(answer))
       note(terminal, "stalewatch controllers shows which controllers have stopped answering, and needs no metrics");
     await print(terminal, settings, answer, () => {
-      const tables = (settings.all ? renderLag : renderLagBriefly)(answer, terminal);
+      const tables = (settings.all ? renderLag : renderLagBriefly)(withControllerNames(answer, targets), terminal);
       return [tables, explainMissingLag(measurement), summaryOf(measurement)].filter(Boolean).join("\n");
     });
     return settings.exitCode ? EXIT_CODES[outcomeOf(measurement)] : EXIT.success;
@@ -105,14 +105,22 @@ async function askSidecar(settings: SidecarSettings, { terminal, signal }: Conte
 }
 
 /** Explains a target without current caches. With `--sidecar`, the flags in a remedy are those of the sidecar. */
-function describeTarget(target: TargetView, { sidecar }: SidecarSettings, terminal: Terminal): void {
-  const { name, up, message, remedy, caches } = target;
+function describeTarget(
+  target: TargetView,
+  { answer, targets = [] }: Measurement,
+  { sidecar }: SidecarSettings,
+  terminal: Terminal,
+): void {
+  const { name, up, message, remedy, caches, leader } = target;
   const subject = sidecar === undefined ? "" : "the sidecar ";
   if (up === null) warn(terminal, `target ${name} has not answered its first scrape yet`);
   else if (!up)
     warn(terminal, `${subject}cannot scrape target ${name}: ${[message, remedy].filter(Boolean).join(": ")}`);
   else if (lacksVersions(target)) warn(terminal, `target ${name} has no lag in seconds: ${WHO_EXPORTS_VERSIONS}`);
+  else if (leader === false && !hasMeasuredLeader(target, targets, answer.caches))
+    warn(terminal, `target ${name} is a standby, and its leader is not measured: add a target for each replica`);
   else if (caches === 0) note(terminal, `target ${name} is a standby, which may start its caches only as the leader`);
+  else if (message) warn(terminal, `target ${name}: ${[message, remedy].filter(Boolean).join(": ")}`);
 }
 
 function lacksVersions({ up, caches, leader }: TargetView): boolean {
@@ -132,12 +140,17 @@ function lacksLag({ caches }: CachesAnswer): boolean {
 /** Says nothing about versions if the targets may have them, but could not be scraped or are standbys. */
 function explainMissingLag({ answer: { caches, outage }, targets }: Measurement): string {
   if (outage || caches.length === 0 || caches.some(isOfController)) return "";
-  if (targets?.length !== 0 && !targets?.some(lacksVersions)) return "";
+  if (targets?.some(lacksVersions)) {
+    return `Lag in seconds is missing for other controllers: no target exports its cache versions.\n${WITHOUT_VERSIONS}`;
+  }
+  if (targets?.length !== 0) return "";
   return `Lag in seconds is missing for other controllers: no --target or --prometheus provides their cache versions.
 ${WHO_EXPORTS_VERSIONS}.
-Without versions, the table DELAY shows how fast controllers react, once they have acted on an object.
-`;
+${WITHOUT_VERSIONS}`;
 }
+
+const WITHOUT_VERSIONS =
+  "Without versions, the table DELAY shows how fast controllers react, once they have acted on an object.\n";
 
 /** Also measures the delays of objects that were created shortly before. */
 const DELAY_HISTORY_MS = 3_600_000;

@@ -1,6 +1,7 @@
 import { compareText, formatDuration } from "../../runtime/base/index.ts";
 import { type CachesAnswer, type CacheView, type DelayView, isWatchCache } from "../../runtime/status/index.ts";
 import { pluralOf } from "../../monitor/sources/index.ts";
+import type { TargetView } from "../../monitor/targets/index.ts";
 import { isHealthy, isUnknown, isUnmeasurable, STATES } from "../lag-summary.ts";
 import { colored, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
@@ -21,6 +22,26 @@ const DELAYS: Readonly<Record<DelayView["delay"], string>> = {
 };
 
 const UNKNOWN = "<unknown>";
+
+/** The library's name for its caches. Further caches of a type add their scope. */
+const LIBRARY_NAME = /^stalewatch(?=$|[:?#])/;
+
+/** Names a cache of the library after the controllers that read its type, because "stalewatch" would look like Stalewatch itself. */
+export function withControllerNames(answer: CachesAnswer, targets: readonly TargetView[] = []): CachesAnswer {
+  const caches = answer.caches.map((cache) => {
+    const target = targets.find(({ name }) => name === cache.target);
+    if (!target || !LIBRARY_NAME.test(cache.name)) return cache;
+    const isOfType = ({ group, resource }: Pick<CacheView, "group" | "resource">): boolean =>
+      group === cache.group && resource === cache.resource;
+    const controllers = target.staleSyncSkips.filter(isOfType).map(({ controller }) => controller);
+    const { length: ofType } = answer.caches.filter((other) => other.target === cache.target && isOfType(other));
+    // The metrics do not say which controller reads which of several caches.
+    const isClear = controllers.length === 1 || (controllers.length > 1 && ofType === 1);
+    const name = isClear ? controllers.toSorted(compareText).join(",") : cache.target;
+    return { ...cache, name: cache.name.replace(LIBRARY_NAME, () => name) };
+  });
+  return { ...answer, caches };
+}
 
 /** Renders the lag of each cache, the most urgent one first, and the delays of controllers. */
 export function renderLag(
