@@ -55,9 +55,33 @@ route:
     - matchers:
         - namespace=~"shop|shop-.+"
       receiver: team-shop
+      routes:
+        - matchers:
+            - alertname="StalewatchStaleSkips"
+          group_by:
+            - cluster
+            - namespace
+            - alertname
+            - check
+            - cause
+            - program
+            - target
+            - job
     - matchers:
         - namespace=~"data|data-.+"
       receiver: team-data
+      routes:
+        - matchers:
+            - alertname="StalewatchStaleSkips"
+          group_by:
+            - cluster
+            - namespace
+            - alertname
+            - check
+            - cause
+            - program
+            - target
+            - job
     - matchers:
         - alertname="StalewatchLeaderMissing"
       group_by:
@@ -71,6 +95,17 @@ route:
         - job
         - controller
         - owner_name
+    - matchers:
+        - alertname="StalewatchStaleSkips"
+      group_by:
+        - cluster
+        - namespace
+        - alertname
+        - check
+        - cause
+        - program
+        - target
+        - job
 inhibit_rules:
   - source_matchers:
       - alertname="StalewatchDown"

@@ -94,6 +94,16 @@ groups:
           label_replace(replicaset_controller_stale_sync_skips_total, "controller", "replicaset", "", "")
           or
           label_replace(statefulset_controller_stale_sync_skips_total, "controller", "statefulset", "", "")
+      - record: controller:stale_sync_skips:ratio15m
+        expr: |-
+          (sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[15m])) > 10)
+          /
+          (sum by (cluster, namespace, job, controller) (label_replace(increase(workqueue_adds_total[15m]), "controller", "$1", "name", "(.+)")) or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[15m])))
+      - record: job:consistency_wait_seconds:usual15m
+        expr: |-
+          sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m]))
+          /
+          (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])) > 10) or (histogram_quantile(0.5, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m]))) and sum by (cluster, namespace, job) (increase(controller_runtime_reconcile_total[15m])) > 10)
       - record: queue:workqueue_finished:total
         expr: workqueue_work_duration_seconds_count or (histogram_quantile(1, workqueue_work_duration_seconds) * 0 + workqueue_adds_total - sum without (priority) (workqueue_depth) >= 0) or (histogram_quantile(1, workqueue_work_duration_seconds) < bool 0)
       - record: controller:workqueue_depth:sum
@@ -136,7 +146,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} has stopped working{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "") (or $labels.controller "") }} of {{ $labels.job }}{{ end }} has stopped working{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
           description: '{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchControllerStopped", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` (or $labels.cluster "") (or $labels.namespace "") (or $labels.owner_kind "") (or $labels.owner_name "") (or $labels.check "") (or $labels.cause "") (or $labels.program "") (or $labels.target "") (or $labels.job "") (or $labels.controller "") | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchControllerStopped'
       - alert: StalewatchWatchStalled
         expr: |-
@@ -166,7 +176,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} has a hung worker{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "") (or $labels.controller "") }} of {{ $labels.job }}{{ end }} has a hung worker{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
           description: 'One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the controller stops when all workers hang.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchWorkerHung", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` (or $labels.cluster "") (or $labels.namespace "") (or $labels.owner_kind "") (or $labels.owner_name "") (or $labels.check "") (or $labels.cause "") (or $labels.program "") (or $labels.target "") (or $labels.job "") (or $labels.controller "") | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchWorkerHung'
       - alert: StalewatchQueueNotDraining
         expr: |-
@@ -178,32 +188,42 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} cannot drain its queue{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "") (or $labels.controller "") }} of {{ $labels.job }}{{ end }} cannot drain its queue{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
           description: "The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes and requeues may be late. {{ with printf `clamp_max(sum(increase(rest_client_rate_limiter_duration_seconds_sum{cluster=%q, namespace=%q, job=%q}[2h])) / (sum(increase(workqueue_work_duration_seconds_sum{cluster=%q, namespace=%q, job=%q}[2h])) > 0), 1)` (or $labels.cluster \"\") (or $labels.namespace \"\") (or $labels.job \"\") (or $labels.cluster \"\") (or $labels.namespace \"\") (or $labels.job \"\") | query }}{{ if ge (. | first | value) 0.2 }}The program is throttled: its workers waited for the client's rate limiter for {{ . | first | value | humanizePercentage }} of their time. Raise that limit, because more workers would only wait.{{ else }}The sync period is too short, there are too few workers, or the API server is slow.{{ end }}{{ else }}The sync period is too short, there are too few workers, or requests are throttled or slow.{{ end }}{{ with query \"vector(time())\" }} {{ with printf `min(ALERTS_FOR_STATE{alertname=\"StalewatchQueueNotDraining\", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` (or $labels.cluster \"\") (or $labels.namespace \"\") (or $labels.owner_kind \"\") (or $labels.owner_name \"\") (or $labels.check \"\") (or $labels.cause \"\") (or $labels.program \"\") (or $labels.target \"\") (or $labels.job \"\") (or $labels.controller \"\") | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }} UTC.{{ end }} Next: stalewatch tune {{ reReplaceAll \"(?s)^-.*|.*[^-./:_0-9A-Za-z].*\" \"INVALID_NAME\" $labels.controller }} --prometheus URL"
       - alert: StalewatchStaleSkips
         expr: |-
-          ((sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[15m])) > 10)
-          /
-          (sum by (cluster, namespace, job, controller) (label_replace(increase(workqueue_adds_total[15m]), "controller", "$1", "name", "(.+)")) or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[15m])))
-          > 0.2)
+          (round(
+            ((sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[3m])) > 0) / ((sum by (cluster, namespace, job, controller) (label_replace(increase(workqueue_adds_total[3m]), "controller", "$1", "name", "(.+)")) or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[3m]))) > 0) > 0.2 and sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[15m])) > 10
+            or
+            (sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[3m])) > 0) / ((sum by (cluster, namespace, job, controller) (label_replace(increase(workqueue_adds_total[3m]), "controller", "$1", "name", "(.+)")) or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[3m]))) > 0) and max by (cluster, namespace, job, controller) (increase(stale_sync_wait_seconds_sum[3m]) / (increase(stale_sync_wait_seconds_count[3m]) > 0) > max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m]) or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m])) > 30)
+            unless on (cluster) ALERTS{alertname="StalewatchCacheLagging", alertstate="pending"}
+            unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchStalled", alertstate="pending"}
+            or
+            controller:stale_sync_skips:ratio15m > 0.2 and count_over_time((controller:stale_sync_skips:ratio15m > 0.2)[15m:1m]) >= 15,
+            0.01
+          ))
           unless on (cluster, namespace, job, controller)
           (controller:stalewatch_reported:group unless on (cluster, namespace, job, controller) ALERTS{alertname="StalewatchStaleSkips", alertstate="firing"})
-        for: 20m
+        for: 6m
         keep_firing_for: 10m
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} keeps waiting for a stale cache{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
-          description: "{{ $value | humanizePercentage }} of its reconciles are skipped, because a cache does not yet contain the controller's latest writes. Its work is delayed.{{ with query \"vector(time())\" }} {{ with printf `min(ALERTS_FOR_STATE{alertname=\"StalewatchStaleSkips\", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` (or $labels.cluster \"\") (or $labels.namespace \"\") (or $labels.owner_kind \"\") (or $labels.owner_name \"\") (or $labels.check \"\") (or $labels.cause \"\") (or $labels.program \"\") (or $labels.target \"\") (or $labels.job \"\") (or $labels.controller \"\") | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll \":[^:]*$\" \"\" }} UTC.{{ end }} Next: stalewatch explain StalewatchStaleSkips"
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} keeps waiting for its stale cache of {{ range $i, $s := printf `topk(1, sum by (resource) (increase(controller:stale_sync_skips:total{cluster=%q, namespace=%q, job=%q, controller=%q}[15m])))` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          description: '{{ with printf `floor(max(increase(stale_sync_wait_seconds_sum{cluster=%q, namespace=%q, job=%q, controller=%q}[3m]) / (increase(stale_sync_wait_seconds_count{cluster=%q, namespace=%q, job=%q, controller=%q}[3m]) > 0) > max_over_time(stalewatch_longest_stale_sync_wait_seconds{cluster=%q, namespace=%q, job=%q, controller=%q}[3m]) or max_over_time(stalewatch_longest_stale_sync_wait_seconds{cluster=%q, namespace=%q, job=%q, controller=%q}[3m]))) > 0` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") | query }}Its own writes take {{ . | first | value | humanizeDuration }} or more to reach the cache. {{ else }}Its own writes reach the cache late. {{ end }}Controller {{ $labels.controller }} skips {{ if gt $value 0.0 }}{{ $value | humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchStaleSkips", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` (or $labels.cluster "") (or $labels.namespace "") (or $labels.owner_kind "") (or $labels.owner_name "") (or $labels.check "") (or $labels.cause "") (or $labels.program "") (or $labels.target "") (or $labels.job "") (or $labels.controller "") | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchStaleSkips'
       - alert: StalewatchStaleReads
         expr: |-
-          ((sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m]))
-          /
-          (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])) > 10) or (histogram_quantile(0.5, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m]))) and sum by (cluster, namespace, job) (increase(controller_runtime_reconcile_total[15m])) > 10))
-          > 0.25)
+          (round(
+            (((sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[3m])) > 30) / (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[3m])) > 0) or (histogram_quantile(0.5, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m]))) and histogram_quantile(1, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m]))) > 30)) > 0.25)
+            unless on (cluster) ALERTS{alertname="StalewatchCacheLagging", alertstate="pending"}
+            unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchStalled", alertstate="pending"}
+            or
+            job:consistency_wait_seconds:usual15m > 0.25 and count_over_time((job:consistency_wait_seconds:usual15m > 0.25)[11m:1m]) >= 11,
+            0.01
+          ))
           unless on (cluster, namespace, job)
           (controller:stalewatch_reported:group unless on (cluster, namespace, job) ALERTS{alertname="StalewatchStaleReads", alertstate="firing"})
-        for: 16m
+        for: 6m
         keep_firing_for: 10m
         labels:
           severity: warning
@@ -232,5 +252,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} keeps failing{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
+          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "") (or $labels.controller "") }} of {{ $labels.job }}{{ end }} keeps failing{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
           description: '{{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchReconcileErrors", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` (or $labels.cluster "") (or $labels.namespace "") (or $labels.owner_kind "") (or $labels.owner_name "") (or $labels.check "") (or $labels.cause "") (or $labels.program "") (or $labels.target "") (or $labels.job "") (or $labels.controller "") | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchReconcileErrors'

@@ -181,6 +181,19 @@ describeReal("the generated configuration of Alertmanager", ["prometheus-alertma
       ]);
     });
 
+    test("two controllers that wait for a cache of their process share a notification", async () => {
+      const waiting = (namespace: string, job: string): Series[] =>
+        ["job", "replicaset"].flatMap((name) => [
+          series(`${name}_controller_stale_sync_skips_total`, { namespace, job, resource: "pods" }, 69, 0),
+          series("workqueue_adds_total", { namespace, job, name }, 100, 100),
+        ]);
+      const byMinute = fired({ prod: [...waiting("ops", "a"), ...waiting("ops", "b")] });
+      expect(await deliver(config, byMinute, "job controller")).toEqual([
+        "platform: a job, a replicaset",
+        "platform: b job, b replicaset",
+      ]);
+    });
+
     test.each(["StalewatchDown", "StalewatchApiServerUnreachable"])(
       "%s inhibits the alerts of all teams, in its own cluster only",
       async (alertname) => {

@@ -27,6 +27,10 @@ generated: {
         "matchers": [{"name":"alertname","matchType":"=","value":"StalewatchLeaderMissing"}],
         "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","job","controller",{{ range $.ownerLabels }}{{ quote . }},{{ end }}"owner_name"],
       },
+      {
+        "matchers": [{"name":"alertname","matchType":"=","value":"StalewatchStaleSkips"}],
+        "groupBy": ["{{ $.clusterLabel }}","namespace","alertname","check","cause","program","target","job"{{ range $.ownerLabels }},{{ quote . }}{{ end }}],
+      },
     ],
   },
   "inhibitRules": [

@@ -37,10 +37,13 @@ export function rootRoute(
     matchers: [named("JobsBlocked"), ["cause", "=", KUEUE_CAUSE]],
     groupBy: [clusterLabel, "alertname", "cause"],
   };
+  // The controllers of a process share their caches.
+  const skips: Route = { matchers: [named("StaleSkips")], groupBy: groupBy.filter((label) => label !== "controller") };
   const [teamLabel] = names;
   const ofTeams = teams.map((team): Route => ({
     matchers: [teamLabel === undefined ? ["namespace", "=~", `${team}|${team}-.+`] : [teamLabel, "=", team]],
     receiver: `team-${team}`,
+    routes: [skips],
   }));
   return {
     receiver: "platform",
@@ -54,6 +57,7 @@ export function rootRoute(
       kueue,
       ...ofTeams,
       leases,
+      skips,
     ],
   };
 }

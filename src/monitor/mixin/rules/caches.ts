@@ -15,6 +15,8 @@ function cachesThatAre(states: string): string {
 
 const LAGGING = `stalewatch_cache_state{name!="${WATCH_CACHE.name}", state="lagging"}`;
 const HAS_LAG = "target:stalewatch_cache_lagging:max";
+/** The lower bound falls with each change that arrives, however late it is. */
+const RECENT_LAG = "floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m]))";
 /** A cache that flaps may be fresh at the moment. */
 const RECENTLY_STALE = listOf(
   'group by (resource) (max_over_time(stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled"}[5m]) == 1)',
@@ -30,22 +32,22 @@ export const cacheRules: RuleGroup = {
     {
       name: "StalewatchCacheLagging",
       severity: "warning",
-      // Once a lag has returned, pauses of up to 5 minutes do not restart `for`. When the alert fires, `keep_firing_for` bridges them.
+      // Once a lag has returned twice, pauses of up to 5 minutes do not restart `for`. When the alert fires, `keep_firing_for` bridges them.
       expr: unlessNotAnswering(
         "StalewatchCacheLagging",
         "warning",
         `max by (cluster, target) (
-  stalewatch_cache_lag_lower_bound_seconds and ignoring (state) ${LAGGING} == 1
+  ${RECENT_LAG} and ignoring (state) ${LAGGING} == 1
   or
-  max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])
+  ${RECENT_LAG}
   and on (cluster, target)
-  (max_over_time(${HAS_LAG}[5m]) == 1 and resets(${HAS_LAG}[30m] offset 5m) > 0)
+  (max_over_time(${HAS_LAG}[5m]) == 1 and resets(${HAS_LAG}[30m] offset 5m) > 1)
   unless on (cluster, target)
   ${firing("StalewatchCacheLagging")}
 )`,
       ),
-      // Longer than a dead watch needs to raise StalewatchCacheStalled.
-      for: "10m",
+      // Longer than a dead watch needs to raise StalewatchCacheStalled. The notification still arrives within 10 minutes.
+      for: "6m",
       when: "the lag of a cache exceeds `--lag-budget`, all the time or again and again",
       summary: `${TARGET} has a stale cache of ${RECENTLY_STALE}`,
       description:

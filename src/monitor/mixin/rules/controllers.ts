@@ -1,42 +1,31 @@
 import { THROTTLED_SHARE } from "../../../runtime/tuning/index.ts";
-import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
 import { LONGEST_WAIT, silentWatches, withSilentWatches } from "../own-staleness.ts";
-import { listOf, lookUp, type RuleGroup } from "./definition.ts";
+import { waitAlerts, waitRecords } from "./cache-waits.ts";
+import { lookUp, type RuleGroup, worstCache } from "./definition.ts";
 import { orNative } from "./histograms.ts";
 import {
+  ALERTED,
   CONTROLLER,
   firing,
+  increaseOf,
   ofQueues,
   PROCESS,
+  RECONCILES,
   REPORTED,
   reportedAmong,
   unlessReported,
   WATCH_STALLED,
 } from "./programs.ts";
 
-const NAME = "Controller {{ $labels.controller }} of {{ $labels.job }}";
+/** A program often has the name of its only controller. */
+const NAME =
+  'Controller {{ $labels.controller }}{{ if ne (or $labels.job "") (or $labels.controller "") }} of {{ $labels.job }}{{ end }}';
 
 const DEPTH = "controller:workqueue_depth:sum";
 const FINISHED = "queue:workqueue_finished:total";
 const CONFLICTS = "job:rest_client_conflicts:increase15m";
 const ERRORS = "controller:reconcile_errors:increase15m";
-const RECONCILES = "controller_runtime_reconcile_total";
 const WORK = "workqueue_work_duration_seconds";
-const WAITS = "controller_runtime_client_consistency_wait_duration_seconds";
-
-function increaseOf(selector: string, range: string = "15m"): string {
-  return `sum by (${CONTROLLER}) (increase(${selector}[${range}]))`;
-}
-
-function waits(part: "sum" | "count"): string {
-  return `sum by (${PROCESS}) (increase(${WAITS}_${part}[15m]))`;
-}
-
-/** Of a native histogram, the median replaces the mean, and the number of reconciles that of the reads. */
-const USUAL_WAIT = orNative(
-  `${waits("sum")}\n/\n(${waits("count")} > 10)`,
-  `histogram_quantile(0.5, sum by (${PROCESS}) (increase(${WAITS}[15m]))) and sum by (${PROCESS}) (increase(${RECONCILES}[15m])) > 10`,
-);
 
 /** Of a native histogram, it counts the objects that workers have taken, if they have finished any. A quantile of nothing is NaN. */
 const FINISHED_COUNT = orNative(
@@ -46,8 +35,6 @@ const FINISHED_COUNT = orNative(
   ),
   `histogram_quantile(1, ${WORK}) < bool 0`,
 );
-
-const ALERTED = "cluster=%q, namespace=%q, job=%q";
 
 function ofAlertedProcess(counter: string): string {
   return `sum(increase(${counter}{${ALERTED}}[2h]))`;
@@ -63,14 +50,6 @@ const WHY_DEEP = [
   "{{ else }}The sync period is too short, there are too few workers, or requests are throttled or slow.{{ end }}",
 ].join("");
 
-function worstCache(expr: string): string {
-  return listOf(`topk(1, ${expr})`, "resource");
-}
-
-const MANAGER_SKIPS = Object.entries(SKIPPING_CONTROLLERS).map(([queue, metric]) => {
-  return `label_replace(${metric}, "controller", "${queue}", "", "")`;
-});
-
 /**
  * Controllers that use this library, controller-runtime or the work queues of client-go. A rule that reads a histogram reads both of its
  * forms, because a Prometheus may store only the classic or only the native one.
@@ -78,12 +57,7 @@ const MANAGER_SKIPS = Object.entries(SKIPPING_CONTROLLERS).map(([queue, metric])
 export const controllerRules: RuleGroup = {
   name: "stalewatch.controllers",
   records: {
-    // kube-controller-manager has the controller in the name of the metric. `rate` would drop that name, so this records the counters.
-    "controller:stale_sync_skips:total": `stale_sync_skips_total
-or
-label_replace(capi_reconcile_stale_cache_skips_total, "resource", "$1", "cached_kind", "(.+)")
-or
-${MANAGER_SKIPS.join("\nor\n")}`,
+    ...waitRecords,
     [FINISHED]: FINISHED_COUNT,
     // A standby may fill its queue and not drain it. Without metrics of its lease, it has finished nothing while another replica has.
     [DEPTH]: `sum by (${CONTROLLER}) (
@@ -175,39 +149,7 @@ and
       next: 'stalewatch tune {{ reReplaceAll "(?s)^-.*|.*[^-./:_0-9A-Za-z].*" "INVALID_NAME" $labels.controller }} --prometheus URL',
       dashboard: "sync-period",
     },
-    {
-      name: "StalewatchStaleSkips",
-      severity: "warning",
-      // Some skips are normal.
-      expr: unlessReported(
-        "StalewatchStaleSkips",
-        "warning",
-        `(${increaseOf("controller:stale_sync_skips:total")} > 10)
-/
-(sum by (${CONTROLLER}) (${ofQueues("increase(workqueue_adds_total[15m])")}) or ${increaseOf(RECONCILES)})
-> $threshold`,
-      ),
-      threshold: { value: 0.2, unit: "share" },
-      for: "20m",
-      when: "a larger share of reconciles than the threshold is skipped",
-      summary: `${NAME} keeps waiting for a stale cache`,
-      description:
-        "{{ $value | humanizePercentage }} of its reconciles are skipped, because a cache does not yet contain the controller's latest writes. Its work is delayed.",
-      dashboard: "controllers",
-    },
-    {
-      name: "StalewatchStaleReads",
-      severity: "warning",
-      expr: unlessReported("StalewatchStaleReads", "warning", `(${USUAL_WAIT})\n> $threshold`, PROCESS),
-      threshold: { value: 0.25, unit: "seconds" },
-      // Longer than the range, so that one slow moment raises no alert. Shorter than reads that time out need for StalewatchReconcileErrors.
-      for: "16m",
-      when: "reads of controller-runtime wait longer for their cache than the threshold, on average",
-      summary: "Reads of {{ $labels.job }} keep waiting for a stale cache",
-      description:
-        "A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest writes. Its work is delayed.",
-      dashboard: "controllers",
-    },
+    ...waitAlerts,
     {
       name: "StalewatchReconcileErrors",
       severity: "warning",

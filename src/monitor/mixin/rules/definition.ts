@@ -53,3 +53,8 @@ export function listOf(query: string, label: string, item: string = `{{ $s.Label
   const each = `{{ if lt $i 8 }}{{ if $i }}, {{ end }}${item}{{ else if eq $i 8 }} and more{{ end }}`;
   return `{{ range $i, $s := ${lookUp(query)} | sortByLabel "${label}" }}${each}{{ end }}`;
 }
+
+/** Returns a template that names the resource type of the series with the highest value. */
+export function worstCache(query: string): string {
+  return listOf(`topk(1, ${query})`, "resource");
+}

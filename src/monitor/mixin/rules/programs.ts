@@ -48,6 +48,16 @@ const CAUSES =
 export const PROCESS = "cluster, namespace, job";
 export const CONTROLLER: string = `${PROCESS}, controller`;
 
+/** Selects the process of an alert, in a query for `lookUp`. */
+export const ALERTED = "cluster=%q, namespace=%q, job=%q";
+
+export const RECONCILES = "controller_runtime_reconcile_total";
+
+/** Returns the increase of a counter for each controller. */
+export function increaseOf(selector: string, range: string = "15m"): string {
+  return `sum by (${CONTROLLER}) (increase(${selector}[${range}]))`;
+}
+
 /** A work queue has the name of its controller. The queues of client-go have no other label. */
 export function ofQueues(expr: string): string {
   return `label_replace(${expr}, "controller", "$1", "name", "(.+)")`;

@@ -46,7 +46,7 @@ const EVIDENCE: Readonly<Record<string, readonly [string, number, string, string
   ],
   "a second scheduler": ["StalewatchJobsBlocked", 7, "warning", "volcano", blocked("scheduler volcano", "warning")],
   "Jobs that Kueue ignores": ["StalewatchJobsBlocked", 7, "warning", "kueue", blocked("manager Kueue", "warning")],
-  "a lagging cache": ["StalewatchCacheLagging", 15, "warning", program, staleCache("lagging")],
+  "a lagging cache": ["StalewatchCacheLagging", 11, "warning", program, staleCache("lagging")],
   "a stalled cache": ["StalewatchCacheStalled", 6, "critical", program, staleCache("stalled")],
   "the queue of a job": ["StalewatchControllerStopped", 24, "critical", "shop", stopped("ops/shop-metrics", "a")],
   "the queue of a controller": ["StalewatchControllerStopped", 24, "critical", "widget", stopped("shop", "widget")],
@@ -201,7 +201,7 @@ export const answerCases: readonly RuleCase[] = [
         "StalewatchJobsBlocked",
       ],
       "it is still pending when a lagging cache raises a warning": [
-        { ...staleCache("lagging"), finding: { from: 14 } },
+        { ...staleCache("lagging"), finding: { from: 10 } },
         ALERT,
         "StalewatchCacheLagging",
       ],

@@ -29,20 +29,21 @@ export const cacheCases: readonly RuleCase[] = [
       second: { ...cacheState({ resource: "jobs" }), isScraped: (minute) => minute !== 20 },
       fresh: { ...cacheState({ resource: "nodes" }), value: 0 },
     },
-    minutes: [15, 30, 40],
+    minutes: [11, 30, 40],
     labels: { severity: "warning", target },
     summary: "kube-controller-manager has a stale cache of jobs, pods",
     description:
       "Changes arrive at least 1m 30s late. The controllers of this process act on old objects, so they may create a Job twice or do nothing. Next: stalewatch explain StalewatchCacheLagging",
     silent: {
       "the lag is within the budget": { state: { labels: { state: "fresh" } } },
-      "the cache recovers after 10 minutes": { state: { until: 15 } },
+      "the cache recovers after 6 minutes": { state: { until: 11 } },
       "the cache lags twice, for 2 minutes each": laggingIn([5, 6, 10, 11]),
       "the lag returns every 7 minutes": laggingIn([5, 12, 19, 26]),
       "the cache of the API server flaps": laggingIn([5, 9, 13, 17, 21], { name: "watch-cache" }),
       "the cache flaps between fresh and unknown": laggingIn([5, 9, 13, 17, 21], { state: "unknown" }),
     },
     firing: {
+      "the cache recovers after 7 minutes": { state: { until: 12 } },
       "the lag returns every 4 minutes": laggingIn([5, 9, 13, 17, 21]),
       "it flaps while an alert of the user fires": {
         ...laggingIn([5, 9, 13, 17, 21]),

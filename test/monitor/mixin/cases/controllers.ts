@@ -176,15 +176,15 @@ export const controllerCases: readonly RuleCase[] = [
   {
     alert: "StalewatchStaleSkips",
     series: {
-      skips: series("stale_sync_skips_total", RUNNER, 50, 0),
+      skips: series("stale_sync_skips_total", { ...RUNNER, resource: "jobs" }, 50, 0),
       adds: series("workqueue_adds_total", QUEUE, 100, 100),
       depth: emptyQueue,
     },
-    minutes: [27, 45, 63],
+    minutes: [12, 45, 63],
     labels: { severity: "warning", ...RUNNER },
-    summary: "Controller runner of operator keeps waiting for a stale cache",
+    summary: "operator keeps waiting for its stale cache of jobs",
     description:
-      "50% of its reconciles are skipped, because a cache does not yet contain the controller's latest writes. Its work is delayed. Next: stalewatch explain StalewatchStaleSkips",
+      "Its own writes reach the cache late. Controller runner skips 50% of its reconciles to wait for them, so its work is delayed. Next: stalewatch explain StalewatchStaleSkips",
     silent: {
       "20% are skipped": { skips: { value: 20 } },
       "10 of 15 are skipped": { skips: { value: 10 / 15 }, adds: { value: 1, healthy: 1 } },
@@ -201,7 +201,7 @@ export const controllerCases: readonly RuleCase[] = [
       "Prometheus stores the reconciles, but not the queue": { adds: { metric: "controller_runtime_reconcile_total" } },
     },
     others: {
-      ...withNoAnswer("StalewatchStaleSkips", 27),
+      ...withNoAnswer("StalewatchStaleSkips", 12),
       "the cache of the program lags": [
         {
           state: cacheState({ target: "operator" }),
@@ -227,24 +227,24 @@ export const controllerCases: readonly RuleCase[] = [
       reads: series(`${WAITS}_count`, OPERATOR, 100, 100),
       depth: emptyQueue,
     },
-    minutes: [21, 40, 63],
+    minutes: [11, 40, 63],
     labels: { severity: "warning", ...OPERATOR },
     summary: "Reads of operator keep waiting for a stale cache",
     description:
       "A read waits 2s on average until the cache contains the program's latest writes. Its work is delayed. Next: stalewatch explain StalewatchStaleReads",
     silent: {
       "a read waits 250 ms": { waited: { value: 25 } },
-      "there are 10 reads": { reads: { value: 10 / 15, healthy: 0 } },
+      "there are 10 reads": { waited: { value: 2 }, reads: { value: 10 / 15, healthy: 0 } },
       "reads wait for one minute": { waited: { value: 5_000, until: 6 } },
     },
     firing: {
       "a read waits 260 ms": { waited: { value: 26 } },
-      "there are 11 reads": { reads: { value: 11 / 15, healthy: 0 } },
+      "there are 11 reads": { waited: { value: 2 }, reads: { value: 11 / 15, healthy: 0 } },
       "reads time out, so that reconciles fail": {
         errors: series("controller_runtime_reconcile_total", { ...RUNNER, result: "error" }, 50, 0),
       },
     },
-    others: withNoAnswer("StalewatchStaleReads", 21),
+    others: withNoAnswer("StalewatchStaleReads", 11),
   },
   {
     alert: "StalewatchReconcileErrors",

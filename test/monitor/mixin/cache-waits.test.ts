@@ -1,0 +1,141 @@
+import { beforeAll, describe, expect, it } from "vitest";
+import { alertmanagerFile, ruleFile } from "../../../src/monitor/mixin/index.ts";
+import { type FiredAlert, firedAlerts, renderedAlerts, type Series, START } from "./evaluate.ts";
+import { promtoolMissing } from "./promtool.ts";
+import { series, sidecar } from "./rule-case.ts";
+import { withLabels } from "./scenarios.ts";
+
+const SKIPS = "StalewatchStaleSkips";
+const READS = "StalewatchStaleReads";
+const LAGGING = "StalewatchCacheLagging";
+const WAITS = "controller_runtime_client_consistency_wait_duration_seconds";
+const PROGRAM = { namespace: "ops", job: "machine" };
+const JOBS = { ...PROGRAM, controller: "machine", group: "batch", resource: "jobs" };
+
+/** A controller of the library that skips some of 100 reconciles per minute. Scrapes see only a part of each wait. */
+function library(skips: number, waitSeconds: number): Series[] {
+  return [
+    series("stale_sync_skips_total", JOBS, skips, 0),
+    series("stale_sync_skips_total", { ...JOBS, resource: "machines" }, 0, 0),
+    series("stale_sync_wait_seconds_count", JOBS, 2, 0),
+    series("stale_sync_wait_seconds_sum", JOBS, 2 * waitSeconds, 0),
+    series("stalewatch_longest_stale_sync_wait_seconds", JOBS, waitSeconds / 2, 0),
+    series("workqueue_adds_total", { ...PROGRAM, name: "machine" }, 100, 100),
+    series("workqueue_depth", { ...PROGRAM, name: "machine" }, 0, 0),
+  ];
+}
+
+/** The sidecar knows of the lag a minute after the first skip. */
+function seenBySidecar(target: string): Series[] {
+  const cache = { target, resource: "jobs" };
+  return [
+    { ...series("stalewatch_cache_state", { ...cache, state: "lagging" }, 1, 0), from: START + 1 },
+    series("stalewatch_cache_lag_lower_bound_seconds", cache, 44.93, 0),
+  ];
+}
+
+const readYourWrites = [
+  series(`${WAITS}_sum`, PROGRAM, 45, 0),
+  series(`${WAITS}_count`, PROGRAM, 1, 0),
+  series("workqueue_depth", { ...PROGRAM, name: "machine" }, 3, 0),
+  series("controller_runtime_reconcile_total", { ...PROGRAM, controller: "machine" }, 1, 1),
+];
+
+const manager = [
+  series("replicaset_controller_stale_sync_skips_total", { job: "kcm", resource: "pods" }, 69, 0),
+  series("workqueue_adds_total", { job: "kcm", name: "replicaset" }, 100, 100),
+];
+
+const LAGS: Readonly<Record<string, readonly [alert: string, series: Series[]]>> = {
+  "a controller of the library": [SKIPS, library(69, 45)],
+  "a controller of the library that skips few reconciles": [SKIPS, library(2, 31)],
+  "a controller of the library with a sidecar": [LAGGING, [...library(69, 45), ...seenBySidecar("machine")]],
+  "controller-runtime with read-your-writes": [READS, readYourWrites],
+  "controller-runtime with a sidecar": [LAGGING, [...readYourWrites, ...seenBySidecar("machine")]],
+  "kube-controller-manager": [SKIPS, manager],
+};
+
+/** Two minutes of lag touch three scrapes, and the last waits end in a fourth. */
+function burstOf(all: readonly Series[]): Series[] {
+  return all.map((one) => ({ ...one, until: START + 4 }));
+}
+
+/** Skips in two minutes of six, so that the short range is often empty. */
+const nowAndThen = [
+  ...Array.from({ length: 10 }, (_, index) => {
+    const from = START + 6 * index;
+    return { ...series("stale_sync_skips_total", { ...JOBS, instance: `${index}` }, 100, 0), from, until: from + 2 };
+  }),
+  series("workqueue_adds_total", { ...PROGRAM, name: "machine" }, 100, 100),
+];
+
+describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
+  const clusters: Record<string, readonly Series[]> = {
+    ...Object.fromEntries(Object.entries(LAGS).map(([name, [, all]]) => [name, all])),
+    ...Object.fromEntries(Object.entries(LAGS).map(([name, [, all]]) => [`burst ${name}`, burstOf(all)])),
+    "within the budget": library(2, 30),
+    "another name": [...library(69, 45), ...seenBySidecar("other")],
+    "now and then": nowAndThen,
+  };
+  let fired: FiredAlert[];
+
+  beforeAll(() => {
+    const all = Object.entries(clusters).flatMap(([cluster, own]) => withLabels([sidecar, ...own], { cluster }));
+    fired = firedAlerts(ruleFile(), all, 40);
+  }, 60_000);
+
+  function alertsOf(cluster: string): FiredAlert[] {
+    return fired.filter(({ labels }) => labels["cluster"] === cluster).toSorted((a, b) => a.from - b.from);
+  }
+
+  it.each(Object.entries(LAGS))("sends one notification within 10 minutes for %s", (name, [alert]) => {
+    expect(alertsOf(name).map(({ labels }) => labels["alertname"])).toEqual([alert]);
+    const config = alertmanagerFile();
+    const [{ from } = expect.unreachable()] = alertsOf(name);
+    // The lag begins up to a minute before the first scrape that shows it, and the evaluation follows up to a minute later.
+    expect(config.route).toMatchObject({ group_wait: "1m" });
+    expect(1 + 1 + (from - START) + 1).toBeLessThanOrEqual(10);
+  });
+
+  it.each(Object.keys(LAGS))("raises nothing after a burst for %s", (name) => {
+    expect(alertsOf(`burst ${name}`)).toEqual([]);
+  });
+
+  it("raises nothing for few skips whose waits are within the budget", () => {
+    expect(alertsOf("within the budget")).toEqual([]);
+  });
+
+  it("raises the alert of the sidecar first if its target has another name, so that it inhibits the other", () => {
+    expect(alertsOf("another name")).toMatchObject([
+      { labels: { alertname: LAGGING }, from: 12 },
+      { labels: { alertname: SKIPS }, from: 18 },
+    ]);
+  });
+
+  it("is reported later if the controller skips only now and then", () => {
+    expect(alertsOf("now and then")).toMatchObject([
+      { labels: { alertname: SKIPS }, from: START + 18, wasInterrupted: false },
+    ]);
+  });
+
+  it("names the program, the cache and the wait", () => {
+    const all = [
+      ...withLabels(library(69.36, 45), { cluster: "a" }),
+      ...withLabels(manager, { cluster: "b" }),
+      ...withLabels(seenBySidecar("machine"), { cluster: "c" }),
+    ];
+    const rendered = renderedAlerts(ruleFile(), all, { [SKIPS]: 12, [LAGGING]: 12 });
+    expect(rendered.map(({ summary, description = "" }) => `${summary}. ${description.split(" Next")[0]}`)).toEqual([
+      "[a] machine keeps waiting for its stale cache of jobs. Its own writes take 45s or more to reach the cache. Controller machine skips 69% of its reconciles to wait for them, so its work is delayed.",
+      "[b] kcm keeps waiting for its stale cache of pods. Its own writes reach the cache late. Controller replicaset skips 69% of its reconciles to wait for them, so its work is delayed.",
+      expect.stringMatching(/^\[c\] machine has a stale cache of jobs\. Changes arrive at least 44s late\. /),
+    ]);
+  });
+
+  it("names a program and its controller of the same name once", () => {
+    const hung = series("workqueue_longest_running_processor_seconds", { ...PROGRAM, name: "machine" }, 1_200, 0);
+    expect(renderedAlerts(ruleFile(), [hung], { StalewatchWorkerHung: 15 })).toMatchObject([
+      { summary: "Controller machine has a hung worker" },
+    ]);
+  });
+});
