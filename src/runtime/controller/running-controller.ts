@@ -14,6 +14,7 @@ import {
 import type { ControllerOptions } from "./api.ts";
 import { type CachedResource, resourceOf } from "./caches.ts";
 import type { CatchUp } from "./consistency/catch-up.ts";
+import type { CacheSkips } from "./consistency/gate.ts";
 import { publishLongestWaits } from "./consistency/longest-waits.ts";
 import type { PassOutcome } from "./deprecated.ts";
 import { EventRecorder } from "./event-recorder.ts";
@@ -73,6 +74,8 @@ export interface ControllerStatus {
   readonly due: Iterable<WaitingEntry>;
   /** Number of keys whose reconcile was skipped because a cache is stale. */
   readonly waitingForCache: number;
+  /** One entry per cache, so a controller with `namespaces` has several per type. Always set by a Manager. */
+  readonly skips?: readonly CacheSkips[];
   readonly waitsForOwnWrites: boolean;
   /** Number of reconciles by outcome. */
   readonly reconciles: Readonly<Record<ReconcileOutcome, number>>;
@@ -249,6 +252,7 @@ export class RunningController {
       waiting: this.#queue.waiting(),
       due: this.#queue.due(),
       waitingForCache: partitions.reduce((sum, { gate }) => sum + gate.waiting, 0),
+      skips: partitions.flatMap(({ gate }) => gate.skips()),
       waitsForOwnWrites: partitions.some(({ gate }) => gate.enabled),
       reconciles: { ...this.#metrics.outcomes },
       intervals: this.#requeues.accounts(),

@@ -1,9 +1,16 @@
 import { type Env, omitUndefined, version } from "../base/index.ts";
-import type { ControllerGroup, ControllerStatus } from "../controller/index.ts";
+import { type ControllerGroup, type ControllerStatus, LAG_BUDGET_MS } from "../controller/index.ts";
 import type { Cluster } from "../kube/index.ts";
 import { runProcess, type Workload } from "../process/index.ts";
 import { defaultMetricsAddress, type ListenerUrls } from "../server/index.ts";
-import { type CacheView, controllerStatus, managerLayout, ownCacheView, pageAssets } from "../status/index.ts";
+import {
+  type CacheView,
+  controllerStatus,
+  managerLayout,
+  managerStatus,
+  ownCacheView,
+  pageAssets,
+} from "../status/index.ts";
 import { createLog, PrometheusMeter } from "../telemetry/index.ts";
 import { publishSyncPeriods } from "../tuning/index.ts";
 import { guardTelemetry } from "./guard.ts";
@@ -49,9 +56,13 @@ function workloadOf({ options, group }: TelemetryOptions, env: Env, run: (env: E
   const controllers = (): readonly ControllerStatus[] => group.status().controllers;
   const caches = (): readonly CacheView[] => Array.from(group.informers(), (cache) => ownCacheView(cache, clock.now()));
   return {
-    parts: [controllerStatus({ controllers, caches, delays: () => [] }, clock), healthChecks(options, group)],
+    parts: [
+      controllerStatus({ controllers, caches, delays: () => [] }, clock),
+      managerStatus(controllers, clock),
+      healthChecks(options, group),
+    ],
     page: { layout: managerLayout, assets: pageAssets },
-    process: { scope: options.controllers.map(({ name }) => name).join(", ") },
+    process: { scope: options.controllers.map(({ name }) => name).join(", "), lagBudgetSeconds: LAG_BUDGET_MS / 1_000 },
     run() {
       const unpublish = publishSyncPeriods(meter, controllers);
       return run(env).finally(unpublish);

@@ -2,6 +2,7 @@
 // Start with status-app.ts, then page/layout.ts.
 export type { CachesAnswer, CacheView, DelayView, QueuesAnswer, RequeuesAnswer, SyncPeriodAnswer } from "./answers.ts";
 export { type ControllerSources, controllerStatus } from "./controller-status.ts";
+export { managerStatus } from "./manager-status.ts";
 export { pageAssets } from "./page-assets.ts";
 export { managerLayout } from "./page/manager-layout.ts";
 export * from "./status-app.ts";

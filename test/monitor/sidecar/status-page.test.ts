@@ -447,7 +447,7 @@ it("a Manager's page shows late requeues and advice on the sync period", async (
   try {
     await cluster.settle({ advance: 10_000 });
     for (const path of ["/", "/?show=stuck", "/?q=orders"])
-      expect(headlineOf(await read(path))).toBe("No requeue is late");
+      expect(headlineOf(await read(path))).toBe("No cache is known to be stale, and no requeue is late");
     expect(await read("/")).toContain("No advice yet");
 
     await cluster.settle({ advance: 2 * MINUTE });

@@ -38,6 +38,15 @@ interface GatedCache {
   readonly waitSeconds: Histogram;
 }
 
+/** The reconciles of a controller that were skipped because of one cache. */
+export interface CacheSkips {
+  readonly resource: Resource;
+  /** Since the start. */
+  readonly count: number;
+  /** The longest wait in progress, or 0. */
+  readonly longestWaitMs: number;
+}
+
 const NONE: readonly StaleCache[] = [];
 
 /**
@@ -54,6 +63,7 @@ export class ConsistencyGate {
   readonly #waits: CacheWaits;
   readonly #relistedAt: Map<CachedResource, number> = new Map();
   readonly #gated: Map<string, GatedCache> = new Map();
+  readonly #skipCounts: Map<string, number> = new Map();
 
   constructor({ controller, caches, enabled, onCaughtUp, env }: ConsistencyGateOptions) {
     this.enabled = enabled;
@@ -78,11 +88,12 @@ export class ConsistencyGate {
     return this.#waits.size;
   }
 
-  /** For each cache, the longest time for which a key is now waiting for it. */
-  longestWaits(): readonly { readonly resource: Resource; readonly ms: number }[] {
+  /** For each cache, the skipped reconciles since the start, and the longest wait in progress. */
+  skips(): readonly CacheSkips[] {
     return Array.from(this.#gated, ([name, { cached }]) => ({
       resource: cached.resource,
-      ms: this.#waits.longestMs(name),
+      count: this.#skipCounts.get(name) ?? 0,
+      longestWaitMs: this.#waits.longestMs(name),
     }));
   }
 
@@ -133,6 +144,7 @@ export class ConsistencyGate {
       const gated = this.#gated.get(groupResource);
       const since = this.#waits.since(key, groupResource);
       gated?.skips.inc(1, skip.span);
+      this.#skipCounts.set(groupResource, (this.#skipCounts.get(groupResource) ?? 0) + 1);
       if (gated && since !== undefined) this.#relistIfOverdue(gated.cached, since);
     }
   }

@@ -10,8 +10,8 @@ export function publishLongestWaits(meter: Meter, controller: string, gates: rea
   const family = meter.gauge(staleSyncLongestWait);
   const read = (): { labels: Record<"controller" | "group" | "resource", string>; ms: number }[] =>
     gates
-      .flatMap((gate) => gate.longestWaits())
-      .map(({ resource: { group, resource }, ms }) => ({ labels: { controller, group, resource }, ms }));
+      .flatMap((gate) => gate.skips())
+      .map(({ resource: { group, resource }, longestWaitMs: ms }) => ({ labels: { controller, group, resource }, ms }));
   const stop = meter.onCollect(() => {
     // The gates of several namespaces share a series, so the longest wait comes last.
     for (const { labels, ms } of read().sort((a, b) => a.ms - b.ms)) family.labels(labels).set(ms / 1_000);

@@ -1,6 +1,6 @@
 import type { Outage } from "../../kube/index.ts";
 import type { Recommendation } from "../../tuning/index.ts";
-import type { CacheView, LateRequeuesView, QueueView } from "../answers.ts";
+import type { CacheView, IntervalView, LateRequeuesView, QueueView } from "../answers.ts";
 import { isWatchCache } from "../watch-cache.ts";
 
 /** What every page shows; parts add fields. Its size is limited, whatever the size of the cluster. Only the page may rely on its fields. */
@@ -20,7 +20,7 @@ export interface PageState {
 export interface ProcessInfo {
   /** Such as "All namespaces". */
   readonly scope: string;
-  /** Undefined if the process measures no lag. */
+  /** The lag above which a cache is stale. */
   readonly lagBudgetSeconds?: number;
   /** False if nothing has read the metrics for some minutes. */
   readonly isScraped: boolean;
@@ -34,7 +34,13 @@ export interface PageCache extends Pick<CacheView, "target" | "resource" | "stat
   /** The API server's watch cache, which is listed only while it is behind etcd. */
   readonly isServer?: boolean;
   /** Only for caches of this process. */
-  readonly own?: { readonly synced: boolean; readonly lastError: string | null };
+  readonly own?: {
+    readonly synced: boolean;
+    readonly lastError: string | null;
+    /** Empty before the first list. */
+    readonly version: string;
+    readonly objects: number;
+  };
 }
 
 export interface PageQueue {
@@ -47,18 +53,44 @@ export interface PageQueue {
   readonly longestSeconds: number;
 }
 
+/** What the page of a Manager shows. */
+export interface ManagerState extends PageState {
+  readonly ownControllers: readonly OwnController[];
+}
+
+/** A controller in this process. Reconciles are counted since its start. */
+export interface OwnController {
+  readonly name: string;
+  /** Includes those that were skipped. */
+  readonly reconciles: number;
+  readonly skipped: number;
+  readonly waitsForOwnWrites: boolean;
+  /** Number of objects that wait now, for any cache. */
+  readonly waitingForCache: number;
+  /** The types whose cache has caused a skip. `waitSeconds` is the longest wait in progress, or 0. */
+  readonly skips: readonly { readonly resource: string; readonly count: number; readonly waitSeconds: number }[];
+  readonly intervals: readonly IntervalView[];
+}
+
+/** Such as `jobs.batch`. */
+export function resourceText({ group, resource }: Pick<CacheView, "group" | "resource">): string {
+  return group ? `${resource}.${group}` : resource;
+}
+
 export function pageCache(cache: CacheView): PageCache {
-  const { target, group, resource, state, message, informer } = cache;
+  const { target, state, message, informer, storeResourceVersion: version } = cache;
   return {
     target,
-    resource: group ? `${resource}.${group}` : resource,
+    resource: resourceText(cache),
     state,
     message,
     lower: cache.lagLowerBoundSeconds,
     upper: cache.lagUpperBoundSeconds,
     history: state === "lagging" || state === "stalled" ? cache.history : [],
     ...(isWatchCache(cache) && { isServer: true }),
-    ...(informer && { own: { synced: informer.synced, lastError: informer.lastError } }),
+    ...(informer && {
+      own: { synced: informer.synced, lastError: informer.lastError, version, objects: informer.objects },
+    }),
   };
 }
 

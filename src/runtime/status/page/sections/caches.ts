@@ -10,7 +10,6 @@ export const cachesSection: Section = {
   lists: (page) => ({ caches: () => renderCaches(page) }),
   answers: ({ caches }) => staleCaches(caches.filter(({ isServer }) => !isServer)).map(cacheAnswer),
   counters(state) {
-    if (state.process.lagBudgetSeconds === undefined) return [];
     const caches = withOneServer(state.caches);
     const stale = staleCaches(caches);
     const unknown = caches.filter((cache) => !isHealthyCache(cache)).length - stale.length;
@@ -58,15 +57,24 @@ function withOneServer(caches: readonly PageCache[]): readonly PageCache[] {
 /** Returns why the caches of this process that it cannot do without are not up to date. */
 export function ownCacheProblem(state: PageState, isNeeded: (resource: string) => boolean): string | undefined {
   const needed = state.caches.filter(({ own, resource }) => own && isNeeded(resource));
-  if (needed.length === 0) return "Its caches have not started yet.";
+  const unsynced = unsyncedCacheProblem(needed);
+  if (unsynced !== undefined) return unsynced;
   for (const cache of needed) {
-    const { resource, own, lower } = cache;
-    if (own?.lastError) return `It cannot update its cache of ${resource}: ${own.lastError}`;
-    if (!own?.synced) return `Its cache of ${resource} has not synced yet.`;
+    const { resource, lower } = cache;
     if ((lower ?? 0) <= (state.process.lagBudgetSeconds ?? 0)) continue;
     const isServerBehind = state.caches.some((other) => other.isServer && other.resource === resource);
     const cause = isServerBehind ? " The API server's watch cache is behind etcd." : "";
     return `The lag of its cache of ${resource} is ${lagText(cache)}.${cause}`;
+  }
+  return undefined;
+}
+
+/** Returns why one of these caches of this process has not synced, or receives no updates. */
+export function unsyncedCacheProblem(caches: readonly PageCache[]): string | undefined {
+  if (caches.length === 0) return "Its caches have not started yet.";
+  for (const { resource, own } of caches) {
+    if (own?.lastError) return `It cannot update its cache of ${resource}: ${own.lastError}`;
+    if (!own?.synced) return `Its cache of ${resource} has not synced yet.`;
   }
   return undefined;
 }

@@ -1,0 +1,80 @@
+import { pluralize, spacedDuration } from "../../../base/index.ts";
+import { badge, type Content, folded, html, type Html } from "../html.ts";
+import { type Answer, runbook, type Section } from "../layout.ts";
+import type { ManagerState, PageCache } from "../state.ts";
+import { matches, type Page, section } from "../view.ts";
+import { sentence, type StaleCache, staleCaches } from "./caches.ts";
+
+/** A controller has a cache per type and namespace. More healthy ones would push the other sections off the screen. */
+const SHOWN_HEALTHY = 8;
+
+/** The caches of a Manager. Its only evidence of lag is an own write that arrives late. */
+export const ownCachesSection: Section<ManagerState> = {
+  place: "wide",
+  render: renderCaches,
+  lists: (page) => ({ caches: () => renderCaches(page) }),
+  answers: (state) => staleCaches(state.caches).map((cache) => answerFor(cache, state)),
+  counters({ caches }) {
+    const stale = staleCaches(caches);
+    return [["caches", "Stale caches", stale.length, stale[0]?.tone ?? "ok", `of ${caches.length}`]];
+  },
+};
+
+function answerFor({ tone, resource, verb, message }: StaleCache, state: ManagerState): Answer {
+  const wait = longWaitText(resource, state);
+  const evidence = wait ?? message;
+  const why = wait
+    ? "The controller skips the reconcile of an object until the cache contains its last write for that object."
+    : "Controllers of this process see changes late.";
+  return {
+    tone,
+    headline: `The cache of ${resource} ${verb}${evidence ? `: ${evidence}` : ""}`,
+    why,
+    // The runbooks about caches need a sidecar.
+    next: runbook("StalewatchStaleSkips"),
+  };
+}
+
+/** The state outlasts the wait that has proved it, so a wait within the budget would understate the lag. */
+function longWaitText(resource: string, { ownControllers, process }: ManagerState): string | undefined {
+  const [longest] = ownControllers
+    .flatMap(({ name, skips }) => skips.map((skip) => ({ name, ...skip })))
+    .filter((skip) => skip.resource === resource && skip.waitSeconds > (process.lagBudgetSeconds ?? 0))
+    .toSorted((a, b) => b.waitSeconds - a.waitSeconds);
+  return longest && `controller ${longest.name} has waited ${spacedDuration(longest.waitSeconds)} for it`;
+}
+
+function renderCaches(page: Page): Content {
+  const caches = page.state.caches.filter((cache) => matches(page, cache.resource, cache.state));
+  const stale = staleCaches(caches);
+  const others = caches.filter((cache) => staleCaches([cache]).length === 0);
+  const failing = others.filter(({ own }) => own?.lastError || !own?.synced);
+  const healthy = others.filter((cache) => !failing.includes(cache));
+  const isFolded = healthy.length > SHOWN_HEALTHY;
+  const rows = [
+    ...stale.map((cache) => row(cache, badge(cache.tone, cache.state), cache.message)),
+    ...failing.map((cache) => row(cache, badge("warning", cache.own?.synced ? "failing" : "not synced"))),
+  ];
+  const healthyRows = healthy.map((cache) => row(cache, html`<span class="soft">synced</span>`));
+  const shown = isFolded ? rows : [...rows, ...healthyRows];
+  return section(
+    page,
+    { id: "caches", title: "Caches", note: "The version that each has reached", empty: "No cache has started yet." },
+    caches.length > 0 && [
+      shown.length > 0 && table(shown),
+      isFolded && folded("synced-caches", pluralize(healthy.length, "synced cache"), table(healthyRows)),
+    ],
+  );
+}
+
+function row({ resource, own }: PageCache, status: Html, explanation?: string | null): Html {
+  const lines = [explanation && sentence(explanation), own?.lastError].filter(Boolean);
+  return html`<tr><td><b>${resource}</b></td><td data-label="State">${status}</td>
+    <td class="num" data-label="Objects">${own?.objects}</td><td class="num" data-label="resourceVersion">${own?.version || "none"}</td></tr>
+    ${lines.length > 0 && html`<tr class="tell"><td colspan="4" class="wide">${lines.join(" ")}</td></tr>`}`;
+}
+
+function table(rows: readonly Html[]): Html {
+  return html`<table class="table"><thead><tr><th scope="col">Cache</th><th scope="col">State</th><th scope="col" class="num">Objects</th>
+    <th scope="col" class="num">resourceVersion</th></tr></thead><tbody>${rows}</tbody></table>`;
+}
