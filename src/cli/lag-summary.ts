@@ -1,7 +1,7 @@
 import { oneLine, pluralize } from "../runtime/base/index.ts";
 import { isSecret, NEVER_READS_SECRETS } from "../runtime/kube/index.ts";
 import { type CachesAnswer, type CacheView, isWatchCache } from "../runtime/status/index.ts";
-import type { TargetView } from "../monitor/targets/index.ts";
+import { isLeaderOf, type TargetView } from "../monitor/targets/index.ts";
 
 // Sums up the caches of `stalewatch lag`. The summary and the exit code have the same outcome.
 
@@ -63,16 +63,14 @@ function isMeasured({ name, up, leader }: TargetView, caches: readonly CacheView
   return up === true && leader !== false && caches.some((cache) => cache.target === name && !isUnmeasurable(cache));
 }
 
-/** Whether it is a standby, and the replica that does its work is measured. Without the names of leases, any leader may be that one. */
+/** Whether it is a standby, and the replica that does its work is measured. */
 export function hasMeasuredLeader(
-  { up, leader, leases = [] }: TargetView,
+  target: TargetView,
   targets: readonly TargetView[],
   caches: readonly CacheView[],
 ): boolean {
-  if (!up || leader !== false) return false;
-  const sharesLease = (other: TargetView): boolean =>
-    leases.length === 0 || leases.some((lease) => other.leases?.includes(lease));
-  return targets.some((other) => other.leader === true && sharesLease(other) && isMeasured(other, caches));
+  if (!target.up || target.leader !== false) return false;
+  return targets.some((other) => isLeaderOf(other, target) && isMeasured(other, caches));
 }
 
 /** Returns each limit of the measurement that does not change the outcome, once. */

@@ -21,3 +21,4 @@ export type { TargetCacheStatus } from "./target-caches.ts";
 export { Targets } from "./targets.ts";
 export { Throttling } from "./throttling.ts";
 export { lagView, targetCacheView, type TargetsAnswer, type TargetView, targetView } from "./views.ts";
+export { isLeaderOf } from "./leader.ts";

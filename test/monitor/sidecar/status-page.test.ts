@@ -308,6 +308,29 @@ describe("the targets on the status page", () => {
     expect(page).not.toContain("All clear");
   });
 
+  it("gives no tick to a target with one cache whose lag is unknown", async () => {
+    const page = await pageWith((target) => {
+      target.store({ group: "", resource: "pods", value: cluster.currentVersion() });
+      target.store({ group: "example.com", resource: "runs", value: "1" });
+    });
+    expect(rowOf(page)).toBe("calm: partly measured");
+  });
+
+  it.each([
+    ["kcm", "calm: standby", true],
+    ["scheduler", "warning: not measured", false],
+  ])("shows a standby of kcm next to a leader of %s as %s", async (lease, row, isAllClear) => {
+    const standby = new FakeTarget(cluster.clock);
+    standby.more = 'leader_election_master_status{name="kcm"} 0\n';
+    const leader = new FakeTarget(cluster.clock);
+    leader.more = `leader_election_master_status{name="${lease}"} 1\n`;
+    leader.store({ resource: "pods", value: cluster.currentVersion() });
+    await using sidecar = await startSidecar(cluster, { targets: [standby.as("kcm"), leader.as("other")] });
+    await cluster.settle({ advance: 20_000 });
+    const page = await pageOf(sidecar);
+    expect([rowOf(page), page.includes("All clear")]).toEqual([row, isAllClear]);
+  });
+
   it("lists a stale cache before the healthy controllers, and gives its target no tick", async () => {
     const page = await pageWith((target) =>
       target.store({ group: "batch", resource: "jobs", value: cluster.currentVersion() }),

@@ -94,7 +94,7 @@ describe("the page of a Manager", () => {
     await cluster.settle({ advance: 20_000 });
     const page = await read();
     expect(headlineOf(page)).toBe(ALL_CLEAR);
-    expect(sectionOf(page, "skips")).toContain("runner 1 object waiting jobs.batch 4 80% of all 19 s");
+    expect(sectionOf(page, "skips")).toContain("jobs.batch in runner, with 1 waiting object 4 80% 19 s");
     expect(page).not.toContain('class="banner"');
   });
 

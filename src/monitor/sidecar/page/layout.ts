@@ -75,7 +75,8 @@ export const monitorLayout: Layout<State> = {
     failedSection,
     cronJobsSection,
     targetsSection,
-    queuesSection,
+    // Only the sidecar's own requeues can be late, so a count of 0 would suggest more than is known.
+    { ...queuesSection, counters: (state) => queuesSection.counters?.(state).filter(([, , count]) => count > 0) ?? [] },
     // The sidecar's own controllers rarely matter, so it shows them only if they need a change.
     syncPeriodSection(({ decision }) => decision === "change" || decision === "add-workers"),
   ],

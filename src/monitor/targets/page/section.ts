@@ -15,9 +15,10 @@ import {
   staleCaches,
   type Tone,
 } from "../../../runtime/status/page/index.ts";
+import { isLeaderOf } from "../leader.ts";
 import type { TargetView } from "../views.ts";
 
-type PageTarget = Pick<TargetView, "name" | "up" | "message" | "remedy" | "lastSuccessAt" | "leader">;
+type PageTarget = Pick<TargetView, "name" | "up" | "message" | "remedy" | "lastSuccessAt" | "leader" | "leases">;
 
 export interface TargetsState extends Pick<PageState, "otherQueues"> {
   readonly targets: readonly PageTarget[];
@@ -25,8 +26,8 @@ export interface TargetsState extends Pick<PageState, "otherQueues"> {
 
 export function targetsState(targets: readonly TargetView[]): TargetsState {
   return {
-    targets: targets.map(({ name, up, message, remedy, lastSuccessAt, leader }) => {
-      return { name, up, message, remedy, lastSuccessAt, leader };
+    targets: targets.map(({ name, up, message, remedy, lastSuccessAt, leader, leases = [] }) => {
+      return { name, up, message, remedy, lastSuccessAt, leader, leases };
     }),
     otherQueues: targets.flatMap(({ name: target, queues }) =>
       queues.map(({ name: controller, depth, longestRunningSeconds: longestSeconds }) => {
@@ -50,12 +51,13 @@ export const targetsSection: Section<State> = {
   },
 };
 
-/** Worst first. Only a target with measured caches, none of them stale, is ok. */
+/** Worst first. Only a target whose caches are all measured, and not stale, is ok. */
 const TONES = {
   down: "warning",
   "not measured": "warning",
   stale: "warning",
   "not scraped yet": "calm",
+  "partly measured": "calm",
   standby: "calm",
   up: "ok",
 } as const satisfies Record<string, Tone>;
@@ -72,29 +74,42 @@ function rowsOf({ targets, caches }: State): readonly Row[] {
   const cachesOf = ({ name }: PageTarget): PageState["caches"] =>
     caches.filter(({ target, own, isServer }) => target === name && !own && !isServer);
   return targets
-    .map((target) => rowOf(target, cachesOf(target)))
+    .map((target) => rowOf(target, cachesOf(target), targets))
     .toSorted((a, b) => order.indexOf(a.status) - order.indexOf(b.status));
 }
 
-function rowOf(target: PageTarget, caches: PageState["caches"]): Row {
+function rowOf(target: PageTarget, caches: PageState["caches"], targets: readonly PageTarget[]): Row {
   const { up, message, remedy, leader } = target;
   const problem = [message, remedy].flatMap((text) => (text ? sentence(text) : [])).join(" ");
   if (up === null) return { target, status: "not scraped yet", text: problem };
   if (!up) return { target, status: "down", text: problem };
+  const stale = staleCaches(caches);
+  if (leader === false && stale.length === 0) {
+    const active = targets.find((other) => isLeaderOf(other, target));
+    if (active) return { target, status: "standby", text: `Its leader is ${active.name}.` };
+    return {
+      target,
+      status: "not measured",
+      text: "It is a standby, and its leader is not a target. Add one target per replica.",
+    };
+  }
   const unknown = caches.filter(({ state }) => state === "unknown");
   if (unknown.length === caches.length) {
-    if (leader === false && !problem) return { target, status: "standby", text: "Only the leader may have caches." };
     const reason = unknown.find((cache) => cache.message)?.message ?? "the lag of none of its caches is known yet";
     return { target, status: "not measured", text: problem || sentence(reason) };
   }
-  const stale = staleCaches(caches);
   const facts = [
     pluralize(caches.length, "cache"),
     stale.length > 0 && `${stale.length} stale`,
     unknown.length > 0 && `${unknown.length} unknown`,
     leader && "leader",
   ];
-  return { target, status: stale.length > 0 ? "stale" : "up", text: problem || facts.filter(Boolean).join(", ") };
+  const unlessStale = unknown.length > 0 ? "partly measured" : "up";
+  return {
+    target,
+    status: stale.length > 0 ? "stale" : unlessStale,
+    text: problem || facts.filter(Boolean).join(", "),
+  };
 }
 
 function unmeasured(state: State): readonly Row[] {

@@ -85,8 +85,9 @@ function cacheAnswer(cache: StaleCache): Answer {
   return { tone, headline, why: `${why} ${sentence(message ?? `the lag is ${lagText(cache)}`)}`, next: runbook(alert) };
 }
 
+/** A name or an address at the start keeps its case. */
 export function sentence(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+  return `${text.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase())}.`;
 }
 
 interface StaleState {

@@ -35,7 +35,7 @@ function renderSkips(page: Page<ManagerState>): Content {
     page,
     { id: "skips", title: "Skipped reconciles", note, empty: `None since the start. ${unchecked}` },
     rows.length > 0 &&
-      html`<table class="table"><thead><tr><th scope="col">Controller</th><th scope="col">Cache</th><th scope="col" class="num">Skipped</th>
+      html`<table class="table"><thead><tr><th scope="col">Cache</th><th scope="col" class="num">Skipped</th><th scope="col" class="num">Of all reconciles</th>
         <th scope="col" class="num">Longest wait now</th></tr></thead><tbody>${rows}</tbody></table>
         ${unchecked && html`<p class="after">${unchecked}</p>`}`,
   );
@@ -43,14 +43,14 @@ function renderSkips(page: Page<ManagerState>): Content {
 
 function row({ name, reconciles, waitingForCache }: OwnController, skip: OwnController["skips"][number]): Html {
   const { resource, count, waitSeconds } = skip;
-  const waiting = waitSeconds > 0 && `${pluralize(waitingForCache, "object")} waiting`;
-  return html`<tr><td><b>${name}</b><span class="under">${waiting}</span></td><td data-label="Cache">${resource}</td>
-    <td class="num" data-label="Skipped">${count}<span class="under">${shareText(count, reconciles)}</span></td>
+  const waiting = waitSeconds > 0 && `, with ${pluralize(waitingForCache, "waiting object")}`;
+  return html`<tr><td><b>${resource}</b><span class="under">in ${name}${waiting}</span></td>
+    <td class="num" data-label="Skipped">${count}</td><td class="num" data-label="Of all reconciles">${shareText(count, reconciles)}</td>
     <td class="num" data-label="Longest wait now">${waitSeconds > 0 ? html`<b>${spacedDuration(waitSeconds)}</b>` : html`<span class="soft">none</span>`}</td></tr>`;
 }
 
 function shareText(count: number, total: number): string {
   // A skip is counted before its reconcile has ended.
   const percent = (100 * count) / Math.max(count, total);
-  return `${percent < 1 ? "under 1" : Math.round(percent)}% of all`;
+  return `${percent < 1 ? "under 1" : Math.round(percent)}%`;
 }
