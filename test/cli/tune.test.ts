@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { sleep } from "../../src/runtime/base/index.ts";
 import { main } from "../../src/cli/index.ts";
-import { Controller, Manager, resources } from "../../src/index.ts";
+import { Controller, defineInterval, Manager, resources } from "../../src/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import type { Recommendation } from "../../src/runtime/tuning/index.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
@@ -219,4 +219,66 @@ it("a Manager recommends a period for its own controllers after two periods", as
   stop.abort();
   await cluster.settle({ advance: 2_000 });
   await running;
+});
+
+/** Returns what the command and the page say about 8 objects, each of which gets a Job every 10 s. */
+async function adviceFor(jobsLateMs: number, flags = ""): Promise<{ code: number; text: string; page: string }> {
+  await using cluster = await EmbeddedCluster.start();
+  const { clock, objects } = cluster;
+  for (let at = 0; at < 8; at += 1) objects.create(resources.configMaps, { metadata: { name: `machine-${at}` } });
+  const Poll = defineInterval({ name: "Poll", type: "schedule", duration: "10s" });
+  const machines = new Controller("machine", {
+    for: resources.configMaps,
+    owns: [resources.jobs],
+    intervals: [Poll],
+    async reconcile({ object, cached, write, requeue, now }) {
+      await sleep(clock, 20);
+      const name = `${object.metadata.name}-${Math.floor(now() / 10_000)}`;
+      const spec = { template: { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox" }] } } };
+      const hasJob = cached(resources.jobs)
+        .ownedBy(object)
+        .some(({ metadata }) => metadata.name === name);
+      if (!hasJob) await write.create(resources.jobs, { metadata: { name }, spec });
+      return requeue.after(Poll);
+    },
+  });
+  const manager = new Manager({
+    controllers: [machines],
+    cluster: cluster.connect(),
+    syncPeriod: "1m",
+    statusBindAddress: "127.0.0.1:0",
+    env: { clock, random: () => 0.5 },
+  });
+  const stop = new AbortController();
+  const running = manager.run({ signal: stop.signal });
+  const { status } = await manager.whenListening();
+  cluster.faults.delay(resources.jobs, jobsLateMs);
+  await cluster.settle({ advance: 125_000 });
+  const answer = await tune(`machine --sidecar=${status} ${flags}`);
+  const page = await (await fetch(`${status}/`)).text();
+  stop.abort();
+  await cluster.settle({ advance: 2_000 });
+  await running;
+  return { ...answer, page };
+}
+
+describe("the page of a controller and stalewatch tune --sidecar", () => {
+  const rangeIn = (text: string): string | undefined => /recommended: (\w+ to \w+)/i.exec(text)?.[1];
+
+  it("recommend the same periods", async () => {
+    const { text, page } = await adviceFor(0);
+    expect([rangeIn(text), rangeIn(page)]).toEqual(["10s to 24h", "10s to 24h"]);
+  });
+
+  it("differ only by the flags of the command", async () => {
+    const { text, page } = await adviceFor(0, "--objects=2000");
+    expect([rangeIn(text), rangeIn(page)]).toEqual(["5m to 24h", "10s to 24h"]);
+  });
+
+  it("both point to a cache that is 45 s late, and recommend no period", async () => {
+    const { code, text, page } = await adviceFor(45_000);
+    expect(text).toMatch(/^Limit: cache {4}\(more workers do not help\)\n {2}- \d\d% of the reconciles are skipped/);
+    expect(page).toContain("Find the stale cache with stalewatch lag");
+    expect([code, rangeIn(text), rangeIn(page)]).toEqual([0, undefined, undefined]);
+  });
 });

@@ -11,9 +11,11 @@ import {
 import {
   type Inputs,
   inputsFrom,
+  type Limit,
   type Measurement,
   predictOrSimulate,
   recommend,
+  type Recommendation,
   type Values,
   WEEK_SECONDS,
 } from "../../runtime/tuning/index.ts";
@@ -41,6 +43,9 @@ const flags: Flags<TuneSettings> = {
   ...inputFlags,
 };
 
+/** Limits that are an answer without a setting. */
+const COMPLETE_ANSWERS: ReadonlySet<Limit | null> = new Set(["api-server", "cpu", "cache"]);
+
 export const command: Command<TuneSettings> = {
   flags,
   argument: ["[CONTROLLER]", "name of the controller in its metrics; without it, --prometheus ranks all"],
@@ -59,10 +64,12 @@ export const command: Command<TuneSettings> = {
         await print(terminal, settings, ranking, () => renderRanking(ranking));
         return ranking.missing.length > 0 ? EXIT.failure : EXIT.success;
       }
-      const answer = recommend(argument ?? "", await measure(settings, context, options), predictOrSimulate);
+      const answer =
+        settings.sidecar === undefined
+          ? recommend(argument ?? "", await measure(settings, context, options), predictOrSimulate)
+          : await askController(settings, context);
       await print(terminal, settings, answer, () => renderRecommendation(answer));
-      const isAnswered =
-        answer.decision !== "not-enough-data" || answer.limit === "api-server" || answer.limit === "cpu";
+      const isAnswered = answer.decision !== "not-enough-data" || COMPLETE_ANSWERS.has(answer.limit);
       return isAnswered ? EXIT.success : EXIT.failure;
     } finally {
       // Also after an error, and never in the middle of JSON.
@@ -100,22 +107,33 @@ function sharedInputs(settings: TuneSettings): Inputs {
   return given;
 }
 
+/** Without flags, the answer is that of the controller's own page. */
+async function askController(settings: TuneSettings, { argument, signal }: Context): Promise<Recommendation> {
+  const { controllers } = await querySidecar<SyncPeriodAnswer>("sync-period", "controllers", settings, signal);
+  const found = controllers.find(({ controller }) => controller === argument);
+  const names = controllers.map(({ controller }) => controller);
+  if (!found) throw unknownController(argument, names);
+  const given = givenInputs(settings);
+  const lacking =
+    given.objects && given.reconcileSeconds
+      ? { missing: [] }
+      : { missing: found.missing, waitSeconds: found.waitSeconds ?? undefined };
+  const computed = recommend(
+    found.controller,
+    { inputs: { ...found.inputs, ...given }, ...lacking },
+    predictOrSimulate,
+  );
+  // An older controller lacks some fields.
+  return Object.keys(given).length > 0 ? computed : { ...computed, ...found };
+}
+
 /** Flags replace what is measured. */
 async function measure(
   settings: TuneSettings,
-  { argument, signal }: Context,
+  { argument }: Context,
   options: QueryOptions | undefined,
 ): Promise<Measurement> {
   const given = givenInputs(settings);
-  if (settings.sidecar !== undefined) {
-    const { controllers } = await querySidecar<SyncPeriodAnswer>("sync-period", "controllers", settings, signal);
-    const found = controllers.find(({ controller }) => controller === argument);
-    const names = controllers.map(({ controller }) => controller);
-    if (!found) throw unknownController(argument, names);
-    const inputs = { ...found.inputs, ...given };
-    if (given.objects && given.reconcileSeconds) return { inputs, missing: [] };
-    return { inputs, missing: found.missing, waitSeconds: found.waitSeconds ?? undefined };
-  }
   if (!options || argument === undefined) return { inputs: flaggedInputs(settings), missing: [] };
   const names = await controllerNames(argument, options);
   if (names.length > 0 && !names.includes(argument)) throw unknownController(argument, names);

@@ -5,6 +5,7 @@ export const LIMITS: Readonly<Record<Limit, string>> = {
   "rate-limiter": "rate limiter",
   "api-server": "API server",
   cpu: "CPU",
+  cache: "cache",
   errors: "errors",
   workers: "workers",
   period: "period",
@@ -12,7 +13,12 @@ export const LIMITS: Readonly<Record<Limit, string>> = {
 
 /** No sentence if nothing is known. */
 export function describeWorkerTime(time: WorkerTime | null): readonly string[] {
-  const shares = Object.entries({ "rate limiter": time?.rateLimiter, "API server": time?.apiServer, CPU: time?.cpu });
+  const shares = Object.entries({
+    ...(time?.cache !== undefined && { cache: time.cache }),
+    "rate limiter": time?.rateLimiter,
+    "API server": time?.apiServer,
+    CPU: time?.cpu,
+  });
   const known = shares.flatMap(([name, share]) => (typeof share === "number" ? [{ name, share }] : []));
   if (known.length === 0) return [];
   const rest = Math.max(

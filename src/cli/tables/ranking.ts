@@ -1,6 +1,6 @@
 import type { RankedController, Ranking } from "../../monitor/tune/index.ts";
 import { exactDuration, oneLine, pluralize, roundedDuration } from "../../runtime/base/index.ts";
-import { type Inputs, type Load, usualPeriod } from "../../runtime/tuning/index.ts";
+import { type Inputs, type Load, shownPeriods } from "../../runtime/tuning/index.ts";
 import { renderTable } from "../output.ts";
 import { either, headroomOf, LIMITS, percent } from "./load.ts";
 import { renderMissing, wrapped } from "./tune.ts";
@@ -130,6 +130,7 @@ function adviceOf(answer: RankedController): string {
   if (answer.limit === "errors") return "fix the errors";
   if (answer.limit === "api-server") return "check the API server";
   if (answer.limit === "cpu") return "more CPU, or less work";
+  if (answer.limit === "cache") return "find the stale cache: stalewatch lag";
   if (load.hangingWorkers > 0) return `${pluralize(load.hangingWorkers, "hanging worker")}: set a timeout`;
   if (load.isBacklogged && load.busyWorkers < 0.5 * (load.workers ?? 1)) return "keys wait: check for hanging workers";
   const advice = answer.decision === "not-enough-data" ? nextStep(answer, load) : settingOf(answer, load);
@@ -145,13 +146,14 @@ function nextStep(answer: RankedController, { reconcilesPerSecond, seconds }: Lo
 }
 
 function settingOf(answer: RankedController, { parts }: Load): string {
-  const { decision, syncPeriodSeconds: today, recommendedSeconds, rangeSeconds, workers, inputs } = answer;
+  const { decision, syncPeriodSeconds: today, recommendedSeconds, workers, inputs } = answer;
+  const periods = shownPeriods(answer);
   const before = inputs.workers?.value;
-  if (recommendedSeconds === null || rangeSeconds === null) {
+  if (recommendedSeconds === null || !periods) {
     if (workers !== before) return `workers: ${before} -> ${workers}`;
     return answer.limit === "workers" ? "less work: no more workers can be set" : "raise the rate limit";
   }
-  if (today === null) return `any period from ${roundedDuration(usualPeriod(...rangeSeconds))}`;
+  if (today === null) return `any period from ${roundedDuration(periods.fromSeconds)}`;
   if (decision === "keep") return "keep the period";
   const change = `period: ${today === 0 ? "off" : exactDuration(today)} -> ${exactDuration(recommendedSeconds)}`;
   const areResyncs = parts.every(({ causes }) => !causes.includes("resyncs") || causes.length === 1);

@@ -1,5 +1,5 @@
 import { exactDuration, oneLine, pluralize, roundedDuration } from "../../runtime/base/index.ts";
-import { type Inputs, type Recommendation, ROUND_OF_REQUEUES, usualPeriod } from "../../runtime/tuning/index.ts";
+import { type Inputs, type Recommendation, ROUND_OF_REQUEUES, shownPeriods } from "../../runtime/tuning/index.ts";
 import { type FlagTable, nameOf } from "../flags/definition.ts";
 import { inputFlags } from "../flags/tune.ts";
 import { renderTable } from "../output.ts";
@@ -46,17 +46,12 @@ function capacityHeadline({ decision, limit, workers, inputs, shortestSafeSecond
 }
 
 function headline(answer: Recommendation): string {
-  const { decision, syncPeriodSeconds: today, recommendedSeconds, rangeSeconds, shortestSafeSeconds } = answer;
-  if (recommendedSeconds === null || rangeSeconds === null) return capacityHeadline(answer);
-  const [shortest, longest] = rangeSeconds;
-  const roundedUp = (seconds: number): string =>
-    roundedDuration(
-      usualPeriod(seconds, seconds <= recommendedSeconds ? Math.min(recommendedSeconds, longest) : longest),
-    );
-  const range = [...new Set([roundedUp(shortest), roundedDuration(longest)])].join(" to ");
+  const { decision, syncPeriodSeconds: today, recommendedSeconds } = answer;
+  const periods = shownPeriods(answer);
+  if (recommendedSeconds === null || !periods) return capacityHeadline(answer);
   const before = today === null ? "unknown" : today === 0 ? "off" : exactDuration(today);
   const advice = decision === "keep" ? `keep ${before}` : `${before} -> ${exactDuration(recommendedSeconds)}`;
-  return `--sync-period: ${advice}    (recommended: ${range}; minimum: ${roundedUp(shortestSafeSeconds ?? 0)})`;
+  return `--sync-period: ${advice}    (recommended: ${periods.range}; minimum: ${roundedDuration(periods.minimumSeconds)})`;
 }
 
 function renderCapacity({ mostObjects, workersNeeded, recommendedSeconds, inputs }: Recommendation): string {

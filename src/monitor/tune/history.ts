@@ -11,7 +11,7 @@ import {
   type Values,
 } from "../../runtime/tuning/index.ts";
 import { loadOf } from "./load.ts";
-import { pressureOf } from "./pressure.ts";
+import { cacheWaitsOf, pressureOf } from "./pressure.ts";
 import type { Batch } from "./resyncs.ts";
 import { contradictions, findRhythm, type Rhythm } from "./rhythm.ts";
 import {
@@ -70,6 +70,7 @@ export function measureHistory(instances: readonly (readonly Scrape[])[], known:
     },
     load: loadOf(lives, processes, rhythm, known, isOverloaded),
     pressure,
+    cacheWaits: cacheWaitsOf(processes),
     notes: contradictions(rhythm, known, intervalOf(lives.flat())),
   };
 }

@@ -1,5 +1,5 @@
 // Measures whether a controller is overloaded now, and what its workers spend their time on.
-import type { Pressure, Values } from "../../runtime/tuning/index.ts";
+import type { RecentWaits, Pressure, Values } from "../../runtime/tuning/index.ts";
 import {
   allStepsOf,
   endOf,
@@ -14,13 +14,39 @@ import {
   total,
 } from "./steps.ts";
 
-/** Describes the busiest process that still runs. What an earlier one waited for may have been fixed. */
-export function pressureOf(processes: readonly (readonly Scrape[])[], known: Partial<Values>): Pressure | undefined {
+interface Busiest {
+  readonly life: readonly Scrape[];
+  readonly last: readonly Step[];
+}
+
+/** The busiest process that still runs. What an earlier one waited for may have been fixed. */
+function busiestOf(processes: readonly (readonly Scrape[])[]): Busiest | undefined {
   const end = endOf(processes.flat());
-  const [busiest] = processes
+  return processes
     .filter((life) => endOf(life.slice(-1)) >= end - 2 * gapOf(life))
     .map((life) => ({ life, last: allStepsOf(life.slice(-OVERLOAD_SCRAPES)) }))
-    .toSorted((a, b) => total(b.last, "workSeconds") - total(a.last, "workSeconds"));
+    .toSorted((a, b) => total(b.last, "workSeconds") - total(a.last, "workSeconds"))[0];
+}
+
+/** Describes the last scrapes only, because a lag can begin and end at any time. */
+export function cacheWaitsOf(processes: readonly (readonly Scrape[])[]): RecentWaits | undefined {
+  const steps = busiestOf(processes)?.last ?? [];
+  const workSeconds = total(steps, "workSeconds");
+  if (workSeconds === 0) return undefined;
+  const ofProcess = Math.max(workSeconds, total(steps, "processWorkSeconds"));
+  const skipWaits = total(steps, "skipWaits");
+  return {
+    reconciles: total(steps, "reconciles"),
+    workSeconds,
+    readShare: Math.min(1, total(steps, "readWaitSeconds") / ofProcess),
+    skips: total(steps, "skips"),
+    skipWaitSeconds: skipWaits > 0 ? total(steps, "skipWaitSeconds") / skipWaits : undefined,
+  };
+}
+
+/** Describes the busiest process. */
+export function pressureOf(processes: readonly (readonly Scrape[])[], known: Partial<Values>): Pressure | undefined {
+  const busiest = busiestOf(processes);
   if (!busiest) return undefined;
   const { life, last } = busiest;
   const longer = allStepsOf(life.slice(-MIN_SCRAPES));
@@ -51,6 +77,7 @@ export function pressureOf(processes: readonly (readonly Scrape[])[], known: Par
       busyWorkers: perSecond("processWorkSeconds"),
       inLimiter: perSecond("limiterSeconds"),
       inRequests: perSecond("requestSeconds"),
+      inCacheWaits: perSecond("readWaitSeconds"),
       requestsPerSecond: perSecond("requests"),
       rejectionsPerSecond: perSecond("rejections"),
       conflictsPerSecond: perSecond("conflicts"),

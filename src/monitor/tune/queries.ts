@@ -19,6 +19,7 @@ import {
   readKubernetesMinor,
   readProcess,
   readSeries,
+  readSkips,
   sameInstance,
   scrapesOf,
   selectorsOf,
@@ -128,10 +129,11 @@ async function measureTarget(
       (await readHistory(query, promql, count, interval, now)).filter((one) => identities.has(identityOf(one)));
   const history = last(points);
   const gauge: Gauge = async (promql) => (await query(`max(${promql})`, now))[0]?.samples[0]?.[1];
-  const { ofProcess } = selectorsOf(controller, {
+  const own = selectorsOf(controller, {
     ...options,
     selector: [...identities, options.selector].filter(Boolean).join(","),
   });
+  const { ofProcess } = own;
   const exported = await readGauges(gauge, selectorsOf(controller, options));
   const known = { ...exported, ...given };
   const series = await readSeries(history, selectorsOf(controller, options), exported.resync !== undefined);
@@ -146,7 +148,10 @@ async function measureTarget(
       `${absent}. Check that the controller has reconciled something, and that no metric_relabel_configs drop the metric.`,
     );
 
-  const shared = hasWorked ? await readProcess(last(Math.min(points, MIN_SCRAPES)), ofProcess) : {};
+  const recent = last(Math.min(points, MIN_SCRAPES));
+  const shared = hasWorked
+    ? { ...(await readProcess(recent, ofProcess)), ...(await readSkips(recent, controller, own)) }
+    : {};
   const measured = measureHistory(
     series.adds.map((adds) => scrapesOf(adds, series, shared)),
     valuesOf(known),

@@ -8,7 +8,7 @@ import {
   resyncReconcileSeconds,
   syncPeriod,
 } from "../../runtime/tuning/index.ts";
-import type { Series } from "../targets/index.ts";
+import { type Series, SKIPPING_CONTROLLERS } from "../targets/index.ts";
 import type { ProcessCounter, Scrape } from "./steps.ts";
 
 /** Evaluates PromQL at a Unix time, which defaults to now. */
@@ -21,7 +21,7 @@ export const MAX_SCRAPES = 40_320;
 /** Per series and query. VictoriaMetrics refuses more than 30,000. */
 export const MAX_POINTS: number = MAX_SCRAPES / 2;
 /** The labels of the metrics themselves. Series that differ only in others are copies, as from two replicas of Prometheus. */
-const OWN_LABELS = "name, priority, result, trigger, code, method, verb, host";
+const OWN_LABELS = "name, priority, result, trigger, code, method, verb, host, operation, group, resource";
 
 export type History = (promql: string) => Promise<readonly Series[]>;
 export type Gauge = (promql: string) => Promise<number | undefined>;
@@ -110,7 +110,26 @@ export async function readProcess(history: History, ofProcess: Selectors["ofProc
     rejections: await history(ofProcess("rest_client_requests_total", 'code="429"')),
     conflicts: await history(ofProcess("rest_client_requests_total", 'code="409"')),
     cpuSeconds: await history(ofProcess("process_cpu_seconds_total")),
+    readWaitSeconds: await seconds("controller_runtime_client_consistency_wait_duration_seconds"),
   };
+}
+
+/** kube-controller-manager has the controller in the name of its counter, and does not measure the waits. */
+export async function readSkips(
+  history: History,
+  controller: string,
+  { ofProcess, ofController }: Selectors,
+): Promise<ProcessColumns> {
+  const skips = await history(ofController("stale_sync_skips_total"));
+  if (skips.length > 0) {
+    return {
+      skips,
+      skipWaits: await history(ofController("stale_sync_wait_seconds_count")),
+      skipWaitSeconds: await history(ofController("stale_sync_wait_seconds_sum")),
+    };
+  }
+  const counter = new Map(Object.entries(SKIPPING_CONTROLLERS)).get(controller);
+  return counter ? { skips: await history(ofProcess(counter)) } : {};
 }
 
 /** The oldest minor version among the replicas. Only the programs of Kubernetes export one. */

@@ -18,7 +18,10 @@ const counters = [
 ] as const;
 type Counters = Readonly<Record<(typeof counters)[number], number>>;
 
-/** Counters of all controllers in the process. They are read for the latest scrapes only, and absent if it does not export them. */
+/**
+ * Counters that are read for the latest scrapes only, and absent if the process does not export them. Those of skips belong to the
+ * controller, and the others to all controllers in the process.
+ */
 const processCounters = [
   "processWorkSeconds",
   "limiterSeconds",
@@ -27,6 +30,10 @@ const processCounters = [
   "rejections",
   "conflicts",
   "cpuSeconds",
+  "readWaitSeconds",
+  "skips",
+  "skipWaits",
+  "skipWaitSeconds",
 ] as const;
 export type ProcessCounter = (typeof processCounters)[number];
 

@@ -1,6 +1,7 @@
 // tuning/: what the sync period of a controller should be (docs/sync-period.md).
 // Start with model.ts, then recommendation.ts and limit.ts.
 export type { Recommendation } from "./answer.ts";
+export type { RecentWaits } from "./cache-limit.ts";
 export {
   type Inputs,
   inputsFrom,
@@ -15,6 +16,7 @@ export { publishSyncPeriods, recommendLive } from "./live.ts";
 export { type Cause, type Load, type MeasuredLoad } from "./load.ts";
 export { resyncObjects, resyncReconcileSeconds, syncPeriod, tuningMetrics } from "./metrics.ts";
 export { type Behavior, predict, SHORTEST_SHARE, type Workload } from "./model.ts";
-export { recommend, usualPeriod, WEEK_SECONDS } from "./recommendation.ts";
+export { shownPeriods } from "./periods.ts";
+export { recommend, WEEK_SECONDS } from "./recommendation.ts";
 export { predictOrSimulate, simulate } from "./simulation.ts";
 export { THROTTLED_SHARE } from "./limit.ts";

@@ -1,4 +1,5 @@
 import { roundedDuration } from "../base/index.ts";
+import type { RecentWaits } from "./cache-limit.ts";
 import type { Pressure } from "./limit.ts";
 import type { MeasuredLoad } from "./load.ts";
 import type { Workload } from "./model.ts";
@@ -38,6 +39,7 @@ export interface Measurement {
   readonly waitSeconds?: number | undefined;
   readonly load?: MeasuredLoad | undefined;
   readonly pressure?: Pressure | undefined;
+  readonly cacheWaits?: RecentWaits | undefined;
   /** Such as 31, if the process is a program of Kubernetes 1.31. */
   readonly kubernetesMinor?: number | undefined;
   /** What the user must know about the inputs, such as a flag that the history contradicts. */

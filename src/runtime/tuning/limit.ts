@@ -1,7 +1,7 @@
 // Names what holds a controller back. Workers that wait for something else look busy, and more of them would only wait too.
 import { pluralize, roundedDuration } from "../base/index.ts";
 
-export type Limit = "rate-limiter" | "api-server" | "cpu" | "errors" | "workers" | "period";
+export type Limit = "rate-limiter" | "api-server" | "cpu" | "cache" | "errors" | "workers" | "period";
 
 /** What a whole process uses, on average. The metrics of the client name no controller. Undefined if it is not exported. */
 export interface ProcessUse {
@@ -11,6 +11,8 @@ export interface ProcessUse {
   readonly inLimiter?: number | undefined;
   /** Calls in progress. As in client-go, this includes `inLimiter`. */
   readonly inRequests?: number | undefined;
+  /** Reads of controller-runtime that wait until the cache contains the program's writes. */
+  readonly inCacheWaits?: number | undefined;
   readonly requestsPerSecond?: number | undefined;
   /** Answers with 429. */
   readonly rejectionsPerSecond?: number | undefined;
@@ -44,11 +46,13 @@ export interface WorkerTime {
   readonly rateLimiter: number | null;
   readonly apiServer: number | null;
   readonly cpu: number | null;
+  /** Absent unless reads wait for the cache, as with read-your-writes in controller-runtime. */
+  readonly cache?: number;
 }
 
 /** Assumes that all queues of the process divide their time alike. */
 export function workerTimeOf({ busyWorkers, process }: Pressure): WorkerTime {
-  const { inLimiter, inRequests, usedCores } = process;
+  const { inLimiter, inRequests, inCacheWaits, usedCores } = process;
   let left = 1;
   const take = (used: number | undefined): number | null => {
     if (used === undefined) return null;
@@ -56,7 +60,9 @@ export function workerTimeOf({ busyWorkers, process }: Pressure): WorkerTime {
     left -= share;
     return Number(share.toFixed(3));
   };
+  const cache = take(inCacheWaits);
   return {
+    ...(cache !== null && { cache }),
     rateLimiter: take(inLimiter),
     apiServer: take(inRequests === undefined ? undefined : inRequests - (inLimiter ?? 0)),
     cpu: take(usedCores),
@@ -219,7 +225,7 @@ export function workersToDrain(pressure: Pressure, workers: number, objects: num
   return Math.ceil((workers * demand) / 0.7);
 }
 
-function percent(share: number): string {
+export function percent(share: number): string {
   return `${Math.round(share * 100)}%`;
 }
 

@@ -36,7 +36,10 @@ function recommendOne(status: ControllerStatus, all: readonly ControllerStatus[]
     }),
   };
   const pressure = pressureOf(status, all, count);
-  return recommend(name, { inputs, pressure, ...missingHistory(historySeconds, count, syncPeriodSeconds) });
+  // Totals do not show whether a cache is stale now, so they count only while keys wait.
+  const skips = status.waitingForCache > 0 ? reconciles.skipped : 0;
+  const cacheWaits = { reconciles: count, workSeconds: workSecondsOf(status), skips };
+  return recommend(name, { inputs, pressure, cacheWaits, ...missingHistory(historySeconds, count, syncPeriodSeconds) });
 }
 
 function workSecondsOf({ load: { resyncs, changes, firstList } }: ControllerStatus): number {

@@ -21,6 +21,7 @@ import {
   shortestSafeRequeueSeconds,
   shortestSafeSeconds,
 } from "./model.ts";
+import { USUAL_PERIODS } from "./periods.ts";
 import { withRemedy } from "./remedy.ts";
 
 const HOUR = 3_600;
@@ -28,19 +29,6 @@ const DAY = 24 * HOUR;
 export const WEEK_SECONDS: number = 7 * DAY;
 /** controller-runtime's default. */
 const DEFAULT_PERIOD = 10 * HOUR;
-const USUAL_PERIODS = [
-  10,
-  15,
-  20,
-  30,
-  ...[1, 2, 3, 5, 10, 15, 20, 30].map((m) => m * 60),
-  ...[1, 2, 3, 4, 6, 8, 10, 12, 24].map((h) => h * HOUR),
-];
-
-/** Rounds up to a period that people would set, unless that exceeds `most`. */
-export function usualPeriod(seconds: number, most: number): number {
-  return Math.min(USUAL_PERIODS.find((usual) => usual >= seconds) ?? seconds, Math.max(most, seconds));
-}
 
 /** Decides about the sync period of a controller, and about what limits it. `behaviorOf` can replace the formulas with a simulation. */
 export function recommend(
@@ -49,7 +37,7 @@ export function recommend(
   behaviorOf: typeof predict = predict,
 ): Recommendation {
   const settings = settingsOf(controller, measurement);
-  return withRemedy(byModel(controller, measurement, settings, behaviorOf), measurement.pressure, settings);
+  return withRemedy(byModel(controller, measurement, settings, behaviorOf), measurement, settings);
 }
 
 function byModel(

@@ -1,7 +1,8 @@
 // Corrects the advice of the model with what is measured now. The model needs resyncs, and takes waiting for work.
 import { pluralize, roundedDuration } from "../base/index.ts";
 import type { Recommendation } from "./answer.ts";
-import { valuesOf } from "./inputs.ts";
+import { cacheObstacle } from "./cache-limit.ts";
+import { type Measurement, valuesOf } from "./inputs.ts";
 import { allowedWorkers, type Settings } from "./known-controllers.ts";
 import { notRuledOut, type Obstacle, obstacleOf, type Pressure, workersToDrain } from "./limit.ts";
 import { MAX_ERROR_SHARE } from "./load.ts";
@@ -17,10 +18,15 @@ const NO_PERIOD = {
 } as const;
 
 /** Returns `answer` with its limit, and with the setting that removes it. */
-export function withRemedy(answer: Recommendation, pressure: Pressure | undefined, settings: Settings): Recommendation {
+export function withRemedy(answer: Recommendation, measurement: Measurement, settings: Settings): Recommendation {
+  const { pressure, cacheWaits } = measurement;
   const modeled = errorShareOf(answer) > MAX_ERROR_SHARE ? { ...answer, limit: "errors" as const } : answer;
   const hasEnded = typeof answer.load?.endedSecondsAgo === "number";
-  if (!pressure || hasEnded || (!pressure.isOverloaded && modeled.limit === null)) return modeled;
+  if (hasEnded) return modeled;
+  // Waits for a cache distort all inputs of the model, and cause errors and conflicts, even if the queue drains.
+  const stale = cacheWaits && cacheObstacle(cacheWaits);
+  if (stale) return blockedBy(stale, modeled, pressure, settings);
+  if (!pressure || (!pressure.isOverloaded && modeled.limit === null)) return modeled;
 
   const obstacle = firstObstacle(modeled, pressure, settings);
   if (!obstacle) return withEnoughWorkers(modeled, pressure, settings);
@@ -47,17 +53,16 @@ function firstObstacle(answer: Recommendation, pressure: Pressure, { clientFacto
   };
 }
 
-function backlogOf({ isOverloaded, seconds, depth }: Pressure): readonly string[] {
-  const keys = pluralize(Math.round(depth), "key");
-  return isOverloaded
-    ? [`The queue has not been empty for ${roundedDuration(seconds)}. On average, it holds ${keys}.`]
-    : [];
+function backlogOf(pressure: Pressure | undefined): readonly string[] {
+  if (!pressure?.isOverloaded) return [];
+  const keys = pluralize(Math.round(pressure.depth), "key");
+  return [`The queue has not been empty for ${roundedDuration(pressure.seconds)}. On average, it holds ${keys}.`];
 }
 
 function blockedBy(
   { limit, evidence, remedy, qps }: Obstacle,
   answer: Recommendation,
-  pressure: Pressure,
+  pressure: Pressure | undefined,
   settings: Settings,
 ): Recommendation {
   const blocked = { ...answer, ...NO_PERIOD, limit, reasons: [...backlogOf(pressure), evidence, remedy] };
@@ -74,7 +79,7 @@ function blockedBy(
     decision: "add-workers",
     workers: answer.inputs.workers?.value ?? null,
     apply: settings.qps(qps, 2 * qps),
-    notRuledOut: pressure.process.inLimiter === undefined ? notRuledOut(pressure) : [],
+    notRuledOut: pressure && pressure.process.inLimiter === undefined ? notRuledOut(pressure) : [],
   };
 }
 

@@ -12,6 +12,8 @@ const CALLS = "rest_client_request_duration_seconds_sum";
 const WORKERS = "controller_runtime_max_concurrent_reconciles";
 const WORK = "workqueue_work_duration_seconds_sum";
 const ERRORS = "controller_runtime_reconcile_errors_total";
+const READ_WAITS = "controller_runtime_client_consistency_wait_duration_seconds_sum";
+const SKIPS = "stale_sync_skips_total";
 
 /** Five workers that wait for an external system, and a queue that stands. */
 const OVERLOADED: Metrics = {
@@ -73,6 +75,72 @@ async function tune(changes: Metrics, scrapes = 20, name = "orders"): Promise<Re
 /** A resync adds nothing to a full queue. */
 const PERIOD: unknown = expect.stringContaining("A sync period that is too short");
 
+describe("a controller whose cache is 45 s late", () => {
+  /** One worker, a new object every 30 s, and a read that waits in each reconcile. */
+  const readYourWrites: Metrics = {
+    workqueue_adds_total: 1 / 30,
+    workqueue_depth: (at) => 3 + Math.floor(at / 3),
+    workqueue_work_duration_seconds_count: 1 / 45,
+    [WORK]: 1,
+    [WORKERS]: 1,
+    [CALLS]: 0.001,
+    process_cpu_seconds_total: 0,
+    [READ_WAITS]: 0.999,
+  };
+  const skipping: Metrics = {
+    workqueue_depth: 0,
+    [WORK]: 0.01,
+    [SKIPS]: 0.69 * 12,
+    stale_sync_wait_seconds_count: 1,
+    stale_sync_wait_seconds_sum: 45,
+  };
+
+  it("gets no workers, unlike one whose reconciles are that slow for another reason", async () => {
+    const answer = await tune(readYourWrites);
+    expect(answer).toMatchObject({ limit: "cache", workers: null, apply: null, workerTime: { cache: 0.999 } });
+    expect(renderRecommendation(answer).replaceAll(/\s+/g, " ")).toMatch(
+      /^Limit: cache \(more workers do not help\).* 45s per reconcile\..*stalewatch lag.*Time in reconciles: 100% cache;/,
+    );
+    expect(await tune({ ...readYourWrites, [READ_WAITS]: 0 })).toMatchObject({
+      limit: "workers",
+      decision: "add-workers",
+    });
+  });
+
+  it("is limited by it even if reads time out", async () => {
+    expect((await tune({ ...readYourWrites, [ERRORS]: 1 / 45 })).limit).toBe("cache");
+  });
+
+  it("differs from one whose short reconciles mostly wait for a healthy cache", async () => {
+    const short = { workqueue_adds_total: 500, workqueue_work_duration_seconds_count: 500 };
+    expect((await tune({ ...short, [READ_WAITS]: 4.6 })).limit).toBe("workers");
+  });
+
+  it("is limited by it although its skips leave the queue empty, unless the waits are short", async () => {
+    expect(await tune(skipping)).toMatchObject({
+      limit: "cache",
+      reasons: [expect.stringMatching(/^69% of the reconciles are skipped.* A wait takes 45s\.$/), expect.any(String)],
+    });
+    expect((await tune({ ...skipping, stale_sync_wait_seconds_sum: 0.005 })).limit).toBeNull();
+  });
+
+  it("is limited by it as long as the lag lasts", async () => {
+    expect((await tune({ ...skipping, [SKIPS]: (at) => (at < 100 ? 0 : 8) }, 120)).limit).toBe("cache");
+    expect((await tune({ ...skipping, [SKIPS]: (at) => (at < 100 ? 8 : 0) }, 120)).limit).toBeNull();
+  });
+
+  it("is found by the counter of its own queue in kube-controller-manager", async () => {
+    const skips = { replicaset_controller_stale_sync_skips_total: 8 };
+    expect((await tune(skips, 20, "replicaset")).limit).toBe("cache");
+    expect((await tune(skips, 20, "job")).limit).toBe("workers");
+  });
+
+  it("is ranked with a pointer to the cache", async () => {
+    const ranking = await rankControllers({}, { query: prometheus(readYourWrites), selector: "", historySeconds: 600 });
+    expect(renderRanking(ranking)).toMatch(/^orders +cache .* find the stale cache: stalewatch lag$/m);
+  });
+});
+
 describe("an overloaded controller", () => {
   it.each<[string, string, Metrics, Metrics]>([
     ["waits for tokens", "rate-limiter", THROTTLED, { [LIMITER]: 0.4, [CALLS]: 0.7 }],
@@ -91,6 +159,8 @@ describe("an overloaded controller", () => {
       { container_cpu_cfs_throttled_periods_total: 0.9 },
       { container_cpu_cfs_throttled_periods_total: 0.1 },
     ],
+    ["waits for its own writes", "cache", { [READ_WAITS]: 4.6 }, { [READ_WAITS]: 2 }],
+    ["skips reconciles", "cache", { [SKIPS]: 8 }, { [SKIPS]: 2 }],
     ["fails", "errors", { [ERRORS]: 6 }, { [ERRORS]: 1 }],
     ["has conflicts", "errors", { 409: 8 }, { 409: 1 }],
   ])("that %s is limited by %s, and its twin by its workers", async (_, limit, metrics, twin) => {

@@ -1,5 +1,5 @@
 import { formatDuration } from "../../../base/index.ts";
-import type { Recommendation } from "../../../tuning/index.ts";
+import { type Recommendation, shownPeriods } from "../../../tuning/index.ts";
 import { command, type Content, html, type Html } from "../html.ts";
 import type { Section } from "../layout.ts";
 import { matches, type Page, section } from "../view.ts";
@@ -41,16 +41,14 @@ function advice(answer: Recommendation): Html {
     <ul>${lines.map((text) => html`<li>${text}</li>`)}</ul>${command(answer.apply, "line")}</div>`;
 }
 
-function periodScale({
-  rangeSeconds,
-  syncPeriodSeconds: today,
-  recommendedSeconds: recommended,
-}: Recommendation): Content {
-  if (!rangeSeconds || !today || !recommended) return false;
-  const [from, to] = rangeSeconds;
+function periodScale(answer: Recommendation): Content {
+  const { syncPeriodSeconds: today, recommendedSeconds: recommended } = answer;
+  const periods = shownPeriods(answer);
+  if (!periods || !today || !recommended) return false;
+  const { fromSeconds: from, toSeconds: to } = periods;
   const [min, max] = [Math.min(from, today) / 2, Math.max(to, today) * 2];
   const x = (seconds: number): string => `${Math.round((100 * Math.log(seconds / min)) / Math.log(max / min))}%`;
-  return html`<p class="soft">Recommended: ${periodText(from)} to ${periodText(to)}</p>
+  return html`<p class="soft">Recommended: ${periods.range}</p>
     <svg class="scale" aria-hidden="true"><line class="track" x2="100%" y1="12" y2="12"/><line class="band" x1="${x(from)}" x2="${x(to)}" y1="12" y2="12"/>
     <circle class="now" cx="${x(today)}" cy="12" r="5"/><circle class="pick" cx="${x(recommended)}" cy="12" r="6"/><text x="${x(today)}" y="36" text-anchor="middle">now</text></svg>`;
 }

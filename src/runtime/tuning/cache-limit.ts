@@ -1,0 +1,49 @@
+// Recognizes a controller that a stale cache holds back. Reads that wait look like work, and skipped reconciles leave the queue empty.
+import { roundedDuration } from "../base/index.ts";
+import { type Obstacle, percent } from "./limit.ts";
+
+/** The latest waits of a controller for its own writes. */
+export interface RecentWaits {
+  readonly reconciles: number;
+  readonly workSeconds: number;
+  /** The share of the time in reconciles in which reads of controller-runtime wait. */
+  readonly readShare?: number | undefined;
+  /** The library and kube-controller-manager skip a reconcile instead of waiting in it. */
+  readonly skips?: number | undefined;
+  /** The mean wait after a skip. Only the library measures it. */
+  readonly skipWaitSeconds?: number | undefined;
+}
+
+const WAITING_SHARE = 0.5;
+/** A healthy cache has a write after some milliseconds, which can also be most of a short reconcile. */
+const SLOW_WAIT_SECONDS = 0.25;
+const MIN_SKIPS = 10;
+
+/** Undefined if the controller does not mostly wait for its cache. */
+export function cacheObstacle(waits: RecentWaits): Obstacle | undefined {
+  const evidence = waitingReads(waits) ?? skippedReconciles(waits);
+  if (evidence === undefined) return undefined;
+  return {
+    limit: "cache",
+    evidence,
+    remedy:
+      "Find the stale cache with stalewatch lag, and check the API server and the CPU of the process. More workers would wait for the same cache.",
+  };
+}
+
+function waitingReads({ readShare = 0, workSeconds, reconciles }: RecentWaits): string | undefined {
+  const seconds = (readShare * workSeconds) / reconciles;
+  if (readShare < WAITING_SHARE || !Number.isFinite(seconds) || seconds < SLOW_WAIT_SECONDS) return undefined;
+  return `Workers wait for their own writes to reach the cache ${percent(readShare)} of their time, ${roundedDuration(seconds)} per reconcile.`;
+}
+
+function skippedReconciles({ skips = 0, skipWaitSeconds, reconciles }: RecentWaits): string | undefined {
+  // A reconcile that waits for two caches counts twice.
+  const share = Math.min(1, skips / reconciles);
+  if (skips < MIN_SKIPS || share < WAITING_SHARE) return undefined;
+  const evidence = `${percent(share)} of the reconciles are skipped, because a cache lacks the controller's own writes.`;
+  if (skipWaitSeconds === undefined) return evidence;
+  return skipWaitSeconds < SLOW_WAIT_SECONDS
+    ? undefined
+    : `${evidence} A wait takes ${roundedDuration(skipWaitSeconds)}.`;
+}

@@ -1,0 +1,38 @@
+// The periods that people set. The status page and the command both show the recommended range in these.
+import { roundedDuration } from "../base/index.ts";
+import type { Recommendation } from "./answer.ts";
+
+export const USUAL_PERIODS: readonly number[] = [
+  10,
+  15,
+  20,
+  30,
+  ...[1, 2, 3, 5, 10, 15, 20, 30].map((minutes) => minutes * 60),
+  ...[1, 2, 3, 4, 6, 8, 10, 12, 24].map((hours) => hours * 3_600),
+];
+
+export interface ShownPeriods {
+  readonly fromSeconds: number;
+  readonly toSeconds: number;
+  readonly minimumSeconds: number;
+  /** Such as "10s to 24h". */
+  readonly range: string;
+}
+
+/** Rounds the range and the minimum up to usual periods, but not beyond the recommended one. Undefined if there is none. */
+export function shownPeriods(answer: Recommendation): ShownPeriods | undefined {
+  const { rangeSeconds, recommendedSeconds, shortestSafeSeconds } = answer;
+  if (rangeSeconds === null || recommendedSeconds === null) return undefined;
+  const [shortest, toSeconds] = rangeSeconds;
+  const roundedUp = (seconds: number): number => {
+    const most = seconds <= recommendedSeconds ? Math.min(recommendedSeconds, toSeconds) : toSeconds;
+    return Math.min(USUAL_PERIODS.find((usual) => usual >= seconds) ?? seconds, Math.max(most, seconds));
+  };
+  const fromSeconds = roundedUp(shortest);
+  return {
+    fromSeconds,
+    toSeconds,
+    minimumSeconds: roundedUp(shortestSafeSeconds ?? 0),
+    range: [...new Set([roundedDuration(fromSeconds), roundedDuration(toSeconds)])].join(" to "),
+  };
+}
