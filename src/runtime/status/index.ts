@@ -6,5 +6,5 @@ export { managerStatus } from "./manager-status.ts";
 export { pageAssets } from "./page-assets.ts";
 export { managerLayout } from "./page/manager-layout.ts";
 export * from "./status-app.ts";
-export { cacheView, type LagView, lateRequeuesViews, ownCacheView, timestamp, unknownLag } from "./views.ts";
+export { cacheView, type LagView, lateRequeuesViews, ownCacheView, timestamp } from "./views.ts";
 export { isWatchCache, WATCH_CACHE } from "./watch-cache.ts";

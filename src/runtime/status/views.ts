@@ -26,7 +26,7 @@ export function ownCacheView(cache: Informer, now: number): CacheView {
 }
 
 /** The lag of a cache that nothing measures. */
-export function unknownLag(message: string, now: number): LagView {
+function unknownLag(message: string, now: number): LagView {
   return {
     headResourceVersion: null,
     state: "unknown",
