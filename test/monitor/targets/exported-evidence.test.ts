@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { CacheScope } from "../../../src/monitor/lag/index.ts";
+import { prometheusTargets, type Series } from "../../../src/monitor/targets/prometheus-targets.ts";
 import { longestReadWaitMs } from "../../../src/monitor/targets/read-waits.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -106,6 +107,45 @@ describe("an exported scope", () => {
     target.more = exportScopes("b-");
     await cluster.settle({ advance: 15_000 });
     expect(scraper.targets.status()[0]?.notes).toEqual(["ignored the scope of 52 caches: at most 50 are watched"]);
+  });
+});
+
+describe("a target from Prometheus, which drops empty labels", () => {
+  const PROCESS = { job: "orders", instance: "pod:8080" };
+
+  it.each([
+    ["stalewatch_cache_scope_info", 1, {}, "lagging"],
+    ["stalewatch_cache_scope_info", 1, { cache_namespace: "other" }, "following"],
+    ["stalewatch_cache_missing_write_seconds", 45, {}, "lagging"],
+    ["stalewatch_cache_missing_write_seconds", 0, {}, "unknown"],
+  ])("with %s %d %j is %s", async (metric, value, more, state) => {
+    const cache = { ...PROCESS, name: "orders", version: "v1", resource: "pods" };
+    const stored = [
+      { name: "store_resource_version", labels: cache, value: Number(add("pods")) },
+      { name: metric, labels: { ...cache, ...more }, value },
+    ];
+    const answer = (promql: string): readonly Series[] => {
+      const now = cluster.clock.now() / 1_000;
+      if (promql.startsWith("up{")) return [{ labels: PROCESS, samples: [[now, 1]] }];
+      if (promql === "vector(time())") return [{ labels: {}, samples: [[now, now]] }];
+      if (promql.startsWith("scrape_duration_seconds")) return [{ labels: PROCESS, samples: [[now - 0.1, 0.01]] }];
+      return stored
+        .filter(({ name }) => promql.includes(`(${name}{`))
+        .map((one) => ({ labels: { ...one.labels, stalewatch_metric: one.name }, samples: [[now, one.value]] }));
+    };
+    const connection = {
+      query: (promql: string) => Promise.resolve(answer(promql)),
+      scrapedTargets: () => Promise.resolve([PROCESS]),
+      [Symbol.asyncDispose]: () => Promise.resolve(),
+    };
+    const group = prometheusTargets({
+      address: "prometheus",
+      selector: "",
+      connect: () => Promise.resolve(connection),
+    });
+    await using scraper = startScraper(cluster, [group]);
+    await cluster.settle({ advance: 20_000 });
+    expect((await afterMissedPod(scraper))?.replace("fresh", "following")).toBe(state);
   });
 });
 

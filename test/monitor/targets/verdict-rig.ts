@@ -1,5 +1,5 @@
 import { HeadSet } from "../../../src/monitor/lag/index.ts";
-import { type Target, Targets } from "../../../src/monitor/targets/index.ts";
+import { type Target, type TargetGroup, Targets } from "../../../src/monitor/targets/index.ts";
 import { resolveEnv, seededRandom } from "../../../src/runtime/base/index.ts";
 import { Discovery, KubeClient } from "../../../src/runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -9,7 +9,11 @@ export interface Scraper extends AsyncDisposable {
 }
 
 /** Scrapes targets with the default intervals of the sidecar. */
-export function startScraper(cluster: EmbeddedCluster, scraped: readonly Target[], seed: number = 1): Scraper {
+export function startScraper(
+  cluster: EmbeddedCluster,
+  scraped: readonly (Target | TargetGroup)[],
+  seed: number = 1,
+): Scraper {
   const env = resolveEnv({ clock: cluster.clock, random: seededRandom(seed) });
   const heads = new HeadSet({ client: new KubeClient({ transport: cluster.transport(), env }), env });
   const discovery = new Discovery({ transport: cluster.transport(), env });
