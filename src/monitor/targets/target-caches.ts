@@ -179,8 +179,7 @@ export class TargetCaches {
     tracked?.lag.observe({ version: storeVersion, sentAt, receivedAt });
     const labels = { target, name, group, version, resource };
     const observedAt = env.clock.now() - (env.clock.monotonic() - receivedAt);
-    const changedAt = known?.storeVersion === storeVersion ? known.changedAt : receivedAt;
-    const writes = exported.writes && { ...exported.writes, unchangedMs: Math.max(0, sentAt - changedAt) };
+    const { changedAt, writes } = evidenceOf(exported, known, { sentAt, receivedAt });
     this.#caches.set(key, { labels, storeVersion, observedAt, unsyncedSince, tracked, state, changedAt, writes });
   }
 
@@ -218,4 +217,14 @@ export class TargetCaches {
     retractLag(env.meter, cache.labels);
     this.#caches.delete(key);
   }
+}
+
+/** A target does not export for how long a version has not changed, so the scrapes have to show it. */
+function evidenceOf(
+  { storeVersion, writes }: ExportedCache,
+  known: TargetCache | undefined,
+  { sentAt, receivedAt }: ScrapeTimes,
+): Pick<TargetCache, "changedAt" | "writes"> {
+  const changedAt = known?.storeVersion === storeVersion ? known.changedAt : receivedAt;
+  return { changedAt, writes: writes && { ...writes, unchangedMs: Math.max(0, sentAt - changedAt) } };
 }

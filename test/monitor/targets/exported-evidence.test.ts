@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { CacheScope } from "../../../src/monitor/lag/index.ts";
 import { prometheusTargets, type Series } from "../../../src/monitor/targets/prometheus-targets.ts";
-import { longestReadWaitMs } from "../../../src/monitor/targets/read-waits.ts";
+import { longestReadWaitMs, type ReadWaits } from "../../../src/monitor/targets/read-waits.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { FakeTarget } from "../sidecar/fake-target.ts";
@@ -165,6 +165,11 @@ describe("a cache of Secrets", () => {
   });
 });
 
+/** The cumulative counts are those of the buckets 1 s, 10 s and +Inf. */
+function histogramOf(seconds: number, ...counts: readonly number[]): ReadWaits {
+  return { seconds, buckets: new Map([1, 10, Infinity].map((limit, index) => [limit, counts[index] ?? 0])) };
+}
+
 describe("the waits of controller-runtime's reads", () => {
   const WAITS = "controller_runtime_client_consistency_wait_duration_seconds";
 
@@ -219,13 +224,9 @@ ${WAITS}_sum{${labels}} ${waits * seconds}
   });
 
   it("have a lower bound that counts each shorter wait with the limit of its bucket", () => {
-    const waits = (seconds: number, ...counts: number[]) => ({
-      seconds,
-      buckets: new Map([1, 10, Infinity].map((limit, index) => [limit, counts[index] ?? 0])),
-    });
-    const before = waits(100, 5, 6, 8);
-    expect(longestReadWaitMs(before, waits(100 + 0.5 + 9 + 45, 6, 8, 11))).toBe(43_500);
-    expect(longestReadWaitMs(before, waits(100 + 5 * 9, 5, 11, 13))).toBe(0);
-    expect(longestReadWaitMs(before, waits(45, 0, 0, 1))).toBe(0);
+    const before = histogramOf(100, 5, 6, 8);
+    expect(longestReadWaitMs(before, histogramOf(100 + 0.5 + 9 + 45, 6, 8, 11))).toBe(43_500);
+    expect(longestReadWaitMs(before, histogramOf(100 + 5 * 9, 5, 11, 13))).toBe(0);
+    expect(longestReadWaitMs(before, histogramOf(45, 0, 0, 1))).toBe(0);
   });
 });

@@ -13,8 +13,10 @@ const BY_LABEL = { labelSelector: "tier=gold" };
 type Write = (write: ReconcileWriter) => Promise<unknown>;
 
 const create: Write = (write) => write.create(configMaps, { metadata: { name: "new" } });
-const relabel: Write = (write) => write.patch(configMaps, OLD, { type: "merge", body: { metadata: { labels: { tier: "iron" } } } });
-const keep: Write = (write) => write.patch(configMaps, OLD, { type: "merge", body: { metadata: { labels: { tier: "gold" } } } });
+const relabel: Write = (write) =>
+  write.patch(configMaps, OLD, { type: "merge", body: { metadata: { labels: { tier: "iron" } } } });
+const keep: Write = (write) =>
+  write.patch(configMaps, OLD, { type: "merge", body: { metadata: { labels: { tier: "gold" } } } });
 const remove: Write = (write) => write.delete(configMaps, OLD);
 
 /** Returns for how many seconds the cache has lacked a write, 40 s after it. */
