@@ -27,8 +27,6 @@ import { forEach, jobNames } from "../real/jobs.ts";
 const WAIT = { timeoutMs: 100_000, everyMs: 500 };
 const JOBS_LATE_MS = 5_000;
 
-/** The sidecar fills these. */
-
 const reportsIn = (namespace: string): string => `/apis/example.com/v1/namespaces/${namespace}/reports`;
 const total = (name: string): string => `sum(increase(controller_runtime_${name}_total[1h]))`;
 

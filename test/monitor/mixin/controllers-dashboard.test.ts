@@ -68,6 +68,19 @@ function verdict(target: string, state: string, seconds?: number): Series[] {
   ];
 }
 
+function scraped(name: string, perMinute: number): Series {
+  return steady(`${name}_controller_stale_sync_skips_total`, { ...MANAGER, resource: "pods" }, perMinute);
+}
+
+function relayed(controller: string, perMinute: number): Series {
+  const labels = { ...OWN, target: "manager", controller, resource: "pods" };
+  return steady("stalewatch_target_stale_sync_skips_total", labels, perMinute);
+}
+
+function waiting(seconds: number): Series {
+  return steady("stalewatch_longest_stale_sync_wait_seconds", RUNNER, seconds);
+}
+
 function reads(seconds: number, bounds: readonly (number | string)[] = [0.005, 1, 10]): Series[] {
   const name = "controller_runtime_client_consistency_wait_duration_seconds";
   const labels = { job: "operator", instance: "d:8080", operation: "list", result: "success" };
@@ -110,14 +123,6 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
 });
 
 describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
-  const scraped = (name: string, perMinute: number): Series =>
-    steady(`${name}_controller_stale_sync_skips_total`, { ...MANAGER, resource: "pods" }, perMinute);
-  const relayed = (controller: string, perMinute: number): Series =>
-    steady(
-      "stalewatch_target_stale_sync_skips_total",
-      { ...OWN, target: "manager", controller, resource: "pods" },
-      perMinute,
-    );
   const direct = [scraped("replicaset", 120), scraped("horizontal_pod_autoscaler", 30)];
   const ofSidecar = [sidecar, relayed("replicaset", 120), relayed("horizontal_pod_autoscaler", 30)];
   const lines = ["kcm horizontalpodautoscaler pods: 0.5", "kcm replicaset pods: 2"];
@@ -179,7 +184,6 @@ describe.skipIf(promtoolMissing)("the waits of controller-runtime's reads", () =
 });
 
 describe.skipIf(promtoolMissing)("the verdict on a cache", () => {
-  const waiting = (seconds: number): Series => steady("stalewatch_longest_stale_sync_wait_seconds", RUNNER, seconds);
   const waitedUntil = (until: number): Series => ({ ...waiting(0), value: 40, until });
   const ended = (seconds: number): Series[] => [
     waiting(0),
