@@ -61,6 +61,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # side-by-side takes earlier releases from the history.
+          fetch-depth: ${{ matrix.suite == 'side-by-side' && '0' || '1' }}
       # Installs the older versions of Kubernetes.
       - uses: mamba-org/setup-micromamba@v2
         with:

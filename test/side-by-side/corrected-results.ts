@@ -1,0 +1,30 @@
+import type { CorrectedResult } from "./differences.ts";
+
+/** The tag or commit with which the checkout is compared: 0.3.0. */
+export const LAST_RELEASE = "1e85d10314a9a8983101cd835e2e44bfd2900a6c";
+
+/** What that release got wrong. An entry should match as little as it can, and must match something. */
+export const CORRECTED_RESULTS: readonly CorrectedResult[] = [
+  {
+    reason: "jobs pod/NAME left out the Jobs that the pod owns, which 0.2.0 had shown",
+    line: /^jobs (po|pods?)(\.v1)?\/\S+ -f jobs-owned-by-Pod\//i,
+    difference:
+      /^exit code 0 became 10$|^changed \.(counts\.\w+|healthy|objects\.jobs): 0 |^changed \.objects\.pods: 1 /,
+  },
+  {
+    reason: "Jobs and pods without a status were dropped, so the answer said that the dump had none",
+    line: /^jobs -f (Job|Pod)-without-status\//,
+    difference:
+      /^changed \.(objects\.\w+|counts\.unknown): 0 |^lost \.remarks$|^lost \.unread\[\]: (pods|jobs\.batch)$/,
+  },
+  {
+    reason: "wait -- NAME ran the program with the name of a failed Job, for which 0.2.0 had waited",
+    line: /^wait .* -- sync$/,
+    difference: /^exit code 0 became 10$/,
+  },
+  {
+    reason: "wait --timeout -- NAME did not wait for a Job that does not exist yet, as 0.2.0 had",
+    line: /^wait .* -- [a-z-]+$/,
+    difference: /^exit code 127 became 1$/,
+  },
+];

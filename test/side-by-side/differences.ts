@@ -1,0 +1,111 @@
+// Decides what a newer version has broken. Additions and new wording break nothing.
+
+/** What a command line has done. */
+export interface Outcome {
+  readonly code: number;
+  /** Undefined unless the command line has asked for JSON and got it. */
+  readonly json?: unknown;
+  readonly stderr: string;
+}
+
+/** A difference that is not a break, because the last release was wrong. */
+export interface CorrectedResult {
+  /** What was wrong. */
+  readonly reason: string;
+  /** Matches the command lines, as the suite prints them. */
+  readonly line: RegExp;
+  /** Matches their differences. */
+  readonly difference: RegExp;
+}
+
+export interface Difference {
+  readonly line: string;
+  readonly difference: string;
+}
+
+const USAGE_ERROR = 2;
+/** The output of `stalewatch version` differs by design. */
+const OWN_VERSION = ".version";
+
+/** Returns for example `exit code 10 became 0` and `lost .findings[]: image-pull`. */
+export function differencesOf(before: Outcome, after: Outcome): readonly string[] {
+  // Input that was refused may get a meaning.
+  if (before.code === USAGE_ERROR) return [];
+  const differences = [
+    ...(before.code === after.code ? [] : [`exit code ${before.code} became ${after.code}`]),
+    ...newLines("error", before, after),
+    ...newLines("warning", before, after),
+    ...(before.json === undefined ? [] : valueDifferences(before.json, after.json, "")),
+  ];
+  return [...new Set(differences)];
+}
+
+/** Returns the differences that no entry names, and the entries that name no difference. */
+export function withoutCorrected(
+  differences: readonly Difference[],
+  corrected: readonly CorrectedResult[],
+): { readonly breaks: readonly Difference[]; readonly unused: readonly CorrectedResult[] } {
+  return {
+    breaks: differences.filter((found) => !corrected.some((entry) => names(entry, found))),
+    unused: corrected.filter((entry) => !differences.some((found) => names(entry, found))),
+  };
+}
+
+function names(entry: CorrectedResult, { line, difference }: Difference): boolean {
+  return entry.line.test(line) && entry.difference.test(difference);
+}
+
+/** A line may have been reworded, so only a larger number of them counts. */
+function newLines(level: "error" | "warning", before: Outcome, after: Outcome): readonly string[] {
+  const pattern = new RegExp(`^${level}: .*`, "gm");
+  const known: readonly string[] = before.stderr.match(pattern) ?? [];
+  const lines: readonly string[] = after.stderr.match(pattern) ?? [];
+  if (lines.length <= known.length) return [];
+  const unknown = lines.filter((line) => !known.includes(line));
+  return (unknown.length > 0 ? unknown : lines).map((line) => `new ${line}`);
+}
+
+function valueDifferences(before: unknown, after: unknown, path: string): readonly string[] {
+  if (after === undefined || (after === null && before !== null)) return [`lost ${path || "the JSON"}`];
+  if (before === null || before === after || path === OWN_VERSION) return [];
+  if (typeOf(before) !== typeOf(after)) return [`changed ${path}: ${typeOf(before)} became ${typeOf(after)}`];
+  if (Array.isArray(before)) return itemDifferences(before, after as unknown[], `${path}[]`);
+  if (typeof before === "object") {
+    const fields = after as Readonly<Record<string, unknown>>;
+    return Object.entries(before).flatMap(([key, value]) => valueDifferences(value, fields[key], `${path}.${key}`));
+  }
+  if (isWording(before) && after !== "") return [];
+  return [`changed ${path}: ${JSON.stringify(before)} became ${JSON.stringify(after)}`];
+}
+
+/** Pairs each object with the most similar one, so that order and new items do not matter. */
+function itemDifferences(before: readonly unknown[], after: readonly unknown[], path: string): readonly string[] {
+  const unpaired = [...after];
+  const changed: unknown[] = [];
+  for (const item of before.filter((each) => !isWording(each))) {
+    const index = unpaired.findIndex((other) => valueDifferences(item, other, path).length === 0);
+    if (index >= 0) unpaired.splice(index, 1);
+    else changed.push(item);
+  }
+  return changed.flatMap((item) => {
+    const candidates = unpaired.map((other, index) => ({ index, differences: valueDifferences(item, other, path) }));
+    const [nearest] = candidates.toSorted((a, b) => a.differences.length - b.differences.length);
+    if (nearest === undefined || typeof item !== "object") return [`lost ${path}: ${labelOf(item)}`];
+    unpaired.splice(nearest.index, 1);
+    return nearest.differences;
+  });
+}
+
+/** Names, codes and times have no spaces. */
+function isWording(value: unknown): boolean {
+  return typeof value === "string" && (value === "" || /\s/.test(value));
+}
+
+function typeOf(value: unknown): string {
+  return Array.isArray(value) ? "array" : typeof value;
+}
+
+/** The first field of an item says what it is, such as the check of a finding. */
+function labelOf(item: unknown): string {
+  return typeof item === "object" && item !== null ? labelOf(Object.values(item)[0]) : String(item);
+}
