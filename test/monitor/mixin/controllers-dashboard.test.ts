@@ -59,7 +59,7 @@ const RUNNER = { job: "runner", instance: "b:8080", controller: "machine", group
 const OWN = { job: "stalewatch", instance: "c:8080" };
 const sidecar = steady("stalewatch_check_threshold_seconds", { ...OWN, check: "job-failed" }, 0);
 
-function verdict(target: string, state: string, seconds?: number): Series[] {
+function measured(target: string, state: string, seconds?: number): Series[] {
   const labels = { ...OWN, target, group: "batch", resource: "jobs" };
   return [
     sidecar,
@@ -183,7 +183,7 @@ describe.skipIf(promtoolMissing)("the waits of controller-runtime's reads", () =
   });
 });
 
-describe.skipIf(promtoolMissing)("the verdict on a cache", () => {
+describe.skipIf(promtoolMissing)("the state of a cache", () => {
   const waitedUntil = (until: number): Series => ({ ...waiting(0), value: 40, until });
   const ended = (seconds: number): Series[] => [
     waiting(0),
@@ -191,24 +191,28 @@ describe.skipIf(promtoolMissing)("the verdict on a cache", () => {
   ];
 
   it.each<[string, Series[], string[]]>([
-    ["the sidecar says lagging", verdict("kcm", "lagging", 12), ["kcm jobs lagging: 12"]],
-    ["the sidecar says fresh", verdict("kcm", "fresh", 12), []],
-    ["the sidecar says rewind, which has no lag", verdict("kcm", "rewind"), ["kcm jobs rewind: 0"]],
+    ["the sidecar says lagging", measured("kcm", "lagging", 12), ["kcm jobs lagging: 12"]],
+    ["the sidecar says fresh", measured("kcm", "fresh", 12), []],
+    ["the sidecar says rewind, which has no lag", measured("kcm", "rewind"), ["kcm jobs rewind: 0"]],
     ["a controller has waited 31 s", [waiting(31)], ["runner jobs lagging: 31"]],
     ["a controller has waited 30 s", [waiting(30)], []],
     ["a long wait has just ended", [waitedUntil(20)], ["runner jobs lagging: 40"]],
     ["a long wait ended three minutes ago", [waitedUntil(17)], []],
     ["waits of 45 s end between scrapes", ended(45), ["runner jobs lagging: 30"]],
     ["waits of 25 s end between scrapes", ended(25), []],
-    ["both report it", [waiting(40), ...verdict("other-name", "stalled", 44)], ["other-name jobs stalled: 44"]],
-    ["the sidecar has seen it recover", [waitedUntil(20), ...verdict("runner/b:8080", "fresh", 0)], []],
-    ["the sidecar cannot measure it", [waiting(40), ...verdict("runner", "unknown")], ["runner jobs lagging: 40"]],
-    ["the sidecar measures another program", [waiting(40), ...verdict("kcm", "fresh", 0)], ["runner jobs lagging: 40"]],
+    ["both report it", [waiting(40), ...measured("other-name", "stalled", 44)], ["other-name jobs stalled: 44"]],
+    ["the sidecar has seen it recover", [waitedUntil(20), ...measured("runner/b:8080", "fresh", 0)], []],
+    ["the sidecar cannot measure it", [waiting(40), ...measured("runner", "unknown")], ["runner jobs lagging: 40"]],
+    [
+      "the sidecar measures another program",
+      [waiting(40), ...measured("kcm", "fresh", 0)],
+      ["runner jobs lagging: 40"],
+    ],
     ["reads wait 45 s", reads(45), ["operator lagging: 44.98"]],
     ["reads wait 25 s", reads(25), []],
     [
       "reads wait, and the sidecar names the cache",
-      [...reads(45), ...verdict("go", "lagging", 44)],
+      [...reads(45), ...measured("go", "lagging", 44)],
       ["go jobs lagging: 44"],
     ],
   ])("when %s", (_name, series, rows) => {

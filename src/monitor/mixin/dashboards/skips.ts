@@ -17,7 +17,7 @@ function scrapedSkips(selector: string): string {
   ].join(" or ");
 }
 
-/** No matcher can select a label that a query has added, so the queues tell which controllers are not selected. */
+/** No matcher can select a label that a query has added, so this finds the other controllers by their queues. */
 const NOT_SELECTED = ofQueues(`workqueue_adds_total{${PROCESS}, name!~"$controller"}`);
 
 /** The sidecar takes the name of a controller from its metric, which differs from that of the queue for the autoscaler. */

@@ -1,10 +1,10 @@
-// The verdict on each cache is that of the sidecar. Where it has none, a wait of a program for its own write is a lower bound of the lag.
+// The state of each cache comes from the sidecar. Where it has none, a wait of a program for its own write is a lower bound of the lag.
 import { LONGEST_WAIT, withSilentWatches } from "../own-staleness.ts";
 import { CLUSTER, CONTROLLER, durations, ofPrograms, type PanelSpec, problems, PROCESS, SIDECAR } from "./panels.ts";
 
 /** The default of --lag-budget in seconds, which is also a bucket of stale_sync_wait_seconds. */
 const BUDGET = 30;
-/** A wait starts from 0 with each write, so a verdict holds for this long. */
+/** A wait starts from 0 with each write, so a cache stays lagging for this long. */
 const HOLD = "2m";
 
 const CACHE = "cluster, target, group, resource";
@@ -58,14 +58,14 @@ const OF_PROGRAM = "cluster, job, group, resource";
 const LONG_WAITS = `max by (${OF_PROGRAM}) (max_over_time(${WAITS}[${HOLD}])) > ${BUDGET} or 0 * ${countAbove(BUDGET, ENDED_WAITS, OF_PROGRAM, HOLD)} + ${BUDGET}`;
 const OF_LIBRARY = `${inState("stalled", SILENT)} or ${inState("lagging", `(${LONG_WAITS}) unless on (${OF_PROGRAM}) (${SILENT})`)}`;
 
-/** The caches on which the sidecar has a verdict, by scrape job. With --prometheus, a target has the name JOB/INSTANCE. */
-const JUDGED = `label_replace(stalewatch_cache_state{${CLUSTER}, state!="unknown"} == 1, "target", "$1", "target", "(.+)/[^/]+")`;
+/** The caches whose state the sidecar knows, by scrape job. With --prometheus, a target has the name JOB/INSTANCE. */
+const MEASURED = `label_replace(stalewatch_cache_state{${CLUSTER}, state!="unknown"} == 1, "target", "$1", "target", "(.+)/[^/]+")`;
 
 /** The stale caches that only their programs report. A target may have any name, so a stale cache of the same type counts as the same. */
 const OWN_STALE = [
-  `(${asTarget(OF_LIBRARY)} unless on (${CACHE}) ${JUDGED} unless on (cluster, group, resource) ${STALE})`,
-  // A read does not tell which cache it has waited for.
-  `(${asTarget(inState("lagging", `${slowReads(HOLD)} > ${BUDGET}`))} unless on (cluster, target) ${JUDGED} unless on (cluster) ${STALE})`,
+  `(${asTarget(OF_LIBRARY)} unless on (${CACHE}) ${MEASURED} unless on (cluster, group, resource) ${STALE})`,
+  // The histogram of reads has no label for the cache.
+  `(${asTarget(inState("lagging", `${slowReads(HOLD)} > ${BUDGET}`))} unless on (cluster, target) ${MEASURED} unless on (cluster) ${STALE})`,
 ].join(" or ");
 
 /** If a sidecar has stopped, programs cannot give the all-clear for the caches that it has watched. */
