@@ -269,21 +269,21 @@ describe("the controllers on the status page", () => {
   });
 });
 
+const sectionsOf = (page: string): readonly string[] => page.match(/(?<=<section id=")[\w-]+(?=-section)/g) ?? [];
+const rowOf = (page: string): string | undefined =>
+  /<li><svg class="icon (\w+)"[^\n]*?<b>kcm<\/b><span[^>]*>([^<]*)/.exec(page)?.slice(1).join(": ");
+
+async function pageWith(prepare: (target: FakeTarget) => void): Promise<string> {
+  const target = new FakeTarget(cluster.clock);
+  prepare(target);
+  await using sidecar = await startSidecar(cluster, { targets: [{ ...target.as("kcm"), scope: "all" }] });
+  await cluster.settle({ advance: 20_000 });
+  addJob(cluster, "export", { spec: { suspend: true } });
+  await cluster.settle({ advance: 2 * MINUTE });
+  return await pageOf(sidecar);
+}
+
 describe("the targets on the status page", () => {
-  const sectionsOf = (page: string): readonly string[] => page.match(/(?<=<section id=")[\w-]+(?=-section)/g) ?? [];
-  const rowOf = (page: string): string | undefined =>
-    /<li><svg class="icon (\w+)"[^\n]*?<b>kcm<\/b><span[^>]*>([^<]*)/.exec(page)?.slice(1).join(": ");
-
-  async function pageWith(prepare: (target: FakeTarget) => void): Promise<string> {
-    const target = new FakeTarget(cluster.clock);
-    prepare(target);
-    await using sidecar = await startSidecar(cluster, { targets: [{ ...target.as("kcm"), scope: "all" }] });
-    await cluster.settle({ advance: 20_000 });
-    addJob(cluster, "export", { spec: { suspend: true } });
-    await cluster.settle({ advance: 2 * MINUTE });
-    return await pageOf(sidecar);
-  }
-
   it("ticks a target whose caches are measured", async () => {
     const page = await pageWith((target) =>
       target.store({ group: "", resource: "pods", value: cluster.currentVersion() }),

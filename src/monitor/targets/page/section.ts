@@ -83,33 +83,31 @@ function rowOf(target: PageTarget, caches: PageState["caches"], targets: readonl
   const problem = [message, remedy].flatMap((text) => (text ? sentence(text) : [])).join(" ");
   if (up === null) return { target, status: "not scraped yet", text: problem };
   if (!up) return { target, status: "down", text: problem };
-  const stale = staleCaches(caches);
-  if (leader === false && stale.length === 0) {
-    const active = targets.find((other) => isLeaderOf(other, target));
-    if (active) return { target, status: "standby", text: `Its leader is ${active.name}.` };
-    return {
-      target,
-      status: "not measured",
-      text: "It is a standby, and its leader is not a target. Add one target per replica.",
-    };
-  }
-  const unknown = caches.filter(({ state }) => state === "unknown");
-  if (unknown.length === caches.length) {
-    const reason = unknown.find((cache) => cache.message)?.message ?? "the lag of none of its caches is known yet";
-    return { target, status: "not measured", text: problem || sentence(reason) };
-  }
+  if (leader === false && staleCaches(caches).length === 0) return standbyRow(target, targets);
+  if (caches.some(({ state }) => state !== "unknown")) return measuredRow(target, caches);
+  const reason = caches.find((cache) => cache.message)?.message ?? "the lag of none of its caches is known yet";
+  return { target, status: "not measured", text: problem || sentence(reason) };
+}
+
+function standbyRow(target: PageTarget, targets: readonly PageTarget[]): Row {
+  const leader = targets.find((other) => isLeaderOf(other, target));
+  if (leader) return { target, status: "standby", text: `Its leader is ${leader.name}.` };
+  const text = "It is a standby, and its leader is not a target. Add one target per replica.";
+  return { target, status: "not measured", text };
+}
+
+function measuredRow(target: PageTarget, caches: PageState["caches"]): Row {
+  const stale = staleCaches(caches).length;
+  const unknown = caches.filter(({ state }) => state === "unknown").length;
   const facts = [
     pluralize(caches.length, "cache"),
-    stale.length > 0 && `${stale.length} stale`,
-    unknown.length > 0 && `${unknown.length} unknown`,
-    leader && "leader",
+    stale > 0 && `${stale} stale`,
+    unknown > 0 && `${unknown} unknown`,
+    target.leader && "leader",
   ];
-  const unlessStale = unknown.length > 0 ? "partly measured" : "up";
-  return {
-    target,
-    status: stale.length > 0 ? "stale" : unlessStale,
-    text: problem || facts.filter(Boolean).join(", "),
-  };
+  const text = facts.filter(Boolean).join(", ");
+  if (stale > 0) return { target, status: "stale", text };
+  return { target, status: unknown > 0 ? "partly measured" : "up", text };
 }
 
 function unmeasured(state: State): readonly Row[] {
@@ -135,7 +133,7 @@ function renderTargets(page: Page<State>): Content {
   const empty = "There is no target. Add a controller with --target to see the lag of its caches.";
   return section(
     page,
-    { id: "targets", title: "Targets", note: "Other processes whose caches Stalewatch measures", empty },
+    { id: "targets", title: "Targets", note: "Other processes and their caches", empty },
     items.length > 0 && html`<ul class="notes">${items}</ul>`,
   );
 }

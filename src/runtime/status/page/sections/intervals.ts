@@ -28,9 +28,9 @@ function renderIntervals(page: Page<ManagerState>): Content {
 }
 
 function table(intervals: readonly Row[]): Html {
-  const rows = intervals.map(({ controller, name, seconds, source, requeues, latenessSeconds: late }) => {
+  const rows = intervals.map(({ controller, name, type, seconds, requeues, latenessSeconds: late }) => {
     const { requested, fired, superseded, dropped, waiting } = requeues;
-    return html`<tr><td><b>${name}</b> <span class="soft nowrap">${spacedDuration(seconds)}${source !== "compiled in" && " by default"}</span><span class="under">in ${controller}</span></td>
+    return html`<tr><td><b>${name}</b> <span class="soft nowrap">${spacedDuration(seconds)}${type !== "wait" && " by default"}</span><span class="under">in ${controller}</span></td>
       <td class="num" data-label="Requested">${requested}<span class="under">${dropped > 0 && `${dropped} dropped`}</span></td>
       <td class="num" data-label="Fired">${fired}<span class="under">${late && late.max >= 1 && `up to ${spacedDuration(late.max)} late`}</span></td>
       <td class="num" data-label="Superseded">${superseded}</td><td class="num" data-label="Delayed">${waiting}</td></tr>`;

@@ -4,7 +4,7 @@ import type { Section } from "../layout.ts";
 import type { ManagerState, OwnController } from "../state.ts";
 import { matches, type Page, section } from "../view.ts";
 
-/** A skipped reconcile is no problem: it prevents one. A long wait is, and the section of the caches reports it. */
+/** A skipped reconcile is harmless. A long wait is a problem, and the section of the caches reports it. */
 export const skipsSection: Section<ManagerState> = {
   place: "wide",
   render: renderSkips,
