@@ -262,9 +262,11 @@ async function adviceFor(jobsLateMs: number, flags = ""): Promise<{ code: number
   return { ...answer, page };
 }
 
-describe("the page of a controller and stalewatch tune --sidecar", () => {
-  const rangeIn = (text: string): string | undefined => /recommended: (\w+ to \w+)/i.exec(text)?.[1];
+function rangeIn(text: string): string | undefined {
+  return /recommended: (\w+ to \w+)/i.exec(text)?.[1];
+}
 
+describe("the page of a controller and stalewatch tune --sidecar", () => {
   it("recommend the same periods", async () => {
     const { text, page } = await adviceFor(0);
     expect([rangeIn(text), rangeIn(page)]).toEqual(["10s to 24h", "10s to 24h"]);

@@ -135,6 +135,13 @@ function stuckJobOf(team: string): Series[] {
   return [job, series("stalewatch_finding_labels_info", { ...job.labels, label_team: team }, 1)];
 }
 
+function waiting(namespace: string, job: string): Series[] {
+  return ["job", "replicaset"].flatMap((name) => [
+    series(`${name}_controller_stale_sync_skips_total`, { namespace, job, resource: "pods" }, 69, 0),
+    series("workqueue_adds_total", { namespace, job, name }, 100, 100),
+  ]);
+}
+
 describeReal("the generated configuration of Alertmanager", ["prometheus-alertmanager", "promtool"], () => {
   describe.each([
     ["as a file", alertmanagerFile(SETTINGS)],
@@ -182,11 +189,6 @@ describeReal("the generated configuration of Alertmanager", ["prometheus-alertma
     });
 
     test("two controllers that wait for a cache of their process share a notification", async () => {
-      const waiting = (namespace: string, job: string): Series[] =>
-        ["job", "replicaset"].flatMap((name) => [
-          series(`${name}_controller_stale_sync_skips_total`, { namespace, job, resource: "pods" }, 69, 0),
-          series("workqueue_adds_total", { namespace, job, name }, 100, 100),
-        ]);
       const byMinute = fired({ prod: [...waiting("ops", "a"), ...waiting("ops", "b")] });
       expect(await deliver(config, byMinute, "job controller")).toEqual([
         "platform: a job, a replicaset",

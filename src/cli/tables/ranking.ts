@@ -1,6 +1,6 @@
 import type { RankedController, Ranking } from "../../monitor/tune/index.ts";
 import { exactDuration, oneLine, pluralize, roundedDuration } from "../../runtime/base/index.ts";
-import { type Inputs, type Load, shownPeriods } from "../../runtime/tuning/index.ts";
+import { type Inputs, type Limit, type Load, shownPeriods } from "../../runtime/tuning/index.ts";
 import { renderTable } from "../output.ts";
 import { either, headroomOf, LIMITS, percent } from "./load.ts";
 import { renderMissing, wrapped } from "./tune.ts";
@@ -123,14 +123,20 @@ function largestOf({ largest, parts }: Load): string {
 /** With less, a controller needs attention even without a recommendation. */
 const MIN_HEADROOM = 0.3;
 
+/** For the limits that no setting removes. */
+const REMEDIES: Readonly<Partial<Record<Limit, string>>> = {
+  errors: "fix the errors",
+  "api-server": "check the API server",
+  cpu: "more CPU, or less work",
+  cache: "find the stale cache: stalewatch lag",
+};
+
 function adviceOf(answer: RankedController): string {
   const { load } = answer;
   if (load === null) return `needs: ${firstMissing(answer)}`;
   if (load.endedSecondsAgo !== null) return `not scraped for ${roundedDuration(load.endedSecondsAgo)}`;
-  if (answer.limit === "errors") return "fix the errors";
-  if (answer.limit === "api-server") return "check the API server";
-  if (answer.limit === "cpu") return "more CPU, or less work";
-  if (answer.limit === "cache") return "find the stale cache: stalewatch lag";
+  const remedy = answer.limit && REMEDIES[answer.limit];
+  if (remedy) return remedy;
   if (load.hangingWorkers > 0) return `${pluralize(load.hangingWorkers, "hanging worker")}: set a timeout`;
   if (load.isBacklogged && load.busyWorkers < 0.5 * (load.workers ?? 1)) return "keys wait: check for hanging workers";
   const advice = answer.decision === "not-enough-data" ? nextStep(answer, load) : settingOf(answer, load);

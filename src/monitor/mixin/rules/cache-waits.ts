@@ -1,5 +1,6 @@
 // Controllers that wait for their caches. Each alert reads two ranges. The short one finds a lag that lasts, within minutes, and forgets
 // a burst before `for` has passed. The long one finds a controller that waits now and then, but again and again.
+import { LAG_BUDGET_MS } from "../../../runtime/controller/index.ts";
 import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
 import { LONGEST_WAIT } from "../own-staleness.ts";
 import { type AlertRule, lookUp, worstCache } from "./definition.ts";
@@ -19,8 +20,7 @@ import {
 const SHORT = "3m";
 /** Longer than the short range and a burst of 2 minutes. A scrape, an evaluation and `group_wait` still fit into 10 minutes. */
 const FOR = "6m";
-/** The default of `--lag-budget`. */
-const BUDGET_SECONDS = 30;
+const BUDGET_SECONDS = LAG_BUDGET_MS / 1_000;
 
 const SKIPS = "controller:stale_sync_skips:total";
 const SKIPPED_SHARE = "controller:stale_sync_skips:ratio15m";
@@ -88,7 +88,7 @@ label_replace(capi_reconcile_stale_cache_skips_total, "resource", "$1", "cached_
 or
 ${MANAGER_SKIPS.join("\nor\n")}`,
   [SKIPPED_SHARE]: `(${MANY_SKIPS})\n/\n${reconciles("15m")}`,
-  // Of a native histogram, the median replaces the mean, and the number of reconciles that of the reads.
+  // With a native histogram, the median replaces the mean, and the number of reconciles that of the reads.
   [USUAL_READ_WAIT]: orNative(
     `${readWaits("_sum", "15m")}\n/\n(${readWaits("_count", "15m")} > 10)`,
     `histogram_quantile(0.5, ${readWaits("", "15m")}) and sum by (${PROCESS}) (increase(${RECONCILES}[15m])) > 10`,
