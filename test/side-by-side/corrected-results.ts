@@ -27,4 +27,9 @@ export const CORRECTED_RESULTS: readonly CorrectedResult[] = [
     line: /^wait .* -- [a-z-]+$/,
     difference: /^exit code 127 became 1$/,
   },
+  {
+    reason: "The alerts about a stale cache fired too late, after up to 22 minutes",
+    line: /^explain Stalewatch(CacheLagging|StaleSkips|StaleReads) /,
+    difference: /^changed \.rules\[\]\.for: "\d+m" became "6m"$/,
+  },
 ];
