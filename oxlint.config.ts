@@ -40,17 +40,17 @@ function layerRule(folder: string, allowed: readonly string[]): OxlintOverride {
 }
 
 const outsideLibrary = {
-  regex: "^\\.\\.?/(cli|demo|monitor|testing|examples)/",
+  regex: "^\\.\\.?/(cli|demo|race|monitor|testing|examples)/",
   message: "the entry points of the library import only from runtime/",
 };
 
 const layerRules: OxlintOverride[] = [
   ...layers.map(({ folder, isFeature }, level) => {
     const below = layers.slice(level + 1).filter((other) => !(isFeature && other.isFeature));
-    return layerRule(folder, [...below.map((other) => other.folder), ...(folder === "demo" ? ["testing"] : [])]);
+    return layerRule(folder, [...below.map((other) => other.folder), ...(["demo", "race/local"].includes(folder) ? ["testing"] : [])]);
   }),
   // The embedded API server stands beside the stack.
-  layerRule("testing", ["runtime/kube", "runtime/base"]),
+  layerRule("testing", ["race/trial", "runtime/kube", "runtime/base"]),
   { files: ["src/*.ts"], rules: { "no-restricted-imports": ["error", { patterns: [outsideLibrary] }] } },
 ];
 

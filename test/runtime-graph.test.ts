@@ -42,7 +42,7 @@ const outsideLibrary = (loaded: string[]): string[] =>
   loaded.filter(
     (url) =>
       url.startsWith(new URL("src/", root).href) &&
-      !/\/src\/(runtime\/|testing\/|index\.ts|client-node\.ts|patterns\.ts)/.test(url),
+      !/\/src\/(runtime\/|testing\/|race\/trial\/|index\.ts|client-node\.ts|patterns\.ts)/.test(url),
   );
 
 test("a Manager that reconciles and serves all its routes loads nothing of the monitor", async () => {
@@ -72,4 +72,9 @@ test("a Manager that reconciles and serves all its routes loads nothing of the m
 
 test("the same check finds a module of the monitor", async () => {
   expect(outsideLibrary(await graphOf("./src/monitor/lag/bounds.ts"))).not.toEqual([]);
+});
+
+test.each(["stalewatch", "./src/cli/commands/run.ts"])("%s loads nothing of the race detector", async (specifier) => {
+  const loaded = await graphOf(specifier, 'await import("./src/cli/main.ts");');
+  expect(loaded.filter((url) => url.includes("/src/race/"))).toEqual([]);
 });

@@ -41,6 +41,11 @@ export const commands: readonly CommandEntry[] = [
     load: () => import("./commands/lag.ts"),
   },
   {
+    name: "race",
+    summary: "Find what a controller does wrong when its cache is stale",
+    load: () => import("./commands/race.ts"),
+  },
+  {
     name: "tune",
     summary: "Recommend a sync period and a number of workers",
     load: () => import("./commands/tune.ts"),

@@ -4,6 +4,7 @@ import type { JobsAnswer } from "../monitor/jobs/index.ts";
 import type { Cluster } from "../runtime/kube/index.ts";
 import type { CachesAnswer } from "../runtime/status/index.ts";
 import type { Recommendation } from "../runtime/tuning/index.ts";
+import type { RaceResult } from "../testing/index.ts";
 import type { Narrator } from "./narrator.ts";
 import type { Stage } from "./stage.ts";
 
@@ -30,6 +31,8 @@ export interface CommandLine {
   readonly renderLag: (answer: Pick<CachesAnswer, "caches" | "delays">) => string;
   /** Renders an answer like `stalewatch tune`. */
   readonly renderAdvice: (answer: Recommendation) => string;
+  /** Renders a result like `stalewatch race`. */
+  readonly renderRaces: (result: RaceResult) => string;
   /** Resolves with the exit code of `stalewatch wait`. */
   readonly waitAround: (program: WrappedProgram) => Promise<number>;
 }

@@ -9,6 +9,7 @@ import { changeTerraformRuns, countJobs, createTerraformRuns, RUNNER } from "./j
 import { createJob, deleteJob, FAILING_INVOICES, NAMESPACE, pushImage, updateJob } from "./jobs.ts";
 import { Narrator } from "./narrator.ts";
 import { createProblems, FAILED_CRONJOB, OPERATOR, WAITING_JOB } from "./problems.ts";
+import { raceOfRunner } from "./race.ts";
 import { REPORT_OPERATOR, startReportOperator } from "./report-operator.ts";
 import { startRoutine } from "./routine.ts";
 import { EXTERNAL, openStage, REPORTED_AFTER_MS, type Stage, type StageOptions } from "./stage.ts";
@@ -33,13 +34,14 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const narrator = new Narrator({ ...options, pauses: forMs === undefined, clock: systemClock, signal: ended });
   const demo = new Demo(stage, { ...options, signal: ended }, narrator);
   narrator.say(`Status page: ${stage.urls.status}/`);
-  narrator.say("Ten scenes play in a simulated cluster. Then it is yours to explore.");
+  narrator.say("Eleven scenes play in a simulated cluster. Then it is yours to explore.");
   try {
     await demo.findStuckJob();
     await demo.explainFailedJob();
     await demo.explainRefusedOperator();
     await demo.explainFailedHook();
     await demo.tolerateStaleCache();
+    await demo.findRace();
     await demo.findStaleCache();
     await demo.findSilentJob();
     await demo.findSilentController();
@@ -159,6 +161,18 @@ class Demo {
     this.#narrator.say(
       `This one skips ${skipped} reconciles until its cache is up to date. There are still ${countJobs(this.#stage.cluster)} Jobs.`,
     );
+    await this.#narrator.pause();
+  }
+
+  async findRace(): Promise<void> {
+    const { renderRaces } = this.#options;
+    this.#narrator.title("A race that creates a Job twice");
+    this.#narrator.say(
+      "Without its gate, such a controller has a race. stalewatch race finds it in any program, by delaying its watches:\n",
+    );
+    this.#narrator.say(renderRaces(await raceOfRunner(false)).trimEnd());
+    this.#narrator.say("\nThe same controller with its gate:\n");
+    this.#narrator.say(renderRaces(await raceOfRunner(true)).trimEnd());
     await this.#narrator.pause();
   }
 

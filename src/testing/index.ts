@@ -9,10 +9,14 @@ export { type ClusterOptions, type Commit, EmbeddedCluster, type StateOptions } 
 export { StatusError } from "./errors.ts";
 export { type Failure, type FaultControl } from "./faults/fault-control.ts";
 export { type RequestFault, type RequestMatch } from "./faults/request-faults.ts";
+export { findRaces, type FindRacesOptions, type RaceRun } from "./find-races.ts";
+export type { FactKind, Race, RaceDifference, RaceMoment, RaceResult } from "../race/trial/index.ts";
 export { LOG_ANNOTATION, OUTCOME_ANNOTATION, type PodOutcome } from "./simulation/pod-outcome.ts";
 export { simulateJobs, type SimulationOptions } from "./simulation/simulate-jobs.ts";
 export { type DeleteOptions } from "./storage/object-deleter.ts";
 export { type ResourceRef, type ResourceDefinition } from "./storage/served-resource.ts";
+/** @internal For `stalewatch race`. */
+export { openEmbedded } from "./trial-cluster.ts";
 export { type Replica } from "./watching/replica.ts";
 export { VirtualClock, type VirtualClockOptions } from "../runtime/base/index.ts";
 export * from "./deprecated.ts";

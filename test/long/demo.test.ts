@@ -87,6 +87,7 @@ describe("stalewatch demo, in real time", { timeout: 400_000 }, () => {
     expect(hook).toContain("The demo does not run Helm.");
     expect(hook).toMatch(/Its log says: ERROR: column "coupon" [^]* \(deleted\)[^]*^Job shop\/migrate has failed\.$/m);
 
+    expect(second).toMatch(/^ {2}created jobs.batch\/migrate-\*: \d instead of 1$[^]*with its gate:\n\nNo race found/m);
     const [, skipped] = /skips (\d+) reconciles .* There are still 3 Jobs\./.exec(second) ?? [];
     expect(Number(skipped)).toBeGreaterThanOrEqual(3);
 

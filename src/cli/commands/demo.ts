@@ -10,6 +10,7 @@ import { withLinesOf } from "../logs.ts";
 import { renderControllers } from "../tables/controllers.ts";
 import { renderJobs } from "../tables/jobs.ts";
 import { renderLag } from "../tables/lag.ts";
+import { renderRace, renderTrial } from "../tables/race.ts";
 import { renderAdvice } from "../tables/tune.ts";
 import type { Terminal } from "../terminal.ts";
 import { waitAround } from "../wait/command/around.ts";
@@ -41,6 +42,9 @@ export const command: Command<DemoSettings> = {
       renderControllers: (answer) => renderControllers(answer, [], terminal),
       renderJobs: (answer) => renderJobs({ ...answer, findings: withLinesOf(answer.findings, 0) }, [], terminal),
       renderLag: (answer) => renderLag(answer, terminal),
+      renderRaces: (result) =>
+        result.races.map((race) => renderRace(race, result.delaySeconds * 1_000, undefined, terminal)).join("") +
+        renderTrial(result),
       waitAround: (program) => waitAroundProgram(program, terminal),
     });
     return EXIT.success;

@@ -12,8 +12,8 @@ const VALIDITY_MS = 10 * 365 * 86_400_000;
 const MAX_SKEW_MS = 86_400_000;
 
 /**
- * Creates a certificate for localhost, because Node has no API for that, and libraries for it bring many packages. Clients cannot verify
- * it, so it only encrypts.
+ * Creates a certificate for localhost, because Node has no API for that, and libraries for it bring many packages. Only a client
+ * that is given the certificate can verify it.
  */
 export function selfSignedPair(now: number): KeyPair {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });

@@ -1,0 +1,165 @@
+import { constants } from "node:os";
+import { formatDuration, oneLine } from "../../runtime/base/index.ts";
+import { masked, shellQuoted } from "../../monitor/findings/index.ts";
+import { KUBECONFIG_PLACEHOLDER, runLocalTrial, type TrialPlace } from "../../race/local/index.ts";
+import { DEFAULT_DELAY_MS, InconclusiveError, type Race } from "../../race/trial/index.ts";
+import type { Command, Context } from "./definition.ts";
+import { invocation } from "./installation.ts";
+import { errorText, EXIT, UsageError } from "../errors.ts";
+import { duration, flag, type Flags, list, text } from "../flags/definition.ts";
+import { outputFlags, type OutputSettings, print } from "../output.ts";
+import { renderRace, renderTrial, section } from "../tables/race.ts";
+import { note, type Terminal } from "../terminal.ts";
+
+interface RaceSettings extends OutputSettings {
+  readonly typePaths: readonly string[];
+  readonly samplePaths: readonly string[];
+  readonly scenario?: string;
+  readonly delayMs: number;
+  readonly resource?: string;
+  readonly context?: string;
+}
+
+/** The command writes to a cluster, so no variable and no file may choose one. */
+const ONLY_FLAG = { only: "flag" } as const;
+const PATHS = { ...ONLY_FLAG, split: (path: string): readonly string[] => [path] };
+
+const flags: Flags<RaceSettings> = {
+  typePaths: list(
+    "--crd PATH",
+    "file or folder with the CustomResourceDefinitions to install; repeatable",
+    text,
+    PATHS,
+  ),
+  samplePaths: list(
+    "--apply PATH",
+    "file or folder with samples, which are applied in this order; repeatable",
+    text,
+    PATHS,
+  ),
+  scenario: flag("--scenario COMMAND", "shell command that changes the cluster, with KUBECONFIG set", text, ONLY_FLAG),
+  delayMs: flag("--delay DURATION", "how late the events arrive", duration, {
+    ...ONLY_FLAG,
+    default: DEFAULT_DELAY_MS,
+  }),
+  resource: flag("--resource TYPE", "delay only this type, such as pods", text, {
+    ...ONLY_FLAG,
+    defaultHelp: "each watched type in turn",
+  }),
+  context: flag("--context NAME", "kubeconfig context of an existing cluster to write to", text, {
+    ...ONLY_FLAG,
+    defaultHelp: "a new API server for each run, from KUBEBUILDER_ASSETS or else the embedded one",
+  }),
+  ...outputFlags,
+};
+
+export const command: Command<RaceSettings> = {
+  flags,
+  argument: [
+    "[PROGRAM...]",
+    `after --, the controller and its arguments. It gets its cluster in KUBECONFIG, and for ${KUBECONFIG_PLACEHOLDER}`,
+  ],
+  examples: [
+    "stalewatch race --crd config/crd/bases --apply config/samples/cluster.yaml -- ./bin/manager",
+    "stalewatch race --crd crds.yaml --scenario ./scale.sh --resource pods --delay 3s -- ./bin/manager",
+  ],
+  async run(settings, context) {
+    const { terminal } = context;
+    const program = programOf(settings, context);
+    const place = placeOf(settings, terminal);
+    const commandFor = ({ delayed }: Race): string =>
+      commandLineOf({ ...settings, resource: delayed }, program, terminal);
+    const onRace = (race: Race): void => {
+      if (settings.output === "table") terminal.out(renderRace(race, settings.delayMs, commandFor(race), terminal));
+      else note(terminal, `found a race with ${race.delayed} delayed`);
+    };
+    using interruption = watchSignals(context);
+    try {
+      const result = await runLocalTrial({
+        ...settings,
+        scenario: settings.scenario,
+        program,
+        place,
+        variables: terminal.env,
+        signal: interruption.signal,
+        note: (message) => note(terminal, message),
+        onRun: (description) => terminal.err(`${oneLine(description)}\n`),
+        onRace,
+      });
+      const races = result.races.map((race) => ({ ...race, command: commandFor(race) }));
+      await print(terminal, settings, { ...result, races, cluster: place.kind }, () => renderTrial(result));
+      return races.length > 0 ? EXIT.found : EXIT.success;
+    } catch (error) {
+      if (interruption.signal.aborted) return interruption.exitCode();
+      if (!(error instanceof InconclusiveError)) throw error;
+      terminal.err(errorText(error, false) + section("The end of its log", error.log));
+      return EXIT.failure;
+    }
+  },
+};
+
+function programOf(
+  { samplePaths, scenario }: RaceSettings,
+  { allArguments, afterDashes = [] }: Context,
+): readonly string[] {
+  if (!afterDashes[0] || allArguments.length > afterDashes.length) {
+    throw new UsageError("no program, or a word before --", "put the controller and its arguments after --");
+  }
+  if (samplePaths.length === 0 && scenario === undefined)
+    throw new UsageError("no scenario", "use --apply or --scenario");
+  const ownCluster = /(?:^| )--?kubeconfig[ =](?!\{kubeconfig\})|(?:^| )KUBECONFIG=(?!\{kubeconfig\})/;
+  if (ownCluster.test(afterDashes.join(" "))) {
+    throw new UsageError(
+      "the program would use another kubeconfig than that of the trial",
+      `pass ${KUBECONFIG_PLACEHOLDER} instead of the path`,
+    );
+  }
+  return afterDashes;
+}
+
+function placeOf({ context }: RaceSettings, terminal: Terminal): TrialPlace {
+  const assets = terminal.env["KUBEBUILDER_ASSETS"];
+  if (context !== undefined) return { kind: "existing", context };
+  if (assets) return { kind: "control-plane", assets };
+  const how = "export KUBEBUILDER_ASSETS=$(setup-envtest use -p path)";
+  note(
+    terminal,
+    `using the embedded API server, which has few built-in types and sets no defaults of CRDs. For a real one: ${how}`,
+  );
+  return { kind: "embedded" };
+}
+
+function commandLineOf(settings: RaceSettings, program: readonly string[], { env }: Terminal): string {
+  const { typePaths, samplePaths, scenario, context, resource, delayMs } = settings;
+  const values = { crd: typePaths, apply: samplePaths, scenario, context, resource, delay: formatDuration(delayMs) };
+  const words = Object.entries(values).flatMap(([name, value]) =>
+    [value ?? []].flat().flatMap((one) => [`--${name}`, one]),
+  );
+  return masked([...invocation(env), "race", ...words, "--", ...program].map(shellQuoted).join(" "));
+}
+
+const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
+
+interface Interruption extends Disposable {
+  readonly signal: AbortSignal;
+  /** As in a shell. */
+  exitCode(): number;
+}
+
+/** A second signal must not end this process before it has stopped the others, which the terminal does not reach. */
+function watchSignals({ signal }: Context): Interruption {
+  const controller = new AbortController();
+  let received: NodeJS.Signals | undefined;
+  const stop = (name: NodeJS.Signals): void => {
+    received ??= name;
+    controller.abort();
+  };
+  if (!signal) for (const name of SIGNALS) process.on(name, stop);
+  return {
+    signal: signal ?? controller.signal,
+    exitCode: () => 128 + constants.signals[received ?? "SIGINT"],
+    [Symbol.dispose]() {
+      for (const name of SIGNALS) process.off(name, stop);
+    },
+  };
+}

@@ -1,0 +1,131 @@
+import type { ExchangeRequest, ExchangeResponse, Transport } from "../../runtime/base/index.ts";
+import { readBody } from "../../runtime/kube/index.ts";
+import {
+  type Api,
+  type ApiPath,
+  type ApiType,
+  bodyOf,
+  inJson,
+  isAmbiguous,
+  isObject,
+  isSuccess,
+  jsonIn,
+  MAX_BODY_BYTES,
+  parsePath,
+  pathOf,
+  typeName,
+} from "../trial/index.ts";
+import { refusal } from "./proxy.ts";
+
+/** Even a new object of these groups decides about the requests of everyone else. */
+const ACTS_ON_OTHERS: ReadonlySet<string> = new Set([
+  "admissionregistration.k8s.io",
+  "apiregistration.k8s.io",
+  "flowcontrol.apiserver.k8s.io",
+]);
+/** Reading these runs something, or passes on a request. */
+const CONNECTS: ReadonlySet<string | undefined> = new Set(["attach", "exec", "portforward", "proxy"]);
+
+/** An object without a namespace that a run has created. */
+export interface Created {
+  readonly type: ApiType;
+  readonly name: string;
+  readonly uid: string;
+}
+
+/** Keeps a run in an existing cluster to its namespace, and to the objects without a namespace that it has created. */
+export class Confinement implements Transport {
+  /** By `TYPE/NAME`. */
+  readonly created: Map<string, Created> = new Map();
+  /** The types that were written in the namespace. */
+  readonly written: Map<string, ApiType> = new Map();
+  readonly #api: Api;
+  readonly #namespace: string;
+  readonly #onRefusal: (request: string) => void;
+  readonly #writes: Set<Promise<unknown>> = new Set();
+  #isClosed = false;
+
+  constructor(api: Api, namespace: string, onRefusal: (request: string) => void) {
+    this.#api = api;
+    this.#namespace = namespace;
+    this.#onRefusal = onRefusal;
+  }
+
+  async exchange(request: ExchangeRequest): Promise<ExchangeResponse> {
+    const path = parsePath(request.path);
+    if (request.method === "GET") return await this.#read(request, path);
+    if (!path || this.#isClosed) return this.#refuse(request, path);
+    // Without its answer, an object would not be known as created.
+    const { signal: _, ...uninterrupted } = request;
+    const writing = this.#write(uninterrupted, path);
+    this.#writes.add(writing);
+    return await writing.finally(() => this.#writes.delete(writing));
+  }
+
+  /** Resolves when `created` is complete. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.allSettled(this.#writes);
+  }
+
+  /** A list or a watch of all namespaces gets only that of the run, so that the program does not reconcile the objects of others. */
+  async #read(request: ExchangeRequest, path: ApiPath | undefined): Promise<ExchangeResponse> {
+    const { transport } = this.#api;
+    if (!path)
+      return isAmbiguous(request.path.split("?")[0] ?? "")
+        ? this.#refuse(request, path)
+        : await transport.exchange(request);
+    if (path.namespace === undefined && path.name === undefined && (await this.#api.served(path))?.namespaced) {
+      return await transport.exchange({
+        ...request,
+        path: `${pathOf(path, this.#namespace)}?${path.query.toString()}`,
+      });
+    }
+    const isSensitive = typeName(path) === "secrets" || CONNECTS.has(path.subresource);
+    return isSensitive && path.namespace !== this.#namespace
+      ? this.#refuse(request, path)
+      : await transport.exchange(request);
+  }
+
+  async #write(request: ExchangeRequest, path: ApiPath): Promise<ExchangeResponse> {
+    if (path.namespace === this.#namespace) {
+      this.written.set(typeName(path), path);
+      return await this.#api.transport.exchange(request);
+    }
+    if (path.namespace !== undefined || !(await this.#mayWrite(request, path))) return this.#refuse(request, path);
+    const response = await this.#api.transport.exchange(inJson(request));
+    const bytes = await readBody(response.body, MAX_BODY_BYTES);
+    const object = jsonIn(bytes);
+    if (response.status === 201 && isObject(object) && !path.query.has("dryRun") && path.subresource === undefined) {
+      const { name, uid } = object.metadata;
+      this.created.set(`${typeName(path)}/${name}`, { type: path, name, uid });
+    }
+    return { ...response, body: bodyOf(bytes) };
+  }
+
+  async #mayWrite({ method }: ExchangeRequest, path: ApiPath): Promise<boolean> {
+    if (ACTS_ON_OTHERS.has(path.group)) return false;
+    if (path.name === undefined) return method === "POST";
+    // Server-side apply creates with a patch.
+    const { status, body } = await this.#api.send("GET", pathOf(path, undefined, path.name));
+    if (status === 404) return true;
+    return (
+      isSuccess({ status }) &&
+      isObject(body) &&
+      body.metadata.uid === this.created.get(`${typeName(path)}/${path.name}`)?.uid
+    );
+  }
+
+  #refuse({ method }: ExchangeRequest, path: ApiPath | undefined): ExchangeResponse {
+    const where = path?.namespace === undefined ? "" : ` in namespace ${path.namespace}`;
+    const subject = path
+      ? `${[typeName(path), path.name, path.subresource].filter(Boolean).join("/")}${where}`
+      : "an unusual path";
+    if (!this.#isClosed) this.#onRefusal(`${method} ${subject}`);
+    return refusal(
+      403,
+      "Forbidden",
+      `stalewatch race keeps this run to namespace ${this.#namespace} and to the objects that it has created`,
+    );
+  }
+}

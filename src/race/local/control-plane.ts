@@ -1,0 +1,140 @@
+// Starts etcd and kube-apiserver on loopback, as envtest does.
+import { generateKeyPairSync, randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { accessSync, constants } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
+import { join } from "node:path";
+import { fileProblem, type Json, oneLine, sleep, StalewatchError, systemClock } from "../../runtime/base/index.ts";
+import { loadCluster } from "../../runtime/kube/index.ts";
+import { selfSignedPair } from "../../runtime/server/index.ts";
+import { Api, isSuccess, type TrialCluster } from "../trial/index.ts";
+import { installTypes } from "./custom-types.ts";
+import { Parts } from "./parts.ts";
+import { Scratch } from "./scratch.ts";
+import { Subprocess } from "./subprocess.ts";
+
+const READY_MS = 240_000;
+const POLL_MS = 100;
+
+export function etcdArguments(dataFolder: string, port: number, peerPort: number): readonly string[] {
+  const url = `http://127.0.0.1:${port}`;
+  const peer = `http://127.0.0.1:${peerPort}`;
+  return [
+    `--data-dir=${dataFolder}`,
+    `--listen-client-urls=${url}`,
+    `--advertise-client-urls=${url}`,
+    `--listen-peer-urls=${peer}`,
+    `--initial-advertise-peer-urls=${peer}`,
+    `--initial-cluster=default=${peer}`,
+    "--unsafe-no-fsync",
+    "--log-level=warn",
+  ];
+}
+
+export interface ApiServerPlace {
+  readonly etcdUrl: string;
+  readonly port: number;
+  readonly certFile: string;
+  readonly keyFile: string;
+  /** The private key that signs the tokens of service accounts. */
+  readonly tokenKeyFile: string;
+  readonly tokenIssuer: string;
+}
+
+/** Without a way to authenticate. */
+export function apiServerArguments(place: ApiServerPlace): readonly string[] {
+  return [
+    `--etcd-servers=${place.etcdUrl}`,
+    "--bind-address=127.0.0.1",
+    "--advertise-address=127.0.0.1",
+    `--secure-port=${place.port}`,
+    `--tls-cert-file=${place.certFile}`,
+    `--tls-private-key-file=${place.keyFile}`,
+    "--authorization-mode=RBAC",
+    "--endpoint-reconciler-type=none",
+    "--service-cluster-ip-range=10.0.0.0/24",
+    `--service-account-issuer=${place.tokenIssuer}`,
+    `--service-account-signing-key-file=${place.tokenKeyFile}`,
+    `--service-account-key-file=${place.tokenKeyFile}`,
+    "--profiling=false",
+  ];
+}
+
+/** No controller runs that would create ServiceAccounts, or remove the finalizer of a volume claim. */
+const WITHOUT_CONTROLLERS = "--disable-admission-plugins=ServiceAccount,StorageObjectInUseProtection";
+
+/** Throws `RACE_CLUSTER` unless the folder has both programs. */
+export function requireAssets(assets: string): void {
+  for (const name of ["etcd", "kube-apiserver"]) {
+    try {
+      accessSync(join(assets, name), constants.X_OK);
+    } catch (error) {
+      const message = `KUBEBUILDER_ASSETS: cannot run ${oneLine(join(assets, name))}: ${fileProblem(error)}`;
+      throw new StalewatchError("RACE_CLUSTER", message, "set it to the output of setup-envtest use -p path");
+    }
+  }
+}
+
+export async function startControlPlane(
+  assets: string,
+  types: readonly Json[],
+  signal: AbortSignal,
+): Promise<TrialCluster> {
+  await using parts = new Parts();
+  const scratch = parts.use(new Scratch());
+  const [etcdPort = 0, peerPort = 0, port = 0] = await freePorts(3);
+  const token = randomBytes(32).toString("hex");
+  const { cert, key } = selfSignedPair(Date.now());
+  const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+  const place = {
+    etcdUrl: `http://127.0.0.1:${etcdPort}`,
+    port,
+    certFile: scratch.write("server.crt", cert),
+    keyFile: scratch.write("server.key", key),
+    tokenKeyFile: scratch.write("token.key", privateKey.export({ type: "sec1", format: "pem" }).toString()),
+    tokenIssuer: "https://kubernetes.default.svc",
+  };
+  const users = `--token-auth-file=${scratch.write("tokens.csv", `${token},admin,admin,system:masters\n`)}`;
+  // It starts sooner if it collects less garbage.
+  const start = (name: string, args: readonly string[]): Subprocess =>
+    parts.use(new Subprocess([join(assets, name), ...args], { GOGC: "400" }, token));
+  const servers = {
+    etcd: start("etcd", etcdArguments(join(scratch.path, "etcd"), etcdPort, peerPort)),
+    "kube-apiserver": start("kube-apiserver", [...apiServerArguments(place), WITHOUT_CONTROLLERS, users]),
+  };
+  const kubeconfig = scratch.writeKubeconfig(`https://127.0.0.1:${port}`, cert, token, "default");
+  const { transport } = parts.use(await loadCluster({ kubeconfig }));
+  const api = new Api(transport, systemClock, signal);
+  await whenReady(api, servers, signal);
+  await installTypes(api, types);
+  const started = parts.move();
+  return {
+    transport,
+    namespace: "default",
+    isShared: false,
+    [Symbol.asyncDispose]: () => started[Symbol.asyncDispose](),
+  };
+}
+
+async function whenReady(api: Api, servers: Readonly<Record<string, Subprocess>>, signal: AbortSignal): Promise<void> {
+  const deadline = systemClock.monotonic() + READY_MS;
+  // The connection is refused until it listens.
+  const answers = (path: string): Promise<boolean> => api.send("GET", path).then(isSuccess, () => false);
+  while (!(await answers("/readyz")) || !(await answers("/api/v1/namespaces/default"))) {
+    for (const [name, server] of Object.entries(servers)) {
+      const isLate = name === "kube-apiserver" && systemClock.monotonic() > deadline;
+      if (!server.end && !isLate) continue;
+      const message = `${name} ${server.end?.text ?? "is not ready"}, and its log ends with: ${oneLine(server.log().at(-1) ?? "")}`;
+      throw new StalewatchError("RACE_CLUSTER", message, "check the programs in KUBEBUILDER_ASSETS");
+    }
+    await sleep(systemClock, POLL_MS, signal);
+  }
+}
+
+async function freePorts(count: number): Promise<readonly number[]> {
+  const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
+  await Promise.all(servers.map((server) => once(server, "listening")));
+  const ports = servers.map((server) => (server.address() as AddressInfo).port);
+  await Promise.all(servers.map((server) => once(server.close(), "close")));
+  return ports;
+}

@@ -1,0 +1,40 @@
+// Installs CustomResourceDefinitions.
+import { type Json, recordsIn, StalewatchError } from "../../runtime/base/index.ts";
+import type { ResourceDefinition } from "../../testing/index.ts";
+import { type Api, fieldsAt, isSuccess, problemOf } from "../trial/index.ts";
+
+const DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+
+/** Leaves a type as it is if the cluster has it already. Rejects with `RACE_SAMPLE`. */
+export async function installTypes(api: Api, definitions: readonly Json[]): Promise<void> {
+  await Promise.all(
+    definitions.map(async (definition) => {
+      const name = String(fieldsAt(definition, "metadata")["name"]);
+      if (isSuccess(await api.send("GET", `${DEFINITIONS}/${encodeURIComponent(name)}`))) return;
+      // The API server could not reach a webhook of the program.
+      const spec = { ...fieldsAt(definition, "spec"), conversion: undefined };
+      const answer = await api.send("POST", DEFINITIONS, { ...definition, spec });
+      if (!isSuccess(answer)) {
+        const message = `the API server has refused the CustomResourceDefinition ${name}: ${problemOf(answer)}`;
+        throw new StalewatchError("RACE_SAMPLE", message, "correct the file of --crd");
+      }
+      await api.whenServed(embeddedTypeOf(definition));
+    }),
+  );
+}
+
+/** The embedded API server serves one version of a type. */
+export function embeddedTypeOf(definition: Json): ResourceDefinition {
+  const spec = fieldsAt(definition, "spec");
+  const { kind, plural } = fieldsAt(spec, "names");
+  const served = recordsIn(spec["versions"]).filter((version) => version["served"] !== false);
+  const version = served.find(({ storage }) => storage === true) ?? served[0] ?? {};
+  return {
+    group: String(spec["group"]),
+    version: String(version["name"]),
+    kind: String(kind),
+    resource: String(plural),
+    namespaced: spec["scope"] !== "Cluster",
+    subresources: "status" in fieldsAt(version, "subresources") ? ["status"] : [],
+  };
+}

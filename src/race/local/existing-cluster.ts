@@ -1,0 +1,111 @@
+import { randomBytes } from "node:crypto";
+import { type Json, messageOf, recordsIn, sleep, systemClock } from "../../runtime/base/index.ts";
+import { type Cluster, loadCluster } from "../../runtime/kube/index.ts";
+import { Api, type ApiType, isObject, pathOf, type TrialCluster, typeName } from "../trial/index.ts";
+import { Confinement, type Created } from "./confinement.ts";
+import { installTypes } from "./custom-types.ts";
+
+const NAMESPACES: ApiType = { group: "", version: "v1", resource: "namespaces" };
+const REMOVAL_MS = 30_000;
+const POLL_MS = 250;
+
+/** Gives each run a namespace in a cluster that has other users, and removes what the run has created. */
+export class ExistingCluster implements AsyncDisposable {
+  readonly #cluster: Cluster;
+  /** Without a signal, because it cleans up after an interruption too. */
+  readonly #api: Api;
+  readonly #note: (message: string) => void;
+  readonly #refused: Set<string> = new Set();
+  readonly #namespaces: Created[] = [];
+
+  private constructor(cluster: Cluster, note: (message: string) => void) {
+    this.#cluster = cluster;
+    this.#api = new Api(cluster.transport, systemClock);
+    this.#note = note;
+  }
+
+  static async open(context: string, note: (message: string) => void): Promise<ExistingCluster> {
+    return new ExistingCluster(await loadCluster({ context }), note);
+  }
+
+  async openRun(types: readonly Json[], signal: AbortSignal): Promise<TrialCluster> {
+    const name = `stalewatch-race-${randomBytes(4).toString("hex")}`;
+    const created = await this.#api.require("POST", pathOf(NAMESPACES), { metadata: { name } });
+    const namespace = { type: NAMESPACES, name, uid: isObject(created) ? created.metadata.uid : "" };
+    this.#namespaces.push(namespace);
+    const transport = new Confinement(this.#api, name, (request) => this.#noteRefusal(request));
+    const remove = (): Promise<void> => this.#removeRun(transport, namespace);
+    try {
+      await installTypes(new Api(transport, systemClock, signal), types);
+    } catch (error) {
+      await remove();
+      throw error;
+    }
+    return { transport, namespace: name, isShared: true, [Symbol.asyncDispose]: remove };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#awaitRemoval(this.#namespaces);
+    await this.#cluster.close();
+  }
+
+  #noteRefusal(request: string): void {
+    if (!this.#refused.has(request))
+      this.#note(`refused ${request}, which is not part of the run: the trial does not cover it`);
+    this.#refused.add(request);
+  }
+
+  /** The program has stopped, so nothing else removes its finalizers. */
+  async #removeRun(confinement: Confinement, namespace: Created): Promise<void> {
+    await confinement.close();
+    for (const type of confinement.written.values())
+      await this.#attempt(typeName(type), () => this.#release(type, namespace.name));
+    // Objects go before their types.
+    const created = [...confinement.created.values()].toReversed();
+    for (const object of [namespace, ...created]) await this.#attempt(titleOf(object), () => this.#delete(object));
+    // The next run uses the same names.
+    await this.#awaitRemoval(created);
+  }
+
+  async #release(type: ApiType, namespace: string): Promise<void> {
+    const { body } = await this.#api.send("GET", pathOf(type, namespace));
+    for (const { metadata } of recordsIn(body["items"]).filter(isObject)) {
+      await this.#removeFinalizers(pathOf(type, namespace, metadata.name), metadata.uid, metadata.finalizers);
+    }
+  }
+
+  /** Those of Kubernetes protect volumes and load balancers, and its controllers remove them. */
+  async #removeFinalizers(path: string, uid: string, all: readonly string[] = []): Promise<void> {
+    const finalizers = all.filter((name) => /^(?:[\w.-]+\.)?kubernetes\.io\/|^customresourcecleanup\./.test(name));
+    if (finalizers.length < all.length)
+      await this.#api.require("PATCH", path, { metadata: { uid, finalizers } }, 404, 409);
+  }
+
+  async #delete({ type, name, uid }: Created): Promise<void> {
+    const path = pathOf(type, undefined, name);
+    const options = { propagationPolicy: "Background", preconditions: { uid } };
+    const left = await this.#api.require("DELETE", path, options, 404, 409);
+    if (isObject(left)) await this.#removeFinalizers(path, uid, left.metadata.finalizers);
+  }
+
+  async #awaitRemoval(objects: readonly Created[]): Promise<void> {
+    const deadline = systemClock.monotonic() + REMOVAL_MS;
+    for (const object of objects) {
+      await this.#attempt(titleOf(object), async () => {
+        for (; ; await sleep(systemClock, POLL_MS)) {
+          const left = await this.#api.require("GET", pathOf(object.type, undefined, object.name), undefined, 404);
+          if (!isObject(left) || left.metadata.uid !== object.uid) return;
+          if (systemClock.monotonic() > deadline) throw new Error("it is still there");
+        }
+      });
+    }
+  }
+
+  async #attempt(what: string, removal: () => Promise<void>): Promise<void> {
+    await removal().catch((error: unknown) => this.#note(`could not remove ${what}: ${messageOf(error)}`));
+  }
+}
+
+function titleOf({ type, name }: Created): string {
+  return `${typeName(type)}/${name}`;
+}

@@ -1,0 +1,60 @@
+// Starts the program or the scenario, with the proxy as its only way into a cluster.
+import { hash, randomBytes } from "node:crypto";
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { selfSignedPair } from "../../runtime/server/index.ts";
+import type { Access, Started } from "../trial/index.ts";
+import { ApiProxy } from "./proxy.ts";
+import { Parts } from "./parts.ts";
+import { Scratch } from "./scratch.ts";
+import { Subprocess, type Variables } from "./subprocess.ts";
+
+export const KUBECONFIG_PLACEHOLDER = "{kubeconfig}";
+
+/** They select a cluster, a proxy or a folder with settings, or lead to an account. */
+const OF_ACCESS =
+  /^(?:KUBERNETES_|KUBE_?(?:CONFIG|CONTEXT|MASTER|TOKEN|RC)|HELM_|STALEWATCH_|XDG_|AWS_|AZURE_|ARM_|GOOGLE_|CLOUDSDK_|VAULT_|SSH_|GPG_|DOCKER_)|_PROXY$/i;
+/** A name such as `WEBHOOK_SECRET_NAME` holds no credential. */
+const OF_CREDENTIAL =
+  /(?:TOKEN|SECRET|PASSWORD|PASSWD|(?:^|_)(?:PASS|PAT|JWT|AUTH|KEY)|APIKEY|CREDENTIALS?|KUBECONFIG)(?:_?(?:FILE|PATH|DATA|BASE64|B64|V\d))?$/i;
+const URL_WITH_PASSWORD = /:\/\/[^\s/@]*:[^\s/@]*@/;
+
+function isHarmless([name, value = ""]: readonly [string, string | undefined]): boolean {
+  return !OF_ACCESS.test(name) && !OF_CREDENTIAL.test(name) && !URL_WITH_PASSWORD.test(value);
+}
+
+/** Its home is an empty folder, because clients fall back to ~/.kube/config. */
+export async function startBehindProxy(
+  words: readonly string[],
+  variables: Variables,
+  access: Access,
+): Promise<Started> {
+  const token = randomBytes(32).toString("hex");
+  const identity = selfSignedPair(Date.now());
+  // Comparing hashes takes no time that depends on the token.
+  const expected = hash("sha256", `Bearer ${token}`);
+  const isAuthorized = (authorization = ""): boolean => hash("sha256", authorization) === expected;
+  await using parts = new Parts();
+  const scratch = parts.use(new Scratch());
+  const proxy = parts.use(await ApiProxy.start({ upstream: access.transport, identity, isAuthorized }));
+  const kubeconfig = scratch.writeKubeconfig(proxy.url, identity.cert, token, access.namespace);
+  const home = join(scratch.path, "home");
+  mkdirSync(home);
+  const harmless = Object.fromEntries(Object.entries(variables).filter(isHarmless));
+  const env = { ...harmless, KUBECONFIG: kubeconfig, HOME: home, USERPROFILE: home };
+  const child = parts.use(
+    new Subprocess(
+      words.map((word) => word.replaceAll(KUBECONFIG_PLACEHOLDER, kubeconfig)),
+      env,
+      token,
+    ),
+  );
+  const started = parts.move();
+  return {
+    get end() {
+      return child.end;
+    },
+    log: () => child.log(),
+    [Symbol.asyncDispose]: () => started[Symbol.asyncDispose](),
+  };
+}

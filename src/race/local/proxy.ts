@@ -1,0 +1,107 @@
+import { once } from "node:events";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { createServer, type Server } from "node:https";
+import type { AddressInfo } from "node:net";
+import { pipeline } from "node:stream/promises";
+import type { ExchangeRequest, ExchangeResponse, Transport } from "../../runtime/base/index.ts";
+import { readBody } from "../../runtime/kube/index.ts";
+import type { KeyPair } from "../../runtime/server/index.ts";
+import { bodyOf, MAX_BODY_BYTES } from "../trial/index.ts";
+
+export interface ProxyOptions {
+  readonly upstream: Pick<Transport, "exchange">;
+  readonly identity: KeyPair;
+  /** Gets the header Authorization. */
+  readonly isAuthorized: (authorization: string | undefined) => boolean;
+}
+
+const METHODS: readonly ExchangeRequest["method"][] = ["GET", "POST", "PUT", "PATCH", "DELETE"];
+/** Without those for credentials, impersonation and the connection. */
+const REQUEST_HEADERS: readonly string[] = ["accept", "content-type", "if-none-match", "user-agent"];
+const RESPONSE_HEADERS: readonly string[] = [
+  "content-encoding",
+  "content-type",
+  "date",
+  "etag",
+  "retry-after",
+  "warning",
+];
+
+/** Serves a transport with TLS on loopback, to clients in other processes. */
+export class ApiProxy implements AsyncDisposable {
+  readonly #server: Server;
+
+  private constructor(server: Server) {
+    this.#server = server;
+  }
+
+  static async start(options: ProxyOptions): Promise<ApiProxy> {
+    // A client cannot repeat a write that it has sent while the server closed an idle connection.
+    const server = createServer({ ...options.identity, keepAliveTimeout: 0 }, (incoming, outgoing) => {
+      pass(incoming, outgoing, options).catch(() => outgoing.destroy());
+    });
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    return new ApiProxy(server);
+  }
+
+  get url(): string {
+    return `https://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+  }
+
+  closeConnections(): void {
+    this.#server.closeAllConnections();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const closed = once(this.#server.close(), "close");
+    this.closeConnections();
+    await closed;
+  }
+}
+
+async function pass(incoming: IncomingMessage, outgoing: ServerResponse, options: ProxyOptions): Promise<void> {
+  const gone = new AbortController();
+  outgoing.once("close", () => gone.abort());
+  const { status, headers, body } = await answer(incoming, gone.signal, options);
+  // A client of a quiet watch waits for the headers.
+  outgoing.writeHead(status, pick(headers, RESPONSE_HEADERS)).flushHeaders();
+  await pipeline(body, outgoing);
+}
+
+async function answer(incoming: IncomingMessage, gone: AbortSignal, options: ProxyOptions): Promise<ExchangeResponse> {
+  const method = METHODS.find((known) => known === incoming.method);
+  if (!options.isAuthorized(incoming.headers.authorization)) return refusal(401, "Unauthorized", "Unauthorized");
+  if (!method || incoming.headers.upgrade)
+    return refusal(405, "MethodNotAllowed", "stalewatch race does not pass on this request");
+  const body = await readBody(incoming, MAX_BODY_BYTES);
+  const path = incoming.url ?? "/";
+  return await options.upstream.exchange({
+    method,
+    path,
+    headers: { ...pick(incoming.headers, REQUEST_HEADERS), "accept-encoding": "identity" },
+    ...(body.length > 0 && { body }),
+    pool: /[?&]watch=/.test(path) ? "watches" : "requests",
+    // The API server may accept a write whose client has left, and the run must know of it.
+    ...(method === "GET" && { signal: gone }),
+  });
+}
+
+function pick(headers: Readonly<Record<string, unknown>>, names: readonly string[]): Record<string, string> {
+  return Object.fromEntries(
+    names.flatMap((name) => (typeof headers[name] === "string" ? [[name, headers[name]]] : [])),
+  );
+}
+
+/** Answers with a Status, as the API server would. */
+export function refusal(code: number, reason: string, message: string): ExchangeResponse {
+  const body = JSON.stringify({
+    kind: "Status",
+    apiVersion: "v1",
+    metadata: {},
+    status: "Failure",
+    message,
+    reason,
+    code,
+  });
+  return { status: code, headers: { "content-type": "application/json" }, body: bodyOf(Buffer.from(body)) };
+}

@@ -1,0 +1,69 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { endsWithin, fileProblem, systemClock, withoutEscapes } from "../../runtime/base/index.ts";
+import { masked } from "../../monitor/findings/index.ts";
+import type { Started } from "../trial/index.ts";
+
+export type Variables = Readonly<Record<string, string | undefined>>;
+
+const LOG_LINES = 20;
+const MAX_LINE_LENGTH = 1_000;
+const KEPT_CHARACTERS = 64 * 1_024;
+/** The pipes close after the exit, unless a process that has left the group holds them. */
+const LAST_OUTPUT_MS = 1_000;
+
+/** A program in a process group of its own, which ends with all processes that it has started. Keeps the end of its output in memory. */
+export class Subprocess implements Started {
+  end: Started["end"];
+  readonly #child: ChildProcess;
+  readonly #closed: Promise<void>;
+  readonly #secret: string;
+  #output = "";
+
+  /** `secret` never appears in the log. */
+  constructor([program = "", ...args]: readonly string[], env: Variables, secret: string) {
+    this.#secret = secret;
+    this.#child = spawn(program, args, { env, stdio: ["ignore", "pipe", "pipe"], detached: true });
+    for (const stream of [this.#child.stdout, this.#child.stderr]) {
+      stream
+        ?.setEncoding("utf8")
+        .on("data", (text: string) => (this.#output = (this.#output + text).slice(-KEPT_CHARACTERS)));
+    }
+    this.#closed = new Promise((resolve) => this.#child.once("close", () => resolve()));
+    this.#child.once(
+      "error",
+      (error) => (this.end = { isSuccess: false, text: `cannot be run (${fileProblem(error)})` }),
+    );
+    this.#child.once("exit", (code, signal) => {
+      const end = { isSuccess: code === 0, text: signal ? `was killed by ${signal}` : `has exited with code ${code}` };
+      void endsWithin(this.#closed, LAST_OUTPUT_MS, systemClock).then(() => (this.end = end));
+    });
+    process.on("exit", this.#kill);
+  }
+
+  log(): readonly string[] {
+    const isCut = this.#output.length === KEPT_CHARACTERS;
+    const whole = isCut ? this.#output.slice(this.#output.indexOf("\n") + 1) : this.#output;
+    const lines = masked(withoutEscapes(whole).replaceAll(this.#secret, "***")).split(/\r?\n/).filter(Boolean);
+    // A stack trace of Go pushes its first line far up.
+    const panic = lines.findLastIndex((line) => /^(?:panic|fatal error): /.test(line));
+    const shown = panic >= 0 ? lines.slice(panic, panic + LOG_LINES) : lines.slice(-LOG_LINES);
+    return shown.map((line) => line.slice(0, MAX_LINE_LENGTH));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#kill();
+    process.off("exit", this.#kill);
+    await endsWithin(this.#closed, 10 * LAST_OUTPUT_MS, systemClock);
+    this.#child.stdout?.destroy();
+    this.#child.stderr?.destroy();
+  }
+
+  readonly #kill = (): void => {
+    try {
+      if (this.#child.pid !== undefined) process.kill(-this.#child.pid, "SIGKILL");
+    } catch {
+      // The group has ended already, or the system has no groups.
+      this.#child.kill("SIGKILL");
+    }
+  };
+}

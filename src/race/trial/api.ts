@@ -1,0 +1,121 @@
+import {
+  type Clock,
+  type ExchangeRequest,
+  type Json,
+  parseJson,
+  isRecord,
+  recordsIn,
+  sleep,
+  StalewatchError,
+  type Transport,
+  withTimeout,
+} from "../../runtime/base/index.ts";
+import { type ObjectMeta, readBody } from "../../runtime/kube/index.ts";
+import { type ApiType, versionPathOf } from "./paths.ts";
+
+/** An object with all of its fields, which a cache of the library would not keep. */
+export interface WholeObject extends Json {
+  readonly metadata: ObjectMeta;
+}
+
+export interface ServedType extends ApiType {
+  readonly kind: string;
+  readonly namespaced: boolean;
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly body: Json;
+}
+
+export const MAX_BODY_BYTES: number = 64 * 2 ** 20;
+const REQUEST_MS = 60_000;
+/** A new CustomResourceDefinition needs a moment until discovery lists it. */
+const DISCOVERY_ATTEMPTS = 50;
+const DISCOVERY_PAUSE_MS = 200;
+
+/** Sends the trial's own requests, in JSON. */
+export class Api {
+  readonly transport: Transport;
+  readonly #clock: Clock;
+  readonly #signal: AbortSignal | undefined;
+  readonly #types: Map<string, readonly ServedType[]> = new Map();
+
+  constructor(transport: Transport, clock: Clock, signal?: AbortSignal) {
+    this.transport = transport;
+    this.#clock = clock;
+    this.#signal = signal;
+  }
+
+  /** Resolves for every status. A patch is a merge patch. */
+  send(method: ExchangeRequest["method"], path: string, body?: object): Promise<Answer> {
+    const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
+    const headers = { accept: "application/json", "content-type": type, "user-agent": "stalewatch-race" };
+    const timeoutError = (): Error => requestFailed(`${method} ${path}`, "no answer");
+    return withTimeout({ clock: this.#clock, ms: REQUEST_MS, signal: this.#signal, timeoutError }, async (signal) => {
+      const request = { method, path, headers, pool: "requests", signal } as const;
+      const response = await this.transport.exchange({ ...request, ...(body && { body: JSON.stringify(body) }) });
+      return { status: response.status, body: jsonIn(await readBody(response.body, MAX_BODY_BYTES)) };
+    });
+  }
+
+  /** Rejects with `RACE_CLUSTER` unless the request succeeds, or has one of the `tolerated` statuses. */
+  async require(method: ExchangeRequest["method"], path: string, body?: object, ...tolerated: number[]): Promise<Json> {
+    const answer = await this.send(method, path, body);
+    if (isSuccess(answer) || tolerated.includes(answer.status)) return answer.body;
+    throw requestFailed(`${method} ${path}`, problemOf(answer));
+  }
+
+  /** Returns undefined if the API server does not serve it. */
+  async findType(group: string, version: string, fits: (type: ServedType) => boolean): Promise<ServedType | undefined> {
+    const path = versionPathOf(group, version);
+    const known = this.#types.get(path)?.find(fits);
+    if (known) return known;
+    const { body } = await this.send("GET", path);
+    const types = recordsIn(body["resources"]).flatMap(({ name, kind, namespaced }) => {
+      if (typeof name !== "string" || name.includes("/")) return [];
+      return { group, version, resource: name, kind: String(kind), namespaced: namespaced === true };
+    });
+    this.#types.set(path, types);
+    return types.find(fits);
+  }
+
+  served({ group, version, resource }: ApiType): Promise<ServedType | undefined> {
+    return this.findType(group, version, (type) => type.resource === resource);
+  }
+
+  async whenServed(type: ApiType): Promise<void> {
+    for (let attempt = 0; !(await this.served(type)); attempt++) {
+      if (attempt === DISCOVERY_ATTEMPTS) throw requestFailed(`discover ${type.resource}.${type.group}`, "not served");
+      await sleep(this.#clock, DISCOVERY_PAUSE_MS, this.#signal);
+    }
+  }
+}
+
+export function isSuccess({ status }: Pick<Answer, "status">): boolean {
+  return status >= 200 && status < 300;
+}
+
+export function problemOf({ status, body }: Answer): string {
+  return typeof body["message"] === "string" ? body["message"] : `status ${status}`;
+}
+
+/** Returns an empty object for anything but a JSON object. */
+export function jsonIn(bytes: Uint8Array | string): Json {
+  const value = parseJson(typeof bytes === "string" ? bytes : Buffer.from(bytes).toString());
+  return isRecord(value) ? value : {};
+}
+
+export function isObject(value: unknown): value is WholeObject {
+  return isRecord(value) && isRecord(value["metadata"]) && typeof value["metadata"]["uid"] === "string";
+}
+
+export function fieldsAt(object: Json, field: string): Json {
+  const value = object[field];
+  return isRecord(value) ? value : {};
+}
+
+export function requestFailed(request: string, problem: string): StalewatchError {
+  const remedy = "check the cluster of the trial, and the load of this machine";
+  return new StalewatchError("RACE_CLUSTER", `${request} has failed: ${problem}`, remedy);
+}

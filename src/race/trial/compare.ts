@@ -1,0 +1,86 @@
+import type { Fact, FactKind } from "./facts.ts";
+
+/** The facts of a run. One that has crashed or was stopped lacks its later steps. */
+export interface Outcome {
+  readonly facts: readonly Fact[];
+  readonly finishedSteps: readonly string[];
+}
+
+/** A fact that a run has more or less often than the runs without a delay. */
+export interface Deviation {
+  /** The same in all runs, and different for more and for less. */
+  readonly key: string;
+  /** The first one too many, if there is one. */
+  readonly fact: Fact;
+  readonly expected: number;
+  readonly actual: number;
+}
+
+/** A program that skips a state creates and deletes less, which is no harm. If that leaves something undone, another fact shows it. */
+const HARMFUL_IF_FEWER: ReadonlySet<FactKind> = new Set<FactKind>(["remains", "status"]);
+
+/** A busy machine delays watches too, so a bad race also makes the runs without a delay differ a little. */
+const BEYOND_NOISE = 2;
+
+/** Compares runs with those without a delay. */
+export class Baseline {
+  readonly #runs: readonly ReadonlyMap<string, readonly Fact[]>[];
+  readonly #stableNames: ReadonlySet<string>;
+
+  constructor(outcomes: readonly Outcome[]) {
+    // The first two decide, so that a later run changes no key.
+    const [first = [], second = []] = outcomes.map(({ facts }) => facts.map(objectOf));
+    this.#stableNames = new Set(first.filter((name) => second.includes(name)));
+    this.#runs = outcomes.map(({ facts }) => this.#group(facts));
+  }
+
+  /** What differs between the runs without a delay. */
+  get unstable(): readonly Fact[] {
+    return this.#all().flatMap(([key, fact]) => (new Set(this.#countsOf(key)).size > 1 ? fact : []));
+  }
+
+  /** Whether the runs agree on something that the program has done or said. */
+  get provesSomething(): boolean {
+    return this.#all().some(([key, { write }]) => write !== undefined && new Set(this.#countsOf(key)).size === 1);
+  }
+
+  deviationsOf({ facts, finishedSteps }: Outcome): readonly Deviation[] {
+    const groups = this.#group(facts);
+    const all = new Map([...this.#all(), ...Array.from(groups, ([key, [fact]]) => [key, fact as Fact] as const)]);
+    return [...all].flatMap(([key, example]): Deviation | [] => {
+      if (example.step !== undefined && !finishedSteps.includes(example.step)) return [];
+      const own = groups.get(key) ?? [];
+      const counts = this.#countsOf(key);
+      const expected = Math.max(...counts);
+      const actual = own.length;
+      const isStable = Math.min(...counts) === expected;
+      const isFarMore = example.kind === "created" && Math.min(...counts) > 0 && actual > BEYOND_NOISE * expected;
+      if (actual > expected && (isStable || isFarMore))
+        return { key: `more ${key}`, fact: own[expected] as Fact, expected, actual };
+      const isLess = actual < expected && isStable && HARMFUL_IF_FEWER.has(example.kind);
+      return isLess ? { key: `less ${key}`, fact: { ...example, write: undefined }, expected, actual } : [];
+    });
+  }
+
+  #all(): readonly (readonly [key: string, fact: Fact])[] {
+    return [...new Map(this.#runs.flatMap((run) => Array.from(run, ([key, [fact]]) => [key, fact as Fact] as const)))];
+  }
+
+  #countsOf(key: string): readonly number[] {
+    return this.#runs.map((run) => run.get(key)?.length ?? 0);
+  }
+
+  /** Objects whose names the program makes up are counted together. */
+  #group(facts: readonly Fact[]): ReadonlyMap<string, readonly Fact[]> {
+    const named = facts.map((fact) =>
+      this.#stableNames.has(objectOf(fact)) || !fact.name ? fact : { ...fact, name: "*" },
+    );
+    return Map.groupBy(named, ({ kind, resource, name, status, step }) =>
+      JSON.stringify([kind, resource, name, status, step]),
+    );
+  }
+}
+
+function objectOf({ resource, name }: Fact): string {
+  return `${resource}/${name}`;
+}

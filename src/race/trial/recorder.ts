@@ -1,0 +1,179 @@
+import {
+  type Clock,
+  type ExchangeRequest,
+  type ExchangeResponse,
+  type Json,
+  recordsIn,
+  type Transport,
+  whenAborted,
+} from "../../runtime/base/index.ts";
+import { readBody } from "../../runtime/kube/index.ts";
+import { fieldsAt, isObject, isSuccess, jsonIn, MAX_BODY_BYTES } from "./api.ts";
+import { MAX_CREATES } from "./limits.ts";
+import type { Mirror } from "./mirror.ts";
+import { type ApiPath, isWatch, parsePath, typeName } from "./paths.ts";
+import { bodyOf, delayed, EventReader } from "./streams.ts";
+
+/** The events of one resource type arrive this much later. */
+export interface Delay {
+  /** Such as `jobs.batch`. */
+  readonly resource: string;
+  readonly ms: number;
+}
+
+type Actor = "program" | "scenario";
+
+/** A write that the API server has accepted. Times are monotonic. */
+export interface Write {
+  readonly actor: Actor;
+  readonly verb: "created" | "changed" | "deleted";
+  readonly resource: string;
+  readonly name: string;
+  readonly uid: string;
+  /** Unknown for most deletions. */
+  readonly version: string | undefined;
+  readonly sentAt: number;
+  readonly answeredAt: number;
+}
+
+/** An event that was held back. */
+export interface HeldEvent extends Pick<Write, "verb" | "resource" | "name" | "uid" | "version"> {
+  readonly arrivedAt: number;
+  readonly deliveredAt: number;
+}
+
+/** Each program writes them in its own rhythm. */
+const IGNORED: ReadonlySet<string> = new Set(["events", "events.events.k8s.io", "leases.coordination.k8s.io"]);
+/** Others, such as `token` and `eviction`, answer with something else than the object. */
+const OWN_SUBRESOURCES: ReadonlySet<string | undefined> = new Set([undefined, "status", "scale"]);
+const EVENT_VERBS: Readonly<Record<string, Write["verb"]>> = {
+  ADDED: "created",
+  MODIFIED: "changed",
+  DELETED: "deleted",
+};
+
+/** Stands between the API server and its clients in one run. Notes their writes, and delays the program's watches of one type. */
+export class Recorder {
+  readonly writes: Write[] = [];
+  readonly held: HeldEvent[] = [];
+  /** The types that the program watches, and whether a watch has sent a change since `noteChangesFromNow`. */
+  readonly watched: Map<string, boolean> = new Map();
+  /** Undefined until the program sends a request. */
+  userAgent: string | undefined;
+  /** When the program last began to watch a further type. */
+  lastWatchAt = 0;
+  writesInProgress = 0;
+  /** How many objects the program has created. */
+  creates = 0;
+  readonly #upstream: Transport;
+  readonly #mirror: Mirror;
+  readonly #delay: Delay | undefined;
+  readonly #clock: Clock;
+  readonly #signal: AbortSignal;
+  readonly #listeners: ((write: Write) => Promise<void> | void)[] = [];
+
+  constructor(upstream: Transport, mirror: Mirror, delay: Delay | undefined, clock: Clock, signal: AbortSignal) {
+    this.#upstream = upstream;
+    this.#mirror = mirror;
+    this.#delay = delay;
+    this.#clock = clock;
+    this.#signal = signal;
+  }
+
+  /** The writer gets its answer after the listener has finished. */
+  onWrite(listener: (write: Write) => Promise<void> | void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** The events until now have only filled the program's caches. */
+  noteChangesFromNow(): void {
+    for (const resource of this.watched.keys()) this.watched.set(resource, false);
+  }
+
+  transportFor(actor: Actor): Transport {
+    return { exchange: (request) => this.#exchange(actor, request), close: () => Promise.resolve() };
+  }
+
+  async #exchange(actor: Actor, original: ExchangeRequest): Promise<ExchangeResponse> {
+    if (actor === "program") this.userAgent ??= original.headers["user-agent"] ?? "";
+    const signal = original.signal ? AbortSignal.any([original.signal, this.#signal]) : this.#signal;
+    const request = { ...original, signal };
+    const path = parsePath(request.path);
+    if (path && request.method !== "GET" && isCompared(path)) return await this.#write(actor, inJson(request), path);
+    if (path && actor === "program" && isWatch(path)) return await this.#watch({ ...inJson(request), signal }, path);
+    return await this.#upstream.exchange(request);
+  }
+
+  async #watch(request: ExchangeRequest & { signal: AbortSignal }, path: ApiPath): Promise<ExchangeResponse> {
+    const response = await this.#upstream.exchange({ ...request, pool: "watches" });
+    if (!isSuccess(response)) return response;
+    const resource = typeName(path);
+    if (!this.watched.has(resource)) {
+      this.watched.set(resource, false);
+      this.lastWatchAt = this.#clock.monotonic();
+    }
+    const ms = this.#delay?.resource === resource ? this.#delay.ms : 0;
+    const reader = new EventReader();
+    const delayMs = (chunk: Uint8Array | undefined): number => {
+      for (const event of chunk ? reader.read(chunk) : []) this.#noteEvent(resource, event, ms);
+      return ms;
+    };
+    return { ...response, body: delayed(response.body, { clock: this.#clock, delayMs, signal: request.signal }) };
+  }
+
+  #noteEvent(resource: string, { type, object }: Json, delayMs: number): void {
+    const verb = EVENT_VERBS[String(type)];
+    if (verb === undefined || !isObject(object)) return;
+    this.watched.set(resource, true);
+    if (delayMs === 0) return;
+    const { name, uid, resourceVersion: version } = object.metadata;
+    const arrivedAt = this.#clock.monotonic();
+    this.held.push({ verb, resource, name, uid, version, arrivedAt, deliveredAt: arrivedAt + delayMs });
+  }
+
+  async #write(actor: Actor, request: ExchangeRequest, path: ApiPath): Promise<ExchangeResponse> {
+    // The run is over, and the program must not fill the cluster until it is stopped.
+    if (actor === "program" && this.creates >= MAX_CREATES) await whenAborted(this.#signal);
+    this.#signal.throwIfAborted();
+    const sentAt = this.#clock.monotonic();
+    this.writesInProgress++;
+    try {
+      await this.#mirror.follow(path);
+      const response = await this.#upstream.exchange(request);
+      const bytes = await readBody(response.body, MAX_BODY_BYTES);
+      const changedVerb = response.status === 201 ? "created" : "changed";
+      const verb = request.method === "DELETE" ? "deleted" : changedVerb;
+      const common = { actor, verb, resource: typeName(path), sentAt, answeredAt: this.#clock.monotonic() } as const;
+      for (const subject of isSuccess(response) ? subjectsOf(jsonIn(bytes)) : []) {
+        const write = { ...common, ...subject };
+        this.writes.push(write);
+        if (actor === "program" && verb === "created") this.creates++;
+        for (const listener of this.#listeners) await listener(write);
+      }
+      return { ...response, body: bodyOf(bytes) };
+    } finally {
+      this.writesInProgress--;
+    }
+  }
+}
+
+function isCompared(path: ApiPath): boolean {
+  return !IGNORED.has(typeName(path)) && OWN_SUBRESOURCES.has(path.subresource) && !path.query.has("dryRun");
+}
+
+/** The answer to a deletion is the object, a list, or a Status. */
+function subjectsOf(answer: Json): readonly Pick<Write, "name" | "uid" | "version">[] {
+  const { name, uid } = fieldsAt(answer, "details");
+  if (answer["kind"] === "Status" && typeof uid === "string") return [{ name: String(name), uid, version: undefined }];
+  const objects = [answer, ...recordsIn(answer["items"])].filter(isObject);
+  return objects.map(({ metadata }) => ({ name: metadata.name, uid: metadata.uid, version: metadata.resourceVersion }));
+}
+
+/** Clients decode an answer by its Content-Type, whatever they have preferred. The parameters, as for metadata only, stay. */
+export function inJson(request: ExchangeRequest): ExchangeRequest {
+  const accept = request.headers["accept"]?.replaceAll(
+    /application\/(?:vnd\.kubernetes\.protobuf|cbor(?:-seq)?)/g,
+    "application/json",
+  );
+  return { ...request, headers: { ...request.headers, ...(accept && { accept }), "accept-encoding": "identity" } };
+}

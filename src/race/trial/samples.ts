@@ -1,0 +1,106 @@
+import { isRecord, type Json, StalewatchError } from "../../runtime/base/index.ts";
+import { type Api, fieldsAt, isObject, isSuccess, problemOf, type ServedType, type WholeObject } from "./api.ts";
+import { pathOf } from "./paths.ts";
+import type { Sample, TrialCluster } from "./setup.ts";
+
+/** An object of a sample, as it was last applied. */
+export interface Applied {
+  readonly type: ServedType;
+  readonly draft: Json;
+  readonly path: string;
+  readonly uid: string;
+}
+
+const TOUCH_ANNOTATION = "stalewatch.dev/touched";
+const COPY_SUFFIX = "-brief";
+
+/** Applies, touches and deletes the objects of the samples. */
+export class Samples {
+  readonly #api: Api;
+  readonly #cluster: TrialCluster;
+  /** By path. */
+  readonly #applied: Map<string, Applied> = new Map();
+  #touches = 0;
+
+  constructor(api: Api, cluster: TrialCluster) {
+    this.#api = api;
+    this.#cluster = cluster;
+  }
+
+  get applied(): readonly Applied[] {
+    return [...this.#applied.values()];
+  }
+
+  /** An object of an earlier sample is changed. Rejects with `RACE_SAMPLE`. */
+  async apply({ name: file, objects }: Sample): Promise<void> {
+    for (const object of objects) {
+      const type = await this.#typeOf(object, file);
+      if (this.#cluster.isShared && type.kind === "Namespace") continue;
+      const { name, namespace: written, uid: _, resourceVersion: __, ...others } = fieldsAt(object, "metadata");
+      const namespace = type.namespaced ? await this.#namespaceFor(written) : undefined;
+      const draft = { ...object, metadata: { ...others, name, namespace } };
+      const before = typeof name === "string" ? this.#applied.get(pathOf(type, namespace, name)) : undefined;
+      const answer = before
+        ? await this.#api.send("PATCH", before.path, mergePatch(before.draft, draft))
+        : await this.#api.send("POST", pathOf(type, namespace), draft);
+      if (type.kind === "Namespace" && answer.status === 409) continue;
+      if (!isSuccess(answer) || !isObject(answer.body)) {
+        const message = `the API server has refused the ${type.kind} in ${file}: ${problemOf(answer)}`;
+        throw new StalewatchError("RACE_SAMPLE", message, "correct the sample. Webhooks set no defaults here");
+      }
+      const applied = appliedOf(type, draft, answer.body);
+      this.#applied.set(applied.path, applied);
+    }
+  }
+
+  /** Causes a reconcile of each object. */
+  async touch(): Promise<void> {
+    const patch = { metadata: { annotations: { [TOUCH_ANNOTATION]: String(++this.#touches) } } };
+    const owners = this.applied.filter(({ type }) => type.kind !== "Namespace");
+    // The program may have deleted it, and a policy may forbid the change.
+    await Promise.all(owners.map(({ path }) => this.#api.send("PATCH", path, patch)));
+  }
+
+  /** Returns undefined if the API server refuses a second one. */
+  async copy({ type, draft }: Applied): Promise<Applied | undefined> {
+    const metadata = fieldsAt(draft, "metadata");
+    const { name, namespace } = metadata as { name?: string; namespace?: string };
+    const copy = { ...draft, metadata: { ...metadata, name: name && `${name}${COPY_SUFFIX}` } };
+    const { body } = await this.#api.send("POST", pathOf(type, namespace), copy);
+    return isObject(body) ? appliedOf(type, copy, body) : undefined;
+  }
+
+  async delete({ path }: Applied): Promise<void> {
+    await this.#api.require("DELETE", path, { propagationPolicy: "Background" }, 404);
+  }
+
+  async #typeOf({ apiVersion, kind }: Json, file: string): Promise<ServedType> {
+    const [version = "", group = ""] = String(apiVersion).split("/").toReversed();
+    const type = await this.#api.findType(group, version, (served) => served.kind === kind);
+    if (type) return type;
+    const message = `the API server does not serve the ${String(kind)} of ${String(apiVersion)} in ${file}`;
+    throw new StalewatchError("RACE_SAMPLE", message, "pass its CustomResourceDefinition with --crd");
+  }
+
+  async #namespaceFor(written: unknown): Promise<string> {
+    if (this.#cluster.isShared || typeof written !== "string" || written === "") return this.#cluster.namespace;
+    await this.#api.require("POST", "/api/v1/namespaces", { metadata: { name: written } }, 409);
+    return written;
+  }
+}
+
+function appliedOf(type: ServedType, draft: Json, { metadata }: WholeObject): Applied {
+  return { type, draft, path: pathOf(type, metadata.namespace, metadata.name), uid: metadata.uid };
+}
+
+/** Also removes the fields that only `before` has, as `kubectl apply` does. */
+function mergePatch(before: Json, after: Json): Json {
+  const keys = new Set([...Object.keys(before), ...Object.keys(after)]);
+  const entries = Array.from(keys, (key) => {
+    const old = before[key];
+    const value = after[key];
+    if (old === undefined && value === undefined) return [key, undefined];
+    return [key, isRecord(old) && isRecord(value) ? mergePatch(old, value) : (value ?? null)];
+  });
+  return Object.fromEntries(entries) as Json;
+}

@@ -1,0 +1,48 @@
+// What a trial needs from its caller.
+import type { Clock, Json, Transport } from "../../runtime/base/index.ts";
+
+/** The cluster of one run, with the custom resource types installed. */
+export interface TrialCluster extends AsyncDisposable {
+  readonly transport: Transport;
+  /** For samples without one. */
+  readonly namespace: string;
+  /** It has its own controllers and other users, so nothing is simulated, and all samples go into `namespace`. */
+  readonly isShared: boolean;
+  /** Returns what the program has asked for that a real API server has, and this one lacks. */
+  readonly lacks?: (log: readonly string[]) => string | undefined;
+}
+
+/** How the program or the scenario reaches the cluster of a run. */
+export interface Access {
+  readonly transport: Transport;
+  readonly namespace: string;
+}
+
+/** The program or the scenario, after it has started. Disposing stops it. */
+export interface Started extends AsyncDisposable {
+  /** Undefined while it runs. */
+  readonly end: { readonly isSuccess: boolean; readonly text: string } | undefined;
+  /** The last lines, without credentials. */
+  log(): readonly string[];
+}
+
+/** The objects of one file. */
+export interface Sample {
+  readonly name: string;
+  readonly objects: readonly Json[];
+}
+
+export interface TrialSetup {
+  readonly openCluster: () => Promise<TrialCluster>;
+  readonly startProgram: (access: Access) => Promise<Started>;
+  readonly samples: readonly Sample[];
+  /** Runs after the samples are applied, instead of the trial's own changes to them. */
+  readonly startScenario?: ((access: Access) => Promise<Started>) | undefined;
+  readonly delayMs: number;
+  /** Such as `jobs` or `jobs.batch`. Defaults to each type that the program watches. */
+  readonly resource?: string | undefined;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+export const DEFAULT_DELAY_MS = 1_000;

@@ -1,0 +1,45 @@
+import type { Clock, Transport } from "../runtime/base/index.ts";
+import { parsePath, type TrialCluster, typeName } from "../race/trial/index.ts";
+import { EmbeddedCluster } from "./embedded-cluster.ts";
+import { builtInResources } from "./resources/built-in.ts";
+import type { ResourceDefinition } from "./storage/served-resource.ts";
+
+/** The groups of kube-apiserver. Others with `k8s.io`, such as that of the Gateway API, come from CRDs. */
+const BUILT_IN_GROUP =
+  /^(?:[a-z]*|(?:admissionregistration|apiextensions|certificates|discovery|networking|node|rbac\.authorization|resource|scheduling|storage)\.k8s\.io)$/;
+
+/** How controller-runtime reports a type that discovery lacks. It then sends no request. */
+const NO_MATCH = /no matches for kind \\?"(\w+)\\?" in (?:version|group) \\?"(?:([\w.-]+)\/)?v\w+\\?"/;
+
+/** Starts an embedded API server for one run of a trial. */
+export async function openEmbedded(types: readonly ResourceDefinition[], clock: Clock): Promise<TrialCluster> {
+  const cluster = await EmbeddedCluster.start({ clock, garbageCollector: false });
+  for (const type of types) cluster.register(type);
+  const inner = cluster.transport();
+  let lacking: string | undefined;
+  const transport: Transport = {
+    async exchange(request) {
+      const response = await inner.exchange(request);
+      const path = parsePath(request.path);
+      // A program works on without its Events.
+      if (!path || path.resource === "events") return response;
+      const type = typeName(path);
+      const isServed = builtInResources.some(({ id }) => id === type);
+      if (response.status === 415) lacking ??= `${type} in the format ${request.headers["content-type"]}`;
+      if (response.status === 404 && !isServed && BUILT_IN_GROUP.test(path.group)) lacking ??= type;
+      return response;
+    },
+    close: () => inner.close(),
+  };
+  const lacks = (log: readonly string[]): string | undefined => {
+    const [, kind, group = ""] = NO_MATCH.exec(log.join("\n")) ?? [];
+    return lacking ?? (BUILT_IN_GROUP.test(group) ? kind : undefined);
+  };
+  return {
+    transport,
+    namespace: "default",
+    isShared: false,
+    lacks,
+    [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
+  };
+}
