@@ -1,10 +1,10 @@
 import { type Clock, formatDuration } from "../../runtime/base/index.ts";
 import {
-  heldVerdict,
+  heldState,
   LAG_BUDGET_MS,
   STALLED_AFTER_MS,
-  VERDICT_HOLDS_MS,
-  verdictOfWrites,
+  LAGGING_HOLDS_MS,
+  stateOfWrites,
   type WriteEvidence,
 } from "../../runtime/controller/index.ts";
 import { isComparableVersion } from "../../runtime/kube/index.ts";
@@ -45,7 +45,7 @@ export interface CacheLagOptions {
   /**
    * Whether "lagging" holds until a change arrives in time. Not for a cache whose state decides whether its objects can be used now.
    */
-  readonly holdsVerdict?: boolean;
+  readonly holdsLagging?: boolean;
   readonly lagBudgetMs?: number | undefined;
   /** How long a change may stay unnoticed. A cache is "stalled" if it misses a change for 90 s, minus this time. */
   readonly noticeDelayMs?: number;
@@ -78,7 +78,7 @@ export class CacheLag {
       head.cover((newest) => this.#parse(observation.version, newest));
     }
     this.#update();
-    if (this.#options.holdsVerdict) this.#noteArrivals();
+    if (this.#options.holdsLagging) this.#noteArrivals();
   }
 
   /** Whether the event that the cache has just received was older than the budget. That may explain a long wait of its program. */
@@ -99,8 +99,8 @@ export class CacheLag {
   status(writes?: WriteEvidence): LagStatus {
     const { head, lagBudgetMs } = this.#options;
     const status = this.#statusByHead();
-    // A verdict of the program outlasts the lag of the API server, for which the program is not to blame.
-    const isExcused = head.watchCache?.wasBehindSince(this.#observation.sentAt - VERDICT_HOLDS_MS) ?? false;
+    // The state that the program exports outlasts the lag of the API server, for which the program is not to blame.
+    const isExcused = head.watchCache?.wasBehindSince(this.#observation.sentAt - LAGGING_HOLDS_MS) ?? false;
     return isExcused ? status : withWrites(status, writes, lagBudgetMs);
   }
 
@@ -174,7 +174,7 @@ export class CacheLag {
       };
     }
     const { lateMs } = this.#arrivals;
-    if (lateMs > 0 && !isServerBehind) return heldVerdict("a change", lateMs);
+    if (lateMs > 0 && !isServerBehind) return heldState("a change", lateMs);
     if ((bounds.upperBoundMs ?? Infinity) <= lagBudgetMs) return { state: "fresh" };
     const unselected = observation.scope === "all" ? undefined : { lacksMs, stillMs };
     const { version, sentAt: at } = observation;
@@ -216,12 +216,12 @@ export function withWrites(
   lagBudgetMs: number = LAG_BUDGET_MS,
 ): LagStatus {
   if (!writes || status.state === "rewind" || status.state === "never_synced") return status;
-  const verdict = verdictOfWrites(writes, lagBudgetMs);
-  if (!verdict && status.lowerBoundMs === undefined) return status;
+  const stale = stateOfWrites(writes, lagBudgetMs);
+  if (!stale && status.lowerBoundMs === undefined) return status;
   // The clock of another process must not turn the range around.
   const missingMs = Math.min(writes.missingMs, status.upperBoundMs ?? Infinity);
   const lowerBoundMs = Math.max(status.lowerBoundMs ?? 0, missingMs);
-  return { ...status, lowerBoundMs, ...(status.state !== "stalled" && verdict) };
+  return { ...status, lowerBoundMs, ...(status.state !== "stalled" && stale) };
 }
 
 function hasNeverSynced({ version }: VersionObservation): boolean {

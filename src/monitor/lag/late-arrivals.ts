@@ -1,36 +1,36 @@
-import { LagVerdict } from "../../runtime/controller/index.ts";
+import { HeldLag } from "../../runtime/controller/index.ts";
 import { type CacheObservation, lagBounds } from "./bounds.ts";
 import { countBefore, type HeadView } from "./head-table.ts";
 
-/** Feeds the verdict about a cache of another process with what the head watch shows. */
+/** Feeds the held lag of a cache of another process with what the head watch shows. */
 export class LateArrivals {
   readonly #budgetMs: number;
-  readonly #verdict: LagVerdict;
+  readonly #held: HeldLag;
   #previous: CacheObservation | undefined;
   #last: CacheObservation | undefined;
 
   constructor(budgetMs: number) {
     this.#budgetMs = budgetMs;
-    this.#verdict = new LagVerdict(budgetMs);
+    this.#held = new HeldLag(budgetMs);
   }
 
-  /** The last lag above the budget while the verdict holds, and otherwise 0. */
+  /** The last lag above the budget while the state "lagging" holds, and otherwise 0. */
   get lateMs(): number {
-    return this.#last ? this.#verdict.lateMs(this.#last.sentAt) : 0;
+    return this.#last ? this.#held.lateMs(this.#last.sentAt) : 0;
   }
 
   observe(head: HeadView, cache: CacheObservation): void {
     this.#previous = this.#last;
     this.#last = cache;
-    if (this.#hasRecentChange(head, cache)) this.#verdict.progressed();
+    if (this.#hasRecentChange(head, cache)) this.#held.progressed();
     const { lowerBoundMs } = lagBounds(head, cache);
-    this.#verdict.lagged(lowerBoundMs, cache.sentAt);
-    if (lowerBoundMs === 0) this.#verdict.caughtUp();
+    this.#held.lagged(lowerBoundMs, cache.sentAt);
+    if (lowerBoundMs === 0) this.#held.caughtUp();
   }
 
   /** Call it if the versions cannot be compared, or if the cache is not to blame for its lag. */
   forget(): void {
-    this.#verdict.progressed();
+    this.#held.progressed();
     this.#previous = undefined;
     this.#last = undefined;
   }
@@ -51,9 +51,9 @@ export class LateArrivals {
   /** Notes a finished wait of the program for a write in this cache. */
   waited(ms: number): void {
     if (!this.#last) return;
-    this.#verdict.lagged(ms, this.#last.sentAt);
+    this.#held.lagged(ms, this.#last.sentAt);
     // Nothing shows whether the next write is missing already.
-    this.#verdict.caughtUp();
+    this.#held.caughtUp();
   }
 
   /** Whether the cache contains an event or a bookmark that is younger than the budget. */

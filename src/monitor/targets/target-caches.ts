@@ -201,7 +201,7 @@ export class TargetCaches {
       scope: scope ?? (known ? "all" : "unknown"),
       ...(requestsBookmarks(name) && { bookmarks: this.#bookmarks }),
       isTruncated: true,
-      holdsVerdict: true,
+      holdsLagging: true,
       lagBudgetMs,
       noticeDelayMs: intervalMs,
       clock: env.clock,

@@ -19,14 +19,14 @@ export {
 export { type ConditionUpdate, type ObjectWithConditions, setConditions, type StatusCondition } from "./conditions.ts";
 export { writeEvidenceOf } from "./consistency/missing-writes.ts";
 export {
-  heldVerdict,
+  heldState,
   LAG_BUDGET_MS,
-  LagVerdict,
+  HeldLag,
   STALLED_AFTER_MS,
-  VERDICT_HOLDS_MS,
-  verdictOfWrites,
+  LAGGING_HOLDS_MS,
+  stateOfWrites,
   type WriteEvidence,
-} from "./consistency/verdict.ts";
+} from "./consistency/stale-state.ts";
 export { ConsistencyError, ConsistencyStore, type ConsistencyStoreOptions } from "./consistency/own-writes.ts";
 export { Controller, type ManagedController } from "./controller.ts";
 export {

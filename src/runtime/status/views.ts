@@ -4,7 +4,7 @@ import {
   type ControllerStatus,
   type IntervalAccount,
   LAG_BUDGET_MS,
-  verdictOfWrites,
+  stateOfWrites,
   writeEvidenceOf,
 } from "../controller/index.ts";
 import type { CacheView, IntervalView, LateRequeuesView, QueueView, RequeuesView, WaitingView } from "./answers.ts";
@@ -20,9 +20,9 @@ export type LagView = Omit<
 export function ownCacheView(cache: Informer, now: number): CacheView {
   const unknown = cacheView(cache.status(), unknownLag("run the sidecar to measure the lag", now));
   const writes = writeEvidenceOf(cache);
-  const verdict = writes && verdictOfWrites(writes, LAG_BUDGET_MS);
-  if (!verdict) return unknown;
-  return { ...unknown, ...verdict, lagLowerBoundSeconds: Math.floor(writes.missingMs) / 1_000 };
+  const stale = writes && stateOfWrites(writes, LAG_BUDGET_MS);
+  if (!stale) return unknown;
+  return { ...unknown, ...stale, lagLowerBoundSeconds: Math.floor(writes.missingMs) / 1_000 };
 }
 
 /** The lag of a cache that nothing measures. */

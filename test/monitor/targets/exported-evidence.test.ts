@@ -5,7 +5,7 @@ import { longestReadWaitMs, type ReadWaits } from "../../../src/monitor/targets/
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { FakeTarget } from "../sidecar/fake-target.ts";
-import { type Scraper, startScraper } from "./verdict-rig.ts";
+import { type Scraper, startScraper } from "./scraper.ts";
 
 let cluster: EmbeddedCluster;
 let target: FakeTarget;
@@ -154,7 +154,7 @@ describe("a cache of Secrets", () => {
     [45, { state: "lagging", lowerBoundMs: 45_000 }],
     [5, { state: "unknown", message: "Stalewatch never reads Secrets" }],
     ["+Inf", { state: "unknown", message: "Stalewatch never reads Secrets" }],
-  ])("is judged only by its own writes, whatever its scope is: one is missing for %s s", async (seconds, lag) => {
+  ])("is evaluated only by its own writes, whatever its scope is: one is missing for %s s", async (seconds, lag) => {
     const labels = { resource: "secrets" };
     target.store({ name: "orders", ...labels, value: cluster.currentVersion() });
     target.more = scopeInfo(labels) + series("stalewatch_cache_missing_write_seconds", seconds, labels);

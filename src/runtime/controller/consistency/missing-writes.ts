@@ -10,7 +10,7 @@ import {
 } from "../../kube/index.ts";
 import type { CachedResource } from "../caches.ts";
 import { cacheLateWrite, cacheMissingWrite, type WrittenCacheLabel } from "../metrics.ts";
-import { LAG_BUDGET_MS, LagVerdict, type WriteEvidence } from "./verdict.ts";
+import { LAG_BUDGET_MS, HeldLag, type WriteEvidence } from "./stale-state.ts";
 
 interface MissingWrite {
   /** When its response arrived, so after its commit. Monotonic milliseconds. */
@@ -33,12 +33,12 @@ export function writeEvidenceOf(cache: Informer): WriteEvidence | undefined {
  * Follows the writes of this process until one cache contains them, and exports how late they are.
  *
  * Unlike the gate, it counts a write whether or not a reconcile waits for it, and only if the cache must receive an event for it. The gate
- * also waits in doubt, until the next bookmark, so its waits are no bounds of the lag.
+ * also waits in doubt, until the next bookmark, so its waits are not bounds of the lag.
  */
 export class MissingWrites {
   readonly #cache: Informer;
   readonly #env: Env;
-  readonly #verdict: LagVerdict = new LagVerdict(LAG_BUDGET_MS);
+  readonly #held: HeldLag = new HeldLag(LAG_BUDGET_MS);
   /** Oldest first. */
   #missing: MissingWrite[] = [];
   #highestWritten: string | undefined;
@@ -61,7 +61,7 @@ export class MissingWrites {
   /** Records the response to a write of `resource`, which may be a subresource. */
   wrote(cached: CachedResource, resource: Resource, written: DeepReadonly<ObjectMeta>): void {
     const { resourceVersion: version } = written;
-    // A write that changes nothing returns an old version. That the cache contains it is no progress.
+    // A write that changes nothing returns an old version. That the cache contains it does not show progress.
     if (this.#highestWritten !== undefined && compareVersions(version, this.#highestWritten) !== 1) return;
     const isBefore = (other: string | undefined): boolean => compareVersions(other ?? "", version) === -1;
     const isBehind = (): boolean => isBefore(this.#cache.lastStoreSyncResourceVersion());
@@ -73,7 +73,7 @@ export class MissingWrites {
     this.#highestWritten = version;
     const isMissing = isSelected ? isBehind : hasOldObject;
     if (isMissing()) this.#add(() => !isMissing());
-    else if (this.#missing.length === 0) this.#verdict.progressed();
+    else if (this.#missing.length === 0) this.#held.progressed();
   }
 
   /** Records a delete. One of an object that is already terminating may change nothing. */
@@ -88,8 +88,8 @@ export class MissingWrites {
   evidence(): WriteEvidence {
     const now = this.#env.clock.monotonic();
     const missingMs = now - (this.#missing[0]?.at ?? now);
-    this.#verdict.lagged(missingMs, now);
-    return { missingMs, lateMs: this.#verdict.lateMs(now), unchangedMs: now - this.#changedAt };
+    this.#held.lagged(missingMs, now);
+    return { missingMs, lateMs: this.#held.lateMs(now), unchangedMs: now - this.#changedAt };
   }
 
   #add(hasArrived: () => boolean): void {
@@ -121,7 +121,7 @@ export class MissingWrites {
   #forget(): void {
     this.#missing = [];
     this.#highestWritten = undefined;
-    this.#verdict.progressed();
+    this.#held.progressed();
   }
 
   #removeArrived(): void {
@@ -131,11 +131,11 @@ export class MissingWrites {
     this.#storeVersion = storeVersion;
     for (let write = this.#missing[0]; write?.hasArrived(); write = this.#missing[0]) {
       this.#missing.shift();
-      if (now - write.at <= LAG_BUDGET_MS) this.#verdict.progressed();
-      else this.#verdict.lagged(now - write.at, now);
+      if (now - write.at <= LAG_BUDGET_MS) this.#held.progressed();
+      else this.#held.lagged(now - write.at, now);
       const next = this.#missing[0];
-      if (next) this.#verdict.lagged(now - next.at, now);
-      else this.#verdict.caughtUp();
+      if (next) this.#held.lagged(now - next.at, now);
+      else this.#held.caughtUp();
     }
   }
 

@@ -8,7 +8,7 @@ import { type CachesAnswer, ownCacheView } from "../../../src/runtime/status/ind
 import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { delayCacheWatches } from "../lag/delayed-watches.ts";
-import { startScraper } from "./verdict-rig.ts";
+import { startScraper } from "./scraper.ts";
 
 const STEP_SECONDS = 2;
 const GOLD = { tier: "gold" };
@@ -143,7 +143,7 @@ const NEVER = [0, 0, 0, 0];
 const ALWAYS = [1, 1, 1, 1];
 const SELECTED: Scope = { namespace: "shop", labelSelector: "tier=gold" };
 
-describe("the verdict of a Manager and of the sidecar", () => {
+describe("the state of a cache in a Manager and in the sidecar", () => {
   it.each([
     { seed: 1, every: 2, scope: {} },
     { seed: 2, every: 30, scope: {} },

@@ -4,17 +4,17 @@ import { formatDuration } from "../../base/index.ts";
 export const LAG_BUDGET_MS = 30_000;
 /** Even an idle cache receives a bookmark about once a minute. */
 export const STALLED_AFTER_MS = 90_000;
-/** A verdict ends this long after its last evidence. */
-export const VERDICT_HOLDS_MS = 120_000;
+/** The state "lagging" ends this long after its last evidence. */
+export const LAGGING_HOLDS_MS = 120_000;
 
 /**
  * Remembers that changes reach a cache late. The lag is the age of the oldest missing change, so it falls whenever one arrives, however
- * late: with a constant delay, it saws up and down. The verdict therefore holds until a change arrives in time, or until its deadline.
+ * late: with a constant delay, it saws up and down. The state "lagging" therefore holds until a change arrives in time, or until its deadline.
  *
- * A single delay is no pattern: if the lag has exceeded the budget only once, the verdict also ends when the cache has caught up. Times
+ * A single delay is not a pattern: if the lag has exceeded the budget only once, the state "lagging" also ends when the cache has caught up. Times
  * are monotonic milliseconds.
  */
-export class LagVerdict {
+export class HeldLag {
   readonly #budgetMs: number;
   /** How often the lag has risen above the budget since the last progress. */
   #rises = 0;
@@ -27,7 +27,7 @@ export class LagVerdict {
     this.#budgetMs = budgetMs;
   }
 
-  /** Notes a lower bound of the lag. One within the budget is no progress. */
+  /** Notes a lower bound of the lag. One within the budget does not show progress. */
   lagged(lowerBoundMs: number, at: number): void {
     const wasAbove = this.#isAbove;
     this.#isAbove = lowerBoundMs > this.#budgetMs;
@@ -51,14 +51,14 @@ export class LagVerdict {
     this.#isAbove = false;
   }
 
-  /** Returns the last lag above the budget while the verdict holds, and otherwise 0. */
+  /** Returns the last lag above the budget while the state "lagging" holds, and otherwise 0. */
   lateMs(at: number): number {
     const isLate = this.#rises > (this.#hasCaughtUp ? 1 : 0);
     return isLate && !this.#hasExpired(at) ? this.#lateMs : 0;
   }
 
   #hasExpired(at: number): boolean {
-    return at - this.#lateAt > VERDICT_HOLDS_MS;
+    return at - this.#lateAt > LAGGING_HOLDS_MS;
   }
 }
 
@@ -66,32 +66,32 @@ export class LagVerdict {
 export interface WriteEvidence {
   /** For how long the cache has lacked a write that it must receive. This is a lower bound of its lag. */
   readonly missingMs: number;
-  /** The result of `LagVerdict.lateMs` for these writes. */
+  /** The result of `HeldLag.lateMs` for these writes. */
   readonly lateMs: number;
   /** For how long the version of the cache has not changed, at least. */
   readonly unchangedMs: number;
 }
 
-export interface StaleVerdict {
+export interface StaleState {
   readonly state: "lagging" | "stalled";
   readonly message: string;
 }
 
 /** Returns undefined unless the writes prove that the cache is stale. */
-export function verdictOfWrites(
+export function stateOfWrites(
   { missingMs, lateMs, unchangedMs }: WriteEvidence,
   budgetMs: number,
-): StaleVerdict | undefined {
+): StaleState | undefined {
   if (missingMs > budgetMs) {
     const lacks = `it has lacked a write of its own program for ${wholeSeconds(missingMs)}`;
     if (Math.min(missingMs, unchangedMs) < STALLED_AFTER_MS) return { state: "lagging", message: lacks };
     return { state: "stalled", message: `${lacks}, and has received nothing for ${wholeSeconds(unchangedMs)}` };
   }
-  return lateMs > budgetMs ? heldVerdict("a write of its own program", lateMs) : undefined;
+  return lateMs > budgetMs ? heldState("a write of its own program", lateMs) : undefined;
 }
 
-/** Explains a verdict that holds although the lag is within the budget at the moment. */
-export function heldVerdict(what: string, lateMs: number): StaleVerdict {
+/** Explains a state that holds although the lag is within the budget at the moment. */
+export function heldState(what: string, lateMs: number): StaleState {
   const message = `${what} arrived at least ${wholeSeconds(lateMs)} late, and none has arrived in time since`;
   return { state: "lagging", message };
 }
