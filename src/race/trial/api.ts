@@ -31,7 +31,7 @@ export interface Answer {
 export const MAX_BODY_BYTES: number = 64 * 2 ** 20;
 const REQUEST_MS = 60_000;
 /** A new CustomResourceDefinition needs a moment until discovery lists it. */
-const DISCOVERY_ATTEMPTS = 50;
+const DISCOVERY_ATTEMPTS = 300;
 const DISCOVERY_PAUSE_MS = 200;
 
 /** Sends the trial's own requests, in JSON. */
