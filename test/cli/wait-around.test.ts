@@ -283,7 +283,7 @@ describe("waiting around a command", () => {
       ["new", "Failed", 10],
       ["older", "Complete", 0],
       ["older", "Failed", 10],
-    ] as const)("goes on until the %s Job is %s", async (age, result, code) => {
+    ] as const)("continues until the %s Job is %s", async (age, result, code) => {
       if (age === "older") runningJob("a");
       const wait = await apply();
       if (age === "new") runningJob("a");

@@ -151,7 +151,7 @@ describe("stalewatch wait on a real node", { timeout: 600_000 }, () => {
     });
   });
 
-  test("goes on after kubectl until the named Job is stuck", async ({ expect }) => {
+  test("continues after kubectl until the named Job is stuck", async ({ expect }) => {
     const { name } = await NodeNamespace.create(node(), "kubectl");
     const create = ["create", "job", "migrate", "-n", name, `--image=${BUSYBOX}:v9`];
     using wait = startWait(node().kubeconfig(), "job/migrate", "--fail-fast", "--", requireTool("kubectl"), ...create);

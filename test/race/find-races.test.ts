@@ -100,7 +100,7 @@ describe("findRaces", () => {
     });
   });
 
-  it("tells how it came about, and what helps", async () => {
+  it("reports how it came about, and what helps", async () => {
     const { races } = await trial(RACES.duplicate, false, { resource: "jobs", delayMs: 3_000 });
     const [first] = /a-\w+$/.exec(races[0]?.timeline[0]?.text ?? "") ?? [];
     expect(races[0]?.timeline).toEqual([

@@ -147,7 +147,7 @@ export function rollBackWithoutHooks({ name, namespace }: Release, revision: str
   const goal = revision === undefined ? "return to the revision that ran before this rollback" : "repeat the rollback";
   const target = revision === undefined ? shell`${name}` : shell`${name} ${revision}`;
   return {
-    text: `If so, ${goal}, without hooks. What they should do, such as undoing a migration, stays undone.`,
+    text: `If so, ${goal}, without hooks. Their work, such as undoing a migration, is skipped.`,
     command: `${shell`helm -n ${namespace} rollback`} ${target} --no-hooks`,
   };
 }

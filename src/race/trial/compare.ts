@@ -16,7 +16,7 @@ export interface Deviation {
   readonly actual: number;
 }
 
-/** A program that skips a state creates and deletes less, which is no harm. If that leaves something undone, another fact shows it. */
+/** A program that skips a state creates and deletes less, which is harmless. If that leaves something undone, another fact shows it. */
 const HARMFUL_IF_FEWER: ReadonlySet<FactKind> = new Set<FactKind>(["remains", "status"]);
 
 /** A busy machine delays watches too, so a bad race also makes the runs without a delay differ a little. */

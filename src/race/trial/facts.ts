@@ -1,4 +1,4 @@
-// What a run has done, in words that do not depend on UIDs, times and generated names.
+// Describes what a run has done, in words that do not depend on UIDs, times and generated names.
 import { recordsIn } from "../../runtime/base/index.ts";
 import { fieldsAt } from "./api.ts";
 import type { Life, Mirror } from "./mirror.ts";

@@ -52,7 +52,7 @@ const EVENT_VERBS: Readonly<Record<string, Write["verb"]>> = {
   DELETED: "deleted",
 };
 
-/** Stands between the API server and its clients in one run. Notes their writes, and delays the program's watches of one type. */
+/** Passes the requests of one run to the API server. Notes the writes, and delays the program's watches of one type. */
 export class Recorder {
   readonly writes: Write[] = [];
   readonly held: HeldEvent[] = [];

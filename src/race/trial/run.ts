@@ -22,7 +22,7 @@ export interface RunPlan {
   readonly delay?: Delay;
   /** For each step, so that a program that polls gets as far as in another run. */
   readonly leastDurations?: readonly number[];
-  /** How long a step goes on while it `isBehind`: after a conflict, a correct program may try again only much later. */
+  /** How long a step continues while it `isBehind`: after a conflict, a correct program may try again only much later. */
   readonly patience?: { readonly ms: number; readonly isBehind: (outcome: Outcome) => boolean };
 }
 
@@ -223,7 +223,7 @@ class Run implements Disposable {
     if (!(await this.#until(isQuiet, limitMs))) throw new ProgramProblem({ kind: "restless" });
   }
 
-  /** Returns false after `limitMs`. Throws if the run cannot go on. */
+  /** Returns false after `limitMs`. Throws if the run cannot continue. */
   async #until(isDone: () => boolean, limitMs: number, everyMs: number = POLL_MS): Promise<boolean> {
     const deadline = this.#now() + limitMs;
     for (; ; await sleep(this.#setup.clock, everyMs, this.#signal)) {

@@ -1,4 +1,4 @@
-// What a trial needs from its caller.
+// The parts of a trial that its caller provides.
 import type { Clock, Json, Transport } from "../../runtime/base/index.ts";
 
 /** The cluster of one run, with the custom resource types installed. */

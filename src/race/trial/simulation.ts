@@ -1,4 +1,4 @@
-// Stands in for the kubelet and kube-controller-manager, as far as an operator needs them to get past its first step.
+// Simulates the kubelet and kube-controller-manager, as far as an operator needs them to get past its first step.
 import { type Clock, type Json, pause, recordsIn } from "../../runtime/base/index.ts";
 import { type Api, fieldsAt, type WholeObject } from "./api.ts";
 import type { Life, Mirror } from "./mirror.ts";

@@ -1,4 +1,4 @@
-// What the command lines of Helm and kubectl say about their Jobs. For other programs, `-n` may mean anything.
+// Reads from the command lines of Helm and kubectl where their Jobs are. For other programs, `-n` may mean anything.
 import { basename } from "node:path";
 import { omitUndefined } from "../../../runtime/base/index.ts";
 import type { ConnectionOverrides } from "../../../runtime/kube/index.ts";
@@ -32,13 +32,13 @@ interface Program extends Syntax {
 }
 
 /** Of Helm 3 and 4: all global flags, and those of the subcommands that run hooks. */
-const HELM_VALUE_FLAGS = `burst-limit ca-file cascade cert-file color colour content-cache description filter history-max key-file keyring
+const HELM_VALUE_FLAGS = `burst-limit ca-file cascade cert-file color content-cache description filter history-max key-file keyring
   kube-apiserver kube-as-group kube-as-user kube-ca-file kube-context kube-tls-server-name kube-token kubeconfig labels name-template
   namespace output password post-renderer post-renderer-args qps registry-config repo repository-cache repository-config set set-file
   set-json set-literal set-string timeout username values version`;
 
 const HELM: Program = {
-  withValue: new Set(HELM_VALUE_FLAGS.split(/\s+/)),
+  withValue: new Set([...HELM_VALUE_FLAGS.split(/\s+/), "colour"]),
   letters: { f: "values", g: "generate-name", i: "install", l: "labels", n: "namespace", o: "output" },
   settings: {
     namespace: ["namespace", "HELM_NAMESPACE"],
@@ -78,7 +78,7 @@ const KUBECTL: Program = {
   },
 };
 
-/** Some machines have `helm3` beside `helm`. */
+/** Some machines have `helm3` next to `helm`. */
 function programOf(path: string): Program | undefined {
   const name = basename(path, ".exe");
   if (/^helm(?:-?v?\d[\d.]*)?$/.test(name)) return HELM;
