@@ -295,7 +295,7 @@ describe("the targets on the status page", () => {
 
   it("gives no tick and no all-clear for a target that exports no cache version, and lists it first", async () => {
     const page = await pageWith(() => {});
-    expect(headlineOf(page)).toBe("Stalewatch cannot tell whether the caches of kcm are stale");
+    expect(headlineOf(page)).toBe("Stalewatch cannot determine whether the caches of kcm are stale");
     expect([rowOf(page), countOf(page, "targets")]).toEqual(["warning: not measured", 1]);
     expect(page).not.toContain("All clear");
     expect(sectionsOf(page).slice(0, 2)).toEqual(["targets", "controllers"]);

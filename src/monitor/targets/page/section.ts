@@ -118,7 +118,11 @@ function answerFor({ target: { name }, status, text }: Row): Answer {
   if (status === "down") {
     return { tone: "warning", headline: `Target ${name} is down`, why: text, next: runbook("StalewatchTargetDown") };
   }
-  return { tone: "warning", headline: `Stalewatch cannot show whether the caches of ${name} are stale`, why: text };
+  return {
+    tone: "warning",
+    headline: `Stalewatch cannot determine whether the caches of ${name} are stale`,
+    why: text,
+  };
 }
 
 function renderTargets(page: Page<State>): Content {
