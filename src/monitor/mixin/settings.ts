@@ -14,9 +14,9 @@ export interface MixinSettings {
   readonly statusUrl?: string;
 }
 
-/** Matches the names of the metrics that only the sidecar has. */
+/** Matches the names of the metrics that only the sidecar has. A program exports the scope and the late writes of its own caches. */
 export const SIDECAR_METRIC: RegExp =
-  /^stalewatch_(?:api_server|stuck|failed|finding|silenced|check|controller|cronjob|job|cache|head|target|series)_/;
+  /^stalewatch_(?:api_server|stuck|failed|finding|silenced|check|controller|cronjob|job|cache(?!_(?:scope_info|missing_write|late_write))|head|target|series)_/;
 
 /**
  * Adapts PromQL to the settings. Rules and dashboards are written without selectors, with the label `cluster`, and with

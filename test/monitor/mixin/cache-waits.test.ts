@@ -9,11 +9,12 @@ const SKIPS = "StalewatchStaleSkips";
 const READS = "StalewatchStaleReads";
 const LAGGING = "StalewatchCacheLagging";
 const WAITS = "controller_runtime_client_consistency_wait_duration_seconds";
+const LATE_WRITE = "stalewatch_cache_late_write_seconds";
 const PROGRAM = { namespace: "ops", job: "machine" };
 const JOBS = { ...PROGRAM, controller: "machine", group: "batch", resource: "jobs" };
 
-/** A controller of the library that skips some of 100 reconciles per minute. Scrapes see only a part of each wait. */
-function library(skips: number, waitSeconds: number): Series[] {
+/** A controller of the library 0.3.0 that skips some of 100 reconciles per minute. Scrapes see only a part of each wait. */
+function olderLibrary(skips: number, waitSeconds: number): Series[] {
   return [
     series("stale_sync_skips_total", JOBS, skips, 0),
     series("stale_sync_skips_total", { ...JOBS, resource: "machines" }, 0, 0),
@@ -23,6 +24,12 @@ function library(skips: number, waitSeconds: number): Series[] {
     series("workqueue_adds_total", { ...PROGRAM, name: "machine" }, 100, 100),
     series("workqueue_depth", { ...PROGRAM, name: "machine" }, 0, 0),
   ];
+}
+
+/** The state of its cache begins a scrape after the first skip. With `lateSeconds` 0, its keys wait for bookmarks of a healthy cache. */
+function library(skips: number, lateSeconds: number, resource = "jobs"): Series[] {
+  const cache = { ...PROGRAM, name: "stalewatch", group: "batch", version: "v1", resource };
+  return [...olderLibrary(skips, 45), { ...series(LATE_WRITE, cache, lateSeconds, 0), from: START + 1 }];
 }
 
 /** The sidecar knows of the lag a minute after the first skip. */
@@ -49,15 +56,17 @@ const manager = [
 const LAGS: Readonly<Record<string, readonly [alert: string, series: Series[]]>> = {
   "a controller of the library": [SKIPS, library(69, 45)],
   "a controller of the library that skips few reconciles": [SKIPS, library(2, 31)],
+  "a controller of the library 0.3.0": [SKIPS, olderLibrary(69, 45)],
+  "a controller of the library 0.3.0 that skips few reconciles": [SKIPS, olderLibrary(2, 31)],
   "a controller of the library with a sidecar": [LAGGING, [...library(69, 45), ...seenBySidecar("machine")]],
   "controller-runtime with read-your-writes": [READS, readYourWrites],
   "controller-runtime with a sidecar": [LAGGING, [...readYourWrites, ...seenBySidecar("machine")]],
   "kube-controller-manager": [SKIPS, manager],
 };
 
-/** Two minutes of lag touch three scrapes, and the last waits end in a fourth. */
+/** Two minutes of lag touch three scrapes, and the last waits end in a fourth. The state of the cache may hold for two more. */
 function burstOf(all: readonly Series[]): Series[] {
-  return all.map((one) => ({ ...one, until: START + 4 }));
+  return all.map((one) => ({ ...one, until: START + (one.metric === LATE_WRITE ? 6 : 4) }));
 }
 
 /** Skips in two minutes of six, so that the short range is often empty. */
@@ -69,11 +78,31 @@ const nowAndThen = [
   series("workqueue_adds_total", { ...PROGRAM, name: "machine" }, 100, 100),
 ];
 
+const QUIET: Readonly<Record<string, readonly Series[]>> = {
+  "keys wait for bookmarks of a healthy cache": library(2, 0),
+  "another cache is late": library(2, 31, "cronjobs"),
+  "no write has had a response yet": [...olderLibrary(2, 45), series("stalewatch_cache_scope_info", PROGRAM, 1, 1)],
+  "the waits of the library 0.3.0 are within the budget": olderLibrary(2, 30),
+};
+
+/** Scrapes that show late caches. A restart takes a minute, and the watches need up to another to resume. */
+const OUTAGES = { "one restart": 3, "no recovery": 35 };
+
+/** Three programs wait at the same time, and the sidecar measures a fourth. States hold for two minutes after their last evidence. */
+function outageOf(scrapes: number): Series[] {
+  const waits = [...library(69, 60), ...withLabels(readYourWrites, { job: "go" }), ...manager];
+  return [...waits, ...seenBySidecar("other")].map((one) => {
+    const isHeld = one.metric === LATE_WRITE || one.metric === "stalewatch_cache_state";
+    return { ...one, until: START + scrapes + (isHeld ? 2 : 0) };
+  });
+}
+
 describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
   const clusters: Record<string, readonly Series[]> = {
     ...Object.fromEntries(Object.entries(LAGS).map(([name, [, all]]) => [name, all])),
     ...Object.fromEntries(Object.entries(LAGS).map(([name, [, all]]) => [`burst ${name}`, burstOf(all)])),
-    "within the budget": library(2, 30),
+    ...QUIET,
+    ...Object.fromEntries(Object.entries(OUTAGES).map(([name, minutes]) => [name, outageOf(minutes)])),
     "another name": [...library(69, 45), ...seenBySidecar("other")],
     "now and then": nowAndThen,
   };
@@ -101,8 +130,17 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
     expect(alertsOf(`burst ${name}`)).toEqual([]);
   });
 
-  it("raises nothing for few skips whose waits are within the budget", () => {
-    expect(alertsOf("within the budget")).toEqual([]);
+  it.each(Object.keys(QUIET))("raises nothing for few skips if %s", (name) => {
+    expect(alertsOf(name)).toEqual([]);
+  });
+
+  it("raises nothing for one restart of the API server", () => {
+    expect(alertsOf("one restart")).toEqual([]);
+  });
+
+  it("raises all three alerts if the same signs last", () => {
+    const names = alertsOf("no recovery").map(({ labels }) => labels["alertname"]);
+    expect(new Set(names)).toEqual(new Set([LAGGING, READS, SKIPS]));
   });
 
   it("raises the alert of the sidecar first if its target has another name, so that it inhibits the other", () => {
@@ -120,13 +158,13 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
 
   it("names the program, the cache and the wait", () => {
     const all = [
-      ...withLabels(library(69.36, 45), { cluster: "a" }),
+      ...withLabels(library(69.36, 40), { cluster: "a" }),
       ...withLabels(manager, { cluster: "b" }),
       ...withLabels(seenBySidecar("machine"), { cluster: "c" }),
     ];
     const rendered = renderedAlerts(ruleFile(), all, { [SKIPS]: 12, [LAGGING]: 12 });
     expect(rendered.map(({ summary, description = "" }) => `${summary}. ${description.split(" Next")[0]}`)).toEqual([
-      "[a] machine keeps waiting for its stale cache of jobs. Its own writes take 45s or more to reach the cache. Controller machine skips 69% of its reconciles to wait for them, so its work is delayed.",
+      "[a] machine keeps waiting for its stale cache of jobs. Its own writes take 40s or more to reach the cache. Controller machine skips 69% of its reconciles to wait for them, so its work is delayed.",
       "[b] kcm keeps waiting for its stale cache of pods. Its own writes reach the cache late. Controller replicaset skips 69% of its reconciles to wait for them, so its work is delayed.",
       expect.stringMatching(/^\[c\] machine has a stale cache of jobs\. Changes arrive at least 44s late\. /),
     ]);

@@ -81,6 +81,25 @@ function waiting(seconds: number): Series {
   return steady("stalewatch_longest_stale_sync_wait_seconds", RUNNER, seconds);
 }
 
+const WRITTEN = {
+  job: "runner",
+  instance: "b:8080",
+  name: "stalewatch",
+  group: "batch",
+  version: "v1",
+  resource: "jobs",
+};
+
+/** What a program knows about its cache, while a key has waited for 55 s. The version of the cache last changes in the given minute. */
+function writes(missing: number, late: number, changedAt = 20): Series[] {
+  return [
+    waiting(55),
+    steady("stalewatch_cache_missing_write_seconds", WRITTEN, missing),
+    steady("stalewatch_cache_late_write_seconds", WRITTEN, late),
+    { ...steady("store_resource_version", WRITTEN, 1), value: 2, from: changedAt },
+  ];
+}
+
 function reads(seconds: number, bounds: readonly (number | string)[] = [0.005, 1, 10]): Series[] {
   const name = "controller_runtime_client_consistency_wait_duration_seconds";
   const labels = { job: "operator", instance: "d:8080", operation: "list", result: "success" };
@@ -194,8 +213,21 @@ describe.skipIf(promtoolMissing)("the state of a cache", () => {
     ["the sidecar says lagging", measured("kcm", "lagging", 12), ["kcm jobs lagging: 12"]],
     ["the sidecar says fresh", measured("kcm", "fresh", 12), []],
     ["the sidecar says rewind, which has no lag", measured("kcm", "rewind"), ["kcm jobs rewind: 0"]],
-    ["a controller has waited 31 s", [waiting(31)], ["runner jobs lagging: 31"]],
-    ["a controller has waited 30 s", [waiting(30)], []],
+    ["a write has been missing for 31 s", writes(31, 31), ["runner jobs lagging: 31"]],
+    ["a write has been missing for 30 s", writes(30, 0), []],
+    ["the state holds between two late writes", writes(5, 45), ["runner jobs lagging: 5"]],
+    ["a key waits for a bookmark", writes(0, 0), []],
+    ["a key waits before the first response", [waiting(55), steady("stalewatch_cache_scope_info", WRITTEN, 1)], []],
+    ["a write is missing for 90 s, and nothing arrives", writes(90, 90, 10), ["runner jobs stalled: 90"]],
+    ["a write is missing for 89 s, and nothing arrives", writes(89, 89, 10), ["runner jobs lagging: 89"]],
+    ["a write is missing for 90 s, and older changes arrive", writes(90, 90), ["runner jobs lagging: 90"]],
+    [
+      "only another replica has the new library",
+      [...writes(0, 0), { ...waiting(40), labels: { ...RUNNER, instance: "old:8080" } }],
+      ["runner jobs lagging: 40"],
+    ],
+    ["a controller of the library 0.3.0 has waited 31 s", [waiting(31)], ["runner jobs lagging: 31"]],
+    ["a controller of the library 0.3.0 has waited 30 s", [waiting(30)], []],
     ["a long wait has just ended", [waitedUntil(20)], ["runner jobs lagging: 40"]],
     ["a long wait ended three minutes ago", [waitedUntil(17)], []],
     ["waits of 45 s end between scrapes", ended(45), ["runner jobs lagging: 30"]],
@@ -218,6 +250,11 @@ describe.skipIf(promtoolMissing)("the state of a cache", () => {
   ])("when %s", (_name, series, rows) => {
     expect(shown("Caches that are stale now", series)).toEqual(rows);
     expect(shown("Stale caches", series)).toEqual([String(rows.length)]);
+  });
+
+  it("has the missing write as its lag, and the wait only with the library 0.3.0", () => {
+    expect(shown("Lag", writes(3, 0))).toEqual(["runner at least: 3"]);
+    expect(shown("Lag", [waiting(55)])).toEqual(["runner at least: 55"]);
   });
 
   it("is not an all-clear without a sidecar or waits", () => {

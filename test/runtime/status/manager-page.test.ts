@@ -2,6 +2,8 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Controller, defineInterval } from "../../../src/runtime/controller/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { Manager, type ManagerOptions } from "../../../src/runtime/manager/index.ts";
+import { ownCachesSection } from "../../../src/runtime/status/page/sections/own-caches.ts";
+import type { ManagerState } from "../../../src/runtime/status/page/state.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const ALL_CLEAR = "No cache is known to be stale, and no requeue is late";
@@ -12,6 +14,7 @@ let cluster: EmbeddedCluster;
 let stop: () => Promise<void>;
 beforeEach(async () => {
   cluster = await EmbeddedCluster.start();
+  stop = async () => {};
 });
 afterEach(async () => {
   await stop();
@@ -107,6 +110,21 @@ describe("the page of a Manager", () => {
     expect(sectionOf(page, "caches")).toMatch(/jobs\.batch lagging 0 \d+ .* for 36s\. configmaps synced/);
     await cluster.settle({ advance: 10_000 });
     expect(headlineOf(await read())).toBe(ALL_CLEAR);
+  });
+
+  it.each([
+    [40, "controller runner has waited 40\u00a0s for it"],
+    [55, "it has lacked a write for 40s"],
+  ])("with a lag of 40 s and a wait of %i s, says: %s", (waitSeconds, evidence) => {
+    const resource = "jobs.batch";
+    const state = {
+      process: { lagBudgetSeconds: 30 },
+      caches: [{ target: "self", resource, state: "lagging", lower: 40, message: "it has lacked a write for 40s" }],
+      ownControllers: [{ name: "runner", skips: [{ resource, count: 1, waitSeconds }] }],
+    } as unknown as ManagerState;
+    expect(ownCachesSection.answers?.(state)).toMatchObject([
+      { headline: `The cache of jobs.batch is stale: ${evidence}` },
+    ]);
   });
 
   it("names a stalled cache", async () => {

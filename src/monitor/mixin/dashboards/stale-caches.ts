@@ -1,11 +1,18 @@
-// The state of each cache comes from the sidecar. Where it has none, a wait of a program for its own write is a lower bound of the lag.
-import { LONGEST_WAIT, withSilentWatches } from "../own-staleness.ts";
+// The state of each cache comes from the sidecar. Where it has none, it comes from the writes of the program that the cache lacks.
+import { LAGGING_HOLDS_MS, STALLED_AFTER_MS } from "../../../runtime/controller/index.ts";
+import {
+  BUDGET_SECONDS,
+  LATE_WRITE,
+  LONGEST_WAIT,
+  MISSING_WRITE,
+  ofOlderLibrary,
+  withSilentWatches,
+} from "../own-staleness.ts";
 import { CLUSTER, CONTROLLER, durations, ofPrograms, type PanelSpec, problems, PROCESS, SIDECAR } from "./panels.ts";
 
-/** The default of --lag-budget in seconds, which is also a bucket of stale_sync_wait_seconds. */
-const BUDGET = 30;
+const STALLED_SECONDS = STALLED_AFTER_MS / 1_000;
 /** A wait starts from 0 with each write, so a cache stays lagging for this long. */
-const HOLD = "2m";
+const HOLD = `${LAGGING_HOLDS_MS / 60_000}m`;
 
 const CACHE = "cluster, target, group, resource";
 const STALE = `stalewatch_cache_state{${CLUSTER}, state=~"lagging|stalled|rewind|never_synced"} == 1`;
@@ -52,11 +59,20 @@ function slowReads(range: string): string {
   return `(clamp_min(${classic}, 10) or histogram_quantile(1, ${increaseOf(READS, by, range)}) > 10)`;
 }
 
-const SILENT = withSilentWatches(WAITS, PROCESS);
-const OF_PROGRAM = "cluster, job, group, resource";
-/** The histogram has the waits whose last seconds fell between two scrapes. */
-const LONG_WAITS = `max by (${OF_PROGRAM}) (max_over_time(${WAITS}[${HOLD}])) > ${BUDGET} or 0 * ${countAbove(BUDGET, ENDED_WAITS, OF_PROGRAM, HOLD)} + ${BUDGET}`;
-const OF_LIBRARY = `${inState("stalled", SILENT)} or ${inState("lagging", `(${LONG_WAITS}) unless on (${OF_PROGRAM}) (${SILENT})`)}`;
+const MISSING = `${MISSING_WRITE}{${PROCESS}}`;
+const UNCHANGED = ["store_resource_version", "informer_store_resource_version"]
+  .map((version) => `${version}{${PROCESS}} == ${version}{${PROCESS}} offset ${STALLED_SECONDS}s`)
+  .join(" or ");
+const OF_PROCESS = "cluster, job, instance, group, resource";
+
+/** The histogram has the waits whose last seconds fell between two scrapes. The budget is one of its buckets. */
+const LONG_WAITS = `max by (${OF_PROCESS}) (max_over_time(${WAITS}[${HOLD}])) > ${BUDGET_SECONDS} or 0 * ${countAbove(BUDGET_SECONDS, ENDED_WAITS, OF_PROCESS, HOLD)} + ${BUDGET_SECONDS}`;
+const OWN_LAG = `(${MISSING} or ${ofOlderLibrary(WAITS, PROCESS)})`;
+
+/** The states of `stateOfWrites`. Silent watches also show a stalled cache that the program does not write to. */
+const STALLED = `(${MISSING} >= ${STALLED_SECONDS} and (${UNCHANGED}) or ${withSilentWatches(`(${OWN_LAG} or 0 * ${WAITS})`, PROCESS)})`;
+const LAGGING = `(${MISSING} and ${LATE_WRITE}{${PROCESS}} > 0 or ${ofOlderLibrary(LONG_WAITS, PROCESS)})`;
+const OF_LIBRARY = `${inState("stalled", STALLED)} or ${inState("lagging", `${LAGGING} unless on (cluster, job, group, resource) ${STALLED}`)}`;
 
 /** The caches whose state the sidecar knows, by scrape job. With --prometheus, a target has the name JOB/INSTANCE. */
 const MEASURED = `label_replace(stalewatch_cache_state{${CLUSTER}, state!="unknown"} == 1, "target", "$1", "target", "(.+)/[^/]+")`;
@@ -65,7 +81,7 @@ const MEASURED = `label_replace(stalewatch_cache_state{${CLUSTER}, state!="unkno
 const OWN_STALE = [
   `(${asTarget(OF_LIBRARY)} unless on (${CACHE}) ${MEASURED} unless on (cluster, group, resource) ${STALE})`,
   // The histogram of reads has no label for the cache.
-  `(${asTarget(inState("lagging", `${slowReads(HOLD)} > ${BUDGET}`))} unless on (cluster, target) ${MEASURED} unless on (cluster) ${STALE})`,
+  `(${asTarget(inState("lagging", `${slowReads(HOLD)} > ${BUDGET_SECONDS}`))} unless on (cluster, target) ${MEASURED} unless on (cluster) ${STALE})`,
 ].join(" or ");
 
 /** If a sidecar has stopped, programs cannot give the all-clear for the caches that it has watched. */
@@ -73,7 +89,7 @@ const OBSERVERS = `${SIDECAR} or ((${WAITS} or ${READS}_count{${PROCESS}}) unles
 
 export const staleCacheCount: PanelSpec = {
   title: "Stale caches",
-  description: `Caches that exceed --lag-budget, receive no changes or have never synced. Without the sidecar, only caches for which a program has waited over ${BUDGET} s in the last ${HOLD}, or whose watches keep falling silent.`,
+  description: `Caches that exceed --lag-budget, receive no changes or have never synced. Without the sidecar, only caches that receive the writes of their program over ${BUDGET_SECONDS} s late, or whose watches keep falling silent.`,
   ...problems(`group by (${CACHE}) (${STALE} or ${OWN_STALE})`, OBSERVERS),
 };
 
@@ -84,7 +100,7 @@ export const staleCaches: PanelSpec = {
   type: "table",
   title: "Caches that are stale now",
   description:
-    "The target self is the sidecar. A program that reports its own waits has the name of its scrape job, and controller-runtime does not name the cache. For details, run: stalewatch lag",
+    "The target self is the sidecar. A program that reports its own caches has the name of its scrape job, and controller-runtime does not name the cache. For details, run: stalewatch lag",
   unit: "s",
   queries: [{ name: "Lag at least", expr: `max by (${CACHE}, state) (${LAG_OF_STALE} or ${OWN_STALE})` }],
 };
@@ -93,12 +109,12 @@ export const lag: PanelSpec = {
   type: "graph",
   title: "Lag",
   description:
-    "The lag of each target's worst cache is between these bounds. A lower bound that grows steadily means that a watch is dead. Without the sidecar, the lower bound is the time for which a program has waited for its own writes. The upper bound needs the sidecar, and omits caches in the state following, which miss no change but are probed rarely.",
+    "The lag of each target's worst cache is between these bounds. A lower bound that grows steadily means that a watch is dead. Without the sidecar, the lower bound is the time for which a cache has lacked a write of its own program. The upper bound needs the sidecar, and omits caches in the state following, which miss no change but are probed rarely.",
   unit: "s",
   queries: [
     {
       name: "at least",
-      expr: `max by (cluster, target) (${LOWER_BOUND} or ${asTarget(`${WAITS} or ${slowReads("$__rate_interval")}`)})`,
+      expr: `max by (cluster, target) (${LOWER_BOUND} or ${asTarget(`${OWN_LAG} or ${slowReads("$__rate_interval")}`)})`,
     },
     { name: "at most", expr: `max by (cluster, target) (${UPPER_BOUND})` },
   ],

@@ -1,8 +1,7 @@
 // Controllers that wait for their caches. Each alert reads two ranges. The short one finds a lag that lasts, within minutes, and forgets
 // a burst before `for` has passed. The long one finds a controller that waits now and then, but again and again.
-import { LAG_BUDGET_MS } from "../../../runtime/controller/index.ts";
 import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
-import { LONGEST_WAIT } from "../own-staleness.ts";
+import { BUDGET_SECONDS, LATE_WRITE, LONGEST_WAIT, ofOlderLibrary } from "../own-staleness.ts";
 import { type AlertRule, lookUp, worstCache } from "./definition.ts";
 import { orNative } from "./histograms.ts";
 import {
@@ -20,7 +19,6 @@ import {
 const SHORT = "3m";
 /** Longer than the short range and a burst of 2 minutes. A scrape, an evaluation and `group_wait` still fit into 10 minutes. */
 const FOR = "6m";
-const BUDGET_SECONDS = LAG_BUDGET_MS / 1_000;
 
 const SKIPS = "controller:stale_sync_skips:total";
 const SKIPPED_SHARE = "controller:stale_sync_skips:ratio15m";
@@ -44,11 +42,23 @@ function reconciles(range: string): string {
 
 const RECENT_SHARE = `(${increaseOf(SKIPS, SHORT)} > 0) / (${reconciles(SHORT)} > 0)`;
 
-/** Returns the longest wait of the library that is proven. Scrapes miss the end of a wait, and the mean includes short waits. */
-function provenWait(matchers: string = ""): string {
-  const ended = (part: string): string => `increase(${SKIP_WAITS}_${part}${matchers}[${SHORT}])`;
-  const longest = `max_over_time(${LONGEST_WAIT}${matchers}[${SHORT}])`;
+/** Scrapes miss the end of a wait, and the mean includes short waits. */
+function longestWait(matchers: string): string {
+  const ended = (part: string): string => `increase(${recentOf(`${SKIP_WAITS}_${part}`, matchers)})`;
+  const longest = `max_over_time(${recentOf(LONGEST_WAIT, matchers)})`;
   return `${ended("sum")} / (${ended("count")} > 0) > ${longest} or ${longest}`;
+}
+
+/** Returns how late writes reach each cache for which a controller of the library skips. The skips keep a held state from prolonging a burst. */
+function lateWrites(ofProcess: string = "", ofController: string = ""): string {
+  const cache = `${PROCESS}, instance, group, resource`;
+  const skips = `increase(${recentOf("stale_sync_skips_total", ofController)}) > 0`;
+  const late = `max by (${cache}) (max_over_time(${recentOf(LATE_WRITE, ofProcess)}))`;
+  return `0 * (${skips}) + on (${cache}) group_left () ${late} or ${ofOlderLibrary(longestWait(ofController), ofProcess)}`;
+}
+
+function recentOf(metric: string, matchers: string): string {
+  return `${metric}${matchers && `{${matchers}}`}[${SHORT}]`;
 }
 
 function readWaits(suffix: "_sum" | "_count" | "", range: string): string {
@@ -99,24 +109,24 @@ export const waitAlerts: readonly AlertRule[] = [
   {
     name: "StalewatchStaleSkips",
     severity: "warning",
-    // Some skips are normal. A wait beyond the budget is not, whatever their share.
+    // Some skips are normal. Skips for a cache that lags are not, whatever their share.
     expr: unlessReported(
       "StalewatchStaleSkips",
       "warning",
       eitherRange(
         `${RECENT_SHARE} > $threshold and ${MANY_SKIPS}
   or
-  ${RECENT_SHARE} and max by (${CONTROLLER}) (${provenWait()}) > ${BUDGET_SECONDS}`,
+  ${RECENT_SHARE} and max by (${CONTROLLER}) (${lateWrites()}) > ${BUDGET_SECONDS}`,
         SKIPPED_SHARE,
         15,
       ),
     ),
     threshold: { value: 0.2, unit: "share" },
     for: FOR,
-    when: `a larger share of reconciles than the threshold is skipped, or skipped reconciles wait for over ${BUDGET_SECONDS} s`,
+    when: `a larger share of reconciles than the threshold is skipped, or reconciles are skipped for a cache that receives the program's writes over ${BUDGET_SECONDS} s late`,
     summary: `{{ $labels.job }} keeps waiting for its stale cache of ${worstCache(`sum by (resource) (increase(${SKIPS}{${ALERTED_CONTROLLER}}[15m]))`)}`,
     description: [
-      `{{ with ${lookUp(`floor(max(${provenWait(`{${ALERTED_CONTROLLER}}`)})) > 0`)} }}`,
+      `{{ with ${lookUp(`floor(max(${lateWrites(ALERTED, ALERTED_CONTROLLER)})) > 0`)} }}`,
       "Its own writes take {{ . | first | value | humanizeDuration }} or more to reach the cache. ",
       "{{ else }}Its own writes reach the cache late. {{ end }}",
       "Controller {{ $labels.controller }} skips {{ if gt $value 0.0 }}{{ $value | humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.",

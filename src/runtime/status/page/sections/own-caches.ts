@@ -20,8 +20,8 @@ export const ownCachesSection: Section<ManagerState> = {
   },
 };
 
-function answerFor({ tone, resource, verb, message }: StaleCache, state: ManagerState): Answer {
-  const wait = longWaitText(resource, state);
+function answerFor({ tone, resource, verb, message, lower }: StaleCache, state: ManagerState): Answer {
+  const wait = longWaitText(resource, lower ?? 0, state);
   const evidence = wait ?? message;
   const why = wait
     ? "The controller skips the reconcile of an object until the cache contains its last write for that object."
@@ -35,11 +35,19 @@ function answerFor({ tone, resource, verb, message }: StaleCache, state: Manager
   };
 }
 
-/** The state outlasts the wait that has proved it, so a wait within the budget would understate the lag. */
-function longWaitText(resource: string, { ownControllers, process }: ManagerState): string | undefined {
+/**
+ * The state outlasts the wait that has proved it, so a wait within the budget would understate the lag. A wait beyond the lower bound would
+ * overstate it: in doubt, a key waits for the next bookmark.
+ */
+function longWaitText(
+  resource: string,
+  lowerSeconds: number,
+  { ownControllers, process }: ManagerState,
+): string | undefined {
   const [longest] = ownControllers
     .flatMap(({ name, skips }) => skips.map((skip) => ({ name, ...skip })))
     .filter((skip) => skip.resource === resource && skip.waitSeconds > (process.lagBudgetSeconds ?? 0))
+    .filter((skip) => Math.floor(skip.waitSeconds) <= lowerSeconds)
     .toSorted((a, b) => b.waitSeconds - a.waitSeconds);
   return longest && `controller ${longest.name} has waited ${spacedDuration(longest.waitSeconds)} for it`;
 }
