@@ -70,17 +70,21 @@ async function pass(incoming: IncomingMessage, outgoing: ServerResponse, options
 
 async function answer(incoming: IncomingMessage, gone: AbortSignal, options: ProxyOptions): Promise<ExchangeResponse> {
   const method = METHODS.find((known) => known === incoming.method);
+  const path = incoming.url ?? "/";
+  const isForWatch = /[?&]watch=/.test(path);
   if (!options.isAuthorized(incoming.headers.authorization)) return refusal(401, "Unauthorized", "Unauthorized");
+  // A watch that ends at once makes fabric8 repeat it without a WebSocket. After a 4xx it gives up, and a 503 costs it 20 s.
+  if (incoming.headers.upgrade && isForWatch)
+    return { status: 200, headers: { "content-type": "application/json" }, body: bodyOf(Buffer.alloc(0)) };
   if (!method || incoming.headers.upgrade)
     return refusal(405, "MethodNotAllowed", "stalewatch race does not pass on this request");
   const body = await readBody(incoming, MAX_BODY_BYTES);
-  const path = incoming.url ?? "/";
   return await options.upstream.exchange({
     method,
     path,
     headers: { ...pick(incoming.headers, REQUEST_HEADERS), "accept-encoding": "identity" },
     ...(body.length > 0 && { body }),
-    pool: /[?&]watch=/.test(path) ? "watches" : "requests",
+    pool: isForWatch ? "watches" : "requests",
     // The API server may accept a write whose client has left, and the run must know of it.
     ...(method === "GET" && { signal: gone }),
   });
