@@ -104,39 +104,44 @@ function deedOf({ verb, resource, name }: Pick<Write, "verb" | "resource" | "nam
 const LIVE_READ =
   "Before an action that cannot be repeated or undone, read the objects from the API server instead of the cache.";
 
-/** By the User-Agent. That of controller-runtime is the one of client-go, and programs change it. */
-const READ_YOUR_WRITES: readonly (readonly [agent: RegExp, cures: readonly string[]])[] = [
+const GO_CURES: readonly string[] = [
+  "With controller-runtime 0.25, let reads wait for the program's own writes. Add to ctrl.Options: Client: client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: new(true)}}",
+  "That option is experimental. It does not help if the cache has a list of several namespaces, or if a type is written and read in different forms: typed, unstructured or metadata only.",
+  "With client-go 0.36 alone, keep a consistency store: remember the resourceVersion of each write, and requeue until LastStoreSyncResourceVersion() of that cache has reached it.",
+];
+
+/** By the User-Agent. The first match counts. */
+const FRAMEWORK_CURES: readonly (readonly [agent: RegExp, cures: readonly string[]])[] = [
+  // The default of client-go begins with the name of the program, which may be that of any other framework.
+  [/ \(\w+\/\w+\) kubernetes\//, GO_CURES],
   [
-    /^stalewatch\b/,
+    /^stalewatch(?:\/|$)/,
     [
       "Turn the gate of the controller on, which is its default, and send each write through `write`: see docs/consistency.md.",
     ],
   ],
+  [/^kopf\//, ["With kopf, an index is a cache: it may lack what a handler has just written, even to a status."]],
   [
-    /^kopf\/|python|aiohttp/i,
-    ["With kopf, an index is a cache. Keep what a handler has done in the object's status, or ask the API server."],
-  ],
-  [
-    /fabric8|okhttp|vert\.x|java/i,
+    /^fabric8-kubernetes-client\//,
     [
-      "With the Java Operator SDK, manage the children as dependent resources, whose cache includes the program's own writes.",
+      "With the Java Operator SDK, manage the children as dependent resources, whose cache includes what the program has created or changed.",
     ],
   ],
-  [/node|undici|kube-rs|^$/i, []],
-  [
-    /./,
-    [
-      "With controller-runtime 0.25, let reads wait for the program's own writes: Client: client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: ptr.To(true)}}",
-      "With client-go alone, keep a consistency store: remember the resourceVersion of each write, and requeue until LastStoreSyncResourceVersion() of that cache has reached it.",
-    ],
-  ],
+  // kube-rs sends none.
+  [/^(?:kubernetes-client-\w+|Kubernetes Java Client|OpenAPI-Generator|python[\w-]*|node|undici|)(?:\/|$)/i, []],
+  // Many programs in Go choose their own.
+  [/./, GO_CURES],
 ];
+
+export function curesOfFramework(userAgent: string): readonly string[] {
+  return FRAMEWORK_CURES.find(([agent]) => agent.test(userAgent))?.[1] ?? [];
+}
 
 /** Waiting for its own writes does not help a program that lacks the change of another. */
 function curesFor(deviations: readonly Deviation[], run: RunRecord, blamed: Write | undefined): readonly string[] {
   const unseen = blamed ? unseenBy(blamed, run) : [];
   const isForeign = unseen.length > 0 && unseen.every((event) => causeOf(event, run)?.actor !== "program");
-  const ofFramework = isForeign ? [] : (READ_YOUR_WRITES.find(([agent]) => agent.test(run.userAgent ?? ""))?.[1] ?? []);
+  const ofFramework = isForeign ? [] : curesOfFramework(run.userAgent ?? "");
   const isDuplicate = deviations.some(
     ({ fact, expected }) => fact.kind === "created" && expected > 0 && fact.name?.endsWith("*"),
   );
