@@ -23,6 +23,19 @@ export const TASKS = {
 } as const;
 export const TASK = { apiVersion: "example.com/v1", kind: "Task", metadata: { name: "a" }, spec: {} };
 
+/** Returns the CustomResourceDefinition of a kind in the group of Tasks. */
+export function definitionOf(kind: string, scope: "Namespaced" | "Cluster" = "Namespaced"): object {
+  const plural = `${kind.toLowerCase()}s`;
+  const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
+  const version = { name: "v1", served: true, storage: true, schema, subresources: { status: {} } };
+  return {
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: `${plural}.example.com` },
+    spec: { group: "example.com", scope, names: { kind, plural }, versions: [version] },
+  };
+}
+
 export const tasks = defineResource<Task>(TASKS);
 export const JOB_SPEC = {
   template: { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox" }] } },

@@ -1,7 +1,14 @@
 import { constants } from "node:os";
 import { formatDuration, oneLine } from "../../runtime/base/index.ts";
 import { masked, shellQuoted } from "../../monitor/findings/index.ts";
-import { KUBECONFIG_PLACEHOLDER, runLocalTrial, type TrialPlace } from "../../race/local/index.ts";
+import {
+  KUBECONFIG_PLACEHOLDER,
+  readSamples,
+  readTypes,
+  runLocalTrial,
+  type TrialPlace,
+  withheldNames,
+} from "../../race/local/index.ts";
 import { DEFAULT_DELAY_MS, InconclusiveError, type Race } from "../../race/trial/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { invocation } from "./installation.ts";
@@ -66,6 +73,9 @@ export const command: Command<RaceSettings> = {
   async run(settings, context) {
     const { terminal } = context;
     const program = programOf(settings, context);
+    // Ctrl-C must still end the process while it waits for a pipe.
+    const types = await readTypes(settings.typePaths);
+    const samples = await readSamples(settings.samplePaths);
     const place = placeOf(settings, terminal);
     const commandFor = ({ delayed }: Race): string =>
       commandLineOf({ ...settings, resource: delayed }, program, terminal);
@@ -79,6 +89,8 @@ export const command: Command<RaceSettings> = {
         ...settings,
         scenario: settings.scenario,
         program,
+        types,
+        samples,
         place,
         variables: terminal.env,
         signal: interruption.signal,
@@ -93,6 +105,9 @@ export const command: Command<RaceSettings> = {
       if (interruption.signal.aborted) return interruption.exitCode();
       if (!(error instanceof InconclusiveError)) throw error;
       terminal.err(errorText(error, false) + section("The end of its log", error.log));
+      const withheld = withheldNames(terminal.env).join(", ");
+      if (withheld)
+        note(terminal, `these variables were withheld: ${withheld}. To pass one, write -- env NAME=VALUE PROGRAM`);
       return EXIT.failure;
     }
   },
@@ -107,14 +122,18 @@ function programOf(
   }
   if (samplePaths.length === 0 && scenario === undefined)
     throw new UsageError("no scenario", "use --apply or --scenario");
-  const ownCluster = /(?:^| )--?kubeconfig[ =](?!\{kubeconfig\})|(?:^| )KUBECONFIG=(?!\{kubeconfig\})/;
-  if (ownCluster.test(afterDashes.join(" "))) {
-    throw new UsageError(
-      "the program would use another kubeconfig than that of the trial",
-      `pass ${KUBECONFIG_PLACEHOLDER} instead of the path`,
-    );
-  }
+  requireKubeconfigOfTrial("program", afterDashes.join(" "));
+  requireKubeconfigOfTrial("scenario", scenario ?? "");
   return afterDashes;
+}
+
+const OTHER_KUBECONFIG =
+  /(?:^|[\s;&|(])(?:--?kubeconfig[ =]|KUBECONFIG=)(?! *["']?(?:\{kubeconfig\}|\$\{?KUBECONFIG\b))/;
+
+function requireKubeconfigOfTrial(who: string, commandLine: string): void {
+  if (!OTHER_KUBECONFIG.test(commandLine)) return;
+  const remedy = `pass ${KUBECONFIG_PLACEHOLDER} instead of the path`;
+  throw new UsageError(`the ${who} would use another kubeconfig than that of the trial`, remedy);
 }
 
 function placeOf({ context }: RaceSettings, terminal: Terminal): TrialPlace {
@@ -147,19 +166,27 @@ interface Interruption extends Disposable {
 }
 
 /** A second signal must not end this process before it has stopped the others, which the terminal does not reach. */
-function watchSignals({ signal }: Context): Interruption {
+function watchSignals({ signal, terminal }: Context): Interruption {
   const controller = new AbortController();
   let received: NodeJS.Signals | undefined;
   const stop = (name: NodeJS.Signals): void => {
-    received ??= name;
+    if (received) return;
+    received = name;
+    note(terminal, "stopping, and removing what the trial has created");
     controller.abort();
   };
-  if (!signal) for (const name of SIGNALS) process.on(name, stop);
+  // Ctrl-C also ends the reader of `2>&1 | tee`. The next note must not end this process.
+  const stopOnClosedPipe = (): void => stop("SIGPIPE");
+  if (!signal) {
+    for (const name of SIGNALS) process.on(name, stop);
+    process.stderr.on("error", stopOnClosedPipe);
+  }
   return {
     signal: signal ?? controller.signal,
     exitCode: () => 128 + constants.signals[received ?? "SIGINT"],
     [Symbol.dispose]() {
       for (const name of SIGNALS) process.off(name, stop);
+      process.stderr.off("error", stopOnClosedPipe);
     },
   };
 }

@@ -25,6 +25,8 @@ const ACTS_ON_OTHERS: ReadonlySet<string> = new Set([
 ]);
 /** Reading these runs something, or passes on a request. */
 const CONNECTS: ReadonlySet<string | undefined> = new Set(["attach", "exec", "portforward", "proxy"]);
+/** The API server itself gives up after a minute. */
+const WRITE_MS = 70_000;
 
 /** An object without a namespace that a run has created. */
 export interface Created {
@@ -37,6 +39,8 @@ export interface Created {
 export class Confinement implements Transport {
   /** By `TYPE/NAME`. */
   readonly created: Map<string, Created> = new Map();
+  /** The types without a namespace of which a request has lost its answer, so that `created` may lack an object. */
+  readonly uncertain: Set<string> = new Set();
   /** The types that were written in the namespace. */
   readonly written: Map<string, ApiType> = new Map();
   readonly #api: Api;
@@ -57,7 +61,7 @@ export class Confinement implements Transport {
     if (!path || this.#isClosed) return this.#refuse(request, path);
     // Without its answer, an object would not be known as created.
     const { signal: _, ...uninterrupted } = request;
-    const writing = this.#write(uninterrupted, path);
+    const writing = this.#write({ ...uninterrupted, idleTimeoutMs: WRITE_MS }, path);
     this.#writes.add(writing);
     return await writing.finally(() => this.#writes.delete(writing));
   }
@@ -93,6 +97,13 @@ export class Confinement implements Transport {
       return await this.#api.transport.exchange(request);
     }
     if (path.namespace !== undefined || !(await this.#mayWrite(request, path))) return this.#refuse(request, path);
+    return await this.#writeAndNote(request, path).catch((error: unknown) => {
+      this.uncertain.add(typeName(path));
+      throw error;
+    });
+  }
+
+  async #writeAndNote(request: ExchangeRequest, path: ApiPath): Promise<ExchangeResponse> {
     const response = await this.#api.transport.exchange(inJson(request));
     const bytes = await readBody(response.body, MAX_BODY_BYTES);
     const object = jsonIn(bytes);

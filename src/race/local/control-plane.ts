@@ -3,62 +3,30 @@ import { generateKeyPairSync, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { accessSync, constants } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
-import { join } from "node:path";
-import { fileProblem, type Json, oneLine, sleep, StalewatchError, systemClock } from "../../runtime/base/index.ts";
+import { join, resolve } from "node:path";
+import {
+  fileProblem,
+  type Json,
+  messageOf,
+  oneLine,
+  sleep,
+  StalewatchError,
+  systemClock,
+} from "../../runtime/base/index.ts";
 import { loadCluster } from "../../runtime/kube/index.ts";
 import { selfSignedPair } from "../../runtime/server/index.ts";
 import { Api, isSuccess, type TrialCluster } from "../trial/index.ts";
 import { installTypes } from "./custom-types.ts";
 import { Parts } from "./parts.ts";
 import { Scratch } from "./scratch.ts";
+import { apiServerArguments, etcdArguments } from "./server-arguments.ts";
 import { Subprocess } from "./subprocess.ts";
 
 const READY_MS = 240_000;
 const POLL_MS = 100;
-
-export function etcdArguments(dataFolder: string, port: number, peerPort: number): readonly string[] {
-  const url = `http://127.0.0.1:${port}`;
-  const peer = `http://127.0.0.1:${peerPort}`;
-  return [
-    `--data-dir=${dataFolder}`,
-    `--listen-client-urls=${url}`,
-    `--advertise-client-urls=${url}`,
-    `--listen-peer-urls=${peer}`,
-    `--initial-advertise-peer-urls=${peer}`,
-    `--initial-cluster=default=${peer}`,
-    "--unsafe-no-fsync",
-    "--log-level=warn",
-  ];
-}
-
-export interface ApiServerPlace {
-  readonly etcdUrl: string;
-  readonly port: number;
-  readonly certFile: string;
-  readonly keyFile: string;
-  /** The private key that signs the tokens of service accounts. */
-  readonly tokenKeyFile: string;
-  readonly tokenIssuer: string;
-}
-
-/** Without a way to authenticate. */
-export function apiServerArguments(place: ApiServerPlace): readonly string[] {
-  return [
-    `--etcd-servers=${place.etcdUrl}`,
-    "--bind-address=127.0.0.1",
-    "--advertise-address=127.0.0.1",
-    `--secure-port=${place.port}`,
-    `--tls-cert-file=${place.certFile}`,
-    `--tls-private-key-file=${place.keyFile}`,
-    "--authorization-mode=RBAC",
-    "--endpoint-reconciler-type=none",
-    "--service-cluster-ip-range=10.0.0.0/24",
-    `--service-account-issuer=${place.tokenIssuer}`,
-    `--service-account-signing-key-file=${place.tokenKeyFile}`,
-    `--service-account-key-file=${place.tokenKeyFile}`,
-    "--profiling=false",
-  ];
-}
+/** Another process may take a port between its choice and its use. */
+const START_ATTEMPTS = 3;
+const PORT_TAKEN = "address already in use";
 
 /** No controller runs that would create ServiceAccounts, or remove the finalizer of a volume claim. */
 const WITHOUT_CONTROLLERS = "--disable-admission-plugins=ServiceAccount,StorageObjectInUseProtection";
@@ -80,6 +48,16 @@ export async function startControlPlane(
   types: readonly Json[],
   signal: AbortSignal,
 ): Promise<TrialCluster> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await startOnce(assets, types, signal);
+    } catch (error) {
+      if (attempt === START_ATTEMPTS || !messageOf(error).includes(PORT_TAKEN)) throw error;
+    }
+  }
+}
+
+async function startOnce(assets: string, types: readonly Json[], signal: AbortSignal): Promise<TrialCluster> {
   await using parts = new Parts();
   const scratch = parts.use(new Scratch());
   const [etcdPort = 0, peerPort = 0, port = 0] = await freePorts(3);
@@ -97,7 +75,7 @@ export async function startControlPlane(
   const users = `--token-auth-file=${scratch.write("tokens.csv", `${token},admin,admin,system:masters\n`)}`;
   // It starts sooner if it collects less garbage.
   const start = (name: string, args: readonly string[]): Subprocess =>
-    parts.use(new Subprocess([join(assets, name), ...args], { GOGC: "400" }, token));
+    parts.use(new Subprocess([resolve(assets, name), ...args], { GOGC: "400" }, token));
   const servers = {
     etcd: start("etcd", etcdArguments(join(scratch.path, "etcd"), etcdPort, peerPort)),
     "kube-apiserver": start("kube-apiserver", [...apiServerArguments(place), WITHOUT_CONTROLLERS, users]),
@@ -124,7 +102,10 @@ async function whenReady(api: Api, servers: Readonly<Record<string, Subprocess>>
     for (const [name, server] of Object.entries(servers)) {
       const isLate = name === "kube-apiserver" && systemClock.monotonic() > deadline;
       if (!server.end && !isLate) continue;
-      const message = `${name} ${server.end?.text ?? "is not ready"}, and its log ends with: ${oneLine(server.log().at(-1) ?? "")}`;
+      const log = server.log();
+      const line = log.find((each) => each.includes(PORT_TAKEN)) ?? log.at(-1);
+      const state = server.end?.text ?? "is not ready";
+      const message = `${name} ${state}${line === undefined ? "" : `, and has logged: ${oneLine(line)}`}`;
       throw new StalewatchError("RACE_CLUSTER", message, "check the programs in KUBEBUILDER_ASSETS");
     }
     await sleep(systemClock, POLL_MS, signal);

@@ -5,12 +5,16 @@ import { type Api, fieldsAt, isSuccess, problemOf } from "../trial/index.ts";
 
 const DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 
-/** Leaves a type as it is if the cluster has it already. Rejects with `RACE_SAMPLE`. */
-export async function installTypes(api: Api, definitions: readonly Json[]): Promise<void> {
+/** Leaves a type as it is if the cluster has it already, and returns the names of those. Rejects with `RACE_SAMPLE`. */
+export async function installTypes(api: Api, definitions: readonly Json[]): Promise<readonly string[]> {
+  const kept: string[] = [];
   await Promise.all(
     definitions.map(async (definition) => {
       const name = String(fieldsAt(definition, "metadata")["name"]);
-      if (isSuccess(await api.send("GET", `${DEFINITIONS}/${encodeURIComponent(name)}`))) return;
+      if (isSuccess(await api.send("GET", `${DEFINITIONS}/${encodeURIComponent(name)}`))) {
+        kept.push(name);
+        return;
+      }
       // The API server could not reach a webhook of the program.
       const spec = { ...fieldsAt(definition, "spec"), conversion: undefined };
       const answer = await api.send("POST", DEFINITIONS, { ...definition, spec });
@@ -21,6 +25,7 @@ export async function installTypes(api: Api, definitions: readonly Json[]): Prom
       await api.whenServed(embeddedTypeOf(definition));
     }),
   );
+  return kept.toSorted();
 }
 
 /** The embedded API server serves one version of a type. */

@@ -1,5 +1,14 @@
 import { randomBytes } from "node:crypto";
-import { type Json, messageOf, recordsIn, sleep, systemClock } from "../../runtime/base/index.ts";
+import {
+  type Json,
+  messageOf,
+  noopLog,
+  oneLine,
+  recordsIn,
+  sleep,
+  StalewatchError,
+  systemClock,
+} from "../../runtime/base/index.ts";
 import { type Cluster, loadCluster } from "../../runtime/kube/index.ts";
 import { Api, type ApiType, isObject, pathOf, type TrialCluster, typeName } from "../trial/index.ts";
 import { Confinement, type Created } from "./confinement.ts";
@@ -15,7 +24,7 @@ export class ExistingCluster implements AsyncDisposable {
   /** Without a signal, because it cleans up after an interruption too. */
   readonly #api: Api;
   readonly #note: (message: string) => void;
-  readonly #refused: Set<string> = new Set();
+  readonly #noted: Set<string> = new Set();
   readonly #namespaces: Created[] = [];
 
   private constructor(cluster: Cluster, note: (message: string) => void) {
@@ -25,7 +34,12 @@ export class ExistingCluster implements AsyncDisposable {
   }
 
   static async open(context: string, note: (message: string) => void): Promise<ExistingCluster> {
-    return new ExistingCluster(await loadCluster({ context }), note);
+    const cluster = await loadCluster({ context, env: { log: noopLog } });
+    if (cluster.contextName === context) return new ExistingCluster(cluster, note);
+    // In a pod without a kubeconfig, that is the cluster of the pod.
+    await cluster.close();
+    const message = `no kubeconfig has the context "${oneLine(context)}"`;
+    throw new StalewatchError("RACE_CLUSTER", message, "set KUBECONFIG to a file that has it");
   }
 
   async openRun(types: readonly Json[], signal: AbortSignal): Promise<TrialCluster> {
@@ -33,10 +47,14 @@ export class ExistingCluster implements AsyncDisposable {
     const created = await this.#api.require("POST", pathOf(NAMESPACES), { metadata: { name } });
     const namespace = { type: NAMESPACES, name, uid: isObject(created) ? created.metadata.uid : "" };
     this.#namespaces.push(namespace);
-    const transport = new Confinement(this.#api, name, (request) => this.#noteRefusal(request));
+    const transport = new Confinement(this.#api, name, (request) =>
+      this.#noteOnce(`refused ${request}, which is not part of the run: the trial does not cover it`),
+    );
     const remove = (): Promise<void> => this.#removeRun(transport, namespace);
     try {
-      await installTypes(new Api(transport, systemClock, signal), types);
+      const kept = await installTypes(new Api(transport, systemClock, signal), types);
+      if (kept.length > 0)
+        this.#noteOnce(`using the cluster's own definition of ${kept.join(", ")}, not that of --crd`);
     } catch (error) {
       await remove();
       throw error;
@@ -49,15 +67,16 @@ export class ExistingCluster implements AsyncDisposable {
     await this.#cluster.close();
   }
 
-  #noteRefusal(request: string): void {
-    if (!this.#refused.has(request))
-      this.#note(`refused ${request}, which is not part of the run: the trial does not cover it`);
-    this.#refused.add(request);
+  #noteOnce(message: string): void {
+    if (!this.#noted.has(message)) this.#note(message);
+    this.#noted.add(message);
   }
 
   /** The program has stopped, so nothing else removes its finalizers. */
   async #removeRun(confinement: Confinement, namespace: Created): Promise<void> {
     await confinement.close();
+    for (const type of confinement.uncertain)
+      this.#noteOnce(`a write to ${type} got no answer, so an object of the run may remain: check the newest of them`);
     for (const type of confinement.written.values())
       await this.#attempt(typeName(type), () => this.#release(type, namespace.name));
     // Objects go before their types.

@@ -2,3 +2,5 @@
 // Start with local-trial.ts.
 export { runLocalTrial, type TrialPlace } from "./local-trial.ts";
 export { KUBECONFIG_PLACEHOLDER } from "./program.ts";
+export { readSamples, readTypes } from "./manifests.ts";
+export { withheldNames } from "./variables.ts";

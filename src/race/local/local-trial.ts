@@ -1,12 +1,11 @@
-import { systemClock } from "../../runtime/base/index.ts";
+import { type Json, systemClock } from "../../runtime/base/index.ts";
 import { openEmbedded } from "../../testing/index.ts";
 import { type RaceResult, runTrial, type TrialCluster, type TrialListener, type TrialSetup } from "../trial/index.ts";
 import { requireAssets, startControlPlane } from "./control-plane.ts";
 import { embeddedTypeOf } from "./custom-types.ts";
 import { ExistingCluster } from "./existing-cluster.ts";
-import { readSamples, readTypes } from "./manifests.ts";
 import { startBehindProxy } from "./program.ts";
-import type { Variables } from "./subprocess.ts";
+import type { Variables } from "./variables.ts";
 
 /** Where the runs take place. */
 export type TrialPlace =
@@ -14,10 +13,11 @@ export type TrialPlace =
   | { readonly kind: "control-plane"; readonly assets: string }
   | { readonly kind: "existing"; readonly context: string };
 
-export interface LocalTrialOptions extends TrialListener, Pick<TrialSetup, "delayMs" | "resource" | "signal"> {
+export interface LocalTrialOptions
+  extends TrialListener, Pick<TrialSetup, "samples" | "delayMs" | "resource" | "signal"> {
   readonly program: readonly string[];
-  readonly typePaths: readonly string[];
-  readonly samplePaths: readonly string[];
+  /** CustomResourceDefinitions. */
+  readonly types: readonly Json[];
   /** A command for `sh`. */
   readonly scenario: string | undefined;
   readonly place: TrialPlace;
@@ -27,13 +27,12 @@ export interface LocalTrialOptions extends TrialListener, Pick<TrialSetup, "dela
 
 /** Runs a trial of a program on this machine. Leaves no process and no file, also after an abort. */
 export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceResult> {
-  const { program, scenario, place, variables, delayMs, resource, signal } = options;
-  const types = await readTypes(options.typePaths);
-  const samples = await readSamples(options.samplePaths);
+  const { program, scenario, types, samples, place, variables, delayMs, resource, signal } = options;
   if (place.kind === "control-plane") requireAssets(place.assets);
   await using existing =
     place.kind === "existing" ? await ExistingCluster.open(place.context, options.note) : undefined;
   const openCluster = (): Promise<TrialCluster> => {
+    signal.throwIfAborted();
     if (existing) return existing.openRun(types, signal);
     return place.kind === "control-plane"
       ? startControlPlane(place.assets, types, signal)

@@ -7,21 +7,10 @@ import type { Access, Started } from "../trial/index.ts";
 import { ApiProxy } from "./proxy.ts";
 import { Parts } from "./parts.ts";
 import { Scratch } from "./scratch.ts";
-import { Subprocess, type Variables } from "./subprocess.ts";
+import { Subprocess } from "./subprocess.ts";
+import { harmlessOf, type Variables } from "./variables.ts";
 
 export const KUBECONFIG_PLACEHOLDER = "{kubeconfig}";
-
-/** They select a cluster, a proxy or a folder with settings, or lead to an account. */
-const OF_ACCESS =
-  /^(?:KUBERNETES_|KUBE_?(?:CONFIG|CONTEXT|MASTER|TOKEN|RC)|HELM_|STALEWATCH_|XDG_|AWS_|AZURE_|ARM_|GOOGLE_|CLOUDSDK_|VAULT_|SSH_|GPG_|DOCKER_)|_PROXY$/i;
-/** A name such as `WEBHOOK_SECRET_NAME` holds no credential. */
-const OF_CREDENTIAL =
-  /(?:TOKEN|SECRET|PASSWORD|PASSWD|(?:^|_)(?:PASS|PAT|JWT|AUTH|KEY)|APIKEY|CREDENTIALS?|KUBECONFIG)(?:_?(?:FILE|PATH|DATA|BASE64|B64|V\d))?$/i;
-const URL_WITH_PASSWORD = /:\/\/[^\s/@]*:[^\s/@]*@/;
-
-function isHarmless([name, value = ""]: readonly [string, string | undefined]): boolean {
-  return !OF_ACCESS.test(name) && !OF_CREDENTIAL.test(name) && !URL_WITH_PASSWORD.test(value);
-}
 
 /** Its home is an empty folder, because clients fall back to ~/.kube/config. */
 export async function startBehindProxy(
@@ -40,8 +29,7 @@ export async function startBehindProxy(
   const kubeconfig = scratch.writeKubeconfig(proxy.url, identity.cert, token, access.namespace);
   const home = join(scratch.path, "home");
   mkdirSync(home);
-  const harmless = Object.fromEntries(Object.entries(variables).filter(isHarmless));
-  const env = { ...harmless, KUBECONFIG: kubeconfig, HOME: home, USERPROFILE: home };
+  const env = { ...harmlessOf(variables), KUBECONFIG: kubeconfig, HOME: home, USERPROFILE: home };
   const child = parts.use(
     new Subprocess(
       words.map((word) => word.replaceAll(KUBECONFIG_PLACEHOLDER, kubeconfig)),

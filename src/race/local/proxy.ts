@@ -17,7 +17,7 @@ export interface ProxyOptions {
 
 const METHODS: readonly ExchangeRequest["method"][] = ["GET", "POST", "PUT", "PATCH", "DELETE"];
 /** Without those for credentials, impersonation and the connection. */
-const REQUEST_HEADERS: readonly string[] = ["accept", "content-type", "if-none-match", "user-agent"];
+const REQUEST_HEADERS: readonly string[] = ["accept", "accept-encoding", "content-type", "if-none-match", "user-agent"];
 const RESPONSE_HEADERS: readonly string[] = [
   "content-encoding",
   "content-type",
@@ -82,7 +82,7 @@ async function answer(incoming: IncomingMessage, gone: AbortSignal, options: Pro
   return await options.upstream.exchange({
     method,
     path,
-    headers: { ...pick(incoming.headers, REQUEST_HEADERS), "accept-encoding": "identity" },
+    headers: pick(incoming.headers, REQUEST_HEADERS),
     ...(body.length > 0 && { body }),
     pool: isForWatch ? "watches" : "requests",
     // The API server may accept a write whose client has left, and the run must know of it.

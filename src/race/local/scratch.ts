@@ -1,10 +1,14 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** A temporary folder that only the user can read. */
+/** A temporary folder that only the user can read. Goes at the latest when this process exits. */
 export class Scratch implements Disposable {
   readonly path: string = mkdtempSync(join(tmpdir(), "stalewatch-race-"));
+
+  constructor() {
+    process.on("exit", this.#remove);
+  }
 
   /** Returns the path of the file. */
   write(name: string, content: string): string {
@@ -28,6 +32,25 @@ export class Scratch implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    rmSync(this.path, { recursive: true, force: true, maxRetries: 3 });
+    process.off("exit", this.#remove);
+    this.#remove();
+  }
+
+  readonly #remove = (): void => {
+    const options = { recursive: true, force: true, maxRetries: 3 };
+    try {
+      rmSync(this.path, options);
+    } catch {
+      // Go writes its modules to read-only folders in the home folder.
+      allowWrites(this.path);
+      rmSync(this.path, options);
+    }
+  };
+}
+
+function allowWrites(folder: string): void {
+  chmodSync(folder, 0o700);
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    if (entry.isDirectory()) allowWrites(join(folder, entry.name));
   }
 }

@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { endsWithin, fileProblem, systemClock, withoutEscapes } from "../../runtime/base/index.ts";
 import { masked } from "../../monitor/findings/index.ts";
 import type { Started } from "../trial/index.ts";
-
-export type Variables = Readonly<Record<string, string | undefined>>;
+import { descendantsOf } from "./descendants.ts";
+import type { Variables } from "./variables.ts";
 
 const LOG_LINES = 20;
 const MAX_LINE_LENGTH = 1_000;
@@ -11,33 +11,37 @@ const KEPT_CHARACTERS = 64 * 1_024;
 /** The pipes close after the exit, unless a process that has left the group holds them. */
 const LAST_OUTPUT_MS = 1_000;
 
-/** A program in a process group of its own, which ends with all processes that it has started. Keeps the end of its output in memory. */
+/** A program in a session of its own, which ends with all processes that it has started. Keeps the end of its output in memory. */
 export class Subprocess implements Started {
   end: Started["end"];
-  readonly #child: ChildProcess;
-  readonly #closed: Promise<void>;
+  readonly #child: ChildProcess | undefined;
+  readonly #closed: Promise<void> = Promise.resolve();
   readonly #secret: string;
   #output = "";
 
   /** `secret` never appears in the log. */
   constructor([program = "", ...args]: readonly string[], env: Variables, secret: string) {
     this.#secret = secret;
-    this.#child = spawn(program, args, { env, stdio: ["ignore", "pipe", "pipe"], detached: true });
+    try {
+      this.#child = spawn(program, args, { env, stdio: ["ignore", "pipe", "pipe"], detached: true });
+    } catch (error) {
+      // Node throws some errors, such as that about a program for another system, and emits the others.
+      this.#noteFailure(error);
+      return;
+    }
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       stream
         ?.setEncoding("utf8")
         .on("data", (text: string) => (this.#output = (this.#output + text).slice(-KEPT_CHARACTERS)));
     }
-    this.#closed = new Promise((resolve) => this.#child.once("close", () => resolve()));
-    this.#child.once(
-      "error",
-      (error) => (this.end = { isSuccess: false, text: `cannot be run (${fileProblem(error)})` }),
-    );
+    this.#closed = new Promise((resolve) => this.#child?.once("close", () => resolve()));
+    this.#child.once("error", (error) => this.#noteFailure(error));
     this.#child.once("exit", (code, signal) => {
       const end = { isSuccess: code === 0, text: signal ? `was killed by ${signal}` : `has exited with code ${code}` };
       void endsWithin(this.#closed, LAST_OUTPUT_MS, systemClock).then(() => (this.end = end));
     });
-    process.on("exit", this.#kill);
+    // Processes end before their folders are removed.
+    process.prependListener("exit", this.#kill);
   }
 
   log(): readonly string[] {
@@ -54,16 +58,24 @@ export class Subprocess implements Started {
     this.#kill();
     process.off("exit", this.#kill);
     await endsWithin(this.#closed, 10 * LAST_OUTPUT_MS, systemClock);
-    this.#child.stdout?.destroy();
-    this.#child.stderr?.destroy();
+    this.#child?.stdout?.destroy();
+    this.#child?.stderr?.destroy();
+  }
+
+  #noteFailure(error: unknown): void {
+    this.end = { isSuccess: false, text: `cannot be run (${fileProblem(error)})` };
   }
 
   readonly #kill = (): void => {
-    try {
-      if (this.#child.pid !== undefined) process.kill(-this.#child.pid, "SIGKILL");
-    } catch {
-      // The group has ended already, or the system has no groups.
-      this.#child.kill("SIGKILL");
+    const leader = this.#child?.pid;
+    if (leader === undefined) return;
+    for (const pid of [-leader, ...descendantsOf(leader)]) {
+      try {
+        process.kill(pid, "SIGKILL");
+      } catch {
+        // The process has ended already, or the system has no groups.
+      }
     }
+    this.#child?.kill("SIGKILL");
   };
 }

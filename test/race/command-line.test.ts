@@ -1,0 +1,153 @@
+// What `stalewatch race` rejects before it starts a program. test/long/race-command.test.ts has what needs real time.
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { stringify } from "yaml";
+import { main } from "../../src/cli/index.ts";
+import { readSamples, readTypes } from "../../src/race/local/index.ts";
+import { memoryTerminal } from "../cli/memory-terminal.ts";
+import { SAVED_FORMS } from "../file-forms.ts";
+import { definitionOf, TASK } from "./controllers.ts";
+
+const KUSTOMIZATION = "resources:\n- task.yaml\n";
+let folder: string;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "race-files-"));
+  vi.stubEnv("KUBECONFIG", "/dev/null");
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+function write(name: string, content: string | Buffer): string {
+  const path = join(folder, name);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, content, { mode: 0o700 });
+  return path;
+}
+
+async function race(args: readonly string[], env: Record<string, string> = {}): Promise<[number, string]> {
+  const terminal = memoryTerminal(env);
+  const code = await main(["race", ...args], { terminal, signal: new AbortController().signal });
+  expect(terminal.stdout()).toBe("");
+  return [code, terminal.stderr().replaceAll(`${folder}/`, "")];
+}
+
+function raceWithAssets(): Promise<[number, string]> {
+  return race(["--scenario", "true", "--", "manager"], { KUBEBUILDER_ASSETS: folder });
+}
+
+describe("the command line", () => {
+  const scenario = ["--scenario", "true"];
+
+  it.each([
+    [scenario, "no program"],
+    [[...scenario, "manager"], "no program"],
+    [[...scenario, "stray", "--", "manager"], "a word before --"],
+    [["--", "manager"], "no scenario"],
+    [[...scenario, "--delay", "0s", "--", "manager"], "above 0"],
+    [[...scenario, "--context", "", "--", "manager"], "not empty"],
+    [[...scenario, "--", "manager", "--kubeconfig", "mine"], "the program would use another kubeconfig"],
+    [[...scenario, "--", "manager", "-kubeconfig=mine"], "the program would use another kubeconfig"],
+    [[...scenario, "--", "env", "KUBECONFIG=mine", "manager"], "the program would use another kubeconfig"],
+    [["--scenario", "true;KUBECONFIG=mine kubectl", "--", "manager"], "the scenario would use another kubeconfig"],
+  ])("%j is wrong", async (args, message) => {
+    expect(await race(args)).toEqual([2, expect.stringContaining(message)]);
+  });
+
+  it.each(["--kubeconfig={kubeconfig}", "--kubeconfig '{kubeconfig}'", '--kubeconfig "$KUBECONFIG"'])(
+    "may have %s",
+    async (words) => {
+      const args = ["--apply", join(folder, "missing"), "--", "sh", "-c", `manager ${words}`];
+      expect(await race(args)).toEqual([1, expect.stringContaining("cannot read missing")]);
+    },
+  );
+
+  it("does not take the current context instead of an unknown one", async () => {
+    const config = { "current-context": "mine", contexts: [{ name: "mine", context: { cluster: "none" } }] };
+    vi.stubEnv("KUBECONFIG", write("kubeconfig", stringify(config)));
+    expect(await race([...scenario, "--context", "kind", "--", "manager"])).toEqual([
+      1,
+      expect.stringMatching(/^error: .*context "kind"/),
+    ]);
+  });
+});
+
+describe("files", () => {
+  it.each(SAVED_FORMS)("are read with %s", async (_, save) => {
+    const path = write("all.yaml", save(`---\n${stringify(definitionOf("Task"))}---\n${stringify(TASK)}---\n`));
+    expect(await readSamples([path])).toEqual([{ name: path, objects: [definitionOf("Task"), TASK] }]);
+    expect(await readTypes([path, path])).toEqual([definitionOf("Task")]);
+  });
+
+  it("of a folder come in the order of their names, without those that are not manifests", async () => {
+    write("b.json", JSON.stringify({ apiVersion: "v1", kind: "List", items: [TASK] }));
+    write("a.YML", stringify(TASK));
+    write("empty.yaml", "# nothing yet\n");
+    for (const name of ["kustomization.yaml", "._a.yaml", "README.md"]) write(name, KUSTOMIZATION);
+    expect(await readSamples([folder])).toEqual(
+      ["a.YML", "b.json"].map((name) => ({ name: join(folder, name), objects: [TASK] })),
+    );
+  });
+
+  it("have the values that kubectl reads", async () => {
+    const fields = "items: [0644, 644, '0644', yes, Off, 'no', ., 2026-01-02, 22:22, true]";
+    const [sample] = await readSamples([write("a.yaml", `${stringify(TASK)}${fields}\n`)]);
+    expect(sample?.objects).toEqual([
+      { ...TASK, items: [420, 644, "0644", true, false, "no", ".", "2026-01-02", "22:22", true] },
+    ]);
+  });
+
+  const patch = { ...definitionOf("Task"), spec: { conversion: { strategy: "Webhook" } } };
+
+  it.each([
+    ["--apply", "a.yaml", "", "--apply a.yaml has no objects"],
+    ["--apply", "a.yaml", "password: [hunter2", "a.yaml is neither YAML nor JSON"],
+    ["--apply", "a.yaml", "spec: *missing", "a.yaml is neither YAML nor JSON"],
+    ["--apply", "a.yaml", `${stringify(TASK)}status: &a [*a]`, "a.yaml is neither YAML nor JSON"],
+    ["--apply", "a.yaml", `${stringify(TASK)}---\nreplicas: 1`, "document 2 of a.yaml lacks kind"],
+    ["--apply", "a.yaml", "kind: List\nitems: [hunter2]", "document 1 of a.yaml lacks kind"],
+    ["--apply", "kustomization.yaml", KUSTOMIZATION, "the output of kustomize build"],
+    ["--crd", "a.yaml", stringify(TASK), "--crd a.yaml has no CustomResourceDefinition"],
+    ["--crd", "a.yaml", stringify(patch), "in a.yaml lacks its name, group, kind, plural or versions"],
+  ])("%s %s with %j is rejected", async (flag, name, content, message) => {
+    const [code, stderr] = await race([flag, write(name, content), "--scenario", "true", "--", "manager"]);
+    expect([code, stderr]).toEqual([1, expect.stringContaining(message)]);
+    expect(stderr).toMatch(/^error: .*\n$/);
+    expect(stderr).not.toContain("hunter2");
+  });
+
+  it("names the file of a folder that cannot be read", async () => {
+    mkdirSync(join(folder, "a.yaml"));
+    expect(await race(["--apply", folder, "--", "manager"])).toEqual([
+      1,
+      expect.stringContaining("cannot read a.yaml: EISDIR"),
+    ]);
+  });
+});
+
+describe("KUBEBUILDER_ASSETS", () => {
+  it.each([
+    ["etcd", "kube-apiserver"],
+    ["kube-apiserver", "etcd"],
+  ])("with %s needs %s too", async (present, missing) => {
+    write(present, "");
+    expect(await raceWithAssets()).toEqual([
+      1,
+      expect.stringMatching(new RegExp(`^error: KUBEBUILDER_ASSETS: cannot run ${missing}: .*setup-envtest`)),
+    ]);
+  });
+
+  it.each([
+    ["unknown flag", 1],
+    ["bind: address already in use", 3],
+  ])("with an etcd that says %s starts it %i times", async (problem, count) => {
+    write("etcd", `#!/bin/sh\necho started >>"$0.starts"\necho "${problem}"\nexit 2\n`);
+    write("kube-apiserver", "#!/bin/sh\nexec tail -f /dev/null\n");
+    expect(await raceWithAssets()).toEqual([
+      1,
+      expect.stringContaining(`etcd has exited with code 2, and has logged: ${problem}`),
+    ]);
+    expect(readFileSync(join(folder, "etcd.starts"), "utf8")).toBe("started\n".repeat(count));
+  });
+});
