@@ -1,7 +1,7 @@
 import { oneLine, pluralize } from "../runtime/base/index.ts";
-import { isSecret, NEVER_READS_SECRETS } from "../runtime/kube/index.ts";
-import { type CachesAnswer, type CacheView, isWatchCache } from "../runtime/status/index.ts";
-import { isLeaderOf, type TargetView } from "../monitor/targets/index.ts";
+import { NEVER_READS_SECRETS } from "../runtime/kube/index.ts";
+import { type CachesAnswer, type CacheView, isUnmeasurable, isWatchCache } from "../runtime/status/index.ts";
+import { isMeasured, type TargetView } from "../monitor/targets/index.ts";
 
 // Sums up the caches of `stalewatch lag`. The summary and the exit code have the same outcome.
 
@@ -9,6 +9,8 @@ export interface Measurement {
   readonly answer: CachesAnswer;
   /** Undefined if the sidecar did not list them. */
   readonly targets: readonly TargetView[] | undefined;
+  /** Whether a Manager has answered instead of a sidecar, so that the target "self" is the user's controller. */
+  readonly isManager?: boolean;
 }
 
 export type Outcome = "stale" | "unknown" | "fine";
@@ -37,11 +39,6 @@ function isStale({ target, state }: CacheView): boolean {
   return state === "lagging" || state === "stalled" || (state === "never_synced" && target !== "self");
 }
 
-/** No setting and no longer wait gives it a lag. kube-controller-manager always has such a cache. */
-export function isUnmeasurable(cache: CacheView): boolean {
-  return cache.state === "unknown" && isSecret(cache);
-}
-
 /** It may be stale. That includes a state that only a newer sidecar knows. */
 export function isUnknown(cache: CacheView): boolean {
   return !isHealthy(cache) && !isStale(cache) && !isUnmeasurable(cache) && cache.state !== "stopped";
@@ -52,46 +49,32 @@ export function outcomeOf({ answer: { caches, outage }, targets }: Measurement):
   const unknown = caches.filter(isUnknown);
   // A cache of this process hides nothing about a target, but an all-clear needs at least one cache that is known.
   const mayBeStale = unknown.some(({ target }) => target !== "self") || (unknown.length > 0 && !caches.some(isHealthy));
-  const isCovered = targets?.every(
-    (target) => isMeasured(target, caches) || hasMeasuredLeader(target, targets, caches),
-  );
+  const measurable = caches.filter((cache) => !isUnmeasurable(cache));
+  const isCovered = targets?.every((target) => isMeasured(target, targets, measurable));
   return mayBeStale || outage || !isCovered ? "unknown" : "fine";
 }
 
-/** Whether it answers, and has a cache that can have a lag. */
-function isMeasured({ name, up, leader }: TargetView, caches: readonly CacheView[]): boolean {
-  return up === true && leader !== false && caches.some((cache) => cache.target === name && !isUnmeasurable(cache));
-}
-
-/** Whether it is a standby, and the replica that does its work is measured. */
-export function hasMeasuredLeader(
-  target: TargetView,
-  targets: readonly TargetView[],
-  caches: readonly CacheView[],
-): boolean {
-  if (!target.up || target.leader !== false) return false;
-  return targets.some((other) => isLeaderOf(other, target) && isMeasured(other, caches));
-}
-
 /** Returns each limit of the measurement that does not change the outcome, once. */
-export function notesAbout(caches: readonly CacheView[]): readonly string[] {
+export function notesAbout({ answer: { caches }, isManager }: Measurement): readonly string[] {
   const unmeasurable = caches.filter(isUnmeasurable);
   const reasons = caches.flatMap(({ state, message }) => (state === "following" && message) || []);
   return [
-    ...(unmeasurable.length > 0 ? [`secrets in ${processesOf(unmeasurable)} have no lag: ${NEVER_READS_SECRETS}`] : []),
+    ...(unmeasurable.length > 0
+      ? [`secrets in ${processesOf(unmeasurable, isManager)} have no lag: ${NEVER_READS_SECRETS}`]
+      : []),
     ...new Set(reasons),
   ];
 }
 
 /** One line: what is stale, what is not known, and what was measured. */
 export function summaryOf(measurement: Measurement): string {
-  const { answer, targets } = measurement;
+  const { answer, targets, isManager } = measurement;
   const caches = answer.caches.filter((cache) => !isUnmeasurable(cache));
   const counts = [...Map.groupBy(caches, ({ state }) => state)]
     .toSorted(([a], [b]) => STATES.indexOf(a) - STATES.indexOf(b))
     .map(([state, group]) => {
       const isProblem = group.some((cache) => isStale(cache) || isUnknown(cache));
-      return `${group.length} ${state}${isProblem ? ` in ${processesOf(group)}` : ""}`;
+      return `${group.length} ${state}${isProblem ? ` in ${processesOf(group, isManager)}` : ""}`;
     });
   const missing = targets
     ?.filter(({ name, up }) => !up || caches.every(({ target }) => target !== name))
@@ -99,7 +82,7 @@ export function summaryOf(measurement: Measurement): string {
   const covered = caches.filter(({ target }) => !missing.includes(target));
   const sentences = [
     `${headlineOf(outcomeOf(measurement), caches)}${counts.length > 0 ? `: ${counts.join(", ")}` : ""}.`,
-    ...(covered.length > 0 && !answer.outage ? [`Covers ${coverageOf(covered)}.`] : []),
+    ...(covered.length > 0 && !answer.outage ? [`Covers ${coverageOf(covered, isManager)}.`] : []),
     ...(missing.length > 0 ? [`Not measured: ${listOf(missing)}.`] : []),
   ];
   return `${oneLine(sentences.join(" "))}\n`;
@@ -112,12 +95,13 @@ function headlineOf(outcome: Outcome, caches: readonly CacheView[]): string {
   return `${stale} of ${pluralize(caches.length, "cache")} ${stale === 1 ? "is" : "are"} stale`;
 }
 
-function coverageOf(caches: readonly CacheView[]): string {
-  return `${caches.every(({ target }) => target === "self") ? "only " : ""}${processesOf(caches)}`;
+function coverageOf(caches: readonly CacheView[], isManager: boolean | undefined): string {
+  return `${caches.every(({ target }) => target === "self") ? "only " : ""}${processesOf(caches, isManager)}`;
 }
 
 /** Targets come first, because they are what the user asks about. */
-function processesOf(caches: readonly CacheView[]): string {
+function processesOf(caches: readonly CacheView[], isManager: boolean | undefined): string {
+  if (isManager) return "the controller";
   const sorted = caches.toSorted((a, b) => Number(a.target === "self") - Number(b.target === "self"));
   return listOf([...new Set(sorted.map(processOf))]);
 }

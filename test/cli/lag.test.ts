@@ -108,6 +108,16 @@ kcm      kube-controller-manager   pods               fresh     0-3.5s      0
 `);
   });
 
+  it.each([
+    ["a Manager", NOT_FOUND, "controller", "the controller"],
+    ["a sidecar", { status: 200, body: { targets: [] } }, "stalewatch", "Stalewatch itself"],
+  ])("names the own caches of %s", async (_, targets, name, process) => {
+    const caches = [cache({ target: "self", name: "stalewatch", ...late })];
+    const { out } = await run(["--sidecar", await serve({ at: AT, caches, delays: [] }, targets)]);
+    expect(out).toMatch(new RegExp(`^self +${name} +pods`, "m"));
+    expect(out).toContain(`1 of 1 cache is stale: 1 lagging in ${process}. Covers only ${process}.\n`);
+  });
+
   it("only counts healthy caches, and gives each of their limits one note", async () => {
     const message = "a proxy prevents an upper bound";
     const following = [null, message, message].map((why) => cache({ state: "following", message: why }));

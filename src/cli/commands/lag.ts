@@ -8,7 +8,13 @@ import {
   lateRequeuesViews,
 } from "../../runtime/status/index.ts";
 import { KubeClient } from "../../runtime/kube/index.ts";
-import { type TargetsAnswer, type TargetView, targetView, WHO_EXPORTS_VERSIONS } from "../../monitor/targets/index.ts";
+import {
+  leaderOf,
+  type TargetsAnswer,
+  type TargetView,
+  targetView,
+  WHO_EXPORTS_VERSIONS,
+} from "../../monitor/targets/index.ts";
 import { ClusterMonitor } from "../../monitor/sidecar/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { EXIT } from "../errors.ts";
@@ -18,7 +24,7 @@ import { duration, flag, type Flags, type FlagTable, nameOf, pickFlags, toggle }
 import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts";
 import { runFlags, type RunSettings } from "../flags/run.ts";
 import { openTargets, targetFlags, type TargetSettings } from "../flags/targets.ts";
-import { hasMeasuredLeader, type Measurement, notesAbout, summaryOf, type Outcome, outcomeOf } from "../lag-summary.ts";
+import { type Measurement, notesAbout, summaryOf, type Outcome, outcomeOf } from "../lag-summary.ts";
 import { renderLag, renderLagBriefly, withControllerNames } from "../tables/lag.ts";
 import { openCluster } from "../open-cluster.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
@@ -77,11 +83,11 @@ export const command: Command<LagSettings> = {
     const { answer, targets } = measurement;
     if (answer.outage) warn(terminal, answer.outage.message);
     for (const target of targets ?? []) describeTarget(target, measurement, settings, terminal);
-    for (const line of notesAbout(answer.caches)) note(terminal, line);
+    for (const line of notesAbout(measurement)) note(terminal, line);
     if (!answer.outage && lacksLag(answer))
       note(terminal, "stalewatch controllers shows which controllers have stopped answering, and needs no metrics");
     await print(terminal, settings, answer, () => {
-      const tables = (settings.all ? renderLag : renderLagBriefly)(withControllerNames(answer, targets), terminal);
+      const tables = (settings.all ? renderLag : renderLagBriefly)(withControllerNames(measurement), terminal);
       return [tables, explainMissingLag(measurement), summaryOf(measurement)].filter(Boolean).join("\n");
     });
     return settings.exitCode ? EXIT_CODES[outcomeOf(measurement)] : EXIT.success;
@@ -98,7 +104,8 @@ async function askSidecar(settings: SidecarSettings, { terminal, signal }: Conte
   } catch (error) {
     if (signal?.aborted) throw error;
     // A controller that is built with the library has caches, but no targets.
-    if (error instanceof NotServedError) return { answer, targets: [] };
+    if (error instanceof NotServedError)
+      return { answer, targets: [], isManager: answer.caches.every(({ target }) => target === "self") };
     warn(terminal, `cannot list the targets of the sidecar: ${messageOf(error)}`);
     return { answer, targets: undefined };
   }
@@ -107,7 +114,7 @@ async function askSidecar(settings: SidecarSettings, { terminal, signal }: Conte
 /** Explains a target without current caches. With `--sidecar`, the flags in a remedy are those of the sidecar. */
 function describeTarget(
   target: TargetView,
-  { answer, targets = [] }: Measurement,
+  { targets = [] }: Measurement,
   { sidecar }: SidecarSettings,
   terminal: Terminal,
 ): void {
@@ -117,7 +124,7 @@ function describeTarget(
   else if (!up)
     warn(terminal, `${subject}cannot scrape target ${name}: ${[message, remedy].filter(Boolean).join(": ")}`);
   else if (lacksVersions(target)) warn(terminal, `target ${name} has no lag in seconds: ${WHO_EXPORTS_VERSIONS}`);
-  else if (leader === false && !hasMeasuredLeader(target, targets, answer.caches))
+  else if (leader === false && !leaderOf(target, targets))
     warn(terminal, `target ${name} is a standby, and its leader is not measured: add a target for each replica`);
   else if (caches === 0) note(terminal, `target ${name} is a standby, which may start its caches only as the leader`);
   else if (message) warn(terminal, `target ${name}: ${[message, remedy].filter(Boolean).join(": ")}`);

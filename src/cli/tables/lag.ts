@@ -1,8 +1,13 @@
 import { compareText, formatDuration } from "../../runtime/base/index.ts";
-import { type CachesAnswer, type CacheView, type DelayView, isWatchCache } from "../../runtime/status/index.ts";
+import {
+  type CachesAnswer,
+  type CacheView,
+  type DelayView,
+  isUnmeasurable,
+  isWatchCache,
+} from "../../runtime/status/index.ts";
 import { pluralOf } from "../../monitor/sources/index.ts";
-import type { TargetView } from "../../monitor/targets/index.ts";
-import { isHealthy, isUnknown, isUnmeasurable, STATES } from "../lag-summary.ts";
+import { isHealthy, isUnknown, type Measurement, STATES } from "../lag-summary.ts";
 import { colored, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
 
@@ -27,8 +32,9 @@ const UNKNOWN = "<unknown>";
 const LIBRARY_NAME = /^stalewatch(?=$|[:?#])/;
 
 /** Names a cache of the library after the controllers that read its type, because "stalewatch" would look like Stalewatch itself. */
-export function withControllerNames(answer: CachesAnswer, targets: readonly TargetView[] = []): CachesAnswer {
+export function withControllerNames({ answer, targets = [], isManager }: Measurement): CachesAnswer {
   const caches = answer.caches.map((cache) => {
+    if (isManager) return { ...cache, name: cache.name.replace(LIBRARY_NAME, "controller") };
     const target = targets.find(({ name }) => name === cache.target);
     if (!target || !LIBRARY_NAME.test(cache.name)) return cache;
     const isOfType = ({ group, resource }: Pick<CacheView, "group" | "resource">): boolean =>

@@ -1,5 +1,6 @@
 // targets/: scrapes other processes, and evaluates their caches.
 // Start with targets.ts.
+export { isMeasured, leaderOf } from "./coverage.ts";
 export { currentTargets, type TargetGroup } from "./groups.ts";
 export { HttpClient, type HttpRequest, readCredentials } from "./http-client.ts";
 export { knownScope } from "./known-caches.ts";
@@ -21,4 +22,3 @@ export type { TargetCacheStatus } from "./target-caches.ts";
 export { Targets } from "./targets.ts";
 export { Throttling } from "./throttling.ts";
 export { lagView, targetCacheView, type TargetsAnswer, type TargetView, targetView } from "./views.ts";
-export { isLeaderOf } from "./leader.ts";

@@ -9,6 +9,14 @@ export const targetUp: MetricDefinition<"target"> = {
   stability: "BETA",
 };
 
+export const targetMeasured: MetricDefinition<"target"> = {
+  name: "stalewatch_target_measured",
+  type: "gauge",
+  help: "1 if the target is up and the state of all its caches is known, except for Secrets, or if it is a standby of another target. Otherwise 0. Absent before the first scrape.",
+  labels: { target: "open" },
+  stability: "ALPHA",
+};
+
 export const targetScrapeFailuresTotal: MetricDefinition<"target" | "reason"> = {
   name: "stalewatch_target_scrape_failures_total",
   type: "counter",
@@ -35,6 +43,7 @@ export const targetStaleSyncSkipsTotal: MetricDefinition<"target" | "controller"
 
 export const targetMetrics: readonly MetricDefinition[] = [
   targetUp,
+  targetMeasured,
   targetScrapeFailuresTotal,
   targetRestartsTotal,
   targetStaleSyncSkipsTotal,

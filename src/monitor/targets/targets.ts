@@ -1,6 +1,8 @@
-import { getOrCreate, messageOf, pause, StalewatchError } from "../../runtime/base/index.ts";
+import { getOrCreate, messageOf, type Meter, pause, StalewatchError } from "../../runtime/base/index.ts";
 import type { Discovery } from "../../runtime/kube/index.ts";
-import { targetRestartsTotal, targetScrapeFailuresTotal, targetUp } from "./metrics.ts";
+import { isUnmeasurable } from "../../runtime/status/index.ts";
+import { isMeasured } from "./coverage.ts";
+import { targetMeasured, targetRestartsTotal, targetScrapeFailuresTotal, targetUp } from "./metrics.ts";
 import { SCRAPE_REASONS, ScrapeError } from "./scrape/errors.ts";
 import type { ScrapeTimes } from "./scrape/parser.ts";
 import { currentTargets, type TargetGroup } from "./groups.ts";
@@ -17,6 +19,7 @@ import {
 } from "./scraped-metrics.ts";
 import { TargetProcess } from "./target-process.ts";
 import { Throttling } from "./throttling.ts";
+import type { TargetView } from "./views.ts";
 
 export interface TargetsOptions extends Omit<TargetWatchOptions, "target" | "types"> {
   readonly discovery: Discovery;
@@ -26,15 +29,18 @@ export interface TargetsOptions extends Omit<TargetWatchOptions, "target" | "typ
 /** Scrapes other processes and determines the lag of their caches. */
 export class Targets {
   readonly #loops: readonly ScrapeLoop[];
+  readonly #meter: Meter;
 
   constructor({ discovery, targets, ...options }: TargetsOptions) {
     const types = new ResourceTypes(discovery);
+    this.#meter = options.env.meter;
     this.#loops = targets.map((target) => new ScrapeLoop(target, { ...options, types }));
   }
 
   /** Resolves after the abort. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
-    await Promise.all(this.#loops.map((loop) => loop.run(signal)));
+    const unpublish = this.#meter.onCollect(() => this.#publishMeasured());
+    await Promise.all(this.#loops.map((loop) => loop.run(signal))).finally(unpublish);
   }
 
   status(): readonly TargetStatus[] {
@@ -43,6 +49,18 @@ export class Targets {
 
   caches(): readonly TargetCacheStatus[] {
     return this.#loops.flatMap((loop) => loop.watches).flatMap((watch) => watch.caches());
+  }
+
+  /** The result for a standby depends on the other targets. */
+  #publishMeasured(): void {
+    const targets = this.#loops.flatMap((loop) => loop.watches).map((watch) => watch.replica());
+    const measurable = this.caches()
+      .map(({ lag, ...cache }) => ({ ...cache, state: lag.state }))
+      .filter((cache) => !isUnmeasurable(cache));
+    for (const target of targets.filter(({ up }) => up !== null)) {
+      const gauge = this.#meter.gauge(targetMeasured).labels({ target: target.name });
+      gauge.set(isMeasured(target, targets, measurable) ? 1 : 0);
+    }
   }
 }
 
@@ -177,6 +195,7 @@ class TargetWatch {
     this.#caches.clear();
     this.#skips.retract();
     meter.gauge(targetUp).remove(labels);
+    meter.gauge(targetMeasured).remove(labels);
     meter.counter(targetRestartsTotal).remove(labels);
     for (const reason of SCRAPE_REASONS) meter.counter(targetScrapeFailuresTotal).remove({ ...labels, reason });
   }
@@ -200,6 +219,12 @@ class TargetWatch {
       notes: [...(this.#metrics?.notes ?? []), ...this.#skips.notes, ...this.#caches.notes(this.#commonState())],
       caches: this.#caches.size,
     };
+  }
+
+  /** Unlike `status`, this does not evaluate the caches. */
+  replica(): Pick<TargetView, "name" | "up" | "leader" | "leases"> {
+    const { name } = this.#options.target;
+    return { name, up: this.#up ?? null, leader: this.#metrics?.isLeader ?? null, leases: this.#metrics?.leases ?? [] };
   }
 
   /** Empty before the first successful scrape. */

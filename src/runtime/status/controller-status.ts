@@ -5,6 +5,7 @@ import { recommendLive } from "../tuning/index.ts";
 import type { CachesAnswer, CacheView, DelayView, QueuesAnswer, RequeuesAnswer, SyncPeriodAnswer } from "./answers.ts";
 import { DEPRECATED_REQUEUES_PATH, deprecatedRequeuesView } from "./deprecated.ts";
 import { pageCache, pageQueue, type PageState } from "./page/state.ts";
+import { isUnmeasurable } from "./unmeasurable.ts";
 import type { StatusPart, Undated } from "./status-app.ts";
 import { lateRequeuesViews, queueView, requeuesView } from "./views.ts";
 
@@ -52,7 +53,8 @@ function cachesState(sources: ControllerSources): Pick<PageState, "outage" | "ca
   const outage = sources.outage?.() ?? null;
   const caches = sources.caches().map((cache) => {
     const isExplained = outage && (cache.state === "unknown" || cache.informer?.synced === false);
-    return pageCache(isExplained ? { ...cache, message: null } : cache);
+    const shown = pageCache(isExplained ? { ...cache, message: null } : cache);
+    return isUnmeasurable(cache) ? { ...shown, isUnmeasurable: true } : shown;
   });
   return { outage, caches };
 }

@@ -8,3 +8,4 @@ export { managerLayout } from "./page/manager-layout.ts";
 export * from "./status-app.ts";
 export { cacheView, type LagView, lateRequeuesViews, ownCacheView, timestamp } from "./views.ts";
 export { isWatchCache, WATCH_CACHE } from "./watch-cache.ts";
+export { isUnmeasurable } from "./unmeasurable.ts";

@@ -261,3 +261,19 @@ describe.skipIf(promtoolMissing)("the state of a cache", () => {
     expect(shown("Stale caches", [steady("workqueue_depth", { ...MANAGER, name: "job" }, 0)])).toEqual([]);
   });
 });
+
+describe.skipIf(promtoolMissing)("the panel Targets down", () => {
+  const labels = { ...OWN, target: "kcm" };
+  const up = (value: number): Series => steady("stalewatch_target_up", labels, value);
+  const isMeasured = (value: number): Series => steady("stalewatch_target_measured", labels, value);
+
+  it.each<[string, string, Series[]]>([
+    ["0", "is measured", [up(1), isMeasured(1)]],
+    ["1", "is up, but not measured", [up(1), isMeasured(0)]],
+    ["1", "is down", [up(0), isMeasured(0)]],
+    ["0", "of an older sidecar is up", [up(1)]],
+    ["1", "of an older sidecar is down", [up(0)]],
+  ])("shows %s if a target %s", (count, _name, series) => {
+    expect(shown("Targets down", [sidecar, ...series])).toEqual([count]);
+  });
+});

@@ -3,6 +3,7 @@ import { get, type IncomingMessage, type ServerResponse } from "node:http";
 import { createInterface } from "node:readline";
 import { PassThrough } from "node:stream";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { main } from "../../../src/cli/index.ts";
 import { noopLog, sleep } from "../../../src/runtime/base/index.ts";
 import { Controller, defineInterval } from "../../../src/runtime/controller/index.ts";
 import type { CachesAnswer, RequeuesAnswer } from "../../../src/runtime/status/index.ts";
@@ -13,6 +14,7 @@ import { resources } from "../../../src/runtime/kube/index.ts";
 import { Manager } from "../../../src/runtime/manager/index.ts";
 import { dashboardFiles, ruleFile } from "../../../src/monitor/mixin/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { memoryTerminal } from "../../cli/memory-terminal.ts";
 import { addJob, addPod } from "../jobs/rig.ts";
 import { FakeTarget } from "./fake-target.ts";
 import { type Rig, startSidecar } from "./rig.ts";
@@ -308,12 +310,31 @@ describe("the targets on the status page", () => {
     expect(page).not.toContain("All clear");
   });
 
-  it("gives no tick to a target with one cache whose lag is unknown", async () => {
+  it.each([
+    ["pods and Secrets", ["pods", "secrets"], "ok: up", true],
+    ["pods and a type that is not served", ["pods", "runs"], "warning: partly measured", false],
+    ["only Secrets", ["secrets"], "warning: not measured", false],
+    ["nothing", [], "warning: not measured", false],
+  ])("agrees with lag and the metric on a target that caches %s", async (_, types, row, isMeasured) => {
+    const target = new FakeTarget(cluster.clock);
+    for (const resource of types) target.store({ group: "", resource, value: cluster.currentVersion() });
+    await using sidecar = await startSidecar(cluster, { targets: [{ ...target.as("kcm"), scope: "all" }] });
+    await cluster.settle({ advance: 2 * MINUTE });
+    const page = await pageOf(sidecar);
+    expect([rowOf(page), page.includes("All clear")]).toEqual([row, isMeasured]);
+    const argv = ["lag", "--sidecar", `${sidecar.urls.status}`, "--exit-code"];
+    expect(await main(argv, { terminal: memoryTerminal() })).toBe(isMeasured ? 0 : 1);
+    const { body } = await sidecar.get("metrics", "/metrics");
+    expect(body).toContain(`stalewatch_target_measured{target="kcm"} ${Number(isMeasured)}`);
+  });
+
+  it("names the cache whose lag is unknown", async () => {
     const page = await pageWith((target) => {
       target.store({ group: "", resource: "pods", value: cluster.currentVersion() });
       target.store({ group: "example.com", resource: "runs", value: "1" });
     });
-    expect(rowOf(page)).toBe("calm: partly measured");
+    expect(headlineOf(page)).toBe("Stalewatch cannot determine whether some caches of kcm are stale");
+    expect(page).toMatch(/<p class="why">[^<]*The lag of runs\.example\.com is unknown: /);
   });
 
   it.each([
@@ -329,6 +350,8 @@ describe("the targets on the status page", () => {
     await cluster.settle({ advance: 20_000 });
     const page = await pageOf(sidecar);
     expect([rowOf(page), page.includes("All clear")]).toEqual([row, isAllClear]);
+    const { body } = await sidecar.get("metrics", "/metrics");
+    expect(body).toContain(`stalewatch_target_measured{target="kcm"} ${Number(isAllClear)}`);
   });
 
   it("lists a stale cache before the healthy controllers, and gives its target no tick", async () => {

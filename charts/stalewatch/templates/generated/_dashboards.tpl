@@ -741,11 +741,11 @@ generated: {
         "gridPos": {"h":4,"w":6,"x":6,"y":1},
         "fieldConfig": {"defaults":{"unit":"short","noValue":"no sidecar","thresholds":{"mode":"absolute","steps":[{"value":null,"color":"text"},{"value":1,"color":"red"}]},"min":0},"overrides":[]},
         "title": "Targets down",
-        "description": "Needs the sidecar. Processes that the sidecar cannot scrape. The lag of their caches is unknown.",
+        "description": "Needs the sidecar. Processes that the sidecar cannot scrape, or that are up but cannot be measured, so that a stale cache would not show. For their names and the reasons, run: stalewatch lag",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
-            "expr": "count(max by ({{ $.clusterLabel }}, target) (stalewatch_target_up{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}}) == 0) or 0 * group(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}})",
+            "expr": "count(max by ({{ $.clusterLabel }}, target) (stalewatch_target_measured{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}} or stalewatch_target_up{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}}) == 0) or 0 * group(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}})",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "refId": "A",
             "instant": true,

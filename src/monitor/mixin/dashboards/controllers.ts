@@ -46,9 +46,13 @@ export const controllersDashboard: DashboardSpec = {
       { ...staleCacheCount, width: 6 },
       fromSidecar({
         title: "Targets down",
-        description: "Processes that the sidecar cannot scrape. The lag of their caches is unknown.",
+        description:
+          "Processes that the sidecar cannot scrape, or that are up but cannot be measured, so that a stale cache would not show. For their names and the reasons, run: stalewatch lag",
         width: 6,
-        ...problems(`max by (cluster, target) (stalewatch_target_up{${CLUSTER}}) == 0`),
+        // An older sidecar has only the second metric.
+        ...problems(
+          `max by (cluster, target) (stalewatch_target_measured{${CLUSTER}} or stalewatch_target_up{${CLUSTER}}) == 0`,
+        ),
       }),
       {
         type: "stat",

@@ -15,7 +15,7 @@ import {
   staleCaches,
   type Tone,
 } from "../../../runtime/status/page/index.ts";
-import { isLeaderOf } from "../leader.ts";
+import { isMeasured, leaderOf } from "../coverage.ts";
 import type { TargetView } from "../views.ts";
 
 type PageTarget = Pick<TargetView, "name" | "up" | "message" | "remedy" | "lastSuccessAt" | "leader" | "leases">;
@@ -43,7 +43,11 @@ export const targetsSection: Section<State> = {
   place: "narrow",
   render: renderTargets,
   lists: (page) => ({ targets: () => renderTargets(page) }),
-  answers: (state) => unmeasured(state).map(answerFor),
+  // The section of the caches has the answer for a stale one.
+  answers: (state) =>
+    unmeasured(state)
+      .filter(({ status }) => status !== "stale")
+      .map(answerFor),
   counters(state) {
     const down = state.targets.filter(({ up }) => up === false).length;
     const note = `of ${state.targets.length}${down > 0 ? `, ${down} down` : ""}`;
@@ -56,8 +60,8 @@ const TONES = {
   down: "warning",
   "not measured": "warning",
   stale: "warning",
-  "not scraped yet": "calm",
-  "partly measured": "calm",
+  "partly measured": "warning",
+  "not scraped yet": "warning",
   standby: "calm",
   up: "ok",
 } as const satisfies Record<string, Tone>;
@@ -81,16 +85,16 @@ function rowsOf({ targets, caches }: State): readonly Row[] {
 function rowOf(target: PageTarget, caches: PageState["caches"], targets: readonly PageTarget[]): Row {
   const { up, message, remedy, leader } = target;
   const problem = [message, remedy].flatMap((text) => (text ? sentence(text) : [])).join(" ");
-  if (up === null) return { target, status: "not scraped yet", text: problem };
+  if (up === null) return { target, status: "not scraped yet", text: problem || "Its first scrape has not ended." };
   if (!up) return { target, status: "down", text: problem };
-  if (leader === false && staleCaches(caches).length === 0) return standbyRow(target, targets);
+  if (leader === false && caches.every(({ state }) => state === "stopped")) return standbyRow(target, targets);
   if (caches.some(({ state }) => state !== "unknown")) return measuredRow(target, caches);
   const reason = caches.find((cache) => cache.message)?.message ?? "the lag of none of its caches is known yet";
   return { target, status: "not measured", text: problem || sentence(reason) };
 }
 
 function standbyRow(target: PageTarget, targets: readonly PageTarget[]): Row {
-  const leader = targets.find((other) => isLeaderOf(other, target));
+  const leader = leaderOf(target, targets);
   if (leader) return { target, status: "standby", text: `Its leader is ${leader.name}.` };
   const text = "It is a standby, and its leader is not a target. Add one target per replica.";
   return { target, status: "not measured", text };
@@ -98,20 +102,25 @@ function standbyRow(target: PageTarget, targets: readonly PageTarget[]): Row {
 
 function measuredRow(target: PageTarget, caches: PageState["caches"]): Row {
   const stale = staleCaches(caches).length;
-  const unknown = caches.filter(({ state }) => state === "unknown").length;
+  const unknown = caches.filter(({ state, isUnmeasurable }) => state === "unknown" && !isUnmeasurable);
   const facts = [
     pluralize(caches.length, "cache"),
     stale > 0 && `${stale} stale`,
-    unknown > 0 && `${unknown} unknown`,
+    unknown.length > 0 && `${unknown.length} unknown`,
+    caches.some(({ isUnmeasurable }) => isUnmeasurable) && "no lag for Secrets",
     target.leader && "leader",
   ];
   const text = facts.filter(Boolean).join(", ");
   if (stale > 0) return { target, status: "stale", text };
-  return { target, status: unknown > 0 ? "partly measured" : "up", text };
+  const [first] = unknown;
+  if (!first) return { target, status: "up", text };
+  const reason = sentence(`the lag of ${first.resource} is unknown${first.message ? `: ${first.message}` : ""}`);
+  return { target, status: "partly measured", text: `${text}. ${reason}` };
 }
 
 function unmeasured(state: State): readonly Row[] {
-  return rowsOf(state).filter(({ status }) => status === "down" || status === "not measured");
+  const measurable = state.caches.filter(({ isUnmeasurable }) => !isUnmeasurable);
+  return rowsOf(state).filter(({ target }) => !isMeasured(target, state.targets, measurable));
 }
 
 function answerFor({ target: { name }, status, text }: Row): Answer {
@@ -120,7 +129,7 @@ function answerFor({ target: { name }, status, text }: Row): Answer {
   }
   return {
     tone: "warning",
-    headline: `Stalewatch cannot determine whether the caches of ${name} are stale`,
+    headline: `Stalewatch cannot determine whether ${status === "partly measured" ? "some" : "the"} caches of ${name} are stale`,
     why: text,
   };
 }

@@ -33,6 +33,8 @@ export interface PageCache extends Pick<CacheView, "target" | "resource" | "stat
   readonly upper: number | null;
   /** The API server's watch cache, which is listed only while it is behind etcd. */
   readonly isServer?: boolean;
+  /** A cache of Secrets whose state is unknown. */
+  readonly isUnmeasurable?: boolean;
   /** Only for caches of this process. */
   readonly own?: {
     readonly synced: boolean;
