@@ -38,17 +38,24 @@ function allowOnlyOwnServers(): void {
   });
 }
 
+/** Replaces a command with one that only reads its flags and their files. Returns undefined if the version lacks it. */
+async function skip(command: string | undefined): Promise<{ restore(): void } | undefined> {
+  const loaded = await commands.find(({ name }) => name === command)?.load();
+  return loaded && mock.method(loaded.command as { run(): Promise<number> }, "run", () => Promise.resolve(0)).mock;
+}
+
 async function run({ argv, now, stdin, skipped }: Request): Promise<Response> {
-  const loaded = await commands.find(({ name }) => name === skipped)?.load();
-  const replaced = loaded && mock.method(loaded.command as { run(): Promise<number> }, "run", () => Promise.resolve(0));
+  const replaced = await skip(skipped);
   const terminal = memoryTerminal({}, stdin);
   mock.timers.setTime(now);
   const code = await main(argv, { terminal, signal: AbortSignal.timeout(LIMIT_MS) });
-  replaced?.mock.restore();
+  replaced?.restore();
   return { code, stdout: terminal.stdout(), stderr: terminal.stderr() };
 }
 
 allowOnlyOwnServers();
+// `race` starts a control plane and other programs, which the check of connections does not cover.
+await skip("race");
 mock.timers.enable({ apis: ["Date"] });
 process.on("message", (request: Request) => void run(request).then((response) => process.send?.(response)));
 process.on("disconnect", () => process.exit());
