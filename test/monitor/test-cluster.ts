@@ -8,6 +8,10 @@ import { observedAt, type Since } from "../../src/monitor/findings/index.ts";
 export class TestCluster extends Snapshot implements ClusterView {
   readonly #states: Map<string, { readonly token: string; readonly sinceMs: number }> = new Map();
 
+  knowsJobsOf(uid: string): boolean {
+    return !this.hasUndecodableJobs(uid);
+  }
+
   knowsPodsOf(): boolean {
     return true;
   }

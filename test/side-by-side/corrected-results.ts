@@ -18,6 +18,24 @@ export const CORRECTED_RESULTS: readonly CorrectedResult[] = [
       /^changed \.(objects\.\w+|counts\.unknown): 0 |^lost \.remarks$|^lost \.unread\[\]: (pods|jobs\.batch)$/,
   },
   {
+    reason: "A Job without a status counted as gone, so its CronJob had a false finding",
+    line: /^jobs -f Job-without-status\/\S+\/(vault-sidecar|cni-no-ip)\//,
+    difference:
+      /^changed \.findings\[\]\.\w+: "(stale-active-jobs|JobNotFound|critical)" |^lost \.findings\[\](: stale-active-jobs|\.cause|\.next\[\]: .*kube-controller-manager.*)$|^lost \.groups\[\]: CronJob controller$/,
+  },
+  {
+    reason: "A Job without a status counted as gone, so the CronJob controller was blamed",
+    line: /^controllers -f Job-without-status\/\S+\/(vault-sidecar|cni-no-ip)\//,
+    difference:
+      /^exit code 10 became 1$|^changed \.controllers\[\]\.(status: "\w+" became "idle"|waiting: \d became 0)$|^lost \.controllers\[\]\.(finding|waitingObjects\[\]: CronJob)$/,
+  },
+  {
+    reason: "The blocked deletion of a custom resource without a status had no finding, unlike in 0.2.0",
+    line: /^controllers -f (NodeClaim|MachineDeployment)-without-status\//,
+    difference:
+      /^exit code [01] became 10$|^new warning: NodeClaim .* it has no status|^changed \.unchecked\[\]\.reason: "unreadable" became "no-convention"$/,
+  },
+  {
     reason: "wait -- NAME ran the program with the name of a failed Job, for which 0.2.0 had waited",
     line: /^wait .* -- sync$/,
     difference: /^exit code 0 became 10$/,

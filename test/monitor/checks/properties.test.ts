@@ -122,6 +122,7 @@ test("a healthy Job needs no lookup", () => {
     lastWordsAbout: () => void lookups.push("lastWordsAbout"),
     eventsOfRun: () => void lookups.push("eventsOfRun"),
     jobsOf: (uid) => cluster.jobsOf(uid),
+    knowsJobsOf: (uid) => cluster.knowsJobsOf(uid),
     ownerOf: (object) => cluster.ownerOf(object),
     unchangedSince: (object, what, token, now) => cluster.unchangedSince(object, what, token, now),
     seenSince: (object, what, token, now) => cluster.seenSince(object, what, token, now),

@@ -42,7 +42,7 @@ export const noSuccess: Check<CronJob> = {
   },
   evaluate(cronJob, cluster, now) {
     const runs = unsuccessfulRuns(observedFacts(cronJob, cluster, now));
-    if (!runs) return undefined;
+    if (!runs || !cluster.knowsJobsOf(cronJob.metadata.uid)) return undefined;
     const { since, count, successMs, deletedBy } = runs;
     const { why, steps } = explain(cronJob, deletedBy, cluster);
     const { lastScheduleTime, lastSuccessfulTime } = cronJob.status;

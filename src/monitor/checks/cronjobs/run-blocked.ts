@@ -71,6 +71,9 @@ export const runBlocked: Check<CronJob> = {
     const { since } = overdue;
     const runs = activeRuns(cronJob, cluster);
     const longest = historyOf(facts.runs()).durations?.longestMs;
+    const noEarlierRun = cluster.knowsJobsOf(cronJob.metadata.uid)
+      ? "no earlier run exists"
+      : "no earlier run is known";
     const job = runs[0]?.job;
     const active = runs.map(({ entry }) => `Job ${quoted(entry.name)}`);
     return {
@@ -80,7 +83,7 @@ export const runBlocked: Check<CronJob> = {
       evidence: [
         `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
         ...firstLines(active.map((name) => `${name} is active`)),
-        longest === undefined ? "no earlier run exists" : `longest earlier run: ${formatDuration(longest)}`,
+        longest === undefined ? noEarlierRun : `longest earlier run: ${formatDuration(longest)}`,
       ],
       next: [
         ...(job?.status.ready ? stepsForRunning(job) : []),

@@ -47,8 +47,8 @@ export function jobNotCreated(rules: OwnerRules): Check<OwnerObject> {
       if (isReady(owner)) return undefined;
       // An owner that only an event shows has no age.
       const ageMs = now - createdMs(owner);
-      if (ageMs < WARNING_MS || ageMs >= MAX_EVENTS_AGE_MS || cluster.jobsOf(owner.metadata.uid).length > 0)
-        return undefined;
+      if (ageMs < WARNING_MS || ageMs >= MAX_EVENTS_AGE_MS) return undefined;
+      if (cluster.jobsOf(owner.metadata.uid).length > 0 || !cluster.knowsJobsOf(owner.metadata.uid)) return undefined;
       const rejections = (cluster.eventsAbout(owner) ?? []).filter(rejectedJobIn).sort(latestFirst);
       const [latest] = rejections;
       const [since] = rejections.flatMap((event) => firstSeen(event) ?? []).sort(bySince);

@@ -132,6 +132,11 @@ export class EvaluationView implements ClusterView {
     return this.#jobs.list;
   }
 
+  knowsJobsOf(uid: string): boolean {
+    if (uid !== this.#object.metadata.uid) this.#siblings.add(byOwner(resources.jobs, uid));
+    return !this.#parts.objects.hasUndecodableJobs(uid, this.#object.metadata.namespace);
+  }
+
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef): DeepReadonly<T> | null | undefined {
     this.#dependencies.add(byName(resource, ref));
     return this.#parts.objects.find(resource, ref, this.gaps);

@@ -368,6 +368,10 @@ export class ObjectsWithLookups implements ObjectReader {
     return this.#cached.jobsOf(uid, namespace);
   }
 
+  hasUndecodableJobs(uid: string, namespace?: string): boolean {
+    return this.#cached.hasUndecodableJobs(uid, namespace);
+  }
+
   find<T extends KubeObject>(
     resource: Resource<T>,
     ref: ObjectRef,

@@ -143,6 +143,7 @@ function viewOf(pod: DeepReadonly<Pod>, cluster: ClusterView): ClusterView {
     newestRunOf: () => undefined,
     eventsOfRun: () => undefined,
     jobsOf: (uid) => cluster.jobsOf(uid),
+    knowsJobsOf: (uid) => cluster.knowsJobsOf(uid),
     find: (resource, ref) => cluster.find(resource, ref),
     byLabel: (resource, ref) => cluster.byLabel(resource, ref),
     eventsAbout: (object) => cluster.eventsAbout(object),

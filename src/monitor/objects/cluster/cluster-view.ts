@@ -187,6 +187,8 @@ export interface ClusterView {
   newestRunOf(series: string): number | undefined;
   /** Jobs whose controller has this UID, or that have no owner and form this series. */
   jobsOf(uid: string): readonly DeepReadonly<Job>[];
+  /** False if `jobsOf` lacks a Job of this controller of which only the metadata is known. */
+  knowsJobsOf(uid: string): boolean;
   /** Returns null if the object does not exist. Secrets are always unknown. */
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef): DeepReadonly<T> | null | undefined;
   byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined;
@@ -271,6 +273,7 @@ export interface ObjectReader {
   /** Looks up pods with this label value. Absent if `podsOf` knows all pods, as in a dump or recording. */
   uncachedPods?(ref: LabelRef, gaps: Gap[]): readonly DeepReadonly<Pod>[] | undefined;
   jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[];
+  hasUndecodableJobs(uid: string, namespace?: string): boolean;
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, gaps?: Gap[]): DeepReadonly<T> | null | undefined;
   byLabel<T extends KubeObject>(
     resource: Resource<T>,

@@ -89,6 +89,10 @@ export class Snapshot implements ObjectReader {
     return this.#decodable(this.#byOwner.list(ownerGroup(resources.jobs, uid))) as readonly DeepReadonly<Job>[];
   }
 
+  hasUndecodableJobs(uid: string): boolean {
+    return this.#undecodable > 0 && this.#hasUndecodable(this.#byOwner.list(ownerGroup(resources.jobs, uid)));
+  }
+
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, gaps?: Gap[]): DeepReadonly<T> | null | undefined {
     const objects = this.#types.get(resourceName(resource));
     if (!objects) return undefined;

@@ -6,6 +6,7 @@ import {
   isUndecodable,
   type Job,
   type ObjectReference,
+  resources,
 } from "../../../runtime/kube/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
 import { dependsOnZone, type ParsedSchedule, Schedule } from "./cron-schedule.ts";
@@ -146,8 +147,8 @@ export function isBlocked(cronJob: DeepReadonly<CronJob>): boolean {
 /** An entry of status.active with its Job. */
 export interface ActiveRun {
   readonly entry: DeepReadonly<ObjectReference>;
-  /** Undefined if the Job no longer exists. */
-  readonly job: DeepReadonly<Job> | undefined;
+  /** Null if the Job no longer exists, and undefined if only its metadata is known. */
+  readonly job: DeepReadonly<Job> | null | undefined;
 }
 
 /** Returns the entries of status.active, sorted by name. */
@@ -155,14 +156,17 @@ export function activeRuns(cronJob: DeepReadonly<CronJob>, cluster: ClusterView)
   const { active = [] } = cronJob.status;
   if (active.length === 0) return [];
   const jobs = new Map(cluster.jobsOf(cronJob.metadata.uid).map((job) => [job.metadata.uid, job]));
+  const { uid, namespace = "" } = cronJob.metadata;
+  const isGone = (name = ""): boolean =>
+    cluster.knowsJobsOf(uid) || cluster.find(resources.jobs, { namespace, name }) !== undefined;
   return active
     .toSorted((a, b) => compareText(a.name ?? "", b.name ?? ""))
-    .map((entry) => ({ entry, job: jobs.get(entry.uid ?? "") }));
+    .map((entry) => ({ entry, job: jobs.get(entry.uid ?? "") ?? (isGone(entry.name) ? null : undefined) }));
 }
 
 /** The Job has finished or no longer exists. */
 export function isStaleEntry({ job }: ActiveRun): boolean {
-  return job === undefined || isFinishedJob(job);
+  return job === null || (job !== undefined && isFinishedJob(job));
 }
 
 export function forbidsOverlap({ spec }: DeepReadonly<CronJob>): boolean {

@@ -144,6 +144,7 @@ export function jobsOfOwner(
   { resource, jobs: { kindLabel, nameLabel } }: OwnerRules,
   cluster: ClusterView,
 ): readonly DeepReadonly<Job>[] | undefined {
+  if (!cluster.knowsJobsOf(metadata.uid)) return undefined;
   const owned = cluster.jobsOf(metadata.uid);
   if (nameLabel === undefined || metadata.name.length > MAX_LABEL_LENGTH) return owned.toSorted(newestFirst);
   const { namespace = "", name } = metadata;

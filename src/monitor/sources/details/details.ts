@@ -2,6 +2,7 @@ import {
   type DeepReadonly,
   type Event,
   groupVersionOf,
+  isUndecodable,
   parseLabelSelector,
   type Pod,
   resources,
@@ -48,10 +49,12 @@ export function detailsIn(snapshot: Snapshot): Details {
     },
     pods(namespace, selector) {
       if (!snapshot.knows(resources.pods)) return { items: [], problem: "the dump has none" };
-      const pods = snapshot.listDecodable(resources.pods).filter(({ metadata }) => metadata.namespace === namespace);
+      const pods = [...snapshot.list(resources.pods)].filter(({ metadata }) => metadata.namespace === namespace);
       try {
         const matches = parseLabelSelector(selector);
-        return { items: pods.filter(({ metadata }) => matches(metadata.labels)) };
+        const selected = pods.filter(({ metadata }) => matches(metadata.labels));
+        const items = selected.filter((pod) => !isUndecodable(pod));
+        return items.length === 0 && selected.length > 0 ? { items, problem: "their state is unknown" } : { items };
       } catch {
         return { items: [], problem: "the selector of the workload is invalid" };
       }

@@ -11,7 +11,7 @@ import {
 } from "../../../runtime/kube/index.ts";
 import { textOf } from "../../language/index.ts";
 import { isDeleting, isTracked } from "../../objects/index.ts";
-import { mapIn } from "../../profiles/index.ts";
+import { type Digest, mapIn } from "../../profiles/index.ts";
 import type { ItemType } from "./item-types.ts";
 
 /** A placeholder has the same digits in each group. */
@@ -130,6 +130,32 @@ function isEvaluatedByDeletion(resource: Resource, object: DeepReadonly<KubeObje
   if (!isDeleting(object) || resource === resources.cronJobs) return false;
   // With another finalizer, only the status tells a pod that has ended from one that does not terminate.
   return resource !== resources.pods || isTracked(object as DeepReadonly<Pod>) || !object.metadata.finalizers?.length;
+}
+
+/** Like `usablePart`, for controllers: a deletion that a finalizer blocks. Only the status would show whether the controller has answered. */
+export function usableDigest(digest: Digest): Digest | undefined {
+  const { metadata, controller, state, createdAt, deletedAt, finalizer, specWrite, otherWrite, statusWrite } = digest;
+  if (finalizer === undefined) return undefined;
+  return {
+    metadata,
+    controller,
+    state: state === "failing" ? "active" : state,
+    createdAt,
+    deletedAt,
+    finalizer,
+    specWrite,
+    otherWrite,
+    statusWrite,
+    // With its finalizer, the deletion would count as unanswered.
+    hasFinalizer: false,
+    isReconciled: false,
+    wanted: undefined,
+    handled: undefined,
+    run: undefined,
+    progress: undefined,
+    replicas: undefined,
+    problem: undefined,
+  };
 }
 
 type Decoded<T extends KubeObject> = { readonly object: DeepReadonly<T> } | UndecodableObject;

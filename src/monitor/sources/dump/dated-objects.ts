@@ -66,6 +66,10 @@ export class DatedObjects implements ObjectReader {
     return this.#from(resources.jobs, namespace).jobsOf(uid);
   }
 
+  hasUndecodableJobs(uid: string): boolean {
+    return this.#dump.snapshot.hasUndecodableJobs(uid);
+  }
+
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, gaps?: Gap[]): DeepReadonly<T> | null | undefined {
     return this.#from(resource, ref.namespace).find(resource, ref, gaps);
   }

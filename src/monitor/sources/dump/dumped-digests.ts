@@ -16,7 +16,7 @@ import { linkKey, type Links } from "../links/links.ts";
 import { Roles } from "../links/roles.ts";
 import { hasOwnChecks, type Unchecked, whyNotByConventions } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
-import { withDamage } from "./damage.ts";
+import { usableDigest } from "./damage.ts";
 import type { Origin } from "./dump.ts";
 import { compareWithKnown, type Identity, MANIFEST, type ObjectProblem } from "./duplicates.ts";
 
@@ -57,6 +57,9 @@ export class DumpedDigests {
   /** By group and kind. */
   readonly #types: Map<string, DumpedType> = new Map();
   readonly #unread: Map<DumpedType, Unread> = new Map();
+  readonly #undecodable: Set<DumpedType> = new Set();
+  /** By group and kind. Some of their objects would seem to own no workload. */
+  readonly #ownersOfCutWorkloads: Set<string | undefined> = new Set();
   readonly #roles: Roles = new Roles();
   /** The plurals that the definitions in the dump name, by group and kind. */
   readonly #plurals: Map<string, string> = new Map();
@@ -73,16 +76,11 @@ export class DumpedDigests {
     return dumped && this.#addTo(dumped, origin, json);
   }
 
-  #addTo(dumped: DumpedType, { file, isDeleted, damage }: Origin, json: Json): ObjectProblem | undefined {
+  #addTo(dumped: DumpedType, origin: Origin, json: Json): ObjectProblem | undefined {
+    const { file, isDeleted } = origin;
     const { type, objects, known } = dumped;
-    const result = withDamage(this.#decoder.read(dumped.resource, json), damage);
-    if ("why" in result) {
-      const message = `${described(type.kind, result.object)} in ${file} cannot be decoded: ${result.why}`;
-      this.#unread.set(dumped, { what: pluralOf(type), namespace: null, required: true, message });
-      return undefined;
-    }
-    // The copy does not keep the text of the file in memory.
-    const object = structuredClone(result.object) as Digest;
+    const object = this.#read(dumped, origin, json);
+    if (!object) return undefined;
     const { metadata } = object;
     if (!metadata.uid) return !type.policy.isRequested ? undefined : MANIFEST;
     dumped.hasStatus ||= json["status"] !== undefined || object.handled !== undefined || object.finalizer !== undefined;
@@ -97,19 +95,45 @@ export class DumpedDigests {
     return !type.policy.isRequested ? undefined : problem;
   }
 
+  /** Returns what is known of an object, and notes what is not. */
+  #read(dumped: DumpedType, { file, damage }: Origin, json: Json): Digest | undefined {
+    const { type } = dumped;
+    const result = this.#decoder.read(dumped.resource, json);
+    const why = "why" in result ? result.why : damage;
+    if (why !== undefined) {
+      const message = `${described(type.kind, result.object)} in ${file} cannot be decoded: ${why}`;
+      this.#unread.set(dumped, { what: pluralOf(type), namespace: null, required: true, message });
+    }
+    if ("why" in result) return void this.#undecodable.add(dumped);
+    // The copy does not keep the text of the file in memory.
+    const whole = structuredClone(result.object) as Digest;
+    return damage === undefined ? whole : this.#usablePart(dumped, whole);
+  }
+
+  /** An object without its status does not replace a whole copy. */
+  #usablePart({ known }: DumpedType, object: Digest): Digest | undefined {
+    if (known.has(keyOf(object.metadata))) return undefined;
+    this.#ownersOfCutWorkloads.add(object.workload?.owner?.type);
+    return usableDigest(object);
+  }
+
   /** A wildcard also matches types that no controller answers. Only discovery can tell them from those that it has never answered. */
   list(): DumpedTypes {
     const all = [...this.#types.values()].filter((dumped) => dumped.namespaces.size > 0 || this.#unread.has(dumped));
     const unread: Unread[] = [];
     const unchecked = [...this.#skipped.values()].filter((one) => one !== undefined);
-    const owners = ownersOfWorkloads(all);
+    const owners = ownersOfWorkloads(all, this.#ownersOfCutWorkloads);
     const types = all.filter((dumped) => {
       const { type, hasStatus, namespaces } = dumped;
       const [what, problem] = [pluralOf(type), this.#unread.get(dumped)];
       if (!type.policy.isRequested) {
-        const why = problem ? ({ type: what, reason: "unreadable", message: problem.message } as const) : undefined;
-        const reason = why ?? whyNotByConventions({ ...type, hasStatus: hasStatus || owners.has(linkKey(type)) });
+        const why = whyNotByConventions({ ...type, hasStatus: hasStatus || owners.has(linkKey(type)) });
+        // A status that was cut from one object does not hide the others.
+        const isUnreadable =
+          problem !== undefined && (why !== undefined || namespaces.size === 0 || this.#undecodable.has(dumped));
+        const reason = isUnreadable ? ({ type: what, reason: "unreadable", message: problem.message } as const) : why;
         if (reason) unchecked.push(reason);
+        else if (problem) unread.push(problem);
         return reason === undefined;
       }
       if (problem) unread.push(problem);
@@ -166,11 +190,15 @@ export class DumpedDigests {
 }
 
 /** The objects of these types show an answer even without a status. */
-function ownersOfWorkloads(types: readonly DumpedType[]): ReadonlySet<string | undefined> {
+function ownersOfWorkloads(
+  types: readonly DumpedType[],
+  except: ReadonlySet<string | undefined>,
+): ReadonlySet<string | undefined> {
   const workloads = types.filter(({ type }) => type.profile.replicas !== undefined);
-  return new Set(
-    workloads.flatMap(({ objects }) => [...objects.values()].map(({ object }) => object.workload?.owner?.type)),
+  const owners = workloads.flatMap(({ objects }) =>
+    [...objects.values()].map(({ object }) => object.workload?.owner?.type),
   );
+  return new Set(owners.filter((owner) => !except.has(owner)));
 }
 
 function described(kind: string, object: Parameters<typeof nameOf>[1] | undefined): string {

@@ -55,6 +55,11 @@ export class CachedObjects implements CacheReader {
     return this.#lastJobs;
   }
 
+  hasUndecodableJobs(uid: string, namespace?: string): boolean {
+    const lister = this.#cacheOf(resources.jobs)?.lister;
+    return lister !== undefined && hasUndecodable(lister, lister.ownedBy({ metadata: { uid, namespace } }));
+  }
+
   #readJobs(uid: string, namespace?: string): readonly DeepReadonly<Job>[] {
     if (!isOwnerless(uid)) return this.#ownedBy(resources.jobs, uid, namespace);
     const lister = this.#cacheOf(resources.jobs)?.lister;
