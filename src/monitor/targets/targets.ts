@@ -1,7 +1,7 @@
 import { getOrCreate, messageOf, type Meter, pause, StalewatchError } from "../../runtime/base/index.ts";
 import type { Discovery } from "../../runtime/kube/index.ts";
 import { isUnmeasurable } from "../../runtime/status/index.ts";
-import { isMeasured } from "./coverage.ts";
+import { isMeasured, type Replica } from "./coverage.ts";
 import { targetMeasured, targetRestartsTotal, targetScrapeFailuresTotal, targetUp } from "./metrics.ts";
 import { SCRAPE_REASONS, ScrapeError } from "./scrape/errors.ts";
 import type { ScrapeTimes } from "./scrape/parser.ts";
@@ -19,7 +19,6 @@ import {
 } from "./scraped-metrics.ts";
 import { TargetProcess } from "./target-process.ts";
 import { Throttling } from "./throttling.ts";
-import type { TargetView } from "./views.ts";
 
 export interface TargetsOptions extends Omit<TargetWatchOptions, "target" | "types"> {
   readonly discovery: Discovery;
@@ -222,7 +221,7 @@ class TargetWatch {
   }
 
   /** Unlike `status`, this does not evaluate the caches. */
-  replica(): Pick<TargetView, "name" | "up" | "leader" | "leases"> {
+  replica(): Replica {
     const { name } = this.#options.target;
     return { name, up: this.#up ?? null, leader: this.#metrics?.isLeader ?? null, leases: this.#metrics?.leases ?? [] };
   }
