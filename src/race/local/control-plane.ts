@@ -78,7 +78,12 @@ async function startOnce(assets: string, types: readonly Json[], signal: AbortSi
     parts.use(new Subprocess([resolve(assets, name), ...args], { GOGC: "400" }, token));
   const servers = {
     etcd: start("etcd", etcdArguments(join(scratch.path, "etcd"), etcdPort, peerPort)),
-    "kube-apiserver": start("kube-apiserver", [...apiServerArguments(place), WITHOUT_CONTROLLERS, users]),
+    "kube-apiserver": start("kube-apiserver", [
+      ...apiServerArguments(place),
+      WITHOUT_CONTROLLERS,
+      "--allow-privileged=true",
+      users,
+    ]),
   };
   const kubeconfig = scratch.writeKubeconfig(`https://127.0.0.1:${port}`, cert, token, "default");
   const { transport } = parts.use(await loadCluster({ kubeconfig }));
