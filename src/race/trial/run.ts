@@ -183,7 +183,7 @@ class Run implements Disposable {
       let deletion: Promise<void> | undefined;
       const remove = (): Promise<void> => (deletion ??= copying.then((copy) => copy && this.#samples.delete(copy)));
       this.#recorder.onWrite(({ actor, verb }: Write) =>
-        actor === "program" && verb === "created" ? remove() : undefined,
+        actor === "program" && verb === "created" && !deletion ? this.#awaitHealthyCache().then(remove) : undefined,
       );
       const copy = await copying;
       await this.#settle();
@@ -242,11 +242,15 @@ class Run implements Disposable {
     this.#isTouchDue = true;
     this.#touchesLeft--;
     const touch = async (): Promise<void> => {
-      if (await pause(this.#setup.clock, Math.min(TOUCH_MS, this.#setup.delayMs / 2), this.#signal))
-        await this.#samples.touch();
+      if (await this.#awaitHealthyCache()) await this.#samples.touch();
       this.#isTouchDue = false;
     };
     touch().catch((error: unknown) => (this.#mirror.failure ??= error));
+  }
+
+  /** Any sooner, a race would show without a delay too, and be set aside. Returns false if the run has ended. */
+  #awaitHealthyCache(): Promise<boolean> {
+    return pause(this.#setup.clock, Math.min(TOUCH_MS, this.#setup.delayMs / 2), this.#signal);
   }
 
   #noteChange(resource: string): void {
