@@ -44,6 +44,7 @@ export type Tool =
   | "chromium"
   | "nginx"
   | "resync-peer"
+  | "job-operator"
   | "promtool"
   | "git"
   | "unshare"

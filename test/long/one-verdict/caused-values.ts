@@ -1,0 +1,160 @@
+// For each panel, at least one number that follows from what the scene does. A quantile may be anywhere in the bucket of that number.
+import type { Moment, Screens } from "./scene.ts";
+
+export interface CausedValue {
+  readonly at: Moment;
+  /** Matches the legend of a line, or the labels of a row and then the header of the column, with spaces between them. A stat has none. */
+  readonly of?: RegExp;
+  readonly from: number;
+  readonly to: number;
+  readonly because: string;
+}
+
+function value(
+  at: Moment,
+  of: RegExp | undefined,
+  [from, to]: readonly [number, number],
+  because: string,
+): CausedValue {
+  return { at, ...(of && { of }), from, to, because };
+}
+
+function stat(at: Moment, count: number, because: string): CausedValue {
+  return value(at, undefined, [count, count], because);
+}
+
+/** When a late watch ends, its end is 45 s late, and so is the first event of the next one. */
+export const LONGEST_LAG_SECONDS = 92;
+
+const ONE_PER_SECOND = [0.85, 1.05] as const;
+const LATE_INVOICES = "each run of invoice starts 25 s late";
+const JOB_CONTROLLER = "the Job controller sees each Job 3 s late";
+const QUEUED = "of ten beats, one runs and five wait for their requeue";
+const QUEUE_TIME = "a beat is due after 5 s, and the nine others take 9 s";
+const BEATS = "the metronome reconciles once per second";
+const DELAY = "the watch is 45 s late";
+const FREEZE = "the watch has delivered nothing that is younger than three minutes";
+const NOTHING = "nothing is wrong yet";
+
+const SILENT_CLUSTERS = [stat("no twin", 0, "the sidecar runs"), stat("no sidecar", 1, "the sidecar has stopped")];
+const NO_METRONOME = "the sidecar has little to do, unlike the metronome";
+const SIDECAR_QUEUES = [value("quiet", /^/, [0, 1], NO_METRONOME)];
+const QUEUED_OBJECTS = [value("healthy", /^metronome beat/, [3, 5], QUEUED)];
+
+/** By the title of a dashboard, and that of its panel. */
+export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, readonly CausedValue[]>>>> = {
+  "Jobs and CronJobs": {
+    Critical: [stat("healthy", 0, NOTHING), stat("quiet", 1, "nobody renews the scheduler's Lease")],
+    Stuck: [stat("quiet", 3, "the Lease, the CronJob backup and its Job are stuck")],
+    Failed: [stat("quiet", 1, "the Job migrate has failed")],
+    "CronJobs with missed runs": [stat("quiet", 1, "the first run of backup blocks the others")],
+    "Silent clusters": SILENT_CLUSTERS,
+    "Stuck, by owner": [
+      value("quiet", /^kube-system Lease kube-scheduler critical stale-lock/, [135, 170], "it has expired after 15 s"),
+    ],
+    "Failed, by owner": [
+      value("healthy", /^shop Job migrate warning job-failed/, [125, 155], "it has failed at the start of the phase"),
+    ],
+    CronJobs: [
+      value("healthy", /^shop invoice Last duration$/, [12, 18], "its pod runs for 12 s"),
+      value("healthy", /^shop backup Missed runs$/, [1, 2], "its first run has not ended"),
+    ],
+    "Duration of successful runs": [value("healthy", /^shop invoice$/, [12, 18], "its pod runs for 12 s")],
+    "Delay of scheduled runs": [value("healthy", /p50$/, [20, 30], LATE_INVOICES)],
+    "Stuck objects": [value("quiet", /^shop image-pull/, [1, 1], "the Job of backup cannot pull its image")],
+    "Delay of the Job controller": [value("late", /p50$/, [2, 5], JOB_CONTROLLER)],
+  },
+  Controllers: {
+    "Stale caches": [
+      stat("healthy", 0, NOTHING),
+      stat("late", 3, "three watches are late"),
+      stat("frozen", 3, "three watches are frozen"),
+      stat("quiet", 0, "all have recovered"),
+    ],
+    "Missing leaders": [stat("healthy", 0, NOTHING), stat("quiet", 1, "nobody renews the scheduler's Lease")],
+    "Targets down": [stat("quiet", 0, "all programs run"), stat("no twin", 1, "gold-reports has stopped")],
+    "Silent clusters": SILENT_CLUSTERS,
+    "Deepest queue": [value("healthy", undefined, [3, 5], QUEUED)],
+    "Lateness of requeues": [value("healthy", undefined, [4, 5], QUEUE_TIME)],
+    "Skipped reconciles": [
+      value("late", /^machines machine jobs/, [0.02, 2], "eight Machines wait for their Jobs"),
+      value("late", /^kube-controller-manager job pods/, [0.02, 2], "the Job controller waits for its pods"),
+      value("quiet", /^machines machine jobs/, [0, 0], "nothing is written"),
+    ],
+    "Cache versions behind the head": [
+      value("frozen", /^reports .*jobs/, [20, 2_000], FREEZE),
+      value("quiet", /^reports .*jobs/, [0, 0], "no Job changes"),
+    ],
+    "Lateness of requeues per interval": [value("healthy", /^metronome beat Beat p50$/, [2.5, 5], QUEUE_TIME)],
+    "Do the controllers answer?": [value("late", /^job .*Response time$/, [2, 5], JOB_CONTROLLER)],
+    "Lateness per interval": [value("healthy", /^cronjob schedule p50$/, [20, 30], LATE_INVOICES)],
+    "Caches that are stale now": [value("frozen", /^reports batch jobs /, [120, 230], FREEZE)],
+    Lag: [
+      value("late", /^reports at least$/, [15, LONGEST_LAG_SECONDS], DELAY),
+      value("frozen", /^reports at least$/, [120, 230], FREEZE),
+      value("frozen", /^gold-reports at least$/, [0, 2], "the twin is not delayed"),
+    ],
+    "Wait for a stale cache": [
+      value("late", /^reports slow reads$/, [30, LONGEST_LAG_SECONDS], DELAY),
+      value("late", /^machines machine jobs p99$/, [30, 120], DELAY),
+    ],
+    "Increase of resourceVersion": [
+      value("healthy", /^machines jobs$/, [1, 20], "about 15 Jobs per minute cause about 15 writes each"),
+    ],
+    "Failed watches and lists": [value("cut", /^machines jobs watch$/, [0.01, 0.05], "one watch was cut")],
+    "Lost watch events": [value("relisted", /^machines jobs$/, [0.01, 2], "the gate relists the frozen cache")],
+    "Requeues by result": [value("healthy", /^metronome beat Beat fired$/, ONE_PER_SECOND, BEATS)],
+    "Requested delay": [
+      value("healthy", /^metronome beat Beat mean$/, [4.99, 5.01], "the interval is 5 s"),
+      value("healthy", /^machines machine ActiveJobRequeue mean$/, [59.9, 60.1], "the interval is 60 s"),
+    ],
+    "Queued objects": QUEUED_OBJECTS,
+    "Time in the queue": [value("healthy", /^metronome beat p50$/, [1, 10], QUEUE_TIME)],
+    "Longest reconcile in progress": [value("frozen", /^reports reports$/, [115, 230], "its read waits for the cache")],
+    "Reconciles by result": [value("healthy", /^metronome beat requeue_after$/, ONE_PER_SECOND, BEATS)],
+    "Duration of reconciles": [value("healthy", /^metronome beat p50$/, [0.9, 1.25], "a beat takes a second")],
+    Requests: [value("healthy", /^metronome 409$/, ONE_PER_SECOND, "each beat has one conflict")],
+    "Request latency": [value("healthy", /^metronome p50$/, [0.25, 0.5], "each answer is 300 ms late")],
+    "Event loop delay": [value("no twin", /^metronome$/, [0.9, 3.5], "it is halted for 3 s, and sampled every 2 s")],
+    "Queued objects (sidecar)": SIDECAR_QUEUES,
+    "Time in the queue (sidecar)": [value("healthy", /p50$/, [0, 1], NO_METRONOME)],
+    "Longest reconcile in progress (sidecar)": [value("frozen", /^/, [0, 1], "the Go operator hangs, not the sidecar")],
+    "Reconciles by result (sidecar)": [
+      value("healthy", /^stalewatch cronjobs success$/, [0.03, 0.5], "invoice changes"),
+    ],
+    "Duration of reconciles (sidecar)": [value("healthy", /(jobs|beat) p50$/, [0, 0.1], NO_METRONOME)],
+  },
+  "Sync period": {
+    Controllers: [
+      value("healthy", /^metronome beat Busy workers$/, [0.9, 1.05], "its only worker never rests"),
+      value("healthy", /^metronome beat Objects$/, [10, 10], "there are ten beats"),
+      value("healthy", /^machines machine Period$/, [120, 120], "its period is two minutes"),
+    ],
+    "Time of the workers": [
+      value("healthy", /^metronome in reconciles$/, [0.9, 1.05], "its only worker never rests"),
+      value("healthy", /^metronome in API requests$/, [0.28, 0.5], "each beat waits 300 ms for an answer"),
+    ],
+    "Failed requests": [
+      value("healthy", /^metronome 409$/, ONE_PER_SECOND, "each beat has one conflict"),
+      value("healthy", /^metronome 429$/, [0, 0], "nothing throttles it"),
+    ],
+    "Errors and retries": [
+      value("healthy", /^metronome beat retries$/, ONE_PER_SECOND, "each beat is requeued"),
+      value("healthy", /^metronome beat errors$/, [0, 0], "no beat fails"),
+    ],
+    "Queued objects": QUEUED_OBJECTS,
+    "Active workers": [value("healthy", /^metronome beat$/, [0.9, 1.05], "its only worker never rests")],
+    "Time to drain the queue": [value("healthy", /^metronome beat$/, [3, 5.5], "four beats take a second each")],
+    "Triggers of reconciles": [value("healthy", /^metronome beat enqueued$/, ONE_PER_SECOND, BEATS)],
+    "Controllers (sidecar)": [value("quiet", /^stalewatch cronjobs Objects$/, [2, 2], "there are two CronJobs")],
+    "Queued objects (sidecar)": SIDECAR_QUEUES,
+  },
+};
+
+/** Returns each number of a panel, with the name that `of` matches. */
+export function numbersOf(screens: Screens, dashboard: string, panel: string): readonly (readonly [string, unknown])[] {
+  return (screens[dashboard]?.[panel] ?? []).flatMap((row) => {
+    const labels = row.filter(({ isLabel, text }) => isLabel && text !== "").map(({ text }) => text);
+    return row.filter(({ isLabel }) => !isLabel).map((cell) => [[...labels, cell.name].join(" "), cell.value] as const);
+  });
+}
