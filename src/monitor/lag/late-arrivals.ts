@@ -8,6 +8,13 @@ export class LateArrivals {
   readonly #held: HeldLag;
   #previous: CacheObservation | undefined;
   #last: CacheObservation | undefined;
+  /** At the last observation, the lag exceeded the budget and the cache had not moved. */
+  #wasStuck = false;
+  /**
+   * The cache was stuck, and has then skipped its backlog. A list does that even if the watch is dead, and versions look the same with a
+   * watch that has recovered. Only the next move shows the difference.
+   */
+  #mayBeListed = false;
 
   constructor(budgetMs: number) {
     this.#budgetMs = budgetMs;
@@ -22,10 +29,13 @@ export class LateArrivals {
   observe(head: HeadView, cache: CacheObservation): void {
     this.#previous = this.#last;
     this.#last = cache;
-    if (this.#hasRecentChange(head, cache)) this.#held.progressed();
+    const hasMoved = cache.version !== this.#previous?.version;
+    if (hasMoved) this.#mayBeListed = this.#wasStuck && (this.ageOfLastArrival(head) ?? 0) <= this.#budgetMs;
+    if (!this.#mayBeListed && this.#hasRecentChange(head, cache)) this.#held.progressed();
     const { lowerBoundMs } = lagBounds(head, cache);
+    this.#wasStuck = !hasMoved && lowerBoundMs > this.#budgetMs;
     this.#held.lagged(lowerBoundMs, cache.sentAt);
-    if (lowerBoundMs === 0) this.#held.caughtUp();
+    if (!this.#mayBeListed && lowerBoundMs === 0) this.#held.caughtUp();
   }
 
   /** Call it if the versions cannot be compared, or if the cache is not to blame for its lag. */
@@ -33,6 +43,7 @@ export class LateArrivals {
     this.#held.progressed();
     this.#previous = undefined;
     this.#last = undefined;
+    this.#wasStuck = false;
   }
 
   /**

@@ -200,6 +200,11 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
     this.#reflector.observers.add(observer);
   }
 
+  /** @internal Number of lists that have replaced the contents of the cache. */
+  get lists(): number {
+    return this.#deltas.lists;
+  }
+
   /** @deprecated Use `when` or `whenAtVersion`. */
   onProgress(listener: VersionListener): () => void {
     return followVersion(this, listener, (thrown) => this.#handlerFailed(thrown, undefined));

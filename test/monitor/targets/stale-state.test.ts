@@ -7,6 +7,7 @@ import { Manager } from "../../../src/runtime/manager/index.ts";
 import { type CachesAnswer, ownCacheView } from "../../../src/runtime/status/index.ts";
 import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { UnreliableTransport } from "../../runtime/cache/unreliable-transport.ts";
 import { delayCacheWatches } from "../lag/delayed-watches.ts";
 import { startScraper } from "./scraper.ts";
 
@@ -32,10 +33,18 @@ interface SceneOptions {
   /** Of the written ConfigMaps. */
   readonly labels?: Readonly<Record<string, string>>;
   readonly statusBindAddress?: string;
+  /** With WatchList, a list is as late as a watch. */
+  readonly hasWatchList?: boolean;
 }
 
 /** A controller that creates a ConfigMap on request. It is reconciled for new keys only, so none of its reconciles is skipped. */
-async function startScene({ seed = 1, scope = {}, labels = GOLD, statusBindAddress = "0" }: SceneOptions) {
+async function startScene({
+  seed = 1,
+  scope = {},
+  labels = GOLD,
+  statusBindAddress = "0",
+  hasWatchList = true,
+}: SceneOptions) {
   const cluster = await EmbeddedCluster.start();
   const { clock } = cluster;
   const meter = new PrometheusMeter({ processMetrics: false, clock });
@@ -53,7 +62,8 @@ async function startScene({ seed = 1, scope = {}, labels = GOLD, statusBindAddre
       commits.push({ at: clock.monotonic(), version: Number(metadata.resourceVersion) });
     },
   });
-  const direct = cluster.transport();
+  const direct = new UnreliableTransport(cluster.transport());
+  direct.rejectsWatchList = !hasWatchList;
   const delayed = delayCacheWatches(direct, clock, () => scene.delayMs);
   const transport = {
     ...delayed,
@@ -83,8 +93,8 @@ async function startScene({ seed = 1, scope = {}, labels = GOLD, statusBindAddre
 
   const trueLagMs = (version: string, at: number): number =>
     Math.max(0, at - (commits.find((commit) => commit.version > Number(version))?.at ?? at));
+  const informer = [...manager.informers()].find(({ resource }) => resource.resource === "configmaps");
   const sample = (): readonly Sample[] => {
-    const informer = [...manager.informers()].find(({ resource }) => resource.resource === "configmaps");
     const own = ownCacheView(informer!, clock.now());
     const scraped = scraper.targets.caches().filter(({ resource }) => resource === "configmaps");
     return [
@@ -107,6 +117,15 @@ async function startScene({ seed = 1, scope = {}, labels = GOLD, statusBindAddre
   let elapsed = 0;
   return Object.assign(scene, {
     urls,
+    /** Gives the next bookmark a new version. */
+    changeOtherType: () => cluster.objects.create(resources.namespaces, { metadata: { name: "other" } }),
+    /** Does what the gate does with a cache that blocks a key for 90 s. */
+    async relist(): Promise<void> {
+      const { lists } = informer!;
+      informer!.relist("verification");
+      await cluster.settle();
+      expect(informer!.lists).toBe(lists + 1);
+    },
     /** Returns the samples of this time. */
     async run(seconds: number, writeEverySeconds: number = Infinity): Promise<readonly Sample[]> {
       const samples: Sample[] = [];
@@ -166,6 +185,47 @@ describe("the state of a cache in a Manager and in the sidecar", () => {
     await scene.run(46, 30);
     expect(staleShares(await scene.run(74, 30))).toEqual(ALWAYS);
     expect(new Set((await scene.run(10, 30)).map(({ state }) => state))).toEqual(new Set(["stalled"]));
+  });
+
+  describe.each([2, 20])("after a relist of a frozen cache, with a write every %d s", (every) => {
+    async function startFrozen(): ReturnType<typeof startScene> {
+      const scene = await startScene({ hasWatchList: false });
+      scene.delayMs = 3_600_000;
+      await scene.run(90, every);
+      return scene;
+    }
+
+    it("holds if the new watches are frozen too", async () => {
+      await using scene = await startFrozen();
+      for (let relists = 0; relists < 3; relists += 1) {
+        await scene.relist();
+        expect(staleShares(await scene.run(90, every))).toEqual(ALWAYS);
+      }
+    });
+
+    it("ends if the new watch is healthy", async () => {
+      await using scene = await startFrozen();
+      scene.delayMs = 0;
+      await scene.relist();
+      // One scrape shows the list. Then a change must happen, and be scraped.
+      await scene.run(16 + every + 16, every);
+      expect(staleShares(await scene.run(60, every))).toEqual(NEVER);
+    });
+  });
+
+  it.each([
+    [0, NEVER],
+    [3_600_000, ALWAYS],
+  ])("follows the first bookmark after a relist, if that is %d ms late", async (delayMs, shares) => {
+    await using scene = await startScene({ hasWatchList: false });
+    scene.delayMs = 3_600_000;
+    await scene.run(90, 20);
+    scene.delayMs = delayMs;
+    await scene.relist();
+    await scene.run(16);
+    scene.changeOtherType();
+    await scene.run(64);
+    expect(staleShares(await scene.run(16))).toEqual(shares);
   });
 
   it("ends at its deadline if nothing changes any more", async () => {

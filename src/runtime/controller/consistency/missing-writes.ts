@@ -1,5 +1,5 @@
 import { type Env, type MetricDefinition } from "../../base/index.ts";
-import { CLIENT_NODE_PREFIX, type Informer } from "../../cache/index.ts";
+import { CLIENT_NODE_PREFIX, type Informer, type ObservedWatch } from "../../cache/index.ts";
 import {
   compareVersions,
   type DeepReadonly,
@@ -44,6 +44,9 @@ export class MissingWrites {
   #highestWritten: string | undefined;
   #storeVersion = "";
   #changedAt = 0;
+  #lists: number;
+  /** The watch has delivered nothing since the last list, so it may still be dead. */
+  #isWatchUnproven = false;
 
   /** Controllers that share a cache share the result. */
   static of(cache: Informer, env: Env): MissingWrites {
@@ -55,6 +58,8 @@ export class MissingWrites {
   private constructor(cache: Informer, env: Env) {
     this.#cache = cache;
     this.#env = env;
+    this.#lists = cache.lists;
+    cache.observeWatches({ received: (watch) => this.#received(watch), ended: () => undefined });
     void this.#follow();
   }
 
@@ -129,14 +134,32 @@ export class MissingWrites {
     const storeVersion = this.#cache.lastStoreSyncResourceVersion();
     if (storeVersion !== this.#storeVersion) this.#changedAt = now;
     this.#storeVersion = storeVersion;
+    const isListed = this.#cache.lists !== this.#lists;
+    if (isListed) this.#listed();
     for (let write = this.#missing[0]; write?.hasArrived(); write = this.#missing[0]) {
       this.#missing.shift();
-      if (now - write.at <= LAG_BUDGET_MS) this.#held.progressed();
+      if (!isListed && now - write.at <= LAG_BUDGET_MS) this.#held.progressed();
       else this.#held.lagged(now - write.at, now);
       const next = this.#missing[0];
       if (next) this.#held.lagged(now - next.at, now);
-      else this.#held.caughtUp();
+      else if (!isListed) this.#held.caughtUp();
     }
+  }
+
+  /** A list brings a cache up to date even if its watch is dead, so nothing that it contains shows progress. */
+  #listed(): void {
+    this.#lists = this.#cache.lists;
+    this.#isWatchUnproven = true;
+    if (compareVersions(this.#highestWritten ?? "", this.#storeVersion) !== 1)
+      this.#highestWritten = this.#storeVersion;
+  }
+
+  /** The first delivery after a list is no older than its watch, so it shows progress without a write of this process. */
+  #received({ openedAt }: ObservedWatch): void {
+    if (!this.#isWatchUnproven) return;
+    this.#isWatchUnproven = false;
+    if (this.#env.clock.monotonic() - openedAt <= LAG_BUDGET_MS) this.#held.progressed();
+    else if (this.#missing.length === 0) this.#held.caughtUp();
   }
 
   /** Returns a function that removes the series. */
