@@ -79,6 +79,30 @@ describe.skipIf(promtoolMissing)("notifications", () => {
     }
   }
 
+  it("name the cache although the problem ends between the expression and the template", () => {
+    const aboutCaches = cases.filter(({ summary }) => / (?:cache|watch) of /.test(summary));
+    expect(aboutCaches.length).toBeGreaterThanOrEqual(6);
+    for (const one of aboutCaches) {
+      const groups = ruleFile().groups.map(({ name, rules }) => ({
+        name,
+        rules: rules.flatMap((rule) => {
+          if (!("alert" in rule)) return [rule];
+          // The expression still sees the scrape before.
+          return rule.alert === one.alert ? [{ ...rule, expr: `last_over_time((${rule.expr})[90s:1m])` }] : [];
+        }),
+      }));
+      const rendered = renderedAlerts({ groups }, seriesOf(one), { [one.alert]: one.minutes[1] });
+      expect.soft(rendered.map(({ summary }) => summary)).toEqual([one.summary]);
+    }
+  });
+
+  it("name a cache whose lag is above the threshold, but within its budget", () => {
+    const alert = "StalewatchCacheStalled";
+    const stalled = cases.find((one) => one.alert === alert) ?? expect.unreachable();
+    const all = seriesOf(stalled, { state: { labels: { state: "fresh" } }, lag: { value: 400 } });
+    expect(renderedAlerts(ruleFile(), all, { [alert]: 10 })).toMatchObject([{ summary: stalled.summary }]);
+  });
+
   it("name the client's rate limiter if the workers of the same program wait for it", () => {
     const alert = "StalewatchQueueNotDraining";
     const deep = cases.find((one) => one.alert === alert) ?? expect.unreachable();

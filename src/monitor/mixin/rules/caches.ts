@@ -1,3 +1,4 @@
+import { LAG_BUDGET_MS } from "../../../runtime/controller/index.ts";
 import { WATCH_CACHE } from "../../../runtime/status/index.ts";
 import { API_SERVER_UNREACHABLE, LAGGING_API_SERVER } from "./api-server.ts";
 import { listOf, lookUp, type RuleGroup } from "./definition.ts";
@@ -5,13 +6,13 @@ import { firing, unlessNotAnswering } from "./programs.ts";
 
 const TARGET = '{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }}';
 
-/** Lists the resource types of the target whose caches are in one of these states. */
+/** Selects the resource types of the target whose caches are in one of these states. */
 function cachesThatAre(states: string): string {
-  return listOf(
-    `group by (resource) (stalewatch_cache_state{cluster=%q, target=%q, state=~"${states}"} == 1)`,
-    "resource",
-  );
+  return `group by (resource) (stalewatch_cache_state{cluster=%q, target=%q, state=~"${states}"} == 1)`;
 }
+
+/** With a `--lag-budget` above the threshold of the alert, the cache that has raised it is in none of the states. */
+const STALLED = `${cachesThatAre("lagging|stalled|rewind")} or group by (resource) (topk(1, stalewatch_cache_lag_lower_bound_seconds{cluster=%q, target=%q} > ${LAG_BUDGET_MS / 1_000}))`;
 
 const LAGGING = `stalewatch_cache_state{name!="${WATCH_CACHE.name}", state="lagging"}`;
 const HAS_LAG = "target:stalewatch_cache_lagging:max";
@@ -75,7 +76,7 @@ export const cacheRules: RuleGroup = {
       // After a restart, the sidecar measures the lag from 0.
       keepFiringFor: "15m",
       when: "a cache receives no changes, lags by more than the threshold, or is from before a restore of etcd",
-      summary: `${TARGET} has a stalled cache of ${cachesThatAre("lagging|stalled|rewind")}`,
+      summary: `${TARGET} has a stalled cache of ${listOf(STALLED, "resource")}`,
       // Without a known scope, the changes that a cache has missed may be outside its filter, so its lower bound is 0.
       description: `{{ if ${IS_REWOUND} }}The cache may still contain changes that a restore of etcd has removed.{{ else if gt $value 0.0 }}The cache has missed all changes for at least {{ $value | humanizeDuration }}.{{ else }}The version of the cache has stopped moving, although objects of this type have changed.{{ end }} The controllers act on old objects, usually until the process restarts.`,
       dashboard: "controllers",
@@ -88,7 +89,7 @@ export const cacheRules: RuleGroup = {
       expr: `group by (cluster, target) (stalewatch_cache_state{target!="self", state="never_synced"} == 1)`,
       for: "5m",
       when: "a cache cannot complete its first list",
-      summary: `{{ $labels.target }} has never synced its cache of ${cachesThatAre("never_synced")}`,
+      summary: `{{ $labels.target }} has never synced its cache of ${listOf(cachesThatAre("never_synced"), "resource")}`,
       description: "Controllers that need the cache do nothing, often without an error.",
       next: "stalewatch doctor",
       dashboard: "controllers",

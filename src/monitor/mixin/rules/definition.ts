@@ -48,10 +48,16 @@ export function lookUp(query: string): string {
   return `printf \`${query}\` ${labels.join(" ")} | query`;
 }
 
-/** Returns a template that lists the first eight results of a query, sorted by a label. `item` may use `$s.Labels`. */
+/**
+ * Returns a template that lists the first eight results of a query, sorted by a label. `item` may use `$s.Labels`.
+ *
+ * A template runs after the expression of its alert, and may see a newer scrape in which the problem has ended. Its text stays for as
+ * long as the alert keeps firing, so a query without results falls back to those of the last minute.
+ */
 export function listOf(query: string, label: string, item: string = `{{ $s.Labels.${label} }}`): string {
   const each = `{{ if lt $i 8 }}{{ if $i }}, {{ end }}${item}{{ else if eq $i 8 }} and more{{ end }}`;
-  return `{{ range $i, $s := ${lookUp(query)} | sortByLabel "${label}" }}${each}{{ end }}`;
+  const latest = `(${query}) or (last_over_time((${query})[1m:30s]) unless on () (${query}))`;
+  return `{{ range $i, $s := ${lookUp(latest)} | sortByLabel "${label}" }}${each}{{ end }}`;
 }
 
 /** Returns a template that names the resource type of the series with the highest value. */
