@@ -113,6 +113,8 @@ function entryLine({ entry, job }: ActiveRun): string {
 }
 
 function missingEntry(cronJob: DeepReadonly<CronJob>, cluster: ClusterView): RawFinding | undefined {
+  // The controller records no run while a CronJob is suspended, and the missing entry blocks nothing.
+  if (cronJob.spec.suspend) return undefined;
   const { active = [], lastScheduleTime } = cronJob.status;
   const last = lastRun(cronJob)?.sinceMs ?? 0;
   const listed = new Set(active.map((entry) => entry.uid));

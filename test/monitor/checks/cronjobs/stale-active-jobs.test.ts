@@ -81,6 +81,13 @@ describe("stale-active-jobs", () => {
       expect(at([runAt(due)], due + 10 * MINUTE)?.severity).toBe("critical");
     });
 
+    it.each([
+      [false, "JobNotInStatus"],
+      [true, "CronJobSuspended"],
+    ])("with suspend %s, reports %s", (suspend, reason) => {
+      expect(findingAt(cronJob({ spec: { suspend } }), { jobs: [runAt(due)] }, due + 5 * MINUTE)?.reason).toBe(reason);
+    });
+
     it("reports nothing about listed runs and Jobs that a user created", () => {
       const late = due + 5 * MINUTE;
       const listed = { ...active(`export-${due / MINUTE}`), lastScheduleTime: iso(due) };
