@@ -77,6 +77,27 @@ describeReal("one verdict per cache, with default settings", TOOLS, () => {
     expect(wait, text).toBeLessThanOrEqual(LONGEST_LAG_SECONDS);
   });
 
+  test("each notification about a cache names it", () => {
+    const summaries = observed.notifications.map((notification) => textOf(notification).split("\n")[0] ?? "");
+    const aboutCaches = summaries.filter((summary) => /(cache|watch) of/.test(summary));
+    expect(aboutCaches.length).toBeGreaterThan(0);
+    expect(aboutCaches.filter((summary) => !/(cache|watch) of (jobs|pods)$/.test(summary))).toEqual([]);
+  });
+
+  test.each(ROWS.filter(({ phases, isStale }) => isStale && phases.includes("late")))(
+    "the lower bound of $program.name exceeds the delay only when a watch ends",
+    ({ program: { name, resource } }) => {
+      const caches = observed.phases.late.samples.flatMap(({ lag }) =>
+        lag.filter((cache) => cache.target === name && cache.resource === resource),
+      );
+      const bounds = caches.map(({ lagLowerBoundSeconds }) => lagLowerBoundSeconds ?? 0);
+      expect(Math.max(...bounds)).toBeLessThanOrEqual(LONGEST_LAG_SECONDS);
+      // Each series of samples above the delay is the end of one watch, and at most two end in ten minutes.
+      const rises = bounds.filter((bound, index) => bound > 47 && (bounds[index - 1] ?? 0) <= 47);
+      expect(rises.length, bounds.join(" ")).toBeLessThanOrEqual(2);
+    },
+  );
+
   test("no notification is about a twin", () => {
     const twins = new Set(PROGRAMS.filter(({ isTwin }) => isTwin).map(({ name }) => name));
     const alerts = observed.notifications.flatMap((notification) => notification.alerts);

@@ -23,14 +23,17 @@ function stat(at: Moment, count: number, because: string): CausedValue {
   return value(at, undefined, [count, count], because);
 }
 
-/** When a late watch ends, its end is 45 s late, and so is the first event of the next one. */
+/**
+ * A watch ends after 5 to 10 minutes. A change just after that waits 45 s until the program sees the end, and 45 s in the next watch. The
+ * rest is for opening that watch.
+ */
 export const LONGEST_LAG_SECONDS = 92;
 
 const ONE_PER_SECOND = [0.85, 1.05] as const;
 const LATE_INVOICES = "each run of invoice starts 25 s late";
 const JOB_CONTROLLER = "the Job controller sees each Job 3 s late";
-const QUEUED = "of ten beats, one runs and five wait for their requeue";
-const QUEUE_TIME = "a beat is due after 5 s, and the nine others take 9 s";
+const QUEUED = "of twelve beats, one runs and five wait for their requeue";
+const QUEUE_TIME = "a beat is due after 5 s, and the eleven others take 11 s";
 const BEATS = "the metronome reconciles once per second";
 const DELAY = "the watch is 45 s late";
 const FREEZE = "the watch has delivered nothing that is younger than three minutes";
@@ -39,7 +42,7 @@ const NOTHING = "nothing is wrong yet";
 const SILENT_CLUSTERS = [stat("no twin", 0, "the sidecar runs"), stat("no sidecar", 1, "the sidecar has stopped")];
 const NO_METRONOME = "the sidecar has little to do, unlike the metronome";
 const SIDECAR_QUEUES = [value("quiet", /^/, [0, 1], NO_METRONOME)];
-const QUEUED_OBJECTS = [value("healthy", /^metronome beat/, [3, 5], QUEUED)];
+const QUEUED_OBJECTS = [value("healthy", /^metronome beat/, [5, 7], QUEUED)];
 
 /** By the title of a dashboard, and that of its panel. */
 export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, readonly CausedValue[]>>>> = {
@@ -74,8 +77,8 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Missing leaders": [stat("healthy", 0, NOTHING), stat("quiet", 1, "nobody renews the scheduler's Lease")],
     "Targets down": [stat("quiet", 0, "all programs run"), stat("no twin", 1, "gold-reports has stopped")],
     "Silent clusters": SILENT_CLUSTERS,
-    "Deepest queue": [value("healthy", undefined, [3, 5], QUEUED)],
-    "Lateness of requeues": [value("healthy", undefined, [4, 5], QUEUE_TIME)],
+    "Deepest queue": [value("healthy", undefined, [5, 7], QUEUED)],
+    "Lateness of requeues": [value("healthy", undefined, [6, 10], QUEUE_TIME)],
     "Skipped reconciles": [
       value("late", /^machines machine jobs/, [0.02, 2], "eight Machines wait for their Jobs"),
       value("late", /^kube-controller-manager job pods/, [0.02, 2], "the Job controller waits for its pods"),
@@ -85,9 +88,9 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("frozen", /^reports .*jobs/, [20, 2_000], FREEZE),
       value("quiet", /^reports .*jobs/, [0, 0], "no Job changes"),
     ],
-    "Lateness of requeues per interval": [value("healthy", /^metronome beat Beat p50$/, [2.5, 5], QUEUE_TIME)],
+    "Lateness of requeues per interval": [value("healthy", /^metronome beat Beat p50$/, [5, 10], QUEUE_TIME)],
     "Do the controllers answer?": [value("late", /^job .*Response time$/, [2, 5], JOB_CONTROLLER)],
-    "Lateness per interval": [value("healthy", /^cronjob schedule p50$/, [20, 30], LATE_INVOICES)],
+    "Lateness per interval": [value("invoiced", /^cronjob schedule p50$/, [20, 30], LATE_INVOICES)],
     "Caches that are stale now": [value("frozen", /^reports batch jobs /, [120, 230], FREEZE)],
     Lag: [
       value("late", /^reports at least$/, [15, LONGEST_LAG_SECONDS], DELAY),
@@ -120,19 +123,19 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Time in the queue (sidecar)": [value("healthy", /p50$/, [0, 1], NO_METRONOME)],
     "Longest reconcile in progress (sidecar)": [value("frozen", /^/, [0, 1], "the Go operator hangs, not the sidecar")],
     "Reconciles by result (sidecar)": [
-      value("healthy", /^stalewatch cronjobs success$/, [0.03, 0.5], "invoice changes"),
+      value("invoiced", /^stalewatch cronjobs success$/, [0.03, 0.5], "invoice changes"),
     ],
     "Duration of reconciles (sidecar)": [value("healthy", /(jobs|beat) p50$/, [0, 0.1], NO_METRONOME)],
   },
   "Sync period": {
     Controllers: [
       value("healthy", /^metronome beat Busy workers$/, [0.9, 1.05], "its only worker never rests"),
-      value("healthy", /^metronome beat Objects$/, [10, 10], "there are ten beats"),
+      value("healthy", /^metronome beat Objects$/, [12, 12], "there are twelve beats"),
       value("healthy", /^machines machine Period$/, [120, 120], "its period is two minutes"),
     ],
     "Time of the workers": [
       value("healthy", /^metronome in reconciles$/, [0.9, 1.05], "its only worker never rests"),
-      value("healthy", /^metronome in API requests$/, [0.28, 0.5], "each beat waits 300 ms for an answer"),
+      value("healthy", /^metronome in API requests$/, [0.28, 0.58], "each beat waits for the server and 300 ms, once"),
     ],
     "Failed requests": [
       value("healthy", /^metronome 409$/, ONE_PER_SECOND, "each beat has one conflict"),
@@ -144,7 +147,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     ],
     "Queued objects": QUEUED_OBJECTS,
     "Active workers": [value("healthy", /^metronome beat$/, [0.9, 1.05], "its only worker never rests")],
-    "Time to drain the queue": [value("healthy", /^metronome beat$/, [3, 5.5], "four beats take a second each")],
+    "Time to drain the queue": [value("healthy", /^metronome beat$/, [5, 7.5], "six beats take a second each")],
     "Triggers of reconciles": [value("healthy", /^metronome beat enqueued$/, ONE_PER_SECOND, BEATS)],
     "Controllers (sidecar)": [value("quiet", /^stalewatch cronjobs Objects$/, [2, 2], "there are two CronJobs")],
     "Queued objects (sidecar)": SIDECAR_QUEUES,

@@ -30,9 +30,9 @@ export type Phase = "healthy" | "late" | "frozen" | "recovered" | "quiet";
 
 /**
  * The end of a phase, or shortly after an event: the library has relisted its frozen cache, the frozen watches were cut, the Go twin has
- * stopped, or the sidecar has.
+ * stopped, the sidecar has, or the CronJob invoice has run.
  */
-export type Moment = Phase | "relisted" | "cut" | "no twin" | "no sidecar";
+export type Moment = Phase | "relisted" | "cut" | "no twin" | "no sidecar" | "invoiced";
 
 type Rows = readonly (readonly Cell[])[];
 
@@ -102,6 +102,8 @@ export async function playScene(): Promise<Observations> {
     "no sidecar": await screensAt(Date.now()),
     healthy: await screensAt(healthy.to),
     late: await screensAt(late.to),
+    // A rate over a minute spans only 45 s of scrapes. At second 5, they include the seconds 20 to 50, in which invoice changes.
+    invoiced: await screensAt(late.to - (late.to % MINUTE_MS) - MINUTE_MS + 5_000),
     relisted: await screensAt(frozen.from + RELISTED_MS),
     frozen: await screensAt(frozen.to),
     cut: await screensAt(recovered.from + TWO_SCRAPES_MS),

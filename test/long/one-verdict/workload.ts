@@ -4,7 +4,7 @@ import { createJob, endOf, jobSpec } from "../../real/jobs.ts";
 
 const NAMESPACES = ["machines", "reports", "gold", "beats", "shop"];
 const MACHINES = Array.from({ length: 8 }, (_, index) => `machine-${index}`);
-const BEATS = 10;
+const BEATS = 12;
 const GOLD = { tier: "gold" };
 const DAY_SECONDS = 86_400;
 const CRONJOBS = "/apis/batch/v1/namespaces/shop/cronjobs";
@@ -90,6 +90,8 @@ export class Workload implements AsyncDisposable {
     const { raw } = this.#cluster;
     this.#stop.abort();
     await this.#changing;
+    // A change between the creation of a Job and the update of the status would keep the Job out of the status.
+    await pause(5_000);
     await this.#suspendInvoices(true);
     for (const name of MACHINES)
       await raw.patch(`${machinesIn("machines")}/${name}`, { spec: { driftSeconds: DAY_SECONDS } });

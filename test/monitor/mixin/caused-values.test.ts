@@ -3,7 +3,7 @@ import { dashboards } from "../../long/alerts/panels.ts";
 import { CAUSED_VALUES } from "../../long/one-verdict/caused-values.ts";
 import { panelsOf } from "./dashboard-panels.ts";
 
-test.each(dashboards)("the long suite one-verdict expects a caused value for each panel of $title", (dashboard) => {
+test.each(dashboards)("a long suite expects a caused value for each panel of $title", (dashboard) => {
   const panels = Object.entries(CAUSED_VALUES[dashboard.title.replace("Stalewatch / ", "")] ?? {});
   const expected = panels.filter(([, values]) => values.length > 0).map(([title]) => title);
   const shown = panelsOf(dashboard).map(({ title }) => title);
