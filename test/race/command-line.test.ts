@@ -90,6 +90,12 @@ describe("files", () => {
     );
   });
 
+  it("may have a quoted value whose further lines are not indented, as for kubectl", async () => {
+    const fields = ["data:", "  a: 'it''s", "  one: line'", "  script: |", "    b: 'stays", "    as: it is'", ""];
+    const [sample] = await readSamples([write("a.yaml", stringify(TASK) + fields.join("\n"))]);
+    expect(sample?.objects).toEqual([{ ...TASK, data: { a: "it's one: line", script: "b: 'stays\nas: it is'\n" } }]);
+  });
+
   it("have the values that kubectl reads", async () => {
     const fields = "items: [0644, 644, '0644', yes, Off, 'no', ., 2026-01-02, 22:22, true]";
     const [sample] = await readSamples([write("a.yaml", `${stringify(TASK)}${fields}\n`)]);

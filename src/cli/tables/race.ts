@@ -35,7 +35,7 @@ export function renderTrial(result: RaceResult): string {
   const lines = [
     `${found} in ${runs} runs. Delayed by ${formatDuration(delaySeconds * 1_000)}, one at a time: ${delayed.join(", ")}.`,
     ...listed("Seen only once, so not counted", unconfirmed),
-    ...listed("Not compared, because runs without a delay differ", unstable),
+    ...listed("Not compared, because runs without a delay differ, which can be a race too", unstable),
     ...(unchanged.length > 0 ? [`Watched, but without an event to delay: ${unchanged.join(", ")}.`] : []),
     "The trial covers only this scenario, and sees no effect outside the cluster.",
   ];

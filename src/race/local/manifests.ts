@@ -76,15 +76,27 @@ async function filesAt(path: string): Promise<readonly string[]> {
   return names.toSorted().map((name) => join(path, name));
 }
 
+function documentsIn(text: string): readonly Document[] {
+  return parseAllDocuments(text, { merge: true, uniqueKeys: false, customTags: (tags) => [...AS_KUBECTL, ...tags] });
+}
+
+const BLOCK_VALUE = String.raw`^( *)\S.*: +[|>][-+\d]*\r?\n(?:\1 .*\r?\n|\r?\n)*`;
+const QUOTED_VALUE = String.raw`^([ -]*[\w./-]+: +)('(?:[^']|'')*'|"(?:[^"\\]|\\[^])*")`;
+const BLOCK_OR_QUOTED = new RegExp(`${BLOCK_VALUE}|${QUOTED_VALUE}`, "gm");
+
+/** kubectl accepts a quoted value whose further lines are not indented, and some published CRDs have such values. */
+function withIndentedQuotes(text: string): string {
+  return text.replace(BLOCK_OR_QUOTED, (whole, _: string | undefined, key: string | undefined, value: string) =>
+    key === undefined ? whole : key + value.replaceAll("\n", `\n${" ".repeat(key.length)}`),
+  );
+}
+
 async function objectsIn(file: string): Promise<readonly Json[]> {
   if (KUSTOMIZATION.test(basename(file)))
     throw badFile(`${file} is not a manifest`, "pass its folder, or the output of kustomize build");
   const text = await readText(file, MAX_BODY_BYTES).catch((error: unknown) => unreadable(file, error));
-  const documents = parseAllDocuments(text, {
-    merge: true,
-    uniqueKeys: false,
-    customTags: (tags) => [...AS_KUBECTL, ...tags],
-  });
+  const strictly = documentsIn(text);
+  const documents = strictly.some(({ errors }) => errors.length > 0) ? documentsIn(withIndentedQuotes(text)) : strictly;
   return documents.flatMap((document, index) => {
     const value = valueOf(document, file);
     if (value === null) return [];
