@@ -10,6 +10,7 @@ const SLOWEST = [
   "real/chart",
   "real/node/faults",
   "real/status-page",
+  "real/race",
   "real/node/wait",
   "real/runbooks",
   "real/node/failed-jobs",

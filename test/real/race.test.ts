@@ -1,0 +1,48 @@
+// The installed `stalewatch race` with controllers in processes of their own. Trials mostly wait, so all run concurrently.
+import { test, vi } from "vitest";
+import { describeReal } from "./harness/index.ts";
+import { controller, RaceProject, TASK_FILES } from "./race-process.ts";
+
+const OPTIONS = { concurrent: true, timeout: 600_000 };
+/** A busy machine may need more than the default for the steps of a race. */
+const DELAY = ["--delay", "2s"];
+
+const CASES = [
+  { name: "duplicate", resource: "jobs.batch", kind: "created" },
+  { name: "finalizer", resource: "jobs.batch", kind: "owner-first" },
+  { name: "twice", resource: "tasks.example.com", kind: "created" },
+] as const;
+
+vi.setConfig({ maxConcurrency: 2 * CASES.length });
+
+describeReal("stalewatch race", ["etcd", "kube-apiserver"], () => {
+  test.for(CASES)("finds the race $name", OPTIONS, async ({ name, resource, kind }, { expect }) => {
+    await using project = new RaceProject();
+    const flags = [...TASK_FILES, "--resource", resource, ...DELAY];
+    const code = await project.race([...flags, "-o", "json", "--", ...controller(name, false)]);
+    expect(code, project.stdout + project.stderr).toBe(10);
+    expect(JSON.parse(project.stdout)).toMatchObject({
+      cluster: "embedded",
+      delaySeconds: 2,
+      races: [
+        {
+          delayed: resource,
+          differences: expect.arrayContaining([expect.objectContaining({ kind })]),
+          command: expect.stringContaining(` race ${flags.join(" ")} -- `),
+        },
+      ],
+    });
+    expect(project.stderr).toContain(`note: found a race with ${resource} delayed\n`);
+    expect(project.remains()).toEqual([]);
+  });
+
+  test.for(CASES)("finds no race in $name with the gate", OPTIONS, async ({ name, resource }, { expect }) => {
+    await using project = new RaceProject();
+    const isReal = name === "duplicate";
+    const args = [...TASK_FILES, "--resource", resource, ...DELAY, "--", ...controller(name, true)];
+    expect(await project.race(args, isReal ? project.assets() : {}), project.stdout + project.stderr).toBe(0);
+    expect(project.stdout).toMatch(new RegExp(`^No race found in \\d runs. Delayed by 2s, one at a time: ${resource}`));
+    expect(project.stderr.includes("using the embedded API server")).toBe(!isReal);
+    expect(project.remains()).toEqual([]);
+  });
+});
