@@ -103,6 +103,31 @@ describeReal("the harness", clusterTools, () => {
     await leases.ended;
   });
 
+  test("the proxy delays other answers, passes on a DELETE with its body, and refuses until it accepts", async () => {
+    const cluster = sharedCluster();
+    const namespace = await cluster.namespace("proxy");
+    await using proxy = await DelayingProxy.start(cluster, { resource: "jobs", delayMs: 3_600_000 });
+    const client = new RawClient(proxy.server, cluster.authority.ca.cert);
+    const path = `/apis/batch/v1/namespaces/${namespace}/jobs`;
+    const jobs = watchNames(client, path);
+    await createJob(cluster, namespace, "first");
+
+    proxy.answerDelayMs = 500;
+    const sent = performance.now();
+    const answer = await client.exchange("DELETE", `${path}/first`, { preconditions: { uid: "other" } });
+    expect(answer.status).toBe(409);
+    expect(performance.now() - sent).toBeGreaterThan(490);
+
+    proxy.refuse(503, { "retry-after": "7" });
+    await jobs.ended;
+    expect(jobs.names).toEqual([]);
+    const refusal = await eventually("a new connection is refused", () => client.exchange("GET", path));
+    expect(refusal).toMatchObject({ status: 503, headers: { "retry-after": "7" } });
+    proxy.accept();
+    expect((await client.get(path)).items).toHaveLength(1);
+    client.close();
+  });
+
   test("a user without permission is rejected, and a token can be expired", async () => {
     const cluster = sharedCluster();
     const namespace = await cluster.namespace("users");

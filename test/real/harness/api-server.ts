@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { apiServerArguments } from "../../../src/race/local/server-arguments.ts";
 import { Authority } from "./authority.ts";
 import { type ClusterAccess, tokenIssuer } from "./cluster-access.ts";
 import { Daemon } from "./daemon.ts";
@@ -57,31 +58,25 @@ export class ApiServer implements AsyncDisposable {
     const { authority, directory } = this.#access;
     const { name, port, etcd } = this.#place;
     const { checksServiceAccounts, proxiesEtcd, featureGates = [], args = [] } = this.#options;
-    const { keyFile, publicFile } = authority.tokenKey();
     if (proxiesEtcd) this.#etcdProxy ??= await EtcdProxy.start(etcd);
     this.#daemon = new Daemon({
       name,
       command: requireTool("kube-apiserver"),
       directory,
       args: [
-        `--etcd-servers=${this.#etcdProxy?.url ?? etcd}`,
-        "--bind-address=127.0.0.1",
-        "--advertise-address=127.0.0.1",
-        `--secure-port=${port}`,
-        `--tls-cert-file=${join(directory, "server.crt")}`,
-        `--tls-private-key-file=${join(directory, "server.key")}`,
+        ...apiServerArguments({
+          etcdUrl: this.#etcdProxy?.url ?? etcd,
+          port,
+          certFile: join(directory, "server.crt"),
+          keyFile: join(directory, "server.key"),
+          tokenKeyFile: authority.tokenKeyFile(),
+          tokenIssuer,
+        }),
         `--client-ca-file=${authority.ca.certFile}`,
         `--requestheader-client-ca-file=${new Authority(directory, "front-proxy-ca").ca.certFile}`,
-        "--authorization-mode=RBAC",
-        "--endpoint-reconciler-type=none",
-        "--service-cluster-ip-range=10.0.0.0/24",
-        `--service-account-issuer=${tokenIssuer}`,
-        `--service-account-signing-key-file=${keyFile}`,
-        `--service-account-key-file=${publicFile}`,
         // Allows pods before the namespace has its ServiceAccount.
         ...(checksServiceAccounts ? [] : ["--disable-admission-plugins=ServiceAccount"]),
         ...featureGates.map((gate) => `--feature-gates=${gate}=true`),
-        "--profiling=false",
         ...args,
       ],
     });

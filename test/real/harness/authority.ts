@@ -60,21 +60,19 @@ export class Authority {
     );
   }
 
-  /** Returns the key pair that signs service account tokens. */
-  tokenKey(): { keyFile: string; publicFile: string } {
+  /** Returns the file of the private key that signs service account tokens. */
+  tokenKeyFile(): string {
     const keyFile = join(this.#directory, "service-account.key");
-    const publicFile = join(this.#directory, "service-account.pub");
     if (!existsSync(keyFile)) {
-      const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+      const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
       writeFileSync(keyFile, privateKey.export({ type: "sec1", format: "pem" }), { mode: 0o600 });
-      writeFileSync(publicFile, publicKey.export({ type: "spki", format: "pem" }));
     }
-    return { keyFile, publicFile };
+    return keyFile;
   }
 
   /** Signs a service account token with any claims, for example an expired one. */
   signToken(claims: object): string {
-    const key = createPrivateKey(readFileSync(this.tokenKey().keyFile));
+    const key = createPrivateKey(readFileSync(this.tokenKeyFile()));
     const signed = `${tokenPart({ alg: "ES256", typ: "JWT" })}.${tokenPart(claims)}`;
     const signature = sign("sha256", Buffer.from(signed), { key, dsaEncoding: "ieee-p1363" });
     return `${signed}.${signature.toString("base64url")}`;

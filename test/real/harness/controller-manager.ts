@@ -58,7 +58,7 @@ export class ControllerManager implements AsyncDisposable {
         "--kube-api-qps=500",
         "--kube-api-burst=1000",
         `--root-ca-file=${access.authority.ca.certFile}`,
-        `--service-account-private-key-file=${access.authority.tokenKey().keyFile}`,
+        `--service-account-private-key-file=${access.authority.tokenKeyFile()}`,
         ...(options.args ?? []),
       ],
     });

@@ -1,6 +1,6 @@
 // Real components for the suites in test/real: a control plane on loopback, a simulated kubelet, a proxy that delays watches, Jaeger and
-// Prometheus. Shares no code with src/, so that a bug there cannot hide itself. Start with `describeReal` in tools.ts, then
-// real-cluster.ts.
+// Prometheus. The proxy and the flags of the control plane come from src/race. The clients share no code with src/, so that a bug there
+// cannot hide itself. Start with `describeReal` in suites.ts, then real-cluster.ts.
 export { Alertmanager } from "./alertmanager.ts";
 export { Authority, type Certificate } from "./authority.ts";
 export { ClusterAccess, type Rule, sharedCluster } from "./cluster-access.ts";

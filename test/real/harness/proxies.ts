@@ -1,7 +1,15 @@
 import { once } from "node:events";
-import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
-import { Agent, createServer as createHttpsServer, request, type Server as HttpsServer } from "node:https";
+import type { IncomingMessage } from "node:http";
+import { Agent, request } from "node:https";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
+import { ApiProxy } from "../../../src/race/local/proxy.ts";
+import { bodyOf, delayed } from "../../../src/race/trial/index.ts";
+import {
+  type ExchangeRequest,
+  type ExchangeResponse,
+  systemClock,
+  whenAborted,
+} from "../../../src/runtime/base/index.ts";
 import type { ClusterAccess } from "./cluster-access.ts";
 import { pause } from "./daemon.ts";
 
@@ -11,6 +19,11 @@ export interface DelayingProxyOptions {
   delayMs: number;
 }
 
+interface Watch {
+  readonly broken: AbortController;
+  isSilent: boolean;
+}
+
 /** An HTTPS proxy for the API server with admin permissions. It can delay, block or break the watches of some resource types, and delay all other answers. */
 export class DelayingProxy implements AsyncDisposable {
   /** Delay of current and future watches. Chunks that are already waiting keep their time. */
@@ -18,12 +31,11 @@ export class DelayingProxy implements AsyncDisposable {
   /** Delay of the answers to all requests except watches. */
   answerDelayMs = 0;
   readonly #held: readonly string[];
-  readonly #server: HttpsServer;
   readonly #upstream: URL;
   readonly #agent: Agent;
-  readonly #watches = new Set<ServerResponse>();
-  readonly #silent = new WeakSet<ServerResponse>();
-  #refusal: { status: number; headers: OutgoingHttpHeaders } | undefined;
+  readonly #watches = new Set<Watch>();
+  #proxy!: ApiProxy;
+  #refusal: Pick<ExchangeResponse, "status" | "headers"> | undefined;
 
   private constructor(access: ClusterAccess, options: DelayingProxyOptions) {
     this.delayMs = options.delayMs;
@@ -31,38 +43,38 @@ export class DelayingProxy implements AsyncDisposable {
     this.#upstream = new URL(access.server);
     const { cert, key } = access.admin;
     this.#agent = new Agent({ ca: access.authority.ca.cert, cert, key, keepAlive: true });
-    const identity = access.authority.issue("proxy");
-    this.#server = createHttpsServer({ cert: identity.cert, key: identity.key }, (incoming, outgoing) => {
-      this.#pass(incoming, outgoing);
-    });
   }
 
   static async start(access: ClusterAccess, options: DelayingProxyOptions): Promise<DelayingProxy> {
     const proxy = new DelayingProxy(access, options);
-    proxy.#server.listen(0, "127.0.0.1");
-    await once(proxy.#server, "listening");
+    const { cert, key } = access.authority.issue("proxy");
+    proxy.#proxy = await ApiProxy.start({
+      upstream: { exchange: (sent) => proxy.#exchange(sent) },
+      identity: { cert, key },
+      isAuthorized: () => true,
+    });
     return proxy;
   }
 
   /** The `server` for a kubeconfig. */
   get server(): string {
-    return `https://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+    return this.#proxy.url;
   }
 
   /** Breaks the open watches of these resource types. */
   cut(): void {
-    for (const watch of this.#watches) watch.destroy();
+    for (const { broken } of this.#watches) broken.abort();
   }
 
   /** Keeps the open watches of these resource types connected but sends nothing. `cut` ends them. New watches work. */
   halfOpen(): void {
-    for (const watch of this.#watches) this.#silent.add(watch);
+    for (const watch of this.#watches) watch.isSilent = true;
   }
 
   /** Breaks all connections, and answers every request with this status until `accept` is called. */
-  refuse(status: number, headers: OutgoingHttpHeaders = {}): void {
+  refuse(status: number, headers: ExchangeResponse["headers"] = {}): void {
     this.#refusal = { status, headers };
-    this.#server.closeAllConnections();
+    this.#proxy.closeConnections();
   }
 
   accept(): void {
@@ -70,59 +82,43 @@ export class DelayingProxy implements AsyncDisposable {
   }
 
   async stop(): Promise<void> {
-    this.#server.close();
-    this.#server.closeAllConnections();
     this.#agent.destroy();
-    await once(this.#server, "close");
+    await this.#proxy[Symbol.asyncDispose]();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop();
   }
 
-  #pass(incoming: IncomingMessage, outgoing: ServerResponse): void {
-    const { method, url = "/" } = incoming;
-    if (this.#refusal) {
-      outgoing.writeHead(this.#refusal.status, this.#refusal.headers).end();
-      return;
+  async #exchange({ method, path, headers, body = "", signal: gone }: ExchangeRequest): Promise<ExchangeResponse> {
+    if (this.#refusal) return { ...this.#refusal, body: bodyOf(Buffer.alloc(0)) };
+    const url = new URL(path, this.#upstream);
+    const broken = new AbortController();
+    const signal = gone ? AbortSignal.any([gone, broken.signal]) : broken.signal;
+    // Otherwise Node does not send the body of a DELETE.
+    const length = { "content-length": Buffer.byteLength(body) };
+    const outgoing = request(url, { method, headers: { ...headers, ...length }, agent: this.#agent, signal });
+    outgoing.on("error", () => broken.abort()).end(body);
+    const [answer] = (await once(outgoing, "response")) as [IncomingMessage];
+    answer.on("error", () => broken.abort());
+    const head = { status: answer.statusCode ?? 502, headers: answer.headers as ExchangeResponse["headers"] };
+    if (!isWatch(url) && this.answerDelayMs > 0) await pause(this.answerDelayMs);
+    const isHeld = isWatch(url) && url.pathname.split("/").some((part) => this.#held.includes(part));
+    return { ...head, body: isHeld ? this.#hold(answer, broken, signal) : answer };
+  }
+
+  async *#hold(answer: IncomingMessage, broken: AbortController, signal: AbortSignal): AsyncIterable<Uint8Array> {
+    const watch: Watch = { broken, isSilent: false };
+    this.#watches.add(watch);
+    try {
+      for await (const chunk of delayed(answer, { clock: systemClock, delayMs: () => this.delayMs, signal })) {
+        if (!watch.isSilent) yield chunk;
+      }
+      if (watch.isSilent) await whenAborted(signal);
+      signal.throwIfAborted();
+    } finally {
+      this.#watches.delete(watch);
     }
-    const headers = { ...incoming.headers, host: this.#upstream.host };
-    const upstream = request(new URL(url, this.#upstream), { method: method ?? "GET", headers, agent: this.#agent });
-    incoming.pipe(upstream);
-    upstream.on("error", () => outgoing.destroy());
-    const respond = (answer: IncomingMessage): void => {
-      outgoing.writeHead(answer.statusCode ?? 502, answer.headers);
-      // A client of a quiet watch waits for them.
-      outgoing.flushHeaders();
-      if (this.#holdsBack(url)) this.#delay(answer, outgoing);
-      else answer.pipe(outgoing);
-    };
-    upstream.on("response", (answer) => {
-      if (this.answerDelayMs === 0 || isWatch(new URL(url, this.#upstream))) respond(answer);
-      else setTimeout(respond, this.answerDelayMs, answer);
-    });
-    outgoing.on("close", () => upstream.destroy());
-  }
-
-  #delay(answer: IncomingMessage, outgoing: ServerResponse): void {
-    this.#watches.add(outgoing);
-    outgoing.on("close", () => this.#watches.delete(outgoing));
-    let last = Promise.resolve();
-    const later = (act: () => void): void => {
-      const due = performance.now() + this.delayMs;
-      last = last.then(async () => {
-        await pause(Math.max(0, due - performance.now()));
-        if (!this.#silent.has(outgoing) && !outgoing.destroyed) act();
-      });
-    };
-    answer.on("data", (chunk: Buffer) => later(() => outgoing.write(chunk)));
-    answer.on("end", () => later(() => outgoing.end()));
-    answer.on("error", () => outgoing.destroy());
-  }
-
-  #holdsBack(url: string): boolean {
-    const parsed = new URL(url, this.#upstream);
-    return isWatch(parsed) && parsed.pathname.split("/").some((part) => this.#held.includes(part));
   }
 }
 

@@ -3,6 +3,7 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { type IncomingMessage, request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { etcdArguments } from "../../../src/race/local/server-arguments.ts";
 import { ApiServer, type ApiServerOptions } from "./api-server.ts";
 import { Authority } from "./authority.ts";
 import { Balancer } from "./balancer.ts";
@@ -196,23 +197,11 @@ export class RealCluster extends ClusterAccess implements AsyncDisposable {
 
   /** Starts etcd on its port and waits until it answers. */
   async startEtcd(): Promise<void> {
-    const url = `http://127.0.0.1:${this.#ports.etcd}`;
-    const peer = `http://127.0.0.1:${this.#ports.peer}`;
     this.#etcd = new Daemon({
       name: "etcd",
       command: requireTool("etcd"),
       directory: this.directory,
-      args: [
-        `--data-dir=${this.#etcdData}`,
-        `--listen-client-urls=${url}`,
-        `--advertise-client-urls=${url}`,
-        `--listen-peer-urls=${peer}`,
-        `--initial-advertise-peer-urls=${peer}`,
-        `--initial-cluster=default=${peer}`,
-        "--unsafe-no-fsync",
-        "--quota-backend-bytes=8589934592",
-        "--log-level=warn",
-      ],
+      args: [...etcdArguments(this.#etcdData, this.#ports.etcd, this.#ports.peer), "--quota-backend-bytes=8589934592"],
     });
     await this.#etcd.whenReady(async () => {
       const range = await this.#etcdCall("kv/range", { key: Buffer.from("/").toString("base64") });
