@@ -5,7 +5,7 @@ export { Api, fieldsAt, isObject, isSuccess, jsonIn, MAX_BODY_BYTES, problemOf }
 export { describeDelay } from "./explain.ts";
 export type { FactKind } from "./facts.ts";
 export { InconclusiveError } from "./limits.ts";
-export { type ApiPath, type ApiType, isAmbiguous, isWatch, parsePath, pathOf, typeName } from "./paths.ts";
+export { type ApiPath, type ApiType, isAmbiguous, parsePath, pathOf, typeName } from "./paths.ts";
 export { inJson } from "./recorder.ts";
 export {
   type Access,
