@@ -1,4 +1,4 @@
-import { KubeClient, type ReconcileContext, resources } from "stalewatch";
+import { Controller, KubeClient, Manager, type ReconcileContext, resources } from "stalewatch";
 import { findRaces, type FindRacesOptions, type RaceResult } from "stalewatch/testing";
 import { describe, expect, it } from "vitest";
 import { noopLog, sleep } from "../../src/runtime/base/index.ts";
@@ -42,6 +42,14 @@ const marksFailure =
       await write.patchStatus(object, { phase: job ? "Done" : "Failed" });
     }
   };
+
+/** It starts again unless its cache shows its write within half a second. */
+const needsFreshCache: Reconcile = async ({ object, write, now }) => {
+  const { phase = "" } = object.status ?? {};
+  if (phase === "Done") return;
+  const isFresh = now() - Number(phase) < 500;
+  await write.patchStatus(object, { phase: isFresh ? "Done" : String(now()) });
+};
 
 const heartbeat: Reconcile = async (context) => {
   const { object, write, now, requeue } = context;
@@ -135,6 +143,29 @@ describe("findRaces", () => {
     it("waits for a program that corrects it later", async () => {
       expect(differencesOf(await trial(marksFailure(true), false, { resource: "jobs" }))).toEqual([]);
     });
+  });
+
+  it("takes a program as correct that gets no further only while events are late", async () => {
+    expect(differencesOf(await trial(needsFreshCache, false, { resource: "tasks" }))).toEqual([]);
+  });
+
+  it("does not count the children of a child that is restored for a deleted owner", async () => {
+    const program: FindRacesOptions["program"] = ({ cluster, env, signal }) => {
+      const options = { cluster, env: { ...env, log: noopLog } };
+      const children = new Controller("children", {
+        for: resources.jobs,
+        reconcile: ({ write, object }) =>
+          write.create(resources.configMaps, { metadata: { name: object.metadata.uid } }).then(
+            () => {},
+            () => {},
+          ),
+      });
+      return Promise.all([
+        managerOf(fixedName, true, options).run({ signal }),
+        new Manager({ controllers: [children], ...options }).run({ signal }),
+      ]);
+    };
+    expect(differencesOf(await trial(fixedName, true, { program, resource: "tasks" }))).toEqual([]);
   });
 
   it("takes a heartbeat that changes only a time as settled", async () => {

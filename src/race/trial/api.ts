@@ -11,7 +11,7 @@ import {
   withTimeout,
 } from "../../runtime/base/index.ts";
 import { type ObjectMeta, readBody } from "../../runtime/kube/index.ts";
-import { type ApiType, versionPathOf } from "./paths.ts";
+import { type ApiType, pathOf, versionPathOf } from "./paths.ts";
 
 /** An object with all of its fields, which a cache of the library would not keep. */
 export interface WholeObject extends Json {
@@ -30,9 +30,9 @@ export interface Answer {
 
 export const MAX_BODY_BYTES: number = 64 * 2 ** 20;
 const REQUEST_MS = 60_000;
-/** A new CustomResourceDefinition needs a moment until discovery lists it. */
-const DISCOVERY_ATTEMPTS = 300;
-const DISCOVERY_PAUSE_MS = 200;
+/** A new CustomResourceDefinition needs a moment until it is served. */
+const ATTEMPTS = 300;
+const PAUSE_MS = 200;
 
 /** Sends the trial's own requests, in JSON. */
 export class Api {
@@ -48,7 +48,16 @@ export class Api {
   }
 
   /** Resolves for every status. A patch is a merge patch. */
-  send(method: ExchangeRequest["method"], path: string, body?: object): Promise<Answer> {
+  async send(method: ExchangeRequest["method"], path: string, body?: object): Promise<Answer> {
+    for (let attempt = 0; ; attempt++) {
+      const answer = await this.#sendOnce(method, path, body);
+      // The API server answers so until it has filled its cache of a type.
+      if (answer.status !== 429 || attempt === ATTEMPTS) return answer;
+      await sleep(this.#clock, PAUSE_MS, this.#signal);
+    }
+  }
+
+  #sendOnce(method: ExchangeRequest["method"], path: string, body: object | undefined): Promise<Answer> {
     const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
     const headers = { accept: "application/json", "content-type": type, "user-agent": "stalewatch-race" };
     const timeoutError = (): Error => requestFailed(`${method} ${path}`, "no answer");
@@ -86,9 +95,11 @@ export class Api {
 
   async whenServed(type: ApiType): Promise<void> {
     for (let attempt = 0; !(await this.served(type)); attempt++) {
-      if (attempt === DISCOVERY_ATTEMPTS) throw requestFailed(`discover ${type.resource}.${type.group}`, "not served");
-      await sleep(this.#clock, DISCOVERY_PAUSE_MS, this.#signal);
+      if (attempt === ATTEMPTS) throw requestFailed(`discover ${type.resource}.${type.group}`, "not served");
+      await sleep(this.#clock, PAUSE_MS, this.#signal);
     }
+    // The first list fills the cache of the API server, and a program may not survive its refusal.
+    await this.send("GET", pathOf(type));
   }
 }
 

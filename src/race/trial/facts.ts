@@ -60,7 +60,7 @@ export function stateOf(history: History, step: string): readonly Fact[] {
 export function deedsOf(history: History): readonly Fact[] {
   const { mirror } = history;
   return livesOf(history).flatMap(({ life, writes }) => {
-    const owners = mirror.ownersOf(life);
+    const owners = mirror.ancestorsOf(life);
     const isForNobody = owners.some(({ removedAt }) => isBefore(removedAt, life.createdAt));
     const isCleanUp = owners.some(({ deletedAt }) => isBefore(deletedAt, life.deletedAt));
     const created = isForNobody ? undefined : writes.find(({ verb }) => verb === "created");

@@ -5,7 +5,7 @@ import type { Started } from "./setup.ts";
 export const NO_REQUEST_MS = 30_000;
 /** Until the first watch. */
 export const START_MS = 60_000;
-/** Until the writes of a step stop. A delay adds twenty times itself. */
+/** Until the writes of a step stop, from the end of its delay. */
 export const STEP_MS = 60_000;
 /** In one run. */
 export const MAX_CREATES = 500;
@@ -78,7 +78,7 @@ export function inconclusive(problem: Problem, hasConnected: boolean, log: reado
       );
     default:
       return error(
-        `the program never settles: it still writes after ${formatDuration(STEP_MS)}, in a run without a delay`,
+        `the program never settles: it still writes after more than ${formatDuration(STEP_MS)}, in a run without a delay`,
         "find out what it keeps changing. Times alone do not count",
       );
   }

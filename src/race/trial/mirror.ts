@@ -1,5 +1,14 @@
 import { getOrCreate, recordsIn } from "../../runtime/base/index.ts";
-import { type Api, fieldsAt, isObject, isSuccess, requestFailed, type ServedType, type WholeObject } from "./api.ts";
+import {
+  type Api,
+  fieldsAt,
+  isObject,
+  isSuccess,
+  problemOf,
+  requestFailed,
+  type ServedType,
+  type WholeObject,
+} from "./api.ts";
 import { type ApiType, pathOf, typeName } from "./paths.ts";
 import { EventReader } from "./streams.ts";
 
@@ -53,15 +62,24 @@ export class Mirror {
     return (object.metadata.ownerReferences ?? []).flatMap(({ uid }) => this.lives.get(uid) ?? []);
   }
 
+  /** Returns its owners, their owners, and so on. */
+  ancestorsOf(life: Life): readonly Life[] {
+    const ancestors = new Set(this.ownersOf(life));
+    for (const ancestor of ancestors) for (const owner of this.ownersOf(ancestor)) ancestors.add(owner);
+    return [...ancestors];
+  }
+
   async #start(wanted: ApiType): Promise<void> {
     const type = await this.#api.served(wanted);
-    const path = type && pathOf(type, type.namespaced ? this.#namespace : undefined);
-    const list = path === undefined ? undefined : await this.#api.send("GET", path);
-    if (!type || !list || !isSuccess(list)) {
+    if (!type) {
       // The program may be about to install it.
-      if (!type) this.#followed.delete(typeName(wanted));
+      this.#followed.delete(typeName(wanted));
       return;
     }
+    const path = pathOf(type, type.namespaced ? this.#namespace : undefined);
+    const list = await this.#api.send("GET", path);
+    if (list.status === 405) return;
+    if (!isSuccess(list)) throw (this.failure ??= requestFailed(`list ${typeName(type)}`, problemOf(list)));
     for (const item of recordsIn(list.body["items"])) if (isObject(item)) this.#note(type, item, false);
     this.#watch(type, `${path}?watch=true`, String(fieldsAt(list.body, "metadata")["resourceVersion"])).catch(
       (error: unknown) => (this.failure ??= error),

@@ -63,6 +63,8 @@ export class Recorder {
   /** When the program last began to watch a further type. */
   lastWatchAt = 0;
   writesInProgress = 0;
+  /** While it is set, the late watches catch up. */
+  isDelayLifted = false;
   /** How many objects the program has created. */
   creates = 0;
   readonly #upstream: Transport;
@@ -90,6 +92,10 @@ export class Recorder {
     for (const resource of this.watched.keys()) this.watched.set(resource, false);
   }
 
+  delayOf(resource: string): number {
+    return this.#delay?.resource === resource && !this.isDelayLifted ? this.#delay.ms : 0;
+  }
+
   transportFor(actor: Actor): Transport {
     return { exchange: (request) => this.#exchange(actor, request), close: () => Promise.resolve() };
   }
@@ -112,9 +118,9 @@ export class Recorder {
       this.watched.set(resource, false);
       this.lastWatchAt = this.#clock.monotonic();
     }
-    const ms = this.#delay?.resource === resource ? this.#delay.ms : 0;
     const reader = new EventReader();
     const delayMs = (chunk: Uint8Array | undefined): number => {
+      const ms = this.delayOf(resource);
       for (const event of chunk ? reader.read(chunk) : []) this.#noteEvent(resource, event, ms);
       return ms;
     };

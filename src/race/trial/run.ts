@@ -22,7 +22,7 @@ export interface RunPlan {
   readonly delay?: Delay;
   /** For each step, so that a program that polls gets as far as in another run. */
   readonly leastDurations?: readonly number[];
-  /** How long a step continues while it `isBehind`: after a conflict, a correct program may try again only much later. */
+  /** How long a step continues without the delay while it `isBehind`: after a conflict, a correct program may try again only much later. */
   readonly patience?: { readonly ms: number; readonly isBehind: (outcome: Outcome) => boolean };
 }
 
@@ -37,6 +37,8 @@ export interface RunRecord extends Outcome, Pick<Recorder, "writes" | "held" | "
 const POLL_MS = 200;
 /** A step ends when nothing has changed for this long. */
 const QUIET_MS = 2_000;
+/** A step that lasts longer than this, and than twenty times the delay, continues without the delay. */
+const LIFT_AFTER_MS = 20_000;
 /** The program has started when it has begun no further watch for this long. */
 const WATCHES_MS = 1_000;
 /** Some programs take long from their first watch to their first reconcile. */
@@ -202,25 +204,30 @@ class Run implements Disposable {
     await this.#settle(startedAt + (leastDurations[this.#durations.length] ?? 0));
     const hasCaughtUp = (): boolean => !patience?.isBehind(this.#outcome([name]));
     if (!hasCaughtUp()) {
+      this.#recorder.isDelayLifted = true;
       // What stays behind in one step would use up the time of each later one.
       if (!(await this.#until(hasCaughtUp, this.#patienceMs, 5 * POLL_MS))) this.#patienceMs = 0;
       await this.#settle();
     }
     this.#touchesLeft = 0;
+    this.#recorder.isDelayLifted = false;
     this.#states.push(...stateOf(this.#history(), name));
     this.#finishedSteps.push(name);
     this.#durations.push(this.#now() - startedAt);
   }
 
-  /** Waits until the writes stop. */
+  /** Waits until the writes stop. What is wrong only while events are late ends with the delay, and is not a race. */
   async #settle(notBefore = 0): Promise<void> {
     const delayMs = this.#plan.delay?.ms ?? 0;
     const quietFrom = this.#now();
     const isQuiet = (): boolean =>
       this.#recorder.writesInProgress === 0 &&
       this.#now() >= Math.max(notBefore, quietFrom + POLL_MS, this.#activeUntil + QUIET_MS);
-    const limitMs = Math.max(0, notBefore - quietFrom) + STEP_MS + 20 * delayMs;
-    if (!(await this.#until(isQuiet, limitMs))) throw new ProgramProblem({ kind: "restless" });
+    if (await this.#until(isQuiet, Math.max(notBefore - quietFrom, LIFT_AFTER_MS, 20 * delayMs))) return;
+    const wasLifted = this.#recorder.isDelayLifted;
+    this.#recorder.isDelayLifted = true;
+    if (!(await this.#until(isQuiet, STEP_MS))) throw new ProgramProblem({ kind: "restless" });
+    this.#recorder.isDelayLifted = wasLifted;
   }
 
   /** Returns false after `limitMs`. Throws if the run cannot continue. */
@@ -254,8 +261,7 @@ class Run implements Disposable {
   }
 
   #noteChange(resource: string): void {
-    const { delay } = this.#plan;
-    this.#activeUntil = Math.max(this.#activeUntil, this.#now() + (delay?.resource === resource ? delay.ms : 0));
+    this.#activeUntil = Math.max(this.#activeUntil, this.#now() + this.#recorder.delayOf(resource));
   }
 
   /** `openSteps` count as finished now. */
