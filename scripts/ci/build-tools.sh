@@ -108,7 +108,7 @@ stamps+=" -X $component.gitCommit=unknown -X $component.buildDate=2026-01-01T00:
 for name in kube-apiserver kube-controller-manager kube-scheduler kubectl; do
   build "$name" real-components "k8s.io/kubernetes/cmd/$name" "$stamps"
 done
-for name in elector resync-peer job-operator; do build "$name" real-components "./cmd/$name"; done
+for name in elector job-operator racer resync-peer; do build "$name" real-components "./cmd/$name"; done
 build jaeger jaeger github.com/jaegertracing/jaeger/cmd/all-in-one
 # Only with the service discovery for Kubernetes, because the cloud clients take most of the time to build.
 prometheus=github.com/prometheus/prometheus/cmd/prometheus@v0.316.0

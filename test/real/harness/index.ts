@@ -13,7 +13,7 @@ export { Jaeger, type JaegerSpan } from "./jaeger.ts";
 export { Kubelet, type PodStep } from "./kubelet.ts";
 export { startOrdinaryCluster } from "./ordinary-cluster.ts";
 export { WITH_PACKED_LIBRARY } from "./packed-library.ts";
-export { packedProduct, stalewatch } from "./packed-product.ts";
+export { packedProduct, stalewatch, stalewatchWith } from "./packed-product.ts";
 export { usageOf } from "./process-usage.ts";
 export { lintMetrics, Prometheus, type PrometheusOptions } from "./prometheus.ts";
 export { type Json, persistently, RawClient } from "./raw-client.ts";

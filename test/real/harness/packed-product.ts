@@ -51,7 +51,12 @@ export async function setup(): Promise<() => void> {
 
 /** Runs the installed command until it exits. It does not see the settings or the kubeconfig of the user. */
 export function stalewatch(...args: readonly string[]): Promise<CommandResult> {
-  const options = { env: { KUBECONFIG: "/dev/null" }, maxBuffer: 64 << 20 };
+  return stalewatchWith({}, args);
+}
+
+/** As `stalewatch`, with these variables. */
+export function stalewatchWith(variables: NodeJS.ProcessEnv, args: readonly string[]): Promise<CommandResult> {
+  const options = { env: { KUBECONFIG: "/dev/null", ...variables }, maxBuffer: 64 << 20 };
   return new Promise((resolve, reject) => {
     execFile(process.execPath, [packedProduct().bin, ...args], options, (error, stdout, stderr) => {
       const code = error ? error.code : 0;

@@ -43,6 +43,7 @@ export type Tool =
   | "amtool"
   | "chromium"
   | "nginx"
+  | "racer"
   | "resync-peer"
   | "job-operator"
   | "promtool"

@@ -1,0 +1,88 @@
+// racer is an operator with the races of test/race/controllers.ts, for test/long/race.test.ts. With --read-your-writes, each is correct.
+package main
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+
+	batchv1 "k8s.io/api/batch/v1"
+	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/klog/v2"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+)
+
+var raceName = flag.String("race", "", "duplicate, finalizer or twice")
+var readYourWrites = flag.Bool("read-your-writes", false, "apply the cure that stalewatch race prints")
+var requestsPath = flag.String("requests", os.DevNull, "file that gets a line for each answered request")
+
+func main() {
+	flag.Parse()
+	ctrl.SetLogger(klog.Background())
+	if err := operate(ctrl.SetupSignalHandler()); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func managerOptions() ctrl.Options {
+	if !*readYourWrites {
+		return ctrl.Options{}
+	}
+	// The suite compares this line with the report.
+	return ctrl.Options{
+		Client: client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: new(true)}},
+	}
+}
+
+func operate(ctx context.Context) error {
+	run, isKnown := races[*raceName]
+	if !isKnown {
+		return fmt.Errorf("unknown race %q", *raceName)
+	}
+	requests, err := os.OpenFile(*requestsPath, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	defer requests.Close()
+	config := ctrl.GetConfigOrDie()
+	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return requestLog{next, requests} })
+	addTasks(scheme.Scheme)
+	options := managerOptions()
+	options.Metrics.BindAddress = "0"
+	manager, err := ctrl.NewManager(config, options)
+	if err != nil {
+		return err
+	}
+	// The first read would start this informer too late for the changes of the first sample.
+	if _, err := manager.GetCache().GetInformer(ctx, priorityClassMetadata()); err != nil {
+		return err
+	}
+	reconciler := reconcile.Func(func(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+		return ctrl.Result{}, run.reconcile(ctx, manager.GetClient(), request)
+	})
+	if err := ctrl.NewControllerManagedBy(manager).For(&Task{}).Owns(&batchv1.Job{}).Complete(reconciler); err != nil {
+		return err
+	}
+	return manager.Start(ctx)
+}
+
+// requestLog shows the suite which parts of the protocol the program has used.
+type requestLog struct {
+	next http.RoundTripper
+	file io.Writer
+}
+
+func (log requestLog) RoundTrip(request *http.Request) (*http.Response, error) {
+	response, err := log.next.RoundTrip(request)
+	if err == nil {
+		fmt.Fprintf(log.file, "%d %s %s sends=%s accepts=%s\n", response.StatusCode, request.Method, request.URL.RequestURI(),
+			request.Header.Get("Content-Type"), request.Header.Get("Accept"))
+	}
+	return response, err
+}
