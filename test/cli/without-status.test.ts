@@ -115,7 +115,7 @@ describe("a run of a CronJob", () => {
     expect(code).not.toBe(0);
   });
 
-  it("is no evidence against the CronJob controller", async () => {
+  it("is not evidence against the CronJob controller", async () => {
     const owner = listing("load");
     const findingOf = async (run: object): Promise<unknown> => {
       const { controllers } = await askControllers([owner, run]);

@@ -1,7 +1,7 @@
 import { matchesIn } from "../released/names-in.ts";
 import type { Version } from "./version.ts";
 
-export interface CommandHelp {
+interface CommandHelp {
   /** By long and short name: the placeholder of the value, such as `FILE`, or "" for a switch. */
   readonly flags: ReadonlyMap<string, string>;
   readonly text: string;
