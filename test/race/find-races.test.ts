@@ -51,6 +51,14 @@ const needsFreshCache: Reconcile = async ({ object, write, now }) => {
   await write.patchStatus(object, { phase: isFresh ? "Done" : String(now()) });
 };
 
+const needsSettings: Reconcile = async ({ object, live, write }) => {
+  const { deletionTimestamp, finalizers } = object.metadata;
+  if (finalizers && !deletionTimestamp) return;
+  if (deletionTimestamp && !(await live.get(resources.configMaps, { namespace: "default", name: "settings" }))) return;
+  const body = { metadata: { finalizers: deletionTimestamp ? null : ["example.com/a"] } };
+  await write.patch(tasks, object.metadata, { type: "merge", body });
+};
+
 const heartbeat: Reconcile = async (context) => {
   const { object, write, now, requeue } = context;
   const annotations = { seen: new Date(Math.floor(now() / 1_000) * 1_000).toISOString() };
@@ -166,6 +174,16 @@ describe("findRaces", () => {
       ]);
     };
     expect(differencesOf(await trial(fixedName, true, { program, resource: "tasks" }))).toEqual([]);
+  });
+
+  it("leaves an object that a finalizer needs until that has run", async () => {
+    const settings = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings" } };
+    expect(differencesOf(await trial(needsSettings, true, { samples: [TASK, settings], resource: "tasks" }))).toEqual(
+      [],
+    );
+    expect(differencesOf(await trial(needsSettings, true, { samples: [settings, TASK], resource: "tasks" }))).toEqual(
+      [],
+    );
   });
 
   it("takes a heartbeat that changes only a time as settled", async () => {

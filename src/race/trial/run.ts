@@ -161,9 +161,21 @@ class Run implements Disposable {
     else await this.#cutLivesShort();
     const deleted = this.#samples.applied.filter(({ type }) => type.kind !== "Namespace").toReversed();
     if (deleted.length === 0) return;
-    await this.#step("the deletion", async () => {
-      for (const applied of deleted) await this.#samples.delete(applied);
-    });
+    await this.#step("the deletion", () => this.#delete(deleted));
+  }
+
+  /** Objects with a finalizer go first and one by one, because their cleanup may need the others, such as a Secret. */
+  async #delete(objects: readonly Applied[]): Promise<void> {
+    const guarded = objects.filter((applied) => this.#hadFinalizer(applied));
+    for (const applied of guarded) {
+      await this.#samples.delete(applied);
+      await this.#settle();
+    }
+    for (const applied of objects) if (!guarded.includes(applied)) await this.#samples.delete(applied);
+  }
+
+  #hadFinalizer({ uid }: Applied): boolean {
+    return this.#mirror.lives.get(uid)?.hadFinalizer === true;
   }
 
   async #runScenario(start: NonNullable<TrialSetup["startScenario"]>): Promise<void> {
@@ -178,7 +190,7 @@ class Run implements Disposable {
   /** A finalizer goes too early only if its object is deleted while the cache lacks a child. */
   async #cutLivesShort(): Promise<void> {
     const { writes } = this.#recorder;
-    const guarded = this.#samples.applied.filter(({ uid }) => this.#mirror.lives.get(uid)?.hadFinalizer);
+    const guarded = this.#samples.applied.filter((applied) => this.#hadFinalizer(applied));
     for (const [original] of Map.groupBy(guarded, ({ type }) => type.kind).values()) {
       const from = writes.length;
       const copying = this.#samples.copy(original as Applied);
