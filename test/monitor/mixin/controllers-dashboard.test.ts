@@ -265,7 +265,7 @@ describe.skipIf(promtoolMissing)("the state of a cache", () => {
 describe.skipIf(promtoolMissing)("the panel Targets down", () => {
   const labels = { ...OWN, target: "kcm" };
   const up = (value: number): Series => steady("stalewatch_target_up", labels, value);
-  const isMeasured = (value: number): Series => steady("stalewatch_target_measured", labels, value);
+  const isMeasured = (value: number): Series => steady("stalewatch_target_measurement_status", labels, value);
 
   it.each<[string, string, Series[]]>([
     ["0", "is measured", [up(1), isMeasured(1)]],

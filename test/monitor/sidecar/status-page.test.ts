@@ -325,7 +325,7 @@ describe("the targets on the status page", () => {
     const argv = ["lag", "--sidecar", `${sidecar.urls.status}`, "--exit-code"];
     expect(await main(argv, { terminal: memoryTerminal() })).toBe(isMeasured ? 0 : 1);
     const { body } = await sidecar.get("metrics", "/metrics");
-    expect(body).toContain(`stalewatch_target_measured{target="kcm"} ${Number(isMeasured)}`);
+    expect(body).toContain(`stalewatch_target_measurement_status{target="kcm"} ${Number(isMeasured)}`);
   });
 
   it("names the cache whose lag is unknown", async () => {
@@ -351,7 +351,7 @@ describe("the targets on the status page", () => {
     const page = await pageOf(sidecar);
     expect([rowOf(page), page.includes("All clear")]).toEqual([row, isAllClear]);
     const { body } = await sidecar.get("metrics", "/metrics");
-    expect(body).toContain(`stalewatch_target_measured{target="kcm"} ${Number(isAllClear)}`);
+    expect(body).toContain(`stalewatch_target_measurement_status{target="kcm"} ${Number(isAllClear)}`);
   });
 
   it("lists a stale cache before the healthy controllers, and gives its target no tick", async () => {

@@ -55,7 +55,7 @@ describe("targets", () => {
     await run.cluster.settle({ advance: 30_000 });
     expect(await run.series("stalewatch_target_up")).toHaveLength(1);
     await run.stop();
-    for (const name of ["stalewatch_target_up", "stalewatch_target_measured", "stalewatch_cache_state"])
+    for (const name of ["stalewatch_target_up", "stalewatch_target_measurement_status", "stalewatch_cache_state"])
       expect(await run.series(name)).toEqual([]);
   });
 

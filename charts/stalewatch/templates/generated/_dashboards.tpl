@@ -745,7 +745,7 @@ generated: {
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
-            "expr": "count(max by ({{ $.clusterLabel }}, target) (stalewatch_target_measured{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}} or stalewatch_target_up{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}}) == 0) or 0 * group(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}})",
+            "expr": "count(max by ({{ $.clusterLabel }}, target) (stalewatch_target_measurement_status{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}} or stalewatch_target_up{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}}) == 0) or 0 * group(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}})",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "refId": "A",
             "instant": true,

@@ -51,7 +51,7 @@ export const controllersDashboard: DashboardSpec = {
         width: 6,
         // An older sidecar has only the second metric.
         ...problems(
-          `max by (cluster, target) (stalewatch_target_measured{${CLUSTER}} or stalewatch_target_up{${CLUSTER}}) == 0`,
+          `max by (cluster, target) (stalewatch_target_measurement_status{${CLUSTER}} or stalewatch_target_up{${CLUSTER}}) == 0`,
         ),
       }),
       {
