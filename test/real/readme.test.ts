@@ -29,6 +29,7 @@ const RUN_ELSEWHERE = [
   "npm ci && npm run executable", // test/long/release-files.test.ts
   'export PATH="$PWD/release:$PATH"',
   "stalewatch wait --fail-fast --logs -- helm upgrade ", // node/wait.test.ts
+  "stalewatch race --crd ", // race.test.ts
   "npm run image -- ",
   "kubectl -n monitoring create secret ", // test/long/notification.test.ts
   "kubectl -n monitoring patch alertmanager ",

@@ -42,7 +42,7 @@ const meters: WeakMap<ApplicationRegistry, ApplicationMeter> = new WeakMap();
 export class ApplicationMeter extends RegistryMeter {
   readonly #registry: ApplicationRegistry;
   readonly #conflicts: Burst<string>;
-  /** By the real name. */
+  /** The entries that the registry does not have under their real name, by that name. */
   readonly #reserved: Map<string, Entry> = new Map();
   readonly #used: Set<string> = new Set();
   /** A scrape reads all families at once, so they share one update. */
@@ -99,9 +99,12 @@ export class ApplicationMeter extends RegistryMeter {
     if (this.#used.has(name) || this.#reserved.has(name)) return;
     if (!this.#registry.removeSingleMetric || this.#isTaken(name)) return void this[type](definition);
     super[type](definition);
-    const entry = this.#entryOf(definition, RESERVED + name);
+    // A registry files an entry under the name that it has at that moment. So a merged one has it under its real name.
+    const entry = this.#entryOf(definition);
     this.#reserved.set(name, entry);
+    entry.name = RESERVED + name;
     this.#registry.registerMetric(entry);
+    entry.name = name;
   }
 
   /** Registers a family under its real name at its first use. */
@@ -111,8 +114,12 @@ export class ApplicationMeter extends RegistryMeter {
     this.#used.add(name);
     const reserved = this.#reserved.get(name);
     if (reserved) this.#registry.removeSingleMetric?.(RESERVED + name);
-    if (this.#isTaken(name)) this.#conflicts.add(name);
-    else this.#registry.registerMetric(reserved ? Object.assign(reserved, { name }) : this.#entryOf(definition, name));
+    if (this.#isTaken(name)) {
+      this.#conflicts.add(name);
+      return family;
+    }
+    this.#reserved.delete(name);
+    this.#registry.registerMetric(reserved ? Object.assign(reserved, { name }) : this.#entryOf(definition));
     return family;
   }
 
@@ -121,17 +128,28 @@ export class ApplicationMeter extends RegistryMeter {
     return [name, counterName(name)].some((taken) => this.#registry.getSingleMetric(taken));
   }
 
-  #entryOf({ name, type, help }: MetricDefinition, registeredName: string): Entry {
+  #entryOf({ name, type, help }: MetricDefinition): Entry {
+    let ownName = name;
+    // A merged registry keeps the entry, and must not serve two families of one name.
+    const isReplaced = (): boolean => this.#reserved.has(name) && this.#isTaken(name);
     const get = async (): Promise<FamilyValues> => {
-      const isReserved = entry.name.startsWith(RESERVED);
-      // A merged registry keeps the entry, and must not serve two families of one name.
-      if (isReserved && this.#isTaken(name)) return { name: entry.name, help, type, values: [] };
+      if (isReplaced()) return { name: RESERVED + name, help, type, values: [] };
       await (this.#update ??= Promise.resolve().then(() => this.#updateOnce()));
       const family = (await this.valuesOf(name)) ?? { name, help, type, values: [] };
-      return { ...withGoBounds(family), name: entry.name.replace(RESERVED, "") };
+      return { ...withGoBounds(family), name: ownName };
     };
-    const entry: Entry = { name: registeredName, type, aggregator: "sum", get, reset(): void {} };
-    return entry;
+    return {
+      get name(): string {
+        return isReplaced() ? RESERVED + name : ownName;
+      },
+      set name(changed: string) {
+        ownName = changed;
+      },
+      type,
+      aggregator: "sum",
+      get,
+      reset(): void {},
+    };
   }
 
   #updateOnce(): void {

@@ -85,7 +85,9 @@ it("a registry that is merged before run has all metrics of the controller, and 
     },
   });
   const merged = Registry.merge([registry, new Registry()]);
+  expect(merged.getSingleMetric("stale_sync_skips_total")).toBeDefined();
   await controller.run(stop);
+  expect(registry.getMetricsAsArray().filter(({ name }) => !merged.getSingleMetric(name))).toEqual([]);
   expect(new Set(merged.getMetricsAsArray())).toEqual(new Set(registry.getMetricsAsArray()));
   expect(pages[0]).toMatch(/^store_resource_version\{.*resource="jobs".*\} 1$/m);
   expect(pages[0]).toMatch(/^stale_sync_skips_total\{.*resource="jobs".*\} 0$/m);
