@@ -65,7 +65,7 @@ describeReal("the scope that cacheversions.go exports", [...clusterTools, "resyn
   });
 });
 
-describeReal("Go programs without a scope", [...clusterTools, "kube-scheduler", "resync-peer", "prometheus"], () => {
+describeReal("the lag of Go programs", [...clusterTools, "kube-scheduler", "resync-peer", "prometheus"], () => {
   let proof: GoProof;
 
   beforeAll(async () => {
@@ -80,6 +80,10 @@ describeReal("Go programs without a scope", [...clusterTools, "kube-scheduler", 
       const { outside, ofOthers } = result();
       expect(new Set(outside.map(({ reading }) => reading.name)).size).toBe(program.informers);
       expect(ofOthers.length > 0).toBe(program.name === "kube-scheduler");
+    });
+
+    test("every informer receives events of the scope that its true lag is computed from", () => {
+      expect(result().receivers.size).toBe(program.informers);
     });
 
     test("every reported range contains the true lag", () => {

@@ -10,11 +10,15 @@ export interface Program {
   readonly informers: number;
   /** Whether they omit some objects. */
   readonly isFiltered: boolean;
+  /** Set if each informer has all objects of one of these namespaces. */
+  readonly namespaces?: readonly string[];
   /** Arguments of resync-peer. Undefined for kube-scheduler. */
   readonly args?: readonly string[];
 }
 
 const peer = { resource: "configmaps", informers: 1 } as const;
+
+export const NAMESPACES: readonly string[] = ["orders", "billing"];
 
 export const PROGRAMS: readonly Program[] = [
   { name: "kube-scheduler", resource: "pods", informers: 1, isFiltered: true },
@@ -26,10 +30,19 @@ export const PROGRAMS: readonly Program[] = [
     name: "namespaces",
     informers: 6,
     isFiltered: true,
-    args: ["--namespaces=orders,billing", "--more-informers"],
+    namespaces: NAMESPACES,
+    args: [`--namespaces=${NAMESPACES.join(",")}`, "--more-informers"],
   },
   { ...peer, name: "factory", isFiltered: false, args: ["--factory"] },
 ];
+
+/** Returns the namespace of each cache by its name. The program numbers its caches in a different order at each start. */
+export async function namespacesOfCaches(url: URL): Promise<Map<string, string>> {
+  const response = await fetch(new URL("/metrics", url));
+  const page = await response.text();
+  const series = page.matchAll(/^stalewatch_cache_scope_info\{cache_namespace="(.*?)".*,name="(.*?)"/gm);
+  return new Map(Array.from(series, ([, namespace, name]) => [name!, namespace!]));
+}
 
 /** Starts the program with this address of the API server. Returns the URL at which it will serve its metrics. */
 export async function startProgram(

@@ -8,11 +8,11 @@ import {
   Sidecar,
   stalewatch,
 } from "../../real/harness/index.ts";
-import { type Program, PROGRAMS, startProgram } from "./go-programs.ts";
+import { NAMESPACES, namespacesOfCaches, type Program, PROGRAMS, startProgram } from "./go-programs.ts";
 import { type CheckedReading, contained, markdownTable, most, states } from "./proof.ts";
 import { CommitTimes, contains, EventRecord, type Reading, Readings, truthOf, watchableTypes } from "./true-lag.ts";
 
-/** Longer than the two minutes after which a cache without a scope is stalled. */
+/** Longer than the two minutes after which a cache of unknown scope is stalled. */
 const OUTSIDE_MS = 150_000;
 export const DELAY_SECONDS = 10;
 const DELAYED_MS = 30_000;
@@ -36,6 +36,8 @@ export interface ViewResult
   extends View, Readonly<Record<"outside" | "delayed" | "frozen", readonly CheckedReading[]>> {
   /** Readings of the other types, in all phases. */
   readonly ofOthers: readonly CheckedReading[];
+  /** Names of the caches that had the version of an event in their scope. That confirms the namespace which a cache exports. */
+  readonly receivers: ReadonlySet<string>;
   /** The greatest lag in the phase `outside`, if the cache had no filter. */
   readonly unfilteredLagSeconds: number;
   /** From the freeze until the sidecar had reported all informers of the type as stalled. */
@@ -65,8 +67,16 @@ export async function proveGoPrograms(): Promise<GoProof> {
   const { inside, outside } = await createObjects(cluster);
   const allEvents = stack.use(await EventRecord.start(cluster, await watchableTypes(cluster)));
   const selectedEvents = stack.use(await EventRecord.start(cluster, SELECTED));
+  const namespaceEvents = new Map<string, EventRecord>();
+  for (const namespace of NAMESPACES) {
+    const selectors = { fieldSelector: `metadata.namespace=${namespace}` };
+    const configMaps = { group: "", version: "v1", resource: "configmaps", selectors };
+    namespaceEvents.set(namespace, stack.use(await EventRecord.start(cluster, [configMaps])));
+  }
   const commits = stack.use(await CommitTimes.start(cluster, { resource: "serviceaccounts", pauseMs: 200 }));
-  const sidecar = await startMonitored(stack, cluster, proxy.server);
+  const urls = new Map<string, URL>();
+  for (const program of PROGRAMS) urls.set(program.name, await startProgram(stack, cluster, proxy.server, program));
+  const sidecar = await startMonitoring(stack, cluster, urls);
   const readings = stack.use(new Readings(sidecar, 1_000));
   const outcome = async (): Promise<Outcome> => {
     const { code, stdout } = await stalewatch("lag", `--sidecar=${sidecar.urls.status}`, "--exit-code");
@@ -83,6 +93,10 @@ export async function proveGoPrograms(): Promise<GoProof> {
   };
 
   await untilBookmarks(readings);
+  const cacheNamespaces = new Map<Program, ReadonlyMap<string, string>>();
+  for (const program of PROGRAMS) {
+    if (program.namespaces) cacheNamespaces.set(program, await namespacesOfCaches(urls.get(program.name)!));
+  }
   const outsidePhase = await changeUntil(outside, (ms) => ms >= OUTSIDE_MS);
   const outsideOutcome = await outcome();
   proxy.delayMs = DELAY_SECONDS * 1_000;
@@ -99,22 +113,35 @@ export async function proveGoPrograms(): Promise<GoProof> {
   const frozenOutcome = await outcome();
   await readings.stop();
   await pause(1_000); // until the events and the write after the last reading have arrived
-  for (const record of [commits, allEvents, selectedEvents]) await record.stop();
+  for (const record of [commits, allEvents, selectedEvents, ...namespaceEvents.values()]) await record.stop();
 
   const results = VIEWS.map((view): ViewResult => {
+    const { program } = view;
+    const eventsOf = (reading: Reading): EventRecord => {
+      if (!program.isFiltered || !isChanging(view, reading)) return allEvents;
+      if (!program.namespaces) return selectedEvents;
+      const events = namespaceEvents.get(cacheNamespaces.get(program)?.get(reading.name) ?? "");
+      if (!events) throw new Error(`the cache ${reading.name} of ${program.name} exports none of its namespaces`);
+      return events;
+    };
+    const isAtEvent = (reading: Reading): boolean => {
+      const version = Number(reading.storeResourceVersion);
+      return eventsOf(reading).firstAbove(reading, version - 1) === version;
+    };
     const judge = (reading: Reading): CheckedReading => {
-      const events = view.program.isFiltered && isChanging(view, reading) ? selectedEvents : allEvents;
-      const truth = truthOf(reading, events, commits);
+      const truth = truthOf(reading, eventsOf(reading), commits);
       return { reading, truth, contained: contains(reading, truth) };
     };
     const during = (phase: Phase): Reading[] => readings.between(...phase).filter((it) => isChanging(view, it));
     const all = readings.between(outsidePhase[0], frozenPhase[1]).filter((reading) => isOf(view, reading));
+    const atEvents = during([delayedPhase[0], frozenPhase[1]]).filter(isAtEvent);
     return {
       ...view,
       outside: during(outsidePhase).map(judge),
       delayed: during(delayedPhase).map(judge),
       frozen: during(frozenPhase).map(judge),
       ofOthers: all.filter((reading) => !isChanging(view, reading)).map(judge),
+      receivers: new Set(atEvents.map(({ name }) => name)),
       unfilteredLagSeconds: Math.max(...during(outsidePhase).map((it) => truthOf(it, allEvents, commits).least)),
       stalledAfterSeconds: stalledAfter.get(view),
     };
@@ -133,7 +160,7 @@ function isChanging(view: View, reading: Reading): boolean {
   return isOf(view, reading) && reading.resource === view.program.resource;
 }
 
-/** What the filtered programs select of the objects that change. */
+/** What the programs with a selector select of the objects that change. */
 const SELECTED = [
   {
     group: "",
@@ -157,7 +184,7 @@ async function createObjects({ raw }: ClusterAccess): Promise<Record<"inside" | 
     await raw.post(collection, { metadata: { name, labels }, ...more });
     return `${collection}/${name}`;
   };
-  for (const name of ["orders", "billing"]) await raw.post("/api/v1/namespaces", { metadata: { name } });
+  for (const name of NAMESPACES) await raw.post("/api/v1/namespaces", { metadata: { name } });
   const pod = { spec: { nodeName: "worker-1", containers: [{ name: "main", image: "example.test/main" }] } };
   const finished = await create("orders", "pods", "finished", pod);
   await raw.patch(`${finished}/status`, { status: { phase: "Succeeded" } });
@@ -171,10 +198,12 @@ async function createObjects({ raw }: ClusterAccess): Promise<Record<"inside" | 
   };
 }
 
-/** Starts the programs, a Prometheus that scrapes them, and a sidecar that reads them both ways. No target has a scope. */
-async function startMonitored(stack: AsyncDisposableStack, access: ClusterAccess, server: string): Promise<Sidecar> {
-  const urls = new Map<string, URL>();
-  for (const program of PROGRAMS) urls.set(program.name, await startProgram(stack, access, server, program));
+/** Starts a Prometheus that scrapes the programs, and a sidecar that reads them both ways. No flag names a scope. */
+async function startMonitoring(
+  stack: AsyncDisposableStack,
+  access: ClusterAccess,
+  urls: ReadonlyMap<string, URL>,
+): Promise<Sidecar> {
   const { certFile } = access.authority.ca;
   const jobs = Array.from(urls, ([name, { protocol, host }]) => ({
     job_name: name,
