@@ -1,5 +1,6 @@
 // Queries for stale caches of the library that need no sidecar. A resourceVersion that does not change proves nothing, because
 // the cluster may be quiet. Only what must arrive does: the controller's own writes, and bookmarks.
+import { CLIENT_NODE_PREFIX } from "../../runtime/cache/index.ts";
 import { cacheLateWrite, cacheMissingWrite, LAG_BUDGET_MS } from "../../runtime/controller/index.ts";
 
 export const BUDGET_SECONDS: number = LAG_BUDGET_MS / 1_000;
@@ -10,13 +11,15 @@ export const MISSING_WRITE: string = cacheMissingWrite.name;
 export const LATE_WRITE: string = cacheLateWrite.name;
 
 /**
- * Selects the series of `waits` whose process has a library up to 0.3.0, where they are the only sign of a lag. They are not a bound: in
- * doubt, a key waits for the next bookmark. A later library exports its scopes from the start, and its late writes from the first write.
+ * Selects the series of `waits` where they are the only sign of a lag: with a library up to 0.3.0, and with informers of client-node, which
+ * need not receive a new object. They are not a bound: in doubt, a key waits for the next bookmark. A later library exports its scopes
+ * from the start, and its late writes from the first write.
  */
-export function ofOlderLibrary(waits: string, matchers: string = ""): string {
+export function withoutLateWrites(waits: string, matchers: string = ""): string {
+  const ofOwnInformers = [...(matchers ? [matchers] : []), `name!~"${CLIENT_NODE_PREFIX}.*"`].join(", ");
   const signs = [LATE_WRITE, "stalewatch_cache_scope_info"].map((metric) => {
     // The range outlasts the waits of a process that has ended.
-    return `unless on (cluster, job, instance) last_over_time(${metric}${matchers && `{${matchers}}`}[5m])`;
+    return `unless on (cluster, job, instance) last_over_time(${metric}{${ofOwnInformers}}[5m])`;
   });
   return `((${waits}) ${signs.join(" ")})`;
 }

@@ -226,6 +226,11 @@ describe.skipIf(promtoolMissing)("the state of a cache", () => {
       [...writes(0, 0), { ...waiting(40), labels: { ...RUNNER, instance: "old:8080" } }],
       ["runner jobs lagging: 40"],
     ],
+    [
+      "a key waits for an informer of client-node, which need not receive a new object",
+      [waiting(55), steady("stalewatch_cache_late_write_seconds", { ...WRITTEN, name: "client-node-jobs" }, 0)],
+      ["runner jobs lagging: 55"],
+    ],
     ["a controller of the library 0.3.0 has waited 31 s", [waiting(31)], ["runner jobs lagging: 31"]],
     ["a controller of the library 0.3.0 has waited 30 s", [waiting(30)], []],
     ["a long wait has just ended", [waitedUntil(20)], ["runner jobs lagging: 40"]],

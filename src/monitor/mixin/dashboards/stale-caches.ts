@@ -5,7 +5,7 @@ import {
   LATE_WRITE,
   LONGEST_WAIT,
   MISSING_WRITE,
-  ofOlderLibrary,
+  withoutLateWrites,
   withSilentWatches,
 } from "../own-staleness.ts";
 import { CLUSTER, CONTROLLER, durations, ofPrograms, type PanelSpec, problems, PROCESS, SIDECAR } from "./panels.ts";
@@ -67,11 +67,11 @@ const OF_PROCESS = "cluster, job, instance, group, resource";
 
 /** The histogram has the waits whose last seconds fell between two scrapes. The budget is one of its buckets. */
 const LONG_WAITS = `max by (${OF_PROCESS}) (max_over_time(${WAITS}[${HOLD}])) > ${BUDGET_SECONDS} or 0 * ${countAbove(BUDGET_SECONDS, ENDED_WAITS, OF_PROCESS, HOLD)} + ${BUDGET_SECONDS}`;
-const OWN_LAG = `(${MISSING} or ${ofOlderLibrary(WAITS, PROCESS)})`;
+const OWN_LAG = `(${MISSING} or ${withoutLateWrites(WAITS, PROCESS)})`;
 
 /** The states of `stateOfWrites`. Silent watches also show a stalled cache that the program does not write to. */
 const STALLED = `(${MISSING} >= ${STALLED_SECONDS} and (${UNCHANGED}) or ${withSilentWatches(`(${OWN_LAG} or 0 * ${WAITS})`, PROCESS)})`;
-const LAGGING = `(${MISSING} and ${LATE_WRITE}{${PROCESS}} > 0 or ${ofOlderLibrary(LONG_WAITS, PROCESS)})`;
+const LAGGING = `(${MISSING} and ${LATE_WRITE}{${PROCESS}} > 0 or ${withoutLateWrites(LONG_WAITS, PROCESS)})`;
 const OF_LIBRARY = `${inState("stalled", STALLED)} or ${inState("lagging", `${LAGGING} unless on (cluster, job, group, resource) ${STALLED}`)}`;
 
 /** The caches whose state the sidecar knows, by scrape job. With --prometheus, a target has the name JOB/INSTANCE. */

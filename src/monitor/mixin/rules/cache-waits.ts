@@ -1,7 +1,7 @@
 // Controllers that wait for their caches. Each alert reads two ranges. The short one finds a lag that lasts, within minutes, and forgets
 // a burst before `for` has passed. The long one finds a controller that waits now and then, but again and again.
 import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
-import { BUDGET_SECONDS, LATE_WRITE, LONGEST_WAIT, ofOlderLibrary } from "../own-staleness.ts";
+import { BUDGET_SECONDS, LATE_WRITE, LONGEST_WAIT, withoutLateWrites } from "../own-staleness.ts";
 import { type AlertRule, lookUp, worstCache } from "./definition.ts";
 import { orNative } from "./histograms.ts";
 import {
@@ -54,7 +54,7 @@ function lateWrites(ofProcess: string = "", ofController: string = ""): string {
   const cache = `${PROCESS}, instance, group, resource`;
   const skips = `increase(${recentOf("stale_sync_skips_total", ofController)}) > 0`;
   const late = `max by (${cache}) (max_over_time(${recentOf(LATE_WRITE, ofProcess)}))`;
-  return `0 * (${skips}) + on (${cache}) group_left () ${late} or ${ofOlderLibrary(longestWait(ofController), ofProcess)}`;
+  return `${withoutLateWrites(longestWait(ofController), ofProcess)} or 0 * (${skips}) + on (${cache}) group_left () ${late}`;
 }
 
 function recentOf(metric: string, matchers: string): string {
