@@ -29,7 +29,11 @@ describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertm
       "their pods have waited since an earlier second",
       async () => {
         const { items = [] } = await monitored.cluster.raw.get("/api/v1/namespaces/legacy/pods");
-        return items.filter((pod) => Date.parse(pod["status"].startTime) + 1_000 < Date.now()).length === 200;
+        const waiting = items.filter((pod) => Date.parse(pod["status"].startTime) + 1_000 < Date.now());
+        const { daemon } = monitored.controllerManager;
+        const state = `${items.length} pods, kube-controller-manager ${daemon.running ? "runs" : "has exited"}`;
+        expect(waiting.length, `${state}\n${daemon.tail()}`).toBe(200);
+        return true;
       },
       { ...WAIT, everyMs: 1_000 },
     );

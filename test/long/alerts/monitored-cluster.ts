@@ -96,6 +96,7 @@ export class MonitoredCluster implements AsyncDisposable {
       controllers: CONTROLLERS,
       server: this.proxy.server,
       leaderElect: true,
+      leaseSeconds: 90,
       port: this.#ports.controllerManager,
     };
     this.controllerManager = this.#stack.use(await ControllerManager.start(this.cluster, options));
