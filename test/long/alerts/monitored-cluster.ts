@@ -118,7 +118,9 @@ export class MonitoredCluster implements AsyncDisposable {
       `--target-ca-file=${authority.ca.certFile}`,
       `--target-cert-file=${admin.certFile}`,
       `--target-key-file=${admin.keyFile}`,
-      ...["--lag-budget=30s", "--target-interval=20s"].map((flag) => shortened(flag)),
+      shortened("--target-interval=20s"),
+      // The API server takes 3 s to confirm a probe at any speed. With a budget up to that, healthy caches are unknown.
+      "--lag-budget=4s",
     ];
     this.sidecar = this.#stack.use(await Sidecar.start({ kubeconfig: this.cluster.kubeconfig(), args }));
   }
