@@ -47,7 +47,10 @@ const outsideLibrary = {
 const layerRules: OxlintOverride[] = [
   ...layers.map(({ folder, isFeature }, level) => {
     const below = layers.slice(level + 1).filter((other) => !(isFeature && other.isFeature));
-    return layerRule(folder, [...below.map((other) => other.folder), ...(["demo", "race/local"].includes(folder) ? ["testing"] : [])]);
+    return layerRule(folder, [
+      ...below.map((other) => other.folder),
+      ...(["demo", "race/local"].includes(folder) ? ["testing"] : []),
+    ]);
   }),
   // The embedded API server stands beside the stack.
   layerRule("testing", ["race/trial", "runtime/kube", "runtime/base"]),
