@@ -208,6 +208,15 @@ describe("waiting around a command", () => {
     expect(wait.out().split("Check:")).toHaveLength(2);
   });
 
+  it("names the namespace of the release, if it watches the hooks in another one", async () => {
+    const wait = await around("helm uninstall shop", {}, { namespace: "shop" });
+    badJob(hook("hook-succeeded"));
+    await wait.after(5 * SECOND);
+    wait.child.exit(1);
+    await wait.after(2 * SECOND);
+    expect(wait.out()).toMatch(/kubectl -n default delete job a\n[^]*helm -n shop uninstall shop --no-hooks\n$/);
+  });
+
   it("lets a rollback finish after the timeout", async () => {
     const wait = await around("helm rollback shop", { timeoutMs: 5 * SECOND });
     expect([await wait.after(10 * SECOND), wait.child.stops]).toEqual(["waiting", 0]);

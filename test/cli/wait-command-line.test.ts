@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { withConnectionOf } from "../../src/cli/wait/command/connection.ts";
+import { targetOf, withConnectionOf } from "../../src/cli/wait/command/connection.ts";
 import { scopeOf } from "../../src/cli/wait/command/programs.ts";
 
 function scope(line: string, env: Record<string, string> = {}) {
@@ -32,6 +32,15 @@ describe("the command line that wait runs", () => {
     ["helm uninstall shop billing", "uninstall", undefined],
   ])("%s is %s of %s", (line, subcommand, release) => {
     expect(scope(line)?.helm).toMatchObject({ subcommand, release });
+  });
+
+  it("works in the cluster and the namespace that it names", async () => {
+    const line = "helm uninstall a -n shop --kubeconfig /dev/null --kube-apiserver https://b.example.com";
+    expect(await targetOf(scope(line))).toEqual({
+      connection: { kubeconfig: "/dev/null", server: "https://b.example.com" },
+      server: "https://b.example.com",
+      namespace: "shop",
+    });
   });
 
   const VARIABLES = { HELM_KUBEAPISERVER: "https://b", HELM_KUBETOKEN: "t", HELM_KUBEASGROUPS: "x,y" };

@@ -20,7 +20,7 @@ import { openCluster } from "../open-cluster.ts";
 import { listOne } from "../own-namespace.ts";
 import { note } from "../terminal.ts";
 import { CannotStartError, type Child, startChild } from "../wait/command/child.ts";
-import { serverOf, withConnectionOf } from "../wait/command/connection.ts";
+import { targetOf, withConnectionOf } from "../wait/command/connection.ts";
 import { scopeOf } from "../wait/command/programs.ts";
 import { findJob } from "../wait/find-job.ts";
 import { isJobName, startsWithJob } from "../wait/names.ts";
@@ -137,8 +137,8 @@ async function runAround(
       return await asJobs();
     }
     try {
-      const server = await serverOf(scope);
-      return await waitAround({ start, helm: scope?.helm, server, connection }, request, waitContext);
+      const target = await targetOf(scope);
+      return await waitAround({ start, helm: scope?.helm, ...target }, request, waitContext);
     } catch (error) {
       if (!(error instanceof CannotStartError)) throw error;
       if (mayBeOneJob && error.exitCode === 127 && settings.timeoutMs !== undefined) return await asJobs();

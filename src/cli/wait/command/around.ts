@@ -1,7 +1,6 @@
 import { endsWithin, StalewatchError } from "../../../runtime/base/index.ts";
 import { shell } from "../../../monitor/findings/index.ts";
 import { EXIT } from "../../errors.ts";
-import type { ClusterSettings } from "../../flags/common.ts";
 import { note } from "../../terminal.ts";
 import { AwaitedJobs } from "../awaited-jobs.ts";
 import { findJob } from "../find-job.ts";
@@ -11,6 +10,7 @@ import { isBlocked, report, reportSteps } from "../report.ts";
 import { isStuckForGood, type JobState } from "../steps.ts";
 import { awaitResult } from "../wait.ts";
 import type { Child } from "./child.ts";
+import type { CommandTarget } from "./connection.ts";
 import { catchesSigterm, stepsAfterFailure } from "./helm.ts";
 import { otherPartyOf } from "./ownership.ts";
 import type { HelmCall } from "./programs.ts";
@@ -18,13 +18,9 @@ import type { HelmCall } from "./programs.ts";
 /** Helm notices a failed hook itself, and then deletes it or rolls back. */
 const OWN_END_MS = 5_000;
 
-export interface WrappedCommand {
+export interface WrappedCommand extends Partial<CommandTarget> {
   readonly start: () => Promise<Child>;
   readonly helm?: HelmCall | undefined;
-  /** The API server of the command, if it is known. */
-  readonly server?: string | undefined;
-  /** For the commands that `wait` prints. */
-  readonly connection?: ClusterSettings;
 }
 
 /** Why `wait` gives up on the command. */
@@ -187,11 +183,11 @@ class CommandWait {
   }
 
   async #adviseOnHelm(): Promise<void> {
-    const { helm, connection = {} } = this.#command;
+    const { helm, connection = {}, namespace = this.#request.namespace } = this.#command;
     if (!helm) return;
     // Helm deletes some hooks just before it ends.
     const { jobs } = await this.#observer.lookAfterSettling({ isQuiet: true });
-    const steps = stepsAfterFailure({ helm, namespace: this.#request.namespace, jobs: jobs.filter(isOwn), connection });
+    const steps = stepsAfterFailure({ helm, namespace, jobs: jobs.filter(isOwn), connection });
     reportSteps("Before the next upgrade", steps, this.#context.terminal);
   }
 }

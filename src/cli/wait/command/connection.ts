@@ -18,14 +18,23 @@ export function withConnectionOf<S extends ClusterSettings>(scope: CommandScope 
   };
 }
 
-/** Returns the address of the API server that the command uses, or undefined if that is not known. Sends no request. */
-export async function serverOf(scope: CommandScope | undefined): Promise<string | undefined> {
+/** Where a command works, whatever `wait` watches. */
+export interface CommandTarget {
+  readonly connection: ClusterSettings;
+  /** Both are undefined if they are not known. */
+  readonly server?: string;
+  readonly namespace?: string | undefined;
+}
+
+/** Sends no request. */
+export async function targetOf(scope: CommandScope | undefined): Promise<CommandTarget | undefined> {
   if (!scope) return undefined;
+  const connection = { ...scope.kubeconfig, ...scope.overrides };
   try {
-    await using cluster = await loadCommandCluster({ ...scope.kubeconfig, ...scope.overrides }, noopLog);
-    return cluster.server;
+    await using cluster = await loadCommandCluster(connection, noopLog);
+    return { connection, server: cluster.server, namespace: scope.namespace ?? cluster.namespace };
   } catch {
     // The command reports that itself.
-    return undefined;
+    return { connection, namespace: scope.namespace };
   }
 }

@@ -21,6 +21,7 @@ export function catchesSigterm({ subcommand }: HelmCall): boolean {
 
 export interface HelmFailure {
   readonly helm: HelmCall;
+  /** That of the release. A hook can be in another one. */
   readonly namespace: string;
   /** The Jobs of this call, after Helm has ended. */
   readonly jobs: readonly JobState[];
