@@ -41,7 +41,7 @@ export interface FeatureOptions extends CheckOptions, Pick<ControllersOptions, "
   readonly terminationMessages?: boolean;
 }
 
-export type Inspecting = Pick<ControllersOptions, "inspection">;
+export type Inspecting = Pick<ControllersOptions, "inspection" | "logs">;
 
 /**
  * Joins the features of one source: what one of them has found can be the root cause of what another has. A feature starts when it is first

@@ -4,7 +4,7 @@ import { type FollowedObjects, Inspection, LOOP_WINDOW_MS } from "../controllers
 import { cronJobTypes } from "../cronjobs/index.ts";
 import { mayFollowFromControlPlane } from "../findings/index.ts";
 import { evaluateList, type JobsEvaluation, OfflineEvaluation, type OnceOptions } from "../jobs/index.ts";
-import { readProgramLog } from "../logs/index.ts";
+import { CommandLogs } from "../logs/index.ts";
 import { PRECISION_MS } from "../profiles/index.ts";
 import { type ListedOptions, ListedSource } from "../sources/index.ts";
 import { type Answers, type Feature, type FeatureOptions, Features } from "./answers.ts";
@@ -39,7 +39,8 @@ export async function askCluster<A>(
   const { clock } = source.env;
   let evaluation: JobsEvaluation = new OfflineEvaluation(source.snapshot, { types: [] });
   const inspection = new Inspection();
-  const features = new Features(source, () => evaluation, { ...options, inspection }, source.env);
+  const logs = options.inspect?.logTimeoutMs === undefined ? undefined : new CommandLogs();
+  const features = new Features(source, () => evaluation, { ...options, inspection, logs }, source.env);
   if (feature === "cronJobs") {
     await source.withinTimeout((signal) => Promise.all(cronJobTypes.map((type) => source.read(type, signal))));
   } else if (feature === "jobs") {
@@ -65,7 +66,7 @@ export async function askCluster<A>(
       return evaluation;
     });
     await source.confirm();
-    await inspect(source, features, inspection, options);
+    await inspect(source, features, inspection, logs, options);
   }
   return ask(features);
 }
@@ -75,6 +76,7 @@ async function inspect(
   source: ListedSource,
   features: Features,
   inspection: Inspection,
+  logs: CommandLogs | undefined,
   options: ClusterOptions,
 ): Promise<void> {
   const { logTimeoutMs: timeoutMs, readMetrics, named } = options.inspect ?? {};
@@ -82,10 +84,10 @@ async function inspect(
   if (named && timeoutMs !== undefined) inspection.named = new Set(named(features.controllers(query)));
   inspection.metrics = await readMetrics?.();
   await source.readDetails(() => features.profiledControllers(query));
-  if (timeoutMs === undefined) return;
+  if (!logs || timeoutMs === undefined) return;
   const { cluster, signal } = options;
-  const logOptions = { transport: cluster.transport, clock: source.env.clock, timeoutMs, signal };
-  await inspection.readLogs((namespace, log) => readProgramLog(namespace, log, logOptions));
+  const logOptions = { transport: cluster.transport, clock: source.env.clock, timeoutMs, signal, now: source.now() };
+  await logs.read(() => features.profiledControllers(query), logOptions);
   signal?.throwIfAborted();
 }
 

@@ -1,7 +1,7 @@
 import { StalewatchError, systemClock } from "../../runtime/base/index.ts";
 import { type Resource, resources } from "../../runtime/kube/index.ts";
 import { Inspection } from "../controllers/index.ts";
-import { type LogFiles, readProgramLog } from "../logs/index.ts";
+import { CommandLogs, type LogFiles } from "../logs/index.ts";
 import type { InspectOptions } from "./inspect.ts";
 import { cronJobTypes } from "../cronjobs/index.ts";
 import type { OnceOptions } from "../jobs/index.ts";
@@ -53,25 +53,26 @@ export async function answersOfFiles(feature: Feature, options: FilesOptions): P
   if (feature === "controllers") requireControllers(dump, digests, options);
   else requireJobs(dump, options);
   const inspection = new Inspection();
-  const answers = withUnmatched(answersOfDump(dump, digests, { ...options, inspection }), dump, digests, options);
+  const logs = dump.logs.isEmpty || options.inspect?.logTimeoutMs === undefined ? undefined : new CommandLogs();
+  const answers = withUnmatched(answersOfDump(dump, digests, { ...options, inspection, logs }), dump, digests, options);
   if (dump.logs.isEmpty) return answers;
-  if (options.inspect?.logTimeoutMs !== undefined) await readProgramLogs(answers, inspection, dump.logs, options);
+  if (logs) await readProgramLogs(answers, inspection, logs, dump, options);
   return { ...answers, logs: dump.logs };
 }
 
 async function readProgramLogs(
   answers: Answers,
   inspection: Inspection,
-  logs: LogFiles,
+  logs: CommandLogs,
+  dump: Dump,
   options: FilesOptions,
 ): Promise<void> {
   const { namespaces = [], inspect, signal } = options;
   const query = { namespaces, limit: 0 };
-  inspection.named = new Set(inspect?.named?.(answers.controllers(query)));
-  // This answer notes which logs it needs.
-  answers.controllers(query);
-  const logOptions = { transport: logs, clock: systemClock, timeoutMs: Number.POSITIVE_INFINITY, signal };
-  await inspection.readLogs((namespace, log) => readProgramLog(namespace, log, logOptions));
+  const answer = answers.controllers(query);
+  inspection.named = new Set(inspect?.named?.(answer));
+  const logOptions = { transport: dump.logs, clock: systemClock, timeoutMs: Number.POSITIVE_INFINITY, signal };
+  await logs.read(() => answers.controllers(query), { ...logOptions, now: Date.parse(answer.at) });
 }
 
 function requireJobs(dump: Dump, { paths, onProblem }: FilesOptions): void {

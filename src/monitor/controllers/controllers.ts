@@ -1,6 +1,7 @@
 import { compareText, type Env } from "../../runtime/base/index.ts";
 import { parseLabelSelector, type Resource, resources } from "../../runtime/kube/index.ts";
 import { type Finding, RootCauses, type ThresholdRules } from "../findings/index.ts";
+import type { ControllerLogs } from "../logs/index.ts";
 import {
   answerFrom,
   isInNamespaces,
@@ -29,6 +30,7 @@ export interface ControllersOptions {
   readonly delayHistoryMs?: number;
   /** Only a command has one. */
   readonly inspection?: Inspection | undefined;
+  readonly logs?: ControllerLogs | undefined;
   readonly env: Env;
 }
 
@@ -43,12 +45,14 @@ export class Controllers {
   readonly followed: FollowedObjects;
   readonly delays: Delays;
   readonly #inspection: Inspection | undefined;
+  readonly #logs: ControllerLogs | undefined;
   readonly #source: Source;
   readonly #thresholds: ThresholdRules;
 
-  constructor(source: Source, { thresholds, delayHistoryMs = 0, inspection, env }: ControllersOptions) {
+  constructor(source: Source, { thresholds, delayHistoryMs = 0, inspection, logs, env }: ControllersOptions) {
     this.#source = source;
     this.#inspection = inspection;
+    this.#logs = logs;
     this.#thresholds = thresholds ?? [];
     this.delays = new Delays(source, { since: source.startedAt - delayHistoryMs, env });
     this.followed = new FollowedObjects({
@@ -140,6 +144,7 @@ export class Controllers {
       links,
       details: source.digests.details,
       inspection: this.#inspection,
+      logs: this.#logs,
       thresholds: this.#thresholds,
       recentFrom,
     };

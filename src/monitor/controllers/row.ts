@@ -1,4 +1,5 @@
 import type { Finding, ThresholdRules } from "../findings/index.ts";
+import type { ControllerLogs } from "../logs/index.ts";
 import type { Digest, ProfiledType } from "../profiles/index.ts";
 import type { Coverage, Details, Links, ScrapedProcess } from "../sources/index.ts";
 import type { Inspection } from "./causes/inspection.ts";
@@ -47,6 +48,8 @@ export interface QueryContext {
   readonly details: Details;
   /** Only for a command. */
   readonly inspection: Inspection | undefined;
+  /** Undefined if nobody reads logs. */
+  readonly logs: ControllerLogs | undefined;
   readonly thresholds: ThresholdRules;
   /** Evidence from before this wall time may be that of a controller that was uninstalled. */
   readonly recentFrom: number;

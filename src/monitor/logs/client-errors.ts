@@ -63,6 +63,13 @@ export function clientErrorsIn(lines: readonly TimedLine[]): readonly ClientErro
   });
 }
 
+const MAX_KEPT = 300;
+
+/** Bounds a list of errors, oldest first. */
+export function keptErrors(errors: readonly ClientError[]): readonly ClientError[] {
+  return errors.slice(-MAX_KEPT);
+}
+
 function activityIn(line: string, refusal: Refusal | undefined): ClientError["activity"] | undefined {
   if (CANNOT_LEAD.some((pattern) => pattern.test(line))) return "lease";
   if (CANNOT_WATCH.some((pattern) => pattern.test(line))) return "watch";

@@ -4,6 +4,7 @@
 export { type LogSubject, withLogs, withoutLogLines } from "./finding-logs.ts";
 export { KeptLogs } from "./kept-logs.ts";
 export type { ClientError } from "./client-errors.ts";
-export { type ProgramLog, readProgramLog } from "./read-log.ts";
+export { CommandLogs } from "./command-logs.ts";
+export type { ControllerLogs, LogWish, ProgramLog } from "./controller-logs.ts";
 export type { LogFiles, LogSource } from "./read-log.ts";
 export { Tail } from "./tail.ts";

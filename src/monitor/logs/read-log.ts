@@ -1,6 +1,7 @@
 import { type Clock, type Transport, withTimeout } from "../../runtime/base/index.ts";
 import { type ContainerLog, masked, type NoLog, shortened } from "../findings/index.ts";
-import { type ClientError, clientErrorsIn, type TimedLine } from "./client-errors.ts";
+import { clientErrorsIn, keptErrors, type TimedLine } from "./client-errors.ts";
+import type { LogWish, ProgramLog } from "./controller-logs.ts";
 import { MAX_LINES, Tail } from "./tail.ts";
 import { tellingLine } from "./telling-line.ts";
 
@@ -32,27 +33,17 @@ export async function readLog(
 ): Promise<ContainerLog | NoLog> {
   const { transport } = options;
   if ("linesOf" in transport) {
-    const read = await readProgramLog(namespace, log, options);
+    const read = await readProgramLog({ namespace, log, changes: [], isTroubled: true }, { ...options, now: 0 });
     return typeof read === "string" ? read : read.log;
   }
   const lines = await readLines(pathOf(namespace, log), transport, options);
   return typeof lines === "string" ? lines : withText(log, lines);
 }
 
-/** The log of a controller. */
-export interface ProgramLog {
-  readonly log: ContainerLog;
-  /** Oldest first. */
-  readonly errors: readonly ClientError[];
-  /** The wall time of its last line. 0 if its lines have no times. */
-  readonly endsAt: number;
-}
-
 /** Like `readLog`, and finds the errors of its Kubernetes client. */
 export async function readProgramLog(
-  namespace: string,
-  log: ContainerLog,
-  options: LogOptions,
+  { namespace, log }: LogWish,
+  options: LogOptions & { readonly now: number },
 ): Promise<ProgramLog | NoLog> {
   const { transport } = options;
   const stamped =
@@ -61,12 +52,15 @@ export async function readProgramLog(
       : await readLines(`${pathOf(namespace, log)}&timestamps=true`, transport, options);
   if (typeof stamped === "string") return stamped;
   const lines = timedLines(stamped);
-  const errors = clientErrorsIn(lines).map((error) => ({
+  const errors = keptErrors(clientErrorsIn(lines)).map((error) => ({
     ...error,
     text: asQuote(error.text),
   }));
   const texts = lines.map(({ text }) => text);
-  return { log: withText(log, texts), errors, endsAt: lines.at(-1)?.at ?? 0 };
+  const endsAt = lines.at(-1)?.at ?? 0;
+  const from = lines.length < MAX_LINES ? 0 : lines[0]?.at;
+  const coveredFrom = endsAt === 0 && lines.length > 0 ? undefined : from;
+  return { log: withText(log, texts), errors, endsAt, readAt: options.now, coveredFrom, mentioned: [] };
 }
 
 /** The kubelet puts the time before each line. A line that has lost it gets that of the line before. */

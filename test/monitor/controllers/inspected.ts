@@ -3,7 +3,7 @@ import { Readable } from "node:stream";
 import { Features } from "../../../src/monitor/answers/answers.ts";
 import { type ControllerView, Inspection, type ProgramMetrics } from "../../../src/monitor/controllers/index.ts";
 import { evaluateDump } from "../../../src/monitor/jobs/index.ts";
-import { readProgramLog } from "../../../src/monitor/logs/index.ts";
+import { CommandLogs } from "../../../src/monitor/logs/index.ts";
 import { allProfiles } from "../../../src/monitor/profiles/index.ts";
 import { DumpedDigests, DumpSource, readDump } from "../../../src/monitor/sources/index.ts";
 import { systemClock } from "../../../src/runtime/base/index.ts";
@@ -69,16 +69,16 @@ export async function inspected(
     "earliest",
   );
   const inspection = new Inspection();
-  const features = new Features(source, () => evaluateDump(source, {}), { inspection });
+  const logs = log === undefined ? undefined : new CommandLogs();
+  const features = new Features(source, () => evaluateDump(source, {}), { inspection, logs });
   if (isNamed) inspection.named = new Set(["widget-operator"]);
   if (metrics)
     inspection.metrics = { longestSeconds: [], depth: [], earlierDepth: [], reconciles: [], requests: [], ...metrics };
   const row = (): ControllerView =>
     features.controllers({ limit: 10 }).controllers.find(({ name }) => name === "widget-operator") as ControllerView;
   const transport = withLogs(() => log ?? "");
-  row();
-  const options = { transport, clock: systemClock, timeoutMs: 60_000, signal: undefined };
-  if (log !== undefined) await inspection.readLogs((namespace, where) => readProgramLog(namespace, where, options));
+  const options = { transport, clock: systemClock, timeoutMs: 60_000, signal: undefined, now: NOW };
+  await logs?.read(row, options);
   return { ...row(), paths: transport.paths };
 }
 

@@ -52,10 +52,19 @@ interface Place {
   readonly isOnlyPod: boolean;
 }
 
-export function podsOf({ workload, lease, state }: Process, details: Details, now: number): ProgramPods {
+export function podsOf(
+  { workload, lease, state }: Process,
+  details: Details,
+  now: number,
+  isRoutine: boolean = false,
+): ProgramPods {
   const selector = workload?.object.workload?.selector;
   if (!workload || !selector) return { problem: "their selector is not known" };
-  const { items, problem = "none was found" } = details.pods(workload.object.metadata.namespace ?? "", selector);
+  const { items, problem = "none was found" } = details.pods(
+    workload.object.metadata.namespace ?? "",
+    selector,
+    isRoutine,
+  );
   const all = items.filter((pod) => !isLeaving(pod) && !isFinishedPod(pod)).toSorted(newestFirst);
   const holders = lease && state === "leading" ? holderPodNames(lease) : [];
   const leader = all.find(({ metadata }) => holders.includes(metadata.name));

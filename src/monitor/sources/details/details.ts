@@ -12,7 +12,8 @@ import type { Snapshot } from "../../objects/index.ts";
 /** The objects that only a problem of a controller needs. A cluster lists them after the first question, and answers later ones. */
 export interface Details {
   events(subject: EventSubject): Detail<Event>;
-  pods(namespace: string, selector: string): Detail<Pod>;
+  /** `isRoutine`: the program is healthy, and only its log is needed. The list may then be old, and delays no other. */
+  pods(namespace: string, selector: string, isRoutine?: boolean): Detail<Pod>;
 }
 
 /** Without a name, all objects of the type. */

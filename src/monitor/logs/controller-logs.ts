@@ -1,0 +1,38 @@
+// What an answer asks of the logs of controllers, and what it gets.
+import type { ContainerLog, NoLog } from "../findings/index.ts";
+import type { ClientError } from "./client-errors.ts";
+
+/** The logs of the programs that run controllers. */
+export interface ControllerLogs {
+  /** Undefined if the log has not been read yet. */
+  logOf(wish: LogWish): ProgramLog | NoLog | undefined;
+}
+
+export interface LogWish {
+  readonly namespace: string;
+  readonly log: ContainerLog;
+  /** The changes that wait for the program: the name of each object, and the wall time of its change. */
+  readonly changes: readonly Change[];
+  /** The log of a troubled program is read first, and more often. */
+  readonly isTroubled: boolean;
+}
+
+export interface Change {
+  readonly name: string;
+  readonly at: number;
+}
+
+/** What the log of one run of a container says. Times are wall time in milliseconds. */
+export interface ProgramLog {
+  readonly log: ContainerLog;
+  /** Oldest first. Their text is masked and shortened. */
+  readonly errors: readonly ClientError[];
+  /** The time of the last line. 0 if the lines have no times. */
+  readonly endsAt: number;
+  /** The log is known up to this time. */
+  readonly readAt: number;
+  /** No line was skipped since then. 0 if the whole log was read, and undefined if the lines have no times. */
+  readonly coveredFrom: number | undefined;
+  /** The names of those `changes` that a line has as a whole word within ten seconds after the change. */
+  readonly mentioned: readonly string[];
+}
