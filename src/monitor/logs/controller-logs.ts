@@ -11,6 +11,8 @@ export interface ControllerLogs {
 export interface LogWish {
   readonly namespace: string;
   readonly log: ContainerLog;
+  /** When the running container has started, which tells its runs apart. Undefined for a run that has ended. */
+  readonly startedAt: number | undefined;
   /** The changes that wait for the program: the name of each object, and the wall time of its change. */
   readonly changes: readonly Change[];
   /** The log of a troubled program is read first, and more often. */

@@ -33,7 +33,10 @@ export async function readLog(
 ): Promise<ContainerLog | NoLog> {
   const { transport } = options;
   if ("linesOf" in transport) {
-    const read = await readProgramLog({ namespace, log, changes: [], isTroubled: true }, { ...options, now: 0 });
+    const read = await readProgramLog(
+      { namespace, log, startedAt: undefined, changes: [], isTroubled: true },
+      { ...options, now: 0 },
+    );
     return typeof read === "string" ? read : read.log;
   }
   const lines = await readLines(pathOf(namespace, log), transport, options);

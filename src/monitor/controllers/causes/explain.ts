@@ -54,7 +54,8 @@ interface ExaminedLog {
 
 function examineLog({ process, pods }: Program, trouble: Trouble, { logs, now }: QueryContext): ExaminedLog {
   const namespace = process.workload?.object.metadata.namespace ?? "";
-  const read = pods.log && logs?.logOf({ namespace, log: pods.log, changes: [], isTroubled: true });
+  const read =
+    pods.log && logs?.logOf({ namespace, log: pods.log, startedAt: pods.startedAt, changes: [], isTroubled: true });
   if (read === undefined)
     return { shown: {}, whyUnread: "stalewatch controllers --logs reads it from a cluster or a bundle" };
   if (typeof read === "string") return { shown: { noLog: read }, whyUnread: WHY_NO_LOG[read] };
