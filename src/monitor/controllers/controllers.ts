@@ -2,6 +2,7 @@ import { compareText, type Env } from "../../runtime/base/index.ts";
 import { parseLabelSelector, type Resource, resources } from "../../runtime/kube/index.ts";
 import { type Finding, RootCauses, type ThresholdRules } from "../findings/index.ts";
 import type { ControllerLogs } from "../logs/index.ts";
+import { isOfKubernetes } from "../profiles/index.ts";
 import {
   answerFrom,
   isInNamespaces,
@@ -20,6 +21,7 @@ import { coverageOf, whyUnselected } from "./coverage.ts";
 import { Delays } from "./delays/delays.ts";
 import { jobControllerViews } from "./job-controllers.ts";
 import { mayHaveStopped, Processes, UNINSTALLED_AFTER_MS } from "./process/processes.ts";
+import { splitType } from "./type-coverage.ts";
 import { rowsOf } from "./rows.ts";
 import type { QueryContext } from "./row.ts";
 import { FollowedObjects } from "./followed/followed-objects.ts";
@@ -77,7 +79,9 @@ export class Controllers {
 
   #views(context: QueryContext): readonly ControllerView[] {
     const shown = this.followed.shown().filter((objects) => !whyUnselected(objects, context));
-    return controllerViews(rowsOf(shown, context), context, this.followed.times);
+    const views = controllerViews(rowsOf(shown, context), context, this.followed.times);
+    if (views.some(mayLackPermission)) this.#source.digests.doubtLinks?.();
+    return views;
   }
 
   /** Takes the same findings as `views`. Throws `BAD_SELECTOR`. */
@@ -149,6 +153,12 @@ export class Controllers {
       recentFrom,
     };
   }
+}
+
+/** Roles matter only for the workloads of custom types. */
+function mayLackPermission({ workload, resources: types, status, findingAt }: ControllerView): boolean {
+  const isTroubled = status === "critical" || status === "warning" || findingAt !== undefined;
+  return isTroubled && workload !== null && types.some((type) => !isOfKubernetes(splitType(type).group));
 }
 
 function rank({ status }: ControllerView): number {

@@ -2,7 +2,7 @@ import type { KubeObject } from "../../runtime/kube/index.ts";
 import type { DatedRefusal } from "./refusal.ts";
 import type { LatestWrites } from "./writes.ts";
 
-/** All that Stalewatch keeps of an object for its controller. It contains nothing of the spec but a hash, a count, durations, a kind, the names of fields, and the ServiceAccount and selector of a workload. Times are wall time in milliseconds. */
+/** All that Stalewatch keeps of an object for its controller. It contains nothing of the spec but a hash, a count, durations, a kind, the names of fields, and the ServiceAccount, selector and watched namespaces of a workload. Times are wall time in milliseconds. */
 export interface Digest extends KubeObject, LatestWrites {
   /** The controller that the object names, if its profile has `controllerFrom`, or the garbage collector. */
   readonly controller: string | undefined;
@@ -58,6 +58,14 @@ export interface WorkloadFacts {
   readonly owner?: { readonly type: string; readonly uid: string };
   readonly releases?: readonly string[];
   readonly isStalewatch?: boolean;
+  readonly scope?: NamespaceScope;
+}
+
+/** A setting that limits a program to some namespaces. */
+export interface NamespaceScope {
+  /** A flag or a variable, such as `--namespaced` or `WATCH_NAMESPACE`. */
+  readonly setting: string;
+  readonly namespaces: readonly string[];
 }
 
 /** A time in the status that the controller should renew. */

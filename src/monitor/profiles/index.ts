@@ -11,7 +11,7 @@ export {
 export { rules } from "./rules/order.ts";
 export { builtInProfiles, CONTROLLER_MANAGER, controlPlaneProfiles, frameworks, scheduler } from "./built-in.ts";
 export { domainOf, isOfKubernetes, mapIn } from "./conventions.ts";
-export { type Digest, GARBAGE_COLLECTOR, type Run } from "./digest.ts";
+export { type Digest, type NamespaceScope, GARBAGE_COLLECTOR, type Run } from "./digest.ts";
 export type { TypeOrigin } from "./policy.ts";
 export type { Profile } from "./profile.ts";
 export {

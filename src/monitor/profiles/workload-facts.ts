@@ -3,6 +3,7 @@ import { groupVersionOf } from "../../runtime/kube/index.ts";
 import { textOf } from "../language/index.ts";
 import { mapIn } from "./conventions.ts";
 import type { WorkloadFacts } from "./digest.ts";
+import { namespaceScopeIn } from "./namespace-scope.ts";
 
 export function workloadFactsIn(json: Json): WorkloadFacts {
   const metadata = mapIn(json, "metadata");
@@ -10,11 +11,13 @@ export function workloadFactsIn(json: Json): WorkloadFacts {
   const pod = mapIn(mapIn(spec, "template"), "spec");
   const releases = releasesIn(metadata);
   const isStalewatch = [metadata["name"], mapIn(metadata, "labels")["app.kubernetes.io/name"]].includes("stalewatch");
+  const scope = namespaceScopeIn(mapIn(spec, "template"), textOf(metadata["namespace"]) ?? "");
   return {
     account: textOf(pod["serviceAccountName"]) || textOf(pod["serviceAccount"]) || "default",
     ...omitUndefined({ selector: selectorText(mapIn(spec, "selector")) || undefined, owner: ownerIn(metadata) }),
     ...(releases.length > 0 && { releases }),
     ...(isStalewatch && { isStalewatch }),
+    ...(scope && { scope }),
   };
 }
 

@@ -8,6 +8,8 @@ export interface Write {
   readonly managers: string;
   /** Whole seconds. Undefined if a manager has no time, as after `kubectl scale`. */
   readonly at: number | undefined;
+  /** The write went to the subresource `status`. */
+  readonly isToStatus?: true;
 }
 
 export interface LatestWrites {
@@ -64,6 +66,9 @@ function latestWrite(entries: readonly Json[]): Write | undefined {
   if (entries.length === 0) return undefined;
   const times = entries.map(({ time }) => timeIn(time) ?? Number.POSITIVE_INFINITY);
   const at = Math.max(...times);
-  const names = entries.filter((_, index) => times[index] === at).map(({ manager }) => textOf(manager) ?? "");
-  return { managers: [...new Set(names)].join("\n"), at: Number.isFinite(at) ? at : undefined };
+  const latest = entries.filter((_, index) => times[index] === at);
+  const managers = [...new Set(latest.map(({ manager }) => textOf(manager) ?? ""))].join("\n");
+  const known = Number.isFinite(at) ? at : undefined;
+  const isToStatus = latest.some(({ subresource }) => subresource === "status");
+  return isToStatus ? { managers, at: known, isToStatus } : { managers, at: known };
 }

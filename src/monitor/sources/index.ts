@@ -12,6 +12,7 @@ export { DumpedDigests } from "./dump/dumped-digests.ts";
 export { CREATE_DUMP, type Recording } from "./dump/format.ts";
 export { dumpName, type DumpOptions, type DumpProgress, readDump } from "./dump/read-dump.ts";
 export { linkKey, type Links } from "./links/links.ts";
+export { lacksAllStatusRights, lacksStatusRight } from "./links/status-rights.ts";
 export { type ListedOptions, ListedSource, timeoutError } from "./listed/listed-source.ts";
 export { OwnerDiscovery } from "./owner-discovery.ts";
 export { findProfiledTypes, mayHideProfiledTypes } from "./profiled-types.ts";

@@ -103,6 +103,8 @@ export interface DigestSource {
   unchecked(): readonly Unchecked[];
   notes(): readonly string[];
   links(): Links;
+  /** Makes a source that watches list the roles again soon. */
+  doubtLinks?(): void;
   readonly details: Details;
   /** The head of an object's type and scope, if one is watched anyway. Its bounds hold even if Stalewatch's own watch is late. */
   headOf?(type: ProfiledType, object: Digest): Pick<HeadWatch, "table" | "doubt"> | undefined;

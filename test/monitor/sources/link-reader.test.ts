@@ -10,11 +10,11 @@ const KINDS = ["clusterrolebindings", "clusterroles", "rolebindings", "roles", "
 
 /** Serves the roles that let `alpha` write the status of Widgets. */
 function readerOf(cluster: EmbeddedCluster) {
-  const server: { lists: string[]; error?: Error } = { lists: [] };
+  const server: { lists: string[]; error?: Error; objects?: readonly object[] } = { lists: [] };
   async function* list(resource: Resource) {
     server.lists.push(resource.resource);
     if (server.error) throw server.error;
-    const objects = grant("alpha", "widgets/status") as { kind: string }[];
+    const objects = (server.objects ?? grant("alpha", "widgets/status")) as { kind: string }[];
     yield { items: objects.filter(({ kind }) => kind === resource.kind).map((json) => resource.read?.(json)) };
   }
   const client = { quiet: () => ({ list }) } as unknown as KubeClient;
@@ -42,6 +42,37 @@ it("lists each kind once when types or workloads change, at most every ten minut
   expect(await refreshAfter(1)).toEqual(KINDS);
   reader.setTypes([WIDGET], SERVED);
   expect(await refreshAfter(60)).toEqual([]);
+});
+
+it("lists them every 90 seconds while a program is in trouble, and no longer", async () => {
+  await using cluster = await EmbeddedCluster.start();
+  const { reader, refreshAfter } = readerOf(cluster);
+  reader.setTypes([WIDGET], SERVED);
+  await refreshAfter(0);
+  expect(await refreshAfter(1)).toEqual([]);
+  reader.noteTrouble();
+  expect(await refreshAfter(0)).toEqual([]);
+  expect(await refreshAfter(0.5)).toEqual(KINDS);
+  expect(await refreshAfter(60)).toEqual([]);
+});
+
+it.each([
+  ["nothing replaces it", [], { byName: ["ops/alpha"], revoked: ["ops/alpha"] }],
+  ["another account gets it", grant("beta", "widgets/status"), { byName: ["ops/beta"], revoked: undefined }],
+  ["it is restored", grant("alpha", "widgets/status"), { byName: ["ops/alpha"], revoked: undefined }],
+])("links an account that has lost its permission, if %s", async (_, objects, expected) => {
+  await using cluster = await EmbeddedCluster.start();
+  const { reader, server, refreshAfter } = readerOf(cluster);
+  reader.setTypes([WIDGET], SERVED);
+  await refreshAfter(0);
+  for (const next of [[], objects]) {
+    server.objects = next;
+    await refreshAfter(2);
+    reader.noteTrouble();
+    expect(await refreshAfter(0)).toEqual(KINDS);
+  }
+  const { byName, revoked } = reader.links.types["example.com/Widget"] ?? {};
+  expect({ byName, revoked }).toEqual(expected);
 });
 
 it.each([

@@ -1,9 +1,10 @@
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, type Lease } from "../../../runtime/kube/index.ts";
 import { domainOf, isOfKubernetes, type ServedType } from "../../profiles/index.ts";
-import { linkKey, type Links, pluralOf } from "../../sources/index.ts";
+import { lacksAllStatusRights, lacksStatusRight, linkKey, type Links, pluralOf } from "../../sources/index.ts";
 import type { Election } from "./elections.ts";
 import { hasPart, namedAfter, type NameTest, parseLeaseName, spellsGroup, spellsKind, tellingWords } from "./names.ts";
+import { accountOf } from "./proof.ts";
 import type { Workload, Workloads } from "./workloads.ts";
 
 // Finds the workload that answers a type. Each kind of evidence narrows the candidates that the stronger ones have left.
@@ -49,6 +50,8 @@ interface Evidence {
   readonly isLease?: (name: string) => boolean;
 }
 
+const MAY_WRITE = "may write";
+
 export function linkOf(clues: Clues, sources: LinkSources): Link {
   let candidates: readonly Workload[] = [];
   let isByRole = false;
@@ -61,7 +64,10 @@ export function linkOf(clues: Clues, sources: LinkSources): Link {
     if (evidence.isRole && shareAccount(fits)) isByRole = true;
     if (new Set(fits.map(({ object }) => object.metadata.name)).size > 1) continue;
     const isGuess = used.some((one) => one.isGuess);
-    return { workloads: fits, reasons: used.map(({ reason }) => reason), isGuess, isByRole, candidates: [] };
+    const { revoked = [] } = sources.links.types[linkKey(clues.type)] ?? {};
+    const isRevoked = fits.every((workload) => revoked.includes(accountOf(workload) ?? ""));
+    const reasons = used.map(({ reason }) => (isRevoked ? reason.replace(MAY_WRITE, "was allowed to write") : reason));
+    return { workloads: fits, reasons, isGuess, isByRole, candidates: [] };
   }
   return { workloads: [], reasons: [], isGuess: false, isByRole: false, candidates };
 }
@@ -124,18 +130,33 @@ function evidenceFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
   return [
     {
       // Another program may have a more exact role that it never uses.
-      reason: `may write their status, and ${ofManager}`,
+      reason: `${MAY_WRITE} their status, and ${ofManager}`,
       isRole: true,
       workloads() {
         const writers = withAccounts([...byName, ...byGroup, ...links.admins]);
         return workloads.fitting(namedAfter(manager)).filter((workload) => writers.includes(workload));
       },
     },
-    { reason: `may write the status of ${pluralOf(type)}`, isRole: true, workloads: () => withAccounts(byName) },
     {
-      reason: `may write each status in ${type.group}`,
+      reason: `${ofManager}, and holds a Lease`,
+      workloads: (left) =>
+        left.length > 0 ? [] : deprivedAmong(withAccounts([...byName, ...byGroup]), clues, sources),
+    },
+    { reason: `${MAY_WRITE} the status of ${pluralOf(type)}`, isRole: true, workloads: () => withAccounts(byName) },
+    {
+      reason: `${MAY_WRITE} each status in ${type.group}`,
       isRole: true,
       workloads: (left) => (left.length > 0 ? [] : withAccounts(byGroup)),
+    },
+    {
+      reason: `may update the finalizers of ${pluralOf(type)}`,
+      isRole: true,
+      workloads(left) {
+        const isOpen = left.length + byName.length + byGroup.length === 0 && tellingWords(manager).length === 0;
+        // The controller of their children needs this permission too, and their own may have a role for everything.
+        const mayBeAdmin = elections.some(({ workload }) => links.admins.includes(accountOf(workload) ?? ""));
+        return isOpen && !mayBeAdmin ? withAccounts(links.statusRights?.types[linkKey(type)]?.finalizers ?? []) : [];
+      },
     },
     {
       reason: `holds a Lease of ${type.group}`,
@@ -157,6 +178,28 @@ function evidenceFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
     },
     ...[byProfile, ...guessesFor(type, sources)].map((guess) => ({ ...guess, isGuess: true })),
   ];
+}
+
+/** The programs that have written the status and have lost the permission, while `writers` in their namespace still have it. */
+function deprivedAmong(
+  writers: readonly Workload[],
+  { type, manager = "" }: Clues,
+  { workloads, elections, links }: LinkSources,
+): readonly Workload[] {
+  const words = tellingWords(manager);
+  const mayShareBinary = ({ object }: Workload): boolean =>
+    words.every((word) => tellingWords(object.metadata.name).includes(word));
+  if (writers.length === 0 || writers.some(mayShareBinary)) return [];
+  const { finalizers = [] } = links.statusRights?.types[linkKey(type)] ?? {};
+  return workloads.fitting(namedAfter(manager)).filter((workload) => {
+    const account = accountOf(workload) ?? "";
+    return (
+      writers.some(({ object }) => object.metadata.namespace === workload.object.metadata.namespace) &&
+      elections.some((election) => election.workload === workload) &&
+      lacksStatusRight(account, type, links) &&
+      (finalizers.includes(account) || lacksAllStatusRights(account, links))
+    );
+  });
 }
 
 function guessesFor(

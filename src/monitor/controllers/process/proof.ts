@@ -1,6 +1,6 @@
 // Finds what links a ServiceAccount to a type. Anyone can give a workload, a Lease or the source of an Event any name.
+import type { ServedType } from "../../profiles/index.ts";
 import { linkKey, type Links } from "../../sources/index.ts";
-import type { Clues, Link } from "./link.ts";
 import type { Workload } from "./workloads.ts";
 
 /**
@@ -10,9 +10,9 @@ import type { Workload } from "./workloads.ts";
 export type Proof = "cluster" | "namespace" | "name";
 
 interface Found {
-  readonly clues: Clues | undefined;
+  readonly clues: { readonly type: ServedType } | undefined;
   /** Undefined if a profile has named the workload or its Lease. */
-  readonly link: Link | undefined;
+  readonly link: { readonly isByRole: boolean; readonly workloads: readonly Workload[] } | undefined;
   /** The workloads that a profile names together with their namespace. */
   readonly pinned: readonly Workload[];
 }
@@ -22,10 +22,10 @@ export function proofOf(workload: Workload | undefined, { clues, link, pinned }:
   if (!workload || !clues) return "name";
   if (pinned.includes(workload)) return "cluster";
   if (link && !(link.isByRole && link.workloads.includes(workload))) return "name";
-  return proofByRoles(accountOf(workload) ?? "", clues, links);
+  return proofByRoles(accountOf(workload) ?? "", clues.type, links);
 }
 
-function proofByRoles(account: string, { type }: Clues, links: Links): Proof {
+function proofByRoles(account: string, type: ServedType, links: Links): Proof {
   const { byName = [], byGroup = [], clusterWide = [] } = links.types[linkKey(type)] ?? {};
   if (clusterWide.length > 0) return clusterWide.includes(account) ? "cluster" : "name";
   return byName.includes(account) || byGroup.includes(account) ? "namespace" : "name";

@@ -13,7 +13,7 @@ import {
   usualPluralOf,
 } from "../../profiles/index.ts";
 import { linkKey, type Links } from "../links/links.ts";
-import { Roles } from "../links/roles.ts";
+import { RBAC_GROUP, Roles } from "../links/roles.ts";
 import { hasOwnChecks, type Unchecked, whyNotByConventions } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
 import { usableDigest } from "./damage.ts";
@@ -61,6 +61,7 @@ export class DumpedDigests {
   /** By group and kind. Some of their objects would seem to own no workload. */
   readonly #ownersOfCutWorkloads: Set<string | undefined> = new Set();
   readonly #roles: Roles = new Roles();
+  #hasCutRoles = false;
   /** The plurals that the definitions in the dump name, by group and kind. */
   readonly #plurals: Map<string, string> = new Map();
 
@@ -71,6 +72,7 @@ export class DumpedDigests {
 
   add(origin: Origin, kind: OwnerType, json: Json): ObjectProblem | undefined {
     if (!origin.isDeleted) this.#roles.add(kind, json);
+    this.#hasCutRoles ||= kind.group === RBAC_GROUP && origin.damage !== undefined;
     if (kind.kind === "CustomResourceDefinition") this.#addDefinition(json);
     const dumped = this.#typeOf(kind, json);
     return dumped && this.#addTo(dumped, origin, json);
@@ -144,7 +146,8 @@ export class DumpedDigests {
     });
     const served = types.map(({ type }) => ({ ...type, resource: this.#plurals.get(linkKey(type)) ?? type.resource }));
     const links = this.#roles.linksOf(served, this.#roles.hasBindings ? undefined : "the dump has none");
-    return { types, unread, unchecked, links };
+    const statusRights = this.#hasCutRoles ? undefined : this.#roles.statusRightsInDump(served);
+    return { types, unread, unchecked, links: { ...links, ...(statusRights && { statusRights }) } };
   }
 
   #addDefinition(json: Json): void {

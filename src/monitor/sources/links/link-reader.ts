@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { Deadline, type Env, type Json } from "../../../runtime/base/index.ts";
 import {
   discoveryErrorOf,
@@ -15,10 +16,12 @@ import {
 import { isOfKubernetes, type ServedType } from "../../profiles/index.ts";
 import { noResponse } from "../discovered/refusals.ts";
 import { eachNamespace } from "../scopes.ts";
-import { type Links, noLinks } from "./links.ts";
+import { type Links, noLinks, type StatusRights } from "./links.ts";
 import { RBAC_GROUP, Roles } from "./roles.ts";
+import { withRevoked } from "./status-rights.ts";
 
 const MIN_INTERVAL_MS = 10 * 60_000;
+const TROUBLE_INTERVAL_MS = 90_000;
 const TIMEOUT_MS = 60_000;
 /** Roles can be large, and a page is in memory as a whole. */
 const PAGE_SIZE = 200;
@@ -49,7 +52,7 @@ interface LinkReaderOptions {
   readonly env: Pick<Env, "clock">;
 }
 
-/** Lists the roles of a cluster when its custom types or its workloads have changed, at most every ten minutes. Keeps only the links. */
+/** Lists the roles of a cluster when its custom types or its workloads have changed, at most every ten minutes, and more often while a program is in trouble. Keeps only the links. */
 export class LinkReader {
   readonly #options: LinkReaderOptions;
   #client: ListerWatcher | undefined;
@@ -58,6 +61,8 @@ export class LinkReader {
   /** Undefined until the types are known. */
   #isServed: ((group: string) => boolean) | undefined;
   #isOutdated = false;
+  /** On the monotonic clock. */
+  #troubleAt: number = Number.NEGATIVE_INFINITY;
   #reading: Promise<void> | undefined;
   /** On the monotonic clock. */
   #readAt: number = Number.NEGATIVE_INFINITY;
@@ -91,10 +96,19 @@ export class LinkReader {
     this.#isOutdated = true;
   }
 
+  /** Call it while a program of a custom type is in trouble, which a change of its roles may have caused or may end. */
+  noteTrouble(): void {
+    // A list that was forbidden would be forbidden again.
+    if (this.#links.problem === undefined) this.#troubleAt = this.#options.env.clock.monotonic();
+  }
+
   /** Lists the roles if that is due, or joins the list that is in progress. Never rejects. */
   async refresh(signal: AbortSignal): Promise<void> {
     const now = this.#options.env.clock.monotonic();
-    if (this.#isOutdated && this.#isServed && now - this.#readAt >= MIN_INTERVAL_MS) {
+    const age = now - this.#readAt;
+    const isDue =
+      (this.#isOutdated && age >= MIN_INTERVAL_MS) || (this.#troubleAt > this.#readAt && age >= TROUBLE_INTERVAL_MS);
+    if (isDue && this.#isServed) {
       this.#readAt = now;
       this.#isOutdated = false;
       this.#reading = this.#read(this.#isServed, signal);
@@ -121,10 +135,18 @@ export class LinkReader {
     if (keepsOld) return;
     // A role that was not read may name a type that is served.
     const lostTypes = errors.length === 0 ? roles.lostTypes(isServed) : {};
-    this.#links = {
+    const links = {
       ...roles.linksOf(this.#types, problems[0]),
       ...(Object.keys(lostTypes).length > 0 && { lostTypes }),
+      ...(errors.length === 0 && { statusRights: this.#dated(roles.statusRightsOf(this.#types)) }),
     };
+    this.#links = withRevoked(links, this.#links, this.#types);
+  }
+
+  #dated(rights: StatusRights): StatusRights {
+    const old = this.#links.statusRights;
+    const since = isDeepStrictEqual(old?.grants, rights.grants) ? old?.since : undefined;
+    return { ...rights, since: since ?? this.#options.env.clock.now() };
   }
 
   async #list(resource: Resource, signal: AbortSignal, add: (object: KubeObject) => void): Promise<void> {

@@ -8,6 +8,8 @@ export interface Links {
   readonly admins: readonly string[];
   /** By account: a type whose status it may write, if the API server serves none of those. A dump does not show that. */
   readonly lostTypes?: Readonly<Record<string, string>>;
+  /** Missing unless all roles and bindings were read. */
+  readonly statusRights?: StatusRights;
   /** Why some or all roles are missing. Continues "roles were not read: ". */
   readonly problem?: string | undefined;
 }
@@ -21,6 +23,27 @@ export interface TypeLinks {
   readonly clusterWide: readonly string[];
   /** Those of its CustomResourceDefinition. */
   readonly releases: readonly string[];
+  /** Those of these lists that have lost the permission while the source has watched. */
+  readonly revoked?: readonly string[];
+}
+
+/** All that lets a ServiceAccount write the status of a custom type, including what points to no program. */
+export interface StatusRights {
+  /** One per role. A status is GROUP/RESOURCE and a subject is an account, and each part of both may be `*`. */
+  readonly grants: readonly { readonly statuses: readonly string[]; readonly subjects: readonly string[] }[];
+  /** By `linkKey`. Lacks the types whose plural is a guess. */
+  readonly types: Readonly<Record<string, TypeRights>>;
+  /** The wall time at which a list first showed these grants. Missing for a dump. */
+  readonly since?: number;
+}
+
+export interface TypeRights {
+  readonly resource: string;
+  /** The accounts whose role names the type for a list or a watch, and those whose role names its finalizers. */
+  readonly watchers: readonly string[];
+  readonly finalizers: readonly string[];
+  /** For a dump with only some roles: the accounts whose main role it has. */
+  readonly provenFor?: readonly string[];
 }
 
 export function linkKey({ group, kind }: Pick<ServedType, "group" | "kind">): string {

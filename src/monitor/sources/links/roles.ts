@@ -3,17 +3,18 @@ import { parseLabelSelector } from "../../../runtime/kube/index.ts";
 import { textOf } from "../../language/index.ts";
 import { isOfKubernetes, mapIn, releasesIn, selectorText, type ServedType } from "../../profiles/index.ts";
 import { pluralOf } from "../unread.ts";
-import { linkKey, type Links, type TypeLinks } from "./links.ts";
+import { linkKey, type Links, type StatusRights, type TypeLinks, type TypeRights } from "./links.ts";
+import { accountOf, groupOf, type Permissions, permissionsIn } from "./rules.ts";
 
 export const RBAC_GROUP = "rbac.authorization.k8s.io";
 
 /** People and their tools have these. Operators add their types to them, which says nothing about the holder. */
 const USER_ROLES: ReadonlySet<string> = new Set(["/admin", "/edit"]);
-const WRITES: ReadonlySet<string> = new Set(["update", "patch", "*"]);
+/** Each cluster has a ClusterRoleBinding with this name, and RoleBindings in this namespace. A dump that lacks one has only some roles. */
+const ALWAYS_BOUND = { name: "cluster-admin", namespace: "kube-system" };
+const KINDS: readonly string[] = ["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"];
 
-interface Role {
-  /** The statuses that it may write, each as GROUP/RESOURCE, either of which may be `*`. */
-  readonly statuses: readonly string[];
+interface Role extends Permissions {
   /** Only for a ClusterRole, which others may aggregate. */
   readonly labels: Readonly<Record<string, string>> | undefined;
   /** The label selectors of the roles that it aggregates. */
@@ -24,20 +25,25 @@ interface Binding {
   /** NAMESPACE/NAME, with an empty namespace for a ClusterRole. */
   readonly role: string;
   readonly accounts: readonly string[];
+  /** A group has many accounts, so it points to no workload. */
+  readonly groups: readonly string[];
   readonly isNamespaced: boolean;
 }
 
 /** Collects roles, bindings and definitions in any order, and finds who may write the status of each type. */
 export class Roles {
-  /** Only those that may write some status, or aggregate others. */
+  /** Only those with one of the permissions, or that aggregate others. */
   readonly #roles: Map<string, Role> = new Map();
   readonly #bindings: Binding[] = [];
   /** By the name of the definition. */
   readonly #releases: Map<string, readonly string[]> = new Map();
-  #hasBindings = false;
+  readonly #roleNames: Set<string> = new Set();
+  readonly #kinds: Set<string> = new Set();
+  #hasAllClusterBindings = false;
+  #hasAllNamespaces = false;
 
   get hasBindings(): boolean {
-    return this.#hasBindings;
+    return this.#kinds.has("RoleBinding") || this.#kinds.has("ClusterRoleBinding");
   }
 
   /** Ignores other types, and what is malformed. */
@@ -47,20 +53,21 @@ export class Roles {
       this.#releases.set(textOf(metadata["name"]) ?? "", releasesIn(metadata));
     }
     if (group !== RBAC_GROUP) return;
+    this.#kinds.add(kind);
     if (kind === "Role" || kind === "ClusterRole") this.#addRole(json, kind === "Role");
     if (kind === "RoleBinding" || kind === "ClusterRoleBinding") this.#addBinding(json, kind === "RoleBinding");
   }
 
   /** The controllers of Kubernetes' own types have no workload, and others may write parts of their status. */
   linksOf(types: readonly ServedType[], problem: string | undefined): Links {
-    const everywhere = this.#accountsByStatus(this.#bindings.filter(({ isNamespaced }) => !isNamespaced));
-    const somewhere = this.#accountsByStatus(this.#bindings);
+    const everywhere = this.#accountsBy("statuses", "cluster");
+    const somewhere = this.#accountsBy("statuses");
     const entries = types.flatMap((type): readonly (readonly [string, TypeLinks])[] => {
       if (isOfKubernetes(type.group)) return [];
       const accounts = type.namespaced ? somewhere : everywhere;
-      const byName = [...(accounts.get(`${type.group}/${type.resource}`) ?? [])].toSorted();
+      const byName = naming(type, accounts);
       const byGroup = [...(accounts.get(`${type.group}/*`) ?? [])].toSorted();
-      const inCluster = [type.resource, "*"].flatMap((name) => [...(everywhere.get(`${type.group}/${name}`) ?? [])]);
+      const inCluster = [...naming(type, everywhere), ...(everywhere.get(`${type.group}/*`) ?? [])];
       const clusterWide = [...new Set(inCluster)].toSorted();
       const releases = this.#releases.get(pluralOf(type)) ?? [];
       return byName.length + byGroup.length + releases.length > 0
@@ -75,13 +82,47 @@ export class Roles {
     });
   }
 
+  /** For roles that were listed completely. */
+  statusRightsOf(types: readonly ServedType[]): StatusRights {
+    return this.#statusRights(types, [], () => ({}));
+  }
+
+  /** A dump may have only some roles, and does not have the plural of each type. */
+  statusRightsInDump(types: readonly ServedType[]): StatusRights | undefined {
+    if (!KINDS.every((kind) => this.#kinds.has(kind))) return undefined;
+    const named = new Set(this.#roles.values().flatMap(({ watches, updates }) => [...watches, ...updates]));
+    const known = types.filter((type) => this.#releases.has(pluralOf(type)) || named.has(keyOfRule(type)));
+    const isWhole = this.#hasAllClusterBindings && this.#hasAllNamespaces;
+    const updaters = this.#accountsBy("updates", "cluster");
+    return this.#statusRights(known, ["*/*"], (type) => (isWhole ? {} : { provenFor: naming(type, updaters) }));
+  }
+
+  #statusRights(
+    types: readonly ServedType[],
+    ofMissingRole: readonly string[],
+    limitOf: (type: ServedType) => Pick<TypeRights, "provenFor">,
+  ): StatusRights {
+    const grants = [...Map.groupBy(this.#bindings, ({ role }) => role)].flatMap(([role, bindings]) => {
+      const statuses = this.#roleNames.has(role) ? [...this.#allowedBy(role, "someStatuses")] : ofMissingRole;
+      const subjects = new Set(bindings.flatMap(({ accounts, groups }) => [...accounts, ...groups]));
+      return statuses.length > 0 ? { statuses, subjects: [...subjects] } : [];
+    });
+    const watchers = this.#accountsBy("watches");
+    const finalizers = this.#accountsBy("finalizers");
+    const entries = types
+      .filter(({ group }) => !isOfKubernetes(group))
+      .map((type): readonly [string, TypeRights] => {
+        const accounts = { watchers: naming(type, watchers), finalizers: naming(type, finalizers) };
+        return [linkKey(type), { resource: type.resource, ...accounts, ...limitOf(type) }];
+      });
+    return structuredClone({ grants, types: Object.fromEntries(entries) });
+  }
+
   /** For `Links.lostTypes`. */
   lostTypes(isServed: (group: string) => boolean): Readonly<Record<string, string>> {
     const lost = new Map<string, string>();
     const working = new Set<string>();
-    for (const [status, accounts] of [...this.#accountsByStatus(this.#bindings)].toSorted(([a], [b]) =>
-      compareText(a, b),
-    )) {
+    for (const [status, accounts] of [...this.#accountsBy("statuses")].toSorted(([a], [b]) => compareText(a, b))) {
       const [group = "", resource = ""] = status.split("/");
       const isLost = group !== "*" && !isServed(group);
       for (const account of accounts) {
@@ -94,42 +135,64 @@ export class Roles {
 
   #addRole(json: Json, isNamespaced: boolean): void {
     const { name, namespace, labels } = mapIn(json, "metadata");
-    const statuses = recordsIn(json["rules"]).flatMap((rule) => statusesIn(rule));
+    const key = `${isNamespaced ? textOf(namespace) : ""}/${textOf(name)}`;
+    const permissions = permissionsIn(recordsIn(json["rules"]));
     const aggregates = recordsIn(mapIn(json, "aggregationRule")["clusterRoleSelectors"]).map(selectorText);
-    if (statuses.length + aggregates.length === 0) return;
+    this.#roleNames.add(key);
+    if (Object.values(permissions).flat().length + aggregates.length === 0) return;
     const own = !isNamespaced && isRecord(labels) ? (labels as Role["labels"]) : undefined;
-    this.#roles.set(`${isNamespaced ? textOf(namespace) : ""}/${textOf(name)}`, { statuses, labels: own, aggregates });
+    this.#roles.set(key, { ...permissions, labels: own, aggregates });
   }
 
   #addBinding(json: Json, isNamespaced: boolean): void {
-    const namespace = textOf(mapIn(json, "metadata")["namespace"]) ?? "";
+    const metadata = mapIn(json, "metadata");
+    const namespace = textOf(metadata["namespace"]) ?? "";
     const { kind, name } = mapIn(json, "roleRef");
     const role = `${kind === "Role" ? namespace : ""}/${textOf(name)}`;
-    const accounts = recordsIn(json["subjects"]).flatMap((subject) => accountOf(subject, namespace) ?? []);
-    this.#hasBindings = true;
-    if (accounts.length > 0 && !USER_ROLES.has(role)) this.#bindings.push({ role, accounts, isNamespaced });
+    const subjects = recordsIn(json["subjects"]);
+    const accounts = subjects.flatMap((subject) => accountOf(subject, namespace) ?? []);
+    const groups = subjects.flatMap((subject) => groupOf(subject) ?? []);
+    this.#hasAllClusterBindings ||= !isNamespaced && metadata["name"] === ALWAYS_BOUND.name;
+    this.#hasAllNamespaces ||= isNamespaced && namespace === ALWAYS_BOUND.namespace;
+    if (accounts.length + groups.length > 0) this.#bindings.push({ role, accounts, groups, isNamespaced });
   }
 
-  #accountsByStatus(bindings: readonly Binding[]): ReadonlyMap<string, ReadonlySet<string>> {
-    const byStatus = new Map<string, Set<string>>();
+  #accountsBy(permission: keyof Permissions, scope?: "cluster"): AccountsByType {
+    const bindings = this.#bindings.filter(
+      ({ role, isNamespaced }) => !USER_ROLES.has(role) && !(scope === "cluster" && isNamespaced),
+    );
+    const byType = new Map<string, Set<string>>();
     for (const [role, own] of Map.groupBy(bindings, (binding) => binding.role)) {
-      for (const status of this.#statusesOf(this.#roles.get(role))) {
-        const all = getOrCreate(byStatus, status, () => new Set());
+      for (const type of this.#allowedBy(role, permission)) {
+        const all = getOrCreate(byType, type, () => new Set());
         for (const account of own.flatMap(({ accounts }) => accounts)) all.add(account);
       }
     }
-    return byStatus;
+    return byType;
   }
 
   /** A controller copies the rules into a role that aggregates them, but a manifest lacks them. */
-  #statusesOf(role: Role | undefined): ReadonlySet<string> {
+  #allowedBy(name: string, permission: keyof Permissions): ReadonlySet<string> {
+    const role = this.#roles.get(name);
     const reached = new Set(role ? [role] : []);
     for (const { aggregates } of reached) {
       for (const matches of aggregates.map(matcherOrNone))
         for (const other of this.#roles.values()) if (other.labels && matches(other.labels)) reached.add(other);
     }
-    return new Set([...reached].flatMap(({ statuses }) => statuses));
+    return new Set([...reached].flatMap((one) => one[permission]));
   }
+}
+
+type AccountsByType = ReadonlyMap<string, ReadonlySet<string>>;
+
+function keyOfRule({ group, resource }: ServedType): string {
+  return `${group}/${resource}`;
+}
+
+/** The accounts with a rule that names the resource, in its group or in all groups. */
+function naming(type: ServedType, accounts: AccountsByType): readonly string[] {
+  const keys = [keyOfRule(type), `*/${type.resource}`];
+  return [...new Set(keys.flatMap((key) => [...(accounts.get(key) ?? [])]))].toSorted();
 }
 
 function matcherOrNone(selector: string): (labels: Readonly<Record<string, string>>) => boolean {
@@ -138,26 +201,4 @@ function matcherOrNone(selector: string): (labels: Readonly<Record<string, strin
   } catch {
     return () => false;
   }
-}
-
-/** A rule for single objects is that of an operand, which reports on itself. */
-function statusesIn(rule: Json): readonly string[] {
-  if (!textsIn(rule["verbs"]).some((verb) => WRITES.has(verb)) || textsIn(rule["resourceNames"]).length > 0) return [];
-  const resources = textsIn(rule["resources"]).flatMap((name) => {
-    const [resource = "", subresource] = name.split("/");
-    return name === "*" || subresource === "status" ? resource : [];
-  });
-  const groups = textsIn(rule["apiGroups"]);
-  return groups.flatMap((group) => resources.map((resource) => `${group}/${resource}`));
-}
-
-/** A group has many accounts, so it points to no workload. */
-function accountOf({ kind, name, namespace }: Json, ofBinding: string): string | undefined {
-  if (kind === "ServiceAccount") return `${textOf(namespace) || ofBinding}/${textOf(name)}`;
-  const user = kind === "User" ? /^system:serviceaccount:([^:]+):([^:]+)$/.exec(textOf(name) ?? "") : null;
-  return user ? `${user[1]}/${user[2]}` : undefined;
-}
-
-function textsIn(value: unknown): readonly string[] {
-  return Array.isArray(value) ? value.filter((item) => typeof item === "string") : [];
 }

@@ -8,7 +8,7 @@ import {
   type Refusal,
   type TypeOrigin,
 } from "../../profiles/index.ts";
-import { type Links, noLinks } from "../links/links.ts";
+import { type Links, noLinks, type StatusRights } from "../links/links.ts";
 import { type Unchecked, UNCHECKED_REASONS } from "../unchecked.ts";
 import type { Unread } from "../unread.ts";
 
@@ -91,7 +91,7 @@ function parseProfiles(json: Json): DigestLine {
 function linksIn({ links }: Json): Links {
   if (links === undefined) return noLinks("the recording has no links");
   check(links, "the links", { problem: "string?" });
-  const { types, problem, lostTypes } = links;
+  const { types, problem, lostTypes, statusRights } = links;
   check(types, "the types of the links", {});
   const entries = Object.entries(types).map(([key, type]) => {
     check(type, "a link", {});
@@ -103,6 +103,7 @@ function linksIn({ links }: Json): Links {
         byGroup: textsIn(type, "byGroup"),
         clusterWide,
         releases: textsIn(type, "releases"),
+        ...(type["revoked"] !== undefined && { revoked: textsIn(type, "revoked") }),
       },
     ] as const;
   });
@@ -110,8 +111,23 @@ function linksIn({ links }: Json): Links {
     types: Object.fromEntries(entries),
     admins: textsIn(links, "admins"),
     ...(lostTypes !== undefined && { lostTypes: lostTypesIn(lostTypes) }),
+    ...(statusRights !== undefined && { statusRights: statusRightsIn(statusRights) }),
     problem: problem as string | undefined,
   };
+}
+
+function statusRightsIn(json: unknown): StatusRights {
+  check(json, "the permissions", { since: "time?" });
+  for (const grant of listIn(json, "grants")) {
+    check(grant, "a grant", {});
+    for (const key of ["statuses", "subjects"]) listIn(grant, key);
+  }
+  check(json["types"], "the types of the permissions", {});
+  for (const type of Object.values(json["types"])) {
+    check(type, "the permissions for a type", { resource: "string" });
+    for (const key of ["watchers", "finalizers"]) listIn(type, key);
+  }
+  return json as unknown as StatusRights;
 }
 
 function lostTypesIn(value: unknown): Readonly<Record<string, string>> {
@@ -222,6 +238,9 @@ function checkWorkload(json: unknown): void {
   check(json, "a workload", { account: "string", selector: "string?" });
   if (json["owner"] !== undefined) check(json["owner"], "an owner", { type: "string", uid: "string" });
   if (json["releases"] !== undefined) listIn(json, "releases");
+  if (json["scope"] === undefined) return;
+  check(json["scope"], "a scope", { setting: "string" });
+  listIn(json["scope"], "namespaces");
 }
 
 /** Each type is that of `typeof`, or `time` for milliseconds. It ends with `?` if the field is optional. */

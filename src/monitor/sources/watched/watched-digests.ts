@@ -101,6 +101,10 @@ export class WatchedDigests implements DigestSource {
     if (!this.#options.isOnlyControlPlane) await this.#linkReader.refresh(signal);
   }
 
+  doubtLinks(): void {
+    this.#linkReader.noteTrouble();
+  }
+
   links(): Links {
     return this.#linkReader.links;
   }

@@ -1,0 +1,123 @@
+// Finds the setting that limits a program to some namespaces. Keeps its name and the namespaces, and no other value.
+import { type Json, recordsIn } from "../../runtime/base/index.ts";
+import { textOf } from "../language/index.ts";
+import { mapIn } from "./conventions.ts";
+import type { NamespaceScope } from "./digest.ts";
+
+/** A flag or a variable. The value is undefined if the workload does not show it. */
+interface Setting {
+  readonly name: string;
+  readonly value: string | undefined;
+}
+
+const LIST_FLAG = /^--?(?:(?:watch(?:ed)?|managed)-?namespaces?|namespaces?-?to-?watch|namespaces)$/i;
+const LIST_VARIABLE = /^(?:[A-Z\d]{1,30}_){0,4}(?:WATCH(?:ED)?_NAMESPACES?|NAMESPACES?_TO_WATCH)$|^STRIMZI_NAMESPACE$/;
+const NEGATION = /(?:^|_)(?:NO|NOT|EXCLUDED?|IGNORED?|SKIP|DENY|DISABLED?)_/;
+/** Programs use this flag both for a limit and for the namespace in which they run. */
+const AMBIGUOUS_FLAG = /^--?namespace$/;
+const OWN_SWITCH = /^--?namespaced$/;
+const ALL_SWITCH = /^--?(?:watch-)?all-namespaces$/;
+const NAMESPACE = /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/;
+const MAX_NAMESPACES = 200;
+
+/** `own` is the namespace of the workload. Undefined if a setting means all namespaces, or if its value is not known. */
+export function namespaceScopeIn(template: Json, own: string): NamespaceScope | undefined {
+  const containers = recordsIn(mapIn(template, "spec")["containers"]).filter(mayHaveScope);
+  const limits = containers.flatMap((container) => limitsOf(container, template, own));
+  const [first] = limits;
+  if (!first) return undefined;
+  const namespaces = [...new Set(limits.flatMap(({ value = "" }) => value.trim().split(/\s*,\s*/)))];
+  const isKnown = namespaces.every((name) => NAMESPACE.test(name) && name !== "all");
+  // The copy does not keep the arguments in memory.
+  return isKnown && namespaces.length <= MAX_NAMESPACES
+    ? structuredClone({ setting: first.name, namespaces })
+    : undefined;
+}
+
+/** Saves parsing the settings of most workloads. */
+function mayHaveScope(container: Json): boolean {
+  return (
+    argumentsOf(container).some((text) => /namespace|kopf/i.test(text)) ||
+    recordsIn(container["env"]).some(({ name }) => LIST_VARIABLE.test(textOf(name) ?? ""))
+  );
+}
+
+/** The value of each is a list of namespaces. */
+function limitsOf(container: Json, template: Json, own: string): readonly Setting[] {
+  const variables = variablesOf(container, template, own);
+  const words = argumentsOf(container).flatMap((text) => wordsOf(expand(text, variables)));
+  const flags = flagsIn(words);
+  const isKopf = words.some((word) => /(?:^|\/)kopf$/.test(word));
+  const switches = flags.flatMap((flag) => limitOfSwitch(flag, own) ?? []);
+  const isList = ({ name, value }: Setting): boolean => {
+    if (AMBIGUOUS_FLAG.test(name)) return isKopf || value !== own;
+    return LIST_FLAG.test(name) || (isKopf && name === "-n");
+  };
+  const lists = [
+    ...flags.filter(isList),
+    ...[...variables].flatMap(([name, value]) =>
+      LIST_VARIABLE.test(name) && !NEGATION.test(name) ? { name, value } : [],
+    ),
+  ];
+  // A list replaces the program's own namespace.
+  return lists.length > 0 ? [...lists, ...switches.filter(({ value }) => value !== own)] : switches;
+}
+
+function limitOfSwitch({ name, value = "" }: Setting, own: string): Setting | undefined {
+  const isOff = /^(?:false|f|0)$/i.test(value);
+  if (ALL_SWITCH.test(name)) return isOff ? { name: `${name}=false`, value: own } : { name, value: "*" };
+  if (!OWN_SWITCH.test(name)) return undefined;
+  return { name, value: isOff || value.includes("$") ? "*" : own };
+}
+
+function argumentsOf({ command, args }: Json): readonly string[] {
+  return [command, args].flat().filter((text) => typeof text === "string");
+}
+
+/** One argument can be a script for a shell. */
+function wordsOf(text: string): readonly string[] {
+  const words = text.startsWith("-") ? [text] : text.trim().split(/(?<!,)\s+/);
+  return words.map((word) => word.replaceAll(/["']/g, ""));
+}
+
+function flagsIn(words: readonly string[]): readonly Setting[] {
+  return words.flatMap((word, index) => {
+    if (!word.startsWith("-")) return [];
+    const equals = word.indexOf("=");
+    if (equals >= 0) return { name: word.slice(0, equals), value: word.slice(equals + 1) };
+    const next = words[index + 1];
+    return { name: word, value: next?.startsWith("-") ? undefined : next };
+  });
+}
+
+function variablesOf(container: Json, template: Json, own: string): ReadonlyMap<string, string | undefined> {
+  const variables = new Map<string, string | undefined>();
+  for (const variable of recordsIn(container["env"])) {
+    const value =
+      variable["valueFrom"] === undefined
+        ? expand(textOf(variable["value"]) ?? "", variables)
+        : fieldValueOf(mapIn(variable, "valueFrom"), template, own);
+    variables.set(textOf(variable["name"]) ?? "", value);
+  }
+  return variables;
+}
+
+/** OLM passes the namespaces in an annotation of the pod. */
+function fieldValueOf(source: Json, template: Json, own: string): string | undefined {
+  const path = textOf(mapIn(source, "fieldRef")["fieldPath"]) ?? "";
+  if (path === "metadata.namespace") return own;
+  const [, field, key = ""] = /^metadata\.(annotations|labels)\['(.+)'\]$/.exec(path) ?? [];
+  return field === undefined ? undefined : textOf(mapIn(mapIn(template, "metadata"), field)[key]);
+}
+
+/** Variables can refer to each other, so their length could double with each one. */
+const MAX_VALUE_LENGTH = 4_000;
+
+/** Leaves an unknown reference as it is, like the kubelet. */
+function expand(text: string, variables: ReadonlyMap<string, string | undefined>): string {
+  if (text.length > MAX_VALUE_LENGTH) return text;
+  return text.replaceAll(/\$\(([\w.-]+)\)/g, (reference, name: string) => {
+    const value = variables.get(name) ?? reference;
+    return value.length > MAX_VALUE_LENGTH ? reference : value;
+  });
+}

@@ -1,0 +1,46 @@
+import type { ServedType } from "../../profiles/index.ts";
+import { linkKey, type Links, type StatusRights, type TypeLinks } from "./links.ts";
+
+/** The subject that stands for all ServiceAccounts. */
+export const ALL_ACCOUNTS = "*/*";
+
+type Type = Pick<ServedType, "group" | "kind">;
+
+/** Whether the roles prove that no binding, in any namespace, lets the account write the status of any object of the type. */
+export function lacksStatusRight(account: string, type: Type, { statusRights: rights }: Links): boolean {
+  const { resource, provenFor } = rights?.types[linkKey(type)] ?? {};
+  if (!rights || resource === undefined || provenFor?.includes(account) === false) return false;
+  const covering = new Set([type.group, "*"].flatMap((group) => [`${group}/${resource}`, `${group}/*`]));
+  return !statusesOf(account, rights).some((status) => covering.has(status));
+}
+
+/** Whether the account may write the status of no custom type, as after the deletion of its binding. */
+export function lacksAllStatusRights(account: string, { statusRights: rights }: Links): boolean {
+  return rights !== undefined && statusesOf(account, rights).length === 0;
+}
+
+function statusesOf(account: string, { grants }: StatusRights): readonly string[] {
+  const own = new Set([account, `${account.slice(0, account.indexOf("/"))}/*`, ALL_ACCOUNTS]);
+  return grants.flatMap(({ subjects, statuses }) => (subjects.some((subject) => own.has(subject)) ? statuses : []));
+}
+
+const NO_ACCOUNTS: TypeLinks = { byName: [], byGroup: [], clusterWide: [], releases: [] };
+
+/** Keeps the accounts linked that have lost their permission since `old`, until another account gets it. */
+export function withRevoked(links: Links, old: Links, types: readonly Type[]): Links {
+  const entries = types.flatMap((type): readonly (readonly [string, TypeLinks])[] => {
+    const before = old.types[linkKey(type)] ?? NO_ACCOUNTS;
+    const now = links.types[linkKey(type)] ?? NO_ACCOUNTS;
+    const earlier = new Set([...before.byName, ...before.byGroup]);
+    const revoked = [...earlier].filter((account) => lacksStatusRight(account, type, links));
+    const hasSuccessor =
+      [...now.byName, ...now.byGroup].some((account) => !earlier.has(account)) ||
+      links.admins.some((account) => !old.admins.includes(account));
+    if (revoked.length === 0 || hasSuccessor) return [];
+    const joined = (list: "byName" | "byGroup" | "clusterWide"): readonly string[] =>
+      [...now[list], ...before[list].filter((account) => revoked.includes(account))].toSorted();
+    const lists = { byName: joined("byName"), byGroup: joined("byGroup"), clusterWide: joined("clusterWide") };
+    return [[linkKey(type), { ...now, ...lists, revoked }]];
+  });
+  return { ...links, types: { ...links.types, ...Object.fromEntries(entries) } };
+}

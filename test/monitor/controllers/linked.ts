@@ -1,0 +1,38 @@
+import { FollowedObjects } from "../../../src/monitor/controllers/followed/followed-objects.ts";
+import { type Process, Processes } from "../../../src/monitor/controllers/process/processes.ts";
+import type { ControllerObjects } from "../../../src/monitor/controllers/row.ts";
+import { RootCauses } from "../../../src/monitor/findings/index.ts";
+import { allProfiles } from "../../../src/monitor/profiles/index.ts";
+import type { Origin } from "../../../src/monitor/sources/dump/dump.ts";
+import { DumpedDigests } from "../../../src/monitor/sources/dump/dumped-digests.ts";
+import type { Links } from "../../../src/monitor/sources/index.ts";
+import { type Json, resolveEnv } from "../../../src/runtime/base/index.ts";
+import { groupVersionOf, type Lease } from "../../../src/runtime/kube/index.ts";
+import { NOW } from "./small-dumps.ts";
+
+interface Linked {
+  readonly process: Process;
+  readonly objects: ControllerObjects;
+  readonly links: Links;
+}
+
+/** The process of the Widgets in a small dump. `change` stands for what only a cluster shows. */
+export function linkedIn(items: readonly object[], change = (links: Links): Links => links): Linked {
+  const digests = new DumpedDigests(allProfiles(), true);
+  const all = items as readonly (Json & { apiVersion: string; kind: string })[];
+  for (const json of all)
+    digests.add({ file: "dump" } as Origin, { ...groupVersionOf(json.apiVersion), kind: json.kind }, json);
+  const dumped = digests.list();
+  const followed = new FollowedObjects({ env: resolveEnv({}), headOf: () => undefined, onGeneration: () => {} });
+  for (const { type, objects } of dumped.types)
+    for (const { object } of objects.values()) followed.set(type, object, { at: NOW, isLive: false });
+  const objects = followed.all().find(({ waits }) => waits.type.kind === "Widget")!;
+  const { type, stats } = objects.waits;
+  const links = change(dumped.links);
+  const leases = all.filter(({ kind }) => kind === "Lease") as unknown as readonly Lease[];
+  const { workloads } = followed;
+  const causes = new RootCauses([]);
+  const processes = new Processes({ links, leases, workloads, causes, types: [type], now: NOW, recentFrom: 0 });
+  const clues = { type, controller: undefined, manager: stats.manager, reporters: () => [] };
+  return { process: processes.of({ clues, lastSeenAt: 0 }), objects, links };
+}
