@@ -30,6 +30,7 @@ export const noAnswer: CheckInfo = {
     RunOverdue: "a run is overdue by the object's own interval",
     RequestNotHandled: "a requested reconcile or operation has not begun",
     WorkOverdue: "work has been in progress for too long",
+    StatusOutdated: "the status of an object contradicts its workload",
     NoLeader: "the controller should run, but has no leader",
     NotRunning: "the controller should run, but has no ready pod",
     RequestRefused: "the API server refuses a request of the controller",

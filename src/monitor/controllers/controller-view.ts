@@ -1,7 +1,7 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import { writeLoop } from "../checks/index.ts";
 import { rfc3339 } from "../findings/index.ts";
-import { type Digest, domainOf, isOfKubernetes, type ProfiledType, type Wait } from "../profiles/index.ts";
+import { type Digest, domainOf, isOfKubernetes, type ProfiledType } from "../profiles/index.ts";
 import { pluralOf } from "../sources/index.ts";
 import type { ControllerView } from "./answer.ts";
 import { type Examined, investigate, PENDING_AFTER_MS, withStartOfLoop } from "./investigate.ts";
@@ -13,7 +13,7 @@ import { silenceProblem } from "./problems/silence.ts";
 import { loopProblem } from "./problems/write-loop.ts";
 import { describeStop, evidenceOf, objectsOf } from "./process/diagnosis.ts";
 import { tellingWords } from "./process/names.ts";
-import { isTested, missingAcknowledgement } from "./problems/severity.ts";
+import { isTested, isUninstalled, missingAcknowledgement } from "./problems/severity.ts";
 import type { QueryContext, Row, ControllerObjects } from "./row.ts";
 import { aliasesOf } from "./rows.ts";
 import { calmStatus, durationsView, loopView, responseView, timeOrNull, waitingObject, workloadView } from "./views.ts";
@@ -112,9 +112,8 @@ function missingRoles({ byType, process }: Row, { links }: ViewContext): readonl
 function examine(objects: ControllerObjects, row: Row, context: ViewContext): Examined {
   const { now, isSelected, thresholds } = context;
   const { type } = objects.waits;
-  // `unchecked` names a type without a profile whose waits have no age.
-  const isCounted = (wait: Wait): boolean => type.policy.isRequested || !isUndated(wait, context);
-  const waits = objects.waits.at(now).filter((wait) => isSelected(wait.object) && isCounted(wait));
+  objects.waits.isUninstalled = isUninstalled(row.process, type, now);
+  const waits = objects.waits.at(now).filter(({ object }) => isSelected(object));
   const loops = objects.loops
     .at(now)
     .filter(({ object }) => isSelected(object))

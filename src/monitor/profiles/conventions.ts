@@ -1,7 +1,7 @@
 import { isRecord, type Json, recordsIn } from "../../runtime/base/index.ts";
-import { shortened } from "../findings/index.ts";
+import { masked, shortened } from "../findings/index.ts";
 import { textOf, timeIn } from "../language/index.ts";
-import type { Digest } from "./digest.ts";
+import type { Digest, ReportedError } from "./digest.ts";
 import { isErrorType, isPauseKey, isReconcileKey, mentionsError, saysDone, saysPaused } from "./meanings.ts";
 
 // The conventions that the objects of most operators follow. Each function takes the JSON of one object.
@@ -121,7 +121,26 @@ export function obstacleIn(json: Json): string | undefined {
     conditions.find(isError) ??
     conditions.find(({ type, status }) => status === "True" && type.endsWith("Remaining")) ??
     conditions.find(isUnhealthy);
-  return found && shortened(`${found.type}=${found.status}${found.reason && ` (${found.reason})`}`, MAX_NAME_LENGTH);
+  return found && nameOfCondition(found);
+}
+
+function nameOfCondition({ type, status, reason }: Condition): string {
+  return shortened(`${type}=${status}${reason && ` (${reason})`}`, MAX_NAME_LENGTH);
+}
+
+const MAX_MESSAGE_LENGTH = 200;
+
+/** The first condition with an error and a time. Its type may have any name, such as `poolsValid`. */
+export function reportedErrorIn(json: Json): ReportedError | undefined {
+  const found = conditionsIn(json).find((one) => one.at && (isError(one) || hasErrorReason(one)));
+  if (!found?.at) return undefined;
+  const message = shortened(masked(found.message), MAX_MESSAGE_LENGTH);
+  // The copy does not keep the whole message in memory.
+  return structuredClone({ condition: nameOfCondition(found), message, at: found.at });
+}
+
+function hasErrorReason({ type, status, reason }: Condition): boolean {
+  return status === "False" && !isErrorType(type) && isErrorType(reason);
 }
 
 const NEXT_TIME = /^next(?:[A-Z]\w*)?(?:Time|Timestamp|At|Run|Schedule|Scheduled|Sync|Reconcile)$/;
@@ -187,16 +206,20 @@ interface Condition {
   readonly type: string;
   readonly status: string;
   readonly reason: string;
+  readonly message: string;
   readonly at: number | undefined;
 }
 
 function conditionsIn(json: Json): readonly Condition[] {
-  return recordsIn(mapIn(json, "status")["conditions"]).map(({ type, status, reason, lastTransitionTime }) => ({
-    type: textOf(type)?.slice(0, MAX_NAME_LENGTH) ?? "",
-    status: textOf(status) ?? "",
-    reason: textOf(reason)?.slice(0, MAX_NAME_LENGTH) ?? "",
-    at: timeIn(lastTransitionTime),
-  }));
+  return recordsIn(mapIn(json, "status")["conditions"]).map(
+    ({ type, status, reason, message, lastTransitionTime }) => ({
+      type: textOf(type)?.slice(0, MAX_NAME_LENGTH) ?? "",
+      status: textOf(status) ?? "",
+      reason: textOf(reason)?.slice(0, MAX_NAME_LENGTH) ?? "",
+      message: textOf(message) ?? "",
+      at: timeIn(lastTransitionTime),
+    }),
+  );
 }
 
 function phaseIn(json: Json): string {

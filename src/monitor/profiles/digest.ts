@@ -2,7 +2,7 @@ import type { KubeObject } from "../../runtime/kube/index.ts";
 import type { DatedRefusal } from "./refusal.ts";
 import type { LatestWrites } from "./writes.ts";
 
-/** All that Stalewatch keeps of an object for its controller. It contains nothing of the spec but a hash, a count, durations, a kind, the names of fields, and the ServiceAccount, selector and watched namespaces of a workload. Times are wall time in milliseconds. */
+/** All that Stalewatch keeps of an object for its controller. It contains nothing of the spec but a hash, counts, durations, a kind, the names of fields, and the ServiceAccount, selector and watched namespaces of a workload. Times are wall time in milliseconds. */
 export interface Digest extends KubeObject, LatestWrites {
   /** The controller that the object names, if its profile has `controllerFrom`, or the garbage collector. */
   readonly controller: string | undefined;
@@ -46,6 +46,25 @@ export interface Digest extends KubeObject, LatestWrites {
   readonly mayBeResumed?: boolean;
   /** The controller that its spec asks for, if only the conventions describe its type. */
   readonly namedController?: string;
+  /** Only for a custom type that the conventions describe, and for a workload with an owner. */
+  readonly counts?: Counts;
+  /** Only for an object without a spec, in which a controller reports on itself. */
+  readonly error?: ReportedError;
+}
+
+/** `spec.replicas`, `status.replicas` and `status.readyReplicas`. */
+export interface Counts {
+  readonly wanted: number;
+  readonly current: number;
+  readonly ready: number;
+}
+
+export interface ReportedError {
+  /** Such as `Valid=False (ConfigurationError)`. */
+  readonly condition: string;
+  /** Masked and shortened. The text may repeat what a user has written, so it never enters a metric. */
+  readonly message: string;
+  readonly at: number;
 }
 
 /** The facts that link a Deployment, StatefulSet or DaemonSet to the types that it answers. */

@@ -26,7 +26,7 @@ export {
 } from "./profiled-type.ts";
 export type { KeptLabels } from "./read-digest.ts";
 export { mayWait, waitsAmong } from "./rules/apply.ts";
-export type { ObjectHistory, Wait } from "./rules/rule.ts";
+export { BURST_MS, type ErrorReport, MIN_GRACE_MS, type ObjectHistory, type Wait } from "./rules/rule.ts";
 export {
   answeredChangeAt,
   covers,

@@ -59,6 +59,13 @@ export function saysDone(reason: string): boolean {
   return words.some((word, index) => DONE.has(word) && words[index - 1] !== "not");
 }
 
+const WORKER_RUNS = /^(?:phase )?(?:in.?progress|(?:apply|process|reconcil|restor)ing)(?:=True)?$/i;
+
+/** The name of work that a worker does itself, such as `Reconciling=True`. */
+export function saysWorkerRuns(work: string): boolean {
+  return WORKER_RUNS.test(work);
+}
+
 /** Such a finalizer stays for as long as something uses the object. */
 export function protectsFromDeletion(finalizer: string): boolean {
   return / (?:protection|in use) /.test(` ${wordsIn(finalizer).join(" ")} `);

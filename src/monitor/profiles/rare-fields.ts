@@ -1,21 +1,24 @@
 import { type Json, omitUndefined, recordsIn } from "../../runtime/base/index.ts";
 import { textOf, timeIn } from "../language/index.ts";
-import { hasInactivePauseSwitch, isOfKubernetes, mapIn, namedControllerIn } from "./conventions.ts";
+import { hasInactivePauseSwitch, isOfKubernetes, mapIn, namedControllerIn, reportedErrorIn } from "./conventions.ts";
 import { copiesIn } from "./copies.ts";
-import type { Digest } from "./digest.ts";
+import type { Counts, Digest } from "./digest.ts";
 import { lastRunIn } from "./last-run.ts";
 import { isErrorType } from "./meanings.ts";
 import type { Profile } from "./profile.ts";
 import { type DatedRefusal, refusalIn } from "./refusal.ts";
 
-type RareFields = Pick<Digest, "refusal" | "lastRun" | "copies" | "isUnfinished" | "mayBeResumed" | "namedController">;
+type RareFields = Pick<
+  Digest,
+  "refusal" | "lastRun" | "copies" | "isUnfinished" | "mayBeResumed" | "namedController" | "counts" | "error"
+>;
 
 /** The fields of a digest that most objects lack, and that take no memory then. `isAssumed`: the conventions describe the type. */
 export function rareFieldsIn(json: Json, digest: Digest, { group }: Profile, isAssumed: boolean): RareFields {
   const { state, handled, isReconciled, wanted } = digest;
   const isActive = state === "active";
   const copies = isActive && isAssumed && handled === undefined ? copiesIn(json) : undefined;
-  if (isOfKubernetes(group)) return omitUndefined({ copies });
+  if (isOfKubernetes(group)) return omitUndefined({ copies, counts: digest.workload?.owner && countsIn(json) });
   return omitUndefined({
     copies,
     refusal: isActive || state === "failing" ? refusalOfConditions(json) : undefined,
@@ -30,7 +33,16 @@ function assumedFieldsIn(json: Json, { state, run }: Digest): RareFields {
   return omitUndefined({
     lastRun: state === "active" && run === undefined ? lastRunIn(json) : undefined,
     namedController: namedControllerIn(json),
+    counts: countsIn(json),
+    error: Object.keys(mapIn(json, "spec")).length === 0 ? reportedErrorIn(json) : undefined,
   });
+}
+
+function countsIn(json: Json): Counts | undefined {
+  const { replicas: wanted } = mapIn(json, "spec");
+  const { replicas: current, readyReplicas } = mapIn(json, "status");
+  if (typeof wanted !== "number" || typeof current !== "number") return undefined;
+  return { wanted, current, ready: typeof readyReplicas === "number" ? readyReplicas : 0 };
 }
 
 /** The refusal that a condition of an object quotes, if that condition is bad. */

@@ -17,7 +17,7 @@ import {
   timeIn,
   timesAt,
 } from "../language/index.ts";
-import { KOPF_SPEC } from "./built-in.ts";
+import { KOPF_SPEC, scheduler } from "./built-in.ts";
 import {
   downSinceIn,
   hasWrittenStatus,
@@ -114,7 +114,8 @@ function stateReader(profile: Profile, group: string): StateReader {
   const failing = testOf(profile.failing, isFailing);
   return (json, hasRetry, isReconciled) => {
     if (foreign(json)) return "foreign";
-    if (paused(json)) return "paused";
+    // What keeps the scheduler from answering a pod says nothing once it has answered.
+    if (paused(json) && !(profile === scheduler && isReconciled)) return "paused";
     // Few controllers touch an object that was created suspended, whatever its profile says about later changes.
     if (!isReconciled && !isOfKubernetes(group) && isPaused(json, group)) return "paused";
     return hasRetry || failing(json) ? "failing" : "active";

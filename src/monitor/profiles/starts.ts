@@ -18,6 +18,9 @@ export interface Start {
 /** The object waited already when it was listed, and does not show since when. */
 export const FIRST_SEEN = "first seen";
 
+/** The time is that of a write of a workload that the object owns. */
+export const OF_WORKLOAD = "its workload";
+
 /** API timestamps have whole seconds. */
 export const PRECISION_MS = 1_000;
 
@@ -71,9 +74,25 @@ function stampOf(
   return [isOutdated ? undefined : specWrite?.at, "metadata.managedFields"];
 }
 
+/** Dates a change without a time, as after `kubectl scale`: it came before the last write of a workload with a higher resourceVersion. */
+export function datedByWorkloads(start: Start, object: Digest, workloads: readonly Digest[]): Start {
+  if (start.source !== FIRST_SEEN) return start;
+  const answeredAt = object.statusWrite?.at ?? Number.POSITIVE_INFINITY;
+  const times = workloads
+    .filter(({ metadata }) => Number(metadata.resourceVersion) > Number(object.metadata.resourceVersion))
+    // The write with that resourceVersion may have left no time either.
+    .map(({ specWrite, otherWrite }) => Math.max(specWrite?.at ?? Number.NaN, otherWrite?.at ?? Number.NaN))
+    .filter((at) => at > answeredAt);
+  const sinceMs = Math.min(...times) + PRECISION_MS;
+  return sinceMs < start.sinceMs ? { sinceMs, earliestMs: undefined, source: OF_WORKLOAD } : start;
+}
+
 /** For an object that waits for nothing: returns a time at or before its last answered change. */
-export function answeredChangeAt({ createdAt, specWrite, otherWrite, isReconciled }: Digest): number | undefined {
+export function answeredChangeAt(object: Digest): number | undefined {
+  const { createdAt, specWrite, otherWrite, statusWrite, isReconciled } = object;
   if (!isReconciled) return undefined;
+  // A controller that fills in defaults makes no change that it must answer.
+  if (specWrite !== undefined && specWrite.managers === statusWrite?.managers) return createdAt;
   const isAnswered = specWrite?.at !== undefined && specWrite.at <= (otherWrite?.at ?? 0);
   return isAnswered ? specWrite.at : createdAt;
 }

@@ -60,7 +60,7 @@ describe("a generation", () => {
     ["1s", BEHIND],
     ["10m", QUIET],
   ])("that is behind for 15m, if the siblings took %s: %s", async (took, verdict) => {
-    const siblings = ["b", "c", "d"].map((name) => widget(name, { created: `71h${took}`, written: "71h" }));
+    const siblings = ["71h", "50h", "30h"].map((at) => widget(`of-${at}`, { created: `${at}${took}`, written: at }));
     expect(await verdictOf(among(widget("a", changed("15m")), ...siblings))).toBe(verdict);
   });
 });

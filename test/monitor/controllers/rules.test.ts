@@ -14,6 +14,7 @@ import {
   widget,
   widgetOperator,
   WIDGETS,
+  workloadOf,
 } from "./small-dumps.ts";
 
 interface Case {
@@ -51,6 +52,7 @@ const owned = (name: string): object =>
       ],
     },
   });
+const counting = (replicas: number): Shape => ({ spec: { replicas: 2 }, status: { ...READY, replicas } });
 const others = (shape: Shape): object[] => [widget("b", shape), widget("c", shape)];
 
 const CASES: Readonly<Record<string, Case>> = {
@@ -100,6 +102,13 @@ const CASES: Readonly<Record<string, Case>> = {
     healthy: { ...changed("1h"), ...versions("2.0", "2.0.3") },
     siblings: others(versions("1.0", "1.0")),
     message: /^The status.version of Widget shop\/a has differed from the spec/,
+  },
+  "outdated-count": {
+    waits: counting(1),
+    healthy: { ...counting(1), written: "7m" },
+    siblings: [...others(counting(2)), workloadOf("a", { written: "8m" })],
+    message:
+      /^The status of Widget shop\/a has been outdated .* \(status.replicas is 1, but its workload has 2 ready\)/,
   },
   "stale-time": {
     waits: polled("2h"),

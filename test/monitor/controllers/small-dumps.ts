@@ -106,6 +106,17 @@ export function deployment(name: string, shape: DeploymentShape = {}): object {
   });
 }
 
+/** A StatefulSet of this Widget, with two ready pods. */
+export function workloadOf(owner: string, shape: Shape = {}): object {
+  const reference = { apiVersion: "example.com/v1", kind: "Widget", name: owner, uid: `Widget-${owner}` };
+  return maker("apps/v1", "StatefulSet", {
+    manager: "kube-controller-manager",
+    metadata: { ownerReferences: [reference] },
+    spec: { replicas: 2 },
+    status: { observedGeneration: 1, replicas: 2, readyReplicas: 2 },
+  })(`pods-of-${owner}`, shape);
+}
+
 /** The identity that controller-runtime gives to a pod of this Deployment. */
 export const podOf = (name: string): string => `${name}-6f8d9c7b5-x2x4z_0b6c1f0e-52f1-4c3a-9d57-3e1f6a7b8c9d`;
 

@@ -1,6 +1,12 @@
 import { getOrCreate, pluralize } from "../../../runtime/base/index.ts";
 import type { ThresholdRules } from "../../findings/index.ts";
-import { type Digest, GARBAGE_COLLECTOR, type Observation, type ProfiledType } from "../../profiles/index.ts";
+import {
+  type Digest,
+  type ErrorReport,
+  GARBAGE_COLLECTOR,
+  type Observation,
+  type ProfiledType,
+} from "../../profiles/index.ts";
 import type { DigestObserver, Suspect } from "../../sources/index.ts";
 import { assess, severityOfLoop } from "../problems/assess.ts";
 import { ResponseTimes, type ResponseTimesOptions } from "../delays/response-times.ts";
@@ -25,6 +31,8 @@ export class FollowedObjects implements DigestObserver {
   readonly #options: FollowedOptions;
   /** By type, then by the name of the controller. */
   readonly #byType: Map<ProfiledType, Map<string, ControllerObjects>> = new Map();
+  /** By API group, then by UID. */
+  readonly #reports: Map<string, Map<string, ErrorReport>> = new Map();
   #lastWriteAt: number = Number.NEGATIVE_INFINITY;
 
   constructor(options: FollowedOptions) {
@@ -43,6 +51,8 @@ export class FollowedObjects implements DigestObserver {
     const all = type.profile.replicas === undefined ? [] : (this.#byType.get(type)?.values() ?? []);
     for (const { waits } of all) for (const object of waits.objects()) this.workloads.forget(object);
     this.#byType.delete(type);
+    const reports = this.#reports.get(type.group);
+    for (const [uid, report] of reports ?? []) if (report.type === type) reports?.delete(uid);
   }
 
   set(type: ProfiledType, object: Digest, observation: Observation): void {
@@ -54,6 +64,7 @@ export class FollowedObjects implements DigestObserver {
       for (const other of this.#byType.get(type)?.values() ?? []) other.waits.remove(uid, undefined, observation);
     if (old && observation.isLive) loops.onWrite(object, old, observation.at);
     waits.set(object, observation);
+    this.#noteReport(type, object);
     if (type.profile.replicas !== undefined) this.workloads.set(type.kind, object);
     // The command does not watch the types without a profile.
     if (!type.policy.isRequested) return;
@@ -65,6 +76,7 @@ export class FollowedObjects implements DigestObserver {
 
   remove(type: ProfiledType, object: Digest, observation: Observation): void {
     const { uid } = object.metadata;
+    this.#reports.get(type.group)?.delete(uid);
     // The final state has no finalizers, which decide whose the object is.
     for (const { waits, loops } of this.#byType.get(type)?.values() ?? []) {
       waits.remove(uid, observation.isLive ? object : undefined, observation);
@@ -120,6 +132,16 @@ export class FollowedObjects implements DigestObserver {
     return [...this.#byType.values()].flatMap((byName) => [...byName.values()]);
   }
 
+  #noteReport(type: ProfiledType, object: Digest): void {
+    const { error, metadata } = object;
+    if (error) getOrCreate(this.#reports, type.group, () => new Map()).set(metadata.uid, { type, object, error });
+    else this.#reports.get(type.group)?.delete(metadata.uid);
+  }
+
+  #latestReport(group: string): ErrorReport | undefined {
+    return [...(this.#reports.get(group)?.values() ?? [])].toSorted((a, b) => b.error.at - a.error.at)[0];
+  }
+
   #objectsOf(type: ProfiledType, name: string): ControllerObjects {
     const byName = getOrCreate(this.#byType, type, () => new Map());
     const controller = byName.has(name) || byName.size < MAX_NAMES ? name : OTHER_NAMES;
@@ -128,7 +150,10 @@ export class FollowedObjects implements DigestObserver {
       const waits = new Waits(
         type,
         this.times.listenerFor(type, () => objects.row, counts),
-        ({ metadata }) => this.workloads.ownedBy(metadata.uid).length > 0,
+        {
+          workloadsOf: ({ metadata }) => this.workloads.ownedBy(metadata.uid).map(({ object }) => object),
+          latestReport: () => this.#latestReport(type.group),
+        },
       );
       const objects: ControllerObjects = { controller, row: controller, waits, loops: new WriteLoops() };
       return objects;

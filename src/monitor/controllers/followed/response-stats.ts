@@ -1,5 +1,5 @@
 import { noAnswer } from "../../checks/index.ts";
-import { type Digest, needOf, type ProfiledType } from "../../profiles/index.ts";
+import { BURST_MS, type Digest, MIN_GRACE_MS, needOf, type ProfiledType } from "../../profiles/index.ts";
 
 const MAX_SAMPLES = 15;
 const MAX_FIELDS = 20;
@@ -7,11 +7,23 @@ const MAX_CONTROLLERS = 100;
 /** A later write of the status is a new event, and not the answer to the last change. */
 const MAX_ANSWER_MS = 3_600_000;
 /** For a type that only the conventions describe: while its usual time is unknown, at least, and at most. */
-const GRACE_MS = { unknown: 8 * 60_000, min: 3 * 60_000, max: 30 * 60_000 };
+const GRACE_MS = { unknown: 8 * 60_000, min: MIN_GRACE_MS, max: 30 * 60_000 };
 /** An answer may take this many times as long as usual. */
 const MARGIN = 3;
 /** A controller that usually answers within this time needs no more than the threshold. */
 const PROMPT_MS = 20_000;
+/** An answer within this time earns no more than the shortest grace period. */
+const SHORT_MS = GRACE_MS.min / MARGIN;
+/** Two times are alike if neither is more than this multiple of the other. */
+const ALIKE = 1.5;
+/** Deletions differ more than other changes, because they wait for what the object has created. */
+const MIN_DELETION_MS = 7 * 60_000;
+
+/** The time from the last change of a listed object to the last write of its status. The answer may have come earlier. */
+interface Listed {
+  readonly changedAt: number;
+  readonly tookMs: number;
+}
 
 /** What the objects of one type show about their controller: which conventions it follows, and how long it usually takes. */
 export class ResponseStats {
@@ -21,6 +33,8 @@ export class ResponseStats {
   acknowledgesChanges = false;
   /** Some object has been reconciled, and is not in progress. */
   finishesWork = false;
+  /** Some object has had as many replicas in its status as in its spec. */
+  countsReplicas = false;
   /** Some object names the time of its next run. */
   hasRuns = false;
   /** The fields whose status equals their spec in some object. */
@@ -31,6 +45,9 @@ export class ResponseStats {
   manager: string | undefined;
   readonly #type: ProfiledType;
   readonly #samples: number[] = [];
+  readonly #listed: Listed[] = [];
+  #shortestListedMs: number = Number.POSITIVE_INFINITY;
+  #longestDeletionMs: number | undefined;
   #managerAt: number = Number.NEGATIVE_INFINITY;
 
   constructor(type: ProfiledType) {
@@ -44,11 +61,12 @@ export class ResponseStats {
     this.acknowledgesChanges ||= wanted === handled && wanted !== undefined && wanted !== 1;
     this.finishesWork ||= object.isReconciled && object.work === undefined;
     this.hasRuns ||= run !== undefined;
+    this.countsReplicas ||= hasRightCount(object);
     this.#addCopied(object);
     this.#addController(object);
     if (statusWrite?.at !== undefined && statusWrite.at > this.#managerAt)
       [this.#managerAt, this.manager] = [statusWrite.at, statusWrite.managers.split("\n")[0]];
-    if (isListed && object.isReconciled && needOf(object) === undefined) this.#addListed(timeOfAnswer(object));
+    if (isListed && object.isReconciled && needOf(object) === undefined) this.#addListed(object);
   }
 
   #addCopied({ copies }: Digest): void {
@@ -60,16 +78,30 @@ export class ResponseStats {
     if (this.answeringControllers.size < MAX_CONTROLLERS) this.answeringControllers.add(namedController);
   }
 
-  /** Timers move the time of the write that has the handled spec, so only a short time proves something. */
-  #addListed(tookMs: number): void {
-    if (!this.#answersLast || tookMs <= PROMPT_MS) this.#addSample(tookMs);
+  /** Timers and later events move the time of a write, so one long time proves nothing. */
+  #addListed(object: Digest): void {
+    const tookMs = timeOfAnswer(object);
+    if (this.#answersLast) return tookMs <= PROMPT_MS ? this.#addSample(tookMs) : undefined;
+    // A controller rejects or skips an object faster than it does its work.
+    if (object.state !== "active" || !(tookMs >= 0 && tookMs <= MAX_ANSWER_MS)) return;
+    this.#shortestListedMs = Math.min(this.#shortestListedMs, tookMs);
+    if (this.#listed.push({ changedAt: object.specWrite?.at ?? 0, tookMs }) > MAX_SAMPLES) this.#listed.shift();
   }
 
-  /** An answer that ends a finding is not a habit: one outage would delay the report of the next. */
-  addAnswer(tookMs: number): void {
+  /**
+   * An answer that ends a finding is not a habit: one outage would delay the report of the next. Neither is the time in a queue, or a
+   * backlog would extend its own grace period. `wasQueued`: other changes of that time were answered while it waited.
+   */
+  addAnswer(tookMs: number, wasQueued = false): void {
+    if (wasQueued && tookMs > PROMPT_MS) return;
     // Only the first answer shows how long a controller works before it writes anything.
     const isFirstWork = this.#answersLast && this.usualMs === undefined;
     if (isFirstWork || tookMs <= this.graceMs + noAnswer.thresholds.warningMs) this.#addSample(tookMs);
+  }
+
+  /** The controller has released an object this long after its deletion. */
+  addDeletion(tookMs: number): void {
+    this.#longestDeletionMs = Math.max(this.#longestDeletionMs ?? 0, tookMs);
   }
 
   #addSample(tookMs: number): void {
@@ -79,11 +111,26 @@ export class ResponseStats {
 
   /** The lower median. For a controller that writes only after its work, the shortest, so that one slow handler excuses no others. Undefined before the first answer. */
   get usualMs(): number | undefined {
-    const [first = 0, second] = this.#samples;
-    // One listed object may show the end of an outage.
-    if (second === undefined && !this.#answersLast && first > GRACE_MS.unknown + noAnswer.thresholds.warningMs)
-      return undefined;
-    return this.#samples.toSorted((a, b) => a - b)[this.#answersLast ? 0 : (this.#samples.length - 1) >> 1];
+    const samples = [...this.#provenByList(), ...this.#samples].slice(-MAX_SAMPLES);
+    return this.#answersLast && samples.length > 0 ? Math.min(...samples) : lowerMedian(samples);
+  }
+
+  /** A long time is a habit only if most objects show it, after changes on separate occasions. */
+  #provenByList(): readonly number[] {
+    const median = lowerMedian(this.#listed.map(({ tookMs }) => tookMs)) ?? 0;
+    const alike = this.#listed.filter(({ tookMs }) => tookMs <= ALIKE * median && median <= ALIKE * tookMs);
+    const times = alike.map(({ changedAt }) => changedAt);
+    const writes = alike.map(({ changedAt, tookMs }) => changedAt + tookMs);
+    const isHabit = alike.length > this.#listed.length / 2 && areApart(times) && areApart(writes);
+    if (isHabit) return alike.map(({ tookMs }) => tookMs);
+    return this.#shortestListedMs <= SHORT_MS ? [this.#shortestListedMs] : [];
+  }
+
+  /** How long a deletion may take before the threshold starts. */
+  get deletionGraceMs(): number {
+    const { deletionMs, policy } = this.#type;
+    if (policy.hasProfile || this.#longestDeletionMs === undefined) return deletionMs;
+    return Math.min(deletionMs, Math.max(MIN_DELETION_MS, MARGIN * this.#longestDeletionMs));
   }
 
   /** It writes nothing until it has finished. */
@@ -110,4 +157,16 @@ export class ResponseStats {
 function timeOfAnswer({ handled, specWrite, otherWrite, statusWrite }: Digest): number {
   const answer = typeof handled === "string" ? otherWrite : statusWrite;
   return (answer?.at ?? Number.NaN) - (specWrite?.at ?? Number.NaN);
+}
+
+function hasRightCount({ counts }: Digest): boolean {
+  return counts !== undefined && counts.wanted > 0 && counts.current === counts.wanted;
+}
+
+function lowerMedian(values: readonly number[]): number | undefined {
+  return values.toSorted((a, b) => a - b)[(values.length - 1) >> 1];
+}
+
+function areApart(times: readonly number[]): boolean {
+  return Math.max(...times) - Math.min(...times) > BURST_MS;
 }

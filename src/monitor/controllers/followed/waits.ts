@@ -1,7 +1,9 @@
 import {
   answeredChangeAt,
+  BURST_MS,
   covers,
   type Digest,
+  type ErrorReport,
   mayWait,
   type Need,
   needOf,
@@ -29,6 +31,12 @@ export interface WaitsListener {
   /** A watch has delivered the answer to it. */
   onAnswer(change: Change, object: Digest, at: number): void;
   onRun(run: Run, lateMs: number): void;
+}
+
+/** What the objects of other types show. */
+export interface Surroundings {
+  workloadsOf(this: void, object: Digest): readonly Digest[];
+  latestReport(): ErrorReport | undefined;
 }
 
 interface Entry extends ObjectHistory {
@@ -62,11 +70,13 @@ export class Waits {
   hasReconciled = false;
   /** The latest write of any status. */
   lastStatusAt: number = NEVER;
+  /** Nothing is left that could run the controller, as the latest answer has found. */
+  isUninstalled = false;
   readonly stats: ResponseStats;
   /** The objects whose conditions quote a refusal of the API server, by UID. */
   readonly refused: Map<string, Digest> = new Map();
   readonly #listener: WaitsListener;
-  readonly #ownsWorkload: (object: Digest) => boolean;
+  readonly #surroundings: Surroundings;
   readonly #entries: Map<string, Entry> = new Map();
   /** The time of the newest change that has an answer, and the due time of the newest run. */
   #answeredUpTo: number = NEVER;
@@ -75,8 +85,8 @@ export class Waits {
   #sawUpTo: number = NEVER;
   #usesFinalizer = false;
 
-  constructor(type: ProfiledType, listener: WaitsListener, ownsWorkload: (object: Digest) => boolean) {
-    this.#ownsWorkload = ownsWorkload;
+  constructor(type: ProfiledType, listener: WaitsListener, surroundings: Surroundings) {
+    this.#surroundings = surroundings;
     this.type = type;
     this.stats = new ResponseStats(type);
     this.#listener = listener;
@@ -127,6 +137,8 @@ export class Waits {
     this.#entries.delete(uid);
     this.refused.delete(uid);
     if (!entry || !last) return;
+    const { deletedAt, hasFinalizer } = entry.object;
+    if (deletedAt !== undefined && hasFinalizer) this.stats.addDeletion(observation.at - deletedAt);
     const hasLeftSelection = this.type.profile.fieldSelector !== undefined && last.deletedAt === undefined;
     if (hasLeftSelection || needOf(entry.object) === "DeletionWaiting")
       this.#answer(entry, entry.changes.length, observation);
@@ -135,11 +147,21 @@ export class Waits {
   }
 
   at(now: number): readonly Wait[] {
-    const { type, stats, lastAnswerAt, lastRunAt } = this;
+    const { type, stats, lastAnswerAt, lastRunAt, lastStatusAt, hasReconciled, isUninstalled } = this;
     const progress = { answeredUpTo: this.#answeredUpTo, ranUpTo: this.#ranUpTo, sawUpTo: this.#sawUpTo };
-    const controller = { type, stats, lastAnswerAt, lastRunAt, hasReconciled: this.hasReconciled, ...progress };
+    const controller = {
+      type,
+      stats,
+      lastAnswerAt,
+      lastRunAt,
+      lastStatusAt,
+      hasReconciled,
+      isUninstalled,
+      ...progress,
+    };
+    const others = { workloadsOf: this.#surroundings.workloadsOf, report: this.#surroundings.latestReport() };
     const entries = this.#entries.values().filter((entry) => mayWait(entry) && !this.isPaused(entry.object));
-    return waitsAmong([...entries], this.size, { ...controller, ownsWorkload: this.#ownsWorkload }, now);
+    return waitsAmong([...entries], this.size, { ...controller, ...others }, now);
   }
 
   #noteRefusal(object: Digest): void {
@@ -174,9 +196,10 @@ export class Waits {
     const [first] = answered;
     if (!first) return;
     entry.changes = entry.changes.slice(count);
+    const wasQueued = this.lastAnswerAt > first.sinceMs && this.#answeredUpTo < first.sinceMs + BURST_MS;
     this.#noteAnswer(Math.max(...answered.map(({ sinceMs }) => sinceMs)), at);
     if (!isLive) return;
-    this.stats.addAnswer(at - first.sinceMs);
+    if (entry.object.deletedAt === undefined) this.stats.addAnswer(at - first.sinceMs, wasQueued);
     this.#listener.onAnswer(first, entry.object, at);
   }
 

@@ -148,6 +148,7 @@ const REASONS: Readonly<Record<WaitingObject["reason"], string>> = {
   RunOverdue: "its run has been overdue",
   RequestNotHandled: "its request has waited",
   WorkOverdue: "it has made no progress",
+  StatusOutdated: "its status has been outdated",
 };
 
 /** The link of an alert leads to the list of controllers, so problems are not folded there. */

@@ -2,7 +2,7 @@ import { oneLine } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 import { silenceOf } from "../../checks/index.ts";
 import { bySeverity, type NextStep, rfc3339, shell } from "../../findings/index.ts";
-import type { Digest, ProfiledType } from "../../profiles/index.ts";
+import type { Digest, ErrorReport, ProfiledType } from "../../profiles/index.ts";
 import { pluralOf } from "../../sources/index.ts";
 import type { ControllerFinding } from "../answer.ts";
 import type { Assessment } from "./assess.ts";
@@ -30,7 +30,19 @@ export function findingOf(controller: string, program: string, problem: Problem)
   // A step for the program comes first only if the program is at fault.
   const next =
     finding.cause === null && waiting?.isAboutObjects ? [...read, ...finding.next] : [...finding.next, ...read];
-  return { ...finding, next, object, owner: { kind: "Program", name: program } };
+  return {
+    ...finding,
+    next: [...reportSteps(oldest?.report), ...next],
+    object,
+    owner: { kind: "Program", name: program },
+  };
+}
+
+function reportSteps(report: ErrorReport | undefined): readonly NextStep[] {
+  if (!report) return [];
+  const { type, object, error } = report;
+  const claim = error.message && `, which says: ${error.message}`;
+  return [stepFor(type, object, oneLine(`Read ${nameOf(type.kind, object)}${claim}`), "describe")];
 }
 
 /** Of equally severe ones, the first. */

@@ -1,6 +1,6 @@
 import { noAnswer } from "../../checks/index.ts";
 import { atMost, type Severity, severityAt, thresholdsFor } from "../../findings/index.ts";
-import type { ProfiledType } from "../../profiles/index.ts";
+import { isOfKubernetes, MIN_GRACE_MS, type ProfiledType } from "../../profiles/index.ts";
 import type { Assessment } from "./assess.ts";
 import { diagnose, type Diagnosis } from "../process/diagnosis.ts";
 import { causeInside } from "../process/inside.ts";
@@ -27,6 +27,12 @@ export function isTested({ controller, waits: { type } }: ControllerObjects): bo
   return type.profile.tested === true && controller === type.controller;
 }
 
+/** Its workload was deleted, or all that is left is a Lease that has long expired. The control plane has no workload. */
+export function isUninstalled({ state, workload, lease }: Process, { group }: ProfiledType, now: number): boolean {
+  if (state !== "no-leader" || workload || isOfKubernetes(group)) return state === "uninstalled";
+  return now - Date.parse(lease?.spec.renewTime ?? "") > MIN_GRACE_MS;
+}
+
 const ABOUT_OBJECTS = { cause: null, remark: "", isOwnFault: false } as const;
 
 /** A page needs a dead process with work to do, or silence about several objects of a type whose answers are known. */
@@ -43,6 +49,9 @@ type Limited = Partial<Judgement> & { readonly limit: Severity };
 
 /** Undefined unless a process decides: its own, or one that it depends on. */
 function byProcess({ row: { process }, assessment, dependency }: Case, context: QueryContext): Limited | undefined {
+  // Nothing will ever remove the finalizers of an uninstalled controller.
+  const blocksDeletion = assessment.due.some(({ reason }) => reason === "DeletionWaiting");
+  if (process.state === "uninstalled" && blocksDeletion) return { limit: "warning" };
   if (process.state === "scaled-to-zero" || process.state === "uninstalled") return { limit: "info" };
   if (dependency && process.stoppedAt === undefined) {
     const remark = `: it depends on ${dependency.name}, which has stopped`;

@@ -24,7 +24,7 @@ export function silenceProblem(given: Case, context: QueryContext): Problem | un
     reason: oldest.reason,
     severity,
     since: rfc3339(oldest.sinceMs),
-    message: oneLine(`${describeWaits(type, assessment, oldest, now)}${remark}`),
+    message: oneLine(`${describeWaits(type, assessment, oldest, now)}${reportRemark(oldest)}${remark}`),
     cause,
     next: isOwnFault || ofDependency ? next : [],
     waiting: { type, assessment, isAboutObjects: !isOwnFault && !ofDependency },
@@ -32,6 +32,11 @@ export function silenceProblem(given: Case, context: QueryContext): Problem | un
     ...causeOfController({ stoppedDependency: ofDependency?.name, lease: isOwnFault ? leaseFinding : undefined }),
     ...omitUndefined({ silencedUntil: silencedUntilMs === undefined ? undefined : rfc3339(silencedUntilMs) }),
   };
+}
+
+/** Only a next step quotes the text of the condition, because a message becomes the label of a metric. */
+function reportRemark({ report }: Wait): string {
+  return report ? `, and ${nameOf(report.type.kind, report.object)} reports ${report.error.condition}` : "";
 }
 
 function describeWaits(

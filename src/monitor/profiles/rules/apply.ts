@@ -1,9 +1,12 @@
+import { PRECISION_MS } from "../starts.ts";
+import { otherWorkUntil } from "./busy.ts";
 import { rules } from "./order.ts";
-import { workUntil } from "./overdue-work.ts";
-import type { ObjectHistory, RuleContext, Siblings, Wait } from "./rule.ts";
+import { BURST_MS, MIN_GRACE_MS, type ObjectHistory, type RuleContext, type Siblings, type Wait } from "./rule.ts";
 
 /** If a controller has passed over more than this part of the objects, it handles only some objects of the type. */
 const MAX_IGNORED_PART = 1 / 3;
+/** So many unanswered objects are a backlog. */
+const MANY = 5;
 
 /** False for nearly all objects of a healthy cluster. */
 export function mayWait(history: ObjectHistory): boolean {
@@ -17,15 +20,33 @@ export function waitsAmong(
   siblings: Siblings,
   now: number,
 ): readonly Wait[] {
-  const { answersAtOnce } = siblings.type.policy;
-  // A controller with one worker starts a new object only after the one that it works on.
-  const busyUntil = answersAtOnce ? 0 : histories.reduce((until, one) => Math.max(until, workUntil(one, siblings)), 0);
-  const context = { ...siblings, graceMs: siblings.stats.graceMs, now, busyUntil };
-  const waits = oldestWaits(histories, context);
-  const ignored = waits.filter(({ reason, isOvertaken }) => reason === "NeverReconciled" && isOvertaken);
+  const unanswered = histories.filter(
+    ({ changes: [first] }) => first && first.sinceMs + BURST_MS > siblings.answeredUpTo,
+  );
+  const areMany = unanswered.length >= MANY;
+  const busyUntil = otherWorkUntil(histories, siblings, areMany);
+  const context = { ...siblings, graceMs: siblings.stats.graceMs, now, busyUntil, areMany };
+  const waits = oldestWaits(histories, context).map((wait) => withReport(wait, siblings));
+  const handlesOnlySome = !siblings.type.policy.answersAtOnce && leavesManyAlone(waits, total);
   // Then a new object without a status may be one of the others.
-  const handlesOnlySome = !answersAtOnce && ignored.length > MAX_IGNORED_PART * total;
   return handlesOnlySome ? waits.filter(({ reason }) => reason !== "NeverReconciled") : waits;
+}
+
+/** The objects that it has passed over excuse only as many new ones. */
+function leavesManyAlone(waits: readonly Wait[], total: number): boolean {
+  const untouched = waits.filter(({ reason }) => reason === "NeverReconciled");
+  const ignored = untouched.filter(({ isOvertaken }) => isOvertaken).length;
+  const newer = untouched.length - ignored;
+  return ignored > MAX_IGNORED_PART * total && (newer < MANY || newer <= ignored);
+}
+
+/** A controller that has reported an error since a change is not silent because it works, and not because its watch has stopped. */
+function withReport(wait: Wait, { report }: Siblings): Wait {
+  const isChange = wait.reason === "NeverReconciled" || wait.reason === "ChangeNotAcknowledged";
+  if (!report || !isChange || wait.isOvertaken || report.error.at + 2 * PRECISION_MS < wait.sinceMs) return wait;
+  const { namespace } = report.object.metadata;
+  if (namespace !== undefined && namespace !== (wait.object.metadata.namespace ?? namespace)) return wait;
+  return { ...wait, report, graceMs: Math.min(wait.graceMs, MIN_GRACE_MS), isHeld: true };
 }
 
 /** Returns the wait with the earliest deadline of each object, so a new change never makes a wait younger. */

@@ -8,7 +8,7 @@ export const unansweredDeletion: Rule = {
   name: "unanswered-deletion",
   evidence: "it is deleted, and has the controller's finalizer",
   healthyCase: "the finalizer protects an object that is in use",
-  deadline: "after `deletionTakes`, or after 30 minutes without a profile",
+  deadline: "after `deletionTakes`, or after 7 to 30 minutes without a profile",
   mayApply: ({ changes }) => changes.length > 0,
   waitOf(history, context) {
     const { object, changes } = history;
@@ -17,9 +17,10 @@ export const unansweredDeletion: Rule = {
     if (!deletion || needOf(object) !== "DeletionWaiting") return undefined;
     const wait = answerable(object, "DeletionWaiting", deletion, context);
     const isWritten = isWrittenAfter(deletion, history, context);
+    const graceMs = isWritten ? Math.max(deletionMs, EXCUSE_MS) : context.stats.deletionGraceMs;
     return {
       ...wait,
-      graceMs: isWritten ? Math.max(deletionMs, EXCUSE_MS) : deletionMs,
+      graceMs: context.isUninstalled ? 0 : graceMs,
       detail: finalizerOf(object),
       isHeld: wait.isHeld || isWritten,
       isRemark: !policy.answersAtOnce && protectsFromDeletion(object.finalizer ?? ""),
@@ -39,7 +40,8 @@ export const blockedDeletion: Rule = {
     const { deletedAt, finalizer } = object;
     if (finalizer === undefined || needOf(object)) return undefined;
     const start = startAt(deletedAt, 0, "metadata.deletionTimestamp");
-    const wait = overdue(object, "DeletionWaiting", start, Math.max(context.type.deletionMs, EXCUSE_MS), context);
+    const graceMs = context.isUninstalled && object.hasFinalizer ? 0 : Math.max(context.type.deletionMs, EXCUSE_MS);
+    const wait = overdue(object, "DeletionWaiting", start, graceMs, context);
     return wait && { ...wait, detail: finalizerOf(object), isHeld: true, isRemark: protectsFromDeletion(finalizer) };
   },
   describe,

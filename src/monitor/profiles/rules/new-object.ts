@@ -1,7 +1,7 @@
 import { isOfKubernetes } from "../conventions.ts";
-import { isSeen, needOf } from "../starts.ts";
-import { workUntil } from "./overdue-work.ts";
-import { answerable, type Rule } from "./rule.ts";
+import { isSeen, needOf, type Start } from "../starts.ts";
+import { ownWorkUntil, queueUntil } from "./busy.ts";
+import { answerable, BURST_MS, EXCUSE_MS, type Rule, type RuleContext } from "./rule.ts";
 
 export const newObject: Rule = {
   name: "new-object",
@@ -11,13 +11,19 @@ export const newObject: Rule = {
   mayApply: ({ changes }) => changes.length > 0,
   waitOf(history, context) {
     const { object, changes } = history;
-    const { type, hasReconciled, busyUntil } = context;
+    const { type, hasReconciled } = context;
     const [creation] = changes;
     if (!creation || needOf(object) !== "NeverReconciled") return undefined;
     // The type may have no status that a controller writes.
     if (type.isAssumed && !hasReconciled) return undefined;
-    const wait = answerable(object, "NeverReconciled", creation, context);
-    const graceMs = Math.max(wait.graceMs, Math.max(workUntil(history, context), busyUntil) - creation.sinceMs);
+    const plain = answerable(object, "NeverReconciled", creation, context);
+    const wait = { ...plain, isOvertaken: plain.isOvertaken && !isInBacklog(creation, context) };
+    const busyUntil = Math.max(
+      ownWorkUntil(history, context),
+      queueUntil(creation, context),
+      Math.min(context.busyUntil, creation.sinceMs + EXCUSE_MS),
+    );
+    const graceMs = Math.max(wait.graceMs, busyUntil - creation.sinceMs);
     const { namedController } = object;
     const isForOther = namedController !== undefined && !context.stats.answeringControllers.has(namedController);
     if (isForOther) return { ...wait, graceMs, isHeld: true, isRemark: true };
@@ -28,3 +34,8 @@ export const newObject: Rule = {
   },
   describe: (_, objects, since) => `No answer to the creation of ${objects} since ${since}`,
 };
+
+/** The controller still works through the objects that were created with this one, so it has not passed over it. */
+function isInBacklog({ sinceMs }: Start, { areMany, answeredUpTo, lastAnswerAt, graceMs, now }: RuleContext): boolean {
+  return areMany && answeredUpTo < sinceMs + BURST_MS && now - lastAnswerAt < graceMs;
+}

@@ -10,9 +10,9 @@ export const noChildren: Rule = {
   healthyCase: "a newer object owns one, so this one may need none",
   deadline: "after 15 minutes",
   mayApply: ({ object, changes }) => changes.length > 0 && needOf(object) === "NeverReconciled",
-  suspectsAmong(histories, { hasReconciled, type, ownsWorkload }) {
+  suspectsAmong(histories, { hasReconciled, type, workloadsOf }) {
     if (hasReconciled || !type.isAssumed) return [];
-    const owners = histories.filter(({ object }) => ownsWorkload(object));
+    const owners = histories.filter(({ object }) => workloadsOf(object).length > 0);
     const newestAt = owners.reduce((at, { object }) => Math.max(at, object.createdAt ?? 0), 0);
     const newer = histories.filter(({ object }) => (object.createdAt ?? 0) > newestAt);
     const older = histories.length - newer.length;

@@ -3,6 +3,7 @@ import { blockedDeletion, unansweredDeletion } from "./deletion.ts";
 import { newObject } from "./new-object.ts";
 import { noChildren } from "./no-children.ts";
 import { outdatedCopy } from "./outdated-copy.ts";
+import { outdatedCount } from "./outdated-count.ts";
 import { overdueRun } from "./overdue-run.ts";
 import { overdueWork } from "./overdue-work.ts";
 import type { Rule } from "./rule.ts";
@@ -23,6 +24,7 @@ export const rules: readonly Rule[] = [
   blockedDeletion,
   unfinishedReconcile,
   outdatedCopy,
+  outdatedCount,
   staleTime,
   noChildren,
 ];

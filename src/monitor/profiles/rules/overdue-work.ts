@@ -24,7 +24,7 @@ export const overdueWork: Rule = {
   describe: ({ detail }, objects, since) => `No progress of ${objects} since ${since}, in ${detail}`,
 };
 
-/** Until when the controller may be busy with this object. One object has one worker, so its other changes wait that long. */
+/** The deadline of the work on this object. */
 export function workUntil({ object, changedAt }: ObjectHistory, siblings: Siblings): number {
   const work = workOf(object, siblings);
   if (!work) return Number.NEGATIVE_INFINITY;

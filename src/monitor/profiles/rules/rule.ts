@@ -1,4 +1,4 @@
-import type { Digest } from "../digest.ts";
+import type { Digest, ReportedError } from "../digest.ts";
 import type { ProfiledType } from "../profiled-type.ts";
 import { FIRST_SEEN, isSeen, type Need, PRECISION_MS, type Start } from "../starts.ts";
 
@@ -26,7 +26,7 @@ export interface Rule {
 export interface Wait extends Start {
   readonly rule: Rule;
   readonly object: Digest;
-  readonly reason: Need | "RunOverdue" | "RequestNotHandled" | "WorkOverdue";
+  readonly reason: Need | "RunOverdue" | "RequestNotHandled" | "WorkOverdue" | "StatusOutdated";
   /** What it waits in or for. */
   readonly detail?: string | undefined;
   /** This much of its age is normal. */
@@ -39,6 +39,15 @@ export interface Wait extends Start {
   readonly isRemark: boolean;
   /** Since when the controller has not answered anything like it. */
   readonly silentSinceMs: number;
+  /** An error that the controller has reported about itself since the wait began. */
+  readonly report?: ErrorReport;
+}
+
+/** An object without a spec, and the error that it shows. */
+export interface ErrorReport {
+  readonly type: ProfiledType;
+  readonly object: Digest;
+  readonly error: ReportedError;
 }
 
 /** A wait as its rule returns it. */
@@ -63,6 +72,10 @@ export interface Siblings {
   readonly stats: {
     /** How long an answer may take before the threshold starts. */
     readonly graceMs: number;
+    /** The same for a deletion, until the controller writes the object. */
+    readonly deletionGraceMs: number;
+    /** Some object has had as many replicas in its status as in its spec. */
+    readonly countsReplicas: boolean;
     /** Some object has had a change acknowledged, and not only its creation. */
     readonly acknowledgesChanges: boolean;
     /** Some object has been reconciled, and is not in progress. */
@@ -72,7 +85,14 @@ export interface Siblings {
     /** The controllers that reconciled objects ask for. */
     readonly answeringControllers: ReadonlySet<string>;
   };
-  readonly ownsWorkload: (object: Digest) => boolean;
+  /** The Deployments, StatefulSets and DaemonSets that an object owns. */
+  readonly workloadsOf: (object: Digest) => readonly Digest[];
+  /** The latest one of its API group. */
+  readonly report: ErrorReport | undefined;
+  /** Nothing is left that could run the controller. */
+  readonly isUninstalled: boolean;
+  /** The latest write of any status. */
+  readonly lastStatusAt: number;
   readonly hasReconciled: boolean;
   readonly lastAnswerAt: number;
   readonly lastRunAt: number;
@@ -89,10 +109,18 @@ export interface RuleContext extends Siblings {
   readonly graceMs: number;
   /** Until when the controller may work on another object. */
   readonly busyUntil: number;
+  /** Many objects have an unanswered change. */
+  readonly areMany: boolean;
 }
 
 /** The deadline of work without a timeout, of a change of a failing object, and of a deletion that something else blocks. */
 export const EXCUSE_MS = 3_600_000;
+
+/** Changes within this time are one occasion, and may be answered in any order. */
+export const BURST_MS = 60_000;
+
+/** The shortest grace period of a controller that need not answer at once. */
+export const MIN_GRACE_MS: number = 3 * 60_000;
 
 /** A wait that the controller ends when it receives the event. */
 export function answerable(object: Digest, reason: Wait["reason"], start: Start, context: RuleContext): RuleWait {

@@ -1,5 +1,5 @@
-import { needOf, PRECISION_MS, type Start } from "../starts.ts";
-import { workUntil } from "./overdue-work.ts";
+import { datedByWorkloads, needOf, PRECISION_MS, type Start } from "../starts.ts";
+import { ownWorkUntil, queueUntil } from "./busy.ts";
 import { answerable, type ObjectHistory, type Rule, type RuleContext } from "./rule.ts";
 
 export const unansweredChange: Rule = {
@@ -12,10 +12,12 @@ export const unansweredChange: Rule = {
     const { object, changes } = history;
     if (needOf(object) !== "ChangeNotAcknowledged") return undefined;
     // Many controllers write the status, and acknowledge a generation only now and then.
-    const change = changes.find((one) => context.stats.acknowledgesChanges || !isWrittenAfter(one, history, context));
-    if (!change) return undefined;
+    const first = changes.find((one) => context.stats.acknowledgesChanges || !isWrittenAfter(one, history, context));
+    if (!first) return undefined;
+    const change = datedByWorkloads(first, object, context.workloadsOf(object));
     const wait = answerable(object, "ChangeNotAcknowledged", change, context);
-    const graceMs = Math.max(wait.graceMs, workUntil(history, context) - change.sinceMs);
+    const busyUntil = Math.max(ownWorkUntil(history, context), queueUntil(change, context));
+    const graceMs = Math.max(wait.graceMs, busyUntil - change.sinceMs);
     return { ...wait, graceMs, isHeld: wait.isHeld || isWrittenAfter(change, history, context) };
   },
   describe: (_, objects, since) => `No answer to the change of ${objects} since ${since}`,

@@ -1,4 +1,4 @@
-import { workUntil } from "./overdue-work.ts";
+import { ownWorkUntil } from "./busy.ts";
 import { answerable, type Rule, startAt } from "./rule.ts";
 
 const GRACE_MS = 8 * 60_000;
@@ -16,7 +16,7 @@ export const unfinishedReconcile: Rule = {
     if (changedAt === undefined) return undefined;
     const start = startAt(changedAt, 0, "metadata.managedFields");
     const wait = answerable(object, "ChangeNotAcknowledged", start, context);
-    const graceMs = Math.max(GRACE_MS, workUntil(history, context) - start.sinceMs);
+    const graceMs = Math.max(GRACE_MS, ownWorkUntil(history, context) - start.sinceMs);
     // The conditions show that the controller runs.
     return { ...wait, graceMs, detail: "status.observedGeneration", isHeld: true };
   },

@@ -1,4 +1,4 @@
-import { workUntil } from "./overdue-work.ts";
+import { ownWorkUntil } from "./busy.ts";
 import { answerable, type Rule, startAt } from "./rule.ts";
 
 export const unhandledRequest: Rule = {
@@ -12,7 +12,7 @@ export const unhandledRequest: Rule = {
     const { profile, policy } = context.type;
     const start = startAt(object.request?.at, changedAt, "metadata.managedFields");
     const wait = answerable(object, "RequestNotHandled", start, context);
-    const graceMs = Math.max(wait.graceMs, workUntil(history, context) - start.sinceMs);
+    const graceMs = Math.max(wait.graceMs, ownWorkUntil(history, context) - start.sinceMs);
     const isByConvention = !profile.requested;
     return { ...wait, graceMs, isHeld: wait.isHeld || (isByConvention && !policy.trustsConventions) };
   },

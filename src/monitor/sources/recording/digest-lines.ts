@@ -221,7 +221,9 @@ const REFUSALS: Readonly<Record<Refusal["cause"], Readonly<Record<string, string
   "type-not-served": { name: "string", group: "string" },
 };
 
-function checkRareFields({ refusal, lastRun, copies }: Json): void {
+function checkRareFields({ refusal, lastRun, copies, counts, error }: Json): void {
+  if (counts !== undefined) check(counts, "the counts", { wanted: "number", current: "number", ready: "number" });
+  if (error !== undefined) check(error, "an error", { condition: "string", message: "string", at: "time" });
   if (lastRun !== undefined) check(lastRun, "the last run", { field: "string", at: "time", intervalMs: "time" });
   if (copies !== undefined) {
     check(copies, "the copies", {});
@@ -249,7 +251,8 @@ function check(json: unknown, what: string, types: Readonly<Record<string, strin
   for (const [key, type] of Object.entries(types)) {
     const value = json[key];
     const isTime = typeof value === "number" && !Number.isNaN(new Date(value).getTime());
-    const isValid = value === undefined ? type.endsWith("?") : type.startsWith(isTime ? "time" : typeof value);
+    const isValid =
+      value === undefined ? type.endsWith("?") : type.startsWith("time") ? isTime : type.startsWith(typeof value);
     if (!isValid) throw new Error(`"${key}" of ${what} is missing or invalid`);
   }
 }

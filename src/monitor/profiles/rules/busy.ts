@@ -1,0 +1,46 @@
+// The excuses of a controller whose worker is busy. Each function returns the wall time at which its excuse ends.
+import { saysWorkerRuns } from "../meanings.ts";
+import { PRECISION_MS, type Start } from "../starts.ts";
+import { workUntil } from "./overdue-work.ts";
+import { EXCUSE_MS, type ObjectHistory, type RuleContext, type Siblings, startAt } from "./rule.ts";
+
+/** For how long a write of the status shows that a worker is busy. */
+const SEEN_BUSY_MS = 8 * 60_000;
+const NEVER = Number.NEGATIVE_INFINITY;
+
+/** One object has one worker, so a change waits for the work on its object. */
+export function ownWorkUntil(history: ObjectHistory, siblings: Siblings): number {
+  const until = workUntil(history, siblings);
+  if (siblings.type.policy.hasProfile || holdsWorker(history)) return until;
+  return Math.min(until, lastSeenAt(history) + SEEN_BUSY_MS);
+}
+
+/** A controller with one worker starts an object only after the one that it works on. Many waiting objects need better proof. */
+export function otherWorkUntil(histories: readonly ObjectHistory[], siblings: Siblings, areMany: boolean): number {
+  if (siblings.type.policy.answersAtOnce) return NEVER;
+  const untilOf = (history: ObjectHistory): number => {
+    const seenAt = lastSeenAt(history);
+    // A later write of another object shows that a worker was free.
+    if (seenAt + PRECISION_MS < siblings.lastStatusAt) return NEVER;
+    const until = ownWorkUntil(history, siblings);
+    if (!areMany) return until;
+    return holdsWorker(history) ? Math.min(until, seenAt + SEEN_BUSY_MS) : NEVER;
+  };
+  return histories.reduce((until, history) => Math.max(until, untilOf(history)), NEVER);
+}
+
+/** A few objects may stand in a queue, for as long as the controller answers those before them in its usual time. */
+export function queueUntil({ sinceMs }: Start, context: RuleContext): number {
+  const { type, areMany, answeredUpTo, lastAnswerAt, graceMs } = context;
+  if (type.policy.answersAtOnce || areMany || answeredUpTo > sinceMs) return NEVER;
+  return Math.min(lastAnswerAt + graceMs, sinceMs + EXCUSE_MS);
+}
+
+/** Other work, such as `Progressing` or `Pending`, usually waits for something else, and may do so for good after a user's mistake. */
+function holdsWorker({ object: { work } }: ObjectHistory): boolean {
+  return work !== undefined && (work.timeoutMs !== undefined || saysWorkerRuns(work.name));
+}
+
+function lastSeenAt({ object, changedAt }: ObjectHistory): number {
+  return startAt(object.work?.at, changedAt, "").sinceMs;
+}

@@ -1,0 +1,28 @@
+import { OF_WORKLOAD } from "../starts.ts";
+import { overdue, type Rule, startAt } from "./rule.ts";
+
+const GRACE_MS = 5 * 60_000;
+
+/** A controller whose cache of workloads is stale still answers each change of its own objects. */
+export const outdatedCount: Rule = {
+  name: "outdated-count",
+  evidence: "its only workload has `spec.replicas` ready pods, but its `status.replicas` has another number",
+  healthyCase: "the controller has written the status since, or no object of the type has shown the right number",
+  deadline: "after 5 minutes",
+  mayApply: ({ object: { counts, state, deletedAt, workload } }) =>
+    counts !== undefined && counts.current !== counts.wanted && state === "active" && !workload && !deletedAt,
+  waitOf({ object }, context) {
+    const [workload, other] = context.workloadsOf(object);
+    if (!workload?.counts || other || !context.stats.countsReplicas) return undefined;
+    const { wanted, current, ready } = workload.counts;
+    if ([wanted, current, ready].some((count) => count !== object.counts?.wanted)) return undefined;
+    const completeAt = workload.statusWrite?.at;
+    if (completeAt === undefined || completeAt < (object.statusWrite?.at ?? Number.POSITIVE_INFINITY)) return undefined;
+    const start = startAt(completeAt, 0, OF_WORKLOAD);
+    const wait = overdue(object, "StatusOutdated", start, GRACE_MS, context);
+    const detail = `status.replicas is ${object.counts?.current}, but its workload has ${ready} ready`;
+    // The controller may still answer changes.
+    return wait && { ...wait, detail, isHeld: true };
+  },
+  describe: ({ detail }, objects, since) => `The status of ${objects} has been outdated since ${since} (${detail})`,
+};
