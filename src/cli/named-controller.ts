@@ -27,7 +27,7 @@ export function controllerNameOf(argument: string): string {
   return argument;
 }
 
-/** Keeps what concerns the controllers and programs with this name, or else the types. */
+/** Keeps what concerns the controllers and programs with this name, or else the types, or else the namespace or API group. */
 export function selectControllers(answer: ShownAnswer, name: string): ShownAnswer {
   const { controllers, types } = lookUp(answer, name);
   const groups = new Set([...types].map((type) => splitType(type).group));
@@ -56,7 +56,7 @@ export function requireController(answer: ShownAnswer, name: string, namespaces:
   const { controllers, types } = lookUp(answer, name);
   if (controllers.length + types.size > 0) return;
   const names = [
-    ...answer.controllers.flatMap((controller) => [controller.name, controller.program]),
+    ...answer.controllers.flatMap((controller) => [controller.name, controller.program, ...placesOf(controller)]),
     ...typesOf(answer).map((type) => (name.includes(".") ? type : splitType(type).resource)),
   ];
   const inOtherGroup = typesOf(answer).filter((type) => isNameOf(type, splitType(name).resource));
@@ -77,9 +77,24 @@ function lookUp(
   const byName = answer.controllers.filter((controller) => [controller.name, controller.program].includes(name));
   const named = byName.length > 0 ? byName : answer.controllers.filter(({ aliases }) => aliases?.includes(name));
   if (named.length > 0) return { controllers: named, types: new Set(named.flatMap((one) => one.resources)) };
-  const types = new Set(typesOf(answer).filter((type) => isNameOf(type, name)));
-  const controllers = answer.controllers.filter((one) => one.resources.some((type) => types.has(type)));
+  const byType = typesOf(answer).filter((type) => isNameOf(type, name));
+  const isWide = byType.length === 0;
+  const types = new Set(isWide ? typesOf(answer).filter((type) => isInGroup(type, name)) : byType);
+  const controllers = answer.controllers.filter(
+    (one) => one.resources.some((type) => types.has(type)) || (isWide && placesOf(one).includes(name)),
+  );
   return { controllers, types: new Set([...types, ...controllers.flatMap((one) => one.resources)]) };
+}
+
+/** The namespace of its workload, alone and with the name. */
+function placesOf({ workload }: ShownController): readonly string[] {
+  return workload ? [workload.namespace, `${workload.namespace}/${workload.name}`] : [];
+}
+
+/** A domain such as `fluxcd.io` includes the groups below it. */
+function isInGroup(type: string, name: string): boolean {
+  const { group } = splitType(type);
+  return group === name || (name.includes(".") && group.endsWith(`.${name}`));
 }
 
 function typesOf({ controllers, checked = [], unchecked = [], unread }: ShownAnswer): readonly string[] {

@@ -482,9 +482,16 @@ Next:
   });
 
   it.each([
-    ...["web", "web-operator", "widgets", "widgets.example.com", "widgets.example", "Widget", "Policy"].map(
-      (name) => [name, 10, ["web"], widget.resources] as const,
-    ),
+    ...[
+      "web",
+      "web-operator",
+      "widgets",
+      "widgets.example.com",
+      "widgets.example",
+      "Widget",
+      "Policy",
+      "example.com",
+    ].map((name) => [name, 10, ["web"], widget.resources] as const),
     ["kube-controller-manager", 0, ["deployment", "statefulset"], ["deployments.apps", "statefulsets.apps"]] as const,
     ["Ingress", 0, [], ["ingresses.example.org"]] as const,
     ["Backup", 1, [], ["backups.example.org"]] as const,
@@ -493,6 +500,28 @@ Next:
     const { controllers: selected, checked, unchecked } = JSON.parse(result.out) as ControllersAnswer;
     const named = [...checked, ...unchecked.map(({ type }) => type)];
     expect([result.code, selected.map((one) => one.name), named]).toEqual([code, rows, types]);
+  });
+
+  const inNamespace = (namespace: string, name: string): ControllersAnswer["controllers"][number] => {
+    const workload = { kind: "Deployment", namespace, name, isGuess: false };
+    return { ...calm, name, program: name, workload, resources: [] };
+  };
+  const placed = answerOf(inNamespace("net", "controller"), inNamespace("net", "dns"), inNamespace("dns", "zones"));
+
+  it.each([
+    ["net", ["controller", "dns"]],
+    ["net/controller", ["controller"]],
+    ["dns", ["dns"]],
+  ])("selects by the namespace in %s, unless that is a name", async (name, rows) => {
+    const { out } = await controllers([(await serve(placed)).sidecar, name, "--output=json"]);
+    expect((JSON.parse(out) as ControllersAnswer).controllers.map((one) => one.name)).toEqual(rows);
+  });
+
+  it("shows the namespace of a workload that is only called controller", async () => {
+    const { sidecar } = await serve(placed);
+    const table = (await controllers([sidecar])).out.split("\n").slice(1, 4);
+    expect(table.map((line) => line.split(" ")[0])).toEqual(["net/controller", "dns", "zones"]);
+    expect((await controllers([sidecar, "controller"])).out).toMatch(/^Name: +net\/controller$/m);
   });
 
   it.each([
@@ -515,7 +544,7 @@ Next:
   it.each([
     ["web-operater", 1, "no controller, program or type web-operater found: did you mean web-operator?"],
     ["widgets.example.org", 1, "did you mean widgets.example.com?"],
-    ["example.com", 1, "did you mean policies.example.com or widgets.example.com?"],
+    ["ample.com", 1, "did you mean policies.example.com or widgets.example.com?"],
     ["xyz", 1, "stalewatch controllers -o wide lists all"],
     ["dump.yaml", 2, "use -f dump.yaml"],
     ["", 2, "the name is empty"],

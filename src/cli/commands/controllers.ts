@@ -58,7 +58,10 @@ export const command: Command<ControllersSettings> = {
     ...clusterFlags,
     ...sidecarFlags(["filename", "at", "controllers", "thresholds", "cron-time-zone", "kubeconfig", "context"]),
   },
-  argument: ["[NAME]", "show this controller with its evidence, objects and next steps; a program or a type works too"],
+  argument: [
+    "[NAME]",
+    "show this controller with its evidence, objects and next steps; a program, type, namespace or API group works too",
+  ],
   examples: [
     "stalewatch controllers",
     "stalewatch controllers kustomize-controller",

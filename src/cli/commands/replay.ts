@@ -2,6 +2,7 @@ import { StalewatchError, systemClock } from "../../runtime/base/index.ts";
 import type { CacheView } from "../../runtime/status/index.ts";
 import { targetCacheView } from "../../monitor/targets/index.ts";
 import { DEFAULT_STEP_MS, readDumpOrRecording, type ReplayAnswer } from "../../monitor/answers/index.ts";
+import { withShownName } from "../../monitor/controllers/index.ts";
 import { dumpName } from "../../monitor/sources/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
@@ -76,7 +77,8 @@ function render({ transitions, final, caches, unread, controllers }: Result, ter
 }
 
 function renderControllerChanges(transitions: ReplayAnswer["controllers"]["transitions"]): string {
-  const rows = transitions.map(({ at, change, controller: { name, status, finding, why } }) => {
+  const rows = transitions.map(({ at, change, controller }) => {
+    const { name, status, finding, why } = withShownName(controller);
     return [`${at.slice(0, 19)}Z`, name, change, status, finding?.check ?? "", why];
   });
   return renderTable(["TIME", "CONTROLLER", "CHANGE", "SEVERITY", "CHECK", "WHY"], rows);

@@ -1,4 +1,5 @@
 import { oneLine } from "../../runtime/base/index.ts";
+import { withShownName } from "../../monitor/controllers/index.ts";
 import { joinStopped } from "../../monitor/controllers/page/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
 import type { ShownAnswer, ShownController } from "../named-controller.ts";
@@ -17,7 +18,8 @@ export function controllerListing(
   view: ListingView,
   terminal: Pick<Terminal, "color">,
 ): Listing {
-  const { controllers, checked = [], unchecked = [], unread } = answer;
+  const { checked = [], unchecked = [], unread } = answer;
+  const controllers = answer.controllers.map(withShownName);
   const where = inNamespaces(view.namespaces);
   const withRow = new Set(controllers.flatMap(({ resources }) => resources));
   const gaps = [

@@ -1,7 +1,13 @@
 import { logSentence } from "../../monitor/findings/index.ts";
 import { renderLog } from "./jobs.ts";
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
-import { checksOf, hasProblem, type TypeCoverage, typeCoverage } from "../../monitor/controllers/index.ts";
+import {
+  checksOf,
+  hasProblem,
+  type TypeCoverage,
+  typeCoverage,
+  withShownName,
+} from "../../monitor/controllers/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import type { ShownAnswer, ShownController } from "../named-controller.ts";
 import { colored, type Paint, renderRows, renderTable, widthsOf } from "../output.ts";
@@ -38,7 +44,8 @@ export function controllersListing(
   { namespaces, isWide }: ListingView,
   terminal: Pick<Terminal, "color">,
 ): Listing {
-  const { controllers, outage } = answer;
+  const { outage } = answer;
+  const controllers = answer.controllers.map(withShownName);
   const header = isWide ? HEADER.toSpliced(-1, 0, "OBJECTS", "LAST ANSWER", "PROGRAM", "RESOURCES") : HEADER;
   const cellsOf = (controller: ShownController): readonly string[] =>
     rowOf(controller).toSpliced(-1, 0, ...(isWide ? wideCellsOf(controller, Date.parse(answer.at)) : []));

@@ -8,7 +8,8 @@ import { type Examined, investigate, PENDING_AFTER_MS, withStartOfLoop } from ".
 import { assess, findingAt, severityOfLoop } from "./problems/assess.ts";
 import { conventionOf, followsConvention, isUndated } from "./coverage.ts";
 import type { ResponseTimes } from "./delays/response-times.ts";
-import { findingOf, silencedUntil, timeText } from "./problems/problem.ts";
+import { findingOf, silencedUntil, timeText, worstOf } from "./problems/problem.ts";
+import { conversionProblem } from "./problems/unreadable-type.ts";
 import { silenceProblem } from "./problems/silence.ts";
 import { loopProblem } from "./problems/write-loop.ts";
 import { describeStop, evidenceOf, objectsOf } from "./process/diagnosis.ts";
@@ -40,6 +41,8 @@ export function controllerViews(
   const context = { ...query, times, stoppedDependencyOf };
   return rows.flatMap((row) => {
     const view = controllerView(row, context);
+    if (row.isWithoutObjects) return view.finding ? view : [];
+    if (row.unreadable) return view;
     const isKnown = row.byType.some(
       (objects) => objects.waits.type.policy.isRequested || followsConvention(objects) || hasNamedWriter(objects),
     );
@@ -56,9 +59,10 @@ function hasNamedWriter({ waits: { type, stats } }: ControllerObjects): boolean 
 function controllerView(given: Row, context: ViewContext): ControllerView {
   const { now, limit, isOnce, times } = context;
   const row = withStartOfLoop(given, context);
-  const { name, program, byType, process } = row;
+  const { name, program, byType, process, unreadable = [] } = row;
   const examined = byType.map((objects) => examine(objects, row, context));
-  const { problem: worst, facts, ...log } = investigate(row, examined, context);
+  const { problem, facts, ...log } = investigate(row, examined, context);
+  const worst = worstOf([problem, ...unreadable.map((one) => conversionProblem(one, row, context))]);
   const waiting = examined
     .flatMap(({ objects, waits }) => waits.map((wait) => ({ kind: objects.waits.type.kind, wait })))
     .toSorted((a, b) => Number(a.wait.isRemark) - Number(b.wait.isRemark) || a.wait.sinceMs - b.wait.sinceMs);
@@ -74,7 +78,7 @@ function controllerView(given: Row, context: ViewContext): ControllerView {
     workload: workloadView(process),
     ...(isShown ? { status: worst.severity, why: worst.message } : withDeadline(calm, row, examined, context)),
     tested: profiled.length > 0 && profiled.every(isTested),
-    resources: byType.map(({ waits }) => pluralOf(waits.type)),
+    resources: [...new Set([...byType.map(({ waits }) => waits), ...unreadable].map(({ type }) => pluralOf(type)))],
     objects: countObjects(byType, context),
     waiting: waiting.length,
     waitingObjects: waiting.slice(0, limit).map(({ kind, wait }) => waitingObject(kind, wait, now, isOnce)),
@@ -135,17 +139,17 @@ function examine(objects: ControllerObjects, row: Row, context: ViewContext): Ex
 }
 
 function statusWithoutFinding(
-  { process, byType }: Row,
+  row: Row,
   examined: readonly Examined[],
   lastAnswerAt: number,
   context: ViewContext,
 ): Calm {
-  const { now, coverageOf } = context;
+  const { process, byType } = row;
+  const { now } = context;
   const waits = examined.flatMap((one) => one.waits).filter(({ isRemark }) => !isRemark);
   const isUnknown = waits.some((wait) => isUndated(wait, context));
   const problem =
-    byType.map((objects) => coverageOf(objects.waits.type).problem).find(Boolean) ??
-    (isUnknown ? "objects wait, but their managedFields do not show since when" : undefined);
+    whyUnread(row, context) ?? (isUnknown ? "objects wait, but their managedFields do not show since when" : undefined);
   if (problem === undefined && process.stoppedAt !== undefined)
     return { status: "pending", why: describeStop(process) };
   const isPending =
@@ -162,6 +166,13 @@ function statusWithoutFinding(
   const [only, other] = types.map(({ type }) => type);
   const isUnnamed = only?.policy.isRequested === false && only.profile.controller === undefined && !other;
   return isUnnamed ? { ...calm, why: `No answer was seen in the last hour, and no ${only.kind} waits` } : calm;
+}
+
+function whyUnread({ byType, unreadable = [] }: Row, { coverageOf }: ViewContext): string | undefined {
+  return [
+    ...byType.map(({ waits }) => coverageOf(waits.type).problem),
+    ...unreadable.map(({ type, message }) => `cannot read ${pluralOf(type)}: ${message}`),
+  ].find(Boolean);
 }
 
 /** Says when the waits or the stop become a finding. */

@@ -7,6 +7,7 @@ import {
   answerFrom,
   isInNamespaces,
   type Leases,
+  linkKey,
   pluralOf,
   type Query,
   type Source,
@@ -20,6 +21,7 @@ import { controllerViews } from "./controller-view.ts";
 import { coverageOf, whyUnselected } from "./coverage.ts";
 import { Delays } from "./delays/delays.ts";
 import { jobControllerViews } from "./job-controllers.ts";
+import { failedWebhookOf } from "./problems/unreadable-type.ts";
 import { mayHaveStopped, Processes, UNINSTALLED_AFTER_MS } from "./process/processes.ts";
 import { splitType } from "./type-coverage.ts";
 import { rowsOf } from "./rows.ts";
@@ -74,12 +76,16 @@ export class Controllers {
   /** Whether no controller can have a finding. Much cheaper than an answer. */
   isQuiet(): boolean {
     const now = this.#source.now();
+    if (this.#source.digests.unreadable().some((one) => failedWebhookOf(one))) return false;
     return this.followed.isQuiet(now) && !mayHaveStopped(this.#source.leases().items, this.followed.workloads, now);
   }
 
   #views(context: QueryContext): readonly ControllerView[] {
     const shown = this.followed.shown().filter((objects) => !whyUnselected(objects, context));
-    const views = controllerViews(rowsOf(shown, context), context, this.followed.times);
+    const unreadable = this.#source.digests
+      .unreadable()
+      .map((one) => ({ ...one, former: this.followed.formerRows.get(linkKey(one.type)) }));
+    const views = controllerViews(rowsOf(shown, unreadable, context), context, this.followed.times);
     if (views.some(mayLackPermission)) this.#source.digests.doubtLinks?.();
     return views;
   }

@@ -5,6 +5,7 @@ export { Controllers, type ControllersOptions, type ControllersQuery } from "./c
 export { Delays } from "./delays/delays.ts";
 export { controllerMetrics } from "./metrics.ts";
 export { type ControllersState, controllersState, MAX_CONTROLLER_OBJECTS } from "./page-state.ts";
+export { withShownName } from "./shown-name.ts";
 export { checksOf } from "./page/stopped.ts";
 export { publishControllers } from "./publish.ts";
 export { FollowedObjects } from "./followed/followed-objects.ts";

@@ -1,4 +1,5 @@
 import { type ControllersAnswer, type ControllerView, hasProblem } from "./answer.ts";
+import { withShownName } from "./shown-name.ts";
 import { type TypeCoverage, typeCoverage } from "./type-coverage.ts";
 
 /** The length of each list of objects on the page. */
@@ -45,7 +46,7 @@ export function controllersState(answer: ControllersAnswer): ControllersState {
 
 /** Ages and rates would change the state all the time. */
 function pageController(view: ControllerView): PageController {
-  const { name, program, status, why, resources, waiting, finding, evidence } = view;
+  const { name, program, status, why, resources, waiting, finding, evidence } = withShownName(view);
   return {
     name,
     program,

@@ -1,7 +1,7 @@
 import type { Finding, ThresholdRules } from "../findings/index.ts";
 import type { ControllerLogs } from "../logs/index.ts";
 import type { Digest, ProfiledType } from "../profiles/index.ts";
-import type { Coverage, Details, Links, ScrapedProcess } from "../sources/index.ts";
+import type { Coverage, Details, Links, ScrapedProcess, UnreadableType } from "../sources/index.ts";
 import type { Inspection } from "./causes/inspection.ts";
 import type { Process, Processes } from "./process/processes.ts";
 import type { Waits } from "./followed/waits.ts";
@@ -17,6 +17,16 @@ export interface ControllerObjects {
   row: string;
 }
 
+/** A type whose list fails, with what its objects have shown before that. */
+export interface UnreadableObjects extends UnreadableType {
+  readonly former: FormerRow | undefined;
+}
+
+export interface FormerRow {
+  readonly name: string;
+  readonly manager: string | undefined;
+}
+
 /** One row of the answer. */
 export interface Row {
   readonly name: string;
@@ -28,6 +38,10 @@ export interface Row {
   readonly guessed?: readonly string[];
   /** A type whose status it may write, if the API server serves none of them. */
   readonly lostType?: string;
+  /** Its types whose lists fail. */
+  readonly unreadable?: readonly UnreadableType[];
+  /** Only its role shows that it is a controller, because its types have no objects. The answer has the row only with a finding. */
+  readonly isWithoutObjects?: boolean;
 }
 
 /** What a query and its source decide. */

@@ -2,11 +2,11 @@ import { compareText, omitUndefined, oneLine } from "../../runtime/base/index.ts
 import { keyOf } from "../../runtime/kube/index.ts";
 import { shortened } from "../findings/index.ts";
 import { CONTROLLER_MANAGER, GARBAGE_COLLECTOR, isOfKubernetes, type Profile } from "../profiles/index.ts";
-import { pluralOf } from "../sources/index.ts";
+import { linkKey, pluralOf, whyNotInNamespaces } from "../sources/index.ts";
 import { mayAnswer } from "./process/link.ts";
 import { programOfManager, tellingWords } from "./process/names.ts";
 import type { Process } from "./process/processes.ts";
-import type { ControllerObjects, QueryContext, Row } from "./row.ts";
+import type { ControllerObjects, QueryContext, Row, UnreadableObjects } from "./row.ts";
 
 /** The process of one type. */
 interface Linked {
@@ -14,8 +14,12 @@ interface Linked {
   readonly process: Process;
 }
 
-/** Groups the objects into rows, and finds the process of each. Adds a row for each process without objects that has stopped or has lost its types. */
-export function rowsOf(all: readonly ControllerObjects[], context: QueryContext): readonly Row[] {
+/** Groups the objects into rows, and finds the process of each. Adds a row for each process without objects that has stopped, has lost its types, or has a role for some. */
+export function rowsOf(
+  all: readonly ControllerObjects[],
+  unreadable: readonly UnreadableObjects[],
+  context: QueryContext,
+): readonly Row[] {
   const rows = new Map<string, Row>();
   for (const [name, own] of Map.groupBy(all.filter(hasName).toSorted(requestedFirst), ({ controller }) => controller)) {
     const byType = own as [ControllerObjects];
@@ -31,16 +35,50 @@ export function rowsOf(all: readonly ControllerObjects[], context: QueryContext)
     const siblings = byGroup.get(linked.objects.waits.type.group) ?? [];
     addType(rows, linked.objects, processOfSibling(linked, siblings) ?? linked.process);
   }
+  for (const objects of unreadable) addUnreadable(rows, objects, context);
+  addWithoutObjects(rows, context);
+  return [...rows.values()];
+}
+
+/** A type stays in its row, or gets that of its workload. */
+function addUnreadable(rows: Map<string, Row>, { former, ...failure }: UnreadableObjects, context: QueryContext): void {
+  const row =
+    rows.values().find(({ byType }) => byType.some(({ waits }) => pluralOf(waits.type) === pluralOf(failure.type))) ??
+    rowOfUnreadable(rows, { ...failure, former }, context);
+  if (row) rows.set(row.name, { ...row, unreadable: [...(row.unreadable ?? []), failure] });
+}
+
+function rowOfUnreadable(
+  rows: ReadonlyMap<string, Row>,
+  { type, former }: UnreadableObjects,
+  { processes, namespaces }: QueryContext,
+): Row | undefined {
+  if (whyNotInNamespaces(type, namespaces)) return undefined;
+  const clues = { type, controller: undefined, manager: former?.manager, reporters: () => [] };
+  const process = processes.of({ clues, lastSeenAt: Number.NEGATIVE_INFINITY });
+  const same = rows.values().find((row) => row.name === row.program && isSameProcess(row.process, process));
+  const name = process.workload ? freeName(process.workload.object.metadata.name, process, rows) : former?.name;
+  if (same || name === undefined) return same;
+  return rows.get(name) ?? { name, program: name, byType: [], process };
+}
+
+function addWithoutObjects(rows: Map<string, Row>, context: QueryContext): void {
   const known = new Set(rows.values().map(({ process }) => process.workload));
   const others = context.processes.others().map((process) => ({ process }));
   for (const { process } of others) known.add(process.workload);
   const withoutTypes = context.processes.withoutTypes().filter(({ process }) => !known.has(process.workload));
-  for (const other of [...others, ...withoutTypes]) {
+  const answered = [...rows.values()].flatMap(({ byType, unreadable = [], process }) =>
+    process.workload ? [...byType.map(({ waits }) => waits), ...unreadable].map(({ type }) => linkKey(type)) : [],
+  );
+  const byRole = context.processes
+    .withRoles(new Set(answered))
+    .filter(({ workload }) => !known.has(workload))
+    .map((process) => ({ process, isWithoutObjects: true }));
+  for (const other of [...others, ...withoutTypes, ...byRole]) {
     const { object } = other.process.workload;
     const name = rows.has(object.metadata.name) ? keyOf(object.metadata) : object.metadata.name;
     if (context.isSelected(object)) rows.set(name, { name, program: name, byType: [], ...other });
   }
-  return [...rows.values()];
 }
 
 function addType(rows: Map<string, Row>, objects: ControllerObjects, process: Process): void {

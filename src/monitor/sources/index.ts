@@ -23,7 +23,7 @@ export { isDigestLine, RecordedSource } from "./recording/recorded-source.ts";
 export { twice } from "./recording/twice.ts";
 export { cachedScope, cacheName, eachNamespace, isInNamespaces } from "./scopes.ts";
 export type { Coverage, DigestObserver, Leases, ScrapedProcess, Source, Suspect } from "./source.ts";
-export { sortedByType, type Unchecked, whyNotInNamespaces } from "./unchecked.ts";
+export { sortedByType, type Unchecked, type UnreadableType, whyNotInNamespaces } from "./unchecked.ts";
 export {
   describeUndecodable,
   lacksPods,

@@ -6,7 +6,7 @@ import type { Digest, Observation, ProfiledType } from "../profiles/index.ts";
 import type { Details } from "./details/details.ts";
 import type { Links } from "./links/links.ts";
 import type { Unread, UnreadParts } from "./unread.ts";
-import type { Unchecked } from "./unchecked.ts";
+import type { Unchecked, UnreadableType } from "./unchecked.ts";
 
 /**
  * Where objects come from: a list of a cluster, its watches, a dump or a recording. A feature that reads only this interface
@@ -101,6 +101,8 @@ export interface DigestSource {
   unread(): readonly Unread[];
   /** The types without a profile that the source does not deliver. */
   unchecked(): readonly Unchecked[];
+  /** The types whose lists fail. Each is also in `unread` or in `unchecked`. */
+  unreadable(): readonly UnreadableType[];
   notes(): readonly string[];
   links(): Links;
   /** Makes a source that watches list the roles again soon. */

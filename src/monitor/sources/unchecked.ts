@@ -1,5 +1,6 @@
 import { compareText } from "../../runtime/base/index.ts";
 import { type Resource, resources } from "../../runtime/kube/index.ts";
+import type { ServedType } from "../profiles/index.ts";
 import { pluralOf } from "./unread.ts";
 
 /**
@@ -27,6 +28,14 @@ export interface Unchecked {
   readonly reason: (typeof UNCHECKED_REASONS)[number];
   /** One sentence without a full stop, with what to do if something can be done. */
   readonly message: string;
+}
+
+/** A type whose objects Stalewatch may read, but cannot. */
+export interface UnreadableType {
+  readonly type: ServedType;
+  readonly message: string;
+  /** Wall time in milliseconds. Undefined if the source has tried only once. */
+  readonly since?: number | undefined;
 }
 
 /** Joins lists in an order that does not depend on the source. */

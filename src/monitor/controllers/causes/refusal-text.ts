@@ -73,7 +73,7 @@ const WEBHOOK_PROBLEMS = {
 };
 const WEBHOOK_COLUMNS = "KIND:.kind,NAME:.metadata.name,WEBHOOKS:.webhooks[*].name";
 
-function describeWebhook({ webhook, service, problem }: FailedWebhook): Explanation {
+export function describeWebhook({ webhook, service, problem }: FailedWebhook): Explanation {
   const [namespace = "", name = ""] = service?.split("/") ?? [];
   const remedy =
     problem === "certificate"

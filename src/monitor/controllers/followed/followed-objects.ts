@@ -7,12 +7,12 @@ import {
   type Observation,
   type ProfiledType,
 } from "../../profiles/index.ts";
-import type { DigestObserver, Suspect } from "../../sources/index.ts";
+import { type DigestObserver, linkKey, type Suspect } from "../../sources/index.ts";
 import { assess, severityOfLoop } from "../problems/assess.ts";
 import { ResponseTimes, type ResponseTimesOptions } from "../delays/response-times.ts";
 import { nameOf } from "../problems/problem.ts";
 import { Workloads } from "../process/workloads.ts";
-import type { ControllerObjects } from "../row.ts";
+import type { ControllerObjects, FormerRow } from "../row.ts";
 import { Waits } from "./waits.ts";
 import { WriteLoops } from "./write-loops.ts";
 
@@ -33,6 +33,8 @@ export class FollowedObjects implements DigestObserver {
   readonly #byType: Map<ProfiledType, Map<string, ControllerObjects>> = new Map();
   /** By API group, then by UID. */
   readonly #reports: Map<string, Map<string, ErrorReport>> = new Map();
+  /** Of the types that are no longer delivered, by `linkKey`. */
+  readonly formerRows: Map<string, FormerRow> = new Map();
   #lastWriteAt: number = Number.NEGATIVE_INFINITY;
 
   constructor(options: FollowedOptions) {
@@ -43,6 +45,7 @@ export class FollowedObjects implements DigestObserver {
   /** Lists its controller even without objects. */
   addType(type: ProfiledType): void {
     this.#objectsOf(type, type.controller);
+    this.formerRows.delete(linkKey(type));
     // From now on, the deletion of its workload is noticed.
     this.workloads.named(type.profile.workload);
   }
@@ -50,6 +53,9 @@ export class FollowedObjects implements DigestObserver {
   removeType(type: ProfiledType): void {
     const all = type.profile.replicas === undefined ? [] : (this.#byType.get(type)?.values() ?? []);
     for (const { waits } of all) for (const object of waits.objects()) this.workloads.forget(object);
+    const own = this.#byType.get(type)?.get(type.controller);
+    if (own && own.waits.size > 0)
+      this.formerRows.set(linkKey(type), { name: own.row, manager: own.waits.stats.manager });
     this.#byType.delete(type);
     const reports = this.#reports.get(type.group);
     for (const [uid, report] of reports ?? []) if (report.type === type) reports?.delete(uid);

@@ -6,6 +6,8 @@ import { diagnose, type Diagnosis } from "../process/diagnosis.ts";
 import { causeInside } from "../process/inside.ts";
 import type { Process } from "../process/processes.ts";
 import type { QueryContext, Row, ControllerObjects } from "../row.ts";
+import { withShownName } from "../shown-name.ts";
+import { workloadView } from "../views.ts";
 
 /** The waits of one type, and whose they are. */
 export interface Case {
@@ -54,7 +56,8 @@ function byProcess({ row: { process }, assessment, dependency }: Case, context: 
   if (process.state === "uninstalled" && blocksDeletion) return { limit: "warning" };
   if (process.state === "scaled-to-zero" || process.state === "uninstalled") return { limit: "info" };
   if (dependency && process.stoppedAt === undefined) {
-    const remark = `: it depends on ${dependency.name}, which has stopped`;
+    const { name } = withShownName({ ...dependency, workload: workloadView(dependency.process) });
+    const remark = `: it depends on ${name}, which has stopped`;
     return { ...ABOUT_OBJECTS, limit: "warning", remark, next: diagnose(dependency.process, undefined).next };
   }
   const hasWork = assessment.due.some(({ isHeld, isRemark }) => !isHeld && !isRemark);

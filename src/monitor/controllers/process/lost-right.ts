@@ -3,7 +3,7 @@ import type { Forbidden, ServedType } from "../../profiles/index.ts";
 import { lacksAllStatusRights, lacksStatusRight, linkKey, type Links } from "../../sources/index.ts";
 import type { ControllerObjects } from "../row.ts";
 import { hasPart, namedAfter, parseName, tellingWords } from "./names.ts";
-import type { Process } from "./processes.ts";
+import { instancesOf, type Process } from "./processes.ts";
 import { accountOf } from "./proof.ts";
 import type { Workload } from "./workloads.ts";
 
@@ -26,8 +26,7 @@ export function lostStatusRight(process: Process, { waits }: ControllerObjects, 
   const account = accountOf(workload);
   const resource = links.statusRights?.types[linkKey(type)]?.resource;
   if (!workload || account === undefined || link?.isGuess || state === "scaled-to-zero") return undefined;
-  const instances = [workload, ...(link?.workloads ?? [])];
-  if (!instances.every((instance) => lacksStatusRight(accountOf(instance) ?? "", type, links))) return undefined;
+  if (!instancesOf(process).every((one) => lacksStatusRight(accountOf(one) ?? "", type, links))) return undefined;
   const signs = signsOf(account, type, links);
   if (!needsType(process, signs)) return undefined;
   const writtenAt = lastWriteOf(waits.objects(), (manager) => isManagerOf(workload, manager, signs));

@@ -6,7 +6,7 @@ import type { Links } from "../../sources/index.ts";
 import { type Election, electionsAmong } from "./elections.ts";
 import { type Clues, leasesOf, type Link, linkOf, type LinkSources, sharedDomainsOf } from "./link.ts";
 import { isNamed } from "./names.ts";
-import { hasNamespace, type Proof, proofOf } from "./proof.ts";
+import { accountOf, hasNamespace, type Proof, proofOf } from "./proof.ts";
 import type { Workload, Workloads } from "./workloads.ts";
 
 /** What Leases and workloads say about the process of a controller. Times are wall time in milliseconds. */
@@ -130,6 +130,38 @@ export class Processes {
     });
   }
 
+  /** The workloads that want pods, and whose role names the status of a served type. `except` has keys of types. */
+  withRoles(except: ReadonlySet<string>): readonly (Process & { readonly workload: Workload })[] {
+    const { links, workloads, now } = this.#evidence;
+    const keys = new Map<Workload, string>();
+    for (const [key, { byName }] of Object.entries(links.types)) {
+      const own = except.has(key) ? [] : byName.flatMap((account) => this.#programsOf(account));
+      for (const workload of own) if (workload.object.workload?.owner?.type !== key) keys.set(workload, key);
+    }
+    return Array.from(keys, ([workload, key]) => {
+      workloads.follow(workload);
+      // `others` returns the processes whose Lease has expired.
+      const lease = this.#elections.find((one) => one.workload === workload && isHeld(one.lease, now))?.lease;
+      const state: State = lease
+        ? { state: "leading", lease }
+        : stateOfWorkload(workload, { lastSeenAt: Number.NEGATIVE_INFINITY });
+      const isClusterWide = links.types[key]?.clusterWide.includes(accountOf(workload) ?? "");
+      const reasons = [`may write the status of each ${key.slice(key.indexOf("/") + 1)}`];
+      const link = { workloads: [workload], reasons, isGuess: false, isByRole: true, candidates: [] };
+      return { ...state, workload, link, isNamed: false, proof: isClusterWide ? "cluster" : "name" };
+    });
+  }
+
+  /** Of several workloads that share the account, only those with a Lease are known to be controllers. */
+  #programsOf(account: string): readonly Workload[] {
+    const wanting = this.#evidence.workloads
+      .withAccount(account)
+      .filter(({ isDeleted, object }) => !isDeleted && object.replicas !== 0 && !object.workload?.isStalewatch);
+    return wanting.length > 1
+      ? wanting.filter((one) => this.#elections.some(({ workload }) => workload === one))
+      : wanting;
+  }
+
   /** If the workloads are known, only a Lease in their namespace can be theirs. */
   #leasesWithoutWorkload(clues: Clues, workloads: readonly Workload[]): readonly DeepReadonly<Lease>[] {
     const isNear = (lease: DeepReadonly<Lease>): boolean =>
@@ -170,6 +202,11 @@ export class Processes {
     const { downSince, specWrite } = workload.object;
     return isOld && downSince === undefined && (specWrite?.at ?? Number.POSITIVE_INFINITY) > renewedAt(lease);
   }
+}
+
+/** The workloads that run a program. */
+export function instancesOf({ workload, link }: Process): readonly Workload[] {
+  return [...new Set([workload ?? [], link?.workloads ?? []].flat())].filter(({ isDeleted }) => !isDeleted);
 }
 
 /** False if no process that has been looked for can have stopped. */

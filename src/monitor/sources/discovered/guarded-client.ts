@@ -22,7 +22,7 @@ import {
 } from "./refusals.ts";
 
 /** A restart of the API server takes less, and should not cost a list of each type. */
-const MAX_FAILING_MS = 60_000;
+export const MAX_FAILING_MS = 60_000;
 
 interface GuardOptions {
   readonly client: ListerWatcher;

@@ -7,11 +7,11 @@ import {
   metadataOf,
   resourceName,
 } from "../../../runtime/kube/index.ts";
-import { profiledType, type ProfiledType, type ServedType } from "../../profiles/index.ts";
+import { profiledType, type ProfiledType, refusalIn, type ServedType } from "../../profiles/index.ts";
 import { eachNamespace } from "../scopes.ts";
-import type { Unchecked } from "../unchecked.ts";
+import type { Unchecked, UnreadableType } from "../unchecked.ts";
 import { pluralOf } from "../unread.ts";
-import { GuardedClient } from "./guarded-client.ts";
+import { GuardedClient, MAX_FAILING_MS } from "./guarded-client.ts";
 import {
   failedRequest,
   MAX_WATCHED_TYPES,
@@ -25,8 +25,10 @@ import { severalAtOnce } from "./several.ts";
 
 /** The mean time until a refused type is asked about again. */
 const ASK_AGAIN_MS = 3_600_000;
-/** The same for a type that has just become unreadable. It doubles with each failure. */
-const FIRST_RETRY_MS = 60_000;
+/** The same for an unreadable type. It doubles with each failure that has cost a whole list, unless a webhook is the cause. */
+const FIRST_RETRY_MS = 35_000;
+/** The mean time between two retries, however many types are unreadable. */
+const RETRY_GAP_MS = 2_000;
 const ASK_TIMEOUT_MS = 10_000;
 const INTERVAL_MS = 5_000;
 /** While requests are in progress, so that a slow one does not block other types for longer. */
@@ -58,6 +60,8 @@ interface Candidate {
   /** Set if its last list allows a watch. */
   objects: number | undefined;
   retryMs: number;
+  /** Lasts through its retries. `since` is wall time. */
+  failure?: { readonly message: string; readonly since: number } | undefined;
   watch: { readonly slot: WatchSlot; readonly stop: AbortController; readonly since: number } | undefined;
 }
 
@@ -127,6 +131,12 @@ export class WatchSlots {
 
   unchecked(): readonly Unchecked[] {
     return this.#all().flatMap(({ type, refusal, watch }) => (watch ? [] : { type: pluralOf(type), ...refusal }));
+  }
+
+  unreadable(): readonly UnreadableType[] {
+    return this.#all().flatMap(({ type, failure, watch }) =>
+      failure && watch?.slot.client.objects === undefined ? { type, ...failure } : [],
+    );
   }
 
   #all(): readonly Candidate[] {
@@ -216,7 +226,10 @@ export class WatchSlots {
       if (room > reserved) {
         this.#start(candidate);
         room -= 1;
-      } else if (room === 0) candidate.refusal = TOO_MANY_TYPES;
+      } else if (room === 0) {
+        candidate.refusal = TOO_MANY_TYPES;
+        candidate.failure = undefined;
+      }
     }
   }
 
@@ -234,14 +247,24 @@ export class WatchSlots {
   }
 
   #refuse(candidate: Candidate, refusal: Refusal): void {
+    const { clock } = this.#options.env;
     const { watch } = candidate;
-    if (watch && this.#options.env.clock.monotonic() - watch.since > ASK_AGAIN_MS) candidate.retryMs = FIRST_RETRY_MS;
+    const watchedMs = watch?.slot.client.objects === undefined ? 0 : clock.monotonic() - watch.since;
+    if (watchedMs > ASK_AGAIN_MS) candidate.retryMs = FIRST_RETRY_MS;
     const isUnreadable = refusal.reason === "unreadable";
-    candidate.askAt = this.#after(isUnreadable ? candidate.retryMs : ASK_AGAIN_MS);
-    if (isUnreadable) candidate.retryMs = Math.min(2 * candidate.retryMs, ASK_AGAIN_MS);
+    const since = watchedMs < MAX_FAILING_MS ? candidate.failure?.since : undefined;
+    candidate.failure = isUnreadable ? { message: refusal.message, since: since ?? clock.now() } : undefined;
+    candidate.askAt = this.#after(isUnreadable ? this.#nextRetryMs(candidate, refusal) : ASK_AGAIN_MS);
     candidate.refusal = refusal;
     candidate.objects = candidate.watch = undefined;
     watch?.stop.abort();
+  }
+
+  #nextRetryMs(candidate: Candidate, { message }: Refusal): number {
+    const { watch, retryMs } = candidate;
+    const isCostly = watch !== undefined && refusalIn(message)?.cause !== "webhook-failed";
+    if (isCostly) candidate.retryMs = Math.min(2 * retryMs, ASK_AGAIN_MS);
+    return Math.max(isCostly ? retryMs : FIRST_RETRY_MS, RETRY_GAP_MS * this.unreadable().length);
   }
 
   /** Spreads the requests of types that were refused together. */

@@ -26,7 +26,7 @@ export class DumpSource extends SavedSource {
 
   constructor(dump: Dump, digests: DumpedDigests, bound: Bound) {
     super(dump.snapshot, dump.unread);
-    const { types, unread, unchecked, links } = digests.list();
+    const { types, unread, unchecked, unreadable, links } = digests.list();
     const timeOf = (file: string): number => dump.times.ofFile(file, bound);
     const readAt = new Map(types.map((type) => [type.type, timesOf(type, timeOf)]));
     const ofOthers = dump.kept > 0 || types.length === 0 ? dump.times.range(bound) : [];
@@ -46,6 +46,7 @@ export class DumpSource extends SavedSource {
       }),
       unread: () => unread,
       unchecked: () => unchecked,
+      unreadable: () => unreadable,
       notes: () => [],
       links: () => links,
       details: detailsIn(dump.snapshot),

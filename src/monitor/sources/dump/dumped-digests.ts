@@ -10,11 +10,12 @@ import {
   profiledType,
   type ProfiledType,
   profileFor,
+  type ServedType,
   usualPluralOf,
 } from "../../profiles/index.ts";
 import { linkKey, type Links } from "../links/links.ts";
 import { RBAC_GROUP, Roles } from "../links/roles.ts";
-import { hasOwnChecks, type Unchecked, whyNotByConventions } from "../unchecked.ts";
+import { hasOwnChecks, type Unchecked, type UnreadableType, whyNotByConventions } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
 import { usableDigest } from "./damage.ts";
 import type { Origin } from "./dump.ts";
@@ -44,6 +45,7 @@ interface DumpedTypes {
   readonly types: readonly DumpedType[];
   readonly unread: readonly Unread[];
   readonly unchecked: readonly Unchecked[];
+  readonly unreadable: readonly UnreadableType[];
   readonly links: Links;
 }
 
@@ -62,8 +64,8 @@ export class DumpedDigests {
   readonly #ownersOfCutWorkloads: Set<string | undefined> = new Set();
   readonly #roles: Roles = new Roles();
   #hasCutRoles = false;
-  /** The plurals that the definitions in the dump name, by group and kind. */
-  readonly #plurals: Map<string, string> = new Map();
+  /** The types that the definitions in the dump describe, by group and kind. */
+  readonly #defined: Map<string, ServedType> = new Map();
 
   constructor(profiles: readonly Profile[], findsOthers: boolean = false) {
     this.#findsOthers = findsOthers;
@@ -124,6 +126,7 @@ export class DumpedDigests {
     const all = [...this.#types.values()].filter((dumped) => dumped.namespaces.size > 0 || this.#unread.has(dumped));
     const unread: Unread[] = [];
     const unchecked = [...this.#skipped.values()].filter((one) => one !== undefined);
+    const unreadable: UnreadableType[] = [];
     const owners = ownersOfWorkloads(all, this.#ownersOfCutWorkloads);
     const types = all.filter((dumped) => {
       const { type, hasStatus, namespaces } = dumped;
@@ -134,6 +137,7 @@ export class DumpedDigests {
         const isUnreadable =
           problem !== undefined && (why !== undefined || namespaces.size === 0 || this.#undecodable.has(dumped));
         const reason = isUnreadable ? ({ type: what, reason: "unreadable", message: problem.message } as const) : why;
+        if (isUnreadable) unreadable.push({ type, message: problem.message });
         if (reason) unchecked.push(reason);
         else if (problem) unread.push(problem);
         return reason === undefined;
@@ -144,18 +148,27 @@ export class DumpedDigests {
       unread.push({ what, namespace: null, required: false, message });
       return false;
     });
-    const served = types.map(({ type }) => ({ ...type, resource: this.#plurals.get(linkKey(type)) ?? type.resource }));
+    const served = this.#servedAmong(all);
     const links = this.#roles.linksOf(served, this.#roles.hasBindings ? undefined : "the dump has none");
     const statusRights = this.#hasCutRoles ? undefined : this.#roles.statusRightsInDump(served);
-    return { types, unread, unchecked, links: { ...links, ...(statusRights && { statusRights }) } };
+    return { types, unread, unchecked, unreadable, links: { ...links, ...(statusRights && { statusRights }) } };
+  }
+
+  /** Includes the types of which the dump has only the definition. */
+  #servedAmong(all: readonly DumpedType[]): readonly ServedType[] {
+    const served = new Map(this.#defined);
+    for (const { type } of all)
+      served.set(linkKey(type), { ...type, resource: served.get(linkKey(type))?.resource ?? type.resource });
+    return [...served.values()];
   }
 
   #addDefinition(json: Json): void {
     const group = valueAt(json, ["spec", "group"]);
     const kind = valueAt(json, ["spec", "names", "kind"]);
     const plural = valueAt(json, ["spec", "names", "plural"]);
-    if (typeof group === "string" && typeof kind === "string" && typeof plural === "string")
-      this.#plurals.set(linkKey({ group, kind }), plural);
+    if (typeof group !== "string" || typeof kind !== "string" || typeof plural !== "string") return;
+    const namespaced = valueAt(json, ["spec", "scope"]) !== "Cluster";
+    this.#defined.set(linkKey({ group, kind }), { group, version: "", kind, resource: plural, namespaced });
   }
 
   #typeOf({ group, version, kind }: OwnerType, json: Json): DumpedType | undefined {
@@ -166,7 +179,9 @@ export class DumpedDigests {
     const profile = profileFor(this.#profiles, { group, kind });
     const { metadata } = json;
     const resource =
-      profile && profile.resource !== "*" ? profile.resource : (this.#plurals.get(key) ?? usualPluralOf(kind));
+      profile && profile.resource !== "*"
+        ? profile.resource
+        : (this.#defined.get(key)?.resource ?? usualPluralOf(kind));
     if (!profile) {
       // Kubernetes' own types with a status always have one.
       const why = whyNotByConventions({ group, resource, hasStatus: !isOfKubernetes(group) || "status" in json });

@@ -20,7 +20,7 @@ import {
 import { severalAtOnce } from "../discovered/several.ts";
 import { scopesOf } from "../scopes.ts";
 import type { Coverage } from "../source.ts";
-import type { Unchecked } from "../unchecked.ts";
+import type { Unchecked, UnreadableType } from "../unchecked.ts";
 import { pluralOf } from "../unread.ts";
 
 /** The part of the timeout that one page may take. The whole answer waits for a type whose conversion webhook hangs. */
@@ -100,6 +100,13 @@ export class ListedDiscovered implements DiscoveredDigests {
     return this.#types.flatMap((type) => {
       const result = this.#results.get(type) ?? NOT_LISTED_YET;
       return "reason" in result ? { type: pluralOf(type), ...result } : [];
+    });
+  }
+
+  unreadable(): readonly UnreadableType[] {
+    return this.#types.flatMap((type) => {
+      const result = this.#results.get(type);
+      return result && "reason" in result && result.reason === "unreadable" ? { type, message: result.message } : [];
     });
   }
 

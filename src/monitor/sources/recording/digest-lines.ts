@@ -9,7 +9,7 @@ import {
   type TypeOrigin,
 } from "../../profiles/index.ts";
 import { type Links, noLinks, type StatusRights } from "../links/links.ts";
-import { type Unchecked, UNCHECKED_REASONS } from "../unchecked.ts";
+import { type Unchecked, UNCHECKED_REASONS, type UnreadableType } from "../unchecked.ts";
 import type { Unread } from "../unread.ts";
 
 /**
@@ -27,6 +27,7 @@ export type DigestLine =
       readonly namespaces: readonly string[];
       readonly unread: readonly Unread[];
       readonly unchecked: readonly Unchecked[];
+      readonly unreadable: readonly UnreadableType[];
       readonly links: Links;
     }
   | (DigestScope &
@@ -84,6 +85,7 @@ function parseProfiles(json: Json): DigestLine {
     namespaces,
     unread,
     unchecked,
+    unreadable: json["unreadable"] === undefined ? [] : listIn(json, "unreadable").map(unreadableIn),
     links: linksIn(json),
   };
 }
@@ -144,6 +146,12 @@ function uncheckedIn(json: unknown): Unchecked {
   check(json, "an unchecked type", { type: "string", reason: "string", message: "string" });
   const reason = UNCHECKED_REASONS.find((known) => known === json["reason"]) ?? "skipped";
   return { type: String(json["type"]), reason, message: String(json["message"]) };
+}
+
+function unreadableIn(json: unknown): UnreadableType {
+  check(json, "an unreadable type", { message: "string", since: "time?" });
+  check(json["type"], "a type", { group: "string", resource: "string", kind: "string", namespaced: "boolean" });
+  return json as unknown as UnreadableType;
 }
 
 /** The word in the file for each origin. */

@@ -77,6 +77,7 @@ export async function recordDigests(options: DigestOptions, shared: Shared, sign
       namespaces,
       unread,
       unchecked: sortedByType(latest.unchecked, slots.unchecked()),
+      unreadable: slots.unreadable(),
       links,
     };
     const text = JSON.stringify(fields);

@@ -7,7 +7,7 @@ import { type Links, noLinks } from "../links/links.ts";
 import { noLongerServed } from "../profiled-types.ts";
 import { eachNamespace } from "../scopes.ts";
 import type { Coverage, DigestObserver, DigestSource } from "../source.ts";
-import { sortedByType, type Unchecked } from "../unchecked.ts";
+import { sortedByType, type Unchecked, type UnreadableType } from "../unchecked.ts";
 import { pluralOf, type Unread, unreadIn } from "../unread.ts";
 import type { DigestLine } from "./digest-lines.ts";
 
@@ -43,6 +43,7 @@ export class RecordedDigests implements DigestSource {
   /** By `resourceName`. The value is false if the API server may still serve the type. */
   readonly #removed: Map<string, boolean> = new Map();
   #unchecked: readonly Unchecked[] = [];
+  #unreadable: readonly UnreadableType[] = [];
   #unserved: readonly Unread[] = [
     {
       what: "profiles",
@@ -104,6 +105,17 @@ export class RecordedDigests implements DigestSource {
     return sortedByType(this.#unchecked, refused);
   }
 
+  unreadable(): readonly UnreadableType[] {
+    const failing = [...this.#types.values()].flatMap(({ type, scopes }) => {
+      const failure = [...scopes.values()].find((watched) => watched.failure)?.failure;
+      return failure && type.policy.isRequested ? { type, message: failure.problem, since: failure.at } : [];
+    });
+    // The line that ends a failure comes some seconds after the list.
+    const isDelivered = ({ type }: UnreadableType): boolean =>
+      this.#types.get(resourceName(type))?.isDelivered === true;
+    return [...failing, ...this.#unreadable.filter((one) => !isDelivered(one))];
+  }
+
   links(): Links {
     return this.#links;
   }
@@ -112,10 +124,14 @@ export class RecordedDigests implements DigestSource {
     return [...this.#removed].flatMap(([name, isGone]) => (isGone ? noLongerServed(name) : []));
   }
 
-  #setTypes({ types, namespaces, unread, unchecked, links }: DigestLine & { type: "PROFILES" }, at: number): void {
+  #setTypes(
+    { types, namespaces, unread, unchecked, unreadable: failing, links }: DigestLine & { type: "PROFILES" },
+    at: number,
+  ): void {
     this.namespaces = namespaces;
     this.#unserved = unread;
     this.#unchecked = unchecked;
+    this.#unreadable = failing;
     this.#links = links;
     const origins = new Map(types.map((type) => [resourceName(type), type.origin]));
     for (const [name, { type, isDelivered }] of this.#types) {

@@ -9,6 +9,7 @@ import {
 } from "../../../runtime/base/index.ts";
 import { type HandlerRegistration, Informer, type InformerEvent } from "../../../runtime/cache/index.ts";
 import {
+  isForbidden,
   isUndecodable,
   JOB_NAME_LABEL,
   type ListerWatcher,
@@ -24,6 +25,7 @@ import { type Digest, digestResource, type KeptLabels, type ProfiledType, schedu
 import { noResponse, unreadable } from "../discovered/refusals.ts";
 import { cacheName, scopesOf } from "../scopes.ts";
 import type { Coverage, DigestObserver } from "../source.ts";
+import type { UnreadableType } from "../unchecked.ts";
 import { pluralOf, type Unread, unreadIn } from "../unread.ts";
 import type { WatchSlot } from "../discovered/watch-slots.ts";
 import { Confirmations, firstOf } from "./confirmations.ts";
@@ -57,6 +59,7 @@ interface ScopeCaches {
 /** The label `name` of the metrics of these caches. */
 const CACHE_NAME = "stalewatch-profiles";
 
+const RETRY_MS = 45_000;
 const CONFIRM_TIMEOUT_MS = 10_000;
 /** About a minute, with two relists. */
 const MAX_FAILED_CONFIRMATIONS = 12;
@@ -76,6 +79,10 @@ export class DigestCache {
   #confirming: Promise<void> | undefined;
   /** The observer has the type. */
   #isDelivered = false;
+  /** When to repeat a first list that has failed, on the monotonic clock. */
+  #retryAt: number = Number.POSITIVE_INFINITY;
+  /** Wall time. */
+  #failingSince: number | undefined;
 
   constructor(type: ProfiledType, options: DigestCacheOptions) {
     this.type = type;
@@ -119,6 +126,7 @@ export class DigestCache {
   /** Starts the caches that may be listed. A cache would retry a forbidden list forever, and raise an alert. */
   async open(signal: AbortSignal): Promise<void> {
     const { client, namespaces, env } = this.#options;
+    this.#retryAt = Number.POSITIVE_INFINITY;
     for (const scope of scopesOf(this.type, namespaces)) {
       const { namespace } = scope;
       if (this.#caches.has(namespace)) continue;
@@ -131,11 +139,24 @@ export class DigestCache {
         if (!this.#denied.has(namespace))
           env.log.warn("Cannot watch controller", { resource: resourceName(this.type), error: messageOf(error) });
         this.#denied.set(namespace, problem);
+        if (!isForbidden(error)) this.#retryAt = env.clock.monotonic() + RETRY_MS;
         continue;
       }
       this.#denied.delete(namespace);
       this.#caches.set(namespace, this.#start(scope));
     }
+  }
+
+  /** Notes since when the type cannot be read, and repeats a first list that has failed. Call it every few seconds. */
+  async recover(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options.env;
+    if (clock.monotonic() >= this.#retryAt) await this.open(signal);
+    this.#failingSince = this.unread().length > 0 ? (this.#failingSince ?? clock.now()) : undefined;
+  }
+
+  unreadable(): readonly UnreadableType[] {
+    const [first] = this.#failingSince === undefined ? [] : this.unread();
+    return first ? [{ type: this.type, message: first.message, since: this.#failingSince }] : [];
   }
 
   #start(scope: Scope): ScopeCaches {

@@ -15,7 +15,7 @@ import { LinkReader } from "../links/link-reader.ts";
 import type { Links } from "../links/links.ts";
 import { findProfiledTypes, noLongerServed, type WantedTypes } from "../profiled-types.ts";
 import type { Coverage, DigestObserver, DigestSource } from "../source.ts";
-import { sortedByType, type Unchecked } from "../unchecked.ts";
+import { sortedByType, type Unchecked, type UnreadableType } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
 import { DigestCache, type DigestCacheOptions } from "./digest-cache.ts";
 
@@ -83,6 +83,7 @@ export class WatchedDigests implements DigestSource {
           void this.readLinks(signal);
         }
         await this.confirm(signal);
+        await Promise.all(Array.from(this.#caches.values(), (cache) => cache.recover(signal)));
       } while (await pauseUntilTick(env.clock, CONFIRM_INTERVAL_MS, signal));
     } finally {
       await this.close();
@@ -180,6 +181,11 @@ export class WatchedDigests implements DigestSource {
 
   unchecked(): readonly Unchecked[] {
     return sortedByType(this.#unchecked, this.#options.discovered?.unchecked() ?? []);
+  }
+
+  unreadable(): readonly UnreadableType[] {
+    const requested = [...this.#caches.values()].flatMap((cache) => cache.unreadable());
+    return [...requested, ...(this.#options.discovered?.unreadable() ?? [])];
   }
 
   notes(): readonly string[] {

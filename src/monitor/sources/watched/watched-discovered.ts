@@ -4,7 +4,7 @@ import { WatchSlots, type WatchSlotsOptions } from "../discovered/watch-slots.ts
 import type { Delivery, DiscoveredDigests } from "../discovered/discovered-digests.ts";
 import { NOT_LISTED_YET } from "../discovered/refusals.ts";
 import type { Coverage } from "../source.ts";
-import type { Unchecked } from "../unchecked.ts";
+import type { Unchecked, UnreadableType } from "../unchecked.ts";
 import { pluralOf } from "../unread.ts";
 import { DigestCache } from "./digest-cache.ts";
 
@@ -65,6 +65,10 @@ export class WatchedDiscovered implements DiscoveredDigests {
   unchecked(): readonly Unchecked[] {
     const unlisted = this.#unlisted().map((type) => ({ type: pluralOf(type), ...NOT_LISTED_YET }));
     return [...this.#slots.unchecked(), ...unlisted];
+  }
+
+  unreadable(): readonly UnreadableType[] {
+    return this.#slots.unreadable();
   }
 
   #unlisted(): readonly ProfiledType[] {

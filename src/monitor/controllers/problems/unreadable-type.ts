@@ -1,0 +1,43 @@
+import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
+import { noAnswer } from "../../checks/index.ts";
+import { atMost, rfc3339, severityAt } from "../../findings/index.ts";
+import { type FailedWebhook, refusalIn } from "../../profiles/index.ts";
+import { pluralOf, type UnreadableType } from "../../sources/index.ts";
+import { describeWebhook } from "../causes/refusal-text.ts";
+import { objectsOf } from "../process/diagnosis.ts";
+import type { QueryContext, Row } from "../row.ts";
+import { thresholdsOf } from "./assess.ts";
+import { type Problem, silencedUntil } from "./problem.ts";
+
+export function failedWebhookOf({ message }: UnreadableType): FailedWebhook | undefined {
+  const refusal = refusalIn(message);
+  return refusal?.cause === "webhook-failed" ? refusal : undefined;
+}
+
+/** A conversion webhook that fails Stalewatch's lists fails those of the controller too. Other errors may concern only Stalewatch. */
+export function conversionProblem(
+  unreadable: UnreadableType,
+  { process }: Row,
+  { now, thresholds }: QueryContext,
+): Problem | undefined {
+  const { type, since } = unreadable;
+  const refusal = failedWebhookOf(unreadable);
+  if (!refusal || since === undefined) return undefined;
+  if (process.state === "scaled-to-zero" || process.state === "uninstalled") return undefined;
+  const { workload } = process;
+  const ages = workload ? thresholdsOf(workload.object, noAnswer, thresholds) : noAnswer.thresholds;
+  const severity = atMost("warning", severityAt(now - since, ages));
+  if (severity === undefined) return undefined;
+  const { text, next } = describeWebhook(refusal);
+  const untilMs = silencedUntil(objectsOf(process), noAnswer.id, now);
+  return {
+    check: noAnswer.id,
+    reason: "RequestRefused",
+    severity,
+    since: rfc3339(since),
+    message: oneLine(`${pluralOf(type)} cannot be listed: ${text}`),
+    cause: refusal.cause,
+    next,
+    ...omitUndefined({ silencedUntil: untilMs === undefined ? undefined : rfc3339(untilMs) }),
+  };
+}

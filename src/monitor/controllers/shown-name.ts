@@ -1,0 +1,15 @@
+import { parseName } from "./process/names.ts";
+
+interface Named {
+  readonly name: string;
+  readonly program: string;
+  readonly workload?: { readonly namespace: string; readonly name: string } | null;
+}
+
+/** For people: a workload that is only called `controller` or `operator` gets its namespace. JSON and metrics keep the bare name. */
+export function withShownName<T extends Named>(controller: T): T {
+  const { name, program, workload } = controller;
+  if (workload?.name !== name || parseName(name).stem.length > 0) return controller;
+  const shown = `${workload.namespace}/${name}`;
+  return { ...controller, name: shown, program: program === name ? shown : program };
+}

@@ -1,0 +1,63 @@
+import { expect, it } from "vitest";
+import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
+import { defineResource, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { startSidecar } from "../sidecar/rig.ts";
+import { binding, clusterRole } from "./roles.ts";
+
+const MINUTE = 60_000;
+const SCRAPE_MS = 30_000;
+const group = "rbac.authorization.k8s.io";
+const widgets = defineResource({ group: "example.com", version: "v1", kind: "Widget", resource: "widgets" });
+const bindings = { group, resource: "clusterrolebindings" };
+
+it("a sidecar keeps a program linked whose binding is deleted, and sees that within two minutes of a wait", async () => {
+  await using cluster = await EmbeddedCluster.start();
+  for (const kind of ["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"]) {
+    const namespaced = !kind.startsWith("Cluster");
+    cluster.register({ group, version: "v1", kind, resource: `${kind.toLowerCase()}s`, namespaced });
+  }
+  cluster.register({ ...widgets, subresources: ["status"] });
+  const bind = (): void =>
+    void cluster.objects.create(bindings, { ...binding("alpha", "alpha"), metadata: { name: "alpha" } });
+  cluster.objects.create(
+    { group, resource: "clusterroles" },
+    { ...clusterRole("alpha", "widgets/status"), metadata: { name: "alpha" } },
+  );
+  bind();
+  // The name of the second would make it a guess.
+  for (const name of ["alpha", "widget-operator"]) {
+    const pod = { serviceAccountName: name, containers: [{ name: "main", image: "main" }] };
+    const template = { metadata: { labels: { name } }, spec: pod };
+    const spec = { replicas: 1, selector: { matchLabels: { name } }, template };
+    cluster.objects.create(resources.deployments, { metadata: { name, namespace: "ops" }, spec });
+    cluster.objects.patch(resources.deployments, `ops/${name}`, {
+      status: { observedGeneration: 1, readyReplicas: 1 },
+    });
+  }
+  cluster.objects.create(widgets, { metadata: { name: "a", namespace: "shop" }, spec: {} });
+  const client = new KubeClient({ transport: cluster.transport(), env: { clock: cluster.clock } });
+  const answer = { type: "merge", body: { status: { observedGeneration: 1 } } } as const;
+  await client.patch(widgets, { name: "a", namespace: "shop" }, answer, {
+    subresource: "status",
+    fieldManager: "manager",
+  });
+  await using sidecar = await startSidecar(cluster);
+  const linkAfter = async (ms: number): Promise<string | undefined> => {
+    for (let left = ms; left > 0; left -= SCRAPE_MS) {
+      await sidecar.get("metrics", "/metrics");
+      await cluster.settle({ advance: SCRAPE_MS });
+    }
+    const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
+    return controllers.find(({ name }) => name === "alpha")?.evidence.find((line) => line.startsWith("This is its"));
+  };
+  const allowed = "This is its program: it may write the status of widgets.example.com";
+
+  expect(await linkAfter(MINUTE)).toBe(allowed);
+  cluster.objects.delete(bindings, "alpha");
+  expect(await linkAfter(3 * MINUTE)).toBe(allowed);
+  cluster.objects.patch(widgets, "shop/a", { spec: { size: 2 } });
+  expect(await linkAfter(2 * MINUTE)).toBe(allowed.replace("may", "was allowed to"));
+  bind();
+  expect(await linkAfter(2 * MINUTE)).toBe(allowed);
+});
