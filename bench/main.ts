@@ -7,6 +7,7 @@ import { apiBytes } from "./api-bytes.ts";
 import { apiRequests } from "./api-requests.ts";
 import type { Benchmark, Comparison } from "./benchmark.ts";
 import { clusterLimits } from "./cluster-limits.ts";
+import { controllerLogs } from "./controller-logs.ts";
 import { dump } from "./dump.ts";
 import { exposition } from "./exposition.ts";
 import { informer } from "./informer.ts";
@@ -30,6 +31,7 @@ const benchmarks: readonly Benchmark[] = [
   apiBytes,
   profiles,
   types,
+  controllerLogs,
   clusterLimits,
   dump,
   start,

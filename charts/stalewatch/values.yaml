@@ -21,6 +21,12 @@ logs:
   # Keeps the last log lines of failed containers in memory, and grants get on pods/log. Everyone who may open the status page can then
   # read those lines, of all namespaces. In mode sidecar, your controller gets the permission too.
   enabled: false
+  controllers:
+    # Reads the logs of the workloads that run controllers, which show most causes, and grants get on pods/log. That permission covers the
+    # logs of all pods. Everyone who may open the status page can read the line that names a cause. Independent of logs.enabled.
+    enabled: false
+    # Grants the permission only in these namespaces, which must exist, and reads no log elsewhere. Empty means all that it watches.
+    namespaces: []
 persistence:
   # Keeps the ages of problems and the failures of deleted Jobs on a claim. Without it, a new pod forgets them, and their alerts end.
   # The chart's own claim outlives the release. Not in mode sidecar.

@@ -87,6 +87,7 @@ const OPERATOR_GROUPS = Object.keys(parse(readFileSync(`${CHART}/operator-types.
 const SCHEMAS: Readonly<Record<string, object>> = {
   config: MIXIN_CONFIG,
   apiGroups: { anyOf: [{ const: "auto" }, { type: "array", items: { enum: OPERATOR_GROUPS } }] },
+  namespaces: { type: "array", items: { ...TEXT, minLength: 1 } },
   labels: TEXTS,
   testAlert: { type: "integer", minimum: 0 },
   receiver: { type: "object", propertyNames: { pattern: "Configs$" }, additionalProperties: { type: "array" } },

@@ -24,8 +24,7 @@ export function inspectOptionsOf(
 ): InspectOptions {
   const { logs, prometheus } = settings;
   const other = otherSourceOf(settings);
-  if (other !== undefined && other !== "--filename" && logs)
-    throw new UsageError(`--logs cannot be used with ${other}`, "remove one");
+  if (other === "--watch" && logs) throw new UsageError(`--logs cannot be used with ${other}`, "remove one");
   // A variable may have set it for another command.
   if (other !== undefined && prometheus !== undefined) note(context.terminal, `metrics are not read with ${other}`);
   return {
@@ -58,14 +57,22 @@ async function readMetrics(
   }
 }
 
-/** Keeps the last lines of a log only on request, and prints one note for each reason why logs were not read. */
-export function showingLogs(answer: ShownAnswer, hasLines: boolean, terminal: Terminal): ShownAnswer {
+/** Keeps the last lines of a log only on request and not for a healthy row, unless it is `named`. Prints one note for each reason why logs were not read. */
+export function showingLogs(
+  answer: ShownAnswer,
+  hasLines: boolean,
+  terminal: Terminal,
+  named: readonly string[] = [],
+): ShownAnswer {
   for (const [noLog, [first, ...others]] of Map.groupBy(answer.controllers, (controller) => controller.noLog)) {
     const more = others.length > 0 ? ` and ${pluralize(others.length, "other")}` : "";
     if (noLog !== undefined && first)
       note(terminal, oneLine(`no log for controller ${first.name}${more}: ${WHY_NO_LOG[noLog]}`));
   }
-  const printed = new Set(answer.controllers.filter(({ log }) => log).slice(0, hasLines ? MAX_PRINTED_LOGS : 0));
+  const notable = answer.controllers.filter(
+    ({ name, log, finding }) => log && (finding !== null || log.line !== undefined || named.includes(name)),
+  );
+  const printed = new Set(notable.slice(0, hasLines ? MAX_PRINTED_LOGS : 0));
   const controllers = answer.controllers.map((controller) => {
     if (!controller.log || printed.has(controller)) return controller;
     const { lines: _, ...log } = controller.log;

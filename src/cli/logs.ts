@@ -46,7 +46,7 @@ export interface LogRequest {
 }
 
 export function readLogs(findings: readonly Finding[], request: LogRequest): Promise<readonly Finding[]> {
-  const timeoutMs = "linesOf" in request.transport ? Number.POSITIVE_INFINITY : request.timeoutMs;
+  const timeoutMs = "copyLog" in request.transport ? Number.POSITIVE_INFINITY : request.timeoutMs;
   return withLogs(findings, { ...request, clock: systemClock, timeoutMs });
 }
 

@@ -26,7 +26,8 @@ export interface Question<A extends AnswerBase> {
   readonly options: Pick<FilesOptions, keyof FeatureOptions | keyof OwnerOptions | "profiles" | "limit" | "pod">;
   /** `namespaces` is empty if the source has no others than the selected ones. */
   ask(answers: Answers, namespaces: readonly string[]): A;
-  askSidecar(): Promise<A>;
+  /** `askCluster` asks the same question with the permissions of the user. */
+  askSidecar(askCluster: () => Promise<A>): Promise<A>;
   /** For a question about controllers. */
   readonly inspect?: ClusterOptions["inspect"];
   /** Adds the logs of a cluster or a dump. Undefined if the files have none. */

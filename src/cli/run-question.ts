@@ -43,7 +43,7 @@ async function answerOf<A extends AnswerBase>(
   settings: QuestionSettings,
   context: Context,
 ): Promise<A> {
-  if (settings.sidecar !== undefined) return await question.askSidecar();
+  if (settings.sidecar !== undefined) return await question.askSidecar(() => fromCluster(question, settings, context));
   if (settings.files.length > 0) return await fromFiles(question, settings, context);
   if (settings.at !== undefined) throw new UsageError("--at requires --filename");
   return await fromCluster(question, settings, context);

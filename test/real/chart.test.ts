@@ -87,6 +87,26 @@ describeReal("the templates of the chart", ["helm"], () => {
     expect(dashboardsOf(objects)).toEqual(dashboardsOf(objectsOf(dashboards.stdout)));
   });
 
+  test.each([
+    ["namespaces={ops}", [], {}],
+    ["enabled=true", ["ClusterRole"], { "controller-logs": true }],
+    [
+      "enabled=true,logs.controllers.namespaces={ops,123}",
+      ["Role ops", "Role 123"],
+      { "controller-logs": true, "controller-logs-namespace": ["ops", "123"] },
+    ],
+  ])("grant the logs of pods with logs.controllers.%s in %j", async (values, roles, settings) => {
+    const objects = objectsOf(await template(`--set=logs.controllers.${values}`));
+    const granting = objects.filter(({ rules }) => JSON.stringify(rules ?? []).includes("pods/log"));
+    expect(granting.map(({ kind, metadata }) => `${kind} ${metadata.namespace ?? ""}`.trim())).toEqual(roles);
+    for (const { kind, metadata } of granting)
+      expect(objects).toContainEqual(
+        expect.objectContaining({ metadata, roleRef: expect.objectContaining({ kind, name: metadata.name }) }),
+      );
+    const config = objects.find(({ data }) => data?.["config.yaml"])?.["data"]["config.yaml"];
+    expect(parse(config)).toEqual({ "metrics-secure": true, ...settings });
+  });
+
   test("omit an alert whose severity is off without quotes", async () => {
     const values = "monitoring: {enabled: true, config: {severity: {StalewatchEventsLost: off}}}";
     const text = await template("-f", fileWith(values));

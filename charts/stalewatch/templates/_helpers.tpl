@@ -62,6 +62,13 @@ stalewatch: {{ .Release.Name | quote }}
 {{- $config := dict "metrics-secure" (ne .Values.mode "namespace") }}
 {{- if eq .Values.mode "namespace" }}{{ $_ := set $config "namespace" .Release.Namespace }}{{ end }}
 {{- if (.Values.logs | default dict).enabled }}{{ $_ := set $config "keep-logs" true }}{{ end }}
+{{- $logs := (.Values.logs | default dict).controllers | default dict }}
+{{- if $logs.enabled }}
+{{- $_ := set $config "controller-logs" true }}
+{{- $names := list }}
+{{- range $logs.namespaces }}{{ $names = append $names (include "stalewatch.text" .) }}{{ end }}
+{{- with $names }}{{ $_ := set $config "controller-logs-namespace" . }}{{ end }}
+{{- end }}
 {{- $config = mergeOverwrite $config .Values.config }}
 {{- if .Values.controllers }}
 {{- $paths := get $config "controllers" | default list }}

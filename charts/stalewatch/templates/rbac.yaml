@@ -2,6 +2,10 @@
 {{- $kind := ternary "ClusterRole" "Role" $clusterWide }}
 {{- $metadata := include "stalewatch.metadata" . | fromYaml }}
 {{- if $clusterWide }}{{ $metadata = omit $metadata "namespace" }}{{ end }}
+{{- $config := include "stalewatch.config" . | fromYaml }}
+{{- $readsLogs := get $config "controller-logs" | toString | eq "true" }}
+{{- /* The setting is a list, or names with commas between them. */}}
+{{- $logNamespaces := get $config "controller-logs-namespace" | default list | join "," | nospace | splitList "," | compact | uniq }}
 {{- $reviews := and $clusterWide (include "stalewatch.secure" .) -}}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ $kind }}
@@ -50,8 +54,14 @@ rules:
     verbs: [list]
   {{- end }}
   {{- end }}
-  {{- if get (include "stalewatch.config" . | fromYaml) "keep-logs" | toString | eq "true" }}
+  {{- if get $config "keep-logs" | toString | eq "true" }}
   # Read only when a container of a Job fails or is stopped.
+  - apiGroups: [""]
+    resources: [pods/log]
+    verbs: [get]
+  {{- end }}
+  {{- if and $readsLogs (not $logNamespaces) }}
+  # Read only for the workloads that run controllers.
   - apiGroups: [""]
     resources: [pods/log]
     verbs: [get]
@@ -94,6 +104,33 @@ subjects:
   - kind: ServiceAccount
     name: {{ include "stalewatch.serviceAccount" . }}
     namespace: {{ .Release.Namespace | quote }}
+{{- range ternary $logNamespaces list $readsLogs }}
+{{- /* Releases with the same name in two namespaces may read the logs of the same third one. */}}
+{{- $logs := merge (dict "name" (printf "%s-logs-%s" $metadata.name $.Release.Namespace) "namespace" .) $metadata }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  {{- toYaml $logs | nindent 2 }}
+rules:
+  # Read only for the workloads that run controllers.
+  - apiGroups: [""]
+    resources: [pods/log]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  {{- toYaml $logs | nindent 2 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: {{ $logs.name }}
+subjects:
+  - kind: ServiceAccount
+    name: {{ include "stalewatch.serviceAccount" $ }}
+    namespace: {{ $.Release.Namespace | quote }}
+{{- end }}
 {{- if .Values.rbac.view }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

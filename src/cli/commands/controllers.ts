@@ -24,6 +24,7 @@ import { controllerListing } from "../tables/controller.ts";
 import { controllersListing, mayHideProblems } from "../tables/controllers.ts";
 import { isOnlyOwnNamespace } from "../own-namespace.ts";
 import { querySidecar } from "../clients/sidecar.ts";
+import { withLogsOfUser } from "../sidecar-logs.ts";
 import { note } from "../terminal.ts";
 import { fileFlags } from "../flags/files.ts";
 import type { Question, QuestionSettings } from "../question.ts";
@@ -89,9 +90,11 @@ export const command: Command<ControllersSettings> = {
       inspect: inspectOptionsOf(settings, name, context),
       async complete(answer, logs) {
         if (!logs && settings.logs) note(terminal, NO_LOGS_IN_FILES);
-        return showingLogs(answer, settings.logs === true, terminal);
+        const named = name === undefined ? [] : selectControllers(answer, name).controllers.map((one) => one.name);
+        return showingLogs(answer, settings.logs === true, terminal, named);
       },
-      askSidecar: () => fromSidecar(settings, context),
+      askSidecar: async (askCluster) =>
+        await withLogsOfUser(await fromSidecar(settings, context), askCluster, settings, terminal),
       listing: (answer, view) => controllersListing(answer, view, terminal),
       exitCode: (answer) => (settings.exitCode ? exitCodeOf(answer, settings, name) : EXIT.success),
       ...(name !== undefined && {

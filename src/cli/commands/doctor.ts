@@ -20,6 +20,8 @@ const RUN_FLAGS = [
   "context",
   "namespaces",
   "keepLogs",
+  "controllerLogs",
+  "controllerLogsNamespaces",
   "watchResources",
   "config",
   "owners",

@@ -55,9 +55,9 @@ export function warnAboutNamespaces(
   }
 }
 
-export function namespacesFlag(help: string): Flag<readonly string[]> {
+export function namespacesFlag(help: string, spelling: string = "-n, --namespace"): Flag<readonly string[]> {
   return {
-    ...list("-n, --namespace NAMESPACE", help, text, { defaultHelp: "all namespaces" }),
+    ...list(`${spelling} NAMESPACE`, help, text, { defaultHelp: "all namespaces" }),
     parse(names, context) {
       warnAboutNamespaces(names, context);
       return names;

@@ -142,6 +142,14 @@ export const runFlags: Flags<RunSettings> = {
     "--keep-logs",
     "keep the last log lines of failed containers in memory, and show them to everyone who may open the status page; needs get on pods/log",
   ),
+  controllerLogs: toggle(
+    "--controller-logs",
+    "read the logs of the workloads that run controllers, and show the line that names a cause to everyone who may open the status page; needs get on pods/log",
+  ),
+  controllerLogsNamespaces: namespacesFlag(
+    "with --controller-logs, read logs only in these namespaces",
+    "--controller-logs-namespace",
+  ),
   ...targetFlags,
   ...prometheusFlags,
   metricsBindAddress: flag("--metrics-bind-address ADDRESS", "address for /metrics; 0 disables it", text, {

@@ -1,6 +1,6 @@
 // controllers/: which controllers have stopped answering, and how long the others take (docs/controllers.md).
 // Start with controllers.ts, then followed/waits.ts and problems/assess.ts.
-export { type ControllersAnswer, type ControllerView, hasProblem } from "./answer.ts";
+export { CONTROLLER_STATUSES, type ControllersAnswer, type ControllerView, hasProblem } from "./answer.ts";
 export { Controllers, type ControllersOptions, type ControllersQuery } from "./controllers.ts";
 export { Delays } from "./delays/delays.ts";
 export { controllerMetrics } from "./metrics.ts";

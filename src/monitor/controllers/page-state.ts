@@ -1,3 +1,5 @@
+import { omitUndefined, pluralize } from "../../runtime/base/index.ts";
+import { WHY_NO_LOG } from "../findings/index.ts";
 import { type ControllersAnswer, type ControllerView, hasProblem } from "./answer.ts";
 import { withShownName } from "./shown-name.ts";
 import { type TypeCoverage, typeCoverage } from "./type-coverage.ts";
@@ -18,7 +20,7 @@ export interface ControllersState {
 
 export interface PageController extends Pick<
   ControllerView,
-  "name" | "program" | "status" | "why" | "resources" | "waiting" | "finding" | "evidence"
+  "name" | "program" | "status" | "why" | "resources" | "waiting" | "finding" | "evidence" | "log" | "noLog"
 > {
   readonly hasProblem: boolean;
   readonly usuallySeconds: number | null;
@@ -41,12 +43,27 @@ export function controllersState(answer: ControllersAnswer): ControllersState {
   const coverage = typeCoverage(answer);
   const said = new Set(controllers.map(({ why }) => why.toLowerCase()));
   const others = unread.map(({ message }) => message).filter((message) => !said.has(message.toLowerCase()));
-  return { controllers: { listed: controllers.map(pageController), notes: [...others, ...notes], coverage } };
+  return {
+    controllers: {
+      listed: controllers.map(pageController),
+      notes: [...others, ...notes, ...unreadLogs(controllers)],
+      coverage,
+    },
+  };
+}
+
+/** Leaves out what the user has chosen, and what ends with the next list of pods. */
+function unreadLogs(controllers: readonly ControllerView[]): readonly string[] {
+  return (["Forbidden", "Unavailable", "Skipped"] as const).flatMap((why) => {
+    const [first, ...others] = controllers.filter(({ noLog }) => noLog === why);
+    const more = others.length > 0 ? ` and ${pluralize(others.length, "other")}` : "";
+    return first ? `no log for controller ${first.name}${more}: ${WHY_NO_LOG[why]}` : [];
+  });
 }
 
 /** Ages and rates would change the state all the time. */
 function pageController(view: ControllerView): PageController {
-  const { name, program, status, why, resources, waiting, finding, evidence } = withShownName(view);
+  const { name, program, status, why, resources, waiting, finding, evidence, log, noLog } = withShownName(view);
   return {
     name,
     program,
@@ -57,6 +74,7 @@ function pageController(view: ControllerView): PageController {
     finding,
     // The page shows it only next to a finding or to objects.
     evidence: finding || waiting + view.loops.length > 0 ? evidence : [],
+    ...(finding && omitUndefined({ log, noLog })),
     hasProblem: hasProblem(view),
     usuallySeconds: view.response?.usuallySeconds ?? null,
     waitingObjects: view.waitingObjects.map((object) => {

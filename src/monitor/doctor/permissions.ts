@@ -31,9 +31,9 @@ export function lookupPermissions(
   return permissionsFor(type, namespaces, ["list"]).map((needed) => ({ ...needed, purpose }));
 }
 
-export function logPermissions(namespaces: readonly string[]): readonly NeededPermission[] {
+export function logPermissions(namespaces: readonly string[], purpose: string): readonly NeededPermission[] {
   const logs = { group: "", resource: "pods/log", namespaced: true };
-  return permissionsFor(logs, namespaces, ["get"]).map((needed) => ({ ...needed, purpose: "to keep logs" }));
+  return permissionsFor(logs, namespaces, ["get"]).map((needed) => ({ ...needed, purpose }));
 }
 
 export function reviewPermissions({

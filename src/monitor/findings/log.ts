@@ -29,7 +29,8 @@ export type NoLog =
   | "NotInDump"
   | "Forbidden"
   | "Unavailable"
-  | "Skipped";
+  | "Skipped"
+  | "Excluded";
 
 export const WHY_NO_LOG: Readonly<Record<NoLog, string>> = {
   NotStarted: "the container has never started",
@@ -40,6 +41,7 @@ export const WHY_NO_LOG: Readonly<Record<NoLog, string>> = {
   Forbidden: "reading it needs the permission to get pods/log",
   Unavailable: "the kubelet has not sent it, or not in time",
   Skipped: "too many other logs had to be read first",
+  Excluded: "the sidecar reads no logs in its namespace",
 };
 
 interface Said {

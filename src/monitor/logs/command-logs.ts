@@ -1,8 +1,39 @@
+import type { Transport } from "../../runtime/base/index.ts";
 import type { NoLog } from "../findings/index.ts";
-import type { ControllerLogs, LogWish, ProgramLog } from "./controller-logs.ts";
-import { type LogOptions, readProgramLog } from "./read-log.ts";
+import {
+  addWish,
+  type ControllerLogs,
+  keyOfRun,
+  LOOK_BACK_MS,
+  type LogWish,
+  type ProgramLog,
+} from "./controller-logs.ts";
+import { inTurns } from "./in-turns.ts";
+import { type LineRange, LogScan, newestLines } from "./log-scan.ts";
+import { type LogFiles, type LogOptions, type LogSink, requestLog } from "./read-log.ts";
+import { MAX_LINES } from "./tail.ts";
 
-const MAX_LOGS = 20;
+/** docs/reference/controllers.md states these limits. */
+const MAX_LOGS = 50;
+const MAX_BYTES = 8 * 2 ** 20;
+/** The logs of healthy programs share these. */
+const HEALTHY_BYTES = 48 * 2 ** 20;
+const CONCURRENT_READS = 10;
+
+const LAST_LINES: LineRange = { count: MAX_LINES, query: { tailLines: `${MAX_LINES}`, timestamps: "true" } };
+
+interface ReadOptions extends LogOptions {
+  /** The wall time of the answer. */
+  readonly now: number;
+}
+
+type ClusterOptions = ReadOptions & LogOptions<Transport>;
+
+interface Read {
+  readonly result: ProgramLog | NoLog;
+  /** The mean length of a line, if the log has more than was read. */
+  readonly lineBytes?: number;
+}
 
 /** The logs of controllers that a command reads once. */
 export class CommandLogs implements ControllerLogs {
@@ -11,18 +42,89 @@ export class CommandLogs implements ControllerLogs {
   #hasRead = false;
 
   logOf(wish: LogWish): ProgramLog | NoLog | undefined {
-    const key = JSON.stringify([wish.namespace, wish.log]);
-    if (this.#hasRead) return this.#logs.get(key) ?? "Skipped";
-    this.#wishes.set(key, wish);
+    if (this.#hasRead) return this.#logs.get(keyOfRun(wish)) ?? "Skipped";
+    addWish(this.#wishes, wish);
     return undefined;
   }
 
-  /** Reads the logs that the answer of `ask` needs. `now` is the time of that answer. */
-  async read(ask: () => void, options: LogOptions & { readonly now: number }): Promise<void> {
+  /** Reads the logs that the answer of `ask` needs. `timeoutMs` is for all of them together. Never rejects. */
+  async read(ask: () => void, options: ReadOptions): Promise<void> {
     this.#wishes.clear();
     ask();
-    const wishes = [...this.#wishes].slice(0, MAX_LOGS);
-    await Promise.all(wishes.map(async ([key, wish]) => this.#logs.set(key, await readProgramLog(wish, options))));
+    const all = [...this.#wishes.values()];
+    const troubled = all.filter(({ isTroubled }) => isTroubled);
+    const wishes = [...troubled, ...all.filter(({ isTroubled }) => !isTroubled)].slice(0, MAX_LOGS);
+    const { transport, now } = options;
+    if ("copyLog" in transport) await Promise.all(wishes.map((wish) => this.#readFile(wish, transport, now)));
+    else await this.#readCluster(wishes, { ...options, transport });
     this.#hasRead = true;
+  }
+
+  async #readFile(wish: LogWish, files: LogFiles, now: number): Promise<void> {
+    const end = new LastBytes();
+    const isFound = await files.copyLog(wish.namespace, wish.log, end);
+    this.#logs.set(keyOfRun(wish), isFound ? end.scan(wish, now) : "NotInDump");
+  }
+
+  /** The last lines of all logs come first, so that each has them if the time does not suffice for more. */
+  async #readCluster(wishes: readonly LogWish[], options: ClusterOptions): Promise<void> {
+    const { clock, now } = options;
+    const deadline = clock.monotonic() + options.timeoutMs;
+    const inTime = (): ClusterOptions => ({ ...options, timeoutMs: deadline - clock.monotonic() });
+    const healthyBytes = Math.min(MAX_BYTES, Math.floor(HEALTHY_BYTES / wishes.length));
+    const bytesFor = ({ isTroubled }: LogWish): number => (isTroubled ? MAX_BYTES : healthyBytes);
+    const lineBytesOf = new Map<LogWish, number>();
+    await inTurns(wishes, CONCURRENT_READS, async (wish) => {
+      const { result, lineBytes } = await readLines(wish, LAST_LINES, bytesFor(wish), inTime());
+      this.#logs.set(keyOfRun(wish), result);
+      if (lineBytes !== undefined && needsMore(wish, result, now)) lineBytesOf.set(wish, lineBytes);
+    });
+    await inTurns(wishes, CONCURRENT_READS, async (wish) => {
+      const lineBytes = lineBytesOf.get(wish);
+      if (lineBytes === undefined) return;
+      const range = newestLines(bytesFor(wish), lineBytes, wish.isTroubled ? undefined : now - LOOK_BACK_MS);
+      const { result } = await readLines(wish, range, bytesFor(wish), inTime());
+      if (typeof result === "object") this.#logs.set(keyOfRun(wish), result);
+    });
+  }
+}
+
+/** The line that explains a trouble may be of any age. */
+function needsMore({ isTroubled }: LogWish, result: ProgramLog | NoLog, now: number): boolean {
+  return isTroubled || typeof result === "string" || (result.coveredFrom ?? 0) > now - LOOK_BACK_MS;
+}
+
+async function readLines(wish: LogWish, range: LineRange, maxBytes: number, options: ClusterOptions): Promise<Read> {
+  if (options.timeoutMs <= 0) return { result: "Skipped" };
+  const scan = new LogScan(wish, options.now);
+  const { bytes, noLog } = await requestLog({ ...wish, query: range.query, maxBytes }, scan, options);
+  if (noLog === undefined) scan.end();
+  const hasMore = noLog === undefined ? scan.lineCount >= range.count : bytes >= maxBytes;
+  const result = noLog ?? scan.result(!hasMore && !("sinceTime" in range.query));
+  return hasMore ? { result, lineBytes: bytes / Math.max(1, scan.lineCount) } : { result };
+}
+
+/** Keeps the last `MAX_BYTES` of a file, and up to a chunk more. */
+class LastBytes implements LogSink {
+  readonly #chunks: Uint8Array[] = [];
+  #bytes = 0;
+  #isWhole = true;
+
+  add(bytes: Uint8Array): void {
+    this.#chunks.push(bytes);
+    this.#bytes += bytes.length;
+    while (this.#bytes - (this.#chunks[0]?.length ?? 0) >= MAX_BYTES) {
+      this.#bytes -= this.#chunks.shift()?.length ?? 0;
+      this.#isWhole = false;
+    }
+  }
+
+  scan(wish: LogWish, now: number): ProgramLog {
+    const scan = new LogScan(wish, now);
+    const bytes = Buffer.concat(this.#chunks);
+    // Half a line may have half a credential.
+    scan.add(this.#isWhole ? bytes : bytes.subarray(bytes.indexOf("\n") + 1));
+    scan.end();
+    return scan.result(this.#isWhole);
   }
 }

@@ -38,3 +38,17 @@ export interface ProgramLog {
   /** The names of those `changes` that a line has as a whole word within ten seconds after the change. */
   readonly mentioned: readonly string[];
 }
+
+/** A reconcile that fails is tried again within this time. */
+export const LOOK_BACK_MS: number = 20 * 60_000;
+
+export function keyOfRun({ namespace, log, startedAt }: LogWish): string {
+  return JSON.stringify([namespace, log.pod, log.container, log.previous, startedAt]);
+}
+
+/** One program may run the controllers of several rows. */
+export function addWish(wishes: Map<string, LogWish>, wish: LogWish): void {
+  const key = keyOfRun(wish);
+  const { changes = [], isTroubled = false } = wishes.get(key) ?? {};
+  wishes.set(key, { ...wish, changes: [...changes, ...wish.changes], isTroubled: isTroubled || wish.isTroubled });
+}

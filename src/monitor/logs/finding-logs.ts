@@ -1,4 +1,5 @@
 import type { CheckId, ContainerLog, Finding, NoLog } from "../findings/index.ts";
+import { inTurns } from "./in-turns.ts";
 import { type LogOptions, readLog } from "./read-log.ts";
 
 const MAX_LOGS = 50;
@@ -28,15 +29,12 @@ export async function withLogs<T extends LogSubject>(
   const { clock, timeoutMs, signal } = options;
   const deadline = clock.monotonic() + timeoutMs;
   const results = new Map<T, ContainerLog | NoLog>();
-  const queue = subjects.filter(({ log }) => log).slice(0, MAX_LOGS);
-  const readNext = async (): Promise<void> => {
+  const wanted = subjects.filter(({ log }) => log).slice(0, MAX_LOGS);
+  await inTurns(wanted, CONCURRENT_READS, async (subject) => {
     const leftMs = deadline - clock.monotonic();
-    const subject = queue.shift();
-    if (!subject?.log || leftMs <= 0) return;
+    if (!subject.log || leftMs <= 0) return;
     results.set(subject, await readLog(subject.object.namespace, subject.log, { ...options, timeoutMs: leftMs }));
-    await readNext();
-  };
-  await Promise.all(Array.from({ length: CONCURRENT_READS }, readNext));
+  });
   signal?.throwIfAborted();
   return subjects.map((subject) => {
     if (!subject.log) return BEFORE_START.has(subject.check) ? withResult(subject, "NotStarted") : subject;

@@ -1,25 +1,23 @@
 import { type Clock, type Transport, withTimeout } from "../../runtime/base/index.ts";
-import { type ContainerLog, masked, type NoLog, shortened } from "../findings/index.ts";
-import { clientErrorsIn, keptErrors, type TimedLine } from "./client-errors.ts";
-import type { LogWish, ProgramLog } from "./controller-logs.ts";
-import { MAX_LINES, Tail } from "./tail.ts";
-import { tellingLine } from "./telling-line.ts";
+import type { ContainerLog, NoLog } from "../findings/index.ts";
+import { withoutKubeletTime } from "./line-times.ts";
+import { MAX_LINES, Tail, withText } from "./tail.ts";
 
-const SHOWN_LINES = 20;
-const MAX_SHOWN_LENGTH = 1_000;
-/** It must fit into a sentence. */
-const MAX_TELLING_LENGTH = 300;
+/** Takes the bytes of a log. */
+export interface LogSink {
+  add(bytes: Uint8Array): void;
+}
 
 /** The logs in a dump. */
 export interface LogFiles {
-  /** The lines come from a `Tail`, which masks them. They may start with their time. */
-  linesOf(namespace: string, log: ContainerLog): Promise<readonly string[] | NoLog>;
+  /** Resolves with false if the dump lacks the log, or its end. Never rejects. */
+  copyLog(namespace: string, log: ContainerLog, sink: LogSink): Promise<boolean>;
 }
 
 export type LogSource = Transport | LogFiles;
 
-export interface LogOptions {
-  readonly transport: LogSource;
+export interface LogOptions<Source extends LogSource = LogSource> {
+  readonly transport: Source;
   readonly clock: Clock;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
@@ -32,104 +30,74 @@ export async function readLog(
   options: LogOptions,
 ): Promise<ContainerLog | NoLog> {
   const { transport } = options;
-  if ("linesOf" in transport) {
-    const read = await readProgramLog(
-      { namespace, log, startedAt: undefined, changes: [], isTroubled: true },
-      { ...options, now: 0 },
-    );
-    return typeof read === "string" ? read : read.log;
+  const tail = new Tail();
+  if ("copyLog" in transport) {
+    if (!(await transport.copyLog(namespace, log, tail))) return "NotInDump";
+    return withText(log, tail.end().map(withoutKubeletTime));
   }
-  const lines = await readLines(pathOf(namespace, log), transport, options);
-  return typeof lines === "string" ? lines : withText(log, lines);
+  // `limitBytes` would cut off the end.
+  const request = { namespace, log, query: { tailLines: `${MAX_LINES}` }, maxBytes: Number.POSITIVE_INFINITY };
+  const { noLog } = await requestLog(request, tail, { ...options, transport });
+  return noLog ?? withText(log, tail.end());
 }
 
-/** Like `readLog`, and finds the errors of its Kubernetes client. */
-export async function readProgramLog(
-  { namespace, log }: LogWish,
-  options: LogOptions & { readonly now: number },
-): Promise<ProgramLog | NoLog> {
-  const { transport } = options;
-  const stamped =
-    "linesOf" in transport
-      ? await transport.linesOf(namespace, log)
-      : await readLines(`${pathOf(namespace, log)}&timestamps=true`, transport, options);
-  if (typeof stamped === "string") return stamped;
-  const lines = timedLines(stamped);
-  const errors = keptErrors(clientErrorsIn(lines)).map((error) => ({
-    ...error,
-    text: asQuote(error.text),
-  }));
-  const texts = lines.map(({ text }) => text);
-  const endsAt = lines.at(-1)?.at ?? 0;
-  const from = lines.length < MAX_LINES ? 0 : lines[0]?.at;
-  const coveredFrom = endsAt === 0 && lines.length > 0 ? undefined : from;
-  return { log: withText(log, texts), errors, endsAt, readAt: options.now, coveredFrom, mentioned: [] };
+export interface LogRequest {
+  readonly namespace: string;
+  readonly log: ContainerLog;
+  readonly query: Readonly<Record<string, string>>;
+  /** The sink gets no more than this. */
+  readonly maxBytes: number;
 }
 
-/** The kubelet puts the time before each line. A line that has lost it gets that of the line before. */
-function timedLines(stamped: readonly string[]): readonly TimedLine[] {
-  let at = 0;
-  return stamped.map((line) => {
-    const [stamp = ""] = /^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)(?: |$)/.exec(line) ?? [];
-    at = Date.parse(stamp.trim()) || at;
-    return { at, text: line.slice(stamp.length) };
-  });
+interface Received {
+  readonly bytes: number;
+  /** Set unless the sink has got the end of the log. */
+  readonly noLog: NoLog | undefined;
 }
 
-async function readLines(
-  path: string,
-  transport: Transport,
-  { clock, timeoutMs: ms, signal }: LogOptions,
-): Promise<readonly string[] | NoLog> {
-  try {
-    return await withTimeout({ clock, ms, signal, timeoutError }, async (limited) => {
-      const response = await transport.exchange({
-        method: "GET",
-        path,
-        headers: {},
-        pool: "requests",
-        signal: limited,
-      });
-      const tail = new Tail();
-      for await (const bytes of response.body) tail.add(bytes);
-      const lines = tail.end();
-      return whyMissing(response.status, lines) ?? lines;
-    });
-  } catch {
-    // The part that has arrived is not the end of the log.
-    return "Unavailable";
-  }
+/** An error of the kubelet or the API server is shorter. */
+const MAX_ERROR_BYTES = 4_096;
+
+/** Sends one request for a log, and passes the text on as it arrives. Never rejects. */
+export async function requestLog(
+  request: LogRequest,
+  sink: LogSink,
+  { transport, clock, timeoutMs: ms, signal }: LogOptions<Transport>,
+): Promise<Received> {
+  let bytes = 0;
+  const receive = async (limited: AbortSignal): Promise<NoLog | undefined> => {
+    const path = pathOf(request);
+    const response = await transport.exchange({ method: "GET", path, headers: {}, pool: "requests", signal: limited });
+    let start = "";
+    for await (const whole of response.body) {
+      const chunk = whole.subarray(0, request.maxBytes - bytes);
+      if (bytes < MAX_ERROR_BYTES) start += Buffer.from(chunk.subarray(0, MAX_ERROR_BYTES)).toString();
+      bytes += chunk.length;
+      if (response.status < 300) sink.add(chunk);
+      if (bytes >= request.maxBytes) return whyMissing(response.status, start) ?? "Unavailable";
+    }
+    return whyMissing(response.status, start);
+  };
+  const noLog = await withTimeout({ clock, ms, signal, timeoutError }, receive).catch((): NoLog => "Unavailable");
+  return { bytes, noLog };
 }
 
 function timeoutError(): Error {
   return new Error("the log has not arrived in time");
 }
 
-/** `limitBytes` would cut off the end. */
-function pathOf(namespace: string, { pod, container, previous }: ContainerLog): string {
-  const query = new URLSearchParams({ container, previous: `${previous}`, tailLines: `${MAX_LINES}` });
-  return `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(pod)}/log?${query.toString()}`;
+function pathOf({ namespace, log: { pod, container, previous }, query }: LogRequest): string {
+  const parameters = new URLSearchParams({ container, previous: `${previous}`, ...query });
+  return `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(pod)}/log?${parameters.toString()}`;
 }
 
 /** The kubelet has sent status 200 when it finds that the container or its file is gone. */
-const REMOVED = /^(?:unable to retrieve container logs for |failed to try resolving symlinks in path )/;
+const REMOVED = /^(?:unable to retrieve container logs for |failed to try resolving symlinks in path ).*\n*$/;
 
-function whyMissing(status: number, lines: readonly string[]): NoLog | undefined {
+function whyMissing(status: number, start: string): NoLog | undefined {
   if (status === 401 || status === 403) return "Forbidden";
-  if (status === 400 && lines.some((line) => line.includes("is waiting to start"))) return "NotStarted";
+  if (status === 400 && start.includes("is waiting to start")) return "NotStarted";
   if (status === 400 || status === 404) return "Deleted";
   if (status >= 300) return "Unavailable";
-  return lines.length === 1 && REMOVED.test(lines[0] ?? "") ? "Deleted" : undefined;
-}
-
-function withText(log: ContainerLog, all: readonly string[]): ContainerLog {
-  const lines = all.slice(-SHOWN_LINES).map((line) => shortened(line, MAX_SHOWN_LENGTH));
-  const telling = tellingLine(all, log.isUnfinished !== true);
-  if (!telling) return { ...log, lines };
-  return { ...log, lines, line: { ...telling, text: asQuote(telling.text) } };
-}
-
-/** Decoding JSON or joining two lines can reveal a credential that the masked lines did not show as one. */
-function asQuote(text: string): string {
-  return shortened(masked(text), MAX_TELLING_LENGTH);
+  return REMOVED.test(start) ? "Deleted" : undefined;
 }

@@ -1,32 +1,32 @@
-import { stripVTControlCharacters } from "node:util";
-import { masked } from "../findings/index.ts";
+import { type ContainerLog, masked, shortened } from "../findings/index.ts";
+import { asDisplayed, bounded, Lines, MAX_LINE_LENGTH } from "./lines.ts";
+import { tellingLine } from "./telling-line.ts";
 
 /** A stack trace of Java or Go can be this long. */
 export const MAX_LINES = 300;
 const MAX_CHARACTERS = 256 * 1_024;
-/** A longer line loses its middle. A line of JSON with a stack trace fits. */
-const MAX_LINE_LENGTH = 16 * 1_024;
-/** Until it is masked, a line keeps a margin around what will stay of it, so that no credential there is cut in two. */
-const MAX_UNMASKED_LENGTH = MAX_LINE_LENGTH + 8 * 1_024;
-const OMISSION = " ... ";
+const SHOWN_LINES = 20;
+const MAX_SHOWN_LENGTH = 1_000;
+/** A quoted line must fit into a finding. */
+const MAX_QUOTE_LENGTH = 300;
 
 /** Keeps the end of a stream of text in bounded memory. */
 export class Tail {
-  readonly #decoder: InstanceType<typeof TextDecoder> = new TextDecoder();
+  readonly #stream: Lines = new Lines();
   readonly #lines: string[] = [];
   #characters = 0;
-  #openLine = "";
 
   add(bytes: Uint8Array): void {
-    const text = this.#decoder.decode(bytes, { stream: true });
-    const lines = (this.#openLine + text).split("\n");
-    this.#openLine = bounded(lines.pop() ?? "", MAX_UNMASKED_LENGTH);
-    for (const line of lines.slice(-MAX_LINES)) this.#keep(bounded(line, MAX_UNMASKED_LENGTH));
+    this.addLines(this.#stream.add(bytes));
+  }
+
+  addLines(lines: readonly string[]): void {
+    for (const line of lines.slice(-MAX_LINES)) this.#keep(line);
   }
 
   /** Returns the lines as a terminal would leave them, masked, and without the empty ones at the end. */
   end(): readonly string[] {
-    this.#keep(this.#openLine + this.#decoder.decode());
+    this.addLines(this.#stream.end());
     const text = masked(this.#lines.map(asDisplayed).join("\n"));
     const lines = text.split("\n").map((line) => bounded(line, MAX_LINE_LENGTH));
     return lines.slice(0, lines.findLastIndex((line) => line !== "") + 1);
@@ -41,14 +41,15 @@ export class Tail {
   }
 }
 
-function bounded(line: string, maxLength: number): string {
-  if (line.length <= maxLength) return line;
-  const half = maxLength / 2;
-  return line.slice(0, half) + OMISSION + line.slice(OMISSION.length - half);
+/** Adds the last lines, and the one that says why. `all` come from a `Tail`. */
+export function withText(log: ContainerLog, all: readonly string[]): ContainerLog {
+  const lines = all.slice(-SHOWN_LINES).map((line) => shortened(line, MAX_SHOWN_LENGTH));
+  const telling = tellingLine(all, log.isUnfinished !== true);
+  if (!telling) return { ...log, lines };
+  return { ...log, lines, line: { ...telling, text: asQuote(telling.text) } };
 }
 
-/** A progress bar overwrites its line after a carriage return. */
-function asDisplayed(line: string): string {
-  const text = stripVTControlCharacters(line).trimEnd();
-  return text.slice(text.lastIndexOf("\r") + 1);
+/** Decoding JSON or joining two lines can reveal a credential that the masked lines did not show as one. */
+export function asQuote(text: string): string {
+  return shortened(masked(text), MAX_QUOTE_LENGTH);
 }

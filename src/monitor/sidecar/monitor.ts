@@ -14,7 +14,7 @@ import { controllerMetrics, publishControllers } from "../controllers/index.ts";
 import { cronJobMetrics } from "../cronjobs/index.ts";
 import { jobsMetrics, LiveEvaluation } from "../jobs/index.ts";
 import { headMetrics, lagMetrics } from "../lag/index.ts";
-import { KeptLogs } from "../logs/index.ts";
+import { FollowedLogs, KeptLogs } from "../logs/index.ts";
 import { type Task, WatchedSource } from "../sources/index.ts";
 import { targetMetrics } from "../targets/index.ts";
 import { CacheReport } from "./caches.ts";
@@ -57,15 +57,26 @@ export class ClusterMonitor {
     };
     const source = (this.source = new WatchedSource({ ...options, ...needs }, env));
     const evaluation = (this.#evaluation = new LiveEvaluation(source, options, env));
-    const features = (this.features = new Features(source, () => evaluation, options, env));
+    const logs = options.controllerLogs ? this.#followLogs(env) : undefined;
+    const features = (this.features = new Features(source, () => evaluation, { ...options, logs }, env));
     this.caches = new CacheReport(source, evaluation, features, env);
     const cronJobs = only === undefined || only === "lag" || only === "cronJobs" ? [features.useCronJobs()] : [];
     if (only !== "cronJobs") features.useControllers();
     const publish: Task["run"] = ({ signal }) =>
       whenAborted(signal).then(publishControllers(env.meter, () => features.controllers({ limit: 1 }).controllers));
     this.logs = options.keepLogs ? this.#keepLogs(env) : undefined;
-    const optional = [...cronJobs, ...(this.logs ? [this.logs] : [])];
+    const optional = [...cronJobs, ...(this.logs ? [this.logs] : []), ...(logs ? [logs] : [])];
     this.#tasks = [...evaluation.tasks, ...source.tasks(), ...optional, ...this.caches.tasks, { run: publish }];
+  }
+
+  #followLogs({ clock }: Env): FollowedLogs {
+    return new FollowedLogs({
+      transport: this.options.cluster.transport,
+      clock,
+      namespaces: this.options.controllerLogsNamespaces ?? [],
+      ask: () => this.features.profiledControllers({ limit: 0 }),
+      onOutdatedPod: (namespace, name) => this.source.digests.details.doubtPod(namespace, name),
+    });
   }
 
   #keepLogs({ clock }: Env): KeptLogs {

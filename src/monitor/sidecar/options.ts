@@ -19,6 +19,10 @@ export interface MonitorOptions
   readonly strictReadiness?: boolean;
   /** Saves the last lines of containers that fail or are stopped, in memory. Defaults to false. */
   readonly keepLogs?: boolean;
+  /** Reads what is new in the logs of the workloads that run controllers, and keeps their errors in memory. Defaults to false. */
+  readonly controllerLogs?: boolean;
+  /** Limits `controllerLogs`. Defaults to all namespaces. */
+  readonly controllerLogsNamespaces?: readonly string[];
   /** Defaults to all pods of Jobs. */
   readonly keepsLogsOf?: (pod: DeepReadonly<Pod>) => boolean;
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type LogSubject, Tail, withLogs as read } from "../../../src/monitor/logs/index.ts";
+import { type LogSubject, withLogs as read } from "../../../src/monitor/logs/index.ts";
+import { Tail } from "../../../src/monitor/logs/tail.ts";
 import { VirtualClock } from "../../../src/runtime/base/index.ts";
 import { type Answer, withLogs } from "./kubelet.ts";
 

@@ -17,6 +17,7 @@ import {
   type Tone,
   UNKNOWN,
 } from "../../../runtime/status/page/index.ts";
+import { logSentence, WHY_NO_LOG } from "../../findings/page/index.ts";
 import type { ControllersState, PageController } from "../page-state.ts";
 import { checksOf, joinStopped, stoppedText } from "./stopped.ts";
 
@@ -153,7 +154,7 @@ const REASONS: Readonly<Record<WaitingObject["reason"], string>> = {
 
 /** The link of an alert leads to the list of controllers, so problems are not folded there. */
 function details({ now, view }: ControllersPage, controller: PageController): Content {
-  const { name, waiting, waitingObjects, loops, finding, evidence, hasProblem } = controller;
+  const { name, waiting, waitingObjects, loops, finding, evidence, hasProblem, log, noLog } = controller;
   const items = [
     ...waitingObjects.map(
       (object) =>
@@ -166,7 +167,8 @@ function details({ now, view }: ControllersPage, controller: PageController): Co
   ];
   if (items.length === 0 && !finding) return false;
   const unlisted = waiting - waitingObjects.length;
-  const content = html`${finding?.next.map((step) => html`<div class="next"><p>${step.text}</p>${command(step.command)}</div>`)}
+  const said = log?.line ? logSentence(log.line) : noLog && `No log: ${WHY_NO_LOG[noLog]}.`;
+  const content = html`${said && html`<p class="after">${said}</p>`}${finding?.next.map((step) => html`<div class="next"><p>${step.text}</p>${command(step.command)}</div>`)}
     ${items.length > 0 && html`<ul class="after">${items}</ul>`}${unlisted > 0 && html`<p class="after">And ${unlisted} more. Run <code>stalewatch controllers -o json</code> to list them.</p>`}
     ${checksOf(finding).map((line) => html`<p class="soft">${line}</p>`)}
     ${evidence.length > 0 && html`<div class="next"><p>Evidence</p><ul class="after">${evidence.map((line) => html`<li>${line}</li>`)}</ul></div>`}`;

@@ -1,13 +1,19 @@
 import { setImmediate } from "node:timers/promises";
-import type { ContainerLog, NoLog } from "../../findings/index.ts";
-import { type LogFiles, Tail } from "../../logs/index.ts";
+import type { ContainerLog } from "../../findings/index.ts";
+import type { LogFiles, LogSink } from "../../logs/index.ts";
 import type { ArchivedFile } from "./archives.ts";
 import type { Bytes } from "./bytes.ts";
 
 /** Yields the files of an archive, from its start. */
 export type ArchiveReader = () => AsyncIterable<ArchivedFile>;
 
-type Lines = readonly string[] | NoLog;
+/** One pass through an archive. */
+interface Reading {
+  /** By the key of a log. */
+  readonly sinks: Map<string, readonly LogSink[]>;
+  /** The keys of the logs that were copied to their end. */
+  readonly copied: Promise<ReadonlySet<string>>;
+}
 
 /** Of a support bundle, and of a must-gather. */
 const PATHS: readonly RegExp[] = [
@@ -20,10 +26,7 @@ export class DumpLogs implements LogFiles {
   readonly #files: Map<string, () => Bytes> = new Map();
   readonly #archived: Map<string, ArchiveReader> = new Map();
   /** An archive is read once for all who wait. */
-  readonly #readings: Map<
-    ArchiveReader,
-    { readonly wanted: Set<string>; readonly read: Promise<ReadonlyMap<string, Lines>> }
-  > = new Map();
+  readonly #readings: Map<ArchiveReader, Reading> = new Map();
 
   get isEmpty(): boolean {
     return this.#files.size + this.#archived.size === 0;
@@ -40,48 +43,51 @@ export class DumpLogs implements LogFiles {
     if (key !== undefined) this.#archived.set(key, archive);
   }
 
-  async linesOf(namespace: string, { pod, container, previous }: ContainerLog): Promise<Lines> {
+  async copyLog(namespace: string, { pod, container, previous }: ContainerLog, sink: LogSink): Promise<boolean> {
     const key = keyOf(namespace, pod, container, previous);
     const open = this.#files.get(key);
-    if (open) return await tailOf(open()).catch(() => "NotInDump");
+    if (open) return await copy(open(), [sink]);
     const archive = this.#archived.get(key);
-    if (!archive) return "NotInDump";
-    const reading = this.#readings.get(archive) ?? this.#planReading(archive);
-    reading.wanted.add(key);
-    return (await reading.read).get(key) ?? "NotInDump";
+    if (!archive) return false;
+    const { sinks, copied } = this.#readings.get(archive) ?? this.#planReading(archive);
+    sinks.set(key, [...(sinks.get(key) ?? []), sink]);
+    return (await copied).has(key);
   }
 
-  #planReading(archive: ArchiveReader): {
-    readonly wanted: Set<string>;
-    readonly read: Promise<ReadonlyMap<string, Lines>>;
-  } {
-    const wanted = new Set<string>();
-    const read = setImmediate().then(() => {
+  #planReading(archive: ArchiveReader): Reading {
+    const sinks: Reading["sinks"] = new Map();
+    const copied = setImmediate().then(() => {
       this.#readings.delete(archive);
-      return tailsIn(archive, wanted);
+      return copyFrom(archive, sinks);
     });
-    this.#readings.set(archive, { wanted, read });
-    return { wanted, read };
+    this.#readings.set(archive, { sinks, copied });
+    return { sinks, copied };
   }
 }
 
-async function tailsIn(archive: ArchiveReader, wanted: ReadonlySet<string>): Promise<ReadonlyMap<string, Lines>> {
-  const tails = new Map<string, Lines>();
+async function copyFrom(archive: ArchiveReader, sinks: Reading["sinks"]): Promise<ReadonlySet<string>> {
+  const copied = new Set<string>();
   try {
     for await (const file of archive()) {
-      const key = keyOfPath(file.path);
-      if (key !== undefined && wanted.has(key) && file.link === undefined) tails.set(key, await tailOf(file.open()));
+      const key = keyOfPath(file.path) ?? "";
+      const waiting = sinks.get(key);
+      if (!waiting || copied.has(key) || file.link !== undefined) continue;
+      if (await copy(file.open(), waiting)) copied.add(key);
     }
   } catch {
     // The damage was reported when the objects were read.
   }
-  return tails;
+  return copied;
 }
 
-async function tailOf(bytes: Bytes): Promise<readonly string[]> {
-  const tail = new Tail();
-  for await (const chunk of bytes) tail.add(chunk);
-  return tail.end();
+/** Resolves with false if the file is damaged. */
+async function copy(bytes: Bytes, sinks: readonly LogSink[]): Promise<boolean> {
+  try {
+    for await (const chunk of bytes) for (const sink of sinks) sink.add(chunk);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function keyOfPath(path: string): string | undefined {

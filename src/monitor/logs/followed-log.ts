@@ -1,0 +1,104 @@
+import type { Transport } from "../../runtime/base/index.ts";
+import type { ContainerLog, NoLog } from "../findings/index.ts";
+import { keptErrors } from "./client-errors.ts";
+import { type Change, LOOK_BACK_MS, type LogWish, type ProgramLog } from "./controller-logs.ts";
+import { LogScan, namesOf, newestLines, type Position } from "./log-scan.ts";
+import { EARLY_MS } from "./mentions.ts";
+import { type LogOptions, requestLog } from "./read-log.ts";
+import { MAX_LINES } from "./tail.ts";
+
+/** Until a line was seen. The kubelet's time and a line of JSON fit. */
+const USUAL_LINE_BYTES = 400;
+/** A single request that fails must not end a finding. */
+const OUTDATED_MS = 150_000;
+
+/** What the sidecar knows of the log of one run of a container, and where to read on. Of its lines, it keeps only errors. */
+export class FollowedLog {
+  wish: LogWish;
+  /** The size of the last response. */
+  bytes = 0;
+  /** The last response suggests that the container has restarted, or that its pod is gone. */
+  mayHaveEnded = false;
+  #known: ProgramLog | undefined;
+  #noLog: NoLog | undefined;
+  /** Undefined until a line with a time was read. */
+  #position: Position | undefined;
+  #lineBytes = USUAL_LINE_BYTES;
+  /** For each change that the log was searched for, whether it is mentioned. */
+  #mentions: ReadonlyMap<string, boolean> = new Map();
+
+  constructor(wish: LogWish) {
+    this.wish = wish;
+  }
+
+  /** Undefined before the first response. */
+  get result(): ProgramLog | NoLog | undefined {
+    return this.#noLog ?? this.#known;
+  }
+
+  /** Sends one request for what is new. Never rejects. */
+  async read(share: number, options: LogOptions<Transport>): Promise<void> {
+    const { wish } = this;
+    const now = options.clock.now();
+    // The name of a run that has ended stands for another one after the next crash, so its end is read again.
+    const isRunning = wish.startedAt !== undefined;
+    const maxBytes = isRunning ? share : Math.min(share, Math.ceil(2 * MAX_LINES * this.#lineBytes));
+    const { count, query } = newestLines(maxBytes, this.#lineBytes, this.#since(now));
+    const scan = new LogScan(wish, now, this.#position);
+    const { bytes, noLog } = await requestLog({ ...wish, query, maxBytes }, scan, options);
+    if (noLog === undefined) scan.end();
+    this.bytes = bytes;
+    if (scan.lineCount > 0 || bytes >= maxBytes) this.#lineBytes = bytes / Math.max(1, scan.lineCount);
+    const isWhole = scan.lineCount < count;
+    this.mayHaveEnded = noLog === "Deleted" || noLog === "NotStarted" || (isWhole && this.#hasGapBefore(scan));
+    // The next request continues a response that has broken off.
+    const isPartial = noLog === "Unavailable" && isRunning && scan.startsAt > 0;
+    if (noLog !== undefined && !isPartial) return this.#fail(noLog, now);
+    this.#noLog = undefined;
+    if (isRunning) this.#append(scan, wish, isWhole && !isPartial, isPartial ? scan.position.at : now);
+    else this.#known = withOnlyCause(scan.result(isWhole));
+  }
+
+  /** Goes back for the lines after a change that has become known only after they were read. */
+  #since(now: number): number | undefined {
+    const from = Math.max(now - LOOK_BACK_MS, this.#known?.coveredFrom ?? 0);
+    const unseen = this.wish.changes.filter((change) => change.at >= from && !this.#mentions.has(keyOf(change)));
+    return this.#position && unseen.reduce((since, { at }) => Math.min(since, at - EARLY_MS), this.#position.at);
+  }
+
+  /** Each request includes the last line that was read. If that is missing, the log has outrun its share, or is another file. */
+  #hasGapBefore(scan: LogScan): boolean {
+    return this.#position !== undefined && scan.startsAt > this.#position.at;
+  }
+
+  #fail(noLog: NoLog, now: number): void {
+    const isRecent = this.#known !== undefined && now - this.#known.readAt < OUTDATED_MS;
+    this.#noLog = noLog === "Unavailable" && isRecent ? undefined : noLog;
+  }
+
+  #append(scan: LogScan, { log, changes }: LogWish, isWhole: boolean, readAt: number): void {
+    const before = this.#position && this.#known;
+    const laterCoverage = this.#hasGapBefore(scan) ? scan.startsAt : before?.coveredFrom;
+    const mentioned = new Set(changes.filter((one) => scan.mentioned.has(one) || this.#mentions.get(keyOf(one))));
+    this.#mentions = new Map(changes.map((change) => [keyOf(change), mentioned.has(change)]));
+    if (scan.position.at > 0 && scan.position.at >= (this.#position?.at ?? 0)) this.#position = scan.position;
+    this.#known = {
+      log,
+      errors: keptErrors([...(before?.errors ?? []), ...scan.errors()]),
+      endsAt: this.#position?.at ?? 0,
+      readAt,
+      coveredFrom: before ? laterCoverage : scan.coveredFrom(isWhole),
+      mentioned: namesOf(mentioned),
+    };
+  }
+}
+
+function keyOf({ name, at }: Change): string {
+  return `${name} ${at}`;
+}
+
+/** Keeps the line that says why a run has ended, and copies it, because a part of a string keeps the whole one in memory. */
+function withOnlyCause({ log: { lines: _, line, ...where }, ...read }: ProgramLog): ProgramLog {
+  const log: ContainerLog = line?.isCause ? { ...where, line: structuredClone(line) } : where;
+  return { ...read, log };
+}

@@ -1,0 +1,131 @@
+import { type ClientError, clientErrorsIn, keptErrors, type TimedLine } from "./client-errors.ts";
+import type { Change, LogWish, ProgramLog } from "./controller-logs.ts";
+import { kubeletTime, loggerTime, withoutKubeletTime } from "./line-times.ts";
+import { asDisplayed, Lines } from "./lines.ts";
+import { mentionedIn } from "./mentions.ts";
+import type { LogSink } from "./read-log.ts";
+import { asQuote, MAX_LINES, Tail, withText } from "./tail.ts";
+
+/** The end of what was read of a log. */
+export interface Position {
+  /** The time of the last line. 0 if no line had one. */
+  readonly at: number;
+  /** The number of lines with that time. */
+  readonly count: number;
+}
+
+const START: Position = { at: 0, count: 0 };
+/** A program writes its first line within this time after its start. */
+const FIRST_LINE_MS = 60_000;
+/** Lines may be a little longer than those before. */
+const LENGTH_MARGIN = 1.2;
+
+/** Searches one response or file for what an answer needs. Masks only the lines that it keeps. */
+export class LogScan implements LogSink {
+  lineCount = 0;
+  /** The time of the first line that has one, or 0. */
+  startsAt = 0;
+  position: Position = START;
+  readonly mentioned: Set<Change> = new Set();
+  readonly #wish: LogWish;
+  readonly #now: number;
+  readonly #lines: Lines = new Lines();
+  readonly #tail: Tail = new Tail();
+  /** Undefined once a line after it has come. */
+  #known: Position | undefined;
+  #errors: readonly ClientError[] = [];
+
+  /** The lines up to `known` were searched for errors before. */
+  constructor(wish: LogWish, now: number, known?: Position) {
+    this.#wish = wish;
+    this.#now = now;
+    this.#known = known;
+  }
+
+  add(bytes: Uint8Array): void {
+    this.#search(this.#lines.add(bytes));
+  }
+
+  /** Call it only at the end of the log, because half a line may have half a credential. */
+  end(): void {
+    this.#search(this.#lines.end());
+  }
+
+  /** Masked, and copied, because a part of a string keeps the whole one in memory. */
+  errors(): readonly ClientError[] {
+    return structuredClone(this.#errors.map((error) => ({ ...error, text: asQuote(error.text) })));
+  }
+
+  /** `isWhole`: no line before the first one was left out on request. */
+  coveredFrom(isWhole: boolean): number | undefined {
+    if (this.lineCount === 0) return 0;
+    if (this.startsAt === 0) return undefined;
+    const isFromStart = this.startsAt <= (this.#wish.startedAt ?? 0) + FIRST_LINE_MS;
+    // A long log may have been rotated by the kubelet, or cut by the collector of a dump.
+    return isWhole && (isFromStart || this.lineCount < MAX_LINES) ? 0 : this.startsAt;
+  }
+
+  /** The result if this scan is all that is known of the log. */
+  result(isWhole: boolean): ProgramLog {
+    return {
+      log: withText(this.#wish.log, this.#tail.end()),
+      errors: this.errors(),
+      endsAt: this.position.at,
+      readAt: this.#now,
+      coveredFrom: this.coveredFrom(isWhole),
+      mentioned: namesOf(this.mentioned),
+    };
+  }
+
+  #search(stamped: readonly string[]): void {
+    const all: TimedLine[] = [];
+    const fresh: TimedLine[] = [];
+    for (const raw of stamped) {
+      const line = this.#timed(raw);
+      all.push(line);
+      if (this.#known && isAfter(this.position, this.#known)) this.#known = undefined;
+      if (!this.#known) fresh.push(line);
+    }
+    this.lineCount += all.length;
+    this.#tail.addLines(all.map(({ text }) => text));
+    for (const change of mentionedIn(all, this.#wish.changes)) this.mentioned.add(change);
+    const errors = clientErrorsIn(fresh);
+    if (errors.length > 0) this.#errors = keptErrors([...this.#errors, ...errors]);
+  }
+
+  /** A line without a time, such as one of a stack trace, gets that of the line before. */
+  #timed(raw: string): TimedLine {
+    const rest = withoutKubeletTime(raw);
+    const text = asDisplayed(rest);
+    const { at: before, count } = this.position;
+    const written =
+      rest.length < raw.length ? kubeletTime(raw.slice(0, raw.length - rest.length)) : loggerTime(text, this.#now);
+    const at = written || before;
+    this.position = { at, count: at === before ? count + 1 : 1 };
+    this.startsAt ||= at;
+    return { at, text };
+  }
+}
+
+function isAfter(a: Position, b: Position): boolean {
+  return a.at > b.at || (a.at === b.at && a.count > b.count);
+}
+
+export function namesOf(changes: Iterable<Change>): readonly string[] {
+  return [...new Set(Array.from(changes, ({ name }) => name))];
+}
+
+/** A query for at most `count` lines. */
+export interface LineRange {
+  readonly count: number;
+  readonly query: Readonly<Record<string, string>>;
+}
+
+/** The query for the newest lines that fit into `maxBytes`. `limitBytes` alone would keep the oldest. */
+export function newestLines(maxBytes: number, lineBytes: number, since: number | undefined): LineRange {
+  const count = Math.max(1, Math.floor(maxBytes / (lineBytes * LENGTH_MARGIN)));
+  const query = { tailLines: `${count}`, timestamps: "true", limitBytes: `${maxBytes}` };
+  if (since === undefined) return { count, query };
+  // The API has whole seconds.
+  return { count, query: { ...query, sinceTime: `${new Date(since).toISOString().slice(0, 19)}Z` } };
+}

@@ -1,0 +1,112 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { main } from "../../../src/cli/index.ts";
+import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
+import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { memoryTerminal } from "../../cli/memory-terminal.ts";
+import { type Rig, startSidecar } from "../sidecar/rig.ts";
+import { folderOf } from "../sources/files.ts";
+import { type Logs, withLogs } from "./kubelet.ts";
+import { addOperator, logAt, type Operator, refusedLine, registerRoles, type Writer } from "./operators.ts";
+
+const NAME = "widget-operator";
+const MINUTE = 60_000;
+
+let cluster: EmbeddedCluster;
+let operator: Operator;
+let sidecar: Rig;
+let transport: Logs;
+let log: Writer | number;
+let stateDir: string;
+
+beforeEach(async () => {
+  cluster = await EmbeddedCluster.start();
+  registerRoles(cluster);
+  operator = addOperator(cluster, NAME);
+  log = {
+    from: cluster.clock.now(),
+    everyMs: 20_000,
+    textAt: () => refusedLine(NAME, " <b>marker</b> password=hunter2"),
+  };
+});
+afterEach(async () => {
+  await sidecar.stop();
+  await cluster[Symbol.asyncDispose]();
+});
+
+/** Starts a sidecar, and lets a change wait until it is a finding. */
+async function waited(options: Partial<SidecarOptions> = { controllerLogs: true }): Promise<void> {
+  transport = withLogs(
+    (_, path) => (typeof log === "number" ? log : logAt(log, path, cluster.clock)),
+    cluster.transport(),
+  );
+  stateDir = folderOf({});
+  sidecar = await startSidecar(cluster, { cluster: { server: "embedded", transport }, stateDir, ...options });
+  await cluster.settle({ advance: MINUTE });
+  await Promise.all([operator.change(), cluster.settle({ advance: 12 * MINUTE })]);
+}
+
+function rowIn({ controllers }: ControllersAnswer): ControllerView | undefined {
+  return controllers.find(({ name }) => name === NAME);
+}
+
+const row = async (): Promise<ControllerView | undefined> => rowIn(await sidecar.json("/api/v1/controllers"));
+
+async function printed(...flags: readonly string[]): Promise<string> {
+  const terminal = memoryTerminal();
+  await main(["controllers", NAME, `--sidecar=${sidecar.urls.status}`, ...flags], { terminal });
+  return terminal.stdout();
+}
+
+describe("a sidecar with --controller-logs", () => {
+  it("finds the cause without being asked, and shows its line only on the page, in the API and on request", async () => {
+    await waited();
+    expect(await row()).toMatchObject({
+      finding: { cause: "forbidden" },
+      log: { pod: operator.pod, line: { text: expect.stringContaining("<b>marker</b> password=***") } },
+    });
+    const page = (await sidecar.get("status", "/?show=controllers")).body;
+    expect(page).toContain("&#60;b&#62;marker&#60;/b&#62;");
+    expect(page).not.toMatch(/<b>marker|hunter2/);
+    expect(await printed("--logs")).toContain("marker");
+
+    const metrics = (await sidecar.get("metrics", "/metrics")).body;
+    expect(metrics).toContain('cause="forbidden"');
+    const others = [metrics, await printed("-o", "json")];
+    await sidecar.stop();
+    const files = readdirSync(stateDir).map((name) => readFileSync(join(stateDir, name), "utf8"));
+    expect([...others, ...files, JSON.stringify(sidecar.lines)].join()).not.toMatch(/marker|hunter2/);
+  });
+
+  it("forgets the errors of a container that has restarted", async () => {
+    await waited();
+    operator.restart();
+    log = { from: cluster.clock.now(), everyMs: 20_000, textAt: () => "idle" };
+    await cluster.settle({ advance: 2 * MINUTE });
+    expect((await row())?.log).toEqual({
+      pod: operator.pod,
+      container: "manager",
+      previous: false,
+      isUnfinished: true,
+    });
+  });
+
+  it("keeps the finding if the log is forbidden, and says so", async () => {
+    log = 403;
+    await waited();
+    expect(await row()).toMatchObject({ status: "warning", noLog: "Forbidden" });
+    expect((await sidecar.get("status", "/")).body).toContain("needs the permission to get pods/log");
+    expect(transport.paths.length).toBeLessThanOrEqual(2);
+  });
+
+  it.each<[Partial<SidecarOptions>, string | undefined]>([
+    [{ keepLogs: true }, undefined],
+    [{ controllerLogs: true, controllerLogsNamespaces: ["shop"] }, "Excluded"],
+  ])("is the only one that reads them: not with %j", async (options, noLog) => {
+    await waited(options);
+    const { status, noLog: actual } = (await row()) ?? {};
+    expect([status, actual, transport.paths]).toEqual(["warning", noLog, []]);
+  });
+});

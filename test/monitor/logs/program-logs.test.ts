@@ -1,0 +1,286 @@
+import { describe, expect, it } from "vitest";
+import {
+  CommandLogs,
+  FollowedLogs,
+  type LogFiles,
+  type LogWish,
+  type ProgramLog,
+} from "../../../src/monitor/logs/index.ts";
+import { loggerTime } from "../../../src/monitor/logs/line-times.ts";
+import { seededRandom, VirtualClock } from "../../../src/runtime/base/index.ts";
+import { type Answer, withLogs } from "./kubelet.ts";
+import { logAt, ordinaryLine, refusedLine, type Writer } from "./operators.ts";
+
+const MINUTE = 60_000;
+const MIB = 2 ** 20;
+
+function wishFor(pod: string, more: Partial<LogWish> = {}): LogWish {
+  const log = { pod, container: "manager", previous: false, isUnfinished: true } as const;
+  return { namespace: "ops", log, startedAt: 1, changes: [], isTroubled: false, ...more };
+}
+
+/** Has the refusal at these times, and ordinary lines in between. */
+function writer(from: number, everyMs: number, ...refusedAt: readonly number[]): Writer {
+  return { from, everyMs, textAt: (at) => (refusedAt.includes(at) ? refusedLine("a") : ordinaryLine(at)) };
+}
+
+describe("the time that a logger wrote", () => {
+  const now = Date.parse("2027-01-01T00:10:00Z");
+
+  it.each([
+    "E1231 23:59:58.250000       1 reflector.go:205] failed",
+    "2026-12-31T23:59:58.250Z\tERROR\tfailed",
+    "2027-01-01T00:59:58.250+0100\tERROR\tfailed",
+    "2026/12/31 23:59:58.250000 failed",
+    "[2026-12-31 23:59:58,250] kopf.objects [ERROR   ] failed",
+    "ERRO[2026-12-31T23:59:58.25Z] failed",
+    '{"level":"error","ts":"2026-12-31T23:59:58.250Z","msg":"failed"}',
+    '{"level":"error","ts":1798761598.25,"msg":"failed"}',
+    '{"level":50,"time":1798761598250,"msg":"failed"}',
+    '{"@timestamp": "2026-12-31T18:59:58.250-05:00", "message": "failed"}',
+    'time="2026-12-31T23:59:58.250Z" level=error msg=failed',
+    "1.79876159825e+09\tERROR\tfailed",
+  ])("is found in %s", (line) => {
+    expect(new Date(loggerTime(line, now)).toISOString()).toBe("2026-12-31T23:59:58.250Z");
+  });
+
+  it("has this year if klog's date has passed", () => {
+    expect(loggerTime("I0101 00:09:00.000000       1 main.go:1] ok", now)).toBe(now - MINUTE);
+  });
+
+  it.each([
+    "the certificate ends at 2026-12-31T23:59:58Z",
+    "  time: 2026-12-31T23:59:58Z",
+    "1798761598 bytes",
+    "E1345 25:00:00.0 1 a]",
+  ])("is missing in %s", (line) => expect(loggerTime(line, now)).toBeNaN());
+});
+
+describe("the logs that a command reads", () => {
+  const clock = new VirtualClock();
+  const now = clock.now();
+
+  async function read(wishes: readonly LogWish[], source: LogFiles | ((pod: string, path: string) => Answer)) {
+    const logs = new CommandLogs();
+    const transport = typeof source === "function" ? withLogs(source) : source;
+    const ask = () => wishes.map((wish) => logs.logOf(wish));
+    await logs.read(ask, { transport, clock, timeoutMs: MINUTE, signal: undefined, now });
+    return { results: ask(), first: ask()[0] as ProgramLog, paths: "paths" in transport ? transport.paths : [] };
+  }
+
+  const served = (log: Writer) => (_: string, path: string) => logAt(log, path, clock);
+  const inFile = (...chunks: readonly string[]): LogFiles => ({
+    async copyLog(_, __, sink) {
+      for (const chunk of chunks) sink.add(Buffer.from(chunk));
+      return true;
+    },
+  });
+
+  it("go back 20 minutes, and for a troubled program to the start", async () => {
+    const log = writer(now - 60 * MINUTE, 1_000, now - 50 * MINUTE, now - 19 * MINUTE);
+    const healthy = await read([wishFor("a")], served(log));
+    expect(healthy.first).toMatchObject({ coveredFrom: now - 20 * MINUTE, errors: [{ at: now - 19 * MINUTE }] });
+    const troubled = await read([wishFor("a", { isTroubled: true, startedAt: log.from })], served(log));
+    expect(troubled.first).toMatchObject({ coveredFrom: 0, errors: [{ at: now - 50 * MINUTE }, {}], endsAt: now });
+  });
+
+  it("need one request for a short log", async () => {
+    const { first, paths } = await read([wishFor("a", { isTroubled: true })], served(writer(now - MINUTE, 1_000)));
+    expect([first.coveredFrom, paths.length]).toEqual([0, 1]);
+  });
+
+  it("have the newest lines of a huge log, and say from when", async () => {
+    const { first } = await read([wishFor("a")], served(writer(now - 60 * MINUTE, 10, now)));
+    expect(first.errors).toMatchObject([{ at: now }]);
+    expect(first.coveredFrom).toBeGreaterThan(now - 6 * MINUTE);
+    expect(first.coveredFrom).toBeLessThan(now - 3 * MINUTE);
+  });
+
+  it("keep the last lines if the request for more fails", async () => {
+    const log = served(writer(now - 60 * MINUTE, 1_000));
+    const { first } = await read([wishFor("a")], (pod, path) => (path.includes("limitBytes") ? 500 : log(pod, path)));
+    expect(first.coveredFrom).toBe(now - 299_000);
+  });
+
+  it("are at most 50, those of troubled programs first", async () => {
+    const wishes = Array.from({ length: 52 }, (_, index) => wishFor(`p${index}`, { isTroubled: index === 51 }));
+    const { results } = await read(wishes, () => "");
+    expect(results.flatMap((result, index) => (result === "Skipped" ? index : []))).toEqual([49, 50]);
+  });
+
+  it("cover no time if their format is unknown", async () => {
+    expect((await read([wishFor("a")], inFile("one\ntwo"))).first).toMatchObject({ coveredFrom: undefined, endsAt: 0 });
+  });
+
+  it("are the last 8 MiB of a file", async () => {
+    const chunkAt = (at: number): string => `${ordinaryLine(at)}${" ".repeat(10_000)}\n`.repeat(100);
+    const chunks = Array.from({ length: 12 }, (_, index) => chunkAt(now - (11 - index) * MINUTE));
+    expect((await read([wishFor("a")], inFile(...chunks))).first.coveredFrom).toBe(now - 8 * MINUTE);
+  });
+
+  it.each([
+    [3_000, 'widget="shop/web"', ["web"]],
+    [3_000, "Reconciled web.", ["web"]],
+    [11_000, 'widget="shop/web"', []],
+    [-5_000, 'widget="shop/web"', []],
+    [3_000, 'widget="shop/web-2"', []],
+    [3_000, "webhook", []],
+  ])("mention a change %d ms before %s: %j", async (afterMs, text, mentioned) => {
+    const wish = wishFor("a", { changes: [{ name: "web", at: now - afterMs }] });
+    expect((await read([wish], inFile(`${new Date(now).toISOString()} ${text}\n`))).first.mentioned).toEqual(mentioned);
+  });
+});
+
+describe("the logs that a sidecar follows", () => {
+  interface Request {
+    readonly pod: string;
+    readonly at: number;
+    readonly bytes: number;
+  }
+
+  function follow(wishes: LogWish[], namespaces: readonly string[] = []) {
+    const clock = new VirtualClock();
+    const answers = new Map<string, Writer | Answer>();
+    const requests: Request[] = [];
+    const outdated: string[] = [];
+    const transport = withLogs((pod, path) => {
+      const given = answers.get(pod) ?? "";
+      const answer = typeof given === "object" && "from" in given ? logAt(given, path, clock) : given;
+      requests.push({ pod, at: clock.now(), bytes: typeof answer === "string" ? answer.length : 0 });
+      return answer;
+    });
+    const ask = () => wishes.map((wish) => logs.logOf(wish));
+    const logs: FollowedLogs = new FollowedLogs({
+      transport,
+      clock,
+      namespaces,
+      ask,
+      onOutdatedPod: (_, pod) => outdated.push(pod),
+    });
+    const stop = new AbortController();
+    const running = logs.run(stop);
+    return {
+      start: clock.now(),
+      answers,
+      requests,
+      outdated,
+      ask,
+      first: () => ask()[0] as ProgramLog,
+      pass: (ms: number) => clock.advance(ms),
+      async [Symbol.asyncDispose]() {
+        stop.abort();
+        await running;
+      },
+    };
+  }
+
+  it("are read from where the last request has ended, and each error counts once", async () => {
+    await using rig = follow([wishFor("a")]);
+    const { start } = rig;
+    const times = [start - 5 * MINUTE, start + 30_000, start + 60_000, start + 60_250];
+    rig.answers.set("a", writer(start - 10 * MINUTE, 250, ...times));
+    await rig.pass(2 * MINUTE);
+    expect(rig.first().errors.map(({ at }) => at)).toEqual(times);
+    expect(rig.first()).toMatchObject({ coveredFrom: start - 10 * MINUTE, readAt: start + 2 * MINUTE });
+    expect(rig.first().log).toEqual(wishFor("a").log);
+    expect(rig.requests.at(-1)?.bytes).toBeLessThan(125 * 270);
+    expect(rig.outdated).toEqual([]);
+  });
+
+  it("keep to the budget with 50 programs that write 100 lines a second, and are read fairly", async () => {
+    const random = seededRandom(7);
+    const wishes = Array.from({ length: 50 }, (_, index) => wishFor(`p${index}`, { isTroubled: index >= 45 }));
+    await using rig = follow(wishes);
+    for (const { log } of wishes) {
+      const text = "x".repeat(100 + Math.floor(random() * 900));
+      rig.answers.set(log.pod, { from: rig.start - 60 * MINUTE, everyMs: 10, textAt: () => text });
+    }
+    await rig.pass(2 * MINUTE);
+    for (const round of Map.groupBy(rig.requests, ({ at }) => at).values()) {
+      expect(round.length).toBeLessThanOrEqual(60);
+      expect(round.reduce((sum, { bytes }) => sum + bytes, 0)).toBeLessThanOrEqual(8 * MIB);
+    }
+    const end = rig.start + 2 * MINUTE;
+    for (const [index, result] of rig.ask().entries()) {
+      const { endsAt, coveredFrom } = result as ProgramLog;
+      expect(end - endsAt).toBeLessThanOrEqual(wishes[index]?.isTroubled ? 0 : 30_000);
+      expect(coveredFrom).toBeGreaterThan(rig.start - MINUTE);
+    }
+  });
+
+  it("starve none of more programs than a round has requests", async () => {
+    await using rig = follow(
+      Array.from({ length: 150 }, (_, index) => wishFor(`p${index}`, { isTroubled: index < 100 })),
+    );
+    await rig.pass(5 * MINUTE);
+    const late = rig.requests.filter(({ at }) => at > rig.start + 3 * MINUTE);
+    expect([late.length, new Set(late.map(({ pod }) => pod)).size]).toEqual([240, 150]);
+  });
+
+  it("go back for a change that becomes known late", async () => {
+    const wishes = [wishFor("a")];
+    await using rig = follow(wishes);
+    const at = rig.start + 20_000;
+    rig.answers.set("a", {
+      from: rig.start,
+      everyMs: 1_000,
+      textAt: (time) => (time === at ? "Reconciling web" : "idle"),
+    });
+    await rig.pass(MINUTE);
+    wishes[0] = wishFor("a", { changes: ["web", "other"].map((name) => ({ name, at })) });
+    await rig.pass(2 * MINUTE);
+    expect(rig.first()).toMatchObject({ mentioned: ["web"], coveredFrom: 0 });
+  });
+
+  it("keep their errors after a rotation, but not after a restart", async () => {
+    const wishes = [wishFor("a")];
+    await using rig = follow(wishes);
+    rig.answers.set("a", writer(rig.start, 1_000, rig.start));
+    await rig.pass(40_000);
+    rig.answers.set("a", writer(rig.start + 40_000, 1_000));
+    await rig.pass(MINUTE);
+    expect(rig.first()).toMatchObject({ errors: [{ at: rig.start }], coveredFrom: rig.start + 40_000 });
+    expect(rig.outdated).toEqual(["a"]);
+    wishes[0] = wishFor("a", { startedAt: rig.start + 40_000 });
+    await rig.pass(MINUTE);
+    expect(rig.first()).toMatchObject({ errors: [], coveredFrom: 0 });
+  });
+
+  it("have the masked cause of a crash, and no other line", async () => {
+    const log = { pod: "a", container: "manager", previous: true };
+    await using rig = follow([wishFor("a", { log, startedAt: undefined })]);
+    rig.answers.set("a", "starting\npanic: cannot log in with password=hunter2\n");
+    await rig.pass(MINUTE);
+    expect(rig.first().log).toEqual({
+      ...log,
+      line: { text: "panic: cannot log in with password=***", isCause: true },
+    });
+  });
+
+  it("are asked for once in ten minutes while they are forbidden", async () => {
+    await using rig = follow([wishFor("a", { isTroubled: true })]);
+    rig.answers.set("a", 403);
+    await rig.pass(10 * MINUTE);
+    expect([rig.ask(), rig.requests.length]).toEqual([["Forbidden"], 1]);
+    rig.answers.set("a", "");
+    await rig.pass(MINUTE);
+    expect(rig.first().errors).toEqual([]);
+  });
+
+  it("outlast a slow request, but not a kubelet that stays slow, which delays no other", async () => {
+    await using rig = follow([wishFor("a", { isTroubled: true }), wishFor("b")]);
+    rig.answers.set("a", writer(rig.start, 1_000, rig.start));
+    await rig.pass(30_000);
+    rig.answers.set("a", "hangs");
+    await rig.pass(MINUTE);
+    expect(rig.first()).toMatchObject({ errors: [{}], readAt: rig.start + 30_000 });
+    await rig.pass(2 * MINUTE);
+    expect(rig.ask()).toMatchObject(["Unavailable", { readAt: rig.start + 210_000 }]);
+  });
+
+  it("are not asked for in other namespaces than the named ones", async () => {
+    await using rig = follow([wishFor("a"), wishFor("b", { namespace: "shop" })], ["shop"]);
+    await rig.pass(30_000);
+    expect([rig.ask()[0], rig.requests.map(({ pod }) => pod)]).toEqual(["Excluded", ["b"]]);
+  });
+});
