@@ -34,6 +34,8 @@ export const noAnswer: CheckInfo = {
     NoLeader: "the controller should run, but has no leader",
     NotRunning: "the controller should run, but has no ready pod",
     RequestRefused: "the API server refuses a request of the controller",
+    CrashLoop: "the controller's container crashes again and again, although it is ready in between",
+    ErrorInLog: "the controller's log repeats that it cannot watch, cannot lead, panics or is throttled",
     WorkerHangs: "one reconcile has run for over an hour",
     TypeNotServed: "the API server serves none of the controller's types",
   },

@@ -40,6 +40,10 @@ export const CONTROLLER_CAUSES = [
   "api-errors",
   "reconcile-errors",
   "frozen-watch",
+  "unauthorized",
+  "panic",
+  "throttled",
+  "other-namespace",
 ] as const;
 
 export type ControllerCause = (typeof CONTROLLER_CAUSES)[number];
@@ -126,6 +130,8 @@ export interface ControllerFinding extends FindingCore {
     | "NoLeader"
     | "NotRunning"
     | "RequestRefused"
+    | "CrashLoop"
+    | "ErrorInLog"
     | "WorkerHangs"
     | "TypeNotServed";
   /** Null if it is not known. */

@@ -4,7 +4,8 @@ import { rfc3339 } from "../findings/index.ts";
 import { type Digest, domainOf, isOfKubernetes, type ProfiledType } from "../profiles/index.ts";
 import { pluralOf } from "../sources/index.ts";
 import type { ControllerView } from "./answer.ts";
-import { type Examined, investigate, PENDING_AFTER_MS, withStartOfLoop } from "./investigate.ts";
+import { type Examined, PENDING_AFTER_MS } from "./causes/gather.ts";
+import { investigate, withStartOfLoop } from "./investigate.ts";
 import { assess, findingAt, severityOfLoop } from "./problems/assess.ts";
 import { conventionOf, followsConvention, isUndated } from "./coverage.ts";
 import type { ResponseTimes } from "./delays/response-times.ts";
@@ -61,13 +62,13 @@ function controllerView(given: Row, context: ViewContext): ControllerView {
   const row = withStartOfLoop(given, context);
   const { name, program, byType, process, unreadable = [] } = row;
   const examined = byType.map((objects) => examine(objects, row, context));
-  const { problem, facts, ...log } = investigate(row, examined, context);
+  const { problem, pending, facts, ...log } = investigate(row, examined, context);
   const worst = worstOf([problem, ...unreadable.map((one) => conversionProblem(one, row, context))]);
   const waiting = examined
     .flatMap(({ objects, waits }) => waits.map((wait) => ({ kind: objects.waits.type.kind, wait })))
     .toSorted((a, b) => Number(a.wait.isRemark) - Number(b.wait.isRemark) || a.wait.sinceMs - b.wait.sinceMs);
   const lastAnswerAt = Math.max(...byType.map(({ waits }) => waits.lastTraceAt));
-  const calm = statusWithoutFinding(row, examined, lastAnswerAt, context);
+  const calm = withEarlyError(statusWithoutFinding(row, examined, lastAnswerAt, context), pending);
   // An unknown status matters more than a remark.
   const isShown = worst && (worst.severity !== "info" || calm.status !== "unknown");
   const profiled = byType.filter(({ waits }) => waits.type.policy.isRequested);
@@ -101,6 +102,10 @@ function controllerView(given: Row, context: ViewContext): ControllerView {
       ...byType.map(conventionOf),
     ],
   };
+}
+
+function withEarlyError(calm: Calm, why: string | undefined): Calm {
+  return why === undefined || calm.status === "unknown" ? calm : { status: "pending", why };
 }
 
 function guessedTypes({ guessed = [], process }: Row): readonly string[] {

@@ -52,6 +52,7 @@ export class Controllers {
   readonly #logs: ControllerLogs | undefined;
   readonly #source: Source;
   readonly #thresholds: ThresholdRules;
+  #lastOutageAt: number = Number.NEGATIVE_INFINITY;
 
   constructor(source: Source, { thresholds, delayHistoryMs = 0, inspection, logs, env }: ControllersOptions) {
     this.#source = source;
@@ -125,8 +126,10 @@ export class Controllers {
     const source = this.#source;
     const hasLabels = parseLabelSelector(selector);
     const lag = source.serverLag();
-    const ofServer = source.describe().outage?.until === null ? "the API server is unavailable" : lag.problem;
+    const { outage } = source.describe();
+    const ofServer = outage?.until === null ? "the API server is unavailable" : lag.problem;
     const now = source.now();
+    if (outage) this.#lastOutageAt = now;
     const recentFrom = source.startedAt - UNINSTALLED_AFTER_MS;
     const links = source.digests.links();
     const types = this.followed.shown().map(({ waits }) => waits.type);
@@ -151,6 +154,8 @@ export class Controllers {
       findings: all.filter(({ object }) => isInNamespaces(namespaces, object.namespace)),
       targets: source.processes(),
       processes: new Processes({ ...evidence, now, recentFrom }),
+      workloads: this.followed.workloads,
+      lastOutageAt: this.#lastOutageAt,
       links,
       details: source.digests.details,
       inspection: this.#inspection,

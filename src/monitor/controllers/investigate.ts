@@ -1,65 +1,89 @@
-// Picks the worst problem of a row, and collects what can explain it. Pods and Events are listed only for a row in trouble.
-import type { Wait } from "../profiles/index.ts";
+// Picks the worst problem of a row: one that its objects or its process show, with its cause, or one that strong evidence raises.
+import { omitUndefined } from "../../runtime/base/index.ts";
+import type { LogLine } from "../findings/index.ts";
 import type { ControllerView } from "./answer.ts";
-import { explain } from "./causes/explain.ts";
-import { evidenceInMetrics } from "./causes/metrics.ts";
+import { type Explained, explanationOf, isSameRefusal, needsCause, withCause } from "./causes/cause.ts";
+import { whyLogIsUnread } from "./causes/checks.ts";
+import { type Evidence, ranked } from "./causes/evidence.ts";
+import { type Examined, gather } from "./causes/gather.ts";
+import { factsInMetrics } from "./causes/metrics.ts";
 import { podsOf } from "./causes/pods.ts";
-import { metricsOfWorkload } from "./causes/program-metrics.ts";
 import type { Program } from "./causes/program.ts";
-import { quotedRefusals } from "./causes/refusals.ts";
-import type { Loop } from "./followed/write-loops.ts";
-import { hungProblem, lostTypeProblem, refusalProblem } from "./problems/hampered.ts";
+import { evidenceOfSilence } from "./causes/silence.ts";
+import { lostTypeProblem, problemsOfEvidence } from "./problems/hampered.ts";
 import { type Problem, worstOf } from "./problems/problem.ts";
 import { stopProblem } from "./problems/stopped-process.ts";
-import type { ControllerObjects, QueryContext, Row } from "./row.ts";
+import type { QueryContext, Row } from "./row.ts";
 
-/** Younger waits are the normal time of an answer. */
-export const PENDING_AFTER_MS = 10_000;
-
-/** The state of one type of a row. */
-export interface Examined {
-  readonly objects: ControllerObjects;
-  readonly waits: readonly Wait[];
-  readonly loops: readonly Loop[];
-  readonly problems: readonly Problem[];
-}
+/** An error that is no finding yet keeps its row pending for this long. */
+const EARLY_MS = 90_000;
 
 interface Investigated extends Pick<ControllerView, "log" | "noLog"> {
   readonly problem: Problem | undefined;
+  /** Without a problem: an error that its log has not repeated for long enough. A sentence without a full stop. */
+  readonly pending: string | undefined;
   /** Lines of evidence. */
   readonly facts: readonly string[];
 }
 
 export function investigate(row: Row, examined: readonly Examined[], context: QueryContext): Investigated {
   const { process } = row;
-  const { details, inspection, now } = context;
-  const isNamed = inspection?.named.has(row.name) ?? false;
-  const all = inspection?.metrics;
-  const metrics = process.workload && typeof all === "object" ? metricsOfWorkload(all, process.workload) : undefined;
-  // A sidecar lists them before the threshold, so that a finding has its cause from the start.
-  const needsPods = isNamed || isTroubled(row, examined, now);
-  const listed = needsPods ? podsOf(process, details, now) : undefined;
-  const refusals = examined.flatMap(({ objects, waits }) =>
-    quotedRefusals(objects, waits, { process, startedAt: listed?.startedAt }, context),
-  );
-  // Only its log can confirm what an Event says.
-  const pods = listed ?? (refusals.length > 0 ? podsOf(process, details, now) : {});
-  const program: Program = { process, pods, metrics, refusals: refusals.toSorted((a, b) => a.since - b.since) };
-  const worst = worstOf([
-    ...examined.flatMap(({ problems }) => problems),
-    stopProblem(process, context),
-    refusalProblem(program, context),
-    hungProblem(program, context),
-    lostTypeProblem(row, context),
-  ]);
-  return { ...explain(worst, program, isNamed, context), facts: metrics ? evidenceInMetrics(metrics) : [] };
+  const { program, evidence } = gather(row, examined, context);
+  const seen = worstOf([...examined.flatMap(({ problems }) => problems), stopProblem(process, context)]);
+  const raised = problemsOfEvidence(evidence, process, context);
+  const ofSeen = seen && explained(seen, evidence, program, context);
+  const candidates = [ofSeen, lostTypeProblem(row, evidence, context), ...raised].filter((one) => one !== undefined);
+  const problem = worstOf(candidates.map((one) => one.problem));
+  const worst = candidates.find((one) => one.problem === problem);
+  const early = problem ? undefined : earlyError(evidence, context.now);
+  const whyUnread = whyLogIsUnread(program);
+  return {
+    problem,
+    pending: early && `Not yet a finding, but ${explanationOf(early, [], process).text}`,
+    ...shownLog(program, worst?.line ?? early?.line),
+    facts: [
+      ...otherProblem(raised, worst),
+      ...(program.metrics ? factsInMetrics(program.metrics) : []),
+      ...(whyUnread === undefined || problem?.notChecked ? [] : [`Its log was not checked: ${whyUnread}`]),
+    ],
+  };
 }
 
-function isTroubled({ process, lostType }: Row, examined: readonly Examined[], now: number): boolean {
-  const isLate = ({ isRemark, sinceMs }: Wait): boolean => !isRemark && now - sinceMs >= PENDING_AFTER_MS;
-  const hasTrouble = ({ objects, waits, problems }: Examined): boolean =>
-    objects.waits.refused.size > 0 || waits.some(isLate) || problems.some(({ severity }) => severity !== "info");
-  return process.stoppedAt !== undefined || lostType !== undefined || examined.some(hasTrouble);
+function explained(
+  problem: Problem,
+  evidence: readonly Evidence[],
+  program: Program,
+  context: QueryContext,
+): Explained {
+  if (!needsCause(problem)) return { problem };
+  const { waiting, cause } = problem;
+  if (program.pods.failure) return withCause({ ...problem, cause: cause ?? "not-running" }, evidence, program);
+  // The metrics of a target may have named a cause.
+  const ofSilence = waiting && cause === null ? evidenceOfSilence(waiting, program, context) : [];
+  return withCause(problem, [...evidence, ...ofSilence], program);
+}
+
+function earlyError(evidence: readonly Evidence[], now: number): Evidence | undefined {
+  return ranked(evidence).find(
+    ({ line, lastAt, kind }) => line && kind !== "failed-reconcile" && now - lastAt <= EARLY_MS,
+  );
+}
+
+/** A row has one finding, which must not hide another fault. */
+function otherProblem(raised: readonly Explained[], worst: Explained | undefined): readonly string[] {
+  const shown = worst?.cause;
+  const isShown = ({ cause }: Explained): boolean =>
+    cause !== undefined && shown !== undefined && (cause.kind === shown.kind || isSameRefusal(cause, shown.says));
+  const other = raised.find((one) => !isShown(one));
+  return other ? [`Another problem: ${other.problem.message}`] : [];
+}
+
+/** The last line of a program that runs says nothing. */
+function shownLog({ log: read }: Program, cause: LogLine | undefined): Pick<ControllerView, "log" | "noLog"> {
+  if (read === undefined) return {};
+  if (typeof read === "string") return { noLog: read };
+  const { line, ...log } = read.log;
+  return { log: { ...log, ...omitUndefined({ line: cause ?? (log.isUnfinished ? undefined : line) }) } };
 }
 
 /** A program that crashes again and again has been down since the first crash, and not only since it was last ready. */

@@ -4,6 +4,7 @@ import type { Digest, ProfiledType } from "../profiles/index.ts";
 import type { Coverage, Details, Links, ScrapedProcess, UnreadableType } from "../sources/index.ts";
 import type { Inspection } from "./causes/inspection.ts";
 import type { Process, Processes } from "./process/processes.ts";
+import type { Workloads } from "./process/workloads.ts";
 import type { Waits } from "./followed/waits.ts";
 import type { WriteLoops } from "./followed/write-loops.ts";
 
@@ -58,6 +59,7 @@ export interface QueryContext {
   readonly findings: readonly Finding[];
   readonly targets: readonly ScrapedProcess[];
   readonly processes: Processes;
+  readonly workloads: Workloads;
   readonly links: Links;
   readonly details: Details;
   /** Only for a command. */
@@ -65,6 +67,8 @@ export interface QueryContext {
   /** Undefined if nobody reads logs. */
   readonly logs: ControllerLogs | undefined;
   readonly thresholds: ThresholdRules;
+  /** When the API server was last seen to be unavailable. */
+  readonly lastOutageAt: number;
   /** Evidence from before this wall time may be that of a controller that was uninstalled. */
   readonly recentFrom: number;
 }

@@ -1,6 +1,17 @@
-// Finds the lines in which the Kubernetes client of a program says that it cannot work. Errors about single objects are normal.
-import { COLLECTION_NOT_FOUND, type Refusal, refusalIn } from "../profiles/index.ts";
-import { recordOf } from "./log-record.ts";
+// Finds the lines in which a controller says that it cannot work, and counts how they repeat.
+import { type Refusal, refusalIn } from "../profiles/index.ts";
+import { ownWordsOf } from "./own-words.ts";
+import {
+  type Activity,
+  FAILED_RECONCILE,
+  MAY_MATTER,
+  type Obstacle,
+  OBSTACLES,
+  ROUTINE,
+  type Signature,
+  SIGNATURES,
+  UNAUTHORIZED_REQUEST,
+} from "./signatures.ts";
 
 export interface TimedLine {
   /** Wall time in milliseconds. */
@@ -8,70 +19,149 @@ export interface TimedLine {
   readonly text: string;
 }
 
+/** An error with its repetitions. `at` and `text` are those of the last one. */
 export interface ClientError extends TimedLine {
-  /** watch: it cannot list, watch or fill its cache. lease: it cannot get or renew its Lease. request: another request was refused. */
-  readonly activity: "watch" | "lease" | "request";
+  readonly activity: Activity;
   readonly refusal: Refusal | undefined;
-  /** The client writes this once, and has not written since that it has recovered. */
+  readonly obstacle: Obstacle | undefined;
+  /** The client writes this once, and does not try again. */
   readonly isLasting: boolean;
+  /** No error: the earlier ones of this activity are over. */
+  readonly isRecovery: boolean;
+  /** The line may only repeat the text of an object. */
+  readonly isClaim: boolean;
+  /** The latest objects whose reconcile has logged it, as NAMESPACE/NAME or NAME. */
+  readonly subjects: readonly string[];
+  readonly firstAt: number;
+  /** Lines that follow each other at once count as one attempt. */
+  readonly attempts: number;
+  readonly longestPauseMs: number;
 }
 
+/** controller-runtime tries again after at most 1,000 seconds. */
+export const LONGEST_RETRY_MS: number = 20 * 60_000;
+/** Clients try a watch or a Lease again at least once a minute, after a request that may time out. */
+const LONGEST_CLIENT_RETRY_MS = 3 * 60_000;
+const MIN_PATIENCE_MS = 90_000;
+/** A backoff doubles, and has jitter. */
+const BACKOFF_FACTOR = 2.5;
+const SAME_ATTEMPT_MS = 2_000;
 const MAX_SEARCHED = 4_000;
-
-const LIBRARY = { fails: /Cannot watch resource types/, recovers: /Watching resource types again/ };
-
-const CANNOT_WATCH: readonly RegExp[] = [
-  // client-go and controller-runtime
-  /Failed to watch\b|[Ff]ailed to list \*\w/,
-  /timed out waiting for caches? to (?:be )?sync|[Ff]ailed to wait for [\w -]{0,80}caches? to sync|[Uu]nable to sync caches/,
-  /if kind is a CRD, it should be installed|failed to get informer from cache/,
-  // fabric8, Java Operator SDK and the official Java client
-  /listSyncAndWatch failed for|Informer startup error|Couldn't start informer for|Reflector loop failed|[Ww]atch connection (?:error|get exception)/,
-  // kube-rs
-  /failed to perform initial object list|failed to start watching object|watch stream failed|during watch: |\b(?:InitialListFailed|WatchStartFailed|WatchFailed)\b|watch(?:er| list| initlist) error (?:with )?403/,
-  // Kopf
-  /[Ww]atcher for \S+ has failed|Request attempt .{0,60}failed.{0,400}[?&]watch=true|Not enough permissions to (?:list|watch)|Unresolved resources cannot be served/,
-  // KubeOps
-  /error while watching the resource/,
-  LIBRARY.fails,
-  COLLECTION_NOT_FOUND,
-];
-
-const CANNOT_LEAD: readonly RegExp[] = [
-  /[Ff]ailed to renew lease|[Ee]rror (?:retrieving|initially creating) (?:resource|lease|leader election) (?:lock|record)|[Ff]ailed to update (?:lock|lease)(?! optimistically)|leader ?election lost/,
-  /Exception occurred while (?:acquiring|renewing) lock|Error retrieving resource lock/,
-  /Cannot read or write lease|Lost lease/,
-];
-
-/** A client lists or tries again after these, and a standby loses races for the Lease. */
-const ROUTINE = /too old resource version|\bExpired\b|the object has been modified|context canceled/;
+const MAX_SUBJECTS = 20;
+/** Of the failed reconciles, and of all other errors. */
+const MAX_KEPT = 40;
 
 /** It repeats the message, and would push it out of a shortened line. */
 const STATUS_OF_FABRIC8 = / Received status: Status\(.*/;
+const QUOTATION = /"(?:[^"\\]|\\.)*"|(?<!\w)'[^']*'/g;
 
+/** The text of the result is not masked. */
 export function clientErrorsIn(lines: readonly TimedLine[]): readonly ClientError[] {
-  const recoveredIndex = lines.findLastIndex(({ text }) => LIBRARY.recovers.test(text));
-  return lines.flatMap(({ at, text: whole }, index) => {
-    const line = whole.slice(0, MAX_SEARCHED);
-    const isLasting = LIBRARY.fails.test(line);
-    if (ROUTINE.test(line) || (isLasting && index < recoveredIndex)) return [];
-    const refusal = refusalIn(line);
-    const activity = activityIn(line, refusal);
-    return activity
-      ? { at, text: recordOf(whole).text.replace(STATUS_OF_FABRIC8, ""), activity, refusal, isLasting }
-      : [];
-  });
+  return keptErrors(lines.flatMap((line) => errorIn(line) ?? []));
 }
 
-const MAX_KEPT = 300;
+function errorIn({ at, text: whole }: TimedLine): ClientError | undefined {
+  const line = whole.slice(0, MAX_SEARCHED);
+  if (!MAY_MATTER.test(line) || ROUTINE.test(line)) return undefined;
+  const { text, subject } = ownWordsOf(whole);
+  const words = text.slice(0, MAX_SEARCHED);
+  const unquoted = words.replaceAll(QUOTATION, "");
+  const signature = SIGNATURES.find(({ pattern }) => pattern.test(unquoted));
+  // The line of a client has no values but its own.
+  const refusal = refusalIn(signature ? line : words);
+  const activity = signature?.activity ?? activityWithoutSignature(unquoted, words, refusal, subject);
+  if (!activity) return undefined;
+  const isClaim = signature ? isInReconcile(signature, unquoted) : isQuoted(words);
+  if (isClaim && signature?.isRecovery) return undefined;
+  return {
+    at,
+    text: text.replace(STATUS_OF_FABRIC8, ""),
+    activity,
+    refusal: activity === "panic" || activity === "throttled" ? undefined : refusal,
+    obstacle:
+      refusal || activity === "reconcile" ? undefined : OBSTACLES.find(([, pattern]) => pattern.test(words))?.[0],
+    isLasting: signature?.isLasting === true && !isClaim,
+    isRecovery: signature?.isRecovery === true,
+    isClaim,
+    subjects: subject === undefined || activity === "watch" || activity === "lease" ? [] : [subject],
+    firstAt: at,
+    attempts: 1,
+    longestPauseMs: 0,
+  };
+}
 
-/** Bounds a list of errors, oldest first. */
+function activityWithoutSignature(
+  unquoted: string,
+  words: string,
+  refusal: Refusal | undefined,
+  subject: string | undefined,
+): Activity | undefined {
+  if (refusal || UNAUTHORIZED_REQUEST.test(words)) return "request";
+  return subject !== undefined && FAILED_RECONCILE.test(unquoted) ? "reconcile" : undefined;
+}
+
+/** The error of a reconcile can repeat a spec, and that can imitate the words of a client. */
+function isInReconcile({ activity }: Signature, words: string): boolean {
+  return activity !== "panic" && activity !== "throttled" && /reconcil/i.test(words);
+}
+
+/** The API server's own quotes are escaped only in a quotation, or in the JSON of its Status. */
+function isQuoted(words: string): boolean {
+  const isEscaped = /(?:[Uu]ser|webhook|kind) \\+"/.test(words);
+  return isEscaped && !/\bStatus\b|ErrorResponse/.test(words);
+}
+
+/** Joins the repetitions of each error, and keeps the latest errors. Both lists have the oldest first. */
 export function keptErrors(errors: readonly ClientError[]): readonly ClientError[] {
-  return errors.slice(-MAX_KEPT);
+  const kept = new Map<string, ClientError>();
+  for (const error of errors) {
+    if (error.isRecovery) for (const [key, { activity }] of kept) if (activity === error.activity) kept.delete(key);
+    const key = keyOf(error);
+    const earlier = kept.get(key);
+    kept.delete(key);
+    kept.set(key, earlier && isRepetition(error, earlier) ? joined(earlier, error) : error);
+  }
+  const all = [...kept.values()];
+  const byKind = Map.groupBy(all, ({ activity }) => activity === "reconcile");
+  const latest = new Set([...byKind.values()].flatMap((some) => some.slice(-MAX_KEPT)));
+  // The copy does not keep the text of a whole response in memory.
+  return structuredClone(all.filter((error) => latest.has(error)));
 }
 
-function activityIn(line: string, refusal: Refusal | undefined): ClientError["activity"] | undefined {
-  if (CANNOT_LEAD.some((pattern) => pattern.test(line))) return "lease";
-  if (CANNOT_WATCH.some((pattern) => pattern.test(line))) return "watch";
-  return refusal && "request";
+function keyOf({ activity, refusal, obstacle, isLasting, isRecovery, isClaim, subjects }: ClientError): string {
+  const subject = activity === "reconcile" ? subjects[0] : undefined;
+  return JSON.stringify([activity, refusal, obstacle, isLasting, isRecovery, isClaim, subject]);
+}
+
+/** A webhook or a connection also fails for a moment in a healthy cluster, so two such failures may have nothing in common. */
+function isRepetition(error: ClientError, earlier: ClientError): boolean {
+  const mayPass = error.activity !== "panic" && error.activity !== "reconcile" && !isAboutPermission(error);
+  return error.firstAt - earlier.at <= (mayPass ? patienceWith(earlier) : longestRetryOf(error));
+}
+
+function isAboutPermission({ refusal, obstacle }: ClientError): boolean {
+  return refusal?.cause === "forbidden" || refusal?.cause === "denied" || obstacle === "unauthorized";
+}
+
+function joined(earlier: ClientError, error: ClientError): ClientError {
+  const pauseMs = error.firstAt - earlier.at;
+  // A flood of lines has no pauses.
+  const isNewAttempt = Math.floor(error.firstAt / SAME_ATTEMPT_MS) > Math.floor(earlier.at / SAME_ATTEMPT_MS);
+  return {
+    ...error,
+    subjects: [...new Set([...earlier.subjects, ...error.subjects])].slice(-MAX_SUBJECTS),
+    firstAt: earlier.firstAt,
+    attempts: earlier.attempts + error.attempts - Number(!isNewAttempt),
+    longestPauseMs: Math.max(earlier.longestPauseMs, error.longestPauseMs, pauseMs),
+  };
+}
+
+/** The longest time after which any client repeats this error. */
+export function longestRetryOf({ activity }: ClientError): number {
+  return activity === "watch" || activity === "lease" ? LONGEST_CLIENT_RETRY_MS : LONGEST_RETRY_MS;
+}
+
+/** The time after which this client would have repeated the error, to judge by its pauses so far. */
+export function patienceWith(error: ClientError): number {
+  return Math.min(longestRetryOf(error), Math.max(MIN_PATIENCE_MS, BACKOFF_FACTOR * error.longestPauseMs));
 }

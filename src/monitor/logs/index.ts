@@ -3,7 +3,7 @@
 // Start with finding-logs.ts for Jobs, and with controller-logs.ts for controllers.
 export { type LogSubject, withLogs, withoutLogLines } from "./finding-logs.ts";
 export { KeptLogs } from "./kept-logs.ts";
-export type { ClientError } from "./client-errors.ts";
+export { type ClientError, LONGEST_RETRY_MS, longestRetryOf, patienceWith } from "./client-errors.ts";
 export { CommandLogs } from "./command-logs.ts";
 export type { ControllerLogs, LogWish, ProgramLog } from "./controller-logs.ts";
 export { FollowedLogs } from "./followed-logs.ts";

@@ -112,6 +112,7 @@ export {
   eventLine,
   gistOf,
   imagePullWork,
+  firstMs,
   lastMs,
   latestFirst,
   lookupFrom,
@@ -158,3 +159,4 @@ export { type WaitingContainer, waitingContainers, waitingLine } from "./pod/wai
 export { movingLine } from "./job/waiting-line.ts";
 export { type EndedRun, failedRunIn, mainContainerOf, runningLogIn, stoppedRunIn, unfinishedLog } from "./pod/logs.ts";
 export { isMissingReference } from "./causes/references.ts";
+export { parseQuantity } from "./pod/quantity.ts";

@@ -1,6 +1,7 @@
 // profiles/: how the objects of a type show that their controller has answered.
 // Start with profile.ts, then digest.ts and rules/rule.ts.
 export {
+  type Denied,
   type FailedWebhook,
   type Forbidden,
   type NotServed,

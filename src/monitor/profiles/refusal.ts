@@ -3,7 +3,7 @@ import { omitUndefined } from "../../runtime/base/index.ts";
 // Reads the API server's own words in a condition, an Event or a line of a log. Keeps only names that are valid, and none of the text.
 
 /** Why the API server has refused a request. */
-export type Refusal = Forbidden | FailedWebhook | NotServed;
+export type Refusal = Forbidden | Denied | FailedWebhook | NotServed;
 
 export interface Forbidden {
   readonly cause: "forbidden";
@@ -17,12 +17,21 @@ export interface Forbidden {
   readonly namespace?: string;
 }
 
+/** An admission check has refused a write, because of a permission that the message does not name in the usual words. */
+export interface Denied {
+  readonly cause: "denied";
+  /** finalizers: it may not update those of an owner. escalation: a role would grant more than the program has. */
+  readonly rule: "finalizers" | "escalation";
+  /** A ServiceAccount, as NAMESPACE/NAME. */
+  readonly account?: string;
+}
+
 export interface FailedWebhook {
   readonly cause: "webhook-failed";
   readonly webhook: string;
   /** As NAMESPACE/NAME. */
   readonly service?: string;
-  readonly problem?: "certificate" | "unreachable";
+  readonly problem?: "certificate" | "expired" | "unreachable";
 }
 
 export interface NotServed {
@@ -42,6 +51,9 @@ const FORBIDDEN = new RegExp(
   `User "system:serviceaccount:(${NAME}):(${NAME})" cannot (get|list|watch|create|update|patch|delete|deletecollection) ` +
     `resource "(${NAME}(?:/[a-z]{1,30})?)" in API group "(${NAME})?"(?: in the namespace "(${NAME})")?`,
 );
+const ESCALATION = new RegExp(
+  `user "system:serviceaccount:(${NAME}):(${NAME})" \\(groups=[^)]{0,500}\\) is attempting to grant RBAC permissions`,
+);
 const WEBHOOK = new RegExp(`failed calling webhook "(${NAME})"|conversion webhook for (${NAME})/`);
 const SERVICE = /https:\/\/([a-z0-9-]{1,63})\.([a-z0-9-]{1,63})\.svc\b/;
 const UNREACHABLE =
@@ -59,7 +71,7 @@ const NO_KIND = new RegExp(`no matches for kind "(\\w{1,63})" in (?:version|grou
 export function refusalIn(message: string): Refusal | undefined {
   // Loggers escape quotes, some of them twice.
   const text = message.slice(0, MAX_SEARCHED).replaceAll(/\\+(?:"|u0022)/g, '"');
-  return forbiddenIn(text) ?? failedWebhookIn(text) ?? notServedIn(text);
+  return forbiddenIn(text) ?? deniedIn(text) ?? failedWebhookIn(text) ?? notServedIn(text);
 }
 
 function forbiddenIn(text: string): Forbidden | undefined {
@@ -68,6 +80,12 @@ function forbiddenIn(text: string): Forbidden | undefined {
   if (resource === undefined || (resource === "events" && verb !== "list" && verb !== "watch")) return undefined;
   const request = { verb, resource, group, ...omitUndefined({ namespace }) };
   return { cause: "forbidden", account: `${accountNamespace}/${account}`, ...request };
+}
+
+function deniedIn(text: string): Denied | undefined {
+  if (text.includes("is forbidden: cannot set blockOwnerDeletion")) return { cause: "denied", rule: "finalizers" };
+  const [, namespace, name] = ESCALATION.exec(text) ?? [];
+  return name === undefined ? undefined : { cause: "denied", rule: "escalation", account: `${namespace}/${name}` };
 }
 
 function failedWebhookIn(text: string): FailedWebhook | undefined {
@@ -81,6 +99,7 @@ function failedWebhookIn(text: string): FailedWebhook | undefined {
 }
 
 function problemOfWebhook(text: string): FailedWebhook["problem"] {
+  if (text.includes("x509: certificate has expired")) return "expired";
   if (text.includes("x509: ")) return "certificate";
   return UNREACHABLE.test(text) ? "unreachable" : undefined;
 }

@@ -63,7 +63,7 @@ describe("a process that is down, while nothing waits", () => {
   it("exits, and its log has the line, which stays out of the message", async () => {
     const log = logOf(["65s", "starting"], ["1m", "panic: assignment to entry in nil map"]);
     const row = await inspected([...HEALTHY, ...operator("10m"), crashing({ exitCode: 2, reason: "Error" })], { log });
-    expect(row.why).toMatch(/exited with code 2 \(application error\)$/);
+    expect(row.why).toMatch(/exited with code 2 \(application error\), after a panic$/);
     expect(row.log?.line).toEqual({ text: "panic: assignment to entry in nil map", isCause: true });
     expect(commandsOf(row)[0]).toBe("kubectl -n ops logs deployment/widget-operator -c manager --previous --tail=100");
   });
@@ -307,22 +307,13 @@ describe("the log of a controller that is silent", () => {
   });
 });
 
-describe("the log of a healthy controller", () => {
-  it.each([false, true])("is read only if it is named: %s", async (isNamed) => {
-    const row = await inspected([...HEALTHY, ...operator(), pod()], { log: logOf(["1m", CANNOT_LIST]), isNamed });
-    expect(row.paths).toHaveLength(Number(isNamed));
-    expect(row.log?.line !== undefined).toBe(isNamed);
-    expect(row.finding).toBeNull();
-  });
-});
-
 describe("a frozen watch", () => {
   it("is named with what was ruled out and what was not checked", async () => {
     const row = await inspected(SILENT, { log: "" });
     expect(row.why).toMatch(/: its watch of widgets.example.com has probably stopped, or its workers hang$/);
     expect(row.finding).toMatchObject({
       cause: "frozen-watch",
-      ruledOut: ["a crash of its pod", "a failing watch or request in its log"],
+      ruledOut: ["a crash of its pod", "a failing watch or request in its whole log"],
       notChecked: ["Events (the dump has none)", "its metrics (add --prometheus)"],
     });
     expect(commandsOf(row).slice(0, 2)).toEqual([

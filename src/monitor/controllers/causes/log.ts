@@ -1,98 +1,135 @@
-// Picks the error in a log that explains why its program does not work.
-import { changes, type LogLine } from "../../findings/index.ts";
-import type { ClientError, ProgramLog } from "../../logs/index.ts";
-import type { Process } from "../process/processes.ts";
-import { typeOf } from "../process/workloads.ts";
+// Turns the errors in the log of a program into evidence.
+import { keyOf } from "../../../runtime/kube/index.ts";
+import { type ClientError, longestRetryOf, patienceWith, type ProgramLog } from "../../logs/index.ts";
+import { DEEP_QUEUE } from "../process/inside.ts";
+import type { Workload } from "../process/workloads.ts";
+import type { QueryContext } from "../row.ts";
+import { type Alone, type Evidence, type EvidenceKind, SLACK_MS } from "./evidence.ts";
 import type { Explanation } from "./explanation.ts";
 import { isOfCache, isOfElection } from "./grant.ts";
-import { logStep, type ProgramPods } from "./pods.ts";
-import { explainReports } from "./refusal-text.ts";
-import { isOwn, LONGEST_RETRY_MS } from "./refusals.ts";
+import { describeError } from "./log-text.ts";
+import type { Program } from "./program.ts";
+import { isOwn } from "./refusals.ts";
 import type { Report } from "./report.ts";
 
-/** Clients try a watch or a Lease again at least once a minute. */
-const RECENT_MS = 3 * 60_000;
 /** A program ends within this time after the error that stops it. */
 const FATAL_MS = 60_000;
-/** The times of objects have whole seconds, and clocks differ. */
-const SLACK_MS = 2_000;
+/** An error is a finding by itself once it has repeated so often, and for so long. */
+const STRONG = { attempts: 3, spanMs: 2 * 60_000 };
+/** Clients notice within this time that the API server is back. */
+const RECONNECT_MS = 60_000;
+/** A program asks for these to protect its own metrics, and reconciles without them. */
+const REVIEWS: ReadonlySet<string> = new Set(["tokenreviews", "subjectaccessreviews"]);
 
-export interface LoggedCause extends Explanation {
-  readonly line: LogLine;
-  /** Empty unless a refusal is the cause. */
-  readonly reports: readonly Report[];
+interface Logged extends Program {
+  readonly log: ProgramLog;
+  readonly workload: Workload;
 }
 
-export interface Trouble {
-  /** When it began. An error that has ended before cannot be its cause. */
-  readonly since: number;
-  /** That of the object that has waited longest. */
-  readonly namespace?: string | undefined;
+/** The latest first. */
+export function evidenceInLog(program: Program, context: QueryContext): readonly Evidence[] {
+  const { log, process, pods } = program;
+  const { workload } = process;
+  if (typeof log !== "object" || !workload) return [];
+  const logged = { ...program, log, workload };
+  const errors = log.errors.filter((error) => isAboutProgram(error, program)).toReversed();
+  const { failure } = pods;
+  if (failure)
+    return errors.filter((error) => isFatal(error, log)).map((one) => ofFailedRun(one, failure, logged, context));
+  return errors.filter((error) => mayExplain(error, logged, context)).map((error) => ofRun(error, logged, context));
 }
 
-export function causeInLog(
-  read: ProgramLog,
-  process: Process,
-  pods: ProgramPods,
-  { since, namespace }: Trouble,
-  now: number,
-): LoggedCause | undefined {
-  const fitting = pods.failure ? fatalErrors(read) : currentErrors(read, since, now);
-  const errors = fitting
-    .filter(({ refusal }) => !refusal || isOwn(refusal, process))
-    .toSorted((a, b) => rankOf(a) - rankOf(b) || b.at - a.at);
-  const [first] = errors;
-  if (!first || !process.workload) return undefined;
-  const line = { text: first.text, isCause: true };
+function isAboutProgram({ refusal, isRecovery }: ClientError, { process }: Program): boolean {
+  if (isRecovery || (refusal?.cause === "forbidden" && REVIEWS.has(refusal.resource))) return false;
+  return !refusal || isOwn(refusal, process);
+}
+
+/** A program survives a refused request, unless that is the last thing that it says. */
+function isFatal({ activity, at, isLasting, text }: ClientError, { endsAt, log }: ProgramLog): boolean {
+  if (activity === "throttled" || activity === "reconcile") return false;
+  if (isLasting || text === log.line?.text) return true;
+  if (activity === "watch" || activity === "lease") return at >= endsAt - FATAL_MS;
+  return !log.isUnfinished && endsAt > 0 && at >= endsAt - SLACK_MS;
+}
+
+function ofFailedRun(error: ClientError, failure: Explanation, logged: Logged, { now }: QueryContext): Evidence {
+  const common = { subjects: [], firstAt: undefined, lastAt: now, line: { text: error.text, isCause: true } };
   // A program that ends at a refusal has usually not begun to reconcile.
-  const about = pods.failure ? process.workload.object.metadata.namespace : namespace;
-  const reports = errors.flatMap((error) => reportOf(error, about) ?? []);
-  if (first.refusal) return { ...explainReports(reports as [Report], process), line, reports };
-  // One failure is normal when an API server restarts.
-  const isRepeated = first.isLasting || errors.filter(({ activity }) => activity === first.activity).length > 1;
-  if (!isRepeated && !pods.failure) return undefined;
-  const next = [
-    logStep(
-      process.workload,
-      pods,
-      "Read why its requests fail. If the API server does not answer, check the network policies of its namespace.",
-    ),
-    changes.restartWorkload(
-      process.workload.object,
-      typeOf(process.workload),
-      "If it does not recover after the repair",
-    ),
-  ];
-  return first.activity === "lease"
-    ? { cause: "lease-failed", text: "it cannot get or renew its Lease", next, line, reports }
-    : { cause: "watch-failed", text: "it cannot list or watch its objects", next, line, reports };
+  const report = reportOf(error, logged.workload.object.metadata.namespace);
+  if (report) return { ...common, kind: "fatal-refusal", says: { ...report, after: failure.text } };
+  if (error.activity === "panic")
+    return { ...common, kind: "fatal-panic", says: { ...failure, text: `${failure.text}, after a panic` } };
+  const explanation = describeError(error, logged.workload, logged.pods);
+  return { ...common, kind: "fatal-error", says: { ...explanation, text: `${failure.text}, and ${explanation.text}` } };
 }
 
-function reportOf({ refusal, activity, text }: ClientError, namespace: string | undefined): Report | undefined {
+function mayExplain(error: ClientError, { log, waits }: Logged, { now, lastOutageAt }: QueryContext): boolean {
+  const { activity, refusal, obstacle, at, isLasting } = error;
+  if (isLasting) return true;
+  if (at < now - longestRetryOf(error)) return false;
+  // An object may name a type that does not exist.
+  if (refusal) return activity !== "request" || refusal.cause !== "type-not-served";
+  if (activity === "throttled") return waits.length >= DEEP_QUEUE || repeats(error, log);
+  if (activity === "reconcile") return hasBegunWithWait(error, waits);
+  if (activity === "panic" || obstacle === "unauthorized") return true;
+  // One failure is normal when an API server restarts.
+  return error.attempts > 1 && at > lastOutageAt + RECONNECT_MS;
+}
+
+/** An object that failed before its change also fails in a cache that lacks that change. */
+function hasBegunWithWait({ subjects, firstAt }: ClientError, waits: Program["waits"]): boolean {
+  return waits.some(
+    ({ object, sinceMs }) => subjects.includes(keyOf(object.metadata)) && firstAt >= sinceMs - SLACK_MS,
+  );
+}
+
+function ofRun(error: ClientError, logged: Logged, { now }: QueryContext): Evidence {
+  const { log, workload, pods, waits } = logged;
+  const report = reportOf(error, waits[0]?.object.metadata.namespace);
+  // An error in the first lines that were read may be much older.
+  const isStartKnown = (log.coveredFrom ?? now) < error.firstAt - patienceWith(error);
+  return {
+    kind: kindOf(error),
+    subjects: error.subjects,
+    firstAt: isStartKnown ? error.firstAt : undefined,
+    lastAt: error.isLasting ? now : error.at,
+    alone: isStrong(error, logged) ? aloneOf(error) : undefined,
+    says: report ?? describeError(error, workload, pods),
+    line: { text: error.text, isCause: true },
+  };
+}
+
+function kindOf({ activity, refusal }: ClientError): EvidenceKind {
+  if (activity === "watch" || activity === "lease") return refusal ? "refused-client" : "failing-client";
+  if (activity === "request") return "refused-request";
+  return activity === "reconcile" ? "failed-reconcile" : activity;
+}
+
+function isStrong(error: ClientError, { log, waits, lastAnswerAt, process }: Logged): boolean {
+  const { activity, obstacle, isClaim, isLasting, at } = error;
+  // A watch of a type that is gone misses nothing. Many programs watch the types that objects name.
+  if (isClaim || activity === "reconcile" || obstacle === "not-found") return false;
+  // A program that answers may have replaced the watch.
+  if (isLasting) return at > lastAnswerAt;
+  if (activity === "throttled" && waits.length < DEEP_QUEUE) return false;
+  // Any program can panic, and a guessed one may not be a controller.
+  if (activity === "panic" && process.link?.isGuess) return false;
+  return repeats(error, log);
+}
+
+/** For minutes, and until now. */
+function repeats(error: ClientError, { readAt }: ProgramLog): boolean {
+  const { attempts, firstAt, at } = error;
+  return attempts >= STRONG.attempts && at - firstAt >= STRONG.spanMs && readAt - at <= patienceWith(error);
+}
+
+function aloneOf({ activity, isLasting, firstAt: since }: ClientError): Alone {
+  if (activity === "request") return { reason: "RequestRefused", message: "Its requests keep failing", since };
+  return { reason: "ErrorInLog", message: isLasting ? "It has given up" : "It keeps failing", since };
+}
+
+function reportOf({ refusal, activity, isClaim }: ClientError, namespace: string | undefined): Report | undefined {
   if (refusal?.cause !== "forbidden") return refusal && { refusal, source: "log", namespace };
   const fitsActivity = (activity === "watch" && isOfCache(refusal)) || (activity === "lease" && isOfElection(refusal));
-  // The error of a reconcile can quote a spec, and that can imitate the words of a client.
-  return { refusal, source: "log", namespace, isOfClient: fitsActivity && !/reconcil/i.test(text) };
-}
-
-/** A cache that does not fill stops everything, and a refusal says more than a timeout. */
-function rankOf({ activity, refusal }: ClientError): number {
-  if (!refusal) return 2;
-  return activity === "request" ? 1 : 0;
-}
-
-function fatalErrors({ log, errors, endsAt }: ProgramLog): readonly ClientError[] {
-  // Something else has killed it, but a probe fails while its cache does not fill.
-  const candidates = errors.filter(
-    ({ activity, text }) => activity !== "request" || (!log.isUnfinished && log.line?.text.includes(text.slice(-60))),
-  );
-  return candidates.filter(({ at, isLasting }) => isLasting || at >= endsAt - FATAL_MS);
-}
-
-function currentErrors({ errors }: ProgramLog, since: number, now: number): readonly ClientError[] {
-  return errors.filter(({ activity, refusal, at, isLasting }) => {
-    // An object may name a type that does not exist.
-    if (activity === "request" && refusal?.cause === "type-not-served") return false;
-    return isLasting || at >= Math.max(since - SLACK_MS, now - (activity === "request" ? LONGEST_RETRY_MS : RECENT_MS));
-  });
+  return { refusal, source: "log", namespace, isOfClient: fitsActivity && !isClaim };
 }

@@ -3,13 +3,16 @@ import { oneLine } from "../../../runtime/base/index.ts";
 import { changes, identifier, shell } from "../../findings/index.ts";
 import { DEEP_QUEUE, HUNG_SECONDS } from "../process/inside.ts";
 import { typeOf, type Workload } from "../process/workloads.ts";
+import { type Evidence, type EvidenceKind, holdsNow } from "./evidence.ts";
 import type { Explanation } from "./explanation.ts";
-import { saveLogStep } from "./frozen-watch.ts";
-import { logStep, type ProgramPods } from "./pods.ts";
+import { logStep, type ProgramPods, saveLogStep } from "./pods.ts";
+import type { Program } from "./program.ts";
 import { missingMetrics, type ProgramMetrics, type Sample, WINDOW_MINUTES } from "./program-metrics.ts";
 
 /** Fewer failures happen in a healthy program. */
 const MIN_FAILURES = 3;
+/** Nothing waits for this worker, and some reconciles take many minutes. */
+const HUNG_WITHOUT_WAITS_SECONDS = 3_600;
 
 interface Measured {
   readonly metrics: ProgramMetrics;
@@ -18,19 +21,36 @@ interface Measured {
 }
 
 /** `queue` is the name that the queue of the waiting objects probably has. If none has it, all queues count. */
-export function causeInMetrics(measured: Measured, queue: string): Explanation | undefined {
-  const { metrics, workload, pods } = measured;
-  const hung = highest(ofQueue(metrics.longestSeconds, queue));
-  if (hung && hung.value >= HUNG_SECONDS) return hungWorker(hung, measured);
+export function evidenceInMetrics(measured: Measured, queue: string, now: number): readonly Evidence[] {
+  const hung = highest(ofQueue(measured.metrics.longestSeconds, queue));
+  const found: readonly (readonly [EvidenceKind, Explanation | undefined])[] = [
+    ["hung-worker", hung && hung.value >= HUNG_SECONDS ? hungWorker(hung, measured) : undefined],
+    ["failing-requests", failingRequests(measured)],
+    ["deep-queue", deepQueue(measured, queue)],
+  ];
+  return found.flatMap(([kind, explanation]) => (explanation ? holdsNow(kind, explanation, now) : []));
+}
+
+/** Strong evidence, because no queue of a healthy program has such a worker. */
+export function longHungWorker({ metrics, process: { workload }, pods }: Program, now: number): readonly Evidence[] {
+  const longest = metrics && highest(metrics.longestSeconds);
+  if (!metrics || !workload || !longest || longest.value < HUNG_WITHOUT_WAITS_SECONDS) return [];
+  const since = now - longest.value * 1_000;
+  const alone = { reason: "WorkerHangs", message: "One reconcile has run for over an hour", since } as const;
+  return [{ ...holdsNow("hung-worker", hungWorker(longest, { metrics, workload, pods }), now), alone }];
+}
+
+function failingRequests({ metrics, workload, pods }: Measured): Explanation | undefined {
   const next = [logStep(workload, pods, "Read which requests fail.")];
   const { forbidden, failed } = failedRequests(metrics);
-  if (forbidden >= MIN_FAILURES)
-    return {
-      cause: "forbidden",
-      text: "the API server answers its requests with 403, so it may lack a permission",
-      next,
-    };
-  if (failed >= MIN_FAILURES) return { cause: "api-errors", text: "its requests to the API server fail", next };
+  const text = "the API server answers its requests with 403, so it may lack a permission";
+  if (forbidden >= MIN_FAILURES) return { cause: "forbidden", text, next };
+  return failed >= MIN_FAILURES
+    ? { cause: "api-errors", text: "its requests to the API server fail", next }
+    : undefined;
+}
+
+function deepQueue({ metrics }: Measured, queue: string): Explanation | undefined {
   const deep = highest(ofQueue(metrics.depth, queue));
   if (!deep || deep.value < DEEP_QUEUE) return undefined;
   const command = shell`stalewatch tune ${identifier(deep.labels["name"] ?? "")} --prometheus URL`;
@@ -50,7 +70,7 @@ export function failingReconciles({ metrics, workload, pods }: Measured, queue: 
   };
 }
 
-export function hungWorker(sample: Sample, { workload, pods }: Measured): Explanation {
+function hungWorker(sample: Sample, { workload, pods }: Measured): Explanation {
   const restart = changes.restartWorkload(workload.object, typeOf(workload), "If no work of it takes that long");
   return {
     cause: "hung-worker",
@@ -60,7 +80,7 @@ export function hungWorker(sample: Sample, { workload, pods }: Measured): Explan
 }
 
 /** One line per fact. */
-export function evidenceInMetrics(metrics: ProgramMetrics): readonly string[] {
+export function factsInMetrics(metrics: ProgramMetrics): readonly string[] {
   const longest = highest(metrics.longestSeconds);
   const deepest = highest(metrics.depth);
   const errors = sumOf(metrics.reconciles.filter(({ labels }) => labels["result"] === "error"));
@@ -84,7 +104,7 @@ export function evidenceInMetrics(metrics: ProgramMetrics): readonly string[] {
   ].filter((line) => typeof line === "string");
 }
 
-export function highest(samples: readonly Sample[]): Sample | undefined {
+function highest(samples: readonly Sample[]): Sample | undefined {
   return samples.toSorted((a, b) => b.value - a.value)[0];
 }
 

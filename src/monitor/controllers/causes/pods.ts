@@ -15,6 +15,7 @@ import {
   isLeaving,
   logOfRun,
   mainContainerOf,
+  parseQuantity,
   PULL_REASONS,
   pullProblem,
   type RestartingContainer,
@@ -28,6 +29,7 @@ import {
 import type { Details } from "../../sources/index.ts";
 import type { Process } from "../process/processes.ts";
 import { typeOf, type Workload } from "../process/workloads.ts";
+import { type Evidence, holdsNow } from "./evidence.ts";
 import type { Explanation } from "./explanation.ts";
 
 /** The pods of a program at one moment. Times are wall time in milliseconds. */
@@ -40,6 +42,7 @@ export interface ProgramPods {
   readonly isOnlyPod?: boolean;
   /** Undefined if the pod runs. */
   readonly failure?: Explanation;
+  readonly isOutOfMemory?: boolean;
   /** The container has failed again and again since then, or longer. */
   readonly loopsSince?: number | undefined;
   /** When the running container has started. */
@@ -78,15 +81,30 @@ export function podsOf(
   return { isOnlyPod: place.isOnlyPod, ...(crashOf(pod, place, now) ?? waitOf(pod, place) ?? runOf(pod)) };
 }
 
+/** A pod that is ready between its crashes leaves its workload available, so the loop is a finding by itself. */
+export function evidenceInPods({ failure, isOutOfMemory, loopsSince }: ProgramPods, now: number): readonly Evidence[] {
+  if (!failure) return [];
+  const evidence = holdsNow(isOutOfMemory ? "out-of-memory" : "pod-down", failure, now);
+  if (loopsSince === undefined) return [evidence];
+  return [{ ...evidence, alone: { reason: "CrashLoop", message: "Its pod crashes", since: loopsSince } }];
+}
+
 function newestFirst({ metadata: a }: DeepReadonly<Pod>, { metadata: b }: DeepReadonly<Pod>): number {
   return compareText(b.creationTimestamp ?? "", a.creationTimestamp ?? "") || compareText(a.name, b.name);
 }
 
-/** A container that runs again after a single failure is no longer down. */
+/** The kubelet resets the backoff of a container that has run for this long. */
+const LONG_RUN_MS = 10 * 60_000;
+const MIN_PROOF_MS = 30_000;
+
+/** A container that runs again is down only in a loop of short runs, until it has lasted twice as long as before. */
 function currentRestart(pod: DeepReadonly<Pod>, now: number): RestartingContainer | undefined {
-  return restartingContainers(pod).find(
-    ({ recoveredMs, restarts }) => recoveredMs === undefined || (restarts > 1 && now < recoveredMs),
-  );
+  return restartingContainers(pod).find((run) => {
+    const startedAt = startOf(pod, run.container);
+    if (startedAt === undefined) return true;
+    const lastRunMs = (run.ended?.sinceMs ?? 0) - (run.exit.startedMs ?? 0);
+    return run.restarts > 1 && lastRunMs < LONG_RUN_MS && now - startedAt < Math.max(MIN_PROOF_MS, 2 * lastRunMs);
+  });
 }
 
 function crashOf(pod: DeepReadonly<Pod>, place: Place, now: number): ProgramPods | undefined {
@@ -106,23 +124,14 @@ function crashOf(pod: DeepReadonly<Pod>, place: Place, now: number): ProgramPods
       : words
         ? [events, ...read]
         : [...read, events];
-  return { log, failure: { text, next }, loopsSince: loopStartOf(run) };
+  const isOutOfMemory = run.exit.reason === "OOMKilled";
+  return { log, failure: { text, next }, isOutOfMemory, loopsSince: loopStartOf(run) };
 }
 
 const MIN_MEBIBYTES = 256;
-const UNITS: Readonly<Record<string, number>> = {
-  "": 1,
-  k: 1e3,
-  M: 1e6,
-  G: 1e9,
-  Ki: 2 ** 10,
-  Mi: 2 ** 20,
-  Gi: 2 ** 30,
-};
 
 function stepsForMemory({ pod, container, exit }: RestartingContainer, workload: Workload): readonly NextStep[] {
-  const [, amount, unit = ""] = /^([\d.]+)([kMG]|[KMG]i)?$/.exec(exit.memoryLimit ?? "") ?? [];
-  const mebibytes = Math.ceil((2 * Number(amount) * (UNITS[unit] ?? 1)) / 2 ** 20);
+  const mebibytes = Math.ceil((2 * parseQuantity(exit.memoryLimit ?? "")) / 2 ** 20);
   const events = readEvents("Pod", pod);
   if (!Number.isSafeInteger(mebibytes))
     return [{ ...events, text: "Read its memory request, and raise it: its node has run out of memory." }];
@@ -135,13 +144,25 @@ function stepsForMemory({ pod, container, exit }: RestartingContainer, workload:
 
 /** The kubelet waits ten seconds after the first failures, and doubles that each time. */
 const FIRST_BACKOFF_MS = 10_000;
+const MAX_BACKOFF_MS = 5 * 60_000;
 
 /** A program may be ready for a moment in each run, so the condition of its workload shows only the last failure. */
-function loopStartOf({ pod, container, ended }: RestartingContainer): number | undefined {
+function loopStartOf(run: RestartingContainer): number | undefined {
+  const backoffMs = backoffOf(run);
+  if (backoffMs === undefined || !run.ended) return undefined;
+  const earlierMs = Math.max(0, backoffMs - FIRST_BACKOFF_MS);
+  // A backoff that has grown proves a failure before the last run.
+  const hasGrown = backoffMs >= 2 * FIRST_BACKOFF_MS;
+  return (hasGrown ? (run.exit.startedMs ?? run.ended.sinceMs) : run.ended.sinceMs) - earlierMs;
+}
+
+/** The kubelet names it while the container waits. After that, it is the time between the two runs. */
+function backoffOf({ pod, container, ended }: RestartingContainer): number | undefined {
+  const startedAt = startOf(pod, container);
+  if (startedAt !== undefined) return ended && Math.min(MAX_BACKOFF_MS, startedAt - ended.sinceMs);
   const message = pod.status.containerStatuses?.find(({ name }) => name === container)?.state?.waiting?.message ?? "";
   const [, minutes = "0", seconds] = /^back-off (?:(\d)m)?(\d\d?)s /.exec(message) ?? [];
-  if (seconds === undefined || !ended) return undefined;
-  return ended.sinceMs - Math.max(0, (Number(minutes) * 60 + Number(seconds)) * 1_000 - FIRST_BACKOFF_MS);
+  return seconds === undefined ? undefined : (Number(minutes) * 60 + Number(seconds)) * 1_000;
 }
 
 function waitOf(pod: DeepReadonly<Pod>, { workload, eventsAbout }: Place): ProgramPods | undefined {
@@ -173,14 +194,13 @@ function containerOfProgram(pod: DeepReadonly<Pod>): string | undefined {
   return names.find((name) => name === preferred) ?? mainContainerOf(pod) ?? names[0];
 }
 
-function startOf(pod: DeepReadonly<Pod>): number | undefined {
-  const container = containerOfProgram(pod);
+function startOf(pod: DeepReadonly<Pod>, container: string | undefined = containerOfProgram(pod)): number | undefined {
   const running = pod.status.containerStatuses?.find(({ name }) => name === container)?.state?.running;
   return running && (Date.parse(running.startedAt ?? "") || 0);
 }
 
 /** Names the pod only if there are several, because the name of the workload stays right after a rollout. */
-export function logCommand(workload: Workload, { log, isOnlyPod }: ProgramPods): string {
+function logCommand(workload: Workload, { log, isOnlyPod }: ProgramPods): string {
   const { object } = workload;
   const source =
     log && !isOnlyPod
@@ -191,4 +211,9 @@ export function logCommand(workload: Workload, { log, isOnlyPod }: ProgramPods):
 
 export function logStep(workload: Workload, pods: ProgramPods, text: string): NextStep {
   return { text, command: `${logCommand(workload, pods)} --tail=100` };
+}
+
+export function saveLogStep(workload: Workload, pods: ProgramPods): NextStep {
+  const command = `${logCommand(workload, pods)} ${shell`> ${workload.object.metadata.name}.log`}`;
+  return { text: "Save its log, and read its end.", command };
 }

@@ -1,13 +1,20 @@
+import type { NoLog } from "../../findings/index.ts";
+import type { ProgramLog } from "../../logs/index.ts";
+import type { Wait } from "../../profiles/index.ts";
 import type { Process } from "../process/processes.ts";
 import type { ProgramPods } from "./pods.ts";
 import type { ProgramMetrics } from "./program-metrics.ts";
-import type { QuotedRefusal } from "./refusals.ts";
 
-/** All that is known about the program of one row. */
+/** All that was read about the program of one row. */
 export interface Program {
   readonly process: Process;
   readonly pods: ProgramPods;
-  readonly refusals: readonly QuotedRefusal[];
+  /** Undefined if nobody has tried to read it. */
+  readonly log: ProgramLog | NoLog | undefined;
   /** Undefined without `--prometheus`, or if that has failed. */
   readonly metrics: ProgramMetrics | undefined;
+  /** Those of all its types that are later than a normal answer, oldest first. */
+  readonly waits: readonly Wait[];
+  /** When it last answered a change. */
+  readonly lastAnswerAt: number;
 }

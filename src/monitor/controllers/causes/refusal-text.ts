@@ -1,6 +1,6 @@
 // Says what a refusal of the API server means for a program, and what cures it.
 import { changes, identifier, type NextStep, shell } from "../../findings/index.ts";
-import type { FailedWebhook, Forbidden, NotServed, Refusal } from "../../profiles/index.ts";
+import type { Denied, FailedWebhook, Forbidden, NotServed, Refusal } from "../../profiles/index.ts";
 import type { Process } from "../process/processes.ts";
 import { typeOf } from "../process/workloads.ts";
 import type { Explanation } from "./explanation.ts";
@@ -15,12 +15,35 @@ export function explainReports(reports: readonly [Report, ...Report[]], process:
     const same = reports.filter((report) => isSamePermission(report.refusal, refusal));
     return withRestart(describePermission(same as [Report<Forbidden>], process), process);
   }
-  const { text, next } = refusal.cause === "webhook-failed" ? describeWebhook(refusal) : describeType(refusal);
-  return withRestart({ cause: refusal.cause, text: `${SOURCES[source]} says that ${text}`, next }, process);
+  const explanation = describeOther(refusal);
+  const said = { ...explanation, text: `${SOURCES[source]} says that ${explanation.text}` };
+  // Kubernetes' own controller is refused, and a restart of this one does not make it try again.
+  return source === "child" ? said : withRestart(said, process);
+}
+
+function describeOther(refusal: Exclude<Refusal, Forbidden>): Explanation {
+  if (refusal.cause === "denied") return describeDenial(refusal);
+  return refusal.cause === "webhook-failed" ? describeWebhook(refusal) : describeType(refusal);
+}
+
+const DENIALS = {
+  finalizers: {
+    text: "it may not set blockOwnerDeletion, which needs the permission to update the finalizers of the owner",
+    step: "Compare its role with the program's own manifests. Only if they allow update on TYPE/finalizers, restore that rule.",
+  },
+  escalation: {
+    text: "it may not create a role or a binding with permissions that it lacks itself",
+    step: "Compare its role with the program's own manifests, and restore the rules that are missing. Do not grant escalate or bind.",
+  },
+};
+
+function describeDenial({ rule }: Denied): Explanation {
+  const { text, step } = DENIALS[rule];
+  return { cause: "forbidden", text, next: [{ text: step }] };
 }
 
 export function explainMissingType(type: NotServed, process: Process): Explanation {
-  return withRestart({ cause: type.cause, ...describeType(type) }, process);
+  return withRestart(describeType(type), process);
 }
 
 function withRestart(explanation: Explanation, process: Process): Explanation {
@@ -69,16 +92,19 @@ function describePermission(
 
 const WEBHOOK_PROBLEMS = {
   certificate: ", because it does not trust its certificate",
+  expired: ", because its certificate has expired",
   unreachable: ", because nothing answers there",
+};
+const WEBHOOK_REMEDIES = {
+  certificate: "Its caBundle must be the CA of the Service's certificate: check what injects it, such as cert-manager.",
+  expired: "Renew the certificate of its Service, and check that the program behind it has loaded the new one.",
+  unreachable: "Repair the program behind it, or remove the webhook if that was uninstalled.",
 };
 const WEBHOOK_COLUMNS = "KIND:.kind,NAME:.metadata.name,WEBHOOKS:.webhooks[*].name";
 
 export function describeWebhook({ webhook, service, problem }: FailedWebhook): Explanation {
   const [namespace = "", name = ""] = service?.split("/") ?? [];
-  const remedy =
-    problem === "certificate"
-      ? "Its caBundle must be the CA of the Service's certificate: check what injects it, such as cert-manager."
-      : "Repair the program behind it, or remove the webhook if that was uninstalled.";
+  const remedy = WEBHOOK_REMEDIES[problem ?? "unreachable"];
   const isConversion = webhook.startsWith("conversion.");
   const find: NextStep = isConversion
     ? {
@@ -94,14 +120,17 @@ export function describeWebhook({ webhook, service, problem }: FailedWebhook): E
     command: shell`kubectl -n ${namespace} get endpointslices -l kubernetes.io/service-name=${name}`,
   };
   const ofService = service === undefined ? "" : ` of Service ${service}`;
+  const isAboutCertificate = problem === "certificate" || problem === "expired";
   return {
+    cause: "webhook-failed",
     text: `the API server cannot call webhook ${webhook}${ofService}${problem ? WEBHOOK_PROBLEMS[problem] : ""}`,
-    next: service === undefined || problem === "certificate" ? [find] : [endpoints, find],
+    next: service === undefined || isAboutCertificate ? [find] : [endpoints, find],
   };
 }
 
 function describeType({ name, group }: NotServed): Explanation {
   return {
+    cause: "type-not-served",
     text: `it needs ${name}.${group}, which the API server does not serve`,
     next: [
       {

@@ -1,70 +1,87 @@
 // Finds the refusals of the API server that conditions and Events quote, if they are a fault of the program.
 import { type DeepReadonly, type Event, keyOf } from "../../../runtime/kube/index.ts";
-import { lastMs } from "../../objects/index.ts";
-import {
-  type Digest,
-  isOfKubernetes,
-  type ProfiledType,
-  type Refusal,
-  refusalIn,
-  type Wait,
-} from "../../profiles/index.ts";
+import { LONGEST_RETRY_MS } from "../../logs/index.ts";
+import { firstMs, lastMs } from "../../objects/index.ts";
+import { type Digest, isOfKubernetes, type Refusal, refusalIn, type Wait } from "../../profiles/index.ts";
+import { nameOf, stepFor } from "../problems/problem.ts";
 import type { Process } from "../process/processes.ts";
 import { accountOf } from "../process/proof.ts";
 import type { ControllerObjects, QueryContext } from "../row.ts";
+import { refusalsOfChildren } from "./children.ts";
+import type { Evidence } from "./evidence.ts";
 import type { Report } from "./report.ts";
 
 /** Times are wall time in milliseconds. */
-export interface QuotedRefusal extends Report {
-  readonly type: ProfiledType;
+interface QuotedRefusal extends Report {
   readonly object: Digest;
   readonly since: number;
 }
 
 /** A younger wait is the normal time of an answer, and a list of Events is expensive. */
 const MIN_WAIT_MS = 10_000;
+const MIN_WORK_MS = 60_000;
 /** An object that has failed for longer gets no list of Events. */
 const RECENT_CHANGE_MS = 3_600_000;
-/** controller-runtime tries again after at most 1,000 seconds. */
-export const LONGEST_RETRY_MS: number = 20 * 60_000;
 /** A controller writes the Event and the status of one failure within this time. */
 const SAME_RECONCILE_MS = 5_000;
 
 /** Oldest first. `startedAt` is when the process has started: earlier Events are those of another one. */
-export function quotedRefusals(
+export function evidenceInObjects(
   objects: ControllerObjects,
   waits: readonly Wait[],
   { process, startedAt = 0 }: { readonly process: Process; readonly startedAt?: number | undefined },
   context: QueryContext,
-): readonly QuotedRefusal[] {
+): readonly Evidence[] {
   const { type, refused, size } = objects.waits;
   const inConditions = [...refused.values()].filter(context.isSelected).flatMap((object): QuotedRefusal | [] => {
     const { metadata, refusal, statusWrite, createdAt = 0 } = object;
     if (!refusal) return [];
     const since = refusal.at ?? statusWrite?.at ?? createdAt;
-    return { refusal, source: "condition", namespace: metadata.namespace, type, object, since };
+    return { refusal, source: "condition", namespace: metadata.namespace, object, since };
   });
-  const all = [...inConditions, ...inEvents(objects, waits, startedAt, context)];
+  const troubled = troubledObjects(objects, waits, context);
+  const ofChildren = [...troubled.values()].flatMap(({ object }) =>
+    refusalsOfChildren(object, process, context).map(({ refusal, firstAt: since }): QuotedRefusal => ({
+      refusal,
+      source: "child",
+      namespace: object.metadata.namespace,
+      object,
+      since,
+    })),
+  );
+  const all = [...inConditions, ...inEvents(objects, troubled, startedAt, context), ...ofChildren];
   const lackingType = new Set(
     all.filter(({ refusal }) => refusal.cause === "type-not-served").map(({ object }) => object),
   );
   // One object may name a type that does not exist.
   const lacksType = lackingType.size > Math.max(1, size / 2);
-  return all
+  const own = all
     .filter(({ refusal, object }) =>
       refusal.cause === "type-not-served" ? lacksType : isOwn(refusal, process, object),
     )
     .toSorted((a, b) => a.since - b.since);
+  return own.map(({ object, since, ...report }): Evidence => {
+    const others = own.some((other) => other.object !== object) ? " and others" : "";
+    const message = `It cannot reconcile ${nameOf(type.kind, object)}${others}`;
+    const next = [stepFor(type, object, "Read the whole error.", "describe")];
+    return {
+      kind: "quoted-refusal",
+      subjects: [keyOf(object.metadata)],
+      firstAt: since,
+      lastAt: context.now,
+      alone: { reason: "RequestRefused", message, since, object, next },
+      says: report,
+    };
+  });
 }
 
 function inEvents(
   objects: ControllerObjects,
-  waits: readonly Wait[],
+  troubled: ReadonlyMap<string, Troubled>,
   startedAt: number,
   context: QueryContext,
 ): readonly QuotedRefusal[] {
   const { type } = objects.waits;
-  const troubled = troubledObjects(objects, waits, context);
   if (troubled.size === 0) return [];
   return context.details.events(type).items.flatMap((event) => {
     const { object, from } = troubled.get(keyOfSubject(event)) ?? {};
@@ -74,9 +91,8 @@ function inEvents(
     if (namespace !== undefined && event.metadata.namespace !== namespace) return [];
     const isCurrent = lastMs(event) >= Math.max(from - SAME_RECONCILE_MS, startedAt, context.now - LONGEST_RETRY_MS);
     const refusal = isCurrent ? refusalIn(event.message ?? "") : undefined;
-    const firstAt = Date.parse(event.firstTimestamp ?? event.eventTime ?? "") || lastMs(event);
-    const since = Math.max(firstAt, object.specWrite?.at ?? 0);
-    return refusal ? { refusal, source: "event", namespace, type, object, since } : [];
+    const since = Math.max(firstMs(event), object.specWrite?.at ?? 0);
+    return refusal ? { refusal, source: "event", namespace, object, since } : [];
   });
 }
 
@@ -95,8 +111,8 @@ function troubledObjects(
   const troubled = new Map<string, Troubled>();
   if (isOfKubernetes(all.type.group)) return troubled;
   for (const object of all.objects()) {
-    const isRecent =
-      object.state === "failing" && now - (object.specWrite?.at ?? object.statusWrite?.at ?? 0) < RECENT_CHANGE_MS;
+    const isUnready = object.state === "failing" || now - (object.work?.at ?? now) >= MIN_WORK_MS;
+    const isRecent = isUnready && now - (object.specWrite?.at ?? object.statusWrite?.at ?? 0) < RECENT_CHANGE_MS;
     if (isRecent && isSelected(object))
       troubled.set(keyOf(object.metadata), { object, from: object.statusWrite?.at ?? 0 });
   }
@@ -105,14 +121,15 @@ function troubledObjects(
   return troubled;
 }
 
-function keyOfSubject({ involvedObject }: DeepReadonly<Event>): string {
+export function keyOfSubject({ involvedObject }: DeepReadonly<Event>): string {
   const { namespace, name = "" } = involvedObject ?? {};
   return namespace ? `${namespace}/${name}` : name;
 }
 
 /** A program may act as the ServiceAccount of a tenant. If its own is not known, one in the object's namespace is treated as a tenant's. */
 export function isOwn(refusal: Refusal, process: Process, object?: Digest): boolean {
-  if (refusal.cause !== "forbidden" || refusal.account === accountOf(process.workload)) return true;
+  const account = "account" in refusal ? refusal.account : undefined;
+  if (account === undefined || account === accountOf(process.workload)) return true;
   const isKnown = accountOf(process.workload) !== undefined && !process.link?.isGuess;
-  return !isKnown && !refusal.account.startsWith(`${object?.metadata.namespace}/`);
+  return !isKnown && !account.startsWith(`${object?.metadata.namespace}/`);
 }

@@ -8,6 +8,14 @@ export interface Report<R extends Refusal = Refusal> {
   readonly namespace: string | undefined;
   /** The cache or the election of the program has logged it. These repeat no text of an object. */
   readonly isOfClient?: boolean;
+  /** What has happened to the pod. The sentence about the refusal continues this. */
+  readonly after?: string;
 }
 
-export const SOURCES = { condition: "a condition", event: "an Event", log: "its log" } as const;
+export const SOURCES = {
+  condition: "a condition",
+  event: "an Event",
+  child: "an Event about its workload",
+  log: "its log",
+  roles: "RBAC",
+} as const;

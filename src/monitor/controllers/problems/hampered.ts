@@ -3,75 +3,77 @@ import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import { atMost, rfc3339, type Severity, severityAt } from "../../findings/index.ts";
+import { type Explained, explanationOf } from "../causes/cause.ts";
+import { type Evidence, ranked } from "../causes/evidence.ts";
 import type { Explanation } from "../causes/explanation.ts";
-import { highest, hungWorker } from "../causes/metrics.ts";
-import type { Program } from "../causes/program.ts";
-import { explainMissingType, explainReports } from "../causes/refusal-text.ts";
-import type { Report } from "../causes/report.ts";
+import { explainMissingType } from "../causes/refusal-text.ts";
 import { objectsOf } from "../process/diagnosis.ts";
+import type { Process } from "../process/processes.ts";
 import type { QueryContext, Row } from "../row.ts";
 import { thresholdsOf } from "./assess.ts";
-import { nameOf, type Problem, silencedUntil, stepFor } from "./problem.ts";
+import { type Problem, silencedUntil } from "./problem.ts";
 
-/** Nothing waits for this worker, and some reconciles take many minutes. */
-const HUNG_WITHOUT_WAITS_SECONDS = 3_600;
+const RUNS: ReadonlySet<Process["state"]> = new Set(["leading", "running", "unknown"]);
 
-/** It answers, but the API server refuses what it writes. Its log may confirm that. */
-export function refusalProblem(
-  { refusals, process }: Program,
+/** A problem for the best strong evidence of each kind that has reached its threshold, the best first. */
+export function problemsOfEvidence(
+  all: readonly Evidence[],
+  process: Process,
   context: QueryContext,
-  logged: readonly Report[] = [],
-): Problem | undefined {
-  const [oldest, ...later] = refusals;
-  if (!oldest || (process.state !== "leading" && process.state !== "running" && process.state !== "unknown"))
-    return undefined;
-  const { type, object, since } = oldest;
-  const severity = atMost(
-    "warning",
-    severityAt(context.now - since, thresholdsOf(object, noAnswer, context.thresholds)),
-  );
-  if (severity === undefined) return undefined;
-  const explanation = explainReports([oldest, ...later, ...logged], process);
-  const others = refusals.some((other) => other.object !== object) ? " and others" : "";
-  const problem = problemOf(
-    explanation,
-    `It cannot reconcile ${nameOf(type.kind, object)}${others}`,
-    { severity, since, objects: [object, ...objectsOf(process)] },
-    context,
-  );
-  return {
-    ...problem,
-    reason: "RequestRefused",
-    next: [...problem.next, stepFor(type, object, "Read the whole error.", "describe")],
-  };
+): readonly Explained[] {
+  if (!RUNS.has(process.state)) return [];
+  const evidence = ranked(all);
+  const due = evidence.flatMap((strong) => {
+    const facts = factsOf(strong, process, context);
+    return strong.alone && facts ? { strong, alone: strong.alone, facts } : [];
+  });
+  // A silence on one object does not cover the others.
+  const groups = Map.groupBy(due, ({ strong, facts }) => `${strong.kind} ${untilOf(facts, context) === undefined}`);
+  return Array.from(groups.values(), (same): Explained => {
+    const { strong, alone, facts } = same[0] as (typeof due)[number];
+    const { reason, message, next = [] } = alone;
+    // The log of a run that has failed says more than its exit code.
+    const cause = reason === "CrashLoop" ? (evidence[0] ?? strong) : strong;
+    const { line, ...explanation } = explanationOf(cause, evidence, process);
+    const problem = problemOf(explanation, message, facts, context);
+    const name = problem.cause ?? (reason === "CrashLoop" ? "not-running" : null);
+    return { problem: { ...problem, reason, cause: name, next: [...problem.next, ...next] }, cause, line };
+  });
 }
 
-export function hungProblem({ metrics, process, pods }: Program, context: QueryContext): Problem | undefined {
-  const { workload } = process;
-  const longest = metrics && highest(metrics.longestSeconds);
-  if (!metrics || !workload || !longest || longest.value < HUNG_WITHOUT_WAITS_SECONDS) return undefined;
-  const facts = {
-    severity: "warning",
-    since: context.now - longest.value * 1_000,
-    objects: objectsOf(process),
-  } as const;
-  const explanation = hungWorker(longest, { metrics, workload, pods });
-  return { ...problemOf(explanation, "One reconcile has run for over an hour", facts, context), reason: "WorkerHangs" };
+function factsOf({ alone }: Evidence, process: Process, { now, thresholds }: QueryContext): Facts | undefined {
+  const objects = [alone?.object ?? [], objectsOf(process).toReversed()].flat();
+  if (!alone || !objects[0]) return undefined;
+  const severity = atMost("warning", severityAt(now - alone.since, thresholdsOf(objects[0], noAnswer, thresholds)));
+  return severity && { severity, since: alone.since, objects };
 }
 
 /** Its role is all that is left of its types. Only its log shows whether it needs them. */
-export function lostTypeProblem({ lostType, process }: Row, context: QueryContext): Problem | undefined {
+export function lostTypeProblem(
+  { lostType, process }: Row,
+  evidence: readonly Evidence[],
+  context: QueryContext,
+): Explained | undefined {
   if (lostType === undefined) return undefined;
   const [name = "", ...group] = lostType.split(".");
   const explanation = explainMissingType({ cause: "type-not-served", name, group: group.join(".") }, process);
-  const facts = { severity: "info", since: undefined, objects: objectsOf(process) } as const;
+  const confirming = evidence.find(({ says }) =>
+    "refusal" in says ? says.refusal.cause === "type-not-served" : says.cause === "watch-failed",
+  );
   const problem = problemOf(
     { ...explanation, text: `the API server does not serve ${lostType}, whose status it may write` },
     "It has nothing to reconcile",
-    facts,
+    { severity: confirming ? "warning" : "info", since: confirming?.alone?.since, objects: objectsOf(process) },
     context,
   );
-  return { ...problem, reason: "TypeNotServed" };
+  return {
+    problem: { ...problem, reason: "TypeNotServed" },
+    ...(confirming && { cause: confirming, line: confirming.line }),
+  };
+}
+
+function untilOf({ objects }: Facts, { now }: QueryContext): number | undefined {
+  return silencedUntil(objects, noAnswer.id, now);
 }
 
 interface Facts {
@@ -84,10 +86,11 @@ interface Facts {
 function problemOf(
   { cause, text, next }: Explanation,
   start: string,
-  { severity, since, objects }: Facts,
-  { now }: QueryContext,
+  facts: Facts,
+  context: QueryContext,
 ): Omit<Problem, "reason"> {
-  const untilMs = silencedUntil(objects, noAnswer.id, now);
+  const { severity, since } = facts;
+  const untilMs = untilOf(facts, context);
   return {
     check: noAnswer.id,
     severity,

@@ -36,6 +36,10 @@ export function latestFirst(a: DeepReadonly<Event>, b: DeepReadonly<Event>): num
   );
 }
 
+export function firstMs(event: DeepReadonly<Event>): number {
+  return firstSeen(event)?.sinceMs ?? lastMs(event);
+}
+
 export function lastMs(event: DeepReadonly<Event>): number {
   return lastSeen(event)?.sinceMs ?? 0;
 }

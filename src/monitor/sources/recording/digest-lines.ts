@@ -225,6 +225,7 @@ function digestIn(json: unknown): Digest {
 
 const REFUSALS: Readonly<Record<Refusal["cause"], Readonly<Record<string, string>>>> = {
   forbidden: { account: "string", verb: "string", resource: "string", group: "string", namespace: "string?" },
+  denied: { rule: "string", account: "string?" },
   "webhook-failed": { webhook: "string", service: "string?", problem: "string?" },
   "type-not-served": { name: "string", group: "string" },
 };

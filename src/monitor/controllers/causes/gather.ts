@@ -1,0 +1,95 @@
+// Reads what a row needs, and collects the evidence that holds whatever its problem is. Events are listed only for a row in trouble.
+import type { Wait } from "../../profiles/index.ts";
+import type { Loop } from "../followed/write-loops.ts";
+import type { Problem } from "../problems/problem.ts";
+import type { ControllerObjects, QueryContext, Row } from "../row.ts";
+import type { Evidence } from "./evidence.ts";
+import { evidenceInLog } from "./log.ts";
+import { longHungWorker } from "./metrics.ts";
+import { evidenceInPods, podsOf, type ProgramPods } from "./pods.ts";
+import { metricsOfWorkload } from "./program-metrics.ts";
+import type { Program } from "./program.ts";
+import { evidenceInObjects } from "./refusals.ts";
+import { evidenceInRoles } from "./roles.ts";
+
+/** Younger waits are the normal time of an answer. */
+export const PENDING_AFTER_MS = 10_000;
+/** A workload whose status has changed within this time may have a container that crashes. */
+const RECENT_STATUS_MS = 10 * 60_000;
+/** The log is searched for the names of so many waiting objects. */
+const MAX_SEARCHED_NAMES = 20;
+
+/** The state of one type of a row. */
+export interface Examined {
+  readonly objects: ControllerObjects;
+  readonly waits: readonly Wait[];
+  readonly loops: readonly Loop[];
+  readonly problems: readonly Problem[];
+}
+
+interface Gathered {
+  readonly program: Program;
+  readonly evidence: readonly Evidence[];
+}
+
+export function gather(row: Row, examined: readonly Examined[], context: QueryContext): Gathered {
+  const { process } = row;
+  const { details, inspection, now } = context;
+  const waits = examined
+    .flatMap((one) => one.waits)
+    .filter(({ isRemark, sinceMs }) => !isRemark && now - sinceMs >= PENDING_AFTER_MS)
+    .toSorted((a, b) => a.sinceMs - b.sinceMs);
+  // A sidecar lists pods before the threshold, so that a finding has its cause from the start.
+  const isUrgent = inspection?.named.has(row.name) === true || waits.length > 0 || isTroubled(row, examined);
+  const listed = listedPods(row, isUrgent, context);
+  const inObjects = examined.flatMap((one) =>
+    evidenceInObjects(one.objects, one.waits, { process, startedAt: listed?.startedAt }, context),
+  );
+  const pods = listed ?? (inObjects.length > 0 ? podsOf(process, details, now) : {});
+  const all = inspection?.metrics;
+  const program: Program = {
+    process,
+    pods,
+    log: logOf({ process, pods, waits }, isUrgent || inObjects.length > 0, context),
+    metrics: process.workload && typeof all === "object" ? metricsOfWorkload(all, process.workload) : undefined,
+    waits,
+    lastAnswerAt: Math.max(...row.byType.map((objects) => objects.waits.lastTraceAt)),
+  };
+  // Refusals are not why a program has stopped, unless its log says so.
+  const refusals = process.stoppedAt === undefined ? [...inObjects, ...evidenceInRoles(row, program, context)] : [];
+  const evidence = [
+    ...evidenceInPods(pods, now),
+    ...evidenceInLog(program, context),
+    ...refusals,
+    ...longHungWorker(program, now),
+  ];
+  return { program, evidence };
+}
+
+function isTroubled({ process, lostType }: Row, examined: readonly Examined[]): boolean {
+  const hasTrouble = ({ objects, problems }: Examined): boolean =>
+    objects.waits.refused.size > 0 || problems.some(({ severity }) => severity !== "info");
+  return process.stoppedAt !== undefined || lostType !== undefined || examined.some(hasTrouble);
+}
+
+function listedPods(
+  { process }: Row,
+  isUrgent: boolean,
+  { details, logs, now }: QueryContext,
+): ProgramPods | undefined {
+  const hasChanged = now - (process.workload?.object.statusWrite?.at ?? 0) < RECENT_STATUS_MS;
+  if (isUrgent || hasChanged) return podsOf(process, details, now);
+  return logs && podsOf(process, details, now, true);
+}
+
+function logOf(
+  { process, pods: { log, startedAt }, waits }: Pick<Program, "process" | "pods" | "waits">,
+  isInTrouble: boolean,
+  { logs }: QueryContext,
+): Program["log"] {
+  const namespace = process.workload?.object.metadata.namespace ?? "";
+  const changes = waits
+    .slice(0, MAX_SEARCHED_NAMES)
+    .map(({ object, sinceMs }) => ({ name: object.metadata.name, at: sinceMs }));
+  return log && logs?.logOf({ namespace, log, startedAt, changes, isTroubled: isInTrouble });
+}

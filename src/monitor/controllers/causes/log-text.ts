@@ -1,0 +1,68 @@
+// Says what an error in the log means for a program, and what cures it. Refusals have their own texts.
+import { changes } from "../../findings/index.ts";
+import type { ClientError } from "../../logs/index.ts";
+import { typeOf, type Workload } from "../process/workloads.ts";
+import type { Explanation } from "./explanation.ts";
+import { logStep, type ProgramPods } from "./pods.ts";
+
+interface Advice {
+  /** Continues the sentence about what fails. */
+  readonly why: string;
+  readonly step: string;
+}
+
+const TOKEN_STEP =
+  "Check that its ServiceAccount exists, and that its client reloads the token. A new pod gets a new token.";
+
+const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, Advice>> = {
+  unauthorized: { why: ", because the API server does not accept its token", step: TOKEN_STEP },
+  undecodable: {
+    why: ", because it cannot decode one of them",
+    step: "Find the object with the value that the error names, and correct it. Until then, a restart does not help.",
+  },
+  untrusted: {
+    why: ", because it does not trust the certificate of the API server",
+    step: "Check the CA that its client uses, and any proxy in between.",
+  },
+  unreachable: {
+    why: ", because it cannot reach the API server",
+    step: "Check the address in the error, and the network policies of its namespace.",
+  },
+  "not-found": {
+    why: ", because the API server does not serve their type",
+    step: "Install the CRD of the type that the error names.",
+  },
+};
+
+const UNKNOWN: Advice = {
+  why: "",
+  step: "If the API server does not answer, check the network policies of its namespace.",
+};
+
+export function describeError(error: ClientError, workload: Workload, pods: ProgramPods): Explanation {
+  const { activity, obstacle, isLasting } = error;
+  const read = (text: string): Explanation["next"][number] => logStep(workload, pods, text);
+  if (activity === "panic") {
+    const step = "Read the panic, and the object that it names. Correct that object, or upgrade the program.";
+    return { cause: "panic", text: "its log shows a panic", next: [read(step)] };
+  }
+  if (activity === "throttled") {
+    const raise = { text: "Raise the rate limit of its client. The flags usually have qps and burst in their names." };
+    const text = "its log says that its requests are throttled";
+    return { cause: "throttled", text, next: [read("Read how long its requests wait, and for which limit."), raise] };
+  }
+  if (activity === "reconcile") {
+    const text = "it has seen the change, but its log says that the reconcile fails";
+    return { cause: "reconcile-errors", text, next: [read("Read the error of that reconcile.")] };
+  }
+  const { why, step } = obstacle ? OBSTACLES[obstacle] : UNKNOWN;
+  const when = isLasting ? "After the repair" : "If it does not recover after the repair";
+  const next = [
+    read(`Read why its requests fail. ${step}`),
+    changes.restartWorkload(workload.object, typeOf(workload), when),
+  ];
+  if (activity === "request") return { cause: "unauthorized", text: "the API server does not accept its token", next };
+  if (activity === "lease") return { cause: "lease-failed", text: `it cannot get or renew its Lease${why}`, next };
+  const text = isLasting ? "it has stopped watching its objects" : "it cannot list or watch its objects";
+  return { cause: "watch-failed", text: `${text}${why}`, next };
+}

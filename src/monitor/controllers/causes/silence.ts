@@ -1,0 +1,123 @@
+// The evidence about a program that runs and does not answer. A watch that has stopped leaves nothing in a log or in the usual metrics, so
+// it is the suspect that remains.
+import { type DeepReadonly, type Event, keyOf } from "../../../runtime/kube/index.ts";
+import { changes, kubectl } from "../../findings/index.ts";
+import { firstMs, lastMs } from "../../objects/index.ts";
+import type { Wait } from "../../profiles/index.ts";
+import { pluralOf } from "../../sources/index.ts";
+import type { Waiting } from "../problems/problem.ts";
+import { tellingWords } from "../process/names.ts";
+import { settingThatExcludes } from "../process/scope.ts";
+import { typeOf, type Workload } from "../process/workloads.ts";
+import type { QueryContext } from "../row.ts";
+import { checksBehind, coversRetries } from "./checks.ts";
+import { type Evidence, holdsNow, SLACK_MS } from "./evidence.ts";
+import type { Explanation } from "./explanation.ts";
+import { evidenceInMetrics, failingReconciles } from "./metrics.ts";
+import { logStep, saveLogStep } from "./pods.ts";
+import type { Program } from "./program.ts";
+import { keyOfSubject } from "./refusals.ts";
+
+/** A controller learns of these only from its watch. */
+const FROM_WATCH: ReadonlySet<Wait["reason"]> = new Set([
+  "ChangeNotAcknowledged",
+  "NeverReconciled",
+  "DeletionWaiting",
+  "RequestNotHandled",
+]);
+/** An Event that follows a change within this time is a reaction to it. A later one may come from a timer. */
+const REACTION_MS = 10_000;
+
+interface Silent extends Program {
+  readonly workload: Workload;
+  readonly waiting: Waiting;
+}
+
+export function evidenceOfSilence(waiting: Waiting, program: Program, context: QueryContext): readonly Evidence[] {
+  const { workload, state } = program.process;
+  if (!workload || (state !== "running" && state !== "leading")) return [];
+  const silent = { ...program, workload, waiting };
+  const { now } = context;
+  const queue = waiting.type.profile.queue ?? waiting.type.kind.toLowerCase();
+  const measured = program.metrics && { metrics: program.metrics, workload, pods: program.pods };
+  const failing = measured && failingReconciles(measured, queue);
+  const known = [...otherNamespace(silent, now), ...(measured ? evidenceInMetrics(measured, queue, now) : [])];
+  const reaction = reactionTo(silent, context);
+  if (!looksUnseen(waiting) || reaction.length > 0)
+    return [...known, ...(failing ? [holdsNow("failing-reconciles", failing, now)] : []), ...reaction];
+  // The reconciles of the waiting objects may fail before they write. Or a single bad object fails, and the watch has stopped.
+  const either = failing && { text: `${failing.text}, but its watch may also have stopped`, next: failing.next };
+  return [...known, ...(either ? [holdsNow("failing-reconciles", either, now)] : []), ...suspicion(silent, context)];
+}
+
+/** Whether the objects wait as they do for a controller that receives no events. */
+function looksUnseen({ assessment: { pattern, due } }: Waiting): boolean {
+  const unseen = due.filter(({ reason, isHeld, isRemark }) => FROM_WATCH.has(reason) && !isHeld && !isRemark);
+  // One new object may be meant for another controller, and one deletion may wait for something else.
+  const isEnough = unseen.length > 1 || unseen[0]?.reason === "ChangeNotAcknowledged";
+  return pattern === "silent" && isEnough && !due.some(({ reason }) => reason === "WorkOverdue");
+}
+
+function otherNamespace({ process, workload, waiting }: Silent, now: number): readonly Evidence[] {
+  const [scope, ...others] = waiting.assessment.due.map(({ object: { metadata } }) =>
+    metadata.namespace === undefined ? undefined : settingThatExcludes(process, metadata.namespace),
+  );
+  if (!scope || others.includes(undefined)) return [];
+  const { setting, namespaces } = scope;
+  const where = `namespace${namespaces.length > 1 ? "s" : ""} ${namespaces.join(", ")}`;
+  const read = readWorkload(workload, `Read ${setting} in its pod template.`);
+  const cure = {
+    text: `Move the objects, or change ${setting} where the workload comes from. A restart does not help.`,
+  };
+  const text = `it watches only ${where}, because of ${setting}`;
+  return [holdsNow("other-namespace", { cause: "other-namespace", text, next: [read, cure] }, now)];
+}
+
+function readWorkload(workload: Workload, text: string): Explanation["next"][number] {
+  return { text, command: kubectl(workload.object)`describe ${typeOf(workload)}/${workload.object.metadata.name}` };
+}
+
+function reactionTo(silent: Silent, { details, now }: QueryContext): readonly Evidence[] {
+  const { workload, pods, log, waiting } = silent;
+  const due = waiting.assessment.due.filter(({ reason }) => FROM_WATCH.has(reason));
+  const changedAt = new Map(due.map(({ object, sinceMs }) => [keyOf(object.metadata), sinceMs]));
+  const follows = (event: DeepReadonly<Event>): boolean => {
+    const at = changedAt.get(keyOfSubject(event)) ?? Number.NaN;
+    return [firstMs(event), lastMs(event)].some((ms) => ms >= at - SLACK_MS && ms <= at + REACTION_MS);
+  };
+  const hasEvent = details.events(waiting.type).items.some((event) => follows(event) && isOfProgram(event, silent));
+  const isLogged = typeof log === "object" && due.some(({ object }) => log.mentioned.includes(object.metadata.name));
+  if (!hasEvent && !isLogged) return [];
+  const text = `${hasEvent ? "an Event" : "its log"} shows that it has seen the change, so its reconcile hangs or fails`;
+  const restart = changes.restartWorkload(workload.object, typeOf(workload), "If that reconcile has never ended");
+  return [holdsNow("reaction", { text, next: [saveLogStep(workload, pods), restart] }, now)];
+}
+
+/** Policy engines and other programs also write Events about an object that has changed. */
+function isOfProgram(event: DeepReadonly<Event>, { workload, waiting: { type, assessment } }: Silent): boolean {
+  const component = event.reportingComponent || event.source?.component || "";
+  const managers = assessment.due.map(({ object }) => object.statusWrite?.managers ?? "");
+  const names = [workload.object.metadata.name, type.kind, type.group, ...managers].join(" ").toLowerCase();
+  const words = tellingWords(component);
+  return words.length === 0 || words.some((word) => names.includes(word));
+}
+
+/** Without the log, a watch that fails looks the same, so the cause is not known. Without the metrics, so do workers that hang. */
+function suspicion(silent: Silent, context: QueryContext): readonly Evidence[] {
+  const { workload, pods, metrics, waiting } = silent;
+  const { now } = context;
+  if (workload.object.downSince !== undefined) return [];
+  // A new process lists all objects.
+  if (waiting.assessment.due.every(({ sinceMs }) => sinceMs < (pods.startedAt ?? 0))) {
+    const text = "it has restarted since then, so another restart will probably not help";
+    return [holdsNow("restart", { text, next: [logStep(workload, pods, "Read its log.")] }, now)];
+  }
+  const hasMetrics = (metrics?.longestSeconds.length ?? 0) > 0;
+  const text = `its watch of ${pluralOf(waiting.type)} has probably stopped${hasMetrics ? "" : ", or its workers hang"}`;
+  const checks = checksBehind(waiting, silent, context);
+  const restart = changes.restartWorkload(workload.object, typeOf(workload), "If the log shows no other cause");
+  const advice: Omit<Explanation, "text"> = coversRetries(waiting, silent, now)
+    ? { cause: "frozen-watch", next: [saveLogStep(workload, pods), restart] }
+    : { next: [logStep(workload, pods, "Read its log before you restart it: an error there would be the cause.")] };
+  return [holdsNow("frozen-watch", { text, ...advice, ...checks }, now)];
+}
