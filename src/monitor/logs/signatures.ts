@@ -8,7 +8,7 @@ import { COLLECTION_NOT_FOUND } from "../profiles/index.ts";
 export type Activity = "watch" | "lease" | "request" | "panic" | "throttled" | "reconcile";
 
 /** Why a watch, an election or a request fails, unless the API server has named a missing permission, a webhook or a type. */
-export type Obstacle = "unauthorized" | "undecodable" | "untrusted" | "unreachable" | "not-found";
+export type Obstacle = "unauthorized" | "undecodable" | "untrusted" | "unreachable" | "not-found" | "unsynced";
 
 export interface Signature {
   readonly activity: Activity;
@@ -75,6 +75,7 @@ export const OBSTACLES: readonly (readonly [Obstacle, RegExp])[] = [
   ["untrusted", /x509: |CERTIFICATE_VERIFY_FAILED|PKIX path/],
   ["unreachable", /dial tcp|[Cc]onnection refused|Cannot connect to host|TLS handshake timeout|Client\.Timeout/],
   ["not-found", /could not find the requested resource/],
+  ["unsynced", /caches? to (?:be )?sync|Informer to sync|sync caches/],
 ];
 
 /** A client lists or tries again after these, a standby loses races for the Lease, and discovery is always throttled. */

@@ -20,8 +20,9 @@ export function adviseGrant(reports: readonly [Report<Forbidden>, ...Report<Forb
 }
 
 function adviceFor(report: Report<Forbidden>, process: Process): Advice {
-  const { refusal } = report;
-  const doubt = doubtAboutAccount(report, process);
+  const { refusal, source } = report;
+  // The role that would prove the account is the one that is lost.
+  const doubt = source === "roles" ? undefined : doubtAboutAccount(report, process);
   if (doubt !== undefined) return { report, gives: "nothing", steps: [{ text: `Grant nothing yet: ${doubt}.` }] };
   const { group, resource, namespace } = refusal;
   const verbs = neededVerbs(refusal);
@@ -58,6 +59,7 @@ function doubtAboutAccount(report: Report<Forbidden>, { workload, proof }: Proce
 }
 
 function doubtAboutScope({ refusal, source, namespace, isOfClient }: Report<Forbidden>): string | undefined {
+  if (source === "roles") return "someone may have removed the rule on purpose";
   if (isOfClient || (namespace !== undefined && refusal.namespace === namespace)) return undefined;
   return source === "log"
     ? "a log can repeat the text of any object, and the permission reaches beyond the namespace of the one that waits"

@@ -32,6 +32,10 @@ const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, Advice>> 
     why: ", because the API server does not serve their type",
     step: "Install the CRD of the type that the error names.",
   },
+  unsynced: {
+    why: ", so its cache does not fill",
+    step: "List the type that the error names with kubectl: a dead conversion webhook or very many objects make that fail or take long.",
+  },
 };
 
 const UNKNOWN: Advice = {
@@ -57,10 +61,9 @@ export function describeError(error: ClientError, workload: Workload, pods: Prog
   }
   const { why, step } = obstacle ? OBSTACLES[obstacle] : UNKNOWN;
   const when = isLasting ? "After the repair" : "If it does not recover after the repair";
-  const next = [
-    read(`Read why its requests fail. ${step}`),
-    changes.restartWorkload(workload.object, typeOf(workload), when),
-  ];
+  // The kubelet restarts a program that has ended.
+  const restart = pods.failure ? [] : [changes.restartWorkload(workload.object, typeOf(workload), when)];
+  const next = [read(`Read why its requests fail. ${step}`), ...restart];
   if (activity === "request") return { cause: "unauthorized", text: "the API server does not accept its token", next };
   if (activity === "lease") return { cause: "lease-failed", text: `it cannot get or renew its Lease${why}`, next };
   const text = isLasting ? "it has stopped watching its objects" : "it cannot list or watch its objects";

@@ -1,7 +1,6 @@
 // Turns the errors in the log of a program into evidence.
 import { keyOf } from "../../../runtime/kube/index.ts";
 import { type ClientError, longestRetryOf, patienceWith, type ProgramLog } from "../../logs/index.ts";
-import { DEEP_QUEUE } from "../process/inside.ts";
 import type { Workload } from "../process/workloads.ts";
 import type { QueryContext } from "../row.ts";
 import { type Alone, type Evidence, type EvidenceKind, SLACK_MS } from "./evidence.ts";
@@ -16,6 +15,8 @@ import type { Report } from "./report.ts";
 const FATAL_MS = 60_000;
 /** An error is a finding by itself once it has repeated so often, and for so long. */
 const STRONG = { attempts: 3, spanMs: 2 * 60_000 };
+/** So many waiting objects are a backlog. */
+const BACKLOG = 5;
 /** Clients notice within this time that the API server is back. */
 const RECONNECT_MS = 60_000;
 /** A program asks for these to protect its own metrics, and reconciles without them. */
@@ -26,17 +27,21 @@ interface Logged extends Program {
   readonly workload: Workload;
 }
 
-/** The latest first. */
+/** Those that say why come first, and then the latest. */
 export function evidenceInLog(program: Program, context: QueryContext): readonly Evidence[] {
   const { log, process, pods } = program;
   const { workload } = process;
   if (typeof log !== "object" || !workload) return [];
   const logged = { ...program, log, workload };
-  const errors = log.errors.filter((error) => isAboutProgram(error, program)).toReversed();
+  const errors = log.errors.filter((error) => isAboutProgram(error, program)).toReversed().toSorted((a, b) => Number(isVague(a)) - Number(isVague(b)));
   const { failure } = pods;
   if (failure)
     return errors.filter((error) => isFatal(error, log)).map((one) => ofFailedRun(one, failure, logged, context));
   return errors.filter((error) => mayExplain(error, logged, context)).map((error) => ofRun(error, logged, context));
+}
+
+function isVague({ refusal, obstacle }: ClientError): boolean {
+  return !refusal && (obstacle === undefined || obstacle === "unsynced");
 }
 
 function isAboutProgram({ refusal, isRecovery }: ClientError, { process }: Program): boolean {
@@ -69,7 +74,7 @@ function mayExplain(error: ClientError, { log, waits }: Logged, { now, lastOutag
   if (at < now - longestRetryOf(error)) return false;
   // An object may name a type that does not exist.
   if (refusal) return activity !== "request" || refusal.cause !== "type-not-served";
-  if (activity === "throttled") return waits.length >= DEEP_QUEUE || repeats(error, log);
+  if (activity === "throttled") return (waits.length >= BACKLOG && isCurrent(error, log)) || repeats(error, log);
   if (activity === "reconcile") return hasBegunWithWait(error, waits);
   if (activity === "panic" || obstacle === "unauthorized") return true;
   // One failure is normal when an API server restarts.
@@ -111,16 +116,20 @@ function isStrong(error: ClientError, { log, waits, lastAnswerAt, process }: Log
   if (isClaim || activity === "reconcile" || obstacle === "not-found") return false;
   // A program that answers may have replaced the watch.
   if (isLasting) return at > lastAnswerAt;
-  if (activity === "throttled" && waits.length < DEEP_QUEUE) return false;
+  if (activity === "throttled" && waits.length < BACKLOG) return false;
   // Any program can panic, and a guessed one may not be a controller.
   if (activity === "panic" && process.link?.isGuess) return false;
   return repeats(error, log);
 }
 
 /** For minutes, and until now. */
-function repeats(error: ClientError, { readAt }: ProgramLog): boolean {
+function repeats(error: ClientError, log: ProgramLog): boolean {
   const { attempts, firstAt, at } = error;
-  return attempts >= STRONG.attempts && at - firstAt >= STRONG.spanMs && readAt - at <= patienceWith(error);
+  return attempts >= STRONG.attempts && at - firstAt >= STRONG.spanMs && isCurrent(error, log);
+}
+
+function isCurrent(error: ClientError, { readAt }: ProgramLog): boolean {
+  return readAt - error.at <= patienceWith(error);
 }
 
 function aloneOf({ activity, isLasting, firstAt: since }: ClientError): Alone {
