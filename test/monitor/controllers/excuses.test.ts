@@ -62,7 +62,7 @@ describe("work on another object", () => {
   it.each([
     ["59m", QUIET],
     ["63m", NEW],
-  ])("that goes on, with a new object of %s: %s", async (created, verdict) => {
+  ])("that continues, with a new object of %s: %s", async (created, verdict) => {
     const busy = widget("b", working("Reconciling", "5s"));
     expect(await verdictOn(widget("a"), busy, ...untouched(1, created))).toBe(verdict);
   });
@@ -73,6 +73,19 @@ it.each([
   ["Progressing", BEHIND],
 ])("a change of 6m to an object that has been %s for 20m: %s", async (type, verdict) => {
   expect(await verdictOn(widget("a"), widget("b", { ...working(type, "20m"), ...changed("6m") }))).toBe(verdict);
+});
+
+it.each([
+  ["6m", false],
+  ["7m", true],
+])("a change of 6m, whose workload the controller has changed %s ago, suggests a stopped watch: %s", async (at, is) => {
+  // In these dumps, kubectl writes each spec.
+  const pairs = ["a", "b"].flatMap((name) => [
+    widget(name, { ...changed("6m"), manager: "kubectl" }),
+    workloadOf(name, { changed: at, written: at }),
+  ]);
+  const row = await rowOf(...pairs, widget("c"));
+  expect([row?.status, row?.why.includes("watch")]).toEqual(["warning", is]);
 });
 
 describe("the grace period from a list", () => {

@@ -29,7 +29,7 @@ export function otherWorkUntil(histories: readonly ObjectHistory[], siblings: Si
   return histories.reduce((until, history) => Math.max(until, untilOf(history)), NEVER);
 }
 
-/** A few objects may stand in a queue, for as long as the controller answers those before them in its usual time. */
+/** A few objects may be in a queue, for as long as the controller answers those before them in its usual time. */
 export function queueUntil({ sinceMs }: Start, context: RuleContext): number {
   const { type, areMany, answeredUpTo, lastAnswerAt, graceMs } = context;
   if (type.policy.answersAtOnce || areMany || answeredUpTo > sinceMs) return NEVER;
