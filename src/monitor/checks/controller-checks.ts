@@ -8,7 +8,7 @@ export const noAnswer: CheckInfo = {
   title: "Controller does not answer",
   description: "A controller does not run, or does not answer a change, a new object, a deletion or a scheduled run.",
   detects:
-    "A program that should run has no leader or no ready pod. Or an object shows no answer in the fields that its profile or the conventions name, such as `status.observedGeneration`, finalizers or the time of the last run. Other writes are not answers, because they may come from a timer. A sidecar reads a waiting object again before it reports it, in case its own watch has missed the answer.",
+    "A program that should run has no leader or no ready pod. Or an object shows no answer in the fields that its profile or the conventions name, such as `status.observedGeneration`, finalizers or the time of the last run. Other writes are not answers, because they may come from a timer. Or its log, its pod or its role shows that it cannot work. A sidecar reads a waiting object again before it reports it, in case its own watch has missed the answer.",
   healthyCase:
     "The object is paused or belongs to another controller. Or it is failing or in progress, and its deadline has not passed.",
   explanation:
