@@ -16,7 +16,7 @@ interface Linked {
   readonly links: Links;
 }
 
-/** The process of the Widgets in a small dump. `change` stands for what only a cluster shows. */
+/** The process of the Widgets in a small dump. `change` adds what only a cluster shows. */
 export function linkedIn(items: readonly object[], change = (links: Links): Links => links): Linked {
   const digests = new DumpedDigests(allProfiles(), true);
   const all = items as readonly (Json & { apiVersion: string; kind: string })[];

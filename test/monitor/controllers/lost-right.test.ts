@@ -104,7 +104,7 @@ it.each([
     LOST,
   ],
   ["may only share its binary", [...OWN, ...grant("alpha", "gadgets/status").map(renamed)], "beta", undefined],
-])("beside a sibling with the permission, the writer of the status %s", (_, more, name, expected) => {
+])("next to a sibling with the permission, the writer of the status %s", (_, more, name, expected) => {
   const items = [WRITTEN, ...ALPHA, WHOLE, ...SIBLING, ...more];
   expect(linkedIn(items).process.workload?.object.metadata.name).toBe(name);
   expect(lostIn(items)).toEqual(expected);

@@ -1,7 +1,7 @@
 import type { ServedType } from "../../profiles/index.ts";
 import { linkKey, type Links, type StatusRights, type TypeLinks } from "./links.ts";
 
-/** The subject that stands for all ServiceAccounts. */
+/** The subject that represents all ServiceAccounts. */
 export const ALL_ACCOUNTS = "*/*";
 
 type Type = Pick<ServedType, "group" | "kind">;
