@@ -33,8 +33,9 @@ function lacksLog({ workload, log }: ShownController): boolean {
   return Boolean(workload) && log === undefined;
 }
 
-function withoutLog({ log: _, ...row }: ShownController): ShownController {
-  return row;
+function withoutLog(row: ShownController): ShownController {
+  const { log: _, ...rest } = row;
+  return rest;
 }
 
 /** The sidecar has watched for longer, so its row stays unless the log names a cause. */

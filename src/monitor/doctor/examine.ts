@@ -141,12 +141,10 @@ async function* examineTypes(
   const installed = optionalTypes(ownerRules).flatMap((type) => findServed(served, type) ?? []);
   for (const needed of installed.flatMap((type) => permissionsFor(type, namespaces))) yield await access(needed);
   yield* examineProfiles(client, discovered, options);
-  const logNamespaces = options.controllerLogsNamespaces?.length ? options.controllerLogsNamespaces : namespaces;
   const lookups = [
     ...lookupTypes.flatMap((type) => lookupPermissions(type, namespaces, "to explain stuck Jobs")),
     ...lookupPermissions(apiServices, namespaces, "to explain caches that never sync"),
-    ...(options.keepLogs ? logPermissions(namespaces, "to keep logs") : []),
-    ...(options.controllerLogs ? logPermissions(logNamespaces, "to read the logs of controllers") : []),
+    ...logPermissions(options),
   ];
   for (const needed of lookups) yield await access(needed);
   for (const needed of reviewPermissions(options)) yield await access(needed);

@@ -31,9 +31,22 @@ export function lookupPermissions(
   return permissionsFor(type, namespaces, ["list"]).map((needed) => ({ ...needed, purpose }));
 }
 
-export function logPermissions(namespaces: readonly string[], purpose: string): readonly NeededPermission[] {
+interface LogOptions {
+  readonly namespaces?: readonly string[];
+  readonly keepLogs?: boolean;
+  readonly controllerLogs?: boolean;
+  readonly controllerLogsNamespaces?: readonly string[];
+}
+
+export function logPermissions(options: LogOptions): readonly NeededPermission[] {
+  const { namespaces = [], keepLogs, controllerLogs, controllerLogsNamespaces: named = [] } = options;
   const logs = { group: "", resource: "pods/log", namespaced: true };
-  return permissionsFor(logs, namespaces, ["get"]).map((needed) => ({ ...needed, purpose }));
+  const needed = (where: readonly string[], purpose: string): readonly NeededPermission[] =>
+    permissionsFor(logs, where, ["get"]).map((permission) => ({ ...permission, purpose }));
+  return [
+    ...(keepLogs ? needed(namespaces, "to keep logs") : []),
+    ...(controllerLogs ? needed(named.length > 0 ? named : namespaces, "to read the logs of controllers") : []),
+  ];
 }
 
 export function reviewPermissions({

@@ -98,7 +98,8 @@ function keyOf({ name, at }: Change): string {
 }
 
 /** Keeps the line that says why a run has ended, and copies it, because a part of a string keeps the whole one in memory. */
-function withOnlyCause({ log: { lines: _, line, ...where }, ...read }: ProgramLog): ProgramLog {
+function withOnlyCause(read: ProgramLog): ProgramLog {
+  const { lines: _, line, ...where } = read.log;
   const log: ContainerLog = line?.isCause ? { ...where, line: structuredClone(line) } : where;
   return { ...read, log };
 }

@@ -56,6 +56,16 @@ async function remediesIn(namespaces: readonly string[]): Promise<unknown[]> {
 
 describe("stalewatch doctor", () => {
   it.each([
+    [[], 1],
+    [["ops"], 1],
+    [["shop"], 0],
+  ])("checks the permission for the logs of controllers in %j", async (controllerLogsNamespaces, count) => {
+    cluster.forbid({ subresource: "log", ...(controllerLogsNamespaces.length > 0 && { namespace: "ops" }) });
+    const found = await diagnoses({ controllerLogs: true, controllerLogsNamespaces });
+    expect(found.filter(({ remedy }) => remedy?.includes("pods/log"))).toHaveLength(count);
+  });
+
+  it.each([
     ["prometheus", undefined],
     ["statsd", false],
   ])("knows whether %s is an exporter of metrics", async (exporter, ok) => {

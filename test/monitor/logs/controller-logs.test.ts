@@ -1,11 +1,14 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { trace } from "@opentelemetry/api";
+import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { main } from "../../../src/cli/index.ts";
 import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
 import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
+import { addJob } from "../jobs/rig.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
 import { folderOf } from "../sources/files.ts";
 import { type Logs, withLogs } from "./kubelet.ts";
@@ -36,14 +39,18 @@ afterEach(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-/** Starts a sidecar, and lets a change wait until it is a finding. */
-async function waited(options: Partial<SidecarOptions> = { controllerLogs: true }): Promise<void> {
+async function start(options: Partial<SidecarOptions> = { controllerLogs: true }): Promise<void> {
   transport = withLogs(
     (_, path) => (typeof log === "number" ? log : logAt(log, path, cluster.clock)),
     cluster.transport(),
   );
   stateDir = folderOf({});
   sidecar = await startSidecar(cluster, { cluster: { server: "embedded", transport }, stateDir, ...options });
+}
+
+/** Starts a sidecar, and lets a change wait until it is a finding. */
+async function waited(options?: Partial<SidecarOptions>): Promise<void> {
+  await start(options);
   await cluster.settle({ advance: MINUTE });
   await Promise.all([operator.change(), cluster.settle({ advance: 12 * MINUTE })]);
 }
@@ -62,7 +69,11 @@ async function printed(...flags: readonly string[]): Promise<string> {
 
 describe("a sidecar with --controller-logs", () => {
   it("finds the cause without being asked, and shows its line only on the page, in the API and on request", async () => {
-    await waited();
+    const exporter = new InMemorySpanExporter();
+    const provider = new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] });
+    trace.setGlobalTracerProvider(provider);
+    onTestFinished(() => trace.disable());
+    await waited({ controllerLogs: true, traceNoop: true });
     expect(await row()).toMatchObject({
       finding: { cause: "forbidden" },
       log: { pod: operator.pod, line: { text: expect.stringContaining("<b>marker</b> password=***") } },
@@ -75,16 +86,26 @@ describe("a sidecar with --controller-logs", () => {
     const metrics = (await sidecar.get("metrics", "/metrics")).body;
     expect(metrics).toContain('cause="forbidden"');
     const others = [metrics, await printed("-o", "json")];
+    addJob(cluster, "traced");
+    await cluster.settle({ advance: 2 * MINUTE });
     await sidecar.stop();
+    await provider.forceFlush();
+    const spans = exporter
+      .getFinishedSpans()
+      .map(({ name, attributes, events, status }) => [name, attributes, events, status]);
+    expect(spans).not.toEqual([]);
     const files = readdirSync(stateDir).map((name) => readFileSync(join(stateDir, name), "utf8"));
-    expect([...others, ...files, JSON.stringify(sidecar.lines)].join()).not.toMatch(/marker|hunter2/);
+    expect([...others, ...files, JSON.stringify([sidecar.lines, spans])].join()).not.toMatch(/marker|hunter2/);
   });
 
-  it("forgets the errors of a container that has restarted", async () => {
-    await waited();
+  it("raises a finding although nothing waits, and ends it after a restart of the container", async () => {
+    await start();
+    await cluster.settle({ advance: 8 * MINUTE });
+    expect(await row()).toMatchObject({ status: "warning", waiting: 0, finding: { cause: "forbidden" } });
     operator.restart();
     log = { from: cluster.clock.now(), everyMs: 20_000, textAt: () => "idle" };
     await cluster.settle({ advance: 2 * MINUTE });
+    expect((await row())?.finding).toBeNull();
     expect((await row())?.log).toEqual({
       pod: operator.pod,
       container: "manager",
@@ -98,7 +119,7 @@ describe("a sidecar with --controller-logs", () => {
     await waited();
     expect(await row()).toMatchObject({ status: "warning", noLog: "Forbidden" });
     expect((await sidecar.get("status", "/")).body).toContain("needs the permission to get pods/log");
-    expect(transport.paths.length).toBeLessThanOrEqual(2);
+    expect(transport.paths).toHaveLength(2);
   });
 
   it.each<[Partial<SidecarOptions>, string | undefined]>([

@@ -1,3 +1,4 @@
+import { Readable } from "node:stream";
 import type { ExchangeRequest, Transport } from "../../../src/runtime/base/index.ts";
 
 /** The text "hangs" means that no response comes. */
@@ -19,9 +20,9 @@ export function withLogs(answer: (pod: string, path: string) => Answer, others?:
       paths.push(request.path);
       const given = answer(pod, request.path);
       if (given === "hangs") return await untilAborted(request);
-      if (typeof given === "number") return { status: given, headers: {}, body: ReadableStream.from([]) };
+      if (typeof given === "number") return { status: given, headers: {}, body: Readable.from([]) };
       const chunks = typeof given === "string" ? [Buffer.from(given)] : given;
-      return { status: 200, headers: {}, body: ReadableStream.from(chunks) };
+      return { status: 200, headers: {}, body: Readable.from(chunks) };
     },
     close: async () => await others?.close(),
   };

@@ -19,10 +19,20 @@ function wishFor(pod: string, more: Partial<LogWish> = {}): LogWish {
   return { namespace: "ops", log, startedAt: 1, changes: [], isTroubled: false, ...more };
 }
 
-/** Has the refusal at these times, and ordinary lines in between. */
+/** Has a different refusal at each of these times, and ordinary lines in between. */
 function writer(from: number, everyMs: number, ...refusedAt: readonly number[]): Writer {
-  return { from, everyMs, textAt: (at) => (refusedAt.includes(at) ? refusedLine("a") : ordinaryLine(at)) };
+  return { from, everyMs, textAt: (at) => (refusedAt.includes(at) ? refusedLine(`a${at}`) : ordinaryLine(at)) };
 }
+
+const inFile = (...chunks: readonly string[]): LogFiles => ({
+  async copyLog(_, __, sink) {
+    for (const chunk of chunks) sink.add(Buffer.from(chunk));
+    return true;
+  },
+});
+
+/** About 1 MB. */
+const chunkAt = (at: number): string => `${ordinaryLine(at)}${" ".repeat(10_000)}\n`.repeat(100);
 
 describe("the time that a logger wrote", () => {
   const now = Date.parse("2027-01-01T00:10:00Z");
@@ -69,12 +79,6 @@ describe("the logs that a command reads", () => {
   }
 
   const served = (log: Writer) => (_: string, path: string) => logAt(log, path, clock);
-  const inFile = (...chunks: readonly string[]): LogFiles => ({
-    async copyLog(_, __, sink) {
-      for (const chunk of chunks) sink.add(Buffer.from(chunk));
-      return true;
-    },
-  });
 
   it("go back 20 minutes, and for a troubled program to the start", async () => {
     const log = writer(now - 60 * MINUTE, 1_000, now - 50 * MINUTE, now - 19 * MINUTE);
@@ -113,7 +117,6 @@ describe("the logs that a command reads", () => {
   });
 
   it("are the last 8 MiB of a file", async () => {
-    const chunkAt = (at: number): string => `${ordinaryLine(at)}${" ".repeat(10_000)}\n`.repeat(100);
     const chunks = Array.from({ length: 12 }, (_, index) => chunkAt(now - (11 - index) * MINUTE));
     expect((await read([wishFor("a")], inFile(...chunks))).first.coveredFrom).toBe(now - 8 * MINUTE);
   });
@@ -180,7 +183,7 @@ describe("the logs that a sidecar follows", () => {
     const times = [start - 5 * MINUTE, start + 30_000, start + 60_000, start + 60_250];
     rig.answers.set("a", writer(start - 10 * MINUTE, 250, ...times));
     await rig.pass(2 * MINUTE);
-    expect(rig.first().errors.map(({ at }) => at)).toEqual(times);
+    expect(rig.first().errors).toMatchObject(times.map((at) => ({ at, attempts: 1 })));
     expect(rig.first()).toMatchObject({ coveredFrom: start - 10 * MINUTE, readAt: start + 2 * MINUTE });
     expect(rig.first().log).toEqual(wishFor("a").log);
     expect(rig.requests.at(-1)?.bytes).toBeLessThan(125 * 270);
