@@ -23,6 +23,8 @@ const RECENT_WRITE_MS = 2_000;
 /** A loop with a later threshold is reported as pending. */
 const MAX_WATCH_MS = 120_000;
 const LOOP_POLL_MS = 500;
+/** While the command waits for a slow log, its copies of the Leases would expire. */
+const CONFIRMED_FOR_MS = 3_000;
 
 /**
  * Reads what one feature needs of a cluster, and asks it. Rejects if the API server does not answer, if the feature's own types cannot be
@@ -66,7 +68,9 @@ export async function askCluster<A>(
       return evaluation;
     });
     await source.confirm();
+    const confirmedAt = clock.monotonic();
     await inspect(source, features, inspection, logs, options);
+    if (clock.monotonic() - confirmedAt > CONFIRMED_FOR_MS) await source.confirm();
   }
   return ask(features);
 }
