@@ -64,7 +64,7 @@ export interface QueryContext {
   readonly details: Details;
   /** Only for a command. */
   readonly inspection: Inspection | undefined;
-  /** Undefined if nobody reads logs. */
+  /** Undefined unless the command or the sidecar reads logs. */
   readonly logs: ControllerLogs | undefined;
   readonly thresholds: ThresholdRules;
   /** When the API server was last seen to be unavailable. */

@@ -1,4 +1,4 @@
-// What an answer asks of the logs of controllers, and what it gets.
+// The interface between an answer and the logs of controllers.
 import type { ContainerLog, NoLog } from "../findings/index.ts";
 import type { ClientError } from "./client-errors.ts";
 

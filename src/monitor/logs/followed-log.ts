@@ -40,7 +40,7 @@ export class FollowedLog {
   async read(share: number, options: LogOptions<Transport>): Promise<void> {
     const { wish } = this;
     const now = options.clock.now();
-    // The name of a run that has ended stands for another one after the next crash, so its end is read again.
+    // After the next crash, the same request returns another run, so the end of an ended run is read again.
     const isRunning = wish.startedAt !== undefined;
     const maxBytes = isRunning ? share : Math.min(share, Math.ceil(2 * MAX_LINES * this.#lineBytes));
     const { count, query } = newestLines(maxBytes, this.#lineBytes, this.#since(now));

@@ -7,7 +7,7 @@ import type { Bytes } from "./bytes.ts";
 /** Yields the files of an archive, from its start. */
 export type ArchiveReader = () => AsyncIterable<ArchivedFile>;
 
-/** One pass through an archive. */
+/** The logs that are copied while an archive is read once. */
 interface Reading {
   /** By the key of a log. */
   readonly sinks: Map<string, readonly LogSink[]>;
