@@ -162,8 +162,10 @@ function isNeeded({ neededAt, readAt }: Question): boolean {
 /** Whether there are pods, and none starts, crashes or leaves. */
 function areSteady(pods: readonly DeepReadonly<KubeObject>[]): boolean {
   const active = (pods as readonly DeepReadonly<Pod>[]).filter((pod) => !isFinishedPod(pod));
-  const runs = ({ metadata, status }: DeepReadonly<Pod>): boolean =>
-    metadata.deletionTimestamp === undefined &&
-    (status.containerStatuses?.every(({ state }) => state?.running) ?? false);
   return active.length > 0 && active.every(runs);
+}
+
+function runs({ metadata, status }: DeepReadonly<Pod>): boolean {
+  const areRunning = status.containerStatuses?.every(({ state }) => state?.running) ?? false;
+  return areRunning && metadata.deletionTimestamp === undefined;
 }
