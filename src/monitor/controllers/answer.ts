@@ -136,6 +136,8 @@ export interface ControllerFinding extends FindingCore {
     | "TypeNotServed";
   /** Null if it is not known. */
   readonly cause: ControllerCause | null;
+  /** Only if `message` has names from a log, such as that of a permission: the message of metrics and alerts, which lacks them. */
+  readonly messageWithoutLog?: string;
   /** If its watch has probably stopped: the other causes that do not fit, and the sources that were not read. */
   readonly ruledOut?: readonly string[];
   readonly notChecked?: readonly string[];

@@ -15,7 +15,7 @@ import { type Problem, worstOf } from "./problems/problem.ts";
 import { stopProblem } from "./problems/stopped-process.ts";
 import type { QueryContext, Row } from "./row.ts";
 
-/** An error that is no finding yet keeps its row pending for this long. */
+/** An error that is not yet a finding keeps its row pending for this long. */
 const EARLY_MS = 90_000;
 
 interface Investigated extends Pick<ControllerView, "log" | "noLog"> {

@@ -36,7 +36,7 @@ export function publishControllers(meter: Meter, read: () => readonly Controller
         { ...labels, severity, cause: cause ?? "", caused_by: causedBy?.check ?? "" },
         Date.parse(since) / 1_000,
       );
-      set(findingInfo, { ...labels, message: messageLabel(why) }, 1);
+      set(findingInfo, { ...labels, message: messageLabel(finding.messageWithoutLog ?? why) }, 1);
     }
   });
 }

@@ -8,7 +8,6 @@ import {
   type Obstacle,
   OBSTACLES,
   ROUTINE,
-  type Signature,
   SIGNATURES,
   UNAUTHORIZED_REQUEST,
 } from "./signatures.ts";
@@ -65,24 +64,15 @@ function errorIn({ at, text: whole }: TimedLine): ClientError | undefined {
   if (!MAY_MATTER.test(line) || ROUTINE.test(line)) return undefined;
   const { text, subject } = ownWordsOf(whole);
   const words = text.slice(0, MAX_SEARCHED);
-  const unquoted = words.replaceAll(QUOTATION, "");
-  const signature = SIGNATURES.find(({ pattern }) => pattern.test(unquoted));
-  // The line of a client has no values but its own.
-  const refusal = refusalIn(signature ? line : words);
-  const activity = signature?.activity ?? activityWithoutSignature(unquoted, words, refusal, subject);
-  if (!activity) return undefined;
-  const isClaim = signature ? isInReconcile(signature, unquoted) : isQuoted(words);
-  if (isClaim && signature?.isRecovery) return undefined;
+  const meaning = bySignature(words, line) ?? withoutSignature(words, subject);
+  if (!meaning) return undefined;
+  const { activity, refusal } = meaning;
+  const hasObstacle = !refusal && activity !== "reconcile";
   return {
+    ...meaning,
     at,
     text: text.replace(STATUS_OF_FABRIC8, ""),
-    activity,
-    refusal: activity === "panic" || activity === "throttled" ? undefined : refusal,
-    obstacle:
-      refusal || activity === "reconcile" ? undefined : OBSTACLES.find(([, pattern]) => pattern.test(words))?.[0],
-    isLasting: signature?.isLasting === true && !isClaim,
-    isRecovery: signature?.isRecovery === true,
-    isClaim,
+    obstacle: hasObstacle ? OBSTACLES.find(([, pattern]) => pattern.test(words))?.[0] : undefined,
     subjects: subject === undefined || activity === "watch" || activity === "lease" ? [] : [subject],
     firstAt: at,
     attempts: 1,
@@ -90,19 +80,27 @@ function errorIn({ at, text: whole }: TimedLine): ClientError | undefined {
   };
 }
 
-function activityWithoutSignature(
-  unquoted: string,
-  words: string,
-  refusal: Refusal | undefined,
-  subject: string | undefined,
-): Activity | undefined {
-  if (refusal || UNAUTHORIZED_REQUEST.test(words)) return "request";
-  return subject !== undefined && FAILED_RECONCILE.test(unquoted) ? "reconcile" : undefined;
+type Meaning = Pick<ClientError, "activity" | "refusal" | "isLasting" | "isRecovery" | "isClaim">;
+
+function bySignature(words: string, line: string): Meaning | undefined {
+  const unquoted = words.replaceAll(QUOTATION, "");
+  const signature = SIGNATURES.find(({ pattern }) => pattern.test(unquoted));
+  if (!signature) return undefined;
+  const { activity, isLasting = false, isRecovery = false } = signature;
+  if (activity === "panic" || activity === "throttled")
+    return { activity, refusal: undefined, isLasting, isRecovery, isClaim: false };
+  // The error of a reconcile can repeat a spec, and that can imitate the words of a client.
+  const isClaim = /reconcil/i.test(unquoted);
+  if (isClaim && isRecovery) return undefined;
+  // The line of a client has no values but its own.
+  return { activity, refusal: refusalIn(line), isLasting: isLasting && !isClaim, isRecovery, isClaim };
 }
 
-/** The error of a reconcile can repeat a spec, and that can imitate the words of a client. */
-function isInReconcile({ activity }: Signature, words: string): boolean {
-  return activity !== "panic" && activity !== "throttled" && /reconcil/i.test(words);
+function withoutSignature(words: string, subject: string | undefined): Meaning | undefined {
+  const refusal = refusalIn(words);
+  const meaning = { refusal, isLasting: false, isRecovery: false, isClaim: isQuoted(words) };
+  if (refusal || UNAUTHORIZED_REQUEST.test(words)) return { ...meaning, activity: "request" };
+  return subject !== undefined && FAILED_RECONCILE.test(words) ? { ...meaning, activity: "reconcile" } : undefined;
 }
 
 /** The API server's own quotes are escaped only in a quotation, or in the JSON of its Status. */
@@ -161,7 +159,7 @@ export function longestRetryOf({ activity }: ClientError): number {
   return activity === "watch" || activity === "lease" ? LONGEST_CLIENT_RETRY_MS : LONGEST_RETRY_MS;
 }
 
-/** The time after which this client would have repeated the error, to judge by its pauses so far. */
+/** The time after which this client would have repeated the error, given its pauses so far. */
 export function patienceWith(error: ClientError): number {
   return Math.min(longestRetryOf(error), Math.max(MIN_PATIENCE_MS, BACKOFF_FACTOR * error.longestPauseMs));
 }

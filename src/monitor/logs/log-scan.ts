@@ -4,7 +4,7 @@ import { kubeletTime, loggerTime, withoutKubeletTime } from "./line-times.ts";
 import { asDisplayed, Lines } from "./lines.ts";
 import { mentionedIn } from "./mentions.ts";
 import type { LogSink } from "./read-log.ts";
-import { asQuote, MAX_LINES, Tail, withText } from "./tail.ts";
+import { asQuote, Tail, withText } from "./tail.ts";
 
 /** The end of what was read of a log. */
 export interface Position {
@@ -61,8 +61,8 @@ export class LogScan implements LogSink {
     if (this.lineCount === 0) return 0;
     if (this.startsAt === 0) return undefined;
     const isFromStart = this.startsAt <= (this.#wish.startedAt ?? 0) + FIRST_LINE_MS;
-    // A long log may have been rotated by the kubelet, or cut by the collector of a dump.
-    return isWhole && (isFromStart || this.lineCount < MAX_LINES) ? 0 : this.startsAt;
+    // A log that starts later may have been rotated by the kubelet, or cut by the collector of a dump.
+    return isWhole && isFromStart ? 0 : this.startsAt;
   }
 
   /** The result if this scan is all that is known of the log. */

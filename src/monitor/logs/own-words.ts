@@ -1,4 +1,4 @@
-// Separates what a program says in a line from the objects and other values that it prints beside it.
+// Separates what a program says in a line from the objects and other values that it prints next to it.
 import { isRecord, parseJson } from "../../runtime/base/index.ts";
 import { recordOf } from "./log-record.ts";
 

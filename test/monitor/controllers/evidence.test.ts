@@ -55,6 +55,11 @@ describe("while nothing waits, a log that repeats", () => {
     expect(row.log?.line?.isCause).toBe(true);
   });
 
+  it("a refusal gives its names to the message, but not to that of alerts", async () => {
+    const { finding } = await inspected(HEALTHY, { log: repeated(reconcileError(forbidden())) });
+    expect(finding?.messageWithoutLog).toBe("Its requests keep failing: its log says that it lacks a permission");
+  });
+
   it.each([
     ["an ordinary error", reconcileError('service "missing" not found')],
     ["a refusal of a tenant's account", reconcileError(forbidden("services/status", "shop:deployer"))],
@@ -97,7 +102,9 @@ describe("while nothing waits, a log that repeats", () => {
     ["successfully acquired lease ops/widgets", "idle"],
     ["attempting to acquire leader lease ops/widgets", "warning ErrorInLog (lease-failed)"],
   ])("a failing election, and then %s: %s", async (last, expected) => {
-    expect(await verdict(HEALTHY, repeated("error retrieving resource lock") + at(last, "5s"))).toBe(expected);
+    expect(await verdict(HEALTHY, repeated("error retrieving resource lock") + `${ago("5s")} ${last}\n`)).toBe(
+      expected,
+    );
   });
 });
 
@@ -164,6 +171,16 @@ describe("the cause of a wait", () => {
     expect(row.finding?.cause).toBe(cause);
     expect(row.why.endsWith("it watches only namespace ops, because of WATCH_NAMESPACE")).toBe(value === "ops");
     expect(commandsOf(row).includes(RESTART)).toBe(value === "shop");
+  });
+
+  it.each([
+    ["72h", "frozen-watch", "a failing watch or request in its whole log"],
+    ["25m", "frozen-watch", "a failing watch or request in the last 25m of its log"],
+    ["5m", null, "the start of the wait (only the last 5m of its log was read)"],
+  ])("with a log that starts %s ago is %s", async (age, cause, check) => {
+    const { finding } = await inspected(SILENT, { log: `${ago(age)} Reconciled\n` });
+    expect(finding?.cause).toBe(cause);
+    expect(cause ? finding?.ruledOut : finding?.notChecked).toContain(check);
   });
 
   it("is not cured by a restart before the log was read", async () => {

@@ -46,9 +46,9 @@ export function pod(status: object = running("72h"), name: string = POD): object
   };
 }
 
-/** Each line with its age. */
+/** Each line with its age, after the line that the container has written at its start. */
 export function logOf(...lines: readonly (readonly [string, string])[]): string {
-  return lines.map(([age, text]) => `${ago(age)} ${text}\n`).join("");
+  return [["72h", "starting"] as const, ...lines].map(([age, text]) => `${ago(age)} ${text}\n`).join("");
 }
 
 interface Sources {

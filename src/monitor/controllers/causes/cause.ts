@@ -1,5 +1,5 @@
 // Picks the cause of a problem among the evidence, and builds the sentence.
-import { oneLine } from "../../../runtime/base/index.ts";
+import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
 import { keyOf } from "../../../runtime/kube/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import { changes, type LogLine } from "../../findings/index.ts";
@@ -32,13 +32,32 @@ export function withCause(problem: Problem, all: readonly Evidence[], program: P
   const fitting = ranked(all.filter((evidence) => belongsTo(trouble, evidence)));
   const [cause] = fitting;
   if (!cause) return { problem: withLogStep(problem, program) };
-  const { cause: name = problem.cause, text, line, ...rest } = explanationOf(cause, fitting, program.process);
+  const { line, ...explanation } = explanationOf(cause, fitting, program.process);
+  const { cause: name = problem.cause, next, ruledOut, notChecked } = explanation;
+  const rest = { next, ...omitUndefined({ ruledOut, notChecked }) };
   return {
-    problem: { ...problem, ...rest, message: oneLine(`${problem.message}: ${text}`), cause: name },
+    problem: { ...problem, ...rest, ...messagesOf(problem.message, explanation), cause: name },
     cause,
     line,
   };
 }
+
+export function messagesOf(
+  start: string,
+  { text, textWithoutLog }: Explanation,
+): Pick<Problem, "message" | "messageWithoutLog"> {
+  return {
+    message: oneLine(`${start}: ${text}`),
+    ...(textWithoutLog !== undefined && { messageWithoutLog: oneLine(`${start}: ${textWithoutLog}`) }),
+  };
+}
+
+const WITHOUT_NAMES: Readonly<Record<Report["refusal"]["cause"], string>> = {
+  forbidden: "its log says that it lacks a permission",
+  denied: "its log says that it lacks a permission",
+  "webhook-failed": "its log says that the API server cannot call a webhook",
+  "type-not-served": "its log says that it needs a type that the API server does not serve",
+};
 
 /** The others may confirm a refusal. */
 export function explanationOf(
@@ -51,8 +70,10 @@ export function explanationOf(
   const reports = others.flatMap((other): Report | [] => ("refusal" in other.says ? other.says : []));
   const confirming = others.find((other) => other.line && isSameRefusal(other, says));
   const explanation = explainReports([says, ...reports], process);
-  const text = says.after === undefined ? explanation.text : `${says.after}, and ${explanation.text}`;
-  return { ...explanation, text, line: line ?? confirming?.line };
+  const start = says.after === undefined ? "" : `${says.after}, and `;
+  const quoted = line ?? confirming?.line;
+  const withoutLog = quoted && { textWithoutLog: `${start}${WITHOUT_NAMES[says.refusal.cause]}` };
+  return { ...explanation, text: `${start}${explanation.text}`, ...withoutLog, line: quoted };
 }
 
 export function isSameRefusal({ says }: Evidence, other: Evidence["says"]): boolean {

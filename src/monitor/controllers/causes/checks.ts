@@ -48,7 +48,7 @@ export function coversRetries(waiting: Waiting, program: Program, now: number): 
   return from !== undefined && from <= Math.max(startOf(waiting, program), now - LONGEST_RETRY_MS + MINUTE_MS);
 }
 
-/** Undefined if it was read, or if nobody has tried. */
+/** Undefined if it was read, or if logs are off. */
 export function whyLogIsUnread({ log }: Program): string | undefined {
   if (typeof log === "string") return WHY_NO_LOG[log];
   return log && log.coveredFrom === undefined ? "its lines have no times" : undefined;

@@ -7,6 +7,8 @@ export interface Explanation extends Pick<ControllerFinding, "ruledOut" | "notCh
   readonly cause?: ControllerCause;
   /** Continues the message after a colon. It has no ages, and quotes no log. */
   readonly text: string;
+  /** Only if `text` has names from a log: the same without them. */
+  readonly textWithoutLog?: string;
   /** The first one changes nothing. */
   readonly next: readonly NextStep[];
 }

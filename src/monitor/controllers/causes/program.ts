@@ -9,7 +9,7 @@ import type { ProgramMetrics } from "./program-metrics.ts";
 export interface Program {
   readonly process: Process;
   readonly pods: ProgramPods;
-  /** Undefined if nobody has tried to read it. */
+  /** Undefined if logs are off, or if it was not read yet. */
   readonly log: ProgramLog | NoLog | undefined;
   /** Undefined without `--prometheus`, or if that has failed. */
   readonly metrics: ProgramMetrics | undefined;

@@ -1,9 +1,9 @@
 // The problems of a program that runs, whether or not anything waits for it.
-import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
+import { omitUndefined } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import { atMost, rfc3339, type Severity, severityAt } from "../../findings/index.ts";
-import { type Explained, explanationOf } from "../causes/cause.ts";
+import { type Explained, explanationOf, messagesOf } from "../causes/cause.ts";
 import { type Evidence, ranked } from "../causes/evidence.ts";
 import type { Explanation } from "../causes/explanation.ts";
 import { explainMissingType } from "../causes/refusal-text.ts";
@@ -84,18 +84,19 @@ interface Facts {
 }
 
 function problemOf(
-  { cause, text, next }: Explanation,
+  explanation: Explanation,
   start: string,
   facts: Facts,
   context: QueryContext,
 ): Omit<Problem, "reason"> {
+  const { cause, next } = explanation;
   const { severity, since } = facts;
   const untilMs = untilOf(facts, context);
   return {
     check: noAnswer.id,
     severity,
     since: since === undefined ? null : rfc3339(since),
-    message: oneLine(`${start}: ${text}`),
+    ...messagesOf(start, explanation),
     cause: cause ?? null,
     next,
     ...omitUndefined({ silencedUntil: untilMs === undefined ? undefined : rfc3339(untilMs) }),
