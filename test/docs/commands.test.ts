@@ -63,12 +63,12 @@ describe("commands in the docs", () => {
   it.each(documents())("%s uses existing flags", (document) => {
     const foreign = ["--enable-feature", "--agent", "--web.enable-remote-write-receiver"]; // of Prometheus
     foreign.push("--ignore-scripts", "--global"); // of npm
-    foreign.push("--reset-then-reuse-values", "--no-hooks"); // of Helm
+    foreign.push("--reset-then-reuse-values", "--no-hooks", "--set"); // of Helm
     // The changelog announces that a flag has left the help.
     const hidden = document === "CHANGELOG.md" ? Object.values(runFlags).filter((flag) => flag.hidden) : [];
     const known = new Set([...flags.values(), foreign, hidden.map((flag) => `--${nameOf(flag)}`)].flat());
-    // This table lists the flags of other programs.
-    const text = read(document).replace(/^## Well-known controllers\n\n(\|.*\n)+/m, "");
+    // These tables list the flags of other programs.
+    const text = read(document).replace(/^#+ (?:Well-known controllers|Watched namespaces)\n[^|#]*(\|.*\n)+/m, "");
     // The first column of the upgrade steps names old flags.
     const current = document === "CHANGELOG.md" ? text.replaceAll(/^\|[^|]*/gm, "") : text;
     const named = codeSpans(current).filter((code) => /^--\S/.test(code));

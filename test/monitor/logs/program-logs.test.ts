@@ -88,9 +88,13 @@ describe("the logs that a command reads", () => {
     expect(troubled.first).toMatchObject({ coveredFrom: 0, errors: [{ at: now - 50 * MINUTE }, {}], endsAt: now });
   });
 
-  it("need one request for a short log", async () => {
-    const { first, paths } = await read([wishFor("a", { isTroubled: true })], served(writer(now - MINUTE, 1_000)));
-    expect([first.coveredFrom, paths.length]).toEqual([0, 1]);
+  it.each([
+    ["since its start", now - MINUTE, 0],
+    ["that was rotated", now - 60 * MINUTE, now - MINUTE],
+  ])("need one request for a short log %s", async (_, startedAt, coveredFrom) => {
+    const wish = wishFor("a", { isTroubled: true, startedAt });
+    const { first, paths } = await read([wish], served(writer(now - MINUTE, 1_000)));
+    expect([first.coveredFrom, paths.length]).toEqual([coveredFrom, 1]);
   });
 
   it("have the newest lines of a huge log, and say from when", async () => {
@@ -232,7 +236,7 @@ describe("the logs that a sidecar follows", () => {
     await rig.pass(MINUTE);
     wishes[0] = wishFor("a", { changes: ["web", "other"].map((name) => ({ name, at })) });
     await rig.pass(2 * MINUTE);
-    expect(rig.first()).toMatchObject({ mentioned: ["web"], coveredFrom: 0 });
+    expect(rig.first()).toMatchObject({ mentioned: ["web"], coveredFrom: rig.start });
   });
 
   it("keep their errors after a rotation, but not after a restart", async () => {
