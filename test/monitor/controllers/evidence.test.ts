@@ -25,6 +25,29 @@ const STOPPED = "ERROR Reflector - watch failed for example.com/v1/widgets, will
 const at = (line: string, ...ages: readonly string[]): string => logOf(...ages.map((age) => [age, line] as const));
 const repeated = (line: string): string => at(line, "200s", "150s", "100s", "50s", "10s");
 
+const failed = (since: string): object =>
+  widget("c", {
+    written: since,
+    status: { ...READY, conditions: [{ ...condition("Ready", "False", since, "Failed"), message: webhook("a.b") }] },
+  });
+
+const event = (age: string, component: string): object => ({
+  apiVersion: "v1",
+  kind: "Event",
+  metadata: { name: "e", namespace: "shop", uid: "e" },
+  involvedObject: { apiVersion: "example.com/v1", kind: "Widget", namespace: "shop", name: "a" },
+  type: "Normal",
+  source: { component },
+  lastTimestamp: ago(age),
+});
+
+const restarted = (since: string, from: string, to: string): object =>
+  pod({
+    ...running(since),
+    restartCount: 4,
+    lastState: { terminated: { exitCode: 1, startedAt: ago(from), finishedAt: ago(to) } },
+  });
+
 async function verdict(items: readonly object[], log?: string): Promise<string> {
   const { status, finding } = await inspected(items, log === undefined ? {} : { log });
   return finding ? `${status} ${finding.reason} (${finding.cause})` : status;
@@ -109,12 +132,6 @@ describe("while nothing waits, a log that repeats", () => {
 });
 
 describe("the cause of a wait", () => {
-  const failed = (since: string): object =>
-    widget("c", {
-      written: since,
-      status: { ...READY, conditions: [{ ...condition("Ready", "False", since, "Failed"), message: webhook("a.b") }] },
-    });
-
   it.each([
     ["840h", "frozen-watch", 1],
     ["10m", "webhook-failed", 0],
@@ -139,16 +156,6 @@ describe("the cause of a wait", () => {
     const waiting = Array.from({ length }, (_, index) => widget(`w${index}`, changed("20m")));
     const row = await inspected([...waiting, widget("c"), ...operator(), pod()], { log: at(THROTTLED, "5s") });
     expect(row.finding?.cause).toBe(cause);
-  });
-
-  const event = (age: string, component: string): object => ({
-    apiVersion: "v1",
-    kind: "Event",
-    metadata: { name: "e", namespace: "shop", uid: "e" },
-    involvedObject: { apiVersion: "example.com/v1", kind: "Widget", namespace: "shop", name: "a" },
-    type: "Normal",
-    source: { component },
-    lastTimestamp: ago(age),
   });
 
   it.each([
@@ -194,13 +201,6 @@ describe("the cause of a wait", () => {
 });
 
 describe("a container that has restarted, and runs", () => {
-  const restarted = (since: string, from: string, to: string): object =>
-    pod({
-      ...running(since),
-      restartCount: 4,
-      lastState: { terminated: { exitCode: 1, startedAt: ago(from), finishedAt: ago(to) } },
-    });
-
   it("is not the cause of a wait that began days later", async () => {
     const items = [...WAITING, widget("c"), ...operator(), restarted("240h", "720h", "240h")];
     expect((await inspected(items, { log: "" })).finding?.cause).toBe("frozen-watch");

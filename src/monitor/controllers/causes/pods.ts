@@ -55,12 +55,8 @@ interface Place {
   readonly isOnlyPod: boolean;
 }
 
-export function podsOf(
-  { workload, lease, state }: Process,
-  details: Details,
-  now: number,
-  isRoutine: boolean = false,
-): ProgramPods {
+export function podsOf(process: Process, details: Details, now: number, isRoutine: boolean = false): ProgramPods {
+  const { workload } = process;
   const selector = workload?.object.workload?.selector;
   if (!workload || !selector) return { problem: "their selector is not known" };
   const { items, problem = "none was found" } = details.pods(
@@ -69,16 +65,24 @@ export function podsOf(
     isRoutine,
   );
   const all = items.filter((pod) => !isLeaving(pod) && !isFinishedPod(pod)).toSorted(newestFirst);
-  const holders = lease && state === "leading" ? holderPodNames(lease) : [];
-  const leader = all.find(({ metadata }) => holders.includes(metadata.name));
   const eventsAbout: Place["eventsAbout"] = ({ metadata: { namespace, name } }) =>
     details.events({ group: "", kind: "Pod", namespace, name }).items;
   const place = { workload, eventsAbout, isOnlyPod: all.length === 1 };
-  // During a rollout, an old pod may still work while the new one fails.
-  const working = all.find((pod) => !currentRestart(pod, now) && startOf(pod) !== undefined);
-  const pod = leader ?? (workload.object.downSince === undefined ? working : undefined) ?? all[0];
+  const pod = podThatMatters(all, process, now);
   if (!pod) return { problem };
   return { isOnlyPod: place.isOnlyPod, ...(crashOf(pod, place, now) ?? waitOf(pod, place) ?? runOf(pod)) };
+}
+
+function podThatMatters(
+  all: readonly DeepReadonly<Pod>[],
+  { workload, lease, state }: Process,
+  now: number,
+): DeepReadonly<Pod> | undefined {
+  const holders = lease && state === "leading" ? holderPodNames(lease) : [];
+  const leader = all.find(({ metadata }) => holders.includes(metadata.name));
+  // During a rollout, an old pod may still work while the new one fails.
+  const working = all.find((pod) => !currentRestart(pod, now) && startOf(pod) !== undefined);
+  return leader ?? (workload?.object.downSince === undefined ? working : undefined) ?? all[0];
 }
 
 /** A pod that is ready between its crashes leaves its workload available, so the loop is a finding by itself. */

@@ -111,14 +111,17 @@ function troubledObjects(
   const troubled = new Map<string, Troubled>();
   if (isOfKubernetes(all.type.group)) return troubled;
   for (const object of all.objects()) {
-    const isUnready = object.state === "failing" || now - (object.work?.at ?? now) >= MIN_WORK_MS;
-    const isRecent = isUnready && now - (object.specWrite?.at ?? object.statusWrite?.at ?? 0) < RECENT_CHANGE_MS;
-    if (isRecent && isSelected(object))
+    if (isRecentlyUnready(object, now) && isSelected(object))
       troubled.set(keyOf(object.metadata), { object, from: object.statusWrite?.at ?? 0 });
   }
   for (const { object, sinceMs, isRemark } of waits)
     if (!isRemark && now - sinceMs >= MIN_WAIT_MS) troubled.set(keyOf(object.metadata), { object, from: sinceMs });
   return troubled;
+}
+
+function isRecentlyUnready({ state, work, specWrite, statusWrite }: Digest, now: number): boolean {
+  const isUnready = state === "failing" || now - (work?.at ?? now) >= MIN_WORK_MS;
+  return isUnready && now - (specWrite?.at ?? statusWrite?.at ?? 0) < RECENT_CHANGE_MS;
 }
 
 export function keyOfSubject({ involvedObject }: DeepReadonly<Event>): string {

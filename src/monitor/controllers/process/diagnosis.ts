@@ -40,7 +40,7 @@ export function describeStop({ lease, workload, link }: Process): string {
   return `${facts}${guessRemark(link)}`;
 }
 
-export function guessRemark(link: Process["link"]): string {
+function guessRemark(link: Process["link"]): string {
   return link?.isGuess ? " (the program is guessed from its name)" : "";
 }
 
