@@ -30,7 +30,7 @@ export function rowsOf(
     .filter((objects) => !hasName(objects))
     .toSorted((a, b) => compareText(pluralOf(a.waits.type), pluralOf(b.waits.type)))
     .map((objects) => ({ objects, process: processOf([objects], context) }));
-  const byGroup = Map.groupBy([...named, ...unnamed], ({ objects }) => objects.waits.type.group);
+  const byGroup = Map.groupBy([...named.filter(isOfItsType), ...unnamed], ({ objects }) => objects.waits.type.group);
   for (const linked of unnamed) {
     const siblings = byGroup.get(linked.objects.waits.type.group) ?? [];
     addType(rows, linked.objects, processOfSibling(linked, siblings) ?? linked.process);
@@ -79,6 +79,11 @@ function addWithoutObjects(rows: Map<string, Row>, context: QueryContext): void 
     const name = rows.has(object.metadata.name) ? keyOf(object.metadata) : object.metadata.name;
     if (context.isSelected(object)) rows.set(name, { name, program: name, byType: [], ...other });
   }
+}
+
+/** The garbage collector, or a controller that objects name, says nothing about the program of the type. */
+function isOfItsType({ objects: { controller, waits } }: Linked): boolean {
+  return controller === waits.type.controller;
 }
 
 function addType(rows: Map<string, Row>, objects: ControllerObjects, process: Process): void {

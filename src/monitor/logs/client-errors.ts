@@ -9,7 +9,7 @@ import {
   OBSTACLES,
   ROUTINE,
   SIGNATURES,
-  UNAUTHORIZED_REQUEST,
+  REJECTED_REQUEST,
 } from "./signatures.ts";
 
 export interface TimedLine {
@@ -99,7 +99,7 @@ function bySignature(words: string, line: string): Meaning | undefined {
 function withoutSignature(words: string, subject: string | undefined): Meaning | undefined {
   const refusal = refusalIn(words);
   const meaning = { refusal, isLasting: false, isRecovery: false, isClaim: isQuoted(words) };
-  if (refusal || UNAUTHORIZED_REQUEST.test(words)) return { ...meaning, activity: "request" };
+  if (refusal || REJECTED_REQUEST.some((pattern) => pattern.test(words))) return { ...meaning, activity: "request" };
   return subject !== undefined && FAILED_RECONCILE.test(words) ? { ...meaning, activity: "reconcile" } : undefined;
 }
 

@@ -35,7 +35,7 @@ export interface ProgramLog {
   readonly readAt: number;
   /** No line was skipped since then. 0 if the whole log was read, and undefined if the lines have no times. */
   readonly coveredFrom: number | undefined;
-  /** The names of those `changes` that a line has as a whole word within ten seconds after the change. */
+  /** The names of those `changes` that a line has as a whole word within ten seconds after the change, but not in the two minutes before. */
   readonly mentioned: readonly string[];
 }
 

@@ -3,7 +3,7 @@ import type { ContainerLog, NoLog } from "../findings/index.ts";
 import { keptErrors } from "./client-errors.ts";
 import { type Change, LOOK_BACK_MS, type LogWish, type ProgramLog } from "./controller-logs.ts";
 import { LogScan, namesOf, newestLines, type Position } from "./log-scan.ts";
-import { EARLY_MS } from "./mentions.ts";
+import { HABIT_MS } from "./mentions.ts";
 import { type LogOptions, requestLog } from "./read-log.ts";
 import { MAX_LINES } from "./tail.ts";
 
@@ -59,11 +59,11 @@ export class FollowedLog {
     else this.#known = withOnlyCause(scan.result(isWhole));
   }
 
-  /** Goes back for the lines after a change that has become known only after they were read. */
+  /** Goes back for the lines around a change that has become known only after they were read. */
   #since(now: number): number | undefined {
     const from = Math.max(now - LOOK_BACK_MS, this.#known?.coveredFrom ?? 0);
     const unseen = this.wish.changes.filter((change) => change.at >= from && !this.#mentions.has(keyOf(change)));
-    return this.#position && unseen.reduce((since, { at }) => Math.min(since, at - EARLY_MS), this.#position.at);
+    return this.#position && unseen.reduce((since, { at }) => Math.min(since, at - HABIT_MS), this.#position.at);
   }
 
   /** Each request includes the last line that was read. If that is missing, the log has outrun its share, or is another file. */
@@ -79,7 +79,7 @@ export class FollowedLog {
   #append(scan: LogScan, { log, changes }: LogWish, isWhole: boolean, readAt: number): void {
     const before = this.#position && this.#known;
     const laterCoverage = this.#hasGapBefore(scan) ? scan.startsAt : before?.coveredFrom;
-    const mentioned = new Set(changes.filter((one) => scan.mentioned.has(one) || this.#mentions.get(keyOf(one))));
+    const mentioned = new Set(changes.filter((one) => this.#mentions.get(keyOf(one)) ?? scan.mentioned.has(one)));
     this.#mentions = new Map(changes.map((change) => [keyOf(change), mentioned.has(change)]));
     if (scan.position.at > 0 && scan.position.at >= (this.#position?.at ?? 0)) this.#position = scan.position;
     this.#known = {

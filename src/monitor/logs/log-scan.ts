@@ -2,7 +2,7 @@ import { type ClientError, clientErrorsIn, keptErrors, type TimedLine } from "./
 import type { Change, LogWish, ProgramLog } from "./controller-logs.ts";
 import { kubeletTime, loggerTime, withoutKubeletTime } from "./line-times.ts";
 import { asDisplayed, Lines } from "./lines.ts";
-import { mentionedIn } from "./mentions.ts";
+import { Mentions } from "./mentions.ts";
 import type { LogSink } from "./read-log.ts";
 import { asQuote, Tail, withText } from "./tail.ts";
 
@@ -26,7 +26,7 @@ export class LogScan implements LogSink {
   /** The time of the first line that has one, or 0. */
   startsAt = 0;
   position: Position = START;
-  readonly mentioned: Set<Change> = new Set();
+  readonly mentioned: Mentions;
   readonly #wish: LogWish;
   readonly #now: number;
   readonly #lines: Lines = new Lines();
@@ -38,6 +38,7 @@ export class LogScan implements LogSink {
   /** The lines up to `known` were searched for errors before. */
   constructor(wish: LogWish, now: number, known?: Position) {
     this.#wish = wish;
+    this.mentioned = new Mentions(wish.changes);
     this.#now = now;
     this.#known = known;
   }
@@ -73,7 +74,7 @@ export class LogScan implements LogSink {
       endsAt: this.position.at,
       readAt: this.#now,
       coveredFrom: this.coveredFrom(isWhole),
-      mentioned: namesOf(this.mentioned),
+      mentioned: namesOf(this.#wish.changes.filter((change) => this.mentioned.has(change))),
     };
   }
 
@@ -88,7 +89,7 @@ export class LogScan implements LogSink {
     }
     this.lineCount += all.length;
     this.#tail.addLines(all.map(({ text }) => text));
-    for (const change of mentionedIn(all, this.#wish.changes)) this.mentioned.add(change);
+    this.mentioned.add(all);
     const errors = clientErrorsIn(fresh);
     if (errors.length > 0) this.#errors = keptErrors([...this.#errors, ...errors]);
   }

@@ -4,23 +4,42 @@ import type { Change } from "./controller-logs.ts";
 /** A program that has seen a change writes about it within this time. */
 const REACTION_MS = 10_000;
 /** A program may see a change a moment before Stalewatch does. */
-export const EARLY_MS = 1_000;
+const EARLY_MS = 1_000;
+/** A program that has named an object within this time before its change may name it on a timer. */
+export const HABIT_MS: number = 2 * 60_000;
 /** Dots and hyphens within a name belong to it. */
 const WORD = /\w+(?:[.-]+\w+)*/g;
+/** The API server calls a webhook for each change, whatever the watches of its program do. */
+const OF_WEBHOOK = /admission|webhook|-resource\b|\b(?:defaulting|validating|validate)\b/i;
 
-/** Returns the changes whose object one of the lines names right after the change. */
-export function mentionedIn(lines: readonly TimedLine[], changes: readonly Change[]): readonly Change[] {
-  const from = lines[0]?.at ?? 0;
-  const until = lines.at(-1)?.at ?? 0;
-  const near = changes.filter(({ at }) => until >= at - EARLY_MS && from <= at + REACTION_MS);
-  if (near.length === 0) return [];
-  const byName = Map.groupBy(near, ({ name }) => name);
-  const mentioned = new Set<Change>();
-  for (const line of lines) {
-    const named = (line.text.match(WORD) ?? []).flatMap((word) => byName.get(word) ?? []);
-    for (const change of named) {
-      if (line.at >= change.at - EARLY_MS && line.at <= change.at + REACTION_MS) mentioned.add(change);
+/** Finds the changes whose object a log begins to name right after the change. */
+export class Mentions {
+  readonly #changes: readonly Change[];
+  readonly #before: Set<Change> = new Set();
+  readonly #after: Set<Change> = new Set();
+
+  constructor(changes: readonly Change[]) {
+    this.#changes = changes;
+  }
+
+  add(lines: readonly TimedLine[]): void {
+    const from = lines[0]?.at ?? 0;
+    const until = lines.at(-1)?.at ?? 0;
+    const near = this.#changes.filter(({ at }) => until >= at - HABIT_MS && from <= at + REACTION_MS);
+    if (near.length === 0) return;
+    const byName = Map.groupBy(near, ({ name }) => name);
+    for (const { at, text } of lines) {
+      const named = (text.match(WORD) ?? []).flatMap((word) => byName.get(word) ?? []);
+      if (named.length > 0 && !OF_WEBHOOK.test(text)) for (const change of named) this.#note(change, at);
     }
   }
-  return [...mentioned];
+
+  #note(change: Change, at: number): void {
+    if (at < change.at - HABIT_MS || at > change.at + REACTION_MS) return;
+    (at < change.at - EARLY_MS ? this.#before : this.#after).add(change);
+  }
+
+  has(change: Change): boolean {
+    return this.#after.has(change) && !this.#before.has(change);
+  }
 }

@@ -8,7 +8,14 @@ import { COLLECTION_NOT_FOUND } from "../profiles/index.ts";
 export type Activity = "watch" | "lease" | "request" | "panic" | "throttled" | "reconcile";
 
 /** Why a watch, an election or a request fails, unless the API server has named a missing permission, a webhook or a type. */
-export type Obstacle = "unauthorized" | "undecodable" | "untrusted" | "unreachable" | "not-found" | "unsynced";
+export type Obstacle =
+  | "unauthorized"
+  | "overloaded"
+  | "undecodable"
+  | "untrusted"
+  | "unreachable"
+  | "not-found"
+  | "unsynced";
 
 export interface Signature {
   readonly activity: Activity;
@@ -39,7 +46,6 @@ export const SIGNATURES: readonly Signature[] = [
   { activity: "watch", pattern: /if kind is a CRD, it should be installed|failed to get informer from cache/ },
   { activity: "panic", pattern: /Observed a panic|^(?:Reconciler error: )?panic: |http2?: panic serving/ },
   { activity: "throttled", pattern: /client-side throttling|Throttling request took|Waited before sending request/ },
-  { activity: "throttled", pattern: /the server has received too many requests/ },
   // fabric8, the Java Operator SDK and the official Java client
   { activity: "watch", pattern: /[Ww]atch failed for \S+, will stop/, isLasting: true },
   { activity: "watch", pattern: /listSyncAndWatch failed for|Informer startup error|Couldn't start informer for/ },
@@ -64,13 +70,22 @@ export const SIGNATURES: readonly Signature[] = [
 export const FAILED_RECONCILE: RegExp =
   /^Reconciler error|failed (?:with an exception|temporarily)|Error during event processing/;
 
-/** Registries and Git servers answer "Unauthorized" too, so a request needs the words of a Kubernetes client. */
-export const UNAUTHORIZED_REQUEST: RegExp =
-  /^[^:]*: Unauthorized$|asked for the client to provide credentials|APIUnauthorizedError|Message: Unauthorized|reason\W{1,6}Unauthorized/;
+const NO_TOKEN = /asked for the client to provide credentials|Ran out of valid credentials/;
+const TOO_MANY_REQUESTS = /the server has received too many requests|Too many requests, please try again later/;
+
+/** Registries and Git servers answer 401 and 429 too, so a request needs the words of a Kubernetes client. */
+export const REJECTED_REQUEST: readonly RegExp[] = [
+  /^[^:]*: Unauthorized$|APIUnauthorizedError|Message: Unauthorized|reason\W{1,6}Unauthorized/,
+  NO_TOKEN,
+  TOO_MANY_REQUESTS,
+];
 
 /** The first that matches counts. */
 export const OBSTACLES: readonly (readonly [Obstacle, RegExp])[] = [
-  ["unauthorized", /Unauthorized|asked for the client to provide credentials/],
+  ["unauthorized", /Unauthorized/],
+  ["unauthorized", NO_TOKEN],
+  ["overloaded", TOO_MANY_REQUESTS],
+  ["undecodable", /quantities must match|parsing time|illegal base64|error unmarshaling/],
   ["undecodable", /cannot unmarshal|unable to decode|[Dd]eserializ|SerdeError|time: (?:invalid|unknown|missing) /],
   ["untrusted", /x509: |CERTIFICATE_VERIFY_FAILED|PKIX path/],
   ["unreachable", /dial tcp|[Cc]onnection refused|Cannot connect to host|TLS handshake timeout|Client\.Timeout/],

@@ -85,6 +85,8 @@ export interface NamespaceScope {
   /** A flag or a variable, such as `--namespaced` or `WATCH_NAMESPACE`. */
   readonly setting: string;
   readonly namespaces: readonly string[];
+  /** The setting may only tell the program in which namespace it runs. */
+  readonly isAmbiguous?: true;
 }
 
 /** A time in the status that the controller should renew. */

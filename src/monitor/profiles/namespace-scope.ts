@@ -25,13 +25,20 @@ export function namespaceScopeIn(template: Json, own: string): NamespaceScope | 
   const containers = recordsIn(mapIn(template, "spec")["containers"]).filter(mayHaveScope);
   const limits = containers.flatMap((container) => limitsOf(container, template, own));
   const [first] = limits;
-  if (!first) return undefined;
+  if (!first) return containers.map((container) => ownNamespaceFlag(container, template, own)).find(Boolean);
   const namespaces = [...new Set(limits.flatMap(({ value = "" }) => value.trim().split(/\s*,\s*/)))];
   const isKnown = namespaces.every((name) => NAMESPACE.test(name) && name !== "all");
   // The copy does not keep the arguments in memory.
   return isKnown && namespaces.length <= MAX_NAMESPACES
     ? structuredClone({ setting: first.name, namespaces })
     : undefined;
+}
+
+function ownNamespaceFlag(container: Json, template: Json, own: string): NamespaceScope | undefined {
+  const variables = variablesOf(container, template, own);
+  const flags = flagsIn(argumentsOf(container).flatMap((text) => wordsOf(expand(text, variables))));
+  const flag = flags.find(({ name, value }) => AMBIGUOUS_FLAG.test(name) && value === own);
+  return flag && structuredClone({ setting: flag.name, namespaces: [own], isAmbiguous: true });
 }
 
 /** Saves parsing the settings of most workloads. */

@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { parseQuantity } from "../../../src/monitor/objects/index.ts";
 import { commandsOf, inspected, logOf, operator, pod, running } from "./inspected.ts";
-import { grant } from "./roles.ts";
-import { ago, changed, condition, deployment, maker, READY, widget } from "./small-dumps.ts";
+import { binding, clusterRole, grant } from "./roles.ts";
+import { ago, answerOf, changed, condition, deleted, deployment, lease, maker, READY, widget } from "./small-dumps.ts";
 
 const HEALTHY = [widget("a"), widget("b"), widget("c"), ...operator(), pod()];
 const WAITING = [widget("a", changed("20m")), widget("b", changed("20m"))];
@@ -48,6 +48,12 @@ const restarted = (since: string, from: string, to: string): object =>
     lastState: { terminated: { exitCode: 1, startedAt: ago(from), finishedAt: ago(to) } },
   });
 
+function withContainer(container: object): object {
+  const workload = structuredClone(deployment("widget-operator")) as { spec: { template: { spec: object } } };
+  Object.assign(workload.spec.template.spec, { containers: [{ name: "manager", ...container }] });
+  return workload;
+}
+
 async function verdict(items: readonly object[], log?: string): Promise<string> {
   const { status, finding } = await inspected(items, log === undefined ? {} : { log });
   return finding ? `${status} ${finding.reason} (${finding.cause})` : status;
@@ -64,6 +70,9 @@ describe("while nothing waits, a log that repeats", () => {
     ],
     [reconcileError("Unauthorized"), "RequestRefused (unauthorized)", "does not accept its token"],
     [reconcileError("x is forbidden: cannot set blockOwnerDeletion if"), "RequestRefused (forbidden)", "finalizers"],
+    ["Request attempt #5/9 failed: Too many requests, please try again later.", "RequestRefused (throttled)", "429"],
+    ["LoginError: Ran out of valid credentials.", "RequestRefused (unauthorized)", "its token"],
+    [watchError("quantities must match the regular expression"), "ErrorInLog (watch-failed)", "cannot decode"],
     [watchError("Unauthorized"), "ErrorInLog (watch-failed)", "does not accept its token"],
     [watchError("json: cannot unmarshal string into Go struct"), "ErrorInLog (watch-failed)", "cannot decode"],
     [watchError("dial tcp 10.96.0.1:443: i/o timeout"), "ErrorInLog (watch-failed)", "cannot reach the API server"],
@@ -112,6 +121,15 @@ describe("while nothing waits, a log that repeats", () => {
     [["600s", "550s", "500s", "450s", "400s"], "idle"],
   ])("a failed webhook %j ago is: %s", async (ages, expected) => {
     expect(await verdict(HEALTHY, at(reconcileError(webhook("hooks.ops")), ...ages))).toBe(expected);
+  });
+
+  it.each([
+    [6, "warning ErrorInLog (throttled)"],
+    [2, "pending"],
+  ])("throttling, with %i suspended objects that it has not reached: %s", async (length, expected) => {
+    const shape = { created: "10m", spec: { suspend: true }, status: undefined };
+    const suspended = Array.from({ length }, (_, index) => widget(`w${index}`, shape));
+    expect(await verdict([...HEALTHY, ...suspended], repeated(THROTTLED))).toBe(expected);
   });
 
   it.each([
@@ -167,12 +185,47 @@ describe("the cause of a wait", () => {
   });
 
   it.each([
+    [["20m"], /its log shows that it has seen the change/],
+    [["21m", "20m"], /has probably stopped/],
+  ])("with lines that name the object %j ago", async (ages, why) => {
+    expect((await inspected(SILENT, { log: at("Reconciling shop/a", ...ages) })).why).toMatch(why);
+  });
+
+  it("is not shown to be seen by the line of a webhook", async () => {
+    expect((await inspected(SILENT, { log: at("admission Defaulting shop/a", "20m") })).why).toMatch(
+      /probably stopped/,
+    );
+  });
+
+  it.each([
+    ["Warning", "info"],
+    ["Normal", "warning"],
+  ])("of one object, with a %s Event of the controller, gives the status %s", async (type, status) => {
+    const invalid = widget("a", { created: "20m", status: undefined });
+    const answer = { ...event("20m", "widget-controller"), type, message: "replicas must be 1" };
+    expect((await inspected([invalid, widget("c"), ...operator(), pod(), answer])).status).toBe(status);
+  });
+
+  it.each([
+    ["30m", /--namespace may limit it to namespace ops$/],
+    ["100h", /has probably stopped/],
+  ])("with its own namespace in --namespace, and a start %s ago", async (started, why) => {
+    const limited = withContainer({ args: ["--namespace=ops"] });
+    const items = [
+      ...WAITING,
+      widget("c"),
+      limited,
+      ...grant("widget-operator", "widgets/status"),
+      pod(running(started)),
+    ];
+    expect((await inspected(items, { log: "" })).why).toMatch(why);
+  });
+
+  it.each([
     ["ops", "other-namespace"],
     ["shop", "frozen-watch"],
   ])("with WATCH_NAMESPACE=%s is %s", async (value, cause) => {
-    const limited = structuredClone(deployment("widget-operator")) as { spec: { template: { spec: object } } };
-    const containers = [{ name: "manager", env: [{ name: "WATCH_NAMESPACE", value }] }];
-    Object.assign(limited.spec.template.spec, { containers });
+    const limited = withContainer({ env: [{ name: "WATCH_NAMESPACE", value }] });
     const items = [...WAITING, widget("c"), limited, ...grant("widget-operator", "widgets/status"), pod()];
     const row = await inspected(items, { log: "" });
     expect(row.finding?.cause).toBe(cause);
@@ -213,6 +266,42 @@ describe("a container that has restarted, and runs", () => {
   ])("for %s, after a run from %s to %s ago: %s", async (since, from, to, expected) => {
     expect(await verdict([widget("a"), ...operator(), restarted(since, from, to)], "")).toBe(expected);
   });
+
+  it.each([
+    ["150s", "warning ErrorInLog (watch-failed)"],
+    ["72h", "pending"],
+  ])("once, after a run from %s ago, and cannot watch again: %s", async (from, expected) => {
+    const terminated = { exitCode: 1, startedAt: ago(from), finishedAt: ago("31s") };
+    const again = pod({ ...running("30s"), restartCount: 1, lastState: { terminated } });
+    const log = at(watchError("Unauthorized"), "28s", "20s", "5s");
+    expect(await verdict([widget("a"), ...operator(), again], log)).toBe(expected);
+  });
+});
+
+it.each([
+  ["", "RBAC says that ServiceAccount ops/widget-operator lacks the permission to update widgets.example.com/status"],
+  [
+    "patch",
+    "its log says that ServiceAccount ops/widget-operator lacks the permission to patch widgets.example.com/status",
+  ],
+])("takes the verb of a lost permission from the log, if that has one: %j", async (verb, why) => {
+  const rules = [{ apiGroups: ["example.com"], resources: ["widgets"], verbs: ["*"] }];
+  const cluster = [clusterRole("own", "", { rules }), binding("own", "widget-operator")];
+  const namespaced = cluster.map((one: any) => ({
+    ...one,
+    kind: one.kind.slice(7),
+    metadata: { name: "x", namespace: "x" },
+  }));
+  const refused = `User "system:serviceaccount:ops:widget-operator" cannot ${verb} resource "widgets/status" in API group "example.com"`;
+  const items = [
+    widget("a", { manager: "widget-operator" }),
+    deployment("widget-operator"),
+    ...cluster,
+    ...namespaced,
+    pod(),
+  ];
+  const row = await inspected(items, { log: at(reconcileError(refused), "10s") });
+  expect(row.why).toBe(`It cannot write the status of its Widget objects: ${why}`);
 });
 
 it("keeps the memory as the cause, whatever the log says", async () => {
@@ -271,4 +360,13 @@ describe("a Warning Event on the StatefulSet of an unready object", () => {
     };
     expect(await verdict([unready, widget("b"), child, event, ...operator(), pod()])).toBe(expected);
   });
+});
+
+it("does not take the process of the garbage collector for that of an operator", async () => {
+  const collected = widget("a", { manager: "kr8s", ...deleted("1m", "foregroundDeletion") });
+  const manager = lease("kube-system/kube-controller-manager", "node-1_x", "2s");
+  const { controllers } = await answerOf([collected, widget("b", { manager: "kr8s" }), manager]);
+  expect(controllers.find(({ name }) => name === "kr8s")?.evidence[0]).toBe(
+    "Program not known: no Lease or workload fits",
+  );
 });

@@ -23,7 +23,7 @@ it.each([
   [args("--watch-all-namespaces=false"), "--watch-all-namespaces=false ops"],
   [args("--watch-all-namespaces=true"), undefined],
   [args("--namespace=a"), "--namespace a"],
-  [args("--namespace=ops"), undefined],
+  [args("--namespace=ops"), "--namespace ops, perhaps"],
   [args("--leader-election-namespace=a"), undefined],
   [args("--namespaces", "a, b"), "--namespaces a,b"],
   [args("--deny-namespaces", "a, b"), undefined],
@@ -48,7 +48,7 @@ it.each([
   [{ args: 7, env: [null, { name: "WATCH_NAMESPACE", value: {} }] }, undefined],
 ])("%j gives the scope %s", (container, expected) => {
   const { scope } = workloadFactsIn(operator(container));
-  expect(scope && `${scope.setting} ${scope.namespaces.join()}`).toBe(expected);
+  expect(scope && `${scope.setting} ${scope.namespaces.join()}${scope.isAmbiguous ? ", perhaps" : ""}`).toBe(expected);
 });
 
 const limited = operator(args("--namespaced", "--token=hunter2"));

@@ -33,8 +33,9 @@ export function withCause(problem: Problem, all: readonly Evidence[], program: P
   const [cause] = fitting;
   if (!cause) return { problem: withLogStep(problem, program) };
   const { line, ...explanation } = explanationOf(cause, fitting, program.process);
-  const { cause: name = problem.cause, next, ruledOut, notChecked } = explanation;
-  const rest = { next, ...omitUndefined({ ruledOut, notChecked }) };
+  const { cause: name = problem.cause, next, ruledOut, notChecked, isRemark } = explanation;
+  const severity = isRemark ? "info" : problem.severity;
+  const rest = { next, severity, ...omitUndefined({ ruledOut, notChecked }) };
   return {
     problem: { ...problem, ...rest, ...messagesOf(problem.message, explanation), cause: name },
     cause,

@@ -23,9 +23,11 @@ const ORDER = [
   "failing-requests",
   "throttled",
   "deep-queue",
+  "reported-error",
   "failed-reconcile",
   "failing-reconciles",
   "reaction",
+  "own-namespace",
   "restart",
   "frozen-watch",
 ] as const;

@@ -9,6 +9,8 @@ export interface Explanation extends Pick<ControllerFinding, "ruledOut" | "notCh
   readonly text: string;
   /** Only if `text` has names from a log: the same without them. */
   readonly textWithoutLog?: string;
+  /** The controller works, and the fault is that of the objects. */
+  readonly isRemark?: true;
   /** The first one changes nothing. */
   readonly next: readonly NextStep[];
 }

@@ -53,6 +53,7 @@ export function gather(row: Row, examined: readonly Examined[], context: QueryCo
     log: logOf({ process, pods, waits }, isUrgent || inObjects.length > 0, context),
     metrics: process.workload && typeof all === "object" ? metricsOfWorkload(all, process.workload) : undefined,
     waits,
+    countUnseen: () => countUnseen(row),
     lastAnswerAt: Math.max(...row.byType.map((objects) => objects.waits.lastTraceAt)),
   };
   // Refusals are not why a program has stopped, unless its log says so.
@@ -64,6 +65,11 @@ export function gather(row: Row, examined: readonly Examined[], context: QueryCo
     ...longHungWorker(program, now),
   ];
   return { program, evidence };
+}
+
+function countUnseen({ byType }: Row): number {
+  const objects = byType.flatMap(({ waits }) => [...waits.objects()]);
+  return objects.filter(({ state, isReconciled }) => state === "paused" && !isReconciled).length;
 }
 
 function isTroubled({ process, lostType }: Row, examined: readonly Examined[]): boolean {

@@ -25,7 +25,7 @@ function adviceFor(report: Report<Forbidden>, process: Process): Advice {
   const doubt = source === "roles" ? undefined : doubtAboutAccount(report, process);
   if (doubt !== undefined) return { report, gives: "nothing", steps: [{ text: `Grant nothing yet: ${doubt}.` }] };
   const { group, resource, namespace } = refusal;
-  const verbs = neededVerbs(refusal);
+  const verbs = source === "roles" ? WRITE_VERBS : neededVerbs(refusal);
   const rule = `{apiGroups: ${listOf([group])}, resources: ${listOf([resource])}, verbs: ${listOf(verbs)}}`;
   const objection = dangerOf(refusal) ?? doubtAboutScope(report);
   if (objection !== undefined) {
@@ -67,6 +67,8 @@ function doubtAboutScope({ refusal, source, namespace, isOfClient }: Report<Forb
 }
 
 const CACHE_VERBS: readonly string[] = ["list", "watch"];
+/** Roles do not show with which of these a program writes. */
+const WRITE_VERBS: readonly string[] = ["update", "patch"];
 const ELECTION_VERBS: readonly string[] = ["get", "create", "update"];
 
 /** A refusal names only the first request that has failed. */

@@ -16,6 +16,10 @@ const TOKEN_STEP =
 
 const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, Advice>> = {
   unauthorized: { why: ", because the API server does not accept its token", step: TOKEN_STEP },
+  overloaded: {
+    why: ", because the API server answers with 429",
+    step: "Check the load of the API server, and the FlowSchema and priority level of its ServiceAccount.",
+  },
   undecodable: {
     why: ", because it cannot decode one of them",
     step: "Find the object with the value that the error names, and correct it. Until then, a restart does not help.",
@@ -64,6 +68,8 @@ export function describeError(error: ClientError, workload: Workload, pods: Prog
   // The kubelet restarts a program that has ended.
   const restart = pods.failure ? [] : [changes.restartWorkload(workload.object, typeOf(workload), when)];
   const next = [read(`Read why its requests fail. ${step}`), ...restart];
+  if (activity === "request" && obstacle === "overloaded")
+    return { cause: "throttled", text: "the API server answers its requests with 429", next: next.slice(0, 1) };
   if (activity === "request") return { cause: "unauthorized", text: "the API server does not accept its token", next };
   if (activity === "lease") return { cause: "lease-failed", text: `it cannot get or renew its Lease${why}`, next };
   const text = isLasting ? "it has stopped watching its objects" : "it cannot list or watch its objects";

@@ -33,7 +33,10 @@ export function evidenceInLog(program: Program, context: QueryContext): readonly
   const { workload } = process;
   if (typeof log !== "object" || !workload) return [];
   const logged = { ...program, log, workload };
-  const errors = log.errors.filter((error) => isAboutProgram(error, program)).toReversed().toSorted((a, b) => Number(isVague(a)) - Number(isVague(b)));
+  const errors = log.errors
+    .filter((error) => isAboutProgram(error, program))
+    .toReversed()
+    .toSorted((a, b) => Number(isVague(a)) - Number(isVague(b)));
   const { failure } = pods;
   if (failure)
     return errors.filter((error) => isFatal(error, log)).map((one) => ofFailedRun(one, failure, logged, context));
@@ -50,10 +53,10 @@ function isAboutProgram({ refusal, isRecovery }: ClientError, { process }: Progr
 }
 
 /** A program survives a refused request, unless that is the last thing that it says. */
-function isFatal({ activity, at, isLasting, text }: ClientError, { endsAt, log }: ProgramLog): boolean {
+function isFatal({ activity, obstacle, at, isLasting, text }: ClientError, { endsAt, log }: ProgramLog): boolean {
   if (activity === "throttled" || activity === "reconcile") return false;
   if (isLasting || text === log.line?.text) return true;
-  if (activity === "watch" || activity === "lease") return at >= endsAt - FATAL_MS;
+  if (activity === "watch" || activity === "lease" || obstacle === "unauthorized") return at >= endsAt - FATAL_MS;
   return !log.isUnfinished && endsAt > 0 && at >= endsAt - SLACK_MS;
 }
 
@@ -68,17 +71,19 @@ function ofFailedRun(error: ClientError, failure: Explanation, logged: Logged, {
   return { ...common, kind: "fatal-error", says: { ...explanation, text: `${failure.text}, and ${explanation.text}` } };
 }
 
-function mayExplain(error: ClientError, { log, waits }: Logged, { now, lastOutageAt }: QueryContext): boolean {
+function mayExplain(error: ClientError, logged: Logged, { now, lastOutageAt }: QueryContext): boolean {
   const { activity, refusal, obstacle, at, isLasting } = error;
+  const { log, waits, process } = logged;
   if (isLasting) return true;
   if (at < now - longestRetryOf(error)) return false;
   // An object may name a type that does not exist.
   if (refusal) return activity !== "request" || refusal.cause !== "type-not-served";
-  if (activity === "throttled") return (waits.length >= BACKLOG && isCurrent(error, log)) || repeats(error, log);
+  if (activity === "throttled") return (hasBacklog(logged) && isCurrent(error, log)) || repeats(error, log);
   if (activity === "reconcile") return hasBegunWithWait(error, waits);
   if (activity === "panic" || obstacle === "unauthorized") return true;
   // One failure is normal when an API server restarts.
-  return error.attempts > 1 && at > lastOutageAt + RECONNECT_MS;
+  const isEnough = error.attempts > 1 || process.stoppedAt !== undefined;
+  return isEnough && at > lastOutageAt + RECONNECT_MS;
 }
 
 /** An object that failed before its change also fails in a cache that lacks that change. */
@@ -98,7 +103,7 @@ function ofRun(error: ClientError, logged: Logged, { now }: QueryContext): Evide
     subjects: error.subjects,
     firstAt: isStartKnown ? error.firstAt : undefined,
     lastAt: error.isLasting ? now : error.at,
-    alone: isStrong(error, logged) ? aloneOf(error) : undefined,
+    alone: isStrong(error, logged) ? aloneOf(error, logged) : undefined,
     says: report ?? describeError(error, workload, pods),
     line: { text: error.text, isCause: true },
   };
@@ -110,16 +115,27 @@ function kindOf({ activity, refusal }: ClientError): EvidenceKind {
   return activity === "reconcile" ? "failed-reconcile" : activity;
 }
 
-function isStrong(error: ClientError, { log, waits, lastAnswerAt, process }: Logged): boolean {
+function isStrong(error: ClientError, logged: Logged): boolean {
+  const { log, lastAnswerAt, process } = logged;
   const { activity, obstacle, isClaim, isLasting, at } = error;
   // A watch of a type that is gone misses nothing. Many programs watch the types that objects name.
   if (isClaim || activity === "reconcile" || obstacle === "not-found") return false;
   // A program that answers may have replaced the watch.
   if (isLasting) return at > lastAnswerAt;
-  if (activity === "throttled" && waits.length < BACKLOG) return false;
+  if (activity === "throttled" && !hasBacklog(logged)) return false;
   // Any program can panic, and a guessed one may not be a controller.
   if (activity === "panic" && process.link?.isGuess) return false;
-  return repeats(error, log);
+  return repeats(error, log) || (failsAgain(error, logged) && isCurrent(error, log));
+}
+
+function hasBacklog({ waits, countUnseen }: Program): boolean {
+  return waits.length >= BACKLOG || waits.length + countUnseen() >= BACKLOG;
+}
+
+/** A program whose cache does not fill ends after two minutes, so no single run repeats its error for longer. */
+function failsAgain({ activity, attempts, firstAt }: ClientError, { pods }: Program): boolean {
+  const isFromStart = firstAt - (pods.startedAt ?? 0) <= FATAL_MS;
+  return activity === "watch" && pods.failedRunFrom !== undefined && isFromStart && attempts >= STRONG.attempts;
 }
 
 /** For minutes, and until now. */
@@ -132,7 +148,9 @@ function isCurrent(error: ClientError, { readAt }: ProgramLog): boolean {
   return readAt - error.at <= patienceWith(error);
 }
 
-function aloneOf({ activity, isLasting, firstAt: since }: ClientError): Alone {
+function aloneOf(error: ClientError, logged: Logged): Alone {
+  const { activity, isLasting, firstAt } = error;
+  const since = failsAgain(error, logged) ? (logged.pods.failedRunFrom ?? firstAt) : firstAt;
   if (activity === "request") return { reason: "RequestRefused", message: "Its requests keep failing", since };
   return { reason: "ErrorInLog", message: isLasting ? "It has given up" : "It keeps failing", since };
 }

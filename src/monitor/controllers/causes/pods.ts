@@ -45,6 +45,8 @@ export interface ProgramPods {
   readonly isOutOfMemory?: boolean;
   /** The container has failed again and again since then, or longer. */
   readonly loopsSince?: number | undefined;
+  /** The start of the run before this one, if that has failed within ten minutes. */
+  readonly failedRunFrom?: number | undefined;
   /** When the running container has started. */
   readonly startedAt?: number;
 }
@@ -106,9 +108,13 @@ function currentRestart(pod: DeepReadonly<Pod>, now: number): RestartingContaine
   return restartingContainers(pod).find((run) => {
     const startedAt = startOf(pod, run.container);
     if (startedAt === undefined) return true;
-    const lastRunMs = (run.ended?.sinceMs ?? 0) - (run.exit.startedMs ?? 0);
+    const lastRunMs = lengthOf(run);
     return run.restarts > 1 && lastRunMs < LONG_RUN_MS && now - startedAt < Math.max(MIN_PROOF_MS, 2 * lastRunMs);
   });
+}
+
+function lengthOf({ ended, exit }: RestartingContainer): number {
+  return (ended?.sinceMs ?? 0) - (exit.startedMs ?? 0);
 }
 
 function crashOf(pod: DeepReadonly<Pod>, place: Place, now: number): ProgramPods | undefined {
@@ -155,9 +161,9 @@ function loopStartOf(run: RestartingContainer): number | undefined {
   const backoffMs = backoffOf(run);
   if (backoffMs === undefined || !run.ended) return undefined;
   const earlierMs = Math.max(0, backoffMs - FIRST_BACKOFF_MS);
-  // A backoff that has grown proves a failure before the last run.
-  const hasGrown = backoffMs >= 2 * FIRST_BACKOFF_MS;
-  return (hasGrown ? (run.exit.startedMs ?? run.ended.sinceMs) : run.ended.sinceMs) - earlierMs;
+  // The first restart is immediate, so a backoff proves a failure before the last run.
+  const hasFailedBefore = backoffMs >= FIRST_BACKOFF_MS;
+  return (hasFailedBefore ? (run.exit.startedMs ?? run.ended.sinceMs) : run.ended.sinceMs) - earlierMs;
 }
 
 /** The kubelet names it while the container waits. After that, it is the time between the two runs. */
@@ -187,9 +193,10 @@ function waitOf(pod: DeepReadonly<Pod>, { workload, eventsAbout }: Place): Progr
 function runOf(pod: DeepReadonly<Pod>): ProgramPods {
   const container = containerOfProgram(pod);
   const startedAt = startOf(pod);
+  const failed = restartingContainers(pod).find((run) => run.container === container && lengthOf(run) < LONG_RUN_MS);
   return container === undefined || startedAt === undefined
     ? { problem: "none runs" }
-    : { log: unfinishedLog(pod, container), startedAt };
+    : { log: unfinishedLog(pod, container), startedAt, failedRunFrom: failed?.exit.startedMs };
 }
 
 function containerOfProgram(pod: DeepReadonly<Pod>): string | undefined {

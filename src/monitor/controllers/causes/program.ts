@@ -15,6 +15,8 @@ export interface Program {
   readonly metrics: ProgramMetrics | undefined;
   /** Those of all its types that are later than a normal answer, oldest first. */
   readonly waits: readonly Wait[];
+  /** Counts the paused objects that it has never touched. They do not wait, but a worker still has to look at each. */
+  readonly countUnseen: () => number;
   /** When it last answered a change. */
   readonly lastAnswerAt: number;
 }

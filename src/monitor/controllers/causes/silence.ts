@@ -28,6 +28,8 @@ const FROM_WATCH: ReadonlySet<Wait["reason"]> = new Set([
 /** An Event that follows a change within this time is a reaction to it. A later one may come from a timer. */
 const REACTION_MS = 10_000;
 
+const MANY = 5;
+
 interface Silent extends Program {
   readonly workload: Workload;
   readonly waiting: Waiting;
@@ -41,7 +43,11 @@ export function evidenceOfSilence(waiting: Waiting, program: Program, context: Q
   const queue = waiting.type.profile.queue ?? waiting.type.kind.toLowerCase();
   const measured = program.metrics && { metrics: program.metrics, workload, pods: program.pods };
   const failing = measured && failingReconciles(measured, queue);
-  const known = [...otherNamespace(silent, now), ...(measured ? evidenceInMetrics(measured, queue, now) : [])];
+  const known = [
+    ...otherNamespace(silent, now),
+    ...reportedErrors(silent, context),
+    ...(measured ? evidenceInMetrics(measured, queue, now) : []),
+  ];
   const reaction = reactionTo(silent, context);
   if (!looksUnseen(waiting) || reaction.length > 0)
     return [...known, ...(failing ? [holdsNow("failing-reconciles", failing, now)] : []), ...reaction];
@@ -58,7 +64,7 @@ function looksUnseen({ assessment: { pattern, due } }: Waiting): boolean {
   return pattern === "silent" && isEnough && !due.some(({ reason }) => reason === "WorkOverdue");
 }
 
-function otherNamespace({ process, workload, waiting }: Silent, now: number): readonly Evidence[] {
+function otherNamespace({ process, workload, waiting, pods, lastAnswerAt }: Silent, now: number): readonly Evidence[] {
   const [scope, ...others] = waiting.assessment.due.map(({ object: { metadata } }) =>
     metadata.namespace === undefined ? undefined : settingThatExcludes(process, metadata.namespace),
   );
@@ -69,6 +75,11 @@ function otherNamespace({ process, workload, waiting }: Silent, now: number): re
   const cure = {
     text: `Move the objects, or change ${setting} where the workload comes from. A restart does not help.`,
   };
+  if (scope.isAmbiguous) {
+    const doubt = `it has answered nothing since its start, and ${setting} may limit it to ${where}`;
+    const hasAnswered = pods.startedAt === undefined || lastAnswerAt > pods.startedAt;
+    return hasAnswered ? [] : [holdsNow("own-namespace", { text: doubt, next: [read] }, now)];
+  }
   const text = `it watches only ${where}, because of ${setting}`;
   return [holdsNow("other-namespace", { cause: "other-namespace", text, next: [read, cure] }, now)];
 }
@@ -77,9 +88,33 @@ function readWorkload(workload: Workload, text: string): Explanation["next"][num
   return { text, command: kubectl(workload.object)`describe ${typeOf(workload)}/${workload.object.metadata.name}` };
 }
 
-function reactionTo(silent: Silent, { details, now }: QueryContext): readonly Evidence[] {
+/** Some controllers answer an invalid object only with an Event. Many such objects are unlikely to be their users' mistakes. */
+function reportedErrors(silent: Silent, context: QueryContext): readonly Evidence[] {
+  const { type, assessment } = silent.waiting;
+  const isAll = assessment.due.length < MANY && unreported(silent, context).length === 0;
+  if (!isAll || type.policy.hasProfile) return [];
+  const text = "its Warning Event shows that the fault is probably in the object";
+  return [holdsNow("reported-error", { text, next: [], isRemark: true }, context.now)];
+}
+
+/** The waits that the program has not answered with a Warning Event. */
+function unreported(silent: Silent, { details }: QueryContext): readonly Wait[] {
+  const { type, assessment } = silent.waiting;
+  const warnings = details.events(type).items.filter((event) => event.type === "Warning" && isOfProgram(event, silent));
+  const byObject = Map.groupBy(warnings, keyOfSubject);
+  return assessment.due.filter(({ object, reason, sinceMs }) => {
+    const own = byObject.get(keyOf(object.metadata)) ?? [];
+    const isChange = reason === "NeverReconciled" || reason === "ChangeNotAcknowledged";
+    return !isChange || !own.some((event) => lastMs(event) >= sinceMs - SLACK_MS);
+  });
+}
+
+function reactionTo(silent: Silent, context: QueryContext): readonly Evidence[] {
   const { workload, pods, log, waiting } = silent;
-  const due = waiting.assessment.due.filter(({ reason }) => FROM_WATCH.has(reason));
+  const { details, now } = context;
+  // A user's mistake that it has reported says nothing about the later changes.
+  const open = unreported(silent, context);
+  const due = (open.length > 0 ? open : waiting.assessment.due).filter(({ reason }) => FROM_WATCH.has(reason));
   const changedAt = new Map(due.map(({ object, sinceMs }) => [keyOf(object.metadata), sinceMs]));
   const follows = (event: DeepReadonly<Event>): boolean => {
     const at = changedAt.get(keyOfSubject(event)) ?? Number.NaN;

@@ -32,13 +32,23 @@ export function problemsOfEvidence(
   return Array.from(groups.values(), (same): Explained => {
     const { strong, alone, facts } = same[0] as (typeof due)[number];
     const { reason, message, next = [] } = alone;
-    // The log of a run that has failed says more than its exit code.
-    const cause = reason === "CrashLoop" ? (evidence[0] ?? strong) : strong;
+    const cause = mostExact(strong, evidence);
     const { line, ...explanation } = explanationOf(cause, evidence, process);
     const problem = problemOf(explanation, message, facts, context);
     const name = problem.cause ?? (reason === "CrashLoop" ? "not-running" : null);
     return { problem: { ...problem, reason, cause: name, next: [...problem.next, ...next] }, cause, line };
   });
+}
+
+/** The log of a run that has failed says more than its exit code, and a quoted refusal has the verb that a role lacks. */
+function mostExact(strong: Evidence, evidence: readonly Evidence[]): Evidence {
+  if (strong.alone?.reason === "CrashLoop") return evidence[0] ?? strong;
+  if (strong.kind !== "lost-right") return strong;
+  return evidence.find((other) => resourceOf(other) === resourceOf(strong)) ?? strong;
+}
+
+function resourceOf({ says }: Evidence): string | undefined {
+  return "refusal" in says && says.refusal.cause === "forbidden" ? says.refusal.resource : undefined;
 }
 
 function factsOf({ alone }: Evidence, process: Process, { now, thresholds }: QueryContext): Facts | undefined {
