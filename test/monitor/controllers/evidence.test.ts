@@ -287,7 +287,7 @@ it.each([
 ])("takes the verb of a lost permission from the log, if that has one: %j", async (verb, why) => {
   const rules = [{ apiGroups: ["example.com"], resources: ["widgets"], verbs: ["*"] }];
   const cluster = [clusterRole("own", "", { rules }), binding("own", "widget-operator")];
-  const namespaced = cluster.map((one: any) => ({
+  const namespaced = (cluster as { kind: string }[]).map((one) => ({
     ...one,
     kind: one.kind.slice(7),
     metadata: { name: "x", namespace: "x" },
