@@ -1,5 +1,5 @@
 import { logSentence } from "../../monitor/findings/index.ts";
-import { renderLog } from "./jobs.ts";
+import { renderLog } from "./log.ts";
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import {
   checksOf,

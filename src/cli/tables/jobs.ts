@@ -2,11 +2,11 @@ import { oneLine, pluralize } from "../../runtime/base/index.ts";
 import { keyOf } from "../../runtime/kube/index.ts";
 import type { JobsAnswer, YoungProblem } from "../../monitor/jobs/index.ts";
 import { type Finding, logSentence, type NextStep, withWhatItSaid } from "../../monitor/findings/index.ts";
-import type { LogSubject } from "../../monitor/logs/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { colored, formatAge, type Paint, renderFitted, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
+import { renderLog } from "./log.ts";
 
 const HEADER = ["NAMESPACE", "OBJECT", "STATUS", "AGE", "CHECK", "WHY"];
 const COLORS: Readonly<Record<string, Style>> = { critical: "red", warning: "yellow" };
@@ -117,12 +117,6 @@ function renderYoung({ young = {}, findings }: JobsAnswer): string {
   const count = Object.values(young).reduce((sum, one) => sum + one, 0);
   if (count === 0 || findings.some(({ state }) => state === "pending")) return "";
   return ` Add --all to see ${pluralize(count, "young problem")} (${oneLine(Object.keys(young).join(", "))}).`;
-}
-
-export function renderLog({ object, log }: LogSubject): string {
-  if (!log?.lines) return "";
-  const lines = (log.lines.length > 0 ? log.lines : ["<empty>"]).map((line) => `  ${oneLine(line)}\n`);
-  return `\nLog of ${oneLine(`${object.namespace}/${log.pod}, container ${log.container}${log.previous ? ", before its restart" : ""}`)}:\n${lines.join("")}`;
 }
 
 /** Renders a row per finding, or one for all findings with the same cause. Expects the worst finding first. */

@@ -2,7 +2,7 @@ import { formatDuration, oneLine } from "../../runtime/base/index.ts";
 import type { NextStep } from "../../monitor/findings/index.ts";
 import { EXIT } from "../errors.ts";
 import { renderFinding, stepLines } from "../tables/job.ts";
-import { renderLog } from "../tables/jobs.ts";
+import { renderLog } from "../tables/log.ts";
 import type { Terminal } from "../terminal.ts";
 import { isBlocking, isNotable, isRetrying } from "./problems.ts";
 import type { JobState } from "./steps.ts";

@@ -12,6 +12,8 @@ export interface ContainerLog {
   readonly lines?: readonly string[];
   /** Missing if the log is empty. */
   readonly line?: LogLine;
+  /** At most five lines that are worth reading, in the order of the log. `line` is among them. Missing if the log is empty. */
+  readonly excerpt?: readonly string[];
 }
 
 export interface LogLine {
