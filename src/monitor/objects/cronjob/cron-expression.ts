@@ -16,7 +16,7 @@ export interface CronFields {
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
-const DAY_MS = 24 * HOUR_MS;
+export const DAY_MS: number = 24 * HOUR_MS;
 
 /** Takes a local time as if it were UTC, in milliseconds. */
 export function matches(fields: CronFields, localMs: number): boolean {
@@ -33,6 +33,16 @@ export function nextMatch(fields: CronFields, afterMs: number, untilMs: number):
     if (sinceMidnightMs !== undefined) return dayMs + sinceMidnightMs;
   }
   return undefined;
+}
+
+/**
+ * Whether the controller's library reaches this local time by stepping from midnight to midnight, because only the day before it does
+ * not match. Takes the time as if it were UTC.
+ */
+export function isReachedByDays(fields: CronFields, midnightMs: number): boolean {
+  const dayBefore = new Date(midnightMs - DAY_MS);
+  const isSameSearch = fields.months.includes(dayBefore.getUTCMonth() + 1);
+  return midnightMs % DAY_MS === 0 && isSameSearch && !matchesDay(fields, dayBefore);
 }
 
 function matchesDay({ days, months, weekdays, needsBothDays }: CronFields, at: Date): boolean {

@@ -1,5 +1,13 @@
-import { messageOf } from "../../../runtime/base/index.ts";
-import { type CronExpression, EVERY, matches, nextMatch, parseExpression } from "./cron-expression.ts";
+import { getOrCreate, messageOf } from "../../../runtime/base/index.ts";
+import {
+  type CronExpression,
+  DAY_MS,
+  EVERY,
+  isReachedByDays,
+  matches,
+  nextMatch,
+  parseExpression,
+} from "./cron-expression.ts";
 import { TimeZone, UTC } from "./time-zone.ts";
 
 export type ParsedSchedule =
@@ -36,15 +44,19 @@ const MAX_PARSED_LENGTH = 1_000;
 export class Schedule {
   readonly #expression: CronExpression;
   readonly #zone: TimeZone;
+  /** Added to each offset of the zone. */
+  readonly #shiftMs: number;
+  readonly #shifted: Map<number, Schedule> = new Map();
   /** The last call of `next`. An evaluation repeats the same call, and CronJobs with the same schedule have the same last run. */
   #lastAfter: number | undefined;
   #lastResult: number | undefined;
   /** The last result of `missed`. The next call mostly asks for the same start times. */
   #lastTimes: readonly number[] = [];
 
-  private constructor(expression: CronExpression, zone: TimeZone) {
+  private constructor(expression: CronExpression, zone: TimeZone, shiftMs = 0) {
     this.#expression = expression;
     this.#zone = zone;
+    this.#shiftMs = shiftMs;
   }
 
   /**
@@ -89,9 +101,18 @@ export class Schedule {
     return zone && new Schedule(this.#expression, zone);
   }
 
+  /** Returns the same schedule for clocks that are ahead of its zone by this much. */
+  shiftedBy(ms: number): Schedule {
+    return getOrCreate(this.#shifted, ms, () => new Schedule(this.#expression, this.#zone, this.#shiftMs + ms));
+  }
+
+  #offsetAt(ms: number): number {
+    return this.#zone.offsetAt(ms) + this.#shiftMs;
+  }
+
   /** Whether this is a start time. With `@every`, any time can be one. */
   startsAt(ms: number): boolean {
-    return "everyMs" in this.#expression || matches(this.#expression, ms + this.#zone.offsetAt(ms));
+    return "everyMs" in this.#expression || matches(this.#expression, ms + this.#offsetAt(ms));
   }
 
   /** Returns the first start time after this one, or undefined if there is none within five years. Wall time in milliseconds. */
@@ -110,13 +131,16 @@ export class Schedule {
     let periodStart = after;
     let searchedUntil = after;
     while (periodStart - after <= HORIZON_MS) {
-      const offset = this.#zone.offsetAt(periodStart);
+      const offset = this.#offsetAt(periodStart);
       const local = nextMatch(this.#expression, searchedUntil + offset, after + HORIZON_MS + offset);
       const found = local === undefined ? Number.POSITIVE_INFINITY : local - offset;
       const change = this.#zone.changeBetween(periodStart, Math.min(found, after + HORIZON_MS));
       if (change === undefined) return found - after <= HORIZON_MS ? found : undefined;
       periodStart = change;
-      searchedUntil = change - 1_000;
+      // East of Greenwich, robfig/cron steps over a day whose midnight is in the gap.
+      const gapMs = this.#offsetAt(change) - offset;
+      const skipsDay = offset > 0 && gapMs > 0 && isReachedByDays(this.#expression, change + offset);
+      searchedUntil = (skipsDay ? change + DAY_MS - gapMs : change) - 1_000;
     }
     return undefined;
   }

@@ -1,5 +1,6 @@
 import { BoundedMap, getOrCreate } from "../../../runtime/base/index.ts";
 import type { Schedule } from "./cron-schedule.ts";
+import { UTC } from "./time-zone.ts";
 
 /** A zone for each offset from UTC and each rule for daylight saving time that a server is likely to have. */
 const ZONES: readonly string[] = Object.entries({
@@ -45,4 +46,28 @@ function compareZones(inUtc: Schedule, startTimes: readonly number[], fromMs: nu
   const dueMs = (schedule: Schedule): number => schedule.next(fromMs) ?? 0;
   const latest = fitting.reduce((a, b) => (dueMs(b) > dueMs(a) ? b : a));
   return { schedule: fitting.includes(inUtc) ? inUtc : latest, dueEverywhereMs: Math.max(dueMs(latest), dueMs(inUtc)) };
+}
+
+/** How far a change of the rules of a zone moves its clocks. */
+const SHIFTS_MS: readonly number[] = [-3_600_000, 3_600_000];
+
+/** A schedule as a controller with other rules for its zone runs it. */
+export interface OtherRules {
+  readonly schedule: Schedule;
+  /** Returns when the first run after this time is due with the rules of both sides, which may agree again by then. */
+  readonly dueEverywhere: (fromMs: number) => number;
+}
+
+/** The controller has its own time zone data. Returns undefined unless its last start time shows another offset than that of Node.js. */
+export function otherRulesOf(given: Schedule, lastMs: number): OtherRules | undefined {
+  if (given.zone === UTC || Number.isNaN(lastMs) || given.startsAt(lastMs)) return undefined;
+  const dueMs = (shiftMs: number): number => given.shiftedBy(shiftMs).next(lastMs) ?? 0;
+  const fitting = SHIFTS_MS.filter((ms) => given.shiftedBy(ms).startsAt(lastMs));
+  const [shiftMs] = fitting.toSorted((a, b) => dueMs(b) - dueMs(a));
+  if (shiftMs === undefined) return undefined;
+  const schedule = given.shiftedBy(shiftMs);
+  return {
+    schedule,
+    dueEverywhere: (fromMs) => Math.max(schedule.next(fromMs) ?? 0, given.next(fromMs + Math.max(0, shiftMs)) ?? 0),
+  };
 }

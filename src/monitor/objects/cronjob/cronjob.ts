@@ -14,7 +14,7 @@ import { type Since, sinceOf } from "../../findings/index.ts";
 import { type CronJobRun, scheduledMs } from "./cronjob-run.ts";
 import { isRunOfCronJob } from "../job/job.ts";
 import { runsOf } from "../job/run-history.ts";
-import { guessZone, type ZoneGuess } from "./cronjob-zone.ts";
+import { guessZone, otherRulesOf, type ZoneGuess } from "./cronjob-zone.ts";
 
 /** The CronJob controller starts a run within a second of its scheduled time. A delay or an old status of up to ten seconds is normal. */
 export const CONTROLLER_GRACE_MS = 10_000;
@@ -48,6 +48,8 @@ export interface CronJobFacts extends Pick<CronJobSource, "runs"> {
   readonly schedule: Schedule | undefined;
   /** Its runs show that the controller does not run in UTC, and nothing says in which zone it does. */
   readonly isZoneGuessed: boolean;
+  /** The zone is set, but the last run shows another offset. `schedule` follows that run. */
+  readonly hasOtherRules: boolean;
   /** Returns when the first run after this time is due in every zone that is possible. Undefined if the zone is known. */
   readonly dueEverywhere: (fromMs: number) => number | undefined;
   /** When this process first saw the CronJob. */
@@ -73,14 +75,16 @@ export function cronJobFacts(cronJob: DeepReadonly<CronJob>, source: CronJobSour
   const inUtc = timeZone === undefined && dependsOnZone(text) ? given : undefined;
   const times = inUtc ? startTimes(cronJob, runs) : [];
   const guess = (fromMs: number): ZoneGuess | undefined => inUtc && guessZone(inUtc, times, fromMs);
-  const schedule = times.every((ms) => inUtc?.startsAt(ms)) ? given : guess(times[0] ?? 0)?.schedule;
+  const inZone = times.every((ms) => inUtc?.startsAt(ms)) ? given : guess(times[0] ?? 0)?.schedule;
+  const otherRules = given && otherRulesOf(given, Date.parse(cronJob.status.lastScheduleTime ?? ""));
   return {
     cronJob,
     runs,
     parsed,
-    schedule,
-    isZoneGuessed: schedule !== given,
-    dueEverywhere: (fromMs) => guess(fromMs)?.dueEverywhereMs,
+    schedule: otherRules?.schedule ?? inZone,
+    isZoneGuessed: inZone !== given,
+    hasOtherRules: otherRules !== undefined,
+    dueEverywhere: (fromMs) => otherRules?.dueEverywhere(fromMs) ?? guess(fromMs)?.dueEverywhereMs,
     firstSeenMs,
     resumedMs: ifLater(Math.max(suspendMs, skipsSince("spec.schedule", `${text} ${cronJob.spec.timeZone}`))),
     unblockedMs: ifLater(skipsSince("status.active", String(isBlocked(cronJob)))),

@@ -147,3 +147,47 @@ describe("run-overdue for an invalid schedule", () => {
     expect(found?.message).toContain("\\x1b");
   });
 });
+
+describe("run-overdue if the controller computes other times", () => {
+  function findingOf(schedule: string, timeZone: string, lastScheduleTime: string, at: string) {
+    const metadata = { creationTimestamp: "2023-01-01T00:00:00Z" };
+    const status = { lastScheduleTime, lastSuccessfulTime: lastScheduleTime };
+    return findingAt(cronJob({ metadata, spec: { schedule, timeZone }, status }), { events: [] }, Date.parse(at));
+  }
+
+  // 02:00 in Bogota is 07:00 UTC.
+  it.each([
+    ["the same offset", "America/Bogota", "0 2 * * *", "07:00", "07:02"],
+    ["clocks that are an hour behind", "America/Bogota", "0 2 * * *", "08:00", "08:02"],
+    [
+      "clocks that are an hour ahead, which may have been corrected since",
+      "America/Bogota",
+      "0 2 * * *",
+      "06:00",
+      "07:02",
+    ],
+    ["another schedule", "America/Bogota", "0 2 * * *", "09:00", "07:02"],
+    ["another schedule, because UTC has no rules", "UTC", "0 7 * * *", "08:00", "07:02"],
+  ])("follows a last run that shows %s", (_, zone, schedule, last, overdue) => {
+    const lastAt = `2024-12-20T${last}:00Z`;
+    const overdueMs = Date.parse(`2024-12-21T${overdue}:00Z`);
+    expect(findingOf(schedule, zone, lastAt, iso(overdueMs - 1_000))?.state).toBe("pending");
+    expect(findingOf(schedule, zone, lastAt, iso(overdueMs))).toMatchObject({ state: "stuck", severity: "critical" });
+  });
+
+  it.each([
+    ["Fridays in Cairo", "0 6 * * 5", "Africa/Cairo", "2024-04-19T04:00:00Z", "2024-05-03T03:00:00Z"],
+    ["each day in Cairo", "0 6 * * *", "Africa/Cairo", "2024-04-25T04:00:00Z", "2024-04-26T03:00:00Z"],
+    ["Saturdays in Cairo", "0 0 * * 6", "Africa/Cairo", "2024-04-19T22:00:00Z", "2024-04-26T21:00:00Z"],
+    ["Sundays in Beirut", "0 6 * * 0", "Asia/Beirut", "2024-03-24T04:00:00Z", "2024-04-07T03:00:00Z"],
+    ["Sundays in Havana", "0 6 * * 0", "America/Havana", "2024-03-03T11:00:00Z", "2024-03-10T10:00:00Z"],
+  ])(
+    "expects the run of the controller's library around a day without midnight: %s",
+    (_, schedule, zone, last, next) => {
+      expect(findingOf(schedule, zone, last, "2024-06-01T00:00:00Z")).toMatchObject({
+        reason: "RunNotStarted",
+        since: next,
+      });
+    },
+  );
+});
