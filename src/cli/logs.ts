@@ -8,7 +8,7 @@ import { type Flags, toggle } from "./flags/definition.ts";
 import type { ListingSettings } from "./listing.ts";
 import { note, type Terminal } from "./terminal.ts";
 
-/** So many findings show their last lines. The others show only the line that says why. */
+/** So many findings show their last lines. The others show only their excerpt. */
 export const MAX_PRINTED_LOGS = 10;
 /** Logs that the user has not asked for must not delay the answer. */
 const UNREQUESTED_LOGS_TIMEOUT_MS = 2_000;
@@ -19,9 +19,9 @@ export interface LogSettings {
 }
 
 export const logsFlags: Flags<LogSettings> = {
-  logs: toggle("--logs", "show the line of each log that says why, and the last 20 lines of up to 10 logs", {
+  logs: toggle("--logs", "show an excerpt of each log, and the last 20 lines of up to 10 logs", {
     only: "flag",
-    defaultHelp: "only that line, and only in a table on a terminal",
+    defaultHelp: "only the excerpt, and only in a table on a terminal",
   }),
   noLogs: toggle("--no-logs", "read no logs, even on a terminal", { only: "flag" }),
 };

@@ -369,6 +369,23 @@ describe("waiting for Jobs", () => {
       expect(wait.out()).toMatch(/No log: .*permission to get pods\/log\n/);
     });
 
+    it("prints the excerpt of a failure before the Job has ended, once", async () => {
+      const wait = await start(
+        { logs: true },
+        withLog("tar: a: Cannot stat\n\tat a.B.c(B.java:1)\nFATAL: no backup\n"),
+      );
+      runningJob("a");
+      await wait.after(SECOND);
+      failPod("a");
+      cluster.objects.patch(resources.jobs, "default/a", { status: { active: 0, failed: 1 } });
+      await wait.after(2 * SECOND);
+      const excerpt = /\n {8}From its log:\n {10}tar: a: Cannot stat\n {10}FATAL: no backup\n/g;
+      expect(wait.out().match(excerpt)).toHaveLength(1);
+      finish("a", "Failed");
+      expect(await wait.after(2 * SECOND)).toBe(10);
+      expect(wait.out().match(excerpt)).toHaveLength(1);
+    });
+
     it("explains a failed Job that Helm deletes at once, with its line", async () => {
       let answer: string | number = "FATAL: no such table\n";
       const wait = await start(

@@ -158,8 +158,8 @@ export class Observer {
       const finding = findings.get(uid);
       const seenSeconds = finding ? seenSecondsOf(finding) : 0;
       const known = { ...state, pods: source.podsOf(uid, namespace), finding, seenSeconds, isUnread: gaps.hides(job) };
-      const logLine = finding && this.keptLogs?.explain(finding).log?.line;
-      return { ...known, logLine, otherParty: this.#otherPartyOf?.(known) };
+      const failedLog = finding && this.keptLogs?.explain(finding).log;
+      return { ...known, failedLog, otherParty: this.#otherPartyOf?.(known) };
     });
     // The answer adds failed lookups, but also Jobs whose lookup is merely in progress.
     const unread = [...gaps.list(), ...answer.unread.filter(({ required }) => !required)];

@@ -2,6 +2,7 @@ import { oneLine } from "../../runtime/base/index.ts";
 import { type Outage, resources } from "../../runtime/kube/index.ts";
 import { pluralOf, type Unread } from "../../monitor/sources/index.ts";
 import { formatAge } from "../output.ts";
+import { excerptLines } from "../tables/log.ts";
 import { note, type Terminal, warn } from "../terminal.ts";
 import { type JobState, stepOf } from "./steps.ts";
 
@@ -22,6 +23,8 @@ export class Progress {
   readonly #terminal: Terminal;
   readonly #startedAt: number;
   readonly #steps: Map<string, string> = new Map();
+  /** The Jobs whose excerpt was printed. */
+  readonly #quoted: Set<string> = new Set();
   /** The elapsed time at which each current gap began. */
   #gaps: ReadonlyMap<string, number> = new Map();
   readonly #printedGaps: Set<string> = new Set();
@@ -48,7 +51,16 @@ export class Progress {
       this.#steps.set(state.name, step);
       const job = state.otherParty === undefined ? state.name : `${state.name} (of ${state.otherParty})`;
       this.#terminal.out(`${formatAge(elapsedMs).padEnd(ELAPSED_WIDTH)} ${oneLine(`job/${job}: ${step}`)}\n`);
+      this.#printExcerpt(state);
     }
+  }
+
+  /** Only that of the first failure, because a Job may be tried many times. The report has that of the last. */
+  #printExcerpt({ name, outcome, failedLog }: JobState): void {
+    const addsToStep = (failedLog?.excerpt?.length ?? 0) > 1;
+    if (outcome || !addsToStep || this.#quoted.has(name)) return;
+    this.#quoted.add(name);
+    for (const line of excerptLines(failedLog)) this.#terminal.out(`${" ".repeat(ELAPSED_WIDTH)} ${line}\n`);
   }
 
   /** Prints the gaps of the last look that had begun at this elapsed time. */

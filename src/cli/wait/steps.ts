@@ -1,6 +1,6 @@
 import { pluralize } from "../../runtime/base/index.ts";
 import type { DeepReadonly, Job, Pod } from "../../runtime/kube/index.ts";
-import { type ContainerLog, type Finding, type LogLine, masked, withLogLine } from "../../monitor/findings/index.ts";
+import { type ContainerLog, type Finding, masked, withLogLine } from "../../monitor/findings/index.ts";
 import {
   conditionOf,
   finishedSince,
@@ -22,7 +22,7 @@ export interface JobState extends AwaitedJob {
   /** For `--logs`, if it has no finding. */
   readonly log?: ContainerLog | undefined;
   /** For `--logs`: what the last container that failed has said. */
-  readonly logLine?: LogLine | undefined;
+  readonly failedLog?: ContainerLog | undefined;
   /** Whose Job it is, if it is not that of the command, such as `release billing`. */
   readonly otherParty?: string | undefined;
   /** Its state or its pods may be out of date or missing. */
@@ -39,13 +39,13 @@ const OLD_RESULT_MS = 60_000;
 
 /** Says where a Job is. The text changes only if the Job does. `startedAt` is wall time in milliseconds. */
 export function stepOf(state: JobState, startedAt: number): string {
-  const { job, outcome, finding, logLine } = state;
+  const { job, outcome, finding, failedLog } = state;
   if (outcome === "deleted") return "deleted before it finished";
   if (outcome === "lost") return "deleted while it could not be watched: its result is unknown";
   if (!job) return "not created yet";
   if (outcome) return resultOf(job, outcome, startedAt);
   const step = `${progressOf(job, state)}${countsOf(job)}`;
-  if (finding && logLine) return `${step}: ${withLogLine(finding.message, logLine)}`;
+  if (finding && failedLog?.line) return `${step}: ${withLogLine(finding.message, failedLog.line)}`;
   // A young `no-progress` only repeats the step.
   const isNews = finding && isNotable(finding) && (finding.check !== "no-progress" || finding.state !== "pending");
   return isNews ? `${step}: ${finding.message}` : step;

@@ -8,7 +8,7 @@ export interface ContainerLog {
   readonly previous: boolean;
   /** The container has not ended by itself: it runs, or was killed. So no line is the cause. */
   readonly isUnfinished?: true;
-  /** At most the last 20. */
+  /** At most the last 20. If the cause is not among them, the first two give way to it and to the number of omitted lines. */
   readonly lines?: readonly string[];
   /** Missing if the log is empty. */
   readonly line?: LogLine;
@@ -18,7 +18,7 @@ export interface ContainerLog {
 
 export interface LogLine {
   readonly text: string;
-  /** False if no line stands out, and this is only the last one. */
+  /** False if no line stands out, and this is only the last one that is worth reading. */
   readonly isCause: boolean;
 }
 

@@ -10,7 +10,7 @@ import {
 } from "./controller-logs.ts";
 import { inTurns } from "./in-turns.ts";
 import { type LineRange, LogScan, newestLines } from "./log-scan.ts";
-import { type LogFiles, type LogOptions, type LogSink, requestLog } from "./read-log.ts";
+import { copyLog, type LogFiles, type LogOptions, type LogSink, requestLog } from "./read-log.ts";
 import { MAX_LINES } from "./tail.ts";
 
 /** docs/reference/controllers.md states these limits. */
@@ -62,8 +62,8 @@ export class CommandLogs implements ControllerLogs {
 
   async #readFile(wish: LogWish, files: LogFiles, now: number): Promise<void> {
     const end = new LastBytes();
-    const isFound = await files.copyLog(wish.namespace, wish.log, end);
-    this.#logs.set(keyOfRun(wish), isFound ? end.scan(wish, now) : "NotInDump");
+    const noLog = await copyLog(wish, end, files);
+    this.#logs.set(keyOfRun(wish), noLog ?? end.scan(wish, now));
   }
 
   /** The last lines of all logs come first, so that each has them if the time does not suffice for more. */

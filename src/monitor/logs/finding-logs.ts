@@ -48,7 +48,7 @@ export function withResult<T extends LogSubject>(subject: T, result: ContainerLo
   return { ...others, log: result } as T;
 }
 
-/** Keeps only the line that says why. */
+/** Keeps only the excerpt, and the line that says why. */
 export function withoutLogLines(finding: Finding): Finding {
   if (!finding.log?.lines) return finding;
   const { lines: _, ...log } = finding.log;

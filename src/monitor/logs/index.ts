@@ -1,4 +1,4 @@
-// logs/: reads the end of a container's log, and picks the line that says why. A log may hold secrets: keep it out of metrics, alerts,
+// logs/: reads the end of a container's log, and picks the lines that say why. A log may hold secrets: keep it out of metrics, alerts,
 // traces, files and the log of this process.
 // Start with finding-logs.ts for Jobs, and with controller-logs.ts for controllers.
 export { type LogSubject, withLogs, withoutLogLines } from "./finding-logs.ts";

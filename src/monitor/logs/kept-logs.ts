@@ -4,7 +4,7 @@ import type { ContainerLog, Finding, NextStep, NoLog } from "../findings/index.t
 import { decisiveFailure, type EndedRun, failedRunIn, stoppedRunIn } from "../objects/index.ts";
 import { withResult } from "./finding-logs.ts";
 import { readLog } from "./read-log.ts";
-import { tellingLine } from "./telling-line.ts";
+import { withText } from "./tail.ts";
 
 /** SECURITY.md states these limits. */
 const MAX_LOGS = 1_000;
@@ -142,8 +142,8 @@ const STOPPED: ReadonlySet<string> = new Set(["DeadlineExceeded", "Evicted", "Po
 
 /** An error of an earlier attempt does not explain a deadline, and one after SIGTERM does not explain a failed probe. */
 function withoutCause(log: ContainerLog): ContainerLog {
-  const line = tellingLine(log.lines ?? [], false);
-  return log.line?.isCause && line ? { ...log, isUnfinished: true, line } : log;
+  if (log.isUnfinished) return log;
+  return withText({ ...log, isUnfinished: true }, log.lines ?? []);
 }
 
 function keyOf(uid: string, ending: Ending): string {
@@ -179,6 +179,7 @@ function hasText({ result }: Slot): boolean {
 /** Copies the text, because a part of a string keeps the whole one in memory. */
 function bounded(log: ContainerLog): ContainerLog {
   const lines = [...(log.lines ?? [])];
-  while (lines.join("").length > MAX_CHARACTERS) lines.shift();
+  const room = MAX_CHARACTERS - (log.excerpt ?? []).join("").length;
+  while (lines.join("").length > room) lines.shift();
   return structuredClone({ ...log, lines });
 }

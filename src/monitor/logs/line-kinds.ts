@@ -1,4 +1,5 @@
 // Says what one line of a log is, from its words and from the lines next to it.
+import { PYTHON_FRAME } from "./folding.ts";
 import type { LogRecord } from "./log-record.ts";
 
 /**
@@ -17,14 +18,13 @@ export const COMPLAINTS: readonly ["vague", "summary", "complaint", "error", "fa
 /** `detail` belongs to another line. `progress` and `success` show that the program went on. */
 export type LineKind = (typeof COMPLAINTS)[number] | "detail" | "progress" | "success" | "other";
 
-/** Lines that belong to another one: frames of a stack, details, and the help of a command. */
+/** Lines that belong to another one: details, and the help of a command. */
 const DETAIL =
-  /^(?:$|\s|[}\])╷╵│]|[*-] |\W+$|at |#\d|goroutine \d|created by |[\w./-]{1,200}\.[\w.()*[\]-]{1,200}(?:\(.*\))$|\/\S{1,300}:\d|\[signal |Traceback |Stack trace:|[A-Z][\w ]{1,24}:$|(?:DETAIL|HINT|CONTEXT|LINE \d+|note|Usage):)/;
-const GO_LOCATION = /^\s+\S{1,300}\.(?:go|s):\d/;
-
-/** Says only that the program or its wrapper has ended. */
-const EPILOGUE =
-  /^(?:exit status \d|npm (?:ERR!|error|notice)|make(?:\[\d\])?: \*\*\*|Node\.js v\d|error Command failed with exit| ?ELIFECYCLE|command terminated|Aborted|(?:rake|rails|bin\/rails) aborted)/;
+  /^(?:$|\s|[}\])╷╵│]|[*-] |\W+$|at |\/\S{1,300}:\d|\[signal |[A-Z][\w ]{1,24}:$|(?:DETAIL|HINT|CONTEXT|LINE \d+|note|Usage):)/;
+/** npm puts this before each line of its report, whatever the line says. */
+const NPM_PREFIX = /^npm (?:ERR!|error|notice) ?/;
+/** Indentation, bullets and the borders of a box. */
+const MARGIN = /^[\s|│*-]+/;
 
 /** Starts a crash, wherever it is. */
 const CRASH =
@@ -32,23 +32,24 @@ const CRASH =
 const EXCEPTION = /(?:^|[ (])[\w.:$\\]{0,200}(?:Error|Exception)(?: \[\w{1,60}\])?(?::|\)?$)/;
 export const ONLY_EXCEPTION: RegExp = /^ {0,3}[\w.\\]{1,200}Exception$/;
 const FRAME = /^(?:\s+(?:at|from) |\/\S{1,300}:\d+:in )/;
-const PYTHON_FRAME = /^(.{0,100}?) {2}File "[^"]{1,300}", line \d/;
 
 /** Programs without a logger mark an error like this. */
 const MARKED_ERROR = /(?:^|[:\]│] ?)(?:error|fatal)(?: [\w ()]{1,40}| ?\[\w{1,20}\])?: \S/i;
 /** A failed test with `[` does not end a script. */
 const OF_SHELL = /^\S{1,200}: (?:line )?\d{1,6}: (?!\[)/;
 const COMPLAINT =
-  /\b(?:errors?|fail(?:s|ed|ure)?|cannot|can't|could ?n[o']t|unable to|not found|no such|denied|refused|forbidden|unauthorized|invalid|timed out|timeout|does not exist|no space left|not permitted|read-only file|unbound variable|not set|is required|segmentation fault|aborting|out of memory|unrecognized|unknown (?:flag|option|command))\b|^Killed$| at \S{1,200} line \d+\.$/i;
+  /\b(?:errors?|fail(?:s|ed|ure)?|cannot|can't|could ?n[o']t|unable to|not found|missing|no such|denied|refused|forbidden|unauthorized|invalid|timed out|timeout|does not exist|no space left|not permitted|read-only file|unbound variable|not set|is required|segmentation fault|aborting|out of memory|unrecognized|unknown (?:flag|option|command))\b|^Killed$| at \S{1,200} line \d+\.$/i;
 /** Counts and settings that only contain such a word. */
-const HARMLESS = /\b(?:0|no|without) (?:errors?|fail\w{0,4})|\b(?:errors?|fail\w{0,4}|timeout)(?:=|: ?\d)|^\+{1,9} /i;
+const HARMLESS = /\b(?:0|no|without) (?:errors?|fail\w{0,4})|\b(?:errors?|fail\w{0,4}|timeout)(?:=|: ?0\b)|^\+{1,9} /i;
+/** A code, unlike a count, follows the singular or comes before its own text: "error: 503", "failed: 403 Forbidden". */
+const COUNT = /\b(?:[Ee]rrors|ERRORS|[Ff]ail\w{0,4}|FAIL\w{0,4}|[Tt]imeout|TIMEOUT): ?\d+(?![\d:]| [A-Z][a-z]+\b(?!:))/;
 const SURVIVED = /\b(?:retrying|will retry|retry in|trying again|ignor(?:ed|ing)|continuing|skipping|falling back)\b/i;
 
 /** A reason usually follows a colon. */
 const HAS_REASON = /\w.{0,200}: \S|because|denied|refused|not found|no such|does not exist|not set|timed out/i;
 const NAMES_OBJECT = /["`]|\s'/;
 const LEVEL_PREFIX = /^.{0,100}?\b(?:error|fatal)\b\W{1,4}/i;
-const ONLY_RESULT = /\b(?:exit(?:ed with)?(?: status| code| with code)?:? \d+|failed)\W*$/i;
+const ONLY_RESULT = /(?:\bexit(?:ed with)?(?: status| code| with code)?:? \d+|\] Error \d+|\bfailed)\W*$/i;
 const NAMES_OPERATION = /\b(?:failed|failure|exiting|aborting|giving up)\b/i;
 const ENDS_PROGRAM = /\b(?:aborting|giving up)\b/i;
 
@@ -56,11 +57,12 @@ const WINDS_DOWN =
   /shut|stop|clos|exit|terminat|clean|delet|remov|releas|disconnect|destroy|roll(?:ing|ed) back|flush|fail|error|abort|elapsed|total time|finished at|^\W*\w*\W*$/i;
 const SUCCESS = /\b(?:succe\w{2,9}|connected|recovered|established|ready|done|completed?|OK)\b/i;
 
-export function kindOf(records: readonly LogRecord[], index: number): LineKind {
+export function kindOf(records: readonly LogRecord[], index: number, isFrame: boolean): LineKind {
   const record = records[index] as LogRecord;
   const { text, level } = record;
   if (isCrash(records, index)) return /^panic: exit status \d+$/.test(text) ? "vague" : "crash";
-  if (EPILOGUE.test(text) || GO_LOCATION.test(records[index + 1]?.text ?? "")) return "detail";
+  if (isFrame) return "detail";
+  if (NPM_PREFIX.test(text)) return complaintInWords(text) ?? "detail";
   const complaint = complaintIn(record);
   if (complaint) return complaint;
   if (DETAIL.test(text)) return "detail";
@@ -72,11 +74,20 @@ export function kindOf(records: readonly LogRecord[], index: number): LineKind {
 }
 
 function complaintIn({ text, level }: LogRecord): LineKind | undefined {
-  if (level === "info" || level === "warning" || SURVIVED.test(text)) return undefined;
-  if (level === undefined && /^\s/.test(text)) return undefined;
-  if (level !== undefined || MARKED_ERROR.test(text) || EXCEPTION.test(text))
-    return kindOfError(text, level === "fatal");
-  return plainComplaintIn(text);
+  if (level === "info" || level === "warning") return undefined;
+  if (SURVIVED.test(text) && level !== "fatal" && !ENDS_PROGRAM.test(text)) return undefined;
+  if (level === undefined && (/^\s/.test(text) || (MARGIN.test(text) && !isMarked(text)))) return undefined;
+  return level === undefined ? complaintInWords(text) : kindOfError(text, level === "fatal");
+}
+
+/** Judges only the words, whatever the level and the indentation of their line. */
+export function complaintInWords(line: string): LineKind | undefined {
+  const text = line.replace(NPM_PREFIX, "").replace(MARGIN, "");
+  return isMarked(text) ? kindOfError(text, false) : plainComplaintIn(text);
+}
+
+function isMarked(text: string): boolean {
+  return MARKED_ERROR.test(text) || EXCEPTION.test(text);
 }
 
 /** "ERROR: failed to back up" often follows the line with the reason. */
@@ -90,7 +101,8 @@ function kindOfError(text: string, isFatal: boolean): LineKind {
 function plainComplaintIn(text: string): LineKind | undefined {
   if (OF_SHELL.test(text)) return "complaint";
   // A path starts a frame of Ruby, but also the complaint of a script.
-  if (!COMPLAINT.test(text) || HARMLESS.test(text) || DETAIL.test(text.replace(/^\/\S+/, "x"))) return undefined;
+  if (!COMPLAINT.test(text) || HARMLESS.test(text) || COUNT.test(text) || DETAIL.test(text.replace(/^\/\S+/, "x")))
+    return undefined;
   if (isOnlyResult(text) || !(HAS_REASON.test(text) || NAMES_OBJECT.test(text))) return "vague";
   return ENDS_PROGRAM.test(text) ? "fatal" : "complaint";
 }

@@ -67,6 +67,18 @@ const LEVEL_KEYS = ["level", "lvl", "severity", "levelname", "log.level", "@leve
 const MESSAGE_KEYS = ["msg", "message", "event", "@message", "@m", "@mt", "Message"];
 const ERROR_KEYS = ["error", "err", "error.message", "exception", "Exception", "@x"];
 
+const TRACE_KEYS = ["stack_trace", "stacktrace", "stackTrace", "stack", "exc_info", "traceback", "error.stack_trace"];
+
+/** The stack trace in a field of a line of JSON, without the line that repeats its error. Empty if there is none. */
+export function traceIn(line: string): string {
+  const fields = jsonFields(line.replace(TIME, "")) ?? {};
+  const holders = [fields, ...ERROR_KEYS.map((key) => fields[key]).filter(isRecord)];
+  const trace = holders.map((holder) => firstText(holder, TRACE_KEYS)).find(Boolean) ?? "";
+  const error = firstText(fields, ERROR_KEYS);
+  const [head = "", ...rest] = trace.split("\n");
+  return error !== "" && head.endsWith(error) ? rest.join("\n") : trace;
+}
+
 function fromFields(fields: Fields, line: string): LogRecord {
   const message = firstText(fields, MESSAGE_KEYS);
   const error = firstText(fields, ERROR_KEYS);

@@ -68,8 +68,10 @@ export class LogScan implements LogSink {
 
   /** The result if this scan is all that is known of the log. */
   result(isWhole: boolean): ProgramLog {
+    // The errors say more about a controller than an excerpt.
+    const { excerpt: _, ...log } = withText(this.#wish.log, this.#tail.end());
     return {
-      log: withText(this.#wish.log, this.#tail.end()),
+      log,
       errors: this.errors(),
       endsAt: this.position.at,
       readAt: this.#now,

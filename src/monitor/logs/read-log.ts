@@ -23,7 +23,7 @@ export interface LogOptions<Source extends LogSource = LogSource> {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Returns the log with its masked `lines` and `line`, or why that is impossible. Never rejects. */
+/** Returns the log with its masked `lines`, `excerpt` and `line`, or why that is impossible. Never rejects. */
 export async function readLog(
   namespace: string,
   log: ContainerLog,
@@ -32,8 +32,8 @@ export async function readLog(
   const { transport } = options;
   const tail = new Tail();
   if ("copyLog" in transport) {
-    if (!(await transport.copyLog(namespace, log, tail))) return "NotInDump";
-    return withText(log, tail.end().map(withoutKubeletTime));
+    const noLog = await copyLog({ namespace, log }, tail, transport);
+    return noLog ?? withText(log, tail.end().map(withoutKubeletTime));
   }
   // `limitBytes` would cut off the end.
   const request = { namespace, log, query: { tailLines: `${MAX_LINES}` }, maxBytes: Number.POSITIVE_INFINITY };
@@ -58,6 +58,25 @@ interface Received {
 /** An error of the kubelet or the API server is shorter. */
 const MAX_ERROR_BYTES = 4_096;
 
+/** Passes the log in a dump on, and resolves with why the sink has not got it. Never rejects. */
+export async function copyLog(
+  { namespace, log }: Pick<LogRequest, "namespace" | "log">,
+  sink: LogSink,
+  files: LogFiles,
+): Promise<NoLog | undefined> {
+  let start = "";
+  const add = (bytes: Uint8Array): void => {
+    start = withStartOf(start, bytes);
+    sink.add(bytes);
+  };
+  // A collector saves whatever the kubelet sends with status 200.
+  return (await files.copyLog(namespace, log, { add })) ? kubeletErrorIn(start) : "NotInDump";
+}
+
+function withStartOf(start: string, bytes: Uint8Array): string {
+  return start.length < MAX_ERROR_BYTES ? start + Buffer.from(bytes.subarray(0, MAX_ERROR_BYTES)).toString() : start;
+}
+
 /** Sends one request for a log, and passes the text on as it arrives. Never rejects. */
 export async function requestLog(
   request: LogRequest,
@@ -71,7 +90,7 @@ export async function requestLog(
     let start = "";
     for await (const whole of response.body) {
       const chunk = whole.subarray(0, request.maxBytes - bytes);
-      if (bytes < MAX_ERROR_BYTES) start += Buffer.from(chunk.subarray(0, MAX_ERROR_BYTES)).toString();
+      start = withStartOf(start, chunk);
       bytes += chunk.length;
       if (response.status < 300) sink.add(chunk);
       if (bytes >= request.maxBytes) return whyMissing(response.status, start) ?? "Unavailable";
@@ -93,11 +112,22 @@ function pathOf({ namespace, log: { pod, container, previous }, query }: LogRequ
 
 /** The kubelet has sent status 200 when it finds that the container or its file is gone. */
 const REMOVED = /^(?:unable to retrieve container logs for |failed to try resolving symlinks in path ).*\n*$/;
+/** The same for a file that it cannot read. A program may have a log file of its own, but not one with the kubelet's name. */
+const UNREADABLE =
+  /^failed to (?:get parse function: unsupported log format: |(?:open|read) log file "[^"]+\/\d+\.log").*\n*$/;
+/** The API server adds this to an answer of the kubelet that it passes on. */
+const PASSED_ON = "( pods/log ";
+
+function kubeletErrorIn(start: string): NoLog | undefined {
+  if (REMOVED.test(start)) return "Deleted";
+  return UNREADABLE.test(start) ? "Unavailable" : undefined;
+}
 
 function whyMissing(status: number, start: string): NoLog | undefined {
-  if (status === 401 || status === 403) return "Forbidden";
+  // No permission of the user helps if the kubelet rejects the API server.
+  if (status === 401 || status === 403) return start.includes(PASSED_ON) ? "Unavailable" : "Forbidden";
   if (status === 400 && start.includes("is waiting to start")) return "NotStarted";
   if (status === 400 || status === 404) return "Deleted";
   if (status >= 300) return "Unavailable";
-  return REMOVED.test(start) ? "Deleted" : undefined;
+  return kubeletErrorIn(start);
 }

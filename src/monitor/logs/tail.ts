@@ -1,6 +1,6 @@
 import { type ContainerLog, masked, shortened } from "../findings/index.ts";
+import { excerptOf } from "./excerpt.ts";
 import { asDisplayed, bounded, Lines, MAX_LINE_LENGTH } from "./lines.ts";
-import { tellingLine } from "./telling-line.ts";
 
 /** A stack trace of Java or Go can be this long. */
 export const MAX_LINES = 300;
@@ -41,12 +41,21 @@ export class Tail {
   }
 }
 
-/** Adds the last lines, and the one that says why. `all` come from a `Tail`. */
+/** Adds the last lines, the excerpt, and the line that says why. `all` come from a `Tail`. */
 export function withText(log: ContainerLog, all: readonly string[]): ContainerLog {
-  const lines = all.slice(-SHOWN_LINES).map((line) => shortened(line, MAX_SHOWN_LENGTH));
-  const telling = tellingLine(all, log.isUnfinished !== true);
-  if (!telling) return { ...log, lines };
-  return { ...log, lines, line: { ...telling, text: asQuote(telling.text) } };
+  const excerpt = excerptOf(all, log.isUnfinished !== true);
+  const shown = shownLines(all, excerpt?.line.isCause ? excerpt.position : undefined);
+  const lines = shown.map((line) => shortened(line, MAX_SHOWN_LENGTH));
+  if (!excerpt) return { ...log, lines };
+  const line = { ...excerpt.line, text: asQuote(excerpt.line.text) };
+  return { ...log, lines, line, excerpt: excerpt.lines.map(asQuote) };
+}
+
+/** The last lines. If a long stack trace has pushed the cause out of them, that comes first. */
+function shownLines(all: readonly string[], cause: number | undefined): readonly string[] {
+  if (cause === undefined || cause >= all.length - SHOWN_LINES) return all.slice(-SHOWN_LINES);
+  const end = all.slice(2 - SHOWN_LINES);
+  return [all[cause] ?? "", `... ${all.length - end.length - cause - 1} lines omitted`, ...end];
 }
 
 /** Decoding JSON or joining two lines can reveal a credential that the masked lines did not show as one. */

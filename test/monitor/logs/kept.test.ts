@@ -116,6 +116,18 @@ describe("a sidecar with --keep-logs", () => {
     }
   });
 
+  it("keeps the excerpt and the last lines within one limit", async () => {
+    await start();
+    answer = Array.from("abcdefghijklmnopqrst", (letter) => `${`${letter} `.repeat(200)}.\n`).join("");
+    run("a");
+    crash("a");
+    await second();
+    await failAndRemove("a");
+    const { excerpt = [], lines = [] } = (await findings())[0]?.log ?? {};
+    expect([excerpt.length, lines.length]).toEqual([5, 6]);
+    expect([...excerpt, ...lines].join("").length).toBeLessThanOrEqual(4_096);
+  });
+
   it("is the only one that reads logs", async () => {
     await failed(false);
     expect(transport.paths).toEqual([]);

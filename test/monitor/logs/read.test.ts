@@ -1,5 +1,6 @@
+import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
-import { type LogSubject, withLogs as read } from "../../../src/monitor/logs/index.ts";
+import { type LogFiles, type LogSubject, withLogs as read } from "../../../src/monitor/logs/index.ts";
 import { Tail } from "../../../src/monitor/logs/tail.ts";
 import { VirtualClock } from "../../../src/runtime/base/index.ts";
 import { type Answer, withLogs } from "./kubelet.ts";
@@ -49,8 +50,40 @@ describe("reading a log", () => {
     [400, "Deleted"],
     [500, "Unavailable"],
     ["unable to retrieve container logs for containerd://1f", "Deleted"],
+    [String.raw`failed to get parse function: unsupported log format: "\x00\n"`, "Unavailable"],
+    ['failed to open log file "/var/log/pods/shop_a_1/main/0.log": permission denied', "Unavailable"],
   ])("says why there is none after %s", async (answer, noLog) => {
     expect(await readOne(answer)).toEqual({ ...subjectOf("a"), noLog });
+  });
+
+  it("quotes a program that cannot open a log file of its own", async () => {
+    const text = 'failed to open log file "/var/log/app.log": permission denied';
+    expect((await readOne(text))?.log?.excerpt).toEqual([text]);
+  });
+
+  it.each([
+    ["Forbidden (user=kube-apiserver, verb=get, resource=nodes) ( pods/log a)", "Unavailable"],
+    ['pods "a" is forbidden: User "kim" cannot get resource "pods/log"', "Forbidden"],
+  ])("tells who has rejected it with: %s", async (message, noLog) => {
+    const exchange = async () => ({ status: 403, headers: {}, body: Readable.from([Buffer.from(message)]) });
+    const transport = { ...withLogs(() => 403), exchange };
+    const options = { transport, clock: new VirtualClock(), timeoutMs: 2_000, signal: undefined };
+    expect(await read([subjectOf("a")], options)).toEqual([{ ...subjectOf("a"), noLog }]);
+  });
+
+  it.each([
+    ["unable to retrieve container logs for containerd://1f", "Deleted"],
+    ["unable to retrieve container logs for containerd://1f\nretrying", undefined],
+  ])("does not take the kubelet's message in a dump for the log: %j", async (text, noLog) => {
+    const transport: LogFiles = {
+      async copyLog(_namespace, _log, sink) {
+        sink.add(Buffer.from(text));
+        return true;
+      },
+    };
+    const options = { transport, clock: new VirtualClock(), timeoutMs: 2_000, signal: undefined };
+    const [subject] = await read([subjectOf("a")], options);
+    expect([subject?.noLog, subject?.log?.excerpt?.length]).toEqual([noLog, noLog ? undefined : 2]);
   });
 
   it("gives 1,000 logs two seconds together if the kubelet does not answer", async () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { tellingLine } from "../../../src/monitor/logs/telling-line.ts";
+import { excerptOf } from "../../../src/monitor/logs/excerpt.ts";
 
 const NOISE = ["ERROR cannot reach the cache: connection refused", "INFO connected", "row 1", "row 2"];
 
-const pick = (log: string, hasFailed = true) => tellingLine([...NOISE, ...log.split("\n")], hasFailed);
+const pick = (log: string, hasFailed = true) => excerptOf([...NOISE, ...log.split("\n")], hasFailed)?.line;
 const json = (fields: object): string => JSON.stringify({ ts: 1.5, ...fields });
 
 describe("the cause in a log", () => {
@@ -99,6 +99,33 @@ describe("the cause in a log", () => {
       "nft: unable to open 'nat'\npanic: exit status 2",
       "nft: unable to open 'nat'",
     ],
+    ["an error with a code", "curl: (22) The URL returned error: 503\nbye", "curl: (22) The URL returned error: 503"],
+    ["a code before a colon", "dump: Got error: 1045: no access", "dump: Got error: 1045: no access"],
+    ["a code before its text", "upload failed: 403 Forbidden", "upload failed: 403 Forbidden"],
+    [
+      "the reason in a report of npm",
+      'npm error Missing script: "a"\nnpm error\nnpm error A complete log of this run can be found in: /a.log',
+      'npm error Missing script: "a"',
+    ],
+    [
+      "the error before that of make",
+      "cp: cannot stat 'a'\nmake: *** [Makefile:2: all] Error 1",
+      "cp: cannot stat 'a'",
+    ],
+    [
+      "a fatal line that mentions retries",
+      "ERROR: cache miss\nFATAL: giving up after retrying 5 times: connection refused",
+      "FATAL: giving up after retrying 5 times: connection refused",
+    ],
+    [
+      "in the trace of a JSON error before two lines of a shutdown",
+      [
+        json({ level: "ERROR", message: "Run failed", stack_trace: "a.BadException: no table\n\tat a.B.c(B.java:1)" }),
+        json({ level: "INFO", message: "Shutdown initiated" }),
+        json({ level: "INFO", message: "Shutdown completed" }),
+      ].join("\n"),
+      "a.BadException: no table",
+    ],
     ["klog", "F0102 03:04:05.000001       1 main.go:7] no such secret", "no such secret"],
     ["a shell's complaint", "/run.sh: line 4: pg_dump: not found\ncleaning up", "/run.sh: line 4: pg_dump: not found"],
     [
@@ -132,6 +159,7 @@ describe("the cause in a log", () => {
     ],
     ["a warning", json({ level: "warn", msg: "cannot find the cache" }), "cannot find the cache"],
     ["a count of errors", "imported: 12, errors: 0", "imported: 12, errors: 0"],
+    ["a count of failures", "passed: 12 failed: 3 Skipped: 1", "passed: 12 failed: 3 Skipped: 1"],
     ["a command that a shell traces", "+ grep 'error: x' out", "+ grep 'error: x' out"],
   ])("is not %s", (_, log, text) => {
     expect(pick(log)).toEqual({ text, isCause: false });
@@ -143,6 +171,6 @@ describe("the cause in a log", () => {
   });
 
   it("is missing in an empty log", () => {
-    expect(tellingLine([], true)).toBeUndefined();
+    expect(excerptOf([], true)).toBeUndefined();
   });
 });

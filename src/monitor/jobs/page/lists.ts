@@ -199,8 +199,12 @@ function explanation(page: Page, problem: Problem): Html {
 function logOf({ finding: { log, noLog } }: Problem): Content {
   if (noLog) return html`<p>No log: ${WHY_NO_LOG[noLog]}.</p>`;
   if (!log?.lines) return false;
-  const lines = (log.lines.length > 0 ? log.lines : ["<empty>"]).map((line) => html`<span>${line}</span>`);
-  return html`<p>The end of container ${log.container} in pod ${log.pod}:</p><pre class="log">${lines}</pre>`;
+  return html`<p>From container ${log.container} in pod ${log.pod}:</p>${logLines(log.excerpt ?? ["<empty>"])}
+    ${log.excerpt && folded("log-end", "The end of the log", logLines(log.lines))}`;
+}
+
+function logLines(lines: readonly string[]): Html {
+  return html`<pre class="log">${lines.map((line) => html`<span>${line}</span>`)}</pre>`;
 }
 
 function withCode(markdown = ""): Content {

@@ -1,0 +1,94 @@
+// Picks the few lines of a log that are worth reading.
+import type { LogLine } from "../findings/index.ts";
+import { fold, framesIn, MAX_EXAMINED, recordsOf, shapeOf } from "./folding.ts";
+import { complaintInWords, kindOf, type LineKind, ONLY_EXCEPTION } from "./line-kinds.ts";
+import type { LogRecord } from "./log-record.ts";
+import { indexOfCause } from "./telling-line.ts";
+
+const MAX_EXCERPT_LINES = 5;
+
+const STRENGTHS: Readonly<Partial<Record<LineKind, number>>> = {
+  crash: 6,
+  fatal: 5,
+  error: 5,
+  complaint: 4,
+  summary: 3,
+  vague: 2,
+};
+/** A complaint that is indented, retried or only a warning has this much less. */
+const ASIDE_LOSS = 1.5;
+/** The lines after a complaint often continue it, and have its strength less this. */
+const CONTINUATION_LOSSES = [1.5, 2];
+/** For each doubling of the distance from the end. */
+const DISTANCE_LOSS = 0.75;
+/** For a line that a later one repeats with other numbers. */
+const SIMILARITY_LOSS = 5;
+
+/** The texts are not masked after decoding, and not shortened. */
+export interface Excerpt {
+  /** In the order of the log. */
+  readonly lines: readonly string[];
+  /** One of `lines`. */
+  readonly line: LogLine;
+  /** The index of `line` in the log. */
+  readonly position: number;
+}
+
+/** `hasFailed`: the container has ended by itself. Otherwise it gets its last lines, and no cause. Undefined for an empty log. */
+export function excerptOf(log: readonly string[], hasFailed: boolean): Excerpt | undefined {
+  const whole = recordsOf(log);
+  const records = whole.map(({ text, level }): LogRecord => ({ text: text.slice(0, MAX_EXAMINED), level }));
+  const frames = framesIn(records);
+  const folded = fold(records, frames);
+  const last = folded.at(-1);
+  if (last === undefined) return undefined;
+  const kinds = hasFailed ? records.map((_, index) => kindOf(records, index, frames[index] === true)) : [];
+  const cause = hasFailed ? indexOfCause(records, kinds) : undefined;
+  const textOf = (index: number): string => whole[index]?.text.trim() ?? "";
+  const quoted = cause === undefined ? [last] : withMessage(records, cause);
+  const [first = last] = quoted;
+  const line = { text: quoted.map(textOf).join(" "), isCause: cause !== undefined };
+  const chosen = new Map([[first, line.text]]);
+  for (const index of hasFailed ? [last, ...ranked(records, kinds, folded)] : folded.toReversed()) {
+    if (chosen.size === MAX_EXCERPT_LINES) break;
+    const text = textOf(index);
+    // A wrapper often repeats the message of what it wraps.
+    const isSaid = [...chosen.values()].some((other) => other === text || other.endsWith(`: ${text}`));
+    if (!isSaid && !quoted.includes(index)) chosen.set(index, text);
+  }
+  const lines = [...chosen].toSorted(([a], [b]) => a - b).map(([, text]) => text);
+  return { lines, line, position: whole[first]?.line ?? 0 };
+}
+
+/** The first line of a panic of Rust, or only the name of an exception, has its message in the next one. */
+function withMessage(records: readonly LogRecord[], index: number): readonly number[] {
+  const head = records[index]?.text.trim() ?? "";
+  const next = records.findIndex(({ text }, other) => other > index && text.trim() !== "");
+  const message = records[next]?.text.trim();
+  if (message === undefined) return [index];
+  return head.endsWith(":") || (ONLY_EXCEPTION.test(head) && !message.startsWith("at ")) ? [index, next] : [index];
+}
+
+/** Sorts the `folded` indexes, the most telling first. */
+function ranked(
+  records: readonly LogRecord[],
+  kinds: readonly LineKind[],
+  folded: readonly number[],
+): readonly number[] {
+  const lines = folded.map((index) => {
+    const { text, level } = records[index] as LogRecord;
+    const aside = (STRENGTHS[complaintInWords(text) ?? "other"] ?? 0) - ASIDE_LOSS;
+    const strength = STRENGTHS[kinds[index] ?? "other"] ?? Math.max(0, aside);
+    return { index, level, strength, shape: shapeOf(text) };
+  });
+  const lastOfShape = new Map(lines.map(({ shape, index }) => [shape, index]));
+  const scored = lines.map(({ index, level, strength, shape }, place) => {
+    // A line with a level starts a message of its own.
+    const losses = level === undefined ? CONTINUATION_LOSSES : [];
+    const inherited = losses.map((loss, before) => (lines[place - before - 1]?.strength ?? 0) - loss);
+    const distanceLoss = DISTANCE_LOSS * Math.log2(lines.length - place);
+    const similarityLoss = lastOfShape.get(shape) === index ? 0 : SIMILARITY_LOSS;
+    return { index, score: Math.max(strength, ...inherited) - distanceLoss - similarityLoss };
+  });
+  return scored.toSorted((a, b) => b.score - a.score).map(({ index }) => index);
+}

@@ -1,0 +1,90 @@
+// Turns the lines of a log into records, and finds those that a reader skips.
+import { masked } from "../findings/index.ts";
+import { type LogRecord, recordOf, traceIn } from "./log-record.ts";
+
+/** The patterns look only at this much of a line. */
+export const MAX_EXAMINED = 600;
+/** The causes of a trace are at its start and its end. */
+const MAX_TRACE_LINES = 300;
+
+/** Frames that show what they are, and the texts around them. */
+const FRAMES: readonly RegExp[] = [
+  // Java, Node, .NET and Ruby.
+  /^\s+(?:at|from) (?:\S+(?:$|\()|.*(?::(?:line )?\d|\)$))|^\s*\.\.\. \d+ |^\/\S{1,300}:\d+:in [`'][^']*'$/,
+  // PHP and C.
+  /^\s*#\d+ +(?:\S+\(\d+\): |\{main\}|\[internal function\]|0x[\da-f]+ )|^Stack trace:$/,
+  // Go.
+  /^(?:goroutine \d+ .*:$|created by )|^[\w./-]{1,200}\.[\w.()*[\]-]{1,200}\(.*\)$/,
+  // Rust.
+  /^\s+\d+: +(?:0x[\da-f]+ - |\S*::|_|main$)|^stack backtrace:$|^note: .*RUST_BACKTRACE/,
+  // Python.
+  /Traceback \(most recent call last\)\W*$|^(?:During handling of t|T)he above exception|^│ \S+\.py:\d+ in /,
+  // Source code with its line number.
+  /^\s*(?:│ [ ❱]+)?\d+ +[│|]/,
+];
+export const PYTHON_FRAME: RegExp = /^(.{0,100}?) {2}File "[^"]{1,300}", line \d/;
+const GO_LOCATION = /^\s+\S{1,300}\.(?:go|s):\d+(?: \+0x.*)?$/;
+
+const WITHOUT_WORDS = /^[^\p{L}\d]*$/u;
+/** Of curl and wget. */
+const METER = /^[\s\d.,:%=kKMGms-]{50,}$|^\s+(?:% Total +% Received|Dload +Upload)/;
+/** curl does not end the line of its meter before an error. */
+const METER_BEFORE_ERROR = /^[ \d.:kMG-]{50,100}(?=curl: )/;
+const HELP_OF_FLAG = /^\s+(?:-\w, )?--?\w[\w=-]*(?: \S+)? {2}/;
+const SHELL_TRACE = /^\+{1,9} /;
+
+/** One record per line, and more for a stack trace in a field. `line` is the index in the log. */
+export interface PlacedRecord extends LogRecord {
+  readonly line: number;
+}
+
+export function recordsOf(lines: readonly string[]): readonly PlacedRecord[] {
+  return lines.flatMap((whole, line) => {
+    const { text, level } = recordOf(whole.replace(METER_BEFORE_ERROR, ""));
+    if (!whole.includes(String.raw`\n`)) return { text, level, line };
+    // A credential may span lines, and is recognized only while they are together.
+    const parts = masked(text).split("\n");
+    const [head = "", ...rest] = parts.some(isFrame) ? parts : [parts.map((part) => part.trim()).join(" ")];
+    const isSurvived = level === "info" || level === "warning";
+    const trace = isSurvived ? [] : [...rest, ...masked(traceIn(whole)).split("\n")].filter(Boolean);
+    const opened = trace.toSpliced(MAX_TRACE_LINES / 2, trace.length - MAX_TRACE_LINES);
+    return [{ text: head, level, line }, ...opened.map((part) => ({ text: part, level: undefined, line }))];
+  });
+}
+
+function isFrame(text: string): boolean {
+  const start = text.slice(0, MAX_EXAMINED);
+  return FRAMES.some((frame) => frame.test(start)) || PYTHON_FRAME.test(start) || GO_LOCATION.test(start);
+}
+
+/** For each record, whether it is a part of a stack trace other than its message. */
+export function framesIn(records: readonly LogRecord[]): readonly boolean[] {
+  let sourcePrefix: string | undefined;
+  return records.map(({ text }, index) => {
+    // Python indents the source code below its frame.
+    if (sourcePrefix !== undefined && text.startsWith(sourcePrefix)) return true;
+    const prefix = PYTHON_FRAME.exec(text)?.[1];
+    sourcePrefix = prefix === undefined ? undefined : `${prefix}   `;
+    const isGoFunction = !/\s/.test(text) && GO_LOCATION.test(records[index + 1]?.text ?? "");
+    return isGoFunction || isFrame(text);
+  });
+}
+
+/** The indexes of the records that are worth reading. Of those that repeat, it is the last. Empty only without any text. */
+export function fold(records: readonly LogRecord[], frames: readonly boolean[]): readonly number[] {
+  const lastOf = new Map<string, number>();
+  for (const [index, { text }] of records.entries()) {
+    // A script that `set -e` ends says nothing but its last command.
+    const isTrace = SHELL_TRACE.test(text) && index < records.length - 1;
+    if (frames[index] || isTrace || [WITHOUT_WORDS, METER, HELP_OF_FLAG].some((noise) => noise.test(text))) continue;
+    lastOf.set(/\d%/.test(text) ? shapeOf(text) : text.trim(), index);
+  }
+  if (lastOf.size > 0) return [...lastOf.values()].toSorted((a, b) => a - b);
+  const last = records.findLastIndex(({ text }) => text.trim() !== "");
+  return last < 0 ? [] : [last];
+}
+
+/** Equal for lines that differ only in numbers and bars. */
+export function shapeOf(text: string): string {
+  return text.replaceAll(/\P{L}+/gu, " ").trim();
+}
