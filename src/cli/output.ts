@@ -27,7 +27,7 @@ export async function print(
   terminal.out(terminalJson(yaml) === yaml ? yaml : json);
 }
 
-const PADDING = 3;
+export const PADDING = 3;
 
 export type Paint = (cell: string, column: string) => string;
 
@@ -51,35 +51,6 @@ export function renderTable(
 ): string {
   const lines = [header, ...rows];
   return renderRows(lines, { header, widths: widthsOf(lines), paint });
-}
-
-/** A last column with less room says too little. */
-const MIN_LAST_COLUMN = 70;
-const INDENT = "  ";
-
-/** Like `renderTable`, but cuts the last column so that a row fits `width`. If that leaves too little of it, it gets a line of its own. */
-export function renderFitted(
-  header: readonly string[],
-  rows: readonly (readonly string[])[],
-  paint: Paint,
-  width: number = Number.POSITIVE_INFINITY,
-): string {
-  const lines = [header, ...rows];
-  const widths = widthsOf(lines);
-  const room = width - widths.slice(0, -1).reduce((sum, one) => sum + one + PADDING, 0);
-  const render = (cells: readonly string[]): string => renderRows([cells], { header, widths, paint });
-  if (room >= Math.min(MIN_LAST_COLUMN, widths.at(-1) ?? 0)) {
-    return lines.map((cells) => render([...cells.slice(0, -1), cut(cells.at(-1), room)])).join("");
-  }
-  const below = rows.map(
-    (cells) => `${render(cells.slice(0, -1))}${INDENT}${cut(cells.at(-1), width - INDENT.length)}\n`,
-  );
-  return render(header.slice(0, -1)) + below.join("");
-}
-
-function cut(cell: string | undefined, room: number): string {
-  const text = oneLine(cell ?? "");
-  return text.length <= room ? text : `${text.slice(0, Math.max(0, room - 3)).toWellFormed()}...`;
 }
 
 /** The width of the longest cell of each column. */
@@ -106,7 +77,9 @@ export function renderRows(
   return rows
     .map((cells) => {
       const padded = cells.map(oneLine).map((cell, column) => {
-        return paint(cell, header[column] ?? "") + " ".repeat((widths[column] ?? 0) + PADDING - cell.length);
+        return (
+          paint(cell, header[column] ?? "") + " ".repeat(Math.max(0, (widths[column] ?? 0) + PADDING - cell.length))
+        );
       });
       return `${padded.join("").trimEnd()}\n`;
     })

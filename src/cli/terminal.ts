@@ -12,7 +12,7 @@ export interface Terminal {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Width of the help. */
   readonly columns: number;
-  /** Width to which long rows are cut. Unset if results go to a pipe or a file, which get whole rows. */
+  /** Width at which long rows wrap. Unset if results go to a pipe or a file, which get whole rows. */
   readonly width?: number | undefined;
   /** Whether results may be colored: on a terminal, unless NO_COLOR is set (https://no-color.org). */
   readonly color: boolean;

@@ -39,16 +39,20 @@ describe("the summary and the table", () => {
       expect(summary.startsWith("No stuck Jobs found")).toBe(!hasRows);
       expect(summary.includes(", but ")).toBe(hasRows && all.healthy === total);
       expect(Number(/--all to see (\d+) young/.exec(summary)?.[1] ?? 0)).toBe(young);
-      const [first] = all.youngProblems ?? [];
-      expect(page.includes(`: ${first?.message}\n`) && page.includes("Young problems:")).toBe(young > 0);
-      const [table = ""] = hasRows ? page.split("\n\n") : [];
-      expect(table.split("\n").filter((line) => line.length > WIDTH)).toEqual([]);
+      // A line may break anywhere.
+      const unbroken = page.replaceAll(/\s/g, "");
+      for (const { message } of all.youngProblems ?? []) {
+        expect(unbroken).toContain(message.replaceAll(/\s|\.$/g, ""));
+      }
+      if (young === 0) expect(page).not.toContain("Young problems:");
+      const lines = page.trimEnd().split("\n").slice(0, -1);
+      const prose = lines.filter((line, nth) => !(line.startsWith("  ") && isInStep(lines, nth)));
+      expect(prose.filter((line) => line.length > WIDTH)).toEqual([]);
     }
   });
-
-  it("prints all of the first cause if its row is cut", async () => {
-    const dump = "test/field/reports/cni-no-ip/dump.yaml";
-    const { findings } = JSON.parse(await jobs(dump, TAKEN, "-o", "json")) as JobsAnswer;
-    expect(await jobs(dump, TAKEN)).toContain(`...\n\nWhy: ${findings[0]?.message}\nNext: `);
-  });
 });
+
+/** The command of the next step is never wrapped. */
+function isInStep(lines: readonly string[], nth: number): boolean {
+  return lines[lines.lastIndexOf("", nth) + 1]?.startsWith("Next") === true;
+}

@@ -5,7 +5,8 @@ import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
 import { formatAge, renderRows, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
-import { jobsListing, paintFindings, statusOf, whyOf } from "./jobs.ts";
+import { paintFindings, statusOf, whyOf } from "./finding.ts";
+import { jobsListing } from "./jobs.ts";
 import { renderLog } from "./log.ts";
 
 const STEPS: Readonly<Record<Finding["timeline"][number]["step"], string>> = {

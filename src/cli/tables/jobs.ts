@@ -1,15 +1,16 @@
 import { oneLine, pluralize } from "../../runtime/base/index.ts";
 import { keyOf } from "../../runtime/kube/index.ts";
-import type { JobsAnswer, YoungProblem } from "../../monitor/jobs/index.ts";
-import { type Finding, logSentence, type NextStep, withWhatItSaid } from "../../monitor/findings/index.ts";
+import type { JobsAnswer } from "../../monitor/jobs/index.ts";
+import type { Finding } from "../../monitor/findings/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
-import { colored, formatAge, type Paint, renderFitted, renderTable } from "../output.ts";
-import type { Style, Terminal } from "../terminal.ts";
+import { renderTable } from "../output.ts";
+import type { Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
-import { renderLog } from "./log.ts";
-
-const HEADER = ["NAMESPACE", "OBJECT", "STATUS", "AGE", "CHECK", "WHY"];
-const COLORS: Readonly<Record<string, Style>> = { critical: "red", warning: "yellow" };
+import { paintFindings, whyOf } from "./finding.ts";
+import { problemsOf } from "./list/problems.ts";
+import { renderNext, renderProblems, renderYoungProblems, unlistedYoung } from "./list/render.ts";
+import { cellsOf, HEADER } from "./list/text.ts";
+import { excerptLines, renderLog } from "./log.ts";
 
 const WIDE_HEADER = HEADER.toSpliced(-1, 0, "REASON", "OWNER", "SINCE");
 
@@ -24,7 +25,7 @@ export function jobsListing(
     rows: answer.findings.map((finding) => ({
       key: `${finding.object.uid} ${finding.check}`,
       name: typedName(finding.object),
-      cells: isWide ? wideRowOf(finding) : rowOf([finding]),
+      cells: isWide ? wideRowOf(finding) : rowOf(finding),
     })),
     paint: paintFindings(terminal),
     unwatchedColumns: ["AGE"],
@@ -32,10 +33,6 @@ export function jobsListing(
     summary: renderSummary(answer, namespaces),
     page: () => renderJobs(answer, namespaces, terminal, isWide),
   };
-}
-
-export function paintFindings(terminal: Pick<Terminal, "color">): Paint {
-  return colored(terminal, "STATUS", COLORS);
 }
 
 /** `job.batch/export`, as kubectl prints and reads it. */
@@ -52,26 +49,27 @@ export function renderJobs(
 ): string {
   const { findings } = answer;
   const summary = renderSummary(answer, namespaces);
-  const young = renderYoungProblems(answer);
+  const problems = problemsOf(findings, answer.youngProblems);
+  const young = renderYoungProblems(answer, isWide ? [] : problems, terminal);
   if (findings.length === 0) return young + summary;
-  return `${renderFindings(findings, terminal, isWide)}${findings.map(renderLog).join("")}\n${young}${summary}`;
+  const table = isWide
+    ? renderTable(WIDE_HEADER, findings.map(wideRowOf), paintFindings(terminal))
+    : renderProblems(problems, unlistedYoung(answer), terminal);
+  const hasExcerpts = !isWide && terminal.width !== undefined;
+  const logs = findings.map((finding) => renderLog(finding) || (hasExcerpts ? "" : renderExcerpt(finding)));
+  return `${table}${renderNext(problems, terminal)}${logs.join("")}\n${young}${summary}`;
 }
 
-/** One line for each cause of the pending findings that the table leaves out. */
-function renderYoungProblems({ youngProblems = [], young = {}, findings }: JobsAnswer): string {
-  if (findings.some(({ state }) => state === "pending")) return "";
-  const lines = Array.from(
-    Map.groupBy(youngProblems, ({ message }) => message),
-    ([message, problems]) => {
-      const [{ object }] = problems as [YoungProblem];
-      const others = problems.length > 1 ? ` and ${problems.length - 1} more` : "";
-      return `  ${oneLine(`${object.kind} ${keyOf(object)}${others}: ${message}`)}\n`;
-    },
-  );
-  const omitted = Object.values(young).reduce((sum, one) => sum + one, 0) - youngProblems.length;
-  return lines.length === 0
-    ? ""
-    : `Young problems:\n${lines.join("")}${omitted > 0 ? `  and ${omitted} more\n` : ""}\n`;
+/** Renders the rows and the next step. */
+export function renderFindings(findings: readonly Finding[], terminal: Pick<Terminal, "color" | "width">): string {
+  const problems = problemsOf(findings);
+  return renderProblems(problems, 0, terminal) + renderNext(problems, terminal);
+}
+
+/** A row of one line has room for only one line of a log. */
+function renderExcerpt({ object, log }: Finding): string {
+  if ((log?.excerpt?.length ?? 0) <= 1) return "";
+  return `\n${oneLine(`${object.kind} ${keyOf(object)}`)}. ${excerptLines(log).join("\n")}\n`;
 }
 
 function renderSummary(answer: JobsAnswer, namespaces: readonly string[]): string {
@@ -113,98 +111,25 @@ function renderOthers({ findings, healthy, objects }: JobsAnswer): string {
 }
 
 /** Names the pending findings that the table leaves out. */
-function renderYoung({ young = {}, findings }: JobsAnswer): string {
-  const count = Object.values(young).reduce((sum, one) => sum + one, 0);
-  if (count === 0 || findings.some(({ state }) => state === "pending")) return "";
+function renderYoung(answer: JobsAnswer): string {
+  const { young = {} } = answer;
+  const count = unlistedYoung(answer);
+  if (count === 0) return "";
   return ` Add --all to see ${pluralize(count, "young problem")} (${oneLine(Object.keys(young).join(", "))}).`;
 }
 
-/** Renders a row per finding, or one for all findings with the same cause. Expects the worst finding first. */
-export function renderFindings(
-  findings: readonly Finding[],
-  terminal: Pick<Terminal, "color" | "width">,
-  isWide = false,
-): string {
-  const byCause = Map.groupBy(findings, (finding) => (sharesRow(finding) ? rowKeyOf(finding) : finding));
-  const rows = [...byCause.values()].map(rowOf);
-  const table = isWide
-    ? renderTable(WIDE_HEADER, findings.map(wideRowOf), paintFindings(terminal))
-    : renderFitted(HEADER, rows, paintFindings(terminal), terminal.width);
-  const first = findings.find(({ causedBy }) => !causedBy) ?? findings[0];
-  const isCut = (finding: Finding): boolean => !table.includes(oneLine(whyOf(finding)));
-  const why = first && terminal.width !== undefined && isCut(first) ? `Why: ${oneLine(whyOf(first))}\n` : "";
-  const cut = terminal.width !== undefined && [...byCause.values()].find(([one]) => one && one !== first && isCut(one));
-  const rest = cut ? "\nFor the rest of a row: stalewatch jobs -n NAMESPACE OBJECT\n" : "";
-  const step = renderStep(first?.next[0]);
-  const cutLogs = [...byCause.values()].flatMap(([one]) => (one && one !== first && isCut(one) ? logLineOf(one) : []));
-  const logs = cutLogs.length > 0 ? `\n${cutLogs.join("")}` : "";
-  return `${table}${why + step && "\n"}${why}${step}${logs}${rest}`;
-}
-
-/** The line of the log is at the end of a row, where a terminal cuts it off. */
-function logLineOf({ object, log }: Finding): readonly string[] {
-  return log?.line ? [`${oneLine(`${object.kind} ${keyOf(object)}: ${logSentence(log.line)}`)}\n`] : [];
-}
-
-function renderStep(step: NextStep | undefined): string {
-  if (!step) return "";
-  return `Next: ${oneLine(step.text)}\n${step.command === undefined ? "" : `  ${oneLine(step.command)}\n`}`;
-}
-
-/** The runs of one owner share a row if nothing but their names, ages and counts differs. */
-function rowKeyOf(finding: Finding): string {
-  const { cause, object, owner, check } = finding;
-  const { log, ...withoutLog } = finding;
-  const why = whyOf(withoutLog).replaceAll(/\d+ (?=restarts|pods)/g, "");
-  const said = log?.line?.isCause ? log.line.text.replaceAll(/\d+/g, "") : "";
-  return cause ?? JSON.stringify([object.namespace, object.kind, owner, check, statusOf(finding), why, said]);
-}
-
-function sharesRow(finding: Finding): boolean {
-  return finding.state !== "pending" && finding.silencedUntil === undefined && !finding.silenceMistakes;
-}
-
-function rowOf(findings: readonly Finding[]): readonly string[] {
-  const [first] = findings as readonly [Finding];
-  const namespaces = new Set(findings.map(({ object }) => object.namespace || "<none>"));
-  const kinds = new Set(findings.map(({ object }) => object.kind));
-  const { kind, name } = first.object;
-  const owner = first.cause === undefined ? ` of ${first.owner.kind}/${first.owner.name}` : "";
-  return [
-    namespaces.size === 1 ? [...namespaces].join("") : "<multiple>",
-    findings.length === 1
-      ? `${kind}/${name}`
-      : `${findings.length} ${kinds.size === 1 ? `${kind}s` : "objects"}${owner}`,
-    statusOf(first),
-    first.ageSeconds === null ? "unknown" : formatAge(first.ageSeconds * 1_000),
-    first.check,
-    whyOf(first),
-  ];
+function rowOf(finding: Finding): readonly string[] {
+  return [...cellsOf({ main: [finding], related: [], worst: finding }), whyOf(finding)];
 }
 
 function wideRowOf(finding: Finding): readonly string[] {
   const { reason, object, owner, since } = finding;
   const isOwned = owner.kind !== object.kind || owner.name !== object.name;
-  return rowOf([finding]).toSpliced(
+  return rowOf(finding).toSpliced(
     -1,
     0,
     reason,
     isOwned ? `${owner.kind}/${owner.name}` : "<none>",
     since ?? "unknown",
   );
-}
-
-export function whyOf(finding: Finding): string {
-  return [causeOf(finding), ...(finding.silenceMistakes ?? [])].join("; ");
-}
-
-function causeOf(finding: Finding): string {
-  const { message, causedBy } = finding;
-  if (causedBy) return `${message} (caused by ${causedBy.check} of ${causedBy.kind}/${causedBy.name})`;
-  return withWhatItSaid(finding);
-}
-
-export function statusOf({ state, severity, silencedUntil }: Finding): string {
-  if (silencedUntil !== undefined) return "silenced";
-  return state === "stuck" || state === "failed" ? severity : state;
 }

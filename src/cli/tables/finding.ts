@@ -1,0 +1,25 @@
+// The words and colors that a finding has in every view.
+import { type Finding, withWhatItSaid } from "../../monitor/findings/index.ts";
+import { colored, type Paint } from "../output.ts";
+import type { Style, Terminal } from "../terminal.ts";
+
+const COLORS: Readonly<Record<string, Style>> = { critical: "red", warning: "yellow" };
+
+export function paintFindings(terminal: Pick<Terminal, "color">): Paint {
+  return colored(terminal, "STATUS", COLORS);
+}
+
+export function whyOf(finding: Finding): string {
+  return [causeOf(finding), ...(finding.silenceMistakes ?? [])].join("; ");
+}
+
+function causeOf(finding: Finding): string {
+  const { message, causedBy } = finding;
+  if (causedBy) return `${message} (caused by ${causedBy.check} of ${causedBy.kind}/${causedBy.name})`;
+  return withWhatItSaid(finding);
+}
+
+export function statusOf({ state, severity, silencedUntil }: Finding): string {
+  if (silencedUntil !== undefined) return "silenced";
+  return state === "stuck" || state === "failed" ? severity : state;
+}

@@ -1,0 +1,80 @@
+// Fits a table with a long last column to a terminal, and cuts nothing.
+import { oneLine } from "../../../runtime/base/index.ts";
+import { PADDING, type Paint, renderRows, widthsOf } from "../../output.ts";
+
+/** A last column with less room is hard to read, so it moves below its row. */
+const MIN_LAST_COLUMN = 70;
+/** A narrower terminal breaks the lines itself. */
+const MIN_ROOM = 20;
+const INDENT = 2;
+
+export interface WrappedRow {
+  /** All columns but the last. */
+  readonly cells: readonly string[];
+  /** The last column. Each of these starts a line. */
+  readonly lines: readonly string[];
+}
+
+export function renderWrapped(
+  header: readonly string[],
+  rows: readonly WrappedRow[],
+  paint: Paint,
+  width: number,
+): string {
+  const names = header.slice(0, -1);
+  const widths = widthsOf([names, ...rows.map(({ cells }) => cells)]);
+  const start = lengthOf(widths) + PADDING;
+  const [longest = 0] = widthsOf(rows.flatMap(({ lines }) => lines.map((line) => [line])));
+  if (width - start >= Math.min(MIN_LAST_COLUMN, longest)) {
+    const beside = rows.map(({ cells, lines }) => {
+      const [first = "", ...rest] = lines.flatMap((line) => wrap(line, width - start));
+      return renderRows([[...cells, first]], { header, widths, paint }) + indented(rest, start);
+    });
+    return renderRows([header], { widths }) + beside.join("");
+  }
+  const narrow = narrowed(widths, names, width);
+  const below = rows.map(({ cells, lines }) => {
+    const why = lines.flatMap((line) => wrap(line, width - INDENT));
+    return renderRows(broken(cells, narrow), { header, widths: narrow, paint }) + indented(why, INDENT);
+  });
+  return renderRows([names], { widths: narrow }) + below.join("");
+}
+
+function lengthOf(widths: readonly number[]): number {
+  return widths.reduce((sum, one) => sum + one + PADDING, -PADDING);
+}
+
+/** Takes what exceeds `width` from the widest columns, so that one long name does not break every row. */
+function narrowed(widths: readonly number[], names: readonly string[], width: number): readonly number[] {
+  const result = [...widths];
+  while (lengthOf(result) > width) {
+    const spare = result.slice(0, -1).map((one, column) => one - (names[column]?.length ?? 0));
+    const most = Math.max(...spare);
+    if (most <= 0) break;
+    const column = spare.indexOf(most);
+    result[column] = (result[column] ?? 0) - 1;
+  }
+  return result;
+}
+
+/** After a cell that is too long for its column, the row continues on the next line. */
+function broken(cells: readonly string[], widths: readonly number[]): readonly (readonly string[])[] {
+  const at = cells.findIndex((cell, column) => oneLine(cell).length > (widths[column] ?? 0) + PADDING - 1);
+  if (at < 0 || at === cells.length - 1) return [cells];
+  const rest = cells.map((cell, column) => (column > at ? cell : ""));
+  return [cells.slice(0, at + 1), ...broken(rest, widths)];
+}
+
+function indented(lines: readonly string[], indent: number): string {
+  return lines.map((line) => `${" ".repeat(indent)}${line}\n`).join("");
+}
+
+/** Breaks a text at spaces, and inside a word only if no line could hold it. The lines are safe to print. An indented text hangs. */
+export function wrap(text: string, width: number): readonly string[] {
+  const safe = oneLine(text).trimEnd();
+  const indent = safe.startsWith(" ") ? INDENT : 0;
+  if (safe.length <= width) return [safe];
+  const room = Math.max(MIN_ROOM, width - 2 * indent);
+  const lines = safe.match(new RegExp(`\\S(?:.{0,${room - 2}}\\S)?(?= |$)|\\S{1,${room}}`, "gu")) ?? [];
+  return lines.map((line, nth) => " ".repeat(nth === 0 ? indent : 2 * indent) + line);
+}

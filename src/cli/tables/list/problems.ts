@@ -1,0 +1,90 @@
+// Decides which findings share a row of the list. JSON, alerts and the other formats keep each finding.
+import { omitUndefined } from "../../../runtime/base/index.ts";
+import type { Finding } from "../../../monitor/findings/index.ts";
+import type { YoungProblem } from "../../../monitor/jobs/index.ts";
+import { statusOf, whyOf } from "../finding.ts";
+import { byStatus, byTrouble } from "./order.ts";
+
+/** Findings with the same cause. The first one speaks for all. */
+export type Group = readonly [Finding, ...Finding[]];
+
+/** A row of the list. */
+export interface Problem {
+  /** Gives the row its object, its cause and its step. */
+  readonly main: Group;
+  /** The other findings of the same CronJob and its runs. */
+  readonly related: readonly Group[];
+  /** Gives the row its status. */
+  readonly worst: Finding;
+  /** The cause, if it is too young to be listed itself. */
+  readonly youngCause?: YoungProblem;
+  /** Another row has the cause. */
+  readonly isEffect: boolean;
+}
+
+/** Returns the worst first. Equally bad problems stay in the order of their findings. */
+export function problemsOf(findings: readonly Finding[], young: readonly YoungProblem[] = []): readonly Problem[] {
+  const listed = new Map(findings.map((finding) => [idOf(finding), finding]));
+  const youngById = new Map(young.map((problem) => [idOf(problem), problem]));
+  const rootOf = (finding: Finding): Finding => {
+    const parent = parentOf(finding, listed);
+    return parent ? rootOf(parent) : finding;
+  };
+  const sorted = findings.toSorted((a, b) => byStatus(a, b) || byTrouble(a, b));
+  const rows = Map.groupBy(sorted, (finding) => groupKeyOf(rootOf(finding)));
+  const problems = Array.from(rows.values(), (members): Problem => {
+    const [worst] = members as [Finding];
+    const main = members.filter((finding) => rootOf(finding) === finding) as [Finding];
+    const others = members.filter((finding) => rootOf(finding) !== finding);
+    const related = [...Map.groupBy(others, relatedKeyOf).values()] as [Finding][];
+    const cause = causeIdOf(main[0]);
+    const isEffect = listed.has(cause);
+    const youngCause = isEffect ? undefined : youngById.get(cause);
+    return { main, related, worst, isEffect, ...omitUndefined({ youngCause }) };
+  });
+  return problems.sort(
+    (a, b) => byStatus(a.worst, b.worst) || Number(a.isEffect) - Number(b.isEffect) || byTrouble(a.main[0], b.main[0]),
+  );
+}
+
+/** Returns the finding whose row this one joins. */
+function parentOf(finding: Finding, listed: ReadonlyMap<string, Finding>): Finding | undefined {
+  const parent = listed.get(parentIdOf(finding));
+  return parent && isPlain(parent) && isPlain(finding) ? parent : undefined;
+}
+
+function parentIdOf(finding: Finding): string {
+  const { causedBy, severity, state, object, owner } = finding;
+  // Only the findings of its own CronJob and of the other runs follow from a Job.
+  if (causedBy) return causedBy.kind === "Job" ? causeIdOf(finding) : "";
+  // A finding of severity info is never a cause, although its Job blocks the CronJob.
+  const mayBlock = severity === "info" && state === "stuck" && owner.kind === "CronJob" && object.kind === "Job";
+  return mayBlock ? idOf({ check: "run-blocked", object: { ...owner, namespace: object.namespace } }) : "";
+}
+
+function idOf({ check, object }: { check: string; object: Omit<Finding["object"], "apiVersion" | "uid"> }): string {
+  return JSON.stringify([check, object.kind, object.namespace, object.name]);
+}
+
+function causeIdOf({ causedBy }: Finding): string {
+  return causedBy ? idOf({ check: causedBy.check, object: causedBy }) : "";
+}
+
+/** A silence, or a mistake in one, is about one object, which therefore keeps its row. */
+function isPlain({ silencedUntil, silenceMistakes }: Finding): boolean {
+  return silencedUntil === undefined && !silenceMistakes;
+}
+
+/** Without a common cause, the runs of one owner form a group if nothing but their names, ages and counts differs. */
+function groupKeyOf(finding: Finding): string | Finding {
+  if (finding.state === "pending" || !isPlain(finding)) return finding;
+  const { cause, object, owner, check } = finding;
+  const { log, ...withoutLog } = finding;
+  const why = whyOf(withoutLog).replaceAll(/\d+ (?=restarts|pods)/g, "");
+  const said = log?.line?.isCause ? log.line.text.replaceAll(/\d+/g, "") : "";
+  return cause ?? JSON.stringify([object.namespace, object.kind, owner, check, statusOf(finding), why, said]);
+}
+
+function relatedKeyOf({ object, check, reason }: Finding): string {
+  return `${object.kind} ${check} ${reason}`;
+}

@@ -1,0 +1,94 @@
+// The list of findings: its count, its rows, the next step and the young problems.
+import { oneLine, pluralize } from "../../../runtime/base/index.ts";
+import { keyOf } from "../../../runtime/kube/index.ts";
+import type { Finding } from "../../../monitor/findings/index.ts";
+import type { JobsAnswer, YoungProblem } from "../../../monitor/jobs/index.ts";
+import { renderTable } from "../../output.ts";
+import type { Terminal } from "../../terminal.ts";
+import { paintFindings, statusOf } from "../finding.ts";
+import { renderWrapped, wrap } from "./layout.ts";
+import { troubleOf } from "./order.ts";
+import type { Problem } from "./problems.ts";
+import { cellsOf, HEADER, nameOf, whyInLines, whyInOneLine } from "./text.ts";
+
+/** Below a longer table, a screen of 24 lines may have no room for the step and the summary. */
+const MAX_UNCOUNTED_LINES = 16;
+
+/** A pipe gets the header first, and one line per row. `young` counts the findings that are not listed. */
+export function renderProblems(
+  problems: readonly Problem[],
+  young: number,
+  terminal: Pick<Terminal, "color" | "width">,
+): string {
+  const { width } = terminal;
+  const paint = paintFindings(terminal);
+  if (width === undefined) {
+    const rows = problems.map((problem) => [...cellsOf(problem), whyInOneLine(problem)]);
+    return renderTable(HEADER, rows, paint);
+  }
+  const rows = problems.map((problem) => ({ cells: cellsOf(problem), lines: whyInLines(problem) }));
+  const table = renderWrapped(HEADER, rows, paint, width);
+  const isLong = problems.length > 1 && table.trimEnd().split("\n").length > MAX_UNCOUNTED_LINES;
+  return isLong ? `${fitted(countOf(problems, young), width)}\n${table}` : table;
+}
+
+function countOf(problems: readonly Problem[], young: number): string {
+  const byWord = Map.groupBy(problems, ({ main, worst }) =>
+    statusOf(worst) === "warning" ? troubleOf(main[0]) : statusOf(worst),
+  );
+  const counts = Array.from(byWord, ([word, { length }]) => `${length} ${word}`);
+  const more = young > 0 ? ` And ${pluralize(young, "young problem")}.` : "";
+  return `${pluralize(problems.length, "problem")}, the worst first: ${counts.join(", ")}.${more}`;
+}
+
+/** The first step of the worst problem. On a terminal, its row may have scrolled away, so the step names it. */
+export function renderNext(problems: readonly Problem[], { width }: Pick<Terminal, "width">): string {
+  const problem = problems.find(({ isEffect }) => !isEffect) ?? problems[0];
+  const step = problem?.main[0].next[0];
+  if (!problem || !step) return "";
+  const title = width !== undefined && problems.length > 1 ? `Next, for ${nameOf(problem.main)}` : "Next";
+  // A command stays in one line, so that it can be copied.
+  const command = step.command === undefined ? "" : `  ${oneLine(step.command)}\n`;
+  return `\n${fitted(`${title}: ${step.text}`, width)}${command}`;
+}
+
+/** Counts the pending findings that the table leaves out. */
+export function unlistedYoung({ young = {}, findings }: JobsAnswer): number {
+  if (findings.some(({ state }) => state === "pending")) return 0;
+  return Object.values(young).reduce((sum, one) => sum + one, 0);
+}
+
+/** One line for each cause of the pending findings that the table leaves out. */
+export function renderYoungProblems(
+  answer: JobsAnswer,
+  problems: readonly Problem[],
+  { width }: Pick<Terminal, "width">,
+): string {
+  const { youngProblems = [] } = answer;
+  const count = unlistedYoung(answer);
+  if (count === 0) return "";
+  const inRows = new Set(problems.map(({ youngCause }) => youngCause));
+  const rest = youngProblems.filter((problem) => !inRows.has(problem));
+  const lines = Array.from(
+    Map.groupBy(rest, ({ message }) => message),
+    ([message, same]) => {
+      const [{ object }] = same as [YoungProblem];
+      const others = same.length > 1 ? ` and ${same.length - 1} more` : "";
+      const row = problems.find(({ main }) => hasSharedCause(main[0], message));
+      const why = row ? `the same as ${nameOf(row.main)}` : message;
+      return fitted(`  ${object.kind} ${keyOf(object)}${others}: ${why}`, width);
+    },
+  );
+  const omitted = count - youngProblems.length;
+  if (lines.length === 0) return "";
+  return `Young problems:\n${lines.join("")}${omitted > 0 ? `  and ${omitted} more\n` : ""}\n`;
+}
+
+/** The same exit code is not the same cause, but the same image or quota is. */
+function hasSharedCause(finding: Finding, message: string): boolean {
+  return finding.cause !== undefined && finding.message === message;
+}
+
+function fitted(text: string, width: number = Number.POSITIVE_INFINITY): string {
+  return `${wrap(text, width).join("\n")}\n`;
+}

@@ -1,0 +1,106 @@
+// What a row of the list says. The text is not yet safe to print.
+import { keyOf } from "../../../runtime/kube/index.ts";
+import { byAge, type ContainerLog, type Finding } from "../../../monitor/findings/index.ts";
+import { formatAge } from "../../output.ts";
+import { statusOf, whyOf } from "../finding.ts";
+import { excerptLines } from "../log.ts";
+import type { Group, Problem } from "./problems.ts";
+
+export const HEADER: readonly string[] = ["NAMESPACE", "OBJECT", "STATUS", "AGE", "CHECK", "WHY"];
+
+const MAX_OWNERS = 5;
+
+/** The cells before `WHY`. A row is as old as its oldest finding. */
+export function cellsOf({ main, related, worst }: Pick<Problem, "main" | "related" | "worst">): readonly string[] {
+  const [{ check, object }] = main;
+  const [{ ageSeconds }] = [main, ...related].flat().toSorted(byAge) as [Finding];
+  const isOneNamespace = main.every((other) => other.object.namespace === object.namespace);
+  return [
+    isOneNamespace ? object.namespace || "<none>" : "<multiple>",
+    nameOf(main),
+    statusOf(worst),
+    ageSeconds === null ? "unknown" : formatAge(ageSeconds * 1_000),
+    check,
+  ];
+}
+
+/** `Job/export`, `3 Jobs of CronJob/backup`, or `3 Jobs` if they have several owners. */
+export function nameOf(group: Group): string {
+  const [{ object, owner }] = group;
+  if (group.length === 1) return `${object.kind}/${object.name}`;
+  const kinds = group.every((other) => other.object.kind === object.kind) ? `${object.kind}s` : "objects";
+  return `${group.length} ${kinds}${ownersOf(group).length === 1 ? ` of ${owner.kind}/${owner.name}` : ""}`;
+}
+
+/** All in one line, for a pipe. */
+export function whyInOneLine(problem: Problem): string {
+  const log = logOf(problem);
+  const sentences = [causeOf(problem, { ...problem.main[0], ...(log && { log }) }), ...remarksOf(problem)];
+  return sentences.reduce((text, sentence) => `${withFullStop(text)} ${sentence}`);
+}
+
+/** The lines for a terminal. The line that a log gives as the cause comes first, and is not repeated in its excerpt. */
+export function whyInLines(problem: Problem): readonly string[] {
+  const log = logOf(problem);
+  const { log: _, terminationMessage, ...bare } = problem.main[0];
+  // With the policy FallbackToLogsOnError, the termination message is the end of the log.
+  const isInLog = log?.line !== undefined && terminationMessage?.includes(log.line.text) === true;
+  const cause = causeOf(problem, isInLog || terminationMessage === undefined ? bare : { ...bare, terminationMessage });
+  if (!log?.line) return [cause, ...remarksOf(problem)];
+  const { line, excerpt = [] } = log;
+  if (line.isCause) return [...aroundLine(line.text, excerpt), cause, ...remarksOf(problem)];
+  return [cause, ...(excerpt.length > 1 ? excerptLines(log) : aroundLine(line.text, [])), ...remarksOf(problem)];
+}
+
+function aroundLine(line: string, excerpt: readonly string[]): readonly string[] {
+  const at = excerpt.lastIndexOf(line);
+  const before = excerpt.slice(0, Math.max(0, at)).map((text) => `  before: ${text.trim()}`);
+  const after = excerpt.slice(at + 1).map((text) => `  after:  ${text.trim()}`);
+  return [`From its log: ${line}`, ...before, ...after];
+}
+
+/** A blocked CronJob has no log, but the run that blocks it does. */
+function logOf({ main, related }: Problem): ContainerLog | undefined {
+  const blocking = related.map(([finding]) => finding).filter(({ causedBy }) => !causedBy);
+  return [main[0], ...blocking].find(({ log }) => log?.line)?.log;
+}
+
+function causeOf({ youngCause }: Problem, finding: Finding): string {
+  if (!youngCause) return whyOf(finding);
+  const { causedBy: _, ...unlinked } = finding;
+  const { message, check, object } = youngCause;
+  const effect = whyOf({ ...unlinked, message: withoutCause(finding, youngCause) });
+  return `${message.replace(/\.$/, "")} (${check} of ${object.kind}/${object.name}). ${effect}`;
+}
+
+/** The related findings, and the owners of a group that has several. */
+function remarksOf({ main, related }: Problem): readonly string[] {
+  // The CronJob's own finding already says that its run blocks it.
+  const news = related.filter(([{ check }]) => check !== "run-blocked" || main[0].check !== check);
+  const remarks = news.map((group) => {
+    const [first] = group;
+    const owners = ownersOf(group);
+    const name = owners.length > 1 ? `${nameOf([first])} and ${group.length - 1} more` : nameOf(group);
+    return `Also ${name} (${first.check}): ${withoutCause(first, main[0])}`;
+  });
+  const owners = ownersOf(main);
+  if (owners.length === 1) return remarks;
+  const more = owners.length > MAX_OWNERS ? ` and ${owners.length - MAX_OWNERS} more (see -o wide)` : "";
+  return [`Affects ${owners.slice(0, MAX_OWNERS).join(", ")}${more}`, ...remarks];
+}
+
+/** The message of an effect may begin with that of its cause, which the row already has. */
+function withoutCause(effect: Finding, cause: Pick<Finding, "message">): string {
+  const start = `${withFullStop(cause.message)} `;
+  return effect.message.startsWith(start) ? effect.message.slice(start.length) : effect.message;
+}
+
+/** An object without a controller is its own owner. */
+function ownersOf(group: Group): readonly string[] {
+  const names = group.map(({ object, owner }) => `${owner.kind} ${keyOf({ ...owner, namespace: object.namespace })}`);
+  return [...new Set(names)];
+}
+
+function withFullStop(text: string): string {
+  return text.endsWith(".") ? text : `${text}.`;
+}
