@@ -143,7 +143,7 @@ describe("a group", () => {
   it("names five of several owners", () => {
     const [row = []] = rowsOf(...Array.from("abcdefg", (name) => ({ ...run, owner: { ...run.owner, name } })));
     expect(row[1]).toBe("7 Jobs");
-    expect(row[5]).toMatch(/\. Affects CronJob data\/a, .*, CronJob data\/e and 2 more \(see -o wide\)$/);
+    expect(row[5]).toMatch(/\. Affects CronJob\/a, .*, CronJob\/e and 2 more \(see -o wide\)$/);
   });
 
   it("does not repeat its cause for a young run", () => {
@@ -151,6 +151,15 @@ describe("a group", () => {
     expect(shown).toContain(`: the same as ${runs.length} Jobs of CronJob/db-backup\n`);
     expect(timesIn(shown, run.message)).toBe(1);
   });
+});
+
+it.each([
+  ["invoices-1", true],
+  ["invoices-eu-1", false],
+])("a young Job %s with the exit code of a run of CronJob invoices has the same cause: %s", (name, isSame) => {
+  const run = of(/^invoices-\d+$/);
+  const youngProblems = [{ ...run, object: { ...run.object, name } }];
+  expect(page({ findings: [run], young: { "crash-loop": 1 }, youngProblems }).includes("the same as")).toBe(isSame);
 });
 
 describe("long text", () => {

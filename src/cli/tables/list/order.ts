@@ -1,4 +1,4 @@
-// Which finding of the list is worse than another.
+// Compares the findings of the list.
 import type { CheckId, Finding } from "../../../monitor/findings/index.ts";
 import { statusOf } from "../finding.ts";
 

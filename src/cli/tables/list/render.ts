@@ -74,7 +74,7 @@ export function renderYoungProblems(
     ([message, same]) => {
       const [{ object }] = same as [YoungProblem];
       const others = same.length > 1 ? ` and ${same.length - 1} more` : "";
-      const row = problems.find(({ main }) => hasSharedCause(main[0], message));
+      const row = problems.find(({ main }) => same.every((one) => hasSameCause(one, main[0])));
       const why = row ? `the same as ${nameOf(row.main)}` : message;
       return fitted(`  ${object.kind} ${keyOf(object)}${others}: ${why}`, width);
     },
@@ -84,9 +84,12 @@ export function renderYoungProblems(
   return `Young problems:\n${lines.join("")}${omitted > 0 ? `  and ${omitted} more\n` : ""}\n`;
 }
 
-/** The same exit code is not the same cause, but the same image or quota is. */
-function hasSharedCause(finding: Finding, message: string): boolean {
-  return finding.cause !== undefined && finding.message === message;
+/** The same exit code is the same cause only for runs of one CronJob. A young problem has no owner, but a run has its name. */
+function hasSameCause(young: YoungProblem, { cause, message, object, owner }: Finding): boolean {
+  const { namespace, name } = young.object;
+  const isSameCronJob =
+    owner.kind === "CronJob" && namespace === object.namespace && name.replace(/-\d+$/, "") === owner.name;
+  return young.message === message && (cause !== undefined || isSameCronJob);
 }
 
 function fitted(text: string, width: number = Number.POSITIVE_INFINITY): string {

@@ -1,5 +1,4 @@
-// What a row of the list says. The text is not yet safe to print.
-import { keyOf } from "../../../runtime/kube/index.ts";
+// Builds the text of a row of the list, which is not yet safe to print.
 import { byAge, type ContainerLog, type Finding } from "../../../monitor/findings/index.ts";
 import { formatAge } from "../../output.ts";
 import { statusOf, whyOf } from "../finding.ts";
@@ -14,9 +13,8 @@ const MAX_OWNERS = 5;
 export function cellsOf({ main, related, worst }: Pick<Problem, "main" | "related" | "worst">): readonly string[] {
   const [{ check, object }] = main;
   const [{ ageSeconds }] = [main, ...related].flat().toSorted(byAge) as [Finding];
-  const isOneNamespace = main.every((other) => other.object.namespace === object.namespace);
   return [
-    isOneNamespace ? object.namespace || "<none>" : "<multiple>",
+    isInOneNamespace(main) ? object.namespace || "<none>" : "<multiple>",
     nameOf(main),
     statusOf(worst),
     ageSeconds === null ? "unknown" : formatAge(ageSeconds * 1_000),
@@ -97,8 +95,15 @@ function withoutCause(effect: Finding, cause: Pick<Finding, "message">): string 
 
 /** An object without a controller is its own owner. */
 function ownersOf(group: Group): readonly string[] {
-  const names = group.map(({ object, owner }) => `${owner.kind} ${keyOf({ ...owner, namespace: object.namespace })}`);
+  const isLocal = isInOneNamespace(group);
+  const names = group.map(({ object: { namespace }, owner: { kind, name } }) =>
+    isLocal || namespace === "" ? `${kind}/${name}` : `${kind}/${name} in ${namespace}`,
+  );
   return [...new Set(names)];
+}
+
+function isInOneNamespace(group: Group): boolean {
+  return group.every(({ object }) => object.namespace === group[0].object.namespace);
 }
 
 function withFullStop(text: string): string {
