@@ -53,7 +53,9 @@ export function pageFindings(findings: readonly Finding[]): PageFindings {
 
 function problemOf(id: string, root: Finding, all: readonly Finding[]): Problem {
   // Ages would change the state all the time, and UIDs cannot be compressed.
-  const { ageSeconds: _, ...finding } = root;
+  const { ageSeconds: _, cause, ...others } = root;
+  // The page names only a cause that several findings share.
+  const finding = all.length > 1 && cause !== undefined ? { ...others, cause } : others;
   const members = (all.length > 1 ? all : []).slice(0, MAX_MEMBERS).map((member) => {
     return { ...objectName(member), id: ownerIdOf(member), since: member.since };
   });

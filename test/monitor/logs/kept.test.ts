@@ -104,6 +104,7 @@ describe("a sidecar with --keep-logs", () => {
     expect(page).toContain("FATAL: &#60;b&#62;marker");
     expect(page).toContain("<span>starting</span><span>FATAL");
     expect(page).not.toContain("<b>marker");
+    expect((await sidecar.get("status", "/")).body).toContain('<pre class="log"><span>starting</span><span>FATAL');
     const others = [
       (await sidecar.get("metrics", "/metrics")).body,
       (await sidecar.get("status", "/api/v1/jobs")).body,

@@ -203,7 +203,7 @@ function logOf({ finding: { log, noLog } }: Problem): Content {
     ${log.excerpt && folded("log-end", "The end of the log", logLines(log.lines))}`;
 }
 
-function logLines(lines: readonly string[]): Html {
+export function logLines(lines: readonly string[]): Html {
   return html`<pre class="log">${lines.map((line) => html`<span>${line}</span>`)}</pre>`;
 }
 

@@ -1,6 +1,16 @@
 import { type Answer, html, type PageState, pluralize, type Section } from "../../../runtime/status/page/index.ts";
 import { type Problem, type ProblemList, withWhatItSaid } from "../../findings/page/index.ts";
-import { failedList, foldedProblems, headlineOf, openLink, queuedList, stuckList, toneOf, whereOf } from "./lists.ts";
+import {
+  failedList,
+  foldedProblems,
+  headlineOf,
+  logLines,
+  openLink,
+  queuedList,
+  stuckList,
+  toneOf,
+  whereOf,
+} from "./lists.ts";
 import type { JobsPage, JobsState } from "./state.ts";
 
 export const stuckSection: Section<PageState & JobsState> = {
@@ -39,9 +49,13 @@ function answered({ state }: JobsPage, answer: Answer | undefined): Problem | un
 function worstOf({ findings }: JobsState, list: ProblemList): readonly Answer[] {
   const problem = findings.problems.find((one) => one.list === list);
   if (!problem) return [];
-  const { next, since, check } = problem.finding;
+  const { next, since, check, log } = problem.finding;
   const why = withWhatItSaid(problem.finding);
+  // `why` has a single line already.
+  const quote = log?.excerpt && log.excerpt.length > 1 && logLines(log.excerpt);
   const more: Answer["more"] = (view) =>
     html`${openLink(view, problem, "Evidence and next steps", "needs-js")}<span class="soft">${whereOf(problem)}, check ${check}</span>`;
-  return [{ id: problem.id, tone: toneOf(problem), headline: headlineOf(problem), why, next: next[0], since, more }];
+  return [
+    { id: problem.id, tone: toneOf(problem), headline: headlineOf(problem), why, quote, next: next[0], since, more },
+  ];
 }

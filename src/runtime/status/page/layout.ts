@@ -9,6 +9,8 @@ export interface Answer {
   readonly tone: Tone;
   readonly headline: string;
   readonly why: string;
+  /** Follows `why`, such as lines of a log. */
+  readonly quote?: Content;
   readonly next?: { readonly text: string; readonly command?: string | null | undefined } | undefined;
   readonly since?: string | null;
   /** Lets a section leave out what is at the top already. */

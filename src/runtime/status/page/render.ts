@@ -37,9 +37,9 @@ function withProblems(sections: readonly Section[], state: PageState): readonly 
     .toSorted((a, b) => Number(isCritical(b)) - Number(isCritical(a)));
 }
 
-function answerSection(page: Page, { tone, headline, why, next, since, more }: Answer): Html {
+function answerSection(page: Page, { tone, headline, why, quote, next, since, more }: Answer): Html {
   return html`<section class="answer" id="answer-section" aria-labelledby="answer">${stateLine(page, tone, since)}
-    <h1 id="answer" tabindex="-1">${headline}</h1><p class="why">${why}</p>
+    <h1 id="answer" tabindex="-1">${headline}</h1><p class="why">${why}</p>${quote}
     ${next && html`<div class="next"><p>${next.text}</p>${command(next.command)}</div>`}
     ${more && html`<p class="more">${more(page.view)}</p>`}</section>`;
 }
