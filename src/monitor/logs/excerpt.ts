@@ -17,6 +17,9 @@ const STRENGTHS: Readonly<Partial<Record<LineKind, number>>> = {
 };
 /** A complaint that is indented, retried or only a warning has this much less. */
 const ASIDE_LOSS = 1.5;
+/** Too common to name a cause, but many programs complain in no other words. */
+const NEGATION = /\b(?:no|not|bad|un(?:defined|known|expected))\b|n't\b/;
+const NEGATION_STRENGTH = 3;
 /** The lines after a complaint often continue it, and have its strength less this. */
 const CONTINUATION_LOSSES = [1.5, 2];
 /** For each doubling of the distance from the end. */
@@ -77,8 +80,7 @@ function ranked(
 ): readonly number[] {
   const lines = folded.map((index) => {
     const { text, level } = records[index] as LogRecord;
-    const aside = (STRENGTHS[complaintInWords(text) ?? "other"] ?? 0) - ASIDE_LOSS;
-    const strength = STRENGTHS[kinds[index] ?? "other"] ?? Math.max(0, aside);
+    const strength = strengthOf(text, kinds[index] ?? "other");
     return { index, level, strength, shape: shapeOf(text) };
   });
   const lastOfShape = new Map(lines.map(({ shape, index }) => [shape, index]));
@@ -91,4 +93,10 @@ function ranked(
     return { index, score: Math.max(strength, ...inherited) - distanceLoss - similarityLoss };
   });
   return scored.toSorted((a, b) => b.score - a.score).map(({ index }) => index);
+}
+
+function strengthOf(text: string, kind: LineKind): number {
+  const aside = (STRENGTHS[complaintInWords(text) ?? "other"] ?? 0) - ASIDE_LOSS;
+  const negation = kind !== "progress" && NEGATION.test(text) ? NEGATION_STRENGTH : 0;
+  return STRENGTHS[kind] ?? Math.max(aside, negation);
 }

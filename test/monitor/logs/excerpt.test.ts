@@ -43,8 +43,15 @@ describe("the excerpt of a failed container", () => {
   });
 
   it("has the lines that continue a complaint", () => {
-    const { excerpt } = withText(FAILED, ["Error: in a.yaml", "  key port", "  is no number", ...WORDS]);
-    expect(excerpt).toEqual(["Error: in a.yaml", "key port", "is no number", "five", "six"]);
+    const { excerpt } = withText(FAILED, ["Error: in a.yaml", "  key port", "  wants a number", ...WORDS]);
+    expect(excerpt).toEqual(["Error: in a.yaml", "key port", "wants a number", "five", "six"]);
+  });
+
+  it.each([
+    ['key "CHF" not known', true],
+    ['key "CHF" is known', false],
+  ])("prefers the early line %s: %s", (text, isShown) => {
+    expect(withText(FAILED, [text, ...WORDS]).excerpt?.includes(text)).toBe(isShown);
   });
 
   it("has a complaint that is indented", () => {
