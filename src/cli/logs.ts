@@ -1,7 +1,8 @@
 // Decides whether a command reads logs, and how much of them it shows.
-import { pluralize, systemClock } from "../runtime/base/index.ts";
+import { compareText, pluralize, systemClock } from "../runtime/base/index.ts";
 import { type Finding, WHY_NO_LOG } from "../monitor/findings/index.ts";
-import { type LogSource, withLogs, withoutLogLines } from "../monitor/logs/index.ts";
+import type { JobsAnswer, JobView } from "../monitor/jobs/index.ts";
+import { type LogSource, withLogs, withoutLogLines, withProgress } from "../monitor/logs/index.ts";
 import { UsageError } from "./errors.ts";
 import { DEFAULT_REQUEST_TIMEOUT_MS, type SidecarSettings } from "./flags/common.ts";
 import { type Flags, toggle } from "./flags/definition.ts";
@@ -45,9 +46,25 @@ export interface LogRequest {
   readonly signal: AbortSignal | undefined;
 }
 
-export function readLogs(findings: readonly Finding[], request: LogRequest): Promise<readonly Finding[]> {
+/** Adds the logs of the findings, and that of the newest named Job in each namespace unless a finding has it. */
+export async function readLogs(answer: JobsAnswer, request: LogRequest): Promise<JobsAnswer> {
   const timeoutMs = "copyLog" in request.transport ? Number.POSITIVE_INFINITY : request.timeoutMs;
-  return withLogs(findings, { ...request, clock: systemClock, timeoutMs });
+  const deadline = systemClock.monotonic() + timeoutMs;
+  const options = { ...request, clock: systemClock, timeoutMs };
+  const subjects = jobsWithOwnLog(answer).map((job) => ({ ...job, object: job }));
+  const [found, named] = await Promise.all([withLogs(answer.findings, options), withLogs(subjects, options)]);
+  const leftMs = deadline - systemClock.monotonic();
+  const findings = await withProgress(found, Date.parse(answer.at), { ...options, timeoutMs: leftMs });
+  const read = new Map(named.map(({ object, ...job }) => [object, job]));
+  return { ...answer, findings, ...(answer.jobs && { jobs: answer.jobs.map((job) => read.get(job) ?? job) }) };
+}
+
+function jobsWithOwnLog({ jobs = [], findings }: JobsAnswer): readonly JobView[] {
+  const newestFirst = jobs.toSorted((a, b) => compareText(b.timeline[0]?.at ?? "", a.timeline[0]?.at ?? ""));
+  const newest = [...Map.groupBy(newestFirst, ({ namespace }) => namespace).values()].flatMap((own) => own.slice(0, 1));
+  const isInFinding = ({ namespace, name }: JobView): boolean =>
+    findings.some(({ object, log }) => log && object.namespace === namespace && object.name === name);
+  return newest.filter((job) => job.log && !isInFinding(job));
 }
 
 /** Keeps the last lines of the first `count` logs. */

@@ -3,6 +3,7 @@ import type { JobsAnswer, JobsQuery } from "../monitor/jobs/index.ts";
 import { UsageError } from "./errors.ts";
 import { inNamespaces } from "./listing.ts";
 import { looksLikeDump } from "./read-files.ts";
+import { formatAge } from "./output.ts";
 import { mayHideFindings } from "./unread.ts";
 
 // The argument of `stalewatch jobs NAME` and `stalewatch cronjobs NAME`.
@@ -61,10 +62,31 @@ export function isFound({ jobs = [], owners = [], pods = [], findings }: JobsAns
 /** Throws `JOB_NOT_FOUND`, because an answer without findings would look like a healthy Job. */
 export function requireJob(answer: JobsAnswer, argument: string, namespaces: readonly string[]): void {
   if (isFound(answer)) return;
+  if (answer.lastEvents) throw onlyInEvents(answer, argument.slice(argument.indexOf("/") + 1), namespaces);
   if (CRONJOB_TYPE.test(argument)) throw notFound(`CronJob ${cronJobNameOf(argument)}`, namespaces, answer.unread);
   if (POD_TYPE.test(argument)) throw podNotFound(answer, nameIn(argument, "Pod", POD_TYPE), namespaces);
   // An unknown kind is more likely a namespace or a folder, for which `jobNameOf` throws.
   throw notFound(`Job ${jobNameOf(argument)}`, namespaces, answer.unread);
+}
+
+/** A dump may lack an object that exists, so this does not say that it was deleted. */
+function onlyInEvents(
+  { at, lastEvents = [] }: JobsAnswer,
+  name: string,
+  namespaces: readonly string[],
+): StalewatchError {
+  const own = lastEvents.find(({ object }) => object.name === name)?.object;
+  const sentences = lastEvents.map(({ object, at: eventAt, reason, message }) => {
+    const age = eventAt === null ? "" : `, ${formatAge(Math.max(0, Date.parse(at) - Date.parse(eventAt)))} ago`;
+    return `${object.name === name ? "" : `${object.kind} ${object.name}: `}${message} (${reason}${age})`;
+  });
+  const where = namespaces.length === 1 ? "" : ` in namespace ${own?.namespace}`;
+  const problem = `${own?.kind} ${name} not found${inNamespaces(namespaces)}, but its Events remain${where}: ${sentences.join("; ")}`;
+  const hasSucceeded = lastEvents.some(({ reason }) => reason === "Completed");
+  const remedy = hasSucceeded
+    ? "it has succeeded, so nothing needs to be done"
+    : "a log is deleted with its pod; to keep the next one of a Job, run the sidecar with --keep-logs";
+  return new StalewatchError("JOB_NOT_FOUND", oneLine(problem), remedy);
 }
 
 function podNotFound({ pods, unread }: JobsAnswer, name: string, namespaces: readonly string[]): StalewatchError {

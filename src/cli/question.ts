@@ -23,7 +23,8 @@ export interface Question<A extends AnswerBase> {
   readonly types: readonly Resource[];
   /** An answer without some of the types is still useful. */
   readonly isPartial?: boolean;
-  readonly options: Pick<FilesOptions, keyof FeatureOptions | keyof OwnerOptions | "profiles" | "limit" | "pod">;
+  readonly options: Pick<FilesOptions, keyof FeatureOptions | keyof OwnerOptions | "profiles" | "limit" | "pod"> &
+    Pick<ClusterOptions, "lookups">;
   /** `namespaces` is empty if the source has no others than the selected ones. */
   ask(answers: Answers, namespaces: readonly string[]): A;
   /** `askCluster` asks the same question with the permissions of the user. */

@@ -20,8 +20,9 @@ describe("the name of an owner", () => {
   ])("jobs %s describes the CronJob with its Jobs and their findings", async (name) => {
     const { code, out } = await run("hung-runs-stack-up", "jobs", name, "--exit-code");
     expect(code).toBe(10);
-    expect(out).toMatch(/^Name: +resource-scan\nNamespace: +security\nKind: +CronJob\nJobs, the newest 10 of 12:\n/);
-    expect(out).toContain("warning: Job resource-scan-29824037 is stuck");
+    expect(out).toMatch(/^Name: +resource-scan\nNamespace: +security\nKind: +CronJob\nSchedule: +17 \* \* \* \*\n/);
+    expect(out).toContain("\nJobs, the newest 10 of 12:\n");
+    expect(out).toContain("warning: Job resource-scan-29824037 runs much longer than earlier runs");
   });
 
   it.each([

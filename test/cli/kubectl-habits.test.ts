@@ -178,7 +178,9 @@ describe.each(["a cluster", "a file", "a sidecar"])("selecting Jobs and CronJobs
     const healthy = await run(`jobs --exit-code import ${source}`);
     expect(healthy).toMatchObject({
       code: 0,
-      out: expect.stringMatching(/Status: +running\n[^]*ago +Started\n[^]*\nNo problem found\.\n/) as string,
+      out: expect.stringMatching(
+        /Status: +running\n[^]*ago +Started\n[^]*\nJob import still runs .* shows no problem/,
+      ) as string,
     });
   });
 

@@ -100,12 +100,13 @@ function withName(settings: JobsSettings): JobsSettings {
 function questionOf(request: JobsSettings, context: Context): Question<JobsAnswer> {
   const { owners, thresholds, cronTimeZone, terminationMessages, all, selector } = request;
   const { terminal, signal, argument } = context;
-  const [first = {}, second] = argument === undefined ? [] : lookupsOf(argument);
+  const lookups = argument === undefined ? [] : lookupsOf(argument);
+  const [first = {}, second] = lookups;
   const logs = wantsLogs(request, terminal);
   return {
     feature: "jobs",
     types: [first.pod === undefined ? resources.jobs : resources.pods],
-    options: { ...owners, thresholds, terminationMessages, cronTimeZone, pod: first.pod },
+    options: { ...owners, thresholds, terminationMessages, cronTimeZone, pod: first.pod, lookups },
     ask(answers, namespaces) {
       const answer = answers.jobs({ all, selector, namespaces, ...first });
       return !second || isFound(answer) ? answer : orFound(answers.jobs({ all, namespaces, ...second }), answer);
@@ -123,8 +124,8 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsAnswe
     async complete(answer, transport) {
       if (!transport && request.logs) note(terminal, NO_LOGS_IN_FILES);
       if (!logs || !transport) return answer;
-      const findings = await readLogs(answer.findings, { transport, timeoutMs: logsTimeoutOf(request), signal });
-      return { ...answer, findings: showingLogs(findings, request, context) };
+      const read = await readLogs(answer, { transport, timeoutMs: logsTimeoutOf(request), signal });
+      return { ...read, findings: showingLogs(read.findings, request, context) };
     },
     check(answer, namespaces) {
       if (argument !== undefined) requireJob(answer, argument, namespaces);
@@ -153,7 +154,7 @@ function showingLogs(
 
 /** An older sidecar does not select by owner, and so has no `owners`. */
 function orFound(byOwner: JobsAnswer, byName: JobsAnswer): JobsAnswer {
-  return byOwner.owners?.length ? byOwner : byName;
+  return byOwner.owners?.length || (byOwner.lastEvents && !byName.lastEvents) ? byOwner : byName;
 }
 
 function exitCodeOf(answer: JobsAnswer, request: JobsSettings): number {

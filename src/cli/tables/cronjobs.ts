@@ -16,18 +16,20 @@ export function cronJobsListing(
   terminal: Pick<Terminal, "color">,
 ): Listing {
   const { at, cronJobs } = answer;
-  const header = isWide ? [...HEADER, "LAST RUN", "TIME ZONE", "SCHEDULE"] : HEADER;
+  const header = [...HEADER, ...(isWide ? ["LAST RUN", "TIME ZONE", "SCHEDULE"] : []), "STUCK RUNS"];
   const rows = cronJobs.map((cronJob) => {
     const now = Date.parse(cronJob.at ?? at);
-    const cells = [...rowOf(cronJob, now), ...(isWide ? wideCellsOf(cronJob, now) : [])];
+    const cells = [...rowOf(cronJob, now), ...(isWide ? wideCellsOf(cronJob, now) : []), stuckCellOf(cronJob)];
     return { key: `${cronJob.namespace}/${cronJob.name}`, name: `cronjob.batch/${cronJob.name}`, cells };
   });
   const paint = colored(terminal, "STATUS", COLORS);
   const summary = renderSummary(answer, namespaces);
+  // A watch prints its header before it knows whether a run will be stuck.
+  const columns = cronJobs.some(({ stuckRuns }) => stuckRuns) ? header.length : header.length - 1;
   const table = (): string =>
     renderTable(
-      header,
-      rows.map(({ cells }) => cells),
+      header.slice(0, columns),
+      rows.map(({ cells }) => cells.slice(0, columns)),
       paint,
     );
   const page = (): string => (rows.length === 0 ? summary : `${table()}\n${renderLegend(answer)}`);
@@ -43,10 +45,15 @@ function renderSummary({ cronJobs, unread, selector }: CronJobsAnswer, namespace
 }
 
 function renderLegend({ observedSince, cronJobs, unread }: CronJobsAnswer): string {
-  const isUrgent = cronJobs.some(({ state }) => COLORS[state] !== undefined);
+  const isUrgent = cronJobs.some(({ state, stuckRuns }) => COLORS[state] !== undefined || stuckRuns !== undefined);
   return `RUNS: successful and finished runs, of the last 10.
 Runs before ${observedSince} are missing if their Job was deleted.
 ${unread.length > 0 ? `This list may be wrong or incomplete.${notRead(unread)}\n` : ""}${isUrgent ? "To see what is wrong, use stalewatch jobs.\n" : ""}`;
+}
+
+/** Empty instead of `<none>`, because the pods may not have been read. */
+function stuckCellOf({ stuckRuns }: CronJobStatus): string {
+  return stuckRuns ? `${stuckRuns.count} (${stuckRuns.check})` : "";
 }
 
 function wideCellsOf({ lastScheduleAt, timeZone, schedule }: CronJobStatus, now: number): readonly string[] {

@@ -1,13 +1,14 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import type { JobsAnswer, JobView } from "../../monitor/jobs/index.ts";
-import { type Finding, WHY_NO_LOG } from "../../monitor/findings/index.ts";
+import { type Finding, kubectl, WHY_NO_LOG } from "../../monitor/findings/index.ts";
+import { repeatsItself } from "../../monitor/logs/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
 import { formatAge, renderRows, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 import { paintFindings, statusOf, whyOf } from "./finding.ts";
 import { jobsListing } from "./jobs.ts";
-import { renderLog } from "./log.ts";
+import { excerptLines, renderLog } from "./log.ts";
 
 const STEPS: Readonly<Record<Finding["timeline"][number]["step"], string>> = {
   created: "Created",
@@ -64,18 +65,49 @@ function renderJob(described: Described, { at, unread }: JobsAnswer, terminal: P
     ...(failedIndexes ? [["Failed indexes:", failedIndexes]] : []),
   ];
   const details = findings.map((finding) => renderFinding(finding, terminal));
-  const verdict = details.length > 0 ? details : [`${verdictOf(job, mayHideFindings(unread))}\n`];
+  const verdict = details.length > 0 ? details : [`${verdictOf(job, mayHideFindings(unread), at)}\n`];
   const history = failures.length > 0 ? `Failures:\n${failures.map((line) => `  ${oneLine(line)}\n`).join("")}` : "";
-  return [aligned(fields, "") + history + renderTimeline(described, Date.parse(at)), ...verdict].join("\n");
+  return (
+    [aligned(fields, "") + history + renderTimeline(described, Date.parse(at)), ...verdict].join("\n") +
+    (job ? renderOwnLog(job) : "")
+  );
 }
 
-function verdictOf(job: JobView | undefined, mayLackFindings: boolean): string {
+/** The log that the command has read for a Job itself, or why there is none. */
+export function renderOwnLog({ namespace, name, log, noLog }: JobView): string {
+  if (noLog !== undefined) return `\nNo log of Job ${oneLine(name)}: ${WHY_NO_LOG[noLog]}.\n`;
+  if (!log) return "";
+  const excerpt = log.isUnfinished ? [] : neededExcerpt(log);
+  const loop =
+    log.isUnfinished && repeatsItself(log)
+      ? "The log repeats itself, so the container may be waiting for something.\n"
+      : "";
+  return excerpt.map((line) => `${line}\n`).join("") + renderLog({ object: { namespace }, log }) + loop;
+}
+
+/** Empty if the last lines are printed, and are no more than the excerpt. */
+function neededExcerpt(log: Finding["log"]): readonly string[] {
+  return log?.lines && log.lines.length <= (log.excerpt?.length ?? 1) ? [] : excerptLines(log);
+}
+
+/** A status cannot show whether a running container makes progress. */
+export function stillRuns({ name, namespace, log, noLog, timeline }: JobView, at: string): string {
+  const startMs = Date.parse(timeline.find(({ step }) => step === "started")?.at ?? "");
+  const age = Number.isNaN(startMs) ? "" : ` after ${formatAge(Math.max(0, Date.parse(at) - startMs))}`;
+  const state = `Job ${oneLine(name)} still runs${age}. Its status shows no problem, but only its log shows whether it makes progress.`;
+  if (!log || log.lines || noLog !== undefined) return state;
+  return `${state}\n  ${oneLine(kubectl({ metadata: { namespace } })`logs ${log.pod} -c ${log.container} --tail=20`)}`;
+}
+
+function verdictOf(job: JobView | undefined, mayLackFindings: boolean, at: string): string {
   if (job?.state === "unknown" || mayLackFindings) return "Cannot determine whether the Job has a problem.";
-  if (job?.state === "failed")
+  if (!job) return "No problem found.";
+  if (job.state === "failed")
     return "The Job has failed, but has no finding, because only the last finished run of its owner gets one.";
-  if (job?.failures !== undefined || job?.pods?.failed)
+  if (job.failures !== undefined || job.pods?.failed)
     return "It has no finding now, but pods or containers have failed earlier.";
-  return job?.suspended ? "The Job is suspended, and gets no pods until it is resumed." : "No problem found.";
+  if (job.state === "running" && job.log?.isUnfinished) return stillRuns(job, at);
+  return job.suspended ? "The Job is suspended, and gets no pods until it is resumed." : "No problem found.";
 }
 
 /** The counts have no name for these two. */
@@ -103,16 +135,25 @@ function renderTimeline({ job, findings }: Described, now: number): string {
 
 export function renderFinding(finding: Finding, terminal: Pick<Terminal, "color">): string {
   const { headline, check, reason, ageSeconds, sinceSource, silencedUntil, noLog, evidence, next } = finding;
+  const { log, ...withoutLog } = finding;
+  const excerpt = neededExcerpt(log);
   const fields = [
     ["Check:", `${check} (${reason})`],
     ["Age:", ageSeconds === null ? "unknown" : `${formatAge(ageSeconds * 1_000)} (${sinceSource})`],
-    ["Why:", whyOf(finding)],
+    ["Why:", whyOf(excerpt.length > 0 ? withoutLog : finding)],
     ...(noLog === undefined ? [] : [["No log:", WHY_NO_LOG[noLog]]]),
     ...(silencedUntil === undefined ? [] : [["Silenced until:", silencedUntil]]),
   ];
   const steps = stepLines(next);
   const title = `${paintFindings(terminal)(statusOf(finding), "STATUS")}: ${oneLine(headline)}\n`;
-  return title + aligned(fields, "  ") + section("Evidence", evidence) + section("Next", steps) + renderLog(finding);
+  return (
+    title +
+    aligned(fields, "  ") +
+    excerpt.map((line) => `  ${line}\n`).join("") +
+    section("Evidence", evidence) +
+    section("Next", steps) +
+    renderLog(finding)
+  );
 }
 
 /** Numbers the steps, and puts each command below its text. */

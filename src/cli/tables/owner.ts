@@ -1,18 +1,20 @@
 import { oneLine, pluralize } from "../../runtime/base/index.ts";
-import type { JobsAnswer, JobView, OwnerName } from "../../monitor/jobs/index.ts";
+import type { Finding } from "../../monitor/findings/index.ts";
+import type { CronJobView, JobsAnswer, JobView, OwnerName } from "../../monitor/jobs/index.ts";
 import type { Listing, ListingView } from "../listing.ts";
 import { formatAge } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
-import { aligned, renderFinding, stateOf } from "./job.ts";
+import { aligned, renderFinding, renderOwnLog, stateOf, stillRuns } from "./job.ts";
 import { jobsListing } from "./jobs.ts";
 
 const MAX_JOBS = 10;
 const MAX_FINDINGS = 5;
+const MAX_NAMES = 5;
 
 /** Describes a CronJob or another owner, with its Jobs and their findings. */
 export function ownerListing(answer: JobsAnswer, view: ListingView, terminal: Pick<Terminal, "color">): Listing {
-  const { owners = [], jobs, unread } = answer;
+  const { owners = [], jobs, cronJobs, unread } = answer;
   const listing = jobsListing(answer, view, terminal);
   const gaps = unread.length > 0 ? `\n${notRead(unread).trimStart()}\n` : "";
   const describe = ([namespace, named]: [string, OwnerName[]]): string =>
@@ -20,7 +22,7 @@ export function ownerListing(answer: JobsAnswer, view: ListingView, terminal: Pi
   const byNamespace = Map.groupBy(owners, ({ namespace }) => namespace);
   return {
     ...listing,
-    version: JSON.stringify(jobs),
+    version: JSON.stringify([jobs, cronJobs]),
     page: () => (owners.length === 0 ? listing.summary : Array.from(byNamespace, describe).join("\n") + gaps),
   };
 }
@@ -31,14 +33,36 @@ export function renderOwner(
   answer: JobsAnswer,
   terminal: Pick<Terminal, "color">,
 ): string {
+  const cronJob = answer.cronJobs?.find((one) => one.namespace === namespace);
   const fields = [
     ["Name:", owners[0]?.name ?? ""],
     ["Namespace:", namespace || "<none>"],
     ["Kind:", owners.map(({ kind }) => kind).join(", ")],
+    ...(cronJob ? scheduleFields(cronJob, Date.parse(answer.at)) : []),
   ];
-  const isUnknown = mayHideFindings(answer.unread) || hasUnknownJob(namespace, answer);
-  const verdict = isUnknown ? "Cannot determine whether it has a problem." : "No problem found.";
-  return aligned(fields, "") + renderOwned(namespace, verdict, answer, terminal);
+  return aligned(fields, "") + renderOwned(namespace, verdictOf(namespace, cronJob, answer), answer, terminal);
+}
+
+function scheduleFields(cronJob: CronJobView, now: number): readonly (readonly string[])[] {
+  const { schedule, timeZone, suspended, lastScheduleAt, lastSuccessAt } = cronJob;
+  const withAge = (at: string | null): string =>
+    at === null ? "<none>" : `${at} (${formatAge(Math.max(0, now - Date.parse(at)))} ago)`;
+  return [
+    ["Schedule:", timeZone === null ? schedule : `${schedule} (${timeZone})`],
+    ["Suspended:", suspended ? "yes" : "no"],
+    ["Last run:", withAge(lastScheduleAt)],
+    ["Last success:", withAge(lastSuccessAt)],
+  ];
+}
+
+function verdictOf(namespace: string, cronJob: CronJobView | undefined, answer: JobsAnswer): string {
+  if (mayHideFindings(answer.unread) || hasUnknownJob(namespace, answer))
+    return "Cannot determine whether it has a problem.";
+  if (cronJob?.suspended) return "The CronJob is suspended, and starts no run until it is resumed.";
+  const running = answer.jobs?.find(
+    (job) => job.namespace === namespace && job.state === "running" && job.log?.isUnfinished,
+  );
+  return running ? stillRuns(running, answer.at) : "No problem found.";
 }
 
 export function hasUnknownJob(namespace: string, { jobs = [] }: JobsAnswer): boolean {
@@ -54,13 +78,35 @@ export function renderOwned(
 ): string {
   const jobs = (answer.jobs ?? []).filter((job) => job.namespace === namespace);
   const findings = answer.findings.filter(({ object }) => object.namespace === namespace);
-  const details = findings.slice(0, MAX_FINDINGS).map((finding) => renderFinding(finding, terminal));
-  const omitted = findings.length - details.length;
-  return [
-    renderRuns(jobs, Date.parse(answer.at)),
-    ...(details.length > 0 ? details : [`${verdict}\n`]),
-    ...(omitted > 0 ? [`And ${pluralize(omitted, "more finding")}: --no-headers lists all.\n`] : []),
-  ].join("\n");
+  const causes = [...Map.groupBy(findings, causeKeyOf).values()];
+  const details = causes.slice(0, MAX_FINDINGS).map((same) => renderCause(same, terminal));
+  const omitted = causes.slice(MAX_FINDINGS).flat().length;
+  return (
+    [
+      renderRuns(jobs, Date.parse(answer.at)),
+      ...(details.length > 0 ? details : [`${verdict}\n`]),
+      ...(omitted > 0 ? [`And ${pluralize(omitted, "more finding")}: --no-headers lists all.\n`] : []),
+    ].join("\n") + jobs.map(renderOwnLog).join("")
+  );
+}
+
+/** Runs have the same cause if only their names, their counts and the numbers in their logs differ. */
+function causeKeyOf(finding: Finding): string {
+  const { object, check, reason, message, terminationMessage = "", log, causedBy } = finding;
+  const withoutNames = message.replaceAll(/[-.a-z0-9]+/g, (word) => (word.startsWith(object.name) ? "" : word));
+  const why = withoutNames.replaceAll(/\d+ (?=restarts|pods|times)/g, "");
+  const said = `${terminationMessage} ${log?.line?.text ?? ""}`.replaceAll(/\d+/g, "");
+  return JSON.stringify([object.kind, check, reason, finding.silencedUntil, causedBy, why, said]);
+}
+
+/** Describes the first finding, which is the worst, and names the objects of the others. */
+function renderCause(findings: readonly Finding[], terminal: Pick<Terminal, "color">): string {
+  const [first, ...others] = findings as readonly [Finding, ...Finding[]];
+  if (others.length === 0) return renderFinding(first, terminal);
+  const names = others.slice(0, MAX_NAMES).map(({ object }) => object.name);
+  const rest = others.length > names.length ? ` and ${others.length - names.length} more` : "";
+  const same = `The same for ${pluralize(others.length, `other ${first.object.kind}`)}: ${names.join(", ")}${rest}`;
+  return `${renderFinding(first, terminal)}\n${oneLine(same)}\n`;
 }
 
 function renderRuns(jobs: readonly JobView[], now: number): string {

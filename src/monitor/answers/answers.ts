@@ -6,7 +6,7 @@ import {
   type ControllersQuery,
   type ControllerView,
 } from "../controllers/index.ts";
-import { CronJobs, type CronJobsAnswer } from "../cronjobs/index.ts";
+import { CronJobs, type CronJobsAnswer, withStuckRuns } from "../cronjobs/index.ts";
 import {
   explainByKueue,
   explainByServer,
@@ -88,7 +88,8 @@ export class Features implements Answers {
   }
 
   cronJobs(query: Query): CronJobsAnswer {
-    return this.useCronJobs().answer(query);
+    const answer = this.useCronJobs().answer(query);
+    return { ...answer, cronJobs: withStuckRuns(answer.cronJobs, this.useJobs().findings({ areAged: false })) };
   }
 
   controllers(query: ControllersQuery): ControllersAnswer {

@@ -1,9 +1,18 @@
 import { type Clock, Deadline, messageOf, sleep, systemClock } from "../../runtime/base/index.ts";
-import { resources } from "../../runtime/kube/index.ts";
+import { isFinishedJob, resources } from "../../runtime/kube/index.ts";
 import { type FollowedObjects, Inspection, LOOP_WINDOW_MS } from "../controllers/index.ts";
 import { cronJobTypes } from "../cronjobs/index.ts";
 import { mayFollowFromControlPlane } from "../findings/index.ts";
-import { evaluateList, type JobsEvaluation, OfflineEvaluation, type OnceOptions } from "../jobs/index.ts";
+import {
+  evaluateList,
+  isMissing,
+  type JobsEvaluation,
+  type JobsQuery,
+  lastPodIn,
+  OfflineEvaluation,
+  type OnceOptions,
+} from "../jobs/index.ts";
+import { isRunOfCronJob } from "../objects/index.ts";
 import { CommandLogs } from "../logs/index.ts";
 import { PRECISION_MS } from "../profiles/index.ts";
 import { type ListedOptions, ListedSource } from "../sources/index.ts";
@@ -11,9 +20,11 @@ import { type Answers, type Feature, type FeatureOptions, Features } from "./ans
 import type { InspectOptions } from "./inspect.ts";
 
 export interface ClusterOptions extends Omit<ListedOptions, "thresholds">, FeatureOptions, OnceOptions {
-  /** Called with the reason when the answer starts to take longer. */
+  /** Called with the reason when the answer starts to take longer, or has to do without a detail. */
   readonly onWait?: (why: string) => void;
   readonly inspect?: InspectOptions | undefined;
+  /** The ways to look for what the user has named. If none finds it, the Events about its name are read. */
+  readonly lookups?: readonly Pick<JobsQuery, "name" | "owner" | "pod">[];
 }
 
 /** Lookups end after this part of the timeout: findings without details are better than none. */
@@ -45,6 +56,7 @@ export async function askCluster<A>(
   const features = new Features(source, () => evaluation, { ...options, inspection, logs }, source.env);
   if (feature === "cronJobs") {
     await source.withinTimeout((signal) => Promise.all(cronJobTypes.map((type) => source.read(type, signal))));
+    evaluation = (await evaluateActiveRuns(source, options)) ?? evaluation;
   } else if (feature === "jobs") {
     const lookUpUntil = endOfLookups(clock, options);
     evaluation = await evaluate(source, options);
@@ -57,6 +69,7 @@ export async function askCluster<A>(
         .then(() => source.confirm())
         .catch(() => options.signal?.throwIfAborted());
     }
+    await readLastEvents(source, features, options);
   } else {
     const { followed } = features.useControllers();
     await source.watchDigests();
@@ -73,6 +86,33 @@ export async function askCluster<A>(
     if (clock.monotonic() - confirmedAt > CONFIRMED_FOR_MS) await source.confirm();
   }
   return ask(features);
+}
+
+/** Undefined if no run of a CronJob is active, or if that fails: the status of a CronJob stands without its pods. */
+async function evaluateActiveRuns(source: ListedSource, options: ClusterOptions): Promise<JobsEvaluation | undefined> {
+  const jobs = source.snapshot.listDecodable(resources.jobs);
+  if (!jobs.some((job) => isRunOfCronJob(job) && !isFinishedJob(job))) return undefined;
+  const lookUpUntil = endOfLookups(source.env.clock, options);
+  try {
+    return await source.withinTimeout(async (signal) => {
+      await source.read(resources.pods, signal);
+      return await evaluateList(source, { ...options, lookUpUntil }, signal);
+    });
+  } catch (error) {
+    options.signal?.throwIfAborted();
+    options.onWait?.(`cannot determine whether active runs are stuck: ${messageOf(error)}`);
+    return undefined;
+  }
+}
+
+/** The Events about a named pod have been read with it. */
+async function readLastEvents(source: ListedSource, features: Features, options: ClusterOptions): Promise<void> {
+  const { lookups = [], pod } = options;
+  const typed = lookups[0]?.name ?? lookups[0]?.owner;
+  if (typed === undefined || pod !== undefined || !lookups.every((one) => isMissing(features.jobs(one)))) return;
+  await source.readEventsAbout(typed.slice(typed.indexOf("/") + 1));
+  const lastPod = lastPodIn(source.snapshot.listDecodable(resources.events));
+  if (lastPod !== undefined) await source.readEventsAbout(lastPod);
 }
 
 /** Reads the pods, Events, metrics and logs that can explain the findings of controllers. */

@@ -1,4 +1,4 @@
-import { rfc3339 } from "../findings/index.ts";
+import { type Finding, rfc3339 } from "../findings/index.ts";
 import {
   CONTROLLER_GRACE_MS,
   type CronJobFacts,
@@ -37,6 +37,8 @@ export interface CronJobStatus {
   readonly usualDurationSeconds: number | null;
   /** The newest first, at most 10. */
   readonly runs: readonly CronJobRun[];
+  /** Only if runs are known to be stuck: how many, and the finding of the worst one. `state` does not depend on it. */
+  readonly stuckRuns?: Pick<Finding, "check" | "reason" | "message"> & { readonly count: number; readonly job: string };
   /** The time of this entry, if it comes from an older file of a dump than the time of the answer. */
   readonly at?: string;
 }

@@ -3,3 +3,4 @@
 export type { CronJobStatus } from "./cronjob-status.ts";
 export { CronJobs, type CronJobsAnswer, cronJobTypes } from "./cronjobs.ts";
 export { cronJobMetrics } from "./metrics.ts";
+export { withStuckRuns } from "./stuck-runs.ts";

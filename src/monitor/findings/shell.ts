@@ -1,6 +1,6 @@
 // Commands that people paste into bash, zsh or fish. Their values come from dumps and messages, so they may contain anything.
 import { oneLine } from "../../runtime/base/index.ts";
-import type { DeepReadonly, KubeObject } from "../../runtime/kube/index.ts";
+import type { KubeObject } from "../../runtime/kube/index.ts";
 
 /** A value that is not the name of an object. */
 export interface Word {
@@ -22,7 +22,11 @@ export function shell(template: TemplateStringsArray, ...values: readonly (strin
 }
 
 /** Like `shell`, for the arguments of kubectl in the namespace of an object. */
-export function kubectl({ metadata: { namespace = "" } }: DeepReadonly<KubeObject>): typeof shell {
+export function kubectl({
+  metadata: { namespace = "" },
+}: {
+  readonly metadata: Pick<KubeObject["metadata"], "namespace">;
+}): typeof shell {
   return (...args) => `kubectl -n ${wordOf(namespace)} ${shell(...args)}`;
 }
 

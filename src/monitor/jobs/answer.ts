@@ -1,4 +1,4 @@
-import type { Finding, FindingGroup, JobCounts } from "../findings/index.ts";
+import type { ContainerLog, Finding, FindingGroup, JobCounts, NoLog } from "../findings/index.ts";
 import type { Step } from "../objects/index.ts";
 import type { AnswerBase, Query } from "../sources/index.ts";
 import type { OwnerName } from "./named-owner.ts";
@@ -19,6 +19,10 @@ export interface JobsAnswer extends AnswerBase, JobCounts {
   readonly jobs?: readonly JobView[];
   /** The objects that match the owner in the request, if it had one. */
   readonly owners?: readonly OwnerName[];
+  /** Those of `owners` that are CronJobs and were read. Missing if there is none. */
+  readonly cronJobs?: readonly CronJobView[];
+  /** What Events say about the name in the request, the oldest first. Only if nothing has that name, and such Events were read. */
+  readonly lastEvents?: readonly LastEvent[];
   /** The pods with the name in the request, if it had one. */
   readonly pods?: readonly PodView[];
   /** The request has asked a sidecar for logs, and it keeps them. */
@@ -26,6 +30,25 @@ export interface JobsAnswer extends AnswerBase, JobCounts {
 }
 
 export type YoungProblem = Pick<Finding, "object" | "check" | "message">;
+
+/** A CronJob that was selected by its name, whether or not it has a finding. Times are RFC 3339. */
+export interface CronJobView {
+  readonly namespace: string;
+  readonly name: string;
+  readonly schedule: string;
+  readonly timeZone: string | null;
+  readonly suspended: boolean;
+  readonly lastScheduleAt: string | null;
+  readonly lastSuccessAt: string | null;
+}
+
+/** An Event about an object that was not found, or about a pod of such a Job. */
+export interface LastEvent {
+  readonly object: OwnerName;
+  readonly at: string | null;
+  readonly reason: string;
+  readonly message: string;
+}
 
 /** A pod that was selected by its name, whether or not it has a finding. */
 export interface PodView {
@@ -59,6 +82,9 @@ export interface JobView {
   readonly failedIndexes?: string;
   /** How its containers have failed, one line each. Only if there are any. */
   readonly failures?: readonly string[];
+  /** The log of its work if it runs, or of its last failure if it has failed. Only the command reads the text, on request. */
+  readonly log?: ContainerLog;
+  readonly noLog?: NoLog;
   /** The counts in its status. Null if it cannot be decoded. */
   readonly pods: Readonly<Record<"active" | "succeeded" | "failed", number>> | null;
   readonly timeline: Finding["timeline"];

@@ -1,6 +1,6 @@
 // jobs/: which Jobs, CronJobs, pods, leases and owners are stuck or have failed.
 // Start with jobs.ts, then evaluation/evaluate-object.ts and evaluation/evaluator.ts.
-export type { JobsAnswer, JobsQuery, JobView, PodView, YoungProblem } from "./answer.ts";
+export type { CronJobView, JobsAnswer, JobsQuery, JobView, LastEvent, PodView, YoungProblem } from "./answer.ts";
 export { evaluateObject, type Evaluation } from "./evaluation/evaluate-object.ts";
 export { evaluatedTypes } from "./evaluation/evaluated-types.ts";
 export type { JobsEvaluation } from "./evaluation/evaluation.ts";
@@ -15,5 +15,6 @@ export { Findings } from "./evaluation/open-findings.ts";
 export { EvaluationControllers } from "./evaluation/reconcilers.ts";
 export { Jobs } from "./jobs.ts";
 export { findingLabelsWith, jobsMetrics, stuckSince } from "./metrics.ts";
-export { isNarrow } from "./selection.ts";
+export { isMissing, isNarrow } from "./selection.ts";
 export type { OwnerName } from "./named-owner.ts";
+export { lastPodIn } from "./last-events.ts";

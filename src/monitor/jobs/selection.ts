@@ -2,6 +2,7 @@ import { compareText } from "../../runtime/base/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
+  isUndecodable,
   type Job,
   type KubeObject,
   parseLabelSelector,
@@ -11,8 +12,9 @@ import { byAge, countJobs, countYoung, type Finding, groupsOf, ObjectCounts } fr
 import { type AnswerBase, isInNamespaces, lookupTypes, type Source } from "../sources/index.ts";
 import type { JobsAnswer, JobsQuery } from "./answer.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
+import { lastEventsOf } from "./last-events.ts";
 import { ownerMatcher, type OwnerName } from "./named-owner.ts";
-import { jobViewOf, podViewOf } from "./views.ts";
+import { cronJobViewOf, jobViewOf, podViewOf } from "./views.ts";
 
 type Selected = Omit<JobsAnswer, keyof AnswerBase>;
 
@@ -44,12 +46,20 @@ export function select(source: Source, evaluated: Evaluated, query: JobsQuery): 
     .sort(byAge)
     .slice(0, MAX_YOUNG)
     .map(({ object, check, message }) => ({ object, check, message }));
+  const lastEvents = isMissing({ ...selected, findings }) ? lastEventsOf(source, query) : [];
   return {
     ...selected,
+    ...(lastEvents.length > 0 && { lastEvents }),
     findings: listed,
     ...(youngProblems.length > 0 && { young, youngProblems }),
     groups: groupsOf(findings),
   };
+}
+
+/** The request has a name, and nothing has that name. */
+export function isMissing(answer: Pick<JobsAnswer, "jobs" | "owners" | "pods" | "findings">): boolean {
+  const { jobs, owners = [], pods = [], findings } = answer;
+  return jobs !== undefined && jobs.length + owners.length + pods.length + findings.length === 0;
 }
 
 function selectAll(source: Source, evaluated: Evaluated, query: JobsQuery): Selection {
@@ -136,7 +146,13 @@ function selectOwners(source: Source, evaluated: Evaluated, namespaces: readonly
   const pods = jobs.flatMap(({ metadata }) => source.podsOf(metadata.uid, metadata.namespace));
   for (const uid of uidsOf([...jobs, ...pods])) uids.add(uid);
   const findings = all.filter(({ object }) => uids.has(object.uid));
+  const cronJobs = (source.types().includes(resources.cronJobs) ? source.list(resources.cronJobs) : [])
+    .filter(
+      (one) => !isUndecodable(one) && admits({ kind: "CronJob", name: one.metadata.name }, one.metadata.namespace),
+    )
+    .map((one) => cronJobViewOf(one, jobs));
   return {
+    ...(cronJobs.length > 0 && { cronJobs }),
     owners: [...owners].toSorted(([a], [b]) => compareText(a, b)).map(([, owner]) => owner),
     jobs: jobs.map((job) => jobViewOf(job, source, findings, isUnread)),
     objects: { jobs: jobs.length, pods: pods.length },

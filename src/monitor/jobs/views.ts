@@ -1,7 +1,8 @@
-// A Job or a pod that the user has named.
+// A Job, a CronJob or a pod that the user has named.
 import { compareText } from "../../runtime/base/index.ts";
 import {
   controllerOf,
+  type CronJob,
   type DeepReadonly,
   isFinishedJob,
   isUndecodable,
@@ -16,17 +17,22 @@ import {
   conditionOf,
   describeExit,
   exitOf,
+  failedRunIn,
   failureOf,
   gistOf,
+  historyOf,
   isFinishing,
   isSuspended,
+  runningLogIn,
+  runsOf,
   type StoryEntry,
   storyOf,
+  timeOf,
   wantedPods,
   whyPodFailed,
 } from "../objects/index.ts";
 import type { Source } from "../sources/index.ts";
-import type { JobView, PodView } from "./answer.ts";
+import type { CronJobView, JobView, PodView } from "./answer.ts";
 import { timelineOf } from "./evaluation/evaluate-object.ts";
 
 export function jobViewOf(
@@ -50,8 +56,31 @@ export function jobViewOf(
     ...(isOpen && (isSuspended(job) ? { suspended: true } : { wantedPods: wantedPods(job) })),
     ...(failedIndexes && { failedIndexes }),
     ...(failures.length > 0 && { failures }),
+    ...logOf(job, pods),
     pods: { active, succeeded, failed },
     timeline: timelineOf(resources.jobs, job, { podsOf: () => pods }),
+  };
+}
+
+function logOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Pick<JobView, "log"> {
+  if (!conditionOf(job, "Failed", "FailureTarget")) return isFinishedJob(job) ? {} : runningLogIn(pods);
+  const [last] = pods.flatMap((pod) => failedRunIn(pod) ?? []).toSorted((a, b) => b.atMs - a.atMs);
+  return last ? { log: last.log } : {};
+}
+
+/** `jobs` may include those of other owners. */
+export function cronJobViewOf(cronJob: DeepReadonly<CronJob>, jobs: readonly DeepReadonly<Job>[]): CronJobView {
+  const { metadata, spec, status } = cronJob;
+  const own = jobs.filter((job) => !isUndecodable(job) && controllerOf(job)?.uid === metadata.uid);
+  const { lastSuccessMs } = historyOf(runsOf(own), cronJob);
+  return {
+    namespace: metadata.namespace ?? "",
+    name: metadata.name,
+    schedule: spec.schedule ?? "",
+    timeZone: spec.timeZone ?? null,
+    suspended: spec.suspend === true,
+    lastScheduleAt: timeOf(status.lastScheduleTime),
+    lastSuccessAt: Number.isFinite(lastSuccessMs) ? rfc3339(lastSuccessMs) : null,
   };
 }
 

@@ -8,3 +8,4 @@ export { CommandLogs } from "./command-logs.ts";
 export type { ControllerLogs, LogWish, ProgramLog } from "./controller-logs.ts";
 export { FollowedLogs } from "./followed-logs.ts";
 export type { LogFiles, LogSink, LogSource } from "./read-log.ts";
+export { repeatsItself, withProgress } from "./progress.ts";

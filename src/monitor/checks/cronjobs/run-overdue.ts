@@ -122,7 +122,7 @@ function invalidSchedule(cronJob: DeepReadonly<CronJob>, reason: string, why: st
 }
 
 function describeOverdue(facts: CronJobFacts, overdue: OverdueRun, cluster: ClusterView, now: number): RawFinding {
-  const { cronJob, schedule, isZoneGuessed, hasOtherRules } = facts;
+  const { cronJob } = facts;
   const { since, graceMs, doubtUntilMs, isCertain, skippedMs } = overdue;
   // A run that is a little late is not worth a lookup.
   const events = now < since.sinceMs + graceMs ? [] : cluster.eventsAbout(cronJob);
@@ -131,9 +131,6 @@ function describeOverdue(facts: CronJobFacts, overdue: OverdueRun, cluster: Clus
   const isControllerAtFault =
     isCertain && events !== undefined && !rejection && cronJob.spec.startingDeadlineSeconds === undefined;
   const due = `The run that was due at ${rfc3339(since.sinceMs)}`;
-  const zone = hasOtherRules
-    ? `The last run was an hour off the schedule in ${schedule?.zone}: the controller has other time zone data, or the schedule has changed`
-    : `The time zone of the controller is taken to be ${schedule?.zone}: set spec.timeZone or --cron-time-zone`;
   return {
     ...since,
     thresholds: isControllerAtFault ? criticalAfter(graceMs) : warningAfter(graceMs),
@@ -145,9 +142,16 @@ function describeOverdue(facts: CronJobFacts, overdue: OverdueRun, cluster: Clus
     evidence: [
       `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
       ...(rejection ? [`Event FailedCreate: ${quoted(rejection.message)}`] : []),
-      ...(isZoneGuessed || hasOtherRules || doubtUntilMs !== undefined ? [zone] : []),
+      ...zoneLines(facts, doubtUntilMs !== undefined),
     ],
   };
+}
+
+function zoneLines({ schedule, isZoneGuessed, hasOtherRules }: CronJobFacts, isInDoubt: boolean): readonly string[] {
+  const shifted = `The last run was an hour off the schedule in ${schedule?.zone}: the controller has other time zone data, or the schedule has changed`;
+  const guessed = `The time zone of the controller is taken to be ${schedule?.zone}: set spec.timeZone or --cron-time-zone`;
+  if (hasOtherRules) return [shifted];
+  return isZoneGuessed || isInDoubt ? [guessed] : [];
 }
 
 type Explanation = Pick<RawFinding, "reason" | "message" | "next" | "cause">;

@@ -69,6 +69,7 @@ export const longRunning: Check<Job> = {
       reason: "LongerThanUsual",
       ...since,
       thresholds: history.thresholds,
+      headline: `Job ${oneLine(job.metadata.name)} runs much longer than earlier runs`,
       message: `The Job still runs, but earlier runs of ${oneLine(owner ? `${owner.kind} ${owner.name}` : `${namePrefixOf(job)}*`)} finished within ${usual}${crash ? `. It has started over, because ${crash.what}` : ""}`,
       evidence: [
         `${nameOf("Job", job)}: startTime ${oneLine(startTime)}, active ${active}, ready ${ready}`,

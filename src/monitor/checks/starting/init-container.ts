@@ -80,6 +80,9 @@ export const initContainer: Check<Job> = {
       reason: first.reason,
       ...sinceIn(first),
       message: `${PROBLEMS[first.reason](oneLine(container))}${what && `: it ${what}`}`,
+      ...(first.reason === "InitContainerRunning" && {
+        headline: `Job ${oneLine(job.metadata.name)} waits for its init container, which still runs`,
+      }),
       pods: blocked.map(({ pod }) => pod),
       evidence: firstLines(blocked.map(({ line }) => line)),
       ...steps,

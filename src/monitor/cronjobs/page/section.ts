@@ -75,9 +75,10 @@ function table(page: CronJobsPage, cronJobs: readonly CronJobStatus[]): Html {
       usualDurationSeconds: usual,
       missedRuns,
       nextRunAt,
+      stuckRuns,
     } = cronJob;
     const problem = problemOf(page, cronJob);
-    return html`<tr><td><b>${name}</b> ${problem && badge("warning", problem)}<span class="under">in ${namespace}, ${schedule}</span></td>
+    return html`<tr><td><b>${name}</b> ${problem && badge("warning", problem)}<span class="under">in ${namespace}, ${schedule}</span>${stuckRuns && html`<span class="under">${pluralize(stuckRuns.count, "stuck run")}: ${stuckRuns.check}</span>`}</td>
       <td data-label="Last 10 runs">${runChart(cronJob)}</td>
       <td class="num" data-label="Last success">${lastSuccessAt ? html`${age(lastSuccessAt, page.now)} ago` : "none"}</td>
       <td class="num" data-label="Usual duration">${usual === null ? UNKNOWN : spacedDuration(usual)}</td>

@@ -161,9 +161,23 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
       // The answer already says that pods were not read.
       if (!this.snapshot.knows(resources.pods)) return;
     }
-    const value = name.replaceAll(/[\\,=]/g, String.raw`\$&`);
+    const value = asFieldValue(name);
     await this.read(resources.pods, signal, `metadata.name=${value}`);
     await this.#tryToRead(resources.events, signal, `involvedObject.kind=Pod,involvedObject.name=${value}`);
+  }
+
+  /** Lists the Events about all objects with this name. Without them, the answer only has fewer details. */
+  async readEventsAbout(name: string): Promise<void> {
+    try {
+      await this.withinTimeout((signal) =>
+        this.read(resources.events, signal, `involvedObject.name=${asFieldValue(name)}`),
+      );
+    } catch (error) {
+      this.#options.signal?.throwIfAborted();
+      const problem = `cannot list the Events about that name: ${messageOf(error)}`;
+      this.#notes.push(problem);
+      this.unread().addLookup(resources.events, undefined, problem);
+    }
   }
 
   /** Few pods control Jobs, so a user who may read only pods still gets an answer. */
@@ -266,6 +280,10 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.digests.close();
   }
+}
+
+function asFieldValue(text: string): string {
+  return text.replaceAll(/[\\,=]/g, String.raw`\$&`);
 }
 
 export function timeoutError({ server, transport }: Pick<Cluster, "server" | "transport">): StalewatchError {

@@ -1,0 +1,65 @@
+// What Events say about a name that no object has. They outlast their object by an hour, unless the API server is set otherwise.
+import { compareText } from "../../runtime/base/index.ts";
+import { type DeepReadonly, type Event, resources } from "../../runtime/kube/index.ts";
+import { quoted, rfc3339 } from "../findings/index.ts";
+import { gistOf, lastMs, latestFirst } from "../objects/index.ts";
+import { isInNamespaces, type Source } from "../sources/index.ts";
+import type { JobsQuery, LastEvent } from "./answer.ts";
+import { ownerMatcher } from "./named-owner.ts";
+
+type Events = readonly DeepReadonly<Event>[];
+
+/** Returns the success of the last object with the name. Without one, its last Event, its last warning, and that of its last pod. */
+export function lastEventsOf(source: Source, query: JobsQuery): readonly LastEvent[] {
+  const { namespaces = [] } = query;
+  if (source.count(resources.events, []) === undefined) return [];
+  const events = source
+    .list(resources.events)
+    .filter(({ metadata, involvedObject }) => involvedObject && isInNamespaces(namespaces, metadata.namespace))
+    .toSorted(latestFirst);
+  const named = events.filter((event) => isNamed(event, query));
+  const [latest] = named;
+  if (!latest) return [];
+  // A hook has the same name in each release.
+  const own = named.filter(({ involvedObject }) => involvedObject?.uid === latest.involvedObject?.uid);
+  const success = own.find(({ reason }) => reason === "Completed");
+  if (success) return [lastEventOf(success)];
+  const pod = lastPodIn(own);
+  const ofPod = events.filter(({ metadata, involvedObject: about }) => {
+    return about?.kind === "Pod" && about.name === pod && metadata.namespace === latest.metadata.namespace;
+  });
+  const shown = new Set([ofPod.find(isWarning), own.find(isWarning), latest]);
+  return [...shown]
+    .flatMap((event) => (event ? lastEventOf(event) : []))
+    .sort((a, b) => compareText(a.at ?? "", b.at ?? ""));
+}
+
+/** Returns the name of the pod that the Job controller has created last. */
+export function lastPodIn(events: Events): string | undefined {
+  const names = events
+    .toSorted(latestFirst)
+    .flatMap(({ message = "" }) => /Created pod: (\S+)$/.exec(message)?.[1] ?? []);
+  return names[0];
+}
+
+/** Without a kind, an owner is a CronJob: an object of a type that was not read may well exist. */
+function isNamed({ involvedObject }: DeepReadonly<Event>, { name, owner = "", pod }: JobsQuery): boolean {
+  const { kind = "", name: own = "" } = involvedObject ?? {};
+  if (pod !== undefined) return kind === "Pod" && own === pod;
+  if (name !== undefined) return kind === "Job" && own === name;
+  return kind === "CronJob" && ownerMatcher(owner)({ kind, name: own });
+}
+
+function isWarning({ type }: DeepReadonly<Event>): boolean {
+  return type === "Warning";
+}
+
+function lastEventOf(event: DeepReadonly<Event>): LastEvent {
+  const { kind = "", name = "" } = event.involvedObject ?? {};
+  return {
+    object: { kind, namespace: event.metadata.namespace ?? "", name },
+    at: lastMs(event) > 0 ? rfc3339(lastMs(event)) : null,
+    reason: quoted(event.reason),
+    message: gistOf(event.message),
+  };
+}

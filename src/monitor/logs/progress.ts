@@ -1,0 +1,84 @@
+// Tells a container that works from one that waits, for findings that rest only on how long it has run.
+import { oneLine } from "../../runtime/base/index.ts";
+import { bySeverity, type ContainerLog, type Finding } from "../findings/index.ts";
+import { inTurns } from "./in-turns.ts";
+import { kubeletTime, withoutKubeletTime } from "./line-times.ts";
+import { type LogOptions, requestLog } from "./read-log.ts";
+import { Tail } from "./tail.ts";
+
+const BY_AGE: ReadonlySet<string> = new Set(["InitContainerRunning", "LongerThanUsual"]);
+
+/** Fewer lines show neither a loop nor progress. */
+const MIN_LINES = 6;
+/** In a loop, the lines appear this often on average. */
+const MIN_REPEATS = 3;
+/** A log whose last line is older has stopped. */
+const RECENT_MS = 5 * 60_000;
+const CONCURRENT_READS = 10;
+
+/** Dates, times of day and Unix times. */
+const TIME = /\d{4}[-/]\d\d[-/]\d\d|\d\d?:\d\d:\d\d(?:[.,]\d+)?|\b1\d{9}(?:\d{3}|\.\d+)?\b/g;
+/** A loop that counts its attempts writes new lines too. */
+const WAITING =
+  /wait|retry|retries|attempt|sleep|again|refused|unavailable|not ready|no response|timed? ?out|fail|error/i;
+
+/** Whether the last lines are the same few again and again, apart from their times. */
+export function repeatsItself(log: ContainerLog | undefined): boolean {
+  const lines = log?.lines ?? [];
+  const distinct = new Set(lines.map((line) => line.replaceAll(TIME, "")));
+  return lines.length >= MIN_LINES && distinct.size * MIN_REPEATS <= lines.length;
+}
+
+/**
+ * Adds what the log says about progress, and lists a container that may work after the others. `findings` come from `withLogs`, and `now` is their wall time. Only a recent line lowers the
+ * severity, because a process that hangs also leaves lines that differ. The state stays, so that logs change no exit code.
+ */
+export async function withProgress(
+  findings: readonly Finding[],
+  now: number,
+  options: LogOptions,
+): Promise<readonly Finding[]> {
+  const { clock, timeoutMs } = options;
+  const deadline = clock.monotonic() + timeoutMs;
+  const judged = new Map<Finding, Finding>();
+  await inTurns(findings.filter(restsOnAge), CONCURRENT_READS, async (finding) => {
+    judged.set(finding, await judge(finding, now, { ...options, timeoutMs: deadline - clock.monotonic() }));
+  });
+  if (judged.size === 0) return findings;
+  const mayWork = (finding: Finding): number => Number(restsOnAge(finding) && !repeatsItself(finding.log));
+  return findings
+    .map((one) => judged.get(one) ?? one)
+    .toSorted((a, b) => bySeverity(a.severity, b.severity) || mayWork(a) - mayWork(b));
+}
+
+function restsOnAge({ reason, state, log }: Finding): boolean {
+  return BY_AGE.has(reason) && state === "stuck" && log?.isUnfinished === true && !log.previous;
+}
+
+async function judge(finding: Finding, now: number, options: LogOptions): Promise<Finding> {
+  const { object, message, log } = finding;
+  if (!log?.lines || log.lines.length < MIN_LINES) return finding;
+  if (repeatsItself(log)) {
+    const headline = `Job ${oneLine(object.name)} is stuck: container ${oneLine(log.container)} repeats itself`;
+    return { ...finding, headline, message: `${message}, and its log repeats itself` };
+  }
+  if (log.lines.slice(-MIN_LINES).some((line) => WAITING.test(line))) return finding;
+  const silentMs = now - (await lastLineMs(object.namespace, log, options));
+  if (Number.isNaN(silentMs))
+    return { ...finding, message: `${message}, but may be working: its log does not repeat itself` };
+  if (silentMs > RECENT_MS) return { ...finding, message: `${message}, and its log has had no new line for over 5m` };
+  return { ...finding, severity: "info", message: `${message}, but its log goes on` };
+}
+
+/** NaN if unknown. */
+async function lastLineMs(namespace: string, log: ContainerLog, options: LogOptions): Promise<number> {
+  const { transport } = options;
+  if (options.timeoutMs <= 0) return Number.NaN;
+  const tail = new Tail();
+  const request = { namespace, log, query: { tailLines: "1", timestamps: "true" }, maxBytes: Number.POSITIVE_INFINITY };
+  if ("copyLog" in transport) await transport.copyLog(namespace, log, tail);
+  else await requestLog(request, tail, { ...options, transport });
+  const line = tail.end().at(-1) ?? "";
+  const text = withoutKubeletTime(line);
+  return kubeletTime(line.slice(0, line.length - text.length));
+}

@@ -1,0 +1,230 @@
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { main } from "../../src/cli/index.ts";
+import type { CronJobsAnswer } from "../../src/monitor/cronjobs/index.ts";
+import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
+import { resources } from "../../src/runtime/kube/index.ts";
+import { EmbeddedCluster } from "../../src/testing/index.ts";
+import { folderOf, jsonList, type WireObject } from "../monitor/sources/files.ts";
+import { memoryTerminal } from "./memory-terminal.ts";
+
+const START = "2026-01-09T10:00:00Z";
+const AT = "2026-01-09T10:30:00Z";
+
+function metadataOf(name: string, owner?: readonly [kind: string, name: string]) {
+  const ownerReferences = owner
+    ? [{ apiVersion: "batch/v1", kind: owner[0], name: owner[1], uid: owner[1], controller: true }]
+    : [];
+  return { name, namespace: "shop", uid: name, creationTimestamp: START, ownerReferences };
+}
+
+function cronJob(spec: object = {}) {
+  const status = { lastScheduleTime: START, lastSuccessfulTime: "2026-01-08T10:05:00Z" };
+  const metadata = metadataOf("export");
+  return { apiVersion: "batch/v1", kind: "CronJob", metadata, spec: { schedule: "0 10 * * *", ...spec }, status };
+}
+
+/** A run of the CronJob, and its pod. */
+function runWith(name: string, podStatus: object, image = "app:1") {
+  const status = { startTime: START, active: 1 };
+  const spec = { nodeName: "node-1", initContainers: [{ name: "dump" }], containers: [{ name: "main", image }] };
+  return [
+    { apiVersion: "batch/v1", kind: "Job", metadata: metadataOf(name, ["CronJob", "export"]), spec: {}, status },
+    {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: metadataOf(`${name}-x`, ["Job", name]),
+      spec,
+      status: { startTime: START, ...podStatus },
+    },
+  ] as const;
+}
+
+const running = { running: { startedAt: START } };
+const initialized = [{ name: "dump", state: { terminated: { exitCode: 0, finishedAt: START } } }];
+const WORKING = {
+  phase: "Running",
+  initContainerStatuses: initialized,
+  containerStatuses: [{ name: "main", state: running }],
+};
+const INITIALIZING = { phase: "Pending", initContainerStatuses: [{ name: "dump", state: running }] };
+
+function withoutImage(name: string, image = "app:1") {
+  const containerStatuses = [{ name: "main", image, state: { waiting: { reason: "ImagePullBackOff" } } }];
+  return runWith(name, { phase: "Pending", initContainerStatuses: initialized, containerStatuses }, image);
+}
+
+async function run(...argv: string[]) {
+  const terminal = memoryTerminal();
+  const code = await main(argv, { terminal });
+  return { code, out: terminal.stdout(), err: terminal.stderr() };
+}
+
+/** The flags for a support bundle. `logs` are by `pod/container`. */
+function bundle(objects: readonly WireObject[], logs: Record<string, readonly string[]> = {}): string[] {
+  const files = Object.entries(logs).map(
+    ([name, lines]) => [`cluster-resources/pods/logs/shop/${name}.log`, `${lines.join("\n")}\n`] as const,
+  );
+  return ["-f", folderOf({ "dump.json": jsonList(objects), ...Object.fromEntries(files) }), "--at", AT];
+}
+
+async function startCluster() {
+  const cluster = await EmbeddedCluster.start({ http: true });
+  onTestFinished(() => cluster[Symbol.asyncDispose]());
+  return { cluster, flags: ["--kubeconfig", join(folderOf({ config: cluster.kubeconfig() }), "config")] };
+}
+
+function linesOf(line: (index: number) => string): readonly string[] {
+  return Array.from({ length: 12 }, (_, index) => line(index + 10));
+}
+
+function ownedBy(kind: string, { name, uid }: { name: string; uid: string }) {
+  return [{ apiVersion: "batch/v1", kind, name, uid, controller: true }];
+}
+
+function tableLine(index: number): string {
+  return `dumped table ${index}`;
+}
+
+function event(kind: string, name: string, minute: number, reason: string, message: string) {
+  const involvedObject = { kind, name, namespace: "default", uid: name };
+  const metadata = { name: `${name}.${minute}`, namespace: "default" };
+  const type = /^backoff/i.test(reason) ? "Warning" : "Normal";
+  return { metadata, involvedObject, type, reason, message, lastTimestamp: `2026-01-09T10:0${minute}:00Z` };
+}
+
+describe("jobs NAME without a finding", () => {
+  it.each([
+    [false, "no"],
+    [true, "yes"],
+  ])("shows the state of a CronJob with suspend: %s", async (suspend, shown) => {
+    const { out } = await run("jobs", "export", ...bundle([cronJob({ suspend, timeZone: "UTC" })]));
+    expect(out).toMatch(new RegExp(String.raw`Schedule: +0 10 \* \* \* \(UTC\)\nSuspended: +${shown}\n`));
+    expect(out).toMatch(/Last success: +2026-01-08T10:05:00Z/);
+    expect(out.includes("No problem found.")).toBe(!suspend);
+  });
+
+  it.each(["export-1", "export"])("prints the log of a running Job for %s only on request", async (name) => {
+    const files = bundle([cronJob(), ...runWith("export-1", WORKING)], {
+      "export-1-x/main": linesOf(() => "db: no response"),
+    });
+    const plain = await run("jobs", name, ...files);
+    expect(plain.out).toContain("still runs after 30m");
+    expect(plain.out).toContain("kubectl -n shop logs export-1-x -c main");
+    expect(plain.out).not.toContain("no response");
+    const { code, out } = await run("jobs", name, "--logs", "--exit-code", ...files);
+    expect(out).toContain("  db: no response\nThe log repeats itself");
+    expect(code).toBe(0);
+  });
+});
+
+describe("runs that are stuck", () => {
+  it.each([
+    ["app:1", 1],
+    ["app:2", 2],
+  ])("describes each cause once if the second run lacks %s", async (image, causes) => {
+    const files = bundle([cronJob(), ...withoutImage("export-1"), ...withoutImage("export-2", image)]);
+    const { out } = await run("jobs", "export", ...files);
+    expect(out.match(/Check: /g)).toHaveLength(causes);
+    expect(out.includes("The same for 1 other Job: export-2")).toBe(causes === 1);
+  });
+
+  it.each([
+    [withoutImage("export-1"), { count: 1, job: "export-1", check: "image-pull" }],
+    [runWith("export-1", WORKING), undefined],
+  ])("are a field of cronjobs, whose state stays (%#)", async (objects, stuckRuns) => {
+    const files = bundle([cronJob(), ...objects]);
+    const [status] = (JSON.parse((await run("cronjobs", "-o", "json", ...files)).out) as CronJobsAnswer).cronJobs;
+    expect(status?.state).toBe("running");
+    expect(status?.stuckRuns).toEqual(stuckRuns && expect.objectContaining(stuckRuns));
+    expect(/STUCK RUNS\n.* 1 \(image-pull\)\n/.test((await run("cronjobs", ...files)).out)).toBe(
+      stuckRuns !== undefined,
+    );
+  });
+
+  it("are found by cronjobs in a cluster", async () => {
+    const { cluster, flags } = await startCluster();
+    const [job, pod] = withoutImage("export-1");
+    const owner = cluster.objects.create(resources.cronJobs, { metadata: { name: "export" }, spec: cronJob().spec });
+    const created = cluster.objects.create(resources.jobs, {
+      metadata: { name: job.metadata.name, ownerReferences: ownedBy("CronJob", owner.metadata) },
+      spec: { template: { spec: { containers: [] } } },
+    });
+    const labels = { "batch.kubernetes.io/job-name": job.metadata.name };
+    const metadata = { name: pod.metadata.name, labels, ownerReferences: ownedBy("Job", created.metadata) };
+    cluster.objects.create(resources.pods, { metadata, spec: pod.spec, status: pod.status });
+    expect((await run("cronjobs", "-A", ...flags)).out).toContain("1 (image-pull)");
+  });
+});
+
+describe("an init container that has run for long", () => {
+  it.each([
+    ["goes on", linesOf((n) => `2026-01-09T10:29:${n}Z ${tableLine(n)}`), "info", "but its log goes on", false],
+    [
+      "has stopped",
+      linesOf((n) => `2026-01-09T10:09:${n}Z ${tableLine(n)}`),
+      "warning",
+      "no new line for over 5m",
+      false,
+    ],
+    ["has no times", linesOf(tableLine), "warning", "may be working: its log does not repeat itself", false],
+    [
+      "counts attempts",
+      linesOf((n) => `2026-01-09T10:29:${n}Z waiting for db, ${n}`),
+      "warning",
+      "has not completed",
+      false,
+    ],
+    [
+      "repeats a line",
+      linesOf((n) => `2026-01-09T10:29:${n}Z [10:29:${n}] db is down`),
+      "warning",
+      "its log repeats itself",
+      true,
+    ],
+  ])("is judged by a log that %s, with the same exit code", async (_, lines, severity, ending, isStuck) => {
+    const files = bundle(runWith("export-1", INITIALIZING), { "export-1-x/dump": lines });
+    const { code, out } = await run("jobs", "--logs", "--exit-code", "-o", "json", ...files);
+    const [finding] = (JSON.parse(out) as JobsAnswer).findings;
+    expect(finding).toMatchObject({ check: "init-container", state: "stuck", severity });
+    expect(finding?.message.slice(-ending.length)).toBe(ending);
+    expect(finding?.headline.includes("is stuck")).toBe(isStuck);
+    expect(code).toBe(10);
+  });
+});
+
+describe("a name that no longer exists", () => {
+  const events = [
+    event("Job", "hook", 0, "SuccessfulCreate", "Created pod: hook-abcde"),
+    event("Pod", "hook-abcde", 1, "BackOff", "Back-off restarting failed container"),
+    event("Job", "hook", 2, "BackoffLimitExceeded", "Job has reached the specified backoff limit"),
+    event("Job", "done", 3, "Completed", "Job completed"),
+    event("CronJob", "nightly", 4, "SuccessfulCreate", "Created job nightly-1"),
+    event("Deployment", "web", 5, "ScalingReplicaSet", "Scaled up"),
+  ];
+
+  it.each([
+    [
+      "hook",
+      /Job hook not found.*Pod hook-abcde: Back-off restarting.*backoff limit \(BackoffLimitExceeded.*--keep-logs/,
+    ],
+    ["done", /Job done not found.*Job completed.*it has succeeded/],
+    ["nightly", /CronJob nightly not found.*Created job nightly-1/],
+    ["pod/hook-abcde", /Pod hook-abcde not found.*Back-off restarting/],
+    ["web", /Job web not found in namespace default: check the name/],
+  ])("gets what the Events say about %s, from a cluster and from a file", async (name, expected) => {
+    const { cluster, flags } = await startCluster();
+    for (const one of events) cluster.objects.create(resources.events, one);
+    const dumped = events.map((one) => ({
+      ...one,
+      apiVersion: "v1",
+      kind: "Event",
+      metadata: { ...one.metadata, uid: one.metadata.name },
+    }));
+    for (const source of [flags, bundle(dumped)]) {
+      const { code, out, err } = await run("jobs", name, "-n", "default", ...source);
+      expect({ code, out }).toEqual({ code: 1, out: "" });
+      expect(err).toMatch(expected);
+    }
+  });
+});
