@@ -84,4 +84,5 @@ export function noteMissingLogs(findings: readonly Finding[], isRequested: boole
   }
 }
 
-export const NO_LOGS_IN_FILES = "the files have no logs of containers: a support bundle or a must-gather does";
+export const NO_LOGS_IN_FILES =
+  "the files have no logs of containers: a support bundle, a must-gather or kubectl cluster-info dump does";

@@ -187,7 +187,7 @@ describe("--cron-time-zone", () => {
 
   it.each([
     ["jobs", "UTC", "run-overdue"],
-    ["jobs", "Asia/Shanghai", "No stuck Jobs found"],
+    ["jobs", "Asia/Shanghai", "Cannot determine whether Jobs are stuck. Not read: jobs.batch."],
     ["cronjobs", "UTC", "missed 1"],
     ["cronjobs", "Asia/Shanghai", "14h30m"],
   ])("sets the zone of %s to %s", async (command, zone, expected) => {
@@ -204,7 +204,11 @@ describe("--cron-time-zone", () => {
 describe("stalewatch jobs -f", () => {
   // With a starting deadline, the controller waits for the next run. Otherwise, it starts one immediately.
   it.each([
-    ["a CronJob that was just resumed", { startingDeadlineSeconds: 60 }, "No stuck Jobs found"],
+    [
+      "a CronJob that was just resumed",
+      { startingDeadlineSeconds: 60 },
+      "Cannot determine whether Jobs are stuck. Not read: jobs.batch.",
+    ],
     ["a CronJob that does not start", {}, "run-overdue"],
   ])("recognizes %s", async (_, spec, expected) => {
     const cronJob = wireCronJob("export", spec, { lastScheduleTime: "2026-01-02T10:00:00Z" });

@@ -77,7 +77,8 @@ function renderSummary(answer: JobsAnswer, namespaces: readonly string[]): strin
   const { jobs = 0, pods = 0 } = objects;
   const summary = `${renderCounts(answer)}${renderOthers(answer)}.${renderYoung(answer)}${notRead(unread)}\n`;
   if (findings.length > 0) return summary;
-  if (mayHideFindings(unread) || counts.unknown > 0) {
+  const lacksJobs = jobs === 0 && unread.some(({ what }) => what === "jobs.batch");
+  if (mayHideFindings(unread) || counts.unknown > 0 || lacksJobs) {
     // The counts of a sidecar are not about a namespace that it does not watch.
     const isCounted = jobs > 0 && namespaces.every((name) => answer.namespaces?.includes(name) !== false);
     return `Cannot determine whether Jobs are stuck${isCounted ? `: ${summary}` : `.${notRead(unread)}\n`}`;

@@ -1,4 +1,4 @@
-import { StalewatchError, systemClock } from "../../runtime/base/index.ts";
+import { pluralize, StalewatchError, systemClock } from "../../runtime/base/index.ts";
 import { type Resource, resources } from "../../runtime/kube/index.ts";
 import { Inspection } from "../controllers/index.ts";
 import { CommandLogs, type LogFiles } from "../logs/index.ts";
@@ -15,6 +15,8 @@ import {
   dumpName,
   type DumpOptions,
   isInNamespaces,
+  noteMissingForCronJobs,
+  noteMissingForJobs,
   type Query,
 } from "../sources/index.ts";
 import type { Answers, Feature, FeatureOptions } from "./answers.ts";
@@ -51,7 +53,7 @@ export async function answersOfFiles(feature: Feature, options: FilesOptions): P
   const { dump, recording } = await readDumpOrRecording({ ...options, remedy, digests });
   if (recording) return answersOfRecording(feature, recording, dump, options);
   if (feature === "controllers") requireControllers(dump, digests, options);
-  else requireJobs(dump, options);
+  else requireJobs(feature, dump, options);
   const inspection = new Inspection();
   const logs = dump.logs.isEmpty || options.inspect?.logTimeoutMs === undefined ? undefined : new CommandLogs();
   const answers = withUnmatched(answersOfDump(dump, digests, { ...options, inspection, logs }), dump, digests, options);
@@ -75,10 +77,11 @@ async function readProgramLogs(
   await logs.read(() => answers.controllers(query), { ...logOptions, now: Date.parse(answer.at) });
 }
 
-function requireJobs(dump: Dump, { paths, onProblem }: FilesOptions): void {
+function requireJobs(feature: Feature, dump: Dump, { paths, onProblem }: FilesOptions): void {
   const names = paths.map(dumpName).join(", ");
-  dump.noteMissingTypes(names);
-  if (dump.kept > 0) return;
+  if (dump.kept > 0) return (feature === "jobs" ? noteMissingForJobs : noteMissingForCronJobs)(dump, names);
+  if (dump.others > 0)
+    dump.note(names, undefined, `contains ${pluralize(dump.others, "object")}, but no Jobs or related objects`);
   const notes = dump.notes().map(describeNote);
   const [only] = dump.notes();
   if (notes.length === 1 && only && dump.hasRemedy(only)) throw new StalewatchError("NO_OBJECTS", describeNote(only));

@@ -178,6 +178,7 @@ function stalledJob(job: DeepReadonly<Job>, cluster: ClusterView, now: number): 
     return hasRemoteWork(job) ? undefined : { ...stalledManager(job), ...observed(), evidence };
   if (hasUnreadPods(job, cluster))
     return isExplainedByStatus(job) ? undefined : { ...unreadPods(job), ...observed(), evidence };
+  if ((job.status.active || job.status.terminating) && !cluster.knowsPodsOf(job.metadata.uid)) return undefined;
   const since = lastStepOf(job, pods) ?? observed();
   return {
     reason: isDone ? "JobNotFinished" : "PodNotCreated",

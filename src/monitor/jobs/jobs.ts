@@ -2,7 +2,7 @@ import { type Clock, oneLine, TimeSlices } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, resources } from "../../runtime/kube/index.ts";
 import { blamesController, countJobs, type Finding, JobCounter } from "../findings/index.ts";
 import { inOtherCase, ownerTypesOf, typeKey } from "../objects/index.ts";
-import { answerFrom, lacksPods, type Source, type Unread, type UnreadParts } from "../sources/index.ts";
+import { answerFrom, countsPods, type Source, type Unread, type UnreadParts } from "../sources/index.ts";
 import type { JobsAnswer, JobsQuery } from "./answer.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
 import { pageFindings } from "./page-state.ts";
@@ -68,7 +68,7 @@ export class Jobs {
     const isUnread = (job: DeepReadonly<Job>): boolean =>
       query.doubtful?.has(job.metadata.uid) === true ||
       unread.hides(job, () => source.podsOf(job.metadata.uid, job.metadata.namespace).length) ||
-      (!knowsPods && lacksPods(job, 0));
+      (!knowsPods && countsPods(job));
     const selected = select(
       source,
       {

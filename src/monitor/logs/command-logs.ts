@@ -109,6 +109,7 @@ class LastBytes implements LogSink {
   readonly #chunks: Uint8Array[] = [];
   #bytes = 0;
   #isWhole = true;
+  #hasStart = true;
 
   add(bytes: Uint8Array): void {
     this.#chunks.push(bytes);
@@ -119,12 +120,16 @@ class LastBytes implements LogSink {
     }
   }
 
+  lacksStart(): void {
+    this.#hasStart = false;
+  }
+
   scan(wish: LogWish, now: number): ProgramLog {
     const scan = new LogScan(wish, now);
     const bytes = Buffer.concat(this.#chunks);
     // Half a line may have half a credential.
     scan.add(this.#isWhole ? bytes : bytes.subarray(bytes.indexOf("\n") + 1));
     scan.end();
-    return scan.result(this.#isWhole);
+    return scan.result(this.#isWhole && this.#hasStart);
   }
 }

@@ -6,6 +6,8 @@ import { MAX_LINES, Tail, withText } from "./tail.ts";
 /** Takes the bytes of a log. */
 export interface LogSink {
   add(bytes: Uint8Array): void;
+  /** Called before `add` if the first lines are missing. */
+  lacksStart?(): void;
 }
 
 /** The logs in a dump. */

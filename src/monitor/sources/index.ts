@@ -26,7 +26,7 @@ export type { Coverage, DigestObserver, Leases, ScrapedProcess, Source, Suspect 
 export { sortedByType, type Unchecked, type UnreadableType, whyNotInNamespaces } from "./unchecked.ts";
 export {
   describeUndecodable,
-  lacksPods,
+  countsPods,
   pluralOf,
   type Unread,
   unreadIn,
@@ -42,3 +42,4 @@ export { type Task, type WatchedOptions, WatchedSource } from "./watched/watched
 export { linkTypes } from "./links/link-reader.ts";
 export { describeNote } from "./dump/notes.ts";
 export { cacheTransformOf } from "./watched/cached-pod.ts";
+export { noteMissingForCronJobs, noteMissingForJobs } from "./dump/missing-types.ts";

@@ -144,8 +144,13 @@ export function describeUndecodable({ kind }: Pick<Resource, "kind">, { object, 
 }
 
 /** Whether the status of a Job counts more pods than were read. */
-export function lacksPods(job: DeepReadonly<Job>, podsRead: number): boolean {
+function lacksPods(job: DeepReadonly<Job>, podsRead: number): boolean {
   return !isUndecodable(job) && (job.status.active ?? 0) > podsRead && !isFinishedJob(job);
+}
+
+/** Whether the state of a Job depends on pods that its status counts. */
+export function countsPods(job: DeepReadonly<Job>): boolean {
+  return !isUndecodable(job) && Boolean(job.status.active || job.status.terminating) && !isFinishedJob(job);
 }
 
 /** The parts that concern these namespaces. Empty means all. */

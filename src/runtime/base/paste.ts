@@ -25,7 +25,7 @@ const CLOSING_FENCE = /(?<=\S)(?:\{(?:code|noformat)\}|```)(?=\s*$)/;
 /** CI systems and `kubectl logs --timestamps` put the time before each line. */
 const TIME_STAMP = /^\[?(?:\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?\]?(?: |(?=\r?\n))/;
 const COMMENT = /^(?:#|\/\/ )/;
-const DOCUMENT_MARKER = /^(?:---|\.\.\.)(?:\s|$)/;
+const DOCUMENT_MARKER = /^---(?:\s|$)/;
 /** Of a longer line, only the start is compared. */
 const MAX_PROMPT_LENGTH = 512;
 
@@ -61,6 +61,8 @@ export class PasteFilter {
     if (this.#margin !== undefined && column > this.#margin) return line.slice(this.#margin);
     const start = line.slice(column, column + MAX_PROMPT_LENGTH).trimEnd();
     if (COMMENT.test(start) || REMARK.test(start)) return "\n";
+    // These dots may shorten an object, which then continues.
+    if (start === "...") return line.slice(column);
     const isBoundary = BOUNDARIES.some((pattern) => pattern.test(start));
     this.#hasFence ||= isFence(start);
     this.#margin = isBoundary || DOCUMENT_MARKER.test(start) ? undefined : column;

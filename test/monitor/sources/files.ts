@@ -29,6 +29,9 @@ export async function dumpOf(text: string | Uint8Array, chunk: number = 1 << 16)
 
 export const NOW: number = Date.parse(CREATED) + 3_600_000;
 
+/** Shows that pods were read, and that there are none. */
+export const NO_PODS = '{"apiVersion": "v1", "kind": "PodList", "items": []}';
+
 /** An object in the format of the API. */
 export interface WireObject {
   apiVersion: string;

@@ -6,7 +6,7 @@ import { stringify } from "yaml";
 import { type Dump, readDump } from "../../../src/monitor/sources/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { CREATED } from "../builders.ts";
-import { dumpOf, folderOf, jsonList, kyamlList, NOW, wireJob, type WireObject, yamlList } from "./files.ts";
+import { dumpOf, folderOf, jsonList, NO_PODS, kyamlList, NOW, wireJob, type WireObject, yamlList } from "./files.ts";
 import { jobsInDump } from "../answers.ts";
 
 const two = [wireJob("a"), wireJob("b")];
@@ -291,7 +291,7 @@ describe("a problem affects no other object:", () => {
       return { apiVersion: "example.com/v1", kind: `Kind${index}`, name: `o-${index}`, uid: `uid-${index}` };
     });
     const metadata = { ...wireJob("a").metadata, ownerReferences: owners };
-    const dump = await dumpOf(jsonList([wireJob("a", { metadata }), two[1]]));
+    const dump = await dumpOf(jsonList([wireJob("a", { metadata }), two[1]]) + NO_PODS);
     expect(messages(dump)).toEqual([]);
     const { findings, objects } = jobsInDump(dump, { all: true });
     expect(objects).toMatchObject({ jobs: 2 });
@@ -311,7 +311,7 @@ describe("a problem affects no other object:", () => {
 
   it("a Job whose resourceVersion was removed", async () => {
     const { resourceVersion: _removed, ...metadata } = wireJob("a").metadata;
-    const answer = jobsInDump(await dumpOf(jsonList([wireJob("a", { metadata }), two[1]])), { all: true });
+    const answer = jobsInDump(await dumpOf(jsonList([wireJob("a", { metadata }), two[1]]) + NO_PODS), { all: true });
     expect(answer.findings.map(({ check, object: { name } }) => `${check} ${name}`)).toEqual([
       "stale-status a",
       "stale-status b",

@@ -25,6 +25,7 @@ import {
   lingeringFacts,
   lingeringLine,
   lingeringPods,
+  listPods,
   lostNodeOf,
   nextLookAtNodes,
   nodeClause,
@@ -93,6 +94,9 @@ export function endingCheck(
         };
       }
       if (!since || inGraceUntil(pods, now) !== undefined) return undefined;
+      if (job.status.terminating && !cluster.knowsPodsOf(job.metadata.uid)) {
+        return result === "failed" ? { ...withUnreadPods(job, decided), ...since, evidence: [line] } : undefined;
+      }
       return {
         ...unrecorded(uncounted, terminal),
         next: controllerSteps,
@@ -101,6 +105,19 @@ export function endingCheck(
         evidence: [line],
       };
     },
+  };
+}
+
+/** The pods may still be in their grace period, so nothing blames the Job controller. */
+function withUnreadPods(
+  job: DeepReadonly<Job>,
+  failure: DeepReadonly<Condition>,
+): Pick<RawFinding, "reason" | "message" | "next" | "thresholds"> {
+  return {
+    reason: "PodsEnding",
+    message: `The Job has failed with ${conditionText(failure)}. Its status counts terminating pods, which were not read`,
+    next: [listPods(job, "Check which pods remain.")],
+    thresholds: warningAfter(GRACE_MS),
   };
 }
 

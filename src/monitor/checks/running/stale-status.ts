@@ -52,7 +52,7 @@ export const staleStatus: Check<Job> = {
     TerminatingPodsDeleted: "its status counts terminating pods that no longer exist",
   },
   evaluate(job, cluster, now) {
-    if (isFinishing(job)) return undefined;
+    if (isFinishing(job) || !cluster.knowsPodsOf(job.metadata.uid)) return undefined;
     const mismatch =
       (hasUnfinishedPods(job, cluster) ? undefined : activeMismatch(job, cluster, now)) ??
       terminatingMismatch(job, cluster, now);

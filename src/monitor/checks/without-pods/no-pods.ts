@@ -96,6 +96,7 @@ function afterRejection(job: DeepReadonly<Job>, rejection: Rejection): RawFindin
 function podDueSince(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Since | undefined {
   const from = attemptsFrom(job, cluster);
   if (from === undefined || now < from || !needsPods(job) || unnoticedPods(job, cluster).length > 0) return undefined;
+  if (job.status.terminating && !cluster.knowsPodsOf(job.metadata.uid)) return undefined;
   const finished = cluster.podsOf(job.metadata.uid).filter(isFinishedPod);
   return latestOf(
     startedSince(job),

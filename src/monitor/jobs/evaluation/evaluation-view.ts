@@ -52,13 +52,14 @@ export class EvaluationView implements ClusterView {
   readonly #siblings: Set<Dependency> = new Set();
   #pods: Owned<Pod> | undefined;
   #jobs: Owned<Job> | undefined;
-  #knowsPods = true;
+  #knowsPods: boolean;
 
   constructor(object: DeepReadonly<KubeObject>, parts: ViewParts) {
     this.cronTimeZone = parts.cronTimeZone;
     this.isOnce = parts.states === undefined;
     this.#object = object;
     this.#parts = parts;
+    this.#knowsPods = parts.objects.lacksPods !== true;
   }
 
   /**

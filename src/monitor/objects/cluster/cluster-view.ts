@@ -174,7 +174,7 @@ export interface ClusterView {
   readonly isOnce?: boolean;
   /** Pods whose controller has this UID, including pods that are being deleted. */
   podsOf(uid: string): readonly DeepReadonly<Pod>[];
-  /** False if `podsOf` may lack pods of the evaluated Job, because its manual selector keeps them out of the cache. */
+  /** False if `podsOf` may lack pods of the evaluated Job, because its manual selector keeps them out of the cache, or a dump has none. */
   knowsPodsOf(uid: string): boolean;
   /** The last failure that this process saw in a pod of the Job with this UID, even if the pod no longer exists. */
   lastFailureOf(uid: string): PodFailure | undefined;
@@ -270,6 +270,8 @@ export interface Gap {
  */
 export interface ObjectReader {
   podsOf(uid: string, namespace?: string): readonly DeepReadonly<Pod>[];
+  /** No pods were read, so an empty result of `podsOf` proves nothing. */
+  readonly lacksPods?: boolean;
   /** Looks up pods with this label value. Absent if `podsOf` knows all pods, as in a dump or recording. */
   uncachedPods?(ref: LabelRef, gaps: Gap[]): readonly DeepReadonly<Pod>[] | undefined;
   jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[];

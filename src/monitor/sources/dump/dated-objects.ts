@@ -15,12 +15,14 @@ import type { Dump } from "./dump.ts";
 
 /** The objects of a dump. Evaluates each as of the oldest file that its checks read, so that a newer file does not make it look old. */
 export class DatedObjects implements ObjectReader {
+  readonly lacksPods: boolean;
   readonly #dump: Pick<Dump, "snapshot" | "times">;
   readonly #bound: Bound;
   readonly #isCertain: boolean;
   #oldestMs: number = Number.POSITIVE_INFINITY;
 
-  constructor(dump: Pick<Dump, "snapshot" | "times">, bound: Bound) {
+  constructor(dump: Pick<Dump, "snapshot" | "times" | "covers">, bound: Bound) {
+    this.lacksPods = !dump.covers(resources.pods);
     this.#dump = dump;
     this.#bound = bound;
     this.#isCertain = dump.times.isCertain;

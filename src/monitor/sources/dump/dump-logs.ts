@@ -1,17 +1,26 @@
+import { resolve } from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { getOrCreate, withoutEscapes } from "../../../runtime/base/index.ts";
+import { resources } from "../../../runtime/kube/index.ts";
 import type { ContainerLog } from "../../findings/index.ts";
 import type { LogFiles, LogSink } from "../../logs/index.ts";
+import type { Snapshot } from "../../objects/index.ts";
 import type { ArchivedFile } from "./archives.ts";
 import type { Bytes } from "./bytes.ts";
+import { LogEnds, MarkedLogs, type OpenLog } from "./marked-logs.ts";
+import { textPieces } from "./text.ts";
 
 /** Yields the files of an archive, from its start. */
 export type ArchiveReader = () => AsyncIterable<ArchivedFile>;
 
-/** The logs that are copied while an archive is read once. */
+/** By the key of a log. */
+type Sinks = Map<string, readonly LogSink[]>;
+
+/** Reads a file with many logs once. Resolves with the keys of those that it has copied to their end. */
+type Copier = (sinks: Sinks) => Promise<ReadonlySet<string>>;
+
 interface Reading {
-  /** By the key of a log. */
-  readonly sinks: Map<string, readonly LogSink[]>;
-  /** The keys of the logs that were copied to their end. */
+  readonly sinks: Sinks;
   readonly copied: Promise<ReadonlySet<string>>;
 }
 
@@ -21,61 +30,125 @@ const PATHS: readonly RegExp[] = [
   /(?:^|\/)namespaces\/(?<namespace>[^/]+)\/pods\/(?<pod>[^/]+)\/(?<container>[^/]+)\/[^/]+\/logs\/(?:current|(?<previous>previous))\.log$/,
 ];
 
+/** `kubectl cluster-info dump --output-directory` writes the logs of all containers of a pod into one file. */
+const POD_PATH = /(?:^|[\\/])(?<namespace>[^\\/]+)[\\/](?<pod>[^\\/]+)[\\/]logs\.txt$/;
+
+/** A cluster has at most 300,000 containers. */
+const MAX_MARKED_LOGS = 500_000;
+
 /** Remembers where the logs of containers are, and reads one only when it is asked for. */
 export class DumpLogs implements LogFiles {
+  readonly #snapshot: Snapshot;
   readonly #files: Map<string, () => Bytes> = new Map();
-  readonly #archived: Map<string, ArchiveReader> = new Map();
-  /** An archive is read once for all who wait. */
-  readonly #readings: Map<ArchiveReader, Reading> = new Map();
+  /** By the key of a log or a pod. */
+  readonly #copiers: Map<string, Copier> = new Map();
+  readonly #ofArchives: Map<ArchiveReader, Copier> = new Map();
+  /** A file is read once for all who wait. */
+  readonly #readings: Map<Copier, Reading> = new Map();
+  readonly #ends: LogEnds = new LogEnds();
+
+  constructor(snapshot: Snapshot) {
+    this.#snapshot = snapshot;
+  }
 
   get isEmpty(): boolean {
-    return this.#files.size + this.#archived.size === 0;
+    return this.#files.size + this.#copiers.size + this.#ends.size === 0;
   }
 
   /** Ignores a file that is not the log of a container. */
   addFile(path: string, open: () => Bytes): void {
     const key = keyOfPath(path);
     if (key !== undefined) this.#files.set(key, open);
+    const pod = podOfPath(resolve(path));
+    if (pod !== undefined) this.#copiers.set(pod, (sinks) => copyMarked(open(), sinks));
   }
 
   addArchived(path: string, archive: ArchiveReader): void {
-    const key = keyOfPath(path);
-    if (key !== undefined) this.#archived.set(key, archive);
+    const key = keyOfPath(path) ?? podOfPath(path);
+    if (key === undefined) return;
+    const copier = getOrCreate(this.#ofArchives, archive, () => (sinks: Sinks) => copyFrom(archive, sinks));
+    this.#copiers.set(key, copier);
   }
 
-  async copyLog(namespace: string, { pod, container, previous }: ContainerLog, sink: LogSink): Promise<boolean> {
-    const key = keyOf(namespace, pod, container, previous);
+  /** Returns what receives the logs between the objects of one file. Without `reopen`, their ends stay in memory. */
+  within(reopen: (() => Bytes) | undefined): OpenLog {
+    const copier = reopen && ((sinks: Sinks) => copyMarked(reopen(), sinks));
+    return ({ namespace, pod, container }) => {
+      const key = keyOf(namespace, pod, container, false);
+      if (!copier) return this.#ends.open(key);
+      if (this.#copiers.size < MAX_MARKED_LOGS) this.#copiers.set(key, copier);
+      return undefined;
+    };
+  }
+
+  async copyLog(namespace: string, log: ContainerLog, sink: LogSink): Promise<boolean> {
+    const key = this.#keyOfRun(namespace, log);
     const open = this.#files.get(key);
     if (open) return await copy(open(), [sink]);
-    const archive = this.#archived.get(key);
-    if (!archive) return false;
-    const { sinks, copied } = this.#readings.get(archive) ?? this.#planReading(archive);
+    const copier = this.#copiers.get(key) ?? this.#copiers.get(keyOfPod(namespace, log.pod));
+    if (!copier) return this.#ends.copy(key, sink);
+    const { sinks, copied } = this.#readings.get(copier) ?? this.#planReading(copier);
     sinks.set(key, [...(sinks.get(key) ?? []), sink]);
     return (await copied).has(key);
   }
 
-  #planReading(archive: ArchiveReader): Reading {
-    const sinks: Reading["sinks"] = new Map();
+  /** While a container waits for its restart, the kubelet returns the run that has ended as the current log too. */
+  #keyOfRun(namespace: string, { pod, container, previous }: ContainerLog): string {
+    const key = keyOf(namespace, pod, container, previous);
+    if (!previous || this.#files.has(key) || this.#copiers.has(key)) return key;
+    const { containerStatuses = [], initContainerStatuses = [] } =
+      this.#snapshot.find(resources.pods, { namespace, name: pod })?.status ?? {};
+    const status = [...containerStatuses, ...initContainerStatuses].find(({ name }) => name === container);
+    return status?.state?.waiting ? keyOf(namespace, pod, container, false) : key;
+  }
+
+  #planReading(copier: Copier): Reading {
+    const sinks: Sinks = new Map();
     const copied = setImmediate().then(() => {
-      this.#readings.delete(archive);
-      return copyFrom(archive, sinks);
+      this.#readings.delete(copier);
+      return copier(sinks);
     });
-    this.#readings.set(archive, { sinks, copied });
+    this.#readings.set(copier, { sinks, copied });
     return { sinks, copied };
   }
 }
 
-async function copyFrom(archive: ArchiveReader, sinks: Reading["sinks"]): Promise<ReadonlySet<string>> {
+async function copyFrom(archive: ArchiveReader, sinks: Sinks): Promise<ReadonlySet<string>> {
   const copied = new Set<string>();
   try {
     for await (const file of archive()) {
+      if (file.link !== undefined) continue;
+      const pod = podOfPath(file.path);
+      if (pod !== undefined && sinks.keys().some((key) => key.startsWith(pod)))
+        await copyMarked(file.open(), sinks, copied);
       const key = keyOfPath(file.path) ?? "";
       const waiting = sinks.get(key);
-      if (!waiting || copied.has(key) || file.link !== undefined) continue;
-      if (await copy(file.open(), waiting)) copied.add(key);
+      if (waiting && !copied.has(key) && (await copy(file.open(), waiting))) copied.add(key);
     }
   } catch {
     // The damage was reported when the objects were read.
+  }
+  return copied;
+}
+
+/** Adds the keys of the logs that it has copied to `copied`, and returns that. */
+async function copyMarked(bytes: Bytes, sinks: Sinks, copied: Set<string> = new Set()): Promise<ReadonlySet<string>> {
+  const logs = new MarkedLogs(({ namespace, pod, container }) => {
+    const key = keyOf(namespace, pod, container, false);
+    const waiting = sinks.get(key);
+    if (!waiting || copied.has(key)) return undefined;
+    return {
+      add: (text) => waiting.forEach((sink) => sink.add(Buffer.from(text))),
+      end: () => copied.add(key),
+    };
+  });
+  try {
+    for await (const pieces of textPieces(bytes)) {
+      for (const piece of pieces) logs.add(withoutEscapes(piece));
+      if (copied.size === sinks.size) break;
+    }
+  } catch {
+    // The logs after the damage count as missing.
   }
   return copied;
 }
@@ -98,6 +171,16 @@ function keyOfPath(path: string): string | undefined {
   return namespace === undefined ? undefined : keyOf(namespace, pod, container, previous !== undefined);
 }
 
+function podOfPath(path: string): string | undefined {
+  const { namespace, pod = "" } = (path.endsWith("logs.txt") ? POD_PATH.exec(path)?.groups : undefined) ?? {};
+  return namespace === undefined ? undefined : keyOfPod(namespace, pod);
+}
+
+function keyOfPod(namespace: string, pod: string): string {
+  return JSON.stringify([namespace, pod]);
+}
+
+/** Starts with the key of the pod. */
 function keyOf(namespace: string, pod: string, container: string, previous: boolean): string {
-  return JSON.stringify([namespace, pod, container, previous]);
+  return keyOfPod(namespace, pod) + JSON.stringify([container, previous]);
 }

@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { isRecord, type Json, messageOf, oneLine, pluralize } from "../../../runtime/base/index.ts";
+import { isRecord, type Json, messageOf, oneLine } from "../../../runtime/base/index.ts";
 import {
   type DeepReadonly,
   groupVersionOf,
@@ -24,11 +24,13 @@ import { Identities, lacksStatus, NO_STATUS, usablePart, withDamage } from "./da
 import { DumpLogs } from "./dump-logs.ts";
 import { DumpTimes } from "./dump-times.ts";
 import { compareWithKnown, MANIFEST, type ObjectProblem } from "./duplicates.ts";
+import { isEllipsis, SHORTENED } from "./ellipsis.ts";
 import { CREATE_DUMP, type FileObject, itemTypeOf, type Parsed, TypeIndex } from "./format.ts";
 import { isOtherTypeInBundle, itemsOf, type ItemType, typeOf, uncollectedKindOf } from "./item-types.ts";
 import { keptFields } from "./kept-fields.ts";
 import { describeNote, type Note, Notes } from "./notes.ts";
 import { OwnerCandidates } from "./owner-candidates.ts";
+import { withApiKeys } from "./spelling.ts";
 
 export interface DumpSettings extends Partial<OwnerOptions> {
   /** Evaluate the objects as of this wall time in milliseconds. Defaults to when the files were made. */
@@ -91,7 +93,7 @@ export class Dump {
   readonly snapshot: Snapshot = new Snapshot();
   /** Complete after `end`. */
   readonly times: DumpTimes;
-  readonly logs: DumpLogs = new DumpLogs();
+  readonly logs: DumpLogs = new DumpLogs(this.snapshot);
   /** The problems that may have cost an object. */
   readonly unread: UnreadParts;
   /** For a file that is not a dump. */
@@ -113,6 +115,7 @@ export class Dump {
   readonly #candidates: OwnerCandidates<Decoded<OwnerObject>> | undefined;
   /** UIDs in DELETED events. They are never used again, so the order of the files does not matter. */
   readonly #deleted: Set<unknown> = new Set();
+  readonly #listed: Set<Resource | undefined> = new Set();
   readonly #identities: Identities = new Identities();
   /** The messages of the notes that make the answer incomplete. */
   readonly #serious: Set<string> = new Set();
@@ -145,6 +148,11 @@ export class Dump {
   /** Number of objects that are relevant for Jobs. */
   get kept(): number {
     return this.#kept;
+  }
+
+  /** Number of the other objects. */
+  get others(): number {
+    return this.#others;
   }
 
   /** Whether the files have an object of any type. */
@@ -224,7 +232,7 @@ export class Dump {
 
   /** Returns false if the object's type is already known, or will never be. */
   #defer({ json, line, list }: FileObject): boolean {
-    const isUntyped = isRecord(json) && json["kind"] === undefined && isRecord(list) && list["kind"] === undefined;
+    const isUntyped = isRecord(json) && !json["kind"] && isRecord(list) && list["kind"] === undefined;
     if (!isUntyped || this.#untypedBytes > MAX_UNTYPED_BYTES) return false;
     const bytes = Buffer.from(JSON.stringify(json));
     this.#untypedBytes += Math.max(bytes.length, MIN_ITEM_BYTES);
@@ -249,21 +257,9 @@ export class Dump {
     this.times.end();
   }
 
-  /** Notes what the checks of Jobs lack. `name` refers to all files. */
-  noteMissingTypes(name: string): void {
-    if (this.#kept === 0 && this.#others > 0)
-      this.note(name, undefined, `contains ${pluralize(this.#others, "object")}, but no Jobs or related objects`);
-    const jobs = [...this.snapshot.list(resources.jobs)];
-    if (jobs.length === 0 && this.snapshot.knows(resources.jobs)) return;
-    const hasPods = [...this.snapshot.list(resources.pods)].length > 0;
-    if (jobs.length > 0 === hasPods) return;
-    const message = hasPods
-      ? "there are no Jobs, so only problems of pods are reported"
-      : "there are no pods, so findings can be wrong or missing";
-    this.note(name, undefined, message);
-    // Jobs that have finished or wait need not have pods.
-    if (hasPods || this.snapshot.listDecodable(resources.jobs).some(({ status }) => status.active))
-      this.unread.addAbsent(hasPods ? resources.jobs : resources.pods, message);
+  /** Whether the files have an object of this type, or a list that is only of this type. */
+  covers(resource: Resource): boolean {
+    return this.snapshot.knows(resource) || this.#listed.has(resource);
   }
 
   #addOwners(): void {
@@ -281,8 +277,9 @@ export class Dump {
     this.#ownerRules = [...this.#ownerRules, ...found.map(({ rules }) => rules)];
   }
 
-  #add(position: Position, json: unknown, list: unknown, depth: number): void {
-    if (!isRecord(json)) return this.#noteUnknown(position, json, "is not an object");
+  #add(position: Position, value: unknown, list: unknown, depth: number): void {
+    if (!isRecord(value)) return this.#noteUnknown(position, value, isEllipsis(value) ? SHORTENED : "is not an object");
+    const json = withApiKeys(value);
     const items = depth < MAX_LIST_DEPTH ? itemsOf(json) : undefined;
     if (items) return this.#addItems(position, items, json, depth);
     if (isRecord(json["object"]) && typeof json["type"] === "string" && json["kind"] === undefined) {
@@ -300,8 +297,10 @@ export class Dump {
 
   #addItems(position: Position, items: readonly unknown[], list: Json, depth: number): void {
     const { apiVersion = "", kind = "" } = itemTypeOf(list) ?? {};
+    const resource = this.#types.find(apiVersion, kind)?.resource;
+    this.#listed.add(resource);
     // An empty JobList shows that there are no Jobs.
-    if (this.#types.find(apiVersion, kind)?.resource === resources.jobs) this.snapshot.declare(resources.jobs);
+    if (resource === resources.jobs) this.snapshot.declare(resources.jobs);
     for (const item of items) this.#add(position, item, list, depth + 1);
   }
 
@@ -380,6 +379,9 @@ export class Dump {
   #keptFields(position: Position, resource: Resource, json: Json): unknown {
     if (!resource.shape) return json;
     return keptFields(resource.shape, json, {
+      onEllipsis: () => this.noteUnread(position.file, position.line, SHORTENED),
+      onTypo: (key, field) =>
+        this.noteUnread(position.file, position.line, `has the unknown key ${oneLine(key)}: did you mean ${field}?`),
       onTime: (field, ms) => this.#observeTime(position, field, ms),
       onMissingZone: (field) => this.#noteAt(position, `${field} has no time zone, and is read as UTC`),
       onInvalidTime: (field) => this.#noteAt(position, `${field} is not a time, and is ignored`),

@@ -75,7 +75,7 @@ export class TypeIndex {
 /** Type of the items in a typed list, such as a JobList. Undefined for a List, whose items name their own types. */
 export function itemTypeOf(list: unknown): { apiVersion: string; kind: string } | undefined {
   if (!isRecord(list)) return undefined;
-  const { apiVersion, kind } = list;
+  const { apiVersion = list["api_version"], kind } = list;
   if (typeof apiVersion !== "string" || typeof kind !== "string") return undefined;
   return kind !== "List" && kind.endsWith("List") ? { apiVersion, kind: kind.slice(0, -4) } : undefined;
 }

@@ -2,6 +2,7 @@ import { Assembler } from "stream-json/core/assembler.js";
 import { jsonParser, type Token } from "stream-json/core/parser.js";
 import { messageOf } from "../../../runtime/base/index.ts";
 import { MAX_DEPTH } from "../../language/index.ts";
+import { isEllipsisLine, SHORTENED, withQuotedEllipsis } from "./ellipsis.ts";
 import {
   MAX_OBJECT_LENGTH,
   MAX_VALUES,
@@ -18,6 +19,7 @@ const MAX_TOKEN_LENGTH = 2 * MAX_OBJECT_LENGTH;
 const MAX_TOKEN_ESCAPES = 2 * MAX_VALUES;
 /** A redactor has replaced a value with its quotes. */
 const BARE_REDACTION = /(?<=^\s*(?:"[^"]*": )?)\*{3}\w*\**(?=,?\s*$)/;
+const MAY_HAVE_ELLIPSIS = /\.\.\.|…|snip/;
 
 /**
  * Parses JSON: single objects, consecutive objects, and the items of lists. Never holds a whole list. An object beyond a limit loses only
@@ -33,6 +35,9 @@ export class JsonParser implements ObjectParser {
   /** Size of the text since the last token. */
   #tokenLength = 0;
   #tokenEscapes = 0;
+  /** The last piece that is not whitespace or an ellipsis. */
+  #previous = "";
+  #isAfterEllipsis = false;
 
   constructor(firstLine: number, onParsed: (parsed: Parsed) => void) {
     this.#onParsed = onParsed;
@@ -44,6 +49,20 @@ export class JsonParser implements ObjectParser {
   }
 
   add(piece: string): void {
+    const mayBeShortened = this.#tokenLength === 0 && MAY_HAVE_ELLIPSIS.test(piece);
+    if (mayBeShortened && isEllipsisLine(piece)) {
+      this.#onParsed({ line: this.#objects.line, problem: SHORTENED });
+      this.#isAfterEllipsis = true;
+      return this.#addJson("\n");
+    }
+    if (piece === "\n") return this.#addJson(piece);
+    const filler = this.#isAfterEllipsis && this.#objects.depth > 0 ? fillerBetween(this.#previous, piece) : "";
+    this.#isAfterEllipsis = false;
+    this.#previous = piece;
+    return this.#addJson(filler + (mayBeShortened ? withQuotedEllipsis(piece) : piece));
+  }
+
+  #addJson(piece: string): void {
     const tokens = this.#tokensIn(piece.includes("***") ? piece.replace(BARE_REDACTION, '"REDACTED"') : piece);
     if (!this.#tokenize) return;
     const escapes = escapesIn(piece);
@@ -78,6 +97,15 @@ export class JsonParser implements ObjectParser {
   }
 }
 
+/** Returns what makes the commas right again where an ellipsis was between these lines. */
+function fillerBetween(before: string, after: string): string {
+  const last = before.trimEnd().at(-1) ?? "";
+  const next = after.trimStart()[0] ?? "";
+  if (last === "," && next === "}") return '"": null';
+  if (last === "," && next === "]") return '"..."';
+  return ",[{".includes(last) || ",]}".includes(next) ? "" : ",";
+}
+
 /** The tokenizer joins a string at each escape, which needs as much memory as a value. */
 function escapesIn(piece: string): number {
   let count = 0;
@@ -88,7 +116,7 @@ function escapesIn(piece: string): number {
 /** Rancher has its objects in `data`. */
 const ITEM_KEYS: ReadonlySet<string> = new Set(["items", "data"]);
 /** Fields of a list that its items may need. */
-const LIST_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "kind"]);
+const LIST_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "api_version", "kind"]);
 
 /** Assembles objects from tokens. Of a list, it assembles only the items. */
 class ObjectAssembler {

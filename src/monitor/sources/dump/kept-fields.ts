@@ -1,8 +1,14 @@
-import { isRecord, parseTime } from "../../../runtime/base/index.ts";
+import { getOrCreate, isRecord, type Json, parseTime } from "../../../runtime/base/index.ts";
 import type { Field, Shape } from "../../../runtime/kube/index.ts";
+import { isEllipsis } from "./ellipsis.ts";
+import { isTypoOf, lettersOf } from "./spelling.ts";
 
-/** Receives the timestamps of an object. */
-export interface TimeListener {
+/** Receives the timestamps of an object, and what is dropped from it. */
+export interface FieldListener {
+  /** An ellipsis has replaced a value. */
+  onEllipsis(): void;
+  /** The key is dropped, and the field is missing. */
+  onTypo(key: string, field: string): void;
   /** `ms` is wall time in milliseconds. */
   onTime(field: string, ms: number): void;
   /** The time is read as UTC. */
@@ -11,28 +17,60 @@ export interface TimeListener {
   onInvalidTime(field: string): void;
 }
 
+const FIELDS_BY_LETTERS: Map<readonly Field[], ReadonlyMap<string, Field>> = new Map();
+
 const API_TIME = /^[\d-]{10}T[\d:]{8}(?:\.\d+)?Z$/;
 
 /**
  * Copies the fields of a shape from parsed JSON, and writes times as the API does. The copy does not keep the text of the file in memory.
- * Leaves other mistakes to the decoder.
+ * Ignores the case of a key, and its dashes and underscores. Leaves other mistakes to the decoder.
  */
-export function keptFields(shape: Shape<unknown>, json: unknown, listener: TimeListener): unknown {
+export function keptFields(shape: Shape<unknown>, json: unknown, listener: FieldListener): unknown {
   const kept = pick(shape, json, listener);
   return kept === undefined ? undefined : (JSON.parse(JSON.stringify(kept)) as unknown);
 }
 
-function pick({ fields }: Shape<unknown>, json: unknown, listener: TimeListener): unknown {
+function pick({ fields }: Shape<unknown>, json: unknown, listener: FieldListener): unknown {
   if (!isRecord(json)) return json;
   const kept: Record<string, unknown> = {};
-  for (const field of fields) {
-    const value = json[field.name];
-    if (value !== undefined && value !== null) kept[field.name] = pickField(field, value, listener);
+  const byLetters = getOrCreate(
+    FIELDS_BY_LETTERS,
+    fields,
+    () => new Map(fields.map((field) => [lettersOf(field.name), field])),
+  );
+  for (const [key, value] of Object.entries(json)) {
+    if (value === undefined || value === null) continue;
+    const field = fields.find(({ name }) => name === key) ?? meantField(key, json, byLetters, listener);
+    if (!field) continue;
+    if (field.type !== "string" && isEllipsis(value)) listener.onEllipsis();
+    else kept[field.name] = pickField(field, withoutEllipses(field, value, listener), listener);
   }
   return kept;
 }
 
-function pickField(field: Field, value: unknown, listener: TimeListener): unknown {
+/** Returns the missing field that a key names in another case. A custom resource may have keys of any spelling. */
+function meantField(
+  key: string,
+  json: Json,
+  byLetters: ReadonlyMap<string, Field>,
+  listener: FieldListener,
+): Field | undefined {
+  const isMissing = ({ name, number }: Field): boolean => number !== 0 && !(name in json);
+  const letters = lettersOf(key);
+  const same = byLetters.get(letters);
+  if (same) return isMissing(same) ? same : undefined;
+  for (const [name, field] of byLetters)
+    if (isTypoOf(letters, name) && isMissing(field)) listener.onTypo(key, field.name);
+  return undefined;
+}
+
+function withoutEllipses({ type }: Field, value: unknown, listener: FieldListener): unknown {
+  if (type === "string" || !Array.isArray(value) || !value.some(isEllipsis)) return value;
+  listener.onEllipsis();
+  return value.filter((item) => !isEllipsis(item));
+}
+
+function pickField(field: Field, value: unknown, listener: FieldListener): unknown {
   const { shape } = field;
   if (field.type === "time" || field.type === "microTime") return pickTime(field.name, value, listener);
   if (!shape) return value;
@@ -40,7 +78,7 @@ function pickField(field: Field, value: unknown, listener: TimeListener): unknow
   return Array.isArray(value) ? value.map((item: unknown) => pick(shape, item, listener)) : value;
 }
 
-function pickTime(field: string, value: unknown, listener: TimeListener): string | undefined {
+function pickTime(field: string, value: unknown, listener: FieldListener): string | undefined {
   const text = typeof value === "string" ? value : "";
   const time = parseTime(text);
   if (typeof time !== "object" || time.lacks === "time") {

@@ -8,6 +8,7 @@ import { Dump, type DumpFile, type DumpSettings } from "./dump.ts";
 import type { ArchiveReader } from "./dump-logs.ts";
 import { FolderFiles, TIMESTAMP } from "./folder-files.ts";
 import { isRecording, type Recording } from "./format.ts";
+import type { OpenLog } from "./marked-logs.ts";
 import { Sections } from "./sections.ts";
 import { textPieces } from "./text.ts";
 
@@ -165,9 +166,12 @@ async function readContent(file: Input, start: string, bytes: Bytes, reading: Re
   const { name, path, size, isNamed = false } = file;
   // A tar archive without files consists of zeros.
   if (name.endsWith(".tar") && !isNamed && /^\0+$/.test(start)) return undefined;
-  if (!onRecording || !((expectsRecording && isNamed) || isRecording(start))) return await readFile(file, bytes, dump);
   // A pipe has no size.
   const reopen = path !== undefined && size ? () => file.open() : undefined;
+  if (!onRecording || !((expectsRecording && isNamed) || isRecording(start))) {
+    const openLog = dump.logs.within(path !== undefined && size ? () => contentOf(path) : undefined);
+    return await readFile(file, bytes, dump, openLog);
+  }
   return await onRecording({ name, bytes, reopen }, isNamed);
 }
 
@@ -202,6 +206,11 @@ async function readArchive(archive: Input, files: AsyncIterable<ArchivedFile>, r
   folder.end(archive.isNamed === true);
 }
 
+async function* contentOf(path: string): Bytes {
+  const { bytes } = await decompressed(createReadStream(path));
+  yield* bytes;
+}
+
 function readerOf(path: string): ArchiveReader {
   return async function* () {
     const { start, bytes, close } = await decompressed(createReadStream(path), { xz: true });
@@ -231,7 +240,7 @@ function noteDamage(file: string, error: unknown, dump: Dump, signal: AbortSigna
 // oxlint-disable-next-line no-control-regex -- text has no such characters
 const BINARY = /^[^]{0,64}[\0-\u0008\u000e-\u001a]/;
 
-async function readFile(file: DumpFile, bytes: Bytes, dump: Dump): Promise<void> {
+async function readFile(file: DumpFile, bytes: Bytes, dump: Dump, openLog: OpenLog): Promise<void> {
   const { name } = file;
   const text = textPieces(bytes);
   dump.startFile(file);
@@ -243,6 +252,7 @@ async function readFile(file: DumpFile, bytes: Bytes, dump: Dump): Promise<void>
       (parsed) => dump.add(name, parsed),
       (problem) => dump.noteWithRemedy(name, problem),
       dump.remedy,
+      openLog,
     );
     for await (const batch of pieces) for (const piece of batch) sections.add(piece);
     sections.end();

@@ -1,11 +1,9 @@
 import { PasteFilter, withoutEscapes } from "../../../runtime/base/index.ts";
 import { type ObjectParser, type Parsed } from "./format.ts";
 import { JsonParser } from "./json.ts";
+import { MarkedLogs, type OpenLog } from "./marked-logs.ts";
 import { YamlParser } from "./yaml.ts";
 
-/** `kubectl cluster-info dump` prints logs between its Lists. The end follows on the same line if the log's last line is incomplete. */
-const LOG_START = "==== START logs for container ";
-const LOG_END = "==== END logs for container ";
 /** PowerShell appends UTF-16 to any file. */
 // oxlint-disable-next-line no-control-regex -- every other byte is zero
 const UTF_16 = /\0[^\0]\0|^\0\n$/;
@@ -29,6 +27,7 @@ export class Sections {
   readonly #onParsed: (parsed: Parsed) => void;
   readonly #onProblem: (problem: string) => void;
   readonly #remedy: string;
+  readonly #logs: MarkedLogs;
   readonly #paste: PasteFilter = new PasteFilter();
   /** Undefined between sections. */
   #parser: ObjectParser | undefined;
@@ -36,11 +35,16 @@ export class Sections {
   #isLineStart = true;
   /** The current line is not part of a section. */
   #skipsLine = false;
-  #isInLog = false;
   #hasOtherEncoding = false;
 
   /** `onProblem` receives problems without a line. Each continues a sentence that starts with the name of the file. */
-  constructor(onParsed: (parsed: Parsed) => void, onProblem: (problem: string) => void, remedy: string) {
+  constructor(
+    onParsed: (parsed: Parsed) => void,
+    onProblem: (problem: string) => void,
+    remedy: string,
+    openLog: OpenLog,
+  ) {
+    this.#logs = new MarkedLogs(openLog);
     this.#remedy = remedy;
     this.#onParsed = onParsed;
     this.#onProblem = onProblem;
@@ -52,8 +56,7 @@ export class Sections {
     const isLineStart = this.#isLineStart;
     this.#isLineStart = piece.endsWith("\n");
     if (isLineStart) this.#line += 1;
-    if (this.#isInLog || piece.startsWith(LOG_START)) {
-      this.#isInLog = !piece.includes(LOG_END);
+    if (this.#logs.add(piece)) {
       this.#skipsLine = true;
       this.#endSection();
     } else if (isLineStart) this.#startLine(piece);
@@ -63,7 +66,7 @@ export class Sections {
   end(): void {
     this.#endSection();
     if (this.#hasOtherEncoding) this.#onProblem(`has lines in another encoding, which are skipped: ${this.#remedy}`);
-    if (this.#isInLog) this.#onProblem(`is truncated within the log of a container: ${this.#remedy}`);
+    if (this.#logs.isInLog) this.#onProblem(`is truncated within the log of a container: ${this.#remedy}`);
   }
 
   #startLine(piece: string): void {

@@ -1,4 +1,5 @@
 import { isRecord } from "../../../runtime/base/index.ts";
+import { isEllipsisLine, SHORTENED, withoutEllipsisLines } from "./ellipsis.ts";
 import { MAX_OBJECT_LENGTH, MAX_VALUES, type ObjectParser, type Parsed, TOO_LONG, TOO_MANY_VALUES } from "./format.ts";
 import { ItemParser, parseYaml } from "./yaml-parse.ts";
 
@@ -13,6 +14,8 @@ const EMPTY = /^\s*(?:#.*)?\n?$/;
 /** Every object has these keys once. */
 const OWN_KEY = /^(apiVersion|kind|metadata):/;
 const SEPARATOR = /^(?:---|\.\.\.)\s*(?:#.*)?\n?$/;
+/** The keys with which an object or a List continues after "...". */
+const LATER_KEY = /^(?:kind|metadata|spec|status):/;
 /** At the top level, a word starts a key. */
 const PROSE = /^\p{L}(?![^\n]*:(?:\s|$))/u;
 /** Each of these starts a value, unless it is in a text. */
@@ -41,11 +44,13 @@ export class YamlParser implements ObjectParser {
   #isArray = false;
   /** Fields of the List so far. */
   #list: object = {};
+  /** The line of a "..." that ends the document, unless the next line continues that. */
+  #dotsLine: number | undefined;
 
   constructor(firstLine: number, onParsed: (parsed: Parsed) => void) {
     this.#onParsed = onParsed;
     this.#line = firstLine - 1;
-    this.#document = new Part(firstLine);
+    this.#document = this.#partAt(firstLine);
   }
 
   /** Other text follows, or JSON, unless the brace starts a document in flow style, as `kubectl get -o kyaml` writes it. */
@@ -68,7 +73,7 @@ export class YamlParser implements ObjectParser {
 
   end(): void {
     if (this.#incomplete !== "") this.add("\n");
-    this.#dropTruncatedItem();
+    if (this.#dotsLine === undefined) this.#dropTruncatedItem();
     this.#endDocument();
   }
 
@@ -86,12 +91,26 @@ export class YamlParser implements ObjectParser {
   }
 
   #addLine(line: string): void {
+    if (this.#dotsLine !== undefined && !EMPTY.test(line)) this.#resolveDots(this.#dotsLine, line);
+    if (line.trimEnd() === "..." && (this.#item || this.#document.isBlock)) {
+      this.#dotsLine = this.#line;
+      return (this.#item ?? this.#document).add("\n");
+    }
     if (SEPARATOR.test(line)) return this.#endDocument();
     if (this.#isInFlowItems) return this.#addFlowLine(line);
     if (this.#document.isEmpty || this.#document.isBlock || !FLOW_ITEMS.test(line)) return this.#addBlockLine(line);
     this.#list = {};
     this.#isList = true;
     return this.#startFlowItem();
+  }
+
+  #resolveDots(dotsLine: number, next: string): void {
+    this.#dotsLine = undefined;
+    const key = LATER_KEY.exec(next)?.[0];
+    const isInner = /^ +(?!apiVersion:)|^- /.test(next);
+    const continues = !this.#isArray && (key === undefined ? isInner : !this.#document.hasLine(key));
+    if (continues) this.#onParsed({ line: dotsLine, problem: SHORTENED });
+    else this.#endDocument(this.#line);
   }
 
   #addBlockLine(line: string): void {
@@ -114,7 +133,7 @@ export class YamlParser implements ObjectParser {
   /** An item is parsed as an array, which has several items if they are separated in another way. */
   #startFlowItem(): void {
     this.#isInFlowItems = true;
-    this.#item = new Part(this.#line);
+    this.#item = this.#partAt(this.#line);
     this.#item.add("[{\n");
   }
 
@@ -142,12 +161,17 @@ export class YamlParser implements ObjectParser {
     if (this.#dashColumn === undefined) return false;
     if (column === this.#dashColumn) {
       this.#endItem();
-      this.#item = new Part(this.#line);
+      this.#item = this.#partAt(this.#line);
       this.#item.add(`${line.slice(0, column)} ${line.slice(column + 1)}`);
       return true;
     }
     if (line.search(/\S/) > this.#dashColumn) {
       this.#item?.add(line);
+      return true;
+    }
+    if (isEllipsisLine(line)) {
+      this.#onParsed({ line: this.#line, problem: SHORTENED });
+      this.#item?.add("\n");
       return true;
     }
     this.#endItem();
@@ -167,12 +191,16 @@ export class YamlParser implements ObjectParser {
     if (this.#isList) Object.assign(this.#list, typeIn(document));
     // The rest of a List is not an object.
     if (!this.#isList || (document && "problem" in document)) this.#push(document);
-    this.#document = new Part(nextLine);
+    this.#document = this.#partAt(nextLine);
     this.#dashColumn = undefined;
     this.#isInFlowItems = false;
     this.#isList = false;
     this.#isArray = false;
     this.#items = new ItemParser();
+  }
+
+  #partAt(firstLine: number): Part {
+    return new Part(firstLine, (line) => this.#onParsed({ line, problem: SHORTENED }));
   }
 
   #push(parsed: Parsed | undefined): void {
@@ -182,12 +210,13 @@ export class YamlParser implements ObjectParser {
 
 function typeIn(parsed: Parsed | undefined): object {
   const json = parsed && "json" in parsed ? parsed.json : undefined;
-  return isRecord(json) ? { apiVersion: json["apiVersion"], kind: json["kind"] } : {};
+  return isRecord(json) ? { apiVersion: json["apiVersion"] ?? json["api_version"], kind: json["kind"] } : {};
 }
 
 /** Lines that are parsed together. */
 class Part {
   readonly #firstLine: number;
+  readonly #onShortened: (line: number) => void;
   #text = "";
   /** The first character that is not in a comment. */
   #start: string | undefined;
@@ -196,7 +225,8 @@ class Part {
   #excess: string | undefined;
   readonly #ownKeys: string[] = [];
 
-  constructor(firstLine: number) {
+  constructor(firstLine: number, onShortened: (line: number) => void) {
+    this.#onShortened = onShortened;
     this.#firstLine = firstLine;
   }
 
@@ -223,6 +253,10 @@ class Part {
     return this.#ownKeys.includes("kind");
   }
 
+  hasLine(start: string): boolean {
+    return this.#text.startsWith(start) || this.#text.includes(`\n${start}`);
+  }
+
   /** Whether the line starts an object: after another one, or after text that is not part of any. */
   endsBefore(line: string): boolean {
     const key = OWN_KEY.exec(line)?.[1];
@@ -236,7 +270,13 @@ class Part {
   parse(parser: typeof parseYaml = parseYaml): Parsed | undefined {
     if (this.isEmpty) return undefined;
     const problem = this.#excess ?? (hasTooManyValues(this.#text) ? TOO_MANY_VALUES : undefined);
-    return problem === undefined ? parser(this.#text, this.#firstLine) : { line: this.#firstLine, problem };
+    if (problem !== undefined) return { line: this.#firstLine, problem };
+    const parsed = parser(this.#text, this.#firstLine);
+    // In valid YAML, an ellipsis is part of a text.
+    const rest = "problem" in parsed ? withoutEllipsisLines(this.#text) : undefined;
+    if (!rest) return parsed;
+    this.#onShortened(this.#firstLine + rest.first);
+    return parser(rest.text, this.#firstLine);
   }
 }
 
