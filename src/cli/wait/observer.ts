@@ -7,6 +7,7 @@ import { ClusterMonitor } from "../../monitor/sidecar/index.ts";
 import { pluralOf } from "../../monitor/sources/index.ts";
 import type { Terminal } from "../terminal.ts";
 import type { AwaitedJobs, JobSelection } from "./awaited-jobs.ts";
+import { NO_EARLY_WARNING } from "./problems.ts";
 import { type Look, Progress } from "./progress.ts";
 import type { JobState } from "./steps.ts";
 
@@ -59,7 +60,7 @@ export class Observer {
       {
         cluster,
         namespaces: [namespace],
-        thresholds,
+        thresholds: [...thresholds, NO_EARLY_WARNING],
         terminationMessages,
         version,
         keepsDeletedFailures: true,

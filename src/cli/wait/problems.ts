@@ -1,4 +1,4 @@
-import { type CheckId, type Finding, needsAttention } from "../../monitor/findings/index.ts";
+import { type CheckId, type Finding, needsAttention, type ThresholdRule } from "../../monitor/findings/index.ts";
 
 // Decides which findings end a wait. Thresholds are made for alerts, and are longer than most pipelines.
 
@@ -6,6 +6,9 @@ import { type CheckId, type Finding, needsAttention } from "../../monitor/findin
 const PASSING_SECONDS = 5;
 /** A Secret, a ServiceAccount or a claim that is applied together with its Job may arrive after it. */
 const ROLLOUT_SECONDS = 30;
+
+/** A Job that is about to fail may still succeed, and its failure ends the wait anyway. */
+export const NO_EARLY_WARNING: ThresholdRule = { check: "crash-loop", ages: {}, isAgeOnly: true };
 
 interface Lasting {
   readonly check: CheckId;

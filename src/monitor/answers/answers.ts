@@ -9,6 +9,7 @@ import {
 import { CronJobs, type CronJobsAnswer, withStuckRuns } from "../cronjobs/index.ts";
 import {
   explainByKueue,
+  explainByRuns,
   explainByServer,
   type Finding,
   type FindingCore,
@@ -107,10 +108,12 @@ export class Features implements Answers {
    */
   findings(query: JobsQuery & { readonly areAged?: boolean }): readonly Finding[] {
     const server = this.#server();
-    const own = this.useJobs().findings(query);
+    const own = this.useJobs().findings({ ...query, all: true });
     const seen = server ? own.map((finding) => explainByServer(finding, server)) : own;
     const linked = seen.some(mayFollowFromControlPlane) ? this.#explainByControlPlane(seen, query) : seen;
-    const explained = linked.map(explainByKueue);
+    const explained = explainByRuns(linked.map(explainByKueue)).filter(
+      ({ state }) => query.all === true || state !== "pending",
+    );
     return this.#options.terminationMessages === false ? explained.map(withoutTerminationMessage) : explained;
   }
 

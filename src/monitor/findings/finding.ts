@@ -32,6 +32,8 @@ export interface RawFinding extends Since, Pick<Finding, "terminationMessage" | 
   readonly thresholds?: AgeThresholds;
   /** Thresholds that an annotation of the object sets. The user's rules do not change them. */
   readonly annotatedThresholds?: AgeThresholds;
+  /** The object is about to fail. The finding is then a warning at any age, with these words, unless a rule sets an age. */
+  readonly earlyWarning?: Pick<RawFinding, "reason" | "message">;
   /** Healthy objects are in this state too, so there is no pending finding. */
   readonly isNormalWhileYoung?: true;
   /** The object whose annotation silences the finding. Defaults to the evaluated one. */

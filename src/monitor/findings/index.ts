@@ -11,6 +11,8 @@ export {
   blamesController,
   causeOfController,
   explainByKueue,
+  activeRunLine,
+  explainByRuns,
   explainByServer,
   leaderCause,
   mayFollowFromControlPlane,

@@ -1,7 +1,7 @@
 import { compareText, oneLine } from "../../runtime/base/index.ts";
-import type { ObjectRef } from "../../runtime/kube/index.ts";
+import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
 import { WATCH_CACHE } from "../../runtime/status/index.ts";
-import { byAge, type Finding, type FindingCore } from "./finding.ts";
+import { byAge, type Finding, type FindingCore, type NextStep } from "./finding.ts";
 import {
   controllerCause,
   DEFAULT_SCHEDULER,
@@ -9,6 +9,7 @@ import {
   KUEUE_CAUSE,
   kueueSteps,
   LEFT_BY_KUEUE,
+  quoted,
   schedulerCause,
 } from "./text.ts";
 
@@ -133,6 +134,38 @@ export function explainByKueue(finding: Finding): Finding {
     message: "Kueue does not answer, so it cannot admit the Job even if there is quota",
     next: kueueSteps,
   };
+}
+
+/** The evidence of a blocked CronJob for one of its runs. */
+export function activeRunLine(job: string): string {
+  return `Job ${quoted(job)} is active`;
+}
+
+/** Gives each blocked CronJob the cause and the steps of the Job that blocks it. `findings` include the pending ones. */
+export function explainByRuns(findings: readonly Finding[]): readonly Finding[] {
+  const names = new Set(findings.map((finding) => blockingJobOf(finding)?.name));
+  const runs = findings.filter(({ object }) => object.kind === "Job" && names.has(object.name));
+  if (runs.length === 0) return findings;
+  const byKey = new Map(runs.map((run) => [keyOf(run.object), run]));
+  return findings.map((finding) => {
+    const job = blockingJobOf(finding);
+    const run = job && byKey.get(keyOf(job));
+    if (!run) return finding;
+    const own = finding.next.filter((step) => !run.next.some((other) => isSameStep(step, other)));
+    const message = `${run.message.replace(/\.$/, "")}. ${finding.message}`;
+    return { ...finding, message, next: [...run.next, ...own] };
+  });
+}
+
+/** A Job that a user has created from the CronJob blocks nothing. */
+function blockingJobOf({ reason, causedBy, evidence }: Finding): Finding["causedBy"] {
+  return reason === "JobAlreadyActive" && causedBy && evidence.includes(activeRunLine(causedBy.name))
+    ? causedBy
+    : undefined;
+}
+
+function isSameStep(a: NextStep, b: NextStep): boolean {
+  return (a.command ?? a.text) === (b.command ?? b.text);
 }
 
 function blamesScheduler(cause: string | undefined): cause is string {

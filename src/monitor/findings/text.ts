@@ -35,6 +35,11 @@ export function readLog({ metadata: { namespace = "", name } }: DeepReadonly<Job
   return { text: "Read the log of the Job.", command: shell`kubectl -n ${namespace} logs job/${name} --tail=50` };
 }
 
+/** For a finding whose log Kubernetes has deleted. */
+export const KEEP_NEXT_LOG: NextStep = {
+  text: "To keep the log of the next run, follow that run with stalewatch wait --logs, or start the sidecar with --keep-logs.",
+};
+
 /** A step that prints the events about an object, which may be gone: those with this reason, or else its warnings. */
 export function showEvents(
   inNamespaceOf: DeepReadonly<KubeObject>,

@@ -35,6 +35,8 @@ export interface ThresholdRule {
   /** Matches the labels of the object or of its controller, if that is known. */
   readonly labels?: LabelMatcher;
   readonly ages: Partial<AgeThresholds>;
+  /** For all objects: the check gives no early warning. */
+  readonly isAgeOnly?: true;
 }
 
 /** Later rules override earlier ones. */

@@ -1,6 +1,6 @@
 import { BoundedMap, type Clock, pause, TokenBucket, type Transport } from "../../runtime/base/index.ts";
 import { controllerOf, type DeepReadonly, type Pod } from "../../runtime/kube/index.ts";
-import type { ContainerLog, Finding, NextStep, NoLog } from "../findings/index.ts";
+import { type ContainerLog, type Finding, KEEP_NEXT_LOG, type NextStep, type NoLog } from "../findings/index.ts";
 import { decisiveFailure, type EndedRun, failedRunIn, stoppedRunIn } from "../objects/index.ts";
 import { withResult } from "./finding-logs.ts";
 import { readLog } from "./read-log.ts";
@@ -125,10 +125,11 @@ export class KeptLogs {
     const slot = own.find(hasText) ?? own[0];
     if (!slot) return noLog ? finding : withResult(finding, "NotKept");
     const result = slot.result ?? "Skipped";
-    if (typeof result === "string") return withResult(finding, result);
-    if (wasStopped) return withResult(finding, withoutCause(result));
+    const kept = { ...finding, next: finding.next.filter((step) => step !== KEEP_NEXT_LOG) };
+    if (typeof result === "string") return withResult(kept, result);
+    if (wasStopped) return withResult(kept, withoutCause(result));
     const lackedOnlyLog = !log && finding.reason === "Error" && result.isUnfinished !== true;
-    return { ...withResult(finding, result), ...(lackedOnlyLog && { next: [READ_KEPT_LOG] }) };
+    return { ...withResult(kept, result), ...(lackedOnlyLog && { next: [READ_KEPT_LOG] }) };
   }
 }
 

@@ -4,6 +4,7 @@ export { isNodeBusy, memoryClause } from "./causes/containers.ts";
 export { annotationNames, findAnnotation, type PlacedAnnotation } from "./cluster/annotations.ts";
 export { PULL_REASONS, pullDetail, pullProblem } from "./causes/images.ts";
 export { autoscalerRefusal, NO_VICTIMS, withTaints } from "./causes/scheduling.ts";
+export { withHookOrder } from "./causes/hooks.ts";
 export { stepsForCause } from "./causes/steps.ts";
 export {
   type ClusterView,
@@ -118,7 +119,7 @@ export {
   lookupFrom,
   SLOW_WORK_MS,
 } from "./pod/events.ts";
-export { decisiveFailure, failureOf, lastFailureIn } from "./pod/failure.ts";
+export { decisiveFailure, failureOf, lastFailureIn, removedLast } from "./pod/failure.ts";
 export { lostNodeOf, nextLookAtNodes } from "./pod/lost-node.ts";
 export { nodeClause, nodeOf, suspectNode } from "./pod/node.ts";
 export { type RestartingContainer, restartingContainers } from "./pod/restarts.ts";

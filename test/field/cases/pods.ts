@@ -165,8 +165,8 @@ export const podCases: readonly FieldCase[] = [
     end: 5 * HOUR,
     restartAt: 150 * MINUTE,
     expected: [
-      { at: 26 * MINUTE, findings: [] },
-      { at: 32 * MINUTE, findings: [{ check: "crash-loop", object: "Job/import-1", since: 1, severity: "warning" }] },
+      { at: 14 * MINUTE, findings: [] },
+      { at: 16 * MINUTE, findings: [{ check: "crash-loop", object: "Job/import-1", since: 1, severity: "warning" }] },
       { at: 5 * HOUR, findings: [{ check: "crash-loop", object: "Job/import-1", since: 1, severity: "warning" }] },
     ],
   },

@@ -167,7 +167,10 @@ describe("a failed Job", () => {
     await finish("a");
     const [finding] = (await answer()).findings;
     expect(finding?.message).toContain("code 3");
-    expect(finding?.next).toMatchObject([{ command: "kubectl -n default describe job a" }]);
+    expect(finding?.next).toMatchObject([
+      { command: "kubectl -n default describe job a" },
+      { text: expect.stringContaining("--keep-logs") },
+    ]);
     await using later = await startSidecar(cluster);
     expect((await answer(later)).findings).toMatchObject([{ reason: "BackoffLimitExceeded" }]);
   });

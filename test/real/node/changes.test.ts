@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { changes, type NextStep } from "../../../src/monitor/findings/index.ts";
+import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import type { KubeObject } from "../../../src/runtime/kube/index.ts";
 import { eventually, type Json, stalewatch } from "../harness/index.ts";
 import { useNode } from "../harness/node/index.ts";
@@ -229,6 +230,30 @@ describe("a step that changes something", { timeout: 300_000 }, () => {
     expect([...Object.keys(scenarios), ...CURES_OF_CONTROLLERS, ...CURES_OF_RELEASES].toSorted()).toEqual(
       Object.keys(changes).toSorted(),
     );
+  });
+
+  test.concurrent("lets a corrected CronJob run again", async () => {
+    const namespace = await NodeNamespace.create(node(), "corrected");
+    const jobTemplate = { spec: jobSpecOf({ main: { image: "absent:1", imagePullPolicy: "Never" } }) };
+    await createCronJob(namespace, { concurrencyPolicy: "Forbid", jobTemplate });
+    await makeDue(namespace);
+    await expectEvent(namespace, "ErrImageNeverPull");
+    // Another schedule gives the next run another name.
+    const spec = { schedule: "0 0 1 7 *", jobTemplate: { spec: jobSpecOf({}) } };
+    await node().raw.patch(`${namespace.batch}/cronjobs/work`, { spec });
+    await makeDue(namespace);
+    const dump = join(node().directory, "corrected.json");
+    const printedDeletion = async (): Promise<NextStep | undefined> => {
+      const { output: objects } = await runAsPrinted(node(), "kubectl -n corrected get cronjobs,jobs,pods -o json");
+      writeFileSync(dump, objects);
+      const { findings } = JSON.parse(
+        (await stalewatch("jobs", "-f", dump, "--all", "-o", "json")).stdout,
+      ) as JobsAnswer;
+      return findings.flatMap(({ next }) => next).find(({ text }) => text.includes("use the new image"));
+    };
+    const { command = "" } = await eventually("the deletion is printed", printedDeletion, PATIENCE);
+    expect(await runAsPrinted(node(), command)).toMatchObject({ code: 0 });
+    await expectJobs(namespace, "Complete");
   });
 
   test.concurrent.for(Object.entries(scenarios))("does what it promises: %s", async ([name, scenario]) => {

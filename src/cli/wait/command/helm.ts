@@ -1,13 +1,13 @@
 // What Helm leaves behind when a hook does not succeed.
 import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import { changes, type NextStep, shell, shellQuoted } from "../../../monitor/findings/index.ts";
+import { annotationNames } from "../../../monitor/objects/index.ts";
 import type { ClusterSettings } from "../../flags/common.ts";
 import { isBlocked } from "../report.ts";
 import type { JobState } from "../steps.ts";
 import { RELEASE_ANNOTATION } from "./ownership.ts";
 import type { HelmCall } from "./programs.ts";
 
-const HOOK = "helm.sh/hook";
 const DELETE_POLICY = "helm.sh/hook-delete-policy";
 
 const AFTER_INSTALL: NextStep = {
@@ -44,7 +44,7 @@ export function stepsAfterFailure({ helm, namespace, jobs, connection }: HelmFai
 
 /** Such as `pre-upgrade`. Empty unless the Job is a hook. */
 function eventsOf({ metadata }: DeepReadonly<Job>): readonly string[] {
-  return listIn(metadata.annotations?.[HOOK]) ?? [];
+  return listIn(metadata.annotations?.[annotationNames.helmHook]) ?? [];
 }
 
 function listIn(annotation: string | undefined): readonly string[] | undefined {
@@ -55,7 +55,7 @@ function blocksNextUpgrade(job: DeepReadonly<Job>, state: JobState): boolean {
   const { annotations = {}, generateName } = job.metadata;
   if (state.isGone || generateName) return false;
   // The pod template of a Job cannot be changed, and one that cannot succeed needs another.
-  if (!(HOOK in annotations))
+  if (!(annotationNames.helmHook in annotations))
     return RELEASE_ANNOTATION in annotations && (state.outcome === "failed" || isBlocked(state));
   // Without the annotation, the policy is before-hook-creation.
   return listIn(annotations[DELETE_POLICY])?.includes("before-hook-creation") === false;

@@ -2,6 +2,7 @@ import { formatDuration, omitUndefined } from "../../../runtime/base/index.ts";
 import type { CronJob, DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import type { Check, CheckInfo } from "../definition.ts";
 import {
+  activeRunLine,
   changes,
   firstLines,
   kubectl,
@@ -23,6 +24,7 @@ import {
   firstDue,
   historyOf,
   isBlocked,
+  isDeleting,
   observedFacts,
   type OverdueRun,
   overdueRun,
@@ -75,14 +77,13 @@ export const runBlocked: Check<CronJob> = {
       ? "no earlier run exists"
       : "no earlier run is known";
     const job = runs[0]?.job;
-    const active = runs.map(({ entry }) => `Job ${quoted(entry.name)}`);
     return {
       reason: "JobAlreadyActive",
       ...timesOf(overdue),
-      message: `${active[0]} is still active, so the run that was due at ${rfc3339(since.sinceMs)} has not started`,
+      message: `Job ${quoted(runs[0]?.entry.name)} is still active, so the run that was due at ${rfc3339(since.sinceMs)} has not started`,
       evidence: [
         `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
-        ...firstLines(active.map((name) => `${name} is active`)),
+        ...firstLines(runs.map(({ entry }) => activeRunLine(entry.name ?? ""))),
         longest === undefined ? noEarlierRun : `longest earlier run: ${formatDuration(longest)}`,
       ],
       next: [
@@ -91,6 +92,7 @@ export const runBlocked: Check<CronJob> = {
           text: "Check why the active Job does not finish.",
           command: kubectl(cronJob)`describe job ${runs[0]?.entry.name ?? ""}`,
         },
+        ...stepsForIdle(job),
         readEvents("CronJob", cronJob),
       ],
     };
@@ -140,6 +142,11 @@ function timesOf({
   doubtUntilMs,
 }: OverdueRun): Pick<RawFinding, "sinceMs" | "sinceSource" | "thresholds" | "pendingUntilMs"> {
   return { ...since, thresholds: warningAfter(graceMs), ...omitUndefined({ pendingUntilMs: doubtUntilMs }) };
+}
+
+function stepsForIdle(job: DeepReadonly<Job> | null | undefined): readonly NextStep[] {
+  if (!job || job.status.ready || isDeleting(job)) return [];
+  return [changes.deleteJob(job, "A Job keeps its old template. If you have corrected that of the CronJob")];
 }
 
 function stepsForRunning(job: DeepReadonly<Job>): readonly NextStep[] {

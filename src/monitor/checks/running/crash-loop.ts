@@ -1,5 +1,5 @@
 import { compareText, oneLine } from "../../../runtime/base/index.ts";
-import type { DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
+import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import {
   bySinceAndPod,
   firstLines,
@@ -15,6 +15,7 @@ import {
   describePodFailure,
   explainExit,
   podStart,
+  removedLast,
   type RestartingContainer,
   restartingContainers,
   type Retries,
@@ -23,6 +24,7 @@ import {
   wordsAboutExit,
 } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
+import { warnOfFailedPods, warnOfRestarts } from "./early-warning.ts";
 
 /** A few failures are normal. */
 const MAX_FAILURES = 5;
@@ -46,7 +48,7 @@ export const crashLoop: Check<Job> = {
   title: "Job keeps crashing",
   description: "Containers or pods keep failing without reaching `backoffLimit`.",
   detects:
-    "A container or a native sidecar has restarted more than 5 times and still crashes, or more than twice if it last ran out of memory. Or more than 5 pods per parallel pod have failed since one last succeeded, whether or not a `podFailurePolicy` ignores that. From the first failure until then, the finding is pending with the reason `Retrying`.",
+    "A container or a native sidecar has restarted more than 5 times and still crashes, or more than twice if it last ran out of memory. Or more than 5 pods per parallel pod have failed since one last succeeded, whether or not a `podFailurePolicy` ignores that. Or the Job is about to fail: its failures since the last success exceed half of `backoffLimit` and two per parallel pod, or it has run out of memory more than once per parallel pod. From the first failure until then, the finding is pending with the reason `Retrying`.",
   healthyCase:
     "A later pod has succeeded. Or the new attempt has run for ten minutes, and twice as long as the one that failed.",
   explanation:
@@ -57,6 +59,7 @@ export const crashLoop: Check<Job> = {
     "Set a `backoffLimit` and an `activeDeadlineSeconds` that end such a Job.",
   ],
   thresholds: warningAfter(30 * 60_000),
+  severity: "warning after 30m, or immediately if the Job is about to fail and no threshold of yours applies",
   sources: [
     "https://github.com/kubernetes/kubernetes/issues/54870",
     "https://github.com/kubevela/terraform-controller/pull/94",
@@ -69,38 +72,43 @@ export const crashLoop: Check<Job> = {
   },
   kubectlReasons: ["CrashLoopBackOff", "BackOff", "Error", "OOMKilled", "RunContainerError", "StartError", "Evicted"],
   evaluate(job, cluster, now) {
-    const pods = cluster.podsOf(job.metadata.uid);
-    const ofContainer = crashingContainer(pods, cluster, now);
+    const ofContainer = crashingContainer(job, cluster, now);
     if (ofContainer?.reason === "CrashLoop") return ofContainer;
     const ofPods = failingPods(job, cluster, now);
-    return ofPods?.reason === RETRYING.reason ? (ofContainer ?? ofPods) : (ofPods ?? ofContainer);
+    if (!ofPods || !ofContainer) return ofPods ?? ofContainer;
+    return ofPods.reason !== RETRYING.reason || ofPods.earlyWarning ? ofPods : ofContainer;
   },
 };
 
-function crashingContainer(
-  pods: readonly DeepReadonly<Pod>[],
-  cluster: ClusterView,
-  now: number,
-): RawFinding | undefined {
-  const crashing = pods
+function crashingContainer(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
+  const crashing = cluster
+    .podsOf(job.metadata.uid)
     .flatMap(restartingContainers)
     .flatMap((run) => {
       const since = run.restarts + Number(!run.previous) > 1 ? podStart(run.pod) : (run.ended ?? podStart(run.pod));
       return since && now < untilOf(run) ? { ...run, ...since } : [];
     })
-    .toSorted((a, b) => Number(isLoop(b)) - Number(isLoop(a)) || bySinceAndPod(a, b) || mostRestartsFirst(a, b));
+    .toSorted(
+      (a, b) =>
+        Number(isLoop(b)) - Number(isLoop(a)) ||
+        removedLast(a.exit, b.exit) ||
+        bySinceAndPod(a, b) ||
+        mostRestartsFirst(a, b),
+    );
   const [first] = crashing;
   if (!first) return undefined;
   const { what, ...steps } = explainExit(first, wordsAboutExit(first, cluster));
   const name = oneLine(first.container);
+  const message =
+    first.restarts > 1
+      ? `Container ${name} keeps crashing, with ${first.restarts} restarts${first.exit.exitCode ? `: it ${what}` : ""}`
+      : `Container ${name} ${first.exit.exitCode ? what : "has ended"}, and is started again`;
   return {
     ...(isLoop(first) ? { reason: "CrashLoop" } : RETRYING),
     ...sinceIn(first),
     untilMs: crashing.reduce((ms, run) => Math.min(ms, untilOf(run)), Number.POSITIVE_INFINITY),
-    message:
-      first.restarts > 1
-        ? `Container ${name} keeps crashing, with ${first.restarts} restarts${first.exit.exitCode ? `: it ${what}` : ""}`
-        : `Container ${name} ${first.exit.exitCode ? what : "has ended"}, and is started again`,
+    message,
+    ...warnOfRestarts(job, crashing, message),
     pods: crashing.map(({ pod }) => pod),
     evidence: firstLines(crashing.map(restartLine)),
     ...steps,
@@ -132,16 +140,18 @@ function failingPods(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
   const endless = endlessFailures(job);
   const failure = retries && now < retries.untilMs ? describePodFailure(retries.pod, job, cluster) : undefined;
   if (!retries || !failure) return endless;
-  const { message, ...steps } = failure;
+  const { message: why, ...steps } = failure;
   const first = { sinceMs: retries.firstMs, sinceSource: "end of the first failed pod" };
   const ignored = retries.areIgnored ? ", which the podFailurePolicy ignores" : "";
+  const message = `${retries.failed === 1 ? "1 pod has" : `${retries.failed} pods have`} failed${ignored}: ${why}`;
   return {
     ...steps,
     ...reasonOf(job, retries, endless !== undefined),
     ...(succeeded === 0 && retries.failed > 1 ? (startedSince(job) ?? first) : first),
     ...(endless && sinceIn(endless)),
     untilMs: retries.untilMs,
-    message: `${retries.failed === 1 ? "1 pod has" : `${retries.failed} pods have`} failed${ignored}: ${message}`,
+    message,
+    ...warnOfFailedPods(job, retries, message),
     evidence: [
       `${nameOf("Job", job)}: failed ${failed}, succeeded ${succeeded}, backoffLimit ${job.spec.backoffLimit ?? "not set"}`,
     ],

@@ -1,6 +1,13 @@
 import type { Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { isNodeBusy, missingExecutableIn, stepsForCause, waitingContainers, waitingLine } from "../../objects/index.ts";
+import {
+  isNodeBusy,
+  missingExecutableIn,
+  stepsForCause,
+  waitingContainers,
+  waitingLine,
+  withHookOrder,
+} from "../../objects/index.ts";
 import { firstLines, quoted, readEvents, sinceIn, warningAfter } from "../../findings/index.ts";
 
 const REASONS = {
@@ -44,7 +51,10 @@ export const containerConfig: Check<Job> = {
       message: `Container ${first.container} cannot be created${first.message && `: ${quoted(first.message)}`}`,
       pods: waiting.map(({ pod }) => pod),
       evidence: firstLines(waiting.map(waitingLine)),
-      next: [...stepsForCause(first, { pod: first.pod }), readEvents("Pod", first.pod)],
+      next: withHookOrder(job, first.message, [
+        ...stepsForCause(first, { pod: first.pod }),
+        readEvents("Pod", first.pod),
+      ]),
     };
   },
 };

@@ -25,6 +25,7 @@ import {
   waitingLine,
 } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
+import { correctedImage, nameAndTag } from "./corrected-image.ts";
 
 export const imagePull: Check<Job> = {
   id: "image-pull",
@@ -65,16 +66,19 @@ export const imagePull: Check<Job> = {
     const why = pullProblem(words) ?? gistOf(error);
     const { pod, waitingReason: reason } = first;
     const steps = stepsForCause({ reason, message: words }, { pod });
+    const cronJob = cronJobOf(job, cluster);
+    const corrected = cronJob && correctedImage(cronJob, pod, first.image);
+    const correction = corrected === undefined ? "" : `; its CronJob already has the image ${quoted(corrected)}`;
     return {
       reason: first.reason,
       ...sinceIn(first),
       untilMs: lookupMs,
       ...omitUndefined({ detail: pullDetail(words) }),
-      message: `Image ${first.image} cannot be pulled${why && `: ${why}`}`,
+      message: `Image ${first.image} cannot be pulled${why && `: ${why}`}${correction}`,
       pods: waiting.map(({ pod }) => pod),
       evidence: firstLines(waiting.map(waitingLine)),
       next: [
-        ...stepsIfCorrected(job, first.image, cluster),
+        ...(corrected === undefined ? [] : stepsAfterCorrection(job, corrected)),
         ...steps,
         ...(pullProblem(words) ? [] : [describeObject("pod", pod, "Read the pull error.")]),
       ],
@@ -83,14 +87,8 @@ export const imagePull: Check<Job> = {
   },
 };
 
-/** A Job keeps the template with which it was created. Webhooks may change the registry or add a digest, so only name and tag count. */
-function stepsIfCorrected(job: DeepReadonly<Job>, image: string, cluster: ClusterView): readonly NextStep[] {
-  const { containers = [], initContainers = [] } =
-    cronJobOf(job, cluster)?.spec.jobTemplate?.spec?.template?.spec ?? {};
-  const [name, tag] = nameAndTag(image);
-  const current = [...containers, ...initContainers].filter((one) => nameAndTag(one.image ?? "")[0] === name);
-  if (current.length === 0 || current.some((one) => nameAndTag(one.image ?? "")[1] === tag)) return [];
-  const text = `Compare the images: the Job keeps its old one, while its CronJob now has ${quoted(current[0]?.image)}.`;
+function stepsAfterCorrection(job: DeepReadonly<Job>, image: string): readonly NextStep[] {
+  const text = `Compare the images: the Job keeps its old one, while its CronJob now has ${quoted(image)}.`;
   return [
     { text, command: kubectl(job)`get cronjobs,jobs -o wide` },
     changes.deleteJob(job, "To let the next run use the new image"),
@@ -102,11 +100,6 @@ function failedImageOf({ image, message }: WaitingContainer): string {
   const named = /^(?:Back-off pulling|.{0,60}failed to pull and unpack) image "([^"]+)"/.exec(message)?.[1];
   // The container runtime adds the registry and the tag to a short name.
   return named === undefined || nameAndTag(named)[0] === nameAndTag(image)[0] ? image : quoted(named);
-}
-
-function nameAndTag(image: string): readonly [string, string] {
-  const [name = "", tag = "latest"] = (image.split("@")[0]?.split("/").at(-1) ?? "").split(":");
-  return [name, tag];
 }
 
 /** Before Kubernetes 1.32, the message of a container in backoff only repeats the image. */

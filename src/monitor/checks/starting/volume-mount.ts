@@ -14,6 +14,7 @@ import {
   storyOf,
   unschedulablePods,
   waitingPods,
+  withHookOrder,
 } from "../../objects/index.ts";
 import {
   bySince,
@@ -77,10 +78,10 @@ function unboundClaim(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding 
     message: `The pod waits for a volume claim: ${message}`,
     pods: waiting.map(({ pod }) => pod),
     evidence: [`${nameOf("Pod", first.pod)}: PodScheduled=False, ${message}`],
-    next: [
+    next: withHookOrder(job, message, [
       ...stepsForCause({ reason: "Unschedulable", message: first.condition.message }, { pod: first.pod }),
       readEvents("Pod", first.pod),
-    ],
+    ]),
   };
 }
 
@@ -107,7 +108,7 @@ function failedMount(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
     message: `A volume cannot be ${isAttaching ? "attached" : "mounted"}${memoryClause(oldest.pod)}: ${gistOf(message)}`,
     pods: starting.map(({ pod }) => pod),
     evidence: firstLines(events.map(eventLine)),
-    next: [...stepsForCause(latest, { pod: oldest.pod }), readEvents("Pod", oldest.pod)],
+    next: withHookOrder(job, message, [...stepsForCause(latest, { pod: oldest.pod }), readEvents("Pod", oldest.pod)]),
     ...(disk === undefined ? {} : { cause: `volume ${quoted(disk)}` }),
   };
 }

@@ -1,7 +1,14 @@
 import { oneLine } from "../../../runtime/base/index.ts";
 import type { Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { attemptsFrom, missingPodsClause, rejectionFacts, rejectionOf, stepsForCause } from "../../objects/index.ts";
+import {
+  attemptsFrom,
+  missingPodsClause,
+  rejectionFacts,
+  rejectionOf,
+  stepsForCause,
+  withHookOrder,
+} from "../../objects/index.ts";
 import { readEvents, warningAfter } from "../../findings/index.ts";
 
 export const serviceAccountMissing: Check<Job> = {
@@ -31,7 +38,10 @@ export const serviceAccountMissing: Check<Job> = {
       reason: "ServiceAccountMissing",
       ...rejectionFacts(rejection),
       message: `${missingPodsClause(job)}ServiceAccount ${account} does not exist`,
-      next: [...stepsForCause({ reason: "FailedCreate", message: rejection.text }, { job }), readEvents("Job", job)],
+      next: withHookOrder(job, rejection.text, [
+        ...stepsForCause({ reason: "FailedCreate", message: rejection.text }, { job }),
+        readEvents("Job", job),
+      ]),
       cause: `serviceaccount ${account}`,
     };
   },

@@ -23,6 +23,7 @@ import {
   severityAt,
   type ThresholdRules,
   thresholdsFor,
+  warningAfter,
 } from "../../findings/index.ts";
 import {
   type ClusterView,
@@ -105,7 +106,8 @@ function firstFinding<T extends KubeObject>(subject: Subject<T>, stage: Stage<T>
   const { object } = subject;
   const { cluster, now, rules, young, times } = pass;
   for (const check of stage.checks) {
-    const raw = lacksThreshold(check, object, rules) ? undefined : check.evaluate(object, cluster, now, young);
+    const found = lacksThreshold(check, object, rules) ? undefined : check.evaluate(object, cluster, now, young);
+    const raw = found && withEarlyWarning(found, check, rules);
     // Only objects in dumps have invalid times.
     if (!raw || Number.isNaN(raw.sinceMs)) {
       times.push(check.startsAt?.(object, cluster, now));
@@ -122,6 +124,12 @@ function firstFinding<T extends KubeObject>(subject: Subject<T>, stage: Stage<T>
     return { check, raw, thresholds, finding: findingOf(subject, check, raw, { cluster, now, thresholds, silence }) };
   }
   return undefined;
+}
+
+function withEarlyWarning(raw: RawFinding, { id }: Judged["check"], rules: ThresholdRules): RawFinding {
+  if (!raw.earlyWarning || rules.some(({ check, isAgeOnly }) => isAgeOnly && check === id)) return raw;
+  const { pendingUntilMs: _, ...rest } = raw;
+  return { ...rest, ...raw.earlyWarning, thresholds: warningAfter(0) };
 }
 
 /** If a node is lost, only what was a warning at its last heartbeat comes first. */

@@ -4,10 +4,16 @@ import { withMaskedMessages } from "../../findings/index.ts";
 import { annotationNames, type LastWords, type PodFailure } from "../../objects/index.ts";
 import type { KeptFailure } from "./run-memory.ts";
 
+const READ_AFTER_FAILURE: ReadonlySet<string> = new Set([
+  annotationNames.silence,
+  annotationNames.helmHook,
+  annotationNames.argoHook,
+]);
+
 /** Leaves out what may contain a secret: the termination message, and annotations that no check reads. Masks other messages. */
 export function withoutSecrets({ job, failure, ...others }: KeptFailure): KeptFailure {
-  const silence = job.metadata.annotations?.[annotationNames.silence];
-  const annotations = silence === undefined ? {} : { [annotationNames.silence]: silence };
+  const read = Object.entries(job.metadata.annotations ?? {}).filter(([name]) => READ_AFTER_FAILURE.has(name));
+  const annotations = Object.fromEntries(read);
   const container = failure?.container && { ...failure.container, terminationMessage: "" };
   return withMaskedMessages({
     job: { ...job, metadata: { ...job.metadata, annotations } },

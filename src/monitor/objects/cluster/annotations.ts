@@ -10,6 +10,10 @@ export const annotationNames = {
   scheduledAt: "batch.kubernetes.io/cronjob-scheduled-timestamp",
   /** Of `kubectl create job --from`: the Job was never due. */
   createdByUser: "cronjob.kubernetes.io/instantiate",
+  /** The phases in which Helm runs a Job, separated by commas. */
+  helmHook: "helm.sh/hook",
+  /** The same for Argo CD. */
+  argoHook: "argocd.argoproj.io/hook",
   /** When the holder acquired the lease. */
   leaseAcquiredAt: "captf.io/lease-acquired-at",
   /** Holder and time of a state lock of Terraform or OpenTofu, as JSON. */

@@ -1,6 +1,7 @@
 import { formatDuration, pluralize } from "../../../runtime/base/index.ts";
 import type { Condition, DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
 import {
+  KEEP_NEXT_LOG,
   kubectl,
   nameOf,
   type NextStep,
@@ -9,6 +10,7 @@ import {
   readEvents,
   showEvents,
 } from "../../findings/index.ts";
+import { withHookOrder } from "../causes/hooks.ts";
 import type { Subject } from "../causes/rule.ts";
 import { stepsForCause } from "../causes/steps.ts";
 import type { ClusterView, ContainerFailure, LastWords, PodFailure } from "../cluster/cluster-view.ts";
@@ -57,8 +59,7 @@ export function describeFailure(known: JobFailure): Explanation & Pick<RawFindin
   const explanation = explain(known);
   const { failedIndexes } = job.status;
   return {
-    ...(!explanation.log && { noLog: hasNeverStarted(known) ? "NotStarted" : "Deleted" }),
-    ...explanation,
+    ...(explanation.log ? explanation : withoutLog(explanation, known)),
     ...(failedIndexes && { message: `${explanation.message}; failed indexes: ${quoted(failedIndexes)}` }),
     evidence: [
       `${nameOf("Job", job)}${removalOf(job)}: ${conditionText(condition)}`,
@@ -69,6 +70,11 @@ export function describeFailure(known: JobFailure): Explanation & Pick<RawFindin
     ],
     ...(terminationMessage && { terminationMessage }),
   };
+}
+
+function withoutLog(explanation: Explanation, known: JobFailure): Explanation {
+  const noLog = explanation.noLog ?? (hasNeverStarted(known) ? "NotStarted" : "Deleted");
+  return { ...explanation, noLog, ...(noLog === "Deleted" && { next: [...explanation.next, KEEP_NEXT_LOG] }) };
 }
 
 function hasNeverStarted({ failure, words }: JobFailure): boolean {
@@ -92,12 +98,17 @@ function explain(known: JobFailure): Explanation {
   return failure ? afterPodFailure(failure, known, words?.fate === "deleted" ? "" : words?.message) : withoutPod(known);
 }
 
-function afterDeadline({ job, words }: JobFailure): Explanation {
+function afterDeadline({ job, failure, words }: JobFailure): Explanation {
   const reason = "DeadlineExceeded";
   const { activeDeadlineSeconds: seconds } = job.spec;
   const exceeded = `The Job exceeded its deadline${seconds ? ` of ${formatDuration(seconds * 1_000)}` : ""}`;
-  if (!words || words.fate === "killed" || words.fate === "deleted")
-    return { reason, message: exceeded, next: [{ ...readJob(job), text: RAISE_DEADLINE }] };
+  if (!words || words.fate === "killed" || words.fate === "deleted") {
+    const raise = { ...readJob(job), text: RAISE_DEADLINE };
+    const container = failure?.container;
+    if (container?.reason !== "OOMKilled") return { reason, message: exceeded, next: [raise] };
+    const message = `${exceeded} after container ${container.name} ${describeExit(container)}`;
+    return { reason, message, next: [{ ...raise, text: RAISE_MEMORY }, { text: RAISE_DEADLINE }] };
+  }
   const fate = {
     evicted: "after its pod was evicted",
     notStarted: "while its pod could not start",
@@ -115,10 +126,10 @@ function afterDeadline({ job, words }: JobFailure): Explanation {
 }
 
 function stepsBeforeStart(job: DeepReadonly<Job>, words: LastWords): readonly NextStep[] {
-  return [
+  return withHookOrder(job, words.message, [
     ...stepsForCause(words, { job }),
     words.fate === "notCreated" ? readJob(job) : readEventsAbout(job, words.about),
-  ];
+  ]);
 }
 
 /** For a pod that Kubernetes has stopped or refused. */
@@ -215,6 +226,8 @@ export function describePodFailure(
   return failure && afterPodFailure(failure, { job, pod }, said);
 }
 
+const RAISE_MEMORY = "Raise the container's memory limit where the Job comes from.";
+
 const RAISE_DEADLINE = "Find out why the work took so long, or raise activeDeadlineSeconds where the Job comes from.";
 
 /** Reasons of a pod that lost its node, or had to make room. */
@@ -232,7 +245,7 @@ function hasRestartedInPlace({ spec, status }: DeepReadonly<Job>): boolean {
 }
 
 function remedyWithoutLog(job: DeepReadonly<Job>, container: ContainerFailure): string {
-  if (container.reason === "OOMKilled") return "Raise the container's memory limit where the Job comes from.";
+  if (container.reason === "OOMKilled") return RAISE_MEMORY;
   if (hasNeverRun(container)) return "Check the container's command and its image.";
   if (hasRestartedInPlace(job)) return RUN_WITH_NEVER;
   const ttl = isRemovedByTtl(job) ? " with a longer ttlSecondsAfterFinished" : "";

@@ -1,6 +1,6 @@
 import { type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../../runtime/kube/index.ts";
 import type { PodFailure } from "../cluster/cluster-view.ts";
-import { lastFailureIn } from "../pod/failure.ts";
+import { failureOf, lastFailureIn } from "../pod/failure.ts";
 import { endOf, isTracked, podStart } from "../pod/pod.ts";
 import { recoveredAt } from "../pod/restarts.ts";
 import { hasIndexIn } from "./indexes.ts";
@@ -9,6 +9,8 @@ import { conditionOf, isDeleting, MAX_BACKOFF_MS } from "./job.ts";
 /** The pods of an unfinished Job that have failed since one last succeeded. */
 export interface Retries {
   readonly failed: number;
+  /** How many of them ran out of memory. */
+  readonly outOfMemory: number;
   /** The one that explains the others. */
   readonly pod: DeepReadonly<Pod>;
   readonly firstMs: number;
@@ -36,6 +38,7 @@ export function retriesOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Po
   const counted = all.filter((one) => !isTracked(one)).length;
   return {
     failed: failed.length,
+    outOfMemory: failed.filter((one) => failureOf(one)?.container?.reason === "OOMKilled").length,
     pod,
     firstMs: failed.reduce((ms, one) => Math.min(ms, latestEndOf([one])), Number.POSITIVE_INFINITY),
     areIgnored:

@@ -2,7 +2,16 @@ import type { ContainerStatus, DeepReadonly, KubeObject, Pod, PodContainer } fro
 import { CONTAINERS } from "../causes/containers.ts";
 import { stepsByRules } from "../causes/rule.ts";
 import type { ClusterView, ContainerExit } from "../cluster/cluster-view.ts";
-import { kubectl, type NextStep, quoted, type RawFinding, readEvents, showEvents } from "../../findings/index.ts";
+import {
+  kubectl,
+  type NextStep,
+  printObject,
+  quoted,
+  type RawFinding,
+  readEvents,
+  shell,
+  showEvents,
+} from "../../findings/index.ts";
 import { gistOf } from "./events.ts";
 import { containerOf } from "./pod.ts";
 import { fatalCheckIn, storyOf, whyKilled, whyNotStarted } from "./story.ts";
@@ -23,11 +32,15 @@ const EXIT_CODES: Readonly<Record<number, string>> = {
 
 const NOT_STARTED = "it could not start";
 
+/** A rule with the action `RestartAllContainers` has matched, maybe for another container. */
+const RESTARTING_ALL = "RestartingAllContainers";
+
 /** The kubelet makes up an exit code for these reasons. */
 const NO_PROCESS: ReadonlyMap<string, string> = new Map([
   ["StartError", NOT_STARTED],
   ["ContainerCannotRun", NOT_STARTED],
   ["ContainerStatusUnknown", "the kubelet has lost it"],
+  [RESTARTING_ALL, "a rule restarts all containers of its pod"],
 ]);
 
 type Terminated = NonNullable<NonNullable<DeepReadonly<ContainerStatus>["state"]>["terminated"]>;
@@ -53,13 +66,18 @@ function hasFatalCheck({ livenessProbe, startupProbe, lifecycle }: DeepReadonly<
 
 /** Completes "Container main …", for a run that has failed. `words` is what an event says about its end. */
 export function describeExit(exit: ContainerExit, words = ""): string {
-  const { exitCode = 0, reason = "", memoryLimit, startError = "" } = exit;
+  const { exitCode = 0, reason = "", startError = "" } = exit;
   if (hasNeverRun(exit) && (words || startError)) return `could not start: ${startProblem(words || startError)}`;
+  if (isRemovedByRule(exit)) return `was removed because ${NO_PROCESS.get(reason)}`;
+  if (isLostByRuntime(exit)) return `was lost, as after a restart of its node (exit code ${exitCode})`;
   const check = failedCheck(exit, words);
   if (check) return `was killed because it failed its ${check}`;
-  const limit = memoryLimit === undefined ? "" : ` with a limit of ${memoryLimit}`;
-  if (reason === "OOMKilled") return `ran out of memory${limit} (exit code ${exitCode})`;
+  if (reason === "OOMKilled") return `ran out of memory${limitClause(exit)} (exit code ${exitCode})`;
   return `exited with code ${exitCode} (${NO_PROCESS.get(reason) ?? EXIT_CODES[exitCode] ?? "application error"})`;
+}
+
+function limitClause({ memoryLimit }: ContainerExit): string {
+  return memoryLimit === undefined ? "" : ` with a limit of ${memoryLimit}`;
 }
 
 /** As runc and crun report it. */
@@ -99,11 +117,21 @@ export function wordsAboutExit(
 }
 
 export function isSignaled({ exitCode, reason }: ContainerExit): boolean {
-  return reason !== "OOMKilled" && (exitCode === 137 || exitCode === 143);
+  return reason !== "OOMKilled" && reason !== RESTARTING_ALL && (exitCode === 137 || exitCode === 143);
+}
+
+export function isRemovedByRule({ reason }: ContainerExit): boolean {
+  return reason === RESTARTING_ALL;
+}
+
+/** containerd makes up this code for a container whose process it no longer finds. The log still exists. */
+function isLostByRuntime({ exitCode, reason }: ContainerExit): boolean {
+  return reason === "Unknown" && exitCode === 255;
 }
 
 /** A process that handles SIGTERM chooses its exit code. */
 function mayBeKilled(exit: ContainerExit): boolean {
+  if (isRemovedByRule(exit) || isLostByRuntime(exit)) return false;
   return isSignaled(exit) || (exit.isProbed === true && exit.reason !== "OOMKilled");
 }
 
@@ -117,7 +145,7 @@ export function hasNeverRun({ reason = "" }: ContainerExit): boolean {
 
 /** Whether the container's log can say why it ended. */
 function hasTellingLog(exit: ContainerExit): boolean {
-  return exit.reason !== "OOMKilled" && hasProcess(exit);
+  return exit.reason !== "OOMKilled" && hasProcess(exit) && !isLostByRuntime(exit);
 }
 
 /** Whether the exit code and the message are those of a process, and not made up by the kubelet. */
@@ -147,7 +175,8 @@ export function explainExit(run: FailedRun, words: string = ""): ExitExplanation
 export function logOfRun(run: FailedRun, words: string = ""): Pick<RawFinding, "log" | "noLog"> {
   const { pod, container, exit, previous } = run;
   if (!hasProcess(exit)) return { noLog: hasNeverRun(exit) ? "NotStarted" : "Deleted" };
-  const wasKilled = exit.reason === "OOMKilled" || isSignaled(exit) || failedCheck(exit, words) !== undefined;
+  const wasKilled =
+    exit.reason === "OOMKilled" || isSignaled(exit) || isLostByRuntime(exit) || failedCheck(exit, words) !== undefined;
   return { log: { pod: pod.metadata.name, container, previous, ...(wasKilled && { isUnfinished: true }) } };
 }
 
@@ -177,6 +206,18 @@ function stepsAfterExit({ pod, container, exit, previous }: FailedRun, words: st
   }
   if (exit.reason === "OOMKilled") {
     return [{ ...events, text: "Read the container's memory limit, and raise it where the Job comes from." }];
+  }
+  if (isLostByRuntime(exit)) {
+    const text = "Check whether the node or its container runtime has restarted.";
+    return [
+      pod.spec.nodeName ? { text, command: shell`kubectl describe node ${pod.spec.nodeName}` } : { text },
+      events,
+    ];
+  }
+  if (isRemovedByRule(exit)) {
+    const text =
+      "Find the container whose restartPolicyRules have the action RestartAllContainers: its exit is the cause.";
+    return [printObject("pod", pod, text), events];
   }
   const known = stepsByRules(CONTAINERS, words || (exit.startError ?? ""), { pod }) ?? [];
   return [...known, { ...events, text: "Read the container's last state, and check its command and its image." }];

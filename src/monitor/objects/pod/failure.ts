@@ -1,9 +1,9 @@
 import { compareText } from "../../../runtime/base/index.ts";
 import type { ContainerStatus, DeepReadonly, Pod } from "../../../runtime/kube/index.ts";
 import { quoted, sinceOf } from "../../findings/index.ts";
-import type { ContainerFailure, PodFailure } from "../cluster/cluster-view.ts";
+import type { ContainerExit, ContainerFailure, PodFailure } from "../cluster/cluster-view.ts";
 import { conditionOf } from "../job/job.ts";
-import { exitOf, hasNeverRun, hasProcess, isSignaled } from "./container-exit.ts";
+import { exitOf, hasNeverRun, hasProcess, isRemovedByRule, isSignaled } from "./container-exit.ts";
 import { endOf, isNativeSidecar } from "./pod.ts";
 import { quotedTerminationMessage } from "./termination-message.ts";
 
@@ -15,11 +15,16 @@ export function failureOf(pod: DeepReadonly<Pod>): PodFailure | undefined {
   // Sidecar containers cannot fail a pod, and are killed at its end. The first container to fail often makes the others fail.
   const [container] = [...initContainerStatuses.filter(({ name }) => !isNativeSidecar(pod, name)), ...containerStatuses]
     .flatMap((status) => containerFailure(status, pod) ?? [])
-    .toSorted((a, b) => a.atMs - b.atMs || compareText(a.name, b.name));
+    .toSorted((a, b) => removedLast(a, b) || a.atMs - b.atMs || compareText(a.name, b.name));
   const stopped = phase === "Failed" ? whyStopped(pod) : undefined;
   if (!stopped && !container) return undefined;
   const atMs = (stopped ? endOf(pod)?.sinceMs : container?.atMs) ?? 0;
   return { pod: quoted(pod.metadata.name), atMs, stopped, container };
+}
+
+/** A container that a restart rule has removed says nothing about the cause. */
+export function removedLast(a: ContainerExit, b: ContainerExit): number {
+  return Number(isRemovedByRule(a)) - Number(isRemovedByRule(b));
 }
 
 /** Pods that work together fail within this time after the first of them. */

@@ -1,0 +1,55 @@
+// Decides whether a Job that retries is about to fail. Most Jobs fail before the threshold of `crash-loop`, and may take the evidence along.
+import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
+import type { RawFinding } from "../../findings/index.ts";
+import type { RestartingContainer, Retries } from "../../objects/index.ts";
+
+type EarlyWarning = Pick<RawFinding, "earlyWarning">;
+
+/** Per parallel pod. */
+const NORMAL_FAILURES = 2;
+const NORMAL_OOM_KILLS = 1;
+
+/** Only with `restartPolicy: OnFailure` do restarts count toward `backoffLimit`. */
+export function warnOfRestarts(
+  job: DeepReadonly<Job>,
+  crashing: readonly RestartingContainer[],
+  message: string,
+): EarlyWarning {
+  const counted = crashing.filter(({ pod }) => pod.spec.restartPolicy === "OnFailure");
+  const reason = "CrashLoop";
+  if (isNearLimit(job, failuresOf(counted))) {
+    const end = `at ${job.spec.backoffLimit} restarts, the Job fails and its pod is deleted`;
+    return { earlyWarning: { reason, message: `${message}; ${end}` } };
+  }
+  const outOfMemory = failuresOf(counted.filter(({ exit }) => exit.reason === "OOMKilled"));
+  return lacksMemory(job, outOfMemory) ? { earlyWarning: { reason, message } } : {};
+}
+
+/** The Job's status leaves out the failures that a `podFailurePolicy` ignores. */
+export function warnOfFailedPods(job: DeepReadonly<Job>, retries: Retries, message: string): EarlyWarning {
+  if (retries.areIgnored) return {};
+  const counted = Math.min(retries.failed, job.status.failed ?? 0);
+  const reason = "PodsFailing";
+  if (isNearLimit(job, counted)) {
+    return { earlyWarning: { reason, message: `${message}; backoffLimit is ${job.spec.backoffLimit}` } };
+  }
+  return lacksMemory(job, Math.min(retries.outOfMemory, counted)) ? { earlyWarning: { reason, message } } : {};
+}
+
+/** A container that does not run has not been restarted after its last failure. */
+function failuresOf(containers: readonly RestartingContainer[]): number {
+  return containers.reduce((sum, { restarts, recoveredMs }) => sum + restarts + Number(recoveredMs === undefined), 0);
+}
+
+function isNearLimit(job: DeepReadonly<Job>, failures: number): boolean {
+  const { backoffLimit = Number.POSITIVE_INFINITY } = job.spec;
+  return failures > NORMAL_FAILURES * parallelPodsOf(job) && failures > backoffLimit / 2;
+}
+
+function lacksMemory(job: DeepReadonly<Job>, kills: number): boolean {
+  return kills > NORMAL_OOM_KILLS * parallelPodsOf(job);
+}
+
+function parallelPodsOf({ spec: { parallelism = 1, completions = parallelism } }: DeepReadonly<Job>): number {
+  return Math.max(1, Math.min(parallelism, completions));
+}
