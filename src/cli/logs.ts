@@ -20,9 +20,9 @@ export interface LogSettings {
 }
 
 export const logsFlags: Flags<LogSettings> = {
-  logs: toggle("--logs", "show an excerpt of each log, and the last 20 lines of up to 10 logs", {
+  logs: toggle("--logs", "show the lines of each log that say why, and the last 20 lines of up to 10 logs", {
     only: "flag",
-    defaultHelp: "only the excerpt, and only in a table on a terminal",
+    defaultHelp: "only those that say why, and only in a table on a terminal",
   }),
   noLogs: toggle("--no-logs", "read no logs, even on a terminal", { only: "flag" }),
 };
