@@ -159,7 +159,7 @@ describe("runs that are stuck", () => {
 
 describe("an init container that has run for long", () => {
   it.each([
-    ["goes on", linesOf((n) => `2026-01-09T10:29:${n}Z ${tableLine(n)}`), "info", "but its log goes on", false],
+    ["goes on", linesOf((n) => `2026-01-09T10:29:${n}Z ${tableLine(n)}`), "info", "but its log continues", false],
     [
       "has stopped",
       linesOf((n) => `2026-01-09T10:09:${n}Z ${tableLine(n)}`),

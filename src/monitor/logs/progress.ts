@@ -67,7 +67,7 @@ async function judge(finding: Finding, now: number, options: LogOptions): Promis
   if (Number.isNaN(silentMs))
     return { ...finding, message: `${message}, but may be working: its log does not repeat itself` };
   if (silentMs > RECENT_MS) return { ...finding, message: `${message}, and its log has had no new line for over 5m` };
-  return { ...finding, severity: "info", message: `${message}, but its log goes on` };
+  return { ...finding, severity: "info", message: `${message}, but its log continues` };
 }
 
 /** NaN if unknown. */
