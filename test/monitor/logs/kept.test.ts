@@ -83,7 +83,8 @@ describe("a sidecar with --keep-logs", () => {
     await failed();
     expect(await jobs(true)).toContain(`(application error). Its log says: ${LINE}\n`);
     expect(await jobs(true)).toContain("Next: Read the end of the log, which was saved");
-    expect(await jobs(true)).not.toContain("starting");
+    expect(await jobs(true)).toContain(`From its log:\n  starting\n  ${LINE}\n`);
+    expect(await jobs(true)).not.toContain("Log of");
     expect(await jobs(true, "a")).toContain("Log of default/a-x, container main:\n  starting\n");
     expect(await jobs(false, "--logs")).toContain(`\n  starting\n  ${LINE}\n`);
     expect(await jobs(false, "--logs", "-o=json")).toContain("marker");
