@@ -72,7 +72,7 @@ describe.each([80, 120, 160])("30 faults at %i columns", (width) => {
   });
 
   it("count the young problems on that screen too", () => {
-    expect(page({ young: { "image-pull": 3 } }, width)).toMatch(/^30 problems, .* And 3 young\sproblems\.\n/);
+    expect(page({ young: { "image-pull": 3 } }, width)).toMatch(/^30 problems, .* And 3 young ones\.\n/);
   });
 
   it("end with a step that names the first row, and the summary", () => {

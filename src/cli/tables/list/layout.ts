@@ -25,10 +25,12 @@ export function renderWrapped(
   const widths = widthsOf([names, ...rows.map(({ cells }) => cells)]);
   const start = lengthOf(widths) + PADDING;
   const [longest = 0] = widthsOf(rows.flatMap(({ lines }) => lines.map((line) => [line])));
-  if (width - start >= Math.min(MIN_LAST_COLUMN, longest)) {
+  // Further lines are indented, which shows where the next row begins.
+  const room = width - start - INDENT;
+  if (room >= Math.min(MIN_LAST_COLUMN, longest)) {
     const beside = rows.map(({ cells, lines }) => {
-      const [first = "", ...rest] = lines.flatMap((line) => wrap(line, width - start));
-      return renderRows([[...cells, first]], { header, widths, paint }) + indented(rest, start);
+      const [first = "", ...rest] = lines.flatMap((line) => wrap(line, room));
+      return renderRows([[...cells, first]], { header, widths, paint }) + indented(rest, start + INDENT);
     });
     return renderRows([header], { widths }) + beside.join("");
   }

@@ -37,7 +37,7 @@ function countOf(problems: readonly Problem[], young: number): string {
     statusOf(worst) === "warning" ? troubleOf(main[0]) : statusOf(worst),
   );
   const counts = Array.from(byWord, ([word, { length }]) => `${length} ${word}`);
-  const more = young > 0 ? ` And ${pluralize(young, "young problem")}.` : "";
+  const more = young > 0 ? ` And ${pluralize(young, "young one")}.` : "";
   return `${pluralize(problems.length, "problem")}, the worst first: ${counts.join(", ")}.${more}`;
 }
 
