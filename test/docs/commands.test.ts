@@ -64,6 +64,7 @@ describe("commands in the docs", () => {
     const foreign = ["--enable-feature", "--agent", "--web.enable-remote-write-receiver"]; // of Prometheus
     foreign.push("--ignore-scripts", "--global"); // of npm
     foreign.push("--reset-then-reuse-values", "--no-hooks", "--set"); // of Helm
+    foreign.push("--output-directory"); // of kubectl
     // The changelog announces that a flag has left the help.
     const hidden = document === "CHANGELOG.md" ? Object.values(runFlags).filter((flag) => flag.hidden) : [];
     const known = new Set([...flags.values(), foreign, hidden.map((flag) => `--${nameOf(flag)}`)].flat());

@@ -139,7 +139,7 @@ describe("a blocked CronJob", () => {
     const terminal = memoryTerminal();
     await main(["jobs", "-f", folder, `--at=${time()}`], { terminal });
     expect(terminal.stdout() + terminal.stderr()).toMatch(
-      /CronJob\/export .* run-blocked .*\(caused by quota-exceeded of Job\/run-0\)$/m,
+      /Job\/run-0 .* quota-exceeded .* Also CronJob\/export \(run-blocked\): Job run-0 is still active/,
     );
   });
 });
