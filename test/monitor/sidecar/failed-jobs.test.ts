@@ -346,7 +346,12 @@ describe("the events of a deleted pod", () => {
 describe("stalewatch jobs", () => {
   it.each([
     ["reads no log for a pipe", [], 200, /--tail=50\n\n0 of 1/],
-    ["reads the log on a terminal", ["TERMINAL"], 200, /--tail=50\n\n0 of 1/],
+    [
+      "reads the log on a terminal",
+      ["TERMINAL"],
+      200,
+      /--tail=50\n\nJob default\/a\. From its log:\n {2}first\n {2}last\n/,
+    ],
     ["prints the log with --logs", ["--logs"], 200, /Log of default\/a-x, container main:\n {2}first\n {2}last\n/],
     ["says so if it may not read the log", ["--logs"], 403, /^note: .* permission to get pods\/log\n[^]*job-failed/],
   ])("%s", async (_, flags, logStatus, expected) => {
