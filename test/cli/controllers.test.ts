@@ -222,6 +222,11 @@ describe("stalewatch controllers -f", () => {
   }));
   const files = { dump: JSON.stringify({ apiVersion: "v1", kind: "List", items }) };
 
+  const withUnchecked = (type: string): ControllersAnswer => ({
+    ...answerOf({ ...calm, status: "unknown" }),
+    unchecked: [{ type, reason: "unreadable", message: "its list fails" }],
+  });
+
   it.each([
     ["2026-01-02T03:01:00Z", /^deployment +pending +2 +59s /m],
     ["2026-01-02T03:10:00Z", /^ {2}Deployment shop\/a +NeverReconciled +9m59s-10m /m],
@@ -340,6 +345,8 @@ web (web-operator):
     ["silenced", 0, answerOf(silent("web", { silencedUntil: since }))],
     ["unknown", 1, answerOf({ ...calm, status: "unknown" })],
     ["critical next to unknown", 10, answerOf(silent("web"), { ...calm, status: "unknown" })],
+    ["unknown because of an unchecked type", 0, withUnchecked(calm.resources[0] ?? "")],
+    ["unknown next to an unchecked type", 1, withUnchecked("gadgets.example.com")],
     ["an unread type that matters", 1, { ...answerOf(calm), unread: [{ ...unread, required: true }] }],
     ["another unread type", 0, { ...answerOf(calm), unread: [{ ...unread, required: false }] }],
   ])("exits for %s with %i", async (_, code, answer) => {

@@ -182,7 +182,7 @@ describe("an init container that has run for long", () => {
       "its log repeats itself",
       true,
     ],
-  ])("is judged by a log that %s, with the same exit code", async (_, lines, severity, ending, isStuck) => {
+  ])("is evaluated by a log that %s, with the same exit code", async (_, lines, severity, ending, isStuck) => {
     const files = bundle(runWith("export-1", INITIALIZING), { "export-1-x/dump": lines });
     const { code, out } = await run("jobs", "--logs", "--exit-code", "-o", "json", ...files);
     const [finding] = (JSON.parse(out) as JobsAnswer).findings;

@@ -50,4 +50,26 @@ export const CORRECTED_RESULTS: readonly CorrectedResult[] = [
     line: /^explain Stalewatch(CacheLagging|StaleSkips|StaleReads) /,
     difference: /^changed \.rules\[\]\.for: "\d+m" became "6m"$/,
   },
+  {
+    reason: "A restart was advised without the log, and pods were to be checked that run, so there are fewer steps",
+    line: /^controllers /,
+    difference:
+      /^lost \.controllers\[\]\.finding\.next\[\]: (If the log shows no other cause, restart it|If it runs but does nothing, restart it|Read the state of the oldest object)\./,
+  },
+  {
+    reason: "A pod with a volume claim counted as paused, although the scheduler had answered it",
+    line: /^controllers -f test\/field\/reports\/(rook-prepare-no-pv|volumes-in-two-zones)\//,
+    difference:
+      /^changed \.controllers\[\]\.(objects\.paused: \d became 0|lastAnswerAt: .*|status: "idle" became "ok"|why: .* became "")$/,
+  },
+  {
+    reason: "A type that cannot be decoded left the row of its program idle",
+    line: /^controllers -f HelmChart-without-status\//,
+    difference: /^changed \.controllers\[\]\.status: "idle" became "unknown"$/,
+  },
+  {
+    reason: "A Job that had used most of its backoff limit was reported only after 30 minutes",
+    line: /^replay field\/recordings\/restarts-without-failing\./,
+    difference: /^changed \.transitions\[\]\.(at|finding\.ageSeconds): /,
+  },
 ];

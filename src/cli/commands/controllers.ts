@@ -112,7 +112,17 @@ function exitCodeOf(answer: ShownAnswer, settings: ControllersSettings, name: st
   // A script that gives a name must not get an all-clear if none of its types was checked, even if the process runs.
   if (name !== undefined && (answer.checked ?? answer.controllers).length === 0) return EXIT.failure;
   const hasNoMatch = settings.selector !== undefined && answer.controllers.length === 0;
-  return hasNoMatch || isOnlyOwnNamespace(answer, settings) || mayHideProblems(answer) ? EXIT.failure : EXIT.success;
+  return hasNoMatch || isOnlyOwnNamespace(answer, settings) || mayHideProblems(withoutUnchecked(answer))
+    ? EXIT.failure
+    : EXIT.success;
+}
+
+/** An unchecked type keeps its row, but does not change the exit code. */
+function withoutUnchecked(answer: ShownAnswer): ShownAnswer {
+  const reasons = new Map(answer.unchecked?.map(({ type, reason }) => [type, reason]));
+  const isUnchecked = ({ resources: own, waiting }: ShownAnswer["controllers"][number]): boolean =>
+    own.some((type) => reasons.get(type) === (waiting > 0 ? "no-times" : "unreadable"));
+  return { ...answer, controllers: answer.controllers.filter((row) => !isUnchecked(row)) };
 }
 
 async function fromSidecar(settings: ControllersSettings, { signal }: Context): Promise<ShownAnswer> {

@@ -117,9 +117,10 @@ function withMissingAges(answer: ControllersAnswer, digests: DumpedDigests): Con
   const missing = digests.list().types.flatMap(({ type, objects }): readonly Unread[] => {
     const what = pluralOf(type);
     const isUndated = answer.controllers.some(
-      ({ resources: own, status, waitingObjects }) =>
+      ({ resources: own, status, waiting, waitingObjects }) =>
         own.includes(what) &&
-        (status === "unknown" || waitingObjects.some(({ kind, since }) => kind === type.kind && since === null)),
+        ((status === "unknown" && waiting > 0) ||
+          waitingObjects.some(({ kind, since }) => kind === type.kind && since === null)),
     );
     if (!isUndated || !type.policy.isRequested) return [];
     const hasWrites = [...objects.values()].some(({ object }) => object.specWrite ?? object.otherWrite);

@@ -80,7 +80,7 @@ function complaintIn({ text, level }: LogRecord): LineKind | undefined {
   return level === undefined ? complaintInWords(text) : kindOfError(text, level === "fatal");
 }
 
-/** Judges only the words, whatever the level and the indentation of their line. */
+/** Evaluates only the words, whatever the level and the indentation of their line. */
 export function complaintInWords(line: string): LineKind | undefined {
   const text = line.replace(NPM_PREFIX, "").replace(MARGIN, "");
   return isMarked(text) ? kindOfError(text, false) : plainComplaintIn(text);

@@ -119,7 +119,7 @@ describe("an exit code that no process has chosen", () => {
     expect(own?.message).toContain("application error");
   });
 
-  it("is no kill, and has no log, if a rule restarts all containers", () => {
+  it("is not a kill, and has no log, if a rule restarts all containers", () => {
     const finding = findingOf([crashed(7, { exitCode: 137, reason: "RestartingAllContainers" }, "Never")]);
     expect(finding).toMatchObject({ message: expect.stringContaining("a rule restarts all"), noLog: "Deleted" });
     expect(JSON.stringify(finding)).not.toMatch(/SIGKILL|--previous/);

@@ -102,16 +102,16 @@ function toDict(value: unknown): unknown {
   return Object.fromEntries(entries);
 }
 
-describe("keys", () => {
-  function pythonList(...items: readonly [WireObject, ...WireObject[]]): unknown {
-    const [{ apiVersion, kind }] = items;
-    return toDict({
-      apiVersion,
-      items: items.map((item) => ({ ...item, apiVersion: null, kind: null })),
-      kind: `${kind}List`,
-    });
-  }
+function pythonList(...items: readonly [WireObject, ...WireObject[]]): unknown {
+  const [{ apiVersion, kind }] = items;
+  return toDict({
+    apiVersion,
+    items: items.map((item) => ({ ...item, apiVersion: null, kind: null })),
+    kind: `${kind}List`,
+  });
+}
 
+describe("keys", () => {
   it.each([
     ["JSON", (list: unknown): string => JSON.stringify(list)],
     ["YAML", (list: unknown): string => `---\n${stringify(list)}`],

@@ -223,7 +223,8 @@ export class Waits {
 
   /** What happened before the list. A run of a controller with a dead watch may be the last of its object, and proves nothing. */
   #readTraces(object: Digest, need: Need | undefined): void {
-    const changedAt = need || object.state !== "active" ? NEVER : (answeredChangeAt(object) ?? NEVER);
+    const changedAt =
+      need || object.state !== "active" ? NEVER : (answeredChangeAt(object, this.type.policy.hasProfile) ?? NEVER);
     const ranAt = object.run?.lastAt ?? NEVER;
     this.#answeredUpTo = Math.max(this.#answeredUpTo, changedAt);
     // Such a run shows that the cache had the run before it, one interval earlier.

@@ -7,7 +7,7 @@ const TITLE = /^(?<container>\S+) of pod (?<namespace>[^\s/]+)\/(?<pod>\S+) ====
 /** kubectl or the kubelet prints this instead of a log. */
 const NO_LOG = /^(?:Request log error: |unable to retrieve container logs for )/;
 
-export interface LogName {
+interface LogName {
   readonly namespace: string;
   readonly pod: string;
   readonly container: string;

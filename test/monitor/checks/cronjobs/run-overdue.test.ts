@@ -148,13 +148,13 @@ describe("run-overdue for an invalid schedule", () => {
   });
 });
 
-describe("run-overdue if the controller computes other times", () => {
-  function findingOf(schedule: string, timeZone: string, lastScheduleTime: string, at: string) {
-    const metadata = { creationTimestamp: "2023-01-01T00:00:00Z" };
-    const status = { lastScheduleTime, lastSuccessfulTime: lastScheduleTime };
-    return findingAt(cronJob({ metadata, spec: { schedule, timeZone }, status }), { events: [] }, Date.parse(at));
-  }
+function findingOf(schedule: string, timeZone: string, lastScheduleTime: string, at: string) {
+  const metadata = { creationTimestamp: "2023-01-01T00:00:00Z" };
+  const status = { lastScheduleTime, lastSuccessfulTime: lastScheduleTime };
+  return findingAt(cronJob({ metadata, spec: { schedule, timeZone }, status }), { events: [] }, Date.parse(at));
+}
 
+describe("run-overdue if the controller computes other times", () => {
   // 02:00 in Bogota is 07:00 UTC.
   it.each([
     ["the same offset", "America/Bogota", "0 2 * * *", "07:00", "07:02"],
