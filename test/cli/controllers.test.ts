@@ -222,11 +222,6 @@ describe("stalewatch controllers -f", () => {
   }));
   const files = { dump: JSON.stringify({ apiVersion: "v1", kind: "List", items }) };
 
-  const withUnchecked = (type: string): ControllersAnswer => ({
-    ...answerOf({ ...calm, status: "unknown" }),
-    unchecked: [{ type, reason: "unreadable", message: "its list fails" }],
-  });
-
   it.each([
     ["2026-01-02T03:01:00Z", /^deployment +pending +2 +59s /m],
     ["2026-01-02T03:10:00Z", /^ {2}Deployment shop\/a +NeverReconciled +9m59s-10m /m],
@@ -306,6 +301,11 @@ describe("stalewatch controllers --sidecar", () => {
       },
     };
   }
+
+  const withUnchecked = (type: string): ControllersAnswer => ({
+    ...answerOf({ ...calm, status: "unknown" }),
+    unchecked: [{ type, reason: "unreadable", message: "its list fails" }],
+  });
 
   function answerOf(...rows: ControllerView[]): ControllersAnswer {
     return { at: since, controllers: rows, checked: ["deployments.apps"], unchecked: [], notes: [], unread: [] };
