@@ -52,7 +52,7 @@ export const CORRECTED_RESULTS: readonly CorrectedResult[] = [
   },
   {
     reason: "A restart was advised without the log, and pods were to be checked that run, so there are fewer steps",
-    line: /^controllers /,
+    line: /(^| )controllers /,
     difference:
       /^lost \.controllers\[\]\.finding\.next\[\]: (If the log shows no other cause, restart it|If it runs but does nothing, restart it|Read the state of the oldest object)\./,
   },

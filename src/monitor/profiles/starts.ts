@@ -88,11 +88,11 @@ export function datedByWorkloads(start: Start, object: Digest, workloads: readon
 }
 
 /** For an object that waits for nothing: returns a time at or before its last answered change. */
-export function answeredChangeAt(object: Digest, hasProfile: boolean): number | undefined {
+export function answeredChangeAt(object: Digest, isKnownProgram: boolean): number | undefined {
   const { createdAt, specWrite, otherWrite, statusWrite, isReconciled } = object;
   if (!isReconciled) return undefined;
   // A controller that fills in defaults makes no change that it must answer. A known program may have one controller for each side.
-  if (!hasProfile && specWrite !== undefined && specWrite.managers === statusWrite?.managers) return createdAt;
+  if (!isKnownProgram && specWrite !== undefined && specWrite.managers === statusWrite?.managers) return createdAt;
   const isAnswered = specWrite?.at !== undefined && specWrite.at <= (otherWrite?.at ?? 0);
   return isAnswered ? specWrite.at : createdAt;
 }

@@ -4,6 +4,7 @@ import {
   covers,
   type Digest,
   type ErrorReport,
+  isOfKubernetes,
   mayWait,
   type Need,
   needOf,
@@ -90,6 +91,10 @@ export class Waits {
     this.type = type;
     this.stats = new ResponseStats(type);
     this.#listener = listener;
+  }
+
+  get #isKnownProgram(): boolean {
+    return this.type.policy.hasProfile || isOfKubernetes(this.type.group);
   }
 
   get size(): number {
@@ -224,7 +229,7 @@ export class Waits {
   /** What happened before the list. A run of a controller with a dead watch may be the last of its object, and proves nothing. */
   #readTraces(object: Digest, need: Need | undefined): void {
     const changedAt =
-      need || object.state !== "active" ? NEVER : (answeredChangeAt(object, this.type.policy.hasProfile) ?? NEVER);
+      need || object.state !== "active" ? NEVER : (answeredChangeAt(object, this.#isKnownProgram) ?? NEVER);
     const ranAt = object.run?.lastAt ?? NEVER;
     this.#answeredUpTo = Math.max(this.#answeredUpTo, changedAt);
     // Such a run shows that the cache had the run before it, one interval earlier.
