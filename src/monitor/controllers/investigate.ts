@@ -36,7 +36,7 @@ export function investigate(row: Row, examined: readonly Examined[], context: Qu
   const problem = worstOf(candidates.map((one) => one.problem));
   const worst = candidates.find((one) => one.problem === problem);
   const early = problem ? undefined : earlyError(evidence, context.now);
-  const whyUnread = whyLogIsUnread(program);
+  const whyUnread = whyLogIsUnread(program) ?? whyNoContainer(program, context);
   return {
     problem,
     pending: early && `Not yet a finding, but ${explanationOf(early, [], process).text}`,
@@ -61,6 +61,10 @@ function explained(
   // The metrics of a target may have named a cause.
   const ofSilence = waiting && cause === null ? evidenceOfSilence(waiting, program, context) : [];
   return withCause(problem, [...evidence, ...ofSilence], program);
+}
+
+function whyNoContainer({ process, pods }: Program, { logs }: QueryContext): string | undefined {
+  return logs && process.workload && pods.problem ? `its pods are not known (${pods.problem})` : undefined;
 }
 
 function earlyError(evidence: readonly Evidence[], now: number): Evidence | undefined {

@@ -243,6 +243,20 @@ describe("the cause of a wait", () => {
     expect(cause ? finding?.ruledOut : finding?.notChecked).toContain(check);
   });
 
+  it.each([
+    ["shop", "info"],
+    ["web", "warning"],
+  ])("of one object, with a Warning Event in the namespace %s, gives the status %s", async (namespace, status) => {
+    const invalid = widget("a", { created: "20m", status: undefined });
+    const answer = {
+      ...event("20m", "widget-controller"),
+      type: "Warning",
+      message: "replicas must be 1",
+      metadata: { name: "e", namespace, uid: "e" },
+    };
+    expect((await inspected([invalid, widget("c"), ...operator(), pod(), answer])).status).toBe(status);
+  });
+
   it("is not cured by a restart before the log was read", async () => {
     const row = await inspected(SILENT);
     expect(row.finding?.cause).toBeNull();
@@ -302,6 +316,14 @@ it.each([
   ];
   const row = await inspected(items, { log: at(reconcileError(refused), "10s") });
   expect(row.why).toBe(`It cannot write the status of its Widget objects: ${why}`);
+});
+
+it.each([
+  [[], ["Its log was not checked: its pods are not known (the dump has none)"]],
+  [[pod()], []],
+])("says so if it finds no pod whose log it could read: %#", async (pods, lines) => {
+  const { evidence } = await inspected([widget("a"), ...operator(), ...pods], { log: "" });
+  expect(evidence.filter((line) => line.startsWith("Its log"))).toEqual(lines);
 });
 
 it("keeps the memory as the cause, whatever the log says", async () => {

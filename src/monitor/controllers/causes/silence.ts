@@ -130,6 +130,9 @@ function reactionTo(silent: Silent, context: QueryContext): readonly Evidence[] 
 
 /** Policy engines and other programs also write Events about an object that has changed. */
 function isOfProgram(event: DeepReadonly<Event>, { workload, waiting: { type, assessment } }: Silent): boolean {
+  // The API server accepts an Event about an object of another namespace.
+  const namespace = event.involvedObject?.namespace;
+  if (namespace && event.metadata.namespace !== namespace) return false;
   const component = event.reportingComponent || event.source?.component || "";
   const managers = assessment.due.map(({ object }) => object.statusWrite?.managers ?? "");
   const names = [workload.object.metadata.name, type.kind, type.group, ...managers].join(" ").toLowerCase();
