@@ -6,8 +6,9 @@ import { type Benchmark, compare, type Comparison, limit } from "./benchmark.ts"
 import { BuiltSidecar } from "./load/built-sidecar.ts";
 import { BusyCluster } from "./load/busy-cluster.ts";
 import { PEER, startFullPeer } from "./load/kube-state-metrics.ts";
-import { checkFindings, type ClusterSize, LARGE, namespaceOf, stuckChecks } from "./load/runs.ts";
+import { type ClusterSize, LARGE, namespaceOf, stuckChecks } from "./load/runs.ts";
 import { usageSideBySide } from "./load/side-by-side.ts";
+import { stopChanges } from "./load/three-programs.ts";
 
 /** 50,050 Jobs and 150,000 pods. Every pod belongs to a Job, which is the worst case: the sidecar caches no others. */
 const LIMITS: ClusterSize = { ...LARGE, podsPerJob: 3, spread: { namespaces: 10_000, nodes: 5_000 } };
@@ -49,9 +50,10 @@ async function measureSidecar(cluster: BusyCluster): Promise<{ ours: FirstAnswer
   await using sidecar = await BuiltSidecar.start(cluster);
   const ours = { ...usageOf(sidecar.pid), ...(await sidecar.used()) };
   checkAnswer(await sidecar.jobs(), cluster);
-  await usageSideBySide(cluster, [sidecar], { eventsPerSecond: EVENTS_PER_SECOND, scrapesMeanwhile: true });
+  const load = { eventsPerSecond: EVENTS_PER_SECOND, warmUpSeconds: 60, windowSeconds: 240, scrapesMeanwhile: true };
+  await usageSideBySide(cluster, [sidecar], load);
   const { maximumResidentBytes } = usageOf(sidecar.pid);
-  checkFindings((await sidecar.jobs()).findings, LIMITS);
+  await stopChanges(cluster, sidecar);
   const underLoad = [
     limit(`maximum resident memory at ${EVENTS_PER_SECOND} events/s`, "MiB", maximumResidentBytes / MIB, 512),
     limit("heap after that", "MiB", (await sidecar.used()).heapBytes / MIB, 256),

@@ -14,7 +14,7 @@ import { informer } from "./informer.ts";
 import { informerReal } from "./informer-real.ts";
 import { profiles } from "./profiles.ts";
 import { reconcileTelemetry } from "./reconcile-telemetry.ts";
-import { sidecarLoad } from "./sidecar-load.ts";
+import { sidecarLoad, sidecarLoadFifth } from "./sidecar-load.ts";
 import { smallCluster } from "./small-cluster.ts";
 import { start } from "./start.ts";
 import { targets } from "./targets.ts";
@@ -28,6 +28,7 @@ const benchmarks: readonly Benchmark[] = [
   targets,
   apiRequests,
   sidecarLoad,
+  sidecarLoadFifth,
   apiBytes,
   profiles,
   types,

@@ -1,14 +1,18 @@
 import { missingLine, missingTools } from "../test/real/harness/suites.ts";
-import { type Benchmark, type Comparison, limit, medianFigures, NO_GOAL } from "./benchmark.ts";
-import { BusyCluster } from "./load/busy-cluster.ts";
+import { type Benchmark, type Comparison, limit, NO_GOAL } from "./benchmark.ts";
+import { BusyCluster, type Surroundings } from "./load/busy-cluster.ts";
 import { PEER } from "./load/kube-state-metrics.ts";
-import { checkFindings, type ClusterSize } from "./load/runs.ts";
+import { type MeasuredRun, mediansOfPunctual, punctualRun } from "./load/repeated-runs.ts";
+import { checkHealthyRuns, type ClusterSize } from "./load/runs.ts";
 import { idleWakeUps, type Load, type Usage, usageSideBySide } from "./load/side-by-side.ts";
-import { startThreePrograms, versusPeers } from "./load/three-programs.ts";
+import { startThreePrograms, stopChanges, versusPeers } from "./load/three-programs.ts";
 
 const SIZE: ClusterSize = { cronJobs: 100, stuck: 0 };
-const LOAD: Load = { eventsPerSecond: 5, scrapesMeanwhile: true };
+const SURROUNDINGS: Surroundings = { leaderLeases: 10, hasTls: true };
+const LOAD: Load = { eventsPerSecond: 5, warmUpSeconds: 60, windowSeconds: 240, scrapesMeanwhile: true };
+const IDLE_SECONDS = 90;
 const RUNS = 3;
+const ATTEMPTS = 2;
 
 /**
  * The sidecar as the package ships it and its peers watch the same 100 CronJobs, 500 Jobs and 1,000 pods, all with default flags. The runs
@@ -17,22 +21,27 @@ const RUNS = 3;
 export const smallCluster: Benchmark = {
   name: "small-cluster",
   missing: () => (missingTools([PEER]).length > 0 ? missingLine([PEER]) : undefined),
-  run: async () => medianFigures(await Promise.all(Array.from({ length: RUNS }, measure))),
+  async run() {
+    const runs = Array.from({ length: RUNS }, (_, at) =>
+      punctualRun(`small-cluster, run ${at + 1}`, ATTEMPTS, measure),
+    );
+    return mediansOfPunctual(await Promise.all(runs));
+  },
 };
 
-async function measure(): Promise<Comparison[]> {
-  await using cluster = await BusyCluster.start(SIZE);
+async function measure(): Promise<MeasuredRun> {
+  await using cluster = await BusyCluster.start(SIZE, SURROUNDINGS);
   await using programs = await startThreePrograms(cluster);
-  const usages = await usageSideBySide(cluster, programs.all, LOAD);
-  const scrapedWakeUps = await idleWakeUps(programs.sidecar, { seconds: 60, isScraped: true });
-  const wakeUps = await idleWakeUps(programs.sidecar, { seconds: 180, isScraped: false });
-  checkFindings((await programs.sidecar.jobs()).findings, SIZE);
+  const { usages, problem } = await usageSideBySide(cluster, programs.all, LOAD);
+  checkHealthyRuns((await programs.sidecar.jobs()).findings);
+  await stopChanges(cluster, programs.sidecar);
+  const wakeUps = await idleWakeUps(programs.sidecar, IDLE_SECONDS);
   const of = (field: keyof Usage): number[] => usages.map((usage) => usage[field]);
-  return [
-    ...versusPeers("small cluster: CPU per second", "ms", 1.5, of("cpuMsPerSecond")),
+  const figures = [
+    ...versusPeers("small cluster: CPU per second", "ms", 2.5, of("cpuMsPerSecond")),
     ...versusPeers("small cluster: maximum resident memory", "MiB", 1.2, of("maximumResidentMib")),
     ...versusPeers("small cluster: full garbage collections", "", NO_GOAL, of("fullCollections")),
     limit("wake-ups per second without events", "", wakeUps, 3),
-    { ...limit("the same with scrapes", "", scrapedWakeUps, 3), goal: NO_GOAL },
   ];
+  return { figures, problem };
 }

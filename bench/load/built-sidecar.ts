@@ -8,13 +8,11 @@ import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
 import { eventually, freePort } from "../../test/real/harness/daemon.ts";
 import { Sidecar } from "../../test/real/harness/sidecar.ts";
 import type { BusyCluster } from "./busy-cluster.ts";
+import { containerEnvironment } from "./container.ts";
 
 const START_MS = 1_200_000;
 const LOOK_MS = 1_000;
 const root = join(import.meta.dirname, "../..");
-
-/** The heap of the image in a container of 512 MiB, the limit in deploy/. */
-const CONTAINER: readonly string[] = ["--max-old-space-size=332", "--max-semi-space-size=1"];
 
 /** What observer.js measures. */
 export interface Used {
@@ -26,10 +24,11 @@ export interface Used {
   readonly heapBytes: number;
 }
 
-/** `stalewatch run` as users install it, because Node needs more memory to run the source. Its heap is as small as in its container. */
+/** `stalewatch run` as users install it, because Node needs more memory to run the source. It has the settings of its container. */
 export class BuiltSidecar implements AsyncDisposable {
   readonly page: string;
   readonly telemetryPage: string;
+  readonly probes: readonly string[];
   readonly #sidecar: Sidecar;
   readonly #observer: string;
 
@@ -38,6 +37,7 @@ export class BuiltSidecar implements AsyncDisposable {
     this.#observer = observer;
     this.page = `${sidecar.urls.metrics}/metrics`;
     this.telemetryPage = this.page;
+    this.probes = [`${sidecar.urls.health}/healthz`, `${sidecar.urls.health}/readyz`];
   }
 
   /** Builds the package. Resolves when the sidecar has evaluated all objects. */
@@ -46,8 +46,10 @@ export class BuiltSidecar implements AsyncDisposable {
     args: readonly string[] = [],
   ): Promise<BuiltSidecar> {
     const port = await freePort();
+    const shipped = containerEnvironment();
     const env = {
-      NODE_OPTIONS: [...CONTAINER, `--import=${join(import.meta.dirname, "observer.js")}`].join(" "),
+      ...shipped,
+      NODE_OPTIONS: `${shipped["NODE_OPTIONS"]} --import=${join(import.meta.dirname, "observer.js")}`,
       STALEWATCH_TEST_OBSERVER: `${port}`,
     };
     const sidecar = await Sidecar.start({ kubeconfig, args, env, bin: builtCommand() });
@@ -73,6 +75,16 @@ export class BuiltSidecar implements AsyncDisposable {
   /** Returns the longest block of the event loop since the last call of this method or of `used`. */
   async longestBlockMs(): Promise<number> {
     return ((await (await fetch(`${this.#observer}/block`)).json()) as Used).longestBlockMs;
+  }
+
+  /** Makes `stuckAt` work. The process is slower afterwards. */
+  async noteFindings(): Promise<void> {
+    await (await fetch(`${this.#observer}/note-findings`)).json();
+  }
+
+  /** Returns the wall time in milliseconds at which the object with this name got its finding, if it has. */
+  async stuckAt(name: string): Promise<number | undefined> {
+    return ((await (await fetch(`${this.#observer}/findings`)).json()) as Record<string, number>)[name];
   }
 
   /** Forces a full garbage collection. */

@@ -2,11 +2,30 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Child } from "../child.ts";
+import type { Punctuality } from "./run-starter.ts";
 import type { ClusterSize } from "./runs.ts";
 
 interface Objects {
   readonly jobs: number;
   readonly pods: number;
+}
+
+/** What a cluster has besides its Jobs. */
+export interface Surroundings {
+  /** They exist and are renewed while the rate is above 0, in addition to its events. */
+  readonly leaderLeases?: number;
+  readonly hasTls?: boolean;
+}
+
+/** Totals since the start. */
+export interface Progress extends Punctuality {
+  readonly events: number;
+}
+
+export interface ExpiredJob {
+  readonly name: string;
+  /** Wall time in milliseconds. */
+  readonly writtenAt: number;
 }
 
 /** An embedded cluster in its own process, with Jobs and pods that change; see server.ts. */
@@ -25,23 +44,28 @@ export class BusyCluster implements AsyncDisposable {
     this.objects = objects;
   }
 
-  static async start(size: ClusterSize): Promise<BusyCluster> {
+  static async start(size: ClusterSize, surroundings: Surroundings = {}): Promise<BusyCluster> {
     const folder = mkdtempSync(join(tmpdir(), "stalewatch-load-"));
     const kubeconfig = join(folder, "kubeconfig");
-    const process = Child.script("load/server.ts", kubeconfig, JSON.stringify(size));
+    const process = Child.script("load/server.ts", kubeconfig, JSON.stringify(size), JSON.stringify(surroundings));
     return new BusyCluster(size, process, folder, kubeconfig, await process.next<Objects>());
   }
 
-  /** Sets the number of events per second. Returns the number of events so far. With 0, it first lets starting Jobs start. */
+  /** Sets the number of events per second. Returns the number of events so far. First lets the runs in progress take their steps. */
   async changeRate(perSecond: number): Promise<number> {
     this.#process.send(`rate ${perSecond}`);
     return (await this.#process.next<{ events: number }>()).events;
   }
 
-  /** Makes a healthy Job stuck and returns its name. */
-  async expireJob(): Promise<string> {
+  progress(): Promise<Progress> {
+    this.#process.send("progress");
+    return this.#process.next();
+  }
+
+  /** Makes a healthy Job stuck. */
+  expireJob(): Promise<ExpiredJob> {
     this.#process.send("expire");
-    return (await this.#process.next<{ name: string }>()).name;
+    return this.#process.next();
   }
 
   /** Makes the Jobs of `expireJob` healthy again. */

@@ -10,6 +10,11 @@ const DAY_MS = 24 * HOUR_MS;
 /** How long the runs before the benchmark took. No Job counts as long-running while the programs start. */
 const RUN_MS = 60 * MINUTE_MS;
 
+/** A slow run pauses before the oldest Job is deleted and the next starts, and while its image is pulled. */
+export const PAUSES = 2;
+/** The mean length of a pause. */
+export const PAUSE_MS: number = MINUTE_MS;
+
 /** The clock of the API server, which can create objects in the past. */
 export class BackdatingClock implements Clock {
   readonly monotonic: Clock["monotonic"] = systemClock.monotonic;
@@ -81,7 +86,7 @@ export class BusyCronJob {
   }
 
   /** Finishes the running Job, deletes the oldest one and starts another. Yields the milliseconds to wait before each step. */
-  *nextRun(): Generator<number, void, void> {
+  *nextRun(isSlow: boolean): Generator<number, void, void> {
     if (this.#stuckJob) {
       this.#replaceStuckJob(this.#stuckJob);
       return;
@@ -89,11 +94,15 @@ export class BusyCronJob {
     this.#state = "changing";
     yield* this.#take(this.#running, FINISH);
     this.#writeStatus();
+    if (isSlow) yield this.#pauseMs();
     this.#options.objects.delete(resources.jobs, (this.#runs.shift() as HealthyRun).ref);
     const run = this.#addRun();
     yield* this.#take(run, START.slice(0, 1));
     this.#writeStatus();
-    yield* this.#take(run, START.slice(1));
+    const running = START.findIndex((step) => "pod" in step && step.pod === "running");
+    yield* this.#take(run, START.slice(1, running));
+    if (isSlow) yield this.#pauseMs();
+    yield* this.#take(run, START.slice(running));
     this.#state = "idle";
   }
 
@@ -117,6 +126,10 @@ export class BusyCronJob {
 
   get #running(): HealthyRun {
     return this.#runs.at(-1) as HealthyRun;
+  }
+
+  #pauseMs(): number {
+    return PAUSE_MS * (0.75 + this.#options.random() / 2);
   }
 
   #addRun(): HealthyRun {

@@ -9,6 +9,8 @@ export interface Exporter {
   readonly page: string;
   /** URL of its metrics about itself. */
   readonly telemetryPage: string;
+  /** URLs of its liveness and readiness probes. */
+  readonly probes: readonly string[];
 }
 
 /** What Prometheus 3 sends by default. */
@@ -30,6 +32,16 @@ export function scrape({ page }: Exporter): Promise<number> {
     get(page, { headers: SCRAPE_HEADERS }, (response) => {
       if (response.statusCode !== 200) reject(new Error(`${page} answered with ${response.statusCode}`));
       response.resume().once("end", () => resolve(performance.now() - start));
+    }).once("error", reject);
+  });
+}
+
+/** Like the kubelet, it opens a connection for each probe. */
+export function probe(url: string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    get(url, { agent: false, headers: { "user-agent": "kube-probe/1.34", accept: "*/*" } }, (response) => {
+      if (response.statusCode !== 200) reject(new Error(`${url} answered with ${response.statusCode}`));
+      response.resume().once("end", resolve);
     }).once("error", reject);
   });
 }

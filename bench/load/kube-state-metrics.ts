@@ -71,7 +71,9 @@ async function whenReady({ process, page, telemetryPage }: Peer, series: string,
     await process[Symbol.asyncDispose]();
     throw thrown;
   }
-  return { pid: process.pid, page, telemetryPage, [Symbol.asyncDispose]: () => process[Symbol.asyncDispose]() };
+  // As in its standard Deployment.
+  const probes = [new URL("/livez", page).href, new URL("/readyz", telemetryPage).href];
+  return { pid: process.pid, page, telemetryPage, probes, [Symbol.asyncDispose]: () => process[Symbol.asyncDispose]() };
 }
 
 function countSeries(page: string, series: string): Promise<number> {

@@ -1,4 +1,5 @@
 // Loaded into `stalewatch run` with --import: measures the turns of the event loop from the first API request on.
+// On request, it also notes when objects get their findings.
 // JavaScript, because Node would load a compiler for TypeScript, which needs memory.
 import { subscribe } from "node:diagnostics_channel";
 import { createServer } from "node:http";
@@ -7,6 +8,8 @@ import { runInNewContext } from "node:vm";
 
 let longestBlockMs = Number.NaN;
 let lastCpuMs;
+/** Wall times in milliseconds, by the name of the object. */
+const stuckAt = Object.create(null);
 // Before that, Node loads the program, and nothing waits for the event loop.
 subscribe("undici:client:sendHeaders", () => {
   if (lastCpuMs !== undefined) return;
@@ -15,6 +18,8 @@ subscribe("undici:client:sendHeaders", () => {
 });
 
 createServer(({ url }, response) => {
+  if (url === "/note-findings") noteFindings();
+  if (url.endsWith("findings")) return void response.end(JSON.stringify(stuckAt));
   const used = { seconds: process.uptime(), longestBlockMs };
   if (url === "/used") {
     setFlagsFromString("--expose-gc");
@@ -25,6 +30,21 @@ createServer(({ url }, response) => {
 })
   .listen(Number(process.env["STALEWATCH_TEST_OBSERVER"]), "127.0.0.1")
   .unref();
+
+/**
+ * The sidecar lists a finding as soon as it is in a Map, but logs it seconds later, and a question to its API would delay it. From this
+ * call on, the process is slower.
+ */
+function noteFindings() {
+  const set = Object.getOwnPropertyDescriptor(Map.prototype, "set");
+  Object.defineProperty(Map.prototype, "set", {
+    ...set,
+    value(key, value) {
+      if (value?.state === "stuck" && value.object) stuckAt[value.object.name] ??= Date.now();
+      return set.value.call(this, key, value);
+    },
+  });
+}
 
 function restart() {
   longestBlockMs = 0;

@@ -82,6 +82,14 @@ export function checkFindings(
   throw new Error(`expected ${stuck} findings of ${checks.join(", ")}, got ${counts.join(", ")}`);
 }
 
+/** Throws if a healthy run has a finding. Unlike `checkFindings`, it also holds while stuck Jobs are being replaced. */
+export function checkHealthyRuns(
+  findings: readonly { readonly check: string; readonly object: { readonly name: string } }[],
+): void {
+  const wrong = findings.find(({ object }) => !object.name.startsWith("job-"));
+  if (wrong) throw new Error(`${wrong.object.name} is healthy, but has a finding of ${wrong.check}`);
+}
+
 /** Status of a Job and its pods. */
 interface RunState {
   readonly spec?: object;

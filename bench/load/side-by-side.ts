@@ -1,19 +1,23 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { usageOf } from "../../test/real/harness/process-usage.ts";
 import { median } from "../benchmark.ts";
-import type { BusyCluster } from "./busy-cluster.ts";
-import { cpuMsOf, type Exporter, fullCollectionsOf, scrape, wakeUpsOf } from "./exporter.ts";
+import type { BusyCluster, Progress } from "./busy-cluster.ts";
+import { cpuMsOf, type Exporter, fullCollectionsOf, probe, scrape, wakeUpsOf } from "./exporter.ts";
 
 const SCRAPE_INTERVAL_SECONDS = 30;
-/** Node compiles the code that runs often. */
-const WARM_UP_SECONDS = 60;
-/** Go collects garbage at least every two minutes. */
-const WINDOW_SECONDS = 240;
+/** The default of the kubelet, which neither the chart nor kube-state-metrics changes. */
+const PROBE_INTERVAL_SECONDS = 10;
 const SCRAPES = 3;
+/** With more, the steps of a quick run take over a tenth longer than planned. */
+const MAX_MEAN_LATE_MS = 50;
 
 export interface Load {
   readonly eventsPerSecond: number;
-  /** False for a cluster in which a scrape of the peer uses a core for seconds, and would disturb the others. */
+  /** Node compiles the code that runs often. A multiple of the scrape interval. */
+  readonly warmUpSeconds: number;
+  /** A multiple of two minutes, because Go collects garbage at least that often. */
+  readonly windowSeconds: number;
+  /** False for a cluster in which a scrape of the peer uses a core for seconds, and would disturb the others. There are no probes then either. */
   readonly scrapesMeanwhile: boolean;
 }
 
@@ -30,59 +34,80 @@ export interface Usage {
   readonly maximumResidentMib: number;
 }
 
-/** Measures processes from outside while all of them watch the same changes. Returns their usage in the same order. */
+export interface SideBySide {
+  /** In the order of the programs. */
+  readonly usages: readonly Usage[];
+  /** Says how the simulated API server fell behind during the window, if it did. */
+  readonly problem: string | undefined;
+}
+
+/** Measures processes from outside while all of them watch the same changes. The changes go on afterwards. */
 export async function usageSideBySide(
   cluster: BusyCluster,
   programs: readonly Exporter[],
   load: Load,
-): Promise<Usage[]> {
-  const { eventsPerSecond, scrapesMeanwhile } = load;
+): Promise<SideBySide> {
+  const { eventsPerSecond, warmUpSeconds, windowSeconds, scrapesMeanwhile } = load;
   const scraped = scrapesMeanwhile ? programs : [];
   await cluster.changeRate(eventsPerSecond);
-  await scrapeFor(WARM_UP_SECONDS, scraped);
+  await scrapeAndProbeFor(warmUpSeconds, scraped);
 
   const collectionsBefore = await Promise.all(programs.map(fullCollectionsOf));
-  const eventsBefore = await cluster.changeRate(eventsPerSecond);
+  const before = await cluster.progress();
   const cpuBefore = programs.map(cpuMsOf);
-  await scrapeFor(WINDOW_SECONDS, scraped);
+  await scrapeAndProbeFor(windowSeconds, scraped);
   const cpuAfter = programs.map(cpuMsOf);
-  const events = (await cluster.changeRate(eventsPerSecond)) - eventsBefore;
+  const after = await cluster.progress();
+  const events = after.events - before.events;
   const collections = await Promise.all(programs.map(fullCollectionsOf));
 
   const usages: Usage[] = [];
   for (const [index, program] of programs.entries()) {
     const cpuMs = (cpuAfter[index] ?? Number.NaN) - (cpuBefore[index] ?? Number.NaN);
-    const scrapes = await measureScrapes(program, cpuMs / WINDOW_SECONDS);
+    const scrapes = await measureScrapes(program, cpuMs / windowSeconds);
     const missingCpuMsPerSecond = scrapesMeanwhile ? 0 : scrapes.cpuMs / SCRAPE_INTERVAL_SECONDS;
     usages.push({
-      eventsPerSecond: events / WINDOW_SECONDS,
+      eventsPerSecond: events / windowSeconds,
       cpuPerEventUs: (cpuMs * 1_000) / events,
-      cpuMsPerSecond: cpuMs / WINDOW_SECONDS + missingCpuMsPerSecond,
+      cpuMsPerSecond: cpuMs / windowSeconds + missingCpuMsPerSecond,
       fullCollections: (collections[index] ?? Number.NaN) - (collectionsBefore[index] ?? Number.NaN),
       scrapeMs: scrapes.ms,
       maximumResidentMib: usageOf(program.pid).maximumResidentBytes / 2 ** 20,
     });
   }
-  await cluster.changeRate(0);
-  return usages;
+  return { usages, problem: problemBetween(before, after) };
 }
 
-/** Returns how often per second a process wakes up while nothing changes. */
-export async function idleWakeUps(
-  program: Exporter,
-  { seconds, isScraped }: { readonly seconds: number; readonly isScraped: boolean },
-): Promise<number> {
+function problemBetween(before: Progress, after: Progress): string | undefined {
+  const omittedRuns = after.omittedRuns - before.omittedRuns;
+  if (omittedRuns > 0) return `the simulated API server omitted ${omittedRuns} runs`;
+  const lateMs = (after.lateMs - before.lateMs) / (after.steps - before.steps);
+  if (lateMs <= MAX_MEAN_LATE_MS) return undefined;
+  return `the simulated API server took its steps ${lateMs.toFixed()} ms late on average`;
+}
+
+/** Returns how often per second a process wakes up while nothing changes and nobody asks it. */
+export async function idleWakeUps(program: Exporter, seconds: number): Promise<number> {
   const before = wakeUpsOf(program);
-  await scrapeFor(seconds, isScraped ? [program] : []);
+  await sleep(seconds * 1_000);
   return (wakeUpsOf(program) - before) / seconds;
 }
 
-/** Waits for whole intervals, each with a scrape in its middle. */
-async function scrapeFor(seconds: number, programs: readonly Exporter[]): Promise<void> {
-  const halfMs = SCRAPE_INTERVAL_SECONDS * 500;
-  for (let passed = 0; passed < seconds; passed += SCRAPE_INTERVAL_SECONDS) {
-    await sleep(halfMs);
-    await Promise.all([sleep(halfMs), ...programs.map(scrape)]);
+/** The two probes of a program have their own times, as with the kubelet. */
+async function scrapeAndProbeFor(seconds: number, programs: readonly Exporter[]): Promise<void> {
+  const scrapes = programs.map((program) => repeat(seconds, SCRAPE_INTERVAL_SECONDS, 1 / 2, () => scrape(program)));
+  const probes = programs.flatMap((program) =>
+    program.probes.map((url, index) => repeat(seconds, PROBE_INTERVAL_SECONDS, (index + 1) / 3, () => probe(url))),
+  );
+  await Promise.all([sleep(seconds * 1_000), ...scrapes, ...probes]);
+}
+
+/** Calls the action once per interval, after the share `phase` of it. */
+async function repeat(seconds: number, interval: number, phase: number, action: () => Promise<unknown>): Promise<void> {
+  const start = performance.now();
+  for (let due = interval * phase; due < seconds; due += interval) {
+    await sleep(Math.max(0, start + due * 1_000 - performance.now()));
+    await action();
   }
 }
 

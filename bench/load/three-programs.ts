@@ -1,8 +1,10 @@
+import { eventually } from "../../test/real/harness/daemon.ts";
 import { compare, type Comparison, NO_GOAL } from "../benchmark.ts";
 import { BuiltSidecar } from "./built-sidecar.ts";
 import type { BusyCluster } from "./busy-cluster.ts";
 import type { Exporter } from "./exporter.ts";
 import { PEER, startFullPeer, startMixinPeer } from "./kube-state-metrics.ts";
+import { checkFindings } from "./runs.ts";
 
 /** The sidecar and its two peers, which watch the same cluster. */
 export interface ThreePrograms extends AsyncDisposable {
@@ -23,6 +25,16 @@ export async function startThreePrograms(cluster: BusyCluster): Promise<ThreePro
   const [sidecar, full, mixin] = await Promise.all(starts);
   const started = stack.move();
   return { sidecar, all: [sidecar, full, mixin], [Symbol.asyncDispose]: () => started.disposeAsync() };
+}
+
+/** Throws unless the findings are then exactly those of the stuck Jobs. */
+export async function stopChanges(cluster: BusyCluster, sidecar: BuiltSidecar): Promise<void> {
+  await cluster.changeRate(0);
+  await cluster.restoreJobs();
+  await eventually("only the stuck Jobs have findings", async () => {
+    checkFindings((await sidecar.jobs()).findings, cluster.size);
+    return true;
+  });
 }
 
 /** Takes the values of `ThreePrograms.all`. The goal is for the first peer. */
