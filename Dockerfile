@@ -17,7 +17,10 @@ COPY --from=build /image /
 USER 65532:65532
 ENV NODE_ENV=production
 # By default, the heap gets only half of the container's limit. The rest of the process needs about 130 MiB.
-ENV NODE_OPTIONS=--max-old-space-size-percentage=65
+# In a container of 512 MiB, the young generation could not grow. The sidecar lets it grow only for large caches.
+ENV NODE_OPTIONS="--max-old-space-size-percentage=65 --max-semi-space-size=8"
+# Otherwise, each thread keeps its own free memory.
+ENV MALLOC_ARENA_MAX=1
 EXPOSE 8444 8082
 ENTRYPOINT ["/usr/local/bin/node", "/app/bin/stalewatch.js"]
 CMD ["run"]

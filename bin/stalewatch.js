@@ -18,6 +18,7 @@ if (!isClone && !builtIn("node:fs").existsSync(bundle)) {
   process.exit(2);
 }
 if (process.argv[2] !== "version") (await import("./v8-flags.js")).configureV8(process.argv[2]);
-module.enableCompileCache?.(); // halves the startup time
+// The cache halves the startup time, and takes 6 MiB for as long as the process runs.
+if (process.argv[2] !== "run") module.enableCompileCache?.();
 const { main } = isClone ? await import(source) : module.createRequire(import.meta.url)("../dist/cli/main.cjs");
 process.exitCode = await main(process.argv.slice(2));

@@ -20,7 +20,7 @@ export function configOf(dockerfile: string): ImageConfig {
     const [instruction, ...words] = line.split(" ");
     const value = words.join(" ");
     if (instruction === "USER") config.User = value;
-    else if (/^ENV \w+=[^\s"'$\\]*$/.test(line)) config.Env.push(value);
+    else if (/^ENV \w+=(?:[^\s"'$\\]*|"[^"$\\]*")$/.test(line)) config.Env.push(value.replaceAll('"', ""));
     else if (/^EXPOSE[ \d]+$/.test(line)) for (const port of words) config.ExposedPorts[`${port}/tcp`] = {};
     else if (instruction === "ENTRYPOINT") config.Entrypoint = JSON.parse(value) as string[];
     else if (instruction === "CMD") config.Cmd = JSON.parse(value) as string[];

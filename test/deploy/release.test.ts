@@ -59,7 +59,8 @@ describe("the image without Docker", () => {
       Env: [
         expect.stringMatching(/^PATH=.*\/usr\/local\/bin:/),
         "NODE_ENV=production",
-        "NODE_OPTIONS=--max-old-space-size-percentage=65",
+        "NODE_OPTIONS=--max-old-space-size-percentage=65 --max-semi-space-size=8",
+        "MALLOC_ARENA_MAX=1",
       ],
       ExposedPorts: { "8444/tcp": {}, "8082/tcp": {} },
       Entrypoint: ["/usr/local/bin/node", "/app/bin/stalewatch.js"],
@@ -67,9 +68,12 @@ describe("the image without Docker", () => {
     });
   });
 
-  test.each(["COPY extra /extra", "ENV A=1 B=2", "WORKDIR /app"])("does not drop %s silently", (line) => {
-    expect(() => configOf(`${read("Dockerfile")}${line}\n`)).toThrow(line);
-  });
+  test.each(["COPY extra /extra", "ENV A=1 B=2", 'ENV A="1" B="2"', 'ENV A="$B"', "WORKDIR /app"])(
+    "does not drop %s silently",
+    (line) => {
+      expect(() => configOf(`${read("Dockerfile")}${line}\n`)).toThrow(line);
+    },
+  );
 
   test.each(["", "image.tgz", "team/stalewatch", "./out/image", "--help"])("is not sent to '%s'", (target) => {
     expect(script("image", target)).toMatchObject({ status: 2, stderr: expect.stringContaining("REGISTRY/NAME") });
