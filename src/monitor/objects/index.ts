@@ -157,7 +157,7 @@ export { Snapshot } from "./cluster/snapshot.ts";
 export { describeStep } from "./pod/waiting-text.ts";
 export { ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "./cronjob/unsuccessful-runs.ts";
 export { type WaitingContainer, waitingContainers, waitingLine } from "./pod/waiting-containers.ts";
-export { movingLine } from "./job/waiting-line.ts";
+export { hasWaitedForRoom, movingLine } from "./job/waiting-line.ts";
 export { type EndedRun, failedRunIn, mainContainerOf, runningLogIn, stoppedRunIn, unfinishedLog } from "./pod/logs.ts";
 export { isMissingReference } from "./causes/references.ts";
 export { parseQuantity } from "./pod/quantity.ts";

@@ -1,42 +1,171 @@
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { endOf, isMarkedNotReady } from "../../../src/monitor/objects/pod/pod.ts";
-import { entriesOfStatus } from "../../../src/monitor/objects/pod/entries.ts";
-import { withoutRepeatedConditions } from "../../../src/monitor/sources/watched/cached-pod.ts";
-import type { Pod } from "../../../src/runtime/kube/index.ts";
+import { Features } from "../../../src/monitor/answers/answers.ts";
+import { JobDelays } from "../../../src/monitor/controllers/delays/job-delays.ts";
+import { evaluateDump } from "../../../src/monitor/jobs/index.ts";
+import { cacheTransformOf, DumpedDigests, DumpSource } from "../../../src/monitor/sources/index.ts";
+import { type ContainerStatus, type Job, type Pod, resources } from "../../../src/runtime/kube/index.ts";
+import { trials } from "../../trials.ts";
+import { job, meta } from "../builders.ts";
+import { casesEnding } from "../checks/cases-ending.ts";
+import { casesRunning } from "../checks/cases-running.ts";
+import { casesStarting } from "../checks/cases-starting.ts";
+import { casesSuspended } from "../checks/cases-suspended.ts";
+import { casesWithoutPods } from "../checks/cases-without-pods.ts";
+import { randomScene } from "../checks/random-scenes.ts";
+import { condition, evaluationAt, podOf, type Scene, time } from "../checks/scene.ts";
+import { dumpOf, jsonList } from "./files.ts";
 
-const at = (second: number) => `2026-01-01T00:00:0${second}Z`;
-const terminated = { exitCode: 0, startedAt: at(3), finishedAt: at(4) };
+const cached = (pod: Pod): Pod => cacheTransformOf(resources.pods)?.(pod) as Pod;
 
-/** As a kubelet leaves it. */
-function podWith(status: Partial<Pod["status"]> = {}): Pod {
-  const conditions = [
-    { type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI", lastTransitionTime: at(4) },
-    { type: "PodReadyToStartContainers", status: "False", lastTransitionTime: at(6) },
-    { type: "Initialized", status: "True", reason: "PodCompleted", lastTransitionTime: at(2) },
-    { type: "Ready", status: "False", reason: "PodCompleted", lastTransitionTime: at(5) },
-    { type: "ContainersReady", status: "False", reason: "PodCompleted", lastTransitionTime: at(5) },
-    { type: "PodScheduled", status: "True", lastTransitionTime: at(1) },
-  ];
-  return {
-    metadata: { name: "a", namespace: "shop", uid: "1", resourceVersion: "1", creationTimestamp: at(0) },
-    spec: { nodeName: "node-1" },
-    status: { phase: "Succeeded", conditions, containerStatuses: [{ name: "main", state: { terminated } }], ...status },
-  };
+function ended(name: string, second: number, more: object = {}): ContainerStatus {
+  const terminated = { exitCode: 0, reason: "Completed", startedAt: time(second - 1), finishedAt: time(second) };
+  return { name, state: { terminated: { ...terminated, ...more } }, lastState: {} };
 }
 
-test("a pod that has succeeded keeps the conditions that tell its story", () => {
-  const pod = podWith();
-  const cached = withoutRepeatedConditions(pod);
-  expect(cached.status.conditions?.map(({ type }) => type)).toEqual(["DisruptionTarget", "PodScheduled"]);
-  for (const read of [entriesOfStatus, endOf, isMarkedNotReady]) expect(read(cached)).toEqual(read(pod));
+/** A pod of this Job as a kubelet leaves it. Times are seconds after `CREATED`. */
+function succeededPod(owner: Job, { name = "done", created = 0, wait = 1, end = 90, image = "export:1" } = {}): Pod {
+  const { name: jobName, uid } = owner.metadata;
+  const completed = { status: "False", reason: "PodCompleted" };
+  return podOf({
+    metadata: meta(`${jobName}-${name}`, {
+      creationTimestamp: time(created),
+      generateName: `${jobName}-`,
+      labels: { "batch.kubernetes.io/job-name": jobName, team: "a" },
+      ownerReferences: [{ apiVersion: "batch/v1", kind: "Job", name: jobName, uid, controller: true }],
+    }),
+    spec: { initContainers: [{ name: "proxy", restartPolicy: "Always" }], containers: [{ name: "main", image }] },
+    status: {
+      phase: "Succeeded",
+      conditions: [
+        condition("PodReadyToStartContainers", end + 3, { status: "False" }),
+        condition("Initialized", created + wait + 1),
+        condition("Ready", end, completed),
+        condition("PodScheduled", created + wait),
+      ],
+      initContainerStatuses: [{ ...ended("proxy", end + 2), ready: true }],
+      containerStatuses: [ended("main", end)],
+    },
+  });
+}
+
+/** Replaces the pods that have succeeded, and adds one to each Job. */
+function withSucceededPods(scene: Scene, times: Parameters<typeof succeededPod>[1]): Scene {
+  const { job: own = job(), jobs = [], pods = [] } = scene;
+  const { spec, status } = succeededPod(own, times);
+  const replaced = pods.map((pod) => (pod.status.phase === "Succeeded" ? { ...pod, spec, status } : pod));
+  return { ...scene, pods: [...replaced, ...[own, ...jobs].map((owner) => succeededPod(owner, times))] };
+}
+
+function expectSameEvaluation(scene: Scene, second: number): void {
+  const pods = scene.pods?.map(cached) ?? [];
+  expect(pods).not.toEqual(scene.pods);
+  expect(evaluationAt({ ...scene, pods }, 0, second)).toEqual(evaluationAt(scene, 0, second));
+}
+
+test("summaries give the same evaluation in the scenes of all checks", () => {
+  for (const one of [casesEnding, casesRunning, casesStarting, casesSuspended, casesWithoutPods].flat())
+    for (const scene of [one.scene, one.healthy.scene])
+      for (const second of [100, 1_000, 100_000]) expectSameEvaluation(withSucceededPods(scene, {}), second);
+});
+
+test("summaries give the same evaluation in random scenes", () => {
+  const times = fc.record({ created: fc.nat(9_000), wait: fc.nat(120), end: fc.nat(90_000) });
+  const property = fc.property(randomScene, times, fc.nat(200_000), (scene, some, second) =>
+    expectSameEvaluation(withSucceededPods(scene, some), second),
+  );
+  fc.assert(property, { seed: 1, numRuns: trials({ quick: 200, full: 5_000 }) });
+});
+
+function runOf(name: string, created: number, status: Job["status"]): Job {
+  const metadata = meta(name, { creationTimestamp: time(created), labels: { app: "e2e" } });
+  return { ...job(), metadata, status: { startTime: time(created), ...status } };
+}
+
+const complete = (second: number): Job["status"] => ({
+  succeeded: 1,
+  completionTime: time(second),
+  conditions: [condition("Complete", second)],
 });
 
 test.each([
-  ["has failed", { phase: "Failed" }],
-  ["runs", { phase: "Running" }],
-  ["has no containers in its status", { containerStatuses: [] }],
-  ["has a container without an end", { containerStatuses: [{ name: "main", state: { terminated: { exitCode: 0 } } }] }],
-])("a pod that %s keeps all", (_, status) => {
-  const pod = podWith(status);
-  expect(withoutRepeatedConditions(pod)).toBe(pod);
+  [1_200, "pending"],
+  [59, "stuck"],
+])("after a wait of %i seconds in a summary, the next Job in the line is %s", (wait, state) => {
+  const earlier = runOf("e2e-btf7q", -600, complete(700));
+  const own = runOf("e2e-jr95p", 0, { active: 1 });
+  const message = "0/3 nodes are available: 3 Insufficient memory.";
+  const conditions = [condition("PodScheduled", 0, { status: "False", reason: "Unschedulable", message })];
+  const waiting = { ...succeededPod(own), status: { phase: "Pending", conditions } };
+  const pods = [waiting, cached(succeededPod(earlier, { created: -600, wait, end: 690 }))];
+  expect(evaluationAt({ job: own, jobs: [earlier], pods }, 1_500).finding).toMatchObject({ state });
+});
+
+test.each([
+  ["export:1", "long-running"],
+  ["other:1", undefined],
+])("earlier runs whose summaries have the image %s give the finding %s", (image, check) => {
+  const jobs = ["b", "c", "d", "f", "g", "h"].map((letter) => runOf(`e2e-${letter}tf7q`, -600, complete(-500)));
+  const own = runOf("e2e-jr95p", 0, { active: 1, ready: 1 });
+  const containerStatuses = [{ name: "main", ready: true, state: { running: { startedAt: time(1) } } }];
+  const running = { ...succeededPod(own), status: { phase: "Running", containerStatuses } };
+  const pods = [running, ...jobs.map((one) => cached(succeededPod(one, { created: -600, end: -510, image })))];
+  const { finding } = evaluationAt({ job: own, jobs, pods }, 7_200);
+  expect(finding?.check).toBe(check);
+});
+
+test.each([{}, { name: "e2e-btf7q" }, { owner: "e2e-btf7q" }, { selector: "team=a" }])(
+  "summaries give the same answer to %j",
+  async (query) => {
+    const done = runOf("e2e-btf7q", 0, complete(95));
+    const pods = [succeededPod(done), succeededPod(runOf("deleted", 0, {}))];
+    const answerWith = async (some: readonly Pod[]): Promise<object> => {
+      const items = some.map((pod) => ({ apiVersion: "v1", kind: "Pod", ...pod }));
+      const dump = await dumpOf(jsonList([{ apiVersion: "batch/v1", kind: "Job", ...done }, ...items]));
+      const source = new DumpSource(dump, new DumpedDigests([], true), "earliest");
+      const { at: _, atSource: __, ...answer } = new Features(source, () => evaluateDump(source, {}), {}).jobs(query);
+      return answer;
+    };
+    expect(await answerWith(pods.map(cached))).toEqual(await answerWith(pods));
+  },
+);
+
+test("the completion of a Job is measured from the end of the last container in a summary", () => {
+  const done = runOf("export-1", 0, complete(95));
+  const starts: Record<string, number> = {};
+  const delays = new JobDelays({
+    since: 0,
+    podsOf: () => [cached(succeededPod(done))],
+    onDelay: (delay, _, { startedAt }) => (starts[delay] = startedAt),
+  });
+  delays.onJob({ type: "add", object: done, cause: "watch" });
+  expect(starts["job_completion"]).toBe(Date.parse(time(92)));
+});
+
+test("summaries share their equal parts, and are their own summaries", () => {
+  const a = cached(succeededPod(job(), { name: "a" }));
+  const b = cached(succeededPod(job(), { name: "b", wait: 5 }));
+  expect(a.spec).toBe(b.spec);
+  expect(a.status).toBe(b.status);
+  expect(cached(a)).toBe(a);
+});
+
+const plain = succeededPod(job());
+const withStatus = (status: Pod["status"]): Partial<Pod> => ({ status: { ...plain.status, ...status } });
+
+test.each([
+  ["has failed", withStatus({ phase: "Failed" })],
+  ["runs", withStatus({ phase: "Running" })],
+  ["has a finalizer", { metadata: { ...plain.metadata, finalizers: ["batch.kubernetes.io/job-tracking"] } }],
+  ["is being deleted", { metadata: { ...plain.metadata, deletionTimestamp: time(99) } }],
+  ["has no node", { spec: {} }],
+  ["was disrupted", withStatus({ conditions: [condition("PodScheduled", 1), condition("DisruptionTarget", 9)] })],
+  ["has no containers in its status", withStatus({ containerStatuses: [], initContainerStatuses: [] })],
+  ["has a container without an end", withStatus({ containerStatuses: [ended("main", 9, { finishedAt: undefined })] })],
+  ["has a restarted container", withStatus({ containerStatuses: [{ ...ended("main", 9), restartCount: 1 }] })],
+  ["has a killed sidecar", withStatus({ initContainerStatuses: [ended("proxy", 9, { exitCode: 137 })] })],
+  ["ran out of memory", withStatus({ containerStatuses: [ended("main", 9, { reason: "OOMKilled" })] })],
+])("a pod that %s stays whole", (_, parts) => {
+  const pod = { ...plain, ...parts };
+  expect(cached(pod)).toBe(pod);
 });

@@ -34,8 +34,8 @@ export function movingLine(
   if (!LACKS_ROOM.test(condition.message ?? "")) return other;
   const waits = startedBefore(job, cluster)
     .flatMap(({ metadata }) => cluster.podsOf(metadata.uid))
-    .map(waitOf)
-    .filter(({ ms }) => ms >= MIN_WAIT_MS);
+    .filter(hasWaitedForRoom)
+    .map(waitOf);
   const usual = durationsOf(waits.map(({ ms }) => ms));
   if (!usual) return other;
   const movedMs = waits.reduce((latest, { endMs }) => Math.max(latest, endMs), sinceMs);
@@ -57,6 +57,10 @@ function startedBefore(job: DeepReadonly<Job>, cluster: ClusterView): readonly D
 
 function byCreation({ metadata: a }: DeepReadonly<Job>, { metadata: b }: DeepReadonly<Job>): number {
   return compareText(a.creationTimestamp ?? "", b.creationTimestamp ?? "") || compareText(a.name, b.name);
+}
+
+export function hasWaitedForRoom(pod: DeepReadonly<Pod>): boolean {
+  return waitOf(pod).ms >= MIN_WAIT_MS;
 }
 
 /** NaN unless the pod has a node. */
