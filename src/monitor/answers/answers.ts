@@ -1,4 +1,6 @@
 import { type Env, resolveEnv } from "../../runtime/base/index.ts";
+import type { Informer } from "../../runtime/cache/index.ts";
+import type { Job } from "../../runtime/kube/index.ts";
 import {
   Controllers,
   type ControllersAnswer,
@@ -79,13 +81,9 @@ export class Features implements Answers {
     return (this.#controllers ??= new Controllers(this.#source, this.#options));
   }
 
-  jobs(query: JobsQuery): JobsAnswer {
-    return this.useJobs().answer(query, this.findings({ ...query, all: true }));
-  }
-
-  /** Like `jobs`, but does not block the event loop in a large cluster. */
-  jobsInSlices(query: JobsQuery): Promise<JobsAnswer> {
-    return this.useJobs().answerInSlices(query, this.findings({ ...query, all: true }), this.#options.env.clock);
+  /** `caches` as in `Jobs.answer`. */
+  jobs(query: JobsQuery, caches?: readonly Informer<Job>[]): JobsAnswer {
+    return this.useJobs().answer(query, this.findings({ ...query, all: true }), caches);
   }
 
   cronJobs(query: Query): CronJobsAnswer {

@@ -23,7 +23,8 @@ export { identifier, kubectl, shellQuoted, shell } from "./shell.ts";
 export * from "./since.ts";
 export {
   countJobs,
-  JobCounter,
+  jobsNamedBy,
+  resultOf,
   countYoung,
   type FindingGroup,
   groupsOf,

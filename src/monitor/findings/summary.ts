@@ -42,63 +42,35 @@ export interface JobCounts {
   readonly counts: Readonly<Record<"running" | "succeeded" | "failed" | "stuck" | "queued" | "unknown", number>>;
 }
 
-/** Counts Jobs one by one, so that a caller can pause in between. */
-export class JobCounter {
-  readonly #isUnread: (job: DeepReadonly<Job>) => boolean;
-  /** By UID. */
-  readonly #states: ReadonlyMap<string, Exclude<Finding["state"], "pending">>;
-  /** By name. */
-  readonly #troubled: ReadonlyMap<string, ReturnType<typeof troubledJobOf>>;
-  /** Names in `#states` and `#troubled`. */
-  readonly #names: ReadonlySet<string>;
-  readonly #counts: Record<keyof JobCounts["counts"], number> = {
-    running: 0,
-    succeeded: 0,
-    failed: 0,
-    stuck: 0,
-    queued: 0,
-    unknown: 0,
-  };
-  #healthy = 0;
-
-  /** `findings` includes the pending ones. */
-  constructor(findings: readonly Finding[], isUnread: (job: DeepReadonly<Job>) => boolean) {
-    this.#isUnread = isUnread;
-    this.#states = new Map(findings.flatMap(({ object, state }) => (state === "pending" ? [] : [[object.uid, state]])));
-    this.#troubled = Map.groupBy(findings.flatMap(troubledJobOf), ({ name }) => name);
-    this.#names = new Set([...this.#troubled.keys(), ...findings.map(({ object }) => object.name)]);
-  }
-
-  get result(): JobCounts {
-    return { healthy: this.#healthy, counts: { ...this.#counts } };
-  }
-
-  add(job: DeepReadonly<Job>): void {
-    const { metadata } = job;
-    // One lookup for most Jobs, because each one misses the caches of the CPU.
-    const isNamed = this.#names.has(metadata.name);
-    const state = (isNamed ? this.#states.get(metadata.uid) : undefined) ?? this.#stateWithoutFinding(job);
-    this.#counts[state] += 1;
-    const isTroubled =
-      isNamed && this.#troubled.get(metadata.name)?.some(({ namespace }) => namespace === (metadata.namespace ?? ""));
-    if (!isTroubled && (state === "running" || state === "succeeded")) this.#healthy += 1;
-  }
-
-  #stateWithoutFinding(job: DeepReadonly<Job>): keyof JobCounts["counts"] {
-    const result = resultOf(job);
-    return result !== "failed" && this.#isUnread(job) ? "unknown" : result;
-  }
-}
-
 /** `findings` includes the pending ones. */
 export function countJobs(
   jobs: readonly DeepReadonly<Job>[],
   findings: readonly Finding[],
   isUnread: (job: DeepReadonly<Job>) => boolean,
 ): JobCounts {
-  const counter = new JobCounter(findings, isUnread);
-  for (const job of jobs) counter.add(job);
-  return counter.result;
+  const states = new Map(findings.flatMap(({ object, state }) => (state === "pending" ? [] : [[object.uid, state]])));
+  const troubled = Map.groupBy(findings.flatMap(troubledJobOf), ({ name }) => name);
+  const names = new Set([...troubled.keys(), ...findings.map(({ object }) => object.name)]);
+  const counts = { running: 0, succeeded: 0, failed: 0, stuck: 0, queued: 0, unknown: 0 };
+  let healthy = 0;
+  for (const job of jobs) {
+    const { metadata } = job;
+    // One lookup for most Jobs, because each one misses the caches of the CPU.
+    const isNamed = names.has(metadata.name);
+    const result = resultOf(job);
+    const ofFinding = isNamed ? states.get(metadata.uid) : undefined;
+    const state = ofFinding ?? (result !== "failed" && isUnread(job) ? "unknown" : result);
+    counts[state] += 1;
+    const isTroubled =
+      isNamed && troubled.get(metadata.name)?.some(({ namespace }) => namespace === (metadata.namespace ?? ""));
+    if (!isTroubled && (state === "running" || state === "succeeded")) healthy += 1;
+  }
+  return { healthy, counts };
+}
+
+/** No other Job counts differently because of this finding. */
+export function jobsNamedBy(finding: Finding): ReturnType<typeof troubledJobOf> {
+  return finding.object.kind === "Job" ? [finding.object] : troubledJobOf(finding);
 }
 
 /** The Job that a finding is about, itself or through a pod. A finding that outlasts its Job says nothing about a new one with that name. */
@@ -117,7 +89,7 @@ export function countYoung(findings: readonly Finding[]): Readonly<Record<string
   return Object.fromEntries(counts.toSorted((a, b) => b[1] - a[1] || compareText(a[0], b[0])));
 }
 
-function resultOf({ status }: DeepReadonly<Job>): "running" | "succeeded" | "failed" {
+export function resultOf({ status }: DeepReadonly<Job>): "running" | "succeeded" | "failed" {
   // An undecodable Job has only metadata.
   for (const condition of status?.conditions ?? []) {
     if (condition.status !== "True") continue;

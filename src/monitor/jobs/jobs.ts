@@ -1,6 +1,7 @@
-import { type Clock, oneLine, TimeSlices } from "../../runtime/base/index.ts";
+import { oneLine } from "../../runtime/base/index.ts";
+import type { Informer } from "../../runtime/cache/index.ts";
 import { type DeepReadonly, type Job, resources } from "../../runtime/kube/index.ts";
-import { blamesController, countJobs, type Finding, JobCounter } from "../findings/index.ts";
+import { blamesController, type Finding } from "../findings/index.ts";
 import { inOtherCase, ownerTypesOf, typeKey } from "../objects/index.ts";
 import { answerFrom, countsPods, type Source, type Unread, type UnreadParts } from "../sources/index.ts";
 import type { JobsAnswer, JobsQuery } from "./answer.ts";
@@ -8,9 +9,6 @@ import type { JobsEvaluation } from "./evaluation/evaluation.ts";
 import { pageFindings } from "./page-state.ts";
 import type { JobsState } from "./page/state.ts";
 import { countObjects, select } from "./selection.ts";
-
-/** Reading the clock costs as much as counting a Job. */
-const JOBS_PER_CLOCK_READ = 500;
 
 /** Reports the Jobs that are stuck or have failed. */
 export class Jobs {
@@ -37,34 +35,16 @@ export class Jobs {
     return this.#source.isOnce ? undefined : this.#source.now();
   }
 
-  /** `findings` are those of `findings({ all: true })`, with the causes that other features know. Throws `BAD_SELECTOR`. */
-  answer(query: JobsQuery, findings: readonly Finding[]): JobsAnswer {
-    return this.#answer(query, findings, countJobs);
-  }
-
-  /** Like `answer`, but gives the event loop turns while it counts the Jobs that existed at the call. */
-  async answerInSlices(query: JobsQuery, findings: readonly Finding[], clock: Clock): Promise<JobsAnswer> {
-    const slices = new TimeSlices(clock);
-    let uncounted: { readonly jobs: readonly DeepReadonly<Job>[]; readonly counter: JobCounter } | undefined;
-    const answer = this.#answer(query, findings, (jobs, selected, isUnread) => {
-      uncounted = { jobs, counter: new JobCounter(selected, isUnread) };
-      return uncounted.counter.result;
-    });
-    if (!uncounted) return answer;
-    const { jobs, counter } = uncounted;
-    for (let from = 0; from < jobs.length; from += JOBS_PER_CLOCK_READ) {
-      await slices.yieldIfOver();
-      for (const job of jobs.slice(from, from + JOBS_PER_CLOCK_READ)) counter.add(job);
-    }
-    return { ...answer, ...counter.result };
-  }
-
-  #answer(query: JobsQuery, findings: readonly Finding[], countAll: typeof countJobs): JobsAnswer {
+  /**
+   * `findings` are those of `findings({ all: true })`, with the causes that other features know. `caches` hold all Jobs of the source, and
+   * spare a visit to each. Throws `BAD_SELECTOR`.
+   */
+  answer(query: JobsQuery, findings: readonly Finding[], caches?: readonly Informer<Job>[]): JobsAnswer {
     const source = this.#source;
     const unread = this.#unread();
     const knowsPods = source.count(resources.pods, []) !== undefined;
     const parts = unread.list();
-    const hasReadAll = parts.length === 0 && knowsPods && query.doubtful === undefined;
+    const hasReadAll = !unread.mayHideJobs && knowsPods && query.doubtful === undefined;
     const isUnread = (job: DeepReadonly<Job>): boolean =>
       query.doubtful?.has(job.metadata.uid) === true ||
       unread.hides(job, () => source.podsOf(job.metadata.uid, job.metadata.namespace).length) ||
@@ -75,7 +55,7 @@ export class Jobs {
         findings,
         isUnread: hasReadAll ? () => false : isUnread,
         keptJobs: () => this.#evaluation.keptJobs(),
-        countAll,
+        caches: hasReadAll ? caches : undefined,
       },
       query,
     );
@@ -86,7 +66,7 @@ export class Jobs {
     });
   }
 
-  /** Unlike `answer`, it visits no healthy Job. */
+  /** Visits no healthy Job. */
   pageState(findings: readonly Finding[]): JobsState {
     const unread = this.#source.unread().list();
     return {

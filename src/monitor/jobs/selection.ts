@@ -1,4 +1,5 @@
 import { compareText } from "../../runtime/base/index.ts";
+import type { Informer } from "../../runtime/cache/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -11,6 +12,7 @@ import {
 import { byAge, countJobs, countYoung, type Finding, groupsOf, ObjectCounts } from "../findings/index.ts";
 import { type AnswerBase, isInNamespaces, lookupTypes, type Source } from "../sources/index.ts";
 import type { JobsAnswer, JobsQuery } from "./answer.ts";
+import { countCachedJobs } from "./cached-counts.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
 import { lastEventsOf } from "./last-events.ts";
 import { ownerMatcher, type OwnerName } from "./named-owner.ts";
@@ -25,8 +27,8 @@ interface Evaluated {
   readonly findings: readonly Finding[];
   readonly isUnread: (job: DeepReadonly<Job>) => boolean;
   readonly keptJobs: JobsEvaluation["keptJobs"];
-  /** Counts the Jobs of a selection that is not narrow, which may be many. */
-  readonly countAll: typeof countJobs;
+  /** The caches of all Jobs, if there are any and no Job is unread. */
+  readonly caches: readonly Informer<Job>[] | undefined;
 }
 
 const MAX_YOUNG = 20;
@@ -68,11 +70,11 @@ function selectAll(source: Source, evaluated: Evaluated, query: JobsQuery): Sele
   if (owner !== undefined) return selectOwners(source, evaluated, namespaces, owner);
   if (selector || name !== undefined) return selectObjects(source, evaluated, query);
   const findings = evaluated.findings.filter(({ object }) => isInNamespaces(namespaces, object.namespace));
-  const all = source.list(resources.jobs);
-  const jobs =
-    namespaces.length === 0 ? all : all.filter(({ metadata }) => isInNamespaces(namespaces, metadata.namespace));
   const objects = countObjects(source, namespaces);
-  return { objects, ...evaluated.countAll(jobs, findings, evaluated.isUnread), findings };
+  const { caches, isUnread } = evaluated;
+  if (caches && namespaces.length === 0) return { objects, ...countCachedJobs(caches, findings), findings };
+  const jobs = source.list(resources.jobs).filter(({ metadata }) => isInNamespaces(namespaces, metadata.namespace));
+  return { objects, ...countJobs(jobs, findings, isUnread), findings };
 }
 
 /** Types that only explain others are left out if they have no objects. */

@@ -1,4 +1,5 @@
 import type { Clock } from "../../runtime/base/index.ts";
+import { resources } from "../../runtime/kube/index.ts";
 import type { Part } from "../../runtime/process/index.ts";
 import { controllerStatus, type Undated } from "../../runtime/status/index.ts";
 import { controllersState, MAX_CONTROLLER_OBJECTS } from "../controllers/index.ts";
@@ -15,9 +16,12 @@ export function partsOf({ options, source, features, caches, logs }: ClusterMoni
   const targets = (): readonly TargetView[] => source.targets.status().map(targetView);
   const withKeptLogs = (findings: readonly Finding[]): readonly Finding[] =>
     logs ? findings.map((finding) => logs.explain(finding)) : findings;
-  const jobs = async (query: JobsQuery & { readonly logs?: boolean }): Promise<JobsAnswer> => {
+  const jobs = (query: JobsQuery & { readonly logs?: boolean }): JobsAnswer => {
     // Without a selector or a name, this route has always ignored the namespaces.
-    const answer = await features.jobsInSlices(isNarrow(query) ? query : { all: query.all === true });
+    const answer = features.jobs(
+      isNarrow(query) ? query : { all: query.all === true },
+      source.caches.of(resources.jobs),
+    );
     return logs && query.logs ? { ...answer, findings: withKeptLogs(answer.findings), keepsLogs: true } : answer;
   };
   return [

@@ -122,6 +122,11 @@ export class UnreadParts {
     getOrCreate(this.#parts, key, () => ({ first, messages: new Set<string>() })).messages.add(first.message);
   }
 
+  /** False if `hides` is false for every Job. */
+  get mayHideJobs(): boolean {
+    return this.#jobs.size > 0 || this.#namespaces.size > 0 || this.#mayLackPods;
+  }
+
   /** Whether the Job or one of its pods could not be read. `podsRead` counts those that could. */
   hides(job: DeepReadonly<Job>, podsRead?: () => number): boolean {
     if (this.#parts.size === 0) return false;
