@@ -13,6 +13,7 @@ const MAX_RUNS_IN_PROGRESS = 1_800;
 
 /** Totals that show whether the server keeps its plan. */
 export interface Punctuality {
+  readonly runs: number;
   readonly steps: number;
   /** The sum of the times by which steps came later than planned. */
   readonly lateMs: number;
@@ -22,7 +23,12 @@ export interface Punctuality {
 
 /** Starts runs of CronJobs at a steady rate. */
 export class RunStarter {
-  readonly punctuality: { -readonly [Field in keyof Punctuality]: number } = { steps: 0, lateMs: 0, omittedRuns: 0 };
+  readonly punctuality: { -readonly [Field in keyof Punctuality]: number } = {
+    runs: 0,
+    steps: 0,
+    lateMs: 0,
+    omittedRuns: 0,
+  };
   readonly #cronJobs: readonly BusyCronJob[];
   readonly #inProgress: Set<Promise<void>> = new Set();
   #timer: NodeJS.Timeout | undefined;
@@ -64,6 +70,7 @@ export class RunStarter {
       this.punctuality.omittedRuns += 1;
       return;
     }
+    this.punctuality.runs += 1;
     const steps = this.#takeSteps(cronJob.nextRun(isSlow), headStartMs);
     const run: Promise<void> = steps.finally(() => this.#inProgress.delete(run));
     this.#inProgress.add(run);

@@ -8,16 +8,23 @@ import { eventually, pause, samplesOf, usageOf } from "../../real/harness/index.
 
 const EVENTS_PER_SECOND = 1_000;
 const READINGS = 30;
+const READINGS_PER_PRINT = 2;
 
 interface Reading {
   readonly minutes: number;
   /** Events that its caches contain. */
   readonly events: number;
+  /** The history of a CronJob starts with five runs, and grows until it has ten. */
+  readonly newRunsPerCronJob: number;
+  /** How late the simulated API server took its steps since the last reading, on average. */
+  readonly serverLateMs: number;
   readonly cpuMsPerSecond: number;
   readonly longestBlockMs: number;
   readonly residentMib: number;
   /** After garbage collection. */
   readonly heapMib: number;
+  /** Since the last reading. A leak keeps it above zero, while a bounded structure lets it fall to zero. */
+  readonly heapBytesPerEvent: number;
   readonly openFiles: number;
 }
 
@@ -37,7 +44,11 @@ export async function soak(size: ClusterSize, seconds: number): Promise<Growth> 
   await using sidecar = await BuiltSidecar.start(cluster);
   const readings: Reading[] = [];
   try {
-    for await (const reading of readingsOf(cluster, sidecar, seconds)) readings.push(reading);
+    for await (const reading of readingsOf(cluster, sidecar, seconds)) {
+      readings.push(reading);
+      // The whole table follows only after an hour.
+      if (readings.length % READINGS_PER_PRINT === 0) console.log(tableOf(readings.slice(-READINGS_PER_PRINT)));
+    }
   } finally {
     console.log(tableOf(readings));
   }
@@ -66,7 +77,7 @@ async function* readingsOf(
   seconds: number,
 ): AsyncGenerator<Reading, void, void> {
   const firstVersion = versionOf(await scrape(sidecar));
-  await sidecar.used();
+  let last = { heapBytes: (await sidecar.used()).heapBytes, server: await cluster.progress() };
   await cluster.changeRate(EVENTS_PER_SECOND);
   const start = performance.now();
   for (let at = 1; at <= READINGS; at += 1) {
@@ -77,15 +88,20 @@ async function* readingsOf(
     const { cpuSeconds, residentBytes, openFiles } = usageOf(sidecar.pid);
     const now = performance.now();
     const { longestBlockMs, heapBytes } = await sidecar.used();
+    const server = await cluster.progress();
     yield {
       minutes: (now - start) / 60_000,
       events: versionOf(page) - firstVersion,
+      newRunsPerCronJob: server.runs / cluster.size.cronJobs,
+      serverLateMs: (server.lateMs - last.server.lateMs) / (server.steps - last.server.steps),
       cpuMsPerSecond: ((cpuSeconds - before) * 1e6) / (now - from),
       longestBlockMs,
       residentMib: residentBytes / 2 ** 20,
       heapMib: heapBytes / 2 ** 20,
+      heapBytesPerEvent: (heapBytes - last.heapBytes) / (server.events - last.server.events),
       openFiles,
     };
+    last = { heapBytes, server };
   }
 }
 
@@ -98,11 +114,21 @@ function versionOf(page: string): number {
   return Math.max(...samplesOf(page, "store_resource_version"));
 }
 
+const COLUMNS: readonly (readonly [header: string, field: keyof Reading, decimals: number])[] = [
+  ["MINUTES", "minutes", 1],
+  ["EVENTS", "events", 0],
+  ["NEW RUNS/CRONJOB", "newRunsPerCronJob", 1],
+  ["SERVER LATE MS", "serverLateMs", 0],
+  ["CPU MS/S", "cpuMsPerSecond", 0],
+  ["LONGEST BLOCK MS", "longestBlockMs", 0],
+  ["RESIDENT MIB", "residentMib", 0],
+  ["HEAP MIB", "heapMib", 1],
+  ["HEAP BYTES/EVENT", "heapBytesPerEvent", 1],
+  ["OPEN FILES", "openFiles", 0],
+];
+
 function tableOf(readings: readonly Reading[]): string {
-  const header = ["MINUTES", "EVENTS", "CPU MS/S", "LONGEST BLOCK MS", "RESIDENT MIB", "HEAP MIB", "OPEN FILES"];
-  const rows = readings.map(({ minutes, ...rest }) => [
-    minutes.toFixed(1),
-    ...Object.values(rest).map((value) => value.toFixed()),
-  ]);
-  return renderTable(header, rows);
+  const headers = COLUMNS.map(([header]) => header);
+  const rows = readings.map((reading) => COLUMNS.map(([, field, decimals]) => reading[field].toFixed(decimals)));
+  return renderTable(headers, rows);
 }
