@@ -1,4 +1,4 @@
-import { eventually } from "../test/real/harness/daemon.ts";
+import { setTimeout as sleep } from "node:timers/promises";
 import { missingLine, missingTools } from "../test/real/harness/suites.ts";
 import { type Benchmark, compare, type Comparison, limit, NO_GOAL } from "./benchmark.ts";
 import type { BuiltSidecar } from "./load/built-sidecar.ts";
@@ -12,7 +12,8 @@ import { startThreePrograms, stopChanges, versusPeers } from "./load/three-progr
 
 /** Number of Jobs that become stuck one after the other. */
 const NEWLY_STUCK = 20;
-const FINDING_LOOK_MS = 100;
+/** For the events that arrived while the observer blocked the sidecar. */
+const CATCH_UP_MS = 5_000;
 /** How often it asks for /api/v1/jobs. */
 const QUESTIONS = 10;
 const MIB = 2 ** 20;
@@ -104,12 +105,14 @@ async function measure(cluster: BusyCluster, eventsPerSecond: number): Promise<M
 
 /** Returns the maximum time from the write that makes a Job stuck until the sidecar has the finding, in milliseconds. */
 async function slowestFinding(cluster: BusyCluster, sidecar: BuiltSidecar): Promise<number> {
-  await sidecar.noteFindings();
+  await sidecar.locateFindings();
+  // This event waits behind those that arrived meanwhile, so it does not count.
+  await sidecar.whenStuck((await cluster.expireJob()).name);
+  await sleep(CATCH_UP_MS);
   const times: number[] = [];
   while (times.length < NEWLY_STUCK) {
     const { name, writtenAt } = await cluster.expireJob();
-    const limits = { everyMs: FINDING_LOOK_MS };
-    times.push((await eventually(`the sidecar finds ${name}`, () => sidecar.stuckAt(name), limits)) - writtenAt);
+    times.push((await sidecar.whenStuck(name)) - writtenAt);
   }
   return Math.max(...times);
 }

@@ -1,5 +1,5 @@
 import { missingLine, missingTools } from "../test/real/harness/suites.ts";
-import { type Benchmark, type Comparison, limit, NO_GOAL } from "./benchmark.ts";
+import { type Benchmark, limit, NO_GOAL } from "./benchmark.ts";
 import { BusyCluster, type Surroundings } from "./load/busy-cluster.ts";
 import { PEER } from "./load/kube-state-metrics.ts";
 import { type MeasuredRun, mediansOfPunctual, punctualRun } from "./load/repeated-runs.ts";

@@ -77,14 +77,17 @@ export class BuiltSidecar implements AsyncDisposable {
     return ((await (await fetch(`${this.#observer}/block`)).json()) as Used).longestBlockMs;
   }
 
-  /** Makes `stuckAt` work. The process is slower afterwards. */
-  async noteFindings(): Promise<void> {
-    await (await fetch(`${this.#observer}/note-findings`)).json();
+  /** Makes `whenStuck` work. Needs a stuck object, and blocks the sidecar for longer than a full garbage collection. */
+  async locateFindings(): Promise<void> {
+    const maps = (await (await fetch(`${this.#observer}/locate-findings`)).json()) as number;
+    if (maps === 0) throw new Error("no Map of the sidecar has a finding: adapt bench/load/observer.js");
   }
 
-  /** Returns the wall time in milliseconds at which the object with this name got its finding, if it has. */
-  async stuckAt(name: string): Promise<number | undefined> {
-    return ((await (await fetch(`${this.#observer}/findings`)).json()) as Record<string, number>)[name];
+  /** Returns the wall time in milliseconds at which the sidecar has a finding for the object with this name. */
+  async whenStuck(name: string): Promise<number> {
+    const at = (await (await fetch(`${this.#observer}/finding/${name}`)).json()) as number | null;
+    if (at === null) throw new Error(`the sidecar did not find that ${name} is stuck`);
+    return at;
   }
 
   /** Forces a full garbage collection. */
