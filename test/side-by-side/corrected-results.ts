@@ -54,7 +54,7 @@ export const CORRECTED_RESULTS: readonly CorrectedResult[] = [
     reason: "A restart was advised without the log, and pods were to be checked that run, so there are fewer steps",
     line: /(^| )controllers /,
     difference:
-      /^lost \.controllers\[\]\.finding\.next\[\]: (If the log shows no other cause, restart it|If it runs but does nothing, restart it|Read the state of the oldest object)\./,
+      /^lost \.controllers\[\]\.finding\.next\[\]: (If the log shows no other cause, restart it|If it runs but does nothing, restart it)\./,
   },
   {
     reason: "A pod with a volume claim counted as paused, although the scheduler had answered it",

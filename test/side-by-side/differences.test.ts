@@ -3,6 +3,9 @@ import { differencesOf, type Outcome, withoutCorrected } from "./differences.ts"
 
 const PULL = { check: "image-pull", severity: "warning", message: "The image is missing", log: { lines: 1 } };
 const FAILED = { check: "job-failed", severity: "critical", message: "The Job has failed", log: null };
+const LOG = { text: "Read its log.", command: "kubectl logs a" };
+const RESTART = { text: "Restart it.", command: "kubectl rollout restart a" };
+const STATE = { text: "Read the state.", command: "kubectl describe b" };
 
 function outcome(more: Partial<Outcome> = {}): Outcome {
   return { code: 0, stderr: "", ...more };
@@ -33,6 +36,20 @@ describe("differencesOf", () => {
     ["a lost item", [PULL, FAILED], [FAILED], ["lost []: image-pull"]],
     ["one of two equal items", [PULL, PULL], [PULL], ["lost []: image-pull"]],
     ["a field that one item loses", [PULL], [FAILED, { ...PULL, log: {} }], ["lost [].log.lines"]],
+    ["a lost step before one that stays", [LOG, RESTART, STATE], [LOG, STATE], ["lost []: Restart it."]],
+    ["a lost last step", [LOG, RESTART, STATE], [LOG, RESTART], ["lost []: Read the state."]],
+    ["a lost first step", [STATE, LOG, RESTART], [LOG, RESTART], ["lost []: Read the state."]],
+    ["a step that has moved", [LOG, STATE], [STATE, LOG], []],
+    ["a reworded step", [LOG, STATE], [{ ...LOG, text: "Save its log." }, STATE], []],
+    [
+      "a lost step between a reworded one and one with another command",
+      [LOG, RESTART, STATE],
+      [
+        { ...LOG, text: "Save its log." },
+        { ...STATE, command: "kubectl get b" },
+      ],
+      ["lost []: Restart it."],
+    ],
     ["a lost sentence in a list", ["a b", "c"], ["c"], []],
     ["a lost name in a list", ["a b", "c"], ["a b"], ["lost []: c"]],
     ["output that is no longer JSON", {}, undefined, ["lost the JSON"]],

@@ -81,12 +81,16 @@ function valueDifferences(before: unknown, after: unknown, path: string): readon
 /** Pairs each object with the most similar one, so that order and new items do not matter. */
 function itemDifferences(before: readonly unknown[], after: readonly unknown[], path: string): readonly string[] {
   const unpaired = [...after];
-  const changed: unknown[] = [];
-  for (const item of before.filter((each) => !isWording(each))) {
-    const index = unpaired.findIndex((other) => valueDifferences(item, other, path).length === 0);
+  const takes = (item: unknown, fits: (other: unknown) => boolean): boolean => {
+    const index = unpaired.findIndex((other) => fits(other) && valueDifferences(item, other, path).length === 0);
     if (index >= 0) unpaired.splice(index, 1);
-    else changed.push(item);
-  }
+    return index >= 0;
+  };
+  // Items that are only wording, such as steps, all fit each other. Those that have kept their label choose first.
+  const changed = before
+    .filter((item) => !isWording(item))
+    .filter((item) => !takes(item, (other) => labelOf(other) === labelOf(item)))
+    .filter((item) => !takes(item, () => true));
   return changed.flatMap((item) => {
     const candidates = unpaired.map((other, index) => ({ index, differences: valueDifferences(item, other, path) }));
     const [nearest] = candidates.toSorted((a, b) => a.differences.length - b.differences.length);
