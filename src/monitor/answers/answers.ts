@@ -15,6 +15,7 @@ import {
   explainByServer,
   type Finding,
   type FindingCore,
+  isPassing,
   mayFollowFromControlPlane,
   RootCauses,
   serverFinding,
@@ -83,7 +84,7 @@ export class Features implements Answers {
 
   /** `caches` as in `Jobs.answer`. */
   jobs(query: JobsQuery, caches?: readonly Informer<Job>[]): JobsAnswer {
-    return this.useJobs().answer(query, this.findings({ ...query, all: true }), caches);
+    return this.useJobs().answer(query, this.#findingsOfJobs(query), caches);
   }
 
   cronJobs(query: Query): CronJobsAnswer {
@@ -113,6 +114,12 @@ export class Features implements Answers {
       ({ state }) => query.all === true || state !== "pending",
     );
     return this.#options.terminationMessages === false ? explained.map(withoutTerminationMessage) : explained;
+  }
+
+  /** Includes the pending ones, which an answer counts. A moment in the life of a healthy object counts only where it is listed. */
+  #findingsOfJobs(query: JobsQuery): readonly Finding[] {
+    const findings = this.findings({ ...query, all: true });
+    return query.all ? findings : findings.filter((finding) => !isPassing(finding));
   }
 
   #explainByControlPlane(findings: readonly Finding[], { namespaces = [] }: Query): readonly Finding[] {

@@ -14,8 +14,10 @@ export {
   activeRunLine,
   explainByRuns,
   explainByServer,
+  isPassing,
   leaderCause,
   mayFollowFromControlPlane,
+  PASSING_SECONDS,
   RootCauses,
   serverFinding,
 } from "./root-causes.ts";
