@@ -65,6 +65,7 @@ type SidecarSettings = Omit<
   | "delayHistoryMs"
   | "discoverOwners"
   | "env"
+  | "holdsRoutine"
   | "keepsDeletedFailures"
   | "keepsLogsOf"
   | "metricsBindAddress"

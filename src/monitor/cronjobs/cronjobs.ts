@@ -10,7 +10,6 @@ import {
 } from "../../runtime/kube/index.ts";
 import { rfc3339 } from "../findings/index.ts";
 import {
-  affectsOthers,
   type AnswerBase,
   answerFrom,
   isInNamespaces,
@@ -51,10 +50,7 @@ export class CronJobs {
     const history = (this.#history = new CronJobHistory(source.startedAt, env, cronTimeZone));
     this.#source = source;
     this.#clock = env.clock;
-    source.follow(resources.jobs, (event) => {
-      if (event.type === "update" && !affectsOthers(resources.jobs, event.object, event.old)) return;
-      history.onJob(event);
-    });
+    source.follow(resources.jobs, (event) => history.onJob(event));
     source.follow(resources.cronJobs, (event) => history.onCronJob(event, this.#knownUntil(event.object)));
     env.meter.onCollect(() => history.catchUp(this.#knownUntil()));
   }

@@ -57,6 +57,7 @@ export class ClusterMonitor {
     };
     const source = (this.source = new WatchedSource({ ...options, ...needs }, env));
     const evaluation = (this.#evaluation = new LiveEvaluation(source, options, env));
+    env.meter.onCollect(() => evaluation.catchUp());
     const logs = options.controllerLogs ? this.#followLogs(env) : undefined;
     const features = (this.features = new Features(source, () => evaluation, { ...options, logs }, env));
     this.caches = new CacheReport(source, evaluation, features, env);
@@ -67,6 +68,12 @@ export class ClusterMonitor {
     this.logs = options.keepLogs ? this.#keepLogs(env) : undefined;
     const optional = [...cronJobs, ...(this.logs ? [this.logs] : []), ...(logs ? [logs] : [])];
     this.#tasks = [...evaluation.tasks, ...source.tasks(), ...optional, ...this.caches.tasks, { run: publish }];
+  }
+
+  /** Returns `features` after they have received the routine events that wait. */
+  current(): Features {
+    this.#evaluation.catchUp();
+    return this.features;
   }
 
   #followLogs({ clock }: Env): FollowedLogs {

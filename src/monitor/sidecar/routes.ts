@@ -12,16 +12,15 @@ import type { ClusterMonitor } from "./monitor.ts";
 import { cacheChecks } from "./readiness.ts";
 
 /** What the monitor adds to the API, the page and the health checks. */
-export function partsOf({ options, source, features, caches, logs }: ClusterMonitor, clock: Clock): readonly Part[] {
+export function partsOf(monitor: ClusterMonitor, clock: Clock): readonly Part[] {
+  const { options, source, caches, logs } = monitor;
   const targets = (): readonly TargetView[] => source.targets.status().map(targetView);
   const withKeptLogs = (findings: readonly Finding[]): readonly Finding[] =>
     logs ? findings.map((finding) => logs.explain(finding)) : findings;
   const jobs = (query: JobsQuery & { readonly logs?: boolean }): JobsAnswer => {
     // Without a selector or a name, this route has always ignored the namespaces.
-    const answer = features.jobs(
-      isNarrow(query) ? query : { all: query.all === true },
-      source.caches.of(resources.jobs),
-    );
+    const selected = isNarrow(query) ? query : { all: query.all === true };
+    const answer = monitor.current().jobs(selected, source.caches.of(resources.jobs));
     return logs && query.logs ? { ...answer, findings: withKeptLogs(answer.findings), keepsLogs: true } : answer;
   };
   return [
@@ -31,18 +30,22 @@ export function partsOf({ options, source, features, caches, logs }: ClusterMoni
     },
     {
       routes: { jobs },
-      pageState: () => features.useJobs().pageState(withKeptLogs(features.findings({ areAged: false }))),
+      pageState: () =>
+        monitor
+          .current()
+          .useJobs()
+          .pageState(withKeptLogs(monitor.current().findings({ areAged: false }))),
     },
     { ...controllerStatus(caches, clock), readyz: cacheChecks(source, options, clock) },
     {
-      routes: { cronjobs: ({ selector }) => features.cronJobs({ selector }) },
-      pageState: () => cronJobsState(features.cronJobs({}).cronJobs),
+      routes: { cronjobs: ({ selector }) => monitor.current().cronJobs({ selector }) },
+      pageState: () => cronJobsState(monitor.current().cronJobs({}).cronJobs),
     },
     {
       routes: {
-        controllers: ({ limit, namespaces }) => features.controllers({ limit, namespaces }),
+        controllers: ({ limit, namespaces }) => monitor.current().controllers({ limit, namespaces }),
       },
-      pageState: () => controllersState(features.controllers({ limit: MAX_CONTROLLER_OBJECTS })),
+      pageState: () => controllersState(monitor.current().controllers({ limit: MAX_CONTROLLER_OBJECTS })),
     },
   ];
 }

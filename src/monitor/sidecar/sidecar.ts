@@ -75,7 +75,7 @@ export class Sidecar {
   }
 
   #workload(client: KubeClient, env: Env, signal: AbortSignal): Workload {
-    const monitor = new ClusterMonitor(this.#options, env);
+    const monitor = new ClusterMonitor({ holdsRoutine: true, ...this.#options }, env);
     const { cluster, namespaces = [], lagBudgetMs } = monitor.options;
     return {
       parts: partsOf(monitor, env.clock),

@@ -1,7 +1,6 @@
 // sources/: where objects come from: a list of a cluster, its watches, a dump or a recording.
 // Start with source.ts, which is all that a feature can read.
 export { type AnswerBase, answerFrom, type Query } from "./answer.ts";
-export { affectsOthers, changesOnlyReadyCount } from "./changes.ts";
 export { lookupTypes, optionalTypes, recordedTypes, requiredTypes } from "./checked-types.ts";
 export type { Details } from "./details/details.ts";
 export type { Bytes } from "./dump/bytes.ts";

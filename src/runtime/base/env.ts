@@ -71,9 +71,14 @@ const EARLY_TIMER_MS = 2;
  * process together.
  */
 export function pauseUntilTick(clock: Clock, intervalMs: number, signal: AbortSignal): Promise<boolean> {
+  return pause(clock, untilTick(clock, intervalMs), signal);
+}
+
+/** Returns the milliseconds until the next multiple of the interval. */
+export function untilTick(clock: Clock, intervalMs: number): number {
   const now = clock.monotonic();
   const ticks = Math.floor((now + EARLY_TIMER_MS) / intervalMs) + 1;
-  return pause(clock, Math.ceil(ticks * intervalMs - now), signal);
+  return Math.ceil(ticks * intervalMs - now);
 }
 
 /** Returns a number in [0, 1). The only source of randomness. */

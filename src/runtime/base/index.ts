@@ -19,6 +19,7 @@ export {
   type Env,
   pause,
   pauseUntilTick,
+  untilTick,
   type Random,
   resolveEnv,
   seededRandom,

@@ -2,6 +2,7 @@ import type { Clock, Histogram } from "../base/index.ts";
 import type { DeepReadonly, KubeObject, ObjectRef, WatchEvent } from "../kube/index.ts";
 import type { CacheConditions } from "./conditions.ts";
 import type { EventHandlers, Registration } from "./event-handlers.ts";
+import type { HeldEvents } from "./held-events.ts";
 import type { CacheCounters } from "./metrics.ts";
 import type { Store } from "./store.ts";
 
@@ -36,6 +37,8 @@ const STEPS_PER_CHECK = 16;
  * A long change, such as a list of 50 000 objects, takes several turns of the event loop. Nothing overtakes it.
  */
 export class DeltaQueue<T extends KubeObject> {
+  /** If set, it gets the events of the watch, and calls `applyEvent`. */
+  held: HeldEvents<T> | undefined;
   readonly #options: DeltaQueueOptions<T>;
   #waiting: readonly Delta<T>[] = [];
   #next = 0;
@@ -84,6 +87,7 @@ export class DeltaQueue<T extends KubeObject> {
   close(): void {
     this.#isClosed = true;
     this.#steps = undefined;
+    this.held?.close();
     this.#clear();
   }
 
@@ -121,19 +125,22 @@ export class DeltaQueue<T extends KubeObject> {
   #apply(delta: Delta<T>): Iterator<void> | undefined {
     switch (delta.type) {
       case "REPLACED":
+        this.held?.releaseAll();
         return this.#replace(delta.draft, delta.version, delta.rewind);
       case "HANDLER":
+        this.held?.releaseAll();
         return this.#addHandler(delta.registration);
       case "SYNC":
         this.#resync(delta.ref);
         return undefined;
       default:
-        this.#applyEvent(delta);
+        if (this.held) this.held.take(delta);
+        else this.applyEvent(delta);
         return undefined;
     }
   }
 
-  #applyEvent(event: WatchEvent<T>): void {
+  applyEvent(event: WatchEvent<T>): void {
     switch (event.type) {
       case "BOOKMARK":
         return this.#options.store.advanceTo(event.resourceVersion);

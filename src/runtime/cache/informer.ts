@@ -32,6 +32,7 @@ import { CacheConditions } from "./conditions.ts";
 import { DeltaQueue } from "./delta-queue.ts";
 import { followVersion, type VersionListener } from "./deprecated.ts";
 import { EventHandlers } from "./event-handlers.ts";
+import { HeldEvents, type HoldPolicy } from "./held-events.ts";
 import {
   type CacheCounters,
   cacheCounters,
@@ -198,6 +199,27 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
   /** @internal Shows `observer` the events of each watch when they arrive, before the cache changes. */
   observeWatches(observer: WatchObserver): void {
     this.#reflector.observers.add(observer);
+  }
+
+  /** @internal Lets the routine events wait that the policy accepts. Call it before `run`. */
+  hold(mayHold: HoldPolicy<T>): void {
+    const held = new HeldEvents({
+      resource: this.resource,
+      store: this.#store,
+      mayHold,
+      validate: (event) => this.#reflector.validator.validate(event),
+      apply: (event) => this.#deltas.applyEvent(event),
+      clock: this.#env.clock,
+    });
+    this.#store.held = held;
+    this.#deltas.held = held;
+    this.#reflector.scansRoutine = true;
+    this.#handlers.add(this.#handlers.register((event) => held.note(event)));
+  }
+
+  /** @internal Set by `hold`. */
+  get held(): HeldEvents<T> | undefined {
+    return this.#deltas.held;
   }
 
   /** @internal Number of lists that have replaced the contents of the cache. */

@@ -88,6 +88,8 @@ interface Progress {
 export class Reflector<T extends KubeObject> {
   readonly selectorRejected: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   readonly observers: Set<WatchObserver> = new Set();
+  /** The sink takes routine events undecoded, from the next watch on. */
+  scansRoutine = false;
   readonly #options: ListSource<T> & { readonly counters: CacheCounters };
   readonly #retries: Retries;
   readonly #restarts: WatchRestarts;
@@ -119,6 +121,10 @@ export class Reflector<T extends KubeObject> {
     this.#retries = new Retries(options);
     this.#restarts = new WatchRestarts(this.#retries, env);
     this.#log = WatchLog.of(options.client, env);
+  }
+
+  get validator(): ObjectValidator<T> {
+    return this.#options.validator;
   }
 
   get state(): InformerState {
@@ -279,6 +285,7 @@ export class Reflector<T extends KubeObject> {
       sendInitialEvents: resourceVersion === "",
       // Random, so that watches that start together do not end together.
       timeoutSeconds: 300 + Math.floor(env.random() * 300),
+      ...(this.scansRoutine && { scansRoutine: true }),
       onOpen: () => this.#succeeded(),
       signal,
     });

@@ -9,6 +9,7 @@ import {
   refOf,
 } from "../kube/index.ts";
 import type { Lister, Owner } from "./api.ts";
+import type { HeldEvents } from "./held-events.ts";
 import { type Index, IndexedObjects, type IndexFailed } from "./indexes.ts";
 
 /**
@@ -17,6 +18,8 @@ import { type Index, IndexedObjects, type IndexFailed } from "./indexes.ts";
  * The version is never ahead of the objects. After a resourceVersion regression on the API server, it decreases as well.
  */
 export class Store<T extends KubeObject> implements Lister<T> {
+  /** Changes that a read must bring into the store first. */
+  held: Pick<HeldEvents<T>, "release" | "releaseOwnedBy" | "releaseAll"> | undefined;
   // By namespace and then by name: both strings are part of every object, while keys would need another string per object.
   #namespaces: Map<string, NamespaceObjects<T>> = new Map();
   /** Grows with each label that a reader asks for. */
@@ -49,11 +52,18 @@ export class Store<T extends KubeObject> implements Lister<T> {
   }
 
   get(ref: ObjectRef | string): DeepReadonly<T> | undefined {
-    const { namespace = "", name } = toRef(ref);
+    const named = toRef(ref);
+    this.held?.release(named);
+    return this.peek(named);
+  }
+
+  /** Like `get`, but without the changes that are held. */
+  peek({ namespace = "", name }: ObjectRef): DeepReadonly<T> | undefined {
     return this.#namespaces.get(namespace)?.get(name);
   }
 
   list(namespace?: string): readonly DeepReadonly<T>[] {
+    this.held?.releaseAll();
     if (namespace !== undefined) return [...(this.#namespaces.get(namespace)?.values() ?? [])];
     const all: DeepReadonly<T>[] = [];
     for (const objects of this.#namespaces.values()) for (const object of objects.values()) all.push(object);
@@ -73,12 +83,14 @@ export class Store<T extends KubeObject> implements Lister<T> {
 
   ownedBy(owner: Owner | string): readonly DeepReadonly<T>[] {
     const { uid, namespace } = typeof owner === "string" ? { uid: owner } : owner.metadata;
+    this.held?.releaseOwnedBy(uid);
     if (namespace) return this.#namespaces.get(namespace)?.ownedBy(uid) ?? [];
     // A cluster-scoped owner can control objects in every namespace.
     return [...this.#namespaces.values()].flatMap((objects) => objects.ownedBy(uid));
   }
 
   byLabel(label: string, value: string): readonly DeepReadonly<T>[] {
+    this.held?.releaseAll();
     if (!this.#indexedLabels.has(label)) {
       this.#indexedLabels.add(label);
       for (const objects of this.#namespaces.values()) objects.indexLabel(label);
@@ -87,6 +99,7 @@ export class Store<T extends KubeObject> implements Lister<T> {
   }
 
   byIndex(index: Index<T>, value: string, namespace?: string): readonly DeepReadonly<T>[] {
+    this.held?.releaseAll();
     this.#indexes ??= new Map();
     const indexed = this.#indexes.get(index.name) ?? new IndexedObjects(index, this.values(), this.#onIndexError);
     this.#indexes.set(index.name, indexed);

@@ -1,5 +1,7 @@
 import type { Env, Transport } from "../base/index.ts";
 import type { DeepReadonly, KubeObject, ObjectMeta, ObjectRef } from "./objects.ts";
+import type { Span } from "./wire/frames.ts";
+import type { Step } from "./wire/routine.ts";
 import type { Resource } from "./resource.ts";
 
 /** Selects objects of one resource type. Selectors have the syntax of kubectl. */
@@ -59,11 +61,27 @@ export interface WatchOptions extends Scope {
   onOpen?: () => void;
   /** See `ListOptions`. */
   connection?: string;
+  /** @internal Leaves the routine events after the initial ones undecoded. */
+  scansRoutine?: boolean;
   signal?: AbortSignal;
 }
 
+/** @internal An event that is not decoded yet. */
+export interface Routine<T> {
+  readonly step: Step;
+  /** Valid until the next events are read. */
+  readonly bytes: Span;
+  /** Also takes a copy of the bytes. */
+  readonly decode: (type: string, bytes: Span) => WatchEvent<T>;
+}
+
 export type WatchEvent<T> =
-  | { readonly type: "ADDED" | "MODIFIED" | "DELETED"; readonly object: DeepReadonly<T> }
+  | {
+      readonly type: "ADDED" | "MODIFIED" | "DELETED";
+      readonly object: DeepReadonly<T>;
+      /** @internal If it is set, `object` has only its name, namespace and resourceVersion. */
+      readonly routine?: Routine<T>;
+    }
   | { readonly type: "BOOKMARK"; readonly resourceVersion: string; readonly initialEventsEnd: boolean }
   /** An event with an undecodable object. The watch continues. */
   | ({

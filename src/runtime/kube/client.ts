@@ -127,7 +127,8 @@ export class KubeClient implements LiveReader, Writer {
   }
 
   watch<T extends KubeObject>(resource: Resource<T>, options: WatchOptions): AsyncIterable<readonly WatchEvent<T>[]> {
-    requireSelection("watch", resource, options);
+    const { scansRoutine: _, ...documented } = options;
+    requireSelection("watch", resource, documented);
     const readIntervalMs = this.#watchIntervalMs;
     return readServed(resource, (served) =>
       watchEvents(this.#executor, this.#decoderFor(served), { ...options, readIntervalMs }),
@@ -143,7 +144,7 @@ export class KubeClient implements LiveReader, Writer {
   quiet(): ListerWatcher {
     const executor = this.#quietExecutor();
     const decoderFor = <T extends KubeObject>(resource: Resource<T>): ObjectDecoder<T> =>
-      new ObjectDecoder(resource, this.#codec, { meter: noopMeter, log: noopLog });
+      new ObjectDecoder(resource, this.#codec, { ...this.#env, meter: noopMeter, log: noopLog });
     return {
       list: (resource, options = {}) => listPages(executor, decoderFor(resource), options),
       watch: (resource, options) =>

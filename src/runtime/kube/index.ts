@@ -102,7 +102,8 @@ export {
 export { subresourceOf, type Subresources } from "./subresources.ts";
 export { asUndecodable, isUndecodable } from "./undecodable.ts";
 export { JsonObjects } from "./wire/codec.ts";
-export { DecodeError } from "./wire/frames.ts";
+export { DecodeError, type Span } from "./wire/frames.ts";
+export { progressOf, type Step } from "./wire/routine.ts";
 export { project } from "./wire/json-reader.ts";
 export { readBody } from "./responses.ts";
 export { TransportFailure } from "./transport/failure.ts";

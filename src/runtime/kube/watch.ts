@@ -1,7 +1,7 @@
-import type { ExchangeRequest, ExchangeResponse } from "../base/index.ts";
-import type { WatchEvent, WatchOptions } from "./api.ts";
+import { type ExchangeRequest, type ExchangeResponse, TimeSlices } from "../base/index.ts";
+import type { Routine, WatchEvent, WatchOptions } from "./api.ts";
 import { ApiError, statusError, type Subject } from "./errors.ts";
-import type { KubeObject } from "./objects.ts";
+import type { DeepReadonly, KubeObject } from "./objects.ts";
 import type { RequestExecutor } from "./request-executor.ts";
 import { acceptFor, collectionPath, subjectOf, watchesTables, withQuery } from "./requests.ts";
 import type { Resource } from "./resource.ts";
@@ -9,8 +9,9 @@ import { isProtobuf, requireJson } from "./responses.ts";
 import type { Raw, RawEvent } from "./wire/codec.ts";
 import { DecodeError, LengthFrames, LineFrames, type Span, StreamError, whyUndecodable } from "./wire/frames.ts";
 import { openJsonEvent } from "./wire/json-envelope.ts";
-import { EventLoopYielder, type ObjectDecoder } from "./wire/page-decoder.ts";
+import type { ObjectDecoder } from "./wire/page-decoder.ts";
 import { openProtobufEvent } from "./wire/protobuf-envelope.ts";
+import { scanStep } from "./wire/routine.ts";
 
 /** A connection that is silent for this long after the API server should have ended the watch is dead. */
 const IDLE_GRACE_MS = 30_000;
@@ -43,7 +44,7 @@ export async function* watchEvents<T extends KubeObject>(
   });
   options.onOpen?.();
   try {
-    yield* readEvents(decoder, response, subject);
+    yield* readEvents(decoder, response, subject, options);
   } catch (thrown) {
     if (!(thrown instanceof StreamError)) throw executor.streamFailed(thrown, subject, options.signal);
     const message = `${subject.verb} ${subject.name}: ${thrown.message}`;
@@ -68,27 +69,44 @@ async function* readEvents<T extends KubeObject>(
   decoder: ObjectDecoder<T>,
   response: ExchangeResponse,
   subject: Subject,
+  { scansRoutine = false, sendInitialEvents = false }: WatchOptions,
 ): AsyncGenerator<readonly WatchEvent<T>[], void, void> {
   const protobuf = isProtobuf(response);
   if (!protobuf) await requireJson(response, subject);
   const frames = protobuf ? new LengthFrames() : new LineFrames();
   const open: (frame: Span) => RawEvent = protobuf ? openProtobufEvent : openJsonEvent;
-  const yielder = new EventLoopYielder();
+  const decode: Routine<T>["decode"] = (type, object) => decodeEvent(decoder, { type, object }, subject);
+  let isListing = sendInitialEvents;
+  const read = (frame: Span): WatchEvent<T> => {
+    const raw = open(frame);
+    const scanned = scansRoutine && protobuf && !isListing ? scanEvent(decoder.resource, raw, decode) : undefined;
+    const event = scanned ?? decodeEvent(decoder, raw, subject);
+    if (event.type === "BOOKMARK" && event.initialEventsEnd) isListing = false;
+    return event;
+  };
+  const slices = new TimeSlices(decoder.clock);
   for await (const chunk of response.body) {
     const all = frames.push(chunk);
     // Empties the array, because a generator keeps its variables until the next chunk.
     while (all.length > 0) {
-      const bytes = bytesIn(all.slice(0, EVENTS_AT_ONCE));
-      yield all.splice(0, EVENTS_AT_ONCE).map((frame) => decodeEvent(decoder, open(frame), subject));
+      yield all.splice(0, EVENTS_AT_ONCE).map(read);
       // A chunk may have a megabyte, and Node reads up to 2 MiB from each socket in one turn.
-      if (yielder.isDue(bytes)) await yielder.yield();
+      if (slices.isOver) await slices.yieldIfOver();
     }
   }
   if (frames.pending > 0) throw new StreamError("BrokenFrame", "stream ended in the middle of an event");
 }
 
-function bytesIn(frames: readonly Span[]): number {
-  return frames.reduce((sum, { start, end }) => sum + end - start, 0);
+/** Returns undefined unless the protobuf event is routine. */
+function scanEvent<T extends KubeObject>(
+  resource: Resource<T>,
+  { type, object }: RawEvent,
+  decode: Routine<T>["decode"],
+): WatchEvent<T> | undefined {
+  if (!object || !isChange(type)) return undefined;
+  const bytes = object as Span;
+  const step = scanStep(resource, type, bytes);
+  return step && { type, object: { metadata: step } as unknown as DeepReadonly<T>, routine: { step, bytes, decode } };
 }
 
 /** Throws `ApiError` for an ERROR event. */

@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { addJob, addPod, type JobDraft, LiveEvaluation } from "./rig.ts";
+import { addJob, addPod, LiveEvaluation } from "./rig.ts";
 import { trials } from "../../trials.ts";
 
 const JOBS = trials({ quick: 1_000, full: 5_000 });
@@ -81,77 +81,4 @@ it("the deadline of a healthy Job needs no delayed key and no API request", asyn
   const limited = await costOf(3, 86_400 * 365 * 5);
   expect(limited.waiting).toEqual([]);
   expect(callsBeyond(none, limited)).toEqual([]);
-});
-
-const running = { name: "main", state: { running: { startedAt: started.startTime } } };
-
-it.each<[string, object, number]>([
-  ["becomes ready", { status: { containerStatuses: [{ ...running, ready: true }] } }, 0],
-  ["has restarted", { status: { containerStatuses: [{ ...running, restartCount: 1 }] } }, 1],
-  ["has lost its node", { status: { reason: "NodeLost" } }, 1],
-  ["has another finalizer", { metadata: { finalizers: ["example.com/keep"] } }, 1],
-  ["has another label", { metadata: { labels: { team: "shop" } } }, 1],
-])("evaluates a Job only if it matters that its running pod %s", async (_, patch, evaluations) => {
-  await using cluster = await EmbeddedCluster.start();
-  const { uid } = addJob(cluster, "a", { status: { ...started, active: 1, ready: 1 } });
-  addPod(cluster, "a", uid, { status: { containerStatuses: [running] } });
-  await using live = await LiveEvaluation.start(cluster);
-  const count = live.countEvaluations(resources.jobs);
-  cluster.objects.patch(resources.pods, "a-x", patch);
-  await cluster.settle();
-  expect(count()).toBe(evaluations);
-});
-
-it.each<[string, object, number]>([
-  ["has another ready pod", { status: { ready: 2 } }, 0],
-  ["has no ready pod", { status: { ready: 0 } }, 1],
-  ["is suspended", { spec: { suspend: true } }, 1],
-  ["has failed", { status: { conditions: [{ type: "Failed", status: "True" }] } }, 1],
-])("evaluates a CronJob only if it matters that its run %s", async (_, patch, evaluations) => {
-  await using cluster = await EmbeddedCluster.start();
-  const draft = { metadata: { name: "export" }, spec: { schedule: "@yearly" } };
-  const { name, uid } = cluster.objects.create(resources.cronJobs, draft).metadata;
-  const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
-  addJob(cluster, "a", { metadata: { ownerReferences }, status: { ...started, active: 2, ready: 1 } });
-  await using live = await LiveEvaluation.start(cluster);
-  const count = live.countEvaluations(resources.cronJobs);
-  cluster.objects.patch(resources.jobs, "a", patch);
-  await cluster.settle();
-  expect(count()).toBe(evaluations);
-});
-
-const indexed = { completionMode: "Indexed" };
-
-it.each<[string, JobDraft, object, number]>([
-  ["has another ready pod", {}, { ready: 2 }, 0],
-  ["has no ready pod", {}, { ready: 0 }, 1],
-  ["has its first ready pod", { status: { ready: 0 } }, { ready: 2 }, 1],
-  ["has another ready pod and a failed one", {}, { ready: 2, failed: 1 }, 1],
-  ["has another ready pod and a completed index", { spec: indexed }, { ready: 2, completedIndexes: "0" }, 1],
-  ["has another ready pod and a manual selector", { spec: { manualSelector: true } }, { ready: 2 }, 1],
-  ["has another ready pod and a finding", { status: { terminating: 1 } }, { ready: 2 }, 1],
-])("evaluates a Job only if it matters that it %s", async (_, draft, status, evaluations) => {
-  await using cluster = await EmbeddedCluster.start();
-  const { uid } = addJob(cluster, "a", { ...draft, status: { ...started, active: 1, ready: 1, ...draft.status } });
-  addPod(cluster, "a", uid, { status: { containerStatuses: [running] } });
-  await using live = await LiveEvaluation.start(cluster);
-  const count = live.countEvaluations(resources.jobs);
-  cluster.objects.patch(resources.jobs, "a", { status });
-  await cluster.settle();
-  expect(count()).toBe(evaluations);
-});
-
-it("reports a deadline on time after an update that needed no evaluation", async () => {
-  await using cluster = await EmbeddedCluster.start();
-  const status = { startTime: new Date(cluster.clock.now()).toISOString(), active: 2, ready: 1 };
-  const { uid } = addJob(cluster, "a", { spec: { parallelism: 2, completions: 2, activeDeadlineSeconds: 60 }, status });
-  for (const name of ["a-0", "a-1"])
-    addPod(cluster, "a", uid, { metadata: { name }, status: { containerStatuses: [running] } });
-  await using live = await LiveEvaluation.start(cluster);
-  const count = live.countEvaluations(resources.jobs);
-  cluster.objects.patch(resources.jobs, "a", { status: { ready: 2 } });
-  await cluster.settle({ advance: 59_000 });
-  expect([count(), live.states()]).toEqual([0, []]);
-  await cluster.settle({ advance: 2_000 });
-  expect(live.list().map(({ check }) => check)).toEqual(["deadline-ignored"]);
 });

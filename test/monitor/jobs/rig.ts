@@ -1,9 +1,10 @@
 import { vi } from "vitest";
 import { type Log, noopLog, noopMeter, resolveEnv, type Transport } from "../../../src/runtime/base/index.ts";
+import type { Informer } from "../../../src/runtime/cache/index.ts";
 import { Controller, ControllerGroup, type ControllerGroupOptions } from "../../../src/runtime/controller/index.ts";
 import { EvaluationControllers, FindingLog, Findings, LookupReader } from "../../../src/monitor/jobs/index.ts";
 import { optionalTypes } from "../../../src/monitor/sources/index.ts";
-import { type Finding, needsAttention } from "../../../src/monitor/findings/index.ts";
+import { type Finding, needsAttention, type ThresholdRules } from "../../../src/monitor/findings/index.ts";
 import type { OwnerRules } from "../../../src/monitor/objects/index.ts";
 import { Discovery, keyOf, KubeClient, type Resource, resources, whenServed } from "../../../src/runtime/kube/index.ts";
 import { type EmbeddedCluster, OUTCOME_ANNOTATION } from "../../../src/testing/index.ts";
@@ -27,6 +28,8 @@ export interface LiveEvaluationOptions extends Pick<ControllerGroupOptions, "syn
   ownerRules?: readonly OwnerRules[];
   /** For caches and lookups. Defaults to a new one of the cluster. */
   transport?: Transport;
+  holdsRoutine?: boolean;
+  thresholds?: ThresholdRules;
 }
 
 /** A stuck object, its new finding, and when that was reported. No finding means that it is no longer stuck. */
@@ -59,7 +62,8 @@ export class LiveEvaluation implements AsyncDisposable {
       (message, { severity, check, kind } = {}) => {
         this.#lines.push([level, message, kind, check, severity].filter(Boolean).join(" "));
       };
-    const env = { clock: cluster.clock, log: { ...noopLog, info: note("info"), warn: note("warn") } };
+    const log = { ...noopLog, info: note("info"), warn: note("warn") };
+    const env = { clock: cluster.clock, random: () => 0.5, log };
     const client = new KubeClient({ transport, env });
     const recording: typeof transport = {
       exchange: (request) => {
@@ -75,6 +79,7 @@ export class LiveEvaluation implements AsyncDisposable {
       lookups: this.lookups,
       informers: () => this.manager.informers(),
       ownerRules,
+      thresholds: options.thresholds ?? [],
       onEvaluated: (before, after) => {
         this.#log.evaluated(before, after);
         this.#noteAlert(before, after);
@@ -84,7 +89,8 @@ export class LiveEvaluation implements AsyncDisposable {
     const { controllers } = this.evaluation;
     const discovery = new Discovery({ transport: cluster.transport(), env });
     const startWhen = whenServed({ discovery, optional: optionalTypes(ownerRules) });
-    this.manager = new ControllerGroup({ controllers, independent: true, startWhen, syncPeriod });
+    const onCache = (informer: Informer): void => (options.holdsRoutine ? this.evaluation.hold(informer) : undefined);
+    this.manager = new ControllerGroup({ controllers, independent: true, startWhen, syncPeriod, onCache });
     const { signal } = this.#stop;
     this.#running = Promise.all([
       discovery.run({ signal }),

@@ -1,5 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
+import { systemClock } from "../../../src/runtime/base/index.ts";
 import {
   defineResource,
   isExpired,
@@ -48,10 +49,14 @@ async function listed(
 ): Promise<Listed> {
   const transport = new ScriptedTransport(...script);
   const { env, count, warnings } = recordingEnv();
+  // Time passes while the client works.
+  let monotonic = 0;
+  const clock = { ...systemClock, monotonic: () => (monotonic += 0.01) };
   const pages: ListPage<Job>[] = [];
   let thrown: unknown;
   try {
-    for await (const page of new KubeClient({ transport, env }).list(resource, options)) pages.push(page);
+    for await (const page of new KubeClient({ transport, env: { ...env, clock } }).list(resource, options))
+      pages.push(page);
   } catch (error) {
     thrown = error;
   }

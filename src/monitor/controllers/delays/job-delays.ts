@@ -70,9 +70,8 @@ export class JobDelays {
   #complete(uid: string): void {
     const job = this.#waiting.get(uid);
     const measured = job && completionDelay(job, this.#options.podsOf(uid));
-    if (!measured) return;
-    this.#waiting.delete(uid);
-    this.#report("job_completion", job, measured);
+    // The read of the pods may have delivered their events, and so completed the Job already.
+    if (measured && this.#waiting.delete(uid)) this.#report("job_completion", job, measured);
   }
 
   #report(delay: JobDelay, job: DeepReadonly<Job>, measured: TimestampDelay | undefined): void {

@@ -210,7 +210,9 @@ export class Waits {
 
   #noteAnswer(changedAt: number, at: number): void {
     this.#answeredUpTo = Math.max(this.#answeredUpTo, changedAt);
-    this.lastAnswerAt = this.lastTraceAt = at;
+    // Answers that have waited in the cache arrive in any order.
+    this.lastAnswerAt = Math.max(this.lastAnswerAt, at);
+    this.lastTraceAt = this.lastAnswerAt;
   }
 
   #ran(entry: Entry, { run: before, wanted }: Digest, isScheduled: boolean, at: number): void {

@@ -88,19 +88,21 @@ export class DirectEvaluation {
     this.#isScheduled = false;
     this.#hasNewChange = false;
     if (waits) this.#waitedTurns += 1;
-    else this.#evaluateSome();
+    else this.evaluateSome();
     if (this.#changed.size > 0) this.#schedule();
     else this.#waitedTurns = 0;
   }
 
-  #evaluateSome(): void {
+  /** Evaluates as many of the changed objects as fit into a time slice. */
+  evaluateSome(): void {
     const { evaluator, seenUntil, enqueue, clock } = this.#options;
     const now = seenUntil();
     const wallNow = clock.now();
     const slice = new TimeSlices(clock);
     for (const key of this.#changed.values().take(this.#changed.size)) {
-      this.#changed.delete(key);
       if (evaluator.looksWrong(key) || !this.#evaluate(key, now, wallNow)) enqueue(key);
+      // Comes last, because the events that its reads have released need no second evaluation.
+      this.#changed.delete(key);
       if (slice.isOver) return;
     }
   }

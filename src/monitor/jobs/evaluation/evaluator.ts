@@ -1,3 +1,4 @@
+import type { PastChange } from "../../../runtime/cache/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -15,7 +16,6 @@ import {
 import { removedJobOrder } from "../../checks/index.ts";
 import { type Finding, OBSERVED, type ThresholdRules } from "../../findings/index.ts";
 import { type ClusterView, type Gap, type ObjectReader, typeOfOwner, waitingPods } from "../../objects/index.ts";
-import { changesOnlyReadyCount } from "../../sources/index.ts";
 import { Dependencies, type Dependency, isAboutSuspect } from "./dependencies.ts";
 import { evaluateObject, type Evaluation } from "./evaluate-object.ts";
 import type { EvaluatedType } from "./evaluated-types.ts";
@@ -42,10 +42,19 @@ export interface EvaluatorOptions extends CheckOptions {
   readonly onEvaluated?: (before: Finding | undefined, after: Finding | undefined) => void;
   /** Returns what an earlier process observed about the object with this UID. Called at each evaluation of an object without known states. */
   readonly earlierStates?: (uid: string) => ObservedStates | undefined;
+  /** The changes of the last seconds to the object with this UID, and to those that it controls. The oldest first. */
+  readonly changesOf?: (uid: string) => readonly PastChange[];
   /** Whether some pods of a Job exist, but could not be read. */
   readonly hasUnreadPods: (job: DeepReadonly<Job>) => boolean;
   /** Nothing is known from before this evaluation, so states without an API timestamp have an unknown age. */
   readonly once?: boolean;
+}
+
+interface Checked {
+  readonly own: Evaluation;
+  readonly view: EvaluationView;
+  readonly events: RememberedEvents;
+  readonly states: StateObservation | undefined;
 }
 
 /**
@@ -78,14 +87,11 @@ export class Evaluator {
    * or undefined if time alone cannot change its finding. `now` is wall time in milliseconds.
    */
   evaluate(object: DeepReadonly<KubeObject>, now: number): number | undefined {
-    const { resource, order } = this.type;
-    const { objects, thresholds, cronTimeZone, once = false } = this.#options;
     const key = keyOf(object.metadata);
     const before = this.#observed.get(key) ?? this.#options.earlierStates?.(object.metadata.uid);
-    const events = new RememberedEvents(this.#warnings.get(key));
-    const states = once ? undefined : new StateObservation(object, before);
-    const view = new EvaluationView(object, { objects, runs: this.runs, events, states, now, cronTimeZone });
-    const own = evaluateObject({ resource, object, order }, view, now, thresholds);
+    const first = this.#check(object, before, now);
+    const dated = first.states?.hasNewState ? this.#dateStates(object, first.states) : undefined;
+    const { own, view, events } = dated ? this.#check(object, dated, now) : first;
     const { finding, dueAt, isWhole } = this.#withPredecessor(object, own, view, now);
     this.#dependencies.set(key, view.dependencies(followsSeries(finding)));
     const observed = view.observed(isWhole);
@@ -99,6 +105,33 @@ export class Evaluator {
     if (view.gaps.some(({ waitUntil }) => waitUntil !== undefined)) this.#heldBack.set(key, object);
     if (finding) this.#options.findings.firstSights?.note(finding, object, now);
     return this.#publish(key, { finding, dueAt }, view.gaps);
+  }
+
+  #check(object: DeepReadonly<KubeObject>, before: ObservedStates | undefined, now: number): Checked {
+    const { resource, order } = this.type;
+    const { objects, thresholds, cronTimeZone, once = false } = this.#options;
+    const events = new RememberedEvents(this.#warnings.get(keyOf(object.metadata)));
+    const states = once ? undefined : new StateObservation(object, before);
+    const view = new EvaluationView(object, { objects, runs: this.runs, events, states, now, cronTimeZone });
+    return { own: evaluateObject({ resource, object, order }, view, now, thresholds), view, events, states };
+  }
+
+  /** A new state may have begun with an event that has waited. Takes the changes back, one time after the other, until it is gone. */
+  #dateStates({ metadata }: DeepReadonly<KubeObject>, states: StateObservation): ObservedStates | undefined {
+    const changes = this.#options.changesOf?.(metadata.uid) ?? [];
+    if (!changes.some(({ hasWaited }) => hasWaited)) return undefined;
+    const redos: (() => void)[] = [];
+    try {
+      for (const [at, together] of Map.groupBy(changes.toReversed(), (change) => change.at)) {
+        const earlier = this.#options.objects.find(this.type.resource, metadata, []);
+        if (earlier?.metadata.uid !== metadata.uid) break;
+        if (!states.extendTo(at, this.#check(earlier, undefined, at).states)) break;
+        for (const change of together) redos.unshift(change.undo());
+      }
+    } finally {
+      for (const redo of redos) redo();
+    }
+    return states.result(false);
   }
 
   /** The failure of a removed Job stays while its successor with the same name runs. */
@@ -154,12 +187,9 @@ export class Evaluator {
     return forgotten === undefined ? undefined : refOf(forgotten);
   }
 
-  /** Whether an update of an object of this type can change its finding, or a state that may become one. */
-  needsEvaluation(object: DeepReadonly<KubeObject>, old: DeepReadonly<KubeObject>): boolean {
-    if (this.type.resource !== resources.jobs) return true;
-    if (!changesOnlyReadyCount(object as DeepReadonly<Job>, old as DeepReadonly<Job>)) return true;
-    const key = keyOf(object.metadata);
-    return this.looksWrong(key) || this.#observed.has(key);
+  /** Whether the object with this key looks wrong, or is in a state whose age counts. Each CronJob has such states, which no step ends. */
+  isSuspect(key: string): boolean {
+    return this.looksWrong(key) || (this.type.resource !== resources.cronJobs && this.#observed.has(key));
   }
 
   /** Whether the object with this key has a finding, or waits for a lookup that may give it one. */

@@ -22,6 +22,8 @@ import type { SavedStates } from "./saved-states.ts";
 
 export interface LiveOptions
   extends Partial<OwnerOptions>, CheckOptions, Pick<EvaluatorOptions, "keepsDeletedFailures"> {
+  /** Routine events wait for some seconds, unless an answer is due. Defaults to false. */
+  readonly holdsRoutine?: boolean;
   readonly syncPeriodMs?: number;
   /** Number of Jobs that are evaluated concurrently. */
   readonly concurrency?: number;
@@ -84,7 +86,10 @@ export function jobsEvaluators(
       independent: true,
       startWhen,
       transformOf: cacheTransformOf,
-      onCache: (informer) => source.caches.add(informer),
+      onCache(informer) {
+        if (options.holdsRoutine) evaluation.hold(informer);
+        source.caches.add(informer);
+      },
       ...omitUndefined({ syncPeriod: syncPeriodMs, featureGates }),
     });
     const onFound = (rules: OwnerRules): void => group.add(evaluation.forOwners(rules));

@@ -61,6 +61,11 @@ export class LiveEvaluation implements JobsEvaluation {
     return this.#evaluators.flatMap(({ group }) => group.status().controllers);
   }
 
+  /** See `EvaluationControllers.catchUp`. */
+  catchUp(): void {
+    for (const { evaluation } of this.#evaluators) evaluation.catchUp();
+  }
+
   keptJobs(): readonly DeepReadonly<Job>[] {
     return this.#ofJobs().flatMap(({ runs }) => Array.from(runs.kept(), ({ job }) => job));
   }

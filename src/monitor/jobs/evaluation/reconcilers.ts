@@ -22,10 +22,11 @@ import {
 } from "../../../runtime/kube/index.ts";
 import type { Finding } from "../../findings/index.ts";
 import type { ObjectReader, OwnerRules } from "../../objects/index.ts";
-import { affectsOthers, CachedObjects, cachedScope } from "../../sources/index.ts";
+import { CachedObjects, cachedScope } from "../../sources/index.ts";
 import { DirectEvaluation } from "./direct-evaluation.ts";
 import { type EvaluatedType, evaluatedTypes, ownerType } from "./evaluated-types.ts";
 import { type CheckOptions, Evaluator, type EvaluatorOptions } from "./evaluator.ts";
+import { holdPolicyOf } from "./holding.ts";
 import { type LookupReader, ObjectsWithLookups } from "./lookups.ts";
 import type { Findings } from "./open-findings.ts";
 import type { Lineage } from "./owner-labels.ts";
@@ -87,8 +88,6 @@ export class EvaluationControllers {
   readonly #objects: ObjectReader;
   readonly #running: Running[] = [];
   #owners = 0;
-  /** The last event that affected no other object. */
-  #harmless: InformerEvent<KubeObject> | undefined;
 
   constructor(options: EvaluationControllersOptions) {
     this.#options = options;
@@ -116,6 +115,33 @@ export class EvaluationControllers {
   /** By how many objects watches have changed the cache of a type. Unlike the listed ones, these need no reconcile. */
   growthOf(resource: Resource): number {
     return this.#running.find(({ evaluator }) => evaluator.type.resource === resource)?.growth ?? 0;
+  }
+
+  /** Lets the routine events of a cache wait, if its type has any. Call it before the cache starts. */
+  hold(informer: Informer): void {
+    const policy = holdPolicyOf(informer.resource, {
+      thresholds: this.#options.thresholds ?? [],
+      affectsSuspect: (resource, object) => this.#affectsSuspect(resource, object),
+      jobs: () => this.#caches().find(({ resource }) => resource === resources.jobs),
+    });
+    if (policy && !informer.held) informer.hold(policy);
+  }
+
+  /** Evaluates the events that wait. In a large cluster, most of that is left to the next turns of the event loop. */
+  catchUp(): void {
+    for (const { held } of this.#caches()) held?.catchUp();
+    for (const { direct } of this.#running) direct.evaluateSome();
+  }
+
+  #caches(): readonly Informer[] {
+    return [...this.#options.informers()];
+  }
+
+  #affectsSuspect(resource: Resource, object: DeepReadonly<KubeObject>): boolean {
+    return this.#running.some(({ evaluator }) => {
+      if (evaluator.type.resource === resource && evaluator.isSuspect(keyOf(object.metadata))) return true;
+      return evaluator.affectedBy(resource, object).some((ref) => evaluator.isSuspect(keyOf(ref)));
+    });
   }
 
   /** Call it when the controllers have stopped. */
@@ -159,6 +185,10 @@ export class EvaluationControllers {
       ...omitUndefined({ onEvaluated }),
       hasUnreadPods: (job) => this.#cached.hasUndecodablePods(job),
       earlierStates: (uid) => savedStates?.take(uid),
+      changesOf: (uid) =>
+        this.#caches()
+          .flatMap(({ held }) => held?.changesOf(uid) ?? [])
+          .toSorted((a, b) => a.at - b.at),
     });
     savedStates?.addSource(() => evaluator.observed());
     const seenUntil = this.#cached.seenUntil([type.resource, ...type.reads], clock);
@@ -207,11 +237,7 @@ export class EvaluationControllers {
     running.hasStarted = true;
     if (resource === evaluator.type.resource && !old) running.growth += event.type === "add" ? 1 : -1;
     const isEvaluated = resource === evaluator.type.resource && evaluator.type.select?.(object) !== false;
-    if (isEvaluated && (!old || evaluator.needsEvaluation(object, old)))
-      evaluateSoon(running, object.metadata, enqueue);
-    // Each evaluator that reads the type gets the same event.
-    if (event === this.#harmless) return;
-    if (old && !affectsOthers(resource, object, old)) return void (this.#harmless = event);
+    if (isEvaluated) evaluateSoon(running, object.metadata, enqueue);
     this.#evaluateAffected(running, resource, object, enqueue);
     if (old) this.#evaluateAffected(running, resource, old, enqueue);
   }

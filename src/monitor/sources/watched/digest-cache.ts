@@ -179,8 +179,8 @@ export class DigestCache {
     if (!jobPods || !cache) return undefined;
     const handler = jobPods.follow(cache, {
       digestOf: (pod) => this.type.digestOf({ ...pod }, keptLabels),
-      set: (object, isLive) => this.#set(object, isLive),
-      remove: (object, isLive) => this.#remove(object, isLive),
+      set: (object, isLive) => this.#set(object, isLive, cache.held?.arrivedAt),
+      remove: (object, isLive) => this.#remove(object, isLive, cache.held?.arrivedAt),
     });
     return { cache, handler };
   }
@@ -270,16 +270,14 @@ export class DigestCache {
     return this.#isDelivered && !this.#tasks.signal.aborted;
   }
 
-  #set(object: Digest, isLive: boolean): void {
-    const { observer, env } = this.#options;
-    if (this.#isOpen()) observer.set(this.type, object, { at: env.clock.now(), isLive });
+  #set(object: Digest, isLive: boolean, at: number = this.#options.env.clock.now()): void {
+    if (this.#isOpen()) this.#options.observer.set(this.type, object, { at, isLive });
   }
 
-  #remove(object: Digest, isLive: boolean): void {
-    const { observer, env } = this.#options;
+  #remove(object: Digest, isLive: boolean, at: number = this.#options.env.clock.now()): void {
     // A pod whose label has changed moves between two caches, and the other may have received it first.
     if (!this.#isOpen() || this.#holderOf(object)) return;
-    observer.remove(this.type, object, { at: env.clock.now(), isLive });
+    this.#options.observer.remove(this.type, object, { at, isLive });
   }
 }
 

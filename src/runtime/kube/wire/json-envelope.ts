@@ -2,7 +2,7 @@ import { isRecord, messageOf } from "../../base/index.ts";
 import type { KubeObject } from "../objects.ts";
 import type { Raw, RawEvent } from "./codec.ts";
 import { DecodeError, type Span, tryDecode, whyUndecodable } from "./frames.ts";
-import { EventLoopYielder, type PageDecoder } from "./page-decoder.ts";
+import type { PageDecoder } from "./page-decoder.ts";
 
 /** JSON.parse is the fastest parser, but it blocks the event loop for about 20 ms on a page of this size. */
 const MAX_PARSED_PAGE = 4 * 2 ** 20;
@@ -10,17 +10,16 @@ const MAX_PARSED_PAGE = 4 * 2 ** 20;
 /** Decodes a page of a list. Throws `DecodeError`. */
 export async function readJsonPage<T extends KubeObject>(page: PageDecoder<T>, bytes: Buffer): Promise<void> {
   const list: Span = { bytes, start: 0, end: bytes.length };
-  if (bytes.length <= MAX_PARSED_PAGE) await readParsedPage(page, parse(list), bytes.length);
+  if (bytes.length <= MAX_PARSED_PAGE) await readParsedPage(page, parse(list));
   else await readLargePage(page, list);
 }
 
-async function readParsedPage<T extends KubeObject>(page: PageDecoder<T>, list: unknown, size: number): Promise<void> {
+async function readParsedPage<T extends KubeObject>(page: PageDecoder<T>, list: unknown): Promise<void> {
   if (!isRecord(list)) throw new DecodeError("not a list");
   setMetadata(page, list["metadata"]);
   const items: unknown[] = Array.isArray(list["items"]) ? list["items"] : [];
-  const yielder = new EventLoopYielder();
   for (const json of items) {
-    if (yielder.isDue(size / items.length)) await yielder.yield();
+    if (page.slices.isOver) await page.slices.yieldIfOver();
     page.add({ json });
   }
 }
@@ -29,9 +28,8 @@ async function readParsedPage<T extends KubeObject>(page: PageDecoder<T>, list: 
 async function readLargePage<T extends KubeObject>(page: PageDecoder<T>, list: Span): Promise<void> {
   setMetadata(page, salvageMember(list, "metadata"));
   const items = memberOf(list, "items");
-  const yielder = new EventLoopYielder();
   for (const item of items ? elementsOf(items) : []) {
-    if (yielder.isDue(item.end - item.start)) await yielder.yield();
+    if (page.slices.isOver) await page.slices.yieldIfOver();
     try {
       page.add({ json: parse(item) });
     } catch (thrown) {

@@ -1,5 +1,4 @@
-import { setImmediate } from "node:timers/promises";
-import type { Counter, Env } from "../../base/index.ts";
+import { type Clock, type Counter, type Env, TimeSlices } from "../../base/index.ts";
 import type { UndecodableObject } from "../api.ts";
 import { invalidObjectsTotal } from "../metrics.ts";
 import { type DeepReadonly, keyOf, type KubeObject } from "../objects.ts";
@@ -14,15 +13,17 @@ export type DecodeObserver<T extends KubeObject> = (object: DeepReadonly<T>, man
 export class ObjectDecoder<T extends KubeObject> {
   readonly resource: Resource<T>;
   readonly codec: Codec;
+  readonly clock: Clock;
   readonly #observers: DecodeObserver<KubeObject>[] = [];
   readonly #invalidObjects: Counter;
   readonly #log: Env["log"];
   #hasWarned = false;
 
-  constructor(resource: Resource<T>, codec: Codec, { meter, log }: Pick<Env, "meter" | "log">) {
+  constructor(resource: Resource<T>, codec: Codec, { meter, log, clock }: Pick<Env, "meter" | "log" | "clock">) {
     const { group, version, resource: plural } = resource;
     this.resource = resource;
     this.codec = codec;
+    this.clock = clock;
     this.#invalidObjects = meter
       .counter(invalidObjectsTotal)
       .labels({ group, version, resource: plural, reason: "decode_error" });
@@ -56,11 +57,14 @@ export class PageDecoder<T extends KubeObject> {
   readonly items: DeepReadonly<T>[] = [];
   /** These objects exist, so a cache must not treat them as deleted. */
   readonly undecodable: UndecodableObject[] = [];
+  /** An `await` alone gives the event loop no turn if the data has already arrived. */
+  readonly slices: TimeSlices;
   metadata: ListMeta = {};
   readonly #decoder: ObjectDecoder<T>;
 
   constructor(decoder: ObjectDecoder<T>) {
     this.#decoder = decoder;
+    this.slices = new TimeSlices(decoder.clock);
   }
 
   /** Throws `DecodeError`. */
@@ -78,24 +82,5 @@ export class PageDecoder<T extends KubeObject> {
 
   addUndecodable(why: string, rest: Raw): void {
     this.undecodable.push(this.#decoder.reject(why, rest));
-  }
-}
-
-/** Decoding this much takes a few milliseconds. */
-const BYTES_PER_TURN = 128 * 1024;
-
-/** Lets the event loop run during long work. An `await` alone does not if the data has already arrived. */
-export class EventLoopYielder {
-  #bytes = 0;
-
-  /** Counts processed bytes. Returns true if the caller should yield. */
-  isDue(bytes: number): boolean {
-    this.#bytes += bytes;
-    return this.#bytes >= BYTES_PER_TURN;
-  }
-
-  yield(): Promise<void> {
-    this.#bytes = 0;
-    return setImmediate();
   }
 }

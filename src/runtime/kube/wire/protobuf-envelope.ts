@@ -1,7 +1,7 @@
 import type { KubeObject } from "../objects.ts";
 import type { RawEvent } from "./codec.ts";
 import { DecodeError, FRAME_LIMIT, type Span, whyUndecodable } from "./frames.ts";
-import { EventLoopYielder, type PageDecoder } from "./page-decoder.ts";
+import type { PageDecoder } from "./page-decoder.ts";
 import { BYTES, ProtobufCursor } from "./protobuf-reader.ts";
 
 /** Content type of Kubernetes protobuf: these four bytes, then a runtime.Unknown message that contains the object. */
@@ -95,13 +95,12 @@ async function findList(source: ByteSource): Promise<number> {
 }
 
 async function readList<T extends KubeObject>(page: PageDecoder<T>, source: ByteSource, end: number): Promise<void> {
-  const yielder = new EventLoopYielder();
   while (source.position < end) {
     const { number, size } = source.has(MAX_FIELD_HEADER) ? readFieldHeader(source) : await nextField(source);
     const value = source.has(size) ? cut(source, size) : await take(source, size);
     if (number === LIST_ITEMS) page.add(value);
     else if (number === LIST_METADATA) page.setMetadata(value);
-    if (yielder.isDue(size)) await yielder.yield();
+    if (page.slices.isOver) await page.slices.yieldIfOver();
   }
 }
 

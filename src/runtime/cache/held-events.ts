@@ -1,0 +1,283 @@
+import { type Clock, getOrCreate, TimeSlices, type Timer, untilTick } from "../base/index.ts";
+import {
+  controllerOf,
+  type DeepReadonly,
+  isUndecodable,
+  keyOf,
+  type KubeObject,
+  type ObjectMeta,
+  type ObjectRef,
+  progressOf,
+  type Resource,
+  type Routine,
+  type Span,
+  type Step,
+  type WatchEvent,
+} from "../kube/index.ts";
+import type { InformerEvent } from "./api.ts";
+import { BytePages } from "./byte-pages.ts";
+import type { Store } from "./store.ts";
+
+/** Most runs take their steps within this time. */
+const HOLD_MS = 10_000;
+/** Events are released at multiples of this time, with the other periodic tasks of the process. */
+const TICK_MS = 2_500;
+/** An older step has arrived late, or a clock is wrong. With `HOLD_MS`, this is less than any default threshold that a step starts. */
+const MAX_AGE_MS = 15_000;
+
+/** Decides whether an event waits. `object` is the state that handlers know, or a new object. `isFirst`: no other event of it waits. */
+export type HoldPolicy<T> = (object: DeepReadonly<T>, step: Step, isFirst: boolean) => boolean;
+
+interface HeldEventsOptions<T extends KubeObject> {
+  readonly resource: Resource<T>;
+  readonly store: Store<T>;
+  readonly mayHold: HoldPolicy<T>;
+  readonly validate: (event: WatchEvent<T>) => WatchEvent<T> | undefined;
+  /** Changes the store, and calls the handlers. */
+  readonly apply: (event: WatchEvent<T>) => void;
+  readonly clock: Clock;
+}
+
+/** The events of one object that wait. Times are monotonic milliseconds. */
+interface Entry<T> {
+  readonly object: DeepReadonly<T>;
+  readonly owner: string | undefined;
+  /** The first event has added the object. */
+  readonly isNew: boolean;
+  readonly firstAt: number;
+  /** When the first event has arrived that changes `object`. */
+  changedAt: number | undefined;
+  progress: number;
+  decode: Routine<T>["decode"];
+  /** After the last event. Undefined after a deletion. */
+  state: DeepReadonly<T> | Span | undefined;
+}
+
+type Identity = Pick<ObjectMeta, "name" | "namespace" | "resourceVersion"> & { readonly uid?: string };
+
+/** A change of the last seconds, whether it has waited or not. `at` is monotonic. */
+interface Change<T> {
+  readonly at: number;
+  readonly object: DeepReadonly<T>;
+  readonly before: DeepReadonly<T> | Span | undefined;
+  /** Only if it has waited. */
+  readonly decode: Routine<T>["decode"] | undefined;
+}
+
+export interface PastChange {
+  /** When it has arrived. Wall time in milliseconds. */
+  readonly at: number;
+  readonly hasWaited: boolean;
+  /** Takes the change back, and tells no handler. Call the result before anything else runs, and in reverse order. */
+  undo(): () => void;
+}
+
+/**
+ * Keeps the routine events of a cache as bytes, and decodes only the last state of each object: when the object is read, before any other
+ * event of it, or after `HOLD_MS`. So readers and the version of the cache are never behind. Handlers are called later, and miss the states
+ * between the first and the last.
+ */
+export class HeldEvents<T extends KubeObject> {
+  readonly #options: HeldEventsOptions<T>;
+  /** By key, the oldest first. */
+  readonly #entries: Map<string, Entry<T>> = new Map();
+  readonly #keysByOwner: Map<string, Set<string>> = new Map();
+  readonly #pages: BytePages = new BytePages();
+  readonly #changes: Change<T>[] = [];
+  #timer: Timer | undefined;
+  /** Entries that have begun by this time are due. */
+  #releasesUntil = Number.NEGATIVE_INFINITY;
+  #arrivedAt: number | undefined;
+
+  constructor(options: HeldEventsOptions<T>) {
+    this.#options = options;
+  }
+
+  /** Set while handlers receive an event that has waited: the wall time at which the state that they knew has ended. */
+  get arrivedAt(): number | undefined {
+    return this.#arrivedAt === undefined ? undefined : this.#wallTimeOf(this.#arrivedAt);
+  }
+
+  /** Holds an event of the watch, or applies it. */
+  take(event: WatchEvent<T>): void {
+    const { store, apply } = this.#options;
+    if (event.type === "BOOKMARK" || !event.object) return apply(event);
+    const { metadata } = event.object;
+    const routine = event.type === "UNDECODABLE" ? undefined : event.routine;
+    const key = keyOf(metadata);
+    const decoded = (): WatchEvent<T> =>
+      routine ? this.#validated(routine.decode(event.type, routine.bytes), metadata) : event;
+    const added = routine && event.type === "ADDED" ? decoded() : undefined;
+    if (routine && this.#hold(key, event.type, routine, added)) return store.advanceTo(metadata.resourceVersion);
+    this.#release(key);
+    apply(added ?? decoded());
+  }
+
+  /** An event handler of the cache. */
+  note(event: InformerEvent<T>): void {
+    if (this.#arrivedAt !== undefined || event.cause === "resync" || event.cause === "list") return;
+    const { object } = event;
+    const before = event.type === "update" ? event.old : event.type === "delete" ? object : undefined;
+    this.#log({ at: this.#options.clock.monotonic(), object, before, decode: undefined });
+  }
+
+  release(ref: ObjectRef): void {
+    if (this.#entries.size > 0) this.#release(keyOf(ref));
+  }
+
+  releaseOwnedBy(uid: string): void {
+    for (const key of this.#keysByOwner.get(uid) ?? []) this.#release(key);
+  }
+
+  releaseAll(): void {
+    for (const key of this.#entries.keys()) this.#release(key);
+  }
+
+  /** Like `releaseAll`, but leaves what takes longer than a time slice to the next turns of the event loop. */
+  catchUp(): void {
+    if (this.#entries.size > 0) this.#tick(0);
+  }
+
+  /** The state that handlers know. */
+  peek(ref: ObjectRef): DeepReadonly<T> | undefined {
+    return this.#options.store.peek(ref);
+  }
+
+  /** The changes of the last seconds to the object with this UID, and to those that it controls. The oldest first. */
+  changesOf(uid: string): readonly PastChange[] {
+    const changes = this.#changes.filter(({ object }) => object.metadata.uid === uid || ownerOf(object) === uid);
+    for (const { object } of changes) this.release(object.metadata);
+    return changes.map((change) => ({
+      at: this.#wallTimeOf(change.at),
+      hasWaited: change.decode !== undefined,
+      undo: () => this.#undo(change),
+    }));
+  }
+
+  close(): void {
+    this.#entries.clear();
+    this.#timer?.cancel();
+  }
+
+  #hold(key: string, type: string, routine: Routine<T>, added: WatchEvent<T> | undefined): boolean {
+    const { store, clock } = this.#options;
+    const { step, decode } = routine;
+    const waiting = this.#entries.get(key);
+    const known = waiting?.object ?? store.peek(step);
+    const object = added?.type === "ADDED" && !known ? added.object : added ? undefined : known;
+    if (!object || !this.#mayHold(object, step, waiting, type === "MODIFIED")) return false;
+    const at = clock.monotonic();
+    const bytes = type === "MODIFIED" ? this.#pages.copy(routine.bytes, at) : undefined;
+    if (type === "MODIFIED" && !bytes) return false;
+    const entry = waiting ?? this.#add(key, object, routine, added !== undefined);
+    this.#log({ at, object, before: added ? undefined : entry.state, decode });
+    if (added) return true;
+    entry.changedAt ??= at;
+    entry.progress = step.progress;
+    entry.decode = decode;
+    entry.state = bytes;
+    return true;
+  }
+
+  #mayHold(object: DeepReadonly<T>, step: Step, waiting: Entry<T> | undefined, isUpdate: boolean): boolean {
+    const { resource, mayHold, clock } = this.#options;
+    if (isUndecodable(object) || step.at < clock.now() - MAX_AGE_MS) return false;
+    if (isUpdate && step.progress === (waiting?.progress ?? progressOf(resource, object))) return false;
+    return mayHold(object, step, !waiting);
+  }
+
+  #add(key: string, object: DeepReadonly<T>, { step, decode }: Routine<T>, isNew: boolean): Entry<T> {
+    const owner = ownerOf(object);
+    const firstAt = this.#options.clock.monotonic();
+    const { progress } = step;
+    const entry = { object, owner, isNew, firstAt, changedAt: undefined, progress, decode, state: object };
+    this.#entries.set(key, entry);
+    if (owner !== undefined) getOrCreate(this.#keysByOwner, owner, () => new Set()).add(key);
+    return entry;
+  }
+
+  #release(key: string): void {
+    const entry = this.#entries.get(key);
+    if (!entry) return;
+    const { object, owner = "", isNew, firstAt, changedAt, decode, state } = entry;
+    const siblings = this.#keysByOwner.get(owner);
+    this.#entries.delete(key);
+    if (siblings?.delete(key) && siblings.size === 0) this.#keysByOwner.delete(owner);
+    if (isNew) this.#apply({ type: "ADDED", object }, firstAt);
+    if (changedAt === undefined) return;
+    const last = state && this.#validated(decode("MODIFIED", state as Span), object.metadata);
+    this.#apply(last ?? { type: "DELETED", object }, changedAt);
+  }
+
+  #apply(event: WatchEvent<T>, arrivedAt: number): void {
+    const { store, apply } = this.#options;
+    const { version } = store;
+    // A handler may read, and so release, another object.
+    const outer = this.#arrivedAt;
+    this.#arrivedAt = arrivedAt;
+    apply(event);
+    this.#arrivedAt = outer;
+    store.advanceTo(version);
+  }
+
+  /** A scan has identified the object, even if its metadata cannot be decoded. */
+  #validated(event: WatchEvent<T>, { name, namespace, uid = "", resourceVersion }: Identity): WatchEvent<T> {
+    const object = { metadata: { name, ...(namespace && { namespace }), uid, resourceVersion } };
+    return (
+      this.#options.validate(event.type === "UNDECODABLE" && !event.object ? { ...event, object } : event) ?? event
+    );
+  }
+
+  #wallTimeOf(monotonic: number): number {
+    const { clock } = this.#options;
+    return clock.now() - Math.floor(clock.monotonic() - monotonic);
+  }
+
+  #undo({ object: { metadata }, before, decode }: Change<T>): () => void {
+    const { store } = this.#options;
+    const { version } = store;
+    const restore = (object: DeepReadonly<KubeObject> | undefined, why: string | undefined): void => {
+      if (object) store.put(object as DeepReadonly<T>, isUndecodable(object) ? (why ?? "") : undefined);
+      else store.remove(metadata, version);
+      store.advanceTo(version);
+    };
+    const present = store.peek(metadata);
+    const why = store.undecodable(metadata);
+    const event = before && "bytes" in before && decode?.("MODIFIED", before as Span);
+    restore(event && event.type !== "BOOKMARK" ? event.object : (before as DeepReadonly<T> | undefined), undefined);
+    return () => restore(present, why);
+  }
+
+  #log(change: Change<T>): void {
+    this.#changes.push(change);
+    if (!this.#timer) this.#setTimer(untilTick(this.#options.clock, TICK_MS));
+  }
+
+  #setTimer(delayMs: number): void {
+    this.#timer = this.#options.clock.setTimer(() => this.#tick(HOLD_MS - TICK_MS), delayMs, { unref: true });
+  }
+
+  /** Releases the entries of this age, and forgets old changes. */
+  #tick(ageMs: number): void {
+    const { clock } = this.#options;
+    const slice = new TimeSlices(clock);
+    const now = clock.monotonic();
+    this.#timer?.cancel();
+    this.#releasesUntil = Math.max(this.#releasesUntil, now - ageMs);
+    for (const [key, { firstAt }] of this.#entries) {
+      if (firstAt > this.#releasesUntil) break;
+      if (slice.isOver) return this.#setTimer(0);
+      this.#release(key);
+    }
+    const keptFrom = now - HOLD_MS - TICK_MS;
+    const kept = this.#changes.findIndex(({ at }) => at >= keptFrom);
+    this.#changes.splice(0, kept < 0 ? this.#changes.length : kept);
+    this.#pages.freeBefore(keptFrom);
+    this.#timer = undefined;
+    if (this.#changes.length > 0) this.#setTimer(untilTick(clock, TICK_MS));
+  }
+}
+
+function ownerOf(object: DeepReadonly<KubeObject>): string | undefined {
+  return controllerOf(object)?.uid;
+}

@@ -1,0 +1,40 @@
+import { expect, test } from "vitest";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { Runs } from "../jobs/run-histories.ts";
+import { type Rig, startSidecar } from "./rig.ts";
+
+/** Versions, lag, response times and what it knows about runs. */
+const MEASURED = /^(store_resource_version|stalewatch_(cache_lag|controller_response|job_|cronjob_)\w*)[{ ]/;
+
+async function measuredBy(sidecar: Rig): Promise<readonly string[]> {
+  const { body } = await sidecar.get("metrics", "/metrics");
+  return body
+    .split("\n")
+    .filter((line) => MEASURED.test(line))
+    .toSorted();
+}
+
+async function answersOf(sidecar: Rig): Promise<readonly unknown[]> {
+  return [await sidecar.json("/api/v1/jobs?all=true"), await sidecar.json("/api/v1/cronjobs")];
+}
+
+test.for([
+  ["in the middle of a run", 16 + 11],
+  ["after two runs", 2 * 16],
+] as const)("%s, metrics and answers are the same with and without holding", async ([, steps]) => {
+  await using cluster = await EmbeddedCluster.start();
+  await cluster.settle({ advance: 1_000 });
+  const runs = new Runs(cluster, "export");
+  await using prompt = await startSidecar(cluster, { holdsRoutine: false });
+  await using holding = await startSidecar(cluster);
+  await cluster.settle({ advance: 10_000 });
+  for (let step = 0; step < steps; step += 1) {
+    runs.next();
+    await cluster.settle({ advance: 500 });
+  }
+  expect(await answersOf(holding)).toEqual(await answersOf(prompt));
+  const measured = await measuredBy(holding);
+  expect(measured).toEqual(await measuredBy(prompt));
+  expect(measured).toContain('stalewatch_controller_response_seconds_count{controller="default-scheduler"} 4');
+  expect(measured.filter((line) => line.startsWith("store_resource_version")).length).toBeGreaterThan(3);
+});
