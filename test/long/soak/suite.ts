@@ -8,6 +8,8 @@ import { eventually, pause, samplesOf, usageOf } from "../../real/harness/index.
 
 const EVENTS_PER_SECOND = 1_000;
 const READINGS = 30;
+/** Until then, each CronJob has had five new runs. */
+const FILLING_READINGS = 11;
 const READINGS_PER_PRINT = 2;
 
 interface Reading {
@@ -28,7 +30,7 @@ interface Reading {
   readonly openFiles: number;
 }
 
-/** How much more the sidecar uses in the last sixth of the time than in the second sixth: medians as a ratio. */
+/** How much more the sidecar uses in the last sixth of the time than in the sixth after it has filled its history: medians as a ratio. */
 interface Growth {
   readonly heap: number;
   readonly resident: number;
@@ -63,7 +65,8 @@ export async function soak(size: ClusterSize, seconds: number): Promise<Growth> 
 
   const sixth = READINGS / 6;
   const growthOf = (value: (reading: Reading) => number): number =>
-    median(readings.slice(-sixth).map(value)) / median(readings.slice(sixth, 2 * sixth).map(value));
+    median(readings.slice(-sixth).map(value)) /
+    median(readings.slice(FILLING_READINGS, FILLING_READINGS + sixth).map(value));
   return {
     heap: growthOf(({ heapMib }) => heapMib),
     resident: growthOf(({ residentMib }) => residentMib),

@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { KubeClient, loadCluster, progressOf, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { type ClusterAccess, eventually, lintMetrics, sampleOf, Sidecar } from "../harness/index.ts";
 import { useNode } from "../harness/node/index.ts";
-import { forEach, jobNames } from "../jobs.ts";
+import { endOf, forEach, jobNames } from "../jobs.ts";
 import { deployedPermissions } from "../stuck-jobs/findings.ts";
-import { NodeNamespace, WORKS } from "./node-namespace.ts";
+import { NodeNamespace, PATIENCE, WORKS } from "./node-namespace.ts";
 
 const jobsCache = { name: "stalewatch", group: "batch", version: "v1", resource: "jobs" };
 
@@ -28,6 +29,38 @@ describe("stalewatch run on a real cluster", () => {
   });
   afterAll(async () => {
     await sidecar?.[Symbol.asyncDispose]();
+  });
+
+  test.for([
+    ["succeeds", "sleep 3", []],
+    ["fails", "sleep 3; exit 1", ["jobs", "pods"]],
+  ] as const)("knows which events are routine if a Job %s", async ([name, script, urgentTypes]) => {
+    const runs = await NodeNamespace.create(node(), name);
+    await using cluster = await loadCluster({ kubeconfig: access.kubeconfig() });
+    const client = new KubeClient({ transport: cluster.transport });
+    const resourceVersion = await access.version("/apis/batch/v1/jobs");
+    const urgent: { type: string; event: unknown }[] = [];
+    const followUntilDeleted = async (resource: Resource): Promise<void> => {
+      const options = { namespace: name, resourceVersion, timeoutSeconds: 120, scansRoutine: true };
+      for await (const events of client.watch(resource, options)) {
+        for (const event of events.filter((one) => one.type !== "BOOKMARK")) {
+          const routine = "routine" in event ? event.routine : undefined;
+          const decoded = routine?.decode(event.type, routine.bytes);
+          if (routine && decoded && "object" in decoded && decoded.object) {
+            expect(decoded.object.metadata).toMatchObject({ name: routine.step.name, namespace: name });
+            expect(decoded.object.metadata.resourceVersion).toBe(routine.step.resourceVersion);
+            expect(routine.step.progress).toBe(progressOf(resource, decoded.object));
+          } else urgent.push({ type: resource.resource, event });
+          if (event.type === "DELETED") return;
+        }
+      }
+    };
+    const followed = Promise.all([followUntilDeleted(resources.jobs), followUntilDeleted(resources.pods)]);
+    await runs.createJob("export", { script, spec: { backoffLimit: 0 } });
+    await eventually("the Job ends", async () => (await runs.jobs()).some(endOf), PATIENCE);
+    await runs.deleteJob("export");
+    await followed;
+    expect([...new Set(urgent.map(({ type }) => type))].toSorted(), JSON.stringify(urgent)).toEqual(urgentTypes);
   });
 
   test("reports resourceVersions that match the API server", async () => {

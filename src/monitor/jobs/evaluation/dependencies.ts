@@ -1,3 +1,4 @@
+import { getOrCreate } from "../../../runtime/base/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -77,6 +78,9 @@ function dependenciesOn(resource: Resource, object: DeepReadonly<KubeObject>, wi
   return all;
 }
 
+/** Each change asks several times, and a new string must be hashed first. */
+const typeKeys: WeakMap<Resource, string> = new WeakMap();
+
 /** Index from dependencies to the evaluated objects whose findings have them. */
 export class Dependencies {
   readonly #dependents: Map<Dependency, Set<string>> = new Map();
@@ -102,7 +106,7 @@ export class Dependencies {
 
   /** What changes with this object, if an evaluated object depends on it. */
   changedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly Dependency[] {
-    if (this.#types.size === 0 || !this.#types.has(typeKey(resource))) return [];
+    if (this.#types.size === 0 || !this.#types.has(getOrCreate(typeKeys, resource, () => typeKey(resource)))) return [];
     return dependenciesOn(resource, object, this.#labels > 0).filter((dependency) => this.#dependents.has(dependency));
   }
 

@@ -1,3 +1,4 @@
+import { getOrCreate } from "../../../runtime/base/index.ts";
 import type { HandlerRegistration, Informer } from "../../../runtime/cache/index.ts";
 import { type DeepReadonly, type KubeClient, type Pod, resources } from "../../../runtime/kube/index.ts";
 import { type Digest, type LatestWrites, latestWrites } from "../../profiles/index.ts";
@@ -39,7 +40,9 @@ export class JobPods {
 
   /** Reports what a watch with `spec.nodeName=` would. */
   follow(cache: Informer<Pod>, listener: UnscheduledListener): HandlerRegistration {
-    const digestOf = (pod: CachedPod): Digest => ({ ...listener.digestOf(pod), ...this.#writes.get(pod) });
+    const digests: WeakMap<CachedPod, Digest> = new WeakMap();
+    const digestOf = (pod: CachedPod): Digest =>
+      getOrCreate(digests, pod, () => ({ ...listener.digestOf(pod), ...this.#writes.get(pod) }));
     return cache.addHandler((event) => {
       if (event.cause === "resync") return;
       const { object } = event;
