@@ -53,11 +53,16 @@ interface Entry<T> {
   state: DeepReadonly<T> | Span | undefined;
 }
 
+/** A deletion needs no bytes. */
+type Copied<T> = Omit<Routine<T>, "bytes"> & { readonly bytes: Span | undefined };
+
 type Identity = Pick<ObjectMeta, "name" | "namespace" | "resourceVersion"> & { readonly uid?: string };
 
 /** A change of the last seconds, whether it has waited or not. `at` is monotonic. */
 interface Change<T> {
   readonly at: number;
+  /** The bytes of `before` are not older. */
+  readonly firstAt: number;
   readonly object: DeepReadonly<T>;
   readonly before: DeepReadonly<T> | Span | undefined;
   /** Only if it has waited. */
@@ -83,7 +88,7 @@ export class HeldEvents<T extends KubeObject> {
   readonly #entries: Map<string, Entry<T>> = new Map();
   readonly #keysByOwner: Map<string, Set<string>> = new Map();
   readonly #pages: BytePages = new BytePages();
-  readonly #changes: Change<T>[] = [];
+  #changes: Change<T>[] = [];
   #timer: Timer | undefined;
   /** Entries that have begun by this time are due. */
   #releasesUntil = Number.NEGATIVE_INFINITY;
@@ -108,7 +113,8 @@ export class HeldEvents<T extends KubeObject> {
     const decoded = (): WatchEvent<T> =>
       routine ? this.#validated(routine.decode(event.type, routine.bytes), metadata) : event;
     const added = routine && event.type === "ADDED" ? decoded() : undefined;
-    if (routine && this.#hold(key, event.type, routine, added)) return store.advanceTo(metadata.resourceVersion);
+    const isHeld = routine && (added ? this.#holdNew(key, added, routine) : this.#holdChange(key, event.type, routine));
+    if (isHeld) return store.advanceTo(metadata.resourceVersion);
     this.#release(key);
     apply(added ?? decoded());
   }
@@ -118,7 +124,10 @@ export class HeldEvents<T extends KubeObject> {
     if (this.#arrivedAt !== undefined || event.cause === "resync" || event.cause === "list") return;
     const { object } = event;
     const before = event.type === "update" ? event.old : event.type === "delete" ? object : undefined;
-    this.#log({ at: this.#options.clock.monotonic(), object, before, decode: undefined });
+    // After a rewind, a list delivers the unchanged objects too.
+    if (event.type === "update" && event.old.metadata.resourceVersion === object.metadata.resourceVersion) return;
+    const at = this.#options.clock.monotonic();
+    this.#log({ at, firstAt: at, object, before, decode: undefined });
   }
 
   release(ref: ObjectRef): void {
@@ -159,31 +168,45 @@ export class HeldEvents<T extends KubeObject> {
     this.#timer?.cancel();
   }
 
-  #hold(key: string, type: string, routine: Routine<T>, added: WatchEvent<T> | undefined): boolean {
-    const { store, clock } = this.#options;
+  /** Handlers get the first state of each object, so it is decoded already. */
+  #holdNew(key: string, event: WatchEvent<T>, routine: Routine<T>): boolean {
+    const { step, decode } = routine;
+    if (event.type !== "ADDED" || this.#entries.has(key) || this.peek(step)) return false;
+    const { object } = event;
+    if (!this.#mayHold(object, step, true)) return false;
+    const { firstAt } = this.#add(key, object, routine, true);
+    this.#log({ at: firstAt, firstAt, object, before: undefined, decode });
+    return true;
+  }
+
+  #holdChange(key: string, type: string, routine: Routine<T>): boolean {
+    const { resource, clock } = this.#options;
     const { step, decode } = routine;
     const waiting = this.#entries.get(key);
-    const known = waiting?.object ?? store.peek(step);
-    const object = added?.type === "ADDED" && !known ? added.object : added ? undefined : known;
-    if (!object || !this.#mayHold(object, step, waiting, type === "MODIFIED")) return false;
+    const object = waiting?.object ?? this.peek(step);
+    if (!object || isUndecodable(object)) return false;
+    const isUpdate = type === "MODIFIED";
+    if (isUpdate && step.progress === (waiting?.progress ?? progressOf(resource, object))) return false;
+    // The policy may read, and so release, this object.
+    if (!this.#mayHold(object, step, !waiting) || this.#entries.get(key) !== waiting) return false;
     const at = clock.monotonic();
-    const bytes = type === "MODIFIED" ? this.#pages.copy(routine.bytes, at) : undefined;
-    if (type === "MODIFIED" && !bytes) return false;
-    const entry = waiting ?? this.#add(key, object, routine, added !== undefined);
-    this.#log({ at, object, before: added ? undefined : entry.state, decode });
-    if (added) return true;
+    const bytes = isUpdate ? this.#pages.copy(routine.bytes, at) : undefined;
+    if (isUpdate && !bytes) return false;
+    this.#update(waiting ?? this.#add(key, object, routine, false), { step, decode, bytes }, at);
+    return true;
+  }
+
+  #update(entry: Entry<T>, { step, decode, bytes }: Copied<T>, at: number): void {
+    this.#log({ at, firstAt: entry.firstAt, object: entry.object, before: entry.state, decode });
     entry.changedAt ??= at;
     entry.progress = step.progress;
     entry.decode = decode;
     entry.state = bytes;
-    return true;
   }
 
-  #mayHold(object: DeepReadonly<T>, step: Step, waiting: Entry<T> | undefined, isUpdate: boolean): boolean {
-    const { resource, mayHold, clock } = this.#options;
-    if (isUndecodable(object) || step.at < clock.now() - MAX_AGE_MS) return false;
-    if (isUpdate && step.progress === (waiting?.progress ?? progressOf(resource, object))) return false;
-    return mayHold(object, step, !waiting);
+  #mayHold(object: DeepReadonly<T>, step: Step, isFirst: boolean): boolean {
+    const { mayHold, clock } = this.#options;
+    return step.at >= clock.now() - MAX_AGE_MS && mayHold(object, step, isFirst);
   }
 
   #add(key: string, object: DeepReadonly<T>, { step, decode }: Routine<T>, isNew: boolean): Entry<T> {
@@ -243,7 +266,7 @@ export class HeldEvents<T extends KubeObject> {
     };
     const present = store.peek(metadata);
     const why = store.undecodable(metadata);
-    const event = before && "bytes" in before && decode?.("MODIFIED", before as Span);
+    const event = before && "bytes" in before && decode?.("MODIFIED", before);
     restore(event && event.type !== "BOOKMARK" ? event.object : (before as DeepReadonly<T> | undefined), undefined);
     return () => restore(present, why);
   }
@@ -270,8 +293,7 @@ export class HeldEvents<T extends KubeObject> {
       this.#release(key);
     }
     const keptFrom = now - HOLD_MS - TICK_MS;
-    const kept = this.#changes.findIndex(({ at }) => at >= keptFrom);
-    this.#changes.splice(0, kept < 0 ? this.#changes.length : kept);
+    this.#changes = this.#changes.filter(({ firstAt }) => firstAt >= keptFrom);
     this.#pages.freeBefore(keptFrom);
     this.#timer = undefined;
     if (this.#changes.length > 0) this.#setTimer(untilTick(clock, TICK_MS));

@@ -9,8 +9,14 @@ import {
   refOf,
 } from "../kube/index.ts";
 import type { Lister, Owner } from "./api.ts";
-import type { HeldEvents } from "./held-events.ts";
 import { type Index, IndexedObjects, type IndexFailed } from "./indexes.ts";
+
+/** Changes that a read must bring into the store first. */
+interface HeldChanges {
+  release(ref: ObjectRef): void;
+  releaseOwnedBy(uid: string): void;
+  releaseAll(): void;
+}
 
 /**
  * The cached objects of one resource type, with indexes by owner and label, and the resourceVersion of the last change.
@@ -18,8 +24,7 @@ import { type Index, IndexedObjects, type IndexFailed } from "./indexes.ts";
  * The version is never ahead of the objects. After a resourceVersion regression on the API server, it decreases as well.
  */
 export class Store<T extends KubeObject> implements Lister<T> {
-  /** Changes that a read must bring into the store first. */
-  held: Pick<HeldEvents<T>, "release" | "releaseOwnedBy" | "releaseAll"> | undefined;
+  held: HeldChanges | undefined;
   // By namespace and then by name: both strings are part of every object, while keys would need another string per object.
   #namespaces: Map<string, NamespaceObjects<T>> = new Map();
   /** Grows with each label that a reader asks for. */

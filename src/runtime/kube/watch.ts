@@ -19,6 +19,9 @@ const IDLE_GRACE_MS = 30_000;
 /** A cache drops most parts of a decoded event. In small groups, it drops them before they reach the old generation of the heap. */
 const EVENTS_AT_ONCE = 32;
 
+/** After a smaller chunk, the reader waits for the socket anyway. */
+const BURST_BYTES = 16 * 1024;
+
 /**
  * Yields the events of one network chunk in groups, so that a burst of events costs one turn of the event loop. Reads the next chunk
  * only when the consumer asks for more. See `ListerWatcher.watch`.
@@ -91,7 +94,7 @@ async function* readEvents<T extends KubeObject>(
     while (all.length > 0) {
       yield all.splice(0, EVENTS_AT_ONCE).map(read);
       // A chunk may have a megabyte, and Node reads up to 2 MiB from each socket in one turn.
-      if (slices.isOver) await slices.yieldIfOver();
+      if (chunk.length >= BURST_BYTES && slices.isOver) await slices.yieldIfOver();
     }
   }
   if (frames.pending > 0) throw new StreamError("BrokenFrame", "stream ended in the middle of an event");

@@ -112,3 +112,11 @@ test.for([
   await cluster.settle({ advance: 999 });
   expect(live.list().map((finding) => finding.check)).toContain(check);
 });
+
+test("the failure of a run ends when a later run succeeds, although the CronJob's status misses that", async () => {
+  const [next] = steps(1) as [Move];
+  const lost = { ...next, action: "a step is lost" };
+  const failed = [...steps(8), { ...next, action: "the Job fails" }, { ...next, afterMs: 120_000 }];
+  const { checks } = await expectSameWarnings([...failed, lost, ...steps(12)]);
+  expect(checks).toContain("job-failed");
+});

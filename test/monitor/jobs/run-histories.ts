@@ -53,6 +53,11 @@ export class Runs {
     this.#steps.shift()?.();
   }
 
+  /** The next step is the first of a new run. */
+  abandon(): void {
+    this.#steps = [];
+  }
+
   /** The next step never happens. */
   skip(): void {
     if (this.#steps.length < START.length + FINISH.length) this.#steps.shift();
@@ -112,12 +117,14 @@ const ACCIDENTS: Record<string, Action> = {
       objects.delete(pods, name, { gracePeriodSeconds: 0 });
     }
   },
+  "a cleaner removes a pod": (runs, { objects }) => objects.delete(pods, runs.pods[0] ?? "none"),
   "the Job is deleted": (runs, { objects }) => objects.delete(jobs, runs.job),
   "the Job gets a deadline": (runs, { objects }) =>
     objects.patch(jobs, runs.job, { spec: { activeDeadlineSeconds: 1 } }),
   "the Job gets a TTL": (runs, { objects }) => objects.patch(jobs, runs.job, { spec: { ttlSecondsAfterFinished: 0 } }),
   "the Job counts one ready pod": (runs, { objects }) => objects.patch(jobs, runs.job, { status: { ready: 1 } }),
   "the Job fails": (runs, { objects, clock }) => {
+    runs.abandon();
     const conditions = [{ type: "Failed", status: "True", lastTransitionTime: timestamp(clock.now()) }];
     return objects.patch(jobs, runs.job, { status: { active: 0, ready: 0, failed: 1, conditions } });
   },

@@ -12,7 +12,7 @@ import {
   type Step,
 } from "../../../runtime/kube/index.ts";
 import type { ThresholdRules } from "../../findings/index.ts";
-import { conditionOf, leaseClassOf } from "../../objects/index.ts";
+import { conditionOf, hasFixedName, leaseClassOf } from "../../objects/index.ts";
 
 /** No step of a healthy run starts a shorter default threshold. */
 const MIN_THRESHOLD_MS = 60_000;
@@ -51,13 +51,16 @@ function podContinues(pod: DeepReadonly<Pod>, { isDeletion }: Step, jobs: Holdin
   const ref = { namespace: pod.metadata.namespace ?? "", name: owner.name };
   const job = cache?.held?.peek(ref);
   // The delay of a Job's completion is measured by its pods, so the Job comes first.
-  if (job && !isFinishedJob(job as DeepReadonly<Job>)) cache?.held?.release(ref);
+  if (!job || !isFinishedJob(job as DeepReadonly<Job>)) cache?.held?.release(ref);
   return pod.status.phase === "Succeeded";
 }
 
-/** Evaluations find the series of a Job without an owner by an index, which would release all Jobs. */
-function jobContinues(job: DeepReadonly<Job>, { isDeletion }: Step): boolean {
-  return isDeletion ? conditionOf(job, "Complete") !== undefined : controllerOf(job) !== undefined;
+function jobContinues(job: DeepReadonly<Job>, { isDeletion, resourceVersion }: Step): boolean {
+  if (isDeletion) return conditionOf(job, "Complete") !== undefined;
+  // Such a Job may be the next of many that were created again.
+  if (hasFixedName(job) && resourceVersion === job.metadata.resourceVersion) return false;
+  // Evaluations find the series of a Job without an owner by an index, which would release all Jobs.
+  return controllerOf(job) !== undefined;
 }
 
 function isRenewal(lease: DeepReadonly<Lease>, { holder }: Step): boolean {

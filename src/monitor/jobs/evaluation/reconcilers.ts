@@ -1,5 +1,5 @@
 import { type Env, omitUndefined, resolveEnv } from "../../../runtime/base/index.ts";
-import type { Informer, InformerEvent } from "../../../runtime/cache/index.ts";
+import type { Informer, InformerEvent, PastChange } from "../../../runtime/cache/index.ts";
 import {
   Controller,
   defineInterval,
@@ -11,6 +11,7 @@ import {
   type Requeue,
 } from "../../../runtime/controller/index.ts";
 import {
+  controllerOf,
   type DeepReadonly,
   type Job,
   keyOf,
@@ -23,6 +24,7 @@ import {
 import type { Finding } from "../../findings/index.ts";
 import type { ObjectReader, OwnerRules } from "../../objects/index.ts";
 import { CachedObjects, cachedScope } from "../../sources/index.ts";
+import { byOwner } from "./dependencies.ts";
 import { DirectEvaluation } from "./direct-evaluation.ts";
 import { type EvaluatedType, evaluatedTypes, ownerType } from "./evaluated-types.ts";
 import { type CheckOptions, Evaluator, type EvaluatorOptions } from "./evaluator.ts";
@@ -137,8 +139,18 @@ export class EvaluationControllers {
     return [...this.#options.informers()];
   }
 
+  /** None while a list is being delivered, because its store must not change then. */
+  #changesOf(uid: string): readonly PastChange[] {
+    const caches = this.#caches();
+    if (caches.some((cache) => cache.isDelivering())) return [];
+    return caches.flatMap(({ held }) => held?.changesOf(uid) ?? []).toSorted((a, b) => a.at - b.at);
+  }
+
   #affectsSuspect(resource: Resource, object: DeepReadonly<KubeObject>): boolean {
+    // A Job affects the others of its series only once it has started, which a later event may show.
+    const series = resource === resources.jobs ? controllerOf(object)?.uid : undefined;
     return this.#running.some(({ evaluator }) => {
+      if (series !== undefined && evaluator.hasSuspect(byOwner(resource, series))) return true;
       if (evaluator.type.resource === resource && evaluator.isSuspect(keyOf(object.metadata))) return true;
       return evaluator.affectedBy(resource, object).some((ref) => evaluator.isSuspect(keyOf(ref)));
     });
@@ -185,10 +197,7 @@ export class EvaluationControllers {
       ...omitUndefined({ onEvaluated }),
       hasUnreadPods: (job) => this.#cached.hasUndecodablePods(job),
       earlierStates: (uid) => savedStates?.take(uid),
-      changesOf: (uid) =>
-        this.#caches()
-          .flatMap(({ held }) => held?.changesOf(uid) ?? [])
-          .toSorted((a, b) => a.at - b.at),
+      changesOf: (uid) => this.#changesOf(uid),
     });
     savedStates?.addSource(() => evaluator.observed());
     const seenUntil = this.#cached.seenUntil([type.resource, ...type.reads], clock);
