@@ -114,5 +114,6 @@ async function slowestFinding(cluster: BusyCluster, sidecar: BuiltSidecar): Prom
     const { name, writtenAt } = await cluster.expireJob();
     times.push((await sidecar.whenStuck(name)) - writtenAt);
   }
+  console.error(`event to finding, in ms: ${times.join(" ")}`);
   return Math.max(...times);
 }

@@ -8,8 +8,8 @@ const SCRAPE_INTERVAL_SECONDS = 30;
 /** The default of the kubelet, which neither the chart nor kube-state-metrics changes. */
 const PROBE_INTERVAL_SECONDS = 10;
 const SCRAPES = 3;
-/** With more, the steps of a quick run take over a tenth longer than planned. */
-const MAX_MEAN_LATE_MS = 50;
+/** With more, a quick run takes over a third longer than planned, and may no longer fit into the time for which the sidecar holds it. */
+const MAX_MEAN_LATE_MS = 150;
 
 export interface Load {
   readonly eventsPerSecond: number;

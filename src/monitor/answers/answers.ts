@@ -1,6 +1,4 @@
 import { type Env, resolveEnv } from "../../runtime/base/index.ts";
-import type { Informer } from "../../runtime/cache/index.ts";
-import type { Job } from "../../runtime/kube/index.ts";
 import {
   Controllers,
   type ControllersAnswer,
@@ -22,6 +20,7 @@ import {
   withoutTerminationMessage,
 } from "../findings/index.ts";
 import {
+  type CachedCounts,
   type CheckOptions,
   evaluateLeases,
   Jobs,
@@ -82,9 +81,9 @@ export class Features implements Answers {
     return (this.#controllers ??= new Controllers(this.#source, this.#options));
   }
 
-  /** `caches` as in `Jobs.answer`. */
-  jobs(query: JobsQuery, caches?: readonly Informer<Job>[]): JobsAnswer {
-    return this.useJobs().answer(query, this.#findingsOfJobs(query), caches);
+  /** `cached` as in `Jobs.answer`. */
+  jobs(query: JobsQuery, cached?: CachedCounts): JobsAnswer {
+    return this.useJobs().answer(query, this.#findingsOfJobs(query), cached);
   }
 
   cronJobs(query: Query): CronJobsAnswer {

@@ -1,31 +1,54 @@
-import { defineIndex, type Index, type Informer } from "../../runtime/cache/index.ts";
-import type { Job } from "../../runtime/kube/index.ts";
+import type { Informer, InformerEvent, InformerHandler } from "../../runtime/cache/index.ts";
+import { type Job, type Resource, resources } from "../../runtime/kube/index.ts";
 import { countJobs, type Finding, type JobCounts, jobsNamedBy, resultOf } from "../findings/index.ts";
 
-/** Most Jobs have succeeded, and an entry for each would only cost memory. */
-const BY_RESULT: Index<Job> = defineIndex<Job>("result", (job) => {
-  const result = resultOf(job);
-  return result === "succeeded" ? undefined : result;
-});
+interface JobCaches {
+  of(type: Resource<Job>): readonly Informer<Job>[];
+  follow(type: Resource<Job>, handler: InformerHandler<Job>): void;
+  readonly haveDelivered: boolean;
+}
 
-/** Like `countJobs` for all Jobs of these caches, if none is unread. Reads only the Jobs that the findings name. */
-export function countCachedJobs(caches: readonly Informer<Job>[], findings: readonly Finding[]): JobCounts {
-  const refs = findings.flatMap(jobsNamedBy);
-  const named = [...new Set(caches.flatMap(({ lister }) => refs.flatMap((ref) => lister.get(ref) ?? [])))];
-  const othersWith = (result: "running" | "failed"): number =>
-    caches.reduce((sum, { lister }) => sum + lister.byIndex(BY_RESULT, result).length, 0) -
-    named.filter((job) => resultOf(job) === result).length;
-  const running = othersWith("running");
-  const failed = othersWith("failed");
-  const succeeded = caches.reduce((sum, cache) => sum + cache.status().objects, 0) - named.length - running - failed;
-  const { healthy, counts } = countJobs(named, findings, () => false);
-  return {
-    healthy: healthy + running + succeeded,
-    counts: {
-      ...counts,
-      running: counts.running + running,
-      succeeded: counts.succeeded + succeeded,
-      failed: counts.failed + failed,
-    },
-  };
+/** Counts the cached Jobs while they change, so that an answer visits only those that its findings name. */
+export class CachedCounts {
+  readonly #caches: JobCaches;
+  /** UIDs. Most Jobs have succeeded, and an entry for each would only cost memory. */
+  readonly #running: Set<string> = new Set();
+  readonly #failed: Set<string> = new Set();
+
+  constructor(caches: JobCaches) {
+    this.#caches = caches;
+    caches.follow(resources.jobs, (event) => this.#onEvent(event));
+  }
+
+  /** Like `countJobs` for all Jobs, if none is unread. Undefined while a list is being delivered. */
+  count(findings: readonly Finding[]): JobCounts | undefined {
+    const caches = this.#caches.of(resources.jobs);
+    if (!this.#caches.haveDelivered || caches.some((cache) => cache.isDelivering())) return undefined;
+    const refs = findings.flatMap(jobsNamedBy);
+    const named = [...new Set(caches.flatMap(({ lister }) => refs.flatMap((ref) => lister.get(ref) ?? [])))];
+    const total = caches.reduce((sum, cache) => sum + cache.status().objects, 0);
+    const running = this.#running.size;
+    const failed = this.#failed.size;
+    const others = { running, failed, succeeded: total - running - failed };
+    for (const job of named) others[resultOf(job)] -= 1;
+    const { healthy, counts } = countJobs(named, findings, () => false);
+    return {
+      healthy: healthy + others.running + others.succeeded,
+      counts: {
+        ...counts,
+        running: counts.running + others.running,
+        succeeded: counts.succeeded + others.succeeded,
+        failed: counts.failed + others.failed,
+      },
+    };
+  }
+
+  #onEvent(event: InformerEvent<Job>): void {
+    const { uid } = (event.type === "update" ? event.old : event.object).metadata;
+    this.#running.delete(uid);
+    this.#failed.delete(uid);
+    const result = resultOf(event.object);
+    if (event.type === "delete" || result === "succeeded") return;
+    (result === "running" ? this.#running : this.#failed).add(event.object.metadata.uid);
+  }
 }

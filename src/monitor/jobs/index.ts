@@ -1,5 +1,6 @@
 // jobs/: which Jobs, CronJobs, pods, leases and owners are stuck or have failed.
 // Start with jobs.ts, then evaluation/evaluate-object.ts and evaluation/evaluator.ts.
+export { CachedCounts } from "./cached-counts.ts";
 export type { CronJobView, JobsAnswer, JobsQuery, JobView, PodView, YoungProblem } from "./answer.ts";
 export { evaluateObject, type Evaluation } from "./evaluation/evaluate-object.ts";
 export { evaluatedTypes } from "./evaluation/evaluated-types.ts";

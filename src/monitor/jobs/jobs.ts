@@ -1,10 +1,10 @@
 import { oneLine } from "../../runtime/base/index.ts";
-import type { Informer } from "../../runtime/cache/index.ts";
 import { type DeepReadonly, type Job, resources } from "../../runtime/kube/index.ts";
 import { blamesController, type Finding } from "../findings/index.ts";
 import { inOtherCase, ownerTypesOf, typeKey } from "../objects/index.ts";
 import { answerFrom, countsPods, type Source, type Unread, type UnreadParts } from "../sources/index.ts";
 import type { JobsAnswer, JobsQuery } from "./answer.ts";
+import type { CachedCounts } from "./cached-counts.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
 import { pageFindings } from "./page-state.ts";
 import type { JobsState } from "./page/state.ts";
@@ -36,10 +36,10 @@ export class Jobs {
   }
 
   /**
-   * `findings` are those of `findings({ all: true })`, with the causes that other features know. `caches` hold all Jobs of the source, and
-   * spare a visit to each. Throws `BAD_SELECTOR`.
+   * `findings` are those of `findings({ all: true })`, with the causes that other features know. `cached` counts all Jobs of the source, and
+   * spares a visit to each. Throws `BAD_SELECTOR`.
    */
-  answer(query: JobsQuery, findings: readonly Finding[], caches?: readonly Informer<Job>[]): JobsAnswer {
+  answer(query: JobsQuery, findings: readonly Finding[], cached?: CachedCounts): JobsAnswer {
     const source = this.#source;
     const unread = this.#unread();
     const knowsPods = source.count(resources.pods, []) !== undefined;
@@ -55,7 +55,7 @@ export class Jobs {
         findings,
         isUnread: hasReadAll ? () => false : isUnread,
         keptJobs: () => this.#evaluation.keptJobs(),
-        caches: hasReadAll ? caches : undefined,
+        cached: hasReadAll ? cached : undefined,
       },
       query,
     );

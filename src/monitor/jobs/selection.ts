@@ -1,5 +1,4 @@
 import { compareText } from "../../runtime/base/index.ts";
-import type { Informer } from "../../runtime/cache/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -12,7 +11,7 @@ import {
 import { byAge, countJobs, countYoung, type Finding, groupsOf, ObjectCounts } from "../findings/index.ts";
 import { type AnswerBase, isInNamespaces, lookupTypes, type Source } from "../sources/index.ts";
 import type { JobsAnswer, JobsQuery } from "./answer.ts";
-import { countCachedJobs } from "./cached-counts.ts";
+import type { CachedCounts } from "./cached-counts.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
 import { lastEventsOf } from "./last-events.ts";
 import { ownerMatcher, type OwnerName } from "./named-owner.ts";
@@ -27,8 +26,8 @@ interface Evaluated {
   readonly findings: readonly Finding[];
   readonly isUnread: (job: DeepReadonly<Job>) => boolean;
   readonly keptJobs: JobsEvaluation["keptJobs"];
-  /** The caches of all Jobs, if there are any and no Job is unread. */
-  readonly caches: readonly Informer<Job>[] | undefined;
+  /** Only if the source has caches, and no Job is unread. */
+  readonly cached: CachedCounts | undefined;
 }
 
 const MAX_YOUNG = 20;
@@ -71,8 +70,9 @@ function selectAll(source: Source, evaluated: Evaluated, query: JobsQuery): Sele
   if (selector || name !== undefined) return selectObjects(source, evaluated, query);
   const findings = evaluated.findings.filter(({ object }) => isInNamespaces(namespaces, object.namespace));
   const objects = countObjects(source, namespaces);
-  const { caches, isUnread } = evaluated;
-  if (caches && namespaces.length === 0) return { objects, ...countCachedJobs(caches, findings), findings };
+  const { cached, isUnread } = evaluated;
+  const counts = namespaces.length === 0 ? cached?.count(findings) : undefined;
+  if (counts) return { objects, ...counts, findings };
   const jobs = source.list(resources.jobs).filter(({ metadata }) => isInNamespaces(namespaces, metadata.namespace));
   return { objects, ...countJobs(jobs, findings, isUnread), findings };
 }

@@ -1,11 +1,10 @@
 import type { Clock } from "../../runtime/base/index.ts";
-import { resources } from "../../runtime/kube/index.ts";
 import type { Part } from "../../runtime/process/index.ts";
 import { controllerStatus, type Undated } from "../../runtime/status/index.ts";
 import { controllersState, MAX_CONTROLLER_OBJECTS } from "../controllers/index.ts";
 import { cronJobsState } from "../cronjobs/page/index.ts";
 import type { Finding } from "../findings/index.ts";
-import { isNarrow, type JobsAnswer, type JobsQuery } from "../jobs/index.ts";
+import { CachedCounts, isNarrow, type JobsAnswer, type JobsQuery } from "../jobs/index.ts";
 import { type TargetsAnswer, targetView, type TargetView } from "../targets/index.ts";
 import { targetsState } from "../targets/page/index.ts";
 import type { ClusterMonitor } from "./monitor.ts";
@@ -14,13 +13,14 @@ import { cacheChecks } from "./readiness.ts";
 /** What the monitor adds to the API, the page and the health checks. */
 export function partsOf(monitor: ClusterMonitor, clock: Clock): readonly Part[] {
   const { options, source, caches, logs } = monitor;
+  const counts = new CachedCounts(source.caches);
   const targets = (): readonly TargetView[] => source.targets.status().map(targetView);
   const withKeptLogs = (findings: readonly Finding[]): readonly Finding[] =>
     logs ? findings.map((finding) => logs.explain(finding)) : findings;
   const jobs = (query: JobsQuery & { readonly logs?: boolean }): JobsAnswer => {
     // Without a selector or a name, this route has always ignored the namespaces.
     const selected = isNarrow(query) ? query : { all: query.all === true };
-    const answer = monitor.current().jobs(selected, source.caches.of(resources.jobs));
+    const answer = monitor.current().jobs(selected, counts);
     return logs && query.logs ? { ...answer, findings: withKeptLogs(answer.findings), keepsLogs: true } : answer;
   };
   return [

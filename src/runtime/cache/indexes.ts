@@ -55,9 +55,7 @@ export class IndexedObjects<T extends KubeObject> {
 
   #valuesOf(object: DeepReadonly<T>): readonly string[] {
     try {
-      const result = immediateResult(this.index.valuesOf(object)) ?? [];
-      // `flat` would take most of the time to build an index.
-      const values: readonly string[] = Array.isArray(result) ? [...result] : [result];
+      const values = [immediateResult(this.index.valuesOf(object)) ?? []].flat();
       if (values.every((value) => typeof value === "string")) return values;
       throw new StalewatchError("BAD_RESULT", "the function returned a value that is not a string", "convert it");
     } catch (thrown) {

@@ -1,8 +1,8 @@
 import { assert, asyncProperty } from "fast-check";
 import { expect, test } from "vitest";
 import { countJobs } from "../../../src/monitor/findings/index.ts";
-import { countCachedJobs } from "../../../src/monitor/jobs/cached-counts.ts";
-import { asCacheOf } from "../../../src/monitor/sources/watched/checked-caches.ts";
+import { CachedCounts } from "../../../src/monitor/jobs/cached-counts.ts";
+import { CheckedCaches } from "../../../src/monitor/sources/watched/checked-caches.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
@@ -16,15 +16,17 @@ test("the counts of the caches equal those of a visit to each Job, after each st
     await using live = await LiveEvaluation.start(cluster);
     addJob(cluster, "done", { status: { conditions: [{ type: "Complete", status: "True" }] } });
     const lives = new JobLives(cluster);
-    const caches = [...live.manager.informers()].flatMap((cache) => asCacheOf(cache, resources.jobs) ?? []);
+    const caches = new CheckedCaches(cluster.clock);
+    for (const cache of live.manager.informers()) caches.add(cache);
+    const counts = new CachedCounts(caches);
     for (const move of all) {
       lives.take(move);
       await cluster.settle({ advance: move.afterTicks * TICK_MS });
-      const jobs = caches.flatMap(({ lister }) => lister.list());
+      const jobs = caches.of(resources.jobs).flatMap(({ lister }) => lister.list());
       for (const findings of [live.list(), []]) {
-        const counted = countCachedJobs(caches, findings);
+        const counted = counts.count(findings);
         expect(counted).toEqual(countJobs(jobs, findings, () => false));
-        for (const [state, count] of Object.entries(counted.counts)) if (count > 0) seen.add(state);
+        for (const [state, count] of Object.entries(counted?.counts ?? {})) if (count > 0) seen.add(state);
       }
     }
   });
