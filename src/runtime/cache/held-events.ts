@@ -73,7 +73,7 @@ export interface PastChange {
   /** When it has arrived. Wall time in milliseconds. */
   readonly at: number;
   readonly hasWaited: boolean;
-  /** Takes the change back, and tells no handler. Call the result before anything else runs, and in reverse order. */
+  /** Takes the change back without calling a handler. Call the result before anything else runs, and in reverse order. */
   undo(): () => void;
 }
 
