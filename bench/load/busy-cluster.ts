@@ -5,6 +5,9 @@ import { Child } from "../child.ts";
 import type { Punctuality } from "./run-starter.ts";
 import type { ClusterSize } from "./runs.ts";
 
+/** With less, the server spends a fifth of its time on garbage, and can hardly make 1,000 events per second. */
+const SERVER_OPTIONS: readonly string[] = ["--min-semi-space-size=64", "--max-semi-space-size=64"];
+
 interface Objects {
   readonly jobs: number;
   readonly pods: number;
@@ -47,7 +50,13 @@ export class BusyCluster implements AsyncDisposable {
   static async start(size: ClusterSize, surroundings: Surroundings = {}): Promise<BusyCluster> {
     const folder = mkdtempSync(join(tmpdir(), "stalewatch-load-"));
     const kubeconfig = join(folder, "kubeconfig");
-    const process = Child.script("load/server.ts", kubeconfig, JSON.stringify(size), JSON.stringify(surroundings));
+    const process = Child.scriptWith(
+      SERVER_OPTIONS,
+      "load/server.ts",
+      kubeconfig,
+      JSON.stringify(size),
+      JSON.stringify(surroundings),
+    );
     return new BusyCluster(size, process, folder, kubeconfig, await process.next<Objects>());
   }
 
