@@ -25,7 +25,8 @@ export function configureV8(command) {
   // V8 would let the heap grow by 30 % or more during a list, and then mark all caches again after each few megabytes.
   setFlagsFromString("--heap-growing-percent=20");
   // V8 fixes the maximum at its start. Without this option, the young generation could grow to 128 MiB.
-  if (/--max[-_]semi[-_]space[-_]size/.test(`${process.env.NODE_OPTIONS} ${process.execArgv}`)) growWithCaches();
+  if (/--max[-_]semi[-_]space[-_]size/.test(`${process.env.NODE_OPTIONS} ${process.execArgv.join(" ")}`))
+    growWithCaches();
 }
 
 /**
