@@ -48,17 +48,22 @@ describe("stalewatch demo, in real time", { timeout: 400_000 }, () => {
       expect(urls).toHaveLength(6);
       for (const url of urls) expect((await fetch(url)).status).toBe(200);
       expect(existsSync(kubeconfigIn(text))).toBe(true);
-      expect(await explore(text)).toEqual({
-        // The CronJob prices has its first run at the next full minute.
-        jobs: expect.stringMatching(/Job\/export +warning +\d\dm[^]*(?:5 of 7|6 of 8) Jobs healthy, 1 failed.\nexit 0/),
-        "jobs export": expect.stringContaining("Insufficient cpu"),
-        "explain unschedulable": expect.stringContaining("## unschedulable"),
-        "wait job/export": expect.stringContaining("Job shop/export is blocked.\nexit 10"),
-        "cronjobs invoices": expect.stringMatching(/invoices +failed/),
-        controllers: expect.stringMatching(/^backup-operator +warning +1 [^]*^1 of \d+ controllers needs/m),
-        "controllers backup-operator": expect.stringContaining("Backup shop/orders"),
-        "lag --all": expect.stringMatching(/^billing /m),
-      });
+      // For a second of each run, the status of the Job drift lacks its finished pod, which is a young problem.
+      await expect
+        .poll(() => explore(text), { timeout: 60_000, interval: 1_300 })
+        .toEqual({
+          // The CronJob prices has its first run at the next full minute.
+          jobs: expect.stringMatching(
+            /Job\/export +warning +\d\dm[^]*(?:5 of 7|6 of 8) Jobs healthy, 1 failed.\nexit 0/,
+          ),
+          "jobs export": expect.stringContaining("Insufficient cpu"),
+          "explain unschedulable": expect.stringContaining("## unschedulable"),
+          "wait job/export": expect.stringContaining("Job shop/export is blocked.\nexit 10"),
+          "cronjobs invoices": expect.stringMatching(/invoices +failed/),
+          controllers: expect.stringMatching(/^backup-operator +warning +1 [^]*^1 of \d+ controllers needs/m),
+          "controllers backup-operator": expect.stringContaining("Backup shop/orders"),
+          "lag --all": expect.stringMatching(/^billing /m),
+        });
     });
     const [
       ,

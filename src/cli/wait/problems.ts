@@ -1,13 +1,9 @@
-import {
-  type CheckId,
-  type Finding,
-  needsAttention,
-  PASSING_SECONDS,
-  type ThresholdRule,
-} from "../../monitor/findings/index.ts";
+import { type CheckId, type Finding, needsAttention, type ThresholdRule } from "../../monitor/findings/index.ts";
 
 // Decides which findings end a wait. Thresholds are made for alerts, and are longer than most pipelines.
 
+/** A healthy Job passes through younger findings, such as a finished pod that is not counted yet. */
+const PASSING_SECONDS = 5;
 /** A Secret, a ServiceAccount or a claim that is applied together with its Job may arrive after it. */
 const ROLLOUT_SECONDS = 30;
 

@@ -13,7 +13,6 @@ import {
   explainByServer,
   type Finding,
   type FindingCore,
-  isPassing,
   mayFollowFromControlPlane,
   RootCauses,
   serverFinding,
@@ -83,7 +82,7 @@ export class Features implements Answers {
 
   /** `cached` as in `Jobs.answer`. */
   jobs(query: JobsQuery, cached?: CachedCounts): JobsAnswer {
-    return this.useJobs().answer(query, this.#findingsOfJobs(query), cached);
+    return this.useJobs().answer(query, this.findings({ ...query, all: true }), cached);
   }
 
   cronJobs(query: Query): CronJobsAnswer {
@@ -113,12 +112,6 @@ export class Features implements Answers {
       ({ state }) => query.all === true || state !== "pending",
     );
     return this.#options.terminationMessages === false ? explained.map(withoutTerminationMessage) : explained;
-  }
-
-  /** Includes the pending ones, which an answer counts. A moment in the life of a healthy object counts only where it is listed. */
-  #findingsOfJobs(query: JobsQuery): readonly Finding[] {
-    const findings = this.findings({ ...query, all: true });
-    return query.all ? findings : findings.filter((finding) => !isPassing(finding));
   }
 
   #explainByControlPlane(findings: readonly Finding[], { namespaces = [] }: Query): readonly Finding[] {

@@ -14,10 +14,8 @@ export {
   activeRunLine,
   explainByRuns,
   explainByServer,
-  isPassing,
   leaderCause,
   mayFollowFromControlPlane,
-  PASSING_SECONDS,
   RootCauses,
   serverFinding,
 } from "./root-causes.ts";

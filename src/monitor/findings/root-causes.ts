@@ -2,7 +2,6 @@ import { compareText, oneLine } from "../../runtime/base/index.ts";
 import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
 import { WATCH_CACHE } from "../../runtime/status/index.ts";
 import { byAge, type Finding, type FindingCore, type NextStep } from "./finding.ts";
-import { OBSERVED } from "./since.ts";
 import {
   controllerCause,
   DEFAULT_SCHEDULER,
@@ -176,19 +175,6 @@ function blamesScheduler(cause: string | undefined): cause is string {
 /** The finding says that a controller of kube-controller-manager does not act, or that a lease is not renewed. */
 export function blamesController({ cause, object }: Finding): boolean {
   return CONTROLLERS.has(cause) || object.kind === "Lease";
-}
-
-/** A controller needs a moment to react: the Job controller collects changes of pods for a second, and API times have whole seconds. */
-export const PASSING_SECONDS = 5;
-
-/** Whether every healthy object passes through this state. An observed age is only a lower bound, and a failing Job is not healthy. */
-export function isPassing({ check, state, cause, sinceSource, ageSeconds }: Finding): boolean {
-  if (state !== "pending" || sinceSource === OBSERVED || !CONTROLLERS.has(cause)) return false;
-  return (
-    check !== "failure-not-recorded" &&
-    check !== "deadline-ignored" &&
-    (ageSeconds ?? PASSING_SECONDS) < PASSING_SECONDS
-  );
 }
 
 /** Whether the control plane or Kueue may explain the finding, and nothing does so far. */

@@ -117,8 +117,6 @@ describe("a sidecar", () => {
   it("does not count Jobs below their thresholds as healthy, and lists them with ?all", async () => {
     addJob("young");
     await using sidecar = await startSidecar(cluster);
-    expect(await sidecar.json<JobsAnswer>("/api/v1/jobs")).toMatchObject({ healthy: 1, findings: [] });
-    await cluster.settle({ advance: 5_000 });
     expect(await sidecar.json<JobsAnswer>("/api/v1/jobs")).toMatchObject({
       healthy: 0,
       young: { "job-ignored": 1 },
