@@ -30,11 +30,10 @@ export function partsOf(monitor: ClusterMonitor, clock: Clock): readonly Part[] 
     },
     {
       routes: { jobs },
-      pageState: () =>
-        monitor
-          .current()
-          .useJobs()
-          .pageState(withKeptLogs(monitor.current().findings({ areAged: false }))),
+      pageState() {
+        const features = monitor.current();
+        return features.useJobs().pageState(withKeptLogs(features.findings({ areAged: false })));
+      },
     },
     { ...controllerStatus(caches, clock), readyz: cacheChecks(source, options, clock) },
     {

@@ -16,6 +16,7 @@ import {
 } from "../kube/index.ts";
 import type { InformerEvent } from "./api.ts";
 import { BytePages } from "./byte-pages.ts";
+import { type Change, RecentChanges } from "./recent-changes.ts";
 import type { Store } from "./store.ts";
 
 /** Most runs take their steps within this time. */
@@ -58,17 +59,6 @@ type Copied<T> = Omit<Routine<T>, "bytes"> & { readonly bytes: Span | undefined 
 
 type Identity = Pick<ObjectMeta, "name" | "namespace" | "resourceVersion"> & { readonly uid?: string };
 
-/** A change of the last seconds, whether it has waited or not. `at` is monotonic. */
-interface Change<T> {
-  readonly at: number;
-  /** The bytes of `before` are not older. */
-  readonly firstAt: number;
-  readonly object: DeepReadonly<T>;
-  readonly before: DeepReadonly<T> | Span | undefined;
-  /** Only if it has waited. */
-  readonly decode: Routine<T>["decode"] | undefined;
-}
-
 export interface PastChange {
   /** When it has arrived. Wall time in milliseconds. */
   readonly at: number;
@@ -88,7 +78,7 @@ export class HeldEvents<T extends KubeObject> {
   readonly #entries: Map<string, Entry<T>> = new Map();
   readonly #keysByOwner: Map<string, Set<string>> = new Map();
   readonly #pages: BytePages = new BytePages();
-  #changes: Change<T>[] = [];
+  readonly #changes: RecentChanges<T>;
   #timer: Timer | undefined;
   /** Entries that have begun by this time are due. */
   #releasesUntil = Number.NEGATIVE_INFINITY;
@@ -96,6 +86,7 @@ export class HeldEvents<T extends KubeObject> {
 
   constructor(options: HeldEventsOptions<T>) {
     this.#options = options;
+    this.#changes = new RecentChanges(options.store);
   }
 
   /** Set while handlers receive an event that has waited: the wall time at which the state that they knew has ended. */
@@ -154,12 +145,12 @@ export class HeldEvents<T extends KubeObject> {
 
   /** The changes of the last seconds to the object with this UID, and to those that it controls. The oldest first. */
   changesOf(uid: string): readonly PastChange[] {
-    const changes = this.#changes.filter(({ object }) => object.metadata.uid === uid || ownerOf(object) === uid);
+    const changes = this.#changes.of(uid);
     for (const { object } of changes) this.release(object.metadata);
     return changes.map((change) => ({
       at: this.#wallTimeOf(change.at),
       hasWaited: change.decode !== undefined,
-      undo: () => this.#undo(change),
+      undo: () => this.#changes.undo(change),
     }));
   }
 
@@ -210,7 +201,7 @@ export class HeldEvents<T extends KubeObject> {
   }
 
   #add(key: string, object: DeepReadonly<T>, { step, decode }: Routine<T>, isNew: boolean): Entry<T> {
-    const owner = ownerOf(object);
+    const owner = controllerOf(object)?.uid;
     const firstAt = this.#options.clock.monotonic();
     const { progress } = step;
     const entry = { object, owner, isNew, firstAt, changedAt: undefined, progress, decode, state: object };
@@ -256,23 +247,8 @@ export class HeldEvents<T extends KubeObject> {
     return clock.now() - Math.floor(clock.monotonic() - monotonic);
   }
 
-  #undo({ object: { metadata }, before, decode }: Change<T>): () => void {
-    const { store } = this.#options;
-    const { version } = store;
-    const restore = (object: DeepReadonly<KubeObject> | undefined, why: string | undefined): void => {
-      if (object) store.put(object as DeepReadonly<T>, isUndecodable(object) ? (why ?? "") : undefined);
-      else store.remove(metadata, version);
-      store.advanceTo(version);
-    };
-    const present = store.peek(metadata);
-    const why = store.undecodable(metadata);
-    const event = before && "bytes" in before && decode?.("MODIFIED", before);
-    restore(event && event.type !== "BOOKMARK" ? event.object : (before as DeepReadonly<T> | undefined), undefined);
-    return () => restore(present, why);
-  }
-
   #log(change: Change<T>): void {
-    this.#changes.push(change);
+    this.#changes.add(change);
     if (!this.#timer) this.#setTimer(untilTick(this.#options.clock, TICK_MS));
   }
 
@@ -293,13 +269,9 @@ export class HeldEvents<T extends KubeObject> {
       this.#release(key);
     }
     const keptFrom = now - HOLD_MS - TICK_MS;
-    this.#changes = this.#changes.filter(({ firstAt }) => firstAt >= keptFrom);
+    this.#changes.forgetBefore(keptFrom);
     this.#pages.freeBefore(keptFrom);
     this.#timer = undefined;
-    if (this.#changes.length > 0) this.#setTimer(untilTick(clock, TICK_MS));
+    if (!this.#changes.isEmpty) this.#setTimer(untilTick(clock, TICK_MS));
   }
-}
-
-function ownerOf(object: DeepReadonly<KubeObject>): string | undefined {
-  return controllerOf(object)?.uid;
 }
