@@ -120,3 +120,18 @@ test("the failure of a run ends when a later run succeeds, although the CronJob'
   const { checks } = await expectSameWarnings([...failed, lost, ...steps(12)]);
   expect(checks).toContain("job-failed");
 });
+
+test("a deadline is reported on time although an update of its Job is held", async () => {
+  await using cluster = await EmbeddedCluster.start();
+  const runs = new Runs(cluster, "export");
+  for (let step = 0; step < 8; step += 1) runs.next();
+  cluster.objects.patch(resources.jobs, runs.job, { spec: { activeDeadlineSeconds: 60 } });
+  await using live = await LiveEvaluation.start(cluster, { holdsRoutine: true });
+  await cluster.settle({ advance: 55_000 });
+  const count = live.countEvaluations(resources.jobs);
+  cluster.objects.patch(resources.jobs, runs.job, { status: { ready: 1 } });
+  await cluster.settle({ advance: 4_000 });
+  expect([count(), live.states()]).toEqual([0, []]);
+  await cluster.settle({ advance: 2_000 });
+  expect(live.list().map(({ check }) => check)).toEqual(["deadline-ignored"]);
+});
