@@ -36,7 +36,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
         test: {
           name: "shared",
           include: ["test/**/*.test.ts"],
-          exclude: ["test/real/**", "test/long/**", ...ISOLATED],
+          exclude: ["test/real/**", "test/long/**", "test/weekly/**", ...ISOLATED],
           isolate: false,
         },
       },

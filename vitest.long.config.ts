@@ -1,6 +1,6 @@
 import { defineConfig } from "vitest/config";
+import { projects } from "./test/long/projects.ts";
 import { packedLibrary } from "./test/real/harness/packed-library.ts";
-import { projectsOf } from "./test/real/harness/projects.ts";
 import { sourceConditions } from "./vitest.config.ts";
 
 const config: ReturnType<typeof defineConfig> = defineConfig({
@@ -10,11 +10,10 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
   test: {
     globalSetup: ["test/real/harness/packed-product.ts"],
     fsModuleCache: false, // a cached file would import the package of an earlier run
-    fileParallelism: false,
     maxConcurrency: 10,
     testTimeout: 2 * 3_600_000,
     hookTimeout: 600_000, // some hooks install packages
-    projects: projectsOf("long"),
+    projects,
   },
 });
 

@@ -1,4 +1,4 @@
-// What `stalewatch race` rejects before it starts a program. test/long/race-command.test.ts has what needs real time.
+// What `stalewatch race` rejects before it starts a program. test/long/delays/race-command.test.ts has what needs real time.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";

@@ -35,7 +35,7 @@ interface Container {
 
 /**
  * Simulates the scheduler and the kubelet: moves each pod through its phases and writes the status and Events that they would write.
- * test/long/simulated-kubelet.test.ts compares both with those of a real node.
+ * test/long/node/simulated-kubelet.test.ts compares both with those of a real node.
  */
 export class PodRunner {
   readonly #cluster: EmbeddedCluster;

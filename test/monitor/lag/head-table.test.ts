@@ -69,7 +69,7 @@ describe("a head table", () => {
   });
 
   it("takes less than 2 MB with 2,000 events per second, and keeps tight bounds", () => {
-    const minutes = trials({ quick: 10, full: 60 }); // a day in test/long/head-table.test.ts
+    const minutes = trials({ quick: 10, full: 60 }); // a day in test/long/delays/head-table.test.ts
     const { events, bytes, wrong, states } = followBusyType(minutes / 60);
     expect(events).toBe(minutes * 120_000);
     expect(bytes).toBeGreaterThan(50_000);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { dashboards } from "../../long/alerts/panels.ts";
-import { CAUSED_VALUES } from "../../long/one-verdict/caused-values.ts";
+import { dashboards } from "../../long/faults/alerts/panels.ts";
+import { CAUSED_VALUES } from "../../long/delays/one-verdict/caused-values.ts";
 import { panelsOf } from "./dashboard-panels.ts";
 
 test.each(dashboards)("a long suite expects a caused value for each panel of $title", (dashboard) => {

@@ -31,7 +31,7 @@ const nodeName = "test-node";
  * outage of the API server. `stop` waits for the steps in progress and rejects if the API server rejected one.
  *
  * Use it only for more pods than one node runs, or with a control plane that the test breaks. It writes no Events. A test of what pods do
- * belongs in test/real/node, and long/simulated-kubelet.test.ts compares these states with real ones.
+ * belongs in test/real/node, and long/node/simulated-kubelet.test.ts compares these states with real ones.
  */
 export class Kubelet implements AsyncDisposable {
   readonly #access: ClusterAccess;

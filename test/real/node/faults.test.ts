@@ -1,4 +1,4 @@
-// test/long/slow-faults.test.ts has the cases that take minutes.
+// test/long/node/slow-faults.test.ts has the cases that take minutes.
 import { failing } from "./faults/failing.ts";
 import { healthy } from "./faults/healthy.ts";
 import { notStarting } from "./faults/not-starting.ts";

@@ -27,7 +27,7 @@ export interface ResponseBodyOptions {
  * Turns the callbacks of undici for a response body into an async iterator. Much faster than a Node stream for many small chunks.
  *
  * While the reader waits, the socket is always read, also between two intervals: after a quiet time, the API server buffers only 20 events
- * of a watch, and ends the watch if they have waited for 100 ms (test/long/burst.test.ts).
+ * of a watch, and ends the watch if they have waited for 100 ms (test/weekly/burst.test.ts).
  */
 export class ResponseBody implements AsyncIterableIterator<Uint8Array, undefined> {
   readonly #controller: Dispatcher.DispatchController;

@@ -1,4 +1,4 @@
-// racer is an operator with the races of test/race/controllers.ts, for test/long/race.test.ts. With --read-your-writes, each is correct.
+// racer is an operator with the races of test/race/controllers.ts, for test/long/delays/race.test.ts. With --read-your-writes, each is correct.
 package main
 
 import (

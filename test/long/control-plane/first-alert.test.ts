@@ -1,0 +1,105 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { headOf, type Monitoring, scrapeJobs, startMonitoring, textOf } from "../../real/alerts/monitoring.ts";
+import {
+  clusterTools,
+  ControllerManager,
+  describeReal,
+  eventually,
+  pause,
+  RealCluster,
+  Sidecar,
+} from "../../real/harness/index.ts";
+import { createJob, forEach, jobNames, jobSpec } from "../../real/jobs.ts";
+
+const WAIT = { timeoutMs: 240_000, everyMs: 500 };
+
+/** Longer than `group_interval`, and than StalewatchOldFindings needs to arrive. */
+const SETTLED_MS = 20_000;
+
+describeReal(
+  "a quota that blocks three Jobs and a CronJob",
+  [...clusterTools, "prometheus", "prometheus-alertmanager"],
+  () => {
+    const stack = new AsyncDisposableStack();
+    let cluster: RealCluster;
+    let before: Monitoring;
+    let after: Monitoring;
+
+    async function startSidecar(): Promise<Sidecar> {
+      const thresholds = join(cluster.directory, "thresholds.yaml");
+      writeFileSync(thresholds, "- { check: quota-exceeded, warning: 15s }");
+      return stack.use(await Sidecar.start({ kubeconfig: cluster.kubeconfig(), args: [`--thresholds=${thresholds}`] }));
+    }
+
+    async function monitor({ metricsAddress }: Sidecar): Promise<Monitoring> {
+      return stack.use(await startMonitoring({ config: scrapeJobs({ stalewatch: metricsAddress }) }));
+    }
+
+    async function breakJobs(): Promise<void> {
+      const { raw } = cluster;
+      const quota = { metadata: { name: "compute" }, spec: { hard: { pods: "0" } } };
+      await raw.post("/api/v1/namespaces/shop/resourcequotas", quota);
+      const pod = { metadata: { name: "probe" }, spec: { containers: [{ name: "main", image: "main" }] } };
+      await eventually("the quota rejects pods", async () => {
+        return (await raw.exchange("POST", "/api/v1/namespaces/shop/pods?dryRun=All", pod)).body.includes("quota");
+      });
+      await forEach(jobNames(3), (name) => createJob(cluster, "shop", name));
+      await raw.post("/apis/batch/v1/namespaces/shop/cronjobs", {
+        metadata: { name: "report" },
+        spec: { schedule: "* * * * *", concurrencyPolicy: "Forbid", jobTemplate: { spec: jobSpec } },
+      });
+    }
+
+    async function whenRejected(count: number): Promise<void> {
+      await eventually(
+        `${count} Jobs have been rejected for over a second`,
+        async () => {
+          const { items = [] } = await cluster.raw.get(
+            "/api/v1/namespaces/shop/events?fieldSelector=reason=FailedCreate",
+          );
+          const past = items.filter((event) => Date.parse(event["firstTimestamp"]) + 1_000 < Date.now());
+          return new Set(past.map((event) => event["involvedObject"].name as string)).size === count;
+        },
+        WAIT,
+      );
+    }
+
+    beforeAll(async () => {
+      cluster = stack.use(await RealCluster.start({ controllerManager: false }));
+      const controllers = ["cronjob-controller", "job-controller", "resourcequota-controller"];
+      stack.use(await ControllerManager.start(cluster, { controllers }));
+      await cluster.raw.post("/api/v1/namespaces", { metadata: { name: "shop" } });
+      const sidecar = await startSidecar();
+      await pause(10_000);
+      await breakJobs();
+      await whenRejected(4);
+      // Prometheus Operator also needs a while until the first scrape.
+      before = await monitor(sidecar);
+      after = await monitor(await startSidecar());
+      for (const { prometheus, notifications } of [before, after]) {
+        const owners = async (): Promise<number> =>
+          (await prometheus.query("owner:stalewatch_finding_since:min")).length;
+        await eventually(
+          "a notification, and four owners",
+          async () => notifications.length > 0 && (await owners()) === 4,
+          WAIT,
+        );
+      }
+      await pause(SETTLED_MS);
+    }, 600_000);
+    afterAll(() => stack.disposeAsync());
+
+    test("ten seconds after the installation is one notification, to the team", async () => {
+      expect(before.notifications.map(headOf)).toEqual(["firing team-shop StalewatchJobsBlocked"]);
+      expect(before.notifications.map(textOf).join()).toMatch(/^Jobs are blocked by quota shop\/compute: /);
+      const alerts = await before.prometheus.query("ALERTS");
+      expect(alerts.map(({ metric }) => metric["alertname"])).toEqual(["StalewatchJobsBlocked"]);
+    });
+
+    test("before the installation is one summary, to the platform", () => {
+      expect(after.notifications.map(headOf)).toEqual(["firing platform StalewatchOldFindings"]);
+    });
+  },
+);

@@ -1,0 +1,167 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { clusterTools, describeReal, eventually, Sidecar } from "../../real/harness/index.ts";
+import {
+  type Answer,
+  dumpOf,
+  type Finding,
+  deployedPermissions,
+  jobsInFile,
+  linesOf,
+} from "../../real/stuck-jobs/findings.ts";
+import { scenarios, ScenarioCluster } from "../../real/stuck-jobs/stage.ts";
+
+const PULLING = "healthy-first-pull";
+const CHECKS = [...new Set(scenarios.map(({ check }) => check))];
+
+/** Short, but longer than temporary states last. */
+const THRESHOLDS = CHECKS.map((check) => `- {check: ${check}, ${check === "suspended" ? "info" : "warning"}: 5s}`);
+
+/** Default thresholds, some time after all objects became stuck. Events about rejected pods expire after a quarter of an hour. */
+const LATER = [
+  {
+    after: "12m",
+    ms: 12 * 60_000,
+    young: ["suspended", "unschedulable", "volume-mount", "init-container", "crash-loop", "indexes-blocked"],
+  },
+  { after: "1h", ms: 60 * 60_000, young: ["suspended"] },
+  { after: "25h", ms: 25 * 60 * 60_000, young: [] },
+];
+
+describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () => {
+  let folder: string;
+  let thresholds: string;
+  let kubeconfig: string;
+  let stage: ScenarioCluster;
+  let sidecar: Sidecar;
+  let live: Answer;
+  let dump: string;
+
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), "stalewatch-stuck-"));
+    thresholds = written("thresholds.yaml", THRESHOLDS.join("\n"));
+    stage = await ScenarioCluster.create(async (cluster) => {
+      const credentials = await cluster.user("stalewatch", deployedPermissions());
+      kubeconfig = cluster.kubeconfig({ credentials });
+      sidecar = await startSidecar();
+    });
+    live = await settled();
+    dump = written("dump.yaml", await dumpOf(stage.cluster));
+  }, 240_000);
+  afterAll(async () => {
+    await sidecar?.[Symbol.asyncDispose]();
+    await stage?.[Symbol.asyncDispose]();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  function startSidecar(): Promise<Sidecar> {
+    return Sidecar.start({ kubeconfig, args: [`--thresholds=${thresholds}`, `--state-dir=${folder}`] });
+  }
+
+  function written(name: string, text: string): string {
+    const path = join(folder, name);
+    writeFileSync(path, text);
+    return path;
+  }
+
+  /** Waits until there are as many findings as scenarios. The error lists the differences. */
+  async function settled(): Promise<Answer> {
+    let answer: Answer | undefined;
+    const evaluate = async (): Promise<boolean> => {
+      answer = ofScenarios(await sidecar.api<Answer>("jobs?all"));
+      const stuck = answer.findings.filter(({ state }) => state === "stuck");
+      return stuck.length === scenarios.length && stuck.length === answer.findings.length;
+    };
+    await eventually("every scenario has a finding", evaluate, { timeoutMs: 60_000, everyMs: 500 }).catch(
+      () => undefined,
+    );
+    return answer as Answer;
+  }
+
+  test.each(scenarios)("$name: $check $reason", async (scenario) => {
+    const [finding, ...others] = live.findings.filter(({ object }) => object.namespace === scenario.name);
+    const { object = "Job/job" } = scenario;
+    expect(finding).toMatchObject({ check: scenario.check, reason: scenario.reason, state: "stuck" });
+    expect(others).toEqual([]);
+    const found = finding as Finding;
+    const name = `${found.object.kind}/${found.object.name}`;
+    expect(object.endsWith("-") ? name.slice(0, object.length) : name).toBe(object);
+    expect(`${found.owner.kind}/${found.owner.name}`).toBe(scenario.owner ?? name);
+    const since = await scenario.since(stage.placeOf(scenario));
+    if (since === undefined) return expect(found.sinceSource).toBe("observed");
+    expect(found.sinceSource).not.toBe("observed");
+    expect(Math.abs(Date.parse(found.since) - Date.parse(since))).toBeLessThanOrEqual(1_000);
+  });
+
+  test("covers at least 18 checks, logs all findings, and reports nothing else", () => {
+    expect(sidecar.log).toContain("Objects are stuck");
+    expect(new Set(live.findings.map(({ check }) => check)).size).toBeGreaterThanOrEqual(18);
+    const names = new Set(scenarios.map(({ name }) => name));
+    expect(live.findings.filter(({ object }) => !names.has(object.namespace))).toMatchObject([
+      { object: { namespace: "healthy-restarted" }, reason: "Retrying", state: "pending" },
+    ]);
+  });
+
+  test("the Job that blocks its CronJob has a finding too", async () => {
+    const { findings } = await sidecar.api<Answer>("jobs?all");
+    expect(findings.filter(({ reason }) => reason === "BlocksNextRun")).toMatchObject([
+      { object: { kind: "Job", namespace: "run-blocked" }, severity: "info" },
+    ]);
+  });
+
+  test("a dump with nodes leads to the same findings", async () => {
+    const file = written("nodes.yaml", await dumpOf(stage.cluster, "nodes"));
+    const found = await jobsInFile(file, `--thresholds=${thresholds}`, `--at=${live.at}`);
+    expect(linesOf(ofScenarios(found))).toEqual(linesOf(live));
+  });
+
+  test("a dump without nodes leads to the same findings, except those about nodes", async () => {
+    const found = await jobsInFile(dump, `--thresholds=${thresholds}`, `--at=${live.at}`);
+    const unknowing = linesOf(live).map((line) =>
+      line.includes("NodeLost")
+        ? expect.stringMatching(/^node-lost .* GracePeriodExceeded, .* has not terminated$/)
+        : line.replace(/, and node \S+ is ready/, ""),
+    );
+    expect(linesOf(ofScenarios(found))).toEqual(unknowing);
+  });
+
+  test.each(LATER)(
+    "$after later, with default thresholds, everything is stuck except $young and observed states",
+    async ({ ms, young }) => {
+      const at = new Date(Date.parse(live.at) + ms).toISOString();
+      const { findings } = ofScenarios(await jobsInFile(dump, `--at=${at}`));
+      const pending = findings.filter(({ state }) => state === "pending");
+      const names = new Set(pending.filter(({ sinceSource }) => sinceSource !== "unknown").map(({ check }) => check));
+      expect([...names].toSorted()).toEqual(young.toSorted());
+      // A first pull must end too.
+      const overdue = ms > 45 * 60_000 ? [PULLING] : [];
+      expect(new Set(findings.map(({ object }) => object.namespace))).toEqual(
+        new Set([...scenarios.map(({ name }) => name), ...overdue]),
+      );
+    },
+  );
+
+  test("a restart changes no time and raises no alert", async () => {
+    const before = seriesOf(await sidecar.metrics());
+    await sidecar[Symbol.asyncDispose]();
+    sidecar = await startSidecar();
+    const again = await settled();
+    expect(linesOf(again)).toEqual(linesOf(live));
+    expect(seriesOf(await sidecar.metrics())).toEqual(before);
+  });
+});
+
+/** Leaves one finding per scenario. A pod that pulls its image is pending, and a Job that blocks its CronJob is `info`. */
+function ofScenarios(answer: Answer): Answer {
+  const findings = answer.findings.filter(({ object, state }) => state !== "pending" || object.namespace !== PULLING);
+  return { ...answer, findings: findings.filter(({ reason }) => reason !== "BlocksNextRun") };
+}
+
+/** Returns the series that alerts use. */
+function seriesOf(page: string): string[] {
+  const lines = page.split("\n").filter((line) => line.startsWith("stalewatch_stuck_since_timestamp_seconds{"));
+  if (lines.length === 0) throw new Error("the sidecar exports no stuck objects");
+  return lines.toSorted();
+}

@@ -1,0 +1,125 @@
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { Controller, ControllerGroup } from "../../../src/runtime/controller/index.ts";
+import { type Cluster, KubeClient, loadCluster, resources } from "../../../src/runtime/kube/index.ts";
+import { type OpenTelemetry, startOpenTelemetry } from "../../../src/runtime/telemetry/index.ts";
+import {
+  type ClusterAccess,
+  clusterTools,
+  describeReal,
+  eventually,
+  Jaeger,
+  type JaegerSpan,
+  sharedCluster,
+} from "../../real/harness/index.ts";
+
+const service = "traces-test";
+
+describeReal("traces of reconciles on a real cluster, in Jaeger", [...clusterTools, "jaeger"], () => {
+  let access: ClusterAccess;
+  let cluster: Cluster;
+  let jaeger: Jaeger;
+  let tracing: OpenTelemetry;
+
+  beforeAll(async () => {
+    access = sharedCluster();
+    cluster = await loadCluster({ kubeconfig: access.kubeconfig() });
+    jaeger = await Jaeger.start();
+    vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", jaeger.endpoint);
+    vi.stubEnv("OTEL_SERVICE_NAME", service);
+    tracing = await startOpenTelemetry();
+  });
+  afterAll(async () => {
+    vi.unstubAllEnvs();
+    await cluster?.close();
+    await jaeger?.[Symbol.asyncDispose]();
+  });
+
+  /** Three reconciles of one controller write an object of another, whose worker is busy. The next reconcile has three triggers. */
+  test("a reconcile with three merged triggers links to the three reconciles that wrote", async () => {
+    const namespace = await access.namespace("traces");
+    const path = `/api/v1/namespaces/${namespace}/configmaps`;
+    const create = (name: string, role: string): Promise<unknown> =>
+      access.raw.post(path, { apiVersion: "v1", kind: "ConfigMap", metadata: { name, labels: { role } } });
+    const selected = (role: string): object => ({ namespace, labelSelector: `role=${role}` });
+    const first = Promise.withResolvers<void>();
+    const writers: string[] = [];
+
+    const writer = new Controller("writer", {
+      for: { resource: resources.configMaps, scope: selected("writer") },
+      async reconcile({ object, write, span }) {
+        const data = { [object.metadata.name]: "wrote" };
+        await write.patch(resources.configMaps, { namespace, name: "target" }, { type: "merge", body: { data } });
+        writers.push(span.context?.spanId ?? "");
+      },
+    });
+    const target = new Controller("target", {
+      for: { resource: resources.configMaps, scope: selected("target") },
+      async reconcile({ object, write }) {
+        if (object.data === undefined) return first.promise;
+        const annotations = { "example.com/seen": Object.keys(object.data).sort().join(".") };
+        const body = { metadata: { annotations } };
+        await write.patch(resources.configMaps, object.metadata, { type: "merge", body });
+      },
+    });
+
+    await create("target", "target");
+    const client = new KubeClient({ transport: cluster.transport });
+    const stop = new AbortController();
+    const manager = new ControllerGroup({ controllers: [writer, target] });
+    const running = manager.run({ signal: stop.signal, client, env: { tracer: tracing.tracer } });
+    for (const name of ["a", "b", "c"]) await create(name, "writer");
+    await eventually("all three reconciles have written", () => writers.length === 3);
+    const written = (await access.raw.get(`${path}/target`)).metadata.resourceVersion;
+    await eventually("the target's cache contains all three writes", () =>
+      manager.status().caches.some(({ storeVersion }) => Number(storeVersion) >= Number(written)),
+    );
+    first.resolve();
+    await eventually("the second reconcile has written", async () => {
+      const { annotations } = (await access.raw.get(`${path}/target`)).metadata as { annotations?: object };
+      return JSON.stringify(annotations ?? {}).includes("a.b.c");
+    });
+    stop.abort();
+    await running;
+    await tracing.stop(5_000);
+
+    const pass = await eventually("the span arrives in Jaeger", async () =>
+      (await jaeger.spans(service)).find(
+        (span) => span.operationName === "target reconcile" && linksOf(span).length === 3,
+      ),
+    );
+    expect(linksOf(pass).sort()).toEqual(writers.sort());
+    const passes = (await jaeger.spans(service)).filter((span) => span.operationName === "writer reconcile");
+    expect(passes.map(({ spanID }) => spanID).sort()).toEqual(writers);
+    expect(new Set(passes.map(({ traceID }) => traceID)).size).toBe(3);
+  });
+});
+
+function linksOf(span: JaegerSpan): string[] {
+  return span.references.filter(({ refType }) => refType === "FOLLOWS_FROM").map(({ spanID }) => spanID);
+}
+
+describeReal("Jaeger", ["jaeger"], () => {
+  test("accepts OTLP and returns links as references", async () => {
+    await using jaeger = await Jaeger.start();
+    const linked = { traceId: "0af7651916cd43dd8448eb211c80319c", spanId: "b7ad6b7169203331" };
+    const span = {
+      traceId: "5b8aa5a2d2c872e8321cf37308d69df2",
+      spanId: "051581bf3cb55c13",
+      name: "pass",
+      kind: 5,
+      startTimeUnixNano: `${Date.now()}000000`,
+      endTimeUnixNano: `${Date.now() + 1}000000`,
+      links: [linked],
+    };
+    const service = { attributes: [{ key: "service.name", value: { stringValue: "harness" } }] };
+    await fetch(`${jaeger.endpoint}/v1/traces`, {
+      method: "POST",
+      headers: { "content-type": "application/json" },
+      body: JSON.stringify({ resourceSpans: [{ resource: service, scopeSpans: [{ spans: [span] }] }] }),
+    });
+    const spans = await eventually("the span arrives", async () => (await jaeger.spans("harness")).at(0));
+    expect(spans.references).toMatchObject([
+      { refType: "FOLLOWS_FROM", traceID: linked.traceId, spanID: linked.spanId },
+    ]);
+  });
+});

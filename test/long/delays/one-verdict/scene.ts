@@ -1,0 +1,162 @@
+import { panelsOf } from "../../../monitor/mixin/dashboard-panels.ts";
+import type { Notification } from "../../../real/alerts/monitoring.ts";
+import { type ClusterAccess, type Daemon, pause, type Prometheus, stalewatch } from "../../../real/harness/index.ts";
+import { serverVersions, type Versions } from "../../../real/jobs.ts";
+import { type Cell, computePanel, loadGrafana } from "../../faults/alerts/grafana.ts";
+import { answersOf, dashboards } from "../../faults/alerts/panels.ts";
+import { programOf, type Sample, takeSample } from "./places.ts";
+import { type Stage, startStage } from "./stage.ts";
+import { Workload } from "./workload.ts";
+
+const MINUTE_MS = 60_000;
+const DELAY_MS = 45_000;
+/** Gives the panels about the Job controller a known delay, well within the budget. */
+const JOB_CONTROLLER_DELAY_MS = 3_000;
+const HEALTHY_MS = 2.5 * MINUTE_MS;
+const LATE_AT_LEAST_MS = 6 * MINUTE_MS;
+export const NOTIFIED_WITHIN_MS: number = 10 * MINUTE_MS;
+const FROZEN_MS = 3 * MINUTE_MS;
+const RECOVERED_MS = 2 * MINUTE_MS;
+/** Longer than the two minutes after which a cache that does not move can be stalled. */
+const QUIET_MS = 2.5 * MINUTE_MS;
+/** No divisor of the periods of the scene, so that the samples meet each part of them. */
+const SAMPLE_EVERY_MS = 13_000;
+/** A scrape by the sidecar, and one by Prometheus. */
+const TWO_SCRAPES_MS = 40_000;
+/** The next write after the freeze, the 90 s after which the gate relists, and a scrape. */
+const RELISTED_MS = 135_000;
+
+export type Phase = "healthy" | "late" | "frozen" | "recovered" | "quiet";
+
+/**
+ * The end of a phase, or shortly after an event: the library has relisted its frozen cache, the frozen watches were cut, the Go twin has
+ * stopped, the sidecar has, or the CronJob invoice has run.
+ */
+export type Moment = Phase | "relisted" | "cut" | "no twin" | "no sidecar" | "invoiced";
+
+type Rows = readonly (readonly Cell[])[];
+
+/** By the title of a dashboard, and that of its panel. */
+export type Screens = Readonly<Record<string, Readonly<Record<string, Rows>>>>;
+
+/** All that the scene has observed. Times are wall times in milliseconds. */
+export interface Observations {
+  readonly phases: Readonly<Record<Phase, { readonly from: number; readonly samples: readonly Sample[] }>>;
+  readonly screens: Readonly<Record<Moment, Screens>>;
+  /** The first notification about the controller of the library, if it arrived before the freeze. */
+  readonly notified: { readonly afterMs: number; readonly notification: Notification } | undefined;
+  readonly notifications: readonly Notification[];
+  /** What `tune` prints about the Go operator at the end of the phase `late`. */
+  readonly tune: { readonly text: string; readonly json: string };
+  /** Of the cached objects, at the start and the end of the phase `quiet`. */
+  readonly quietVersions: readonly [Versions, Versions];
+}
+
+/** Plays the scene to its end, and judges nothing. */
+export async function playScene(): Promise<Observations> {
+  loadGrafana();
+  await using stack = new AsyncDisposableStack();
+  const stage = await startStage(stack);
+  const { cluster, proxies, managerJobs, monitoring } = stage;
+  const workload = stack.use(new Workload(cluster));
+  await workload.start();
+  const healthy = await sampleUntil(stage, (ms) => ms >= HEALTHY_MS);
+
+  for (const proxy of proxies) proxy.delayMs = DELAY_MS;
+  managerJobs.delayMs = JOB_CONTROLLER_DELAY_MS;
+  let notified: Observations["notified"];
+  const late = await sampleUntil(stage, (afterMs) => {
+    const notification = monitoring.notifications.find(({ alerts }) =>
+      alerts.some(({ labels }) => programOf(labels) === "machines"),
+    );
+    notified ??= notification && { afterMs, notification };
+    return afterMs >= (notified ? LATE_AT_LEAST_MS : NOTIFIED_WITHIN_MS);
+  });
+  const tune = await tuneOperator(monitoring.prometheus);
+
+  managerJobs.delayMs = 0;
+  for (const proxy of proxies) proxy.delayMs = 2 * FROZEN_MS;
+  const frozen = await sampleUntil(stage, (ms) => ms >= FROZEN_MS);
+
+  for (const proxy of proxies) {
+    proxy.delayMs = 0;
+    proxy.cut();
+  }
+  const recovered = await sampleUntil(stage, (ms) => ms >= RECOVERED_MS);
+
+  await workload.stopChanges();
+  await workload.abandonLease();
+  await pause(5_000); // until the Job controller has removed the last finalizer
+  const versionsBefore = await cachedVersions(cluster);
+  const quiet = await sampleUntil(stage, (ms) => ms >= QUIET_MS);
+  const quietVersions = [versionsBefore, await cachedVersions(cluster)] as const;
+
+  await stage.running["gold-reports"].daemon.kill();
+  await stutter(stage.running.metronome.daemon, MINUTE_MS);
+  const withoutTwin = Date.now();
+  await stage.sidecar.stop();
+  await pause(TWO_SCRAPES_MS / 2);
+
+  const screensAt = (at: number): Promise<Screens> => readScreens(monitoring.prometheus, at);
+  const screens = {
+    "no sidecar": await screensAt(Date.now()),
+    healthy: await screensAt(healthy.to),
+    late: await screensAt(late.to),
+    // A rate over a minute spans only 45 s of scrapes. At second 5, they include the seconds 20 to 50, in which invoice changes.
+    invoiced: await screensAt(late.to - (late.to % MINUTE_MS) - MINUTE_MS + 5_000),
+    relisted: await screensAt(frozen.from + RELISTED_MS),
+    frozen: await screensAt(frozen.to),
+    cut: await screensAt(recovered.from + TWO_SCRAPES_MS),
+    recovered: await screensAt(recovered.to),
+    quiet: await screensAt(quiet.to),
+    "no twin": await screensAt(withoutTwin),
+  };
+  const phases = { healthy, late, frozen, recovered, quiet };
+  return { phases, screens, notified, notifications: monitoring.notifications, tune, quietVersions };
+}
+
+async function sampleUntil(
+  stage: Stage,
+  isOver: (elapsedMs: number) => boolean,
+): Promise<{ from: number; to: number; samples: Sample[] }> {
+  const from = Date.now();
+  const samples: Sample[] = [];
+  while (!isOver(Date.now() - from)) {
+    if (Date.now() >= from + samples.length * SAMPLE_EVERY_MS) samples.push(await takeSample(stage));
+    else await pause(500);
+  }
+  return { from, to: Date.now(), samples };
+}
+
+/** Halts the process for three of every five seconds. */
+async function stutter({ pid }: Daemon, forMs: number): Promise<void> {
+  for (let ms = 0; ms < forMs; ms += 5_000) {
+    process.kill(pid, "SIGSTOP");
+    await pause(3_000);
+    process.kill(pid, "SIGCONT");
+    await pause(2_000);
+  }
+}
+
+async function tuneOperator({ url }: Prometheus): Promise<Observations["tune"]> {
+  const text = await stalewatch("tune", "reports", `--prometheus=${url}`);
+  const json = await stalewatch("tune", "reports", `--prometheus=${url}`, "--output=json");
+  return { text: text.stdout + text.stderr, json: json.stdout };
+}
+
+async function cachedVersions(cluster: ClusterAccess): Promise<Versions> {
+  const collections = ["/apis/batch/v1/jobs", "/api/v1/pods", "/apis/example.com/v1/machines"];
+  const versions = await Promise.all(collections.map((collection) => serverVersions(cluster, collection)));
+  return Object.assign({}, ...versions) as Versions;
+}
+
+async function readScreens(prometheus: Prometheus, at: number): Promise<Screens> {
+  const ask = answersOf(prometheus, at);
+  const screens: Record<string, Record<string, Rows>> = {};
+  for (const dashboard of dashboards) {
+    const screen: Record<string, Rows> = {};
+    for (const panel of panelsOf(dashboard)) screen[panel.title] = await computePanel(panel, ask);
+    screens[dashboard.title.replace("Stalewatch / ", "")] = screen;
+  }
+  return screens;
+}

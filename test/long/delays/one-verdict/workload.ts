@@ -1,0 +1,158 @@
+// The objects of the scene, and what changes them. caused-values.ts expects the numbers of this file.
+import {
+  type ClusterAccess,
+  eventually,
+  type Json,
+  Kubelet,
+  pause,
+  type PodStep,
+} from "../../../real/harness/index.ts";
+import { createJob, endOf, jobSpec } from "../../../real/jobs.ts";
+
+const NAMESPACES = ["machines", "reports", "gold", "beats", "shop"];
+const MACHINES = Array.from({ length: 8 }, (_, index) => `machine-${index}`);
+const BEATS = 12;
+const GOLD = { tier: "gold" };
+const DAY_SECONDS = 86_400;
+const CRONJOBS = "/apis/batch/v1/namespaces/shop/cronjobs";
+const PATIENCE = { timeoutMs: 180_000, everyMs: 1_000 };
+
+const MACHINE_CRD = {
+  metadata: { name: "machines.example.com" },
+  spec: {
+    group: "example.com",
+    scope: "Namespaced",
+    names: { kind: "Machine", plural: "machines" },
+    versions: [
+      {
+        name: "v1",
+        served: true,
+        storage: true,
+        subresources: { status: {} },
+        schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
+      },
+    ],
+  },
+};
+
+function machinesIn(namespace: string): string {
+  return `/apis/example.com/v1/namespaces/${namespace}/machines`;
+}
+
+/** Creates what the programs need at their start. */
+export async function createObjects({ raw }: ClusterAccess): Promise<void> {
+  await raw.post("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", MACHINE_CRD);
+  for (const name of NAMESPACES) await raw.post("/api/v1/namespaces", { metadata: { name } });
+  for (let index = 0; index < BEATS; index += 1)
+    await raw.post("/api/v1/namespaces/beats/configmaps", { metadata: { name: `beat-${index}` } });
+  await eventually("the API server has Machines", () => raw.get(machinesIn("machines")), PATIENCE);
+}
+
+function generationOf({ metadata }: Json): number {
+  return (metadata as Json["metadata"] & { generation: number }).generation;
+}
+
+/** The name of a Job decides what its pods do. */
+function planOf({ metadata: { name } }: Json): readonly PodStep[] {
+  if (name.startsWith("backup")) return [{ waiting: "ImagePullBackOff" }];
+  if (name.startsWith("migrate")) return ["running", "failed"];
+  return ["running", { seconds: name.startsWith("invoice") ? 12 : 2 }, "succeeded"];
+}
+
+/**
+ * Eight Machines run a Job 30 s after their last one. Every 30 s, a new Machine runs one Job, and the Go operator gets a ConfigMap. Each
+ * twin runs one Job, and then only objects outside its selector change. In the namespace shop, one Job fails, one CronJob is blocked, and
+ * one always starts 25 s late.
+ */
+export class Workload implements AsyncDisposable {
+  readonly #cluster: ClusterAccess;
+  readonly #kubelets: readonly Kubelet[];
+  readonly #stop: AbortController = new AbortController();
+  #changing: Promise<void> | undefined;
+
+  constructor(cluster: ClusterAccess) {
+    this.#cluster = cluster;
+    this.#kubelets = NAMESPACES.map((namespace) => new Kubelet(cluster, { namespace, plan: planOf }));
+  }
+
+  async start(): Promise<void> {
+    const { raw } = this.#cluster;
+    for (const name of MACHINES) await this.#createMachine("machines", { name }, 30);
+    await this.#createMachine("gold", { name: "gold", labels: GOLD }, DAY_SECONDS);
+    await raw.post("/api/v1/namespaces/gold/configmaps", {
+      metadata: { name: "gold", labels: { ...GOLD, operator: "gold-reports" } },
+    });
+    await createJob(this.#cluster, "shop", "migrate");
+    const everyMinute = { schedule: "* * * * *", jobTemplate: { spec: jobSpec } };
+    await raw.post(CRONJOBS, { metadata: { name: "backup" }, spec: { ...everyMinute, concurrencyPolicy: "Forbid" } });
+    await raw.post(CRONJOBS, {
+      metadata: { name: "invoice" },
+      spec: { ...everyMinute, suspend: true, successfulJobsHistoryLimit: 100 },
+    });
+    this.#changing = this.#change();
+  }
+
+  /** Resolves when the last Job has ended, apart from the one that is stuck, or after three minutes. */
+  async stopChanges(): Promise<void> {
+    const { raw } = this.#cluster;
+    this.#stop.abort();
+    await this.#changing;
+    // A change between the creation of a Job and the update of the status would keep the Job out of the status.
+    await pause(5_000);
+    await this.#suspendInvoices(true);
+    for (const name of MACHINES)
+      await raw.patch(`${machinesIn("machines")}/${name}`, { spec: { driftSeconds: DAY_SECONDS } });
+    const isOver = async (): Promise<boolean> => {
+      const { items: machines = [] } = await raw.get(machinesIn("machines"));
+      const { items: jobs = [] } = await raw.get("/apis/batch/v1/jobs");
+      return (
+        machines.every((it) => it["status"]?.applied === generationOf(it) && !it["status"].activeJob) &&
+        jobs.every((job) => endOf(job) !== undefined || job.metadata.name.startsWith("backup"))
+      );
+    };
+    const deadline = Date.now() + PATIENCE.timeoutMs;
+    while (Date.now() < deadline && !(await isOver())) await pause(PATIENCE.everyMs);
+  }
+
+  /** Leaves the Lease of a scheduler that has stopped. */
+  async abandonLease(): Promise<void> {
+    const now = new Date().toISOString().replace("Z", "000Z");
+    await this.#cluster.raw.post("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases", {
+      metadata: { name: "kube-scheduler" },
+      spec: {
+        holderIdentity: `control-plane_${crypto.randomUUID()}`,
+        leaseDurationSeconds: 15,
+        acquireTime: now,
+        renewTime: now,
+      },
+    });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#stop.abort();
+    await Promise.all([this.#changing, ...this.#kubelets.map((kubelet) => kubelet.stop())]);
+  }
+
+  async #change(): Promise<void> {
+    const STEP_MS = 5_000;
+    for (let step = Math.ceil(Date.now() / STEP_MS); !this.#stop.signal.aborted; step += 1) {
+      await pause(Math.max(0, step * STEP_MS - Date.now()));
+      const second = new Date(step * STEP_MS).getUTCSeconds();
+      if (second === 25 || second === 40) await this.#suspendInvoices(second === 40);
+      if (second % 30 === 15) await this.#createMachine("machines", { generateName: "new-" }, DAY_SECONDS);
+      if (second % 30 === 0) {
+        const metadata = { generateName: "report-", labels: { operator: "reports" } };
+        await this.#cluster.raw.post("/api/v1/namespaces/reports/configmaps", { metadata });
+      }
+    }
+  }
+
+  #suspendInvoices(suspend: boolean): Promise<Json> {
+    return this.#cluster.raw.patch(`${CRONJOBS}/invoice`, { spec: { suspend } });
+  }
+
+  #createMachine(namespace: string, metadata: object, driftSeconds: number): Promise<Json> {
+    const machine = { apiVersion: "example.com/v1", kind: "Machine", metadata, spec: { driftSeconds } };
+    return this.#cluster.raw.post(machinesIn(namespace), machine);
+  }
+}

@@ -1,0 +1,136 @@
+// Overloads real controllers, asks `stalewatch tune` for the limit, and restarts them with the settings that it has printed.
+import { randomInt } from "node:crypto";
+import { afterAll, beforeAll, test } from "vitest";
+import { loadGrafana } from "../faults/alerts/grafana.ts";
+import { emptySyncPeriodPanels } from "../faults/alerts/panels.ts";
+import {
+  clusterTools,
+  describeReal,
+  eventually,
+  freePort,
+  pause,
+  Prometheus,
+  RealCluster,
+  stalewatch,
+} from "../../real/harness/index.ts";
+import { forEach } from "../../real/jobs.ts";
+import {
+  CONTROLLER_MANAGER_RATE_LIMIT,
+  PERIOD,
+  proxyFor,
+  RATE_LIMIT,
+  SLOW_API_SERVER,
+  WORKERS,
+} from "./tune/overloads.ts";
+
+/** Enough scrapes for advice, and enough resyncs to find a period. */
+const OVERLOADED_SECONDS = 60;
+const DRAINED_SECONDS = 20;
+/** Medians of the queue's depth. */
+const DEPTH = { overloaded: 10, drained: 1 };
+const TOOLS = [...clusterTools, "prometheus", "resync-peer", "grafana-data"] as const;
+const OVERLOADS = [CONTROLLER_MANAGER_RATE_LIMIT, PERIOD, WORKERS, RATE_LIMIT, SLOW_API_SERVER];
+const JOB = "shop";
+const PATIENCE = { timeoutMs: 240_000, everyMs: 5_000 };
+
+describeReal("stalewatch tune names the limit", TOOLS, () => {
+  let cluster: RealCluster;
+  beforeAll(async () => {
+    loadGrafana();
+    cluster = await RealCluster.start({ controllerManager: false });
+  }, 300_000);
+  afterAll(() => cluster.stop());
+
+  test.concurrent.for(OVERLOADS)("$name", { timeout: 900_000 }, async (overload, { expect }) => {
+    const { program, remedy, drainedSeconds = DRAINED_SECONDS } = overload;
+    const namespace = await cluster.namespace("overload");
+    const collection = program.collection(namespace);
+    const names = Array.from({ length: overload.objects }, (_, at) => `object-${at}`);
+    await forEach(names, (name) => cluster.raw.post(collection, program.object(name)), { atOnce: 5 });
+    const port = await freePort();
+    const job = { job_name: JOB, static_configs: [{ targets: [`127.0.0.1:${port}`] }] };
+    await using prometheus = await Prometheus.start({
+      config: { scrape_configs: [{ ...job, ...program.scrapeConfig(cluster) }] },
+    });
+    await using proxy = await proxyFor(cluster, overload);
+    const place = { cluster, server: (proxy ?? cluster).server, namespace, port };
+    const depth = (seconds: number): Promise<number> => medianDepth(prometheus, program.controller, seconds);
+
+    await using overloaded = await program.start(place, overload.flags);
+    await using changes = keepChanging(cluster, collection, names, overload.changesPerSecond);
+    await eventually("Prometheus has the queue", async () => (await depth(1)) >= 0, { ...PATIENCE, everyMs: 500 });
+    await pause(OVERLOADED_SECONDS * 1_000);
+    const { limit, output } = await adviceFor(prometheus, program.controller);
+    const [before, settings] = [await depth(DRAINED_SECONDS), program.flagsIn(output)];
+    console.log(`${overload.name}: ${before} keys wait\n${output}`);
+    expect(before).toBeGreaterThan(DEPTH.overloaded);
+    expect(limit).toBe(overload.limit);
+    expect(await emptySyncPeriodPanels(prometheus, JOB)).toEqual([]);
+    if (remedy === undefined) {
+      expect(settings).toEqual([]);
+      return;
+    }
+    const changed = new Set(settings.map((flag) => flag.split("=")[0]));
+    changed.delete("--kube-api-burst");
+    expect([...changed]).toEqual([remedy]);
+
+    await overloaded[Symbol.asyncDispose]();
+    await using _tuned = await program.start(place, [...overload.flags, ...settings]);
+    await pause(drainedSeconds * 1_000);
+    await expect
+      .poll(() => depth(drainedSeconds), { timeout: PATIENCE.timeoutMs, interval: 1_000 })
+      .toBeLessThanOrEqual(DEPTH.drained);
+    console.log(`${overload.name}: ${await depth(drainedSeconds)} keys wait with ${settings.join(" ")}`);
+    expect(await emptySyncPeriodPanels(prometheus, JOB)).toEqual([]);
+    expect(changes.perSecond()).toBeGreaterThanOrEqual(0.8 * overload.changesPerSecond);
+  });
+});
+
+/** Returns the first output that names any limit, which is in the second column. */
+function adviceFor({ url }: Prometheus, controller: string): Promise<{ limit: string; output: string }> {
+  const ask = async (): Promise<{ limit: string; output: string }> => {
+    const { code, stdout, stderr } = await stalewatch("tune", "--prometheus", url);
+    const rows = stdout.split("\n").map((line) => line.split(/ {2,}/));
+    const [, limit = "-"] = rows.find(([name]) => name === controller) ?? [];
+    if (code !== 0 || limit === "-") throw new Error(stdout + stderr);
+    return { limit, output: stdout };
+  };
+  return eventually(`a limit of ${controller}`, ask, PATIENCE);
+}
+
+/** NaN unless the program has exported its queue for most of this time. */
+async function medianDepth(prometheus: Prometheus, controller: string, seconds: number): Promise<number> {
+  const depths = `sum(workqueue_depth{name="${controller}"})[${seconds}s:1s]`;
+  const [median] = await prometheus.query(
+    `quantile_over_time(0.5, ${depths}) and count_over_time(${depths}) >= ${0.9 * seconds}`,
+  );
+  return Number(median?.value[1]);
+}
+
+/** Annotates random objects by the clock, so that neither a slow answer nor a late timer lowers the rate. */
+function keepChanging(
+  { raw }: RealCluster,
+  collection: string,
+  names: readonly string[],
+  perSecond: number,
+): AsyncDisposable & { perSecond(): number } {
+  const from = performance.now();
+  const seconds = (): number => (performance.now() - from) / 1_000;
+  const requests: Promise<void>[] = [];
+  let written = 0;
+  const change = async (): Promise<void> => {
+    const patch = { metadata: { annotations: { change: String(requests.length) } } };
+    await raw.patch(`${collection}/${names[randomInt(names.length)]}`, patch);
+    written += 1;
+  };
+  const timer = setInterval(() => {
+    while (requests.length < seconds() * perSecond) requests.push(change().catch(console.error));
+  }, 50);
+  return {
+    perSecond: () => written / seconds(),
+    async [Symbol.asyncDispose]() {
+      clearInterval(timer);
+      await Promise.all(requests);
+    },
+  };
+}

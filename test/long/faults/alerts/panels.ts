@@ -1,0 +1,129 @@
+import { dashboardFiles } from "../../../../src/monitor/mixin/index.ts";
+import { panelsOf } from "../../../monitor/mixin/dashboard-panels.ts";
+import type { Prometheus } from "../../../real/harness/index.ts";
+import { type Ask, type Cell, computePanel, type Panel, type Series } from "./grafana.ts";
+
+export interface Dashboard {
+  readonly title: string;
+  readonly panels: readonly Panel[];
+}
+
+export const STATUS_URL = "https://status.test";
+
+/** Ends the title of a panel that shows the sidecar's own queues. */
+export const OF_SIDECAR = " (sidecar)";
+
+export const dashboards: readonly Dashboard[] = Object.values(dashboardFiles({ statusUrl: STATUS_URL })).map(
+  (text) => JSON.parse(text) as Dashboard,
+);
+
+/**
+ * The queries of the dashboards with such a title, without those that only controller-runtime's read-your-writes fills. `alone` also
+ * leaves out what needs the sidecar.
+ */
+export function queriesOf(title: RegExp, alone = false): readonly string[] {
+  return dashboards
+    .filter((dashboard) => title.test(dashboard.title))
+    .flatMap(panelsOf)
+    .filter(({ description }) => !alone || !description?.startsWith("Needs the sidecar."))
+    .flatMap(({ targets = [] }) => targets)
+    .filter(({ legendFormat = "" }) => !legendFormat.endsWith(" reads"))
+    .map(({ expr }) => expr)
+    .filter((expr) => !alone || !/stalewatch_(?:target_stale|cache_lag_upper|cache_unsynced)/.test(expr));
+}
+
+export const panelQueries: readonly string[] = queriesOf(/./);
+
+/** Selects all values of each variable, or one cluster or job. All ranges are a minute. */
+function filledIn(expr: string, cluster = ".*", job = ".*"): string {
+  return expr
+    .replaceAll(/\$__\w+/g, "1m")
+    .replaceAll("$cluster", cluster)
+    .replaceAll("$job", job)
+    .replaceAll(/\$[a-z]+/g, ".*");
+}
+
+/** Runs a query of a panel. */
+export async function resultsOf(prometheus: Prometheus, expr: string): ReturnType<Prometheus["query"]> {
+  return (await prometheus.query(filledIn(expr))).filter(({ value }) => value[1] !== "NaN");
+}
+
+/** Returns the titles of the panels of all dashboards that none of their queries fills. */
+export async function panelsWithoutData(prometheus: Prometheus): Promise<readonly string[]> {
+  const titles: string[] = [];
+  for (const { title, targets = [] } of dashboards.flatMap(panelsOf)) {
+    const results = await Promise.all(targets.map(({ expr }) => resultsOf(prometheus, expr)));
+    if (results.flat().length === 0) titles.push(title);
+  }
+  return titles;
+}
+
+async function get<T>({ url }: Prometheus, path: string, parameters: Record<string, string>): Promise<T> {
+  const response = await fetch(`${url}/api/v1/${path}?${new URLSearchParams(parameters).toString()}`);
+  const { data, error } = (await response.json()) as { data?: T; error?: string };
+  if (data === undefined) throw new Error(`${error}: ${parameters["query"]}`);
+  return data;
+}
+
+/** Answers all queries for the same time, as for one refresh of a dashboard. A graph covers the 10 seconds before it. */
+export function answersOf(prometheus: Prometheus, at: number = Date.now(), cluster?: string, job?: string): Ask {
+  return async (expr, isRange) => {
+    const [start, end] = [String((at - (isRange ? 10_000 : 0)) / 1_000), String(at / 1_000)];
+    const parameters = { query: filledIn(expr, cluster, job), start, end, step: "2" };
+    return (await get<{ result: Series[] }>(prometheus, "query_range", parameters)).result;
+  };
+}
+
+/** Returns the titles of the panels of Sync period that show no number for a scrape job. Call `loadGrafana` before anything is timed. */
+export async function emptySyncPeriodPanels(prometheus: Prometheus, job: string): Promise<readonly string[]> {
+  const dashboard = dashboards.find(({ title }) => title.endsWith("Sync period"));
+  if (!dashboard) throw new Error("there is no dashboard Sync period");
+  const ask = answersOf(prometheus, Date.now(), undefined, job);
+  const titles: string[] = [];
+  for (const panel of panelsOf(dashboard).filter(({ title }) => !title.endsWith(OF_SIDECAR))) {
+    const cells = (await computePanel(panel, ask)).flat();
+    if (!cells.some(({ isLabel, value }) => !isLabel && Number.isFinite(value))) titles.push(panel.title);
+  }
+  return titles;
+}
+
+/** Returns the titles of the graphs that have dots with the ID of a trace. */
+export async function graphsWithTraces(prometheus: Prometheus): Promise<readonly string[]> {
+  type Answer = { exemplars: { labels: Record<string, string> }[] }[];
+  const titles: string[] = [];
+  for (const { title, targets = [] } of dashboards.flatMap(panelsOf)) {
+    for (const { expr } of targets.filter(({ exemplar }) => exemplar)) {
+      const answer = await get<Answer>(prometheus, "query_exemplars", { query: filledIn(expr), start: "0" });
+      if (answer.some(({ exemplars }) => exemplars.some(({ labels }) => labels["trace_id"]))) titles.push(title);
+    }
+  }
+  return titles;
+}
+
+/** Such as "shop | Job | export <https://...> | Stuck for: 2 mins". Empty cells are left out. */
+export function lineOf(row: readonly Cell[]): string {
+  return row
+    .filter(({ text }) => text !== "")
+    .map(({ name, isLabel, text, links }) =>
+      [isLabel || name === "" ? text : `${name}: ${text}`, ...links.map((href) => `<${href}>`)].join(" "),
+    )
+    .join(" | ");
+}
+
+const VISIBLE_ROWS = 8;
+
+/** Returns what the first row of each dashboard shows. */
+export async function firstRows(prometheus: Prometheus, cluster?: string): Promise<string> {
+  const ask = answersOf(prometheus, Date.now(), cluster);
+  const lines: string[] = [];
+  for (const { title, panels } of dashboards) {
+    lines.push(title);
+    const end = panels.findIndex(({ type }, index) => type === "row" && index > 0);
+    for (const panel of panels.slice(1, end)) {
+      const rows = (await computePanel(panel, ask)).slice(0, VISIBLE_ROWS).map(lineOf);
+      if (panel.type === "stat") lines.push(`  ${panel.title}: ${rows.join(", ")}`);
+      else lines.push(`  ${panel.title}`, ...rows.map((row) => `    ${row}`));
+    }
+  }
+  return lines.join("\n");
+}

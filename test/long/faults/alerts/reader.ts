@@ -1,0 +1,82 @@
+import { expect, test } from "vitest";
+import { eventually, type Prometheus } from "../../../real/harness/index.ts";
+import { oldJobs } from "./faults.ts";
+import type { Ask, Series } from "./grafana.ts";
+import { answersOf, type Dashboard, dashboards, graphsWithTraces } from "./panels.ts";
+import { misreadings } from "./readings.ts";
+
+/** Reads the dashboards, and keeps the answers of Prometheus in each state. */
+export class DashboardReader {
+  readonly prometheus: () => Prometheus;
+  readonly #answers: Map<string, Ask> = new Map();
+
+  constructor(prometheus: () => Prometheus) {
+    this.prometheus = prometheus;
+  }
+
+  /** The state is the name of a fault, or "healthy". A misreading fails the test, but lets it go on to repair the fault. */
+  async expectToRead(state: string): Promise<void> {
+    let problems: readonly string[] = [];
+    const read = async (): Promise<boolean> => {
+      const live = answersOf(this.prometheus());
+      const kept = new Map<string, ReturnType<Ask>>();
+      const ask: Ask = (expr, isRange) => {
+        const key = `${isRange} ${expr}`;
+        const answer = kept.get(key) ?? live(expr, isRange);
+        kept.set(key, answer);
+        return answer;
+      };
+      this.#answers.set(state, ask);
+      problems = await misreadings(state, ask);
+      return problems.length === 0;
+    };
+    await eventually(`the dashboards show: ${state}`, read, { timeoutMs: 90_000, everyMs: 1_000 }).catch(
+      (error: unknown) => expect.soft([error, ...problems]).toEqual([]),
+    );
+  }
+
+  answersIn(state: string): Ask {
+    const ask = this.#answers.get(state);
+    if (!ask) throw new Error(`the dashboards were not read in the state ${state}`);
+    return ask;
+  }
+}
+
+/** Reads the dashboard of Jobs as it was with the old Jobs, as if their namespace were 2024, and with a change of its JSON. */
+function readOldJobs(reader: DashboardReader, text = "", replacement = ""): Promise<string[]> {
+  const dashboard = JSON.parse(JSON.stringify(dashboards[0]).replace(text, replacement)) as Dashboard;
+  const ask: Ask = async (expr, isRange) => {
+    const answer = JSON.stringify(await reader.answersIn(oldJobs.name)(expr, isRange));
+    return JSON.parse(answer.replaceAll('"legacy"', '"2024"')) as Series[];
+  };
+  return misreadings(oldJobs.name, ask, [dashboard]);
+}
+
+/** Defines the tests that follow the faults, when the cluster is healthy again. */
+export function testDashboards(reader: DashboardReader): void {
+  test("the dashboards show a healthy cluster", () => reader.expectToRead("healthy"));
+
+  test("the graphs of skips, lateness and durations have exemplars", async () => {
+    expect(await graphsWithTraces(reader.prometheus())).toEqual(
+      expect.arrayContaining(["Skipped reconciles", "Lateness of requeues per interval", "Duration of reconciles"]),
+    );
+  });
+
+  test("a namespace with the name 2024 is shown and linked as it is", async () => {
+    expect(await readOldJobs(reader)).toEqual([]);
+  });
+
+  test.each([
+    ["a wrong unit", '{"id":"unit","value":"s"}', '{"id":"unit","value":"ms"}', / shows [\d.]+ as [\d.]+ ms$/],
+    [
+      "a unit for labels",
+      '"defaults":{"custom":{"align"',
+      '"defaults":{"unit":"s","custom":{"align"',
+      / shows 2024 as 33.7 mins$/,
+    ],
+    ["a lost column", '"excludeByName":{', '"excludeByName":{"severity":true,', / has the row: .*> \| image-pull/],
+    ["a broken link", "fields.owner_kind", "fields.kind", / has the row: .*finding=2024\/\/export/],
+  ])("%s in a table is noticed", async (_name, text, replacement, problem) => {
+    expect(await readOldJobs(reader, text, replacement)).toEqual([expect.stringMatching(problem)]);
+  });
+}

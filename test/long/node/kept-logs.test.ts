@@ -1,0 +1,79 @@
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import { CHART, helm, objectsOf } from "../../real/chart/tools.ts";
+import { eventually, Sidecar, stalewatch } from "../../real/harness/index.ts";
+import { Jaeger } from "../../real/harness/jaeger.ts";
+import { useNode } from "../../real/harness/node/index.ts";
+import { type JobDraft, NodeNamespace, PATIENCE, WORKS } from "../../real/node/node-namespace.ts";
+
+const RUNS = 10;
+const MARKER = "marker-5f1c";
+const FAILS = `echo 'FATAL: ${MARKER}' >&2; exit 1`;
+
+const LOSSES: Readonly<Record<string, JobDraft>> = {
+  "on-failure": { script: FAILS, pod: { restartPolicy: "OnFailure" }, spec: { backoffLimit: 1 } },
+  deadline: { script: `echo 'waiting for ${MARKER}'; ${WORKS}`, spec: { activeDeadlineSeconds: 10 } },
+  "ttl-zero": { script: FAILS, spec: { backoffLimit: 0, ttlSecondsAfterFinished: 0 } },
+};
+
+describe("a sidecar with the chart's logs.enabled on a real node", () => {
+  const node = useNode();
+
+  test(
+    "has the line in 9 of 10 runs after the pod is gone, and gives it to nothing else",
+    { timeout: 900_000 },
+    async () => {
+      const role = objectsOf(await helm("template", CHART, "--set=logs.enabled=true")).find(
+        ({ kind }) => kind === "ClusterRole",
+      );
+      const kubeconfig = node().kubeconfig({ credentials: await node().user("stalewatch", role?.["rules"]) });
+      const stateDir = join(node().directory, "state");
+      mkdirSync(stateDir);
+      await using jaeger = await Jaeger.start();
+      await using sidecar = await Sidecar.start({
+        kubeconfig,
+        args: ["--keep-logs", `--state-dir=${stateDir}`, "--log-level=debug", "--trace-noop"],
+        env: { OTEL_EXPORTER_OTLP_ENDPOINT: jaeger.endpoint },
+      });
+      await eventually("the sidecar is ready", async () => (await sidecar.readyz()).status === 200);
+      expect((await stalewatch("doctor", `--kubeconfig=${kubeconfig}`, "--keep-logs")).stdout).toMatch(
+        /^ok .*can get pods\/log/m,
+      );
+
+      const play = async ([name, draft]: [string, JobDraft]): Promise<void> => {
+        const namespace = await NodeNamespace.create(node(), name);
+        for (let run = 0; run < RUNS; run++) {
+          await namespace.createJob(`work-${"abcdefghij"[run]}`, draft);
+          const isGone = async (): Promise<boolean> =>
+            (await failuresIn(name)).length > run && (await namespace.pods()).length === 0;
+          await eventually("the Job has failed, and its pod is gone", isGone, PATIENCE);
+        }
+      };
+      const failuresIn = async (namespace: string): Promise<JobsAnswer["findings"]> => {
+        const { findings } = await sidecar.api<JobsAnswer>("jobs?logs");
+        return findings.filter(({ object, state }) => object.namespace === namespace && state === "failed");
+      };
+      await Promise.all(Object.entries(LOSSES).map(play));
+
+      for (const name of Object.keys(LOSSES)) {
+        const lost = (await failuresIn(name)).filter(({ log }) => !log?.line?.text.includes(MARKER));
+        console.log(`${name}: ${RUNS - lost.length} of ${RUNS} lines kept`);
+        expect.soft(lost.length, name).toBeLessThanOrEqual(1);
+        for (const { noLog } of lost) expect.soft(noLog, name).toBe("Missed");
+      }
+      const saved = (): string =>
+        readdirSync(stateDir)
+          .map((file) => readFileSync(join(stateDir, file), "utf8"))
+          .join("");
+      await eventually("the state is saved", () => saved().includes("ttl-zero"), PATIENCE);
+      const traces = JSON.stringify(await jaeger.spans("stalewatch"));
+      // Alerts take their labels and texts from the metrics.
+      for (const text of [await sidecar.metrics(), traces, sidecar.log, saved()]) {
+        expect(text).toMatch(/ttl-zero|Watching cluster/);
+        expect(text).not.toContain(MARKER);
+      }
+    },
+  );
+});

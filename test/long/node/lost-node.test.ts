@@ -1,0 +1,41 @@
+import { expect, test } from "vitest";
+import { eventually, pause } from "../../real/harness/index.ts";
+import { NODE_NAME, useNode } from "../../real/harness/node/index.ts";
+import { runAsPrinted } from "../../real/node/faults/printed.ts";
+import { startSources } from "../../real/node/faults/sources.ts";
+import { NodeNamespace, PATIENCE, WORKS } from "../../real/node/node-namespace.ts";
+
+const LEASE = `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${NODE_NAME}`;
+
+const node = useNode();
+
+test("a lost node is one cause, as old as its last heartbeat, also after its pods are evicted", async () => {
+  await using running = new AsyncDisposableStack();
+  const ask = await startSources(node(), running);
+  const shop = await NodeNamespace.create(node(), "shop");
+  await shop.createJob("running", { script: WORKS });
+  await shop.podIn("Running");
+  await eventually("the kubelet has a Lease", () => node().raw.get(LEASE), PATIENCE);
+  using _paused = await node().pauseKubelet();
+  await shop.createJob("new");
+  const isLost = async (): Promise<boolean> => (await shop.kubectl("get", "node", NODE_NAME)).includes("NotReady");
+  await eventually("the node is lost", isLost, PATIENCE);
+  // The node controller evicts nothing while all nodes are lost.
+  await shop.kubectl("taint", "node", NODE_NAME, "example.com/lost:NoExecute");
+  const areStuck = async (): Promise<boolean> =>
+    (await ask()).list.filter(({ state }) => state === "stuck").length === 2;
+  await eventually("both Jobs are stuck", areStuck, { timeoutMs: 420_000, everyMs: 20_000 });
+  await pause(15_000); // a recording ends with its last line
+  const answers = await ask();
+
+  const lease = await node().raw.get(LEASE);
+  const since = `${lease["spec"].renewTime.slice(0, 19)}Z`;
+  const lost = { reason: "NodeLost", state: "stuck", severity: "warning", cause: `node ${NODE_NAME}`, since };
+  const { recording, ...others } = answers;
+  expect(others).toMatchObject({ list: [lost, lost], dump: [lost, lost], sidecar: [lost, lost] });
+  // A recording has no Leases of nodes, and counts from when the pods showed the loss.
+  const named = { reason: lost.reason, cause: lost.cause };
+  expect(recording).toMatchObject([named, named]);
+  const advice = await runAsPrinted(node(), answers.list[0]?.next[0]?.command ?? "");
+  expect(advice).toEqual({ code: 0, output: expect.stringContaining("NotReady") as string });
+});

@@ -1,0 +1,168 @@
+// From the commands of the README to a webhook, with the real Prometheus Operator, Prometheus and Alertmanager as pods.
+import { resolve } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { codeBlocks, read } from "../../docs/markdown.ts";
+import { CHART, helm, kubectl } from "../../real/chart/tools.ts";
+import { pause } from "../../real/harness/index.ts";
+import { pushStalewatch, REGISTRIES, useNode } from "../../real/harness/node/index.ts";
+import { runAsPrinted } from "../../real/node/faults/printed.ts";
+import { NodeNamespace } from "../../real/node/node-namespace.ts";
+import { installStack, startWebhook, type Webhook } from "./notification/stack.ts";
+import { offerVolume } from "./notification/volume.ts";
+
+const POLLING = { timeout: 6 * 60_000, interval: 10_000 };
+/** An alert keeps firing for 10 minutes, and Alertmanager sends its end within 5 more. */
+const UNTIL_RESOLVED_MS = 17 * 60_000;
+
+const node = useNode();
+let monitoring: NodeNamespace;
+let webhook: Webhook;
+
+beforeAll(async () => {
+  await pushStalewatch(`${node().registry}/stalewatch:test`);
+  monitoring = await installStack(node());
+  webhook = await startWebhook(node());
+});
+afterAll(() => webhook?.[Symbol.asyncDispose]());
+
+function inRelease(...args: readonly string[]): Promise<string> {
+  return helm(...args, "-n", "stalewatch", `--kubeconfig=${node().kubeconfig()}`);
+}
+
+function upgrade(...args: readonly string[]): Promise<string> {
+  return inRelease("upgrade", "stalewatch", CHART, "--reuse-values", "--wait", ...args);
+}
+
+/** Runs in the pod, and so has only the permissions of the sidecar. */
+async function doctor(): Promise<string> {
+  const command = "kubectl -n stalewatch exec deploy/stalewatch -- /usr/local/bin/node /app/bin/stalewatch.js doctor";
+  const { output } = await runAsPrinted(node(), command);
+  expect(output).not.toContain("secret-path");
+  return output;
+}
+
+test("the three commands of the README deliver the test alert", async () => {
+  const block = codeBlocks(read("README.md")).find(({ text }) => text.includes("helm install"))?.text ?? "";
+  const commands = block.trim().split(/(?<!\\)\n/);
+  expect(commands).toHaveLength(3);
+  for (const command of commands) {
+    const filled = command
+      .replace("WEBHOOK_URL", webhook.url)
+      .replace("ALERTMANAGER", "stack")
+      .replace("REPOSITORY", `${REGISTRIES.working}/stalewatch`)
+      .replace("=TAG", "=test")
+      .replace(CHART, resolve(CHART));
+    expect(await runAsPrinted(node(), filled)).toMatchObject({
+      code: 0,
+      output: expect.not.stringContaining("Left to do"),
+    });
+  }
+  await expect.poll(() => webhook.received(), POLLING).toContain("firing StalewatchTest");
+});
+
+test("helm test succeeds, and remarks on the inhibitions of the stack", async () => {
+  const output = await inRelease("test", "stalewatch", "--logs");
+  expect(output).toMatch(/^ok +scrape +Prometheus monitoring\/stack scrapes the sidecar$/m);
+  expect(output).toMatch(
+    /^ok +receiver +Alertmanager monitoring\/stack sends warnings to \S+platform, and critical alerts to \S+on-call$/m,
+  );
+  expect(output).toMatch(/^note +inhibitions .*\nalertmanager:\n +config:\n +inhibit_rules:/m);
+  expect(output).not.toMatch(/^(?:FAIL|skip)/m);
+});
+
+test("with persistence, the failure of a deleted Job is never resolved by a new pod, while the test alert ends", async () => {
+  await offerVolume(node(), "state");
+  await upgrade("--set=persistence.enabled=true");
+  const shop = await NodeNamespace.create(node(), "shop");
+  await shop.createJob("export", { script: "exit 1", spec: { backoffLimit: 0, ttlSecondsAfterFinished: 20 } });
+  await expect
+    .poll(() => webhook.received(), { ...POLLING, timeout: 15 * 60_000 })
+    .toContain("firing StalewatchJobFailed");
+  expect(await shop.jobs()).toEqual([]);
+  await kubectl(node(), "-n", "stalewatch", "delete", "pod", "--selector=app.kubernetes.io/name=stalewatch");
+  await pause(UNTIL_RESOLVED_MS);
+  expect(webhook.received()).toContain("resolved StalewatchTest");
+  expect(webhook.received()).not.toContain("resolved StalewatchJobFailed");
+});
+
+async function patch(type: string, spec: object): Promise<void> {
+  await monitoring.kubectl("patch", type, "stack", "--type=merge", "-p", JSON.stringify({ spec }));
+}
+
+/** The kubelet takes over a minute to update the files of a running pod. */
+async function reload(pod: string): Promise<void> {
+  await pause(5_000);
+  await monitoring.kubectl("delete", "pod", pod);
+}
+
+const RELEASE = { matchLabels: { release: "stack" } };
+const OTHER = { matchLabels: { release: "other" } };
+const ALERTING = { alertmanagers: [{ namespace: "monitoring", name: "alertmanager-operated", port: "web" }] };
+const strategy = (type: string): object => ({ alertmanagerConfigMatcherStrategy: { type } });
+const secretName = (name: string): string =>
+  `--set-json=monitoring.receiver.webhookConfigs=${JSON.stringify([{ urlSecret: { name, key: "url" } }])}`;
+
+test.for<[link: string, line: RegExp, cause: () => Promise<unknown>, repair: () => Promise<unknown>]>([
+  [
+    "the selector of monitors",
+    /^FAIL +scrape +no Prometheus selects .* release=other \(monitoring.labels/m,
+    () => patch("prometheus", { serviceMonitorSelector: OTHER }),
+    () => patch("prometheus", { serviceMonitorSelector: RELEASE }),
+  ],
+  [
+    "the permission to scrape",
+    /^FAIL +scrape .* cannot scrape the sidecar .*403.*prometheus.serviceAccount/m,
+    () =>
+      upgrade("--set=prometheus.namespace=monitoring,prometheus.serviceAccount=other,monitoring.labels.release=stack"),
+    () => upgrade("--set=prometheus.serviceAccount=stack-prometheus"),
+  ],
+  [
+    "the selector of rules",
+    /^FAIL +rules +no Prometheus selects .* release=other \(monitoring.labels/m,
+    () => patch("prometheus", { ruleSelector: OTHER }),
+    () => patch("prometheus", { ruleSelector: RELEASE }),
+  ],
+  [
+    "the way to Alertmanager",
+    /^FAIL +alerting .* to no Alertmanager: set its spec.alerting/m,
+    () => patch("prometheus", { alerting: null }).then(() => reload("prometheus-stack-0")),
+    () => patch("prometheus", { alerting: ALERTING }).then(() => reload("prometheus-stack-0")),
+  ],
+  [
+    "the selector of routes",
+    /^FAIL +route .* does not select AlertmanagerConfig .* release=other \(monitoring.labels/m,
+    () => patch("alertmanager", { alertmanagerConfigSelector: OTHER }).then(() => reload("alertmanager-stack-0")),
+    () => patch("alertmanager", { alertmanagerConfigSelector: RELEASE }).then(() => reload("alertmanager-stack-0")),
+  ],
+  [
+    "the namespace matcher",
+    /^FAIL +route .* only the alerts about namespace monitoring: set its alertmanagerConfigMatcherStrategy/m,
+    () => patch("alertmanager", strategy("OnNamespace")).then(() => reload("alertmanager-stack-0")),
+    () =>
+      patch("alertmanager", strategy("OnNamespaceExceptForAlertmanagerNamespace")).then(() =>
+        reload("alertmanager-stack-0"),
+      ),
+  ],
+  [
+    "the Secret of the receiver",
+    /^FAIL +receiver .* has not loaded AlertmanagerConfig .* Secrets of monitoring.receiver/m,
+    () => upgrade(secretName("missing")).then(() => reload("alertmanager-stack-0")),
+    () => upgrade(secretName("stalewatch-webhook")).then(() => reload("alertmanager-stack-0")),
+  ],
+  [
+    "the receiver",
+    /^FAIL +receiver .* to no receiver: set monitoring.receiver/m,
+    () => monitoring.kubectl("delete", "alertmanagerconfig", "stalewatch").then(() => reload("alertmanager-stack-0")),
+    () => upgrade().then(() => reload("alertmanager-stack-0")),
+  ],
+])("doctor names a broken link: %s", async ([, line, cause, repair]) => {
+  try {
+    await cause();
+    await expect.poll(doctor, POLLING).toMatch(line);
+  } finally {
+    await repair();
+  }
+  await expect
+    .poll(doctor, POLLING)
+    .toSatisfy((output: string) => /^ok +receiver/m.test(output) && !/^(?:FAIL|skip)/m.test(output));
+});

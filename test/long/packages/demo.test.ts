@@ -1,0 +1,139 @@
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { promisify } from "node:util";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { describeReal, eventually, packedProduct, Prometheus } from "../../real/harness/index.ts";
+import { panelsWithoutData } from "../faults/alerts/panels.ts";
+
+/** Without the variables of npm, with which the demo would print npx. */
+const ENV = { PATH: process.env["PATH"], TMPDIR: process.env["TMPDIR"] };
+
+/** Runs the commands that the demo suggests at its end, and returns their outputs by their first argument and the next. */
+async function explore(output: string): Promise<Record<string, string>> {
+  const [setting, ...lines] = output.slice(output.indexOf("export KUBECONFIG")).trim().split(/\n +/);
+  const outputs: Record<string, string> = {};
+  for (const line of lines.filter((one) => !one.startsWith("kubectl "))) {
+    const { stdout } = await promisify(execFile)("sh", ["-c", `${setting}; ${line}; echo "exit $?"`], { env: ENV });
+    outputs[line.split(" ").slice(1, 3).join(" ")] = stdout;
+  }
+  return outputs;
+}
+
+/** Plays the whole demo, then calls `during` while it still runs. */
+async function play(during: (output: string) => Promise<void>): Promise<string> {
+  const child = spawn(process.execPath, [packedProduct().bin, "demo"], { env: ENV });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  const closed = once(child, "close");
+  const { promise: played, resolve } = Promise.withResolvers<void>();
+  let [out, err] = ["", ""];
+  child.stderr.on("data", (chunk) => (err += String(chunk)));
+  child.stdout.on("data", (chunk) => {
+    out += String(chunk);
+    if (out.includes("get jobs,pods -A")) resolve();
+  });
+  await Promise.race([played, closed]);
+  expect(err).toBe("");
+  await during(out);
+  child.kill("SIGINT");
+  expect([await closed, err]).toEqual([[0, null], ""]);
+  return out;
+}
+
+describe("stalewatch demo, in real time", { timeout: 400_000 }, () => {
+  it("explains Jobs, an operator and a hook, tolerates a stale cache, finds a stale cache and a silent controller, and cleans up", async () => {
+    let urls: readonly string[] = [];
+    const output = await play(async (text) => {
+      urls = text.match(/http:\/\/127\.0\.0\.1:\d+\/\S+/g) ?? [];
+      expect(urls).toHaveLength(6);
+      for (const url of urls) expect((await fetch(url)).status).toBe(200);
+      expect(existsSync(kubeconfigIn(text))).toBe(true);
+      // For a second of each run, the status of the Job drift lacks its finished pod, which is a young problem.
+      await expect
+        .poll(() => explore(text), { timeout: 60_000, interval: 1_300 })
+        .toEqual({
+          // The CronJob prices has its first run at the next full minute.
+          jobs: expect.stringMatching(
+            /Job\/export +warning +\d\dm[^]*(?:5 of 7|6 of 8) Jobs healthy, 1 failed.\nexit 0/,
+          ),
+          "jobs export": expect.stringContaining("Insufficient cpu"),
+          "explain unschedulable": expect.stringContaining("## unschedulable"),
+          "wait job/export": expect.stringContaining("Job shop/export is blocked.\nexit 10"),
+          "cronjobs invoices": expect.stringMatching(/invoices +failed/),
+          controllers: expect.stringMatching(/^backup-operator +warning +1 [^]*^1 of \d+ controllers needs/m),
+          "controllers backup-operator": expect.stringContaining("Backup shop/orders"),
+          "lag --all": expect.stringMatching(/^billing /m),
+        });
+    });
+    const [
+      ,
+      first = "",
+      failed = "",
+      refused = "",
+      hook = "",
+      second = "",
+      third = "",
+      silent = "",
+      unanswered = "",
+      fourth = "",
+    ] = output.split(
+      /^(?:A stuck Job|A failed Job, .+|An operator that .+|A Helm upgrade .+|A .+ stale cache|A stale cache .+ process|A Job without any error|A silent controller .+|Recovery)$/m,
+    );
+    // A copied command must not reach the cluster of the reader.
+    expect(output.slice(0, output.indexOf("export KUBECONFIG"))).not.toMatch(/kubectl (?!--kubeconfig )/);
+    expect(first).toMatch(/^shop +Job\/nightly-export +warning +\d+s +image-pull /m);
+    expect(first).toMatch(/^ {2}kubectl --kubeconfig \S+ -n shop get pod nightly-export-\w+ -o jsonpath=.+$/m);
+
+    expect(failed).toMatch(/^billing +Job\/invoices .* job-failed .* Its log says: ERROR: bucket pdfs not found$/m);
+
+    expect(refused).toMatch(/^report-operator +warning .* ops\/reports lacks the permission to create configmaps/m);
+    expect(refused).toMatch(/ create role .* --verb=create && .* --serviceaccount=ops:reports\n[^]*works again\./);
+
+    expect(hook).toContain("The demo does not run Helm.");
+    expect(hook).toMatch(/Its log says: ERROR: column "coupon" [^]* \(deleted\)[^]*^Job shop\/migrate has failed\.$/m);
+
+    expect(second).toMatch(/^ {2}created jobs.batch\/migrate-\*: \d instead of 1$[^]*with its gate:\n\nNo race found/m);
+    const [, skipped] = /skips (\d+) reconciles .* There are still 3 Jobs\./.exec(second) ?? [];
+    expect(Number(skipped)).toBeGreaterThanOrEqual(3);
+
+    const [, min, max] = /^billing +billing +jobs\.batch +(?:lagging|stalled) +([\d.]+)-([\d.]+)s /m.exec(third) ?? [];
+    const [, lag] = /The true lag is ([\d.]+) seconds\./.exec(third) ?? [];
+    // The demo rounds the true lag.
+    expect(Number(lag)).toBeGreaterThanOrEqual(Number(min) - 0.05);
+    expect(Number(lag)).toBeLessThanOrEqual(Number(max) + 0.05);
+
+    expect(silent).toMatch(
+      /^shop +Job\/train-ranker +warning +\d+s +no-progress +Scheduler volcano has not placed the pod$/m,
+    );
+
+    expect(unanswered).toMatch(/^\$ curl \S+\/healthz\nok$/m);
+    expect(unanswered).toMatch(/^job-runner +critical +3 .* No answer since /m);
+
+    expect(fourth).toContain("No stuck Jobs found: 4 of 4 Jobs healthy.");
+    expect(fourth).toMatch(
+      /Waiting objects at 1s:( [1-9]\d*)+\.[^]*--sync-period: 1s -> (\w+) [^]*Waiting objects at \2:[ \d]* 0\./,
+    );
+    for (const url of urls) await expect(fetch(url)).rejects.toThrow("fetch failed");
+    expect(existsSync(kubeconfigIn(output))).toBe(false);
+  });
+});
+
+describeReal("the dashboards", ["prometheus"], () => {
+  it("have data in every panel at the end of the demo", { timeout: 600_000 }, async () => {
+    await play(async (text) => {
+      const addresses = text.match(/127\.0\.0\.1:\d+(?=\/metrics$)/gm) ?? [];
+      const scrapes = addresses.map((address) => ({ job_name: address, static_configs: [{ targets: [address] }] }));
+      await using prometheus = await Prometheus.start({ config: { scrape_configs: scrapes } });
+      const hasAllData = async (): Promise<boolean> => {
+        expect(await panelsWithoutData(prometheus)).toEqual([]);
+        return true;
+      };
+      // A rate needs two runs of the CronJob.
+      await eventually("all panels have data", hasAllData, { timeoutMs: 180_000, everyMs: 5_000 });
+    });
+  });
+});
+
+function kubeconfigIn(output: string): string {
+  return /kubectl --kubeconfig (\S+)/.exec(output)?.[1] ?? "";
+}

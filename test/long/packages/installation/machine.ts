@@ -1,0 +1,127 @@
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import pins from "../../../../bin/pinned-node.json" with { type: "json" };
+
+export interface Result {
+  readonly code: number | null;
+  readonly signal: NodeJS.Signals | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+export interface Started {
+  readonly child: ChildProcessWithoutNullStreams;
+  readonly pid: number;
+  /** Resolves when the command and all others that share its output have exited. */
+  readonly result: Promise<Result>;
+  printed(text: string): Promise<void>;
+}
+
+export const NODE_20 = "20.19.2";
+export const pin: { name: string; version: string } = pins[`${process.platform}-${process.arch}` as keyof typeof pins];
+const root = join(import.meta.dirname, "../../../..");
+
+/** A user's shell in one folder. It finds no program of this checkout except Node. */
+export class Shell {
+  readonly folder: string;
+  readonly #env: NodeJS.ProcessEnv;
+
+  constructor(folder: string, env: NodeJS.ProcessEnv) {
+    this.folder = folder;
+    this.#env = env;
+  }
+
+  with(env: NodeJS.ProcessEnv): Shell {
+    return new Shell(this.folder, { ...this.#env, ...env });
+  }
+
+  /** Returns a shell that prefers the programs in this folder. */
+  withPath(folder: string): Shell {
+    return this.with({ PATH: `${folder}${delimiter}${this.#env["PATH"]}` });
+  }
+
+  /** Starts the command in a process group of its own, as a terminal does. */
+  start(command: string, ...args: readonly string[]): Started {
+    const child = spawn(command, args, { cwd: this.folder, env: this.#env, detached: true });
+    const output = { stdout: "", stderr: "" };
+    child.stdout.on("data", (text) => (output.stdout += String(text)));
+    child.stderr.on("data", (text) => (output.stderr += String(text)));
+    const result = once(child, "close").then(() => ({ code: child.exitCode, signal: child.signalCode, ...output }));
+    const printed = async (text: string): Promise<void> => {
+      while (!output.stdout.includes(text)) {
+        const next = await Promise.race([once(child.stdout, "data"), result]);
+        if (!Array.isArray(next)) throw new Error(`${command} exited before it printed ${text}: ${output.stderr}`);
+      }
+    };
+    return { child, pid: child.pid ?? Number.NaN, result, printed };
+  }
+
+  run(command: string, ...args: readonly string[]): Promise<Result> {
+    return this.start(command, ...args).result;
+  }
+
+  /** Returns the standard output of a command that must succeed. */
+  async output(command: string, ...args: readonly string[]): Promise<string> {
+    const { code, stdout, stderr } = await this.run(command, ...args);
+    if (code !== 0) throw new Error(`${command} ${args.join(" ")} exited with ${code}: ${stdout}${stderr}`);
+    return stdout;
+  }
+}
+
+/** A temporary folder for installations, with its own cache for the pinned Node. */
+export class Machine implements Disposable {
+  readonly #folder = mkdtempSync(join(tmpdir(), "stalewatch-install-"));
+  readonly #env: NodeJS.ProcessEnv = {
+    ...process.env,
+    PATH: [
+      dirname(process.execPath),
+      ...(process.env["PATH"] ?? "").split(delimiter).filter((folder) => !folder.includes("node_modules")),
+    ].join(delimiter),
+    XDG_CACHE_HOME: join(this.#folder, "cache"),
+    KUBECONFIG: "/dev/null",
+    NO_COLOR: "1",
+    npm_config_audit: "false",
+    npm_config_prefer_offline: "true",
+  };
+
+  emptyFolder(): string {
+    return mkdtempSync(join(this.#folder, "folder-"));
+  }
+
+  shell(folder: string = this.emptyFolder()): Shell {
+    return new Shell(folder, this.#env);
+  }
+
+  /** Returns a shell in a new project. Without a package.json, npm would look for one in the parent folders. */
+  project(): Shell {
+    const shell = this.shell();
+    writeFileSync(join(shell.folder, "package.json"), '{ "private": true }\n');
+    return shell;
+  }
+
+  /** Returns the folder that contains this version of Node. */
+  async installNode(version: string): Promise<string> {
+    const shell = this.project();
+    await shell.output("npm", "install", `${pin.name}@${version}`);
+    return join(shell.folder, "node_modules", pin.name, "bin");
+  }
+
+  /** Returns the URL of a new repository with the files of this checkout, including uncommitted changes. */
+  async gitUrl(): Promise<string> {
+    const repository = join(this.emptyFolder(), "stalewatch.git");
+    mkdirSync(repository);
+    await this.shell(repository).output("git", "init", "--bare");
+    const shell = this.shell(root).with({ GIT_DIR: repository, GIT_WORK_TREE: root, GIT_CONFIG_GLOBAL: "/dev/null" });
+    await shell.output("git", "add", "--all");
+    await shell.output("git", "-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "-qm", "Test");
+    return `git+${pathToFileURL(repository).href}`;
+  }
+
+  [Symbol.dispose](): void {
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,60 @@
+import type { TestProjectInlineConfiguration } from "vitest/config";
+
+/** Says what the suites of each folder share, and how many run at once. scripts/test-long.ts puts the folders into lanes. */
+export const projects: TestProjectInlineConfiguration[] = [
+  {
+    extends: true,
+    test: {
+      name: "control-plane",
+      include: ["test/long/control-plane/*.test.ts"],
+      globalSetup: ["test/real/harness/global-setup.ts"],
+      maxWorkers: 1,
+      sequence: { groupOrder: 10 },
+    },
+  },
+  {
+    extends: true,
+    test: {
+      name: "node",
+      include: ["test/long/node/*.test.ts"],
+      maxWorkers: 1,
+      sequence: { groupOrder: 20 },
+    },
+  },
+  {
+    extends: true,
+    test: {
+      name: "healthy",
+      include: ["test/long/healthy/*.test.ts"],
+      maxWorkers: 1,
+      sequence: { groupOrder: 30 },
+    },
+  },
+  {
+    extends: true,
+    test: {
+      name: "faults",
+      include: ["test/long/faults/*.test.ts"],
+      maxWorkers: 1,
+      sequence: { groupOrder: 40 },
+    },
+  },
+  {
+    extends: true,
+    test: {
+      name: "delays",
+      include: ["test/long/delays/*.test.ts"],
+      maxWorkers: 1,
+      sequence: { groupOrder: 50 },
+    },
+  },
+  {
+    extends: true,
+    test: {
+      name: "packages",
+      include: ["test/long/packages/*.test.ts"],
+      maxWorkers: 2,
+      sequence: { groupOrder: 60 },
+    },
+  },
+];

@@ -1,0 +1,35 @@
+import { describe, test } from "vitest";
+import { OLDER_VERSIONS, useKubernetes } from "../real/harness/index.ts";
+import { CI_KUBERNETES } from "../real/harness/suites.ts";
+import { describeOrdinaryCluster } from "../long/healthy/ordinary-cluster/suite.ts";
+import { describeHealthyControllers } from "../long/faults/silent-controllers/healthy.ts";
+import { controllerManager, kopf, scheduler } from "../long/faults/silent-controllers/programs.ts";
+import { describeSilentControllers } from "../long/faults/silent-controllers/suite.ts";
+import { expectToPass } from "./other-suites.ts";
+
+const LIBRARY_SUITES = [
+  "consistency-wait",
+  "election",
+  "half-open-connections",
+  "readme-trace",
+  "contract",
+  "read-your-writes",
+];
+const programs = [controllerManager, scheduler, kopf];
+
+// At their full length, these suites would take three hours per version.
+describe.each(OLDER_VERSIONS)("Kubernetes %s", (version) => {
+  useKubernetes(version);
+
+  describeSilentControllers({ programs, realTime: false });
+  describeHealthyControllers({ programs, realTime: false, rounds: 1, roundMs: 180_000, pods: 50 });
+  describeOrdinaryCluster({
+    quiet: { seconds: 70, restartsAt: [] },
+    busy: { seconds: 60, restartsAt: [15], jobEveryMs: 3_000 },
+  });
+
+  // CI runs all of test/real with that version.
+  if (version === CI_KUBERNETES)
+    test("passes the long tests of the library", () => expectToPass("long", LIBRARY_SUITES));
+  test("passes the tests of the checks of Jobs", () => expectToPass("long", ["stuck-jobs"]));
+});
