@@ -1,9 +1,9 @@
-import { defineConfig } from "vitest/config";
+import { defineConfig, type ViteUserConfig } from "vitest/config";
 import { projects } from "./test/long/projects.ts";
 import { packedLibrary } from "./test/real/harness/packed-library.ts";
 import { sourceConditions } from "./vitest.config.ts";
 
-const config: ReturnType<typeof defineConfig> = defineConfig({
+const config: ViteUserConfig = defineConfig({
   plugins: [packedLibrary],
   resolve: { conditions: sourceConditions },
   ssr: { resolve: { conditions: sourceConditions } },

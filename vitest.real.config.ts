@@ -1,6 +1,6 @@
 import { defineConfig } from "vitest/config";
 import { packedLibrary } from "./test/real/harness/packed-library.ts";
-import { projectsOf } from "./test/real/harness/projects.ts";
+import { realProjects } from "./test/real/harness/projects.ts";
 import { ciKubernetesFolder } from "./test/real/harness/suites.ts";
 import { SlowestFirst } from "./test/slowest-first.ts";
 import { sourceConditions } from "./vitest.config.ts";
@@ -23,7 +23,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
     testTimeout: 120_000,
     hookTimeout: 600_000, // some hooks install packages
     projects: [
-      ...projectsOf("real", ONE_PER_CORE),
+      ...realProjects(ONE_PER_CORE),
       {
         extends: true,
         test: {

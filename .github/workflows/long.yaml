@@ -1,4 +1,4 @@
-# Runs each suite of test/long on a machine of its own. A release requires it.
+# Runs each lane of test/long on a machine of its own, which a release requires. Once a week and by hand, each suite of test/weekly gets one too.
 name: Long tests
 on:
   schedule:
@@ -17,17 +17,22 @@ jobs:
     timeout-minutes: 120
     outputs:
       cache-key: ${{ steps.plan.outputs.cache-key }}
-      suites: ${{ steps.plan.outputs.suites }}
+      runs: ${{ steps.plan.outputs.runs }}
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - id: plan
-        name: List the suites
+        name: List the lanes and suites
         run: |
-          suites="$(node -p 'JSON.stringify(fs.globSync("test/long/*.test.ts").map((file) => path.basename(file, ".test.ts")).sort())')"
-          printf 'suites=%s\ncache-key=%s\n' "$suites" "$CACHE_KEY" >>"$GITHUB_OUTPUT"
+          runs=("test:long -- shared" "test:long -- separate")
+          if [ "$IS_WEEKLY" = true ]; then
+            for file in test/weekly/*.test.ts; do runs+=("test:weekly -- $file"); done
+          fi
+          list="$(node -p 'JSON.stringify(process.argv.slice(1))' "${runs[@]}")"
+          printf 'runs=%s\ncache-key=%s\n' "$list" "$CACHE_KEY" >>"$GITHUB_OUTPUT"
         env:
+          IS_WEEKLY: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
           CACHE_KEY: all-tools-${{ hashFiles('tools/**', 'scripts/ci/build-tools.sh', 'scripts/install-kubernetes.sh', 'test/real/harness/versions.ts') }}
       - uses: actions/setup-go@v6
         with:
@@ -43,13 +48,13 @@ jobs:
           restore-keys: all-tools-
       - run: scripts/ci/install-packages.sh --all && scripts/ci/build-tools.sh --all
 
-  suite:
-    name: ${{ matrix.suite }}
+  run:
+    name: ${{ matrix.run }}
     needs: tools
     strategy:
       fail-fast: false
       matrix:
-        suite: ${{ fromJSON(needs.tools.outputs.suites) }}
+        run: ${{ fromJSON(needs.tools.outputs.runs) }}
     runs-on: ubuntu-24.04
     # Some suites need root, namespaces and cgroups.
     container:
@@ -62,7 +67,7 @@ jobs:
         with:
           persist-credentials: false
           # side-by-side takes earlier releases from the history.
-          fetch-depth: ${{ matrix.suite == 'side-by-side' && '0' || '1' }}
+          fetch-depth: 0
       # Installs the older versions of Kubernetes.
       - uses: mamba-org/setup-micromamba@v2
         with:
@@ -74,7 +79,7 @@ jobs:
           fail-on-cache-miss: true
       - run: scripts/ci/nest-cgroup.sh
       - run: git config --global --add safe.directory "$PWD" && scripts/ci/install-packages.sh --all && npm ci
-      - run: PATH="$PATH:$HOME/.cache/stalewatch/bin" npm run test:long -- "test/long/$SUITE.test.ts"
+      - run: PATH="$PATH:$HOME/.cache/stalewatch/bin" xargs npm run <<<"$RUN"
         env:
-          SUITE: ${{ matrix.suite }}
+          RUN: ${{ matrix.run }}
           STALEWATCH_REQUIRE_REAL: "1"

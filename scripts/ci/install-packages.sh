@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the Debian packages that .ci/run needs. With --all, it adds those that only `npm run test:long` needs. Needs root.
+# Installs the Debian packages that .ci/run needs. With --all, it adds those that only the long suites need. Needs root.
 set -euo pipefail
 
 packages=(prometheus prometheus-alertmanager openssl chromium fonts-dejavu-core fonts-liberation zsh fish curl)

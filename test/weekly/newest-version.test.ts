@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { afterAll, test, vi } from "vitest";
 import { buildCache, clusterTools, describeReal } from "../real/harness/index.ts";
-import { suitesIn } from "../real/harness/projects.ts";
+import { realSuites } from "../real/harness/projects.ts";
 import { expectToPass } from "./other-suites.ts";
 
 describeReal("the newest Kubernetes", [...clusterTools, "kubectl"], () => {
@@ -9,7 +9,7 @@ describeReal("the newest Kubernetes", [...clusterTools, "kubectl"], () => {
 
   test("passes the suites of test/real that need a control plane or kubectl", async () => {
     vi.stubEnv("KUBEBUILDER_ASSETS", join(buildCache, "bin"));
-    await expectToPass("real", suitesIn("real", /\bclusterTools\b|"kubectl"/));
+    await expectToPass("real", realSuites(/\bclusterTools\b|"kubectl"/));
   });
 
   test("passes the suites of the commands on a real node", async () => {

@@ -31,5 +31,5 @@ describe.each(OLDER_VERSIONS)("Kubernetes %s", (version) => {
   // CI runs all of test/real with that version.
   if (version === CI_KUBERNETES)
     test("passes the long tests of the library", () => expectToPass("long", LIBRARY_SUITES));
-  test("passes the tests of the checks of Jobs", () => expectToPass("long", ["stuck-jobs"]));
+  test("passes the tests of the checks of Jobs", () => expectToPass("long", ["control-plane/stuck-jobs"]));
 });

@@ -29,6 +29,12 @@ test.each(
   expectOneJob(installed, { clientNode, promClient, format }),
 );
 
+test("a controller on client-node 0.17 waits for its own writes", async () => {
+  await using oldest = await InstalledPackage.create("client-node-0@npm:@kubernetes/client-node@0.17.0");
+  for (const format of ["mjs", "cjs"] as const)
+    await expectOneJob(oldest, { clientNode: "client-node-0", promClient: "prom-client", format });
+});
+
 test("prom-client 12 gets no metrics of the controller, and keeps its own", async () => {
   const script = `
     const { register, Counter } = require("prom-client-12");

@@ -2,8 +2,8 @@ import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { promisify } from "node:util";
-import { describe, expect, it, onTestFinished } from "vitest";
-import { describeReal, eventually, packedProduct, Prometheus } from "../../real/harness/index.ts";
+import { expect, it, onTestFinished } from "vitest";
+import { describeReal, packedProduct, Prometheus } from "../../real/harness/index.ts";
 import { panelsWithoutData } from "../faults/alerts/panels.ts";
 
 /** Without the variables of npm, with which the demo would print npx. */
@@ -40,8 +40,8 @@ async function play(during: (output: string) => Promise<void>): Promise<string> 
   return out;
 }
 
-describe("stalewatch demo, in real time", { timeout: 400_000 }, () => {
-  it("explains Jobs, an operator and a hook, tolerates a stale cache, finds a stale cache and a silent controller, and cleans up", async () => {
+describeReal("stalewatch demo, in real time", ["prometheus"], () => {
+  it("explains Jobs, an operator and a hook, tolerates a stale cache, finds a stale cache and a silent controller, fills the dashboards, and cleans up", async () => {
     let urls: readonly string[] = [];
     const output = await play(async (text) => {
       urls = text.match(/http:\/\/127\.0\.0\.1:\d+\/\S+/g) ?? [];
@@ -64,6 +64,7 @@ describe("stalewatch demo, in real time", { timeout: 400_000 }, () => {
           "controllers backup-operator": expect.stringContaining("Backup shop/orders"),
           "lag --all": expect.stringMatching(/^billing /m),
         });
+      await expectDataInEveryPanel(text);
     });
     const [
       ,
@@ -118,21 +119,13 @@ describe("stalewatch demo, in real time", { timeout: 400_000 }, () => {
   });
 });
 
-describeReal("the dashboards", ["prometheus"], () => {
-  it("have data in every panel at the end of the demo", { timeout: 600_000 }, async () => {
-    await play(async (text) => {
-      const addresses = text.match(/127\.0\.0\.1:\d+(?=\/metrics$)/gm) ?? [];
-      const scrapes = addresses.map((address) => ({ job_name: address, static_configs: [{ targets: [address] }] }));
-      await using prometheus = await Prometheus.start({ config: { scrape_configs: scrapes } });
-      const hasAllData = async (): Promise<boolean> => {
-        expect(await panelsWithoutData(prometheus)).toEqual([]);
-        return true;
-      };
-      // A rate needs two runs of the CronJob.
-      await eventually("all panels have data", hasAllData, { timeoutMs: 180_000, everyMs: 5_000 });
-    });
-  });
-});
+async function expectDataInEveryPanel(output: string): Promise<void> {
+  const addresses = output.match(/127\.0\.0\.1:\d+(?=\/metrics$)/gm) ?? [];
+  const scrapes = addresses.map((address) => ({ job_name: address, static_configs: [{ targets: [address] }] }));
+  await using prometheus = await Prometheus.start({ config: { scrape_configs: scrapes } });
+  // A rate needs two runs of the CronJob.
+  await expect.poll(() => panelsWithoutData(prometheus), { timeout: 240_000, interval: 5_000 }).toEqual([]);
+}
 
 function kubeconfigIn(output: string): string {
   return /kubectl --kubeconfig (\S+)/.exec(output)?.[1] ?? "";

@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { archiveName, root, thisPlatform, version } from "../../../scripts/release/files.ts";
 import { freePort, pause } from "../../real/harness/daemon.ts";
-import { clusterTools, Daemon, describeReal, RealCluster, requireTool } from "../../real/harness/index.ts";
+import { clusterTools, Daemon, describeReal, RealCluster, requireTool, reserveDist } from "../../real/harness/index.ts";
 import { FAILED_JOB_ROW, namespaceWithFailedJob } from "./installation/failed-job.ts";
 
 const PATIENCE = { timeoutMs: 180_000 };
@@ -122,6 +122,7 @@ describeReal("the files of a release", [...clusterTools, "kubectl", "crane"], ()
     let bare: Root;
 
     beforeAll(async () => {
+      await using _dist = await reserveDist();
       await output("npm", "run", "executable", "--", work);
       bare = new Root();
       const bin = join(bare.path, "bin");
@@ -190,7 +191,9 @@ describeReal("the files of a release", [...clusterTools, "kubectl", "crane"], ()
       const args = ["registry", "serve", `--address=${address}`];
       registry = new Daemon({ name: "registry", command: requireTool("crane"), args, directory: work });
       await registry.whenReady(async () => (await fetch(`http://${address}/v2/`)).ok);
+      await using _dist = await reserveDist();
       await output("npm", "run", "image", "--", `${address}/team/stalewatch`);
+      await output("scripts/image-root.sh", join(work, "docker"));
       reference = `${address}/team/stalewatch:${version}`;
       ({ config } = JSON.parse(await output("crane", "config", reference)));
       image = Object.assign(new Root(), { user: config.User, env: config.Env });
@@ -202,7 +205,6 @@ describeReal("the files of a release", [...clusterTools, "kubectl", "crane"], ()
 
     test("is valid, and has the files of the Dockerfile in at most 150 MB", async () => {
       expect(await output("crane", "validate", "--remote", reference)).toContain("PASS");
-      await output("scripts/image-root.sh", join(work, "docker"));
       expect(await output("diff", "-r", "--exclude=kubeconfig", join(work, "docker"), image.path)).toBe("");
       expect(Number.parseInt(await output("du", "-sb", image.path), 10)).toBeLessThanOrEqual(150_000_000);
     });
@@ -225,6 +227,7 @@ describeReal("the files of a release", [...clusterTools, "kubectl", "crane"], ()
     });
 
     test("is the same as an archive", async () => {
+      await using _dist = await reserveDist();
       await output("npm", "run", "image", "--", join(work, "image.tar"));
       await output("crane", "push", join(work, "image.tar"), `${address}/archive`);
       // The configuration has the digest of the files.

@@ -5,6 +5,7 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { version } from "../../../src/runtime/base/index.ts";
 import { folderOf } from "../../monitor/sources/files.ts";
+import { reserveDist } from "../../real/harness/locks.ts";
 
 const root = join(import.meta.dirname, "../../..");
 
@@ -14,6 +15,7 @@ function run(program: string, ...args: readonly string[]): Promise<unknown> {
 
 test("the files of a release are built", async () => {
   const folder = join(folderOf({}), "release");
+  await using _dist = await reserveDist();
   await run("scripts/release-files.sh", `v${version}`, "registry.example.com/stalewatch", folder);
   expect(readdirSync(folder).join(" ")).toContain(`stalewatch-${version}.tgz`);
 });

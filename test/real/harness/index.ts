@@ -22,4 +22,4 @@ export { sampleOf, samplesOf, Sidecar, type SidecarOptions } from "./sidecar.ts"
 export { buildCache, clusterTools, describeReal, requireTool, type Tool } from "./suites.ts";
 export { kubernetesMinor, OLDER_VERSIONS, useKubernetes } from "./versions.ts";
 export { type Point, VictoriaMetrics } from "./victoria-metrics.ts";
-export { reserveDefaultPorts } from "./default-ports.ts";
+export { reserveDefaultPorts, reserveDist } from "./locks.ts";

@@ -4,9 +4,9 @@ import type { TestProjectInlineConfiguration } from "vitest/config";
 
 const root = join(import.meta.dirname, "../../..");
 
-/** Returns the names of the suites in test/real or test/long whose source matches. */
-export function suitesIn(folder: "real" | "long", source: RegExp = /^/): string[] {
-  return globSync(`test/${folder}/*.test.ts`, { cwd: root })
+/** Returns the names of the suites in test/real whose source matches. */
+export function realSuites(source: RegExp): string[] {
+  return globSync("test/real/*.test.ts", { cwd: root })
     .filter((path) => source.test(readFileSync(join(root, path), "utf8")))
     .map((path) => basename(path, ".test.ts"))
     .toSorted();
@@ -16,11 +16,11 @@ export function suitesIn(folder: "real" | "long", source: RegExp = /^/): string[
  * Vitest starts shared clusters only if it runs a suite of the project `shared`. The suite's own file must call `sharedCluster`.
  * `options` apply to both projects.
  */
-export function projectsOf(folder: "real" | "long", options: object = {}): TestProjectInlineConfiguration[] {
-  const shared = suitesIn(folder, /\bsharedCluster\(/).map((suite) => `test/${folder}/${suite}.test.ts`);
+export function realProjects(options: object): TestProjectInlineConfiguration[] {
+  const shared = realSuites(/\bsharedCluster\(/).map((suite) => `test/real/${suite}.test.ts`);
   const globalSetup = ["test/real/harness/global-setup.ts"];
   return [
     { extends: true, test: { name: "shared", include: shared, globalSetup, ...options } },
-    { extends: true, test: { name: "separate", include: [`test/${folder}/*.test.ts`], exclude: shared, ...options } },
+    { extends: true, test: { name: "separate", include: ["test/real/*.test.ts"], exclude: shared, ...options } },
   ];
 }

@@ -3,6 +3,7 @@ import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFi
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { reserveDist } from "../locks.ts";
 import { requireTool } from "../suites.ts";
 
 const exec = promisify(execFile);
@@ -14,6 +15,7 @@ export const ARCHITECTURE: string = process.arch === "x64" ? "amd64" : process.a
 /** Pushes the image of Stalewatch as the README does. */
 export async function pushStalewatch(reference: string): Promise<void> {
   const PATH = [dirname(requireTool("crane")), process.env["PATH"]].join(delimiter);
+  await using _dist = await reserveDist();
   await exec("npm", ["run", "image", "--", reference], { cwd: root, env: { ...process.env, PATH } });
 }
 
