@@ -7,8 +7,8 @@ export const projects: TestProjectInlineConfiguration[] = [
     test: {
       name: "control-plane",
       include: ["test/long/control-plane/*.test.ts"],
-      globalSetup: ["test/real/harness/global-setup.ts"],
-      maxWorkers: 1,
+      globalSetup: ["test/long/control-plane/global-setup.ts"],
+      maxWorkers: 3,
       sequence: { groupOrder: 10 },
     },
   },

@@ -8,12 +8,10 @@ import { describeSilentControllers } from "../long/faults/silent-controllers/sui
 import { expectToPass } from "./other-suites.ts";
 
 const LIBRARY_SUITES = [
-  "consistency-wait",
-  "election",
-  "half-open-connections",
-  "readme-trace",
-  "contract",
-  "read-your-writes",
+  "control-plane/election",
+  "control-plane/read-your-writes",
+  "control-plane/traces",
+  "faults/contract",
 ];
 const programs = [controllerManager, scheduler, kopf];
 

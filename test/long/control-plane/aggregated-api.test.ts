@@ -4,14 +4,7 @@ import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { Diagnosis } from "../../../src/monitor/doctor/index.ts";
-import {
-  type ClusterAccess,
-  clusterTools,
-  describeReal,
-  eventually,
-  sharedCluster,
-  stalewatch,
-} from "../../real/harness/index.ts";
+import { clusterTools, describeReal, eventually, RealCluster, stalewatch } from "../../real/harness/index.ts";
 
 const GROUP = "/apis/aggregated.example.com/v1";
 const API_SERVICE = "/apis/apiregistration.k8s.io/v1/apiservices";
@@ -39,11 +32,12 @@ function serveAggregatedApi({ cert, key }: { cert: string; key: string }): Serve
 }
 
 describeReal("an aggregated API without the end of the initial events", clusterTools, () => {
-  let cluster: ClusterAccess;
+  let cluster: RealCluster;
   let server: Server;
 
   beforeAll(async () => {
-    cluster = sharedCluster();
+    // The broken API would reach every client of a shared cluster, and doctor examines all of it.
+    cluster = await RealCluster.start({ controllerManager: false });
     server = serveAggregatedApi(cluster.authority.issue("aggregated"));
     server.listen(0, "127.0.0.1");
     await once(server, "listening");
@@ -68,8 +62,7 @@ describeReal("an aggregated API without the end of the initial events", clusterT
   });
 
   afterAll(async () => {
-    await cluster?.raw.exchange("DELETE", `${API_SERVICE}/v1.aggregated.example.com`);
-    await cluster?.raw.exchange("DELETE", "/api/v1/namespaces/default/services/aggregated");
+    await cluster?.stop();
     server?.closeAllConnections();
     server?.close();
   });

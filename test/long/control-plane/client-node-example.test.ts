@@ -44,6 +44,7 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
   let address: string;
 
   beforeAll(async () => {
+    // The example reconciles the Reports of all namespaces, and a Job controller would add reconciles to those that the tests count.
     cluster = stack.use(await RealCluster.start({ controllerManager: false }));
     proxy = stack.use(await DelayingProxy.start(cluster, { resource: "jobs", delayMs: JOBS_LATE_MS }));
     address = `127.0.0.1:${await freePort()}`;

@@ -10,6 +10,7 @@ import { answersOf, type Dashboard, lineOf } from "../faults/alerts/panels.ts";
 import { kubectl, MONITORING, objectsOf } from "../../real/chart/tools.ts";
 import {
   buildCache,
+  type ClusterAccess,
   clusterTools,
   Daemon,
   DelayingProxy,
@@ -19,7 +20,7 @@ import {
   type Json,
   packedProduct,
   pause,
-  RealCluster,
+  sharedCluster,
 } from "../../real/harness/index.ts";
 import { root } from "../../real/installed-package.ts";
 
@@ -38,7 +39,8 @@ const TOOLS = [...clusterTools, "kubectl", "prometheus", "prometheus-alertmanage
 
 describeReal("a controller without a sidecar", TOOLS, () => {
   const stack = new AsyncDisposableStack();
-  let cluster: RealCluster;
+  let cluster: ClusterAccess;
+  let namespace: string;
   /** Delivers the watch of Jobs to the InformerController. */
   let proxy: DelayingProxy;
   let monitoring: Monitoring;
@@ -46,10 +48,12 @@ describeReal("a controller without a sidecar", TOOLS, () => {
 
   beforeAll(async () => {
     loadGrafana();
-    cluster = stack.use(await RealCluster.start({ controllerManager: false }));
-    const crds = ["-f", join(buildCache, "bin/operator-crds/monitoring.coreos.com_servicemonitors.yaml")];
-    await kubectl(cluster, "create", "--validate=false", ...crds, "-f", join(root, "examples/client-node/crd.yaml"));
-    await kubectl(cluster, "wait", "--for=condition=Established", "crd", "--all", "--timeout=90s");
+    cluster = sharedCluster();
+    namespace = await cluster.namespace("alone");
+    const serviceMonitors = join(buildCache, "bin/operator-crds/monitoring.coreos.com_servicemonitors.yaml");
+    const crds = ["-f", serviceMonitors, "-f", join(root, "examples/client-node/crd.yaml")];
+    await kubectl(cluster, "create", "--validate=false", ...crds);
+    await kubectl(cluster, "wait", "--for=condition=Established", "--timeout=90s", ...crds);
     await kubectl(cluster, "apply", "-f", manifest("deploy.yaml"), "-f", manifest("monitoring.yaml"));
     const jobs = [await startInformerController(), await startManager()];
     const rules = parse(installed("alerts/controller.rules.yaml")) as object;
@@ -72,8 +76,9 @@ describeReal("a controller without a sidecar", TOOLS, () => {
   async function startManager(): Promise<object[]> {
     const connection = await loadCluster({ kubeconfig: cluster.kubeconfig() });
     stack.defer(() => connection.close());
+    await cluster.raw.post(`/api/v1/namespaces/${namespace}/configmaps`, { metadata: { name: "settings" } });
     const controller = new Controller("settings", {
-      for: resources.configMaps,
+      for: { resource: resources.configMaps, scope: { namespace } },
       intervals: [Tick],
       reconcile: ({ requeue }) => requeue.after(Tick),
     });
@@ -95,7 +100,7 @@ describeReal("a controller without a sidecar", TOOLS, () => {
 
   function createReport(name: string): Promise<Json> {
     const report = { apiVersion: "example.com/v1", kind: "Report", metadata: { name } };
-    return cluster.raw.post("/apis/example.com/v1/namespaces/default/reports", report);
+    return cluster.raw.post(`/apis/example.com/v1/namespaces/${namespace}/reports`, report);
   }
 
   /** Waits until each panel in the first row has this text. Panels that say that they need the sidecar may be empty instead. */
@@ -122,9 +127,9 @@ describeReal("a controller without a sidecar", TOOLS, () => {
   }
 
   test("the ServiceMonitor selects the Service, and its role lets Prometheus scrape", async () => {
-    const namespace = "namespaces/backup-controller";
-    const { spec } = await cluster.raw.get(`${MONITORING}/${namespace}/servicemonitors/backup-controller`);
-    const service = await cluster.raw.get(`/api/v1/${namespace}/services/backup-controller`);
+    const place = "namespaces/backup-controller";
+    const { spec } = await cluster.raw.get(`${MONITORING}/${place}/servicemonitors/backup-controller`);
+    const service = await cluster.raw.get(`/api/v1/${place}/services/backup-controller`);
     expect(service.metadata.labels).toEqual(spec.selector.matchLabels);
     expect(service["spec"].ports).toMatchObject([{ name: spec.endpoints[0].port }]);
     const running = "group by (job) (stalewatch_longest_stale_sync_wait_seconds)";
@@ -134,7 +139,7 @@ describeReal("a controller without a sidecar", TOOLS, () => {
 
   test("healthy controllers send nothing, and fill the first row of the dashboard", async () => {
     await createReport("sales");
-    const jobs = "/apis/batch/v1/namespaces/default/jobs";
+    const jobs = `/apis/batch/v1/namespaces/${namespace}/jobs`;
     await eventually("it has its Job", async () => (await cluster.raw.get(jobs)).items?.length === 1, WAIT);
     await expectFirstRow({ "Stale caches": "0", "Caches that are stale now": "" });
     await pause(Math.max(0, quietSince + QUIET_MS - Date.now()));

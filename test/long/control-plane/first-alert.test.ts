@@ -3,12 +3,12 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { headOf, type Monitoring, scrapeJobs, startMonitoring, textOf } from "../../real/alerts/monitoring.ts";
 import {
+  type ClusterAccess,
   clusterTools,
-  ControllerManager,
   describeReal,
   eventually,
   pause,
-  RealCluster,
+  sharedCluster,
   Sidecar,
 } from "../../real/harness/index.ts";
 import { createJob, forEach, jobNames, jobSpec } from "../../real/jobs.ts";
@@ -23,14 +23,16 @@ describeReal(
   [...clusterTools, "prometheus", "prometheus-alertmanager"],
   () => {
     const stack = new AsyncDisposableStack();
-    let cluster: RealCluster;
+    let cluster: ClusterAccess;
+    let namespace: string;
     let before: Monitoring;
     let after: Monitoring;
 
     async function startSidecar(): Promise<Sidecar> {
       const thresholds = join(cluster.directory, "thresholds.yaml");
       writeFileSync(thresholds, "- { check: quota-exceeded, warning: 15s }");
-      return stack.use(await Sidecar.start({ kubeconfig: cluster.kubeconfig(), args: [`--thresholds=${thresholds}`] }));
+      const args = [`--namespace=${namespace}`, `--thresholds=${thresholds}`];
+      return stack.use(await Sidecar.start({ kubeconfig: cluster.kubeconfig(), args }));
     }
 
     async function monitor({ metricsAddress }: Sidecar): Promise<Monitoring> {
@@ -39,14 +41,16 @@ describeReal(
 
     async function breakJobs(): Promise<void> {
       const { raw } = cluster;
-      const quota = { metadata: { name: "compute" }, spec: { hard: { pods: "0" } } };
-      await raw.post("/api/v1/namespaces/shop/resourcequotas", quota);
+      const core = `/api/v1/namespaces/${namespace}`;
+      const hard = { pods: "0" };
+      await raw.post(`${core}/resourcequotas`, { metadata: { name: "compute" }, spec: { hard } });
+      await raw.patch(`${core}/resourcequotas/compute/status`, { status: { hard, used: hard } });
       const pod = { metadata: { name: "probe" }, spec: { containers: [{ name: "main", image: "main" }] } };
       await eventually("the quota rejects pods", async () => {
-        return (await raw.exchange("POST", "/api/v1/namespaces/shop/pods?dryRun=All", pod)).body.includes("quota");
+        return (await raw.exchange("POST", `${core}/pods?dryRun=All`, pod)).body.includes("exceeded quota");
       });
-      await forEach(jobNames(3), (name) => createJob(cluster, "shop", name));
-      await raw.post("/apis/batch/v1/namespaces/shop/cronjobs", {
+      await forEach(jobNames(3), (name) => createJob(cluster, namespace, name));
+      await raw.post(`/apis/batch/v1/namespaces/${namespace}/cronjobs`, {
         metadata: { name: "report" },
         spec: { schedule: "* * * * *", concurrencyPolicy: "Forbid", jobTemplate: { spec: jobSpec } },
       });
@@ -57,7 +61,7 @@ describeReal(
         `${count} Jobs have been rejected for over a second`,
         async () => {
           const { items = [] } = await cluster.raw.get(
-            "/api/v1/namespaces/shop/events?fieldSelector=reason=FailedCreate",
+            `/api/v1/namespaces/${namespace}/events?fieldSelector=reason=FailedCreate`,
           );
           const past = items.filter((event) => Date.parse(event["firstTimestamp"]) + 1_000 < Date.now());
           return new Set(past.map((event) => event["involvedObject"].name as string)).size === count;
@@ -67,10 +71,9 @@ describeReal(
     }
 
     beforeAll(async () => {
-      cluster = stack.use(await RealCluster.start({ controllerManager: false }));
-      const controllers = ["cronjob-controller", "job-controller", "resourcequota-controller"];
-      stack.use(await ControllerManager.start(cluster, { controllers }));
-      await cluster.raw.post("/api/v1/namespaces", { metadata: { name: "shop" } });
+      cluster = sharedCluster();
+      namespace = await cluster.namespace("shop");
+      stack.defer(async () => void (await cluster.raw.delete(`/api/v1/namespaces/${namespace}`)));
       const sidecar = await startSidecar();
       await pause(10_000);
       await breakJobs();
@@ -93,7 +96,9 @@ describeReal(
 
     test("ten seconds after the installation is one notification, to the team", async () => {
       expect(before.notifications.map(headOf)).toEqual(["firing team-shop StalewatchJobsBlocked"]);
-      expect(before.notifications.map(textOf).join()).toMatch(/^Jobs are blocked by quota shop\/compute: /);
+      expect(before.notifications.map(textOf).join()).toMatch(
+        new RegExp(`^Jobs are blocked by quota ${namespace}/compute: `),
+      );
       const alerts = await before.prometheus.query("ALERTS");
       expect(alerts.map(({ metric }) => metric["alertname"])).toEqual(["StalewatchJobsBlocked"]);
     });

@@ -1,24 +1,27 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Agent, request } from "undici";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import type { CacheView } from "../../../src/runtime/status/index.ts";
 import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { builtInProfiles } from "../../../src/monitor/profiles/index.ts";
 import { isBuiltIn } from "../../../src/monitor/objects/index.ts";
 import type { Diagnosis } from "../../../src/monitor/doctor/index.ts";
-import { CHART, helm, installOperatorCrds, kubectl, MONITORING, run } from "../../real/chart/tools.ts";
+import { CHART, helm, installOperatorCrds, kubectl, MONITORING } from "../../real/chart/tools.ts";
 import {
   clusterTools,
   type Daemon,
   describeReal,
   eventually,
   type Json,
+  packedProduct,
   Prometheus,
   RealCluster,
+  reserveDefaultPorts,
   type Rule,
   stalewatch,
 } from "../../real/harness/index.ts";
+import { root, run } from "../../real/installed-package.ts";
 import { ACCOUNT_FOLDER, startPod } from "./image-installation/pod.ts";
 
 const ROLE = "/apis/rbac.authorization.k8s.io/v1/clusterroles/stalewatch";
@@ -49,15 +52,19 @@ let prometheusToken: string;
 
 describeReal("an installation with the image", [...clusterTools, "helm", "kubectl", "prometheus"], () => {
   beforeAll(async () => {
-    await run("npm", "run", "build");
+    // Doctor examines the whole cluster, and the tests expect its exact answer.
     cluster = await RealCluster.start({ controllerManager: false });
     image = join(cluster.directory, "image");
-    await run("scripts/image-root.sh", image);
+    await run(join(root, "scripts/image-root.sh"), [image], join(packedProduct().project, "node_modules/stalewatch"));
     await installOperatorCrds(cluster);
     prometheusToken = await cluster.serviceAccountToken("default", "prometheus", 7_200);
     await createWorkloads();
   }, 600_000);
   afterAll(() => cluster.stop());
+  beforeEach(async () => {
+    const ports = await reserveDefaultPorts();
+    return () => ports[Symbol.asyncDispose]();
+  });
 
   test("becomes ready with the default values", async () => {
     await install();

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
 import { loadGrafana } from "../faults/alerts/grafana.ts";
-import { planOf } from "../faults/alerts/monitored-cluster.ts";
 import { headOf, scrapeJobs, shortened, startMonitoring, textOf } from "../../real/alerts/monitoring.ts";
 import { firstRows, queriesOf, resultsOf } from "../faults/alerts/panels.ts";
 import {
+  type ClusterAccess,
   clusterTools,
   Daemon,
   describeReal,
@@ -14,8 +14,8 @@ import {
   Kubelet,
   pause,
   Prometheus,
-  RealCluster,
   requireTool,
+  sharedCluster,
   Sidecar,
 } from "../../real/harness/index.ts";
 import { createJob, forEach, jobNames } from "../../real/jobs.ts";
@@ -35,21 +35,24 @@ describeReal(
   "rules and dashboards",
   [...clusterTools, "prometheus", "prometheus-3", "prometheus-alertmanager", "resync-peer", "grafana-data"],
   () => {
-    let cluster: RealCluster;
+    let cluster: ClusterAccess;
+    let namespace: string;
     beforeAll(async () => {
       loadGrafana();
-      cluster = await RealCluster.start();
-      await cluster.raw.post("/api/v1/namespaces", { metadata: { name: "orders" } });
+      cluster = sharedCluster();
+      namespace = await cluster.namespace("orders");
     });
-    afterAll(() => cluster?.stop());
 
     test.concurrent(
       "tell two clusters in one Prometheus apart, and report one that falls silent",
       { timeout: 400_000 },
       async () => {
         // Both agents scrape the same sidecar, so that only the label `cluster` distinguishes their series.
-        await using sidecar = await Sidecar.start({ kubeconfig: cluster.kubeconfig() });
-        await using _kubelet = new Kubelet(cluster, { namespace: "orders", plan: planOf });
+        await using sidecar = await Sidecar.start({
+          kubeconfig: cluster.kubeconfig(),
+          args: [`--namespace=${namespace}`],
+        });
+        await using _kubelet = new Kubelet(cluster, { namespace, plan: () => ["running", "failed"] });
         await using central = await startMonitoring({ args: ["--web.enable-remote-write-receiver"] });
         const { prometheus, notifications } = central;
         await using _eu = await startAgent("eu-1", sidecar, prometheus);
@@ -58,13 +61,13 @@ describeReal(
         await eventually("both clusters are known", async () => (await prometheus.query(installed)).length === 2, WAIT);
         // Until then, Prometheus may have reported correctly that there is no sidecar.
         const sent = (): typeof notifications => notifications.filter(({ alerts }) => alerts[0]?.labels["cluster"]);
-        await createJob(cluster, "orders", "import-failing");
+        await createJob(cluster, namespace, "import-failing");
         await eventually("two notifications", () => sent().length >= 2, WAIT);
         expect(
           sent()
             .map((one) => textOf(one).split(":")[0] ?? "")
             .toSorted(),
-        ).toEqual(["[eu-1] Job orders/import-failing has failed", "[us-1] Job orders/import-failing has failed"]);
+        ).toEqual(["eu-1", "us-1"].map((name) => `[${name}] Job ${namespace}/import-failing has failed`));
         expect(await firstRows(prometheus)).toMatch(/Failed: 2\n/);
         expect(await firstRows(prometheus, "eu-1")).toMatch(/Failed: 1\n.*eu-1/s);
         expect(await firstRows(prometheus, "eu-1")).not.toContain("us-1");
@@ -88,11 +91,12 @@ describeReal(
       { timeout: 400_000 },
       async () => {
         await forEach(jobNames(15), (name) =>
-          cluster.raw.post("/api/v1/namespaces/orders/configmaps", { metadata: { name } }),
+          cluster.raw.post(`/api/v1/namespaces/${namespace}/configmaps`, { metadata: { name } }),
         );
         const addresses = { busy: `127.0.0.1:${await freePort()}`, hung: `127.0.0.1:${await freePort()}` };
         const start = (name: keyof typeof addresses, reconcileTime: string): Daemon => {
           const args = [
+            `--namespaces=${namespace}`,
             "--sync-period=2s",
             `--reconcile-time=${reconcileTime}`,
             `--metrics-bind-address=${addresses[name]}`,

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { clusterTools, describeReal, sampleOf, sharedCluster } from "../../real/harness/index.ts";
-import { owners, runExample } from "../../real/read-your-writes/example.ts";
+import { owners, runExample } from "./read-your-writes/example.ts";
 
-/** Each test makes 4,000 writes. */
+/** Each test makes four writes per owner. */
 const SLOW = { timeout: 400_000 };
 /** Minimum number of owners whose update arrives before the child. On a busy machine, some arrive later. */
 const early = owners / 4;
@@ -18,6 +18,7 @@ describeReal("the consistency gate with watches that are 500 ms late", clusterTo
     expect(skips).toBeGreaterThanOrEqual(early);
     expect(waits).toBeGreaterThanOrEqual(early);
     expect(waited / waits).toBeGreaterThan(0.05);
+    expect(waited / waits, "a wait ends with the event, not with the fallback interval").toBeLessThan(5);
   });
 
   test("if disabled, the same controller creates duplicates", SLOW, async () => {

@@ -42,6 +42,7 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), "stalewatch-stuck-"));
     thresholds = written("thresholds.yaml", THRESHOLDS.join("\n"));
+    // The scenarios stop the controllers, so they have their own cluster.
     stage = await ScenarioCluster.create(async (cluster) => {
       const credentials = await cluster.user("stalewatch", deployedPermissions());
       kubeconfig = cluster.kubeconfig({ credentials });

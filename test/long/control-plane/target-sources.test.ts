@@ -38,6 +38,7 @@ describeReal("targets in Prometheus and in the cluster", [...clusterTools, "prom
   let events: EventRecord;
 
   beforeAll(async () => {
+    // The only Job controller of the cluster must be the one behind the proxy.
     started.push((cluster = await RealCluster.start({ controllerManager: false })));
     started.push((proxy = await DelayingProxy.start(cluster, { resource: "jobs", delayMs: 0 })));
     started.push((events = await EventRecord.start(cluster, TYPES)));

@@ -2,6 +2,8 @@ import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { Controller, ControllerGroup } from "../../../src/runtime/controller/index.ts";
 import { type Cluster, KubeClient, loadCluster, resources } from "../../../src/runtime/kube/index.ts";
 import { type OpenTelemetry, startOpenTelemetry } from "../../../src/runtime/telemetry/index.ts";
+import { codeBlocks, read } from "../../docs/markdown.ts";
+import { startProgram } from "../../real/documented-program.ts";
 import {
   type ClusterAccess,
   clusterTools,
@@ -11,6 +13,7 @@ import {
   type JaegerSpan,
   sharedCluster,
 } from "../../real/harness/index.ts";
+import { InstalledPackage } from "../../real/installed-package.ts";
 
 const service = "traces-test";
 
@@ -27,9 +30,9 @@ describeReal("traces of reconciles on a real cluster, in Jaeger", [...clusterToo
     vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", jaeger.endpoint);
     vi.stubEnv("OTEL_SERVICE_NAME", service);
     tracing = await startOpenTelemetry();
+    vi.unstubAllEnvs(); // the program of the README must choose its own name
   });
   afterAll(async () => {
-    vi.unstubAllEnvs();
     await cluster?.close();
     await jaeger?.[Symbol.asyncDispose]();
   });
@@ -92,15 +95,27 @@ describeReal("traces of reconciles on a real cluster, in Jaeger", [...clusterToo
     expect(passes.map(({ spanID }) => spanID).sort()).toEqual(writers);
     expect(new Set(passes.map(({ traceID }) => traceID)).size).toBe(3);
   });
-});
 
-function linksOf(span: JaegerSpan): string[] {
-  return span.references.filter(({ refType }) => refType === "FOLLOWS_FROM").map(({ spanID }) => spanID);
-}
+  test("the controller in README.md sends a trace", async () => {
+    const namespace = await access.namespace("readme");
+    await using installed = await InstalledPackage.copy();
+    const example = codeBlocks(read("README.md")).find(({ file }) => file === "controller.mts");
+    const { program } = await startProgram({
+      folder: installed.folder,
+      file: "controller.mts",
+      text: example?.text ?? "",
+      options: "registries: []",
+      env: { KUBECONFIG: access.kubeconfig(), OTEL_EXPORTER_OTLP_ENDPOINT: jaeger.endpoint },
+    });
+    await using _controller = program;
+    const metadata = { name: "hello", labels: { run: "once" } };
+    await access.raw.post(`/api/v1/namespaces/${namespace}/configmaps`, { metadata, data: { image: "busybox" } });
+    await eventually("a span in Jaeger", async () =>
+      (await jaeger.spans("runner")).some(({ operationName }) => operationName === "runner reconcile"),
+    );
+  });
 
-describeReal("Jaeger", ["jaeger"], () => {
-  test("accepts OTLP and returns links as references", async () => {
-    await using jaeger = await Jaeger.start();
+  test("Jaeger accepts OTLP and returns links as references", async () => {
     const linked = { traceId: "0af7651916cd43dd8448eb211c80319c", spanId: "b7ad6b7169203331" };
     const span = {
       traceId: "5b8aa5a2d2c872e8321cf37308d69df2",
@@ -111,11 +126,11 @@ describeReal("Jaeger", ["jaeger"], () => {
       endTimeUnixNano: `${Date.now() + 1}000000`,
       links: [linked],
     };
-    const service = { attributes: [{ key: "service.name", value: { stringValue: "harness" } }] };
+    const resource = { attributes: [{ key: "service.name", value: { stringValue: "harness" } }] };
     await fetch(`${jaeger.endpoint}/v1/traces`, {
       method: "POST",
       headers: { "content-type": "application/json" },
-      body: JSON.stringify({ resourceSpans: [{ resource: service, scopeSpans: [{ spans: [span] }] }] }),
+      body: JSON.stringify({ resourceSpans: [{ resource, scopeSpans: [{ spans: [span] }] }] }),
     });
     const spans = await eventually("the span arrives", async () => (await jaeger.spans("harness")).at(0));
     expect(spans.references).toMatchObject([
@@ -123,3 +138,7 @@ describeReal("Jaeger", ["jaeger"], () => {
     ]);
   });
 });
+
+function linksOf(span: JaegerSpan): string[] {
+  return span.references.filter(({ refType }) => refType === "FOLLOWS_FROM").map(({ spanID }) => spanID);
+}

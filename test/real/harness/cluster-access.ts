@@ -1,12 +1,12 @@
 import { inject } from "vitest";
-import { readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, globSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Authority, type Certificate } from "./authority.ts";
 import { type Credentials, RawClient } from "./raw-client.ts";
 
 declare module "vitest" {
   interface ProvidedContext {
-    /** One per worker. */
+    /** One per worker, or one for all. */
     clusters: readonly ClusterAddress[];
   }
 }
@@ -140,9 +140,17 @@ function certificateFiles(directory: string, name: string): Certificate | undefi
   }
 }
 
-/** Returns the cluster that the suites of this worker share. Call it in a hook or test inside `describeReal(..., clusterTools, ...)`. */
+/**
+ * Returns the cluster that this suite shares with others. Call it in a hook or test inside `describeReal(..., clusterTools, ...)`.
+ * Each caller gets its own `directory`, because suites that run concurrently would overwrite each other's certificates and logs.
+ */
 export function sharedCluster(): ClusterAccess {
-  const address = inject("clusters")[Number(process.env["VITEST_POOL_ID"]) - 1];
+  const clusters = inject("clusters");
+  const address = clusters[(Number(process.env["VITEST_POOL_ID"]) - 1) % clusters.length];
   if (address === undefined) throw new Error("the shared cluster was not started");
-  return new ClusterAccess(address);
+  const directory = mkdtempSync(join(address.directory, "suite-"));
+  for (const file of globSync("*.{crt,key}", { cwd: address.directory })) {
+    copyFileSync(join(address.directory, file), join(directory, file));
+  }
+  return new ClusterAccess({ server: address.server, directory });
 }

@@ -4,7 +4,12 @@ import { RealCluster } from "./real-cluster.ts";
 import { clusterTools, missingLine, missingTools } from "./suites.ts";
 
 /** Starts the clusters for the suites that do not break theirs. Each worker gets one, because suites also install and delete CRDs. */
-export async function setup(project: TestProject): Promise<() => Promise<void>> {
+export function setup(project: TestProject): Promise<() => Promise<void>> {
+  return startSharedClusters(project, project.config.maxWorkers);
+}
+
+/** Starts the clusters that `sharedCluster` returns. Returns the function that stops them. */
+export async function startSharedClusters(project: TestProject, count: number): Promise<() => Promise<void>> {
   const missing = missingTools(clusterTools);
   if (missing.length > 0) {
     console.warn(`skipping suites that need a cluster: ${missingLine(missing)}`);
@@ -13,7 +18,7 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
   }
   await using started = new AsyncDisposableStack();
   const clusters: RealCluster[] = [];
-  while (clusters.length < project.config.maxWorkers) clusters.push(started.use(await RealCluster.start()));
+  while (clusters.length < count) clusters.push(started.use(await RealCluster.start()));
   started.move();
   const addresses = clusters.map(({ address }) => address);
   project.provide("clusters", addresses);

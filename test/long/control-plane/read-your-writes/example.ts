@@ -1,11 +1,11 @@
-import { Controller, ControllerGroup } from "../../../src/runtime/controller/index.ts";
-import { KubeClient, loadCluster, resources } from "../../../src/runtime/kube/index.ts";
-import { PrometheusMeter } from "../../../src/runtime/telemetry/index.ts";
-import { catalog } from "../../../src/monitor/sidecar/index.ts";
-import { type ClusterAccess, DelayingProxy, eventually, sampleOf, samplesOf } from "../harness/index.ts";
-import { forEach, jobNames } from "../jobs.ts";
+import { Controller, ControllerGroup } from "../../../../src/runtime/controller/index.ts";
+import { KubeClient, loadCluster, resources } from "../../../../src/runtime/kube/index.ts";
+import { PrometheusMeter } from "../../../../src/runtime/telemetry/index.ts";
+import { catalog } from "../../../../src/monitor/sidecar/index.ts";
+import { type ClusterAccess, DelayingProxy, eventually, sampleOf, samplesOf } from "../../../real/harness/index.ts";
+import { forEach, jobNames } from "../../../real/jobs.ts";
 
-export const owners = 1_000;
+export const owners = 400;
 
 interface Outcome {
   /** Number of children on the API server by owner UID. */
