@@ -17,8 +17,20 @@ export const projects: TestProjectInlineConfiguration[] = [
     test: {
       name: "node",
       include: ["test/long/node/*.test.ts"],
-      maxWorkers: 1,
+      exclude: ["test/long/node/{lost,abandoned}-node.test.ts"],
+      globalSetup: ["test/long/node/global-setup.ts"],
+      maxWorkers: 4,
       sequence: { groupOrder: 20 },
+    },
+  },
+  {
+    extends: true,
+    test: {
+      name: "node-last",
+      include: ["test/long/node/{lost,abandoned}-node.test.ts"],
+      globalSetup: ["test/long/node/global-setup.ts"],
+      maxWorkers: 2,
+      sequence: { groupOrder: 21 },
     },
   },
   {

@@ -1,4 +1,4 @@
-// It must run alone, because the start of another node would remove the abandoned one.
+// Runs after the suites that start a node, because each start would remove the abandoned one.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readdirSync, readlinkSync } from "node:fs";

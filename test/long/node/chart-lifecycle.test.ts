@@ -1,22 +1,24 @@
 // Installs chart 0.2.0 in each mode on a real node, upgrades it, deletes its pod, rolls back and uninstalls.
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
+import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
 import { CHART, helm, run } from "../../real/chart/tools.ts";
 import type { Json } from "../../real/harness/index.ts";
-import { pushStalewatch, REGISTRIES, useNode } from "../../real/harness/node/index.ts";
+import { REGISTRIES } from "../../real/harness/node/index.ts";
 import { runAsPrinted } from "../../real/node/faults/printed.ts";
 import { container, NodeNamespace, PATIENCE, WORKS } from "../../real/node/node-namespace.ts";
+import { whenEstablished } from "../../real/node/operators/manifests.ts";
 import { offerVolume } from "./notification/volume.ts";
+import { useSharedNode } from "./shared-node.ts";
 
 const RELEASED_COMMIT = "f038f5d";
 const IMAGE = `--set=image.repository=${REGISTRIES.working}/stalewatch,image.tag=test`;
-const POLLING = { timeout: PATIENCE.timeoutMs, interval: 2_000 };
+const POLLING = { timeout: PATIENCE.timeoutMs, interval: 5_000 };
 
-const node = useNode();
+const node = useSharedNode();
 let released: string;
 
 beforeAll(async () => {
-  await pushStalewatch(`${node().registry}/stalewatch:test`);
   released = join(node().directory, "stalewatch-0.2.0.tgz");
   await run("git", "archive", `--output=${released}`, "--prefix=stalewatch/", `${RELEASED_COMMIT}:${CHART}`);
 });
@@ -70,12 +72,17 @@ test.for(["cluster", "namespace"])("mode %s keeps the failure of a deleted Job o
 test("rbac.installedTypes covers an operator with the next upgrade", async () => {
   const namespace = await NodeNamespace.create(node(), "stalewatch-types");
   const release = helmIn(namespace);
-  const controllers = (): Promise<string> => ask(namespace, namespace.name, "controllers", "-o=wide");
+  const type = "backups.example.com";
+  const controllers = async (): Promise<ControllersAnswer> =>
+    JSON.parse(await ask(namespace, namespace.name, "controllers", "-o=json"));
   await namespace.kubectl("apply", "-f", "examples/backup/crd.yaml");
+  await whenEstablished(node(), type);
   expect(await release("install", CHART, IMAGE, "--wait")).toContain("set rbac.installedTypes=true");
-  await expect.poll(controllers, POLLING).toMatch(/^Operators are not checked: 1 of 1 custom type may not be read/m);
+  await expect
+    .poll(async () => (await controllers()).unchecked, POLLING)
+    .toContainEqual(expect.objectContaining({ type, reason: "forbidden" }));
   await release("upgrade", CHART, "--reuse-values", "--set=rbac.installedTypes=true", "--wait");
-  await expect.poll(controllers, POLLING).toMatch(/^No controller needs attention/m);
+  await expect.poll(async () => (await controllers()).checked, POLLING).toContain(type);
   await release("uninstall");
 });
 

@@ -4,9 +4,10 @@ import { beforeAll, expect, test } from "vitest";
 import { codeBlocks, read, root } from "../../docs/markdown.ts";
 import { kubectl, objectsOf } from "../../real/chart/tools.ts";
 import { eventually, type Json, packedProduct } from "../../real/harness/index.ts";
-import { BUSYBOX, pushImage, pushStalewatch, REGISTRIES, useNode } from "../../real/harness/node/index.ts";
-import { PATIENCE } from "../../real/node/node-namespace.ts";
+import { BUSYBOX, pushImage, REGISTRIES } from "../../real/harness/node/index.ts";
+import { NodeNamespace, PATIENCE } from "../../real/node/node-namespace.ts";
 import { apply, whenEstablished } from "../../real/node/operators/manifests.ts";
+import { useSharedNode } from "./shared-node.ts";
 
 interface Example {
   readonly folder: string;
@@ -17,7 +18,7 @@ interface Example {
   readonly sample: (namespace: string) => Promise<object> | object;
 }
 
-const node = useNode();
+const node = useSharedNode();
 
 const sampleOf = (folder: string): Json => objectsOf(read(`examples/${folder}/sample.yaml`))[0] as Json;
 
@@ -63,7 +64,6 @@ const inDefault = (...args: readonly string[]): Promise<string> => kubectl(node(
 
 beforeAll(async () => {
   const { registry } = node();
-  await pushStalewatch(`${registry}/stalewatch:test`);
   await pushImage(`${registry}/examples:test`, copyExamples, ["--user=65532"], `${registry}/stalewatch:test`);
   await inDefault("create", "serviceaccount", "prometheus");
 });
@@ -107,12 +107,10 @@ test.for(EXAMPLES)(
   async (example) => {
     const name = await deploy(example);
     const namespace = `of-${name}${example.program ? "-plain" : ""}`;
-    await inDefault("create", "namespace", namespace);
+    const samples = await NodeNamespace.create(node(), namespace);
     const sample = (await example.sample(namespace)) as Json;
     await apply(node(), [{ ...sample, metadata: { ...sample.metadata, namespace } }]);
-    const hasJob = async (): Promise<boolean> =>
-      (await kubectl(node(), "-n", namespace, "get", "jobs", "-o", "name")) !== "";
-    await eventually("there is a Job", hasJob, PATIENCE);
+    await eventually("there is a Job", async () => (await samples.jobs()).length > 0, PATIENCE);
     expect(await scrape(name, example.scheme)).toMatch(
       example.program ? /^process_cpu_seconds_total /m : /^controller_runtime_max_concurrent_reconciles\{/m,
     );
@@ -123,10 +121,10 @@ test.for(EXAMPLES)(
     const pod = (await inDefault("get", "pods", "-l", `app=${name}`, "-o", "name")).trim();
     await inDefault("patch", pod, "-p", '{"metadata":{"finalizers":["example.com/keep"]}}');
     await inDefault("delete", "deploy", name);
-    const exitCode = (): Promise<string> =>
-      inDefault("get", pod, "-o", "jsonpath={.status.containerStatuses[0].state.terminated.exitCode}");
-    await eventually("the container has ended", async () => (await exitCode()) !== "", PATIENCE);
-    expect(await exitCode()).toBe("0");
+    const path = `/api/v1/namespaces/default/${pod.replace("pod/", "pods/")}`;
+    const ending = async (): Promise<unknown> =>
+      (await node().raw.get(path))["status"].containerStatuses[0].state.terminated;
+    expect(await eventually("the container has ended", ending, PATIENCE)).toMatchObject({ exitCode: 0 });
     await inDefault("patch", pod, "--type=merge", "-p", '{"metadata":{"finalizers":null}}');
     await inDefault("wait", "--for=delete", pod, "--timeout=1m");
   },

@@ -5,21 +5,21 @@ import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { CHART, helm, objectsOf } from "../../real/chart/tools.ts";
 import { eventually, Sidecar, stalewatch } from "../../real/harness/index.ts";
 import { Jaeger } from "../../real/harness/jaeger.ts";
-import { useNode } from "../../real/harness/node/index.ts";
 import { type JobDraft, NodeNamespace, PATIENCE, WORKS } from "../../real/node/node-namespace.ts";
+import { useSharedNode } from "./shared-node.ts";
 
 const RUNS = 10;
 const MARKER = "marker-5f1c";
 const FAILS = `echo 'FATAL: ${MARKER}' >&2; exit 1`;
 
 const LOSSES: Readonly<Record<string, JobDraft>> = {
-  "on-failure": { script: FAILS, pod: { restartPolicy: "OnFailure" }, spec: { backoffLimit: 1 } },
-  deadline: { script: `echo 'waiting for ${MARKER}'; ${WORKS}`, spec: { activeDeadlineSeconds: 10 } },
-  "ttl-zero": { script: FAILS, spec: { backoffLimit: 0, ttlSecondsAfterFinished: 0 } },
+  "kept-on-failure": { script: FAILS, pod: { restartPolicy: "OnFailure" }, spec: { backoffLimit: 1 } },
+  "kept-deadline": { script: `echo 'waiting for ${MARKER}'; ${WORKS}` },
+  "kept-ttl-zero": { script: FAILS, spec: { backoffLimit: 0, ttlSecondsAfterFinished: 0 } },
 };
 
 describe("a sidecar with the chart's logs.enabled on a real node", () => {
-  const node = useNode();
+  const node = useSharedNode();
 
   test(
     "has the line in 9 of 10 runs after the pod is gone, and gives it to nothing else",
@@ -28,16 +28,17 @@ describe("a sidecar with the chart's logs.enabled on a real node", () => {
       const role = objectsOf(await helm("template", CHART, "--set=logs.enabled=true")).find(
         ({ kind }) => kind === "ClusterRole",
       );
-      const kubeconfig = node().kubeconfig({ credentials: await node().user("stalewatch", role?.["rules"]) });
-      const stateDir = join(node().directory, "state");
+      const kubeconfig = node().kubeconfig({ credentials: await node().user("kept-logs", role?.["rules"]) });
+      const stateDir = join(node().directory, "kept-logs");
       mkdirSync(stateDir);
+      const namespaces = Object.keys(LOSSES).map((name) => `--namespace=${name}`);
       await using jaeger = await Jaeger.start();
       await using sidecar = await Sidecar.start({
         kubeconfig,
-        args: ["--keep-logs", `--state-dir=${stateDir}`, "--log-level=debug", "--trace-noop"],
+        args: ["--keep-logs", `--state-dir=${stateDir}`, "--log-level=debug", "--trace-noop", ...namespaces],
         env: { OTEL_EXPORTER_OTLP_ENDPOINT: jaeger.endpoint },
       });
-      await eventually("the sidecar is ready", async () => (await sidecar.readyz()).status === 200);
+      await eventually("the sidecar is ready", async () => (await sidecar.readyz()).status === 200, PATIENCE);
       expect((await stalewatch("doctor", `--kubeconfig=${kubeconfig}`, "--keep-logs")).stdout).toMatch(
         /^ok .*can get pods\/log/m,
       );
@@ -45,10 +46,16 @@ describe("a sidecar with the chart's logs.enabled on a real node", () => {
       const play = async ([name, draft]: [string, JobDraft]): Promise<void> => {
         const namespace = await NodeNamespace.create(node(), name);
         for (let run = 0; run < RUNS; run++) {
-          await namespace.createJob(`work-${"abcdefghij"[run]}`, draft);
+          const job = `work-${"abcdefghij"[run]}`;
+          await namespace.createJob(job, draft);
+          if (name === "kept-deadline") {
+            // A deadline from the start could pass before a busy node has started the container.
+            await namespace.podIn("Running");
+            await node().raw.patch(`${namespace.batch}/jobs/${job}`, { spec: { activeDeadlineSeconds: 1 } });
+          }
           const isGone = async (): Promise<boolean> =>
             (await failuresIn(name)).length > run && (await namespace.pods()).length === 0;
-          await eventually("the Job has failed, and its pod is gone", isGone, PATIENCE);
+          await eventually("the Job has failed, and its pod is gone", isGone, { ...PATIENCE, everyMs: 1_000 });
         }
       };
       const failuresIn = async (namespace: string): Promise<JobsAnswer["findings"]> => {

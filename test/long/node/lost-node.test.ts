@@ -1,17 +1,30 @@
+// Runs after the other suites, because it pauses their kubelet.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { eventually, pause } from "../../real/harness/index.ts";
-import { NODE_NAME, useNode } from "../../real/harness/node/index.ts";
+import { NODE_NAME } from "../../real/harness/node/index.ts";
 import { runAsPrinted } from "../../real/node/faults/printed.ts";
-import { startSources } from "../../real/node/faults/sources.ts";
+import { type Answers, SOURCES, startSources } from "../../real/node/faults/sources.ts";
 import { NodeNamespace, PATIENCE, WORKS } from "../../real/node/node-namespace.ts";
+import { useSharedNode } from "./shared-node.ts";
 
 const LEASE = `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${NODE_NAME}`;
+/** Longer than the node controller, the eviction and the grace period take together. */
+const THRESHOLDS = [{ check: "pod-not-terminating", warning: "3m" }];
 
-const node = useNode();
+const node = useSharedNode();
 
 test("a lost node is one cause, as old as its last heartbeat, also after its pods are evicted", async () => {
   await using running = new AsyncDisposableStack();
-  const ask = await startSources(node(), running);
+  const thresholds = join(node().directory, "lost-node.yaml");
+  writeFileSync(thresholds, JSON.stringify(THRESHOLDS));
+  const askAll = await startSources(node(), running, `--thresholds=${thresholds}`);
+  const ask = async (): Promise<Answers> => {
+    const answers = await askAll();
+    for (const source of SOURCES) answers[source] = answers[source].filter(({ object }) => object.namespace === "shop");
+    return answers;
+  };
   const shop = await NodeNamespace.create(node(), "shop");
   await shop.createJob("running", { script: WORKS });
   await shop.podIn("Running");
@@ -19,7 +32,7 @@ test("a lost node is one cause, as old as its last heartbeat, also after its pod
   using _paused = await node().pauseKubelet();
   await shop.createJob("new");
   const isLost = async (): Promise<boolean> => (await shop.kubectl("get", "node", NODE_NAME)).includes("NotReady");
-  await eventually("the node is lost", isLost, PATIENCE);
+  await eventually("the node is lost", isLost, { ...PATIENCE, everyMs: 2_000 });
   // The node controller evicts nothing while all nodes are lost.
   await shop.kubectl("taint", "node", NODE_NAME, "example.com/lost:NoExecute");
   const areStuck = async (): Promise<boolean> =>

@@ -1,36 +1,53 @@
 // From the commands of the README to a webhook, with the real Prometheus Operator, Prometheus and Alertmanager as pods.
-import { resolve } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import { codeBlocks, read } from "../../docs/markdown.ts";
 import { CHART, helm, kubectl } from "../../real/chart/tools.ts";
-import { pause } from "../../real/harness/index.ts";
-import { pushStalewatch, REGISTRIES, useNode } from "../../real/harness/node/index.ts";
+import { eventually, type Json, pause } from "../../real/harness/index.ts";
+import { crane, REGISTRIES, useNode } from "../../real/harness/node/index.ts";
 import { runAsPrinted } from "../../real/node/faults/printed.ts";
-import { NodeNamespace } from "../../real/node/node-namespace.ts";
+import { NodeNamespace, PATIENCE } from "../../real/node/node-namespace.ts";
 import { installStack, startWebhook, type Webhook } from "./notification/stack.ts";
 import { offerVolume } from "./notification/volume.ts";
 
-const POLLING = { timeout: 6 * 60_000, interval: 10_000 };
-/** An alert keeps firing for 10 minutes, and Alertmanager sends its end within 5 more. */
-const UNTIL_RESOLVED_MS = 17 * 60_000;
+const POLLING = { timeout: 6 * 60_000, interval: 5_000 };
+const PROMETHEUS = "/api/v1/namespaces/monitoring/pods/prometheus-stack-0:9090/proxy/api/v1";
 
+// On the shared node, the faults of other suites would raise alerts, and chart-lifecycle needs a cluster without Prometheus Operator.
 const node = useNode();
+let quickChart: string;
 let monitoring: NodeNamespace;
 let webhook: Webhook;
 
 beforeAll(async () => {
-  await pushStalewatch(`${node().registry}/stalewatch:test`);
+  await crane("copy", `${inject("node").registry}/stalewatch:test`, `${node().registry}/stalewatch:test`);
+  quickChart = writeQuickChart();
   monitoring = await installStack(node());
   webhook = await startWebhook(node());
 });
 afterAll(() => webhook?.[Symbol.asyncDispose]());
+
+/** Returns a copy of the chart whose alerts fire and are sent within seconds. Only the commands of the README install the original. */
+function writeQuickChart(): string {
+  const chart = join(node().directory, "quick-chart");
+  cpSync(CHART, chart, { recursive: true });
+  for (const [template, durations] of Object.entries({
+    _rules: /(?<="for": )"2m"/g,
+    _alertmanager: /(?<="group(?:Wait|Interval)": )"\w+"/g,
+  })) {
+    const file = join(chart, `templates/generated/${template}.tpl`);
+    writeFileSync(file, readFileSync(file, "utf8").replaceAll(durations, '"10s"'));
+  }
+  return chart;
+}
 
 function inRelease(...args: readonly string[]): Promise<string> {
   return helm(...args, "-n", "stalewatch", `--kubeconfig=${node().kubeconfig()}`);
 }
 
 function upgrade(...args: readonly string[]): Promise<string> {
-  return inRelease("upgrade", "stalewatch", CHART, "--reuse-values", "--wait", ...args);
+  return inRelease("upgrade", "stalewatch", quickChart, "--reuse-values", "--wait", ...args);
 }
 
 /** Runs in the pod, and so has only the permissions of the sidecar. */
@@ -70,18 +87,42 @@ test("helm test succeeds, and remarks on the inhibitions of the stack", async ()
   expect(output).not.toMatch(/^(?:FAIL|skip)/m);
 });
 
+/** Returns the alerts of failed Jobs, from an evaluation that begins after this call. */
+async function nextJobAlerts(): Promise<Json[]> {
+  const now = Date.now();
+  const evaluated = async (): Promise<Json[] | false> => {
+    const [group] = (await node().raw.get(`${PROMETHEUS}/rules?rule_name[]=StalewatchJobFailed`))["data"].groups;
+    return Date.parse(group.lastEvaluation) > now && group.rules[0].alerts;
+  };
+  return await eventually("Prometheus evaluates the rules", evaluated, { ...PATIENCE, everyMs: 2_000 });
+}
+
+/** Returns the pods from which Prometheus has a current sample of a failed Job. */
+async function reportingPods(): Promise<string[]> {
+  const { result } = (await node().raw.get(`${PROMETHEUS}/query?query=stalewatch_failed_since_timestamp_seconds`))[
+    "data"
+  ];
+  return result.map(({ metric }: Json) => metric.pod);
+}
+
 test("with persistence, the failure of a deleted Job is never resolved by a new pod, while the test alert ends", async () => {
   await offerVolume(node(), "state");
-  await upgrade("--set=persistence.enabled=true");
+  const fifteenMinutesAgo = Math.floor(Date.now() / 1_000) - 15 * 60;
+  await upgrade(`--set=persistence.enabled=true,monitoring.testAlert=${fifteenMinutesAgo}`);
   const shop = await NodeNamespace.create(node(), "shop");
   await shop.createJob("export", { script: "exit 1", spec: { backoffLimit: 0, ttlSecondsAfterFinished: 20 } });
-  await expect
-    .poll(() => webhook.received(), { ...POLLING, timeout: 15 * 60_000 })
-    .toContain("firing StalewatchJobFailed");
-  expect(await shop.jobs()).toEqual([]);
-  await kubectl(node(), "-n", "stalewatch", "delete", "pod", "--selector=app.kubernetes.io/name=stalewatch");
-  await pause(UNTIL_RESOLVED_MS);
-  expect(webhook.received()).toContain("resolved StalewatchTest");
+  await expect.poll(() => webhook.received(), POLLING).toContain("firing StalewatchJobFailed");
+  await expect.poll(() => shop.jobs(), POLLING).toEqual([]);
+  const [{ labels, activeAt }] = (await nextJobAlerts()) as [Json];
+  const [oldPod = ""] = await reportingPods();
+
+  await kubectl(node(), "-n", "stalewatch", "delete", "pod", oldPod);
+  await expect.poll(reportingPods, POLLING).toEqual([expect.not.stringContaining(oldPod)]);
+  const alerts = await nextJobAlerts();
+  expect(alerts).toMatchObject([{ labels, activeAt, state: "firing" }]);
+  // An alert has this field while only `keep_firing_for` delays its end.
+  expect(alerts[0]).not.toHaveProperty("keepFiringSince");
+  await expect.poll(() => webhook.received(), POLLING).toContain("resolved StalewatchTest");
   expect(webhook.received()).not.toContain("resolved StalewatchJobFailed");
 });
 

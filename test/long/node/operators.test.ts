@@ -2,7 +2,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { kubectl } from "../../real/chart/tools.ts";
 import { pause } from "../../real/harness/index.ts";
-import { useNode } from "../../real/harness/node/index.ts";
 import {
   expectAnswers,
   expectCauseAndCure,
@@ -21,6 +20,7 @@ import {
 import { clusterApi } from "./operators/cluster-api.ts";
 import { sealedSecrets } from "./operators/sealed-secrets.ts";
 import { traefik } from "./operators/traefik.ts";
+import { useSharedNode } from "./shared-node.ts";
 
 const COMMON = [FROZEN_WATCHES, LOST_PERMISSION, LOST_CRD, OUT_OF_MEMORY, BAD_IMAGE];
 const PLANS = [
@@ -30,7 +30,7 @@ const PLANS = [
 ];
 const OPERATORS = PLANS.map(({ operator }) => operator);
 
-const node = useNode();
+const node = useSharedNode();
 const installations = new Map<Operator, Installation>();
 
 function installationOf(operator: Operator): Installation {

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
 import { buildCache, eventually, type Json } from "../../real/harness/index.ts";
-import { type RealNode, useNode } from "../../real/harness/node/index.ts";
+import { type NodeAccess, useNode } from "../../real/harness/node/index.ts";
 import { jobSpecOf, NodeNamespace, PATIENCE, WORKS } from "../../real/node/node-namespace.ts";
 
 const SCRIPTS: Readonly<Record<string, string>> = { good: "sleep 1", bad: "sleep 1; exit 1", on: WORKS };
@@ -74,7 +74,7 @@ async function play(world: ClusterView): Promise<Record<string, unknown>> {
   return Object.fromEntries(told) as Record<string, unknown>;
 }
 
-async function playReal(cluster: RealNode): Promise<Record<string, unknown>> {
+async function playReal(cluster: NodeAccess): Promise<Record<string, unknown>> {
   const namespace = await NodeNamespace.create(cluster, "simulation");
   for (const [name, spec] of Object.entries(scenario)) {
     await namespace.createJob(name, { script: SCRIPTS[outcomeOf(name)] ?? "", spec });
@@ -109,7 +109,7 @@ async function playSimulated(): Promise<Record<string, unknown>> {
 }
 
 describe("simulated Jobs", () => {
-  // The simulation follows the newest Job controller.
+  // The simulation follows the newest Job controller, which the shared node does not have.
   const node = useNode({ programs: join(buildCache, "bin") });
 
   test("have the same statuses, conditions and Events as those of kube-controller-manager", async () => {

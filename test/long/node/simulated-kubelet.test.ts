@@ -2,15 +2,25 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
 import { eventually, type Json, Kubelet, type PodStep } from "../../real/harness/index.ts";
-import { BUSYBOX, useNode } from "../../real/harness/node/index.ts";
+import { BUSYBOX } from "../../real/harness/node/index.ts";
 import { forEach } from "../../real/jobs.ts";
-import { type JobDraft, jobSpecOf, NodeNamespace, PATIENCE, WORKS } from "../../real/node/node-namespace.ts";
+import {
+  AWAITS_EXIT,
+  type JobDraft,
+  jobSpecOf,
+  NodeNamespace,
+  PATIENCE,
+  WORKS,
+} from "../../real/node/node-namespace.ts";
+import { useSharedNode } from "./shared-node.ts";
 
 /** One Job with one pod. The Job is deleted when the status of the pod contains `until`. */
 interface Scenario {
   readonly name: string;
   readonly job: JobDraft;
   readonly until: string;
+  /** A real container gets this code once the kubelet has reported that it runs. */
+  readonly exitCode?: number;
   /** What makes `simulateJobs` and the `Kubelet` of the harness do the same. */
   readonly outcome: string;
   readonly steps: readonly PodStep[];
@@ -19,14 +29,16 @@ interface Scenario {
 const SCENARIOS: readonly Scenario[] = [
   {
     name: "succeeds",
-    job: { script: "sleep 5" },
+    job: { script: AWAITS_EXIT },
+    exitCode: 0,
     until: '"phase":"Succeeded"',
     outcome: "succeeds 5s",
     steps: ["running", "succeeded"],
   },
   {
     name: "fails",
-    job: { script: "sleep 5; exit 1", spec: { backoffLimit: 0 } },
+    job: { script: AWAITS_EXIT, spec: { backoffLimit: 0 } },
+    exitCode: 1,
     until: '"phase":"Failed"',
     outcome: "fails 5s",
     steps: ["running", "failed"],
@@ -157,13 +169,17 @@ function eventsOf({ events, versions }: Life): Record<string, string[]> {
 }
 
 describe("a simulated kubelet and a real one", () => {
-  const node = useNode();
+  const node = useSharedNode();
   const real = new Map<string, Life>();
 
   beforeAll(async () => {
     await forEach(SCENARIOS, async (scenario) => {
       const namespace = await NodeNamespace.create(node(), scenario.name);
-      real.set(scenario.name, await playOnNode(namespace, scenario));
+      const end = async (): Promise<void> => {
+        if (scenario.exitCode !== undefined) await namespace.exit(await namespace.podIn("Running"), scenario.exitCode);
+      };
+      const [life] = await Promise.all([playOnNode(namespace, scenario), end()]);
+      real.set(scenario.name, life);
     });
   }, 300_000);
 

@@ -5,12 +5,12 @@ import { expect, test } from "vitest";
 import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { run } from "../../real/chart/tools.ts";
 import { eventually, requireTool, stalewatch } from "../../real/harness/index.ts";
-import { useNode } from "../../real/harness/node/index.ts";
 import { failing } from "../../real/node/faults/failing.ts";
 import type { Fault } from "../../real/node/faults/fault.ts";
 import { notStarting } from "../../real/node/faults/not-starting.ts";
 import { cause } from "../../real/node/faults/suite.ts";
 import { NodeNamespace } from "../../real/node/node-namespace.ts";
+import { useSharedNode } from "./shared-node.ts";
 
 const FAULTS = [...notStarting, ...failing].filter(({ answer, needsSidecar }) => answer && !needsSidecar);
 const SPEC = {
@@ -20,7 +20,7 @@ const SPEC = {
   spec: { collectors: [{ clusterResources: {} }] },
 };
 
-const node = useNode();
+const node = useSharedNode();
 
 async function ask(...source: readonly string[]): Promise<{ answer: JobsAnswer; stderr: string }> {
   const { stdout, stderr } = await stalewatch("jobs", ...source, "-A", "--all", "--logs", "-o=json");
@@ -44,7 +44,7 @@ test("has the cause of each fault, and the lines of the logs", async () => {
       const { answer } = await ask(kubeconfig, "--request-timeout=2m");
       return FAULTS.every((fault) => findingOf(fault, answer)) && answer;
     },
-    { timeoutMs: 300_000, everyMs: 5_000 },
+    { timeoutMs: 300_000, everyMs: 10_000 },
   );
 
   const spec = join(node().directory, "spec.yaml");

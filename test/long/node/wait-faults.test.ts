@@ -1,6 +1,6 @@
 import { describe, expect as expectNow, test } from "vitest";
-import { requireTool } from "../../real/harness/index.ts";
-import { BUSYBOX, useNode } from "../../real/harness/node/index.ts";
+import { eventually, requireTool } from "../../real/harness/index.ts";
+import { BUSYBOX } from "../../real/harness/node/index.ts";
 import { failing } from "../../real/node/faults/failing.ts";
 import type { Fault } from "../../real/node/faults/fault.ts";
 import { healthy } from "../../real/node/faults/healthy.ts";
@@ -8,8 +8,9 @@ import { notStarting } from "../../real/node/faults/not-starting.ts";
 import { runAsPrinted } from "../../real/node/faults/printed.ts";
 import { slow } from "../../real/node/faults/slow.ts";
 import { cause } from "../../real/node/faults/suite.ts";
-import { AWAITS_EXIT, NodeNamespace } from "../../real/node/node-namespace.ts";
+import { AWAITS_EXIT, NodeNamespace, PATIENCE } from "../../real/node/node-namespace.ts";
 import { installRelease, releaseIn, startWait } from "../../real/node/wait-process.ts";
+import { useSharedNode } from "./shared-node.ts";
 
 const BAD_IMAGE = { main: { image: `${BUSYBOX}:v9` } };
 
@@ -60,15 +61,19 @@ async function resultOf(started: ReturnType<typeof startWait>) {
 }
 
 describe("stalewatch wait on a real node", { timeout: 600_000 }, () => {
-  const node = useNode();
+  const node = useSharedNode();
 
-  test("ends Helm within 15 seconds at a hook with a missing tag", async ({ expect }) => {
-    const release = await installRelease(await NodeNamespace.create(node(), "helm"));
+  test("ends Helm within 15 seconds after the pull of a hook has failed", async ({ expect }) => {
+    const namespace = await NodeNamespace.create(node(), "helm");
+    const release = await installRelease(namespace);
     release.setHook(BAD_IMAGE);
-    const startedAt = performance.now();
     using wait = release.upgrade(["--fail-fast"]);
+    const hasFailed = async (): Promise<boolean> =>
+      /ErrImagePull|ImagePullBackOff/.test(JSON.stringify(await namespace.pods()));
+    await eventually("the pull has failed", hasFailed, PATIENCE);
+    const failedAt = performance.now();
     const { exit, output } = await wait.result();
-    const seconds = (performance.now() - startedAt) / 1_000;
+    const seconds = (performance.now() - failedAt) / 1_000;
     console.log(`${output}ended after ${seconds.toFixed(1)} s`);
     expect(exit).toBe(10);
     expect(seconds).toBeLessThan(15);

@@ -1,6 +1,6 @@
 import { kubectl } from "../chart/tools.ts";
 import { eventually, type Json } from "../harness/index.ts";
-import { BUSYBOX, NODE_NAME, type RealNode } from "../harness/node/index.ts";
+import { BUSYBOX, NODE_NAME, type NodeAccess } from "../harness/node/index.ts";
 
 /** Only a saturated machine needs this long. */
 export const PATIENCE = { timeoutMs: 120_000, everyMs: 250 };
@@ -35,13 +35,13 @@ export function jobSpecOf({ script = "true", main, pod, spec, others = [] }: Job
 
 /** A namespace in which pods run on a real node. */
 export class NodeNamespace {
-  readonly node: RealNode;
+  readonly node: NodeAccess;
   readonly name: string;
   /** The paths of its resource types in the two API groups. */
   readonly core: string;
   readonly batch: string;
 
-  private constructor(node: RealNode, name: string) {
+  private constructor(node: NodeAccess, name: string) {
     this.node = node;
     this.name = name;
     this.core = `/api/v1/namespaces/${name}`;
@@ -49,9 +49,10 @@ export class NodeNamespace {
   }
 
   /** Resolves when the namespace accepts pods, and has the ConfigMap that each of them mounts. */
-  static async create(node: RealNode, name: string, labels: object = {}): Promise<NodeNamespace> {
+  static async create(node: NodeAccess, name: string, labels: object = {}): Promise<NodeNamespace> {
     const namespace = new NodeNamespace(node, name);
     await node.raw.post("/api/v1/namespaces", { metadata: { name, labels } });
+    node.ownNamespaces.push(name);
     for (const object of ["serviceaccounts/default", "configmaps/kube-root-ca.crt"]) {
       await eventually(`${name} has ${object}`, () => node.raw.get(`${namespace.core}/${object}`), PATIENCE);
     }

@@ -1,17 +1,19 @@
-// Prometheus Operator, Prometheus and Alertmanager as pods, with the defaults of kube-prometheus-stack, and a webhook.
+// Prometheus Operator, Prometheus and Alertmanager as pods, with the selectors of kube-prometheus-stack, and a webhook.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { stackSpec } from "../../../real/chart/stack.ts";
 import { installOperatorCrds, kubectl } from "../../../real/chart/tools.ts";
 import { Daemon, eventually, freePort, type Json, requireTool } from "../../../real/harness/index.ts";
-import { NODE_ADDRESS, type RealNode, REGISTRIES } from "../../../real/harness/node/index.ts";
-import { NodeNamespace, PATIENCE } from "../../../real/node/node-namespace.ts";
+import { NODE_ADDRESS, type NodeAccess, REGISTRIES } from "../../../real/harness/node/index.ts";
+import { NodeNamespace } from "../../../real/node/node-namespace.ts";
 import { apply } from "../../../real/node/operators/manifests.ts";
 import { pushProgram } from "../operators/programs.ts";
 
 const imageOf = (tool: string): string => `${REGISTRIES.working}/${tool}:test`;
 const metadata = { namespace: "monitoring", name: "stack" };
 const apiVersion = "monitoring.coreos.com/v1";
+
+const INTERVALS = { scrapeInterval: "10s", evaluationInterval: "10s" };
 
 const ALERTMANAGER_CONFIG = {
   route: { receiver: "null" },
@@ -25,7 +27,7 @@ const ALERTMANAGER_CONFIG = {
   ],
 };
 
-export async function installStack(node: RealNode): Promise<NodeNamespace> {
+export async function installStack(node: NodeAccess): Promise<NodeNamespace> {
   await pushProgram(node, "prometheus-operator", "bin/operator");
   await pushProgram(node, "prometheus-config-reloader", "bin/prometheus-config-reloader");
   await pushProgram(node, "prometheus-3", "bin/prometheus");
@@ -81,7 +83,7 @@ export async function installStack(node: RealNode): Promise<NodeNamespace> {
       apiVersion,
       kind: "Prometheus",
       metadata,
-      spec: { ...stackSpec("stack"), image: imageOf("prometheus-3"), version: "v3.5.0", alerting },
+      spec: { ...stackSpec("stack"), image: imageOf("prometheus-3"), version: "v3.5.0", alerting, ...INTERVALS },
     },
   ]);
   const areReady = async (): Promise<boolean> => {
@@ -90,7 +92,7 @@ export async function installStack(node: RealNode): Promise<NodeNamespace> {
     );
     return ready.length === 3;
   };
-  await eventually("the stack is ready", areReady, { ...PATIENCE, timeoutMs: 300_000 });
+  await eventually("the stack is ready", areReady, { timeoutMs: 300_000, everyMs: 2_000 });
   return namespace;
 }
 
@@ -105,7 +107,7 @@ export interface Webhook extends AsyncDisposable {
   received(): string[];
 }
 
-export async function startWebhook(node: RealNode): Promise<Webhook> {
+export async function startWebhook(node: NodeAccess): Promise<Webhook> {
   const port = await freePort();
   const args = [
     `--net=/proc/${await node.pidOf("kubelet")}/ns/net`,

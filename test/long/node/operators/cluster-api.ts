@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { kubectl, objectsOf } from "../../../real/chart/tools.ts";
 import { type Json, persistently } from "../../../real/harness/index.ts";
-import type { RealNode } from "../../../real/harness/node/index.ts";
+import type { NodeAccess } from "../../../real/harness/node/index.ts";
 import { apply, base64, selfSigned } from "../../../real/node/operators/manifests.ts";
 import { generationOf, type Operator } from "../../../real/node/operators/operator.ts";
 import { Workload } from "../../../real/node/operators/workload.ts";
@@ -55,7 +55,7 @@ function isResized(object: Json): boolean {
 }
 
 /** While the webhooks fail, only the subresource `scale` accepts a change. It records no time in `managedFields`. */
-async function resize(node: RealNode, path: string): Promise<void> {
+async function resize(node: NodeAccess, path: string): Promise<void> {
   const spec = { replicas: (await node.raw.get(path))["spec"].replicas === 1 ? 2 : 1 };
   try {
     await node.raw.patch(path, { spec });
@@ -66,7 +66,7 @@ async function resize(node: RealNode, path: string): Promise<void> {
 }
 
 /** Does the work of clusterctl, which fills in variables, and of cert-manager. */
-async function shippedManifests(node: RealNode): Promise<object[]> {
+async function shippedManifests(node: NodeAccess): Promise<object[]> {
   const file = join(node.directory, "cluster-api.yaml");
   await kubectl(node, "kustomize", shipped("cluster-api.manifests/default"), `--output=${file}`);
   const manifests = objectsOf(readFileSync(file, "utf8").replaceAll(/\$\{\w+:=([^}]*)\}/g, "$1"));

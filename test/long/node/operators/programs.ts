@@ -2,7 +2,7 @@ import { cpSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../real/chart/tools.ts";
 import { buildCache, requireTool, type Tool } from "../../../real/harness/index.ts";
-import { ARCHITECTURE, pushImage, type RealNode } from "../../../real/harness/node/index.ts";
+import { ARCHITECTURE, pushImage, type NodeAccess } from "../../../real/harness/node/index.ts";
 
 /** Returns the path of files that scripts/ci/build-tools.sh has kept from the module of an operator. */
 export function shipped(path: string): string {
@@ -11,7 +11,7 @@ export function shipped(path: string): string {
 
 /** Pushes an image with the name of the tool, its libraries, and these other files or folders of this machine. */
 export async function pushProgram(
-  node: RealNode,
+  node: NodeAccess,
   tool: Tool,
   path: string,
   ...others: readonly string[]

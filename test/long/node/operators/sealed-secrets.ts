@@ -1,7 +1,7 @@
 import { createCipheriv, publicEncrypt, randomBytes } from "node:crypto";
 import { helm, objectsOf } from "../../../real/chart/tools.ts";
 import type { Json } from "../../../real/harness/index.ts";
-import type { RealNode } from "../../../real/harness/node/index.ts";
+import type { NodeAccess } from "../../../real/harness/node/index.ts";
 import { apply, selfSigned } from "../../../real/node/operators/manifests.ts";
 import { type Condition, generationOf, type Operator } from "../../../real/node/operators/operator.ts";
 import { Workload } from "../../../real/node/operators/workload.ts";
@@ -57,7 +57,7 @@ export const sealedSecrets: Operator = {
 };
 
 /** It caches all Secrets before it works. Without these, it would answer shortly before each OOM kill. */
-async function createLargeSecrets(node: RealNode): Promise<void> {
+async function createLargeSecrets(node: NodeAccess): Promise<void> {
   for (let index = 0; index < LARGE_SECRETS; index += 1) {
     const secret = { metadata: { name: `archive-${index}` }, stringData: { content: "x".repeat(1_000_000) } };
     await node.raw.post(`/api/v1/namespaces/${OBJECT_NAMESPACE}/secrets`, secret);

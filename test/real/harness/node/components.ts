@@ -105,6 +105,7 @@ function startKubelet(access: ClusterAccess): Daemon {
     authentication: { x509: { clientCAFile: access.authority.ca.certFile } },
     cgroupDriver: "cgroupfs",
     failSwapOn: false,
+    maxPods: 250, // suites share a node, and POD_RANGE has 253 addresses
     oomScoreAdj: 0,
     // There is no DNS server, so each lookup fails immediately. Without an address, each pod would get a warning.
     clusterDNS: ["127.0.0.1"],

@@ -1,17 +1,16 @@
-import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, delimiter, join } from "node:path";
-import { promisify } from "node:util";
-import { ClusterAccess, type ClusterAddress } from "../cluster-access.ts";
-import { eventually, freePort } from "../daemon.ts";
-import { buildCache, ciKubernetesFolder, missingLine, missingTools, requireTool, type Tool } from "../suites.ts";
-import { cgroupNames, createCgroups, findHierarchies, type Hierarchy, processesIn, removeCgroups } from "./cgroups.ts";
+import { freePort } from "../daemon.ts";
+import { buildCache, ciKubernetesFolder, missingLine, missingTools, type Tool } from "../suites.ts";
+import { cgroupNames, createCgroups, findHierarchies, type Hierarchy, removeCgroups } from "./cgroups.ts";
 import { CNI_PLUGINS } from "./components.ts";
 import { pushBusyBox } from "./images.ts";
 import { portOf } from "./network.ts";
+import { NodeAccess, type NodeAddress, SEARCH_PATH } from "./node-access.ts";
 
 const TOOLS: readonly Tool[] = [
   "openssl",
@@ -28,8 +27,6 @@ const TOOLS: readonly Tool[] = [
 /** The name of a node's folder and cgroups continues with the ID of the process that has started it. */
 const PREFIX = "stalewatch-node-";
 
-const SEARCH_PATH = [process.env["PATH"], "/usr/sbin", "/sbin"].join(delimiter);
-
 export interface RealNodeOptions {
   /** A folder whose programs replace the usual ones, such as a newer control plane. Defaults to KUBEBUILDER_ASSETS. */
   programs?: string;
@@ -40,17 +37,14 @@ export interface RealNodeOptions {
  * and process IDs, and changes no setting of the machine. Only the API server and the registry can be reached from outside. Its processes
  * end with `stop`, or with the process that has started it.
  */
-export class RealNode extends ClusterAccess implements AsyncDisposable {
-  /** Where this machine reaches the registry that pods know as `REGISTRIES.working`. */
-  readonly registry: string;
+export class RealNode extends NodeAccess implements AsyncDisposable {
   /** Resolves when the node has ended, with the reason if a component has failed. */
   readonly ended: Promise<string>;
   readonly #hierarchies: readonly Hierarchy[];
   readonly #child: ChildProcess;
 
-  private constructor(address: ClusterAddress, registry: string, hierarchies: Hierarchy[], child: ChildProcess) {
+  private constructor(address: NodeAddress, hierarchies: Hierarchy[], child: ChildProcess) {
     super(address);
-    this.registry = registry;
     this.#hierarchies = hierarchies;
     this.#child = child;
     this.ended = once(child, "exit").then(() => readFileSync(join(address.directory, "node.log"), "utf8").trim());
@@ -66,7 +60,7 @@ export class RealNode extends ClusterAccess implements AsyncDisposable {
     try {
       createCgroups(hierarchies, basename(directory));
       const child = isolate(directory, hierarchies, options);
-      const node = new RealNode({ server, directory }, registry, hierarchies, child);
+      const node = new RealNode({ server, directory, registry }, hierarchies, child);
       const failure = await Promise.race([node.#whenReady(), node.ended]);
       if (failure !== undefined) throw new Error(`the node did not become ready: ${failure}`);
       await pushBusyBox(`${registry}/busybox`);
@@ -77,26 +71,11 @@ export class RealNode extends ClusterAccess implements AsyncDisposable {
     }
   }
 
-  /** Runs a command in the network of the node, where it reaches pods and Services. Returns its standard output. */
-  async runInNetwork(command: string, ...args: readonly string[]): Promise<string> {
-    const network = `--net=/proc/${this.#child.pid}/ns/net`;
-    const options = { env: { PATH: SEARCH_PATH }, maxBuffer: 64 << 20 };
-    return (await promisify(execFile)(requireTool("nsenter"), [network, "--", command, ...args], options)).stdout;
-  }
-
-  /** Stops the kubelet without ending it, until the result is disposed. Its containers continue, and the cluster loses the node. */
-  async pauseKubelet(): Promise<Disposable> {
-    const pid = await this.pidOf("kubelet");
-    process.kill(pid, "SIGSTOP");
-    return { [Symbol.dispose]: () => void process.kill(pid, "SIGCONT") };
-  }
-
-  /** Returns the ID that a process of the node has on this machine. Those in the logs belong to the node's own namespace. */
-  pidOf(program: string): Promise<number> {
-    const isProgram = (pid: number): boolean => readFileSync(`/proc/${pid}/comm`, "utf8").trim() === program;
-    // An attempt fails if a process or a cgroup ends while it is read.
-    return eventually(`${program} runs`, () =>
-      processesIn(this.#hierarchies, basename(this.directory)).find(isProgram),
+  /** Prints the reason if a component ends the node. */
+  reportFailure(): void {
+    void this.ended.then(
+      (failure) => failure && console.error(`the node has ended: ${failure}`),
+      () => undefined, // it was stopped, and its log is gone
     );
   }
 

@@ -7,10 +7,7 @@ export function useNode(options: RealNodeOptions = {}): () => RealNode {
   let hasFailed = false;
   beforeAll(async () => {
     node = await RealNode.start(options);
-    void node.ended.then(
-      (failure) => failure && console.error(`the node has ended: ${failure}`),
-      () => undefined, // it was stopped, and its log is gone
-    );
+    node.reportFailure();
   }, 600_000);
   afterEach(({ task }) => {
     hasFailed ||= task.result?.state === "fail";

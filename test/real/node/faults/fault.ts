@@ -18,6 +18,8 @@ export interface Fault extends JobDraft {
   readonly shows?: RegExp;
   /** For a healthy Job instead: matches the statuses of its pods once the odd thing has happened. It must never raise an alarm. */
   readonly healthyWith?: RegExp;
+  /** While this is true, a healthy Job may raise an alarm after all. */
+  mayWarn?(namespace: NodeNamespace): Promise<boolean>;
 }
 
 export const FATAL = "echo 'FATAL: password authentication failed for user app' >&2; exit 1";

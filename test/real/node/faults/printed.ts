@@ -1,11 +1,11 @@
 import { execFile } from "node:child_process";
 import { delimiter, dirname } from "node:path";
-import type { RealNode } from "../../harness/node/index.ts";
+import type { NodeAccess } from "../../harness/node/index.ts";
 import { requireTool } from "../../harness/suites.ts";
 
 /** Runs the command of a step in a shell. The user defaults to the admin of the node. */
 export function runAsPrinted(
-  node: RealNode,
+  node: NodeAccess,
   command: string,
   kubeconfig = node.kubeconfig(),
 ): Promise<{ code: number; output: string }> {

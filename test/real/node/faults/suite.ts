@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Finding } from "../../../../src/monitor/findings/index.ts";
 import { pause } from "../../harness/index.ts";
-import { useNode } from "../../harness/node/index.ts";
+import type { NodeAccess } from "../../harness/node/index.ts";
 import { jobSpecOf, NodeNamespace } from "../node-namespace.ts";
 import type { Fault } from "./fault.ts";
 import { runAsPrinted } from "./printed.ts";
@@ -20,9 +20,13 @@ interface Seen {
 const ONLY_READS = { apiGroups: ["*"], resources: ["*"], verbs: ["get", "list"] };
 
 /** Runs all cases side by side on one node, and asks each source until it has the answer to each. */
-export function describeFaults(name: string, faults: readonly Fault[], patienceMs = 240_000): void {
+export function describeFaults(
+  name: string,
+  node: () => NodeAccess,
+  faults: readonly Fault[],
+  { timeoutMs, everyMs } = { timeoutMs: 240_000, everyMs: 3_000 },
+): void {
   describe(name, () => {
-    const node = useNode();
     const seen = new Map(faults.map((fault): [Fault, Seen] => [fault, { wrong: sourcesOf(fault), statuses: "" }]));
     /** The namespaces that had a finding above its threshold at any time. */
     const alarms = new Set<string>();
@@ -31,17 +35,23 @@ export function describeFaults(name: string, faults: readonly Fault[], patienceM
     beforeAll(async () => {
       const ask = await startSources(node(), running);
       const reader = node().kubeconfig({ credentials: await node().user("reader", [ONLY_READS]) });
-      const play = async (fault: Fault): Promise<void> => cause(fault, await NodeNamespace.create(node(), fault.name));
-      await Promise.all(faults.map(play));
+      const play = async (fault: Fault): Promise<[Fault, NodeNamespace]> => {
+        const namespace = await NodeNamespace.create(node(), fault.name);
+        await cause(fault, namespace);
+        return [fault, namespace];
+      };
+      const played = await Promise.all(faults.map(play));
 
-      const deadline = performance.now() + patienceMs;
+      const deadline = performance.now() + timeoutMs;
       const open = (): Fault[] => faults.filter((fault) => !isRight(fault, seen.get(fault) as Seen));
       while (open().length > 0 && performance.now() < deadline) {
         // Before the findings, so that those are at least as new.
         const pods = (await node().raw.get("/api/v1/pods")).items ?? [];
+        const excused = new Set<string>();
+        for (const [fault, namespace] of played) if (await fault.mayWarn?.(namespace)) excused.add(fault.name);
         const answers = await ask();
         for (const { state, object } of Object.values(answers).flat())
-          if (state !== "pending") alarms.add(object.namespace);
+          if (state !== "pending" && !excused.has(object.namespace)) alarms.add(object.namespace);
         for (const fault of open()) {
           const own = seen.get(fault) as Seen;
           own.statuses = JSON.stringify(
@@ -49,9 +59,9 @@ export function describeFaults(name: string, faults: readonly Fault[], patienceM
           );
           await note(fault, own, answers, (command) => runAsPrinted(node(), command, reader));
         }
-        await pause(3_000);
+        await pause(everyMs);
       }
-    }, 3 * patienceMs);
+    }, 3 * timeoutMs);
     afterAll(() => running.disposeAsync());
 
     test.for(faults)("$name", (fault) => {

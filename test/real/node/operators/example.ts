@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { codeBlocks, read } from "../../../docs/markdown.ts";
 import { kubectl, objectsOf } from "../../chart/tools.ts";
 import { type Json, packedProduct } from "../../harness/index.ts";
-import { BUSYBOX, crane, pushImage, type RealNode } from "../../harness/node/index.ts";
+import { BUSYBOX, crane, pushImage, type NodeAccess } from "../../harness/node/index.ts";
 import { apply } from "./manifests.ts";
 import type { Installation, Operator } from "./operator.ts";
 import { type Scenario, WRONG_WEBHOOK_CA } from "./scenarios.ts";
@@ -13,7 +13,7 @@ import { Workload } from "./workload.ts";
 export const EXAMPLE = "examples/backup";
 
 /** Needs the image of Stalewatch. */
-export async function pushExample({ registry }: RealNode): Promise<void> {
+export async function pushExample({ registry }: NodeAccess): Promise<void> {
   const settings = ["--workdir=/controller", "--entrypoint=/usr/local/bin/node", "--cmd=main.ts"];
   await pushImage(`${registry}/backup-controller:test`, copyController, settings, `${registry}/stalewatch:test`);
 }
@@ -56,7 +56,7 @@ export function copyOfExample(prefix: string): Operator {
   return operator;
 }
 
-async function install(node: RealNode, operator: Operator, group: string): Promise<Installation> {
+async function install(node: NodeAccess, operator: Operator, group: string): Promise<Installation> {
   const { name, objectNamespace } = operator;
   await crane(
     "mutate",

@@ -3,15 +3,15 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { kubectl, run } from "../../chart/tools.ts";
 import { requireTool } from "../../harness/index.ts";
-import type { RealNode } from "../../harness/node/index.ts";
+import type { NodeAccess } from "../../harness/node/index.ts";
 
-export async function apply(node: RealNode, items: readonly object[]): Promise<void> {
+export async function apply(node: NodeAccess, items: readonly object[]): Promise<void> {
   const file = join(node.directory, `${randomUUID()}.json`);
   writeFileSync(file, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
   await kubectl(node, "apply", "--server-side", "--force-conflicts", "--validate=false", "-f", file);
 }
 
-export async function whenEstablished(node: RealNode, ...crds: readonly string[]): Promise<void> {
+export async function whenEstablished(node: NodeAccess, ...crds: readonly string[]): Promise<void> {
   await kubectl(node, "wait", "--for=condition=Established", "--timeout=90s", "crd", ...crds);
 }
 
@@ -21,7 +21,7 @@ export function base64(text: string): string {
 
 /** Returns a self-signed RSA certificate for this DNS name, and a Secret that has it and its key. */
 export async function selfSigned(
-  node: RealNode,
+  node: NodeAccess,
   host: string,
   metadata: object,
 ): Promise<{ certificate: string; secret: object }> {

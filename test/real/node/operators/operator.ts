@@ -1,5 +1,5 @@
 import type { Json } from "../../harness/index.ts";
-import type { RealNode } from "../../harness/node/index.ts";
+import type { NodeAccess } from "../../harness/node/index.ts";
 import type { OperatorNames, Workload } from "./workload.ts";
 
 /** Some verbs that a ClusterRole grants for one type. */
@@ -25,7 +25,7 @@ export interface Operator extends OperatorNames {
   /** For `--controllers`. */
   readonly profiles?: readonly object[];
   /** Resolves when its pod is ready and its objects exist. */
-  install(node: RealNode): Promise<Installation>;
+  install(node: NodeAccess): Promise<Installation>;
 }
 
 export interface Installation {

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { kubectl } from "../../chart/tools.ts";
 import { Daemon, eventually, freePort, type Json, requireTool } from "../../harness/index.ts";
-import { NODE_ADDRESS, type RealNode, REGISTRIES } from "../../harness/node/index.ts";
+import { NODE_ADDRESS, type NodeAccess, REGISTRIES } from "../../harness/node/index.ts";
 import { NodeNamespace, PATIENCE } from "../node-namespace.ts";
 import { apply, whenEstablished } from "./manifests.ts";
 
@@ -16,13 +16,13 @@ export interface OperatorNames {
 
 /** The Deployment of an operator, with one pod and one container. It reaches the API server through watch-proxy.ts. */
 export class Workload implements AsyncDisposable {
-  readonly node: RealNode;
+  readonly node: NodeAccess;
   readonly image: string;
   readonly #operator: OperatorNames;
   readonly #manifests: readonly Json[];
   readonly #proxy: Daemon;
 
-  private constructor(node: RealNode, operator: OperatorNames, manifests: readonly Json[], proxy: Daemon) {
+  private constructor(node: NodeAccess, operator: OperatorNames, manifests: readonly Json[], proxy: Daemon) {
     this.node = node;
     this.image = `${REGISTRIES.working}/${operator.name}:test`;
     this.#operator = operator;
@@ -31,7 +31,7 @@ export class Workload implements AsyncDisposable {
   }
 
   /** Applies the manifests with the image that has the name of the operator. Resolves when the pod is ready. */
-  static async start(node: RealNode, operator: OperatorNames, manifests: readonly Json[]): Promise<Workload> {
+  static async start(node: NodeAccess, operator: OperatorNames, manifests: readonly Json[]): Promise<Workload> {
     await NodeNamespace.create(node, operator.namespace);
     await NodeNamespace.create(node, operator.objectNamespace);
     const port = await freePort();
@@ -110,7 +110,7 @@ export class Workload implements AsyncDisposable {
   }
 }
 
-async function startProxy(node: RealNode, operator: string, port: number): Promise<Daemon> {
+async function startProxy(node: NodeAccess, operator: string, port: number): Promise<Daemon> {
   const name = `${operator}-proxy`;
   const { certFile, keyFile } = node.authority.issue(name, "stalewatch", [NODE_ADDRESS]);
   const network = `--net=/proc/${await node.pidOf("kubelet")}/ns/net`;
