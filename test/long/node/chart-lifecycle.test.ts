@@ -49,7 +49,9 @@ test.for(["cluster", "namespace"])("mode %s keeps the failure of a deleted Job o
   const jobs = (): Promise<string> => ask(namespace, namespace.name, "jobs", "-n", namespace.name);
   await offerVolume(node(), mode);
   await release("install", released, IMAGE, `--set=mode=${mode}`, "--wait");
-  await release("upgrade", CHART, "--reset-then-reuse-values", "--set=persistence.enabled=true", "--wait");
+  // By default, a Role covers only the groups that are served now, and another suite may be about to install Cluster API.
+  const groups = mode === "namespace" ? ["--set=rbac.apiGroups={cluster.x-k8s.io}"] : [];
+  await release("upgrade", CHART, "--reset-then-reuse-values", "--set=persistence.enabled=true", ...groups, "--wait");
   expect(await release("test", "--logs")).toMatch(/^ok +access +can list and watch jobs/m);
 
   await namespace.createJob("export", { script: "exit 1", spec: { backoffLimit: 0, ttlSecondsAfterFinished: 5 } });
