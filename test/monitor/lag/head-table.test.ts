@@ -69,13 +69,13 @@ describe("a head table", () => {
   });
 
   it("takes less than 2 MB with 2,000 events per second, and keeps tight bounds", () => {
-    const minutes = trials({ quick: 10, full: 60 }); // a day in test/long/delays/head-table.test.ts
+    const minutes = trials({ quick: 10, full: 24 * 60 });
     const { events, bytes, wrong, states } = followBusyType(minutes / 60);
     expect(events).toBe(minutes * 120_000);
     expect(bytes).toBeGreaterThan(50_000);
     expect(bytes).toBeLessThan(2_000_000);
     expect(wrong).toEqual([]);
-    expect(states).toBeGreaterThan(25);
+    expect(states).toBeGreaterThan(trials({ quick: 25, full: 1_000 }));
   });
 
   it("keeps at most as many points and reads as its limit", () => {
