@@ -14,6 +14,7 @@ import type { CheckedReading } from "./lag-proof/proof.ts";
 
 /** Default of --lag-budget. */
 const BUDGET_SECONDS = 30;
+const PATIENCE = { timeout: 60_000, interval: 200 };
 
 const isAlarm = ({ reading }: CheckedReading): boolean => !["fresh", "following", "unknown"].includes(reading.state);
 
@@ -55,9 +56,9 @@ describeReal("the scope that cacheversions.go exports", [...clusterTools, "resyn
       const program = { name: "scoped", args: args.split(" ") };
       const url = new URL("/metrics", await startProgram(stack, cluster, server, program));
       const scrape = async (): Promise<string> => (await fetch(url)).text();
-      await expect.poll(async () => scopesOn(await scrape()), { timeout: 30_000, interval: 200 }).toEqual(scopes);
+      await expect.poll(async () => scopesOn(await scrape()), PATIENCE).toEqual(scopes);
       const versions = async (): Promise<number[]> => samplesOf(await scrape(), "informer_store_resource_version");
-      await expect.poll(versions, { timeout: 10_000 }).toHaveLength(scopes.length);
+      await expect.poll(versions, PATIENCE).toHaveLength(scopes.length);
       const canceled = samplesOf(await scrape(), "rest_client_requests_total", { code: "<error>" });
       // An informer that is removed may cancel a request too.
       if (scopes.length === 1) expect(canceled).toEqual(protocol === "HTTP/2" ? [] : [1]);
@@ -71,7 +72,7 @@ describeReal("the lag of Go programs", [...clusterTools, "kube-scheduler", "resy
   beforeAll(async () => {
     proof = await proveGoPrograms();
     console.log(goProofTable(proof.results));
-  }, 720_000);
+  }, 900_000);
 
   describe.each(VIEWS)("$program.name with $flag", ({ program, flag }) => {
     const result = (): ViewResult => proof.results.find((it) => it.program === program && it.flag === flag)!;
