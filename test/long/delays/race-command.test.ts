@@ -156,12 +156,12 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
     expect(project.stderr).not.toContain("hunter2");
   });
 
-  test("prints a race that it finds with a real API server", async () => {
+  test("prints a race that it finds", async () => {
     await using project = new RaceProject();
-    const args = [...TASK_FILES, "--resource", "jobs", "--", ...controller("duplicate", false)];
-    expect(await project.race(args, project.assets()), project.stderr).toBe(10);
+    const args = [...TASK_FILES, "--resource", "jobs", "--delay", "2s", "--", ...controller("duplicate", false)];
+    expect(await project.race(args), project.stderr).toBe(10);
     expect(project.stdout).toMatch(
-      /^Race with jobs.batch delayed by 1s:\n {2}created jobs.batch\/a-\*[^]*Timeline:[^]*Repeat it:[^]*Cures:[^]*Found 1 race/,
+      /^Race with jobs.batch delayed by 2s:\n {2}created jobs.batch\/a-\*[^]*Timeline:[^]*Repeat it:[^]*Cures:[^]*Found 1 race/,
     );
   });
 
