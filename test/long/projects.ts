@@ -56,7 +56,8 @@ export const projects: TestProjectInlineConfiguration[] = [
     test: {
       name: "delays",
       include: ["test/long/delays/*.test.ts"],
-      maxWorkers: 1,
+      maxWorkers: 3, // one-verdict keeps one of them to the end
+      maxConcurrency: 5,
       sequence: { groupOrder: 50 },
     },
   },
