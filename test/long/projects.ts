@@ -56,7 +56,7 @@ export const projects: TestProjectInlineConfiguration[] = [
     test: {
       name: "delays",
       include: ["test/long/delays/*.test.ts"],
-      maxWorkers: 3, // one-verdict keeps one of them to the end
+      maxWorkers: 3, // `one-verdict` needs one of them until the end
       maxConcurrency: 5,
       sequence: { groupOrder: 50 },
     },

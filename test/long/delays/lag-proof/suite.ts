@@ -10,6 +10,7 @@ const BUDGET_SECONDS = 30;
 export function describeLagProof(options: ProofOptions): void {
   describeReal("the lag of kube-controller-manager", clusterTools, () => {
     let proof: Proof;
+    const answer = (): CachesAnswer => JSON.parse(proof.command.stdout) as CachesAnswer;
 
     beforeAll(async () => {
       proof = await prove(options);
@@ -17,8 +18,6 @@ export function describeLagProof(options: ProofOptions): void {
     }, 1_200_000);
 
     describe("stalewatch lag, without a delay", () => {
-      const answer = (): CachesAnswer => JSON.parse(proof.command.stdout) as CachesAnswer;
-
       test("reports the lag of the target's caches and its own", () => {
         const { code, stderr } = proof.command;
         expect(stderr).toBe(
