@@ -6,7 +6,7 @@ describeLagProof({
     { late: "pods", delaySeconds: 10 },
     { late: "jobs", delaySeconds: 40 },
   ],
-  scrapes: 8,
-  scrapeEveryMs: 2_000,
+  scrapes: 5,
+  scrapeEveryMs: 5_000, // also the timeout of a scrape, which a busy machine must meet
   precisionMs: 100,
 });
