@@ -1,4 +1,5 @@
 // For each panel, at least one number that follows from what the scene does. A quantile may be anywhere in the bucket of that number.
+// The metronome is read at `quiet`, so that no range includes the start of the programs, which slows a busy machine.
 import type { Moment, Screens } from "./scene.ts";
 
 export interface CausedValue {
@@ -42,7 +43,7 @@ const NOTHING = "nothing is wrong yet";
 const SILENT_CLUSTERS = [stat("no twin", 0, "the sidecar runs"), stat("no sidecar", 1, "the sidecar has stopped")];
 const NO_METRONOME = "the sidecar has little to do, unlike the metronome";
 const SIDECAR_QUEUES = [value("quiet", /^/, [0, 1], NO_METRONOME)];
-const QUEUED_OBJECTS = [value("healthy", /^metronome beat/, [5, 7], QUEUED)];
+const QUEUED_OBJECTS = [value("quiet", /^metronome beat/, [5, 7], QUEUED)];
 
 /** By the title of a dashboard, and that of its panel. */
 export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, readonly CausedValue[]>>>> = {
@@ -77,8 +78,8 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Missing leaders": [stat("healthy", 0, NOTHING), stat("quiet", 1, "nobody renews the scheduler's Lease")],
     "Targets down": [stat("quiet", 0, "all programs run"), stat("no twin", 1, "gold-reports has stopped")],
     "Silent clusters": SILENT_CLUSTERS,
-    "Deepest queue": [value("healthy", undefined, [5, 7], QUEUED)],
-    "Lateness of requeues": [value("healthy", undefined, [6, 10], QUEUE_TIME)],
+    "Deepest queue": [value("quiet", undefined, [5, 7], QUEUED)],
+    "Lateness of requeues": [value("quiet", undefined, [6, 10], QUEUE_TIME)],
     "Skipped reconciles": [
       value("late", /^machines machine jobs/, [0.02, 2], "eight Machines wait for their Jobs"),
       value("late", /^kube-controller-manager job pods/, [0.02, 2], "the Job controller waits for its pods"),
@@ -88,7 +89,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("frozen", /^reports .*jobs/, [20, 2_000], FREEZE),
       value("quiet", /^reports .*jobs/, [0, 0], "no Job changes"),
     ],
-    "Lateness of requeues per interval": [value("healthy", /^metronome beat Beat p50$/, [5, 10], QUEUE_TIME)],
+    "Lateness of requeues per interval": [value("quiet", /^metronome beat Beat p50$/, [5, 10], QUEUE_TIME)],
     "Do the controllers answer?": [value("late", /^job .*Response time$/, [2, 5], JOB_CONTROLLER)],
     "Lateness per interval": [value("invoiced", /^cronjob schedule p50$/, [20, 30], LATE_INVOICES)],
     "Caches that are stale now": [value("frozen", /^reports batch jobs /, [120, 230], FREEZE)],
@@ -106,49 +107,49 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     ],
     "Failed watches and lists": [value("cut", /^machines jobs watch$/, [0.01, 0.05], "one watch was cut")],
     "Lost watch events": [value("relisted", /^machines jobs$/, [0.01, 2], "the gate relists the frozen cache")],
-    "Requeues by result": [value("healthy", /^metronome beat Beat fired$/, ONE_PER_SECOND, BEATS)],
+    "Requeues by result": [value("quiet", /^metronome beat Beat fired$/, ONE_PER_SECOND, BEATS)],
     "Requested delay": [
-      value("healthy", /^metronome beat Beat mean$/, [4.99, 5.01], "the interval is 5 s"),
+      value("quiet", /^metronome beat Beat mean$/, [4.99, 5.01], "the interval is 5 s"),
       value("healthy", /^machines machine ActiveJobRequeue mean$/, [59.9, 60.1], "the interval is 60 s"),
     ],
     "Queued objects": QUEUED_OBJECTS,
-    "Time in the queue": [value("healthy", /^metronome beat p50$/, [1, 10], QUEUE_TIME)],
+    "Time in the queue": [value("quiet", /^metronome beat p50$/, [1, 10], QUEUE_TIME)],
     "Longest reconcile in progress": [value("frozen", /^reports reports$/, [115, 230], "its read waits for the cache")],
-    "Reconciles by result": [value("healthy", /^metronome beat requeue_after$/, ONE_PER_SECOND, BEATS)],
-    "Duration of reconciles": [value("healthy", /^metronome beat p50$/, [0.9, 1.25], "a beat takes a second")],
-    Requests: [value("healthy", /^metronome 409$/, ONE_PER_SECOND, "each beat has one conflict")],
-    "Request latency": [value("healthy", /^metronome p50$/, [0.25, 0.5], "each answer is 300 ms late")],
+    "Reconciles by result": [value("quiet", /^metronome beat requeue_after$/, ONE_PER_SECOND, BEATS)],
+    "Duration of reconciles": [value("quiet", /^metronome beat p50$/, [0.9, 1.25], "a beat takes a second")],
+    Requests: [value("quiet", /^metronome 409$/, ONE_PER_SECOND, "each beat has one conflict")],
+    "Request latency": [value("quiet", /^metronome p50$/, [0.25, 0.5], "each answer is 300 ms late")],
     "Event loop delay": [value("no twin", /^metronome$/, [0.9, 3.5], "it is halted for 3 s, and sampled every 2 s")],
     "Queued objects (sidecar)": SIDECAR_QUEUES,
     "Time in the queue (sidecar)": [value("healthy", /p50$/, [0, 1], NO_METRONOME)],
     "Longest reconcile in progress (sidecar)": [value("frozen", /^/, [0, 1], "the Go operator hangs, not the sidecar")],
     "Reconciles by result (sidecar)": [
-      value("invoiced", /^stalewatch cronjobs success$/, [0.03, 0.5], "invoice changes"),
+      value("healthy", /^stalewatch jobs success$/, [0.03, 2], "about 15 Jobs per minute finish"),
     ],
     "Duration of reconciles (sidecar)": [value("healthy", /(jobs|beat) p50$/, [0, 0.1], NO_METRONOME)],
   },
   "Sync period": {
     Controllers: [
-      value("healthy", /^metronome beat Busy workers$/, [0.9, 1.05], "its only worker never rests"),
-      value("healthy", /^metronome beat Objects$/, [12, 12], "there are twelve beats"),
+      value("quiet", /^metronome beat Busy workers$/, [0.9, 1.05], "its only worker never rests"),
+      value("quiet", /^metronome beat Objects$/, [12, 12], "there are twelve beats"),
       value("healthy", /^machines machine Period$/, [120, 120], "its period is two minutes"),
     ],
     "Time of the workers": [
-      value("healthy", /^metronome in reconciles$/, [0.9, 1.05], "its only worker never rests"),
-      value("healthy", /^metronome in API requests$/, [0.28, 0.58], "each beat waits for the server and 300 ms, once"),
+      value("quiet", /^metronome in reconciles$/, [0.9, 1.05], "its only worker never rests"),
+      value("quiet", /^metronome in API requests$/, [0.28, 0.58], "each beat waits for the server and 300 ms, once"),
     ],
     "Failed requests": [
-      value("healthy", /^metronome 409$/, ONE_PER_SECOND, "each beat has one conflict"),
-      value("healthy", /^metronome 429$/, [0, 0], "nothing throttles it"),
+      value("quiet", /^metronome 409$/, ONE_PER_SECOND, "each beat has one conflict"),
+      value("quiet", /^metronome 429$/, [0, 0], "nothing throttles it"),
     ],
     "Errors and retries": [
-      value("healthy", /^metronome beat retries$/, ONE_PER_SECOND, "each beat is requeued"),
-      value("healthy", /^metronome beat errors$/, [0, 0], "no beat fails"),
+      value("quiet", /^metronome beat retries$/, ONE_PER_SECOND, "each beat is requeued"),
+      value("quiet", /^metronome beat errors$/, [0, 0], "no beat fails"),
     ],
     "Queued objects": QUEUED_OBJECTS,
-    "Active workers": [value("healthy", /^metronome beat$/, [0.9, 1.05], "its only worker never rests")],
-    "Time to drain the queue": [value("healthy", /^metronome beat$/, [5, 7.5], "six beats take a second each")],
-    "Triggers of reconciles": [value("healthy", /^metronome beat enqueued$/, ONE_PER_SECOND, BEATS)],
+    "Active workers": [value("quiet", /^metronome beat$/, [0.9, 1.05], "its only worker never rests")],
+    "Time to drain the queue": [value("quiet", /^metronome beat$/, [5, 7.5], "six beats take a second each")],
+    "Triggers of reconciles": [value("quiet", /^metronome beat enqueued$/, ONE_PER_SECOND, BEATS)],
     "Controllers (sidecar)": [value("quiet", /^stalewatch cronjobs Objects$/, [2, 2], "there are two CronJobs")],
     "Queued objects (sidecar)": SIDECAR_QUEUES,
   },
