@@ -28,6 +28,7 @@ import { CommitTimes, contains, EventRecord, type Reading, Readings, truthOf, wa
 /** The simulated kubelet uses a node that does not exist. This controller would delete its pods. */
 const CONTROLLERS = ["*", "-pod-garbage-collector-controller"];
 const DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
+const COMMAND_SECONDS = 90;
 const PATIENCE = { timeoutMs: 180_000, everyMs: 500 };
 
 export interface Delay {
@@ -57,6 +58,8 @@ export interface Run extends Delay {
 export interface Proof {
   /** Of `stalewatch lag`, before any delay. */
   readonly command: CommandResult;
+  /** From the creation of a Job to its completion, while the command ran. */
+  readonly longestJobSeconds: number;
   readonly runs: readonly Run[];
 }
 
@@ -78,8 +81,9 @@ export async function prove({ delays, scrapes, scrapeEveryMs, precisionMs }: Pro
     args: [...targetFlags(cluster, manager), `--target-interval=${scrapeEveryMs}ms`, "--probe-interval=15s"],
   });
   await using load = new JobLoad(cluster);
+  await createDeployment(cluster);
   // The lag of an idle cache is known after its next bookmark. The command runs during that minute.
-  const command = await runLagCommand(cluster, manager);
+  const [command, longestJobSeconds] = await Promise.all([runLagCommand(cluster, manager), longestJobOf(cluster)]);
   await using readings = new Readings(sidecar, scrapeEveryMs / 4);
   await untilFresh(readings);
 
@@ -119,12 +123,11 @@ export async function prove({ delays, scrapes, scrapeEveryMs, precisionMs }: Pro
     const isLate = ({ reading }: CheckedReading): boolean => reading.resource === phase.late;
     return { ...phase, delayed: all.filter(isLate), ofOthers: all.filter((evaluated) => !isLate(evaluated)) };
   });
-  return { command, runs };
+  return { command, longestJobSeconds, runs };
 }
 
-/** Gives the Deployment and CronJob controllers something to answer while the command measures. */
-async function runLagCommand(cluster: RealCluster, manager: ControllerManager): Promise<CommandResult> {
-  const { raw } = cluster;
+/** Resolves when its controller has answered. */
+async function createDeployment({ raw }: RealCluster): Promise<void> {
   const labels = { app: "web" };
   const template = { metadata: { labels }, spec: { containers: [{ name: "main", image: "example.test/main" }] } };
   const spec = { replicas: 0, selector: { matchLabels: labels }, template };
@@ -132,17 +135,32 @@ async function runLagCommand(cluster: RealCluster, manager: ControllerManager): 
   const isAnswered = async (): Promise<boolean> =>
     (await raw.get(`${DEPLOYMENTS}/web`))["status"].observedGeneration === 1;
   await eventually("the controllers run", isAnswered, PATIENCE);
+}
+
+/** Gives the Deployment and CronJob controllers something to answer while the command measures. */
+async function runLagCommand(cluster: RealCluster, manager: ControllerManager): Promise<CommandResult> {
+  const { raw } = cluster;
   await raw.post("/apis/batch/v1/namespaces/default/cronjobs", {
     metadata: { name: "every-minute" },
     spec: { schedule: "* * * * *", jobTemplate: { spec: jobSpec } },
   });
-  const flags = ["--for=90s", "--watch-resource=apps/v1/deployments", ...targetFlags(cluster, manager)];
+  const flags = [`--for=${COMMAND_SECONDS}s`, "--watch-resource=apps/v1/deployments", ...targetFlags(cluster, manager)];
   const running = stalewatch("lag", `--kubeconfig=${cluster.kubeconfig()}`, ...flags, "--exit-code", "-o", "json");
   for (let minReadySeconds = 1; ; minReadySeconds += 1) {
     const result = await Promise.race([running, pause(10_000)]);
     if (result) return result;
     await raw.patch(`${DEPLOYMENTS}/web`, { spec: { minReadySeconds } });
   }
+}
+
+async function longestJobOf({ raw }: RealCluster): Promise<number> {
+  const watch = `/apis/batch/v1/jobs?watch=true&timeoutSeconds=${COMMAND_SECONDS}`;
+  let longestMs = 0;
+  for await (const { object } of raw.lines(watch, new AbortController().signal)) {
+    const end = object["status"].completionTime as string | undefined;
+    if (end) longestMs = Math.max(longestMs, Date.parse(end) - Date.parse(object.metadata.creationTimestamp));
+  }
+  return longestMs / 1_000;
 }
 
 async function untilFresh(readings: Readings): Promise<void> {

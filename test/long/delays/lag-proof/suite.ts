@@ -33,8 +33,8 @@ export function describeLagProof(options: ProofOptions): void {
         const measured = answer().delays.find((view) => view.delay === delay);
         expect(measured?.count).toBeGreaterThan(0);
         const { lowerBoundSeconds = NaN, upperBoundSeconds = NaN } = measured?.percentiles.p50 ?? {};
-        // The controllers have little to do.
-        expect(lowerBoundSeconds).toBeLessThan(3);
+        // The controllers have little to do. Whole Jobs show how much a busy machine slows them.
+        expect(lowerBoundSeconds).toBeLessThan(Math.max(3, proof.longestJobSeconds + 1));
         expect(upperBoundSeconds).toBeGreaterThan(0);
       });
     });
