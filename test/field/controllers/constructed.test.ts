@@ -7,7 +7,6 @@ import type { ControllersAnswer } from "../../../src/monitor/controllers/index.t
 import { controllersFlag } from "../../../src/cli/flags/controllers.ts";
 import { controllersInFiles } from "../../monitor/answers.ts";
 import {
-  ALARM,
   alarmsIn,
   CHANGE,
   CREATION,
@@ -16,6 +15,7 @@ import {
   expectFaults,
   type Fault,
   IN_PROGRESS,
+  INFO,
   named,
   PAGE,
   PROCESS,
@@ -31,11 +31,11 @@ const ARGO_CD = /argocd/;
 const NO_LEADER = ["no-leader"] as const;
 const DEAD = ["no-leader", "not-running"] as const;
 
-/** What is reported without configuration. */
+/** What is reported without configuration. Severities follow "Critical findings" in docs/reference/controllers.md. */
 const FAULTS: Readonly<Record<string, Fault>> = {
   "argocd-dead-comparison-error": {
     controller: ARGO_CD,
-    status: ALARM,
+    status: PAGE,
     reason: RUN,
     waiting: named("Application", "cart", "search"),
   },
@@ -47,13 +47,13 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
   "argocd-sync-not-started": {
     controller: ARGO_CD,
-    status: ALARM,
+    status: PAGE,
     reason: REQUEST,
     waiting: named("Application", "cart", "search"),
   },
   "capi-machinedeployment-finalizer": {
     controller: /cluster-api/,
-    status: ALARM,
+    status: PAGE,
     reason: DELETION,
     waiting: named("MachineDeployment", "workers-a", "workers-b"),
   },
@@ -78,32 +78,32 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
   "crossplane-1x-stopped": {
     controller: /^crossplane$/,
-    status: ALARM,
+    status: PAGE,
     reason: CREATION,
     waiting: named("Provider", "provider-helm", "provider-sql"),
   },
   "crossplane-managed-backlog": {
     controller: /provider|bucket|s3/,
-    status: ALARM,
+    status: WARNING,
     reason: CREATION,
     waiting: named("Bucket", "exports", "reports", "uploads"),
   },
   "deployment-scaled-no-time": {
     controller: /^deployment$/,
-    status: ALARM,
+    status: PAGE,
     reason: [...PROCESS, ...CHANGE],
     cause: NO_LEADER,
     waiting: named("Deployment", "cart", "search"),
   },
   "flux-git-hangs": {
     controller: /^source-controller$/,
-    status: ALARM,
+    status: PAGE,
     reason: REQUEST,
     waiting: named("GitRepository", "fleet", "tenants"),
   },
   "flux-helmchart-stopped": {
     controller: /^source-controller$/,
-    status: ALARM,
+    status: WARNING,
     reason: CHANGE,
     waiting: named("HelmChart", "apps-cart", "apps-search"),
   },
@@ -115,13 +115,13 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
   "garbage-collector-stopped": {
     controller: /garbage/,
-    status: ALARM,
+    status: WARNING,
     reason: DELETION,
     waiting: named("Deployment", "mon-a", "mon-b"),
   },
   "helm-controller-not-running": {
     controller: /^helm-controller$/,
-    status: ALARM,
+    status: WARNING,
     reason: PROCESS,
     cause: DEAD,
     waiting: [],
@@ -132,10 +132,10 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     reason: DELETION,
     waiting: named("NodeClaim", "general-d3e4f", "general-g5h6j"),
   },
-  "keda-crash-loop": { controller: /keda/, status: ALARM, reason: PROCESS, cause: DEAD, waiting: [] },
+  "keda-crash-loop": { controller: /keda/, status: WARNING, reason: PROCESS, cause: DEAD, waiting: [] },
   "kopf-freezes": {
     controller: /kopf|database/,
-    status: ALARM,
+    status: WARNING,
     reason: [...CHANGE, ...CREATION],
     waiting: named("Database", "carts", "users"),
   },
@@ -147,7 +147,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
   "kustomize-workers-hang": {
     controller: /^kustomize-controller$/,
-    status: ALARM,
+    status: PAGE,
     reason: IN_PROGRESS,
     waiting: named("Kustomization", "apps", "infra"),
   },
@@ -159,31 +159,31 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
   "own-operator-after-failover": {
     controller: /widget/,
-    status: ALARM,
+    status: WARNING,
     reason: CHANGE,
     waiting: named("Widget", "second", "third"),
   },
   "replicaset-controller-stopped": {
     controller: /replicaset/,
-    status: ALARM,
+    status: WARNING,
     reason: CHANGE,
     waiting: named("ReplicaSet", "cart-6f8d9", "search-6f8d9"),
   },
   "rollouts-stalled": {
     controller: /rollout/,
-    status: ALARM,
+    status: WARNING,
     reason: [...CHANGE, ...CREATION],
     waiting: named("Rollout", "ranking", "search"),
   },
   "strimzi-new-kafka": {
     controller: /strimzi|kafka/,
-    status: ["warning", "info"],
+    status: INFO,
     reason: CREATION,
     waiting: named("Kafka", "events"),
   },
   "velero-restore-new": {
     controller: /velero|restore/,
-    status: ALARM,
+    status: WARNING,
     reason: CREATION,
     waiting: named("Restore", "drill-2", "drill-3"),
   },

@@ -4,10 +4,9 @@ import type { ControllersAnswer, ControllerView } from "../../../src/monitor/con
 type Status = ControllerView["status"];
 type Finding = NonNullable<ControllerView["finding"]>;
 
-/** Statuses that are right. */
-export const PAGE: readonly Status[] = ["critical"];
-export const ALARM: readonly Status[] = ["critical", "warning"];
-export const WARNING: readonly Status[] = ["warning"];
+export const PAGE: Status = "critical";
+export const WARNING: Status = "warning";
+export const INFO: Status = "info";
 
 /** Reasons that are right. */
 export const CHANGE: readonly string[] = ["ChangeNotAcknowledged"];
@@ -22,7 +21,7 @@ export const PROCESS: readonly string[] = ["NoLeader", "NotRunning"];
 export interface Fault {
   /** Matches its name. A controller without a profile has no fixed one. */
   readonly controller: RegExp;
-  readonly status: readonly Status[];
+  readonly status: Status;
   readonly reason: readonly string[];
   /** Without it, the finding must name no cause. */
   readonly cause?: readonly Finding["cause"][];
@@ -37,7 +36,7 @@ export function named(kind: string, ...names: readonly string[]): readonly strin
 }
 
 export function alarmsIn({ controllers }: Pick<ControllersAnswer, "controllers">): readonly ControllerView[] {
-  return controllers.filter(({ status }) => ALARM.includes(status));
+  return controllers.filter(({ status }) => status === PAGE || status === WARNING);
 }
 
 export function describeView({ name, status, why }: ControllerView): string {
@@ -62,7 +61,7 @@ function expectFault({ controllers }: Pick<ControllersAnswer, "controllers">, fa
     waiting: view.waitingObjects.map(({ kind, name }) => `${kind}/${name}`).toSorted(),
   };
   expect(found, `${controller} in ${controllers.map(describeView).join("; ")}`).toEqual({
-    status: expect.toBeOneOf([...status]),
+    status,
     reason: expect.toBeOneOf([...reason]),
     cause: expect.toBeOneOf([...cause]),
     waiting: waiting?.toSorted() ?? expect.arrayContaining([...amongWaiting]),
