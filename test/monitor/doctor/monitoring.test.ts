@@ -1,0 +1,281 @@
+// Each case changes one thing in an installation whose alerts arrive.
+import { Readable } from "node:stream";
+import { stringify } from "yaml";
+import { describe, expect, it } from "vitest";
+import { systemClock, type Transport } from "../../../src/runtime/base/index.ts";
+import { Discovery, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { type Diagnosis, hasFailed } from "../../../src/monitor/doctor/index.ts";
+import { examineMonitoring } from "../../../src/monitor/doctor/monitoring/monitoring.ts";
+import { stackInhibitionValues } from "../../../src/monitor/mixin/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+
+const group = "monitoring.coreos.com";
+const TYPES = {
+  prometheus: { group, version: "v1", kind: "Prometheus", resource: "prometheuses" },
+  alertmanager: { group, version: "v1", kind: "Alertmanager", resource: "alertmanagers" },
+  serviceMonitor: { group, version: "v1", kind: "ServiceMonitor", resource: "servicemonitors" },
+  podMonitor: { group, version: "v1", kind: "PodMonitor", resource: "podmonitors" },
+  rules: { group, version: "v1", kind: "PrometheusRule", resource: "prometheusrules" },
+  route: { group, version: "v1alpha1", kind: "AlertmanagerConfig", resource: "alertmanagerconfigs" },
+};
+
+const PROMETHEUS = "Prometheus monitoring/main";
+const ALERTMANAGER = "Alertmanager monitoring/main";
+const ROUTE = "AlertmanagerConfig monitoring/stalewatch";
+const POOL = "serviceMonitor/monitoring/stalewatch/0";
+const RECEIVER = "monitoring/stalewatch/team";
+const SECRET_URL = "https://chat.example/hunter2";
+
+interface Installation {
+  readonly monitor: "serviceMonitor" | "podMonitor";
+  readonly ruleLabels: object;
+  readonly alerting: readonly object[];
+  readonly selector: object | undefined;
+  readonly strategy: string | undefined;
+  /** Undefined if there is no AlertmanagerConfig. */
+  readonly routeNamespace: string | undefined;
+  readonly forbidden?: string;
+  /** The program whose pod is pending. */
+  readonly pending?: "prometheus" | "alertmanager";
+  readonly targets: readonly object[];
+  readonly activeAlertmanagers: readonly object[];
+  /** What Alertmanager has loaded. */
+  readonly config: object | string;
+}
+
+function configWith(
+  matchers: readonly string[],
+  receiver: object = { webhook_configs: [{ url: SECRET_URL }] },
+): object {
+  return {
+    route: { receiver: "null", routes: [{ receiver: RECEIVER, matchers }] },
+    receivers: [{ name: "null" }, { name: RECEIVER, ...receiver }],
+  };
+}
+
+const LOADED = configWith(['alertname=~"Stalewatch.+"']);
+const NOT_LOADED = { route: { receiver: "null" }, receivers: [{ name: "null" }] };
+
+const HEALTHY: Installation = {
+  monitor: "serviceMonitor",
+  ruleLabels: {},
+  alerting: [{ namespace: "monitoring", name: "alertmanager-operated" }],
+  selector: { matchLabels: { release: "stack" } },
+  strategy: "OnNamespaceExceptForAlertmanagerNamespace",
+  routeNamespace: "monitoring",
+  targets: [{ scrapePool: POOL, health: "up" }],
+  activeAlertmanagers: [{ url: "http://alertmanager.example/api/v2/alerts" }],
+  config: LOADED,
+};
+
+function install(cluster: EmbeddedCluster, installation: Installation): void {
+  const { monitor, ruleLabels, alerting, selector, strategy, routeNamespace, forbidden, pending } = installation;
+  const main = { namespace: "monitoring", name: "main" };
+  const own = { ...main, name: "stalewatch", labels: { "app.kubernetes.io/name": "stalewatch", release: "stack" } };
+  const selectors = { serviceMonitorSelector: {}, podMonitorSelector: {}, ruleSelector: {} };
+  const rule = { expr: "up", labels: { severity: "warning", ...ruleLabels } };
+  for (const type of Object.values(TYPES)) cluster.register(type);
+  cluster.objects.create(TYPES.prometheus, {
+    metadata: main,
+    spec: { ...selectors, alerting: { alertmanagers: alerting } },
+  });
+  cluster.objects.create(TYPES.alertmanager, {
+    metadata: main,
+    spec: { alertmanagerConfigSelector: selector, alertmanagerConfigMatcherStrategy: { type: strategy } },
+  });
+  cluster.objects.create(TYPES[monitor], { metadata: own, spec: {} });
+  cluster.objects.create(TYPES.rules, { metadata: own, spec: { groups: [{ rules: [rule] }] } });
+  if (routeNamespace) cluster.objects.create(TYPES.route, { metadata: { ...own, namespace: routeNamespace } });
+  // The pods have no address, so only the API server is asked.
+  for (const name of ["prometheus", "alertmanager"]) {
+    const labels = { "app.kubernetes.io/name": name, "app.kubernetes.io/instance": "main" };
+    const status = { phase: name === pending ? "Pending" : "Running" };
+    cluster.objects.create(resources.pods, { metadata: { ...main, name, labels }, status });
+  }
+  if (forbidden) cluster.forbid({ resource: forbidden });
+}
+
+/** Answers for the pods of Prometheus and Alertmanager. */
+function withPodApis(others: Transport, { targets, activeAlertmanagers, config }: Installation): Transport {
+  const original = typeof config === "string" ? config : stringify(config);
+  const answers: Record<string, object> = {
+    "prometheus:9090/proxy/api/v1/targets": { data: { activeTargets: targets } },
+    "prometheus:9090/proxy/api/v1/alertmanagers": { data: { activeAlertmanagers } },
+    "alertmanager:9093/proxy/api/v2/status": { config: { original } },
+  };
+  return {
+    async exchange(request) {
+      const answer = answers[/\/pods\/([^?]+)/.exec(request.path)?.[1] ?? ""];
+      if (!answer) return await others.exchange(request);
+      return { status: 200, headers: {}, body: Readable.from([Buffer.from(JSON.stringify(answer))]) };
+    },
+    close: () => others.close(),
+  };
+}
+
+async function diagnoses(change: Partial<Installation>): Promise<Diagnosis[]> {
+  const installation = { ...HEALTHY, ...change };
+  await using cluster = await EmbeddedCluster.start({ clock: systemClock });
+  install(cluster, installation);
+  const transport = withPodApis(cluster.transport(), installation);
+  const { signal } = new AbortController();
+  const served = await new Discovery({ transport }).read(signal);
+  const options = { cluster: { transport }, signal };
+  const found = await Array.fromAsync(examineMonitoring(new KubeClient({ transport }), served, options));
+  expect(JSON.stringify(found)).not.toContain(SECRET_URL);
+  return found;
+}
+
+async function problems(change: Partial<Installation>): Promise<Diagnosis[]> {
+  return (await diagnoses(change)).filter(({ ok }) => !ok);
+}
+
+function failure(check: Diagnosis["check"], message: string, remedy: string): Diagnosis {
+  return { check, ok: false, message, remedy: expect.stringContaining(remedy) as string };
+}
+
+function down(lastError: string): object {
+  return { scrapePool: POOL, health: "down", lastError };
+}
+
+describe("the way of an alert", () => {
+  it("is confirmed link by link", async () => {
+    const found = await diagnoses({});
+    expect(found.map(({ ok, check, message }) => [ok, check, message])).toEqual([
+      [true, "scrape", `${PROMETHEUS} selects ServiceMonitor monitoring/stalewatch`],
+      [true, "scrape", `${PROMETHEUS} scrapes the sidecar`],
+      [true, "rules", `${PROMETHEUS} selects PrometheusRule monitoring/stalewatch`],
+      [true, "alerting", `${PROMETHEUS} sends its alerts to an Alertmanager`],
+      [true, "receiver", `${ALERTMANAGER} sends warnings to ${RECEIVER}, and critical alerts to ${RECEIVER}`],
+      [true, "inhibitions", expect.stringContaining("hides no warning")],
+    ]);
+    expect(found.filter(({ values }) => values)).toEqual([]);
+  });
+
+  it.each<[string, Partial<Installation>, Diagnosis["check"][], string]>([
+    ["Prometheus does not run", { pending: "prometheus" }, ["scrape", "alerting"], "none of its pods runs"],
+    ["the first scrape is to come", { targets: [{ scrapePool: POOL, health: "unknown" }] }, ["scrape"], "yet"],
+    ["Alertmanagers are forbidden", { forbidden: "alertmanagers" }, ["route"], "forbidden"],
+    ["AlertmanagerConfigs are forbidden", { forbidden: "alertmanagerconfigs" }, ["route"], "forbidden"],
+    ["another Alertmanager is used", { alerting: [{ namespace: "other" }] }, ["route"], "not one of Prometheus"],
+    ["Alertmanager does not run", { pending: "alertmanager" }, ["receiver"], "none of its pods runs"],
+    ["the configuration is not YAML", { config: `url: [${SECRET_URL}` }, ["receiver"], "cannot be evaluated"],
+    ["a pattern works only in Go", { config: configWith(['a=~"(?P<b>c)"']) }, ["receiver"], "cannot be evaluated"],
+  ])("is neither confirmed nor broken if %s", async (_, change, checks, why) => {
+    const message = expect.stringContaining(why) as string;
+    expect(await problems(change)).toEqual(checks.map((check) => ({ check, ok: false, skipped: true, message })));
+  });
+});
+
+describe("Prometheus", () => {
+  it.each([
+    ["server returned HTTP status 401 Unauthorized", "prometheus.serviceAccount"],
+    ["server returned HTTP status 403 Forbidden", "prometheus.serviceAccount"],
+    ["context deadline exceeded", "NetworkPolicy"],
+    ["dial tcp: i/o timeout", "NetworkPolicy"],
+    ["x509: certificate signed by unknown authority", "monitoring.tlsConfig"],
+    ["tls: handshake failure", "monitoring.tlsConfig"],
+    ["connection refused", "the pod of the sidecar is ready"],
+  ])("cannot scrape with the error %j, unless another target is up", async (error, remedy) => {
+    const message = `${PROMETHEUS} cannot scrape the sidecar (${error})`;
+    expect(await problems({ targets: [down(error)] })).toEqual([failure("scrape", message, remedy)]);
+    expect(await problems({ targets: [down(error), ...HEALTHY.targets] })).toEqual([]);
+  });
+
+  it("needs a target from the monitor itself", async () => {
+    const message = `${PROMETHEUS} has no target from PodMonitor monitoring/stalewatch`;
+    const targets = [{ scrapePool: "podMonitor/monitoring/stalewatch/0", health: "up" }];
+    expect(await problems({ monitor: "podMonitor" })).toEqual([
+      failure("scrape", message, "may list pods, services and endpoints in namespace monitoring"),
+    ]);
+    expect(await problems({ monitor: "podMonitor", targets })).toEqual([]);
+  });
+
+  it.each([
+    [[], "set its spec.alerting.alertmanagers"],
+    [HEALTHY.alerting, "check that the Alertmanager in its spec.alerting runs"],
+  ])("reaches no Alertmanager with %j, which ends the way", async (alerting, remedy) => {
+    const found = await diagnoses({ alerting, activeAlertmanagers: [] });
+    expect(found.at(-1)).toEqual(failure("alerting", `${PROMETHEUS} sends its alerts to no Alertmanager`, remedy));
+  });
+
+  it("finds an Alertmanager without a namespace in its own", async () => {
+    expect(await problems({ alerting: [{ name: "alertmanager-operated" }] })).toEqual([]);
+  });
+});
+
+describe("Alertmanager", () => {
+  const onlyItsNamespace = failure(
+    "route",
+    `${ALERTMANAGER} gives ${ROUTE} only the alerts about namespace monitoring`,
+    "alertmanagerConfigMatcherStrategy.type to OnNamespaceExceptForAlertmanagerNamespace",
+  );
+  const loses = (what: string, remedy: string): Diagnosis =>
+    failure("receiver", `${ALERTMANAGER} sends the ${what} of Stalewatch to no receiver`, remedy);
+
+  describe.each<[Partial<Installation>, Diagnosis]>([
+    [
+      { selector: undefined },
+      failure("route", `${ALERTMANAGER} selects no AlertmanagerConfig`, "set its alertmanagerConfigSelector"),
+    ],
+    [
+      { selector: { matchLabels: { release: "other" } } },
+      failure("route", `${ALERTMANAGER} does not select ${ROUTE}`, "label it to match release=other"),
+    ],
+    [
+      { routeNamespace: "ops" },
+      failure(
+        "route",
+        `AlertmanagerConfig ops/stalewatch is not in the namespace of ${ALERTMANAGER}`,
+        "monitoring.alertmanagerNamespace=monitoring",
+      ),
+    ],
+    [{ strategy: undefined }, onlyItsNamespace],
+    [{ strategy: "OnNamespace" }, onlyItsNamespace],
+  ])("with %o", (change, expected) => {
+    it("loses the alerts, unless its own configuration routes them", async () => {
+      expect(await problems({ ...change, config: NOT_LOADED })).toEqual([expected]);
+      expect(await problems(change)).toEqual([]);
+    });
+
+    it("fails even if it cannot be asked", async () => {
+      expect((await diagnoses({ ...change, pending: "alertmanager" })).filter(hasFailed)).toEqual([expected]);
+    });
+  });
+
+  it("takes an AlertmanagerConfig from any namespace with the strategy None", async () => {
+    const found = await diagnoses({ routeNamespace: "ops", strategy: "None", pending: "alertmanager" });
+    expect(found.filter(hasFailed)).toEqual([]);
+  });
+
+  it.each<[string, Partial<Installation>, object, string]>([
+    ["no route", { routeNamespace: undefined }, NOT_LOADED, "set monitoring.receiver in the chart"],
+    ["a route that is not loaded", {}, NOT_LOADED, "kubectl -n monitoring events --for alertmanagerconfig/stalewatch"],
+    ["a receiver without an integration", {}, configWith([], {}), `add an integration to the receivers of ${ROUTE}`],
+  ])("has no receiver with %s", async (_, change, config, remedy) => {
+    expect(await problems({ ...change, config })).toEqual([loses("warnings and critical alerts", remedy)]);
+    expect(await problems(change)).toEqual([]);
+  });
+
+  it.each([
+    ['severity="critical"', "warnings"],
+    ['namespace=~".+"', "critical alerts"],
+  ])("with the matcher %s loses only the %s", async (matcher, lost) => {
+    expect(await problems({ config: configWith([matcher]) })).toEqual([loses(lost, "monitoring.receiver")]);
+  });
+
+  it("routes by the labels that the user has added to the rules", async () => {
+    const config = configWith(['team="shop"']);
+    expect(await problems({ config })).toEqual([loses("warnings and critical alerts", "monitoring.receiver")]);
+    expect(await problems({ config, ruleLabels: { team: "shop" } })).toEqual([]);
+  });
+
+  it.each([
+    [["alertname"], "would hide the warnings", stackInhibitionValues()],
+    [["alertname", "program"], "hides no warning", undefined],
+  ])("remarks on an inhibition by %j, and does not fail", async (equal, text, values) => {
+    const rule = { source_matchers: ['severity="critical"'], target_matchers: ['severity="warning"'], equal };
+    const found = await diagnoses({ config: { ...LOADED, inhibit_rules: [rule] } });
+    expect(found.at(-1)).toEqual({ check: "inhibitions", ok: true, message: expect.stringContaining(text), values });
+  });
+});
