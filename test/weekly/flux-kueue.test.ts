@@ -1,4 +1,4 @@
-// Two sidecars see the same faults: one with the built-in profiles, which must notify, and one without, whose findings are only printed.
+// Two sidecars see the same faults, one with the built-in profiles and one without. Both must notify.
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { describeReal, eventually, pause } from "../real/harness/index.ts";
 import { Observer } from "./flux-kueue/observer.ts";
@@ -19,12 +19,26 @@ interface Fault {
   readonly changes: boolean;
   /** The programs that leave a trace. */
   readonly notifies: readonly string[];
+  /** Without profiles, a program that still runs has a notification for each of these types instead. */
+  readonly types?: readonly string[];
 }
 
 const FAULTS: Readonly<Record<string, Fault>> = {
   // The other two write nothing unless something changes.
-  "frozen, without changes": { state: "frozen", of: ALL, changes: false, notifies: ["kustomize-controller"] },
-  "frozen, with changes": { state: "frozen", of: ALL, changes: true, notifies: ALL },
+  "frozen, without changes": {
+    state: "frozen",
+    of: ALL,
+    changes: false,
+    notifies: ["kustomize-controller"],
+    types: ["kustomization"],
+  },
+  "frozen, with changes": {
+    state: "frozen",
+    of: ALL,
+    changes: true,
+    notifies: ALL,
+    types: ["clusterqueue", "gitrepository", "kustomization", "workload"],
+  },
   "stopped, without changes": { state: "stopped", of: ALL, changes: false, notifies: ALL },
   "stopped, with changes": { state: "stopped", of: ALL, changes: true, notifies: ALL },
   // kustomize-controller then waits for artifacts, which is not its fault.
@@ -39,7 +53,6 @@ const FAULTS: Readonly<Record<string, Fault>> = {
 describeReal("Flux and Kueue", [...stageTools, "prometheus", "prometheus-alertmanager"], () => {
   const stack = new AsyncDisposableStack();
   const stage = stack.use(new Stage());
-  const report: string[] = [];
   let profiled: Observer;
   let general: Observer;
 
@@ -58,7 +71,6 @@ describeReal("Flux and Kueue", [...stageTools, "prometheus", "prometheus-alertma
       expect(await observer.isScraped()).toBe(true);
       const lines = [...observer.alerts().map(({ text }) => text), ...(await observer.problems())];
       console.log([`${name}, ${title}:`, ...lines].join("\n  "));
-      report.push(`${name}, ${title}: ${subjectsOf(observer).join(", ") || "no notification"}`);
     }
   };
 
@@ -73,17 +85,14 @@ describeReal("Flux and Kueue", [...stageTools, "prometheus", "prometheus-alertma
     await stage.ask();
     await stage.whenAnswered();
     const isQuiet = async (): Promise<true> => {
-      expect(await profiled.problems()).toEqual([]);
+      expect([await profiled.problems(), await general.problems()]).toEqual([[], []]);
       return true;
     };
     await eventually("the problems of the last fault have ended", isQuiet, WAIT);
     await Promise.all([profiled.listen(), general.listen()]);
   }, SETUP_MS);
 
-  afterAll(async () => {
-    console.log(report.join("\n"));
-    await stack.disposeAsync();
-  });
+  afterAll(() => stack.disposeAsync());
 
   test("healthy, with failing, suspended, slow and queued objects: no notification", async () => {
     for (const { program } of stage.operators) await program.disturb?.(stage.cluster);
@@ -110,13 +119,20 @@ describeReal("Flux and Kueue", [...stageTools, "prometheus", "prometheus-alertma
       }
       if (fault.changes) await stage.ask();
       await pause(OBSERVED_MS);
-      const isComplete = (): boolean => fault.notifies.every((program) => subjectsOf(profiled).includes(program));
+      const { notifies, types = notifies } = fault;
+      const isComplete = (): boolean => hasNotified(profiled, notifies) && hasNotified(general, types);
       for (const end = performance.now() + GRACE_MS; !isComplete() && performance.now() < end;) await pause(1_000);
 
       await expectLife((operator) => fault.state === "frozen" || !faulty.includes(operator));
       if (fault.changes) for (const operator of faulty) expect(await stage.answersOf(operator)).not.toContain(true);
       await record(name);
-      expect(subjectsOf(profiled)).toEqual(fault.notifies);
+      expect.soft(subjectsOf(profiled)).toEqual(notifies);
+      // Only the profile of Kueue links its silence to the Jobs that wait for it, so they may have a notification of their own.
+      const ofJobs = types.includes("workload") ? "StalewatchJobsBlocked" : undefined;
+      expect.soft(subjectsOf(general).filter((subject) => subject !== ofJobs)).toEqual(types);
+      // Without a profile, silence alone must not page.
+      const severities = new Set(general.alerts().map(({ severity }) => severity));
+      expect.soft([...severities]).toEqual([fault.state === "frozen" ? "warning" : "critical"]);
     },
   );
 });
@@ -126,4 +142,8 @@ function subjectsOf(observer: Observer): string[] {
     .alerts()
     .map(({ about }) => about)
     .toSorted();
+}
+
+function hasNotified(observer: Observer, subjects: readonly string[]): boolean {
+  return subjects.every((subject) => subjectsOf(observer).includes(subject));
 }

@@ -19,6 +19,7 @@ const THRESHOLDS = [
 export interface Alert {
   /** The program that its labels or its summary name, or else its label `program` or its name. */
   readonly about: string;
+  readonly severity: string | undefined;
   readonly text: string;
 }
 
@@ -72,6 +73,7 @@ export class Observer implements AsyncDisposable {
       const seconds = Math.round((Date.parse(startsAt) - this.#from) / 1_000);
       return {
         about: status === "firing" ? subject : `${subject} ${status}`,
+        severity,
         text: `${status} ${severity} ${alertname} after ${seconds} s: ${annotations["summary"]}\n    ${annotations["description"]}`,
       };
     });
