@@ -3,14 +3,15 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import { MAX_PAUSE_MS } from "../../../src/monitor/sources/dump/dump-times.ts";
 import { run } from "../../real/chart/tools.ts";
 import { eventually, requireTool, stalewatch } from "../../real/harness/index.ts";
+import { useNode } from "../../real/harness/node/index.ts";
 import { failing } from "../../real/node/faults/failing.ts";
 import type { Fault } from "../../real/node/faults/fault.ts";
 import { notStarting } from "../../real/node/faults/not-starting.ts";
 import { cause } from "../../real/node/faults/suite.ts";
 import { NodeNamespace } from "../../real/node/node-namespace.ts";
-import { useSharedNode } from "./shared-node.ts";
 
 const FAULTS = [...notStarting, ...failing].filter(({ answer, needsSidecar }) => answer && !needsSidecar);
 const SPEC = {
@@ -20,7 +21,9 @@ const SPEC = {
   spec: { collectors: [{ clusterResources: {} }] },
 };
 
-const node = useSharedNode();
+// A bundle has the whole cluster, and the old Events of the shared node would leave its time in doubt.
+const node = useNode();
+const startedAt = performance.now();
 
 async function ask(...source: readonly string[]): Promise<{ answer: JobsAnswer; stderr: string }> {
   const { stdout, stderr } = await stalewatch("jobs", ...source, "-A", "--all", "--logs", "-o=json");
@@ -59,9 +62,10 @@ test("has the cause of each fault, and the lines of the logs", async () => {
     "--auto-update=false",
     `--output=${bundle}`,
   );
+  const hasOldEvents = performance.now() - startedAt > MAX_PAUSE_MS;
   const { answer, stderr } = await ask("-f", bundle);
 
-  expect(stderr).not.toMatch(/^warning:/m);
+  expect(stderr).not.toMatch(hasOldEvents ? /^warning:(?! the dump does not show when it was made)/m : /^warning:/m);
   expect(FAULTS.filter((fault) => !findingOf(fault, answer)).map(({ name }) => name)).toEqual([]);
   const lines = FAULTS.flatMap((fault) => {
     const line = findingOf(fault, answer)?.log?.line;
