@@ -38,7 +38,7 @@ export const projects: TestProjectInlineConfiguration[] = [
     test: {
       name: "healthy",
       include: ["test/long/healthy/*.test.ts"],
-      maxWorkers: 1,
+      maxWorkers: 2, // the short suite runs while the ordinary cluster is idle
       sequence: { groupOrder: 30 },
     },
   },

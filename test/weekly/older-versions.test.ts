@@ -1,8 +1,9 @@
 import { describe, test } from "vitest";
 import { OLDER_VERSIONS, useKubernetes } from "../real/harness/index.ts";
 import { CI_KUBERNETES } from "../real/harness/suites.ts";
+import { describeWorkingControllers } from "../long/healthy/working-controllers/suite.ts";
+import { SHORT } from "../long/healthy/ordinary-cluster/plans.ts";
 import { describeOrdinaryCluster } from "../long/healthy/ordinary-cluster/suite.ts";
-import { describeHealthyControllers } from "../long/faults/silent-controllers/healthy.ts";
 import { controllerManager, kopf, scheduler } from "../long/faults/silent-controllers/programs.ts";
 import { describeSilentControllers } from "../long/faults/silent-controllers/suite.ts";
 import { expectToPass } from "./other-suites.ts";
@@ -20,11 +21,8 @@ describe.each(OLDER_VERSIONS)("Kubernetes %s", (version) => {
   useKubernetes(version);
 
   describeSilentControllers({ programs, realTime: false });
-  describeHealthyControllers({ programs, realTime: false, rounds: 1, roundMs: 180_000, pods: 50 });
-  describeOrdinaryCluster({
-    quiet: { seconds: 70, restartsAt: [] },
-    busy: { seconds: 60, restartsAt: [15], jobEveryMs: 3_000 },
-  });
+  describeWorkingControllers();
+  describeOrdinaryCluster(SHORT);
 
   // CI runs all of test/real with that version.
   if (version === CI_KUBERNETES)

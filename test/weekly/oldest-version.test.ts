@@ -9,7 +9,7 @@ import {
   useKubernetes,
 } from "../real/harness/index.ts";
 import { forEach, jobNames, jobSpec } from "../real/jobs.ts";
-import { HealthWatch, progress } from "../long/healthy/ordinary-cluster/health.ts";
+import { expectAllClear, HealthWatch, progress } from "../long/healthy/ordinary-cluster/health.ts";
 import { deployedPermissions } from "../real/stuck-jobs/findings.ts";
 
 const [OLDEST] = OLDER_VERSIONS;
@@ -41,19 +41,18 @@ describeReal(`a quiet Kubernetes ${OLDEST} with ${PODS} pods`, clusterTools, () 
     await forEach(jobNames(PODS), create, { atOnce: 4 });
     const credentials = await cluster.user("stalewatch", deployedPermissions());
     const sidecar = stack.use(await Sidecar.start({ kubeconfig: cluster.kubeconfig({ credentials }) }));
-    health = new HealthWatch(sidecar);
-    await health.settle(180_000);
+    health = new HealthWatch(cluster, sidecar);
+    await health.settle();
   }, 600_000);
   afterAll(() => stack.disposeAsync());
 
   test("nothing is unknown, and etcd returns no pod", { timeout: 4 * QUIET_SECONDS * 1_000 }, async () => {
     const before = await podsFromEtcd();
-    const { summary, violations, judged } = await health.observe(OLDEST, QUIET_SECONDS);
+    const phase = await health.observe(OLDEST, QUIET_SECONDS);
     const fetched = (await podsFromEtcd()) - before;
-    progress(`${summary}\netcd returned ${fetched} pods`);
-    expect.soft(violations).toEqual([]);
+    progress(`etcd returned ${fetched} pods`);
     expect.soft(fetched).toBe(0);
-    expect(judged).toBeGreaterThan(0);
+    expectAllClear(phase);
   });
 
   test("a list that selects no pod makes etcd return all of them", async () => {

@@ -1,11 +1,12 @@
 import type { ApiServerOptions } from "./api-server.ts";
 import { ControllerManager } from "./controller-manager.ts";
-import { eventually } from "./daemon.ts";
+import { eventually, freePort } from "./daemon.ts";
 import { RealCluster } from "./real-cluster.ts";
 
 const API_SERVERS = 3;
 const MORE_GROUPS = 200;
 const BROKEN = { group: "metrics.k8s.io", version: "v1beta1" };
+const LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager";
 const WAIT = { timeoutMs: 180_000, everyMs: 500 };
 
 export interface OrdinaryClusterOptions extends Pick<ApiServerOptions, "proxiesEtcd"> {
@@ -17,6 +18,8 @@ export interface OrdinaryCluster extends AsyncDisposable {
   /** Its `server` is the load balancer. */
   readonly cluster: RealCluster;
   readonly manager: ControllerManager;
+  /** Kills the manager and releases its lease. After `meanwhile`, another process starts at the same URL. */
+  restartManager(meanwhile: () => Promise<void>): Promise<void>;
 }
 
 /**
@@ -38,13 +41,20 @@ export async function startOrdinaryCluster(options: OrdinaryClusterOptions = {})
   await addBrokenApi(cluster);
   // The simulated kubelet uses a node that does not exist. The first controller would delete its pods.
   const controllers = ["*", ...["pod-garbage-collector-controller", ...without].map((name) => `-${name}`)];
-  const manager = stack.use(
-    await ControllerManager.start(cluster, { controllers, leaderElect: true, leaseSeconds: 90 }),
-  );
+  const managerOptions = { controllers, leaderElect: true, leaseSeconds: 90, port: await freePort() };
+  const manager = await ControllerManager.start(cluster, managerOptions);
+  let running = manager;
+  stack.defer(() => running.kill());
+  const restartManager = async (meanwhile: () => Promise<void>): Promise<void> => {
+    await running.kill();
+    await cluster.raw.patch(LEASE, { spec: { holderIdentity: "" } });
+    await meanwhile();
+    running = await ControllerManager.start(cluster, managerOptions);
+  };
   const account = "/api/v1/namespaces/default/serviceaccounts/default";
   await eventually("the controllers run", () => cluster.raw.get(account), WAIT);
   const all = stack.move();
-  return { cluster, manager, [Symbol.asyncDispose]: () => all.disposeAsync() };
+  return { cluster, manager, restartManager, [Symbol.asyncDispose]: () => all.disposeAsync() };
 }
 
 async function addGroups({ raw, apiServers }: RealCluster): Promise<void> {

@@ -1,10 +1,12 @@
 import type { ControllersAnswer } from "../../../../src/monitor/controllers/index.ts";
-import { eventually, FreezingProxy, kubernetesMinor } from "../../../real/harness/index.ts";
+import { eventually, FreezingProxy, kubernetesMinor, pause } from "../../../real/harness/index.ts";
 import { createJob, jobSpec } from "../../../real/jobs.ts";
 import { TARGET } from "../../delays/lag-proof/proof.ts";
 import type { Reading } from "../../delays/lag-proof/true-lag.ts";
 import type { Answer } from "../../../real/stuck-jobs/findings.ts";
-import { cachesOf, HealthWatch, progress } from "./health.ts";
+import { cachesOf, progress } from "./health.ts";
+import { failingLives } from "./lives.ts";
+import { live } from "./load.ts";
 import { DEPLOYMENT_NAMES, DEPLOYMENTS, type Scene } from "./scene.ts";
 
 /** No fault touches a type that another one needs, so they can all happen at once. */
@@ -39,8 +41,8 @@ const FAULTS: readonly Fault[] = [
   {
     name: "a stopped controller",
     alert: 'alertname="StalewatchControllerNotAnswering", severity="critical"',
-    async inject({ cluster, sidecar, deploymentController }) {
-      await deploymentController.kill();
+    async inject({ cluster, sidecar, programs }) {
+      await programs.deploymentController.kill();
       for (const name of DEPLOYMENT_NAMES) await cluster.raw.patch(`${DEPLOYMENTS}/${name}`, { spec: { replicas: 4 } });
       return async () => {
         const { controllers } = await sidecar.api<ControllersAnswer>("controllers");
@@ -96,18 +98,33 @@ export interface Outcome {
 /** How long to wait for each finding and alert. */
 export const PATIENCE_SECONDS = 360;
 
-/** For the clients to reconnect through the proxies. */
-const SETTLE_MS = 120_000;
+/** Runs Jobs that fail. Returns all that the sidecar has reported in their namespace, as "CHECK NAME". */
+export async function failJobs({ place, sidecar }: Scene, jobsPerLife: number): Promise<Set<string>> {
+  const reported = new Set<string>();
+  const living = live(place, failingLives, jobsPerLife).then(() => true);
+  const look = async (): Promise<boolean> => {
+    for (const { check, object } of (await sidecar.api<Answer>("jobs")).findings)
+      if (object.namespace === place.namespace) reported.add(`${check} ${object.name}`);
+    return reported.size >= failingLives.length * jobsPerLife;
+  };
+  while (!(await Promise.race([living, pause(2_000)]))) await look();
+  await eventually("each Job that has failed is reported", look, { timeoutMs: 120_000, everyMs: 2_000 });
+  return reported;
+}
 
 /** Injects all faults at once. A TCP balancer cannot freeze a single watch, so each API server first gets a proxy. */
-export async function findFaults(scene: Scene, faults: readonly Fault[]): Promise<Map<Fault, Outcome>> {
+export async function findFaults(
+  scene: Scene,
+  faults: readonly Fault[],
+  meanwhile: () => Promise<void>,
+): Promise<Map<Fault, Outcome>> {
   const { cluster, monitoring } = scene;
   await using stack = new AsyncDisposableStack();
   const proxies: FreezingProxy[] = [];
   for (const { raw } of cluster.apiServers) proxies.push(stack.use(await FreezingProxy.start(cluster, raw.server)));
   cluster.balancer.switchTo(proxies);
   stack.defer(() => cluster.balancer.switchTo(cluster.apiServers));
-  await new HealthWatch(scene.sidecar).settle(SETTLE_MS);
+  await scene.health.settle(); // the clients reconnect through the proxies
 
   const follow = async (fault: Fault): Promise<Outcome> => {
     const { name, alert, freezes } = fault;
@@ -147,5 +164,6 @@ export async function findFaults(scene: Scene, faults: readonly Fault[]): Promis
       return [fault, { found: Infinity, alerted: Infinity }];
     }
   });
-  return new Map(await Promise.all(outcomes));
+  const [all] = await Promise.all([Promise.all(outcomes), meanwhile()]);
+  return new Map(all);
 }

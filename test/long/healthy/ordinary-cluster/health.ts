@@ -1,31 +1,52 @@
-import type { ControllersAnswer } from "../../../../src/monitor/controllers/index.ts";
-import { pause, type Sidecar, stalewatch } from "../../../real/harness/index.ts";
+import { expect } from "vitest";
+import { type ControllersAnswer, hasProblem } from "../../../../src/monitor/controllers/index.ts";
+import { pause, type RealCluster, type Sidecar, stalewatch } from "../../../real/harness/index.ts";
+import type { Answer } from "../../../real/stuck-jobs/findings.ts";
 import { isHealthy, type Reading } from "../../delays/lag-proof/true-lag.ts";
+import { Disturbances } from "./disturbances.ts";
 
-const SAMPLE_EVERY_MS = 2_000;
+/** The names of objects that their programs ignore on purpose. They keep waiting. */
+export const IGNORED: readonly string[] = ["excluded", "other-class", "foreign"];
+
+export const SAMPLE_EVERY_MS = 2_000;
 /** A command costs much more CPU time than a request. */
 const COMMAND_EVERY = 10;
 const REPORT_EVERY_MS = 60_000;
 const ALL_CLEAR = new Set(["Nothing is stuck", "There are no Jobs"]);
 /** Longer than the time between two scrapes, in which a target that starts may add caches. */
 const SETTLED_MS = 20_000;
-
-/** Time that clients get to reconnect and catch up after a disturbance. */
-const RECOVERY_MS = 30_000;
+const SETTLE_TIMEOUT_MS = 180_000;
 
 /** Something that the sidecar must not say about a healthy cluster. */
 interface Doubt {
   readonly what: string;
   readonly detail: string;
+  /** A finding. A restart is no reason for one. */
+  readonly isAlarm?: boolean;
 }
 
-export interface Phase {
-  readonly name: string;
+interface ObserveOptions<Look> {
+  /** The phase lasts until all of these have ended. */
+  readonly during?: readonly Promise<unknown>[];
+  /** Is called with each sample. */
+  readonly look?: () => Promise<Look>;
+}
+
+export interface Phase<Look = unknown> {
   /** Samples outside disturbances. */
   readonly judged: number;
-  /** One line for each kind of doubt in these samples. */
+  /** The results of `look` in these samples. */
+  readonly looks: readonly Look[];
+  /** One line for each kind of doubt that has no excuse. */
   readonly violations: readonly string[];
-  readonly summary: string;
+  /** The errors of `during`. */
+  readonly errors: readonly unknown[];
+}
+
+export function expectAllClear({ errors, violations, judged }: Phase): void {
+  expect.soft(errors).toEqual([]);
+  expect.soft(violations).toEqual([]);
+  expect(judged).toBeGreaterThan(0);
 }
 
 /** Prints at once. Vitest holds back the console output of a hook. */
@@ -42,19 +63,19 @@ export async function cachesOf(sidecar: Sidecar): Promise<Reading[]> {
 /** Looks at a healthy cluster through all answers of a sidecar, and collects everything that is not an all-clear. */
 export class HealthWatch {
   readonly #sidecar: Sidecar;
-  #restarts = 0;
-  #disturbedUntil = 0;
+  readonly #disturbances: Disturbances;
 
-  constructor(sidecar: Sidecar) {
+  constructor(cluster: RealCluster, sidecar: Sidecar) {
     this.#sidecar = sidecar;
+    this.#disturbances = new Disturbances(cluster, progress);
   }
 
   /** Waits for an all-clear that lasts. Does not fail without one, because the next phase shows what is missing. */
-  async settle(timeoutMs: number): Promise<void> {
+  async settle(): Promise<void> {
     const from = Date.now();
     let last: Doubt | undefined;
     let clearSince = from;
-    while (Date.now() - clearSince < SETTLED_MS && Date.now() - from < timeoutMs) {
+    while (Date.now() - clearSince < SETTLED_MS && Date.now() - from < SETTLE_TIMEOUT_MS) {
       await pause(SAMPLE_EVERY_MS);
       const { doubts } = await this.#sample(false);
       if (doubts[0]) [last, clearSince] = [doubts[0], Date.now()];
@@ -64,42 +85,61 @@ export class HealthWatch {
   }
 
   /** Doubts during the restart, and shortly after it, are no violations. */
-  async excuse(restart: () => Promise<void>): Promise<void> {
-    this.#restarts += 1;
-    try {
-      await restart();
-    } finally {
-      this.#restarts -= 1;
-      this.#disturbedUntil = Date.now() + RECOVERY_MS;
-    }
+  excuse(restart: () => Promise<void>): Promise<void> {
+    return this.#disturbances.during(restart);
+  }
+
+  /** Doubts are no violations until there is an all-clear that lasts. */
+  excuseUntilSettled(): Promise<void> {
+    return this.#disturbances.during(() => this.settle(), 0);
   }
 
   /** Samples for this time. If less than a third of the planned samples could be judged, it takes up to three times as long. */
-  async observe(name: string, seconds: number): Promise<Phase> {
+  async observe<Look>(name: string, seconds: number, options: ObserveOptions<Look> = {}): Promise<Phase<Look>> {
+    const { during = [], look } = options;
     const from = Date.now();
+    let errors: unknown[] | undefined;
+    void Promise.allSettled(during).then((ends) => {
+      errors = ends.filter((end) => end.status === "rejected").map(({ reason }) => reason);
+    });
+    const disturbances = this.#disturbances;
+    await using _pulse = disturbances.takePulse();
     const [judged, excused] = [new Tally(), new Tally()];
+    const looks: Look[] = [];
     const states = new Map<string, number>();
     const summary = (): string => {
       const total = [...states.values()].reduce((sum, count) => sum + count, 0);
       const shares = [...states].map(([state, count]) => `${((100 * count) / total).toFixed(1)} % ${state}`);
       return (
         `${name}, ${Math.round((Date.now() - from) / 1_000)} s: doubts in ${judged.doubtful} of ${judged.samples} samples, and in ` +
-        `${excused.doubtful} of ${excused.samples} during a restart. ` +
-        `${Math.round(total / judged.samples)} caches: ${shares.join(", ")}`
+        `${excused.doubtful} of ${excused.samples} during a restart or stall. ` +
+        `${Math.round(total / Math.max(1, judged.samples))} caches: ${shares.join(", ")}`
       );
     };
     const isOver = (): boolean => {
-      const share = (Date.now() - from) / (seconds * 1_000);
-      return share >= (judged.samples * SAMPLE_EVERY_MS * 3 >= seconds * 1_000 ? 1 : 3);
+      if (errors === undefined || (judged.samples === 0 && Date.now() - from < SETTLE_TIMEOUT_MS)) return false;
+      const hasEnough = judged.samples * SAMPLE_EVERY_MS * 3 >= seconds * 1_000;
+      return Date.now() - from >= seconds * (hasEnough ? 1_000 : 3_000);
+    };
+    const note = (doubts: readonly Doubt[]): void => {
+      for (const { what, detail } of judged.note(doubts)) progress(`${name}: VIOLATION ${what}: ${detail}`);
     };
     for (let count = 0, reportedAt = from; !isOver(); count += 1) {
       const next = pause(SAMPLE_EVERY_MS);
-      const wasDisturbed = this.#isDisturbed();
-      const withCommand = judged.samples % COMMAND_EVERY === 0 && (!wasDisturbed || count % COMMAND_EVERY === 0);
+      const wasDisturbed = disturbances.isDisturbed;
+      const withCommand = (wasDisturbed ? count : judged.samples) % COMMAND_EVERY === 0;
       const { caches, doubts } = await this.#sample(withCommand);
-      if (wasDisturbed || this.#isDisturbed()) excused.add(doubts);
-      else {
-        for (const { what, detail } of judged.add(doubts)) progress(`${name}: VIOLATION ${what}: ${detail}`);
+      const seen = await look?.().catch((thrown: unknown) => {
+        doubts.push({ what: "a look has failed", detail: String(thrown) });
+      });
+      if (wasDisturbed || disturbances.isDisturbed) {
+        excused.count(doubts);
+        excused.note(doubts);
+        if (!disturbances.isOutage) note(doubts.filter(({ isAlarm }) => isAlarm));
+      } else {
+        judged.count(doubts);
+        note(doubts);
+        if (seen !== undefined) looks.push(seen);
         for (const { state } of caches) states.set(state, (states.get(state) ?? 0) + 1);
       }
       if (Date.now() - reportedAt >= REPORT_EVERY_MS) {
@@ -113,19 +153,18 @@ export class HealthWatch {
       ...violations.map((line) => `  violation: ${line}`),
       ...excused.lines().map((line) => `  excused: ${line}`),
     ];
-    return { name, judged: judged.samples, violations, summary: [summary(), ...lines].join("\n") };
+    progress([summary(), ...lines].join("\n"));
+    return { judged: judged.samples, looks, violations, errors: errors ?? [] };
   }
 
-  #isDisturbed(): boolean {
-    return this.#restarts > 0 || Date.now() < this.#disturbedUntil;
-  }
-
-  async #sample(withCommand: boolean): Promise<{ caches: readonly Reading[]; doubts: readonly Doubt[] }> {
+  async #sample(withCommand: boolean): Promise<{ caches: readonly Reading[]; doubts: Doubt[] }> {
     const sidecar = this.#sidecar;
     try {
       const caches = await cachesOf(sidecar);
-      const doubts = [...doubtsOf(caches), ...(await doubtsOfPage(sidecar)), ...(await doubtsOfControllers(sidecar))];
-      return { caches, doubts: withCommand ? [...doubts, ...(await doubtsOfCommand(sidecar))] : doubts };
+      const doubts = doubtsOf(caches);
+      for (const ask of [doubtsOfPage, doubtsOfControllers, doubtsOfJobs]) doubts.push(...(await ask(sidecar)));
+      if (withCommand) doubts.push(...(await doubtsOfCommand(sidecar)));
+      return { caches, doubts };
     } catch (thrown) {
       return { caches: [], doubts: [{ what: "the sidecar does not answer", detail: String(thrown) }] };
     }
@@ -160,7 +199,20 @@ async function doubtsOfControllers(sidecar: Sidecar): Promise<Doubt[]> {
   if (!controllers.some(({ name }) => name === "deployment")) return [{ what: "controllers are missing", detail: "" }];
   return controllers
     .filter(({ status }) => !["ok", "idle", "pending"].includes(status))
-    .map(({ name, status, why }) => ({ what: `controller ${name} is ${status}`, detail: why }));
+    .filter((row) => !isAboutIgnored(row))
+    .map((row) => ({ what: `controller ${row.name} is ${row.status}`, detail: row.why, isAlarm: hasProblem(row) }));
+}
+
+function isAboutIgnored({ status, waitingObjects }: ControllersAnswer["controllers"][number]): boolean {
+  return status === "info" && waitingObjects.some(({ name }) => IGNORED.includes(name));
+}
+
+async function doubtsOfJobs(sidecar: Sidecar): Promise<Doubt[]> {
+  const { findings } = await sidecar.api<Answer>("jobs");
+  return Array.from(
+    Map.groupBy(findings, ({ check }) => check),
+    ([check, [first]]) => ({ what: `a finding of ${check}`, detail: JSON.stringify(first), isAlarm: true }),
+  );
 }
 
 async function doubtsOfCommand({ urls }: Sidecar): Promise<Doubt[]> {
@@ -174,10 +226,13 @@ class Tally {
   doubtful = 0;
   readonly #kinds = new Map<string, { count: number; first: string; last: string; detail: string }>();
 
-  /** Returns the doubts of new kinds. */
-  add(doubts: readonly Doubt[]): Doubt[] {
+  count(doubts: readonly Doubt[]): void {
     this.samples += 1;
     if (doubts.length > 0) this.doubtful += 1;
+  }
+
+  /** Returns the doubts of new kinds. */
+  note(doubts: readonly Doubt[]): Doubt[] {
     const now = new Date().toISOString().slice(11, 19);
     const added = doubts.filter(({ what }) => !this.#kinds.has(what));
     for (const { what, detail } of doubts) {

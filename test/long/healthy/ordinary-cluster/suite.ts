@@ -1,41 +1,49 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { clusterTools, describeReal, kubernetesMinor, pause, usageOf } from "../../../real/harness/index.ts";
+import {
+  clusterTools,
+  describeReal,
+  eventually,
+  type Json,
+  kubernetesMinor,
+  pause,
+  type Tool,
+  usageOf,
+} from "../../../real/harness/index.ts";
 import { TARGET } from "../../delays/lag-proof/proof.ts";
-import { type Fault, faultsOfThisVersion, findFaults, type Outcome, PATIENCE_SECONDS } from "./faults.ts";
-import { cachesOf, HealthWatch, type Phase, progress } from "./health.ts";
-import { keepBusy, type Scene, startScene } from "./scene.ts";
+import { burst, rollOut } from "./busy.ts";
+import { failJobs, type Fault, faultsOfThisVersion, findFaults, type Outcome, PATIENCE_SECONDS } from "./faults.ts";
+import { cachesOf, expectAllClear, progress } from "./health.ts";
+import { describeIdle } from "./idle.ts";
+import { failingLives, healthyLives, type JobLife } from "./lives.ts";
+import { load, outcomeOf } from "./load.ts";
+import type { Plan } from "./plans.ts";
+import { WAIT } from "./programs.ts";
+import { alertsSoFar, testRules } from "./rules.ts";
+import { type Scene, startScene } from "./scene.ts";
 
-interface PhasePlan {
-  readonly seconds: number;
-  /** The seconds at which the next API server restarts. */
-  readonly restartsAt: readonly number[];
-}
-
-export interface OrdinaryOptions {
-  readonly quiet: PhasePlan;
-  readonly busy: PhasePlan & { readonly jobEveryMs: number };
-}
+const TOOLS: readonly Tool[] = [
+  ...clusterTools,
+  "kube-scheduler",
+  "resync-peer",
+  "prometheus",
+  "prometheus-alertmanager",
+];
 
 /** From the first change that the watch has missed. */
 const DEAD_WATCH_SECONDS = 150;
-const SETTLE_MS = 180_000;
-const SETUP_MS = 900_000;
+const SETUP_MS = 1_200_000;
 /** The default of a pod. Every other restart is a crash instead. */
 const GRACE_MS = 30_000;
 
-/** A healthy cluster gets an all-clear and no alert while its API servers restart. Afterwards, each fault is found. */
-export function describeOrdinaryCluster({ quiet, busy }: OrdinaryOptions): void {
-  const name = `an ordinary cluster, quiet for ${quiet.seconds} s and busy for ${busy.seconds} s`;
-  describeReal(name, [...clusterTools, "prometheus", "prometheus-alertmanager"], () => {
-    const summary: string[] = [];
+/** A healthy cluster gets an all-clear and no alert: idle, busy, and while its programs restart. Afterwards, each fault is found. */
+export function describeOrdinaryCluster(plan: Plan): void {
+  describeReal("an ordinary cluster", [...TOOLS, ...plan.operators.flatMap(({ tools }) => tools)], () => {
+    const { jobsPerLife } = plan.load;
     let scene: Scene;
-    let health: HealthWatch;
     let restarts = 0;
+    /** Those of the namespace of the load, after the latest phase. */
+    let jobs: readonly Json[] = [];
 
-    const report = (text: string): void => {
-      summary.push(text);
-      progress(text);
-    };
     const restartAt = async (seconds: readonly number[]): Promise<void> => {
       const from = Date.now();
       for (const at of seconds) {
@@ -44,54 +52,64 @@ export function describeOrdinaryCluster({ quiet, busy }: OrdinaryOptions): void 
         const index = restarts % apiServers.length;
         const graceMs = restarts++ % 2 === 0 ? 0 : GRACE_MS;
         const began = Date.now();
-        await health.excuse(async () => {
+        await scene.health.excuse(async () => {
           await apiServers[index]?.kill(graceMs);
           await apiServers[index]?.start();
         });
         const how = graceMs === 0 ? "SIGKILL" : "SIGTERM";
-        report(`API server ${index + 1} was ready ${Math.round((Date.now() - began) / 1_000)} s after ${how}`);
+        progress(`API server ${index + 1} was ready ${Math.round((Date.now() - began) / 1_000)} s after ${how}`);
       }
     };
-    /** Waits for all parts even if one fails, so that the next test does not overlap with them. */
-    const expectAllClear = async (observing: Promise<Phase>, ...others: readonly Promise<void>[]): Promise<void> => {
-      const ends = Promise.allSettled(others);
-      const phase = await observing;
-      report(phase.summary);
-      expect.soft((await ends).filter(({ status }) => status === "rejected")).toEqual([]);
-      expect.soft(phase.violations).toEqual([]);
-      expect(phase.judged).toBeGreaterThan(0);
+    const expectEnd = ({ name, end }: JobLife): void => {
+      const own = jobs.filter(({ metadata }) => metadata.labels?.["life"] === name);
+      if (end === "gone") return expect(own).toEqual([]);
+      expect(own.length).toBeGreaterThanOrEqual(jobsPerLife);
+      expect(new Set(own.map(outcomeOf))).toEqual(new Set([end]));
     };
-    const alerts = async (state: string): Promise<string[]> => {
-      const series = await scene.monitoring.prometheus.query(`count_over_time(ALERTS{alertstate="${state}"}[1d])`);
-      return series.map(({ metric }) => JSON.stringify(metric));
-    };
+    const linesAboutStuck = (): string[] => scene.sidecar.log.split("\n").filter((line) => line.includes("is stuck"));
 
     beforeAll(async () => {
       progress(`starting Kubernetes 1.${kubernetesMinor()}`);
-      scene = await startScene();
+      scene = await startScene(plan.operators);
       progress(
         `the sidecar runs at ${scene.sidecar.urls.status}, and Prometheus at ${scene.monitoring.prometheus.url}`,
       );
-      health = new HealthWatch(scene.sidecar);
-      await health.settle(SETTLE_MS);
     }, SETUP_MS);
-    afterAll(async () => {
-      progress(`summary of ${name}:\n${summary.join("\n")}`);
-      await scene?.[Symbol.asyncDispose]();
+    afterAll(() => scene?.[Symbol.asyncDispose]());
+
+    describeIdle(() => scene, plan.idleSeconds);
+
+    test("nothing is unknown while it is quiet", async () => {
+      const { seconds, restartsAt } = plan.quiet;
+      expectAllClear(await scene.health.observe("quiet", seconds, { during: [restartAt(restartsAt)] }));
     });
 
-    test("nothing is unknown while it is quiet", { timeout: timeoutOf(quiet) }, async () => {
-      await expectAllClear(health.observe("quiet", quiet.seconds), restartAt(quiet.restartsAt));
+    test("nothing is unknown in a burst with a restart of all controllers", async () => {
+      expectAllClear(await scene.health.observe("burst", 0, { during: [burst(scene, plan.burst)] }));
     });
 
-    test("nothing is unknown while it is busy", { timeout: timeoutOf(busy) }, async () => {
-      const observing = health.observe("busy", busy.seconds);
-      await expectAllClear(observing, restartAt(busy.restartsAt), keepBusy(scene.cluster, busy.jobEveryMs, observing));
+    test("nothing is unknown while Jobs look stuck", async () => {
+      const { seconds, restartsAt } = plan.load;
+      const loading = load(scene.place, jobsPerLife, seconds).then((all) => (jobs = all));
+      const during = [loading, restartAt(restartsAt), rollOut(scene.cluster, loading)];
+      expectAllClear(await scene.health.observe("load", seconds, { during }));
+      expect(linesAboutStuck()).toEqual([]);
+    });
+
+    test.each(healthyLives)("$name ends as $end", expectEnd);
+
+    test("the CronJobs ran every minute", () => {
+      const runs = jobs.filter(({ metadata }) => /^(allow|forbid)-\d+$/.test(metadata.name));
+      expect(runs.length).toBeGreaterThanOrEqual(6); // limited by the history of each CronJob
+    });
+
+    test("the sidecar counts all Jobs", async () => {
+      await eventually("the counts are equal", () => countsAllJobs(scene), { ...WAIT, timeoutMs: 120_000 });
     });
 
     test("the sidecar has read its target", async () => {
       const { cpuSeconds, maximumResidentBytes } = usageOf(scene.sidecar.pid);
-      report(
+      progress(
         `the sidecar has used ${cpuSeconds.toFixed(0)} s of CPU time and at most ${maximumResidentBytes >> 20} MiB`,
       );
       expect(await scene.monitoring.prometheus.query(`stalewatch_target_up{target="${TARGET}"} == 1`)).toHaveLength(1);
@@ -100,26 +118,37 @@ export function describeOrdinaryCluster({ quiet, busy }: OrdinaryOptions): void 
       if (kubernetesMinor() >= 36) expect(caches.length).toBeGreaterThan(50);
     });
 
-    test("no alert has fired, not even during a restart", async () => {
-      const [pending, firing] = [await alerts("pending"), await alerts("firing")];
-      report(`alerts that fired: ${firing.join(" ") || "none"}. Pending at some time: ${pending.join(" ") || "none"}`);
-      expect(firing).toEqual([]);
-    });
+    testRules(() => scene);
 
-    test("then each fault is found", { timeout: PATIENCE_SECONDS * 1_000 + SETUP_MS }, async () => {
-      const outcomes = await findFaults(scene, faultsOfThisVersion());
-      for (const [fault, outcome] of outcomes) report(lineOf(fault, outcome));
-      report(`alerts that fired: ${(await alerts("firing")).join(" ") || "none"}`);
+    let reported: ReadonlySet<string> = new Set();
+
+    test("then each fault is found", async () => {
+      const outcomes = await findFaults(scene, faultsOfThisVersion(), async () => {
+        reported = await failJobs(scene, jobsPerLife);
+      });
+      jobs = await scene.place.jobs();
+      for (const [fault, outcome] of outcomes) progress(lineOf(fault, outcome));
+      progress(`alerts that fired: ${(await alertsSoFar(scene, "firing")).join(" ") || "none"}`);
       for (const [{ name: fault, freezes, alert }, { found, alerted }] of outcomes) {
         expect.soft(found, fault).toBeLessThanOrEqual(freezes ? DEAD_WATCH_SECONDS : PATIENCE_SECONDS);
         if (alert) expect.soft(alerted, `alert for ${fault}`).toBeLessThan(Infinity);
       }
     });
+
+    test.each(failingLives)("$name ends as $end", expectEnd);
+
+    test("Jobs that fail are reported as failed, and never as stuck", () => {
+      const failed = jobs.filter((job) => outcomeOf(job).startsWith("Failed"));
+      expect(reported).toEqual(new Set(failed.map(({ metadata }) => `job-failed ${metadata.name}`)));
+      expect(linesAboutStuck().filter((line) => line.includes(scene.place.namespace))).toEqual([]);
+    });
   });
 }
 
-function timeoutOf({ seconds }: PhasePlan): number {
-  return 3 * seconds * 1_000 + SETUP_MS;
+async function countsAllJobs({ cluster, sidecar }: Scene): Promise<true> {
+  const { objects } = await sidecar.api<{ objects: Record<string, number> }>("jobs");
+  expect(objects["jobs"]).toBe((await cluster.raw.get("/apis/batch/v1/jobs")).items?.length);
+  return true;
 }
 
 function lineOf({ name }: Fault, { found, alerted }: Outcome): string {

@@ -13,11 +13,8 @@ export interface JobLife {
     readonly index: string;
     readonly seconds: number;
   }) => readonly PodStep[];
-  /** Actions of a user, in seconds after the creation of the Job. */
-  readonly acts?: readonly {
-    readonly after: number;
-    readonly act: (place: LoadNamespace, job: string) => Promise<unknown>;
-  }[];
+  /** What a user does, this many seconds after the creation of the Job. */
+  readonly act?: { readonly after: number; readonly run: (place: LoadNamespace, job: string) => Promise<unknown> };
   /** Expected condition: "" for a Job that is still running, "gone" for a deleted one. */
   readonly end: string;
 }
@@ -29,7 +26,7 @@ function works(seconds: number, end: PodStep = "succeeded"): readonly PodStep[] 
 }
 
 /** All but the first one look stuck for a while. */
-export const lives: readonly JobLife[] = [
+const lives: readonly JobLife[] = [
   { name: "succeeds", steps: ({ seconds }) => works(seconds), end: "Complete CompletionsReached" },
   {
     name: "runs-on",
@@ -52,13 +49,13 @@ export const lives: readonly JobLife[] = [
     name: "created-suspended",
     spec: { suspend: true },
     steps: ({ seconds }) => works(seconds),
-    acts: [{ after: 30, act: (place, job) => place.patchJob(job, { suspend: false }) }],
+    act: { after: 30, run: (place, job) => place.patchJob(job, { suspend: false }) },
     end: "Complete CompletionsReached",
   },
   {
     name: "suspended-at-work",
     steps: ({ made, seconds }) => works(made === 0 ? 3_600 : seconds),
-    acts: [{ after: 15, act: (place, job) => place.interrupt(job) }],
+    act: { after: 15, run: (place, job) => place.interrupt(job) },
     end: "Complete CompletionsReached",
   },
   {
@@ -99,6 +96,7 @@ export const lives: readonly JobLife[] = [
   },
   {
     name: "waits-for-a-node",
+    pod: { nodeSelector: { disk: "none" } }, // leaves the binding to the simulated kubelet
     steps: ({ seconds }) => [
       { unplaced: "0/3 nodes are available: 3 Insufficient cpu." },
       { seconds: 25 },
@@ -120,7 +118,7 @@ export const lives: readonly JobLife[] = [
   {
     name: "loses-its-pod",
     steps: ({ made, seconds }) => works(made === 0 ? 3_600 : seconds),
-    acts: [{ after: 20, act: (place, job) => place.deletePods(job) }],
+    act: { after: 20, run: (place, job) => place.deletePods(job) },
     end: "Complete CompletionsReached",
   },
   {
@@ -132,7 +130,14 @@ export const lives: readonly JobLife[] = [
   {
     name: "deleted-at-work",
     steps: () => works(3_600),
-    acts: [{ after: 25, act: (place, job) => place.deleteJob(job) }],
+    act: { after: 25, run: (place, job) => place.deleteJob(job) },
     end: "gone",
   },
 ];
+
+export const failingLives: readonly JobLife[] = lives.filter(({ end }) => end.startsWith("Failed"));
+export const healthyLives: readonly JobLife[] = lives.filter((life) => !failingLives.includes(life));
+
+export function lifeOf(name: string | undefined): JobLife | undefined {
+  return lives.find((life) => life.name === name);
+}

@@ -1,0 +1,68 @@
+import { expect, test } from "vitest";
+import { headOf, textOf } from "../../../real/alerts/monitoring.ts";
+import { eventually, kubernetesMinor } from "../../../real/harness/index.ts";
+import { progress } from "./health.ts";
+import { WAIT } from "./programs.ts";
+import type { Scene } from "./scene.ts";
+
+const KCM = 'job="kube-controller-manager"';
+const PEER = 'job="orders-operator"';
+
+/** What the rules read or record, with the labels that they rely on. */
+const SERIES = [
+  'up{job="stalewatch"} == 1',
+  `workqueue_depth{${KCM}, name="job", controller=""}`,
+  `workqueue_adds_total{${KCM}, name="horizontalpodautoscaler"}`,
+  `workqueue_longest_running_processor_seconds{${KCM}, name="job"}`,
+  `queue:workqueue_finished:total{${KCM}, name="job"} > 0`,
+  `controller:workqueue_depth:sum{${KCM}, controller="job"}`,
+  'controller:workqueue_depth:sum{job="kube-scheduler"}',
+  `controller_runtime_reconcile_total{${PEER}, controller="orders", result="success"} > 0`,
+  `workqueue_longest_running_processor_seconds{${PEER}, name="orders"}`,
+  `queue:workqueue_finished:total{${PEER}, name="orders"} > 0`,
+  `controller:workqueue_depth:sum{${PEER}, controller="orders"}`,
+  `controller:reconcile_errors:increase15m{${PEER}, controller="orders"}`,
+  `rest_client_requests_total{${PEER}, code="200", method="GET"}`,
+  'apiserver_watch_cache_consistent_read_total{resource="jobs", fallback="false"}',
+];
+
+export async function labelsOf({ monitoring }: Scene, query: string): Promise<string[]> {
+  return (await monitoring.prometheus.query(query)).map(({ metric }) => JSON.stringify(metric));
+}
+
+export function alertsSoFar(scene: Scene, state: "pending" | "firing"): Promise<string[]> {
+  return labelsOf(scene, `count_over_time(ALERTS{alertstate="${state}"}[1d])`);
+}
+
+/** An alert is pending from the moment at which its condition holds, so the scene need not last as long as `for`. */
+export function testRules(sceneOf: () => Scene): void {
+  const whenNone = async (query: string): Promise<void> => {
+    const hasNone = async (): Promise<true> => {
+      expect(await labelsOf(sceneOf(), query)).toEqual([]);
+      return true;
+    };
+    await eventually(`no result of ${query}`, hasNone, WAIT);
+  };
+
+  test.for(SERIES)("Prometheus has %s", async (query, { skip }) => {
+    skip(query.startsWith("apiserver_") && kubernetesMinor() < 36, "older API servers lack the metric or its labels");
+    await eventually(query, async () => (await labelsOf(sceneOf(), query)).length > 0, { ...WAIT, timeoutMs: 90_000 });
+  });
+
+  test("every queue drains, and every worker finishes", async () => {
+    await whenNone("up == 0 or controller:workqueue_depth:sum != 0 or workqueue_longest_running_processor_seconds > 1");
+  });
+
+  test("no alert has fired, not even during a restart, and none remains pending", async () => {
+    const scene = sceneOf();
+    progress(`pending at some time: ${(await alertsSoFar(scene, "pending")).join(" ") || "none"}`);
+    await whenNone('ALERTS{alertstate="pending"}');
+    expect(await alertsSoFar(scene, "firing")).toEqual([]);
+    expect(scene.monitoring.notifications.map((sent) => `${headOf(sent)}\n${textOf(sent)}`)).toEqual([]);
+  });
+
+  test("no evaluation of a rule has failed", async () => {
+    const metrics = await (await fetch(`${sceneOf().monitoring.prometheus.url}/metrics`)).text();
+    expect(new Set(metrics.match(/(?<=^prometheus_rule_evaluation_failures_total.* )\d+$/gm))).toEqual(new Set(["0"]));
+  });
+}

@@ -1,0 +1,3 @@
+import { describeWorkingControllers } from "./working-controllers/suite.ts";
+
+describeWorkingControllers();
