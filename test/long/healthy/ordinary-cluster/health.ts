@@ -98,9 +98,11 @@ export class HealthWatch {
   async observe<Look>(name: string, seconds: number, options: ObserveOptions<Look> = {}): Promise<Phase<Look>> {
     const { during = [], look } = options;
     const from = Date.now();
-    let errors: unknown[] | undefined;
+    let errors: unknown[] = [];
+    let endedAt = Infinity;
     void Promise.allSettled(during).then((ends) => {
       errors = ends.filter((end) => end.status === "rejected").map(({ reason }) => reason);
+      endedAt = Date.now();
     });
     const disturbances = this.#disturbances;
     await using _pulse = disturbances.takePulse();
@@ -117,7 +119,7 @@ export class HealthWatch {
       );
     };
     const isOver = (): boolean => {
-      if (errors === undefined || (judged.samples === 0 && Date.now() - from < SETTLE_TIMEOUT_MS)) return false;
+      if (Date.now() < endedAt + (judged.samples === 0 ? SETTLE_TIMEOUT_MS : 0)) return false;
       const hasEnough = judged.samples * SAMPLE_EVERY_MS * 3 >= seconds * 1_000;
       return Date.now() - from >= seconds * (hasEnough ? 1_000 : 3_000);
     };
@@ -154,7 +156,7 @@ export class HealthWatch {
       ...excused.lines().map((line) => `  excused: ${line}`),
     ];
     progress([summary(), ...lines].join("\n"));
-    return { judged: judged.samples, looks, violations, errors: errors ?? [] };
+    return { judged: judged.samples, looks, violations, errors };
   }
 
   async #sample(withCommand: boolean): Promise<{ caches: readonly Reading[]; doubts: Doubt[] }> {

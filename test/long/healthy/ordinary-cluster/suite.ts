@@ -66,7 +66,10 @@ export function describeOrdinaryCluster(plan: Plan): void {
       expect(own.length).toBeGreaterThanOrEqual(jobsPerLife);
       expect(new Set(own.map(outcomeOf))).toEqual(new Set([end]));
     };
-    const linesAboutStuck = (): string[] => scene.sidecar.log.split("\n").filter((line) => line.includes("is stuck"));
+    const linesAboutStuck = (): string[] =>
+      scene.sidecar.log
+        .split("\n")
+        .filter((line) => line.includes("is stuck") && line.includes(`"key":"${scene.place.namespace}/`));
 
     beforeAll(async () => {
       progress(`starting Kubernetes 1.${kubernetesMinor()}`);
@@ -140,7 +143,7 @@ export function describeOrdinaryCluster(plan: Plan): void {
     test("Jobs that fail are reported as failed, and never as stuck", () => {
       const failed = jobs.filter((job) => outcomeOf(job).startsWith("Failed"));
       expect(reported).toEqual(new Set(failed.map(({ metadata }) => `job-failed ${metadata.name}`)));
-      expect(linesAboutStuck().filter((line) => line.includes(scene.place.namespace))).toEqual([]);
+      expect(linesAboutStuck()).toEqual([]);
     });
   });
 }
