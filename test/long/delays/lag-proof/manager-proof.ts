@@ -31,7 +31,7 @@ const DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
 const COMMAND_SECONDS = 90;
 const PATIENCE = { timeoutMs: 180_000, everyMs: 500 };
 
-export interface Delay {
+interface Delay {
   /** Plural name of the resource type with delayed watches. */
   readonly late: "jobs" | "pods";
   readonly delaySeconds: number;
