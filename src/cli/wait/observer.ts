@@ -1,13 +1,14 @@
 import { type Env, sleep, version } from "../../runtime/base/index.ts";
 import { type Cluster, isFinishedPod, resources } from "../../runtime/kube/index.ts";
 import type { FeatureOptions } from "../../monitor/answers/index.ts";
-import { type Finding, needsAttention } from "../../monitor/findings/index.ts";
+import { aged, type Finding, needsAttention } from "../../monitor/findings/index.ts";
 import type { KeptLogs } from "../../monitor/logs/index.ts";
 import { ClusterMonitor } from "../../monitor/sidecar/index.ts";
 import { pluralOf } from "../../monitor/sources/index.ts";
 import type { Terminal } from "../terminal.ts";
 import type { AwaitedJobs, JobSelection } from "./awaited-jobs.ts";
-import { NO_EARLY_WARNING } from "./problems.ts";
+import { Changes } from "./changes.ts";
+import { isNotable, needsPerson, NO_EARLY_WARNING } from "./problems.ts";
 import { type Look, Progress } from "./progress.ts";
 import type { JobState } from "./steps.ts";
 
@@ -31,7 +32,7 @@ export interface WaitContext {
 /** Returns whose Job it is, if it is not that of the command. */
 type OtherPartyOf = (state: JobState) => string | undefined;
 
-/** Between two looks at the caches, which cause no requests. */
+/** Between two checks for a change, which cause no requests. */
 export const LOOK_INTERVAL_MS = 250;
 /** How long the end waits for the pods, Events and logs that explain it. */
 const EXPLAIN_MS = 10_000;
@@ -44,10 +45,12 @@ export class Observer {
   readonly #awaited: AwaitedJobs;
   readonly #otherPartyOf: OtherPartyOf | undefined;
   readonly #progress: Progress;
+  readonly #changes: Changes;
   /** Monotonic time. */
   readonly #startedAt: number;
   /** The elapsed time at which each current kind of finding was first seen. Undefined before the first look. */
   #firstSights: ReadonlyMap<string, number> | undefined;
+  #lastLook: Look | undefined;
 
   constructor(awaited: AwaitedJobs, request: WaitRequest, context: WaitContext, otherPartyOf?: OtherPartyOf) {
     const { namespace, logs, thresholds = [], terminationMessages = true } = request;
@@ -72,6 +75,7 @@ export class Observer {
     );
     this.#monitor.source.follow(resources.jobs, awaited.observe);
     this.#progress = new Progress(terminal, env.clock.now());
+    this.#changes = new Changes(this.#monitor, awaited, namespace);
     this.#startedAt = env.clock.monotonic();
   }
 
@@ -107,6 +111,7 @@ export class Observer {
     await sleep(env.clock, LOOK_INTERVAL_MS, signal);
     const isReady = (): boolean => !this.#lacksJobs() && this.#knowsFailedPods() && this.keptLogs?.isIdle !== false;
     await this.#settle(EXPLAIN_MS, isReady);
+    this.#lastLook = undefined;
     return isQuiet ? this.#read() : this.look();
   }
 
@@ -136,11 +141,24 @@ export class Observer {
     });
   }
 
-  /** Prints what has changed. */
+  /** Prints what has changed. Returns the last look, with its ages, unless something has changed or a deadline has passed. */
   look(): Look {
-    const look = this.#read();
+    const last = this.#changes.take() ? undefined : this.#lastLook;
+    if (last && !last.jobs.some((state) => this.#hasPassedDeadline(state))) {
+      this.#progress.printLastingGaps(this.#elapsedMs());
+      return last;
+    }
+    const look = (this.#lastLook = this.#read());
     this.#progress.print(look, this.#elapsedMs());
     return look;
+  }
+
+  /** Whether time alone has made its finding worth a line, or a reason to give up. The thresholds of checks cause an evaluation instead. */
+  #hasPassedDeadline({ finding, seenSeconds }: JobState): boolean {
+    if (!finding) return false;
+    const older = aged(finding, this.#context.env.clock.now());
+    if (isNotable(older) !== isNotable(finding)) return true;
+    return needsPerson(older, this.#seenSecondsOf(finding)) !== needsPerson(finding, seenSeconds);
   }
 
   #read(): Look {
@@ -148,7 +166,7 @@ export class Observer {
     const { source, features } = this.#monitor;
     const answer = features.jobs({ all: true, namespaces: [namespace] });
     const findings = new Map(answer.findings.map((finding) => [finding.object.uid, finding]));
-    const seenSecondsOf = this.#noteSights(answer.findings);
+    this.#noteSights(answer.findings);
     const gaps = source.unread();
     const lacksJobs = this.#lacksJobs();
     const awaited = selector === undefined || this.hasListed() ? this.#awaited.list() : [];
@@ -157,7 +175,7 @@ export class Observer {
       if (!job) return { ...state, pods: [], finding: undefined, seenSeconds: 0, isUnread: lacksJobs };
       const { uid } = job.metadata;
       const finding = findings.get(uid);
-      const seenSeconds = finding ? seenSecondsOf(finding) : 0;
+      const seenSeconds = finding ? this.#seenSecondsOf(finding) : 0;
       const known = { ...state, pods: source.podsOf(uid, namespace), finding, seenSeconds, isUnread: gaps.hides(job) };
       const failedLog = finding && this.keptLogs?.explain(finding).log;
       return { ...known, failedLog, otherParty: this.#otherPartyOf?.(known) };
@@ -167,8 +185,8 @@ export class Observer {
     return { jobs, unread, outage: answer.outage };
   }
 
-  /** Returns how long each finding has been seen. A warning that is older than the command counts as always seen. */
-  #noteSights(findings: readonly Finding[]): (finding: Finding) => number {
+  /** A warning that is older than the command counts as always seen. */
+  #noteSights(findings: readonly Finding[]): void {
     const before = this.#firstSights;
     const elapsedMs = this.#elapsedMs();
     const sights = new Map<string, number>();
@@ -180,7 +198,11 @@ export class Observer {
       );
     }
     this.#firstSights = sights;
-    return (finding) => (elapsedMs - (sights.get(kindOf(finding)) ?? elapsedMs)) / 1_000;
+  }
+
+  #seenSecondsOf(finding: Finding): number {
+    const elapsedMs = this.#elapsedMs();
+    return (elapsedMs - (this.#firstSights?.get(kindOf(finding)) ?? elapsedMs)) / 1_000;
   }
 }
 

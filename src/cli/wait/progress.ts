@@ -44,7 +44,7 @@ export class Progress {
     this.#isInOutage = outage !== undefined;
     this.#gaps = new Map(outage ? [] : unread.map(({ what }) => [what, this.#gaps.get(what) ?? elapsedMs]));
     this.#unread = unread;
-    this.printGaps(elapsedMs - GAP_MS);
+    this.printLastingGaps(elapsedMs);
     for (const state of jobs) {
       const step = stepOf(state, this.#startedAt);
       if (this.#steps.get(state.name) === step) continue;
@@ -61,6 +61,11 @@ export class Progress {
     if (outcome || !addsToStep || this.#quoted.has(name)) return;
     this.#quoted.add(name);
     for (const line of excerptLines(failedLog)) this.#terminal.out(`${" ".repeat(ELAPSED_WIDTH)} ${line}\n`);
+  }
+
+  /** Prints the gaps of the last look that have become worth a line. */
+  printLastingGaps(elapsedMs: number): void {
+    this.printGaps(elapsedMs - GAP_MS);
   }
 
   /** Prints the gaps of the last look that had begun at this elapsed time. */

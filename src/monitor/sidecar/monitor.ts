@@ -15,7 +15,7 @@ import { cronJobMetrics } from "../cronjobs/index.ts";
 import { jobsMetrics, LiveEvaluation } from "../jobs/index.ts";
 import { headMetrics, lagMetrics } from "../lag/index.ts";
 import { FollowedLogs, KeptLogs } from "../logs/index.ts";
-import { type Task, WatchedSource } from "../sources/index.ts";
+import { type Task, type Unread, WatchedSource } from "../sources/index.ts";
 import { targetMetrics } from "../targets/index.ts";
 import { CacheReport } from "./caches.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
@@ -74,6 +74,13 @@ export class ClusterMonitor {
   current(): Features {
     this.#evaluation.catchUp();
     return this.features;
+  }
+
+  /** What the caches and the lookups of the checks lack. */
+  unread(): readonly Unread[] {
+    const unread = this.source.unread();
+    this.#evaluation.addUnread(unread);
+    return unread.list();
   }
 
   #followLogs({ clock }: Env): FollowedLogs {
