@@ -46,22 +46,13 @@ describeReal("deploy/stalewatch.yaml on a cluster with RBAC", clusterTools, () =
     for (const path of made.toReversed()) await access.raw.delete(path);
   });
 
-  /** Creates what is not there yet. */
   async function apply(objects: readonly Json[]): Promise<void> {
     for (const object of objects) {
       const collection = COLLECTIONS[object["kind"] as string] as string;
-      const path = `${collection}/${object.metadata.name}`;
-      if (made.includes(path)) continue;
       await access.raw.post(collection, object);
-      made.push(path);
+      made.push(`${collection}/${object.metadata.name}`);
     }
-    const account = `${COLLECTIONS["ServiceAccount"]}/stalewatch/token`;
-    const request = {
-      apiVersion: "authentication.k8s.io/v1",
-      kind: "TokenRequest",
-      spec: { expirationSeconds: 3_600 },
-    };
-    token = ((await access.raw.post(account, request))["status"] as { token: string }).token;
+    token = await access.serviceAccountToken(NAMESPACE, "stalewatch", 3_600);
   }
 
   function kubeconfig(): string {

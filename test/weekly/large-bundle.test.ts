@@ -1,35 +1,23 @@
 // The time for a support bundle grows no faster than its files.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { main } from "../../src/cli/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
-import { doneJob } from "../monitor/sources/files.ts";
+import { doneJob, folderOf } from "../monitor/sources/files.ts";
 
 const RUNS = 3;
 
 /** Each namespace has three files: a Job without its kind and UID, a list of pods, and a log. */
 function bundleOf(namespaces: number): string {
-  const folder = mkdtempSync(join(tmpdir(), "stalewatch-bundle-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
   const { metadata, spec, status } = doneJob("export");
+  const files: Record<string, string> = {};
   for (let index = 0; index < namespaces; index += 1) {
     const namespace = `team-${index}`;
-    const files = {
-      [`jobs/${namespace}.json`]: JSON.stringify([
-        { metadata: { ...metadata, namespace, uid: "***HIDDEN***" }, spec, status },
-      ]),
-      [`pods/${namespace}.json`]: '{"metadata": {}, "items": null}',
-      [`pods/logs/${namespace}/export-k7w2p/main.log`]: "done\n",
-    };
-    for (const [name, text] of Object.entries(files)) {
-      const path = join(folder, "cluster-resources", name);
-      mkdirSync(dirname(path), { recursive: true });
-      writeFileSync(path, text);
-    }
+    const job = { metadata: { ...metadata, namespace, uid: "***HIDDEN***" }, spec, status };
+    files[`cluster-resources/jobs/${namespace}.json`] = JSON.stringify([job]);
+    files[`cluster-resources/pods/${namespace}.json`] = '{"metadata": {}, "items": null}';
+    files[`cluster-resources/pods/logs/${namespace}/export-k7w2p/main.log`] = "done\n";
   }
-  return folder;
+  return folderOf(files);
 }
 
 /** The CPU time of the fastest run, which other processes do not change. */
@@ -50,6 +38,5 @@ async function microsecondsFor(namespaces: number): Promise<number> {
 test("ten times the files take at most twelve times as long", async () => {
   const large = await microsecondsFor(9_000);
   const small = await microsecondsFor(900);
-  console.log(`ratio ${(large / small).toFixed(1)}`);
   expect(large / small).toBeLessThanOrEqual(12);
 });

@@ -96,17 +96,7 @@ test("50 open pages, slow readers and cut connections do not grow the sidecar's 
     samples.push(await memoryOf(observed));
   }
   for (const reader of [...pages, ...others]) reader.cut();
-  await pause(3_000);
-  const after = await memoryOf(observed);
 
-  for (const name of ["live", "rss"] as const) {
-    console.log(
-      `${name} MiB: ${before[name]} before, ${samples.map((one) => one[name]).join(" ")}, ${after[name]} after`,
-    );
-  }
-  console.log(
-    `MiB per page: ${ENCODINGS.map((name, at) => `${name} ${((pages[at]?.bytes ?? 0) / MIB).toFixed(1)}`).join(", ")}`,
-  );
   // The minimum ignores events that are being sent.
   const least = (name: "live" | "rss", from: number): number =>
     Math.min(...samples.slice(from, from + 4).map((one) => one[name]));

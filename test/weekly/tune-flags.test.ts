@@ -1,7 +1,8 @@
 // Starts real programs with every flag that `stalewatch tune` prints for them, each at its largest value.
 import { spawnSync } from "node:child_process";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { measureWithPrometheus, type Query } from "../../src/monitor/tune/index.ts";
+import { connectPrometheus } from "../../src/cli/clients/prometheus.ts";
+import { measureWithPrometheus } from "../../src/monitor/tune/index.ts";
 import { inputsFrom, type Pressure, recommend, type Values } from "../../src/runtime/tuning/index.ts";
 import {
   clusterTools,
@@ -81,17 +82,6 @@ function largestFlags(program: string, queues: readonly string[], versions: read
   return [...new Map(flags.map((flag) => [nameOf(flag), flag])).values()];
 }
 
-function queryOf({ url }: Prometheus): Query {
-  return async (query, atSeconds = Date.now() / 1_000) => {
-    const response = await fetch(`${url}/api/v1/query?${new URLSearchParams({ query, time: String(atSeconds) })}`);
-    const { data } = await response.json();
-    return data.result.map(({ metric, value, values = [value] }) => ({
-      labels: metric,
-      samples: values.map(([at, text]) => [at, Number(text)]),
-    }));
-  };
-}
-
 function errorOf(cluster: RealCluster, flag: string): string {
   const args = [`--kubeconfig=${cluster.kubeconfig()}`, "--secure-port=0", flag];
   return spawnSync(requireTool("kube-controller-manager"), args, { encoding: "utf8", timeout: 30_000 }).stderr;
@@ -115,7 +105,9 @@ for (const version of [...OLDER_VERSIONS, "newest"]) {
       await using prometheus = await Prometheus.start({
         config: { scrape_configs: [{ ...job, ...program.scrapeConfig(cluster) }] },
       });
-      const options = { query: queryOf(prometheus), selector: "", historySeconds: 60 };
+      await using connection = await connectPrometheus({ prometheus: prometheus.url });
+      const query = (promql: string, at?: number) => connection.query(promql, at);
+      const options = { query, selector: "", historySeconds: 60 };
       const minor = await eventually(
         "tune finds the version",
         async () => (await measureWithPrometheus("daemonset", {}, options)).kubernetesMinor,
@@ -138,7 +130,6 @@ for (const version of [...OLDER_VERSIONS, "newest"]) {
       const { queues, minor } = await observe();
       expect(minor).toBe(kubernetesMinor());
       const args = largestFlags("kube-controller-manager", queues, [minor, undefined]);
-      console.log(`1.${minor}: ${args.join(" ")}`);
       expect(new Set(args.map(nameOf))).toEqual(
         new Set([
           ...WORKER_FLAGS,

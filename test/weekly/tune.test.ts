@@ -1,10 +1,8 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { renderTable } from "../../src/cli/output.ts";
 import type { Ranking } from "../../src/monitor/tune/index.ts";
 import type { Recommendation } from "../../src/runtime/tuning/index.ts";
+import { CONTROLLER_MANAGER_RATE_LIMIT } from "../long/delays/tune/overloads.ts";
 import { Daemon, freePort } from "../real/harness/daemon.ts";
 import {
   clusterTools,
@@ -69,12 +67,12 @@ async function resultOf(prometheus: Prometheus, controller: string, flags: reado
 }
 
 /** Runs both controllers until there is enough history, and restarts them after `restartAfterMs`. */
-async function run(cluster: RealCluster, directory: string, periods: Periods, restartAfterMs?: number): Promise<Run> {
+async function run(cluster: RealCluster, periods: Periods, restartAfterMs?: number): Promise<Run> {
   const addresses = { orders: `127.0.0.1:${await freePort()}`, invoices: `127.0.0.1:${await freePort()}` };
   const start = (name: keyof Periods): Daemon =>
     new Daemon({
       name,
-      directory,
+      directory: cluster.directory,
       env: { KUBECONFIG: cluster.kubeconfig() },
       command: name === "orders" ? requireTool("resync-peer") : process.execPath,
       args: [
@@ -94,12 +92,7 @@ async function run(cluster: RealCluster, directory: string, periods: Periods, re
           job_name: "kube-controller-manager",
           // Its page is large.
           scrape_interval: "10s",
-          scheme: "https",
-          tls_config: {
-            insecure_skip_verify: true,
-            cert_file: cluster.admin.certFile,
-            key_file: cluster.admin.keyFile,
-          },
+          ...CONTROLLER_MANAGER_RATE_LIMIT.program.scrapeConfig(cluster),
           static_configs: [{ targets: [new URL(cluster.controllerManagerUrl).host] }],
         },
       ],
@@ -126,7 +119,6 @@ async function run(cluster: RealCluster, directory: string, periods: Periods, re
     tune(classic, "orders", "--prometheus-selector=job"),
   ]);
   expect(wrong.err).toContain("check --prometheus-selector");
-  console.log(table.out);
   return { results, ranking: JSON.parse(json.out) as Ranking, table: table.out };
 }
 
@@ -135,41 +127,17 @@ describeReal("stalewatch tune --prometheus", [...clusterTools, "prometheus", "pr
   let after: Run;
 
   beforeAll(async () => {
-    const directory = mkdtempSync(join(tmpdir(), "stalewatch-tune-"));
     await using cluster = await RealCluster.start();
     await cluster.raw.post("/api/v1/namespaces", { metadata: { name: "orders" } });
     await forEach(Array.from({ length: TRUTH.objects }).keys(), (at) =>
       cluster.raw.post("/api/v1/namespaces/orders/configmaps", { metadata: { name: `order-${at}` } }),
     );
-    before = await run(cluster, directory, TOO_SHORT, 50_000);
+    before = await run(cluster, TOO_SHORT, 50_000);
     const advice = (name: string): number =>
       before.ranking.controllers.find(({ controller }) => controller === name)?.recommendedSeconds ?? 0;
     const advised = { orders: advice("orders"), invoices: advice("invoices") };
     expect(advised, before.table).toEqual({ orders: 60, invoices: 60 });
-    after = await run(cluster, directory, advised);
-    rmSync(directory, { recursive: true });
-    const rows = CASES.flatMap(({ name }, at) =>
-      [before.results[at], after.results[at]].map((result) => {
-        const { answer, emptyShare } = result as Result;
-        const { inputs, syncPeriodSeconds, drainSeconds, measuredDrainSeconds, decision } = answer;
-        const measured = [inputs.objects?.value, inputs.workers?.value, inputs.reconcileSeconds?.value.toFixed(3)];
-        return [
-          name,
-          syncPeriodSeconds,
-          ...measured,
-          drainSeconds,
-          measuredDrainSeconds ?? "-",
-          `${Math.round(emptyShare * 100)}%`,
-          decision,
-        ].map(String);
-      }),
-    );
-    console.log(
-      renderTable(
-        ["CONTROLLER", "PERIOD", "OBJECTS", "WORKERS", "RECONCILE", "PREDICTED DRAIN", "MEASURED", "EMPTY", "DECISION"],
-        rows,
-      ),
-    );
+    after = await run(cluster, advised);
   }, 720_000);
 
   test("ranks the most overloaded controller first, and finds its period within 15 %", () => {

@@ -1,6 +1,3 @@
-import { once } from "node:events";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
 import { Controller } from "../../../src/runtime/controller/index.ts";
 import {
@@ -19,7 +16,7 @@ import {
   RealCluster,
   sharedCluster,
 } from "../../real/harness/index.ts";
-import { createJob, endOf } from "../../real/jobs.ts";
+import { createJob } from "../../real/jobs.ts";
 
 test("an import from src/ loads the installed package", () => {
   const frame = `${packedProduct().project}/node_modules/stalewatch/dist/runtime/controller/`;
@@ -33,21 +30,6 @@ describeReal("the harness", clusterTools, () => {
   test("serves the version of its programs", async () => {
     const version = await sharedCluster().raw.get<{ gitVersion: string }>("/version");
     expect(version.gitVersion).toMatch(new RegExp(`^v1\\.${kubernetesMinor()}\\.\\d+$`));
-  });
-
-  test("the simulated kubelet runs Jobs until they finish", async () => {
-    const cluster = sharedCluster();
-    const namespace = await cluster.namespace("kubelet");
-    await using _kubelet = new Kubelet(cluster, {
-      namespace,
-      plan: ({ metadata }) => (metadata.name.startsWith("bad-") ? ["running", "failed"] : ["running", "succeeded"]),
-    });
-    await createJob(cluster, namespace, "good");
-    await createJob(cluster, namespace, "bad");
-    const ended = async (name: string): Promise<string | undefined> =>
-      endOf(await cluster.raw.get(`/apis/batch/v1/namespaces/${namespace}/jobs/${name}`));
-    expect(await eventually("Job good finishes", () => ended("good"))).toBe("Complete");
-    expect(await eventually("Job bad finishes", () => ended("bad"))).toBe("Failed");
   });
 
   test("the simulated kubelet does not start the container of a deleted pod", async () => {
@@ -127,23 +109,6 @@ describeReal("the harness", clusterTools, () => {
     expect((await client.get(path)).items).toHaveLength(1);
     client.close();
   });
-
-  test("a user without permission is rejected, and a token can be expired", async () => {
-    const cluster = sharedCluster();
-    const namespace = await cluster.namespace("users");
-    const ca = cluster.authority.ca.cert;
-    const status = async (credentials: object, path: string): Promise<number> =>
-      (await new RawClient(cluster.server, ca, credentials).exchange("GET", path)).status;
-    const reader = await cluster.user("lease-reader", [
-      { apiGroups: ["coordination.k8s.io"], resources: ["leases"], verbs: ["list"] },
-    ]);
-    expect(await status(reader, "/apis/coordination.k8s.io/v1/leases")).toBe(200);
-    expect(await status(reader, "/apis/batch/v1/jobs")).toBe(403);
-    const fresh = await cluster.serviceAccountToken(namespace, "fresh", 600);
-    const expired = await cluster.serviceAccountToken(namespace, "expired", -600);
-    expect(await status({ token: fresh }, "/apis/batch/v1/jobs")).toBe(403);
-    expect(await status({ token: expired }, "/apis/batch/v1/jobs")).toBe(401);
-  });
 });
 
 describeReal("a separate cluster", clusterTools, () => {
@@ -162,16 +127,10 @@ describeReal("a separate cluster", clusterTools, () => {
 });
 
 describeReal("Prometheus", ["prometheus", "promtool"], () => {
-  test("scrapes a target, answers queries and checks metrics", async () => {
-    const page = "# HELP things_total Things.\n# TYPE things_total counter\nthings_total 3\n";
-    const server = createServer((_, response) => response.setHeader("content-type", "text/plain").end(page));
-    await once(server.listen(0, "127.0.0.1"), "listening");
-    const { port } = server.address() as AddressInfo;
-    await using prometheus = await Prometheus.start({ targets: [`127.0.0.1:${port}`] });
-    const sample = await eventually("the scrape", async () => (await prometheus.query("things_total")).at(0));
-    expect(sample.value[1]).toBe("3");
+  test("rejects an invalid query, and metrics without a help text", async () => {
+    await using prometheus = await Prometheus.start({ targets: [] });
     await expect(prometheus.query("things_total(")).rejects.toThrow("parse error");
-    server.close();
+    const page = "# HELP things_total Things.\n# TYPE things_total counter\nthings_total 3\n";
     expect(lintMetrics(page)).toBe("");
     expect(lintMetrics(page.replace("# HELP things_total Things.\n", ""))).toContain("no help text");
   });

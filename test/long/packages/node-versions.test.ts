@@ -150,6 +150,10 @@ describe("with Node 22.18, which can replace its process", () => {
     shell = machine.shell(project).withPath(join(project, "node_modules/.bin")).withPath(node);
   });
 
+  test("every entry point fails", async () => {
+    expect(await loadEntryPoints(shell)).toEqual(loads.map(() => expect.stringMatching(/^UNSUPPORTED_NODE /)));
+  });
+
   test("a command gets its arguments and variables, and returns its exit code", async () => {
     expect(await shell.output("stalewatch", "version")).toContain(`Node ${pin.version},`);
     const result = await shell.with({ STALEWATCH_SYNC_PERIOD: "soon" }).run("stalewatch", "run");

@@ -111,7 +111,6 @@ describe("the cache of the pinned Node", () => {
 test.each([
   { node: "18.19.0", commands: pin.version, library: "UNSUPPORTED_NODE" },
   { node: "20.0.0", commands: pin.version, library: "UNSUPPORTED_NODE" },
-  { node: "22.18.0", commands: pin.version, library: "UNSUPPORTED_NODE" },
   { node: "22.19.0", commands: "22.19.0", library: "loaded" },
   { node: "25.0.0", commands: pin.version, library: "loaded" },
 ])("with Node $node, the commands use $commands and the library reports $library", async (expected) => {

@@ -1,10 +1,10 @@
 // Tests the tools behind test/real/released.test.ts: the check fails when it should, and the script freezes a release that it accepts.
 import { execFile } from "node:child_process";
-import { cpSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, globSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
+import { folderOf } from "../../monitor/sources/files.ts";
 import { packedProduct } from "../../real/harness/packed-product.ts";
 import { lostNames, PARTS } from "../../released/parts.ts";
 import { NAMES_FILE, readRelease, RELEASES_FOLDER } from "../../released/releases.ts";
@@ -118,15 +118,9 @@ const BREAKS: readonly Break[] = [
   },
 ];
 
-function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "stalewatch-released-test-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
-}
-
 function copyOfProduct(): Product {
   const original = productIn(packedProduct().project);
-  const project = temporaryFolder();
+  const project = folderOf({});
   const chart = join(project, "chart");
   cpSync(original.project, project, { recursive: true, verbatimSymlinks: true });
   cpSync(original.chart, chart, { recursive: true, dereference: true });
@@ -151,7 +145,7 @@ describe("the check of a release", () => {
 
 describe("scripts/freeze-release.ts", () => {
   it("freezes a release that the product keeps", async () => {
-    const folder = join(temporaryFolder(), "next");
+    const folder = join(folderOf({}), "next");
     await freezeRelease(folder);
     expect(readdirSync(folder).toSorted()).toEqual([
       "config",
@@ -175,8 +169,7 @@ describe("scripts/freeze-release.ts", () => {
   });
 
   it("does not overwrite a release", async () => {
-    const folder = temporaryFolder();
-    writeFileSync(join(folder, NAMES_FILE), "frozen");
+    const folder = folderOf({ [NAMES_FILE]: "frozen" });
     await expect(freezeRelease(folder)).rejects.toThrow("already exists");
     expect(readFileSync(join(folder, NAMES_FILE), "utf8")).toBe("frozen");
   });

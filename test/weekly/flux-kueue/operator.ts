@@ -1,7 +1,6 @@
-import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { promisify } from "node:util";
+import { kubectl } from "../../real/chart/tools.ts";
 import {
   Daemon,
   DelayingProxy,
@@ -77,11 +76,9 @@ export class Operator implements AsyncDisposable {
   /** Creates its CRDs and its Deployment. The namespace must exist. */
   static async install(cluster: RealCluster, program: Program): Promise<Operator> {
     const { name, namespace, deployment, labels } = program;
-    const kubectl = (...args: string[]): Promise<{ stdout: string }> =>
-      promisify(execFile)(requireTool("kubectl"), [`--kubeconfig=${cluster.kubeconfig()}`, ...args]);
-    const { stdout } = await kubectl("create", "--output=name", "-f", `${requireTool(name)}.crds.yaml`);
-    const crds = stdout.trim().split("\n");
-    await kubectl("wait", "--for=condition=Established", "--timeout=120s", ...crds);
+    const created = await kubectl(cluster, "create", "--output=name", "-f", `${requireTool(name)}.crds.yaml`);
+    const crds = created.trim().split("\n");
+    await kubectl(cluster, "wait", "--for=condition=Established", "--timeout=120s", ...crds);
     const resources = crds.map((crd) => crd.replace(/^.*\/([^.]+)\..*$/, "$1"));
 
     const containers = [{ name: "manager", image: `example.test/${name}` }];
