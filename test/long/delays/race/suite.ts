@@ -13,9 +13,6 @@ const JOBS = "jobs.batch";
 const TASKS = "tasks.example.com";
 const PRIORITY_CLASSES = "priorityclasses.scheduling.k8s.io";
 
-/** A busy machine may need more than the default for the steps of a race. */
-const DELAY = "--delay=2s";
-
 const RACES = {
   duplicate: { delayed: JOBS, difference: /^created jobs.batch\/a-.*\*: \d+ instead of 1$/ },
   finalizer: { delayed: JOBS, difference: /^let tasks.example.com\/a-brief go while one of its children/ },
@@ -27,8 +24,7 @@ type Race = keyof typeof RACES;
 async function trial(program: readonly string[]): Promise<RaceResult & { readonly code: number }> {
   const variables = { KUBEBUILDER_ASSETS: dirname(requireTool("kube-apiserver")), PATH: process.env["PATH"] };
   const files = ["--crd", join(FOLDER, "tasks.yaml"), "--apply", join(FOLDER, "sample.yaml")];
-  const args = ["race", ...files, DELAY, "-o", "json", "--", ...program];
-  const { code, stdout, stderr } = await stalewatchWith(variables, args);
+  const { code, stdout, stderr } = await stalewatchWith(variables, ["race", ...files, "-o", "json", "--", ...program]);
   expect([0, 10], stderr).toContain(code);
   return { code, ...(JSON.parse(stdout) as RaceResult) };
 }
