@@ -47,7 +47,7 @@ export const projects: TestProjectInlineConfiguration[] = [
     test: {
       name: "faults",
       include: ["test/long/faults/*.test.ts"],
-      maxWorkers: 1,
+      maxWorkers: 3,
       sequence: { groupOrder: 40 },
     },
   },

@@ -13,6 +13,7 @@ const LIBRARY_SUITES = [
   "control-plane/read-your-writes",
   "control-plane/traces",
   "faults/contract",
+  "faults/reliability",
 ];
 const programs = [controllerManager, scheduler, kopf];
 

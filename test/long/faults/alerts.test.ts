@@ -1,20 +1,25 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { ruleFile } from "../../../src/monitor/mixin/index.ts";
 import { clusterTools, describeReal, eventually, pause } from "../../real/harness/index.ts";
 import { createJob, forEach, jobNames } from "../../real/jobs.ts";
-import { faults, oldJobs } from "./alerts/faults.ts";
+import { rounds } from "./alerts/faults.ts";
 import { loadGrafana } from "./alerts/grafana.ts";
 import { MonitoredCluster } from "./alerts/monitored-cluster.ts";
 import { headOf, type Monitoring, startMonitoring, textOf } from "../../real/alerts/monitoring.ts";
 import { firstRows, panelQueries, resultsOf } from "./alerts/panels.ts";
 import { DashboardReader, testDashboards } from "./alerts/reader.ts";
 
-const WAIT = { timeoutMs: 300_000, everyMs: 250 };
+const WAIT = { timeoutMs: 300_000, everyMs: 500 };
 
 /** Longer than any `keep_firing_for`, so that an alert that the new sidecar does not confirm ends. */
 const AFTER_RESTART_MS = 50_000;
-const QUIET_MS = 180_000;
+/** Longer than any `for` and `group_wait` together. */
+const QUIET_MS = 70_000;
 
-/** Injects the faults one after another. Prints each notification, and what the first row of each dashboard shows. */
+/** The range of StalewatchQueueNotDraining has a third of its length and as many steps. Otherwise its fault would take eight minutes. */
+const rules = JSON.parse(JSON.stringify(ruleFile()).replace("[2h:1m]", "[40m:20s]")) as object;
+
+/** Injects the faults in rounds. Prints each notification, and what the first row of each dashboard shows. */
 describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertmanager", "grafana-data"], () => {
   const monitored = new MonitoredCluster();
   const withoutData = new Set(panelQueries);
@@ -44,56 +49,63 @@ describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertm
       { ...WAIT, everyMs: 2_000 },
     );
     monitoring = await startMonitoring({
+      rules,
       config: monitored.scrapeConfig,
       args: ["--enable-feature=exemplar-storage"],
     });
-  }, 400_000);
+  });
   afterAll(async () => {
     await monitoring?.[Symbol.asyncDispose]();
     await monitored[Symbol.asyncDispose]();
   });
 
-  test.each([oldJobs, ...faults])(
-    "$name: one notification, none for a restart of the sidecar, and one at the end",
-    async (fault) => {
+  test.each(rounds.map((faults) => [faults.map(({ name }) => name).join(" and "), faults] as const))(
+    "%s: one notification each, none for a restart of the sidecar, and one at the end",
+    async (title, faults) => {
       const { prometheus, notifications } = monitoring;
-      await fault.inject(monitored);
-      const from = Date.now();
-      const first = await eventually("a notification", () => notifications[0], WAIT);
-      const seconds = Math.round((Date.now() - from) / 1_000);
+      const heads = (status: string): string[] => faults.map(({ notifies }) => `${status} ${notifies}`).toSorted();
+      await forEach(faults, async (fault) => await fault.inject(monitored));
+      await eventually("a notification for each fault", () => notifications.length >= faults.length, WAIT);
       if (monitored.sidecar.running) {
         await monitored.sidecar.stop();
         await monitored.startSidecar();
       }
-      await Promise.all([fault.spread?.(monitored), pause(AFTER_RESTART_MS)]);
-      const rows = await eventually("the dashboards show it", async () => {
-        const shown = await firstRows(prometheus);
-        expect(shown).toMatch(fault.shows);
-        for (const query of withoutData) if ((await resultsOf(prometheus, query)).length > 0) withoutData.delete(query);
-        return shown;
-      });
-      await reader.expectToRead(fault.name);
-      expect.soft(notifications.map(headOf)).toEqual([`firing ${fault.notifies}`]);
-      await fault.fix(monitored);
-      console.log(`${fault.name}, after ${seconds} s: ${headOf(first)}\n${textOf(first)}\n\n${rows}`);
+      await Promise.all([forEach(faults, async (fault) => await fault.spread?.(monitored)), pause(AFTER_RESTART_MS)]);
+      await reader.expectToRead(faults.map(({ name }) => name));
+      const rows = await eventually(
+        "the first rows of the dashboards show it",
+        async () => {
+          const shown = await firstRows(prometheus);
+          for (const fault of faults) expect(shown).toMatch(fault.shows);
+          return shown;
+        },
+        { timeoutMs: 60_000, everyMs: 1_000 },
+      );
+      for (const query of withoutData) if ((await resultsOf(prometheus, query)).length > 0) withoutData.delete(query);
+      expect.soft(notifications.map(headOf).toSorted()).toEqual(heads("firing"));
+      await forEach(faults, async (fault) => await fault.fix(monitored));
+      console.log([title, ...notifications.map((sent) => `${headOf(sent)}\n${textOf(sent)}`), rows].join("\n\n"));
       await eventually(
         "all alerts have ended",
         async () =>
-          notifications.at(-1)?.status === "resolved" &&
+          notifications.filter(({ status }) => status === "resolved").length >= faults.length &&
           (await prometheus.query('ALERTS{alertstate="firing"}')).length === 0,
         WAIT,
       );
       const all = notifications.splice(0);
-      expect(all.map(headOf), all.map(textOf).join("\n")).toEqual([
-        `firing ${fault.notifies}`,
-        `resolved ${fault.notifies}`,
+      expect(all.map(headOf).toSorted(), all.map(textOf).join("\n")).toEqual([
+        ...heads("firing"),
+        ...heads("resolved"),
       ]);
-      expect(textOf(first)).toMatch(fault.text);
+      for (const { notifies, text } of faults)
+        expect(all.filter((sent) => headOf(sent) === `firing ${notifies}`).map(textOf)).toEqual([
+          expect.stringMatching(text),
+        ]);
     },
     900_000,
   );
 
-  test("a quiet cluster sends nothing", { timeout: QUIET_MS + 10_000 }, async () => {
+  test("a quiet cluster sends nothing", async () => {
     await pause(QUIET_MS);
     expect(monitoring.notifications.map(textOf)).toEqual([]);
   });

@@ -31,123 +31,141 @@ export const oldJobs: Fault = {
   fix: ({ cluster }) => cluster.raw.delete(`${BATCH}/legacy/jobs`, background),
 };
 
-export const faults: readonly Fault[] = [
-  {
-    name: "full quota",
-    notifies: "team-data StalewatchJobsBlocked",
-    text: /ResourceQuota compute in namespace data rejects the pods: each needs more than its limit of pods=0\nAffected \(8\): CronJob data\/backup, Job data\/load-1, .*CronJob data\/report\./,
-    shows: /CronJobs with missed runs: 2\n.*ResourceQuota compute/s,
-    async inject(monitored) {
-      const { cluster } = monitored;
-      await cluster.raw.post(QUOTAS, { metadata: { name: "compute" }, spec: { hard: { pods: "0" } } });
-      await whenRejected(monitored, "data", "exceeded quota");
-      await forEach(["backup", "report"], (name) => monitored.createCronJob("data", name, "* * * * *"));
-      await eventually(
-        "both CronJobs have a run",
-        async () => (await cluster.raw.get(`${BATCH}/data/jobs`)).items?.length === 2,
-        MINUTES,
-      );
-      await forEach([1, 2, 3, 4, 5, 6], (at) => createJob(cluster, "data", `load-${at}`));
-    },
-    spread: ({ sidecar }) =>
-      eventually(
-        "both CronJobs are blocked",
-        async () => {
-          const { findings } = await sidecar.api<{ findings: Json[] }>("jobs");
-          return findings.filter((finding) => finding["causedBy"]?.check === "quota-exceeded").length === 2;
-        },
-        MINUTES,
-      ),
-    fix: ({ cluster }) => cluster.raw.delete(`${QUOTAS}/compute`),
+const fullQuota: Fault = {
+  name: "full quota",
+  notifies: "team-data StalewatchJobsBlocked",
+  text: /ResourceQuota compute in namespace data rejects the pods: each needs more than its limit of pods=0\nAffected \(8\): CronJob data\/backup, Job data\/load-1, .*CronJob data\/report\./,
+  shows: /CronJobs with missed runs: 2\n.*ResourceQuota compute/s,
+  async inject(monitored) {
+    const { cluster } = monitored;
+    await cluster.raw.post(QUOTAS, { metadata: { name: "compute" }, spec: { hard: { pods: "0" } } });
+    await whenRejected(monitored, "data", "exceeded quota");
+    await forEach(["backup", "report"], (name) => monitored.createCronJob("data", name, "* * * * *"));
+    await eventually(
+      "both CronJobs have a run",
+      async () => (await cluster.raw.get(`${BATCH}/data/jobs`)).items?.length === 2,
+      MINUTES,
+    );
+    await forEach([1, 2, 3, 4, 5, 6], (at) => createJob(cluster, "data", `load-${at}`));
   },
-  {
-    name: "missing image",
-    notifies: "team-shop StalewatchJobStuck",
-    text: /^Job shop\/export is stuck: Image example.test\/main cannot be pulled\n/,
-    shows: /Stuck: 1\n.*Image example.test\/main cannot be pulled/s,
-    inject: ({ cluster }) => createJob(cluster, "shop", "export"),
-    fix: ({ cluster }) => cluster.raw.delete(`${BATCH}/shop/jobs/export`, background),
+  spread: ({ sidecar }) =>
+    eventually(
+      "both CronJobs are blocked",
+      async () => {
+        const { findings } = await sidecar.api<{ findings: Json[] }>("jobs");
+        return findings.filter((finding) => finding["causedBy"]?.check === "quota-exceeded").length === 2;
+      },
+      MINUTES,
+    ),
+  fix: ({ cluster }) => cluster.raw.delete(`${QUOTAS}/compute`),
+};
+
+const missingImage: Fault = {
+  name: "missing image",
+  notifies: "team-shop StalewatchJobStuck",
+  text: /^Job shop\/export is stuck: Image example.test\/main cannot be pulled\n/,
+  shows: /Stuck: 1\n.*Image example.test\/main cannot be pulled/s,
+  inject: ({ cluster }) => createJob(cluster, "shop", "export"),
+  fix: ({ cluster }) => cluster.raw.delete(`${BATCH}/shop/jobs/export`, background),
+};
+
+const webhookDown: Fault = {
+  name: "webhook down",
+  notifies: "on-call StalewatchJobsBlocked",
+  text: /Webhook policy.example.com does not answer: [^\n]+\nAffected \(5\): Job shop\/mail-1, Job shop-eu\/mail-2/,
+  shows: /Critical: 5\n.*Webhook policy.example.com does not answer/s,
+  async inject(monitored) {
+    const { cluster } = monitored;
+    const webhook = {
+      name: "policy.example.com",
+      clientConfig: { url: `https://127.0.0.1:${await freePort()}/` },
+      namespaceSelector: {
+        matchExpressions: [{ key: "kubernetes.io/metadata.name", operator: "In", values: ["shop", "shop-eu"] }],
+      },
+      rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] }],
+      admissionReviewVersions: ["v1"],
+      sideEffects: "None",
+    };
+    await cluster.raw.post(WEBHOOKS, { metadata: { name: "policy" }, webhooks: [webhook] });
+    await whenRejected(monitored, "shop", webhook.name);
+    await forEach([1, 2, 3, 4, 5], (at) => createJob(cluster, at % 2 ? "shop" : "shop-eu", `mail-${at}`));
   },
-  {
-    name: "webhook down",
-    notifies: "on-call StalewatchJobsBlocked",
-    text: /Webhook policy.example.com does not answer: [^\n]+\nAffected \(5\): Job shop\/mail-1, Job shop-eu\/mail-2/,
-    shows: /Critical: 5\n.*Webhook policy.example.com does not answer/s,
-    async inject(monitored) {
-      const { cluster } = monitored;
-      const webhook = {
-        name: "policy.example.com",
-        clientConfig: { url: `https://127.0.0.1:${await freePort()}/` },
-        namespaceSelector: {
-          matchExpressions: [{ key: "kubernetes.io/metadata.name", operator: "In", values: ["shop", "shop-eu"] }],
-        },
-        rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] }],
-        admissionReviewVersions: ["v1"],
-        sideEffects: "None",
-      };
-      await cluster.raw.post(WEBHOOKS, { metadata: { name: "policy" }, webhooks: [webhook] });
-      await whenRejected(monitored, "shop", webhook.name);
-      await forEach([1, 2, 3, 4, 5], (at) => createJob(cluster, at % 2 ? "shop" : "shop-eu", `mail-${at}`));
-    },
-    fix: ({ cluster }) => cluster.raw.delete(`${WEBHOOKS}/policy`),
+  fix: ({ cluster }) => cluster.raw.delete(`${WEBHOOKS}/policy`),
+};
+
+const staleCache: Fault = {
+  name: "stale cache",
+  notifies: "platform StalewatchCacheLagging",
+  text: /^kube-controller-manager has a stale cache of pods\n/,
+  shows: /Stale caches: 1\n.*kube-controller-manager \| pods \| lagging/s,
+  inject: ({ proxy }) => (proxy.delayMs = 8_000),
+  fix: ({ proxy }) => (proxy.delayMs = 0),
+};
+
+const deadWatch: Fault = {
+  name: "dead watch",
+  notifies: "on-call StalewatchCacheStalled",
+  text: /^kube-controller-manager has a stalled cache of pods\n/,
+  shows: /Stale caches: 1\n.*kube-controller-manager \| pods \| \w+/s,
+  inject: ({ proxy }) => proxy.halfOpen(),
+  fix: ({ proxy }) => proxy.cut(),
+};
+
+const lostLeader: Fault = {
+  name: "lost leader",
+  notifies: "on-call StalewatchLeaderMissing",
+  text: /^kube-system\/kube-controller-manager has no leader\n.*that are waiting for a leader: \d+/,
+  shows: /Lease \| kube-controller-manager .*Targets down: 1\n/s,
+  async inject({ cluster, controllerManager }) {
+    await controllerManager.kill();
+    // Shortens the lease like all other durations. A running leader could not keep one that is so short.
+    const lease = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager";
+    await cluster.raw.patch(lease, { spec: { leaseDurationSeconds: 1 } });
   },
-  {
-    name: "stale cache",
-    notifies: "platform StalewatchCacheLagging",
-    text: /^kube-controller-manager has a stale cache of pods\n/,
-    shows: /Stale caches: 1\n.*kube-controller-manager \| pods \| lagging/s,
-    inject: ({ proxy }) => (proxy.delayMs = 8_000),
-    fix: ({ proxy }) => (proxy.delayMs = 0),
+  fix: (monitored) => monitored.startControllerManager(),
+};
+
+const shortSyncPeriod: Fault = {
+  name: "short sync period",
+  notifies: "platform StalewatchQueueNotDraining",
+  text: /^Controller orders of shop-operator cannot drain its queue\n.*Next: stalewatch tune orders/,
+  shows:
+    /Controllers\n {4}shop-operator \| orders \| Busy workers: (10|9)\d\S* .*Period: 1 s .*Recommended: (\d\d s|[\d.]+ min)/,
+  inject: (monitored) => monitored.startOrders("1s"),
+  fix: (monitored) => monitored.startOrders("20s"),
+};
+
+const failedRun: Fault = {
+  name: "failed nightly run",
+  notifies: "team-shop StalewatchJobFailed",
+  text: /^CronJob shop\/nightly has failed: Container main exited with code 1/,
+  shows: /Failed: 1\n.*nightly.*exited with code 1/s,
+  async inject(monitored) {
+    await monitored.createCronJob("shop", "nightly", `0 ${(new Date().getHours() + 12) % 24} * * *`);
+    await startNightlyRun(monitored, "nightly-failing");
   },
-  {
-    name: "dead watch",
-    notifies: "on-call StalewatchCacheStalled",
-    text: /^kube-controller-manager has a stalled cache of pods\n/,
-    shows: /Stale caches: 1\n.*kube-controller-manager \| pods \| \w+/s,
-    inject: ({ proxy }) => proxy.halfOpen(),
-    fix: ({ proxy }) => proxy.cut(),
-  },
-  {
-    name: "lost leader",
-    notifies: "on-call StalewatchLeaderMissing",
-    text: /^kube-system\/kube-controller-manager has no leader\n.*that are waiting for a leader: \d+/,
-    shows: /Lease \| kube-controller-manager .*Targets down: 1\n/s,
-    async inject({ cluster, controllerManager }) {
-      await controllerManager.kill();
-      // Shortens the lease like all other durations. A running leader could not keep one that is so short.
-      const lease = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager";
-      await cluster.raw.patch(lease, { spec: { leaseDurationSeconds: 1 } });
-    },
-    fix: (monitored) => monitored.startControllerManager(),
-  },
-  {
-    name: "short sync period",
-    notifies: "platform StalewatchQueueNotDraining",
-    text: /^Controller orders of shop-operator cannot drain its queue\n.*Next: stalewatch tune orders/,
-    shows:
-      /Controllers\n {4}shop-operator \| orders \| Busy workers: (10|9)\d\S* .*Period: 1 s .*Recommended: (\d\d s|[\d.]+ min)/,
-    inject: (monitored) => monitored.startOrders("1s"),
-    fix: (monitored) => monitored.startOrders("20s"),
-  },
-  {
-    name: "failed nightly run",
-    notifies: "team-shop StalewatchJobFailed",
-    text: /^CronJob shop\/nightly has failed: Container main exited with code 1/,
-    shows: /Failed: 1\n.*nightly.*exited with code 1/s,
-    async inject(monitored) {
-      await monitored.createCronJob("shop", "nightly", `0 ${(new Date().getHours() + 12) % 24} * * *`);
-      await startNightlyRun(monitored, "nightly-failing");
-    },
-    fix: (monitored) => startNightlyRun(monitored, "nightly-again"),
-  },
-  {
-    name: "stopped sidecar",
-    notifies: "on-call StalewatchDown",
-    text: /^Stalewatch is not running or not scraped\n/,
-    shows: /Stuck: unknown\n.*Silent clusters: 1\n/s,
-    inject: ({ sidecar }) => sidecar.stop(),
-    fix: (monitored) => monitored.startSidecar(),
-  },
+  fix: (monitored) => startNightlyRun(monitored, "nightly-again"),
+};
+
+const stoppedSidecar: Fault = {
+  name: "stopped sidecar",
+  notifies: "on-call StalewatchDown",
+  text: /^Stalewatch is not running or not scraped\n/,
+  shows: /Stuck: unknown\n.*Silent clusters: 1\n/s,
+  inject: ({ sidecar }) => sidecar.stop(),
+  fix: (monitored) => monitored.startSidecar(),
+};
+
+/** The faults of a round run side by side. They must raise different alerts, and show in different panels. */
+export const rounds: readonly (readonly Fault[])[] = [
+  [oldJobs],
+  [fullQuota, shortSyncPeriod],
+  [missingImage, failedRun],
+  [webhookDown],
+  [staleCache],
+  [deadWatch],
+  [lostLeader],
+  [stoppedSidecar],
 ];
 
 /** The API server needs a moment to apply a quota or a webhook. */

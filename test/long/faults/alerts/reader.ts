@@ -14,8 +14,9 @@ export class DashboardReader {
     this.prometheus = prometheus;
   }
 
-  /** The state is the name of a fault, or "healthy". A misreading fails the test, but lets it go on to repair the fault. */
-  async expectToRead(state: string): Promise<void> {
+  /** Takes the names of the current faults. A misreading fails the test, but lets it go on to repair them. */
+  async expectToRead(faults: readonly string[]): Promise<void> {
+    const state = faults.join(", ") || "healthy";
     let problems: readonly string[] = [];
     const read = async (): Promise<boolean> => {
       const live = answersOf(this.prometheus());
@@ -27,7 +28,7 @@ export class DashboardReader {
         return answer;
       };
       this.#answers.set(state, ask);
-      problems = await misreadings(state, ask);
+      problems = await misreadings(faults, ask);
       return problems.length === 0;
     };
     await eventually(`the dashboards show: ${state}`, read, { timeoutMs: 90_000, everyMs: 1_000 }).catch(
@@ -49,12 +50,12 @@ function readOldJobs(reader: DashboardReader, text = "", replacement = ""): Prom
     const answer = JSON.stringify(await reader.answersIn(oldJobs.name)(expr, isRange));
     return JSON.parse(answer.replaceAll('"legacy"', '"2024"')) as Series[];
   };
-  return misreadings(oldJobs.name, ask, [dashboard]);
+  return misreadings([oldJobs.name], ask, [dashboard]);
 }
 
 /** Defines the tests that follow the faults, when the cluster is healthy again. */
 export function testDashboards(reader: DashboardReader): void {
-  test("the dashboards show a healthy cluster", () => reader.expectToRead("healthy"));
+  test("the dashboards show a healthy cluster", () => reader.expectToRead([]));
 
   test("the graphs of skips, lateness and durations have exemplars", async () => {
     expect(await graphsWithTraces(reader.prometheus())).toEqual(

@@ -232,16 +232,13 @@ function isTrue({ isLabel, value, text }: Cell): boolean {
   return Math.abs(Number(number) * (FACTORS[unit] ?? 1) - value) <= Math.abs(value) * 0.02 + 1e-9;
 }
 
-/**
- * Computes every panel, and returns a line for each that does not read as it must during the fault, or in the state "healthy". For a
- * fault that FAULTS does not describe, it checks only the columns, units and links.
- */
+/** Computes every panel, and returns a line for each that does not read as it must during the faults with these names. */
 export async function misreadings(
-  state: string,
+  faults: readonly string[],
   ask: Ask,
   shown: readonly Dashboard[] = dashboards,
 ): Promise<string[]> {
-  const expected = state === "healthy" || state in FAULTS ? { ...HEALTHY, ...FAULTS[state] } : undefined;
+  const expected: Patterns = Object.assign({}, HEALTHY, ...faults.map((name) => FAULTS[name]));
   const problems: string[] = [];
   for (const panel of shown.flatMap(panelsOf)) {
     const { title, type } = panel;
@@ -250,7 +247,7 @@ export async function misreadings(
       .map((row) => lineOf(row) + (type === "stat" && row[0]?.isRed ? " in red" : ""))
       .filter((line) => line !== "");
     const text = lines.map((line) => `${line}\n`).join("");
-    const [ofRow, whole] = [ROWS[title.replace(OF_SIDECAR, "")], expected?.[title]];
+    const [ofRow, whole] = [ROWS[title.replace(OF_SIDECAR, "")], expected[title]];
     const untrue = rows.flat().find((cell) => !isTrue(cell));
     const odd = lines.find((line) => !matches(line, ofRow ?? ""));
     if (ofRow === undefined || (type !== "timeseries" && !(title in HEALTHY))) problems.push(`${title} has no pattern`);

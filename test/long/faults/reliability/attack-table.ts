@@ -21,7 +21,7 @@ import { printTable, type Table } from "./table.ts";
 
 /** They make /metrics and /api/v1/jobs large. */
 const JOBS = 6_000;
-const ATTACK_MS = 20_000;
+const ATTACK_MS = 10_000;
 const GOAL = { memoryBytes: 512 * 1_000_000, healthMs: 100 };
 
 interface Result {
@@ -34,7 +34,7 @@ async function measure(cluster: RealCluster, attack: Attack): Promise<Result> {
   const target = createServer(attack.target).listen(0, "127.0.0.1");
   await once(target, "listening");
   const args = attack.target
-    ? [`--target=evil=http://127.0.0.1:${(target.address() as AddressInfo).port}`, "--target-interval=5s"]
+    ? [`--target=evil=http://127.0.0.1:${(target.address() as AddressInfo).port}`, "--target-interval=2500ms"]
     : [];
   // Node's defaults in a container of 512 MiB. The image allows a larger heap, but the executable and the package do not.
   const env = { NODE_OPTIONS: "--max-old-space-size=256 --max-semi-space-size=1" };

@@ -1,11 +1,22 @@
+import { randomUUID } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { expect } from "vitest";
+import { catalog } from "../../../../src/monitor/sidecar/index.ts";
 import type { TargetsAnswer } from "../../../../src/monitor/targets/index.ts";
-import { type Certificate, DelayingProxy, eventually, RealCluster, TcpProxy } from "../../../real/harness/index.ts";
-import { Changes, createWidgets } from "./changes.ts";
+import { Informer } from "../../../../src/runtime/cache/index.ts";
+import { type Job, KubeClient, loadCluster, resources } from "../../../../src/runtime/kube/index.ts";
+import { PrometheusMeter } from "../../../../src/runtime/telemetry/index.ts";
+import {
+  type Certificate,
+  DelayingProxy,
+  eventually,
+  type RealCluster,
+  TcpProxy,
+} from "../../../real/harness/index.ts";
+import { serverVersions, versionsOf } from "../../../real/jobs.ts";
 import { ObservedSidecar } from "./observed-sidecar.ts";
 
-const USER = "system:serviceaccount:default:stalewatch";
 const BINDING = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings";
 const watched = ["v1/configmaps", "apps/v1/deployments", "example.test/v1/widgets"];
 /** The caches of the Job checks, of `watched` and of the profiles. Those of the other types with a status are compared too, once they run. */
@@ -15,13 +26,19 @@ const CACHES = [
   ..."deployments statefulsets daemonsets pods".split(" "),
 ];
 
-/** A cluster, a sidecar that monitors it and kube-controller-manager, and everything between them that can fail. */
+/** A sidecar that monitors a cluster and kube-controller-manager, and a cache of the library. Each bed has its own user and proxies. */
 export class FaultBed implements AsyncDisposable {
   readonly cluster: RealCluster;
-  readonly changes: Changes;
-  /** The sidecar connects through one of these proxies. */
-  readonly connections: TcpProxy;
-  readonly responses: DelayingProxy;
+  readonly fault: Fault;
+  /** The sidecar and the library can connect through one of these proxies. */
+  connections!: TcpProxy;
+  responses!: DelayingProxy;
+  /** The cache of the library, and its metrics. */
+  jobs!: Informer<Job>;
+  readonly meter: PrometheusMeter = new PrometheusMeter({ catalog, processMetrics: false });
+  readonly #account: string = randomUUID().slice(0, 8);
+  readonly #user: string = `system:serviceaccount:default:${this.#account}`;
+  readonly #stack: AsyncDisposableStack = new AsyncDisposableStack();
   readonly #tokenFile: string;
   readonly #certificate: Certificate;
   #kubeconfig = "";
@@ -29,26 +46,11 @@ export class FaultBed implements AsyncDisposable {
   /** Lines of earlier sidecars. */
   #logged: readonly string[] = [];
 
-  private constructor(cluster: RealCluster, connections: TcpProxy, responses: DelayingProxy) {
+  constructor(cluster: RealCluster, fault: Fault) {
     this.cluster = cluster;
-    this.changes = new Changes(cluster);
-    this.connections = connections;
-    this.responses = responses;
-    this.#tokenFile = join(cluster.directory, "sidecar.token");
-    this.#certificate = cluster.authority.issue(USER);
-  }
-
-  static async start(): Promise<FaultBed> {
-    const cluster = await RealCluster.start();
-    const responses = await DelayingProxy.start(cluster, { resource: [], delayMs: 0 });
-    const bed = new FaultBed(cluster, await TcpProxy.start(cluster), responses);
-    // kube-controller-manager caches all types. To measure its caches, the sidecar needs to watch them.
-    await cluster.user(USER, [
-      { apiGroups: ["*"], resources: ["*"], verbs: ["get", "list", "watch"] },
-      { nonResourceURLs: ["/metrics"], verbs: ["get"] },
-    ]);
-    await createWidgets(cluster);
-    return bed;
+    this.fault = fault;
+    this.#tokenFile = join(cluster.directory, `${this.#account}.token`);
+    this.#certificate = cluster.authority.issue(this.#user);
   }
 
   get sidecar(): ObservedSidecar {
@@ -56,43 +58,54 @@ export class FaultBed implements AsyncDisposable {
     return this.#sidecar;
   }
 
-  /** Starts a new sidecar for this fault, and waits until its caches equal fresh lists. */
-  async prepare({ connect }: Fault): Promise<void> {
-    await this.killSidecar();
+  async start(): Promise<void> {
+    const { cluster } = this;
+    const { connect } = this.fault;
+    this.connections = this.#stack.use(await TcpProxy.start(cluster));
+    this.responses = this.#stack.use(await DelayingProxy.start(cluster, { resource: [], delayMs: 0 }));
+    // kube-controller-manager caches all types. To measure its caches, the sidecar needs to watch them.
+    await cluster.user(this.#user, [
+      { apiGroups: ["*"], resources: ["*"], verbs: ["get", "list", "watch"] },
+      { nonResourceURLs: ["/metrics"], verbs: ["get"] },
+    ]);
     await this.issueToken(86_400);
     const { certFile, keyFile } = this.#certificate;
     const files = { "client-certificate": certFile, "client-key": keyFile };
-    this.#kubeconfig = this.cluster.kubeconfig({
-      server: connect === "http" ? this.responses.server : this.connections.server,
+    const proxy = connect === "http" ? this.responses : this.connections;
+    this.#kubeconfig = cluster.kubeconfig({
+      server: connect === "direct" ? cluster.server : proxy.server,
       user: connect === "certificate" ? files : { tokenFile: this.#tokenFile },
     });
+    this.#stack.defer(() => this.killSidecar());
     await this.startSidecar();
-    await this.changes.once();
-    await this.recovered(120);
+    await this.#startLibrary();
   }
 
   /**
-   * Resolves when all caches equal fresh lists, by names and versions, and the caches of kube-controller-manager are monitored. Throws after
+   * Waits until all caches equal fresh lists, by names and versions, and the caches of kube-controller-manager are monitored. Throws after
    * `timeoutSeconds`.
    */
   async recovered(timeoutSeconds: number): Promise<void> {
     const isEqual = async (): Promise<boolean> => {
-      const differences = await this.sidecar.differences(this.cluster, CACHES);
+      expect(versionsOf(this.jobs.lister.list())).toEqual(await serverVersions(this.cluster, "/apis/batch/v1/jobs"));
       const { targets } = await this.sidecar.sidecar.api<TargetsAnswer>("targets");
-      if (!targets.every(({ up }) => up)) differences.push("the metrics of kube-controller-manager cannot be read");
-      if (differences.length > 0) throw new Error(differences.join("\n"));
+      expect(targets.filter(({ up }) => !up)).toEqual([]);
+      expect(await this.sidecar.differences(this.cluster, CACHES)).toEqual([]);
       return true;
     };
-    await eventually("all caches equal fresh lists", isEqual, { timeoutMs: timeoutSeconds * 1_000, everyMs: 250 });
+    await eventually("all caches equal fresh lists", isEqual, { timeoutMs: timeoutSeconds * 1_000, everyMs: 500 });
   }
 
   async startSidecar(): Promise<void> {
-    const args = [
-      ...watched.map((type) => `--watch-resource=${type}`),
+    const target = [
       `--target=kcm=${this.cluster.controllerManagerUrl}`,
       "--target-interval=5s",
       `--target-token-file=${this.#tokenFile}`,
       `--target-ca-file=${this.cluster.authority.ca.certFile}`,
+    ];
+    const args = [
+      ...watched.map((type) => `--watch-resource=${type}`),
+      ...(this.fault.hasTarget === false ? [] : target),
     ];
     this.#sidecar = await ObservedSidecar.start({ kubeconfig: this.#kubeconfig, args });
   }
@@ -109,9 +122,9 @@ export class FaultBed implements AsyncDisposable {
     return [...this.#logged, ...current];
   }
 
-  /** Replaces the token of the sidecar. A negative number means that it has expired. */
+  /** Replaces the token. A negative number means that it has expired. */
   async issueToken(expiresInSeconds: number): Promise<void> {
-    const token = await this.cluster.serviceAccountToken("default", "stalewatch", expiresInSeconds);
+    const token = await this.cluster.serviceAccountToken("default", this.#account, expiresInSeconds);
     writeFileSync(this.#tokenFile, token);
   }
 
@@ -120,22 +133,32 @@ export class FaultBed implements AsyncDisposable {
   }
 
   renewCertificate(): void {
-    this.cluster.authority.issue(USER);
+    this.cluster.authority.issue(this.#user);
   }
 
   async removePermissions(): Promise<void> {
-    await this.cluster.raw.delete(`${BINDING}/${USER}`);
+    await this.cluster.raw.delete(`${BINDING}/${this.#user}`);
   }
 
   async addPermissions(): Promise<void> {
-    await this.cluster.bind(USER);
+    await this.cluster.bind(this.#user);
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.killSidecar();
-    await this.connections[Symbol.asyncDispose]();
-    await this.responses[Symbol.asyncDispose]();
-    await this.cluster.stop();
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#stack.disposeAsync();
+  }
+
+  async #startLibrary(): Promise<void> {
+    const { transport } = this.#stack.use(await loadCluster({ kubeconfig: this.#kubeconfig }));
+    const client = new KubeClient({ transport });
+    this.jobs = new Informer({ client, resource: resources.jobs, env: { meter: this.meter } });
+    const stop = new AbortController();
+    const running = this.jobs.run({ signal: stop.signal });
+    this.#stack.defer(() => {
+      stop.abort();
+      return running;
+    });
+    await this.jobs.whenSynced();
   }
 }
 
@@ -143,8 +166,14 @@ export interface Fault {
   readonly name: string;
   /** Duration. Defaults to 20. */
   readonly seconds?: number;
-  /** The sidecar connects through an HTTP proxy, or with a client certificate. By default, it uses a TCP proxy and a token. */
-  readonly connect?: "http" | "certificate";
+  /** The bed connects without a proxy, through an HTTP proxy, or with a client certificate. By default, it uses a TCP proxy and a token. */
+  readonly connect?: "direct" | "http" | "certificate";
+  /** Whether the sidecar monitors kube-controller-manager. Defaults to true. */
+  readonly hasTarget?: boolean;
+  /** The caches contain its changes when the fault begins. */
+  readonly prepare?: (bed: FaultBed) => unknown;
   readonly begin: (bed: FaultBed) => unknown;
   readonly end: (bed: FaultBed) => unknown;
+  /** Runs after the recovery. */
+  readonly verify?: (bed: FaultBed) => unknown;
 }

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { clusterTools, describeReal, pause, sampleOf } from "../../../real/harness/index.ts";
-import { type Fault, FaultBed } from "./fault-bed.ts";
-import { faults } from "./faults.ts";
+import { clusterTools, describeReal, pause, RealCluster, sampleOf } from "../../../real/harness/index.ts";
+import { Changes, createWidgets } from "./changes.ts";
+import { FaultBed } from "./fault-bed.ts";
+import { rounds } from "./faults.ts";
 import { printTable, type Table } from "./table.ts";
 
 const GOAL = { seconds: 30, logLines: 10 };
@@ -9,62 +10,79 @@ const GOAL = { seconds: 30, logLines: 10 };
 const LIMIT_SECONDS = 180;
 const LATE_SECONDS = 10;
 
-interface Result {
-  /** From the end of the fault until all caches equal fresh lists. Infinity if that took longer than LIMIT_SECONDS. */
-  readonly seconds: number;
-  readonly logLines: readonly string[];
-  readonly memoryBytes: number;
+interface EndedFault {
+  readonly bed: FaultBed;
+  readonly endedAt: number;
+  readonly earlierLogLines: number;
 }
 
-async function measure(bed: FaultBed, fault: Fault): Promise<Result> {
-  await bed.prepare(fault);
-  const before = bed.logLines().length;
-  const over = new AbortController();
-  const changing = bed.changes.run(over.signal);
-  await fault.begin(bed);
-  await pause((fault.seconds ?? 20) * 1_000);
-  await fault.end(bed);
-  const ended = performance.now();
-  over.abort();
-  await changing;
-  await bed.changes.once();
+async function runFault(bed: FaultBed): Promise<EndedFault> {
+  const { fault } = bed;
+  const earlierLogLines = bed.logLines().length;
+  try {
+    await fault.begin(bed);
+    await pause((fault.seconds ?? 20) * 1_000);
+  } finally {
+    await fault.end(bed);
+  }
+  return { bed, earlierLogLines, endedAt: performance.now() };
+}
+
+/** Measures from the end of the fault until all caches equal fresh lists. Returns a row of the table. */
+async function expectRecovery({ bed, endedAt, earlierLogLines }: EndedFault): Promise<readonly string[]> {
+  const { fault } = bed;
   const seconds = await bed.recovered(LIMIT_SECONDS).then(
-    () => (performance.now() - ended) / 1_000,
+    () => (performance.now() - endedAt) / 1_000,
     (error: unknown) => {
       console.error(fault.name, error);
       return Infinity;
     },
   );
   await pause(LATE_SECONDS * 1_000);
-  const { sidecar } = bed.sidecar;
-  return {
-    seconds,
-    logLines: bed.logLines().slice(before),
-    memoryBytes: sampleOf(await sidecar.metrics(), "process_resident_memory_bytes"),
-  };
+  const logLines = bed.logLines().slice(earlierLogLines);
+  expect.soft(seconds, fault.name).toBeLessThanOrEqual(GOAL.seconds);
+  expect.soft(logLines.length, [fault.name, ...logLines.slice(0, 30)].join("\n")).toBeLessThanOrEqual(GOAL.logLines);
+  const isMet = seconds <= GOAL.seconds && logLines.length <= GOAL.logLines;
+  const time = seconds === Infinity ? `more than ${LIMIT_SECONDS} s` : `${seconds.toFixed(1)} s`;
+  const memoryBytes = sampleOf(await bed.sidecar.sidecar.metrics(), "process_resident_memory_bytes");
+  return [fault.name, time, String(logLines.length), `${Math.round(memoryBytes / 1_000_000)} MB`, isMet ? "yes" : "NO"];
 }
 
-/** Defines one test per fault. Prints a table of the results. */
+/** Defines one test per round of faults. Prints a table of the results. */
 export function faultMatrix(): void {
   describeReal("caches after a fault", clusterTools, () => {
     const table: Table = [["fault", "recovery", "log lines", "memory", "goals met"]];
-    let bed: FaultBed;
+    let cluster: RealCluster;
+    let changes: Changes;
     beforeAll(async () => {
-      bed = await FaultBed.start();
+      cluster = await RealCluster.start();
+      changes = new Changes(cluster);
+      await createWidgets(cluster);
     });
     afterAll(async () => {
-      await bed?.[Symbol.asyncDispose]();
+      await cluster?.stop();
       printTable(table);
     });
 
-    test.each(faults)("$name", async (fault) => {
-      const { seconds, logLines, memoryBytes } = await measure(bed, fault);
-      const isMet = seconds <= GOAL.seconds && logLines.length <= GOAL.logLines;
-      const time = seconds === Infinity ? `more than ${LIMIT_SECONDS} s` : `${seconds.toFixed(1)} s`;
-      const memory = `${Math.round(memoryBytes / 1_000_000)} MB`;
-      table.push([fault.name, time, String(logLines.length), memory, isMet ? "yes" : "NO"]);
-      expect.soft(seconds).toBeLessThanOrEqual(GOAL.seconds);
-      expect.soft(logLines.length, logLines.slice(0, 30).join("\n")).toBeLessThanOrEqual(GOAL.logLines);
-    });
+    for (const faults of rounds) {
+      test(faults.map(({ name }) => name).join("; "), async () => {
+        await using stack = new AsyncDisposableStack();
+        const beds = faults.map((fault) => stack.use(new FaultBed(cluster, fault)));
+        for (const bed of beds) {
+          await bed.start();
+          await bed.fault.prepare?.(bed);
+        }
+        await changes.once();
+        for (const bed of beds) await bed.recovered(120);
+
+        const over = new AbortController();
+        const changing = changes.run(over.signal);
+        const ended = await Promise.all(beds.map(runFault)).finally(() => over.abort());
+        await changing;
+        await changes.once();
+        table.push(...(await Promise.all(ended.map(expectRecovery))));
+        for (const bed of beds) await bed.fault.verify?.(bed);
+      });
+    }
   });
 }

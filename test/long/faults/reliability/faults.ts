@@ -1,19 +1,16 @@
+import { eventually } from "../../../real/harness/index.ts";
 import { createWidgets, deleteWidgets } from "./changes.ts";
 import type { Fault } from "./fault-bed.ts";
+import { outage } from "./outage.ts";
 
 const HOUR = 3_600;
 
-export const faults: readonly Fault[] = [
+const faults: readonly Fault[] = [
   {
     name: "API server frozen for 70 s",
     seconds: 70,
     begin: ({ cluster }) => cluster.freezeApiServer(),
     end: ({ cluster }) => cluster.thawApiServer(),
-  },
-  {
-    name: "API server killed",
-    begin: ({ cluster }) => cluster.killApiServer(),
-    end: ({ cluster }) => cluster.startApiServer(),
   },
   {
     name: "etcd killed",
@@ -31,7 +28,11 @@ export const faults: readonly Fault[] = [
   {
     name: "all connections half-open, new ones work",
     seconds: 0,
-    begin: ({ connections }) => connections.halfOpen(),
+    async begin({ connections, jobs }) {
+      // A read uses another connection than the watch.
+      await jobs.readVersion(AbortSignal.timeout(60_000));
+      connections.halfOpen();
+    },
     end: () => {},
   },
   unavailable(429),
@@ -83,6 +84,16 @@ export const faults: readonly Fault[] = [
     end: (bed) => bed.startSidecar(),
   },
 ];
+
+const outageBehindProxy: Fault = {
+  name: "the same behind a proxy, which resets connections",
+  begin: () => {},
+  end: ({ cluster }) =>
+    eventually("the API server is back", () => cluster.apiServers[0]?.isReady, { timeoutMs: 300_000 }),
+};
+
+/** A sidecar with a target reopens about 60 watches after a fault. Several such sidecars in one round would delay each other. */
+export const rounds: readonly (readonly Fault[])[] = [[outage, outageBehindProxy], ...faults.map((fault) => [fault])];
 
 function unavailable(status: number): Fault {
   return {

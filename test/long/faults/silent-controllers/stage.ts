@@ -23,6 +23,11 @@ export interface StageOptions {
   readonly realTime: boolean;
 }
 
+export interface Observer {
+  readonly sidecar: Sidecar;
+  readonly monitoring: Monitoring;
+}
+
 export const WAIT = { timeoutMs: 420_000, everyMs: 1_000 } as const;
 
 /** The objects that `ask` creates and changes. Silence is critical only if several wait. */
@@ -45,7 +50,7 @@ export class Stage implements AsyncDisposable {
   monitoring!: Monitoring;
   readonly #programs: readonly Program[];
   readonly #stack = new AsyncDisposableStack();
-  #running = new AsyncDisposableStack();
+  readonly #running = new Map<Program, AsyncDisposable>();
   #revision = 0;
 
   constructor(programs: readonly Program[]) {
@@ -60,7 +65,7 @@ export class Stage implements AsyncDisposable {
     const resource = this.#programs.flatMap(({ resources }) => resources);
     this.proxy = stack.use(await DelayingProxy.start(this.cluster, { resource, delayMs: 0 }));
     this.sidecar = stack.use(await this.startSidecar());
-    stack.use(new Kubelet(this.cluster, { namespace: "default", plan }));
+    this.startKubelet("default");
     for (const program of this.#programs) await program.install(this.cluster);
     stack.defer(() => this.stopPrograms());
     await this.startPrograms();
@@ -72,19 +77,34 @@ export class Stage implements AsyncDisposable {
     this.monitoring = stack.use(await startMonitoring({ config }, realTime ? 1 : undefined));
   }
 
-  startSidecar(): Promise<Sidecar> {
+  startSidecar(thresholds: readonly object[] = []): Promise<Sidecar> {
     const profiles = join(this.cluster.directory, "kopf.yaml");
     writeFileSync(profiles, "- { group: example.com, resource: widgets, like: kopf }");
-    return Sidecar.start({ kubeconfig: this.cluster.kubeconfig(), args: [`--controllers=${profiles}`] });
+    const args = [`--controllers=${profiles}`];
+    if (thresholds.length > 0) {
+      const path = join(this.cluster.directory, "thresholds.yaml");
+      writeFileSync(path, JSON.stringify(thresholds));
+      args.push(`--thresholds=${path}`);
+    }
+    return Sidecar.start({ kubeconfig: this.cluster.kubeconfig(), args });
   }
 
+  /** Starts the programs that do not run. */
   async startPrograms(): Promise<void> {
-    this.#running = new AsyncDisposableStack();
-    for (const program of this.#programs) this.#running.use(await program.start(this.cluster, this.proxy.server));
+    for (const program of this.#programs)
+      if (!this.#running.has(program)) this.#running.set(program, await program.start(this.cluster, this.proxy.server));
   }
 
-  stopPrograms(): Promise<void> {
-    return this.#running.disposeAsync();
+  async stopPrograms(programs: readonly Program[] = this.#programs): Promise<void> {
+    for (const program of programs) {
+      await this.#running.get(program)?.[Symbol.asyncDispose]();
+      this.#running.delete(program);
+    }
+  }
+
+  /** Runs the pods of a namespace once kube-scheduler has placed them. */
+  startKubelet(namespace: string): void {
+    this.#stack.use(new Kubelet(this.cluster, { namespace, plan }));
   }
 
   /** Gives each controller two things to answer. Returns the names of the objects that wait. */
@@ -107,12 +127,13 @@ export class Stage implements AsyncDisposable {
   }
 
   /** Objects that a program ignores on purpose keep waiting. */
-  async whenAnswered(): Promise<void> {
+  async whenAnswered(sidecar: Sidecar = this.sidecar): Promise<void> {
     await this.until(
       "all have answered",
       ({ status, waitingObjects }) =>
         ["ok", "pending", "info"].includes(status) &&
         waitingObjects.every(({ name }) => ["excluded", "other-class"].includes(name)),
+      sidecar,
     );
   }
 

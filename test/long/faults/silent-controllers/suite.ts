@@ -1,13 +1,24 @@
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type ControllersAnswer, hasProblem } from "../../../../src/monitor/controllers/index.ts";
-import { headOf, type Notification, textOf } from "../../../real/alerts/monitoring.ts";
+import { ruleFile } from "../../../../src/monitor/mixin/index.ts";
+import {
+  headOf,
+  type Monitoring,
+  type Notification,
+  scrapeJobs,
+  startMonitoring,
+  textOf,
+} from "../../../real/alerts/monitoring.ts";
 import { describeReal, eventually } from "../../../real/harness/index.ts";
 import { widget, WIDGETS } from "./programs.ts";
-import { Stage, type StageOptions, toolsOf, WAIT } from "./stage.ts";
+import { type Observer, Stage, type StageOptions, toolsOf, WAIT } from "./stage.ts";
+import { describeWaitingJobs } from "./waiting-jobs.ts";
 
-const TEST_MS = 2_400_000;
-/** The shipped rules keep an alert firing for a while, and Alertmanager sends a resolve with the next `group_interval`. */
-const NOTIFICATION_MS = 1_500_000;
+/** The pods of Jobs are in other namespaces, so that `no-progress` reports a stopped scheduler before `no-answer` does. */
+const THRESHOLDS = [
+  { check: "no-answer", namespace: "default", warning: "30s" },
+  { check: "no-progress", warning: "20s" },
+];
 
 interface Fault {
   /** The objects that wait changed between these times. */
@@ -24,11 +35,10 @@ export function describeSilentControllers(options: StageOptions): void {
 
 function expectTrueAges({ at, controllers }: ControllersAnswer, fault: Fault): void {
   for (const { waitingObjects } of controllers) {
-    // A refresh can be overdue for longer than the change has waited.
-    const changed = waitingObjects.filter(
-      ({ name, reason }) => fault.waiting.includes(name) && reason !== "RunOverdue",
-    );
-    expect(changed).toHaveLength(2);
+    const asked = waitingObjects.filter(({ name }) => fault.waiting.includes(name));
+    expect(asked).toHaveLength(2);
+    // An object shows only its oldest wait, which may be a refresh that was due between the stop of its program and the change.
+    const changed = asked.filter(({ reason }) => reason !== "RunOverdue");
     for (const { ageSeconds, ageUpperBoundSeconds, sinceSource } of changed) {
       expect(ageSeconds).toBeLessThanOrEqual((Date.parse(at) - fault.from) / 1_000);
       // managedFields have only the time of the last change, so they give no upper bound.
@@ -46,40 +56,32 @@ function alertsOf(notifications: readonly Notification[], status: string, fault:
   return [...new Map(current.map((alert) => [JSON.stringify([alert.labels, alert.startsAt]), alert])).values()];
 }
 
+async function expectOneAlertPerProgram(
+  { programs }: StageOptions,
+  { notifications }: Monitoring,
+  status: string,
+  fault: Fault,
+): Promise<void> {
+  const expected = programs.map(({ name }) => `StalewatchControllerNotAnswering critical ${name}`).toSorted();
+  await eventually(
+    `all alerts are ${status}`,
+    () => alertsOf(notifications, status, fault).length >= expected.length,
+    WAIT,
+  );
+  console.log(`all alerts are ${status} after ${Math.round((Date.now() - fault.from) / 1_000)} s`);
+  for (const alerts of [status, "firing"].map((one) => alertsOf(notifications, one, fault))) {
+    const heads = alerts.map(({ labels }) => `${labels["alertname"]} ${labels["severity"]} ${labels["program"]}`);
+    expect(heads.toSorted()).toEqual(expected);
+    for (const { startsAt } of alerts) expect(Date.parse(startsAt) - fault.from).toBeLessThan(5 * 60_000);
+  }
+}
+
 function defineTests(options: StageOptions): void {
   const stage = new Stage(options.programs);
-  const expected = options.programs.map(({ name }) => `StalewatchControllerNotAnswering critical ${name}`).toSorted();
-
-  const expectOneAlertPerProgram = async (status: string, fault: Fault): Promise<void> => {
-    const { notifications } = stage.monitoring;
-    await eventually(
-      `all alerts are ${status}`,
-      () => alertsOf(notifications, status, fault).length >= expected.length,
-      { ...WAIT, timeoutMs: options.realTime ? NOTIFICATION_MS : WAIT.timeoutMs },
-    );
-    console.log(`all alerts are ${status} after ${Math.round((Date.now() - fault.from) / 1_000)} s`);
-    for (const alerts of [status, "firing"].map((one) => alertsOf(notifications, one, fault))) {
-      const heads = alerts.map(({ labels }) => `${labels["alertname"]} ${labels["severity"]} ${labels["program"]}`);
-      expect(heads.toSorted()).toEqual(expected);
-      for (const { startsAt } of alerts) expect(Date.parse(startsAt) - fault.from).toBeLessThan(5 * 60_000);
-    }
-  };
-  const expectReport = async (): Promise<Fault> => {
-    const fault = { from: Date.now(), waiting: await stage.ask(), to: Date.now() };
-    expectTrueAges(await stage.until("all are critical", ({ status }) => status === "critical"), fault);
-    await expectOneAlertPerProgram("firing", fault);
-    return fault;
-  };
-  const expectResolve = async (fault: Fault): Promise<void> => {
-    await stage.whenAnswered();
-    await expectOneAlertPerProgram("resolved", fault);
-    for (const sent of stage.monitoring.notifications.splice(0)) console.log(`${headOf(sent)}\n${textOf(sent)}`);
-  };
-
-  beforeAll(() => stage.start(options), TEST_MS);
+  beforeAll(() => stage.start(options));
   afterAll(() => stage[Symbol.asyncDispose]());
 
-  test("a watch that is 40 s late shows in the response time, and sends nothing", { timeout: TEST_MS }, async () => {
+  test("a watch that is 40 s late shows in the response time, and sends nothing", async () => {
     stage.proxy.delayMs = 40_000;
     await stage.ask();
     await stage.until("all have answered late", ({ response }) => {
@@ -92,18 +94,57 @@ function defineTests(options: StageOptions): void {
     expect(stage.monitoring.notifications.map(headOf)).toEqual([]);
   });
 
-  test("a frozen watch sends one alert with the true age, and one resolve", { timeout: TEST_MS }, async () => {
+  describe("with a second sidecar, whose thresholds and alerts are shortened", () => testFaults(stage, options));
+}
+
+function testFaults(stage: Stage, options: StageOptions): void {
+  const stack = new AsyncDisposableStack();
+  let fast: Observer;
+
+  const ask = async (): Promise<Fault> => ({ from: Date.now(), waiting: await stage.ask(), to: Date.now() });
+  const expectReport = async ({ sidecar, monitoring }: Observer, fault: Fault): Promise<void> => {
+    expectTrueAges(await stage.until("all are critical", ({ status }) => status === "critical", sidecar), fault);
+    await expectOneAlertPerProgram(options, monitoring, "firing", fault);
+  };
+  const expectResolve = async (fault: Fault): Promise<void> => {
+    await stage.whenAnswered();
+    await stage.whenAnswered(fast.sidecar);
+    await expectOneAlertPerProgram(options, fast.monitoring, "resolved", fault);
+    for (const sent of fast.monitoring.notifications.splice(0)) console.log(`${headOf(sent)}\n${textOf(sent)}`);
+  };
+
+  beforeAll(async () => {
+    const sidecar = stack.use(await stage.startSidecar(THRESHOLDS));
+    await stage.until("all types are watched", ({ status }) => status !== "unknown", sidecar);
+    // Silence of kopf is critical only if the sidecar has timed an answer.
+    await stage.ask();
+    await stage.until("an answer of each is timed", ({ response }) => response !== null, sidecar);
+    await stage.whenAnswered(sidecar);
+    // The interval is also the timeout of a scrape, and each failed one restarts `for`.
+    const global = { scrape_interval: "2s", evaluation_interval: "1s" };
+    const config = { ...scrapeJobs({ stalewatch: sidecar.metricsAddress }), global };
+    // A warning can precede the critical finding by one interval of a program, which is not shortened. So `for` becomes 30 s, not 3.
+    const rules = ruleFile({ durations: [["StalewatchControllerNotAnswering", "10m"]] });
+    fast = { sidecar, monitoring: stack.use(await startMonitoring({ config, rules })) };
+  });
+  afterAll(() => stack.disposeAsync());
+
+  test("a frozen watch sends one alert with the true age, also with the defaults, and one resolve", async () => {
     stage.proxy.delayMs = 3_600_000; // also for new watches: kopf opens one after 70 s of silence
-    const fault = await expectReport();
+    const fault = await ask();
+    await expectReport(fast, fault);
+    await expectReport(stage, fault);
     stage.proxy.delayMs = 0;
     stage.proxy.cut();
     await expectResolve(fault);
   });
 
-  test("so does a stopped process, and a sidecar that starts later reports it too", { timeout: TEST_MS }, async () => {
+  test("so does a stopped process, and a sidecar that starts later reports it too", async () => {
+    onTestFinished(() => stage.startPrograms());
     await stage.stopPrograms();
-    const fault = await expectReport();
-    await using late = await stage.startSidecar();
+    const fault = await ask();
+    await expectReport(fast, fault);
+    await using late = await stage.startSidecar(THRESHOLDS);
     const answer = await stage.until("the later sidecar reports all", hasProblem, late);
     expectTrueAges(answer, fault);
     for (const { name, waitingObjects } of answer.controllers) {
@@ -113,6 +154,8 @@ function defineTests(options: StageOptions): void {
     await stage.startPrograms();
     await expectResolve(fault);
   });
+
+  describeWaitingJobs(stage, () => fast);
 
   test("a handler that triggers itself is a loop with its manager, unlike timers and retries", async () => {
     await stage.cluster.raw.post(WIDGETS, widget("looping", { loops: true }));
