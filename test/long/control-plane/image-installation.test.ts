@@ -92,6 +92,7 @@ describeReal("an installation with the image", [...clusterTools, "helm", "kubect
     const worst = await eventually(
       "the first scrape",
       async () => (await prometheus.query("min_over_time(up[1h])"))[0],
+      { timeoutMs: 300_000, everyMs: 500 },
     );
     const seconds = (performance.now() - from) / 1_000;
     console.log(`${name}: first scrape after ${seconds.toFixed(1)} s`);
@@ -106,23 +107,22 @@ describeReal("an installation with the image", [...clusterTools, "helm", "kubect
     );
     const usual = await doctorProblems();
     expect(usual).toEqual([OTHER_TYPES, NO_PROMETHEUS, NO_PROMETHEUS].map((pattern) => expect.stringMatching(pattern)));
+    const withoutFeature: Rule[] = [];
     for (const removed of all) {
       if (removed.apiGroups?.some((group) => UNINSTALLED_GROUPS.has(group))) continue;
       const [verb, resource] = [removed.verbs.join(), removed.resources.join()];
       if (resource === ROUTES) continue;
       await cluster.raw.patch(ROLE, { rules: all.filter((rule) => rule !== removed) });
-      await using pod = await start();
-      await pod.whenReady(async () => (await api<JobsAnswer>("jobs")).at !== "");
       const wanted = featuresOf(verb, resource);
-      await expect
-        .poll(brokenFeatures, { timeout: 40_000, interval: 500, message: `${verb} ${resource}` })
-        .toEqual(wanted);
-      const problems = (await doctorProblems()).filter((problem) => !usual.includes(problem));
-      expect.soft(problems.join(), resource).toContain(verb);
-      for (const problem of problems) expect.soft(problem).toContain(resource);
-      expect(await brokenFeatures()).toEqual(wanted);
-      console.log(`without ${verb} ${resource}: ${wanted[0] ?? problems[0]}`);
+      if (wanted.length === 0) withoutFeature.push(removed);
+      const problems = await (wanted.length === 0 ? doctorProblems() : problemsWithBroken(wanted));
+      const added = problems.filter((problem) => !usual.includes(problem));
+      expect.soft(added.join(), resource).toContain(verb);
+      for (const problem of added) expect.soft(problem).toContain(resource);
+      console.log(`without ${verb} ${resource}: ${wanted[0] ?? added[0]}`);
     }
+    await cluster.raw.patch(ROLE, { rules: all.filter((rule) => !withoutFeature.includes(rule)) });
+    await problemsWithBroken([]);
   });
 });
 
@@ -179,6 +179,9 @@ async function scrapeConfig(): Promise<object> {
   writeFileSync(join(cluster.directory, "token"), prometheusToken);
   return {
     job_name: metadata.name,
+    // The default timeout of Prometheus. That of the harness is too short for the first scrape on a busy machine.
+    scrape_interval: "10s",
+    scrape_timeout: "10s",
     scheme,
     honor_labels: honorLabels,
     bearer_token_file: bearerTokenFile?.replace(ACCOUNT_FOLDER, cluster.directory),
@@ -209,6 +212,16 @@ async function brokenFeatures(): Promise<string[]> {
     ...(findings.some(({ object }) => object.name === "empty") ? [] : ["findings"]),
     ...(statusCode === 200 ? [] : ["scrapes"]),
   ];
+}
+
+/** Starts a pod, and returns the problems of doctor. Exactly these features must be broken before and after doctor runs. */
+async function problemsWithBroken(features: readonly string[]): Promise<string[]> {
+  await using pod = await start();
+  await pod.whenReady(async () => (await api<JobsAnswer>("jobs")).at !== "");
+  await expect.poll(brokenFeatures, { timeout: 40_000, interval: 500 }).toEqual(features);
+  const problems = await doctorProblems();
+  expect(await brokenFeatures()).toEqual(features);
+  return problems;
 }
 
 /** Includes the checks that doctor skips for a missing permission, and the Helm values that it suggests. */

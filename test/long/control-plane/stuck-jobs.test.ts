@@ -50,7 +50,7 @@ describeReal("stuck Jobs on a real cluster", [...clusterTools, "kubectl"], () =>
     });
     live = await settled();
     dump = written("dump.yaml", await dumpOf(stage.cluster));
-  }, 240_000);
+  });
   afterAll(async () => {
     await sidecar?.[Symbol.asyncDispose]();
     await stage?.[Symbol.asyncDispose]();

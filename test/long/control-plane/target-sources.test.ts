@@ -77,8 +77,14 @@ describeReal("targets in Prometheus and in the cluster", [...clusterTools, "prom
   test("the lag is unknown in a store that has not scraped the samples itself", async () => {
     const remote_read = [{ url: `${prometheus.url}/api/v1/read`, read_recent: true }];
     await using store = await Prometheus.start({ config: { scrape_configs: [], remote_read } });
+    // The first scrape takes many queries, so on a busy machine the command must measure for longer.
+    let seconds = 2;
+    const lag = (): Promise<string> => {
+      seconds *= 2;
+      return run("lag", `--prometheus=${store.url}`, HERE, `--for=${seconds}s`, "--all");
+    };
     await expect
-      .poll(() => run("lag", `--prometheus=${store.url}`, HERE, "--for=3s", "--all"), { timeout: 60_000 })
+      .poll(lag, { timeout: 180_000 })
       .toMatch(/kcm\/\S+ +kube-controller-manager +pods +unknown +<unknown> +<unknown> +cannot read the clock/);
   });
 

@@ -1,3 +1,5 @@
+import { symlinkSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { Controller, ControllerGroup } from "../../../src/runtime/controller/index.ts";
 import { type Cluster, KubeClient, loadCluster, resources } from "../../../src/runtime/kube/index.ts";
@@ -11,9 +13,9 @@ import {
   eventually,
   Jaeger,
   type JaegerSpan,
+  packedProduct,
   sharedCluster,
 } from "../../real/harness/index.ts";
-import { InstalledPackage } from "../../real/installed-package.ts";
 
 const service = "traces-test";
 
@@ -98,10 +100,10 @@ describeReal("traces of reconciles on a real cluster, in Jaeger", [...clusterToo
 
   test("the controller in README.md sends a trace", async () => {
     const namespace = await access.namespace("readme");
-    await using installed = await InstalledPackage.copy();
+    symlinkSync(join(packedProduct().project, "node_modules"), join(access.directory, "node_modules"));
     const example = codeBlocks(read("README.md")).find(({ file }) => file === "controller.mts");
     const { program } = await startProgram({
-      folder: installed.folder,
+      folder: access.directory,
       file: "controller.mts",
       text: example?.text ?? "",
       options: "registries: []",

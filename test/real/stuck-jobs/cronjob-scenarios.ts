@@ -1,6 +1,6 @@
-import { eventually, type Json } from "../harness/index.ts";
+import type { Json } from "../harness/index.ts";
 import type { Scenario } from "./scenario.ts";
-import { type TestNamespace, timestamp } from "./test-namespace.ts";
+import { type TestNamespace, timestamp, waitUntil } from "./test-namespace.ts";
 
 const MINUTE = 60_000;
 
@@ -66,7 +66,7 @@ async function firstRun(namespace: TestNamespace): Promise<void> {
 
 async function secondRunRefused(namespace: TestNamespace): Promise<void> {
   const refused = async (): Promise<boolean> => (await namespace.events("JobAlreadyActive")).length > 0;
-  await eventually("the CronJob controller skips the next run", refused, { timeoutMs: 90_000, everyMs: 500 });
+  await waitUntil("the CronJob controller skips the next run", refused);
 }
 
 async function whenCreated(namespace: TestNamespace): Promise<string> {

@@ -1,6 +1,6 @@
-import { eventually, type Json } from "../harness/index.ts";
+import type { Json } from "../harness/index.ts";
 import { observed, type Scenario } from "./scenario.ts";
-import { LOST_WORKER, type TestNamespace, transitionOf } from "./test-namespace.ts";
+import { LOST_WORKER, type TestNamespace, transitionOf, waitUntil } from "./test-namespace.ts";
 
 /** The API server rejects each pod that the Job controller tries to create. */
 export const refused: readonly Scenario[] = [
@@ -18,7 +18,7 @@ export const refused: readonly Scenario[] = [
         spec: { hard: { pods: "0" } },
       };
       await namespace.cluster.raw.post(path, quota);
-      await eventually("the quota is active", async () => {
+      await waitUntil("the quota is active", async () => {
         const { items = [] } = await namespace.cluster.raw.get(path);
         return items.some(({ status }) => status.hard?.pods === "0");
       });
@@ -62,7 +62,7 @@ export const refused: readonly Scenario[] = [
 
 /** Waits for an Event about a rejected pod. Its message varies. */
 async function refusal(namespace: TestNamespace): Promise<void> {
-  await eventually(
+  await waitUntil(
     `a FailedCreate event in ${namespace.name}`,
     async () => (await namespace.events("FailedCreate")).length > 0,
   );
@@ -110,7 +110,7 @@ export const leftAlone: readonly Scenario[] = [
       await namespace.finish(pod, "Failed");
       await namespace.waitForJob("an index has failed", ({ status }) => status.failedIndexes === "0");
       await namespace.cluster.raw.patch(`${namespace.batch}/jobs/job`, { spec: { parallelism: 0 } });
-      await eventually("only the failed pod is left", async () => (await namespace.pods()).length === 1);
+      await waitUntil("only the failed pod is left", async () => (await namespace.pods()).length === 1);
       await namespace.waitForJob("the status counts no other pod", ({ status }) => {
         return !status.active && !status.terminating && !status.uncountedTerminatedPods?.failed;
       });
@@ -307,7 +307,7 @@ async function startAndEvict(namespace: TestNamespace, node?: string): Promise<v
 }
 
 async function podDeleted(namespace: TestNamespace): Promise<void> {
-  await eventually(`a pod in ${namespace.name} is terminating`, async () => (await graceEnd(namespace)) !== "");
+  await waitUntil(`a pod in ${namespace.name} is terminating`, async () => (await graceEnd(namespace)) !== "");
 }
 
 /** Returns the deletionTimestamp of a deleted pod. */

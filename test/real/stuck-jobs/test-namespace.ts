@@ -1,5 +1,10 @@
 import { eventually, type Json, type RealCluster } from "../harness/index.ts";
 
+/** Dozens of scenarios wait concurrently, and frequent polls would starve the controllers that they wait for. */
+export function waitUntil<T>(what: string, check: () => Promise<T | false>): Promise<T> {
+  return eventually(what, check, { timeoutMs: 180_000, everyMs: 500 });
+}
+
 /** A node that is ready, and one that is not. */
 export const WORKER = "worker-1";
 export const LOST_WORKER = "worker-2";
@@ -22,7 +27,7 @@ export class TestNamespace {
       kind: "Namespace",
       metadata: { name },
     });
-    await eventually(`the default ServiceAccount in ${name}`, async () => {
+    await waitUntil(`the default ServiceAccount in ${name}`, async () => {
       const { status } = await cluster.raw.exchange("GET", `${namespace.core}/serviceaccounts/default`);
       return status === 200;
     });
@@ -71,7 +76,7 @@ export class TestNamespace {
 
   /** Waits until the Job fulfills a condition. */
   async waitForJob(what: string, holds: (job: Json) => unknown): Promise<void> {
-    await eventually(`in ${this.name}: ${what}`, async () => Boolean(holds(await this.job())));
+    await waitUntil(`in ${this.name}: ${what}`, async () => Boolean(holds(await this.job())));
   }
 
   /** Sorted by age, oldest first. */
@@ -82,7 +87,7 @@ export class TestNamespace {
 
   /** Waits until the Job controller has created this many pods. */
   waitForPods(count: number): Promise<Json[]> {
-    return eventually(`${count} pods in ${this.name}`, async () => {
+    return waitUntil(`${count} pods in ${this.name}`, async () => {
       const pods = await this.pods();
       return pods.length >= count && pods;
     });

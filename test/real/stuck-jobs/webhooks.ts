@@ -3,8 +3,8 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
-import { type ClusterAccess, eventually, freePort } from "../harness/index.ts";
-import type { TestNamespace } from "./test-namespace.ts";
+import { type ClusterAccess, freePort } from "../harness/index.ts";
+import { type TestNamespace, waitUntil } from "./test-namespace.ts";
 
 /** An admission webhook that denies all requests, configured for the pods of single namespaces. */
 export class Webhooks implements AsyncDisposable {
@@ -74,7 +74,7 @@ export class Webhooks implements AsyncDisposable {
   /** The API server needs a moment to load a new webhook configuration. */
   async #untilRefused({ name: namespace }: TestNamespace, method: string, path: string, body: object): Promise<void> {
     const headers = method === "PATCH" ? { "content-type": "application/merge-patch+json" } : {};
-    await eventually(`the API server calls the webhook of ${namespace}`, async () => {
+    await waitUntil(`the API server calls the webhook of ${namespace}`, async () => {
       const { body: answer } = await this.#access.raw.exchange(method, path, body, headers);
       return answer.toString().includes(`${namespace}.example.com`);
     });
