@@ -60,7 +60,7 @@ describeReal("an installation with the image", [...clusterTools, "helm", "kubect
     prometheusToken = await cluster.serviceAccountToken("default", "prometheus", 7_200);
     await createWorkloads();
   }, 600_000);
-  afterAll(() => cluster.stop());
+  afterAll(() => cluster?.stop());
   beforeEach(async () => {
     const ports = await reserveDefaultPorts();
     return () => ports[Symbol.asyncDispose]();

@@ -22,7 +22,7 @@ const TYPES = [
 ];
 const DELAY_SECONDS = 8;
 const HERE = '--prometheus-selector=cluster="here"';
-const PATIENT = { timeoutMs: 60_000 };
+const PATIENT = { timeoutMs: 180_000, everyMs: 250 };
 
 const isMeasured = ({ target, resource, lagUpperBoundSeconds }: Reading): boolean =>
   target !== "self" && TYPES.some((type) => type.resource === resource) && lagUpperBoundSeconds !== null;
@@ -55,7 +55,7 @@ describeReal("targets in Prometheus and in the cluster", [...clusterTools, "prom
     started.push(other, (prometheus = await Prometheus.start({ config })));
     const clusters = 'count by (cluster) ({__name__=~".*store_resource_version"})';
     await eventually("both clusters are scraped", async () => (await prometheus.query(clusters)).length === 2, PATIENT);
-  }, 240_000);
+  });
 
   afterAll(async () => {
     for (const part of started.toReversed()) await part[Symbol.asyncDispose]();
@@ -166,5 +166,5 @@ describeReal("targets in Prometheus and in the cluster", [...clusterTools, "prom
       expect(measured.length).toBeGreaterThan(10);
       expect(wrong).toEqual([]);
     }
-  }, 300_000);
+  });
 });
