@@ -1,10 +1,12 @@
 // A wait builds its answer only after a change or at a deadline. The times are those of a wait that builds it at each tick.
-import { describe, expect, it, vi } from "vitest";
-import { Features } from "../../src/monitor/answers/index.ts";
-import { sleep, type Transport } from "../../src/runtime/base/index.ts";
+import { describe, expect, it } from "vitest";
+import { AwaitedJobs } from "../../src/cli/wait/awaited-jobs.ts";
+import { Observer } from "../../src/cli/wait/observer.ts";
+import { resolveEnv, seededRandom, sleep, type Transport } from "../../src/runtime/base/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { addJob } from "../monitor/jobs/rig.ts";
 import { withLogs } from "../monitor/logs/kubelet.ts";
+import { memoryTerminal } from "./memory-terminal.ts";
 import { cluster, failPod, jobWith, MINUTE, pull, runningJob, SECOND, start, useCluster } from "./wait-rig.ts";
 
 const TICK_MS = 250;
@@ -41,14 +43,29 @@ describe("a wait", () => {
     ["runs, without the permission for Leases", () => [runningJob("a"), cluster.forbid({ resource: "leases" })]],
   ])("builds no answer while its Job %s, and one after a change", async (_, create) => {
     create();
-    const wait = await start({ failFast: true, logs: true });
-    await wait.after(10 * SECOND);
-    const answers = vi.spyOn(Features.prototype, "jobs");
-    await wait.after(15 * SECOND);
-    expect(answers).toHaveBeenCalledTimes(0);
-    addJob(cluster, "other", { status: { conditions: [{ type: "Complete", status: "True" }] } });
-    await wait.after(SECOND);
-    expect(answers).toHaveBeenCalledTimes(1);
+    const request = { namespace: "default", names: ["a"], requestTimeoutMs: MINUTE, failFast: true, logs: true };
+    const observer = new Observer(new AwaitedJobs(request, false), request, {
+      cluster: { server: "embedded", transport: cluster.transport() },
+      terminal: memoryTerminal(),
+      signal: new AbortController().signal,
+      env: resolveEnv({ clock: cluster.clock, random: seededRandom(1) }),
+    });
+    const countNewLooks = async (durationMs: number): Promise<number> => {
+      const looks = new Set([observer.look()]);
+      for (let ms = 0; ms < durationMs; ms += TICK_MS) {
+        await sleep(cluster.clock, TICK_MS);
+        looks.add(observer.look());
+      }
+      return looks.size - 1;
+    };
+    const counts = observer.runDuring(async () => {
+      await countNewLooks(10 * SECOND);
+      const whileQuiet = await countNewLooks(15 * SECOND);
+      addJob(cluster, "other", { status: { conditions: [{ type: "Complete", status: "True" }] } });
+      return [whileQuiet, await countNewLooks(SECOND)];
+    });
+    await cluster.settle({ advance: MINUTE });
+    expect(await counts).toEqual([0, 1]);
   });
 
   it("prints a routine step of a pod without a delay", async () => {
