@@ -198,15 +198,6 @@ describe("the cause of a wait", () => {
   });
 
   it.each([
-    ["Warning", "info"],
-    ["Normal", "warning"],
-  ])("of one object, with a %s Event of the controller, gives the status %s", async (type, status) => {
-    const invalid = widget("a", { created: "20m", status: undefined });
-    const answer = { ...event("20m", "widget-controller"), type, message: "replicas must be 1" };
-    expect((await inspected([invalid, widget("c"), ...operator(), pod(), answer])).status).toBe(status);
-  });
-
-  it.each([
     ["30m", /--namespace may limit it to namespace ops$/],
     ["100h", /has probably stopped/],
   ])("with its own namespace in --namespace, and a start %s ago", async (started, why) => {
@@ -244,13 +235,14 @@ describe("the cause of a wait", () => {
   });
 
   it.each([
-    ["shop", "info"],
-    ["web", "warning"],
-  ])("of one object, with a Warning Event in the namespace %s, gives the status %s", async (namespace, status) => {
+    ["Warning", "shop", "info"],
+    ["Normal", "shop", "warning"],
+    ["Warning", "web", "warning"],
+  ])("of one object, with a %s Event in the namespace %s, gives the status %s", async (type, namespace, status) => {
     const invalid = widget("a", { created: "20m", status: undefined });
     const answer = {
       ...event("20m", "widget-controller"),
-      type: "Warning",
+      type,
       message: "replicas must be 1",
       metadata: { name: "e", namespace, uid: "e" },
     };

@@ -12,15 +12,22 @@ import {
 import { runs } from "./objects.ts";
 import { Rig } from "./rig.ts";
 
-test("enqueue takes the key of a reconcile", async () => {
+test.each([
+  ["a reference", { namespace: "shop", name: "7" }],
+  ["the key of a reconcile", "shop/7"],
+  ["a name of digits as a number", { namespace: "shop", name: 7 as never }],
+])("enqueue takes %s", async (_, reference) => {
   await using rig = await Rig.make();
-  const keys: string[] = [];
-  const controller = new Controller("runner", { for: runs, reconcile: ({ key }) => void keys.push(key) });
-  rig.createRun("a");
+  const seen: string[] = [];
+  const controller = new Controller("runner", {
+    for: runs,
+    reconcile: ({ key, triggers }) => void seen.push(...triggers.map(({ type }) => `${key} ${type}`)),
+  });
+  rig.createRun("7");
   await rig.run(controller);
-  controller.enqueue("shop/a");
+  controller.enqueue(reference);
   await rig.settle();
-  expect(keys).toEqual(["shop/a", "shop/a"]);
+  expect(seen).toEqual(["shop/7 add", "shop/7 manual"]);
 });
 
 test.each([
@@ -60,17 +67,6 @@ test.each([
     { ...ignored, origin: "map" },
   ]);
   expect(keys).toEqual(["shop/a", "shop/a", "shop/a"]);
-});
-
-test("enqueue takes a name of digits as a number", async () => {
-  await using rig = await Rig.make();
-  const keys: string[] = [];
-  const controller = new Controller("runner", { for: runs, reconcile: ({ key }) => void keys.push(key) });
-  rig.createRun("7");
-  await rig.run(controller);
-  controller.enqueue({ namespace: "shop", name: 7 as never });
-  await rig.settle();
-  expect(keys).toEqual(["shop/7", "shop/7"]);
 });
 
 test("an undecodable object is neither reconciled nor deleted, and is reconciled once it can be decoded", async () => {

@@ -225,19 +225,6 @@ describe("a group of controllers", () => {
     expect(rig.cluster.openWatches()).toBe(0);
     expect(rig.clock.waitingTimers).toBe(0);
   });
-
-  test("lets a controller enqueue objects while it is running", async () => {
-    await using rig = await Rig.make();
-    rig.createRun("export");
-    const triggers: string[] = [];
-    const runner = idle("runner", {
-      reconcile: (context) => void triggers.push(...context.triggers.map(({ type }) => type)),
-    });
-    await rig.run(runner);
-    runner.enqueue({ namespace: "shop", name: "export" });
-    await rig.settle();
-    expect(triggers).toEqual(["add", "manual"]);
-  });
 });
 
 describe("invalid options", () => {

@@ -69,18 +69,6 @@ describe("an owned object", () => {
     await rig.settle();
     expect(reconciles.take()).toHaveLength(count);
   });
-
-  test("with a new owner triggers a reconcile of both owners", async () => {
-    await using rig = await Rig.make();
-    const [before, after] = [rig.createRun("before"), rig.createRun("after")];
-    const reconciles = await watching(rig);
-    createJob(rig, before, ownerOf(before));
-    await rig.settle();
-    reconciles.take();
-    rig.cluster.objects.patch(jobs, "shop/child", { metadata: { ownerReferences: [ownerOf(after)] } });
-    await rig.settle();
-    expect(reconciles.take().sort()).toEqual(["shop/after update", "shop/before update"]);
-  });
 });
 
 describe("a reconcile", () => {

@@ -281,22 +281,6 @@ describe("a requeue", () => {
     expect(rig.meter.observed("requeue_lateness_seconds", labels)).toEqual([0]);
   });
 
-  test("is superseded by an event, and dropped at shutdown", async () => {
-    await using rig = await afterFirstReconcile(({ requeue }) => requeue.after(Approval));
-    rig.cluster.objects.patch(runs, "shop/export", { spec: { approved: false } });
-    await rig.settle();
-    const labels = { ...own, interval: "Approval" };
-    expect(rig.meter.value("requeues_total", { ...labels, outcome: "superseded" })).toBe(1);
-    expect([...rig.status.waiting].map(({ key, trigger }) => [key, trigger.interval])).toEqual([
-      ["shop/export", "Approval"],
-    ]);
-    rig.stop.abort();
-    await rig.settle();
-    await rig.ended;
-    expect(rig.meter.value("requeues_total", { ...labels, outcome: "dropped" })).toBe(1);
-    expect(rig.meter.value("requeues_total", { ...labels, outcome: "fired" })).toBe(0);
-  });
-
   test("resets the number of failures", async () => {
     let calls = 0;
     await using rig = await afterFirstReconcile(({ requeue }) => {

@@ -107,6 +107,8 @@ describe("a requeue", () => {
     await rig.settle(1);
     expect(ended(rig, "Approval")).toEqual({ fired: 0, superseded: 1, dropped: 0 });
     expect(account(rig)).toMatchObject({ requested: 2, superseded: 1 });
+    const waiting = [...rig.status.waiting].map(({ key, trigger }) => [key, trigger.interval]);
+    expect(waiting).toEqual([["shop/export", "Approval"]]);
   });
 
   test("is dropped at shutdown, and logged", async () => {
