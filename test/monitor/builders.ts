@@ -2,7 +2,7 @@ import type { ClusterView } from "../../src/monitor/objects/index.ts";
 import { evaluateObject } from "../../src/monitor/jobs/index.ts";
 import { jobOrder } from "../../src/monitor/checks/index.ts";
 import type { ThresholdRules } from "../../src/monitor/findings/index.ts";
-import { type Event, type Job, type ObjectMeta, type Pod, resources } from "../../src/runtime/kube/index.ts";
+import { type Job, type ObjectMeta, type Pod, resources } from "../../src/runtime/kube/index.ts";
 import { TestCluster } from "./test-cluster.ts";
 
 export const CREATED = "2026-01-02T03:04:05Z";
@@ -44,12 +44,11 @@ export function at(seconds: number): number {
   return createdMs + seconds * 1_000;
 }
 
-/** A cluster with these pods. Without `events`, no events are known. */
-function clusterWith(pods: readonly Pod[], events?: readonly Event[]): TestCluster {
+/** A cluster with these pods. No events are known. */
+function clusterWith(pods: readonly Pod[]): TestCluster {
   const cluster = new TestCluster();
   for (const pod of pods) cluster.set(resources.pods, pod);
-  if (events) cluster.declare(resources.events);
-  for (const event of events ?? []) cluster.set(resources.events, event);
+
   return cluster;
 }
 

@@ -5,6 +5,7 @@ import { leaseOrder } from "../../../src/monitor/checks/index.ts";
 import { type Job, type Lease, type ObjectMeta, type Pod, resources } from "../../../src/runtime/kube/index.ts";
 import { at, CREATED, job, meta } from "../builders.ts";
 import { TestCluster } from "../test-cluster.ts";
+import { condition, time } from "./scene.ts";
 
 const MINUTE = 60;
 const HOUR = 3_600;
@@ -48,17 +49,8 @@ function election(renewed: number, more: Partial<ObjectMeta> = {}): Lease {
   );
 }
 
-function time(seconds: number): string {
-  return `${new Date(at(seconds)).toISOString().slice(0, 19)}Z`;
-}
-
 function ended(seconds: number): Job {
-  return job({
-    status: {
-      startTime: CREATED,
-      conditions: [{ type: "Complete", status: "True", lastTransitionTime: time(seconds) }],
-    },
-  });
+  return job({ status: { startTime: CREATED, conditions: [condition("Complete", seconds)] } });
 }
 
 function pod(name: string, phase = "Running", startTime = "2026-01-02T03:00:00Z"): Pod {

@@ -1,5 +1,4 @@
 import type { Clock, Timer } from "../../../src/runtime/base/index.ts";
-import { RecordingMeter } from "./recording.ts";
 
 interface SetTimer {
   readonly at: number;
@@ -48,24 +47,6 @@ export class SteppedClock implements Clock {
 
   #remove(timer: SetTimer): void {
     this.#timers = this.#timers.filter((other) => other !== timer);
-  }
-}
-
-/** A recording meter with scrapes. */
-export class ScrapedMeter extends RecordingMeter {
-  readonly #updates: Set<() => void> = new Set();
-
-  override onCollect(update: () => void = () => {}): () => void {
-    this.#updates.add(update);
-    return () => this.#updates.delete(update);
-  }
-
-  get collecting(): number {
-    return this.#updates.size;
-  }
-
-  collect(): void {
-    for (const update of this.#updates) update();
   }
 }
 

@@ -7,7 +7,8 @@ import {
   type Trigger,
   type TriggerType,
 } from "../../../src/runtime/controller/index.ts";
-import { ScrapedMeter, settle, SteppedClock } from "./harness.ts";
+import { settle, SteppedClock } from "./harness.ts";
+import { RecordingMeter } from "./recording.ts";
 
 /** Returns a callback that records delayed adds. */
 function record(list: string[]) {
@@ -18,7 +19,7 @@ function record(list: string[]) {
 
 function setUp(options: { controller?: string } = {}) {
   const clock = new SteppedClock();
-  const meter = new ScrapedMeter();
+  const meter = new RecordingMeter();
   const superseded: string[] = [];
   const dropped: string[] = [];
   const queue = new PriorityQueue<string>({

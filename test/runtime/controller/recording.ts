@@ -40,6 +40,10 @@ export class RecordingMeter implements Meter {
     return () => this.#updates.delete(update);
   }
 
+  get collecting(): number {
+    return this.#updates.size;
+  }
+
   /** Updates the gauges that are set at each scrape. */
   collect(): void {
     for (const update of this.#updates) update();
