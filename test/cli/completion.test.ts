@@ -1,7 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { main } from "../../src/cli/index.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
+import { stalewatch } from "./run-command.ts";
 
 describe("stalewatch completion", () => {
   it.each([
@@ -18,15 +17,13 @@ describe("stalewatch completion", () => {
     ["explain image", "image-pull"],
     ["jobs -f ''", ""], // bash then offers files
   ])("completes stalewatch %s in bash", async (typed, offered) => {
-    const terminal = memoryTerminal();
-    await main(["completion", "bash"], { terminal });
+    const { out } = await stalewatch("completion", "bash");
     const tab = `COMP_WORDS=(stalewatch ${typed}); COMP_CWORD=${typed.split(" ").length}; _stalewatch; echo "\${COMPREPLY[*]}"`;
-    expect(execFileSync("bash", ["-c", terminal.stdout() + tab], { encoding: "utf8" })).toBe(`${offered}\n`);
+    expect(execFileSync("bash", ["-c", out + tab], { encoding: "utf8" })).toBe(`${offered}\n`);
   });
 
   it("names the shells that it knows", async () => {
-    const terminal = memoryTerminal();
-    expect(await main(["completion", "powershell"], { terminal })).toBe(2);
-    expect(terminal.stderr()).toBe("error: unknown shell powershell: use bash, zsh or fish\n");
+    const err = "error: unknown shell powershell: use bash, zsh or fish\n";
+    expect(await stalewatch("completion", "powershell")).toMatchObject({ code: 2, err });
   });
 });

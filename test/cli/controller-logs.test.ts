@@ -1,15 +1,13 @@
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { main } from "../../src/cli/index.ts";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { ControllersAnswer, ControllerView } from "../../src/monitor/controllers/index.ts";
 import { systemClock } from "../../src/runtime/base/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { addOperator, refusedLine, registerRoles } from "../monitor/logs/operators.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
+import { runCommand } from "./run-command.ts";
+import { serve } from "./serve.ts";
 
 let cluster: EmbeddedCluster;
 let folder: string;
@@ -35,10 +33,8 @@ beforeEach(async () => {
 });
 afterEach(() => cluster[Symbol.asyncDispose]());
 
-async function run(...argv: readonly string[]): Promise<{ out: string; err: string }> {
-  const terminal = memoryTerminal({ KUBECONFIG: `${folder}/kubeconfig` });
-  await main(argv, { terminal });
-  return { out: terminal.stdout(), err: terminal.stderr() };
+function run(...argv: readonly string[]) {
+  return runCommand(argv, memoryTerminal({ KUBECONFIG: `${folder}/kubeconfig` }));
 }
 
 function rowOf(json: string, name: string): ControllerView | undefined {
@@ -48,10 +44,7 @@ function rowOf(json: string, name: string): ControllerView | undefined {
 /** Returns the flag for a sidecar that gives the answer of a command without logs. */
 async function sidecarWithoutLogs(): Promise<string> {
   const { out } = await run("controllers", "-o=json");
-  const server = createServer((_, response) => response.end(out));
-  onTestFinished(() => void server.close());
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  return `--sidecar=http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return `--sidecar=${await serve((_, response) => response.end(out))}`;
 }
 
 describe("stalewatch controllers --logs", () => {

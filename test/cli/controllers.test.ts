@@ -1,21 +1,17 @@
-import { once } from "node:events";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { main } from "../../src/cli/index.ts";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ControllersAnswer, ControllerView } from "../../src/monitor/controllers/index.ts";
 import { systemClock } from "../../src/runtime/base/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
+import { stalewatch } from "./run-command.ts";
+import { serve } from "./serve.ts";
 
 /** `FOLDER` in an argument is the folder with `files`. */
 async function controllers(argv: readonly string[], files: Readonly<Record<string, string>> = {}) {
   const folder = folderOf(files);
-  const terminal = memoryTerminal();
-  const code = await main(["controllers", ...argv.map((one) => one.replace("FOLDER", folder))], { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr().replaceAll(folder, "FOLDER") };
+  const { code, out, err } = await stalewatch("controllers", ...argv.map((one) => one.replace("FOLDER", folder)));
+  return { code, out, err: err.replaceAll(folder, "FOLDER") };
 }
 
 describe("stalewatch controllers of a cluster", () => {
@@ -55,17 +51,10 @@ describe("stalewatch controllers of a cluster", () => {
 
   it("keeps its finding, and prints one note, if Prometheus is down", async () => {
     deployments({});
-    const server = createServer((_, response) => response.writeHead(503).end());
-    onTestFinished(() => void server.close());
-    await once(server.listen(0, "127.0.0.1"), "listening");
-    const { code, out, err } = await live([`--prometheus=http://127.0.0.1:${(server.address() as AddressInfo).port}`]);
+    const url = await serve((_, response) => response.writeHead(503).end());
+    const { code, out, err } = await live([`--prometheus=${url}`]);
     expect({ code, err }).toEqual({ code: 10, err: expect.stringMatching(/^.*metrics were not read: .*503.*\n$/) });
     expect(out).toMatch(/^deployment +critical /m);
-  });
-
-  it("refuses --logs with --watch", async () => {
-    const err = expect.stringContaining("--logs cannot be used with --watch");
-    expect(await controllers(["--logs", "--watch"])).toMatchObject({ code: 2, err });
   });
 
   it("reports nothing if the controller has answered", async () => {
@@ -246,15 +235,13 @@ describe("stalewatch controllers -f", () => {
 });
 
 /** Answers each request with `body`, and collects the paths. */
-async function serve(body: object, status = 200): Promise<{ sidecar: string; asked: readonly unknown[] }> {
+async function sidecarWith(body: object, status = 200): Promise<{ sidecar: string; asked: readonly unknown[] }> {
   const asked: unknown[] = [];
-  const server = createServer((request, response) => {
+  const url = await serve((request, response) => {
     asked.push(request.url);
     response.writeHead(status).end(JSON.stringify(body));
-  }).listen(0, "127.0.0.1");
-  await once(server, "listening");
-  onTestFinished(() => void server.close());
-  return { sidecar: `--sidecar=http://127.0.0.1:${(server.address() as AddressInfo).port}`, asked };
+  });
+  return { sidecar: `--sidecar=${url}`, asked };
 }
 
 describe("stalewatch controllers --sidecar", () => {
@@ -313,7 +300,7 @@ describe("stalewatch controllers --sidecar", () => {
 
   it("prints the table, the details of each finding and a summary", async () => {
     const answer = answerOf(silent("web"), calm);
-    const { sidecar } = await serve(answer);
+    const { sidecar } = await sidecarWith(answer);
     expect(await controllers([sidecar])).toEqual({
       code: 0,
       err: "",
@@ -350,11 +337,11 @@ web (web-operator):
     ["an unread type that matters", 1, { ...answerOf(calm), unread: [{ ...unread, required: true }] }],
     ["another unread type", 0, { ...answerOf(calm), unread: [{ ...unread, required: false }] }],
   ])("exits for %s with %i", async (_, code, answer) => {
-    expect(await controllers([(await serve(answer)).sidecar, "--exit-code"])).toMatchObject({ code });
+    expect(await controllers([(await sidecarWith(answer)).sidecar, "--exit-code"])).toMatchObject({ code });
   });
 
   it("asks for the namespaces, and names those that the sidecar does not watch", async () => {
-    const { sidecar, asked } = await serve({ ...answerOf(calm), namespaces: ["shop"] });
+    const { sidecar, asked } = await sidecarWith({ ...answerOf(calm), namespaces: ["shop"] });
     expect(await controllers([sidecar, "--exit-code", "-n", "shop"])).toMatchObject({ code: 0, err: "" });
     expect(await controllers([sidecar, "--exit-code", "-n", "shop", "-n", "other"])).toMatchObject({
       code: 1,
@@ -384,7 +371,7 @@ web (web-operator):
   };
 
   it("says which types it has checked, without another exit code", async () => {
-    const { sidecar } = await serve({ ...mixed, controllers: [calm] });
+    const { sidecar } = await sidecarWith({ ...mixed, controllers: [calm] });
     const covered = "5 types checked, 2 forbidden, 1 unreadable, 1 without a convention";
     const { code, out } = await controllers([sidecar, "--exit-code"]);
     expect([code, out.split("\n").at(-2)]).toEqual([
@@ -410,7 +397,7 @@ web (web-operator):
     const unchecked = Array.from({ length: 300 }, (_, at) => ({ type: `t${at}s.example.com`, reason: "forbidden" }));
     const later = { type: "as.example.com", reason: "later", message: "why" };
     const { out } = await controllers([
-      (await serve({ ...mixed, unchecked: [...unchecked, later] })).sidecar,
+      (await sidecarWith({ ...mixed, unchecked: [...unchecked, later] })).sidecar,
       "--output=wide",
     ]);
     const lines = out.split("\n").filter((line) => /t\d+s/.test(line));
@@ -428,7 +415,7 @@ web (web-operator):
     [7, 8, 8, "and 8 more that are idle: use -o wide"],
     [15, 8, 1, "and 23 more that are ok or idle: use -o wide"],
   ])("shortens a table with %i ok and %i idle controllers to %i rows", async (ok, idle, rows, more) => {
-    const { sidecar } = await serve(answerOf(...many(1, "pending"), ...many(ok, "ok"), ...many(idle, "idle")));
+    const { sidecar } = await sidecarWith(answerOf(...many(1, "pending"), ...many(ok, "ok"), ...many(idle, "idle")));
     const { out } = await controllers([sidecar]);
     expect([out.match(/^row-/gm)?.length, /^and .*/m.exec(out)?.[0]]).toEqual([rows, more]);
     for (const flag of ["--output=wide", "--output=name", "--no-headers"])
@@ -437,7 +424,7 @@ web (web-operator):
 
   it("prints the next steps of a stopped program once", async () => {
     const stopped = { ...silent("web"), waiting: 0, waitingObjects: [], loops: [] };
-    const { out } = await controllers([(await serve(answerOf(stopped, { ...stopped, name: "db" }))).sidecar]);
+    const { out } = await controllers([(await sidecarWith(answerOf(stopped, { ...stopped, name: "db" }))).sidecar]);
     expect(out).toContain("\n\nweb, db (web-operator):\n  Next: Restart web.\n    kubectl delete pod web\n\n2 of 2");
   });
 
@@ -446,7 +433,7 @@ web (web-operator):
     ["RunOverdue", ["web", "db"]],
   ] as const)("describes a program whose controllers have the reason %s as %j", async (reason, names) => {
     const web = { ...silent("web", { reason }), waiting: 0, waitingObjects: [], loops: [] };
-    const { sidecar } = await serve(answerOf(web, { ...web, name: "db" }, { ...calm, program: web.program }));
+    const { sidecar } = await sidecarWith(answerOf(web, { ...web, name: "db" }, { ...calm, program: web.program }));
     const { out } = await controllers([sidecar, "web-operator"]);
     expect(out).toMatch(/^CONTROLLER .*\nweb .*\ndb .*\ndeployment +ok /);
     expect(out.match(/(?<=^Name: +)\S+/gm)).toEqual(names);
@@ -456,13 +443,13 @@ web (web-operator):
     const unchecked = ["as.example.com", "bs.example.com", "nodes"].map(
       (type) => ({ type, reason: "skipped", message: type === "nodes" ? "kubelets" : "cluster-scoped" }) as const,
     );
-    expect((await controllers([(await serve({ ...mixed, unchecked })).sidecar, "--output=wide"])).out).toContain(
+    expect((await controllers([(await sidecarWith({ ...mixed, unchecked })).sidecar, "--output=wide"])).out).toContain(
       "2 types skipped (cluster-scoped):\n  example.com   as, bs\n\n1 type skipped:\n  nodes   kubelets\n",
     );
   });
 
   it("describes one controller", async () => {
-    expect((await controllers([(await serve(mixed)).sidecar, "web"])).out).toBe(`\
+    expect((await controllers([(await sidecarWith(mixed)).sidecar, "web"])).out).toBe(`\
 Name:          web
 Program:       web-operator
 Status:        critical
@@ -503,7 +490,7 @@ Next:
     ["Ingress", 0, [], ["ingresses.example.org"]] as const,
     ["Backup", 1, [], ["backups.example.org"]] as const,
   ])("selects by %s, and exits with %i", async (name, code, rows, types) => {
-    const result = await controllers([(await serve(mixed)).sidecar, name, "--exit-code", "--output=json"]);
+    const result = await controllers([(await sidecarWith(mixed)).sidecar, name, "--exit-code", "--output=json"]);
     const { controllers: selected, checked, unchecked } = JSON.parse(result.out) as ControllersAnswer;
     const named = [...checked, ...unchecked.map(({ type }) => type)];
     expect([result.code, selected.map((one) => one.name), named]).toEqual([code, rows, types]);
@@ -520,12 +507,12 @@ Next:
     ["net/controller", ["controller"]],
     ["dns", ["dns"]],
   ])("selects by the namespace in %s, unless that is a name", async (name, rows) => {
-    const { out } = await controllers([(await serve(placed)).sidecar, name, "--output=json"]);
+    const { out } = await controllers([(await sidecarWith(placed)).sidecar, name, "--output=json"]);
     expect((JSON.parse(out) as ControllersAnswer).controllers.map((one) => one.name)).toEqual(rows);
   });
 
   it("shows the namespace of a workload that is only called controller", async () => {
-    const { sidecar } = await serve(placed);
+    const { sidecar } = await sidecarWith(placed);
     const table = (await controllers([sidecar])).out.split("\n").slice(1, 4);
     expect(table.map((line) => line.split(" ")[0])).toEqual(["net/controller", "dns", "zones"]);
     expect((await controllers([sidecar, "controller"])).out).toMatch(/^Name: +net\/controller$/m);
@@ -536,7 +523,7 @@ Next:
     ["backups.example.org", 1],
   ])("with a running program whose only type is %s, exits with %i", async (type, code) => {
     const row = { ...widget, status: "idle", finding: null, resources: [type] } as const;
-    const { sidecar } = await serve({ ...mixed, controllers: [row] });
+    const { sidecar } = await sidecarWith({ ...mixed, controllers: [row] });
     expect((await controllers([sidecar, row.name, "--exit-code"])).code).toBe(code);
   });
 
@@ -545,7 +532,7 @@ Next:
     ["restores", "Not checked: restores.example.org: may not list it.\n"],
     ["ingresses", "No ingresses.example.org found that need a controller.\n"],
   ])("says why %s have no controller", async (name, out) => {
-    expect(await controllers([(await serve(mixed)).sidecar, name])).toEqual({ code: 0, out, err: "" });
+    expect(await controllers([(await sidecarWith(mixed)).sidecar, name])).toEqual({ code: 0, out, err: "" });
   });
 
   it.each([
@@ -557,12 +544,12 @@ Next:
     ["", 2, "the name is empty"],
   ])("rejects the name %j", async (name, code, problem) => {
     const err = expect.stringContaining(problem) as string;
-    expect(await controllers([(await serve(mixed)).sidecar, name])).toEqual({ code, out: "", err });
+    expect(await controllers([(await sidecarWith(mixed)).sidecar, name])).toEqual({ code, out: "", err });
   });
 
   it("reads the answer of an earlier release, and does not claim that it covers all types", async () => {
     const answer = { at: since, controllers: [{ ...calm, evidence: undefined }], notes: [], unread: [] };
-    const { sidecar } = await serve(answer);
+    const { sidecar } = await sidecarWith(answer);
     for (const flag of ["--output=table", "--output=wide"])
       expect((await controllers([sidecar, flag])).out).toContain("1 ok. 1 type checked: upgrade the sidecar to check");
     expect((await controllers([sidecar, "Deployment"])).out).toMatch(/^Status: +ok$/m);
@@ -572,7 +559,7 @@ Next:
   it("escapes what a terminal obeys in the evidence and the types", async () => {
     const text = "a\u001b[2J\u202e";
     const waitingObjects = widget.waitingObjects.map((object) => ({ ...object, detail: text }));
-    const { sidecar } = await serve({
+    const { sidecar } = await sidecarWith({
       ...answerOf({ ...widget, resources: [text], evidence: [text], waitingObjects }),
       unchecked: [{ type: text, reason: text, message: text }],
     });
@@ -584,7 +571,7 @@ Next:
   });
 
   it("says that a sidecar may be too old", async () => {
-    const { sidecar } = await serve({ code: "NOT_FOUND", message: "unknown path" }, 404);
+    const { sidecar } = await sidecarWith({ code: "NOT_FOUND", message: "unknown path" }, 404);
     const { code, err } = await controllers([sidecar]);
     expect(code).toBe(1);
     expect(err).toMatch(/does not serve \/api\/v1\/controllers: .*upgrade the sidecar\n$/);
@@ -593,13 +580,18 @@ Next:
   it.each(["table", "json", "yaml"])("escapes what a terminal obeys as %s", async (format) => {
     const name = "web\u001b[2J\u202e\u2028";
     const causedBy = { check: name, kind: "Lease", namespace: name, name };
-    const { sidecar } = await serve({ ...answerOf(silent(name, { causedBy })), notes: [name], namespaces: [name] });
+    const { sidecar } = await sidecarWith({
+      ...answerOf(silent(name, { causedBy })),
+      notes: [name],
+      namespaces: [name],
+    });
     const { out, err } = await controllers([sidecar, `--output=${format}`]);
     expect(out).toContain("[2J");
     expect(`${out}${err}`.replaceAll("\n", "")).not.toMatch(/[\p{Cc}\p{Cf}\p{Zl}]/u);
   });
 
   it.each([
+    [["--logs", "--watch"], "--logs cannot be used with --watch"],
     [["--at=2026-01-02T03:20:05Z"], "--at requires --filename"],
     [["--sidecar=http://127.0.0.1:1", "--controllers=x"], "--sidecar cannot be used with --controllers"],
     [["--sidecar=http://127.0.0.1:1", "-f", "x"], "--sidecar cannot be used with --filename"],

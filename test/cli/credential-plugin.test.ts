@@ -1,21 +1,13 @@
-import { afterEach, beforeEach, expect, it } from "vitest";
-import { main } from "../../src/cli/index.ts";
-import { kubeconfigText, TemporaryFiles } from "../runtime/kube/temporary-files.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
-
-let files: TemporaryFiles;
-beforeEach(() => {
-  files = new TemporaryFiles();
-});
-afterEach(() => files[Symbol.dispose]());
+import { expect, it } from "vitest";
+import { kubeconfigText } from "../runtime/kube/temporary-files.ts";
+import { stalewatch } from "./run-command.ts";
+import { fileOf } from "../monitor/sources/files.ts";
 
 /** Runs a command with a credential plugin that is a shell script. */
-async function run(script: string, ...argv: string[]): Promise<{ code: number; err: string }> {
+function run(script: string, ...argv: string[]) {
   const exec = { command: "sh", args: ["-c", script] };
-  const kubeconfig = files.write("config", kubeconfigText({ server: "http://127.0.0.1:1", user: { exec } }));
-  const terminal = memoryTerminal();
-  const code = await main([...argv, "--kubeconfig", kubeconfig], { terminal });
-  return { code, err: terminal.stderr() };
+  const kubeconfig = fileOf(kubeconfigText({ server: "http://127.0.0.1:1", user: { exec } }));
+  return stalewatch(...argv, "--kubeconfig", kubeconfig);
 }
 
 it.each(["jobs", "lag"])("--request-timeout of %s limits a credential plugin", async (command) => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import type { CronJobsAnswer } from "../../src/monitor/cronjobs/index.ts";
 import { jsonList, type WireObject } from "../monitor/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
+import { runCommand } from "./run-command.ts";
 
 const AT = "2026-01-09T10:30:00Z";
 
@@ -41,10 +41,8 @@ function wireRun(cronJob: string, startTime: string, type: "Complete" | "Failed"
   };
 }
 
-async function run(argv: readonly string[], stdin: string) {
-  const terminal = memoryTerminal({}, stdin);
-  const code = await main([...argv, "-f", "-", "--at", AT], { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
+function run(argv: readonly string[], stdin: string) {
+  return runCommand([...argv, "-f", "-", "--at", AT], memoryTerminal({}, stdin));
 }
 
 async function cronJobsOf(...objects: readonly WireObject[]): Promise<CronJobsAnswer["cronJobs"]> {

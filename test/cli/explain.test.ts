@@ -1,16 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { main } from "../../src/cli/index.ts";
 import { allChecks } from "../../src/monitor/checks/index.ts";
 import { alerts } from "../../src/monitor/mixin/index.ts";
 import { read } from "../docs/markdown.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
+import { stalewatch } from "./run-command.ts";
 
-async function explain(...argv: string[]) {
-  const terminal = memoryTerminal();
-  const code = await main(["explain", ...argv], { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
-}
+const explain = (...argv: string[]) => stalewatch("explain", ...argv);
 
 describe("stalewatch explain", () => {
   it("prints a check as it is documented", async () => {

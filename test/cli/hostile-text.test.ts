@@ -10,6 +10,7 @@ import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
+import { stalewatch } from "./run-command.ts";
 
 /** Clears the screen, reverses the rest of the line, and hides two letters. */
 const HOSTILE = "\u001b[2J\u009b31m\u202egnp\u2066\u200f\u061c\u200b\u{e0041}\u2028";
@@ -65,10 +66,9 @@ async function read(url: string): Promise<string> {
 describe("characters that a terminal obeys or hides are escaped", () => {
   it.each(["table", "json", "yaml"])("by stalewatch jobs as %s", async (format) => {
     const [kubeconfig = ""] = flags();
-    const terminal = memoryTerminal();
-    await main(["jobs", kubeconfig, `--output=${format}`], { terminal });
-    expect(terminal.stdout()).toContain("registry.example");
-    expect(terminal.stdout()).toMatch(VISIBLE);
+    const { out } = await stalewatch("jobs", kubeconfig, `--output=${format}`);
+    expect(out).toContain("registry.example");
+    expect(out).toMatch(VISIBLE);
   });
 
   it.each(["table", "json", "yaml"])("by stalewatch lag as %s", async (format) => {

@@ -1,24 +1,13 @@
-import { once } from "node:events";
-import { createServer, type RequestListener } from "node:http";
-import type { AddressInfo } from "node:net";
-import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { main } from "../../src/cli/index.ts";
+import type { RequestListener } from "node:http";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../monitor/sources/files.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
+import { fileOf } from "../monitor/sources/files.ts";
+import { stalewatch } from "./run-command.ts";
+import { serve } from "./serve.ts";
 
-async function jobs(...argv: string[]) {
-  return run("jobs", ...argv);
-}
-
-async function run(...argv: string[]) {
-  const terminal = memoryTerminal();
-  const code = await main(argv, { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
-}
+const jobs = (...argv: string[]) => stalewatch("jobs", ...argv);
 
 function conditionOf(type: string): object {
   return { type, status: "True", lastTransitionTime: "2026-01-02T03:04:05Z" };
@@ -32,7 +21,7 @@ describe("stalewatch jobs of a cluster", () => {
   afterEach(() => cluster[Symbol.asyncDispose]());
 
   function kubeconfig(): string {
-    return join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
+    return fileOf(cluster.kubeconfig());
   }
 
   async function stuckJob(name: string, namespace: string): Promise<void> {
@@ -93,11 +82,11 @@ describe("stalewatch jobs of a cluster", () => {
       const metadata = { name: "export", namespace };
       cluster.objects.create(resources.cronJobs, { metadata, spec: { schedule: "0 0 1 1 *" }, status: {} });
     }
-    const { code, out, err } = await run("cronjobs", "--kubeconfig", kubeconfig(), "-n", "shop", "-o", "json");
+    const { code, out, err } = await stalewatch("cronjobs", "--kubeconfig", kubeconfig(), "-n", "shop", "-o", "json");
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(JSON.parse(out)).toMatchObject({ cronJobs: [{ namespace: "shop", name: "export", state: "waiting" }] });
     cluster.forbid({ verb: "list", resource: "cronjobs" });
-    expect(await run("cronjobs", "--kubeconfig", kubeconfig())).toMatchObject({
+    expect(await stalewatch("cronjobs", "--kubeconfig", kubeconfig())).toMatchObject({
       code: 1,
       out: "",
       err: expect.stringMatching(/^error: list cronjobs\.v1\.batch: /) as string,
@@ -127,16 +116,6 @@ describe("stalewatch jobs of a cluster", () => {
     expect(err).toMatch(/^error: list jobs\.v1\.batch: .*\n$/);
   });
 });
-
-async function serve(answer: RequestListener): Promise<string> {
-  const server = createServer(answer).listen(0, "127.0.0.1");
-  await once(server, "listening");
-  onTestFinished(() => {
-    server.closeAllConnections();
-    server.close();
-  });
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-}
 
 describe("stalewatch jobs --sidecar", () => {
   const finding = {

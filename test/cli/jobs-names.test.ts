@@ -1,13 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
+import { stalewatch } from "./run-command.ts";
 
-async function run(report: string, ...argv: string[]) {
-  const terminal = memoryTerminal();
-  const file = `test/field/reports/${report}/dump.yaml`;
-  const code = await main([...argv, "-f", file, "--at", "2026-09-15T12:00:00Z"], { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
+function run(report: string, ...argv: string[]) {
+  return stalewatch(...argv, "-f", `test/field/reports/${report}/dump.yaml`, "--at", "2026-09-15T12:00:00Z");
 }
 
 describe("the name of an owner", () => {

@@ -1,12 +1,10 @@
-import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import type { CronJobsAnswer } from "../../src/monitor/cronjobs/index.ts";
 import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf, jsonList, type WireObject } from "../monitor/sources/files.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
+import { fileOf, folderOf, jsonList, type WireObject } from "../monitor/sources/files.ts";
+import { stalewatch } from "./run-command.ts";
 
 const START = "2026-01-09T10:00:00Z";
 const AT = "2026-01-09T10:30:00Z";
@@ -54,12 +52,6 @@ function withoutImage(name: string, image = "app:1") {
   return runWith(name, { phase: "Pending", initContainerStatuses: initialized, containerStatuses }, image);
 }
 
-async function run(...argv: string[]) {
-  const terminal = memoryTerminal();
-  const code = await main(argv, { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
-}
-
 /** The flags for a support bundle. `logs` are by `pod/container`. */
 function bundle(objects: readonly WireObject[], logs: Record<string, readonly string[]> = {}): string[] {
   const files = Object.entries(logs).map(
@@ -71,7 +63,7 @@ function bundle(objects: readonly WireObject[], logs: Record<string, readonly st
 async function startCluster() {
   const cluster = await EmbeddedCluster.start({ http: true });
   onTestFinished(() => cluster[Symbol.asyncDispose]());
-  return { cluster, flags: ["--kubeconfig", join(folderOf({ config: cluster.kubeconfig() }), "config")] };
+  return { cluster, flags: ["--kubeconfig", fileOf(cluster.kubeconfig())] };
 }
 
 function linesOf(line: (index: number) => string): readonly string[] {
@@ -98,7 +90,7 @@ describe("jobs NAME without a finding", () => {
     [false, "no"],
     [true, "yes"],
   ])("shows the state of a CronJob with suspend: %s", async (suspend, shown) => {
-    const { out } = await run("jobs", "export", ...bundle([cronJob({ suspend, timeZone: "UTC" })]));
+    const { out } = await stalewatch("jobs", "export", ...bundle([cronJob({ suspend, timeZone: "UTC" })]));
     expect(out).toMatch(new RegExp(String.raw`Schedule: +0 10 \* \* \* \(UTC\)\nSuspended: +${shown}\n`));
     expect(out).toMatch(/Last success: +2026-01-08T10:05:00Z/);
     expect(out.includes("No problem found.")).toBe(!suspend);
@@ -108,11 +100,11 @@ describe("jobs NAME without a finding", () => {
     const files = bundle([cronJob(), ...runWith("export-1", WORKING)], {
       "export-1-x/main": linesOf(() => "db: no response"),
     });
-    const plain = await run("jobs", name, ...files);
+    const plain = await stalewatch("jobs", name, ...files);
     expect(plain.out).toContain("still runs after 30m");
     expect(plain.out).toContain("kubectl -n shop logs export-1-x -c main");
     expect(plain.out).not.toContain("no response");
-    const { code, out } = await run("jobs", name, "--logs", "--exit-code", ...files);
+    const { code, out } = await stalewatch("jobs", name, "--logs", "--exit-code", ...files);
     expect(out).toContain("  db: no response\nThe log repeats itself");
     expect(code).toBe(0);
   });
@@ -124,7 +116,7 @@ describe("runs that are stuck", () => {
     ["app:2", 2],
   ])("describes each cause once if the second run lacks %s", async (image, causes) => {
     const files = bundle([cronJob(), ...withoutImage("export-1"), ...withoutImage("export-2", image)]);
-    const { out } = await run("jobs", "export", ...files);
+    const { out } = await stalewatch("jobs", "export", ...files);
     expect(out.match(/Check: /g)).toHaveLength(causes);
     expect(out.includes("The same for 1 other Job: export-2")).toBe(causes === 1);
   });
@@ -134,10 +126,11 @@ describe("runs that are stuck", () => {
     [runWith("export-1", WORKING), undefined],
   ])("are a field of cronjobs, whose state stays (%#)", async (objects, stuckRuns) => {
     const files = bundle([cronJob(), ...objects]);
-    const [status] = (JSON.parse((await run("cronjobs", "-o", "json", ...files)).out) as CronJobsAnswer).cronJobs;
+    const [status] = (JSON.parse((await stalewatch("cronjobs", "-o", "json", ...files)).out) as CronJobsAnswer)
+      .cronJobs;
     expect(status?.state).toBe("running");
     expect(status?.stuckRuns).toEqual(stuckRuns && expect.objectContaining(stuckRuns));
-    expect(/STUCK RUNS\n.* 1 \(image-pull\)\n/.test((await run("cronjobs", ...files)).out)).toBe(
+    expect(/STUCK RUNS\n.* 1 \(image-pull\)\n/.test((await stalewatch("cronjobs", ...files)).out)).toBe(
       stuckRuns !== undefined,
     );
   });
@@ -153,7 +146,7 @@ describe("runs that are stuck", () => {
     const labels = { "batch.kubernetes.io/job-name": job.metadata.name };
     const metadata = { name: pod.metadata.name, labels, ownerReferences: ownedBy("Job", created.metadata) };
     cluster.objects.create(resources.pods, { metadata, spec: pod.spec, status: pod.status });
-    expect((await run("cronjobs", "-A", ...flags)).out).toContain("1 (image-pull)");
+    expect((await stalewatch("cronjobs", "-A", ...flags)).out).toContain("1 (image-pull)");
   });
 });
 
@@ -184,7 +177,7 @@ describe("an init container that has run for long", () => {
     ],
   ])("is evaluated by a log that %s, with the same exit code", async (_, lines, severity, ending, isStuck) => {
     const files = bundle(runWith("export-1", INITIALIZING), { "export-1-x/dump": lines });
-    const { code, out } = await run("jobs", "--logs", "--exit-code", "-o", "json", ...files);
+    const { code, out } = await stalewatch("jobs", "--logs", "--exit-code", "-o", "json", ...files);
     const [finding] = (JSON.parse(out) as JobsAnswer).findings;
     expect(finding).toMatchObject({ check: "init-container", state: "stuck", severity });
     expect(finding?.message.slice(-ending.length)).toBe(ending);
@@ -222,7 +215,7 @@ describe("a name that no longer exists", () => {
       metadata: { ...one.metadata, uid: one.metadata.name },
     }));
     for (const source of [flags, bundle(dumped)]) {
-      const { code, out, err } = await run("jobs", name, "-n", "default", ...source);
+      const { code, out, err } = await stalewatch("jobs", name, "-n", "default", ...source);
       expect({ code, out }).toEqual({ code: 1, out: "" });
       expect(err).toMatch(expected);
     }

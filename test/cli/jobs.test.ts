@@ -1,35 +1,28 @@
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { main } from "../../src/cli/index.ts";
 import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
-import { doneJob, folderOf, jsonList, wireJob, type WireObject, wirePod, yamlList } from "../monitor/sources/files.ts";
+import {
+  doneJob,
+  fileOf,
+  folderOf,
+  jsonList,
+  wireJob,
+  type WireObject,
+  wirePod,
+  yamlList,
+} from "../monitor/sources/files.ts";
 import { CREATED } from "../monitor/builders.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
+import { runCommand, stalewatch } from "./run-command.ts";
 
 const job = wireJob("export-1");
 const pod = wirePod("export-1-x", job, "ImagePullBackOff");
 const DUMP = jsonList([job, pod, doneJob("done")]);
 const AT = "2026-01-02T03:20:05Z"; // 16 minutes after CREATED
 
-async function jobs(dump: string, ...argv: string[]) {
-  return run(["jobs", "-f", "-", ...argv], dump);
+function jobs(dump: string, ...argv: string[]) {
+  return runCommand(["jobs", "-f", "-", ...argv], memoryTerminal({}, dump));
 }
-
-async function run(argv: readonly string[], stdin = "", interactive = false) {
-  const terminal = { ...memoryTerminal({}, stdin), interactive };
-  const code = await main(argv, { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
-}
-
-it.each([
-  ["-n", "shop"],
-  ["-o", "json"],
-])("%s=%s means the same as with a space, as in kubectl", async (flag, value) => {
-  const expected = await jobs(DUMP, "--at", AT, flag, value);
-  expect(expected.out).toContain("export-1");
-  expect(await jobs(DUMP, "--at", AT, `${flag}=${value}`)).toEqual(expected);
-});
 
 /** A dump of the Job, and of a pod in its namespace that cannot pull its image. */
 function withPod(owner: WireObject): string {
@@ -153,10 +146,10 @@ describe("stalewatch jobs -f", () => {
 
   it("prints when a dump was made, unless the user sets the time", async () => {
     const folder = folderOf({ "dump.json": DUMP, timestamp: "2026-01-02 03:20:05.7 +0000 UTC m=+0.3\n" });
-    const { out } = await run(["jobs", "-f", folder]);
+    const { out } = await stalewatch("jobs", "-f", folder);
     expect(out).toMatch(/ warning +16m .*\nEvaluated as of 2026-01-02T03:20:05Z \(timestamp file\)\.\n$/s);
-    expect((await run(["jobs", "-f", folder, "--at", AT])).out).not.toContain("Evaluated");
-    const answer = JSON.parse((await run(["jobs", "-f", folder, "-o", "json"])).out) as object;
+    expect((await stalewatch("jobs", "-f", folder, "--at", AT)).out).not.toContain("Evaluated");
+    const answer = JSON.parse((await stalewatch("jobs", "-f", folder, "-o", "json")).out) as object;
     expect(answer).toMatchObject({ at: "2026-01-02T03:20:05.000Z", atSource: "timestamp file" });
   });
 
@@ -197,14 +190,14 @@ describe("stalewatch jobs -f", () => {
   });
 
   it("fails for a directory with an empty gzip file, and names it", async () => {
-    const failed = await run(["jobs", "-f", folderOf({ "incident.ndjson.gz": "" })]);
+    const failed = await stalewatch("jobs", "-f", folderOf({ "incident.ndjson.gz": "" }));
     expect(failed).toMatchObject({ code: 1, out: "" });
     expect(failed.err).toMatch(/^error: \S+incident\.ndjson\.gz: cannot be read completely .*\n$/);
   });
 
   it("fails for a directory of other files, and warns about its contents", async () => {
     const folder = folderOf({ "pods.log": "" });
-    const failed = await run(["jobs", "-f", folder]);
+    const failed = await stalewatch("jobs", "-f", folder);
     expect(failed).toMatchObject({ code: 1, out: "" });
     expect(failed.err.split("\n")).toEqual([
       expect.stringContaining(`warning: ${folder}: `),
@@ -217,9 +210,10 @@ describe("stalewatch jobs -f", () => {
     const spec = { template: { spec: { containers: [{ name: "main", args: ["x".repeat(50_000)] }] } } };
     const many = jsonList(Array.from({ length: 200 }, (_, index) => ({ ...doneJob(`job-${index}`), spec })));
     expect(many.length).toBeGreaterThan(8 << 20);
-    const { err } = await run(["jobs", "-f", "-", "--at", AT], many, true);
+    const terminal = { ...memoryTerminal({}, many), interactive: true };
+    const { err } = await runCommand(["jobs", "-f", "-", "--at", AT], terminal);
     expect(err).toMatch(/\r.*Reading standard input: \d+ MB, \d+ objects/);
-    expect((await run(["jobs", "-f", "-", "--at", AT], many)).err).not.toContain("Reading");
+    expect((await jobs(many, "--at", AT)).err).not.toContain("Reading");
   });
 
   it.each([
@@ -236,7 +230,7 @@ describe("stalewatch jobs -f", () => {
 });
 
 async function withThresholds(text: string) {
-  const path = join(folderOf({ "thresholds.yaml": text }), "thresholds.yaml");
+  const path = fileOf(text, "thresholds.yaml");
   return jobs(DUMP, "--at", AT, "--thresholds", path, "-o", "json");
 }
 
@@ -292,7 +286,7 @@ describe("--owners", () => {
   });
 
   async function withOwners(text: string) {
-    const ownerRules = join(folderOf({ "owners.yaml": text }), "owners.yaml");
+    const ownerRules = fileOf(text, "owners.yaml");
     return jobs(jsonList([cluster, failed]), "--at", "2026-01-03T03:04:05Z", "--owners", ownerRules, "-o", "json");
   }
 
@@ -339,7 +333,7 @@ describe("--owners", () => {
         findings: ["job-failed Job apply"],
       });
       const text = "- {group: example.com, version: v1, kind: Run, resource: runs, ready: [Done]}";
-      const ownerRules = join(folderOf({ "owners.yaml": text }), "owners.yaml");
+      const ownerRules = fileOf(text, "owners.yaml");
       const answer = await jobs(jsonList([cluster, failed]), "--owners", ownerRules, ...options);
       expect(JSON.parse(answer.out)).toMatchObject({ objects: { runs: 1 }, findings: [{ check: "job-failed" }] });
     });

@@ -1,16 +1,15 @@
-import { once } from "node:events";
-import { createServer, request as forward } from "node:http";
-import type { AddressInfo } from "node:net";
-import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { main } from "../../src/cli/index.ts";
 import { systemClock } from "../../src/runtime/base/index.ts";
 import { apiVersionOf, type Resource, resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../monitor/sources/files.ts";
+import { fileOf } from "../monitor/sources/files.ts";
 import { startSidecar } from "../monitor/sidecar/rig.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
+import { kubeconfigText } from "../runtime/kube/temporary-files.ts";
+import { runCommand } from "./run-command.ts";
+import { forward, serve } from "./serve.ts";
 
 const { jobs, pods, cronJobs, deployments, leases } = resources;
 const OTHER_OWNER = { apiVersion: "example.com/v1", kind: "Run", name: "run", uid: "run", controller: true };
@@ -20,9 +19,8 @@ let cluster: EmbeddedCluster;
 /** The paths that the API server was asked for. */
 let requests: string[];
 
-async function run(line: string | readonly string[], terminal = memoryTerminal()) {
-  const code = await main(typeof line === "string" ? line.split(" ") : line, { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
+function run(line: string, terminal = memoryTerminal()) {
+  return runCommand(line.split(" "), terminal);
 }
 
 /** Everything in it was written an hour ago. */
@@ -61,8 +59,8 @@ function createJob(namespace: string, name: string, team: "a" | "b"): void {
 /** The flag for a kubeconfig whose context has the namespace `shop`. A user with `onlyIn` may list nothing elsewhere. */
 async function inCluster(onlyIn?: string): Promise<string> {
   requests = [];
-  const server = createServer((request, response) => {
-    const { url = "", method, headers } = request;
+  const server = await serve((request, response) => {
+    const { url = "" } = request;
     requests.push(url);
     const isList = /^\/(api|apis\/[^/]+)\/v\w+\/\w/.test(url);
     if (onlyIn !== undefined && isList && !url.includes(`/namespaces/${onlyIn}/`)) {
@@ -70,29 +68,14 @@ async function inCluster(onlyIn?: string): Promise<string> {
       response.writeHead(403, { "content-type": "application/json" }).end(JSON.stringify(status));
       return;
     }
-    const forwarded = forward(`${cluster.url}${url}`, { method, headers }, (answer) => {
-      response.writeHead(answer.statusCode ?? 500, answer.headers).flushHeaders();
-      answer.on("error", () => response.destroy()).pipe(response);
-    });
-    response.on("close", () => forwarded.destroy());
-    request.pipe(forwarded.on("error", () => response.destroy()));
+    forward(cluster.url, request, response);
   });
-  const config = {
-    "current-context": "c",
-    clusters: [{ name: "c", cluster: { server: await listen(server), "insecure-skip-tls-verify": true } }],
-    users: [{ name: "u", user: {} }],
-    contexts: [{ name: "c", context: { cluster: "c", user: "u", namespace: "shop" } }],
-  };
-  return `--kubeconfig=${join(folderOf({ config: JSON.stringify(config) }), "config")}`;
-}
-
-async function listen(server: ReturnType<typeof createServer>): Promise<string> {
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  onTestFinished(() => {
-    server.closeAllConnections();
-    server.close();
+  const config = kubeconfigText({
+    server,
+    cluster: { "insecure-skip-tls-verify": true },
+    context: { namespace: "shop" },
   });
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return `--kubeconfig=${fileOf(config)}`;
 }
 
 function inFile(more = ""): string {
@@ -102,8 +85,8 @@ function inFile(more = ""): string {
       .list(type)
       .map((object) => stringify({ apiVersion: apiVersionOf(type), kind: type.kind, ...object }));
   });
-  const folder = folderOf({ "dump.yaml": [...documents, more].join("\n---\n") });
-  return `--filename=${join(folder, "dump.yaml")} --at=${new Date().toISOString()}`;
+  const file = fileOf([...documents, more].join("\n---\n"), "dump.yaml");
+  return `--filename=${file} --at=${new Date().toISOString()}`;
 }
 
 function watch(line: string) {
@@ -281,7 +264,7 @@ describe("kubectl's habits", () => {
     ["jobs -l a", "by labels"],
     ["cronjobs -l a", "by labels"],
   ])("rejects %s if the sidecar ignores it", async (line, what) => {
-    const url = await listen(createServer((_, response) => response.end('{"findings":[],"cronJobs":[]}')));
+    const url = await serve((_, response) => response.end('{"findings":[],"cronJobs":[]}'));
     const err = `error: the sidecar cannot select ${what}: upgrade it, or omit --sidecar\n`;
     expect(await run(`${line} --sidecar ${url}`)).toEqual({ code: 1, out: "", err });
   });

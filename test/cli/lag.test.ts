@@ -1,19 +1,16 @@
-import { once } from "node:events";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
-import { join } from "node:path";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
-import { main } from "../../src/cli/index.ts";
 import type { CachesAnswer, CacheView, DelayView } from "../../src/runtime/status/index.ts";
 import type { TargetView } from "../../src/monitor/targets/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../monitor/sources/files.ts";
+import { fileOf } from "../monitor/sources/files.ts";
 import { FakeTarget } from "../monitor/sidecar/fake-target.ts";
 import { startSidecar } from "../monitor/sidecar/rig.ts";
 import { MetricsServer } from "../monitor/targets/metrics-server.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
+import { runCommand } from "./run-command.ts";
+import { serve } from "./serve.ts";
 
 const AT = "2026-01-02T03:04:05.000Z";
 
@@ -47,31 +44,23 @@ const late = { state: "lagging", eventsBehind: 7, lagLowerBoundSeconds: 41.93, l
 const NOT_FOUND = { status: 404, body: { error: { code: "NOT_FOUND" } } };
 
 /** Serves this as the caches of a sidecar. By default it has no route for targets, like a controller that is built with the library. */
-async function serve(answer: unknown, targets: { status: number; body: unknown } = NOT_FOUND): Promise<string> {
-  const server = createServer((request, response) => {
+function sidecarWith(answer: unknown, targets: { status: number; body: unknown } = NOT_FOUND): Promise<string> {
+  return serve((request, response) => {
     const { status, body } = request.url === "/api/v1/caches" ? { status: 200, body: answer } : targets;
     response.writeHead(status).end(JSON.stringify(body));
   });
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  onTestFinished(() => void server.close());
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-async function run(
-  argv: readonly string[],
-  { interactive = false, until }: { interactive?: boolean; until?: RegExp } = {},
-) {
+function run(argv: readonly string[], { interactive = false, until }: { interactive?: boolean; until?: RegExp } = {}) {
   const terminal = { ...memoryTerminal(), interactive };
   const stop = new AbortController();
   if (until) void terminal.whenErr(until).then(() => stop.abort());
-  const code = await main(["lag", ...argv], { terminal, signal: stop.signal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
+  return runCommand(["lag", ...argv], terminal, stop.signal);
 }
 
 async function lag(caches: readonly CacheView[], delays: readonly DelayView[] = [], ...argv: readonly string[]) {
   const answer: CachesAnswer = { at: AT, caches, delays, lateRequeues: [] };
-  return run(["--sidecar", await serve(answer), ...argv]);
+  return run(["--sidecar", await sidecarWith(answer), ...argv]);
 }
 
 describe("stalewatch lag --sidecar", () => {
@@ -113,7 +102,7 @@ kcm      kube-controller-manager   pods               fresh     0-3.5s      0
     ["a sidecar", { status: 200, body: { targets: [] } }, "stalewatch", "Stalewatch itself"],
   ])("names the own caches of %s", async (_, targets, name, process) => {
     const caches = [cache({ target: "self", name: "stalewatch", ...late })];
-    const { out } = await run(["--sidecar", await serve({ at: AT, caches, delays: [] }, targets)]);
+    const { out } = await run(["--sidecar", await sidecarWith({ at: AT, caches, delays: [] }, targets)]);
     expect(out).toMatch(new RegExp(`^self +${name} +pods`, "m"));
     expect(out).toContain(`1 of 1 cache is stale: 1 lagging in ${process}. Covers only ${process}.\n`);
   });
@@ -201,7 +190,7 @@ No caches found.
 
   it("prints the whole answer in JSON and YAML", async () => {
     const answer = { at: AT, caches: [cache({ ...late, more: 1 } as object)], delays: [] };
-    const server = await serve(answer);
+    const server = await sidecarWith(answer);
     expect(JSON.parse((await run(["--sidecar", server, "-o", "json"])).out)).toEqual(answer);
     expect(parse((await run(["--sidecar", server, "-o", "yaml"])).out)).toEqual(answer);
   });
@@ -246,7 +235,7 @@ No caches found.
   });
 
   it("fails if the server is not a sidecar", async () => {
-    const server = await serve({ at: AT, findings: [] });
+    const server = await sidecarWith({ at: AT, findings: [] });
     const { code, err } = await run(["--sidecar", server]);
     expect({ code, err }).toEqual({
       code: 1,
@@ -257,7 +246,7 @@ No caches found.
 
 async function withTarget(more: Partial<TargetView>, caches: readonly CacheView[], argv = ["--exit-code"]) {
   const targets = [{ name: "orders", up: true, message: null, remedy: null, leader: null, caches: 0, ...more }];
-  const server = await serve({ at: AT, caches, delays: [] }, { status: 200, body: { targets } });
+  const server = await sidecarWith({ at: AT, caches, delays: [] }, { status: 200, body: { targets } });
   return run(["--sidecar", server, ...argv]);
 }
 
@@ -299,7 +288,11 @@ describe("stalewatch lag --sidecar --exit-code", () => {
   ])("exits with %i if one target is fine, and another %s", async (code, _, more, caches) => {
     const targets = [kcm, { name: "orders", up: true, message: null, leader: null, caches: 0, ...more }];
     const answer = { at: AT, caches: [own, cache({}), ...caches], delays: [] };
-    const result = await run(["--sidecar", await serve(answer, { status: 200, body: { targets } }), "--exit-code"]);
+    const result = await run([
+      "--sidecar",
+      await sidecarWith(answer, { status: 200, body: { targets } }),
+      "--exit-code",
+    ]);
     expect(result.code).toBe(code);
     expect(result.out).toMatch(
       code === 0 ? /^No stale caches found/m : /^Cannot determine .* Not measured: orders\.$/m,
@@ -332,7 +325,7 @@ describe("stalewatch lag --sidecar --exit-code", () => {
   });
 
   it("exits with 1 if the sidecar does not list its targets", async () => {
-    const server = await serve({ at: AT, caches: [cache({})], delays: [] }, { status: 403, body: "denied" });
+    const server = await sidecarWith({ at: AT, caches: [cache({})], delays: [] }, { status: 403, body: "denied" });
     const err = expect.stringMatching(/^warning: cannot list the targets of the sidecar: .*403/);
     expect(await run(["--sidecar", server, "--exit-code"])).toMatchObject({ code: 1, err });
     expect(await run(["--sidecar", server])).toMatchObject({ code: 0, err });
@@ -377,7 +370,7 @@ describe("stalewatch lag", () => {
       metadata: { name: "a", namespace: "shop", creationTimestamp },
       status: { startTime: new Date().toISOString() },
     });
-    const kubeconfig = join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
+    const kubeconfig = fileOf(cluster.kubeconfig());
     const watch = ["--watch-resource", "v1/configmaps", "--watch-resource", "v1/nothings"];
     const target = ["--target", `me=${cluster.url}/metrics`];
     const argv = ["--kubeconfig", kubeconfig, "--for", "1h", ...watch, ...target, "-o", "json"];
@@ -404,7 +397,7 @@ describe("stalewatch lag", () => {
 
   it("says at once that it measures only itself, and how long it takes if it does not run on a terminal", async () => {
     await using cluster = await EmbeddedCluster.start({ http: true });
-    const kubeconfig = join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
+    const kubeconfig = fileOf(cluster.kubeconfig());
     const { code, err } = await run(["--kubeconfig", kubeconfig, "--for", "1h"], { until: /./ });
     expect(code).toBe(0);
     expect(err).toMatch(/^note: without --target .* only the caches of Stalewatch itself\nMeasuring for 1h\n/);
@@ -414,7 +407,7 @@ describe("stalewatch lag", () => {
     await using cluster = await EmbeddedCluster.start({ http: true });
     await using old = await MetricsServer.start('workqueue_depth{name="job"} 0\n');
     await using empty = await MetricsServer.start('{"status":"success","data":{"result":[]}}');
-    const kubeconfig = join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
+    const kubeconfig = fileOf(cluster.kubeconfig());
     const argv = [`--kubeconfig=${kubeconfig}`, `--target=old=${old.url.href}`, `--prometheus=${empty.url.origin}`];
     await expect
       .poll(() => run(argv, { interactive: true, until: /: 4 of 4 caches known/ }))
@@ -430,7 +423,7 @@ describe("stalewatch lag", () => {
     await using cluster = await EmbeddedCluster.start({ http: true });
     const leads = 'leader_election_master_status{name="kube-controller-manager"} 1\n';
     await using old = await MetricsServer.start(`${leads}workqueue_depth{name="deployment"} 889\n`);
-    const kubeconfig = join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
+    const kubeconfig = fileOf(cluster.kubeconfig());
     const argv = [`--kubeconfig=${kubeconfig}`, `--target=kcm=${old.url.href}`, "--exit-code"];
     await vi.waitFor(async () => {
       const { code, out, err } = await run(argv, { interactive: true, until: /: 4 of 4 caches known/ });
@@ -451,7 +444,7 @@ describe("stalewatch lag", () => {
     for (const name of ["b", "c"]) create(name);
     const labels = 'name="orders",group="batch",version="v1",resource="jobs"';
     await using idle = await MetricsServer.start(`informer_store_resource_version{${labels}} ${resourceVersion}\n`);
-    const kubeconfig = join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
+    const kubeconfig = fileOf(cluster.kubeconfig());
     const argv = [`--kubeconfig=${kubeconfig}`, `--target=orders=${idle.url.href}`, flag, "--output=json"];
     await vi.waitFor(async () => {
       const { out, err } = await run(argv, { interactive: true, until: / of 5 caches known/ });
@@ -467,7 +460,7 @@ describe("stalewatch lag", () => {
       await using cluster = await EmbeddedCluster.start({ http: true });
       await using broken = await MetricsServer.start((_, response) => response.writeHead(500).end());
       await using hung = await MetricsServer.start(() => undefined);
-      const kubeconfig = join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
+      const kubeconfig = fileOf(cluster.kubeconfig());
       const measure = ({ url }: MetricsServer) =>
         run([`--kubeconfig=${kubeconfig}`, flag + url.origin, "--exit-code"], {
           interactive: true,
@@ -487,7 +480,7 @@ describe("stalewatch lag", () => {
 
   it("fails immediately if the API server is unreachable", async () => {
     const cluster = await EmbeddedCluster.start({ http: true });
-    const kubeconfig = join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
+    const kubeconfig = fileOf(cluster.kubeconfig());
     await cluster[Symbol.asyncDispose]();
     const { code, out, err } = await run(["--kubeconfig", kubeconfig]);
     expect({ code, out }).toEqual({ code: 1, out: "" });

@@ -2,19 +2,9 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { main } from "../../src/cli/index.ts";
 import { commands } from "../../src/cli/main.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
-
-async function stalewatch(...argv: string[]) {
-  return stalewatchIn({}, ...argv);
-}
-
-async function stalewatchIn(env: Readonly<Record<string, string>>, ...argv: string[]) {
-  const terminal = memoryTerminal(env);
-  const code = await main(argv, { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
-}
+import { runCommand, stalewatch } from "./run-command.ts";
 
 describe("stalewatch", () => {
   it("prints its commands, with and without --help", async () => {
@@ -56,7 +46,7 @@ describe("stalewatch", () => {
   });
 
   it("explains how to pass flags through npm run", async () => {
-    expect(await stalewatchIn({ npm_lifecycle_event: "demo" }, "demo", "40s")).toEqual({
+    expect(await runCommand(["demo", "40s"], memoryTerminal({ npm_lifecycle_event: "demo" }))).toEqual({
       code: 2,
       out: "",
       err: "error: unexpected argument 40s: put -- before the flags, so that npm passes them on\n",

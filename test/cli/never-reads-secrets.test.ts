@@ -1,10 +1,10 @@
-import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
 import { defineResource, isForbidden, KubeClient, loadClusterWithoutSecrets } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
-import { folderOf } from "../monitor/sources/files.ts";
+import { fileOf, folderOf } from "../monitor/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
+import { stalewatch } from "./run-command.ts";
 
 let cluster: EmbeddedCluster;
 beforeEach(async () => {
@@ -59,11 +59,12 @@ describe("Secrets are rejected", () => {
   ])("in the file of --config: %s", async (config, problem) => {
     const files = { owners: ownersFile("secrets"), config };
     const folder = folderOf(files);
-    const terminal = memoryTerminal();
-    const path = join(folderOf({ config: config.replace("FOLDER", folder) }), "config");
-    expect(await main(["run", `--config=${path}`], { terminal })).toBe(2);
-    const err = terminal.stderr().replaceAll(path, "FOLDER/config").replaceAll(folder, "FOLDER");
-    expect(err).toBe(`error: ${problem}: Stalewatch never reads Secrets\n`);
+    const path = fileOf(config.replace("FOLDER", folder));
+    const { code, err } = await stalewatch("run", `--config=${path}`);
+    expect(code).toBe(2);
+    expect(err.replaceAll(path, "FOLDER/config").replaceAll(folder, "FOLDER")).toBe(
+      `error: ${problem}: Stalewatch never reads Secrets\n`,
+    );
   });
 });
 
@@ -74,7 +75,7 @@ describe("the connection of all commands", () => {
     ["configmaps", undefined, true],
     ["configmaps", "secrets", true],
   ])("lists %s in namespace %s: %s", async (resource, namespace, isAllowed) => {
-    const kubeconfig = join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
+    const kubeconfig = fileOf(cluster.kubeconfig());
     await using connection = await loadClusterWithoutSecrets({ kubeconfig });
     const client = new KubeClient({ transport: connection.transport });
     const type = defineResource({ group: "", version: "v1", kind: "Anything", resource });

@@ -1,12 +1,10 @@
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { addJob } from "../monitor/jobs/rig.ts";
-import { folderOf } from "../monitor/sources/files.ts";
+import { fileOf } from "../monitor/sources/files.ts";
 import { type Rig, startSidecar } from "../monitor/sidecar/rig.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
+import { stalewatch } from "./run-command.ts";
 
 const MINUTE = 60_000;
 /** `cronjobs` has no `--exit-code`. */
@@ -35,11 +33,7 @@ const fail: Fault = (faults) => {
   return () => fault.stop();
 };
 
-async function run(command: string, ...argv: readonly string[]) {
-  const terminal = memoryTerminal();
-  const code = await main([...command.split(" "), ...argv], { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
-}
+const run = (command: string, ...argv: readonly string[]) => stalewatch(...command.split(" "), ...argv);
 
 function ask({ urls }: Rig, command: string) {
   return run(command, `--sidecar=${urls.status}`);
@@ -168,7 +162,7 @@ describe("an outage of the API server under a sidecar", () => {
 });
 
 function kubeconfigOf(cluster: EmbeddedCluster): string {
-  return `--kubeconfig=${join(folderOf({ file: cluster.kubeconfig() }), "file")}`;
+  return `--kubeconfig=${fileOf(cluster.kubeconfig())}`;
 }
 
 describe("an outage of the API server without a sidecar", () => {

@@ -1,24 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { ownersFlag } from "../../src/cli/flags/owners.ts";
 import { captfOwners, genericOwner, type OwnerOptions } from "../../src/monitor/objects/index.ts";
-
-let directory = "";
-beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), "stalewatch-owners-"));
-});
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+import { fileOf } from "../monitor/sources/files.ts";
 
 function read(...sources: readonly string[]): OwnerOptions {
   return ownersFlag.parse(sources, { flag: "--owners", where: "", note: () => {}, warn: () => {} });
-}
-
-function file(text: string): string {
-  const path = join(directory, "owners.yaml");
-  writeFileSync(path, text);
-  return path;
 }
 
 const run = "{group: example.com, version: v1, kind: Run, resource: runs";
@@ -28,7 +14,7 @@ describe("--owners", () => {
   it("combines presets and files", () => {
     expect(ownersFlag.default).toEqual({ ownerRules: [], discoverOwners: false });
     const ownerRules = [...captfOwners, genericOwner(resource)];
-    expect(read("captf", file(`- ${run}}`))).toEqual({ ownerRules, discoverOwners: false });
+    expect(read("captf", fileOf(`- ${run}}`))).toEqual({ ownerRules, discoverOwners: false });
     expect(read("captf", "generic")).toEqual({ ownerRules: captfOwners, discoverOwners: true });
   });
 
@@ -37,7 +23,7 @@ describe("--owners", () => {
    jobs: {nameLabel: example.com/run}, waits: {Locked: LockRequeue},
    schedules: [{name: check, every: spec.every, last: status.last, ops: [check]}]}`;
     const usual = genericOwner({ ...resource, namespaced: false });
-    expect(read(file(text)).ownerRules).toEqual([
+    expect(read(fileOf(text)).ownerRules).toEqual([
       {
         ...usual,
         ready: ["Done"],
@@ -61,7 +47,7 @@ describe("--owners", () => {
     [`- ${run}, schedules: [{name: a}]}`, "line 1: schedules: every is required"],
     ["- runs", "line 1 is not a map"],
   ])("rejects %j with its line", (text, problem) => {
-    expect(() => read(file(text))).toThrow(problem);
+    expect(() => read(fileOf(text))).toThrow(problem);
   });
 
   it("names a file that it cannot read", () => {

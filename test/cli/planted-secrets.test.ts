@@ -1,8 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
-import { createServer, type IncomingMessage, request as forward, type RequestListener } from "node:http";
-import type { AddressInfo } from "node:net";
+import type { IncomingMessage } from "node:http";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { parse, stringify } from "yaml";
@@ -12,21 +11,12 @@ import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { OtlpReceiver } from "../runtime/telemetry/otlp-receiver.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
+import { forward, serve } from "./serve.ts";
 
 /** Every secret starts with this word, followed by the place where it was planted. Text that users should see starts with "shown-". */
 const SECRET = /secret-[a-z-]+/g;
 
 const secretsIn = (text: string): readonly string[] => [...new Set(text.match(SECRET))];
-
-async function listen(listener: RequestListener): Promise<string> {
-  const server = createServer(listener).listen(0, "127.0.0.1");
-  await once(server, "listening");
-  onTestFinished(() => {
-    server.closeAllConnections();
-    server.close();
-  });
-  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
-}
 
 const annotations = {
   "kubectl.kubernetes.io/last-applied-configuration": "secret-last-applied",
@@ -159,19 +149,11 @@ async function stage(): Promise<Stage> {
   cluster.register(widgets);
   plant(cluster);
   const requests: IncomingMessage[] = [];
-  const server = await listen((request, response) => {
+  const server = await serve((request, response) => {
     requests.push(request);
-    const { method, url, headers } = request;
-    const sent = forward(new URL(url ?? "/", cluster.url), { method, headers }, (answer) => {
-      response.writeHead(answer.statusCode ?? 500, answer.headers);
-      response.flushHeaders();
-      answer.pipe(response);
-    });
-    sent.on("error", () => response.destroy());
-    response.on("close", () => sent.destroy());
-    request.pipe(sent);
+    forward(cluster.url, request, response);
   });
-  const target = await listen((request, response) => {
+  const target = await serve((request, response) => {
     requests.push(request);
     const caches = ["jobs", "secrets"].map((resource) => {
       const labels = `name="shown-cache",group="${resource === "jobs" ? "batch" : ""}",version="v1",resource="${resource}"`;
@@ -182,7 +164,7 @@ async function stage(): Promise<Stage> {
 
   const config = parse(cluster.kubeconfig()) as { clusters: [{ cluster: object }]; users: [{ user: object }] };
   Object.assign(config.clusters[0].cluster, {
-    server: `http://user:secret-url-password@${server}?key=secret-url-query`,
+    server: `http://user:secret-url-password@${new URL(server).host}?key=secret-url-query`,
   });
   const clientKey = Buffer.from("secret-client-key").toString("base64");
   Object.assign(config.users[0].user, { token: "secret-token", "client-key-data": clientKey });
@@ -198,7 +180,7 @@ async function stage(): Promise<Stage> {
       kubeconfig: `--kubeconfig=${folder}/kubeconfig`,
       owners: "--owners=generic",
       targets: [
-        `--target=shown-target=http://${target}/shown-path?token=secret-target-query`,
+        `--target=shown-target=${target}/shown-path?token=secret-target-query`,
         `--target-token-file=${folder}/token`,
       ],
     },

@@ -1,14 +1,12 @@
 // What `stalewatch jobs pod/NAME` says about a pod that owns a Job.
-import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { startSidecar } from "../monitor/sidecar/rig.ts";
-import { folderOf } from "../monitor/sources/files.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
+import { fileOf, folderOf } from "../monitor/sources/files.ts";
 import { dump } from "./sources/sources.ts";
+import { stalewatch } from "./run-command.ts";
 
 const spec = { restartPolicy: "Never", containers: [{ name: "main", image: "busybox" }] };
 const OWNED = {
@@ -36,15 +34,13 @@ function addJob(name: string, pod: string, type: "Failed" | "Complete"): void {
 }
 
 function live(): readonly string[] {
-  return ["--kubeconfig", join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig")];
+  return ["--kubeconfig", fileOf(cluster.kubeconfig())];
 }
 
 async function ask(name: string, source: readonly string[]): Promise<{ code: number; page: string; json: JobsAnswer }> {
-  const page = memoryTerminal();
-  const json = memoryTerminal();
-  const code = await main(["jobs", name, "--exit-code", ...source], { terminal: page });
-  await main(["jobs", name, "-o", "json", ...source], { terminal: json });
-  return { code, page: page.stdout(), json: JSON.parse(json.stdout()) as JobsAnswer };
+  const page = await stalewatch("jobs", name, "--exit-code", ...source);
+  const json = await stalewatch("jobs", name, "-o", "json", ...source);
+  return { code: page.code, page: page.out, json: JSON.parse(json.out) as JobsAnswer };
 }
 
 describe.each([

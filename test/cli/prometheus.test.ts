@@ -1,24 +1,21 @@
 import type { RequestListener } from "node:http";
-import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import { openTargets } from "../../src/cli/flags/targets.ts";
 import { runFlags, type RunSettings } from "../../src/cli/flags/run.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
 import { systemClock } from "../../src/runtime/base/index.ts";
-import { folderOf } from "../monitor/sources/files.ts";
+import { fileOf } from "../monitor/sources/files.ts";
 import { LoopbackNetwork, tlsFile } from "../runtime/kube/loopback-network.ts";
 import { certificate, key, LoopbackServer } from "../runtime/kube/loopback-server.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
+import { runCommand } from "./run-command.ts";
 
 async function run(argv: readonly string[]): Promise<{ code: number; text: string }> {
-  const terminal = memoryTerminal();
-  const code = await main([...argv], { terminal });
-  return { code, text: terminal.stdout() + terminal.stderr() };
+  const { code, out, err } = await runCommand(argv);
+  return { code, text: out + err };
 }
 
 const tune = (url: string, ...flags: string[]) => run(["tune", "orders", "--explain", "--prometheus", url, ...flags]);
-const fileWith = (content: string | Uint8Array): string => join(folderOf({ file: content }), "file");
+
 const withUser = (url: string, user: string): string => url.replace("://", `://${user}@`);
 const basic = (user: string): string => `Basic ${Buffer.from(user).toString("base64")}`;
 const answer =
@@ -66,7 +63,7 @@ describe("a request to Prometheus", () => {
 
   it("has the user and the password of the URL, or of the flags", async () => {
     await using server = await LoopbackServer.start(answer());
-    const file = `--prometheus-password-file=${fileWith(Buffer.from("\ufeffp@ß/%\r\n", "utf16le"))}`;
+    const file = `--prometheus-password-file=${fileOf(Buffer.from("\ufeffp@ß/%\r\n", "utf16le"))}`;
     await tune(withUser(server.url, "ann:p%40ß%2F%"));
     await tune(withUser(server.url, "ann"), file);
     await tune(server.url, "--prometheus-username=ann", file);
@@ -75,7 +72,7 @@ describe("a request to Prometheus", () => {
 
   it("has the client certificate, which the error without it suggests", async () => {
     await using server = await LoopbackServer.start(answer(), { tls: true, needsCertificate: true });
-    const [ca, pem] = [fileWith(certificate), fileWith(key)];
+    const [ca, pem] = [fileOf(certificate), fileOf(key)];
     const trust = `--prometheus-ca-file=${ca}`;
     expect((await tune(server.url, trust)).text).toContain("check --prometheus-cert-file and --prometheus-key-file");
     const { text } = await tune(server.url, trust, `--prometheus-cert-file=${ca}`, `--prometheus-key-file=${pem}`);

@@ -2,13 +2,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
-
-/** Loading a kubeconfig for the first time is slow. */
+import { runCommand, stalewatch } from "./run-command.ts";
 
 let cluster: EmbeddedCluster;
 let folder: string;
@@ -30,16 +28,13 @@ function linesIn(path: string): Line[] {
 }
 
 async function record(file: string, during: (path: string) => Promise<void>, ...argv: string[]) {
-  const terminal = memoryTerminal();
   const stop = new AbortController();
   const path = join(folder, file);
-  const running = main(["record", "-o", path, "--kubeconfig", join(folder, "kubeconfig"), ...argv], {
-    terminal,
-    signal: stop.signal,
-  });
+  const flags = ["-o", path, "--kubeconfig", join(folder, "kubeconfig"), ...argv];
+  const running = runCommand(["record", ...flags], memoryTerminal(), stop.signal);
   await during(path);
   stop.abort();
-  return { code: await running, path, err: terminal.stderr() };
+  return { ...(await running), path };
 }
 
 function create(name: string): void {
@@ -87,7 +82,10 @@ describe("stalewatch record", () => {
     expect(lines[0]).toMatchObject({ formatVersion: 2 });
     const jobs = lines.find(({ object }) => object?.kind === "JobList");
     expect(jobs).toMatchObject({ type: "LISTED", sentAt: expect.any(String) as string });
-    expect(jobs?.object).toMatchObject({ apiVersion: "batch/v1", metadata: { resourceVersion: /^\d+$/ } });
+    expect(jobs?.object).toMatchObject({
+      apiVersion: "batch/v1",
+      metadata: { resourceVersion: expect.stringMatching(/^\d+$/) },
+    });
     expect(jobs?.object?.items).toMatchObject([{ apiVersion: "batch/v1", kind: "Job", metadata: { name: "before" } }]);
     expect(readFileSync(path, "utf8")).not.toContain("hunter2");
   });
@@ -143,9 +141,8 @@ describe("stalewatch record", () => {
       for (const kind of ["JobList", "PodList", "LeaseList"])
         await whenHas(file, ({ object }) => object?.kind === kind);
     });
-    const terminal = memoryTerminal();
-    await main(["replay", path, "-o", "json"], { terminal });
-    expect(JSON.parse(terminal.stdout())).toMatchObject({ final: findings });
+    const { out } = await stalewatch("replay", path, "-o", "json");
+    expect(JSON.parse(out)).toMatchObject({ final: findings });
   });
 
   it("writes a recording that replay can evaluate", async () => {
@@ -153,10 +150,10 @@ describe("stalewatch record", () => {
     const { path } = await record("r.ndjson.gz", async () => {
       await expect.poll(() => cluster.openWatches()).toBeGreaterThan(3);
     });
-    const terminal = memoryTerminal();
     const until = new Date(Date.now() + 3_600_000).toISOString();
-    expect(await main(["replay", path, "--until", until, "-o", "json"], { terminal })).toBe(0);
-    const { final } = JSON.parse(terminal.stdout()) as { final: { check: string; object: { name: string } }[] };
+    const { code, out } = await stalewatch("replay", path, "--until", until, "-o", "json");
+    expect(code).toBe(0);
+    const { final } = JSON.parse(out) as { final: { check: string; object: { name: string } }[] };
     expect(final.map(({ check, object }) => `${check} ${object.name}`)).toEqual(["job-ignored a"]);
   });
 
@@ -167,14 +164,16 @@ describe("stalewatch record", () => {
     }
     writeFileSync(join(folder, "there"), "x");
     const again = await record("there", async () => {});
-    expect(again).toMatchObject({ code: 1, err: /there already exists: choose another name\n$/ });
+    expect(again).toMatchObject({
+      code: 1,
+      err: expect.stringContaining("there already exists: choose another name"),
+    });
     expect(readFileSync(join(folder, "there"), "utf8")).toBe("x");
   });
 
   it("requires a file", async () => {
-    const terminal = memoryTerminal();
-    expect(await main(["record"], { terminal })).toBe(2);
-    expect(terminal.stderr()).toBe("error: --output is required: set it to a new file\n");
+    const err = "error: --output is required: set it to a new file\n";
+    expect(await stalewatch("record")).toMatchObject({ code: 2, err });
   });
 
   it("records types that own Jobs, and replay discovers them", async () => {
@@ -196,9 +195,8 @@ describe("stalewatch record", () => {
     );
     expect({ code, err }).toEqual({ code: 0, err: "" });
     const replayed = async (...argv: string[]): Promise<readonly string[]> => {
-      const terminal = memoryTerminal();
-      await main(["replay", path, "-o", "json", ...argv], { terminal });
-      const { final } = JSON.parse(terminal.stdout()) as { final: { check: string; object: { kind: string } }[] };
+      const { out } = await stalewatch("replay", path, "-o", "json", ...argv);
+      const { final } = JSON.parse(out) as { final: { check: string; object: { kind: string } }[] };
       return final.map(({ check, object }) => `${check} ${object.kind}`);
     };
     expect(await replayed("--owners", "generic")).toEqual(["owner-status Run", "job-failed Job"]);

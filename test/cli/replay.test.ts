@@ -1,10 +1,10 @@
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/cli/index.ts";
-import { doneJob, folderOf, jsonList, wireJob, wirePod } from "../monitor/sources/files.ts";
+import { doneJob, fileOf, folderOf, jsonList, wireJob, wirePod } from "../monitor/sources/files.ts";
 import { after, end, event } from "../monitor/sources/recordings.ts";
 import { CREATED } from "../monitor/builders.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
+import { stalewatch } from "./run-command.ts";
 
 const job = wireJob("export-1");
 const LIST = JSON.parse(jsonList([job, wirePod("export-1-x", job, "ImagePullBackOff")])) as object;
@@ -27,11 +27,8 @@ function withTarget(value: number): readonly string[] {
   ].map((line) => JSON.stringify(line));
 }
 
-async function replay(lines: readonly string[], ...argv: string[]) {
-  const terminal = memoryTerminal();
-  const path = join(folderOf({ "r.ndjson": lines.join("\n") }), "r.ndjson");
-  const code = await main(["replay", path, ...argv], { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
+function replay(lines: readonly string[], ...argv: string[]) {
+  return stalewatch("replay", fileOf(lines.join("\n"), "r.ndjson"), ...argv);
 }
 
 describe("stalewatch replay", () => {
@@ -69,7 +66,7 @@ kcm      kube-controller-manager   jobs.batch   lagging   2m-3m   1
     expect((await replay(LINES, "--step", "7m")).out).toContain("2026-01-02T03:18:05Z");
     const { out } = await replay(LINES, "--until", "2026-01-02T03:10:00Z");
     expect(out).toBe("No findings.\n");
-    const thresholds = join(folderOf({ "l.yaml": "- {check: image-pull, warning: 5m}" }), "l.yaml");
+    const thresholds = fileOf("- {check: image-pull, warning: 5m}");
     expect((await replay(LINES, "--thresholds", thresholds)).out).toContain("2026-01-02T03:09:05Z");
   });
 

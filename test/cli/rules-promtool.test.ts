@@ -3,11 +3,10 @@ import { join } from "node:path";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { main } from "../../src/cli/index.ts";
 import { type RuleFile, ruleFile, selectorProblem, templateProblem } from "../../src/monitor/mixin/index.ts";
-import { folderOf } from "../monitor/sources/files.ts";
+import { fileOf, folderOf } from "../monitor/sources/files.ts";
 import { promtool, promtoolMissing, promtoolOn } from "../monitor/mixin/promtool.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
+import { stalewatch } from "./run-command.ts";
 
 const SAMPLE = { seed: 1, numRuns: 1_000 };
 
@@ -95,10 +94,7 @@ function judged(
   return { accepted: sample.filter((_, at) => !refused.has(at)), refused: sample.filter((_, at) => refused.has(at)) };
 }
 
-async function rules(...argv: string[]): Promise<{ code: number; out: string }> {
-  const terminal = memoryTerminal();
-  return { code: await main(["rules", ...argv], { terminal }), out: terminal.stdout() };
-}
+const rules = (...argv: string[]) => stalewatch("rules", ...argv);
 
 describe.skipIf(promtoolMissing)("stalewatch rules and promtool", () => {
   it("accept every template that promtool accepts", () => {
@@ -131,7 +127,7 @@ describe.skipIf(promtoolMissing)("stalewatch rules and promtool", () => {
     const values = [...odd.split(" "), "", ...fc.sample(several(characters, 6), { seed: 1, numRuns: 60 })];
     const labels = { y: "a", on: "a", Null: "a", ...Object.fromEntries(values.map((value, at) => [`a${at}`, value])) };
     const escaped = JSON.stringify({ label: labels }).replaceAll("\ufeff", String.raw`\ufeff`);
-    const { out } = await rules("--config", join(folderOf({ config: escaped }), "config"));
+    const { out } = await rules("--config", fileOf(escaped));
     expect(promtoolOn(out, ["check", "rules"])).toBe("");
     const { groups } = parse(out, { version: "1.1" }) as RuleFile;
     expect(groups[0]?.rules.find(({ alert }) => alert)?.labels).toMatchObject(labels);

@@ -1,12 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { main } from "../../src/cli/index.ts";
 import { alertmanagerFile, dashboardFiles, type RuleFile, ruleFile } from "../../src/monitor/mixin/index.ts";
 import { promtoolMissing, promtoolOn } from "../monitor/mixin/promtool.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
+import { stalewatch } from "./run-command.ts";
+import { fileOf } from "../monitor/sources/files.ts";
 
 const CONFIG = `
 selector: '{job="stalewatch", env=~"a|b"}'
@@ -21,44 +18,31 @@ threshold: [StalewatchCacheStalled=10m]
 for: [StalewatchCacheStalled=90s]
 `;
 
-async function run(...argv: string[]) {
-  const terminal = memoryTerminal();
-  const code = await main(argv, { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
-}
-
-function fileWith(text: string): string {
-  const directory = mkdtempSync(join(tmpdir(), "stalewatch-rules-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  writeFileSync(join(directory, "rules.yaml"), text);
-  return join(directory, "rules.yaml");
-}
-
 const containing = (text: string): unknown => expect.stringContaining(text);
 const usageError = (text: string) => ({ code: 2, out: "", err: containing(text) });
 
 describe("stalewatch rules", () => {
   it("prints the rules without placeholder addresses", async () => {
-    const { code, out, err } = await run("rules");
+    const { code, out, err } = await stalewatch("rules");
     expect([code, parse(out), err]).toEqual([0, ruleFile(), ""]);
     expect(out).not.toMatch(/_url|https?:|example/);
   });
 
   it("prints only the rules that need no sidecar", async () => {
-    const { out } = await run("rules", "--controller-only");
+    const { out } = await stalewatch("rules", "--controller-only");
     expect(parse(out)).toEqual(ruleFile({ controllerOnly: true }));
     expect(out).not.toContain("StalewatchDown");
   });
 
   it("prints a PrometheusRule", async () => {
-    const { out } = await run("rules", "--operator", "--cluster-label", "site");
+    const { out } = await stalewatch("rules", "--operator", "--cluster-label", "site");
     expect(parse(out)).toMatchObject({ kind: "PrometheusRule", spec: ruleFile({ clusterLabel: "site" }) });
   });
 
   it("prints the configuration of Alertmanager with the label of the cluster in every group and inhibition", async () => {
-    const file = await run("rules", "--alertmanager", "--config", fileWith(CONFIG));
+    const file = await stalewatch("rules", "--alertmanager", "--config", fileOf(CONFIG));
     expect(parse(file.out)).toEqual(alertmanagerFile({ clusterLabel: "site" }));
-    const object = await run("rules", "--alertmanager", "--operator", "--config", fileWith(CONFIG));
+    const object = await stalewatch("rules", "--alertmanager", "--operator", "--config", fileOf(CONFIG));
     expect(parse(object.out)).toMatchObject({ kind: "AlertmanagerConfig" });
     expect(object.out).toMatch(/^# .*OnNamespaceExceptForAlertmanagerNamespace/m);
     for (const { out } of [file, object]) {
@@ -67,12 +51,12 @@ describe("stalewatch rules", () => {
   });
 
   it("lists a label once for Alertmanager, and quotes one that YAML 1.1 takes for a boolean", async () => {
-    expect((await run("rules", "--alertmanager", "--cluster-label", "job")).out).not.toMatch(/\[ job,.* job\b/);
-    expect((await run("rules", "--alertmanager", "--cluster-label", "no")).out).toContain('equal: [ "no" ]');
+    expect((await stalewatch("rules", "--alertmanager", "--cluster-label", "job")).out).not.toMatch(/\[ job,.* job\b/);
+    expect((await stalewatch("rules", "--alertmanager", "--cluster-label", "no")).out).toContain('equal: [ "no" ]');
   });
 
   it("applies the settings of a file", async () => {
-    const { out } = await run("rules", "--config", fileWith(CONFIG));
+    const { out } = await stalewatch("rules", "--config", fileOf(CONFIG));
     const rules = (parse(out) as RuleFile).groups.flatMap((group) => group.rules);
     expect(rules.find(({ alert }) => alert === "StalewatchCacheStalled")).toMatchObject({
       expr: containing('{job="stalewatch", env=~"a|b"} > 600'),
@@ -87,14 +71,14 @@ describe("stalewatch rules", () => {
   });
 
   it("keeps the spelling of labels", async () => {
-    const config = fileWith("label:\n  page: yes\n  version: 1.10\n  a: True\n  b:\n  teams: a,b=c\n");
-    const { out } = await run("rules", "--operator", "--config", config);
+    const config = fileOf("label:\n  page: yes\n  version: 1.10\n  a: True\n  b:\n  teams: a,b=c\n");
+    const { out } = await stalewatch("rules", "--operator", "--config", config);
     expect(out.replaceAll(/\n +/g, "; ")).toContain('page: "yes"; version: "1.10"; a: "True"; b: ""; teams: a,b=c;');
   });
 
   it("prints no PrometheusRule that is too large for Kubernetes", async () => {
     const label = `--label=a=${"b".repeat(100_000)}`;
-    expect(await run("rules", "--operator", label)).toEqual(usageError("larger than 1 MiB"));
+    expect(await stalewatch("rules", "--operator", label)).toEqual(usageError("larger than 1 MiB"));
   });
 
   const RANGE = "{{ range $i, $x := $labels }}{{ $x }},{{ end }}";
@@ -108,24 +92,24 @@ describe("stalewatch rules", () => {
     ["a={{ $value | functionOfTomorrow }}", { a: "{{ $value | functionOfTomorrow }}" }],
     ["a={{- /* it's {{ */ -}} }} {", { a: "{{- /* it's {{ */ -}} }} {" }],
   ])("reads --label %s", async (label, labels) => {
-    const { groups } = parse((await run("rules", "--label", label)).out) as RuleFile;
+    const { groups } = parse((await stalewatch("rules", "--label", label)).out) as RuleFile;
     const { severity: _, ...own } = groups[0]?.rules.find(({ alert }) => alert)?.labels ?? {};
     expect(own).toEqual(labels);
   });
 
   it.skipIf(promtoolMissing)("prints rules that promtool accepts", async () => {
-    const { out } = await run("rules", "--config", fileWith(CONFIG));
+    const { out } = await stalewatch("rules", "--config", fileOf(CONFIG));
     expect(promtoolOn(out, ["check", "rules", "--lint-fatal"])).toBe("");
   });
 
   it.skipIf(promtoolMissing)("turns any key of --owner-labels into a label that promtool accepts", async () => {
-    const { out } = await run("rules", "--owner-labels", "team,app.kubernetes.io/name,3scale,group,on,team");
+    const { out } = await stalewatch("rules", "--owner-labels", "team,app.kubernetes.io/name,3scale,group,on,team");
     for (const name of ["team", "app_kubernetes_io_name", "_3scale"]) expect(out).toContain(`group_left (${name})`);
     expect(promtoolOn(out, ["check", "rules", "--lint-fatal"])).toBe("");
   });
 
   it("groups and routes by the names that the keys of --owner-labels have in alerts", async () => {
-    const { out } = await run("rules", "--alertmanager", "--owner-labels", "example.com/team");
+    const { out } = await stalewatch("rules", "--alertmanager", "--owner-labels", "example.com/team");
     expect(out).toContain('example_com_team="shop"');
     expect(out).not.toContain("example.com/team");
   });
@@ -162,13 +146,13 @@ describe("stalewatch rules", () => {
     ["grafana-url: grafana.test", "use an http or https address"],
     ["grafana-url: https://user@grafana.test", "without a user"],
   ])("rejects %s", async (config, message) => {
-    expect(await run("rules", "--config", fileWith(config))).toEqual(usageError(message));
+    expect(await stalewatch("rules", "--config", fileOf(config))).toEqual(usageError(message));
   });
 });
 
 describe("stalewatch dashboards", () => {
   it.each(["jobs", "controllers", "sync-period"])("prints the dashboard %s", async (name) => {
-    expect(await run("dashboards", name)).toEqual({
+    expect(await stalewatch("dashboards", name)).toEqual({
       code: 0,
       out: dashboardFiles()[`stalewatch-${name}.json`],
       err: "",
@@ -176,7 +160,7 @@ describe("stalewatch dashboards", () => {
   });
 
   it("prints a ConfigMap with all dashboards", async () => {
-    const { out } = await run("dashboards");
+    const { out } = await stalewatch("dashboards");
     expect(parse(out)).toMatchObject({
       kind: "ConfigMap",
       metadata: { labels: { grafana_dashboard: "1" } },
@@ -186,7 +170,7 @@ describe("stalewatch dashboards", () => {
   });
 
   it("reads the same file as stalewatch rules", async () => {
-    const { out } = await run("dashboards", "jobs", "--config", fileWith(CONFIG));
+    const { out } = await stalewatch("dashboards", "jobs", "--config", fileOf(CONFIG));
     expect(out.replaceAll("\\", "")).toContain(
       '{site=~"$cluster", exported_namespace=~"$namespace", job="stalewatch", env=~"a|b"}',
     );
@@ -194,7 +178,7 @@ describe("stalewatch dashboards", () => {
   });
 
   it("rejects an unknown dashboard", async () => {
-    expect(await run("dashboards", "nodes")).toEqual(usageError("unknown dashboard"));
+    expect(await stalewatch("dashboards", "nodes")).toEqual(usageError("unknown dashboard"));
   });
 });
 
@@ -214,13 +198,13 @@ describe.each(["rules", "dashboards"])("stalewatch %s --selector", (command) => 
     'job!~"(a"',
     '__name__="up"',
   ])("rejects %s", async (selector) => {
-    expect(await run(command, "--selector", selector)).toEqual(usageError("use PromQL label matchers"));
+    expect(await stalewatch(command, "--selector", selector)).toEqual(usageError("use PromQL label matchers"));
   });
 
   it.each(['job="(*"', 'job=~"(?i)a.*"', String.raw`job=~"a\\(",`, '"k8s.pod"=~"(?<a>b)"'])(
     "accepts %s",
     async (selector) => {
-      expect(await run(command, "--selector", selector)).toMatchObject({ code: 0, err: "" });
+      expect(await stalewatch(command, "--selector", selector)).toMatchObject({ code: 0, err: "" });
     },
   );
 });

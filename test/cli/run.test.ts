@@ -11,6 +11,7 @@ import { main } from "../../src/cli/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { type MemoryTerminal, memoryTerminal } from "./memory-terminal.ts";
+import { stalewatch } from "./run-command.ts";
 
 const freePorts = ["--metrics-bind-address", "--health-probe-bind-address", "--status-bind-address"].map(
   (flag) => `${flag}=127.0.0.1:0`,
@@ -63,10 +64,8 @@ async function runUntil(argv: readonly string[], during: (terminal: MemoryTermin
 }
 
 /** Runs `stalewatch run` with settings that it rejects. */
-async function runFails(...argv: string[]): Promise<{ code: number; err: string }> {
-  const terminal = memoryTerminal();
-  const code = await main(["run", "--log-level=error", ...argv], { terminal });
-  return { code, err: terminal.stderr() };
+function runFails(...argv: string[]) {
+  return stalewatch("run", "--log-level=error", ...argv);
 }
 
 async function listen(server: Server): Promise<number> {
@@ -227,11 +226,7 @@ describe("stalewatch run ends immediately with", () => {
   });
 });
 
-async function doctor(...argv: string[]): Promise<{ code: number; out: string }> {
-  const terminal = memoryTerminal();
-  const code = await main(["doctor", "--kubeconfig", kubeconfig(), ...argv], { terminal });
-  return { code, out: terminal.stdout() };
-}
+const doctor = (...argv: string[]) => stalewatch("doctor", "--kubeconfig", kubeconfig(), ...argv);
 
 describe("stalewatch doctor", () => {
   it("prints a line per check and exits with 0 if all succeed", async () => {

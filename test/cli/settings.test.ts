@@ -1,25 +1,11 @@
 import { Command } from "commander";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { declareFlags, type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
 import { metricsAddress, runFlags, type RunSettings } from "../../src/cli/flags/run.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
 import { commands } from "../../src/cli/main.ts";
 import { renderFlagsPage } from "../../scripts/generate/flags-doc.ts";
-
-let folder: string;
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "stalewatch-settings-"));
-});
-afterAll(() => rmSync(folder, { recursive: true }));
-
-function file(name: string, text: string): string {
-  const path = join(folder, name);
-  writeFileSync(path, text);
-  return path;
-}
+import { fileOf } from "../monitor/sources/files.ts";
 
 async function settings(argv: string[], env: Record<string, string> = {}): Promise<RunSettings> {
   const command = new Command("run").exitOverride();
@@ -41,7 +27,7 @@ describe("the address for metrics", () => {
 
 describe("a setting", () => {
   it("comes from its flag, its variable, the file or its default, in this order", async () => {
-    const path = file("order.yaml", "sync-period: 3m\nconcurrency: 7\n");
+    const path = fileOf("sync-period: 3m\nconcurrency: 7\n", "order.yaml");
     const env = { STALEWATCH_SYNC_PERIOD: "2m" };
     expect(await settings(["--sync-period", "1m", "--config", path], env)).toMatchObject({ syncPeriodMs: 60_000 });
     expect(await settings(["--config", path], env)).toMatchObject({ syncPeriodMs: 120_000 });
@@ -51,7 +37,7 @@ describe("a setting", () => {
   });
 
   it("accepts several values as flags, with commas and as lists", async () => {
-    const path = file("lists.yaml", "namespace: [a, b]\nfeature-gates:\n  StaleControllerConsistencyJob: false\n");
+    const path = fileOf("namespace: [a, b]\nfeature-gates:\n  StaleControllerConsistencyJob: false\n", "lists.yaml");
     expect(await settings(["--namespace", "a", "-n", "b,c"])).toMatchObject({ namespaces: ["a", "b", "c"] });
     expect(await settings([], { STALEWATCH_NAMESPACE: "a,b" })).toMatchObject({ namespaces: ["a", "b"] });
     expect(await settings(["--config", path])).toMatchObject({
@@ -64,7 +50,7 @@ describe("a setting", () => {
   it("can be a switch, with or without a value", async () => {
     expect(await settings(["--trace-noop"])).toMatchObject({ traceNoop: true });
     expect(await settings(["--metrics-secure=false"])).toMatchObject({ metricsSecure: false });
-    expect(await settings(["--config", file("switch.yaml", "metrics-secure: false")])).toMatchObject({
+    expect(await settings(["--config", fileOf("metrics-secure: false", "switch.yaml")])).toMatchObject({
       metricsSecure: false,
     });
   });
@@ -115,7 +101,7 @@ describe("an invalid setting", () => {
     ["nested.yaml", "[".repeat(200_000), /nested\.yaml is larger than 128 KiB: \S+/],
     ["broken.yaml", "a: 1\nb: [1,\n", /broken\.yaml line \d is not valid YAML: \S+/],
   ])("in %s is named with the file, on one line", async (name, text, message) => {
-    const failed = settings(["--config", file(name, text)]);
+    const failed = settings(["--config", fileOf(text, name)]);
     await expect(failed).rejects.toThrow(message);
     await expect(failed).rejects.toThrow(/^[^\n]*$/);
   });
@@ -126,19 +112,19 @@ describe("an invalid setting", () => {
     ["the header of a block", "a: 1\npassword: |s3cret\n  x", 2],
     ["an escape sequence", 'a: 1\npassword: "\\s3cret"', 2],
   ])("in a file that is not valid YAML is named with file and line, without quoting it: %s", async (_, text, line) => {
-    const thrown: unknown = await settings(["--config", file("secret.yaml", text)]).catch((error: unknown) => error);
+    const thrown: unknown = await settings(["--config", fileOf(text, "secret.yaml")]).catch((error: unknown) => error);
     expect(String(thrown)).toMatch(new RegExp(`secret\\.yaml line ${line} is not valid YAML: \\S+`));
     expect(String(thrown)).not.toMatch(/s3cret|\n/);
   });
 
   it.each(["constructor", "__proto__", "toString"])("cannot be %s in any map of a file", async (key) => {
     const map = `{name: a, url: "http://127.0.0.1/metrics", ${key}: {}}`;
-    const thresholds = file("thresholds.yaml", `- {check: image-pull, warning: 5m, ${key}: {}}`);
-    const owners = file("owners.yaml", `- {version: v1, kind: A, resource: as, jobs: {${key}: {}}}`);
+    const thresholds = fileOf(`- {check: image-pull, warning: 5m, ${key}: {}}`, "thresholds.yaml");
+    const owners = fileOf(`- {version: v1, kind: A, resource: as, jobs: {${key}: {}}}`, "owners.yaml");
     for (const argv of [
-      ["--config", file("config.yaml", `${key}: {}`)],
-      ["--config", file("targets.yaml", `targets: [${map}]`)],
-      ["--config", file("target.yaml", `target: {${key}: {}}`)],
+      ["--config", fileOf(`${key}: {}`, "config.yaml")],
+      ["--config", fileOf(`targets: [${map}]`, "targets.yaml")],
+      ["--config", fileOf(`target: {${key}: {}}`, "target.yaml")],
       ["--thresholds", thresholds],
       ["--owners", owners],
     ]) {

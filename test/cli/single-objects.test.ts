@@ -1,14 +1,13 @@
 // What `stalewatch jobs` says about objects in a dump that have no Job.
 import { expect, it } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
+import { runCommand } from "./run-command.ts";
 
 const CREATED = "2026-01-02T03:00:00Z";
 
-async function ask(items: readonly object[], ...argv: string[]): Promise<{ code: number; out: string }> {
+function ask(items: readonly object[], ...argv: string[]) {
   const terminal = memoryTerminal({}, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
-  const code = await main([...argv, "-f", "-", "--at", "2026-01-02T04:00:00Z"], { terminal });
-  return { code, out: terminal.stdout() };
+  return runCommand([...argv, "-f", "-", "--at", "2026-01-02T04:00:00Z"], terminal);
 }
 
 function metadata(name: string): object {

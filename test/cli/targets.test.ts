@@ -1,22 +1,13 @@
 import { Command } from "commander";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { declareFlags } from "../../src/cli/flags/definition.ts";
 import { runFlags, type RunSettings } from "../../src/cli/flags/run.ts";
 import { readSettings } from "../../src/cli/flags/settings.ts";
 import { targetSpecs } from "../../src/cli/flags/targets.ts";
-
-let folder: string;
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "stalewatch-targets-"));
-});
-afterAll(() => rmSync(folder, { recursive: true }));
+import { fileOf } from "../monitor/sources/files.ts";
 
 async function specs(argv: readonly string[], yaml = "", env: Record<string, string> = {}) {
-  const path = join(folder, "config.yaml");
-  writeFileSync(path, yaml);
+  const path = fileOf(yaml, "config.yaml");
   const command = new Command("run").exitOverride().configureOutput({ writeErr() {} });
   declareFlags(command, runFlags);
   command.parse([...argv, "--config", path], { from: "user" });

@@ -1,11 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import { measureWithPrometheus, type Query, type Ranking } from "../../src/monitor/tune/index.ts";
 import type { Measurement } from "../../src/runtime/tuning/index.ts";
 import { fakePrometheus, NOW, type Queue, samplesOf } from "../monitor/tune/fake-prometheus.ts";
 import { scrapes } from "../monitor/tune/scrapes.ts";
 import { LoopbackServer } from "../runtime/kube/loopback-server.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
+import { stalewatch } from "./run-command.ts";
 
 const QUEUES: readonly Queue[] = [
   ["gone", "shop", scrapes(150, () => ({ adds: 300 }))],
@@ -25,9 +24,8 @@ const QUEUES: readonly Queue[] = [
 
 async function tune(...args: string[]): Promise<{ code: number; text: string }> {
   await using server = await LoopbackServer.start(fakePrometheus(QUEUES));
-  const terminal = memoryTerminal();
-  const code = await main(["tune", `--prometheus=${server.url}`, ...args], { terminal });
-  return { code, text: terminal.stdout() + terminal.stderr() };
+  const { code, out, err } = await stalewatch("tune", `--prometheus=${server.url}`, ...args);
+  return { code, text: out + err };
 }
 
 it("starts with a summary, and has a row only for the controllers that need a change", async () => {

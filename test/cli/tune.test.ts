@@ -2,18 +2,16 @@ import type { RequestListener } from "node:http";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { sleep } from "../../src/runtime/base/index.ts";
-import { main } from "../../src/cli/index.ts";
 import { Controller, defineInterval, Manager, resources } from "../../src/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import type { Recommendation } from "../../src/runtime/tuning/index.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { certificate, LoopbackServer } from "../runtime/kube/loopback-server.ts";
+import { stalewatch } from "./run-command.ts";
 
 async function tune(args: string): Promise<{ code: number; text: string }> {
-  const terminal = memoryTerminal();
-  const code = await main(["tune", ...args.trim().split(/ +/)], { terminal });
-  return { code, text: terminal.stdout() + terminal.stderr() };
+  const { code, out, err } = await stalewatch("tune", ...args.trim().split(/ +/));
+  return { code, text: out + err };
 }
 
 const answerTo = async (args: string): Promise<Recommendation> =>

@@ -1,9 +1,8 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import { doneJob, folderOf, jsonList, wireJob, type WireObject, wirePod } from "../monitor/sources/files.ts";
 import { after } from "../monitor/sources/recordings.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
+import { stalewatch } from "./run-command.ts";
 
 const type = { group: "example.com", version: "v1", kind: "DataRun", resource: "dataruns" };
 const done = doneJob("a");
@@ -17,12 +16,10 @@ const ownerReferences = [{ apiVersion: "example.com/v1", kind: "DataRun", name: 
 const owned = { ...done, metadata: { ...done.metadata, ownerReferences } };
 
 /** The last argument is a flag that takes the file of the settings. */
-async function run(argv: readonly string[], settings: readonly object[], objects: readonly WireObject[]) {
+function run(argv: readonly string[], settings: readonly object[], objects: readonly WireObject[]) {
   const folder = folderOf({ settings: JSON.stringify(settings), dump: jsonList(objects) });
-  const terminal = memoryTerminal();
   const files = [join(folder, "settings"), "-f", join(folder, "dump")];
-  const code = await main([...argv, ...files, "--at", after(60)], { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
+  return stalewatch(...argv, ...files, "--at", after(60));
 }
 
 const ownersOf = (fields: object) => run(["jobs", "--exit-code", "--owners"], [{ ...type, ...fields }], [owned, owner]);

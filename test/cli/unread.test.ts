@@ -1,32 +1,17 @@
-import { once } from "node:events";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
-import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
-import { main } from "../../src/cli/index.ts";
+import { describe, expect, it } from "vitest";
 import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
 import { type Resource, resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { breakLabelledObjects } from "../monitor/broken-watches.ts";
-import { doneJob, folderOf, jsonList, wireJob, wirePod } from "../monitor/sources/files.ts";
+import { doneJob, fileOf, folderOf, jsonList, wireJob, wirePod } from "../monitor/sources/files.ts";
 import { addJob, addPod } from "../monitor/jobs/rig.ts";
 import { startSidecar } from "../monitor/sidecar/rig.ts";
-import { memoryTerminal } from "./memory-terminal.ts";
-
-interface Result {
-  readonly code: number;
-  readonly out: string;
-  readonly err: string;
-}
-
-async function run(...argv: string[]): Promise<Result> {
-  const terminal = memoryTerminal();
-  const code = await main(argv, { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
-}
+import { type Result, stalewatch } from "./run-command.ts";
+import { serve } from "./serve.ts";
+import { kubeconfigText } from "../runtime/kube/temporary-files.ts";
 
 function jobs(...argv: string[]): Promise<Result> {
-  return run("jobs", "--exit-code", ...argv);
+  return stalewatch("jobs", "--exit-code", ...argv);
 }
 
 const UNKNOWN = "Cannot determine whether Jobs are stuck";
@@ -34,26 +19,16 @@ const HEALTHY = "No stuck Jobs found: 2 of 2 Jobs healthy.";
 const STARTED = "2026-01-01T00:00:00Z";
 const RUNS = { group: "example.com", version: "v1", kind: "Run", resource: "runs" };
 
-async function serve(answerTo: (path: string) => object): Promise<string> {
-  const server = createServer(({ url = "" }, response) => {
+function serveJson(answerTo: (path: string) => object): Promise<string> {
+  return serve(({ url = "" }, response) => {
     response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(answerTo(url)));
   });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  onTestFinished(() => {
-    server.closeAllConnections();
-    server.close();
-  });
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
 function addRunningJobs(cluster: EmbeddedCluster): void {
   for (const name of ["a", "b"]) {
     addPod(cluster, name, addJob(cluster, name, { status: { startTime: STARTED, active: 1, ready: 1 } }).uid);
   }
-}
-
-function fileOf(text: string): string {
-  return join(folderOf({ file: text }), "file");
 }
 
 /** The type that cannot be listed, the HTTP status, the exit code and the summary line. */
@@ -73,7 +48,7 @@ describe("what was not read in a cluster", () => {
     cluster.faults.failRequests({ match: { resource }, status });
     const argv = ["--kubeconfig", fileOf(cluster.kubeconfig())];
     expect(await jobs(...argv)).toMatchObject({ code, out: `${summary}\n` });
-    expect((await run("jobs", ...argv)).code).toBe(0);
+    expect((await stalewatch("jobs", ...argv)).code).toBe(0);
   });
 
   it.each([
@@ -108,16 +83,11 @@ const lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: {
 const cronJob = { apiVersion: "batch/v1", kind: "CronJob", metadata: { name: "c", namespace: "shop", uid: "c" } };
 
 async function clusterWith(items: Readonly<Record<string, readonly object[]>>): Promise<readonly string[]> {
-  const server = await serve((path) => {
+  const server = await serveJson((path) => {
     const resource = /(\w+)(?:\?|$)/.exec(path)?.[1] ?? "";
     return { kind: "List", metadata: { resourceVersion: "1" }, items: items[resource] ?? [] };
   });
-  const config = {
-    "current-context": "a",
-    contexts: [{ name: "a", context: { cluster: "a" } }],
-    clusters: [{ name: "a", cluster: { server } }],
-  };
-  return ["--kubeconfig", fileOf(JSON.stringify(config))];
+  return ["--kubeconfig", fileOf(kubeconfigText({ server }))];
 }
 
 describe("an undecodable object in a cluster", () => {
@@ -131,7 +101,7 @@ describe("an undecodable object in a cluster", () => {
   });
 
   it("is no reason to say that there are no CronJobs", async () => {
-    const { out } = await run("cronjobs", ...(await clusterWith({ cronjobs: [{ ...cronJob, spec: 7 }] })));
+    const { out } = await stalewatch("cronjobs", ...(await clusterWith({ cronjobs: [{ ...cronJob, spec: 7 }] })));
     expect(out).toBe("Cannot determine whether there are CronJobs. Not read: cronjobs.batch.\n");
   });
 });
@@ -215,7 +185,7 @@ describe("what a sidecar has not read", () => {
     [["cannot list leases.v1.coordination.k8s.io: no"], 0, `${HEALTHY} Not read: leases.coordination.k8s.io.`],
   ])("an older sidecar with the notes %j", async (notes, code, summary) => {
     const counts = { running: 1, succeeded: 1, failed: 0, stuck: 0, queued: 0 };
-    const url = await serve(() => ({ objects: { jobs: 2 }, healthy: 2, counts, findings: [], groups: [], notes }));
+    const url = await serveJson(() => ({ objects: { jobs: 2 }, healthy: 2, counts, findings: [], groups: [], notes }));
     const err = notes.map((note) => `warning: ${note}\n`).join("");
     expect(await jobs("--sidecar", url)).toEqual({ code, out: `${summary}\n`, err });
   });
@@ -286,6 +256,6 @@ describe("what was not read in a recording", () => {
       ...line,
     }));
     const path = fileOf(lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
-    expect(await run("replay", path, "--until", "2026-01-04T00:00:00Z")).toMatchObject({ code: 0, out });
+    expect(await stalewatch("replay", path, "--until", "2026-01-04T00:00:00Z")).toMatchObject({ code: 0, out });
   });
 });

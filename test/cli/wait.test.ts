@@ -1,12 +1,11 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import type { Transport } from "../../src/runtime/base/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { simulateJobs } from "../../src/testing/index.ts";
 import { addJob, addPod } from "../monitor/jobs/rig.ts";
 import { withLogs } from "../monitor/logs/kubelet.ts";
-import { folderOf } from "../monitor/sources/files.ts";
+import { fileOf, folderOf } from "../monitor/sources/files.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 import {
   cluster,
@@ -22,6 +21,7 @@ import {
   start,
   useCluster,
 } from "./wait-rig.ts";
+import { runCommand } from "./run-command.ts";
 
 function rejectedJob(name: string, message: string): void {
   const { uid } = addJob(cluster, name, { status: { startTime: now() } });
@@ -68,13 +68,9 @@ function withLog(status: number): Transport {
   return withLogs(() => (status === 200 ? "step 1\nstep 2\n" : status), cluster.transport());
 }
 
-async function run(line: string, terminal = memoryTerminal(), signal = new AbortController().signal) {
-  const kubeconfig = join(folderOf({ kubeconfig: cluster.kubeconfig() }), "kubeconfig");
-  const code = await main(["wait", "--kubeconfig", kubeconfig, ...line.split(" ").filter(Boolean)], {
-    terminal,
-    signal,
-  });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
+function run(line: string, terminal = memoryTerminal(), signal = new AbortController().signal) {
+  const argv = ["wait", "--kubeconfig", fileOf(cluster.kubeconfig()), ...line.split(" ").filter(Boolean)];
+  return runCommand(argv, terminal, signal);
 }
 
 describe("waiting for Jobs", () => {

@@ -1,18 +1,17 @@
 // What the commands say about objects in a dump whose status was cut off.
 import { describe, expect, it } from "vitest";
-import { main } from "../../src/cli/index.ts";
 import type { ControllersAnswer } from "../../src/monitor/controllers/index.ts";
 import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
+import { runCommand } from "./run-command.ts";
 
 const CREATED = "2026-01-02T03:00:00Z";
 const TRACKING = "batch.kubernetes.io/job-tracking";
 const spec = { restartPolicy: "Never", containers: [{ name: "main", image: "busybox" }] };
 
-async function ask(items: readonly object[], ...argv: string[]): Promise<{ code: number; out: string }> {
+function ask(items: readonly object[], ...argv: string[]) {
   const terminal = memoryTerminal({}, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
-  const code = await main([...argv, "-f", "-", "--at", "2026-01-02T05:00:00Z"], { terminal });
-  return { code, out: terminal.stdout() };
+  return runCommand([...argv, "-f", "-", "--at", "2026-01-02T05:00:00Z"], terminal);
 }
 
 function metadata(name: string, more: object): object {
@@ -63,7 +62,7 @@ it.each([
 
 it.each(["load", "pod/load-x", "cronjob/often"])("jobs %s finds the object, and cannot tell", async (name) => {
   const items = [job(), pod(), cronJob];
-  expect(await ask(items, "jobs", name)).toEqual({ code: 0, out: expect.stringContaining("Cannot determine") });
+  expect(await ask(items, "jobs", name)).toMatchObject({ code: 0, out: expect.stringContaining("Cannot determine") });
   expect((await ask(items, "jobs", name, "--exit-code")).code).toBe(1);
 });
 

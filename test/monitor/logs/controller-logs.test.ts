@@ -3,16 +3,15 @@ import { join } from "node:path";
 import { trace } from "@opentelemetry/api";
 import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { main } from "../../../src/cli/index.ts";
 import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
 import type { SidecarOptions } from "../../../src/monitor/sidecar/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { memoryTerminal } from "../../cli/memory-terminal.ts";
 import { addJob } from "../jobs/rig.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
 import { folderOf } from "../sources/files.ts";
 import { type Logs, withLogs } from "./kubelet.ts";
 import { addOperator, logAt, type Operator, refusedLine, registerRoles, type Writer } from "./operators.ts";
+import { stalewatch } from "../../cli/run-command.ts";
 
 const NAME = "widget-operator";
 const MINUTE = 60_000;
@@ -62,9 +61,7 @@ function rowIn({ controllers }: ControllersAnswer): ControllerView | undefined {
 const row = async (): Promise<ControllerView | undefined> => rowIn(await sidecar.json("/api/v1/controllers"));
 
 async function printed(...flags: readonly string[]): Promise<string> {
-  const terminal = memoryTerminal();
-  await main(["controllers", NAME, `--sidecar=${sidecar.urls.status}`, ...flags], { terminal });
-  return terminal.stdout();
+  return (await stalewatch("controllers", NAME, `--sidecar=${sidecar.urls.status}`, ...flags)).out;
 }
 
 describe("a sidecar with --controller-logs", () => {

@@ -1,10 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { main } from "../../../src/cli/index.ts";
 import type { CronJobsAnswer } from "../../../src/monitor/cronjobs/index.ts";
 import { type CronJob, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { memoryTerminal } from "../../cli/memory-terminal.ts";
 import { type Rig, startSidecar } from "./rig.ts";
+import { stalewatch } from "../../cli/run-command.ts";
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
@@ -81,9 +80,8 @@ describe("CronJobs in a sidecar", () => {
       ["export-2", "failed"],
       ["export-1", "succeeded"],
     ]);
-    const terminal = memoryTerminal();
-    await main(["cronjobs", "--sidecar", sidecar.urls.status ?? "", "-o", "json"], { terminal });
-    expect(JSON.parse(terminal.stdout())).toEqual(answer);
+    const { out } = await stalewatch("cronjobs", "--sidecar", sidecar.urls.status ?? "", "-o", "json");
+    expect(JSON.parse(out)).toEqual(answer);
     expect(await metricsOf(sidecar)).toEqual({
       last_success_timestamp_seconds: Date.parse(lastSuccessAt) / 1_000,
       last_duration_seconds: 300,

@@ -1,15 +1,16 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { main } from "../../../src/cli/index.ts";
 import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
-import { folderOf } from "../sources/files.ts";
+import { fileOf, folderOf } from "../sources/files.ts";
 import { addJob, addPod, type PodDraft } from "../jobs/rig.ts";
 import { LoopbackServer } from "../../runtime/kube/loopback-server.ts";
 import { type Rig, startSidecar } from "./rig.ts";
+import { kubeconfigText } from "../../runtime/kube/temporary-files.ts";
+import { runCommand, stalewatch } from "../../cli/run-command.ts";
 
 let cluster: EmbeddedCluster;
 let sidecar: Rig;
@@ -56,15 +57,7 @@ const reported = async (rig = sidecar): Promise<string[]> =>
   (await answer(rig)).findings.map(({ object, state, severity }) => `${object.name} ${state} ${severity}`);
 const metrics = async (): Promise<string> => (await sidecar.get("metrics", "/metrics")).body;
 
-function jobs(...argv: string[]): Promise<{ code: number; out: string; err: string }> {
-  return jobsOn({}, ...argv);
-}
-
-async function jobsOn(screen: object, ...argv: string[]): Promise<{ code: number; out: string; err: string }> {
-  const terminal = { ...memoryTerminal(), ...screen };
-  const code = await main(["jobs", ...argv], { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
-}
+const jobs = (...argv: string[]) => stalewatch("jobs", ...argv);
 
 /** Returns the line below the table. Like the command of an alert, it gives an address without a scheme. */
 async function summary(): Promise<string | undefined> {
@@ -371,17 +364,10 @@ describe("stalewatch jobs", () => {
       };
       return void forward();
     });
-    const kubeconfig = JSON.stringify({
-      clusters: [{ name: "a", cluster: { server: server.url, "insecure-skip-tls-verify": true } }],
-      contexts: [{ name: "a", context: { cluster: "a" } }],
-      "current-context": "a",
-    });
-    const { out, err } = await jobsOn(
-      { isOutputTerminal: flags.includes("TERMINAL") },
-      `--kubeconfig=${join(folderOf({ kubeconfig }), "kubeconfig")}`,
-      "--request-timeout=2m",
-      ...flags.filter((flag) => flag !== "TERMINAL"),
-    );
+    const kubeconfig = fileOf(kubeconfigText({ server: server.url, cluster: { "insecure-skip-tls-verify": true } }));
+    const terminal = { ...memoryTerminal(), isOutputTerminal: flags.includes("TERMINAL") };
+    const argv = ["jobs", `--kubeconfig=${kubeconfig}`, "--request-timeout=2m"];
+    const { out, err } = await runCommand([...argv, ...flags.filter((flag) => flag !== "TERMINAL")], terminal);
     expect(err + out).toMatch(expected);
     expect(server.requests.filter(({ path }) => path.includes("/log"))).toHaveLength(flags.length);
   });

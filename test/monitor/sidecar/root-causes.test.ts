@@ -1,12 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { main } from "../../../src/cli/index.ts";
 import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { apiVersionOf, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { memoryTerminal } from "../../cli/memory-terminal.ts";
 import { folderOf, jsonList } from "../sources/files.ts";
 import { addJob, addPod } from "../jobs/rig.ts";
 import { type Rig, startSidecar } from "./rig.ts";
+import { stalewatch } from "../../cli/run-command.ts";
 
 const MINUTE = 60_000;
 
@@ -136,9 +135,8 @@ describe("a blocked CronJob", () => {
     const pods = JSON.stringify({ apiVersion: "v1", kind: "PodList", items: [] });
     const folder = folderOf({ "all.json": jsonList(items), "pods.json": pods });
     await cluster.settle({ advance: 5 * MINUTE });
-    const terminal = memoryTerminal();
-    await main(["jobs", "-f", folder, `--at=${time()}`], { terminal });
-    expect(terminal.stdout() + terminal.stderr()).toMatch(
+    const { out, err } = await stalewatch("jobs", "-f", folder, `--at=${time()}`);
+    expect(out + err).toMatch(
       /Job\/run-0 .* quota-exceeded .* Also CronJob\/export \(run-blocked\): Job run-0 is still active/,
     );
   });

@@ -1,5 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -9,6 +8,7 @@ import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { addJob } from "../jobs/rig.ts";
 import { type Rig, startSidecar } from "./rig.ts";
+import { folderOf } from "../sources/files.ts";
 
 const MINUTE = 60_000;
 const STARTED = "2026-01-01T00:00:00Z";
@@ -19,14 +19,11 @@ let cluster: EmbeddedCluster;
 let dir: string;
 
 beforeEach(async () => {
-  dir = mkdtempSync(join(tmpdir(), "stalewatch-ages-"));
+  dir = folderOf({});
   // It would delete the Workload of the missing Job.
   cluster = await EmbeddedCluster.start({ garbageCollector: false });
 });
-afterEach(async () => {
-  await cluster[Symbol.asyncDispose]();
-  rmSync(dir, { recursive: true });
-});
+afterEach(() => cluster[Symbol.asyncDispose]());
 
 /** A state without a timestamp in the API. */
 interface Incident {

@@ -1,16 +1,12 @@
 // Dumps as people hand them over: redacted, pasted, cut, or in a support bundle.
-import { join } from "node:path";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { main } from "../../../src/cli/index.ts";
-import { memoryTerminal } from "../../cli/memory-terminal.ts";
 import { ago, changed, condition, deployment, maker, NOW } from "../controllers/small-dumps.ts";
 import { trials } from "../../trials.ts";
 import { tar, zip } from "./archives.ts";
-import { folderOf } from "./files.ts";
-
-const fileOf = (content: Uint8Array): string => join(folderOf({ dump: content }), "dump");
+import { fileOf, folderOf } from "./files.ts";
+import { stalewatch } from "../../cli/run-command.ts";
 
 // oxlint-disable-next-line typescript/no-explicit-any -- the damages change any field
 type Item = Record<string, any>;
@@ -51,16 +47,8 @@ function run(name: string, exitCode: number, namespace = "shop"): Item[] {
 const silent = (name: string): Item =>
   maker("apps/v1", "Deployment")(name, { ...changed("1h"), spec: { replicas: 1 }, status: { observedGeneration: 1 } });
 
-async function ask(
-  command: string,
-  path: string,
-  ...flags: string[]
-): Promise<{ code: number; out: string; err: string }> {
-  const terminal = memoryTerminal();
-  const code = await main([command, "-f", path, `--at=${new Date(NOW).toISOString()}`, "--exit-code", ...flags], {
-    terminal,
-  });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
+function ask(command: string, path: string, ...flags: string[]) {
+  return stalewatch(command, "-f", path, `--at=${new Date(NOW).toISOString()}`, "--exit-code", ...flags);
 }
 
 /** Undefined if the answer says that it is incomplete, or refuses. */

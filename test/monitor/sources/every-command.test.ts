@@ -1,13 +1,12 @@
-import { join } from "node:path";
 import { Readable } from "node:stream";
 import { constants, gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { main } from "../../../src/cli/index.ts";
 import type { ReplayAnswer } from "../../../src/monitor/answers/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
 import { type Files, tar, zip } from "./archives.ts";
-import { doneJob, folderOf, jsonList, wireJob, wirePod } from "./files.ts";
+import { doneJob, fileOf, folderOf, jsonList, wireJob, wirePod } from "./files.ts";
 import { after, end, event, type Line, listed } from "./recordings.ts";
+import { runCommand } from "../../cli/run-command.ts";
 
 const job = wireJob("export");
 const pod = wirePod("export-x", job, "ImagePullBackOff");
@@ -21,15 +20,9 @@ const objects = [job, pod, cronJob];
 
 const textOf = (lines: readonly Line[]): string => lines.map((line) => `${JSON.stringify(line)}\n`).join("");
 const recording = textOf([listed(0, objects), end(20)]);
-const fileOf = (content: string | Uint8Array): string => join(folderOf({ file: content }), "file");
 
-async function run(
-  argv: readonly string[],
-  input: string | Uint8Array = "",
-): Promise<{ code: number; out: string; err: string }> {
-  const terminal = memoryTerminal();
-  const code = await main([...argv], { terminal: { ...terminal, stdin: Readable.from([Buffer.from(input)]) } });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
+function run(argv: readonly string[], input: string | Uint8Array = "") {
+  return runCommand(argv, { ...memoryTerminal(), stdin: Readable.from([Buffer.from(input)]) });
 }
 
 describe.each([
@@ -46,7 +39,7 @@ describe.each([
     expect(expected).toMatchObject({ code: 0, out: expect.stringMatching(row) });
     expect(expected.err).not.toContain("warning");
     const archives = [await zip(files), gzipSync(await tar(files))];
-    for (const path of [folderOf(files), ...archives.map(fileOf)])
+    for (const path of [folderOf(files), ...archives.map((archive) => fileOf(archive))])
       expect(await run([...command, path])).toEqual(expected);
     for (const input of [recording, ...archives]) expect(await run([...command, "-"], input)).toEqual(expected);
   });

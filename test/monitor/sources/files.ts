@@ -18,6 +18,11 @@ export function folderOf(files: Readonly<Record<string, string | Uint8Array>>): 
   return folder;
 }
 
+/** Creates a file for the duration of the test, and returns its path. */
+export function fileOf(content: string | Uint8Array, name: string = "file"): string {
+  return join(folderOf({ [name]: content }), name);
+}
+
 /** Reads the text from standard input. `now` is an hour after `CREATED`. */
 export async function dumpOf(text: string | Uint8Array, chunk: number = 1 << 16): Promise<Dump> {
   const bytes = Buffer.from(text as string);

@@ -1,17 +1,14 @@
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { main } from "../../../src/cli/index.ts";
-import { memoryTerminal } from "../../cli/memory-terminal.ts";
-import { doneJob, folderOf, jsonList, NO_PODS, wireJob, type WireObject, wirePod, yamlList } from "./files.ts";
+import { doneJob, fileOf, jsonList, NO_PODS, wireJob, type WireObject, wirePod, yamlList } from "./files.ts";
+import { stalewatch } from "../../cli/run-command.ts";
 
 const CREATED = "2026-01-02T03:04:05Z";
 
 async function ask(command: string, text: string, ...argv: string[]) {
-  const terminal = memoryTerminal();
-  const file = join(folderOf({ dump: text }), "dump");
-  const code = await main([command, "-f", file, "--at=2026-01-02T05:00:00Z", ...argv], { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr().replaceAll(file, "dump") };
+  const file = fileOf(text);
+  const { code, out, err } = await stalewatch(command, "-f", file, "--at=2026-01-02T05:00:00Z", ...argv);
+  return { code, out, err: err.replaceAll(file, "dump") };
 }
 
 const jobs = (text: string, ...argv: string[]) => ask("jobs", text, "--exit-code", ...argv);

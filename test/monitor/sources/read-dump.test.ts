@@ -130,7 +130,7 @@ describe("a dump", () => {
     });
     await expect(reading).rejects.toMatchObject({
       code: "FILE_UNREADABLE",
-      message: /^cannot read \/no\/such\/file/,
+      message: expect.stringMatching(/^cannot read \/no\/such\/file/),
     });
   });
 });

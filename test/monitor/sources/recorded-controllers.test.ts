@@ -2,7 +2,6 @@ import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { getDefaultHighWaterMark, Readable, setDefaultHighWaterMark } from "node:stream";
 import { beforeEach, describe, expect, it } from "vitest";
-import { main } from "../../../src/cli/index.ts";
 import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
 import type { Profile } from "../../../src/monitor/profiles/index.ts";
 import { record } from "../../../src/monitor/sources/index.ts";
@@ -10,11 +9,11 @@ import { replayRecording } from "../../../src/monitor/answers/index.ts";
 import { resolveEnv } from "../../../src/runtime/base/index.ts";
 import { Discovery, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { memoryTerminal } from "../../cli/memory-terminal.ts";
 import { startSidecar } from "../sidecar/rig.ts";
 import { doneJob, folderOf } from "./files.ts";
 import { after, end, type Line, listed, replay } from "./recordings.ts";
 import { controllersInFiles } from "../answers.ts";
+import { stalewatch } from "../../cli/run-command.ts";
 
 const widgets = { group: "example.com", version: "v1", kind: "Widget", resource: "widgets" };
 const profile: Profile = { group: "example.com", resource: "widgets", acknowledges: ["status.seen"], tested: true };
@@ -117,11 +116,8 @@ describe("the controllers in a recording", () => {
     expect(live.map(widgetIn)).toEqual(["pending", "ok", "ok", "ok", "pending", "critical", "ok"]);
     for (const expected of live) expect(await answerAt(path, Date.parse(expected.at))).toEqual(expected);
 
-    const terminal = memoryTerminal();
-    await main(["replay", path], { terminal });
-    expect(terminal.stdout()).toMatch(
-      /Controllers:\n.*\n.* widget +raised +critical +no-answer .*\n.* widget +cleared /,
-    );
+    const { out } = await stalewatch("replay", path);
+    expect(out).toMatch(/Controllers:\n.*\n.* widget +raised +critical +no-answer .*\n.* widget +cleared /);
 
     // An earlier release skips the new lines.
     const lines = readFileSync(path, "utf8").trimEnd().split("\n");

@@ -5,12 +5,22 @@ import { gzipSync } from "node:zlib";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { main } from "../../../src/cli/index.ts";
 import { type Dump, readDump } from "../../../src/monitor/sources/index.ts";
-import { memoryTerminal } from "../../cli/memory-terminal.ts";
 import { trials } from "../../trials.ts";
 import { type Files, tar, zip } from "./archives.ts";
-import { doneJob, dumpOf, folderOf, jsonList, NOW, wireJob, type WireObject, wirePod, yamlList } from "./files.ts";
+import {
+  doneJob,
+  dumpOf,
+  fileOf,
+  folderOf,
+  jsonList,
+  NOW,
+  wireJob,
+  type WireObject,
+  wirePod,
+  yamlList,
+} from "./files.ts";
+import { stalewatch } from "../../cli/run-command.ts";
 
 const job = wireJob("export-1");
 const pod = wirePod("export-1-x", job, "ImagePullBackOff");
@@ -28,13 +38,8 @@ function jobs(...paths: string[]): ReturnType<typeof run> {
   return run("--at=2026-01-02T03:20:05Z", ...paths.flatMap((path) => ["-f", path]));
 }
 
-async function run(...argv: string[]): Promise<{ code: number; out: string; err: string }> {
-  const terminal = memoryTerminal();
-  const code = await main(["jobs", ...argv], { terminal });
-  return { code, out: terminal.stdout(), err: terminal.stderr() };
-}
+const run = (...argv: string[]) => stalewatch("jobs", ...argv);
 
-const fileOf = (content: string | Uint8Array): string => join(folderOf({ dump: content }), "dump");
 const replaced = (bytes: Buffer, from: string, to: string): Buffer =>
   Buffer.from(bytes.toString("latin1").replaceAll(from, to), "latin1");
 

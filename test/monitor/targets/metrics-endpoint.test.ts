@@ -1,9 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import type { IncomingHttpHeaders, RequestListener } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import {
   MetricsEndpoint,
   type MetricsEndpointOptions,
@@ -11,18 +10,7 @@ import {
   ScrapeError,
 } from "../../../src/monitor/targets/index.ts";
 import { certificates, MetricsServer } from "./metrics-server.ts";
-
-let folder: string;
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "stalewatch-scrape-"));
-});
-afterAll(() => rmSync(folder, { recursive: true }));
-
-function file(name: string, text: string): string {
-  const path = join(folder, name);
-  writeFileSync(path, text);
-  return path;
-}
+import { fileOf, folderOf } from "../sources/files.ts";
 
 const PAGE = 'up{a="b"} 1\ndown 2\n';
 
@@ -92,10 +80,10 @@ describe("a scrape", () => {
       tokens.push(request.headers.authorization);
       response.end(PAGE);
     });
-    const tokenFile = file("token", "first\n");
+    const tokenFile = fileOf("first\n");
     const endpoint = new MetricsEndpoint({ url: server.url, tokenFile });
     await read(endpoint);
-    file("token", "second");
+    writeFileSync(tokenFile, "second");
     await read(endpoint);
     await endpoint.close();
     expect(tokens).toEqual(["Bearer first", "Bearer second"]);
@@ -103,12 +91,12 @@ describe("a scrape", () => {
 
   it("reads the CA file every time, and can skip the verification", async () => {
     await using server = await MetricsServer.start(PAGE, "here");
-    const caFile = file("ca.crt", certificates.here.text);
+    const caFile = fileOf(certificates.here.text);
     const endpoint = new MetricsEndpoint({ url: server.url, caFile });
     await read(endpoint);
-    file("ca.crt", certificates.elsewhere.text);
+    writeFileSync(caFile, certificates.elsewhere.text);
     await expect(read(endpoint)).rejects.toThrow("not trusted");
-    file("ca.crt", certificates.here.text);
+    writeFileSync(caFile, certificates.here.text);
     await read(endpoint);
     await endpoint.close();
     await readOnce({ url: server.url, insecureSkipTlsVerify: true });
@@ -149,7 +137,7 @@ describe("a failed scrape", () => {
     ["closes the connection", cutsOff, "SCRAPE_CONNECTION_LOST", "connection lost"],
   ])("has a code and a remedy if the target %s", async (_, listener, code, words) => {
     await using server = await MetricsServer.start(listener);
-    const [found, message] = await failureOf({ url: server.url, tokenFile: file("secret", "s3cret") });
+    const [found, message] = await failureOf({ url: server.url, tokenFile: fileOf("s3cret") });
     expect(found).toBe(code);
     expect(message).toContain(words);
     expect(message).not.toContain("s3cret");
@@ -218,9 +206,10 @@ describe("a failed scrape", () => {
       expect(code).toBe("SCRAPE_CREDENTIALS");
       return message;
     };
-    expect(await credentials({ tokenFile: join(folder, "none") })).toContain(join(folder, "none"));
-    expect(await credentials({ tokenFile: file("empty", "\n") })).toContain("does not contain a token");
-    expect(await credentials({ tokenFile: file("two", "s3cret\r\nX-Evil: 1") })).not.toContain("s3cret");
+    const missing = join(folderOf({}), "none");
+    expect(await credentials({ tokenFile: missing })).toContain(missing);
+    expect(await credentials({ tokenFile: fileOf("\n") })).toContain("does not contain a token");
+    expect(await credentials({ tokenFile: fileOf("s3cret\r\nX-Evil: 1") })).not.toContain("s3cret");
     const broken = { certFile: certificates.here.certFile, keyFile: certificates.elsewhere.keyFile };
     expect(await credentials(broken)).toContain("--target-cert-file");
   });

@@ -1,5 +1,4 @@
 import { readFileSync, truncateSync } from "node:fs";
-import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { stringify } from "yaml";
 import { MAX_PEM_BYTES, pemOf } from "../../../src/runtime/kube/auth/credential-values.ts";
@@ -7,12 +6,11 @@ import { KubeClient, loadCluster } from "../../../src/runtime/kube/index.ts";
 import { parseKubeconfig, readKubeconfig } from "../../../src/runtime/kube/auth/kubeconfig-file.ts";
 import { selfSignedPair } from "../../../src/runtime/server/self-signed.ts";
 import { FILE_FORMS, SAVED_FORMS } from "../../file-forms.ts";
-import { folderOf } from "../../monitor/sources/files.ts";
+import { fileOf } from "../../monitor/sources/files.ts";
 import { LoopbackNetwork, tlsFile } from "./loopback-network.ts";
 import { kubeconfigText } from "./temporary-files.ts";
 
 const { cert } = selfSignedPair(0);
-const fileOf = (content: Uint8Array | string): string => join(folderOf({ file: content }), "file");
 
 const KUBECONFIG = {
   clusters: [{ name: "a", cluster: { server: "https://127.0.0.1:6443" } }],
