@@ -88,9 +88,9 @@ export function stackOf({ stack = "", message }: Error): string {
  */
 function originOf(thrown: unknown): string | undefined {
   if (!(thrown instanceof Error)) return undefined;
-  for (const [, frame = ""] of stackOf(thrown).matchAll(/^\s+at (?:.* \()?(.+:\d+:\d+)\)?$/gm)) {
-    if (/^node:|[\\/]node_modules[\\/]/.test(frame)) continue;
-    const path = frame.startsWith("file:") ? fileURLToPath(frame) : frame;
+  for (const [, file = "", position = ""] of stackOf(thrown).matchAll(/^\s+at (?:.* \()?(.+)(:\d+:\d+)\)?$/gm)) {
+    if (/^node:|[\\/]node_modules[\\/]/.test(file)) continue;
+    const path = (file.startsWith("file:") ? fileURLToPath(file) : file) + position;
     const folder = process.cwd() + sep;
     return oneLine(path.startsWith(folder) ? path.slice(folder.length) : path);
   }

@@ -91,6 +91,7 @@ describe("errorFields", () => {
   test.each([
     ["a function in the working directory", [`run (${process.cwd()}/src/run.ts:12:5)`], "src/run.ts:12:5"],
     ["a module", [`file://${process.cwd()}/src/my%20run.ts:12:5`], "src/my run.ts:12:5"],
+    ["a module with a query", [`file://${process.cwd()}/src/run.ts?v=2:12:5`], "src/run.ts:12:5"],
     ["another directory", ["async Run.start (/opt/app/run.js:1:2)"], "/opt/app/run.js:1:2"],
     [
       "a package and Node",
