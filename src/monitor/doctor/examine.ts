@@ -103,14 +103,14 @@ function* examineOpenTelemetry(variables: EnvironmentVariables): Generator<Diagn
 }
 
 async function* examineCluster(options: DoctorOptions): AsyncGenerator<Diagnosis> {
-  const { cluster, signal } = options;
+  const { cluster, clock, signal } = options;
   const client = new KubeClient({ transport: cluster.transport });
   const { gitVersion } = await client.serverVersion(signal);
   yield { check: "cluster", ok: true, message: `${cluster.server} is reachable` };
   yield { check: "version", ...examineVersion(gitVersion) };
   yield examineClock(await clockSkew(options));
 
-  const discovered = await new Discovery({ transport: cluster.transport }).read(signal);
+  const discovered = await new Discovery({ transport: cluster.transport, env: { clock } }).read(signal);
   if (discovered.failure !== undefined) throw discovered.failure as Error;
   for (const version of discovered.unread) yield examineUnread(version, options);
   yield* examineTypes(client, discovered, options);
