@@ -68,6 +68,7 @@ type SidecarSettings = Omit<
   | "holdsRoutine"
   | "keepsDeletedFailures"
   | "keepsLogsOf"
+  | "maxObjects"
   | "metricsBindAddress"
   | "ownerRules"
   | "selector"

@@ -24,8 +24,9 @@ let stack: AsyncDisposableStack;
 let requests: string[];
 /** Changes the text of responses about widgets. */
 let rewrite: ((text: string) => string) | undefined;
+let maxObjects: number | undefined;
 beforeEach(async () => {
-  [stack, requests, rewrite] = [new AsyncDisposableStack(), [], undefined];
+  [stack, requests, rewrite, maxObjects] = [new AsyncDisposableStack(), [], undefined, undefined];
   cluster = stack.use(await EmbeddedCluster.start());
   // The recorder must not wait for the disk: meanwhile, the virtual clock would advance.
   const highWaterMark = getDefaultHighWaterMark(false);
@@ -125,7 +126,8 @@ function typeOf({ observer }: Seen, resource = "widgets"): ProfiledType {
 
 function optionsOf(namespaces: readonly string[]) {
   const env = resolveEnv({ clock: cluster.clock, random: seededRandom(1) });
-  return { cluster: { server: "embedded", transport: transport() }, namespaces, version: "1", userAgent: "test", env };
+  const connection = { server: "embedded", transport: transport() };
+  return { cluster: connection, namespaces, maxObjects, version: "1", userAgent: "test", env };
 }
 
 function runUntilEnd(run: (signal: AbortSignal) => Promise<unknown>): () => Promise<void> {
@@ -192,7 +194,7 @@ const recorded: Open = async (namespaces = []) => {
   ];
   const problems: string[] = [];
   const onProblem = (problem: string): void => void problems.push(problem);
-  const scope = { namespaces, targets: [], targetIntervalMs: 1, ownerRules: [], discoverOwners: false };
+  const scope = { namespaces, maxObjects, targets: [], targetIntervalMs: 1, ownerRules: [], discoverOwners: false };
   const end = runUntilEnd((signal) =>
     record({ ...scope, client, discovery, path, onProblem, onNote: onProblem, env }, signal),
   );
@@ -211,11 +213,6 @@ const recorded: Open = async (namespaces = []) => {
     );
   };
 };
-
-function added(index: number): string {
-  const metadata = { name: `w${index}`, namespace: "default", uid: `${index}`, resourceVersion: "9" };
-  return `${JSON.stringify({ type: "ADDED", object: { metadata } })}\n`;
-}
 
 /** No digest can be made of an object without a name. */
 const withoutName = (name: string) => (text: string) => text.replaceAll(`"name":"${name}"`, '"name":""');
@@ -285,7 +282,9 @@ describe.each([
 
   it("leave out one with a million objects after one request", async () => {
     rewrite = claiming(1_000_000);
-    expect(stateOf(await once())).toEqual({ widgets: "too-many-objects", gadgets: 2 });
+    const seen = await once();
+    expect(stateOf(seen)).toEqual({ widgets: "too-many-objects", gadgets: 2 });
+    expect(messageOf(seen)).toContain("more than 50000 objects");
     expect(requestsFor("widgets")).toHaveLength(1);
   });
 
@@ -329,16 +328,15 @@ describe("a list of the types without a profile", () => {
   });
 
   it("counts the pages of an API that does not report how many objects remain", async () => {
-    const items = Array.from({ length: 10_000 }, (_, index) => ({ metadata: { name: `w${index}`, uid: `${index}` } }));
+    maxObjects = 50;
+    const items = Array.from({ length: 10 }, (_, index) => ({ metadata: { name: `w${index}`, uid: `${index}` } }));
     for (let index = 0; index < 500; index += 1) create("widgets", `more-${index}`);
     let token: unknown;
     rewrite = (text) => {
       token ??= (JSON.parse(text) as { metadata: Json }).metadata["continue"];
       return JSON.stringify({ metadata: { resourceVersion: "1", continue: token }, items });
     };
-    // The virtual clock advances while a large page is decoded.
-    const seen = await list({ timeoutMs: 600 * MINUTE });
-    expect(messageOf(seen)).toBe("it has more than 50000 objects: name it in --controllers to check it anyway");
+    expect(messageOf(await list())).toBe("it has more than 50 objects: name it in --controllers to check it anyway");
     expect(requestsFor("widgets")).toHaveLength(6);
   });
 
@@ -417,16 +415,17 @@ describe.each([
     expect(stateOf(await look())).toEqual({ widgets: "unreadable", gadgets: 2 });
   });
 
-  it("give up one that grows beyond 50,000 objects", async () => {
+  it("give up one that grows beyond the limit", async () => {
+    maxObjects = 50;
     const look = await open();
-    rewrite = (text) =>
-      text.includes('"new"') ? Array.from({ length: 49_999 }, (_, index) => added(index)).join("") : text;
+    for (let index = 0; index < 48; index += 1) create("widgets", `more-${index}`);
+    await cluster.settle({ advance: 1_000 });
+    expect(cluster.openWatches(widgets)).toBe(1);
     create("widgets", "new");
-    await expect
-      .poll(() => cluster.settle({ advance: 250 }).then(() => cluster.openWatches(widgets)), { timeout: 60_000 })
-      .toBe(0);
+    await cluster.settle({ advance: 1_000 });
+    expect(cluster.openWatches(widgets)).toBe(0);
     expect(stateOf(await look())).toEqual({ widgets: "too-many-objects", gadgets: 2 });
-  }, 90_000);
+  });
 });
 
 describe("watches of the types without a profile", () => {

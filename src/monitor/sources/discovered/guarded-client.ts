@@ -14,17 +14,17 @@ import {
 import type { ServedType } from "../../profiles/index.ts";
 import {
   failedRequest,
-  MAX_OBJECTS,
+  type ObjectLimit,
   type Refusal,
+  refusalOfCount,
   refusalOfPage,
-  TOO_MANY_OBJECTS,
   undecodableIn,
 } from "./refusals.ts";
 
 /** A restart of the API server takes less, and should not cost a list of each type. */
 export const MAX_FAILING_MS = 60_000;
 
-interface GuardOptions {
+interface GuardOptions extends ObjectLimit {
   readonly client: ListerWatcher;
   readonly type: ServedType;
   readonly clock: Clock;
@@ -60,7 +60,7 @@ export class GuardedClient implements ListerWatcher {
       for await (const page of client.list(resource, options)) {
         if (isWhole) {
           this.#received(namespace, listed);
-          this.#refuse(refusalOfPage(type, page, this.objects ?? 0), signal);
+          this.#refuse(refusalOfPage(type, page, this.objects ?? 0, this.#options), signal);
           this.#received(namespace, (listed += page.items.length));
         }
         yield page;
@@ -85,7 +85,7 @@ export class GuardedClient implements ListerWatcher {
           count += Number(event.type === "ADDED") - Number(event.type === "DELETED");
         }
         if (events.length > 0) this.#received(namespace, count);
-        if ((this.objects ?? 0) > MAX_OBJECTS) this.#refuse(TOO_MANY_OBJECTS, signal);
+        this.#refuse(refusalOfCount(this.objects ?? 0, this.#options), signal);
         yield events;
       }
     } catch (error) {

@@ -13,17 +13,16 @@ import { describeUndecodable } from "../unread.ts";
 /** Why a discovered type is not read. */
 export type Refusal = Omit<Unchecked, "type">;
 
-/** Of one discovered type, in all namespaces together. */
-export const MAX_OBJECTS = 50_000;
+export interface ObjectLimit {
+  /** Of one discovered type, in all namespaces together. Defaults to 50,000. */
+  readonly maxObjects?: number | undefined;
+}
+
+const MAX_OBJECTS = 50_000;
 /** Each costs the API server a watch per namespace. */
 export const MAX_WATCHED_TYPES = 200;
 
 const ADD_PROFILE = "name it in --controllers to check it anyway";
-
-export const TOO_MANY_OBJECTS: Refusal = {
-  reason: "too-many-objects",
-  message: `it has more than ${MAX_OBJECTS} objects: ${ADD_PROFILE}`,
-};
 
 export const TOO_MANY_TYPES: Refusal = {
   reason: "limit",
@@ -51,9 +50,18 @@ export function undecodableIn(type: ServedType, object: UndecodableObject): Refu
   return unreadable(describeUndecodable(type, object));
 }
 
+export function refusalOfCount(objects: number, { maxObjects = MAX_OBJECTS }: ObjectLimit): Refusal | undefined {
+  if (objects <= maxObjects) return undefined;
+  return { reason: "too-many-objects", message: `it has more than ${maxObjects} objects: ${ADD_PROFILE}` };
+}
+
 /** `before` counts the objects of earlier pages and of other namespaces. */
-export function refusalOfPage(type: ServedType, page: ListPage<KubeObject>, before: number): Refusal | undefined {
+export function refusalOfPage(
+  type: ServedType,
+  page: ListPage<KubeObject>,
+  before: number,
+  limit: ObjectLimit,
+): Refusal | undefined {
   const { items, undecodable: [first] = [], remainingItemCount = 0 } = page;
-  if (before + items.length + remainingItemCount > MAX_OBJECTS) return TOO_MANY_OBJECTS;
-  return first && undecodableIn(type, first);
+  return refusalOfCount(before + items.length + remainingItemCount, limit) ?? (first && undecodableIn(type, first));
 }

@@ -17,6 +17,7 @@ import {
   MAX_WATCHED_TYPES,
   noResponse,
   NOT_LISTED_YET,
+  type ObjectLimit,
   type Refusal,
   refusalOfPage,
   TOO_MANY_TYPES,
@@ -34,7 +35,7 @@ const INTERVAL_MS = 5_000;
 /** While requests are in progress, so that a slow one does not block other types for longer. */
 const BUSY_INTERVAL_MS = 1_000;
 
-export interface WatchSlotsOptions {
+export interface WatchSlotsOptions extends ObjectLimit {
   readonly client: Pick<KubeClient, "quiet">;
   /** Empty means all. */
   readonly namespaces: readonly string[];
@@ -170,7 +171,7 @@ export class WatchSlots {
     for (const namespace of eachNamespace(this.#options.namespaces, type)) {
       try {
         const page = await this.#firstPage(type, namespace, signal);
-        const refusal = page && refusalOfPage(type, page, count);
+        const refusal = page && refusalOfPage(type, page, count, this.#options);
         if (refusal) return refusal;
         count += (page?.items.length ?? 0) + (page?.remainingItemCount ?? 0);
       } catch (error) {
@@ -242,7 +243,8 @@ export class WatchSlots {
       this.#wake.abort();
     };
     const type = profiledType(candidate.type, undefined, "discovered");
-    const client = new GuardedClient({ client: this.#client(), type, clock, onRefusal: refuse });
+    const { maxObjects } = this.#options;
+    const client = new GuardedClient({ client: this.#client(), type, maxObjects, clock, onRefusal: refuse });
     candidate.watch = { slot: { type, client, signal: stop.signal, refuse }, stop, since: clock.monotonic() };
   }
 

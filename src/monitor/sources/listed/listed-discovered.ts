@@ -13,6 +13,7 @@ import {
   failedRequest,
   noResponse,
   NOT_LISTED_YET,
+  type ObjectLimit,
   type Refusal,
   refusalOfPage,
   unreadable,
@@ -33,7 +34,7 @@ export interface TypesProgress {
   readonly objects: number;
 }
 
-interface ListedDiscoveredOptions {
+interface ListedDiscoveredOptions extends ObjectLimit {
   readonly client: Pick<KubeClient, "quiet">;
   /** Empty means all. */
   readonly namespaces: readonly string[];
@@ -120,7 +121,7 @@ export class ListedDiscovered implements DiscoveredDigests {
     for (const scope of scopesOf(type, namespaces)) {
       try {
         for await (const page of this.#pages(resource, scope)) {
-          const refusal = refusalOfPage(type, page, objects.length);
+          const refusal = refusalOfPage(type, page, objects.length, this.#options);
           if (refusal) return refusal;
           // An aggregated API may ignore the limit, so a page can be too long for the arguments of one call.
           for (const object of page.items) objects.push(object as Digest);

@@ -9,6 +9,7 @@ import {
   type Scope,
 } from "../../../runtime/kube/index.ts";
 import { digestResource, type Profile, profiledType, type ProfiledType } from "../../profiles/index.ts";
+import type { ObjectLimit } from "../discovered/refusals.ts";
 import { type WatchSlot, WatchSlots } from "../discovered/watch-slots.ts";
 import { LinkReader } from "../links/link-reader.ts";
 import { findProfiledTypes, type TypesToCheck } from "../profiled-types.ts";
@@ -18,7 +19,7 @@ import { RECORDED_ORIGINS } from "./digest-lines.ts";
 import type { RecordingFile } from "./format.ts";
 import { recordType, type TypeLines, type TypeOptions } from "./record-type.ts";
 
-export interface DigestOptions extends Pick<TypeOptions, "env"> {
+export interface DigestOptions extends Pick<TypeOptions, "env">, ObjectLimit {
   readonly client: ListerWatcher & Pick<KubeClient, "quiet">;
   readonly discovery: Discovery;
   /** Empty means all. */

@@ -10,6 +10,7 @@ import type { ThresholdRules } from "../../findings/index.ts";
 import type { HeadWatch } from "../../lag/index.ts";
 import { type Digest, profiledType, type ProfiledType } from "../../profiles/index.ts";
 import { ListedDetails } from "../details/listed-details.ts";
+import type { ObjectLimit } from "../discovered/refusals.ts";
 import type { DiscoveredDigests } from "../discovered/discovered-digests.ts";
 import { LinkReader } from "../links/link-reader.ts";
 import type { Links } from "../links/links.ts";
@@ -20,7 +21,7 @@ import { pluralOf, type Unread } from "../unread.ts";
 import { DigestCache, type DigestCacheOptions } from "./digest-cache.ts";
 
 /** Which objects to read for controllers. */
-export interface DigestChoice extends Partial<Pick<WantedTypes, "profiles" | "isOnlyControlPlane">> {
+export interface DigestChoice extends Partial<Pick<WantedTypes, "profiles" | "isOnlyControlPlane">>, ObjectLimit {
   /** Digests keep the labels that these select by. */
   readonly thresholds?: ThresholdRules | undefined;
   readonly selector?: string | undefined;

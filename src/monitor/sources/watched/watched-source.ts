@@ -102,7 +102,8 @@ export class WatchedSource implements Source {
     this.targets = new Targets({ ...options, heads, discovery, targets, intervalMs: options.targetIntervalMs, env });
     this.caches = new CheckedCaches(env.clock);
     this.watchedResources = new WatchedResources({ ...options, client, discovery, env });
-    if (!options.skipsDiscoveredTypes) this.#discovered = new WatchedDiscovered({ client, namespaces, env });
+    if (!options.skipsDiscoveredTypes)
+      this.#discovered = new WatchedDiscovered({ ...options, client, namespaces, env });
     this.digests = new WatchedDigests({
       ...options,
       client,
