@@ -2,9 +2,10 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Evaluation } from "../../../src/monitor/jobs/index.ts";
 import type { CronJob, Event, Job } from "../../../src/runtime/kube/index.ts";
+import { trials } from "../../trials.ts";
 import { cronJob, eventAbout, finishedRun, iso, evaluationAt, LAST_MS, run } from "./scene.ts";
 
-const RUNS = { numRuns: 2_000, seed: 1 };
+const RUNS = { numRuns: trials({ quick: 500, full: 2_000 }), seed: 1 };
 const HOUR = 3_600_000;
 /** Times after the last run, often at a full hour. */
 const moments = fc.oneof(

@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it } from "vitest";
 import {
   type CacheObservation,
   type HeadPoint,
@@ -208,10 +208,15 @@ describe("the bounds of the lag", () => {
     expect(bounded / withReads).toBeGreaterThanOrEqual(0.95);
   });
 
+  /** By seed. The rules only read a history, so all get the same ones. */
+  const histories = new Map<number, SimulationResult>();
+  afterAll(() => histories.clear());
+
   it.each(Object.entries(mutations))("would be wrong if %s", (_name, rule) => {
     let broken = 0;
     for (let seed = 1; seed <= TRIALS_PER_MUTATION && broken < 10; seed += 1) {
-      const result = simulate(seed);
+      const result = histories.get(seed) ?? simulate(seed);
+      histories.set(seed, result);
       for (const scrape of result.scrapes) if (!holds(result, scrape, rule)) broken += 1;
     }
     expect(broken).toBeGreaterThanOrEqual(10);
