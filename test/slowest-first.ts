@@ -23,14 +23,18 @@ const SLOWEST = [
   "real/node/report-cronjob",
   "monitor/mixin/rules",
   "cli/sources/sources",
+  "cli/planted-secrets",
   "docs/runtime-guide",
-  "monitor/sidecar/discovery",
-  "monitor/jobs/replay-of-live",
-  "field/missing-fields",
   "field/summaries",
+  "field/field-cases",
+  "monitor/sidecar/ordinary-cluster",
   "field/related-tests",
   "docs/errors",
+  "monitor/jobs/replay-of-live",
   "runtime/tuning/model",
+  "cli/run",
+  "demo/demo",
+  "field/reports",
 ];
 
 function rankOf({ moduleId }: TestSpecification): number {

@@ -1,5 +1,5 @@
 /**
- * Returns the number of random trials of a test. `npm test` runs the `quick` share. `STALEWATCH_TRIALS=full npm test` runs all.
+ * Returns the number of random trials of a test. `npm test` runs the `quick` share. `STALEWATCH_TRIALS=full npm test` runs all, also in the slow files.
  */
 export function trials({ quick, full }: { quick: number; full: number }): number {
   return isFullRun ? full : quick;

@@ -1,4 +1,4 @@
-// test/field/README.md names a related test for reports that no case reproduces. Vitest itself says whether `npm test` runs that test.
+// test/field/README.md names a related test for reports that no case reproduces. Vitest itself says whether that test runs.
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,7 +19,7 @@ async function testsIn(files: readonly string[]): Promise<readonly { file: strin
   return JSON.parse(readFileSync(output, "utf8")) as { file: string; name: string }[];
 }
 
-it("each related test is one that npm test runs", async () => {
+it("each related test is one that Vitest runs", async () => {
   const related = unrecordedCases
     .flatMap((one) => ("related" in one ? one.related : []))
     .filter(({ file }) => !(promtoolMissing && file === NEEDS_PROMTOOL));

@@ -1,17 +1,11 @@
+// What a process has recorded is a state of its modules, so vitest.config.ts gives this file its own.
 import { BatchV1Api, KubeConfig } from "@kubernetes/client-node";
-import { expect, it, vi } from "vitest";
-import type * as recordedWrites from "../../../src/runtime/client-node/recorded-writes.ts";
+import { expect, it } from "vitest";
+import { hasRecordingClients, recordWrites } from "../../../src/runtime/client-node/recorded-writes.ts";
 
 const cluster = { name: "a", server: "https://cluster.test", skipTLSVerify: false };
 
-/** What a process has recorded is a state of the module. */
-function load(): Promise<typeof recordedWrites> {
-  vi.resetModules();
-  return import("../../../src/runtime/client-node/recorded-writes.ts");
-}
-
-it("only a client of the returned KubeConfig counts as recording, also if the original is loaded later", async () => {
-  const { hasRecordingClients, recordWrites } = await load();
+it("only a client of the returned KubeConfig counts as recording, also if the original is loaded later", () => {
   const original = new KubeConfig();
   const recorded = recordWrites(original);
   original.loadFromClusterAndUser(cluster, { name: "a" });
@@ -21,8 +15,7 @@ it("only a client of the returned KubeConfig counts as recording, also if the or
   expect(hasRecordingClients()).toBe(true);
 });
 
-it("a KubeConfig that records already gets no second recorder", async () => {
-  const { recordWrites } = await load();
+it("a KubeConfig that records already gets no second recorder", () => {
   class Client {
     readonly configuration: { httpApi: unknown };
 

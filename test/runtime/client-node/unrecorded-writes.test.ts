@@ -1,13 +1,11 @@
+// What a process has recorded is a state of its modules, so vitest.config.ts gives this file its own.
 import { Registry } from "prom-client";
-import { expect, it, vi } from "vitest";
-
-// What a process has recorded is a state of the modules.
-vi.resetModules();
-const { InformerController } = await import("../../../src/client-node.ts");
-const { noopLog } = await import("../../../src/runtime/base/index.ts");
-const { resources } = await import("../../../src/runtime/kube/index.ts");
-const { EmbeddedCluster } = await import("../../../src/testing/index.ts");
-const { batchOf, informerOf } = await import("./application.ts");
+import { expect, it } from "vitest";
+import { InformerController } from "../../../src/client-node.ts";
+import { noopLog } from "../../../src/runtime/base/index.ts";
+import { resources } from "../../../src/runtime/kube/index.ts";
+import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { batchOf, informerOf } from "./application.ts";
 
 const namespace = "shop";
 

@@ -1,0 +1,81 @@
+/**
+ * `npm run test:slow` runs these files and the type tests, and `npm test` runs all others. A file belongs here if it takes over a second, and
+ * quicker ones test the same part of the product.
+ */
+export const SLOW_FILES: readonly string[] = [
+  // Static checks
+  "docs/code-blocks",
+  "docs/errors",
+  "field/related-tests",
+  "layers",
+  "runtime-graph",
+
+  // Many runs of promtool
+  "cli/rules-promtool",
+  "monitor/mixin/controller-only",
+  "monitor/mixin/controllers-dashboard",
+  "monitor/mixin/rules",
+
+  // Processes and real time
+  "cli/hostile-text",
+  "cli/kubectl-habits",
+  "cli/planted-secrets",
+  "deploy/publish",
+  "deprecated/job-runner",
+  "docs/runtime-guide",
+  "runtime/client-node/unrecorded-writes",
+  "runtime/server/limits",
+
+  // Every combination of sources, commands or cases
+  "cli/sources/sources",
+  "cli/unread",
+  "field/field-cases",
+  "field/missing-fields",
+  "field/recordings",
+  "field/summaries",
+  "monitor/jobs/replay-of-live",
+  "monitor/sources/dump-times",
+  "monitor/sources/forms",
+  "monitor/sources/found-types",
+  "monitor/sources/user-dumps",
+  "runtime/kube/file-forms",
+  "runtime/patterns/lag-matrix",
+
+  // Random trials
+  "examples/random-stories",
+  "monitor/cronjobs/lives",
+  "monitor/jobs/cached-counts",
+  "monitor/jobs/direct-evaluation",
+  "monitor/jobs/holding",
+  "monitor/jobs/properties",
+  "monitor/lag/cluster-truth",
+  "monitor/lag/truth",
+  "monitor/sources/damaged-dumps",
+  "parsers/any-bytes",
+  "runtime/cache/random-histories",
+  "runtime/controller/random-elections",
+  "runtime/controller/random-histories",
+  "runtime/controller/random-takeovers",
+  "runtime/kube/projection",
+  "runtime/tuning/model",
+
+  // Many objects, or long virtual times
+  "cli/outage",
+  "monitor/controllers/watched-writes",
+  "monitor/jobs/many-pending-pods",
+  "monitor/lag/cache-feed",
+  "monitor/lag/head-table",
+  "monitor/sidecar/cronjobs",
+  "monitor/sidecar/late-api-server",
+  "monitor/sidecar/logs",
+  "monitor/sidecar/ordinary-cluster",
+  "monitor/sidecar/owners",
+  "monitor/sidecar/same-plural",
+  "monitor/sidecar/saved-ages",
+  "monitor/sidecar/scrapes",
+  "monitor/sidecar/unscheduled-pods",
+  "monitor/sidecar/whose-lag",
+  "monitor/sources/linear-cost",
+  "monitor/sources/recorded-controllers",
+  "monitor/targets/stale-state",
+].map((name) => `test/${name}.test.ts`);
