@@ -1,6 +1,7 @@
 import { defineConfig, type ViteUserConfig } from "vitest/config";
 import { projects } from "./test/long/projects.ts";
 import { packedLibrary } from "./test/real/harness/packed-library.ts";
+import { SlowestFirst } from "./test/slowest-first.ts";
 import { sourceConditions } from "./vitest.config.ts";
 
 const config: ViteUserConfig = defineConfig({
@@ -10,6 +11,7 @@ const config: ViteUserConfig = defineConfig({
   test: {
     globalSetup: ["test/real/harness/packed-product.ts"],
     fsModuleCache: false, // a cached file would import the package of an earlier run
+    sequence: { sequencer: SlowestFirst },
     maxConcurrency: 10,
     testTimeout: 2 * 3_600_000,
     hookTimeout: 600_000, // some hooks install packages
