@@ -3,13 +3,15 @@ import time
 
 import kopf
 
+# Without the group in each selector, kopf exits on a broken aggregated API.
+
 
 def is_managed(spec, **_):
     return "excluded" not in spec
 
 
-@kopf.on.create("widgets", when=is_managed)
-@kopf.on.update("widgets", when=is_managed)
+@kopf.on.create("example.com", "v1", "widgets", when=is_managed)
+@kopf.on.update("example.com", "v1", "widgets", when=is_managed)
 def handle(spec, **_):
     if spec.get("error") == "temporary":
         raise kopf.TemporaryError("the backend is down", delay=10)
@@ -18,12 +20,12 @@ def handle(spec, **_):
     return "done"
 
 
-@kopf.timer("widgets", interval=10, when=is_managed)
+@kopf.timer("example.com", "v1", "widgets", interval=10, when=is_managed)
 def poll(**_):
     return time.time()
 
 
-@kopf.on.event("widgets", when=lambda spec, **_: "loops" in spec)
+@kopf.on.event("example.com", "v1", "widgets", when=lambda spec, **_: "loops" in spec)
 def stamp(patch, **_):
     time.sleep(0.1)
     patch.status["stamp"] = time.time()

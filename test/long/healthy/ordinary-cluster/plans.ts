@@ -1,4 +1,4 @@
-import { externalSecrets, kopf, type Program, runKopf } from "../../faults/silent-controllers/programs.ts";
+import { externalSecrets, kopf, type Program } from "../../faults/silent-controllers/programs.ts";
 
 /** A time in which API servers restart, one after the other. */
 export interface Period {
@@ -20,17 +20,12 @@ export interface Plan {
   readonly load: Period & { readonly jobsPerLife: number };
 }
 
-const widgets: Program = {
-  ...kopf,
-  start: (cluster, server) => runKopf(cluster, server, "../../healthy/ordinary-cluster/widgets.py"),
-};
-
 /** A watch times out after ten minutes at most. */
 export const WATCH_SECONDS = 610;
 
 /** Each API server restarts once. */
 export const USUAL: Plan = {
-  operators: [widgets, externalSecrets],
+  operators: [kopf, externalSecrets],
   idleSeconds: WATCH_SECONDS,
   quiet: { seconds: 100, restartsAt: [0] },
   burst: { jobs: 500, pods: 100 },
@@ -39,7 +34,7 @@ export const USUAL: Plan = {
 
 /** For older versions of Kubernetes. */
 export const SHORT: Plan = {
-  operators: [widgets],
+  operators: [kopf],
   idleSeconds: 50,
   quiet: { seconds: 20, restartsAt: [] },
   burst: { jobs: 50, pods: 50 },
