@@ -33,7 +33,7 @@ const tracer: Tracer = {
 };
 
 /** The name of a Job decides what its pods do. */
-export function planOf({ metadata: { name } }: Json): readonly PodStep[] {
+function planOf({ metadata: { name } }: Json): readonly PodStep[] {
   if (name.startsWith("export")) return [{ waiting: "ImagePullBackOff" }];
   return ["running", name.endsWith("-failing", name.lastIndexOf("-")) ? "failed" : "succeeded"];
 }

@@ -1,7 +1,7 @@
 import { externalSecrets, kopf, type Program } from "../../faults/silent-controllers/programs.ts";
 
 /** A time in which API servers restart, one after the other. */
-export interface Period {
+interface Period {
   readonly seconds: number;
   /** The seconds at which the next one restarts. */
   readonly restartsAt: readonly number[];

@@ -26,7 +26,7 @@ const SERIES = [
   'apiserver_watch_cache_consistent_read_total{resource="jobs", fallback="false"}',
 ];
 
-export async function labelsOf({ monitoring }: Scene, query: string): Promise<string[]> {
+async function labelsOf({ monitoring }: Scene, query: string): Promise<string[]> {
   return (await monitoring.prometheus.query(query)).map(({ metric }) => JSON.stringify(metric));
 }
 
