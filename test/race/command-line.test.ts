@@ -1,27 +1,25 @@
 // What `stalewatch race` rejects before it starts a program. test/long/delays/race-command.test.ts has what needs real time.
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { stringify } from "yaml";
 import { main } from "../../src/cli/index.ts";
 import { readSamples, readTypes } from "../../src/race/local/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
 import { SAVED_FORMS } from "../file-forms.ts";
+import { folderOf } from "../monitor/sources/files.ts";
 import { definitionOf, TASK } from "./controllers.ts";
 
 const KUSTOMIZATION = "resources:\n- task.yaml\n";
 let folder: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "race-files-"));
+  folder = folderOf({});
   vi.stubEnv("KUBECONFIG", "/dev/null");
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 function write(name: string, content: string | Buffer): string {
   const path = join(folder, name);
-  mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, content, { mode: 0o700 });
   return path;
 }

@@ -1,3 +1,4 @@
+import { text as readText } from "node:stream/consumers";
 import type { ExchangeRequest, Transport } from "../../src/runtime/base/index.ts";
 
 export interface Answer {
@@ -25,12 +26,6 @@ export async function call(
   const text = await readText(response.body);
   const isJson = response.headers["content-type"]?.startsWith("application/json");
   return { status: response.status, headers: response.headers, body: isJson ? JSON.parse(text) : text };
-}
-
-async function readText(body: AsyncIterable<Uint8Array>): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of body) chunks.push(chunk);
-  return Buffer.concat(chunks).toString();
 }
 
 export interface Frame {

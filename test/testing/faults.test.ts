@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { call, type OpenWatch, startWatch } from "./client.ts";
@@ -7,11 +7,17 @@ const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 const LEASES = "/apis/coordination.k8s.io/v1/leases";
 const { configMaps, leases } = resources;
 
-const add = (cluster: EmbeddedCluster, name: string): void => {
+let cluster: EmbeddedCluster;
+beforeEach(async () => {
+  cluster = await EmbeddedCluster.start();
+  return () => cluster[Symbol.asyncDispose]();
+});
+
+const add = (name: string): void => {
   cluster.objects.create(configMaps, { metadata: { name } });
 };
 
-async function watching(cluster: EmbeddedCluster, query = ""): Promise<OpenWatch> {
+async function watching(query = ""): Promise<OpenWatch> {
   const from = cluster.currentVersion();
   return startWatch(cluster.transport(), `${CONFIG_MAPS}?watch=1&resourceVersion=${from}${query}`);
 }
@@ -21,10 +27,9 @@ const story = ({ frames }: OpenWatch): string[] =>
 
 describe("delay", () => {
   test("delays the events of a resource type, but not its lists", async () => {
-    await using cluster = await EmbeddedCluster.start();
     cluster.faults.delay(configMaps, 500);
-    const watch = await watching(cluster);
-    add(cluster, "a");
+    const watch = await watching();
+    add("a");
     await cluster.settle({ advance: 499 });
     expect(story(watch)).toEqual([]);
     expect((await call(cluster.transport(), "GET", CONFIG_MAPS)).body.items).toHaveLength(1);
@@ -33,7 +38,6 @@ describe("delay", () => {
   });
 
   test("does not affect other resource types", async () => {
-    await using cluster = await EmbeddedCluster.start();
     cluster.faults.delay(configMaps, 500);
     const watch = await startWatch(cluster.transport(), `${LEASES}?watch=1`);
     cluster.objects.create(leases, { metadata: { name: "l" } });
@@ -42,22 +46,20 @@ describe("delay", () => {
   });
 
   test("delivers waiting events in order when it ends", async () => {
-    await using cluster = await EmbeddedCluster.start();
     cluster.faults.delay(configMaps, 60_000);
-    const watch = await watching(cluster);
-    add(cluster, "a");
+    const watch = await watching();
+    add("a");
     await cluster.settle({ advance: 1_000 });
-    add(cluster, "b");
+    add("b");
     cluster.faults.delay(configMaps, 0);
-    add(cluster, "c");
+    add("c");
     await cluster.settle();
     expect(story(watch)).toEqual(["ADDED a", "ADDED b", "ADDED c"]);
   });
 
   test("delays the end of a watch like its events", async () => {
-    await using cluster = await EmbeddedCluster.start();
     cluster.faults.delay(configMaps, 5_000);
-    const watch = await watching(cluster, "&timeoutSeconds=10");
+    const watch = await watching("&timeoutSeconds=10");
     await cluster.settle({ advance: 14_999 });
     expect(watch.state()).toBe("open");
     await cluster.settle({ advance: 1 });
@@ -67,11 +69,10 @@ describe("delay", () => {
 
 describe("streams", () => {
   test("drops events for all watches, also later ones, but not from lists", async () => {
-    await using cluster = await EmbeddedCluster.start();
     const from = cluster.currentVersion();
-    const watch = await watching(cluster);
+    const watch = await watching();
     cluster.faults.dropNext(configMaps, 2);
-    for (const name of ["a", "b", "c"]) add(cluster, name);
+    for (const name of ["a", "b", "c"]) add(name);
     await cluster.settle();
     expect(story(watch)).toEqual(["ADDED c"]);
     const second = await startWatch(cluster.transport(), `${CONFIG_MAPS}?watch=1&resourceVersion=${from}`);
@@ -81,24 +82,22 @@ describe("streams", () => {
   });
 
   test("keeps a half-open watch connected without events or end, while new watches work", async () => {
-    await using cluster = await EmbeddedCluster.start();
-    const watch = await watching(cluster, "&allowWatchBookmarks=true&timeoutSeconds=30");
+    const watch = await watching("&allowWatchBookmarks=true&timeoutSeconds=30");
     cluster.faults.halfOpen(configMaps);
-    add(cluster, "a");
+    add("a");
     await cluster.settle({ advance: 120_000 });
     expect([watch.state(), story(watch)]).toEqual(["open", []]);
-    const second = await watching(cluster);
-    add(cluster, "b");
+    const second = await watching();
+    add("b");
     await cluster.settle();
     expect(story(second)).toEqual(["ADDED b"]);
   });
 
   test("breaks the connection in the middle of an event", async () => {
-    await using cluster = await EmbeddedCluster.start();
-    const watch = await watching(cluster);
-    add(cluster, "whole");
+    const watch = await watching();
+    add("whole");
     cluster.faults.cutMidFrame(configMaps);
-    add(cluster, "cut");
+    add("cut");
     await cluster.settle();
     expect([watch.state(), story(watch)]).toEqual(["ECONNRESET", ["ADDED whole"]]);
     expect(watch.rest()).toMatch(/^\{"type":"ADDED"/);
@@ -106,20 +105,18 @@ describe("streams", () => {
   });
 
   test("ends watches cleanly after pending events", async () => {
-    await using cluster = await EmbeddedCluster.start();
-    const watch = await watching(cluster);
-    add(cluster, "a");
+    const watch = await watching();
+    add("a");
     cluster.faults.endWatches(configMaps);
-    add(cluster, "b");
+    add("b");
     await cluster.settle();
     expect([watch.state(), story(watch)]).toEqual(["ended", ["ADDED a"]]);
   });
 
   test("ends watches with 410 Expired and deletes the history", async () => {
-    await using cluster = await EmbeddedCluster.start();
     const from = cluster.currentVersion();
-    const watch = await watching(cluster);
-    add(cluster, "a");
+    const watch = await watching();
+    add("a");
     cluster.faults.expire(configMaps);
     await cluster.settle();
     expect(watch.frames.at(-1)).toMatchObject({ type: "ERROR", object: { reason: "Expired", code: 410 } });
@@ -133,9 +130,8 @@ describe("streams", () => {
     [true, []],
     [false, ["BOOKMARK", "BOOKMARK"]],
   ])("withholds bookmarks: %s", async (withheld, expected) => {
-    await using cluster = await EmbeddedCluster.start();
     cluster.faults.withholdBookmarks(configMaps, withheld);
-    const watch = await watching(cluster, "&allowWatchBookmarks=true&timeoutSeconds=300");
+    const watch = await watching("&allowWatchBookmarks=true&timeoutSeconds=300");
     cluster.objects.create(leases, { metadata: { name: "elsewhere" } });
     await cluster.settle({ advance: 125_000 });
     expect(story(watch)).toEqual(expected);
@@ -145,8 +141,7 @@ describe("streams", () => {
     [true, ["ADDED"]],
     [false, ["ADDED", "BOOKMARK"]],
   ])("omits the end of the initial events: %s", async (omitted, expected) => {
-    await using cluster = await EmbeddedCluster.start();
-    add(cluster, "a");
+    add("a");
     cluster.faults.omitInitialEventsEnd(configMaps, omitted);
     const options = "allowWatchBookmarks=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan";
     const watch = await startWatch(cluster.transport(), `${CONFIG_MAPS}?watch=1&${options}`);
@@ -157,7 +152,6 @@ describe("streams", () => {
 
 describe("requests", () => {
   test("fail the given number of times with status, reason and Retry-After, and have no effect", async () => {
-    await using cluster = await EmbeddedCluster.start();
     const fault = cluster.faults.failRequests({ match: { verb: "create" }, status: 429, retryAfter: 7, times: 1 });
     const body = { metadata: { name: "a" } };
     const refused = await call(cluster.transport(), "POST", CONFIG_MAPS, body);
@@ -172,7 +166,6 @@ describe("requests", () => {
   });
 
   test("are unaffected if one field does not match", async () => {
-    await using cluster = await EmbeddedCluster.start();
     const fault = cluster.faults.failRequests({ match: { verb: "list", resource: "leases" }, status: 500 });
     expect((await call(cluster.transport(), "GET", CONFIG_MAPS)).status).toBe(200);
     expect((await call(cluster.transport(), "GET", LEASES)).status).toBe(500);
@@ -181,7 +174,6 @@ describe("requests", () => {
   });
 
   test("are delayed", async () => {
-    await using cluster = await EmbeddedCluster.start();
     cluster.faults.slowRequests({ match: { verb: "list" }, ms: 1_500, times: 1 });
     let answered = false;
     void call(cluster.transport(), "GET", CONFIG_MAPS).then(() => (answered = true));
@@ -192,7 +184,6 @@ describe("requests", () => {
   });
 
   test("are executed although their response is lost", async () => {
-    await using cluster = await EmbeddedCluster.start();
     cluster.faults.loseAnswers({ match: { verb: "create" }, times: 1 });
     const lost = call(cluster.transport(), "POST", CONFIG_MAPS, { metadata: { name: "a" } });
     await expect(lost).rejects.toMatchObject({ code: "ECONNRESET" });
@@ -200,8 +191,7 @@ describe("requests", () => {
   });
 
   test("fail while the cluster is unreachable, and open watches break", async () => {
-    await using cluster = await EmbeddedCluster.start();
-    const watch = await watching(cluster);
+    const watch = await watching();
     cluster.faults.unreachable(true);
     await cluster.settle();
     expect(watch.state()).toBe("ECONNRESET");
@@ -211,7 +201,6 @@ describe("requests", () => {
   });
 
   test("time out on the client's clock if no data arrives", async () => {
-    await using cluster = await EmbeddedCluster.start();
     cluster.faults.slowRequests({ match: { verb: "list" }, ms: 60_000 });
     const transport = cluster.transport();
     const waiting = transport.exchange({
@@ -243,46 +232,42 @@ describe("requests", () => {
 
 describe("rollback", () => {
   test("restores objects and versions, assigns versions again, and breaks watches", async () => {
-    await using cluster = await EmbeddedCluster.start();
-    add(cluster, "a");
+    add("a");
     const version = cluster.currentVersion();
     const before = cluster.objects.list(configMaps);
-    add(cluster, "b");
+    add("b");
     cluster.objects.patch(configMaps, "a", { data: { k: "v" } });
-    const watch = await watching(cluster);
+    const watch = await watching();
     const lost = cluster.currentVersion();
     cluster.faults.rollback(version);
     await cluster.settle();
     expect(cluster.objects.list(configMaps)).toEqual(before);
     expect(cluster.currentVersion()).toBe(version);
     expect(watch.state()).toBe("ECONNRESET");
-    add(cluster, "c");
-    add(cluster, "d");
+    add("c");
+    add("d");
     expect(cluster.currentVersion()).toBe(lost);
   });
 
   test("accepts a watch from a version that no longer exists, and sends it nothing", async () => {
-    await using cluster = await EmbeddedCluster.start();
     const version = cluster.currentVersion();
-    for (const name of ["a", "b", "c"]) add(cluster, name);
+    for (const name of ["a", "b", "c"]) add(name);
     const future = cluster.currentVersion();
     cluster.faults.rollback(version);
     const watch = await startWatch(cluster.transport(), `${CONFIG_MAPS}?watch=1&resourceVersion=${future}`);
-    add(cluster, "d");
+    add("d");
     await cluster.settle();
     expect([watch.state(), story(watch)]).toEqual(["open", []]);
   });
 
-  test("rejects a version that is not in the history", async () => {
-    await using cluster = await EmbeddedCluster.start();
+  test("rejects a version that is not in the history", () => {
     const version = cluster.currentVersion();
-    add(cluster, "a");
+    add("a");
     cluster.compact();
     expect(() => cluster.faults.rollback(version)).toThrow(RangeError);
   });
 
   test("restores the owners that the garbage collector knows", async () => {
-    await using cluster = await EmbeddedCluster.start();
     const owner = cluster.objects.create(configMaps, { metadata: { name: "owner" } });
     const reference = { apiVersion: "v1", kind: "ConfigMap", name: "owner", uid: owner.metadata.uid };
     cluster.objects.create(configMaps, { metadata: { name: "child", ownerReferences: [reference] } });

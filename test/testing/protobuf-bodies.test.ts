@@ -1,4 +1,5 @@
-import { describe, expect, test } from "vitest";
+import { buffer } from "node:stream/consumers";
+import { beforeEach, describe, expect, test } from "vitest";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 
@@ -6,17 +7,18 @@ const PROTOBUF = "application/vnd.kubernetes.protobuf";
 const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 const LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases";
 
+let cluster: EmbeddedCluster;
+beforeEach(async () => {
+  cluster = await EmbeddedCluster.start();
+  return () => cluster[Symbol.asyncDispose]();
+});
+
 interface Exchanged {
   status: number;
   bytes: Buffer;
 }
 
-async function exchange(
-  cluster: EmbeddedCluster,
-  method: "GET" | "PUT" | "POST",
-  path: string,
-  body?: Uint8Array,
-): Promise<Exchanged> {
+async function exchange(method: "GET" | "PUT" | "POST", path: string, body?: Uint8Array): Promise<Exchanged> {
   const { status, body: stream } = await cluster.transport().exchange({
     method,
     path,
@@ -24,9 +26,7 @@ async function exchange(
     pool: "requests",
     ...(body && { body }),
   });
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of stream) chunks.push(chunk);
-  return { status, bytes: Buffer.concat(chunks) };
+  return { status, bytes: await buffer(stream) };
 }
 
 /** Encodes a length-delimited field of fewer than 128 bytes. */
@@ -47,27 +47,24 @@ describe("protobuf bodies", () => {
     [LEASES, resources.leases, { spec: { renewTime: "1969-12-31T23:59:59.000001Z", leaseTransitions: 300 } }],
     [LEASES, resources.leases, { spec: { renewTime: "2200-01-01T00:00:00.000000Z", leaseTransitions: 2 ** 31 - 1 } }],
   ] as const)("change nothing if an object is written back as received: %s", async (path, resource, content) => {
-    await using cluster = await EmbeddedCluster.start();
     const metadata = { name: "a", labels: { l: "x" }, finalizers: ["contract.test/one", "contract.test/two"] };
     cluster.objects.create(resource, { metadata, ...content });
     const before = cluster.currentVersion();
-    const { bytes } = await exchange(cluster, "GET", `${path}/a`);
-    expect((await exchange(cluster, "PUT", `${path}/a`, bytes)).status).toBe(200);
+    const { bytes } = await exchange("GET", `${path}/a`);
+    expect((await exchange("PUT", `${path}/a`, bytes)).status).toBe(200);
     expect(cluster.currentVersion()).toBe(before);
   });
 
   test("store all fields of a created object", async () => {
-    await using cluster = await EmbeddedCluster.start();
     const body = envelope("v1", "ConfigMap", field(1, field(1, "made")), field(2, field(1, "k"), field(2, "v")));
-    expect((await exchange(cluster, "POST", CONFIG_MAPS, body)).status).toBe(201);
+    expect((await exchange("POST", CONFIG_MAPS, body)).status).toBe(201);
     expect(cluster.objects.get(resources.configMaps, "made")?.data).toEqual({ k: "v" });
   });
 
   test("are rejected, not truncated, if they contain an unknown field", async () => {
-    await using cluster = await EmbeddedCluster.start();
     const binaryData = field(3, field(1, "k"), field(2, "v"));
     const body = envelope("v1", "ConfigMap", field(1, field(1, "made")), binaryData);
-    expect((await exchange(cluster, "POST", CONFIG_MAPS, body)).status).toBe(415);
+    expect((await exchange("POST", CONFIG_MAPS, body)).status).toBe(415);
     expect(cluster.objects.list(resources.configMaps)).toEqual([]);
   });
 
@@ -76,31 +73,26 @@ describe("protobuf bodies", () => {
     ["of another type", envelope("v1", "Pod", field(1, field(1, "made")))],
     ["not protobuf", Buffer.from('{"metadata":{"name":"made"}}')],
   ])("return 400 if the body is %s", async (_, body) => {
-    await using cluster = await EmbeddedCluster.start();
-    expect((await exchange(cluster, "POST", CONFIG_MAPS, body)).status).toBe(400);
+    expect((await exchange("POST", CONFIG_MAPS, body)).status).toBe(400);
   });
 
   test.each([1, 2, 3, 4, 5, 6, 7, 8, 9])("return 400 if a number is cut off after %i bytes", async (length) => {
-    await using cluster = await EmbeddedCluster.start();
     const created = async (...end: number[]): Promise<number> => {
       const generation = Buffer.of(7 * 8, ...Buffer.alloc(length, 0x81), ...end);
       const body = envelope("v1", "ConfigMap", field(1, field(1, "made"), generation));
-      return (await exchange(cluster, "POST", CONFIG_MAPS, body)).status;
+      return (await exchange("POST", CONFIG_MAPS, body)).status;
     };
     expect([await created(), await created(0)]).toEqual([400, 201]);
   });
 
-  test("can contain an access review", async () => {
-    await using cluster = await EmbeddedCluster.start();
+  test.each([
+    ["list", false],
+    ["watch", true],
+  ])("can contain an access review for %s", async (verb, allowed) => {
     cluster.forbid({ verb: "list", resource: "pods" });
-    const asked = async (verb: string): Promise<string> => {
-      const attributes = field(1, field(2, verb), field(5, "pods"));
-      const body = envelope("authorization.k8s.io/v1", "SelfSubjectAccessReview", field(2, attributes));
-      return (
-        await exchange(cluster, "POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", body)
-      ).bytes.toString();
-    };
-    expect(JSON.parse(await asked("list"))).toMatchObject({ status: { allowed: false } });
-    expect(JSON.parse(await asked("watch"))).toMatchObject({ status: { allowed: true } });
+    const attributes = field(1, field(2, verb), field(5, "pods"));
+    const body = envelope("authorization.k8s.io/v1", "SelfSubjectAccessReview", field(2, attributes));
+    const { bytes } = await exchange("POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", body);
+    expect(JSON.parse(bytes.toString())).toMatchObject({ status: { allowed } });
   });
 });

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { ExchangeRequest, Log, Transport } from "../../../src/runtime/base/index.ts";
+import type { Log, Transport } from "../../../src/runtime/base/index.ts";
 import { Informer } from "../../../src/runtime/cache/index.ts";
 import {
   type DeepReadonly,
@@ -110,7 +110,7 @@ test.each([true, false])("counts a damaged frame and loses no object (protobuf: 
 test("requests an event without metadata again, then skips it", async () => {
   const informer = start(
     { ...resources.configMaps, protobuf: false },
-    new RewritingTransport(transport, /"name":"b"/, '{"type":"ADDED","object":{}}'),
+    rewriting((line) => (line.includes('"name":"b"') ? '{"type":"ADDED","object":{}}' : line)),
   );
   await cluster.settle();
   for (const name of ["a", "b", "c"]) cluster.objects.create(resources.configMaps, { metadata: { name } });
@@ -123,9 +123,7 @@ test("requests an event without metadata again, then skips it", async () => {
 test("keeps the metadata of an object that does not match its type", async () => {
   const informer = start(
     { ...resources.jobs, protobuf: false },
-    new RewritingTransport(transport, /"status":\{[^}]*\}/, (line) =>
-      line.replace(/"status":\{[^}]*\}/, '"status":"odd"'),
-    ),
+    rewriting((line) => line.replace(/"status":\{[^}]*\}/, '"status":"odd"')),
   );
   await cluster.settle();
   cluster.objects.create(resources.jobs, { metadata: { name: "a" } });
@@ -152,9 +150,7 @@ test("caches an object of 40 MB and those after it", async () => {
 });
 
 test("follows changes if resourceVersions are not numbers", async () => {
-  const modified = new RewritingTransport(transport, /"resourceVersion"/, (line) =>
-    line.replaceAll(/"resourceVersion":"(\d+)"/g, '"resourceVersion":"v$1"'),
-  );
+  const modified = rewriting((line) => line.replaceAll(/"resourceVersion":"(\d+)"/g, '"resourceVersion":"v$1"'));
   const informer = start({ ...resources.configMaps, protobuf: false }, modified);
   await cluster.settle();
   cluster.objects.create(resources.configMaps, { metadata: { name: "a" } });
@@ -165,38 +161,18 @@ test("follows changes if resourceVersions are not numbers", async () => {
   expect(warnings).toHaveLength(1);
 });
 
-/** Changes lines of JSON responses. */
-class RewritingTransport implements Transport {
-  readonly #inner: Transport;
-  readonly #match: RegExp;
-  readonly #to: string | ((line: string) => string);
-
-  constructor(inner: Transport, match: RegExp, to: string | ((line: string) => string)) {
-    this.#inner = inner;
-    this.#match = match;
-    this.#to = to;
+/** Changes each line of JSON responses. */
+function rewriting(change: (line: string) => string): Transport {
+  async function* rewritten(body: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+    for await (const chunk of body) yield Buffer.from(Buffer.from(chunk).toString().split("\n").map(change).join("\n"));
   }
-
-  async exchange(request: ExchangeRequest): ReturnType<Transport["exchange"]> {
-    const response = await this.#inner.exchange(request);
-    return { ...response, body: this.#rewritten(response.body) };
-  }
-
-  close(): Promise<void> {
-    return this.#inner.close();
-  }
-
-  async *#rewritten(body: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
-    for await (const chunk of body) {
-      const lines = Buffer.from(chunk).toString().split("\n");
-      yield Buffer.from(lines.map((line) => this.#line(line)).join("\n"));
-    }
-  }
-
-  #line(line: string): string {
-    if (!this.#match.test(line)) return line;
-    return typeof this.#to === "string" ? this.#to : this.#to(line);
-  }
+  return {
+    async exchange(request) {
+      const response = await transport.exchange(request);
+      return { ...response, body: rewritten(response.body) };
+    },
+    close: () => transport.close(),
+  };
 }
 
 test.each([15, 3_600])("20 caches are correct within 24 s after an outage with Retry-After: %s", async (retryAfter) => {

@@ -1,8 +1,14 @@
-import { expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { Informer, type InformerEvent } from "../../../src/runtime/cache/index.ts";
 import type { KubeObject } from "../../../src/runtime/kube/index.ts";
 import { Rig, describe as text, things } from "./rig.ts";
 import { added, bookmark, deleted, expired, modified, object, ScriptedServer } from "./scripted-server.ts";
+
+let rig: Rig;
+beforeEach(() => {
+  rig = new Rig();
+  return () => rig[Symbol.asyncDispose]();
+});
 
 function owner(uid: string): Partial<KubeObject["metadata"]> {
   return {
@@ -18,7 +24,6 @@ function names(objects: readonly { metadata: { readonly name: string } }[]): str
 }
 
 test("lists and watches, and changes the cache before it calls the event handlers", async () => {
-  await using rig = new Rig();
   const seen: string[] = [];
   rig.informer.addHandler((event) => {
     const stored = rig.informer.lister.get(event.object.metadata);
@@ -27,10 +32,8 @@ test("lists and watches, and changes the cache before it calls the event handler
     );
   });
   await rig.start();
-  rig.server.lastList.answer("10", [object("a", 3), object("b", 7)]);
-  await rig.rest();
-  rig.server.lastWatch.send(modified("a", 11), deleted("b", 12), added("c", 13));
-  await rig.rest();
+  await rig.answer("10", [object("a", 3), object("b", 7)]);
+  await rig.send(modified("a", 11), deleted("b", 12), added("c", 13));
   expect(rig.server.lastWatch.options).toMatchObject({ resourceVersion: "10", sendInitialEvents: false });
   expect(rig.events).toEqual([
     "add a@3 (list)",
@@ -49,30 +52,25 @@ test("lists and watches, and changes the cache before it calls the event handler
 });
 
 test("has the resourceVersion of the last event, bookmark or list, but not that of a tombstone", async () => {
-  await using rig = new Rig();
   expect(rig.informer.lastStoreSyncResourceVersion()).toBe("");
   await rig.started(10, [object("a", 3), object("b", 4)]);
   const { server, informer } = rig;
   expect(informer.lastStoreSyncResourceVersion()).toBe("10");
-  server.lastWatch.send(modified("a", 12), bookmark(40));
-  await rig.rest();
+  await rig.send(modified("a", 12), bookmark(40));
   expect(informer.lastStoreSyncResourceVersion()).toBe("40");
-  server.lastWatch.send(deleted("a", 41));
-  await rig.rest();
+  await rig.send(deleted("a", 41));
   expect(informer.lastStoreSyncResourceVersion()).toBe("41");
   server.lastWatch.fail(expired());
   await rig.clock.advance(2_000);
   const atTombstone: string[] = [];
   informer.addHandler(({ type }) => type === "delete" && atTombstone.push(informer.lastStoreSyncResourceVersion()));
   await rig.rest();
-  server.lastList.answer("50", []);
-  await rig.rest();
+  await rig.answer("50", []);
   expect(rig.events.at(-1)).toBe("delete b@4 (tombstone, relist)");
   expect(atTombstone).toEqual(["50"]);
 });
 
 test("applies a bookmark only after the events before it", async () => {
-  await using rig = new Rig();
   const at: string[] = [];
   await rig.started(10);
   rig.informer.addHandler(({ object: { metadata } }) =>
@@ -83,13 +81,11 @@ test("applies a bookmark only after the events before it", async () => {
   await rig.rest();
   at.length = 0;
   rig.server.lastWatch.send(added("a", 11), bookmark(20));
-  rig.server.lastWatch.send(added("b", 21));
-  await rig.rest();
+  await rig.send(added("b", 21));
   expect(at).toEqual(["11 at 11", "batch at 20", "21 at 21", "batch at 21"]);
 });
 
 test("shows readers either the old or the new list, however long the event handlers take", async () => {
-  await using rig = new Rig();
   await rig.started(10, [object("old", 3)]);
   const { server, informer } = rig;
   const sizes = new Set<number>();
@@ -109,7 +105,6 @@ test("shows readers either the old or the new list, however long the event handl
 });
 
 test("yields to the event loop after 500 handler calls", async () => {
-  await using rig = new Rig();
   const perTurn: number[] = [];
   let inThisTurn = 0;
   rig.informer.addHandler(() => {
@@ -126,20 +121,17 @@ test("yields to the event loop after 500 handler calls", async () => {
 });
 
 test("passes the cached objects to a new handler before later changes", async () => {
-  await using rig = new Rig();
   await rig.started(10, [object("a", 3), object("b", 4)]);
   const late: InformerEvent<KubeObject>[] = [];
   const registration = rig.informer.addHandler((event) => late.push(event));
   expect(late).toEqual([]);
   expect(registration.hasSynced()).toBe(false);
-  rig.server.lastWatch.send(modified("a", 11));
-  await rig.rest();
+  await rig.send(modified("a", 11));
   expect(registration.hasSynced()).toBe(true);
   expect(late.map(text)).toEqual(["add a@3 (list)", "add b@4 (list)", "update a@3 -> a@11 (watch)"]);
 });
 
 test("syncs a handler once it has received the first list, even an empty one", async () => {
-  await using rig = new Rig();
   const registration = rig.informer.addHandler(() => {});
   await rig.start();
   expect([rig.informer.hasSynced(), registration.hasSynced()]).toEqual([false, false]);
@@ -150,7 +142,6 @@ test("syncs a handler once it has received the first list, even an empty one", a
 });
 
 test("does not call a removed handler, even if it removed itself", async () => {
-  await using rig = new Rig();
   await rig.started(10);
   const received: string[] = [];
   const registration = rig.informer.addHandler((event) => {
@@ -158,8 +149,7 @@ test("does not call a removed handler, even if it removed itself", async () => {
     registration.remove();
   });
   await rig.rest();
-  rig.server.lastWatch.send(added("a", 11), added("b", 12));
-  await rig.rest();
+  await rig.send(added("a", 11), added("b", 12));
   expect(received).toEqual(["add a@11 (watch)"]);
   expect(rig.events).toHaveLength(2);
 });
@@ -167,27 +157,21 @@ test("does not call a removed handler, even if it removed itself", async () => {
 const thrownAt: unknown = expect.stringMatching(/^test\/runtime\/cache\/informer\.test\.ts:\d+:\d+$/);
 
 test("counts and logs exceptions of a handler, and calls the others", async () => {
-  await using rig = new Rig();
   const throwing = rig.informer.addHandler(() => {
     throw new Error("no such queue");
   });
   const after: string[] = [];
   rig.informer.addHandler((event) => after.push(text(event)));
   await rig.started(10, [object("a", 3)]);
-  rig.server.lastWatch.send(added("b", 11));
-  await rig.rest();
+  await rig.send(added("b", 11));
   expect(after).toEqual(["add a@3 (list)", "add b@11 (watch)"]);
   expect(throwing.hasSynced()).toBe(true);
   expect(rig.meter.total("stalewatch_event_handler_errors_total")).toBe(2);
   expect(rig.lines).toHaveLength(2);
-  expect(rig.lines[0]).toMatchObject({
-    level: "error",
-    fields: { resource: "things.v1", error: "no such queue", thrownAt },
-  });
+  expect(rig.lines[0]).toMatchObject({ level: "error", resource: "things.v1", error: "no such queue", thrownAt });
 });
 
 test("counts and logs rejections of async handlers and listeners, and calls the others", async () => {
-  await using rig = new Rig();
   rig.informer.addHandler(rejecting("no such queue"));
   rig.informer.onRewind(rejecting("no such listener"));
   const after: string[] = [];
@@ -195,12 +179,11 @@ test("counts and logs rejections of async handlers and listeners, and calls the 
   await rig.started(10, [object("a", 3)]);
   rig.informer.relist("rewind");
   await rig.rest();
-  rig.server.lastList.answer("5", [object("a", 3)]);
-  await rig.rest();
+  await rig.answer("5", [object("a", 3)]);
   expect(after).toEqual(["add a@3 (list)", "update a@3 -> a@3 (relist)"]);
   expect(rig.meter.total("stalewatch_event_handler_errors_total")).toBe(3);
-  const names = { resource: "things.v1", name: "stalewatch", thrownAt };
-  expect(rig.lines.filter(({ level }) => level === "error").map(({ fields }) => fields)).toEqual([
+  const names = { level: "error", message: expect.any(String), resource: "things.v1", name: "stalewatch", thrownAt };
+  expect(rig.lines.filter(({ level }) => level === "error")).toEqual([
     { ...names, object: "shop/a", error: "no such queue" },
     { ...names, object: undefined, error: "no such listener" },
     { ...names, object: "shop/a", error: "no such queue" },
@@ -208,7 +191,6 @@ test("counts and logs rejections of async handlers and listeners, and calls the 
 });
 
 test("rejects a handler after the informer has stopped", async () => {
-  const rig = new Rig();
   await rig.started(10);
   expect(rig.informer.addHandler(() => {})).toBeDefined();
   await rig[Symbol.asyncDispose]();
@@ -218,7 +200,6 @@ test("rejects a handler after the informer has stopped", async () => {
 });
 
 test("reports a recreated object after a relist as an update with both UIDs", async () => {
-  await using rig = new Rig();
   await rig.started(10, [object("a", 3)]);
   const uids: string[] = [];
   rig.informer.addHandler((event) => {
@@ -227,20 +208,17 @@ test("reports a recreated object after a relist as an update with both UIDs", as
   await rig.rest();
   rig.server.lastWatch.fail(expired());
   await rig.clock.advance(2_000);
-  rig.server.lastList.answer("20", [object("a", 15, { uid: "uid-second" })]);
-  await rig.rest();
+  await rig.answer("20", [object("a", 15, { uid: "uid-second" })]);
   expect(uids).toEqual(["uid-a", "uid-second"]);
 });
 
 test("counts and reports only the differences that a relist finds", async () => {
-  await using rig = new Rig();
   await rig.started(10, [object("same", 1), object("changed", 2), object("gone", 3)]);
   const differences = (change: string): number => rig.meter.total("stalewatch_missed_watch_events_total", { change });
   expect(["added", "updated", "deleted"].map(differences)).toEqual([0, 0, 0]);
   rig.server.lastWatch.fail(expired());
   await rig.clock.advance(2_000);
-  rig.server.lastList.answer("20", [object("same", 1), object("changed", 12), object("new", 13), object("newer", 14)]);
-  await rig.rest();
+  await rig.answer("20", [object("same", 1), object("changed", 12), object("new", 13), object("newer", 14)]);
   expect(rig.events).toEqual([
     "delete gone@3 (tombstone, relist)",
     "update changed@2 -> changed@12 (relist)",
@@ -251,7 +229,6 @@ test("counts and reports only the differences that a relist finds", async () => 
 });
 
 test("finds objects by key, namespace, owner and label after every change", async () => {
-  await using rig = new Rig();
   await rig.started(10, [
     object("a", 1, { ...owner("one"), labels: { app: "x", tier: "t" } }),
     object("b", 2, owner("one")),
@@ -267,16 +244,14 @@ test("finds objects by key, namespace, owner and label after every change", asyn
   expect(names(lister.byLabel("app", "x"))).toEqual(["a", "c"]);
   expect(names(lister.byLabel("tier", "t"))).toEqual(["a"]);
 
-  rig.server.lastWatch.send(modified("a", 11, { ...owner("two"), labels: { app: "y" } }), deleted("b", 12));
-  await rig.rest();
+  await rig.send(modified("a", 11, { ...owner("two"), labels: { app: "y" } }), deleted("b", 12));
   expect([lister.ownedBy("one"), lister.ownedBy("two")].map(names)).toEqual([[], ["a"]]);
   expect(["x", "y"].map((value) => names(lister.byLabel("app", value)))).toEqual([["c"], ["a"]]);
   expect(lister.byLabel("tier", "t")).toEqual([]);
 
   rig.server.lastWatch.fail(expired());
   await rig.clock.advance(2_000);
-  rig.server.lastList.answer("20", [object("d", 15, { ...owner("two"), labels: { app: "x", tier: "t" } })]);
-  await rig.rest();
+  await rig.answer("20", [object("d", 15, { ...owner("two"), labels: { app: "x", tier: "t" } })]);
   expect(names(lister.ownedBy("two"))).toEqual(["d"]);
   expect(["app", "tier"].map((label) => names(lister.byLabel(label, label === "app" ? "x" : "t")))).toEqual([
     ["d"],
@@ -285,7 +260,6 @@ test("finds objects by key, namespace, owner and label after every change", asyn
 });
 
 test("finds the objects of a cluster-scoped owner in every namespace", async () => {
-  await using rig = new Rig();
   const owned = owner("one");
   await rig.started(10, [object("a", 1, owned), object("a", 2, { ...owned, namespace: "bank" }), object("b", 3)]);
   const { lister } = rig.informer;
@@ -295,8 +269,7 @@ test("finds the objects of a cluster-scoped owner in every namespace", async () 
   };
   expect([versions(), versions("shop"), versions("bank"), versions("none")]).toEqual([["1", "2"], ["1"], ["2"], []]);
 
-  rig.server.lastWatch.send(deleted("a", 11, { ...owned, namespace: "bank" }));
-  await rig.rest();
+  await rig.send(deleted("a", 11, { ...owned, namespace: "bank" }));
   expect([versions(), versions("shop"), versions("bank")]).toEqual([["1"], ["1"], []]);
   expect([names(lister.list("bank")), names(lister.list("shop")), names(lister.list())]).toEqual([
     [],
@@ -307,7 +280,6 @@ test("finds the objects of a cluster-scoped owner in every namespace", async () 
 });
 
 test("resolves whenAtVersion at the event or bookmark that reaches the version", async () => {
-  await using rig = new Rig();
   const reached: string[] = [];
   const wait = (version: string): Promise<void> =>
     rig.informer.whenAtVersion(version).then(() => void reached.push(version));
@@ -316,18 +288,15 @@ test("resolves whenAtVersion at the event or bookmark that reaches the version",
   expect(reached).toEqual([]);
   await rig.started(10);
   expect(reached).toEqual(["9"]);
-  rig.server.lastWatch.send(added("a", 11));
-  await rig.rest();
+  await rig.send(added("a", 11));
   expect(reached).toEqual(["9", "11"]);
-  rig.server.lastWatch.send(bookmark("99999999999999999999"));
-  await rig.rest();
+  await rig.send(bookmark("99999999999999999999"));
   expect(reached).toEqual(["9", "11", "20"]);
   rig.server.lastWatch.send(bookmark("100000000000000000001"));
   await Promise.all(all);
 });
 
 test("rejects whenAtVersion and whenSynced after an abort, and when the informer stops", async () => {
-  const rig = new Rig();
   await rig.start();
   const own = new AbortController();
   const given = rig.informer.whenAtVersion("9", own.signal);
@@ -350,8 +319,7 @@ test("transforms every object, and keeps only the metadata if the transform fail
     },
   });
   await rig.started(10, [object("a", 3), object("bad", 4)]);
-  rig.server.lastWatch.send(modified("bad", 11), added("b", 12));
-  await rig.rest();
+  await rig.send(modified("bad", 11), added("b", 12));
   const { lister } = rig.informer;
   expect(lister.list().map(({ metadata }) => metadata.generation)).toEqual([7, undefined, 7]);
   expect([lister.undecodable("shop/bad"), lister.undecodable("shop/a")]).toEqual(["cannot", undefined]);

@@ -1,25 +1,27 @@
-import { describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { object, added, apiError, bookmark, broken, deleted, expired, modified, rejected } from "./scripted-server.ts";
 import { Rig } from "./rig.ts";
 
-/** Returns a cache at version 50. The test then acts as an API server that was restored to version 30. */
-async function restored(): Promise<Rig> {
-  const rig = new Rig();
-  await rig.started(50, [object("kept", 20), object("lost", 40), object("rewritten", 25)]);
-  return rig;
+let rig: Rig;
+beforeEach(() => {
+  rig = new Rig();
+  return () => rig[Symbol.asyncDispose]();
+});
+
+/** Starts the cache at version 50. The test then acts as an API server that was restored to version 30. */
+function startBeforeRestore(): Promise<void> {
+  return rig.started(50, [object("kept", 20), object("lost", 40), object("rewritten", 25)]);
 }
 
 /** Fails the watch, and answers the read of the current version after the delay. */
-async function failAgain(rig: Rig, error: Error, version: string): Promise<void> {
+async function failAgain(error: Error, version: string): Promise<void> {
   rig.server.lastWatch.fail(error);
   await rig.clock.advance(4_000);
-  rig.server.lastList.answer(version, []);
-  await rig.rest();
+  await rig.answer(version, []);
 }
 
 describe("the first list", () => {
   test("uses WatchList, and continues with the same watch", async () => {
-    await using rig = new Rig();
     await rig.start({ streams: true });
     const watch = rig.server.lastWatch;
     expect(watch.options).toMatchObject({ resourceVersion: "", sendInitialEvents: true });
@@ -37,14 +39,11 @@ describe("the first list", () => {
   });
 
   test("lists page by page if the API server rejects WatchList, and does not try it again", async () => {
-    await using rig = new Rig();
     await rig.start({ streams: true });
-    rig.server.lastWatch.fail(rejected());
-    await rig.rest();
+    await rig.failWatch(rejected());
     expect(rig.server.lastList.options).not.toHaveProperty("resourceVersion");
     rig.server.lastList.answer("9", [object("a", 3)], { last: false });
-    rig.server.lastList.answer("9", [object("b", 4)]);
-    await rig.rest();
+    await rig.answer("9", [object("b", 4)]);
     expect(rig.keys()).toEqual(["a@3", "b@4"]);
     expect(rig.meter.total("stalewatch_list_failures_total", { reason: "rejected" })).toBe(0);
     rig.server.lastWatch.fail(expired());
@@ -53,13 +52,11 @@ describe("the first list", () => {
   });
 
   test("lists page by page once if the WatchList is interrupted", async () => {
-    await using rig = new Rig();
     await rig.start({ streams: true });
     rig.server.lastWatch.send(added("ghost", 3));
     rig.server.lastWatch.end();
     await rig.rest();
-    rig.server.lastList.answer("9", []);
-    await rig.rest();
+    await rig.answer("9", []);
     expect(rig.events).toEqual([]);
     rig.server.lastWatch.fail(expired());
     await rig.clock.advance(2_000);
@@ -68,24 +65,14 @@ describe("the first list", () => {
   });
 
   test("does not contain objects that are deleted before the end bookmark", async () => {
-    await using rig = new Rig();
     await rig.start({ streams: true });
     const undecodable = { type: "UNDECODABLE", change: "DELETED", object: object("c", 7), why: "bad" } as const;
-    rig.server.lastWatch.send(
-      added("a", 3),
-      added("b", 4),
-      added("c", 5),
-      deleted("b", 6),
-      undecodable,
-      bookmark(9, true),
-    );
-    await rig.rest();
+    await rig.send(added("a", 3), added("b", 4), added("c", 5), deleted("b", 6), undecodable, bookmark(9, true));
     expect([rig.keys(), rig.events]).toEqual([["a@3"], ["add a@3 (list)"]]);
     expect(rig.informer.lastStoreSyncResourceVersion()).toBe("9");
   });
 
   test("stops waiting for an end bookmark that does not arrive", async () => {
-    await using rig = new Rig();
     await rig.start({ streams: true });
     const stream = rig.server.lastWatch;
     for (let step = 0; step < 4; step += 1) {
@@ -96,13 +83,11 @@ describe("the first list", () => {
     await rig.clock.advance(1_000);
     expect([stream.open, rig.server.lists.length]).toEqual([false, 1]);
     expect(rig.informer.status().lastError).toMatch(/no end bookmark/);
-    rig.server.lastList.answer("9", [object("a", 3)]);
-    await rig.rest();
+    await rig.answer("9", [object("a", 3)]);
     expect([rig.keys(), rig.informer.status().lastError]).toEqual([["a@3"], undefined]);
   });
 
   test("is retried indefinitely, with growing delays", async () => {
-    await using rig = new Rig();
     await rig.start();
     const sentAt: number[] = [];
     for (let attempt = 0; attempt < 12; attempt += 1) {
@@ -119,16 +104,15 @@ describe("the first list", () => {
     expect(Math.max(...gaps)).toBeGreaterThan(12_000);
     expect(Math.max(...gaps)).toBeLessThanOrEqual(24_000);
     expect(rig.meter.total("stalewatch_list_failures_total", { reason: "unreachable" })).toBe(12);
-    rig.server.lastList.answer("9", []);
-    await rig.rest();
+    await rig.answer("9", []);
     expect(rig.informer.status()).toMatchObject({ state: "watching", synced: true, lastError: undefined });
   });
 });
 
 describe("a watch", () => {
+  beforeEach(() => rig.started(10));
+
   test("resumes immediately from the last event or bookmark if the API server ends it", async () => {
-    await using rig = new Rig();
-    await rig.started(10);
     rig.server.lastWatch.send(added("a", 11), bookmark(30));
     await rig.clock.advance(150_000);
     rig.server.lastWatch.end();
@@ -138,8 +122,6 @@ describe("a watch", () => {
   });
 
   test("requests a random timeout of five to ten minutes", async () => {
-    await using rig = new Rig();
-    await rig.started(10);
     const seconds = new Set<number>();
     for (let version = 11; version < 61; version += 1) {
       seconds.add(rig.server.lastWatch.options.timeoutSeconds);
@@ -154,8 +136,6 @@ describe("a watch", () => {
   });
 
   test("is restarted if bookmarks stop, after a read of the current version", async () => {
-    await using rig = new Rig();
-    await rig.started(10);
     await rig.clock.advance(290_000);
     const watch = rig.server.lastWatch;
     watch.send(bookmark(11));
@@ -165,31 +145,23 @@ describe("a watch", () => {
     expect(watch.open).toBe(true);
     await rig.clock.advance(1);
     expect([watch.open, rig.restarts("idle_timeout")]).toEqual([false, 1]);
-    rig.server.lastList.answer("12", []);
-    await rig.rest();
+    await rig.answer("12", []);
     expect(rig.server.lastList.options.limit).toBe(1);
     expect(rig.server.lastWatch.options.resourceVersion).toBe("12");
   });
 
   test("may be idle indefinitely if the API server sends no bookmarks", async () => {
-    await using rig = new Rig();
-    await rig.started(10);
     rig.server.lastWatch.send(added("a", 12));
     await rig.clock.advance(3_600_000);
     expect([rig.server.lastWatch.open, rig.restarts("idle_timeout")]).toEqual([true, 0]);
   });
 
   test("resumes from the last version after a delay if it breaks, without a relist", async () => {
-    await using rig = new Rig();
-    await rig.started(10);
-    rig.server.lastWatch.send(added("a", 11));
-    await rig.rest();
-    rig.server.lastWatch.fail(broken());
-    await rig.rest();
+    await rig.send(added("a", 11));
+    await rig.failWatch(broken());
     expect(rig.informer.status()).toMatchObject({ state: "backing-off", lastError: "list things.v1: Unreachable" });
     await rig.clock.advance(1_600);
-    rig.server.lastList.answer("11", []);
-    await rig.rest();
+    await rig.answer("11", []);
     expect(rig.server.lastList.options.limit).toBe(1);
     expect(rig.server.lastWatch.options.resourceVersion).toBe("11");
     expect(rig.keys()).toEqual(["a@11"]);
@@ -197,47 +169,36 @@ describe("a watch", () => {
   });
 
   test("clears the last error once the API server accepts it", async () => {
-    await using rig = new Rig();
-    await rig.started(10);
     rig.server.lastWatch.fail(apiError(403, "Forbidden"));
     await rig.clock.advance(2_000);
-    rig.server.lastList.answer("10", []);
-    await rig.rest();
+    await rig.answer("10", []);
     expect(rig.informer.status().lastError).toMatch(/Forbidden/);
     rig.server.lastWatch.accept();
     expect(rig.informer.status().lastError).toBeUndefined();
   });
 
   test("limits the delay that the API server requests", async () => {
-    await using rig = new Rig();
-    await rig.started(10);
     rig.server.lastWatch.fail(apiError(429, "TooManyRequests", 86_400_000));
     await rig.clock.advance(24_000);
     expect(rig.server.lists).toHaveLength(2);
   });
 
   test("waits for the requested delay if it is throttled", async () => {
-    await using rig = new Rig();
-    await rig.started(10);
     rig.server.lastWatch.fail(apiError(429, "TooManyRequests", 9_000));
     await rig.clock.advance(8_999);
     expect(rig.server.lists).toHaveLength(1);
     await rig.clock.advance(1);
-    rig.server.lastList.answer("10", []);
-    await rig.rest();
+    await rig.answer("10", []);
     expect(rig.server.lastList.options.limit).toBe(1);
     expect(rig.server.lastWatch.open).toBe(true);
     expect(rig.restarts("throttled")).toBe(1);
   });
 
   test("is followed by a relist if its version has expired", async () => {
-    await using rig = new Rig();
-    await rig.started(10);
     rig.server.lastWatch.fail(expired());
     await rig.clock.advance(1_600);
     expect(rig.server.lastList.options.limit).toBeUndefined();
-    rig.server.lastList.answer("90", []);
-    await rig.rest();
+    await rig.answer("90", []);
     expect(rig.server.lastWatch.options.resourceVersion).toBe("90");
     expect([rig.relists("expired"), rig.restarts("expired")]).toEqual([1, 1]);
   });
@@ -246,17 +207,12 @@ describe("a watch", () => {
     ["immediately if the last watch had events", true],
     ["after a delay if the version expires again right after a list", false],
   ])("is followed by a relist if its version has expired, %s", async (_, hadEvents) => {
-    await using rig = new Rig();
-    await rig.started(10);
-    rig.server.lastWatch.fail(expired());
-    await rig.rest();
-    rig.server.lastList.answer("90", []);
-    await rig.rest();
+    await rig.failWatch(expired());
+    await rig.answer("90", []);
     if (hadEvents) rig.server.lastWatch.send(bookmark(91));
     await rig.rest();
     const lists = rig.server.lists.length;
-    rig.server.lastWatch.fail(expired());
-    await rig.rest();
+    await rig.failWatch(expired());
     expect(rig.server.lists.length).toBe(hadEvents ? lists + 1 : lists);
     await rig.clock.advance(2_000);
     expect(rig.server.lists.length).toBe(lists + 1);
@@ -267,17 +223,12 @@ describe("a watch", () => {
     ["rejected", apiError(400, "BadRequest")],
     ["unreachable", broken()],
   ])("is followed by a relist if it fails twice at the same version (%s)", async (reason, error) => {
-    await using rig = new Rig();
-    await rig.started(10);
-    rig.server.lastWatch.send(added("a", 11));
-    await rig.rest();
-    await failAgain(rig, error, "14");
+    await rig.send(added("a", 11));
+    await failAgain(error, "14");
     expect(rig.server.lists).toHaveLength(2);
-    rig.server.lastWatch.fail(error);
-    await rig.rest();
+    await rig.failWatch(error);
     expect(rig.server.lastList.options.limit).toBeUndefined();
-    rig.server.lastList.answer("14", [object("a", 11), object("b", 14)]);
-    await rig.rest();
+    await rig.answer("14", [object("a", 11), object("b", 14)]);
     expect([rig.keys(), rig.server.lastWatch.options.resourceVersion]).toEqual([["a@11", "b@14"], "14"]);
     expect([rig.relists("watch_failed"), rig.restarts(reason)]).toEqual([1, 2]);
   });
@@ -288,40 +239,31 @@ describe("a watch", () => {
     ["it is forbidden", apiError(403, "Forbidden"), [], 0],
     ["it is throttled", apiError(429, "TooManyRequests"), [], 0],
   ])("resumes after the second failure if %s", async (_, error, events, openMs) => {
-    await using rig = new Rig();
-    await rig.started(10);
-    await failAgain(rig, error, "10");
+    await failAgain(error, "10");
     rig.server.lastWatch.send(...events);
     await rig.clock.advance(openMs);
-    await failAgain(rig, error, "12");
+    await failAgain(error, "12");
     expect(rig.server.lastWatch.open).toBe(true);
     expect(rig.relists("watch_failed")).toBe(0);
   });
 
   test("is followed by a relist if it ends immediately and without events, twice at the same version", async () => {
-    await using rig = new Rig();
-    await rig.started(10);
     rig.server.lastWatch.end();
     await rig.clock.advance(2_000);
-    rig.server.lastList.answer("14", []);
-    await rig.rest();
+    await rig.answer("14", []);
     expect(rig.server.lastList.options.limit).toBe(1);
     rig.server.lastWatch.end();
     await rig.rest();
-    rig.server.lastList.answer("14", [object("b", 14)]);
-    await rig.rest();
+    await rig.answer("14", [object("b", 14)]);
     expect([rig.keys(), rig.relists("watch_failed"), rig.restarts("ended_early")]).toEqual([["b@14"], 1, 2]);
   });
 
   test("lists with growing delays if it always fails", async () => {
-    await using rig = new Rig();
-    await rig.started(10);
     const failsUntil = rig.clock.monotonic() + 600_000;
     while (rig.clock.monotonic() < failsUntil) {
       if (rig.server.lastWatch.open) rig.server.lastWatch.fail(apiError(500, "InternalError"));
       await rig.rest();
-      rig.server.lastList.answer("10", []);
-      await rig.rest();
+      await rig.answer("10", []);
       if (!rig.server.lastWatch.open) await rig.clock.advance(100);
     }
     expect(rig.relists("watch_failed")).toBeGreaterThan(10);
@@ -329,8 +271,6 @@ describe("a watch", () => {
   });
 
   test("is restarted with growing delays if it keeps ending early", async () => {
-    await using rig = new Rig();
-    await rig.started(10);
     const openedAt: number[] = [];
     for (let version = 11; rig.clock.monotonic() < 120_000; version += 1) {
       openedAt.push(rig.clock.monotonic());
@@ -348,7 +288,9 @@ describe("a watch", () => {
     expect(rig.restarts("ended")).toBe(1);
     expect(rig.restarts("ended_early")).toBe(openedAt.length - 1);
   });
+});
 
+describe("a watch of a cache with objects", () => {
   test.each([
     ["unauthorized", apiError(401, "Unauthorized")],
     ["forbidden", apiError(403, "Forbidden")],
@@ -359,32 +301,30 @@ describe("a watch", () => {
     ["decode_error", apiError(0, "InvalidResponse")],
     ["internal", new TypeError("x is undefined")],
   ])("counts the failure %s, and resumes without losing a change", async (reason, error) => {
-    await using rig = new Rig();
     await rig.started(10, [object("a", 3)]);
     rig.server.lastWatch.fail(error);
     await rig.clock.advance(2_000);
     if (rig.server.lists.length > 1) rig.server.lastList.answer("10", []);
     await rig.rest();
-    rig.server.lastWatch.send(added("b", 11));
-    await rig.rest();
+    await rig.send(added("b", 11));
     expect(rig.keys()).toEqual(["a@3", "b@11"]);
     expect(rig.restarts(reason)).toBe(1);
     expect(rig.meter.total("stalewatch_watch_restarts_total")).toBe(1);
     expect(rig.lines).toHaveLength(1);
-    expect(rig.lines[0]).toMatchObject({ level: reason === "internal" ? "error" : "debug", fields: { reason } });
+    expect(rig.lines[0]).toMatchObject({ level: reason === "internal" ? "error" : "debug", reason });
   });
 });
 
 describe("a resourceVersion regression", () => {
+  beforeEach(startBeforeRestore);
+
   test("is found by the read after a broken watch, and causes a relist", async () => {
-    await using rig = await restored();
     const rewinds: string[] = [];
     rig.informer.onRewind(() => void rewinds.push(rig.informer.lastStoreSyncResourceVersion()));
     const waiting = rig.informer.whenAtVersion("60");
     rig.server.lastWatch.fail(broken());
     await rig.clock.advance(2_000);
-    rig.server.lastList.answer("30", []);
-    await rig.rest();
+    await rig.answer("30", []);
     expect(rig.server.lastList.options.limit).toBeUndefined();
     rig.server.lastList.answer("31", [object("kept", 20), object("rewritten", 25, { labels: { other: "state" } })]);
     await waiting;
@@ -401,19 +341,15 @@ describe("a resourceVersion regression", () => {
   });
 
   test("is found by the read after a watch without events", async () => {
-    await using rig = await restored();
     await rig.clock.advance(500_000);
     rig.server.lastWatch.end();
     await rig.rest();
-    rig.server.lastList.answer("30", []);
-    await rig.rest();
-    rig.server.lastList.answer("30", []);
-    await rig.rest();
+    await rig.answer("30", []);
+    await rig.answer("30", []);
     expect(rig.relists("rewind")).toBe(1);
   });
 
   test("is not checked for after a watch with a bookmark", async () => {
-    await using rig = await restored();
     rig.server.lastWatch.send(bookmark(51));
     await rig.clock.advance(150_000);
     rig.server.lastWatch.end();
@@ -423,11 +359,9 @@ describe("a resourceVersion regression", () => {
   });
 
   test("is not assumed if the API server is at the version of the cache", async () => {
-    await using rig = await restored();
     rig.server.lastWatch.fail(broken());
     await rig.clock.advance(2_000);
-    rig.server.lastList.answer("50", []);
-    await rig.rest();
+    await rig.answer("50", []);
     expect(rig.server.lastWatch.options.resourceVersion).toBe("50");
     expect([rig.keys().length, rig.relists("rewind")]).toEqual([3, 0]);
   });
@@ -435,14 +369,12 @@ describe("a resourceVersion regression", () => {
 
 describe("a requested relist", () => {
   test("ends the watch and starts immediately", async () => {
-    await using rig = new Rig();
     await rig.started(10, [object("a", 3)]);
     const watch = rig.server.lastWatch;
     rig.informer.relist("verification");
     await rig.rest();
     expect(watch.open).toBe(false);
-    rig.server.lastList.answer("20", []);
-    await rig.rest();
+    await rig.answer("20", []);
     expect(rig.events).toEqual(["delete a@3 (tombstone, relist)"]);
     expect([rig.relists("verification"), rig.restarts("relist"), rig.informer.status().state]).toEqual([
       1,
@@ -452,14 +384,11 @@ describe("a requested relist", () => {
   });
 
   test("does not reuse a list in progress", async () => {
-    await using rig = new Rig();
     await rig.start();
     rig.informer.relist("verification");
-    rig.server.lastList.answer("10", []);
-    await rig.rest();
+    await rig.answer("10", []);
     expect(rig.server.lists).toHaveLength(2);
-    rig.server.lastList.answer("11", []);
-    await rig.rest();
+    await rig.answer("11", []);
     expect([rig.server.lists.length, rig.relists("verification")]).toEqual([2, 1]);
     expect(rig.server.lastWatch.options.resourceVersion).toBe("11");
   });
@@ -468,15 +397,13 @@ describe("a requested relist", () => {
     ["reuses a list in progress that shows", "31", 1],
     ["does not reuse a list in progress from before", "51", 2],
   ])("%s the restore that the caller reports", async (_, version, lists) => {
-    await using rig = await restored();
+    await startBeforeRestore();
     rig.server.lastWatch.fail(broken());
     await rig.clock.advance(2_000);
-    rig.server.lastList.answer("30", []);
-    await rig.rest();
+    await rig.answer("30", []);
     const earlier = rig.server.lists.length - 1;
     rig.informer.relist("rewind");
-    rig.server.lastList.answer(version, []);
-    await rig.rest();
+    await rig.answer(version, []);
     expect(rig.server.lists.length - earlier).toBe(lists);
   });
 });
@@ -488,8 +415,7 @@ test("stops in every state after an abort, without open watches or timers", asyn
     (rig) => rig.started(10),
     async (rig) => {
       await rig.started(10);
-      rig.server.lastWatch.fail(broken());
-      await rig.rest();
+      await rig.failWatch(broken());
     },
   ];
   for (const reach of states) {
@@ -503,7 +429,6 @@ test("stops in every state after an abort, without open watches or timers", asyn
 });
 
 test("reports the size of the cache and the last contact with the API server in its status", async () => {
-  await using rig = new Rig();
   expect(rig.informer.status()).toMatchObject({
     state: "starting",
     objects: 0,
@@ -512,8 +437,7 @@ test("reports the size of the cache and the last contact with the API server in 
   });
   await rig.start();
   expect(rig.informer.status().state).toBe("listing");
-  rig.server.lastList.answer("10", [object("a", 3)]);
-  await rig.rest();
+  await rig.answer("10", [object("a", 3)]);
   const listedAt = rig.clock.now();
   await rig.clock.advance(5_000);
   expect(rig.informer.status()).toMatchObject({
@@ -524,7 +448,6 @@ test("reports the size of the cache and the last contact with the API server in 
     storeVersion: "10",
     lastContactAt: listedAt,
   });
-  rig.server.lastWatch.send(bookmark(11));
-  await rig.rest();
+  await rig.send(bookmark(11));
   expect(rig.informer.status().lastContactAt).toBe(listedAt + 5_000);
 });

@@ -49,8 +49,7 @@ test("passes the current state, skips deleted objects, and continues after a rel
   await using rig = new Rig({ resyncPeriodMs: PERIOD_MS });
   await rig.started(10, [object("a", 1), object("b", 2), object("c", 3)]);
   await rig.clock.advance(PERIOD_MS * 1.1);
-  rig.server.lastWatch.send(modified("a", 11), deleted("b", 12), added("d", 13));
-  await rig.rest();
+  await rig.send(modified("a", 11), deleted("b", 12), added("d", 13));
   rig.events.length = 0;
   await rig.clock.advance(PERIOD_MS * 1.1);
   expect(rig.events).toContain("update a@11 -> a@11 (resync)");

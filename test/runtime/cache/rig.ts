@@ -1,36 +1,25 @@
-import { type Log, type LogFields, seededRandom } from "../../../src/runtime/base/index.ts";
+import { seededRandom } from "../../../src/runtime/base/index.ts";
 import { Informer, type InformerEvent, type InformerOptions } from "../../../src/runtime/cache/index.ts";
-import { defineResource, type KubeObject, type Resource } from "../../../src/runtime/kube/index.ts";
+import { defineResource, type KubeObject, type Resource, type WatchEvent } from "../../../src/runtime/kube/index.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
-import { RecordingMeter } from "../controller/recording.ts";
+import { type LogLine, recordingLog, RecordingMeter } from "../controller/recording.ts";
 import { rejected, ScriptedServer } from "./scripted-server.ts";
 
 export const things: Resource = defineResource({ group: "", version: "v1", kind: "Thing", resource: "things" });
-
-export interface Line {
-  readonly level: "debug" | "info" | "warn" | "error";
-  readonly message: string;
-  readonly fields: LogFields;
-}
 
 /** An informer with a scripted API server. Records events and log lines. */
 export class Rig implements AsyncDisposable {
   readonly server: ScriptedServer = new ScriptedServer();
   readonly clock: VirtualClock = new VirtualClock();
   readonly meter: RecordingMeter = new RecordingMeter();
-  readonly lines: Line[] = [];
+  readonly lines: LogLine[] = [];
   readonly events: string[] = [];
   readonly informer: Informer;
   readonly #stop: AbortController = new AbortController();
   #running: Promise<void> | undefined;
 
   constructor(options: Partial<InformerOptions<KubeObject>> = {}) {
-    const say =
-      (level: Line["level"]) =>
-      (message: string, fields: LogFields = {}): void =>
-        void this.lines.push({ level, message, fields });
-    const log: Log = { debug: say("debug"), info: say("info"), warn: say("warn"), error: say("error") };
-    const env = { clock: this.clock, random: seededRandom(1), meter: this.meter, log };
+    const env = { clock: this.clock, random: seededRandom(1), meter: this.meter, log: recordingLog(this.lines) };
     this.informer = new Informer({ client: this.server, resource: things, env, ...options });
     this.informer.addHandler((event) => this.events.push(describe(event)));
   }
@@ -40,17 +29,31 @@ export class Rig implements AsyncDisposable {
     this.#running = this.informer.run({ signal: this.#stop.signal });
     await this.rest();
     if (options.streams) return;
-    this.server.lastWatch.fail(rejected());
-    await this.rest();
+    await this.failWatch(rejected());
     this.lines.length = 0;
   }
 
   /** Starts the informer and answers its first list. */
   async started(version: number, items: readonly KubeObject[] = []): Promise<void> {
     await this.start();
-    this.server.lastList.answer(String(version), items);
-    await this.rest();
+    await this.answer(String(version), items);
     this.events.length = 0;
+  }
+
+  /** Answers the last list. Like `send` and `failWatch`, waits until the informer has reacted. */
+  answer(version: string, items: readonly KubeObject[]): Promise<void> {
+    this.server.lastList.answer(version, items);
+    return this.rest();
+  }
+
+  send(...events: WatchEvent<KubeObject>[]): Promise<void> {
+    this.server.lastWatch.send(...events);
+    return this.rest();
+  }
+
+  failWatch(error: Error): Promise<void> {
+    this.server.lastWatch.fail(error);
+    return this.rest();
   }
 
   /** Waits for everything that happens without the passing of time. */

@@ -109,29 +109,11 @@ export function object(name: string, version: number | string, more: Partial<Kub
   return { metadata: { name, namespace: "shop", uid: `uid-${name}`, resourceVersion: String(version), ...more } };
 }
 
-export function added(
-  name: string,
-  version: number | string,
-  more?: Partial<KubeObject["metadata"]>,
-): WatchEvent<KubeObject> {
-  return { type: "ADDED", object: object(name, version, more) };
-}
+type Change = (...of: Parameters<typeof object>) => WatchEvent<KubeObject>;
 
-export function modified(
-  name: string,
-  version: number | string,
-  more?: Partial<KubeObject["metadata"]>,
-): WatchEvent<KubeObject> {
-  return { type: "MODIFIED", object: object(name, version, more) };
-}
-
-export function deleted(
-  name: string,
-  version: number | string,
-  more?: Partial<KubeObject["metadata"]>,
-): WatchEvent<KubeObject> {
-  return { type: "DELETED", object: object(name, version, more) };
-}
+export const added: Change = (...of) => ({ type: "ADDED", object: object(...of) });
+export const modified: Change = (...of) => ({ type: "MODIFIED", object: object(...of) });
+export const deleted: Change = (...of) => ({ type: "DELETED", object: object(...of) });
 
 export function bookmark(version: number | string, initialEventsEnd = false): WatchEvent<KubeObject> {
   return { type: "BOOKMARK", resourceVersion: String(version), initialEventsEnd };

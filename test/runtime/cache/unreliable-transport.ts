@@ -1,4 +1,5 @@
 import type { ExchangeRequest, ExchangeResponse, Transport } from "../../../src/runtime/base/index.ts";
+import { responseWith } from "../kube/scripted-transport.ts";
 
 /** Counts requests, and can reject WatchList and damage frames. */
 export class UnreliableTransport implements Transport {
@@ -55,11 +56,5 @@ export class UnreliableTransport implements Transport {
 
 function watchListRejection(): ExchangeResponse {
   const status = { kind: "Status", code: 422, reason: "Invalid", message: "sendInitialEvents is forbidden" };
-  return {
-    status: 422,
-    headers: { "content-type": "application/json" },
-    body: (async function* body() {
-      yield Buffer.from(JSON.stringify(status));
-    })(),
-  };
+  return responseWith(status, 422);
 }

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { LOW_PRIORITY, PriorityQueue } from "../../../src/runtime/controller/index.ts";
-import { SteppedClock } from "./harness.ts";
+import { ManualClock } from "../telemetry/manual-clock.ts";
 
 const AGING_MS = 10_000;
 const SHARE = 10;
@@ -19,7 +19,7 @@ test("no key waits forever: once aged, it leaves within ten steps for itself and
         { minLength: 50, maxLength: 400 },
       ),
       (rounds) => {
-        const clock = new SteppedClock();
+        const clock = new ManualClock();
         const queue = new PriorityQueue({ name: "flood", agingMs: AGING_MS, env: { clock } });
         const waiting = new Map<string, { since: number; leavesBy: number | undefined }>();
         let steps = 0;
@@ -58,7 +58,7 @@ test("no key waits forever: once aged, it leaves within ten steps for itself and
  * priority. Returns how long those three waited. Objects that wait for more than ten minutes are missing.
  */
 function waitsOfLowEntries(everyMs: number, agingMs: number): number[] {
-  const clock = new SteppedClock();
+  const clock = new ManualClock();
   const queue = new PriorityQueue({ name: "overload", agingMs, env: { clock } });
   const waits: number[] = [];
   for (const key of ["low-1", "low-2", "low-3"]) queue.add(key, { trigger, priority: LOW_PRIORITY });
@@ -91,7 +91,7 @@ describe("objects of an initial list, with a load of", () => {
 
 /** A queue with 1000 objects of an initial list, which have waited for a minute. */
 function agedList() {
-  const clock = new SteppedClock();
+  const clock = new ManualClock();
   const queue = new PriorityQueue({ name: "start", env: { clock } });
   for (let index = 0; index < 1_000; index += 1) {
     queue.add(`listed-${index}`, { trigger, priority: LOW_PRIORITY });

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { PriorityQueue, type TriggerType } from "../../../src/runtime/controller/index.ts";
-import { SteppedClock } from "./harness.ts";
+import { ManualClock } from "../telemetry/manual-clock.ts";
 import { trials } from "../../trials.ts";
 
 interface Entry {
@@ -109,7 +109,7 @@ type Step = typeof step extends fc.Arbitrary<infer S> ? S : never;
 
 /** Runs the same steps on the queue and on the model. The `at` of a trigger serves as the ID of a delayed add. */
 class Comparison {
-  readonly #clock = new SteppedClock();
+  readonly #clock = new ManualClock();
   readonly #model = new NaivePriorityQueue();
   readonly #ended: Record<"fired" | "superseded" | "dropped", number[]> = { fired: [], superseded: [], dropped: [] };
   readonly #queue = new PriorityQueue({

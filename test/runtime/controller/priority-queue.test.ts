@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import {
   type DelayedAdd,
@@ -7,7 +8,7 @@ import {
   type Trigger,
   type TriggerType,
 } from "../../../src/runtime/controller/index.ts";
-import { settle, SteppedClock } from "./harness.ts";
+import { ManualClock } from "../telemetry/manual-clock.ts";
 import { RecordingMeter } from "./recording.ts";
 
 /** Returns a callback that records delayed adds. */
@@ -18,7 +19,7 @@ function record(list: string[]) {
 }
 
 function setUp(options: { controller?: string } = {}) {
-  const clock = new SteppedClock();
+  const clock = new ManualClock();
   const meter = new RecordingMeter();
   const superseded: string[] = [];
   const dropped: string[] = [];
@@ -179,7 +180,7 @@ describe("a delayed add", () => {
     clock.block(1_500);
     expect(queue.tryGet()).toMatchObject({ readyAt: 1_500, requeue: { dueAt: 1_000 } });
     clock.advance(0);
-    expect(clock.timers).toBe(0);
+    expect(clock.pending).toBe(0);
   });
 
   test("is superseded by an immediate add, and not reported as a trigger", () => {
@@ -269,7 +270,7 @@ describe("get", () => {
   test("returns the highest priority of all keys added in the same tick", async () => {
     const { queue, on } = setUp();
     const got = queue.get();
-    await settle();
+    await setImmediate();
     queue.add("low", { ...on("resync"), priority: LOW_PRIORITY });
     queue.add("a", on("add"));
     queue.add("a", on("update"));
@@ -281,12 +282,12 @@ describe("get", () => {
     const { clock, queue, on } = setUp();
     queue.addAfter("a", 100, on("requeue"));
     const first = queue.get();
-    await settle();
+    await setImmediate();
     clock.advance(100);
     expect((await first)?.key).toBe("a");
     queue.add("a", on("update"));
     const second = queue.get();
-    await settle();
+    await setImmediate();
     queue.done("a");
     expect((await second)?.key).toBe("a");
   });
@@ -307,7 +308,7 @@ describe("shutdown", () => {
   test("drops all keys, and reports the delayed ones", async () => {
     const { clock, queue, on, after, dropped, superseded } = setUp();
     const got = queue.get();
-    await settle();
+    await setImmediate();
     queue.addAfter("waiting", 1_000, after("Drift"));
     queue.addAfter("due", 0, after("Now"));
     queue.add("ready", on("update"));
@@ -322,7 +323,7 @@ describe("shutdown", () => {
     expect(superseded).toEqual([]);
     expect(queue.size).toBe(0);
     expect([...queue.waiting()]).toEqual([]);
-    expect(clock.timers).toBe(0);
+    expect(clock.pending).toBe(0);
   });
 
   test("still accepts done", () => {

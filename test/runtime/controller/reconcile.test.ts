@@ -11,7 +11,8 @@ import {
 } from "../../../src/runtime/controller/index.ts";
 import { defineResource, isConflict, resources } from "../../../src/runtime/kube/index.ts";
 import { jobFor, type Run, runs } from "./objects.ts";
-import { type LogLine, Rig } from "./rig.ts";
+import type { LogLine } from "./recording.ts";
+import { Rig } from "./rig.ts";
 
 const { jobs, configMaps } = resources;
 const nodes = defineResource({ group: "", version: "v1", kind: "Node", resource: "nodes", namespaced: false });

@@ -5,6 +5,8 @@ import type {
   Gauge,
   Histogram,
   LabelValues,
+  Log,
+  LogFields,
   Meter,
   MetricDefinition,
   Span,
@@ -137,4 +139,17 @@ export class RecordingTracer implements Tracer {
   reconciles(controller: string): RecordedSpan[] {
     return this.spans.filter((span) => span.name === `${controller} reconcile`);
   }
+}
+
+export interface LogLine extends LogFields {
+  readonly level: "debug" | "info" | "warn" | "error";
+  readonly message: string;
+}
+
+export function recordingLog(lines: LogLine[]): Log {
+  const say =
+    (level: LogLine["level"]) =>
+    (message: string, fields: LogFields = {}): void =>
+      void lines.push({ ...fields, level, message });
+  return { debug: say("debug"), info: say("info"), warn: say("warn"), error: say("error") };
 }

@@ -1,12 +1,4 @@
-import type {
-  Env,
-  ExchangeRequest,
-  ExchangeResponse,
-  Log,
-  LogFields,
-  Random,
-  Transport,
-} from "../../../src/runtime/base/index.ts";
+import type { Env, ExchangeRequest, ExchangeResponse, Random, Transport } from "../../../src/runtime/base/index.ts";
 import {
   type ControllerStatus,
   type ManagedController,
@@ -16,18 +8,13 @@ import {
 import { type Job, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { type Run, runs } from "./objects.ts";
-import { RecordingMeter, RecordingTracer } from "./recording.ts";
+import { type LogLine, recordingLog, RecordingMeter, RecordingTracer } from "./recording.ts";
 
 export interface RigOptions extends Omit<ControllerGroupOptions, "controllers"> {
   /** Records spans. Defaults to false. */
   traced?: boolean;
   /** Always returns 0.5 by default. */
   random?: Random;
-}
-
-export interface LogLine extends LogFields {
-  readonly level: "debug" | "info" | "warn" | "error";
-  readonly message: string;
 }
 
 /** A group of controllers on an embedded cluster in virtual time. Records metrics, spans, log lines and requests. There is no resync by default. */
@@ -136,12 +123,4 @@ function recordingRequests(transport: Transport, requests: ExchangeRequest[]): T
     },
     close: () => transport.close(),
   };
-}
-
-function recordingLog(lines: LogLine[]): Log {
-  const say =
-    (level: LogLine["level"]) =>
-    (message: string, fields: LogFields = {}): void =>
-      void lines.push({ ...fields, level, message });
-  return { debug: say("debug"), info: say("info"), warn: say("warn"), error: say("error") };
 }

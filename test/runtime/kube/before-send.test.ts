@@ -3,28 +3,26 @@ import { afterEach, describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../src/runtime/base/index.ts";
 import { type Cluster, KubeClient, loadCluster, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { LoopbackServer } from "./loopback-server.ts";
-import { kubeconfigText, TemporaryFiles } from "./temporary-files.ts";
+import { fileOf } from "../../monitor/sources/files.ts";
+import { LoopbackServer, sendJson } from "./loopback-server.ts";
+import { kubeconfigText } from "./temporary-files.ts";
 
 const { configMaps } = resources;
 const ref = { namespace: "default", name: "a" };
 const change = { type: "merge", body: { data: { by: "me" } } } as const;
 
-const files = new TemporaryFiles();
 let opened: Cluster | undefined;
 
 afterEach(() => opened?.close());
 
 async function clientOf(server: LoopbackServer): Promise<KubeClient> {
-  opened = await loadCluster({ kubeconfig: files.write("config", kubeconfigText({ server: server.url })) });
+  opened = await loadCluster({ kubeconfig: fileOf(kubeconfigText({ server: server.url })) });
   return new KubeClient({ transport: opened.transport, pool: "election" });
 }
 
 describe("beforeSend", () => {
   it("cancels a write and keeps the connection", async () => {
-    await using server = await LoopbackServer.start((_request, response) => {
-      response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify({ metadata: ref }));
-    });
+    await using server = await LoopbackServer.start((_request, response) => sendJson(response, { metadata: ref }));
     const client = await clientOf(server);
     await client.get(configMaps, ref);
     const error = new Error("not now");
@@ -41,7 +39,7 @@ describe("beforeSend", () => {
   it("runs only when a connection is available", async () => {
     const held: (() => void)[] = [];
     await using server = await LoopbackServer.start((_request, response) => {
-      held.push(() => response.writeHead(200, { "content-type": "application/json" }).end('{"metadata":{}}'));
+      held.push(() => sendJson(response, { metadata: {} }));
     });
     const client = await clientOf(server);
     let calls = 0;

@@ -7,7 +7,6 @@ import {
   isUnauthorized,
   isVersionTooLarge,
   KubeClient,
-  kubeMetrics,
   resources,
 } from "../../../src/runtime/kube/index.ts";
 import { type Recorded, recordingEnv } from "./recording-env.ts";
@@ -26,6 +25,8 @@ function clientFor(
   const transport = new ScriptedTransport(...script);
   return { ...recorded, transport, client: new KubeClient({ transport, env: recorded.env, ...options }) };
 }
+
+const successes = (length: number): ScriptedResponse[] => Array.from({ length }, () => json(job));
 
 function status(
   code: number,
@@ -212,10 +213,7 @@ describe("a request without a response", () => {
 
 describe("client-side throttling", () => {
   it("allows a burst, then qps requests per second, in order", async () => {
-    const { client, clock, transport, count } = clientFor(
-      Array.from({ length: 5 }, () => json(job)),
-      { qps: 2, burst: 3 },
-    );
+    const { client, clock, transport, count } = clientFor(successes(5), { qps: 2, burst: 3 });
     const calls = [1, 2, 3, 4, 5].map((at) => client.get(jobs, { namespace: "shop", name: `job-${at}` }));
     await clock.advance(0);
     expect(transport.requests).toHaveLength(3);
@@ -230,10 +228,7 @@ describe("client-side throttling", () => {
   });
 
   it("allows another burst after a pause", async () => {
-    const { client, clock, transport } = clientFor(
-      Array.from({ length: 9 }, () => json(job)),
-      { qps: 1, burst: 2 },
-    );
+    const { client, clock, transport } = clientFor(successes(9), { qps: 1, burst: 2 });
     await Promise.all([client.get(jobs, ref), client.get(jobs, ref)]);
     await clock.advance(60_000);
     const calls = [client.get(jobs, ref), client.get(jobs, ref), client.get(jobs, ref)];
@@ -257,7 +252,7 @@ describe("client-side throttling", () => {
   });
 
   it("is off by default", async () => {
-    const { client, transport } = clientFor(Array.from({ length: 200 }, () => json(job)));
+    const { client, transport } = clientFor(successes(200));
     await Promise.all(Array.from({ length: 200 }, () => client.get(jobs, ref)));
     expect(transport.requests).toHaveLength(200);
   });
@@ -265,10 +260,11 @@ describe("client-side throttling", () => {
 
 describe("requests", () => {
   it("have the right path, headers, body and connection pool", async () => {
-    const { client, transport } = clientFor(
-      Array.from({ length: 6 }, () => json(job)),
-      { userAgent: "me/1", fieldManager: "mine", pool: "election" },
-    );
+    const { client, transport } = clientFor(successes(6), {
+      userAgent: "me/1",
+      fieldManager: "mine",
+      pool: "election",
+    });
     const live = await client.get(jobs, ref);
     await client.create(jobs, { metadata: { generateName: "a-", namespace: "shop" } }, { dryRun: true });
     await client.update(jobs, live, { fieldManager: "other", subresource: "status" });
@@ -338,12 +334,5 @@ describe("requests", () => {
     const { client, transport } = clientFor([json(job)]);
     await client.get(jobs, { namespace: "a/b", name: "c?d#e/../f" });
     expect(transport.requests[0]?.path).toBe("/apis/batch/v1/namespaces/a%2Fb/jobs/c%3Fd%23e%2F..%2Ff");
-  });
-});
-
-describe("metrics", () => {
-  it("have unique names", () => {
-    const names = kubeMetrics.map(({ name }) => name);
-    expect(new Set(names).size).toBe(names.length);
   });
 });

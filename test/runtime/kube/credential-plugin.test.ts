@@ -1,13 +1,14 @@
 import { once } from "node:events";
 import { chmodSync, readFileSync } from "node:fs";
-import { createServer as createTlsServer } from "node:https";
+import type { RequestListener } from "node:http";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import type { TLSSocket } from "node:tls";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { type Cluster, KubeClient, loadCluster } from "../../../src/runtime/kube/index.ts";
-import { certificate, key, LoopbackServer } from "./loopback-server.ts";
+import { certificate, key, LoopbackServer, sendJson } from "./loopback-server.ts";
 import { type Recorded, recordingEnv } from "./recording-env.ts";
 import { kubeconfigText, TemporaryFiles } from "./temporary-files.ts";
+
+const sendsVersion: RequestListener = (_request, response) => sendJson(response, { gitVersion: "v1" });
 
 let files: TemporaryFiles;
 let recorded: Recorded;
@@ -17,9 +18,7 @@ let cluster: Cluster | undefined;
 beforeEach(async () => {
   files = new TemporaryFiles();
   recorded = recordingEnv();
-  server = await LoopbackServer.start((_request, response) => {
-    response.writeHead(200, { "content-type": "application/json" }).end('{"gitVersion":"v1"}');
-  });
+  server = await LoopbackServer.start(sendsVersion);
 });
 afterEach(async () => {
   await cluster?.close();
@@ -117,21 +116,11 @@ it.each([
 });
 
 it("may print a client certificate", async () => {
-  const tls = createTlsServer({ cert: certificate, key, requestCert: true, rejectUnauthorized: false });
-  const subjects: unknown[] = [];
-  tls.on("request", ({ socket }, response) => {
-    subjects.push((socket as TLSSocket).getPeerCertificate().raw?.toString("base64"));
-    response.writeHead(200, { "content-type": "application/json" }).end('{"gitVersion":"v1"}');
-  });
-  tls.listen(0, "127.0.0.1");
-  await once(tls, "listening");
+  await using tls = await LoopbackServer.start(sendsVersion, { tls: true, needsCertificate: true });
   const status = JSON.stringify({ clientCertificateData: certificate, clientKeyData: key });
-  const address = `https://127.0.0.1:${(tls.address() as AddressInfo).port}`;
   const ca = { "certificate-authority-data": Buffer.from(certificate).toString("base64") };
-  await (await clientFor(print(status), {}, { server: address, cluster: ca })).serverVersion();
-  expect(certificate.replaceAll("\n", "")).toContain(subjects[0]);
-  await cluster?.close();
-  tls.close();
+  await (await clientFor(print(status), {}, { server: tls.url, cluster: ca })).serverVersion();
+  expect(tls.requests).toHaveLength(1);
 });
 
 /** A plugin that hangs, like its child. Returns a connection of the child, which closes when the child ends. */

@@ -1,6 +1,7 @@
 import { type ExchangeRequest, type ExchangeResponse, sleep, type Transport } from "../../../src/runtime/base/index.ts";
 import { readBody } from "../../../src/runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { responseWith } from "./scripted-transport.ts";
 
 /** An HTTP status, no response, or a group that the API server does not list. */
 export type GroupFault = number | "silent" | "omitted";
@@ -61,13 +62,4 @@ export class DiscoveryFaults implements Transport {
     const items = root.items?.filter(({ metadata }) => isListed(metadata.name));
     return responseWith({ ...root, items, groups: root.groups?.filter(({ name }) => isListed(name)) });
   }
-}
-
-function responseWith(body: object, status = 200): ExchangeResponse {
-  const headers = { "content-type": "application/json" };
-  return { status, headers, body: once(Buffer.from(JSON.stringify(body))) };
-}
-
-async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
-  yield bytes;
 }

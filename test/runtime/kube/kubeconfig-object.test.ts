@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from "vit
 import { stringify } from "yaml";
 import { Controller, KubeClient, loadCluster, Manager, resources } from "../../../src/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
-import { certificate, key, LoopbackServer } from "./loopback-server.ts";
+import { certificate, key, LoopbackServer, sendJson } from "./loopback-server.ts";
 import { kubeconfigText, TemporaryFiles } from "./temporary-files.ts";
 
 const files = new TemporaryFiles();
@@ -30,10 +30,7 @@ function loaded(load: (config: KubeConfig) => void): KubeConfig {
 
 const fromString = (text: string): KubeConfig => loaded((config) => config.loadFromString(text));
 const startServer = (): Promise<LoopbackServer> =>
-  LoopbackServer.start(
-    (_request, response) => response.setHeader("content-type", "application/json").end('{"metadata":{"name":"a"}}'),
-    { tls: true },
-  );
+  LoopbackServer.start((_request, response) => sendJson(response, { metadata: { name: "a" } }), { tls: true });
 const textFor = (server: string, user: object): string =>
   kubeconfigText({ server, cluster: { "certificate-authority-data": base64(certificate) }, user });
 

@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import {
   isAlreadyExists,
   isConflict,
@@ -11,29 +11,30 @@ import {
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const { jobs } = resources;
+const ref = { namespace: "default", name: "a" };
 const draft = {
   metadata: { name: "a", namespace: "default", labels: { app: "x" } },
   spec: { template: { spec: { containers: [{ name: "main", image: "i" }], restartPolicy: "Never" } } },
 };
 
-async function started(): Promise<{ cluster: EmbeddedCluster; client: KubeClient }> {
+let client: KubeClient;
+beforeEach(async () => {
   const cluster = await EmbeddedCluster.start();
-  return { cluster, client: new KubeClient({ transport: cluster.transport(), env: { clock: cluster.clock } }) };
-}
+  client = new KubeClient({ transport: cluster.transport(), env: { clock: cluster.clock } });
+  return () => cluster[Symbol.asyncDispose]();
+});
 
 /** Returns the first Job as a cache would store it. */
-async function cachedJob(client: KubeClient): Promise<unknown> {
+async function cachedJob(): Promise<unknown> {
   for await (const { items } of client.list(jobs)) return items[0];
   return undefined;
 }
 
 describe("live objects", () => {
   it("have all fields, and can be changed and updated", async () => {
-    const { cluster, client } = await started();
-    await using _cluster = cluster;
     const created = await client.create(jobs, draft);
     expect(created).toMatchObject({ apiVersion: "batch/v1", kind: "Job", spec: draft.spec });
-    const read = await client.get(jobs, { namespace: "default", name: "a" });
+    const read = await client.get(jobs, ref);
     read.spec.suspend = true;
     const updated = await client.update(jobs, read);
     expect(updated.metadata.resourceVersion).not.toBe(created.metadata.resourceVersion);
@@ -44,14 +45,12 @@ describe("live objects", () => {
   });
 
   it("are the only objects that update accepts", async () => {
-    const { cluster, client } = await started();
-    await using _cluster = cluster;
     await client.create(jobs, draft);
-    const cached = (await cachedJob(client)) as Live<Job>;
+    const cached = (await cachedJob()) as Live<Job>;
     expect(cached).toMatchObject({ metadata: { name: "a" } });
     const error = { code: "NOT_LIVE", message: expect.stringMatching(/jobs\.v1\.batch.*patch the object/) };
     await expect(client.update(jobs, cached)).rejects.toMatchObject(error);
-    const live = await client.get(jobs, { namespace: "default", name: "a" });
+    const live = await client.get(jobs, ref);
     await expect(client.update(jobs, { ...live })).rejects.toMatchObject(error);
     await expect(client.update(jobs, structuredClone(live))).rejects.toMatchObject(error);
     await client.patch(jobs, cached.metadata, { type: "merge", body: { spec: { suspend: true } } });
@@ -59,9 +58,7 @@ describe("live objects", () => {
   });
 
   it("are reported as missing or existing by the API server", async () => {
-    const { cluster, client } = await started();
-    await using _cluster = cluster;
-    await expect(client.get(jobs, { namespace: "default", name: "a" })).rejects.toSatisfy(isNotFound);
+    await expect(client.get(jobs, ref)).rejects.toSatisfy(isNotFound);
     await client.create(jobs, draft);
     await expect(client.create(jobs, draft)).rejects.toSatisfy(isAlreadyExists);
     await expect(client.create(jobs, draft)).rejects.toMatchObject({
@@ -75,10 +72,7 @@ describe("live objects", () => {
 
 describe("patch", () => {
   it("supports three patch types, the status subresource and a resourceVersion precondition", async () => {
-    const { cluster, client } = await started();
-    await using _cluster = cluster;
     const { metadata } = await client.create(jobs, draft);
-    const ref = { namespace: "default", name: "a" };
     const merged = await client.patch(jobs, ref, {
       type: "merge",
       body: { metadata: { labels: { app: null, b: "1" } } },
@@ -106,9 +100,6 @@ describe("patch", () => {
 
 describe("delete", () => {
   it("returns the object if finalizers delay its deletion", async () => {
-    const { cluster, client } = await started();
-    await using _cluster = cluster;
-    const ref = { namespace: "default", name: "a" };
     await client.create(jobs, draft);
     await expect(client.delete(jobs, ref, { propagationPolicy: "Background" })).resolves.toBeUndefined();
     await client.create(jobs, { ...draft, metadata: { ...draft.metadata, finalizers: ["x.test/y"] } });
@@ -117,9 +108,6 @@ describe("delete", () => {
   });
 
   it("supports UID and resourceVersion preconditions", async () => {
-    const { cluster, client } = await started();
-    await using _cluster = cluster;
-    const ref = { namespace: "default", name: "a" };
     const { metadata } = await client.create(jobs, draft);
     await expect(client.delete(jobs, ref, { uid: "another" })).rejects.toSatisfy(isConflict);
     await expect(client.delete(jobs, ref, { resourceVersion: "1" })).rejects.toSatisfy(isConflict);
@@ -129,9 +117,6 @@ describe("delete", () => {
   });
 
   it("does not delete the object in a dry run", async () => {
-    const { cluster, client } = await started();
-    await using _cluster = cluster;
-    const ref = { namespace: "default", name: "a" };
     await client.create(jobs, draft);
     await client.delete(jobs, ref, { dryRun: true, propagationPolicy: "Background" });
     await expect(client.get(jobs, ref)).resolves.toBeDefined();
@@ -140,8 +125,6 @@ describe("delete", () => {
 
 describe("the API server", () => {
   it("returns its version, its resource types and permissions", async () => {
-    const { cluster, client } = await started();
-    await using _cluster = cluster;
     expect((await client.serverVersion()).gitVersion).toMatch(/^v1\./);
     const served = await client.discover();
     expect(served).toContainEqual({

@@ -6,7 +6,7 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { text } from "node:stream/consumers";
 import type { TLSSocket } from "node:tls";
 import { fileURLToPath } from "node:url";
-import { key } from "./loopback-server.ts";
+import { key, sendJson } from "./loopback-server.ts";
 
 /** `root` has signed `intermediate`, which has signed `issued` for 127.0.0.1, 0.0.0.0 and api.test. It has the key of `server`. */
 export function tlsFile(name: `${"root" | "intermediate" | "issued" | "server"}.crt` | "server.key"): string {
@@ -102,27 +102,28 @@ export class LoopbackNetwork implements AsyncDisposable {
       ...(as.length > 0 && { as: Object.fromEntries(as) }),
       ...(proxy && { proxy }),
     });
-    send(response, 200, { gitVersion: "v1.37.0", metadata: { resourceVersion: "1" }, items: [] });
+    sendJson(response, { gitVersion: "v1.37.0", metadata: { resourceVersion: "1" }, items: [] });
   }
 
   async #issue(request: IncomingMessage, response: ServerResponse): Promise<void> {
     // Like a web application firewall.
-    if (!request.headers["user-agent"]) return send(response, 403, {});
+    if (!request.headers["user-agent"]) return sendJson(response, {}, 403);
     const discovery = "/.well-known/openid-configuration";
     if (request.url === `/moved${discovery}`) return void response.writeHead(301, { location: discovery }).end();
     const endpoint = this.tokenEndpoint ?? `${this.url("issuer")}/token`;
-    if (request.url === discovery) return send(response, 200, { token_endpoint: endpoint });
+    if (request.url === discovery) return sendJson(response, { token_endpoint: endpoint });
     this.onRefresh();
     const form = new URLSearchParams(await text(request));
     const client =
       this.clientLogin === "header"
         ? decodeURIComponent(basicIn(request.headers.authorization))
         : `${form.get("client_id")}:${form.get("client_secret")}`;
-    if (client !== "app:s3cret/+") return send(response, 401, { error: "invalid_client" });
+    if (client !== "app:s3cret/+") return sendJson(response, { error: "invalid_client" }, 401);
     const given = form.get("refresh_token");
-    if (given !== this.refreshToken) return send(response, 400, { error: "invalid_grant", error_description: given });
+    if (given !== this.refreshToken)
+      return sendJson(response, { error: "invalid_grant", error_description: given }, 400);
     this.refreshToken = `refresh-${Number(given.slice(8)) + 1}`;
-    send(response, 200, { access_token: "unused", id_token: this.idToken, refresh_token: this.refreshToken });
+    sendJson(response, { access_token: "unused", id_token: this.idToken, refresh_token: this.refreshToken });
   }
 
   #tunnel(kind: string, { url = "", headers }: IncomingMessage, socket: Socket): void {
@@ -157,10 +158,6 @@ export class LoopbackNetwork implements AsyncDisposable {
     });
     for (const each of [socket, upstream]) this.#sockets.add(each.on("error", () => {}));
   }
-}
-
-function send(response: ServerResponse, status: number, body: object): void {
-  response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
 }
 
 function basicIn(header = ""): string {

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { createServer, type IncomingMessage, type RequestListener, type Server } from "node:http";
+import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 
@@ -10,6 +10,10 @@ export const key: string = read("tls/server.key");
 
 function read(name: string): string {
   return readFileSync(new URL(name, import.meta.url), "utf8");
+}
+
+export function sendJson(response: ServerResponse, body: unknown, status = 200): void {
+  response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
 }
 
 /** An HTTP server on a loopback address that records requests and their connections. */
@@ -54,18 +58,13 @@ export class LoopbackServer implements AsyncDisposable {
     return new LoopbackServer(server, options.tls ? "https" : "http");
   }
 
-  /** Closes all connections abruptly. */
-  cut(): void {
-    for (const socket of this.#sockets.keys()) socket.destroy();
-  }
-
   /** Resolves when no connection is open. */
   async whenClosed(): Promise<void> {
     while (this.open > 0) await Promise.all([...this.#sockets.keys()].map((socket) => once(socket, "close")));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.cut();
+    for (const socket of this.#sockets.keys()) socket.destroy();
     this.#server.close();
     await once(this.#server, "close");
   }

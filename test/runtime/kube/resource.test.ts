@@ -120,6 +120,7 @@ describe("isFinishedJob", () => {
     const others = ["Suspended", "FailureTarget", "SuccessCriteriaMet"];
     expect(others.some((type) => isFinishedJob(jobWith(type)))).toBe(false);
     expect(isFinishedJob(jobWith("Failed", "Unknown"))).toBe(false);
+    expect(isFinishedJob({ ...jobWith("Failed"), status: { conditions: [] } })).toBe(false);
   });
 });
 

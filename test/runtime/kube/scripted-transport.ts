@@ -50,3 +50,8 @@ async function* chunks(
 export function json(body: unknown, status = 200, headers: Record<string, string> = {}): ScriptedResponse {
   return { status, headers, body: [JSON.stringify(body)] };
 }
+
+/** The same as `json`, for transports without a script. */
+export function responseWith(body: object, status = 200): ExchangeResponse {
+  return { status, headers: { "content-type": "application/json" }, body: chunks([JSON.stringify(body)], false) };
+}

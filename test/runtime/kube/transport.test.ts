@@ -1,12 +1,13 @@
 import { readFileSync } from "node:fs";
 import type { RequestListener, ServerResponse } from "node:http";
+import { buffer } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
 import { type ExchangeRequest, type ExchangeResponse, VirtualClock } from "../../../src/runtime/base/index.ts";
 import { ApiError, type Cluster, KubeClient, loadCluster, resources } from "../../../src/runtime/kube/index.ts";
 import { TcpProxy } from "../../real/harness/proxies.ts";
 import { LoopbackNetwork, tlsFile } from "./loopback-network.ts";
-import { certificate, LoopbackServer } from "./loopback-server.ts";
+import { certificate, LoopbackServer, sendJson } from "./loopback-server.ts";
 import { type KubeconfigParts, kubeconfigText, TemporaryFiles } from "./temporary-files.ts";
 
 const { jobs } = resources;
@@ -17,9 +18,9 @@ const files = new TemporaryFiles();
 const opened: Cluster[] = [];
 
 afterEach(async () => {
-  vi.unstubAllEnvs();
   await Promise.all(opened.splice(0).map((cluster) => cluster.close()));
 });
+afterAll(() => files[Symbol.dispose]());
 
 async function clusterOf(parts: KubeconfigParts, clock?: VirtualClock): Promise<Cluster> {
   const kubeconfig = files.write("config", kubeconfigText(parts));
@@ -30,18 +31,12 @@ async function clusterOf(parts: KubeconfigParts, clock?: VirtualClock): Promise<
 
 const sendsJob: RequestListener = (_request, response) => sendJson(response, job);
 
-function sendJson(response: ServerResponse, body: unknown, status = 200): void {
-  response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
-}
-
 function request(more: Partial<ExchangeRequest> = {}): ExchangeRequest {
   return { method: "GET", path: "/", headers: {}, pool: "requests", ...more };
 }
 
 async function text(response: ExchangeResponse): Promise<string> {
-  const parts: Uint8Array[] = [];
-  for await (const part of response.body) parts.push(part);
-  return Buffer.concat(parts).toString();
+  return (await buffer(response.body)).toString();
 }
 
 describe("a connection", () => {
@@ -522,21 +517,15 @@ describe("credentials", () => {
   it("may come from a token file, which is read again every minute", async () => {
     await using server = await LoopbackServer.start(sendsJob);
     const clock = new VirtualClock();
-    vi.useFakeTimers({ toFake: ["Date"], now: clock.now() });
-    try {
-      files.write("token", "first\n");
-      const client = new KubeClient(await clusterOf({ server: server.url, user: { tokenFile: "token" } }, clock));
-      await client.get(jobs, ref);
-      files.write("token", "second\n");
-      await client.get(jobs, ref);
-      await clock.advance(61_000);
-      vi.setSystemTime(clock.now());
-      await client.get(jobs, ref);
-      const sent = server.requests.map(({ headers }) => headers.authorization);
-      expect(sent).toEqual(["Bearer first", "Bearer first", "Bearer second"]);
-    } finally {
-      vi.useRealTimers();
-    }
+    files.write("token", "first\n");
+    const client = new KubeClient(await clusterOf({ server: server.url, user: { tokenFile: "token" } }, clock));
+    await client.get(jobs, ref);
+    files.write("token", "second\n");
+    await client.get(jobs, ref);
+    await clock.advance(61_000);
+    await client.get(jobs, ref);
+    const sent = server.requests.map(({ headers }) => headers.authorization);
+    expect(sent).toEqual(["Bearer first", "Bearer first", "Bearer second"]);
   });
 
   it("may come from a plugin, and errors never quote its output", async () => {

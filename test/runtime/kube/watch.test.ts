@@ -212,16 +212,13 @@ describe("an ERROR event", () => {
     reason: "Expired",
     code: 410,
   };
+  const fields = [bytesField(3, status.message), bytesField(4, status.reason), intField(6, status.code)];
 
-  it("is thrown as an ApiError, from JSON", async () => {
-    const { thrown } = await watched({ body: [`${JSON.stringify({ type: "ERROR", object: status })}\n`] });
-    expect(isExpired(thrown)).toBe(true);
-    expect(thrown).toMatchObject({ message: expect.stringContaining("too old resource version: 7 (99)") });
-  });
-
-  it("is thrown as an ApiError, from protobuf", async () => {
-    const fields = [bytesField(3, status.message), bytesField(4, status.reason), intField(6, status.code)];
-    const { thrown } = await watched({ headers: PROTOBUF, body: [watchFrame("ERROR", Buffer.concat(fields))] });
+  it.each([
+    ["JSON", { body: [`${JSON.stringify({ type: "ERROR", object: status })}\n`] }],
+    ["protobuf", { headers: PROTOBUF, body: [watchFrame("ERROR", Buffer.concat(fields))] }],
+  ])("is thrown as an ApiError, from %s", async (_, answer) => {
+    const { thrown } = await watched(answer);
     expect(isExpired(thrown)).toBe(true);
     expect(thrown).toMatchObject({ message: expect.stringContaining("too old resource version: 7 (99)") });
   });

@@ -1,5 +1,5 @@
 import { trace } from "@opentelemetry/api";
-import { afterEach, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { type LogFields, noopLog } from "../../../src/runtime/base/index.ts";
 import {
   Controller,
@@ -10,16 +10,11 @@ import {
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { Manager, type ManagerOptions } from "../../../src/runtime/manager/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
-import { OtlpReceiver, type ReceivedSpan } from "../telemetry/otlp-receiver.ts";
-
-afterEach(() => {
-  vi.unstubAllEnvs();
-});
+import { startEndpoint } from "../telemetry/otlp-endpoint.ts";
+import type { ReceivedSpan } from "../telemetry/otlp-receiver.ts";
 
 test("a Manager exports traces and metrics as a service with the name of its first controller", async () => {
-  await using receiver = await OtlpReceiver.start();
-  vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.url);
-  vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json");
+  const receiver = await startEndpoint();
   vi.stubEnv("OTEL_METRICS_EXPORTER", "otlp");
   await using cluster = await EmbeddedCluster.start();
   cluster.objects.create(resources.configMaps, { metadata: { name: "export", namespace: "shop" } });
@@ -49,9 +44,7 @@ async function traced(
   reconcile: (context: ReconcileContext) => Promise<void> | void,
   options: Partial<ManagerOptions> = {},
 ): Promise<Traced> {
-  await using receiver = await OtlpReceiver.start();
-  vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.url);
-  vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json");
+  const receiver = await startEndpoint();
   const clock = new VirtualClock();
   await using cluster = await EmbeddedCluster.start({ clock });
   cluster.objects.create(resources.configMaps, { metadata: { name: "export", namespace: "shop" } });
@@ -108,9 +101,7 @@ test("a reconcile that is not sampled exports no span of the application, and lo
 });
 
 test("the exemplars of skipped reconciles and of the lateness of requeues name exported traces", async () => {
-  await using receiver = await OtlpReceiver.start();
-  vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.url);
-  vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json");
+  const receiver = await startEndpoint();
   const clock = new VirtualClock();
   await using cluster = await EmbeddedCluster.start({ clock });
   cluster.objects.create(resources.configMaps, { metadata: { name: "export", namespace: "shop" } });

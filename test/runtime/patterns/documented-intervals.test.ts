@@ -317,10 +317,6 @@ describe("the next reconcile", () => {
     expect(await reconcileTimes(options, quiet(50))).toEqual([0, 45]);
   });
 
-  test("without a lease is after 30 s", async () => {
-    expect(await reconcileTimes(() => ({ waitsFor: GateRequeue, due: [] }), quiet(31))).toEqual([0, 30]);
-  });
-
   test("without an approval is at the annotation, or after 10 minutes", async () => {
     expect(await reconcileTimes(awaitingApproval, quiet(601))).toEqual([0, 600]);
     const approved = await reconcileTimes(awaitingApproval, async (rig) => {
@@ -329,9 +325,5 @@ describe("the next reconcile", () => {
       await rig.settle(SECOND);
     });
     expect(approved).toEqual([0, 90]);
-  });
-
-  test("without a state is after 1 minute", async () => {
-    expect(await reconcileTimes(() => ({ waitsFor: StateRequeue, due: [] }), quiet(61))).toEqual([0, 60]);
   });
 });

@@ -27,20 +27,19 @@ interface Scene extends AsyncDisposable {
   readonly machine: MachineController;
 }
 
-/** Calls `prepare` and syncs the caches. Later Jobs do not reach the cache. */
-async function scene(
-  prepare: (cluster: MachineCluster) => void,
-  options: Omit<MachineControllerOptions, "rig"> & RigOptions = {},
-): Promise<Scene> {
-  const { guarded, noStateLeft, ...rest } = options;
+interface SceneOptions extends RigOptions, Pick<MachineControllerOptions, "noStateLeft"> {
+  /** Of the machine. */
+  metadata?: Partial<Machine["metadata"]>;
+}
+
+/** Creates the machine `m`, calls `prepare` and syncs the caches. Later Jobs do not reach the cache. */
+async function scene(prepare?: (cluster: MachineCluster) => void, options: SceneOptions = {}): Promise<Scene> {
+  const { metadata = {}, noStateLeft, ...rest } = options;
   const rig = await Rig.make(rest);
   const cluster = new MachineCluster(rig);
-  prepare(cluster);
-  const machine = new MachineController({
-    rig,
-    ...(guarded === false && { guarded }),
-    ...(noStateLeft && { noStateLeft }),
-  });
+  cluster.machine("m", { metadata });
+  prepare?.(cluster);
+  const machine = new MachineController({ rig, ...(noStateLeft && { noStateLeft }) });
   await rig.run(machine.controller);
   await machine.idle();
   rig.cluster.faults.delay(jobs, 3_600_000);
@@ -73,7 +72,6 @@ describe("the guard reads", () => {
 
   test("nothing if the cache contains a running Job", async () => {
     await using running = await scene((cluster) => {
-      cluster.machine();
       cluster.mark();
       cluster.job("j1");
     });
@@ -85,7 +83,6 @@ describe("the guard reads", () => {
 
   test("the Job in the status if the cache lacks it, and nothing else if it exists", async () => {
     await using lag = await scene((cluster) => {
-      cluster.machine();
       cluster.nameActiveJob("j1");
       cluster.lease("j1");
     });
@@ -98,7 +95,6 @@ describe("the guard reads", () => {
 
   test("only the lease if the cache shows that the Job has finished", async () => {
     await using finished = await scene((cluster) => {
-      cluster.machine();
       cluster.nameActiveJob("j1");
       cluster.job("j1");
       cluster.finish("j1");
@@ -110,26 +106,32 @@ describe("the guard reads", () => {
     ]);
   });
 
-  test("the lease of a marked object, then its holder", async () => {
-    await using lag = await scene((cluster) => {
-      cluster.machine();
-      cluster.mark();
-      cluster.lease("j1");
-    });
+  test("the lease of a marked object, then its holder, which the span of the reconcile names", async () => {
+    await using lag = await scene(
+      (cluster) => {
+        cluster.mark();
+        cluster.lease("j1");
+      },
+      { traced: true },
+    );
     lag.cluster.job("j1");
     await lag.machine.start();
     expect(lag.machine.results).toEqual(["LagRequeue"]);
     expect(lag.rig.takeRequests()).toEqual([GET_LEASE, GET_JOB]);
     expect(checks(lag.rig)).toEqual({ "active_job no_reference": 1, "run_lease stale_cache": 1 });
+    const reconcile = lag.rig.tracer.reconciles("machines").at(-1);
+    expect(reconcile?.attributes).toMatchObject({ "stalewatch.lag.source": "run_lease", "stalewatch.lag.job": "j1" });
   });
 
   test("the pods of a deleted holder, and keeps the finalizer while one is running", async () => {
-    await using deleted = await scene((cluster) => {
-      cluster.machine("m", { metadata: { ownerReferences: [OWNER] } });
-      cluster.delete();
-      cluster.lease("j1", { secondsAgo: 61 });
-      cluster.pod("j1");
-    });
+    await using deleted = await scene(
+      (cluster) => {
+        cluster.delete();
+        cluster.lease("j1", { secondsAgo: 61 });
+        cluster.pod("j1");
+      },
+      { metadata: { ownerReferences: [OWNER] } },
+    );
     await deleted.machine.start();
     expect(deleted.machine.results).toEqual(["LagRequeue"]);
     expect(deleted.rig.takeRequests()).toEqual([GET_LEASE, GET_JOB, LIST_PODS]);
@@ -139,10 +141,7 @@ describe("the guard reads", () => {
 
 describe("the result", () => {
   test("changes as soon as the cache contains the Job", async () => {
-    await using lag = await scene((cluster) => {
-      cluster.machine();
-      cluster.nameActiveJob("j1");
-    });
+    await using lag = await scene((cluster) => cluster.nameActiveJob("j1"));
     lag.cluster.job("j1");
     await lag.machine.start();
     lag.rig.cluster.faults.delay(jobs, 0);
@@ -155,7 +154,6 @@ describe("the result", () => {
 
   test("is checked again after 5 s, until the Job no longer exists", async () => {
     await using lag = await scene((cluster) => {
-      cluster.machine();
       cluster.mark();
       cluster.nameActiveJob("j1");
     });
@@ -171,7 +169,6 @@ describe("the result", () => {
 
   test("is counted once per lookup", async () => {
     await using lag = await scene((cluster) => {
-      cluster.machine();
       cluster.mark();
       cluster.nameActiveJob("j1");
     });
@@ -180,29 +177,11 @@ describe("the result", () => {
     await lag.rig.settle(1_000);
     expect(checks(lag.rig)).toMatchObject({ "active_job not_found": 1, "run_lease no_reference": 1 });
   });
-
-  test("is in the span of the reconcile", async () => {
-    await using lag = await scene(
-      (cluster) => {
-        cluster.machine();
-        cluster.mark();
-        cluster.lease("j1");
-      },
-      { traced: true },
-    );
-    lag.cluster.job("j1");
-    await lag.machine.start();
-    const reconcile = lag.rig.tracer.reconciles("machines").at(-1);
-    expect(reconcile?.attributes).toMatchObject({ "stalewatch.lag.source": "run_lease", "stalewatch.lag.job": "j1" });
-  });
 });
 
 describe("the cleanup", () => {
   test("sends no patch for missing marks", async () => {
-    await using marked = await scene((cluster) => {
-      cluster.machine();
-      cluster.mark();
-    });
+    await using marked = await scene((cluster) => cluster.mark());
     await marked.machine.start();
     const calls = marked.rig.takeRequests();
     expect(calls.map((call) => call.split("?")[0])).toEqual([
@@ -214,7 +193,6 @@ describe("the cleanup", () => {
 
   test("removes two marks in one reconcile", async () => {
     await using marked = await scene((cluster) => {
-      cluster.machine();
       cluster.mark();
       cluster.nameActiveJob("j1");
     });
@@ -225,7 +203,6 @@ describe("the cleanup", () => {
 
   test("stops with LagRequeue if the object has changed", async () => {
     await using marked = await scene((cluster) => {
-      cluster.machine();
       cluster.mark();
       cluster.nameActiveJob("j1");
     });
@@ -240,10 +217,7 @@ describe("the cleanup", () => {
   });
 
   test("ignores a deleted object", async () => {
-    await using marked = await scene((cluster) => {
-      cluster.machine("m", { metadata: { finalizers: [] } });
-      cluster.mark();
-    });
+    await using marked = await scene((cluster) => cluster.mark(), { metadata: { finalizers: [] } });
     marked.rig.cluster.faults.delay(machines, 60_000);
     marked.cluster.delete();
     await marked.machine.start();
@@ -251,7 +225,7 @@ describe("the cleanup", () => {
   });
 
   test("does not remove the finalizer of an object that is not being deleted", async () => {
-    await using alive = await scene((cluster) => void cluster.machine());
+    await using alive = await scene();
     const { cleanup } = await alive.machine.guard.check(contextOf(alive.rig));
     await expect(cleanup?.removeFinalizer(FINALIZER)).rejects.toMatchObject({
       code: "NOT_DELETING",
@@ -261,10 +235,7 @@ describe("the cleanup", () => {
   });
 
   test("rejects removeFinalizerWithoutOwner for an object with an owner", async () => {
-    await using owned = await scene((cluster) => {
-      cluster.machine("m", { metadata: { ownerReferences: [OWNER] } });
-      cluster.delete();
-    });
+    await using owned = await scene((cluster) => cluster.delete(), { metadata: { ownerReferences: [OWNER] } });
     const { cleanup } = await owned.machine.guard.check(contextOf(owned.rig));
     const removed = cleanup?.removeFinalizerWithoutOwner(FINALIZER, () => Promise.resolve(true));
     await expect(removed).rejects.toMatchObject({ code: "HAS_OWNER" });
@@ -273,9 +244,8 @@ describe("the cleanup", () => {
 
   test("sends no more patches after a conflict", async () => {
     await using marked = await scene((cluster) => {
-      cluster.machine();
       cluster.mark();
-      cluster.mark("m", RESTORE);
+      cluster.mark(RESTORE);
     });
     const { cleanup } = await marked.machine.guard.check(contextOf(marked.rig));
     marked.cluster.nameActiveJob("j1");
@@ -298,7 +268,6 @@ describe("a deleted object without an owner", () => {
     let theRig: Rig | undefined;
     await using ownerless = await scene(
       (cluster) => {
-        cluster.machine();
         cluster.delete();
         theRig = cluster.rig;
       },
@@ -326,7 +295,6 @@ describe("the guard", () => {
     ["its pods", { resource: "pods" }, 403],
   ] as const)("fails if it cannot read %s, and nothing is removed", async (_, match, status) => {
     await using failing = await scene((cluster) => {
-      cluster.machine();
       cluster.mark();
       cluster.lease("j1", { secondsAgo: 61 });
     });
@@ -344,7 +312,6 @@ describe("the guard", () => {
     "treats the holder %j, which is not a valid Job name, as missing",
     async (holder) => {
       await using odd = await scene((cluster) => {
-        cluster.machine();
         cluster.delete();
         cluster.lease(holder, { secondsAgo: 55 });
       });
@@ -358,7 +325,6 @@ describe("the guard", () => {
 
   test("treats a Job with an undecodable status as running", async () => {
     await using odd = await scene((cluster) => {
-      cluster.machine();
       cluster.mark();
       cluster.job("j1");
       cluster.finish("j1");
@@ -369,7 +335,7 @@ describe("the guard", () => {
   });
 
   test("requires owner labels", async () => {
-    await using odd = await scene((cluster) => void cluster.machine());
+    await using odd = await scene();
     const guard = new LagGuard({
       controller: "machines",
       resource: machines,
@@ -381,7 +347,6 @@ describe("the guard", () => {
   test("relies on the status if there are no run leases", async () => {
     const { runLease: _, ...leaseless } = conventions;
     await using odd = await scene((cluster) => {
-      cluster.machine();
       cluster.mark();
       cluster.lease("j1");
     });

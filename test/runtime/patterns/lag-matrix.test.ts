@@ -36,11 +36,19 @@ const ACTIVE = "ActiveJobRequeue";
 const LAG = "LagRequeue";
 const DONE = "done";
 
-function startJob(machineCluster: MachineCluster): void {
+function announceJob(machineCluster: MachineCluster): void {
   machineCluster.lease("j1");
   machineCluster.mark();
+}
+
+function createJob(machineCluster: MachineCluster): void {
   machineCluster.job("j1");
   machineCluster.nameActiveJob("j1");
+}
+
+function startJob(machineCluster: MachineCluster): void {
+  announceJob(machineCluster);
+  createJob(machineCluster);
 }
 
 function replace(machineCluster: MachineCluster): void {
@@ -52,34 +60,17 @@ function replace(machineCluster: MachineCluster): void {
 
 const scenarios: readonly Scenario[] = [
   { name: "a new Job", missed: startJob, results: [ACTIVE, LAG, ACTIVE, DONE], harm: ["jobs"] },
-  {
-    name: "a new Job without a lease",
-    missed: (machineCluster) => {
-      machineCluster.job("j1");
-      machineCluster.nameActiveJob("j1");
-    },
-    results: [ACTIVE, LAG, ACTIVE, DONE],
-    harm: ["jobs"],
-  },
+  { name: "a new Job without a lease", missed: createJob, results: [ACTIVE, LAG, ACTIVE, DONE], harm: ["jobs"] },
   {
     name: "a new Job, only block-move is cached",
-    cached: (machineCluster) => {
-      machineCluster.lease("j1");
-      machineCluster.mark();
-    },
-    missed: (machineCluster) => {
-      machineCluster.job("j1");
-      machineCluster.nameActiveJob("j1");
-    },
+    cached: announceJob,
+    missed: createJob,
     results: [ACTIVE, LAG, ACTIVE, LAG],
     harm: ["jobs", "both"],
   },
   {
     name: "a new Job, but activeJob was never written",
-    cached: (machineCluster) => {
-      machineCluster.lease("j1");
-      machineCluster.mark();
-    },
+    cached: announceJob,
     missed: (machineCluster) => machineCluster.job("j1"),
     results: [ACTIVE, LAG, ACTIVE, LAG],
     harm: ["jobs", "both"],
@@ -135,10 +126,7 @@ const scenarios: readonly Scenario[] = [
   {
     name: "paused, only block-move is cached",
     paused: true,
-    cached: (machineCluster) => {
-      machineCluster.lease("j1");
-      machineCluster.mark();
-    },
+    cached: announceJob,
     missed: (machineCluster) => machineCluster.job("j1"),
     results: [ACTIVE, LAG, ACTIVE, LAG],
     harm: ["jobs", "both"],
@@ -199,8 +187,8 @@ const scenarios: readonly Scenario[] = [
   },
   {
     name: "an annotation that changes before its removal",
-    cached: (machineCluster) => machineCluster.mark("m", RESTORE, "1"),
-    missed: (machineCluster) => machineCluster.mark("m", RESTORE, "2"),
+    cached: (machineCluster) => machineCluster.mark(RESTORE, "1"),
+    missed: (machineCluster) => machineCluster.mark(RESTORE, "2"),
     results: [DONE, DONE, LAG, LAG],
     harm: ["machines", "both"],
     // The second value is removed by a reconcile that saw the first one.

@@ -52,7 +52,7 @@ function labelsOf(machine: string): Record<string, string> {
   return { [`${OWNER}/owner-kind`]: "TerraformMachine", [`${OWNER}/owner-name`]: machine };
 }
 
-/** Changes objects on the API server, as other controllers do. */
+/** Changes objects on the API server, as other controllers do. The machine is `m`, unless a call names another. */
 export class MachineCluster {
   readonly rig: Rig;
 
@@ -68,16 +68,16 @@ export class MachineCluster {
     });
   }
 
-  mark(name = "m", annotation: string = BLOCK_MOVE, value = ""): void {
-    this.rig.cluster.objects.patch(machines, `shop/${name}`, { metadata: { annotations: { [annotation]: value } } });
+  mark(annotation: string = BLOCK_MOVE, value = ""): void {
+    this.rig.cluster.objects.patch(machines, "shop/m", { metadata: { annotations: { [annotation]: value } } });
   }
 
-  nameActiveJob(job: string, name = "m"): void {
-    this.rig.cluster.objects.patch(machines, `shop/${name}`, { status: { activeJob: { name: job } } });
+  nameActiveJob(job: string): void {
+    this.rig.cluster.objects.patch(machines, "shop/m", { status: { activeJob: { name: job } } });
   }
 
-  delete(name = "m"): void {
-    this.rig.cluster.objects.delete(machines, `shop/${name}`);
+  delete(): void {
+    this.rig.cluster.objects.delete(machines, "shop/m");
   }
 
   job(job: string, machine = "m"): void {
@@ -93,27 +93,26 @@ export class MachineCluster {
     this.rig.cluster.objects.patch(resources.jobs, `shop/${job}`, { status });
   }
 
-  pod(job: string, phase = "Running"): void {
+  pod(job: string): void {
     this.rig.cluster.objects.create(resources.pods, {
       metadata: { name: `${job}-x`, namespace: "shop", labels: { "batch.kubernetes.io/job-name": job } },
       spec: {},
-      status: { phase },
+      status: { phase: "Running" },
     });
   }
 
-  /** Creates the run lease of a machine. */
-  lease(holder: string, options: { machine?: string; secondsAgo?: number } = {}): void {
-    const { machine = "m", secondsAgo = 1 } = options;
+  /** Creates the run lease of the machine. */
+  lease(holder: string, { secondsAgo = 1 }: { secondsAgo?: number } = {}): void {
     const acquireTime = new Date(this.rig.clock.now() - secondsAgo * 1_000).toISOString();
     this.rig.cluster.objects.create(resources.leases, {
-      metadata: { name: `captf-run-${machine}`, namespace: "shop", labels: labelsOf(machine) },
+      metadata: { name: "captf-run-m", namespace: "shop", labels: labelsOf("m") },
       spec: { holderIdentity: holder, leaseDurationSeconds: 4_500, acquireTime },
     });
   }
 
   /** The marks of a running Job that the machine still has. */
-  marks(name = "m"): string[] {
-    const machine = this.rig.cluster.objects.get(machines, `shop/${name}`);
+  marks(): string[] {
+    const machine = this.rig.cluster.objects.get(machines, "shop/m");
     return [
       ...(machine?.metadata.annotations?.[BLOCK_MOVE] === undefined ? [] : ["block-move"]),
       ...(machine?.status?.activeJob ? ["active job"] : []),
@@ -122,8 +121,8 @@ export class MachineCluster {
   }
 
   /** Whether a Job or pod of the machine is running. */
-  isBusy(name = "m"): boolean {
-    const own = this.rig.jobs().filter((job) => belongsTo(name, job.metadata));
+  isBusy(): boolean {
+    const own = this.rig.jobs().filter((job) => belongsTo("m", job.metadata));
     const pods = this.rig.cluster.objects.list(resources.pods).filter((pod) => !isFinishedPod(pod));
     const podOf = (job: Job): boolean => pods.some(({ metadata }) => metadata.name === `${job.metadata.name}-x`);
     return own.some((job) => !isFinishedJob(job) || podOf(job));

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { isFinishedJob, isFinishedPod, type Job, type Lease, type Pod } from "../../../src/runtime/kube/index.ts";
+import type { Job, Lease } from "../../../src/runtime/kube/index.ts";
 import { runLeaseState } from "../../../src/runtime/patterns/index.ts";
 
 const NOW = Date.UTC(2026, 0, 2);
@@ -29,12 +29,6 @@ function lease(seconds: number, spec: Lease["spec"] = {}, annotations?: Record<s
 function jobThat(...conditions: string[]): Job {
   const status = { conditions: conditions.map((type) => ({ type, status: "True" })) };
   return { metadata: { name: "export-1", uid: "j", resourceVersion: "1" }, spec: {}, status };
-}
-
-/** Being deleted. */
-function podIn(phase?: string): Pod {
-  const metadata = { name: "p", uid: "p", resourceVersion: "1", deletionTimestamp: ago(1) };
-  return { metadata, spec: {}, status: phase ? { phase } : {} };
 }
 
 const running = jobThat();
@@ -151,16 +145,4 @@ test("a free lease does not become held again with time", () => {
       if (sooner === false) expect(later).toBe(false);
     }),
   );
-});
-
-test("a Job is finished if the condition Complete or Failed is True", () => {
-  expect([jobThat("Complete"), jobThat("Failed")].every(isFinishedJob)).toBe(true);
-  expect([running, jobThat("Suspended", "SuccessCriteriaMet")].some(isFinishedJob)).toBe(false);
-  const unknown: Job = { ...running, status: { conditions: [{ type: "Failed", status: "Unknown" }] } };
-  expect(isFinishedJob(unknown)).toBe(false);
-});
-
-test("a pod is finished if its phase is Succeeded or Failed, even during its deletion", () => {
-  expect(["Succeeded", "Failed"].map((phase) => isFinishedPod(podIn(phase)))).toEqual([true, true]);
-  expect(["Running", "Pending", "Unknown", undefined].some((phase) => isFinishedPod(podIn(phase)))).toBe(false);
 });

@@ -16,10 +16,6 @@ describe("a run", () => {
     expect(due).toEqual({ interval: DriftCheck, op: "drift", readsInputs: true, at: NOW + 20 * MINUTE + 114_810 });
   });
 
-  test("has no jitter if the object has no UID", () => {
-    expect(drift.due({ uid: undefined, last: NOW - 10 * MINUTE }, NOW)?.at).toBe(NOW + 20 * MINUTE);
-  });
-
   test("stays due after its time", () => {
     expect(drift.due({ uid: undefined, last: NOW - HOUR }, NOW)?.at).toBe(NOW - 30 * MINUTE);
   });

@@ -1,7 +1,7 @@
 import type { RequestListener } from "node:http";
 import { gunzipSync } from "node:zlib";
 import { request } from "undici";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { defineInterval } from "../../../src/runtime/controller/index.ts";
 import {
   type CachesAnswer,
@@ -14,21 +14,10 @@ import { healthApp, type HealthChecks, Listener, metricsApp } from "../../../src
 import { DriftCheck } from "../../../src/runtime/patterns/index.ts";
 import { sourcesOf, statusOf, testEnv, waitingKey } from "./env.ts";
 
-const open: Listener[] = [];
-
-afterEach(async () => {
-  await Promise.all(open.splice(0).map((listener) => listener.close(0)));
-});
-
 async function serve(handler: RequestListener): Promise<string> {
-  const listener = await Listener.open({
-    name: "test",
-    setBy: "--test",
-    address: "127.0.0.1:0",
-    handler,
-  });
+  const listener = await Listener.open({ name: "test", setBy: "--test", address: "127.0.0.1:0", handler });
   if (!listener) throw new Error("not opened");
-  open.push(listener);
+  onTestFinished(() => listener.close(0));
   return listener.url;
 }
 
@@ -231,7 +220,7 @@ describe("/api/v1", () => {
     message: "no watch measures it",
     history: [],
   };
-  const now = -1_000_000 + Date.UTC(2026, 0, 2, 3, 4, 5);
+  const now = testEnv().clock.monotonic();
   const queue = {
     name: "jobs",
     queue: { depthByPriority: { [-100]: 40, 0: 2 } },

@@ -1,41 +1,30 @@
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { lstatSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { lstatSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "node:tls";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type Listeners, openListeners } from "../../../src/runtime/server/index.ts";
+import { beforeEach, describe, expect, it } from "vitest";
 import { type KeyPair, selfSignedPair } from "../../../src/runtime/server/self-signed.ts";
 import { SAVED_FORMS } from "../../file-forms.ts";
+import { folderOf } from "../../monitor/sources/files.ts";
 import { type TestEnv, testEnv } from "./env.ts";
+import { openForTest } from "./open-listeners.ts";
 
 const app = (): void => {};
 
 let folder: string;
 let env: TestEnv;
-const open: Listeners[] = [];
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "stalewatch-certificate-"));
+  folder = folderOf({});
   env = testEnv();
-});
-afterEach(async () => {
-  await Promise.all(open.splice(0).map((listeners) => listeners.close()));
-  rmSync(folder, { recursive: true });
 });
 
 async function listen(metricsCertDir?: string): Promise<URL> {
   const off = { address: "0", setBy: "--test", app };
-  const listeners = await openListeners({
-    listeners: { metrics: { address: ":0", setBy: "--metrics", app }, health: off, status: off },
-    security: metricsCertDir === undefined ? {} : { metricsCertDir },
-    certDirSetBy: "--metrics-cert-dir",
-    reviewer: { create: () => Promise.reject(new Error("not used")) },
-    env,
-  });
-  open.push(listeners);
-  return new URL(listeners.urls.metrics ?? "");
+  const listeners = { metrics: { address: ":0", setBy: "--metrics", app }, health: off, status: off };
+  const urls = await openForTest(listeners, { security: metricsCertDir === undefined ? {} : { metricsCertDir }, env });
+  return new URL(urls.metrics ?? "");
 }
 
 /** Returns the certificate that a new connection gets. */

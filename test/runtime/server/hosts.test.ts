@@ -1,29 +1,15 @@
 import type { RequestListener } from "node:http";
-import { afterEach, describe, expect, it } from "vitest";
-import { type Listeners, type ListenerUrls, openListeners } from "../../../src/runtime/server/index.ts";
-import { testEnv } from "./env.ts";
+import { describe, expect, it } from "vitest";
+import type { ListenerUrls } from "../../../src/runtime/server/index.ts";
+import { openForTest } from "./open-listeners.ts";
 import { RawClient } from "./raw-client.ts";
 
 const app: RequestListener = (_request, response) => void response.end("data");
 
-const open: Listeners[] = [];
-afterEach(async () => {
-  await Promise.all(open.splice(0).map((listeners) => listeners.close()));
-});
-
-async function listen(address: string, metricsSecure?: boolean): Promise<ListenerUrls> {
+function listen(address: string, metricsSecure?: boolean): Promise<ListenerUrls> {
   const settings = { address, setBy: "--test", app };
-  const listeners = await openListeners({
-    listeners: { metrics: settings, health: settings, status: settings },
-    security: metricsSecure === undefined ? {} : { metricsSecure },
-    certDirSetBy: "--test",
-    reviewer: {
-      create: async (_resource, draft) => ({ ...draft, status: { authenticated: true, allowed: true } }) as never,
-    },
-    env: testEnv(),
-  });
-  open.push(listeners);
-  return listeners.urls;
+  const security = metricsSecure === undefined ? {} : { metricsSecure };
+  return openForTest({ metrics: settings, health: settings, status: settings }, { security });
 }
 
 /** Sends these first lines of a request, and returns the status line and the last line of the answer. */

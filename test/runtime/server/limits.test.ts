@@ -1,28 +1,17 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { RequestListener } from "node:http";
-import { afterEach, describe, expect, it } from "vitest";
-import {
-  healthApp,
-  type ListenerUrls,
-  metricsApp,
-  openListeners,
-  standardChecks,
-} from "../../../src/runtime/server/index.ts";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { healthApp, type ListenerUrls, metricsApp, standardChecks } from "../../../src/runtime/server/index.ts";
 import { statusApp } from "../../../src/runtime/status/index.ts";
 import { statusOf, type TestEnv, testEnv } from "./env.ts";
+import { openForTest } from "./open-listeners.ts";
 import { RawClient } from "./raw-client.ts";
 
 const MIB = 1_024 * 1_024;
 const TOKEN = { authorization: "Bearer valid" };
 
-const open: AsyncDisposableStack[] = [];
-afterEach(async () => {
-  for (const stack of open.splice(0)) await stack.disposeAsync();
-});
-
 interface Served {
   readonly env: TestEnv;
-  readonly urls: ListenerUrls;
   /** The pages that were rendered: "text 1", "text 2". */
   readonly rendered: string[];
   connect(listener: keyof ListenerUrls): Promise<RawClient>;
@@ -33,8 +22,6 @@ const none = (): [] => [];
 
 /** Serves pages of this size, over HTTPS if the address is not a loopback address. */
 async function serve({ size = 1, address = "127.0.0.1:0" } = {}): Promise<Served> {
-  const stack = new AsyncDisposableStack();
-  open.push(stack);
   const env = testEnv();
   const rendered: string[] = [];
   const metrics = metricsApp(
@@ -48,31 +35,16 @@ async function serve({ size = 1, address = "127.0.0.1:0" } = {}): Promise<Served
     env,
   );
   const controllers = { caches: none, delays: none, controllers: () => (rendered.push("queues"), []) };
-  const listener = (app: RequestListener): { address: string; setBy: string; app: RequestListener } => ({
-    address,
-    setBy: "--test",
-    app,
-  });
-  const listeners = await openListeners({
-    listeners: {
-      metrics: listener(metrics),
-      health: listener(healthApp(standardChecks(new AbortController().signal), env)),
-      status: listener(statusApp(statusOf(controllers, env), env)),
-    },
-    security: {},
-    certDirSetBy: "--test",
-    reviewer: {
-      create: async (_resource, draft) => ({ ...draft, status: { authenticated: true, allowed: true } }) as never,
-    },
-    env,
-  });
-  stack.defer(() => listeners.close());
-  return {
-    env,
-    urls: listeners.urls,
-    rendered,
-    connect: async (name) => stack.use(await RawClient.open(listeners.urls[name] ?? "")),
+  const listener = (app: RequestListener) => ({ address, setBy: "--test", app });
+  const listeners = {
+    metrics: listener(metrics),
+    health: listener(healthApp(standardChecks(new AbortController().signal), env)),
+    status: listener(statusApp(statusOf(controllers, env), env)),
   };
+  const urls = await openForTest(listeners, { env });
+  const clients = new DisposableStack();
+  onTestFinished(() => clients.dispose());
+  return { env, rendered, connect: async (name) => clients.use(await RawClient.open(urls[name] ?? "")) };
 }
 
 /** Connects clients whose requests then arrive together: the listener accepts connections one after the other. */

@@ -2,15 +2,11 @@ import type { RequestListener } from "node:http";
 import { Agent, request } from "undici";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { systemClock, whenAborted } from "../../../src/runtime/base/index.ts";
-import {
-  type Listeners,
-  type ListenerUrls,
-  type MetricsSecurity,
-  openListeners,
-} from "../../../src/runtime/server/index.ts";
+import type { ListenerUrls, MetricsSecurity } from "../../../src/runtime/server/index.ts";
 import { KubeClient, type Writer } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type TestEnv, testEnv } from "./env.ts";
+import { openForTest } from "./open-listeners.ts";
 
 const app: RequestListener = (_request, response) => void response.end("data");
 const PROMETHEUS = "system:serviceaccount:monitoring:prometheus";
@@ -19,7 +15,6 @@ let cluster: EmbeddedCluster;
 let env: TestEnv;
 let reviews: string[];
 let agent: Agent;
-const open: Listeners[] = [];
 
 beforeEach(async () => {
   const users = { valid: PROMETHEUS, "of-jane": "jane" };
@@ -31,7 +26,6 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   await agent.close();
-  await Promise.all(open.splice(0).map((listeners) => listeners.close()));
   await cluster[Symbol.asyncDispose]();
 });
 
@@ -52,20 +46,13 @@ interface Setup extends MetricsSecurity {
   readonly reviewer?: Pick<Writer, "create">;
 }
 
-async function listen({ metrics = ":0", status = "0", ...more }: Setup = {}): Promise<ListenerUrls> {
-  const listeners = await openListeners({
-    listeners: {
-      metrics: { address: metrics, setBy: "--metrics", app },
-      health: { address: ":0", setBy: "--health", app },
-      status: { address: status, setBy: "--status", app },
-    },
-    security: more,
-    certDirSetBy: "--metrics-cert-dir",
-    reviewer: more.reviewer ?? reviewer(),
-    env,
-  });
-  open.push(listeners);
-  return listeners.urls;
+function listen({ metrics = ":0", status = "0", ...more }: Setup = {}): Promise<ListenerUrls> {
+  const listeners = {
+    metrics: { address: metrics, setBy: "--metrics", app },
+    health: { address: ":0", setBy: "--health", app },
+    status: { address: status, setBy: "--status", app },
+  };
+  return openForTest(listeners, { security: more, reviewer: more.reviewer ?? reviewer(), env });
 }
 
 interface Answer {

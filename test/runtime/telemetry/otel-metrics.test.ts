@@ -5,6 +5,7 @@ import { type OpenTelemetry, PrometheusMeter, startOpenTelemetry } from "../../.
 import { Deltas } from "../../../src/runtime/telemetry/otel-deltas.ts";
 import { ScrapeProducer } from "../../../src/runtime/telemetry/otel-metrics.ts";
 import { ManualClock } from "./manual-clock.ts";
+import { startEndpoint } from "./otlp-endpoint.ts";
 import { OtlpReceiver, type ReceivedPoint } from "./otlp-receiver.ts";
 
 const family = { help: "Help.", labels: { name: "open" }, stability: "ALPHA" } as const;
@@ -27,9 +28,7 @@ interface Exported {
 }
 
 async function exported(variables: Record<string, string> = {}): Promise<Exported> {
-  const receiver = await OtlpReceiver.start();
-  vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.url);
-  vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json");
+  const receiver = await startEndpoint();
   for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
   const clock = new ManualClock();
   const meter = new PrometheusMeter({ processMetrics: false, clock });
@@ -46,7 +45,6 @@ function pointsOf<T>(points: readonly ReceivedPoint[] = [], read: (point: Receiv
 
 it("exports the families of /metrics with the same names, labels and values", async () => {
   const { receiver, meter, otel } = await exported({ OTEL_METRICS_EXPORTER: "otlp" });
-  await using _receiver = receiver;
   meter.counter(total).labels({ name: 'a "b"\n' }).inc(3);
   meter.gauge(depth).labels({ name: "low" }).set(-0.5);
   meter.gauge(stuck).labels({ name: "shop/export" }).set(1767323045);
@@ -80,7 +78,6 @@ it.each([
     OTEL_METRICS_EXPORTER: "otlp",
     OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE: preference,
   });
-  await using _receiver = receiver;
   meter.counter(total).labels({ name: "a" }).inc();
   meter.histogram(seconds).labels({ name: "a" }).observe(1);
   await otel.stop(5_000);
@@ -139,7 +136,6 @@ it("a delta is the increase since the last export, also if the series has starte
 
 it("exports attached registries and their summaries", async () => {
   const { receiver, meter, otel } = await exported({ OTEL_METRICS_EXPORTER: "otlp" });
-  await using _receiver = receiver;
   const registry = new Registry();
   new Summary({ name: "app_size", help: "Size.", percentiles: [0.5], registers: [registry] }).observe(4);
   meter.attach(registry);
@@ -156,7 +152,6 @@ it("exports periodically, and stops to export removed series", async () => {
     OTEL_METRIC_EXPORT_INTERVAL: "1",
     OTEL_EXPORTER_OTLP_HEADERS: "x-tenant=shop",
   });
-  await using _receiver = receiver;
   const names = (): string[] =>
     pointsOf(receiver.metrics.find(({ name }) => name === "test_depth")?.gauge?.dataPoints, () => 0).map(
       ([name]) => name,
@@ -180,15 +175,13 @@ it.each<[string, Record<string, string>, string[]]>([
   ["no metrics if the SDK is disabled", { OTEL_METRICS_EXPORTER: "otlp", OTEL_SDK_DISABLED: "true" }, []],
 ])("exports %s", async (_name, variables, paths) => {
   const { receiver, meter, otel } = await exported(variables);
-  await using _receiver = receiver;
   meter.gauge(depth).labels({ name: "a" }).set(1);
   await otel.stop(5_000);
   expect(receiver.paths).toEqual(paths);
 });
 
 it("exports metrics to their own endpoint, without traces", async () => {
-  const receiver = await OtlpReceiver.start();
-  await using _receiver = receiver;
+  await using receiver = await OtlpReceiver.start();
   vi.stubEnv("OTEL_EXPORTER_OTLP_METRICS_ENDPOINT", `${receiver.url}/custom`);
   vi.stubEnv("OTEL_EXPORTER_OTLP_METRICS_PROTOCOL", "http/json");
   const otel = await startOpenTelemetry({ meter: new PrometheusMeter() });
@@ -200,7 +193,6 @@ it("exports metrics to their own endpoint, without traces", async () => {
 
 it("splits a large export into several requests", async () => {
   const { receiver, meter, otel } = await exported({ OTEL_METRICS_EXPORTER: "otlp" });
-  await using _receiver = receiver;
   for (let i = 0; i < 10_001; i++)
     meter
       .gauge(depth)

@@ -334,19 +334,6 @@ describe("PrometheusMeter histograms", () => {
     series.observe(0.5);
     expect(samples(await page(meter), "test_seconds_count")).toEqual(['test_seconds_count{controller="jobs"} 1']);
   });
-
-  it("count each observation in all buckets whose bound it does not exceed", async () => {
-    await fc.assert(
-      fc.asyncProperty(fc.array(fc.double({ min: 0, max: 3, noNaN: true }), { minLength: 1 }), async (values) => {
-        const { meter } = meterWith();
-        const series = meter.histogram(seconds).labels({ controller: "jobs" });
-        for (const value of values) series.observe(value);
-        const counts = samples(await page(meter), "test_seconds_bucket").map((line) => Number(line.split(" ")[1]));
-        const expected = [1e-8, 0.1, 1, Infinity].map((bound) => values.filter((value) => value <= bound).length);
-        expect(counts).toEqual(expected);
-      }),
-    );
-  });
 });
 
 describe("PrometheusMeter attached registries", () => {

@@ -11,6 +11,7 @@ import {
   startOpenTelemetry,
 } from "../../../src/runtime/telemetry/index.ts";
 import { ManualClock } from "./manual-clock.ts";
+import { startEndpoint } from "./otlp-endpoint.ts";
 import { OtlpReceiver, type ReceivedSpan } from "./otlp-receiver.ts";
 
 const cause = (digit: string): SpanContext => ({ traceId: digit.repeat(32), spanId: digit.repeat(16), traceFlags: 1 });
@@ -23,9 +24,7 @@ afterEach(() => {
 async function traced(
   options: { keepNoop?: boolean; serviceName?: string; log?: Log } = {},
 ): Promise<{ receiver: OtlpReceiver; tracing: OpenTelemetry; clock: ManualClock }> {
-  const receiver = await OtlpReceiver.start();
-  vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.url);
-  vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json");
+  const receiver = await startEndpoint();
   const clock = new ManualClock();
   return { receiver, tracing: await startOpenTelemetry({ version: "1.2.3", clock, ...options }), clock };
 }
@@ -72,7 +71,6 @@ describe("startOpenTelemetry", () => {
 
   it("exports a reconcile with its links, attributes and children, and only traces", async () => {
     const { receiver, tracing, clock } = await traced();
-    await using _receiver = receiver;
     const root = tracing.tracer.startSpan("reconcile jobs", {
       kind: "consumer",
       links: [cause("1"), cause("2")],
@@ -113,7 +111,6 @@ describe("startOpenTelemetry", () => {
   ])("uses the service name %s with %j", async (_name, variables, name) => {
     for (const [variable, value] of Object.entries(variables)) vi.stubEnv(variable, value);
     const { receiver, tracing } = await traced({ serviceName: "runner" });
-    await using _receiver = receiver;
     tracing.tracer.startSpan("reconcile jobs").end();
     await tracing.stop(5_000);
     expect(receiver.resource["service.name"]).toBe(name);
@@ -121,7 +118,6 @@ describe("startOpenTelemetry", () => {
 
   it("ends a reconcile no earlier than its last child", async () => {
     const { receiver, tracing, clock } = await traced();
-    await using _receiver = receiver;
     const wholeMs = clock.now();
     const root = tracing.tracer.startSpan("reconcile jobs");
     const child = tracing.tracer.startSpan("GET jobs", { parent: root });
@@ -134,7 +130,6 @@ describe("startOpenTelemetry", () => {
 
   it("describes the process without its arguments and its user", async () => {
     const { receiver, tracing } = await traced();
-    await using _receiver = receiver;
     tracing.tracer.startSpan("reconcile jobs").end();
     await tracing.stop(5_000);
     const keys = Object.keys(receiver.resource).filter((key) => !key.startsWith("telemetry.sdk."));
@@ -164,7 +159,6 @@ describe("OTEL_TRACES_EXPORTER", () => {
     using print = vi.spyOn(console, "dir").mockReturnValue();
     vi.stubEnv("OTEL_TRACES_EXPORTER", exporters);
     const { receiver, tracing } = await traced();
-    await using _receiver = receiver;
     tracing.tracer.startSpan("reconcile jobs").end();
     await expect.poll(() => print.mock.calls.length).toBe(printed);
     await tracing.stop(5_000);
@@ -177,7 +171,6 @@ describe("OTEL_TRACES_EXPORTER", () => {
     vi.stubEnv("OTEL_BSP_SCHEDULE_DELAY", "1");
     const warnings: unknown[] = [];
     const { receiver, tracing } = await traced({ log: { ...noopLog, warn: (...line) => void warnings.push(line) } });
-    await using _receiver = receiver;
     receiver.status = 400;
     tracing.tracer.startSpan("reconcile jobs").end();
     await expect
@@ -190,8 +183,7 @@ describe("OTEL_TRACES_EXPORTER", () => {
 describe("the case of a value is ignored", () => {
   it.each(["otlp", "otlp,console"])("in the protocol, with the exporters %s", async (exporters) => {
     using _print = vi.spyOn(console, "dir").mockReturnValue();
-    await using receiver = await OtlpReceiver.start();
-    vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.url);
+    const receiver = await startEndpoint();
     vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "HTTP/JSON");
     vi.stubEnv("OTEL_EXPORTER_OTLP_COMPRESSION", "GZIP");
     vi.stubEnv("OTEL_TRACES_EXPORTER", exporters);
@@ -205,8 +197,7 @@ describe("the case of a value is ignored", () => {
     vi.stubEnv("OTEL_TRACES_SAMPLER", "SOMETIMES");
     const whileStarting: unknown[] = [];
     const log = { ...noopLog, warn: () => void whileStarting.push(process.env["OTEL_TRACES_SAMPLER"]) };
-    const { receiver, tracing } = await traced({ log });
-    await using _receiver = receiver;
+    const { tracing } = await traced({ log });
     await tracing.stop(5_000);
     expect(whileStarting).toEqual(["SOMETIMES"]);
   });
@@ -217,8 +208,7 @@ describe("the case of a value is ignored", () => {
     ["B3,None", []],
   ])("in the propagators %j", async (propagators, headers) => {
     vi.stubEnv("OTEL_PROPAGATORS", propagators);
-    const { receiver, tracing } = await traced();
-    await using _receiver = receiver;
+    const { tracing } = await traced();
     const fields = propagation.fields();
     await tracing.stop(5_000);
     expect(fields).toEqual(headers);
@@ -235,7 +225,6 @@ describe("the case of a value is ignored", () => {
     vi.stubEnv("OTEL_TRACES_SAMPLER_ARG", "0");
     vi.stubEnv("OTEL_TRACES_SAMPLER", sampler);
     const { receiver, tracing } = await traced();
-    await using _receiver = receiver;
     tracing.tracer.startSpan("reconcile jobs").end();
     await tracing.stop(5_000);
     expect(receiver.spans).toHaveLength(exported);
@@ -249,8 +238,7 @@ describe("a second copy of the OpenTelemetry API", () => {
     const logger = { error: vi.fn(), warn: vi.fn(), info: vi.fn(), debug: vi.fn(), verbose: vi.fn() };
     olderDiag.setLogger(logger);
     const warnings: unknown[] = [];
-    const { receiver, tracing } = await traced({ log: { ...noopLog, warn: (...line) => void warnings.push(line) } });
-    await using _receiver = receiver;
+    const { tracing } = await traced({ log: { ...noopLog, warn: (...line) => void warnings.push(line) } });
     expect(tracing.tracer).toBe(noopTracer);
     await tracing.stop(5_000);
     const problem = expect.stringContaining("another version of @opentelemetry/api") as string;
@@ -262,10 +250,7 @@ describe("a second copy of the OpenTelemetry API", () => {
 
 describe("an application with its own OpenTelemetry SDK", () => {
   it("exports the reconciles with that SDK, which keeps running", async () => {
-    const receiver = await OtlpReceiver.start();
-    await using _receiver = receiver;
-    vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.url);
-    vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json");
+    const receiver = await startEndpoint();
     const sdk = new NodeSDK({ serviceName: "shop", metricReaders: [], logRecordProcessors: [] });
     sdk.start();
     try {
@@ -302,8 +287,7 @@ describe("a collector that fails", () => {
     "check that a collector accepts traces over http/json there, or change OTEL_EXPORTER_OTLP_TRACES_ENDPOINT";
 
   it("is logged if it rejects the spans", async () => {
-    const receiver = await OtlpReceiver.start();
-    await using _receiver = receiver;
+    await using receiver = await OtlpReceiver.start();
     receiver.status = 401;
     const endpoint = receiver.url;
     expect(await failing(endpoint, 5_000)).toEqual([
@@ -312,8 +296,7 @@ describe("a collector that fails", () => {
   });
 
   it("is logged if it does not answer before the end of the shutdown", async () => {
-    const receiver = await OtlpReceiver.start();
-    await using _receiver = receiver;
+    await using receiver = await OtlpReceiver.start();
     receiver.mute = true;
     const endpoint = receiver.url;
     expect(await failing(endpoint, 10)).toEqual([
@@ -331,11 +314,8 @@ describe("a collector that fails", () => {
   });
 
   it("is logged once per minute", async () => {
-    const receiver = await OtlpReceiver.start();
-    await using _receiver = receiver;
+    const receiver = await startEndpoint();
     receiver.status = 400;
-    vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.url);
-    vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json");
     vi.stubEnv("OTEL_BSP_SCHEDULE_DELAY", "1");
     const clock = new ManualClock();
     let warnings = 0;
@@ -387,9 +367,7 @@ describe("invalid OTEL_* variables", () => {
     ["OTEL_BSP_MAX_QUEUE_SIZE", "0"],
     ["OTEL_METRIC_EXPORT_INTERVAL", "1m"],
   ])("are logged if the SDK reads them: %s=%s", async (variable, value) => {
-    await using receiver = await OtlpReceiver.start();
-    vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.url);
-    vi.stubEnv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json");
+    await startEndpoint();
     vi.stubEnv(variable, value);
     const warnings: LogFields[] = [];
     const log = { ...noopLog, warn: (_message: string, fields: LogFields = {}) => void warnings.push(fields) };
@@ -417,7 +395,6 @@ describe("a reconcile that changed nothing", () => {
     ],
   )("is %s", async (_name, { outcome, ms = 999, fail, failChild, keepNoop = false }, exported) => {
     const { receiver, tracing, clock } = await traced({ keepNoop });
-    await using _receiver = receiver;
     const root = tracing.tracer.startSpan("reconcile");
     const child = tracing.tracer.startSpan("read", { parent: root });
     if (failChild) child.fail(new Error("no"));
@@ -433,7 +410,6 @@ describe("a reconcile that changed nothing", () => {
 
   it("is exported if it has too many children to hold", async () => {
     const { receiver, tracing } = await traced({ keepNoop: false });
-    await using _receiver = receiver;
     const root = tracing.tracer.startSpan("reconcile");
     for (let i = 0; i < 300; i++) tracing.tracer.startSpan("read", { parent: root }).end();
     root.set({ "stalewatch.outcome": "unchanged" });
