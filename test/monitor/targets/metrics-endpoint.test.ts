@@ -1,5 +1,8 @@
-import { writeFileSync } from "node:fs";
-import type { IncomingHttpHeaders, RequestListener } from "node:http";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import type { RequestListener } from "node:http";
+import { createServer } from "node:https";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
@@ -9,10 +12,20 @@ import {
   type Scrape,
   ScrapeError,
 } from "../../../src/monitor/targets/index.ts";
-import { certificates, MetricsServer } from "./metrics-server.ts";
+import { certificate } from "../../runtime/kube/loopback-server.ts";
+import { MetricsServer } from "./metrics-server.ts";
 import { fileOf, folderOf } from "../sources/files.ts";
 
 const PAGE = 'up{a="b"} 1\ndown 2\n';
+/** Self-signed for elsewhere.example, valid for a hundred years. The key is not secret. */
+const ELSEWHERE = {
+  certFile: join(import.meta.dirname, "tls/elsewhere.crt"),
+  keyFile: join(import.meta.dirname, "tls/elsewhere.key"),
+};
+
+async function expectDisconnected({ loopback }: MetricsServer): Promise<void> {
+  await expect.poll(() => loopback.open).toBe(0);
+}
 
 async function read(endpoint: MetricsEndpoint, signal = new AbortController().signal): Promise<Scrape> {
   return await endpoint.read({ wanted: (name) => name === "up", signal });
@@ -38,75 +51,64 @@ async function failureOf(options: MetricsEndpointOptions): Promise<readonly [str
   throw new Error("expected a failure");
 }
 
+const responds =
+  (status: number, headers: Record<string, string> = {}, body: string | Buffer = PAGE): RequestListener =>
+  (_, response) =>
+    void response.writeHead(status, headers).end(body);
+
 describe("a scrape", () => {
   it("reuses the connection, and requests the text format without compression", async () => {
-    const headers: IncomingHttpHeaders[] = [];
-    await using server = await MetricsServer.start((request, response) => {
-      headers.push(request.headers);
-      response.setHeader("content-type", "text/plain; version=0.0.4");
-      response.end(PAGE);
-    });
+    await using server = await MetricsServer.start(responds(200, { "content-type": "text/plain; version=0.0.4" }));
     const endpoint = new MetricsEndpoint({ url: server.url });
     for (let time = 0; time < 3; time += 1) {
       expect((await read(endpoint)).samples.map(({ name, value }) => [name, value])).toEqual([["up", 1]]);
     }
-    expect(server.connections).toBe(1);
-    expect(headers[0]).toMatchObject({ accept: "text/plain;version=0.0.4", "accept-encoding": "identity" });
-    expect(headers[0]).not.toHaveProperty("authorization");
+    expect(server.loopback.connections).toBe(1);
+    const headers = server.loopback.requests[0]?.headers;
+    expect(headers).toMatchObject({ accept: "text/plain;version=0.0.4", "accept-encoding": "identity" });
+    expect(headers).not.toHaveProperty("authorization");
     await endpoint.close();
-    await server.whenDisconnected();
+    await expectDisconnected(server);
   });
 
   it("uses the path and query of the URL", async () => {
-    const paths: string[] = [];
-    await using server = await MetricsServer.start((request, response) => {
-      paths.push(request.url ?? "");
-      response.end(PAGE);
-    });
+    await using server = await MetricsServer.start(responds(200));
     await readOnce({ url: new URL("/metrics/cadvisor?only=this", server.url) });
-    expect(paths).toEqual(["/metrics/cadvisor?only=this"]);
+    expect(server.loopback.requests.map(({ path }) => path)).toEqual(["/metrics/cadvisor?only=this"]);
   });
 
   it("accepts gzip from a proxy", async () => {
-    await using server = await MetricsServer.start((_, response) => {
-      response.writeHead(200, { "content-type": "text/plain", "content-encoding": "gzip" }).end(gzipSync(PAGE));
-    });
+    await using server = await MetricsServer.start(
+      responds(200, { "content-type": "text/plain", "content-encoding": "gzip" }, gzipSync(PAGE)),
+    );
     expect((await readOnce({ url: server.url })).samples).toHaveLength(1);
   });
 
   it("reads the token file every time", async () => {
-    const tokens: (string | undefined)[] = [];
-    await using server = await MetricsServer.start((request, response) => {
-      tokens.push(request.headers.authorization);
-      response.end(PAGE);
-    });
+    await using server = await MetricsServer.start(responds(200));
     const tokenFile = fileOf("first\n");
     const endpoint = new MetricsEndpoint({ url: server.url, tokenFile });
     await read(endpoint);
     writeFileSync(tokenFile, "second");
     await read(endpoint);
     await endpoint.close();
+    const tokens = server.loopback.requests.map(({ headers }) => headers.authorization);
     expect(tokens).toEqual(["Bearer first", "Bearer second"]);
   });
 
   it("reads the CA file every time, and can skip the verification", async () => {
-    await using server = await MetricsServer.start(PAGE, "here");
-    const caFile = fileOf(certificates.here.text);
+    await using server = await MetricsServer.start(PAGE, { tls: true });
+    const caFile = fileOf(certificate);
     const endpoint = new MetricsEndpoint({ url: server.url, caFile });
     await read(endpoint);
-    writeFileSync(caFile, certificates.elsewhere.text);
+    writeFileSync(caFile, readFileSync(ELSEWHERE.certFile));
     await expect(read(endpoint)).rejects.toThrow("not trusted");
-    writeFileSync(caFile, certificates.here.text);
+    writeFileSync(caFile, certificate);
     await read(endpoint);
     await endpoint.close();
     await readOnce({ url: server.url, insecureSkipTlsVerify: true });
   });
 });
-
-const responds =
-  (status: number, headers: Record<string, string> = {}, body = PAGE): RequestListener =>
-  (_, response) =>
-    void response.writeHead(status, headers).end(body);
 
 const cutsOff: RequestListener = (_, response) => {
   response.write(PAGE);
@@ -156,14 +158,12 @@ describe("a failed scrape", () => {
     });
     const limits = { maxBytes: 10_000_000 };
     expect((await failureOf({ url: plain.url, limits }))[0]).toBe("SCRAPE_TOO_LARGE");
-    await plain.whenDisconnected();
+    await expectDisconnected(plain);
     expect(sent).toBeLessThan(100_000_000);
     const bomb = gzipSync(Buffer.alloc(100_000_000, "down 1\n"));
-    await using packed = await MetricsServer.start((_, response) => {
-      response.writeHead(200, { "content-encoding": "gzip" }).end(bomb);
-    });
+    await using packed = await MetricsServer.start(responds(200, { "content-encoding": "gzip" }, bomb));
     expect((await failureOf({ url: packed.url, limits }))[0]).toBe("SCRAPE_TOO_LARGE");
-    await packed.whenDisconnected();
+    await expectDisconnected(packed);
   });
 
   it("ends with its signal if the response does not end", async () => {
@@ -173,7 +173,7 @@ describe("a failed scrape", () => {
     const reading = readOnce({ url: server.url }, stop.signal);
     setImmediate(() => stop.abort(timeout));
     await expect(reading).rejects.toBe(timeout);
-    await server.whenDisconnected();
+    await expectDisconnected(server);
   });
 
   it("has a code if the target does not exist", async () => {
@@ -184,13 +184,16 @@ describe("a failed scrape", () => {
   });
 
   it("explains problems with certificates", async () => {
-    await using elsewhere = await MetricsServer.start(PAGE, "elsewhere");
-    const wrongName = await failureOf({ url: elsewhere.url, caFile: certificates.elsewhere.certFile });
+    const { certFile, keyFile } = ELSEWHERE;
+    await using elsewhere = createServer({ cert: readFileSync(certFile), key: readFileSync(keyFile) }, responds(200));
+    await once(elsewhere.listen(0, "127.0.0.1"), "listening");
+    const { port } = elsewhere.address() as AddressInfo;
+    const wrongName = await failureOf({ url: new URL(`https://127.0.0.1:${port}/metrics`), caFile: certFile });
     expect(wrongName).toEqual(["SCRAPE_TLS_NAME", expect.stringContaining("another host name")]);
-    await using here = await MetricsServer.start(PAGE, "here");
+    await using here = await MetricsServer.start(PAGE, { tls: true });
     const unknown = ["SCRAPE_TLS_UNTRUSTED", expect.stringContaining("--target-ca-file")];
     expect(await failureOf({ url: here.url })).toEqual(unknown);
-    expect(await failureOf({ url: here.url, caFile: certificates.elsewhere.certFile })).toEqual(unknown);
+    expect(await failureOf({ url: here.url, caFile: certFile })).toEqual(unknown);
     await using plain = await MetricsServer.start(PAGE);
     const noTls = await failureOf({ url: new URL(plain.url.href.replace("http:", "https:")) });
     expect(noTls).toEqual(["SCRAPE_NOT_TLS", expect.stringContaining("http://")]);
@@ -199,7 +202,7 @@ describe("a failed scrape", () => {
   });
 
   it("explains missing, empty and invalid files", async () => {
-    await using server = await MetricsServer.start(PAGE, "here");
+    await using server = await MetricsServer.start(PAGE, { tls: true });
     const { url } = server;
     const credentials = async (options: Partial<MetricsEndpointOptions>): Promise<string> => {
       const [code, message] = await failureOf({ url, ...options });
@@ -210,7 +213,7 @@ describe("a failed scrape", () => {
     expect(await credentials({ tokenFile: missing })).toContain(missing);
     expect(await credentials({ tokenFile: fileOf("\n") })).toContain("does not contain a token");
     expect(await credentials({ tokenFile: fileOf("s3cret\r\nX-Evil: 1") })).not.toContain("s3cret");
-    const broken = { certFile: certificates.here.certFile, keyFile: certificates.elsewhere.keyFile };
+    const broken = { certFile: fileOf(certificate), keyFile: ELSEWHERE.keyFile };
     expect(await credentials(broken)).toContain("--target-cert-file");
   });
 });

@@ -1,6 +1,6 @@
 import { HeadSet } from "../../../src/monitor/lag/index.ts";
 import { type Target, type TargetGroup, Targets } from "../../../src/monitor/targets/index.ts";
-import { resolveEnv, seededRandom } from "../../../src/runtime/base/index.ts";
+import { type Env, resolveEnv, seededRandom } from "../../../src/runtime/base/index.ts";
 import { Discovery, KubeClient } from "../../../src/runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
 
@@ -12,9 +12,9 @@ export interface Scraper extends AsyncDisposable {
 export function startScraper(
   cluster: EmbeddedCluster,
   scraped: readonly (Target | TargetGroup)[],
-  seed: number = 1,
+  more: Partial<Env> = {},
 ): Scraper {
-  const env = resolveEnv({ clock: cluster.clock, random: seededRandom(seed) });
+  const env = resolveEnv({ clock: cluster.clock, random: seededRandom(1), ...more });
   const heads = new HeadSet({ client: new KubeClient({ transport: cluster.transport(), env }), env });
   const discovery = new Discovery({ transport: cluster.transport(), env });
   const targets = new Targets({ heads, env, discovery, targets: scraped, intervalMs: 15_000 });

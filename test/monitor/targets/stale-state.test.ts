@@ -88,7 +88,7 @@ async function startScene({
       close: () => Promise.resolve(),
     },
   });
-  const scraper = startScraper(cluster, PLACES.slice(1).map(targetOf), seed);
+  const scraper = startScraper(cluster, PLACES.slice(1).map(targetOf), { random: seededRandom(seed) });
   await cluster.settle({ advance: 20_000 + Math.floor(seededRandom(seed)() * 15_000) });
 
   const trueLagMs = (version: string, at: number): number =>
