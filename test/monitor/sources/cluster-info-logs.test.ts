@@ -1,13 +1,11 @@
-import { join } from "node:path";
-import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { LogEnds } from "../../../src/monitor/sources/dump/marked-logs.ts";
 import { readLog } from "../../../src/monitor/logs/read-log.ts";
-import { type Dump, readDump } from "../../../src/monitor/sources/index.ts";
+import type { Dump } from "../../../src/monitor/sources/index.ts";
 import { systemClock } from "../../../src/runtime/base/index.ts";
 import { tar, zip } from "./archives.ts";
-import { dumpOf, folderOf, jsonList, NOW, wireJob, wirePod } from "./files.ts";
+import { dumpAt, dumpOf, fileOf, folderOf, jsonList, wireJob, wirePod } from "./files.ts";
 
 const marked = (container: string, text: string): string =>
   `==== START logs for container ${container} of pod shop/a ====\n${text}==== END logs for container ${container} of pod shop/a ====\n`;
@@ -21,8 +19,7 @@ const LOGS = [
 ].join("");
 const FOLDER = { "out/shop/pods.json": PODS, "out/shop/a/logs.txt": LOGS };
 
-const read = (path: string): Promise<Dump> => readDump({ paths: [path], stdin: Readable.from([]), now: NOW });
-const readFile = (content: string | Uint8Array): Promise<Dump> => read(join(folderOf({ dump: content }), "dump"));
+const readFile = (content: string | Uint8Array): Promise<Dump> => dumpAt(fileOf(content));
 
 async function linesOf({ logs }: Dump, container: string, previous = false): Promise<unknown> {
   const options = { transport: logs, clock: systemClock, timeoutMs: Number.POSITIVE_INFINITY, signal: undefined };
@@ -37,7 +34,7 @@ describe("the logs of kubectl cluster-info dump", () => {
     ["a file in UTF-16", () => readFile(Buffer.from(`\ufeff${PODS}\n${LOGS}`.replaceAll("\n", "\r\n"), "utf16le"))],
     ["a file in an archive", async () => readFile(await tar({ "dump.json": PODS + "\n" + LOGS }))],
     ["standard input", () => dumpOf(PODS + "\n" + LOGS, 7)],
-    ["a directory", () => read(folderOf(FOLDER))],
+    ["a directory", () => dumpAt(folderOf(FOLDER))],
     ["a directory in a tar archive", async () => readFile(await tar(FOLDER))],
     ["a directory in a zip archive", async () => readFile(await zip(FOLDER))],
   ])("are read from %s, and masked", async (_, open) => {

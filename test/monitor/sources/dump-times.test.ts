@@ -105,17 +105,8 @@ describe("a dump of a live cluster", () => {
     });
     const madeMs = clock.now();
 
-    const evaluation = jobsInCluster({
-      cluster: cluster.connect(),
-      userAgent: "test",
-      namespaces: [],
-      ownerRules: [],
-      discoverOwners: false,
-      thresholds: [],
-      all: false,
-      timeoutMs: HOUR,
-      env: { clock },
-    });
+    const options = { userAgent: "test", namespaces: [], discoverOwners: false, all: false, timeoutMs: HOUR };
+    const evaluation = jobsInCluster({ ...options, cluster: cluster.connect(), env: { clock } });
     await cluster.settle({ advance: MINUTE });
     // A dump also counts its events.
     const { notes, objects: _counts, ...live } = await evaluation;

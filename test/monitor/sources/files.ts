@@ -5,6 +5,7 @@ import { Readable } from "node:stream";
 import { onTestFinished } from "vitest";
 import { stringify } from "yaml";
 import { type Dump, readDump } from "../../../src/monitor/sources/index.ts";
+import { resources } from "../../../src/runtime/kube/index.ts";
 import { CREATED } from "../builders.ts";
 
 /** Creates a directory with these files for the duration of the test. */
@@ -30,6 +31,14 @@ export async function dumpOf(text: string | Uint8Array, chunk: number = 1 << 16)
     return bytes.subarray(index * chunk, (index + 1) * chunk);
   });
   return readDump({ paths: ["-"], stdin: Readable.from(chunks), now: NOW });
+}
+
+export function dumpAt(path: string): Promise<Dump> {
+  return readDump({ paths: [path], stdin: Readable.from([]), now: NOW });
+}
+
+export function jobNames({ snapshot }: Dump): readonly string[] {
+  return [...snapshot.list(resources.jobs)].map(({ metadata }) => metadata.name);
 }
 
 export const NOW: number = Date.parse(CREATED) + 3_600_000;

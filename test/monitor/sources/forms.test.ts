@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
@@ -6,7 +5,7 @@ import type { Dump } from "../../../src/monitor/sources/index.ts";
 import { readDumpOrRecording } from "../../../src/monitor/answers/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { FILE_FORMS } from "../../file-forms.ts";
-import { doneJob, dumpOf, folderOf, jsonList, kyamlList, wireJob, wirePod, yamlList } from "./files.ts";
+import { doneJob, dumpOf, fileOf, jobNames, jsonList, kyamlList, wireJob, wirePod, yamlList } from "./files.ts";
 import { after, end, listed, replay, until } from "./recordings.ts";
 import { jobsInDump } from "../answers.ts";
 
@@ -20,8 +19,6 @@ function answerOf(dump: Dump): object {
 }
 
 const CLEAN = { found: ["image-pull"], kept: 2, notes: [] };
-const jobNames = ({ snapshot }: Dump): string[] =>
-  [...snapshot.list(resources.jobs)].map(({ metadata }) => metadata.name);
 const problemsOf = (dump: Dump): string[] => dump.notes().map(({ line, message }) => `${line}: ${message}`);
 const linesOf = (lines: readonly unknown[]): string => lines.map((line) => `${JSON.stringify(line)}\n`).join("");
 
@@ -40,7 +37,7 @@ describe.each(FILE_FORMS)("with %s", (_, save) => {
   });
 
   it("a recording gives the same answer", async () => {
-    const path = join(folderOf({ recording: save(linesOf([listed(0, objects), end(20)])) }), "recording");
+    const path = fileOf(save(linesOf([listed(0, objects), end(20)])));
     const { recording } = await readDumpOrRecording({ paths: [path], stdin: Readable.from([]), now: 0 });
     expect(recording).toMatchObject({
       failure: undefined,

@@ -1,19 +1,16 @@
-import { readFileSync, statSync } from "node:fs";
-import { join } from "node:path";
-import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
+import { readFileSync } from "node:fs";
 import { buffer } from "node:stream/consumers";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Digest, ProfiledType } from "../../../src/monitor/profiles/index.ts";
 import { ClusterMonitor } from "../../../src/monitor/sidecar/index.ts";
-import { type DigestObserver, ListedSource, record, WatchedSource } from "../../../src/monitor/sources/index.ts";
+import { type DigestObserver, ListedSource, WatchedSource } from "../../../src/monitor/sources/index.ts";
 import { parseDigestLine } from "../../../src/monitor/sources/recording/digest-lines.ts";
 import { RecordedDigests } from "../../../src/monitor/sources/recording/recorded-digests.ts";
 import type { DigestSource } from "../../../src/monitor/sources/source.ts";
 import { type Json, resolveEnv, seededRandom, type Transport } from "../../../src/runtime/base/index.ts";
-import { Discovery, KubeClient } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { startSidecar } from "../sidecar/rig.ts";
-import { folderOf } from "./files.ts";
+import { linesIn, startRecorder } from "./recorder.ts";
 
 const MINUTE = 60_000;
 const group = "example.com";
@@ -28,10 +25,6 @@ let maxObjects: number | undefined;
 beforeEach(async () => {
   [stack, requests, rewrite, maxObjects] = [new AsyncDisposableStack(), [], undefined, undefined];
   cluster = stack.use(await EmbeddedCluster.start());
-  // The recorder must not wait for the disk: meanwhile, the virtual clock would advance.
-  const highWaterMark = getDefaultHighWaterMark(false);
-  setDefaultHighWaterMark(false, 2 ** 30);
-  stack.defer(() => setDefaultHighWaterMark(false, highWaterMark));
   for (const name of ["widget", "gadget"]) install(name, 2);
 });
 afterEach(() => stack.disposeAsync());
@@ -130,16 +123,14 @@ function optionsOf(namespaces: readonly string[]) {
   return { cluster: connection, namespaces, maxObjects, version: "1", userAgent: "test", env };
 }
 
-function runUntilEnd(run: (signal: AbortSignal) => Promise<unknown>): () => Promise<void> {
+function runUntilEnd(run: (signal: AbortSignal) => Promise<unknown>): void {
   const stop = new AbortController();
   const running = run(stop.signal);
-  const end = async (): Promise<void> => {
+  stack.defer(async () => {
     stop.abort();
     await cluster.settle();
     await running;
-  };
-  stack.defer(end);
-  return end;
+  });
 }
 
 /** Returns a function that tells what the source has at that time. */
@@ -187,30 +178,17 @@ function replayOf(lines: readonly Json[]): Seen {
 /** Its function ends the recording. */
 const recorded: Open = async (namespaces = []) => {
   const { env } = optionsOf(namespaces);
-  const path = join(folderOf({}), "r.ndjson");
-  const [client, discovery] = [
-    new KubeClient({ transport: transport(), env }),
-    new Discovery({ transport: transport(), env }),
-  ];
   const problems: string[] = [];
   const onProblem = (problem: string): void => void problems.push(problem);
-  const scope = { namespaces, maxObjects, targets: [], targetIntervalMs: 1, ownerRules: [], discoverOwners: false };
-  const end = runUntilEnd((signal) =>
-    record({ ...scope, client, discovery, path, onProblem, onNote: onProblem, env }, signal),
-  );
-  await expect.poll(() => statSync(path).size).toBeGreaterThan(0);
+  const options = { namespaces, maxObjects, onProblem, onNote: onProblem, env };
+  const { path, end } = await startRecorder(cluster, options, transport);
+  stack.defer(end);
   await cluster.settle({ advance: 3_000 });
   return async () => {
     await end();
-    const text = readFileSync(path, "utf8");
-    expect(text).not.toContain("hunter2");
+    expect(readFileSync(path, "utf8")).not.toContain("hunter2");
     expect(problems.filter((problem) => problem.includes(group))).toEqual([]);
-    return replayOf(
-      text
-        .trimEnd()
-        .split("\n")
-        .map((line) => JSON.parse(line) as Json),
-    );
+    return replayOf(linesIn(path));
   };
 };
 

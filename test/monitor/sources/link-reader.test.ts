@@ -1,35 +1,39 @@
-import { expect, it } from "vitest";
+import { beforeEach, expect, it } from "vitest";
 import { LinkReader } from "../../../src/monitor/sources/links/link-reader.ts";
 import { ApiError, type KubeClient, type Resource, type ServedTypes } from "../../../src/runtime/kube/index.ts";
-import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { VirtualClock } from "../../../src/testing/index.ts";
 import { grant } from "../controllers/roles.ts";
 
 const WIDGET = { group: "example.com", version: "v1", kind: "Widget", resource: "widgets", namespaced: true };
 const SERVED = { types: [WIDGET], unread: [] } as unknown as ServedTypes;
 const KINDS = ["clusterrolebindings", "clusterroles", "rolebindings", "roles", "customresourcedefinitions"];
 
-/** Serves the roles that let `alpha` write the status of Widgets. */
-function readerOf(cluster: EmbeddedCluster) {
-  const server: { lists: string[]; error?: Error; objects?: readonly object[] } = { lists: [] };
-  async function* list(resource: Resource) {
-    server.lists.push(resource.resource);
-    if (server.error) throw server.error;
-    const objects = (server.objects ?? grant("alpha", "widgets/status")) as { kind: string }[];
-    yield { items: objects.filter(({ kind }) => kind === resource.kind).map((json) => resource.read?.(json)) };
-  }
+let clock: VirtualClock;
+let reader: LinkReader;
+/** By default, it serves the roles that let `alpha` write the status of Widgets. */
+let server: { lists: string[]; error?: Error; objects?: readonly object[] };
+
+beforeEach(() => {
+  clock = new VirtualClock();
+  server = { lists: [] };
   const client = { quiet: () => ({ list }) } as unknown as KubeClient;
-  const reader = new LinkReader({ client, namespaces: [], env: { clock: cluster.clock } });
-  const refreshAfter = async (minutes: number): Promise<string[]> => {
-    await cluster.settle({ advance: minutes * 60_000 });
-    await reader.refresh(new AbortController().signal);
-    return server.lists.splice(0);
-  };
-  return { reader, server, refreshAfter };
+  reader = new LinkReader({ client, namespaces: [], env: { clock } });
+});
+
+async function* list(resource: Resource) {
+  server.lists.push(resource.resource);
+  if (server.error) throw server.error;
+  const objects = (server.objects ?? grant("alpha", "widgets/status")) as { kind: string }[];
+  yield { items: objects.filter(({ kind }) => kind === resource.kind).map((json) => resource.read?.(json)) };
+}
+
+async function refreshAfter(minutes: number): Promise<string[]> {
+  await clock.advance(minutes * 60_000);
+  await reader.refresh(new AbortController().signal);
+  return server.lists.splice(0);
 }
 
 it("lists each kind once when types or workloads change, at most every ten minutes", async () => {
-  await using cluster = await EmbeddedCluster.start();
-  const { reader, refreshAfter } = readerOf(cluster);
   reader.noteWorkload();
   expect(await refreshAfter(0)).toEqual([]);
   reader.setTypes([WIDGET], SERVED);
@@ -45,8 +49,6 @@ it("lists each kind once when types or workloads change, at most every ten minut
 });
 
 it("lists them every 90 seconds while a program is in trouble, and no longer", async () => {
-  await using cluster = await EmbeddedCluster.start();
-  const { reader, refreshAfter } = readerOf(cluster);
   reader.setTypes([WIDGET], SERVED);
   await refreshAfter(0);
   expect(await refreshAfter(1)).toEqual([]);
@@ -61,8 +63,6 @@ it.each([
   ["another account gets it", grant("beta", "widgets/status"), { byName: ["ops/beta"], revoked: undefined }],
   ["it is restored", grant("alpha", "widgets/status"), { byName: ["ops/alpha"], revoked: undefined }],
 ])("links an account that has lost its permission, if %s", async (_, objects, expected) => {
-  await using cluster = await EmbeddedCluster.start();
-  const { reader, server, refreshAfter } = readerOf(cluster);
   reader.setTypes([WIDGET], SERVED);
   await refreshAfter(0);
   for (const next of [[], objects]) {
@@ -79,8 +79,6 @@ it.each([
   [503, "ServiceUnavailable", undefined, ["example.com/Widget"]],
   [403, "Forbidden", "clusterrolebindings may not be listed", []],
 ])("after a list that fails with %i %s, the problem is: %s", async (code, reason, problem, types) => {
-  await using cluster = await EmbeddedCluster.start();
-  const { reader, server, refreshAfter } = readerOf(cluster);
   reader.setTypes([WIDGET], SERVED);
   await refreshAfter(0);
   server.error = new ApiError({ status: code, reason, message: reason, remedy: "wait" });
@@ -91,8 +89,6 @@ it.each([
 });
 
 it("names the type of an account while its group is not served", async () => {
-  await using cluster = await EmbeddedCluster.start();
-  const { reader, refreshAfter } = readerOf(cluster);
   reader.noteWorkload();
   reader.setTypes([], { types: [], unread: [] });
   await refreshAfter(0);
@@ -104,8 +100,6 @@ it("names the type of an account while its group is not served", async () => {
 });
 
 it("takes no type for lost whose group cannot be discovered", async () => {
-  await using cluster = await EmbeddedCluster.start();
-  const { reader, refreshAfter } = readerOf(cluster);
   reader.noteWorkload();
   reader.setTypes([], { types: [], unread: [{ apiVersion: "example.com/v1", error: new Error("503") }] });
   expect(await refreshAfter(0)).toEqual(KINDS);

@@ -21,26 +21,14 @@ async function refresh(): Promise<void> {
 }
 
 describe("the routine list of a workload's pods", () => {
+  const USUAL = { state: "running", afterMs: MINUTE, isRoutine: true, isDoubted: false };
+
   it.each([
-    { when: "after a minute", state: "running", afterMs: MINUTE, isRoutine: true, isDoubted: false, isNew: false },
-    {
-      when: "after ten minutes",
-      state: "running",
-      afterMs: 10 * MINUTE,
-      isRoutine: true,
-      isDoubted: false,
-      isNew: true,
-    },
-    { when: "if its pod waits", state: "waiting", afterMs: MINUTE, isRoutine: true, isDoubted: false, isNew: true },
-    { when: "for a problem", state: "running", afterMs: MINUTE, isRoutine: false, isDoubted: false, isNew: true },
-    {
-      when: "if its pod is in doubt",
-      state: "running",
-      afterMs: MINUTE,
-      isRoutine: true,
-      isDoubted: true,
-      isNew: true,
-    },
+    { ...USUAL, when: "after a minute", isNew: false },
+    { ...USUAL, when: "after ten minutes", afterMs: 10 * MINUTE, isNew: true },
+    { ...USUAL, when: "if its pod waits", state: "waiting", isNew: true },
+    { ...USUAL, when: "for a problem", isRoutine: false, isNew: true },
+    { ...USUAL, when: "if its pod is in doubt", isDoubted: true, isNew: true },
   ])("is repeated $when: $isNew", async ({ state, afterMs, isRoutine, isDoubted, isNew }) => {
     const status = { containerStatuses: [{ name: "main", state: { [state]: {} } }] };
     const spec = { containers: [{ name: "main", image: "a" }] };

@@ -6,7 +6,7 @@ import { type Dump, recordedTypes } from "../../../src/monitor/sources/index.ts"
 import { replayRecording } from "../../../src/monitor/answers/index.ts";
 import { apiVersionOf, resources } from "../../../src/runtime/kube/index.ts";
 import { arbitraryOf } from "../../runtime/kube/arbitrary-objects.ts";
-import { dumpOf, folderOf, jsonList, NOW, wireJob, yamlList } from "./files.ts";
+import { dumpOf, folderOf, jobNames, jsonList, NOW, wireJob, yamlList } from "./files.ts";
 import { jobsInDump } from "../answers.ts";
 import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 
@@ -53,10 +53,6 @@ function evaluated(dump: Dump): JobsAnswer {
 
 function messages(dump: Dump): readonly string[] {
   return dump.notes().map(({ message }) => message);
-}
-
-function jobNames({ snapshot }: Dump): readonly string[] {
-  return [...snapshot.list(resources.jobs)].map(({ metadata }) => metadata.name);
 }
 
 /** Properties of all dumps and recordings. */

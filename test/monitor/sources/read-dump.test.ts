@@ -6,17 +6,25 @@ import { stringify } from "yaml";
 import { type Dump, readDump } from "../../../src/monitor/sources/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { CREATED } from "../builders.ts";
-import { dumpOf, folderOf, jsonList, NO_PODS, kyamlList, NOW, wireJob, type WireObject, yamlList } from "./files.ts";
+import {
+  dumpAt,
+  dumpOf,
+  folderOf,
+  jobNames,
+  jsonList,
+  kyamlList,
+  NO_PODS,
+  NOW,
+  wireJob,
+  type WireObject,
+  yamlList,
+} from "./files.ts";
 import { jobsInDump } from "../answers.ts";
 
 const two = [wireJob("a"), wireJob("b")];
 
 function withoutKind({ kind: _kind, ...rest }: WireObject): object {
   return rest;
-}
-
-function jobNames(dump: Dump): readonly string[] {
-  return [...dump.snapshot.list(resources.jobs)].map(({ metadata }) => metadata.name);
 }
 
 function messages(dump: Dump): readonly string[] {
@@ -90,7 +98,7 @@ describe("a dump", () => {
       "batch/x/b.json": JSON.stringify(two[1]),
       "pods/x.log": "kind: Job",
     });
-    const dump = await readDump({ paths: [folder], stdin: Readable.from([]), now: NOW });
+    const dump = await dumpAt(folder);
     expect(jobNames(dump)).toEqual(["b", "a"]);
     expect(dump.notes()).toEqual([]);
   });
@@ -104,7 +112,7 @@ describe("a dump", () => {
       "damaged.yaml.gz": Buffer.from("\u001f\u008b not gzip", "latin1"),
       "z.json": jsonList([two[1]]),
     });
-    const dump = await readDump({ paths: [folder], stdin: Readable.from([]), now: NOW });
+    const dump = await dumpAt(folder);
     expect(jobNames(dump)).toEqual(["a", "b"]);
     expect(dump.notes().map(({ file, message }) => `${basename(file)}: ${message}`)).toEqual([
       expect.stringMatching(/^cut\.yaml\.gz: cannot be read completely \(unexpected end of file\)/),
@@ -123,12 +131,7 @@ describe("a dump", () => {
   });
 
   it("rejects a missing path", async () => {
-    const reading = readDump({
-      paths: ["/no/such/file"],
-      stdin: Readable.from([]),
-      now: NOW,
-    });
-    await expect(reading).rejects.toMatchObject({
+    await expect(dumpAt("/no/such/file")).rejects.toMatchObject({
       code: "FILE_UNREADABLE",
       message: expect.stringMatching(/^cannot read \/no\/such\/file/),
     });

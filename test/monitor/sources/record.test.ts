@@ -7,7 +7,7 @@ import { pause } from "../../../src/runtime/base/index.ts";
 import { ApiError, apiVersionOf, resources } from "../../../src/runtime/kube/index.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 import { folderOf } from "./files.ts";
-import { type JobsOnly, recordingOf, silence } from "./recorder.ts";
+import { emptyList, type JobsOnly, recordingOf, silence } from "./recorder.ts";
 import type { Line } from "./recordings.ts";
 
 const metadata = { name: "a", namespace: "shop", uid: "uid-of-a", resourceVersion: "10" };
@@ -34,9 +34,7 @@ describe("the recorder", () => {
     const [stop, clock] = [new AbortController(), new VirtualClock()];
     let watches = 0;
     const jobs: JobsOnly = {
-      async *list() {
-        yield { items: [], resourceVersion: "11", last: true };
-      },
+      list: () => emptyList("11"),
       async *watch(signal) {
         watches += 1;
         if (watches === 1) yield [bookmark("11")];
@@ -59,9 +57,7 @@ describe("the recorder", () => {
     const [stop, clock] = [new AbortController(), new VirtualClock()];
     let version = "10";
     const jobs: JobsOnly = {
-      async *list() {
-        yield { items: [], resourceVersion: version, last: true };
-      },
+      list: () => emptyList(version),
       async *watch() {
         if (version === versionAfter) return stop.abort();
         yield [bookmark("11")];
@@ -102,9 +98,7 @@ describe("the recorder", () => {
     const labels = { long: "x".repeat(1 << 20) };
     let size = 0;
     const jobs: JobsOnly = {
-      async *list() {
-        yield { items: [], resourceVersion: "9", last: true };
-      },
+      list: () => emptyList("9"),
       async *watch() {
         yield [{ type: "ADDED", object: { metadata: { ...metadata, labels } } }];
         ({ size } = statSync(path));
@@ -194,9 +188,6 @@ describe("a recording", () => {
     const clock = new VirtualClock();
     const openedAt: number[] = [];
     const jobs: JobsOnly = {
-      async *list() {
-        yield { items: [], resourceVersion: "10", last: true };
-      },
       async *watch() {
         openedAt.push(clock.monotonic());
         if (openedAt.length === 4) stop.abort();

@@ -1,64 +1,39 @@
-import { readFileSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { getDefaultHighWaterMark, Readable, setDefaultHighWaterMark } from "node:stream";
-import { beforeEach, describe, expect, it } from "vitest";
+import { readFileSync } from "node:fs";
+import { Readable } from "node:stream";
+import { describe, expect, it } from "vitest";
 import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
 import type { Profile } from "../../../src/monitor/profiles/index.ts";
-import { record } from "../../../src/monitor/sources/index.ts";
 import { replayRecording } from "../../../src/monitor/answers/index.ts";
-import { resolveEnv } from "../../../src/runtime/base/index.ts";
-import { Discovery, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
+import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { startSidecar } from "../sidecar/rig.ts";
-import { doneJob, folderOf } from "./files.ts";
-import { after, end, type Line, listed, replay } from "./recordings.ts";
+import { doneJob } from "./files.ts";
+import { after, end, type Line, listed, recordingFile, replay } from "./recordings.ts";
 import { controllersInFiles } from "../answers.ts";
 import { stalewatch } from "../../cli/run-command.ts";
+import { startRecorder } from "./recorder.ts";
 
 const widgets = { group: "example.com", version: "v1", kind: "Widget", resource: "widgets" };
 const profile: Profile = { group: "example.com", resource: "widgets", acknowledges: ["status.seen"], tested: true };
-
-// The recorder must not wait for the disk: meanwhile, the virtual clock would advance.
-beforeEach(() => {
-  const highWaterMark = getDefaultHighWaterMark(false);
-  setDefaultHighWaterMark(false, 2 ** 30);
-  return () => setDefaultHighWaterMark(false, highWaterMark);
-});
 
 async function recorded(
   cluster: EmbeddedCluster,
   play: () => Promise<void>,
 ): Promise<{ path: string; notes: string[] }> {
-  const path = join(folderOf({}), "r.ndjson");
-  const env = resolveEnv({ clock: cluster.clock });
-  const client = new KubeClient({ transport: cluster.transport(), env });
-  const discovery = new Discovery({ transport: cluster.transport(), env });
   const notes: string[] = [];
-  const stop = new AbortController();
-  const scope = { namespaces: [], targets: [], targetIntervalMs: 1, ownerRules: [], discoverOwners: false };
-  const onNote = (note: string): void => void notes.push(note);
-  const recording = record(
-    { ...scope, client, discovery, path, profiles: [profile], onProblem: () => {}, onNote, env },
-    stop.signal,
-  );
-  await expect.poll(() => statSync(path).size).toBeGreaterThan(0);
+  const { path, end: stop } = await startRecorder(cluster, {
+    profiles: [profile],
+    onNote: (note) => void notes.push(note),
+  });
   await cluster.settle();
   await play();
-  stop.abort();
-  await cluster.settle();
-  await recording;
+  await stop();
   return { path, notes };
 }
 
 function answerAt(path: string, at?: number, others: readonly string[] = []): Promise<ControllersAnswer> {
   const options = { stdin: Readable.from([]), now: 0, profiles: [], namespaces: [], limit: 10 };
   return controllersInFiles({ ...options, paths: [path, ...others], ...(at !== undefined && { at }) });
-}
-
-function fileOf(lines: readonly Line[]): string {
-  const path = join(folderOf({}), "r");
-  writeFileSync(path, lines.map((line) => JSON.stringify(line)).join("\n"));
-  return path;
 }
 
 function widgetIn({ controllers }: ControllersAnswer): string | undefined {
@@ -161,16 +136,16 @@ describe("the controllers in a recording", () => {
   const old = [listed(0, [doneJob("a")]), end(1)];
 
   it("are only those of Jobs if it is old, and the answer says so", async () => {
-    const { controllers, unread } = await answerAt(fileOf(old));
+    const { controllers, unread } = await answerAt(recordingFile(old));
     expect(controllers).toMatchObject([{ name: "job", status: "ok" }]);
     expect(unread).toMatchObject([{ what: "profiles", required: false }]);
     expect(unread[0]?.message).toContain("contains no profiled types");
   });
 
   it("are not an all-clear before its start, without objects, or next to other files", async () => {
-    await expect(answerAt(fileOf(old), Date.parse(after(-1)))).rejects.toMatchObject({ code: "NO_OBJECTS" });
-    await expect(answerAt(fileOf([end(0)]))).rejects.toMatchObject({ code: "NO_OBJECTS" });
-    await expect(answerAt(fileOf(old), undefined, ["-"])).rejects.toMatchObject({ code: "BAD_RECORDING" });
+    await expect(answerAt(recordingFile(old), Date.parse(after(-1)))).rejects.toMatchObject({ code: "NO_OBJECTS" });
+    await expect(answerAt(recordingFile([end(0)]))).rejects.toMatchObject({ code: "NO_OBJECTS" });
+    await expect(answerAt(recordingFile(old), undefined, ["-"])).rejects.toMatchObject({ code: "BAD_RECORDING" });
   });
 
   const type = { ...widgets, namespaced: true, profile };
@@ -187,13 +162,19 @@ describe("the controllers in a recording", () => {
   }
 
   it("are not hidden by an invalid digest", async () => {
-    const { controllers, unread } = await answerAt(fileOf(silent(2, 10, [{ metadata: { uid: "bad" } }])));
+    const { controllers, unread } = await answerAt(recordingFile(silent(2, 10, [{ metadata: { uid: "bad" } }])));
     expect(controllers).toMatchObject([{ name: "widget", waiting: 2 }]);
     expect(unread).toMatchObject([{ what: "widgets.example.com", required: true }]);
   });
 
   it("say that the profiles of the user do not apply", async () => {
-    const options = { paths: [fileOf(silent(2, 10))], stdin: Readable.from([]), now: 0, namespaces: [], limit: 1 };
+    const options = {
+      paths: [recordingFile(silent(2, 10))],
+      stdin: Readable.from([]),
+      now: 0,
+      namespaces: [],
+      limit: 1,
+    };
     const { unread } = await controllersInFiles({ ...options, profiles: [profile] });
     expect(unread).toMatchObject([{ required: false, message: expect.stringContaining("--controllers") }]);
   });

@@ -1,9 +1,11 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { whenAborted } from "../../../src/runtime/base/index.ts";
+import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
+import { expect, onTestFinished } from "vitest";
+import { resolveEnv, type Transport, whenAborted } from "../../../src/runtime/base/index.ts";
 import { record, type RecordOptions } from "../../../src/monitor/sources/index.ts";
-import { Discovery, type KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
-import type { VirtualClock } from "../../../src/testing/index.ts";
+import { Discovery, KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import type { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { json, ScriptedTransport } from "../../runtime/kube/scripted-transport.ts";
 import { folderOf } from "./files.ts";
 import type { Line } from "./recordings.ts";
@@ -12,33 +14,65 @@ import type { Line } from "./recordings.ts";
 export interface JobsOnly {
   /** Has this type in place of Jobs. */
   readonly resource?: Resource;
-  readonly list: () => AsyncIterable<unknown>;
+  /** By default, the list is empty at version 10. */
+  readonly list?: () => AsyncIterable<unknown>;
   readonly watch: (signal: AbortSignal) => AsyncIterable<unknown>;
 }
 
-export type More = Partial<Pick<RecordOptions, "namespaces" | "targets" | "path" | "onProblem">>;
+const DEFAULTS = {
+  namespaces: [],
+  targets: [],
+  targetIntervalMs: 1_000,
+  ownerRules: [],
+  discoverOwners: false,
+  onProblem: () => {},
+};
 
 /** Records until `stop` aborts, and returns the lines. */
 export async function recordingOf(
   jobs: JobsOnly,
   clock: VirtualClock,
   stop: AbortSignal,
-  more: More = {},
+  more: Partial<RecordOptions> = {},
 ): Promise<readonly Line[]> {
   const path = more.path ?? join(folderOf({}), "r.ndjson");
   const isJobs = ({ resource }: Resource): boolean => resource === (jobs.resource ?? resources.jobs).resource;
   const client = {
-    list: (resource: Resource) => (isJobs(resource) ? jobs.list() : nothing()),
+    list: (resource: Resource) => (isJobs(resource) ? (jobs.list?.() ?? emptyList("10")) : emptyList("1")),
     watch: (resource: Resource, { signal }: { signal: AbortSignal }) => {
       return isJobs(resource) ? jobs.watch(signal) : silence(signal);
     },
   } as unknown as KubeClient;
-  const options = { namespaces: [], targets: [], targetIntervalMs: 1_000, path, onProblem: () => {} };
   const env = { clock, random: () => 0 };
   const transport = new ScriptedTransport(json({ items: [] }), json({ items: [] }));
   const discovery = new Discovery({ transport, env });
-  await record({ ...options, client, discovery, ownerRules: [], discoverOwners: false, env, ...more }, stop);
+  await record({ ...DEFAULTS, client, discovery, path, env, ...more }, stop);
   return linesIn(path);
+}
+
+/** Records an embedded cluster until `end`. */
+export async function startRecorder(
+  cluster: EmbeddedCluster,
+  more: Partial<RecordOptions> = {},
+  connect: () => Transport = () => cluster.transport(),
+): Promise<{ path: string; end: () => Promise<void> }> {
+  // The recorder must not wait for the disk: meanwhile, the virtual clock would advance.
+  const highWaterMark = getDefaultHighWaterMark(false);
+  setDefaultHighWaterMark(false, 2 ** 30);
+  onTestFinished(() => setDefaultHighWaterMark(false, highWaterMark));
+  const path = join(folderOf({}), "r.ndjson");
+  const env = more.env ?? resolveEnv({ clock: cluster.clock });
+  const client = new KubeClient({ transport: connect(), env });
+  const discovery = new Discovery({ transport: connect(), env });
+  const stop = new AbortController();
+  const recording = record({ ...DEFAULTS, client, discovery, path, env, ...more }, stop.signal);
+  await expect.poll(() => statSync(path).size).toBeGreaterThan(0);
+  const end = async (): Promise<void> => {
+    stop.abort();
+    await cluster.settle();
+    await recording;
+  };
+  return { path, end };
 }
 
 /** A watch without events. */
@@ -47,11 +81,11 @@ export async function* silence(signal: AbortSignal): AsyncGenerator<readonly obj
   yield [];
 }
 
-async function* nothing(): AsyncGenerator<object> {
-  yield { items: [], resourceVersion: "1", last: true };
+export async function* emptyList(resourceVersion: string): AsyncGenerator<object> {
+  yield { items: [], resourceVersion, last: true };
 }
 
-function linesIn(path: string): readonly Line[] {
+export function linesIn(path: string): readonly Line[] {
   const lines = readFileSync(path, "utf8").trimEnd().split("\n");
   return lines.map((line) => JSON.parse(line) as Line);
 }

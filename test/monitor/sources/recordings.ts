@@ -1,7 +1,6 @@
-import { join } from "node:path";
 import { type Replayed, type ReplayOptions, replayRecording } from "../../../src/monitor/answers/index.ts";
 import { CREATED } from "../builders.ts";
-import { folderOf, jsonList, type WireObject } from "./files.ts";
+import { fileOf, jsonList, type WireObject } from "./files.ts";
 
 export type Line = Record<string, unknown>;
 
@@ -31,14 +30,11 @@ export function until(minutes: number): Pick<ReplayOptions, "until"> {
   return { until: Date.parse(after(minutes)) };
 }
 
-export async function replay(
-  lines: readonly (Line | string)[],
-  options: Partial<ReplayOptions> = {},
-): Promise<Replayed> {
-  const text = lines.map((line) => (typeof line === "string" ? line : JSON.stringify(line))).join("\n");
-  const folder = folderOf({ "r.ndjson": text });
-  return replayRecording(join(folder, "r.ndjson"), {
-    stepMs: 10_000,
-    ...options,
-  });
+/** Creates a recording for the duration of the test, and returns its path. Its last line has no line break. */
+export function recordingFile(lines: readonly (Line | string)[]): string {
+  return fileOf(lines.map((line) => (typeof line === "string" ? line : JSON.stringify(line))).join("\n"), "r.ndjson");
+}
+
+export function replay(lines: readonly (Line | string)[], options: Partial<ReplayOptions> = {}): Promise<Replayed> {
+  return replayRecording(recordingFile(lines), { stepMs: 10_000, ...options });
 }

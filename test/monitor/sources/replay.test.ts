@@ -1,9 +1,7 @@
-import { join } from "node:path";
-import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { type Replayed, replayRecording } from "../../../src/monitor/answers/index.ts";
+import type { Replayed } from "../../../src/monitor/answers/index.ts";
 import { CREATED } from "../builders.ts";
-import { doneJob, folderOf, wireJob, type WireObject, wirePod } from "./files.ts";
+import { doneJob, wireJob, type WireObject, wirePod } from "./files.ts";
 import { after, end, event, listed, replay, until } from "./recordings.ts";
 
 /** Returns for example `raised image-pull warning 10`, with the minutes since `CREATED`. */
@@ -21,6 +19,7 @@ function seconds(time: string): string {
 const job = wireJob("a");
 const pulling = wirePod("a-x", job, "ImagePullBackOff");
 const starting = wirePod("a-x", job, "ContainerCreating");
+const noPods = { ...listed(0, []), object: { apiVersion: "v1", kind: "PodList", metadata: {}, items: [] } };
 const escalating = { thresholds: [{ check: "image-pull", ages: { criticalMs: 30 * 60_000 } }] };
 
 describe("a replay", () => {
@@ -145,12 +144,8 @@ describe("a replay", () => {
       metadata: { name: "lock-tfstate-default-x", namespace: "shop", uid: "uid-of-l", resourceVersion: "9" },
       spec: { holderIdentity: "gone", acquireTime: after(-60) },
     };
-    const pods = {
-      ...listed(0, [], "PodList"),
-      object: { apiVersion: "v1", kind: "PodList", metadata: {}, items: [] },
-    };
-    expect(changesIn(await replay([listed(0, [lock]), pods, end(1)]))).toEqual([]);
-    expect(changesIn(await replay([listed(0, [lock]), pods, listed(0.5, [], "JobList"), end(1)]))).toEqual([
+    expect(changesIn(await replay([listed(0, [lock]), noPods, end(1)]))).toEqual([]);
+    expect(changesIn(await replay([listed(0, [lock]), noPods, listed(0.5, [], "JobList"), end(1)]))).toEqual([
       "raised stale-lock warning 0.5",
     ]);
   });
@@ -166,7 +161,6 @@ describe("a replay", () => {
     const spec = { completionMode: "Indexed", completions: 2, parallelism: 1 };
     const startTime = after(-60);
     const blocked = wireJob("a", { spec, status: { startTime, failedIndexes: "1" } });
-    const none = { ...listed(0, []), object: { apiVersion: "v1", kind: "PodList", metadata: {}, items: [] } };
 
     it("that another finding hides for a while", async () => {
       const refusal = {
@@ -189,7 +183,7 @@ describe("a replay", () => {
         count: 5,
       };
       const created = { ...refusal, type: "Normal", reason: "SuccessfulCreate", lastTimestamp: after(8) };
-      const lines = [listed(0, [blocked]), none, event(5, "ADDED", refusal), event(8, "MODIFIED", created), end(60)];
+      const lines = [listed(0, [blocked]), noPods, event(5, "ADDED", refusal), event(8, "MODIFIED", created), end(60)];
       const { answer } = await replay(lines);
       expect(answer.transitions.map(({ finding: { check: kind } }) => kind)).toEqual([
         "quota-exceeded",
@@ -203,7 +197,7 @@ describe("a replay", () => {
       const counted = { ...blocked, status: { ...blocked.status, active: 1 } };
       const lines = [
         listed(0, [blocked]),
-        none,
+        noPods,
         event(0.2, "MODIFIED", counted),
         event(0.5, "MODIFIED", blocked),
         end(90),
@@ -222,15 +216,6 @@ describe("a replay", () => {
       failure: undefined,
       answer: { unread: [{ required: true, message: expect.stringContaining("Job shop/bad cannot be decoded") }] },
     });
-  });
-
-  it("reads compressed files", async () => {
-    const text = [listed(0, [job, pulling]), end(12)].map((line) => JSON.stringify(line)).join("\n");
-    const folder = folderOf({ "r.ndjson.gz": gzipSync(text) });
-    const options = { stepMs: 10_000 };
-    expect(changesIn(await replayRecording(join(folder, "r.ndjson.gz"), options))).toEqual([
-      "raised image-pull warning 10",
-    ]);
   });
 
   it.each([

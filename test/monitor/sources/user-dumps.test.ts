@@ -1,20 +1,19 @@
 import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { type Dump, readDump } from "../../../src/monitor/sources/index.ts";
+import type { Dump } from "../../../src/monitor/sources/index.ts";
 import { trials } from "../../trials.ts";
 import { type Files, tar, zip } from "./archives.ts";
 import {
   doneJob,
+  dumpAt,
   dumpOf,
   fileOf,
   folderOf,
   jsonList,
-  NOW,
   wireJob,
   type WireObject,
   wirePod,
@@ -140,9 +139,7 @@ describe.each<[string, (files: Files) => string | Promise<string>]>([
   ["a tar archive", async (files) => fileOf(await tar(files))],
   ["a zip archive", async (files) => fileOf(await zip(files))],
 ])("a skipped file in %s", (_, pathOf) => {
-  const read = async (files: Files): Promise<Dump> => {
-    return await readDump({ paths: [await pathOf({ ...files, ...MUST_GATHER })], stdin: Readable.from([]), now: NOW });
-  };
+  const read = async (files: Files): Promise<Dump> => await dumpAt(await pathOf({ ...files, ...MUST_GATHER }));
 
   it("is not worth a note if it has no objects", async () => {
     const others = Object.fromEntries(["a", "b", "c", "d", "e", "f"].map((name) => [`${name}.txt`, "text"]));
@@ -182,7 +179,7 @@ it.each([
   const folder = folderOf(MUST_GATHER);
   symlinkSync(target, join(folder, "link.yaml"));
   for (const path of [folder, fileOf(await tar(MUST_GATHER, { "link.yaml": target }))]) {
-    const dump = await readDump({ paths: [path], stdin: Readable.from([]), now: NOW });
+    const dump = await dumpAt(path);
     expect([dump.kept, dump.unread.list().length]).toEqual([3, parts]);
   }
 });
@@ -203,8 +200,7 @@ describe("a compressed file that is cut", () => {
   ])("at any byte never gives a complete answer (%s)", async (name, content) => {
     const whole = await content();
     const isComplete = async (length: number): Promise<boolean> => {
-      const paths = [folderOf({ [name]: whole.subarray(0, length) })];
-      return (await readDump({ paths, stdin: Readable.from([]), now: NOW })).unread.list().length === 0;
+      return (await dumpAt(folderOf({ [name]: whole.subarray(0, length) }))).unread.list().length === 0;
     };
     expect(await isComplete(whole.length)).toBe(true);
     const examples = [0, 1, 2, 3, 5, 6, whole.length - 8, whole.length - 1].map((length): [number] => [length]);
