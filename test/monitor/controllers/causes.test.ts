@@ -7,6 +7,7 @@ import {
   changed,
   condition,
   deployment,
+  event,
   lease,
   podOf,
   READY,
@@ -173,16 +174,9 @@ describe("a Warning Event that quotes the API server", () => {
     ["a", "40m", null],
     ["c", "1m", null],
   ])("about the Widget %s, %s ago: %s", async (name, age, cause) => {
-    const event = {
-      apiVersion: "v1",
-      kind: "Event",
-      metadata: { name: "e", namespace: "shop", uid: "e" },
-      involvedObject: { apiVersion: "example.com/v1", kind: "Widget", namespace: "shop", name },
-      type: "Warning",
-      message: forbidden("update"),
-      lastTimestamp: ago(age),
-    };
-    expect((await inspected([...SILENT, event])).finding?.cause).toBe(cause);
+    const involvedObject = { apiVersion: "example.com/v1", kind: "Widget", namespace: "shop", name };
+    const warning = event({ involvedObject, type: "Warning", message: forbidden("update"), lastTimestamp: ago(age) });
+    expect((await inspected([...SILENT, warning])).finding?.cause).toBe(cause);
   });
 });
 

@@ -69,10 +69,12 @@ describe("an object that was never touched", () => {
   const untouched: Shape = { created: "20m", status: undefined };
 
   it.each([
-    ["no status", undefined, UNTOUCHED],
-    ["a status", READY, QUIET],
-  ])("next to a sibling, with %s", async (_, status, verdict) => {
-    expect(await verdictOn({ ...untouched, status })).toBe(verdict);
+    ["no status, next to a sibling with one", undefined, READY, UNTOUCHED],
+    ["a status, like its sibling", READY, READY, QUIET],
+    ["no status, like its sibling", undefined, undefined, QUIET],
+  ])("with %s", async (_, status, ofSibling, verdict) => {
+    const objects = [widget("a", { ...untouched, status }), widget("b", { status: ofSibling })];
+    expect(await verdictOf([...objects, ...widgetOperator()])).toBe(verdict);
   });
 
   it.each([
@@ -82,13 +84,6 @@ describe("an object that was never touched", () => {
     [{ phase: "Running" }, QUIET],
   ])("with the status %j, which no manager owns: %s", async (status, verdict) => {
     expect(await verdictOn({ ...untouched, status, metadata: { managedFields: [] } })).toBe(verdict);
-  });
-
-  it.each([
-    ["has a status", READY, UNTOUCHED],
-    ["has none either", undefined, QUIET],
-  ])("whose sibling %s", async (_, status, verdict) => {
-    expect(await verdictOf([widget("a", untouched), widget("b", { status }), ...widgetOperator()])).toBe(verdict);
   });
 
   it.each([

@@ -18,6 +18,8 @@ import { delayCacheWatches } from "../lag/delayed-watches.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
 import { trials } from "../../trials.ts";
 import { WatchedSource } from "../../../src/monitor/sources/index.ts";
+import { iso } from "../cronjobs/scene.ts";
+import { addJob } from "../jobs/rig.ts";
 
 interface Widget extends KubeObject {
   spec: { size: number };
@@ -35,14 +37,6 @@ beforeEach(async () => {
 });
 afterEach(() => cluster[Symbol.asyncDispose]());
 
-function addJob(name: string, metadata: Partial<Job["metadata"]> = {}, spec: Job["spec"] = {}): void {
-  const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "registry.example/a:1" }] } };
-  cluster.objects.create(resources.jobs, {
-    metadata: { name, namespace: "shop", ...metadata },
-    spec: { template, ...spec },
-  });
-}
-
 async function delays(sidecar: Rig): Promise<Record<string, DelayView>> {
   const answer = await sidecar.json<CachesAnswer>("/api/v1/caches");
   return Object.fromEntries(answer.delays.map((view) => [view.delay, view]));
@@ -57,7 +51,7 @@ describe("the delays of Jobs", () => {
     simulateJobs(cluster);
     await using sidecar = await startSidecar(cluster);
     expect(await delays(sidecar)).toEqual({});
-    addJob("a");
+    addJob(cluster, "a");
     await cluster.settle({ advance: 10_000 });
     const about = { group: "batch", version: "v1", resource: "jobs", count: 1 };
     const percentiles = {
@@ -80,7 +74,7 @@ describe("the delays of Jobs", () => {
   it("are not counted again after a relist, a resync or a restart", async () => {
     simulateJobs(cluster);
     const early = await startSidecar(cluster, { syncPeriodMs: 30_000 });
-    addJob("a");
+    addJob(cluster, "a");
     await cluster.settle({ advance: 10_000 });
     cluster.faults.expire(resources.jobs);
     await cluster.settle({ advance: 120_000 });
@@ -96,7 +90,7 @@ describe("the delays of Jobs", () => {
     await using sidecar = await startSidecar(cluster);
     await cluster.settle({ advance: 5_000 });
     cluster.faults.delay(resources.pods, 20_000);
-    addJob("a");
+    addJob(cluster, "a");
     await cluster.settle({ advance: 10_000 });
     expect(await counts(sidecar)).toEqual({ job_start: 1 });
     await cluster.settle({ advance: 20_000 });
@@ -105,20 +99,20 @@ describe("the delays of Jobs", () => {
     expect(job_completion?.percentiles.p50.upperBoundSeconds).toBeLessThanOrEqual(2);
   });
 
-  it.each<[string, Partial<Job["metadata"]>, Job["spec"], Job["status"]]>([
-    ["was suspended", {}, { suspend: true }, { conditions: [{ type: "Suspended", status: "False" }] }],
-    ["has another controller", {}, { managedBy: "example.com/other" }, {}],
-  ])("exclude the start of a Job that %s", async (_, metadata, spec, status) => {
+  it.each<[string, Job["spec"], Job["status"]]>([
+    ["was suspended", { suspend: true }, { conditions: [{ type: "Suspended", status: "False" }] }],
+    ["has another controller", { managedBy: "example.com/other" }, {}],
+  ])("exclude the start of a Job that %s", async (_, spec, status) => {
     await using sidecar = await startSidecar(cluster);
-    addJob("plain");
-    addJob("special", metadata, spec);
+    addJob(cluster, "plain");
+    addJob(cluster, "special", { spec });
     await cluster.settle({ advance: 3_000 });
     const startTime = iso(cluster.clock.now());
     for (const [name, more] of [
       ["plain", {}],
       ["special", status],
     ] as const) {
-      cluster.objects.update(resources.jobs, { namespace: "shop", name }, (job) => {
+      cluster.objects.update(resources.jobs, name, (job) => {
         Object.assign(job.status, { startTime, ...more });
       });
     }
@@ -135,9 +129,9 @@ describe("the delays of Jobs", () => {
     await using sidecar = await startSidecar(cluster);
     const due = Math.ceil(cluster.clock.now() / 60_000) * 60_000;
     await cluster.settle({ advance: due + 75_000 - cluster.clock.now() });
-    addJob("", { ...metadataOf(due), ownerReferences: [cronJob] });
+    addJob(cluster, "", { metadata: { ...metadataOf(due), ownerReferences: [cronJob] } });
     const byHand = { "cronjob.kubernetes.io/instantiate": "manual" };
-    addJob("by-hand", { annotations: byHand, ownerReferences: [cronJob] });
+    addJob(cluster, "by-hand", { metadata: { annotations: byHand, ownerReferences: [cronJob] } });
     await cluster.settle({ advance: 1_000 });
     const { cronjob_schedule } = await delays(sidecar);
     const p50 = { lowerBoundSeconds: 75 - blurSeconds, upperBoundSeconds: 76 };
@@ -172,7 +166,7 @@ describe("the exemplar of a delay", () => {
     const running = informers.map((part) => part.run({ signal: stop.signal }));
     simulateJobs(cluster);
     await cluster.settle();
-    addJob("a");
+    addJob(cluster, "a");
     await cluster.settle({ advance: 10_000 });
     stop.abort();
     await Promise.all(running);
@@ -185,10 +179,10 @@ describe("the exemplar of a delay", () => {
     const { page, spans } = await measured(1);
     const bucket = 'stalewatch_job_completion_delay_seconds_bucket{le="2"} 1';
     expect(page).toContain(`${bucket} # {trace_id="${ids.traceId}",span_id="${ids.spanId}"} 2 `);
-    const completedAt = cluster.objects.get(resources.jobs, { namespace: "shop", name: "a" })?.status.completionTime;
+    const completedAt = cluster.objects.get(resources.jobs, "a")?.status.completionTime;
     const endTime = Date.parse(completedAt ?? "");
     // API times have whole seconds, so each bound adds one.
-    const attributes = { "k8s.namespace.name": "shop", "stalewatch.object.name": "a" };
+    const attributes = { "k8s.namespace.name": "default", "stalewatch.object.name": "a" };
     expect(spans.at(-1)).toEqual({ name: "delay job_completion", attributes, startTime: endTime - 1_000, endTime });
     expect(spans.map(({ name }) => name)).toEqual(["delay job_start", "delay job_completion"]);
   });
@@ -290,7 +284,3 @@ describe("the delay of observedGeneration", () => {
     expect(await counts(sidecar)).toEqual({});
   });
 });
-
-function iso(ms: number): string {
-  return new Date(ms).toISOString();
-}

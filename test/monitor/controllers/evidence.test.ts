@@ -3,7 +3,19 @@ import { describe, expect, it } from "vitest";
 import { parseQuantity } from "../../../src/monitor/objects/index.ts";
 import { commandsOf, inspected, logOf, operator, pod, running } from "./inspected.ts";
 import { binding, clusterRole, grant } from "./roles.ts";
-import { ago, answerOf, changed, condition, deleted, deployment, lease, maker, READY, widget } from "./small-dumps.ts";
+import {
+  ago,
+  answerOf,
+  changed,
+  condition,
+  deleted,
+  deployment,
+  event,
+  lease,
+  maker,
+  READY,
+  widget,
+} from "./small-dumps.ts";
 
 const HEALTHY = [widget("a"), widget("b"), widget("c"), ...operator(), pod()];
 const WAITING = [widget("a", changed("20m")), widget("b", changed("20m"))];
@@ -30,16 +42,6 @@ const failed = (since: string): object =>
     written: since,
     status: { ...READY, conditions: [{ ...condition("Ready", "False", since, "Failed"), message: webhook("a.b") }] },
   });
-
-const event = (age: string, component: string): object => ({
-  apiVersion: "v1",
-  kind: "Event",
-  metadata: { name: "e", namespace: "shop", uid: "e" },
-  involvedObject: { apiVersion: "example.com/v1", kind: "Widget", namespace: "shop", name: "a" },
-  type: "Normal",
-  source: { component },
-  lastTimestamp: ago(age),
-});
 
 const restarted = (since: string, from: string, to: string): object =>
   pod({
@@ -181,7 +183,8 @@ describe("the cause of a wait", () => {
     ["15m", "widget-controller", /has probably stopped/],
     ["20m", "policy-engine", /has probably stopped/],
   ])("with an Event %s ago from %s", async (age, component, why) => {
-    expect((await inspected([...SILENT, event(age, component)], { log: "" })).why).toMatch(why);
+    const seen = event({ type: "Normal", source: { component }, lastTimestamp: ago(age) });
+    expect((await inspected([...SILENT, seen], { log: "" })).why).toMatch(why);
   });
 
   it.each([
@@ -240,12 +243,8 @@ describe("the cause of a wait", () => {
     ["Warning", "web", "warning"],
   ])("of one object, with a %s Event in the namespace %s, gives the status %s", async (type, namespace, status) => {
     const invalid = widget("a", { created: "20m", status: undefined });
-    const answer = {
-      ...event("20m", "widget-controller"),
-      type,
-      message: "replicas must be 1",
-      metadata: { name: "e", namespace, uid: "e" },
-    };
+    const source = { component: "widget-controller" };
+    const answer = event({ type, source, message: "replicas must be 1", lastTimestamp: ago("20m") }, namespace);
     expect((await inspected([invalid, widget("c"), ...operator(), pod(), answer])).status).toBe(status);
   });
 
@@ -362,17 +361,10 @@ describe("a Warning Event on the StatefulSet of an unready object", () => {
     [forbidden("pods"), "10s", "warning RequestRefused (forbidden)"],
     [forbidden("pods", "shop:default"), "10s", "idle"],
   ])("%s, last %s ago: %s", async (message, age, expected) => {
-    const event = {
-      apiVersion: "v1",
-      kind: "Event",
-      metadata: { name: "e", namespace: "shop", uid: "e" },
-      involvedObject: { apiVersion: "apps/v1", kind: "StatefulSet", namespace: "shop", name: "a" },
-      type: "Warning",
-      message,
-      firstTimestamp: ago("10m"),
-      lastTimestamp: ago(age),
-    };
-    expect(await verdict([unready, widget("b"), child, event, ...operator(), pod()])).toBe(expected);
+    const involvedObject = { apiVersion: "apps/v1", kind: "StatefulSet", namespace: "shop", name: "a" };
+    const times = { firstTimestamp: ago("10m"), lastTimestamp: ago(age) };
+    const warning = event({ involvedObject, type: "Warning", message, ...times });
+    expect(await verdict([unready, widget("b"), child, warning, ...operator(), pod()])).toBe(expected);
   });
 });
 

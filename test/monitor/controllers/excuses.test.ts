@@ -17,7 +17,7 @@ import {
   verdictOf,
   widget,
   widgetOperator,
-  WIDGETS,
+  widgetRow,
   workloadOf,
 } from "./small-dumps.ts";
 
@@ -27,8 +27,7 @@ const BEHIND = "warning ChangeNotAcknowledged";
 const verdictOn = (...items: readonly object[]): Promise<string> => verdictOf([...items, ...widgetOperator()]);
 
 async function rowOf(...items: readonly object[]): Promise<ControllerView | undefined> {
-  const { controllers } = await answerOf([...items, ...widgetOperator()]);
-  return controllers.find(({ resources }) => resources.includes(WIDGETS));
+  return widgetRow(await answerOf([...items, ...widgetOperator()]));
 }
 
 function untouched(count: number, created: string): readonly object[] {
@@ -248,8 +247,7 @@ describe.each([1, 2])("a deletion of 5m, with generation %i of 2 acknowledged,",
     ["10m", "warning"],
   ])("whose controller has only a Lease from %s ago: %s", async (renewed, severity) => {
     const object = widget("a", { ...deleted("5m", "example.com/cleanup"), status: { ...READY, observedGeneration } });
-    const { controllers } = await answerOf([object, lease("ops/86f835c3.example.com", podOf("operator"), renewed)]);
-    const row = controllers.find(({ resources }) => resources.includes(WIDGETS));
+    const row = widgetRow(await answerOf([object, lease("ops/86f835c3.example.com", podOf("operator"), renewed)]));
     expect([row?.finding?.severity, row?.finding?.reason]).toEqual([severity, severity && "DeletionWaiting"]);
   });
 });

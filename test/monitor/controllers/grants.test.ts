@@ -5,7 +5,7 @@ import { dangerOf } from "../../../src/monitor/controllers/causes/permissions.ts
 import type { ControllerView } from "../../../src/monitor/controllers/index.ts";
 import { commandsOf, inspected, logOf, operator, pod } from "./inspected.ts";
 import { binding, clusterRole, grant } from "./roles.ts";
-import { ago, answerOf, changed, condition, deployment, lease, podOf, READY, widget } from "./small-dumps.ts";
+import { ago, answerOf, changed, condition, deployment, event, lease, podOf, READY, widget } from "./small-dumps.ts";
 
 const ACCOUNT = "ops:widget-operator";
 const manager = "widget-operator";
@@ -30,18 +30,9 @@ function failing(message: string, metadata: object = {}, spec: object = {}): obj
   return widget("a", { manager, metadata, spec, created: "10m", status: { ...READY, conditions } });
 }
 
-function event(message: string, { namespace = "shop", component = manager } = {}): object {
-  return {
-    apiVersion: "v1",
-    kind: "Event",
-    metadata: { name: "e", namespace, uid: "e" },
-    involvedObject: { apiVersion: "example.com/v1", kind: "Widget", namespace: "shop", name: "a" },
-    type: "Warning",
-    source: { component },
-    message,
-    firstTimestamp: ago("9m"),
-    lastTimestamp: ago("1m"),
-  };
+function warning(message: string, { namespace = "shop", component = manager } = {}): object {
+  const times = { firstTimestamp: ago("9m"), lastTimestamp: ago("1m") };
+  return event({ type: "Warning", source: { component }, message, ...times }, namespace);
 }
 
 function roleBinding(namespace: string, account: string, home: string): readonly object[] {
@@ -84,7 +75,7 @@ function withLog(items: readonly object[], line: string): Promise<ControllerView
 
 describe.each([
   ["a condition", (message: string) => [failing(message)]],
-  ["an Event", (message: string) => [failing("invalid URL"), event(message)]],
+  ["an Event", (message: string) => [failing("invalid URL"), warning(message)]],
 ])("a refusal in %s", (source, objectsWith) => {
   it("is quoted with its source", async () => {
     const row = await rowOf([...objectsWith(refusal()), ...BY_ROLE]);
@@ -129,13 +120,13 @@ it.each(["", "shop"])("prints no command for a cluster-scoped object, and the na
 });
 
 it("ignores an Event about an object of another namespace", async () => {
-  expect(await rowOf([failing("invalid URL"), event(refusal(), { namespace: "web" }), ...BY_ROLE])).toBeUndefined();
+  expect(await rowOf([failing("invalid URL"), warning(refusal(), { namespace: "web" }), ...BY_ROLE])).toBeUndefined();
 });
 
 it("does not let the source of an Event choose between two accounts with a role", async () => {
   const programs = ["alpha", "beta"].flatMap((name) => [deployment(name), ...grant(name, "widgets/status")]);
   const waiting = ["a", "b"].map((name) => widget(name, changed("20m")));
-  const row = await rowOf([...waiting, ...programs, event(refusal({ account: "ops:beta" }), { component: "beta" })]);
+  const row = await rowOf([...waiting, ...programs, warning(refusal({ account: "ops:beta" }), { component: "beta" })]);
   expect(row?.workload?.name).toBe("beta");
   expect(adviceIn(row)).toBe(NOTHING);
 });
@@ -260,7 +251,7 @@ describe("whatever a tenant writes", () => {
       };
       const items = [
         failing(texts.condition ?? "invalid URL", { annotations }, { url: texts.spec }),
-        event(texts.event, { component }),
+        warning(texts.event, { component }),
         deployment(name, { namespace: "shop", account, metadata: { annotations } }),
         ...(scene.hasLease ? [lease("shop/1.example.com", podOf(name), "1s")] : []),
         ...(hasRoles ? BY_ROLE : [deployment("keeper", { account: "widget-operator" })]),

@@ -54,12 +54,11 @@ export function logOf(...lines: readonly (readonly [string, string])[]): string 
 interface Sources {
   readonly log?: Answer;
   readonly metrics?: Partial<ProgramMetrics>;
-  readonly isNamed?: boolean;
 }
 
 export async function inspected(
   items: readonly object[],
-  { log, metrics, isNamed }: Sources = {},
+  { log, metrics }: Sources = {},
 ): Promise<ControllerView & { paths: string[] }> {
   const stdin = Readable.from([Buffer.from(JSON.stringify({ apiVersion: "v1", kind: "List", items }))]);
   const digests = new DumpedDigests(allProfiles([]), true);
@@ -71,7 +70,6 @@ export async function inspected(
   const inspection = new Inspection();
   const logs = log === undefined ? undefined : new CommandLogs();
   const features = new Features(source, () => evaluateDump(source, {}), { inspection, logs });
-  if (isNamed) inspection.named = new Set(["widget-operator"]);
   if (metrics)
     inspection.metrics = { longestSeconds: [], depth: [], earlierDepth: [], reconciles: [], requests: [], ...metrics };
   const row = (): ControllerView =>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { binding, clusterRole, grant } from "./roles.ts";
-import { answerOf, changed, deployment, lease, maker, podOf, widget, WIDGETS } from "./small-dumps.ts";
+import { answerOf, changed, deployment, event, lease, maker, podOf, widget, WIDGETS } from "./small-dumps.ts";
 
 const STATUS = "widgets/status";
 const UNKNOWN = "not known";
@@ -113,9 +113,7 @@ describe("without roles", () => {
     ["alpha", "alpha"],
     ["kubelet", UNKNOWN],
   ])("Events from %s lead to: %s", async (component, expected) => {
-    const involvedObject = { apiVersion: "example.com/v1", kind: "Widget", namespace: "shop", name: "a" };
-    const event = { apiVersion: "v1", kind: "Event", metadata: { name: "e", namespace: "shop", uid: "e" } };
-    const objects = [alpha, beta, { ...event, involvedObject, source: { component } }];
+    const objects = [alpha, beta, event({ source: { component } })];
     expect(await programOf(objects, widget("a", changed("20m")))).toBe(expected);
   });
 

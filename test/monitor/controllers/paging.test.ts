@@ -9,8 +9,6 @@ import {
   deleted,
   flux,
   kustomization,
-  lease,
-  maker,
   READY,
   type Shape,
   widget,
@@ -80,22 +78,6 @@ describe("a controller with a built-in profile", () => {
       const other = kustomization("c", signOfLife(since));
       expect(await statusOf([...objects, other, ...flux("kustomize-controller")])).toBe(status);
     });
-  });
-
-  it.each([
-    ["30m", "critical"],
-    ["1m", "warning"],
-  ])("that has ignored two pods for 20m, and has bound one %s ago, is %s", async (created, status) => {
-    const spec = { schedulerName: "default-scheduler", containers: [{ name: "main", image: "main" }] };
-    const pod = maker("v1", "Pod", { created: "20m", spec, status: { phase: "Pending" } });
-    const bound = pod("c", { created, spec: { nodeName: "node" } });
-    const { controllers } = await answerOf([
-      pod("a"),
-      pod("b"),
-      bound,
-      lease("kube-system/kube-scheduler", "node_1", "2s"),
-    ]);
-    expect(controllers.find(({ name }) => name === "default-scheduler")).toMatchObject({ status, waiting: 2 });
   });
 });
 

@@ -13,7 +13,7 @@ import {
   type Shape,
   widget,
   widgetOperator,
-  WIDGETS,
+  widgetRow,
   workloadOf,
 } from "./small-dumps.ts";
 
@@ -125,8 +125,7 @@ const CASES: Readonly<Record<string, Case>> = {
 };
 
 async function warningAbout(shape: Shape, siblings: readonly object[] = others({})): Promise<string | undefined> {
-  const { controllers } = await answerOf([widget("a", shape), ...siblings, ...widgetOperator()]);
-  const row = controllers.find(({ resources }) => resources.includes(WIDGETS));
+  const row = widgetRow(await answerOf([widget("a", shape), ...siblings, ...widgetOperator()]));
   return row?.status === "warning" ? row.why : undefined;
 }
 
@@ -155,8 +154,7 @@ describe.each(["controller", "controllerName", "managedBy"])("a new object with 
     ["name none", {}],
   ])("is only listed, also with a second one, if the answered objects %s", async (_, shape) => {
     const waiting = [widget("a", newObject), widget("d", newObject)];
-    const { controllers } = await answerOf([...waiting, ...others(shape), ...widgetOperator()]);
-    const row = controllers.find(({ resources }) => resources.includes(WIDGETS));
+    const row = widgetRow(await answerOf([...waiting, ...others(shape), ...widgetOperator()]));
     expect(row).toMatchObject({ status: "info", waitingObjects: [{ name: "a" }, { name: "d" }] });
   });
 });

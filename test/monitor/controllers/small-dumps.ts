@@ -1,7 +1,7 @@
 // Dumps of a few objects, each written in one line. Times are durations before the dump, such as "10m".
 import { Readable } from "node:stream";
 import { expect } from "vitest";
-import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
+import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
 import type { Profile } from "../../../src/monitor/profiles/index.ts";
 import { parseDuration } from "../../../src/runtime/base/index.ts";
 import { controllersInFiles } from "../answers.ts";
@@ -117,6 +117,12 @@ export function workloadOf(owner: string, shape: Shape = {}): object {
   })(`pods-of-${owner}`, shape);
 }
 
+/** An Event about the Widget shop/a, unless the fields say otherwise. */
+export function event(fields: object, namespace = "shop"): object {
+  const involvedObject = { apiVersion: "example.com/v1", kind: "Widget", namespace: "shop", name: "a" };
+  return { apiVersion: "v1", kind: "Event", metadata: { name: "e", namespace, uid: "e" }, involvedObject, ...fields };
+}
+
 /** The identity that controller-runtime gives to a pod of this Deployment. */
 export const podOf = (name: string): string => `${name}-6f8d9c7b5-x2x4z_0b6c1f0e-52f1-4c3a-9d57-3e1f6a7b8c9d`;
 
@@ -144,8 +150,7 @@ export const widgetOperator = (renewed?: string): readonly object[] =>
 export const flux = (name: string, renewed?: string): readonly object[] =>
   program(name, `${name}-leader-election`, renewed);
 
-export const certManager = (renewed?: string): readonly object[] =>
-  program("cert-manager", "cert-manager-controller", renewed);
+export const certManager = (): readonly object[] => program("cert-manager", "cert-manager-controller");
 
 export async function answerOf(
   items: readonly object[],
@@ -158,6 +163,10 @@ export async function answerOf(
   return answer;
 }
 
+export function widgetRow({ controllers }: ControllersAnswer): ControllerView | undefined {
+  return controllers.find(({ resources }) => resources.includes(WIDGETS));
+}
+
 export const QUIET = "quiet";
 
 /** All findings, each as `SEVERITY REASON` or `SEVERITY REASON (CAUSE)`. */
@@ -167,6 +176,6 @@ export function verdictIn({ controllers }: ControllersAnswer): string {
   return texts.join(", ") || QUIET;
 }
 
-export async function verdictOf(items: readonly object[], profiles?: readonly Profile[]): Promise<string> {
-  return verdictIn(await answerOf(items, profiles));
+export async function verdictOf(items: readonly object[]): Promise<string> {
+  return verdictIn(await answerOf(items));
 }

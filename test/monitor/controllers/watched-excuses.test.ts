@@ -1,9 +1,9 @@
 // When a sidecar with the default thresholds reports an operator without a profile.
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
 import { defineResource, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
+import { widgetRow } from "./small-dumps.ts";
 
 const MINUTE = 60_000;
 const widgets = defineResource({ group: "example.com", version: "v1", kind: "Widget", resource: "widgets" });
@@ -34,10 +34,7 @@ async function answer(name: string): Promise<void> {
   await client.patch(widgets, { namespace: "shop", name }, patch, { subresource: "status", fieldManager: "sprocketd" });
 }
 
-async function rowOf(sidecar: Rig): Promise<ControllerView | undefined> {
-  const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
-  return controllers.find((row) => row.resources.includes("widgets.example.com"));
-}
+const rowOf = async (sidecar: Rig) => widgetRow(await sidecar.json("/api/v1/controllers"));
 
 describe("new objects of one time, of which one is answered every two minutes,", () => {
   it.each([

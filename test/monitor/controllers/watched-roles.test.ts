@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
 import { defineResource, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { registerRoles } from "../logs/operators.ts";
 import { startSidecar } from "../sidecar/rig.ts";
 import { binding, clusterRole } from "./roles.ts";
 
@@ -13,10 +14,7 @@ const bindings = { group, resource: "clusterrolebindings" };
 
 it("a sidecar keeps a program linked whose binding is deleted, and sees that within two minutes of a wait", async () => {
   await using cluster = await EmbeddedCluster.start();
-  for (const kind of ["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"]) {
-    const namespaced = !kind.startsWith("Cluster");
-    cluster.register({ group, version: "v1", kind, resource: `${kind.toLowerCase()}s`, namespaced });
-  }
+  registerRoles(cluster);
   cluster.register({ ...widgets, subresources: ["status"] });
   const bind = (): void =>
     void cluster.objects.create(bindings, { ...binding("alpha", "alpha"), metadata: { name: "alpha" } });

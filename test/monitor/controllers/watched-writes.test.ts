@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ControllersAnswer, ControllerView } from "../../../src/monitor/controllers/index.ts";
 import { defineResource, KubeClient } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
+import { widgetRow } from "./small-dumps.ts";
 
 const MINUTE = 60_000;
 const widgets = defineResource({ group: "example.com", version: "v1", kind: "Widget", resource: "widgets" });
@@ -32,10 +32,7 @@ async function writeStatus(status: object): Promise<void> {
   );
 }
 
-async function rowOf(sidecar: Rig): Promise<ControllerView | undefined> {
-  const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
-  return controllers.find(({ resources }) => resources.includes("widgets.example.com"));
-}
+const rowOf = async (sidecar: Rig) => widgetRow(await sidecar.json("/api/v1/controllers"));
 
 describe("an object of a type without a profile", () => {
   it.each([

@@ -1,6 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { evaluateObject } from "../../../src/monitor/jobs/index.ts";
-import { jobOrder } from "../../../src/monitor/checks/index.ts";
 import type { ThresholdRules } from "../../../src/monitor/findings/index.ts";
 import { parseLabelSelector, resources } from "../../../src/runtime/kube/index.ts";
 import { at, job, evaluateJob, meta } from "../builders.ts";
@@ -56,9 +54,7 @@ describe("threshold rules", () => {
     const owner = { apiVersion: "batch/v1", kind: "CronJob", name: "export", uid: "uid-of-export", controller: true };
     const owned = job({ metadata: { ownerReferences: [owner] }, status: {} });
     const cluster = new TestCluster();
-    const evaluation = (): string | undefined =>
-      evaluateObject({ resource: resources.jobs, object: owned, order: jobOrder }, cluster, at(2), rules).finding
-        ?.state;
+    const evaluation = (): string | undefined => evaluateJob(owned, cluster, at(2), rules).finding?.state;
     expect(evaluation()).toBe("pending");
     const cronJob = { metadata: meta("export", { labels: { tier: "gold" } }), spec: {}, status: {} };
     cluster.set(resources.cronJobs, cronJob);
@@ -67,5 +63,8 @@ describe("threshold rules", () => {
 
   it("determine when the object is evaluated again", () => {
     expect(evaluateJob(untouched, [], at(0), [{ check: "job-ignored", ages }]).dueAt).toBe(at(2));
+    const rules = [{ check: "job-ignored", ages: { warningMs: 40_000, criticalMs: 44_000 } }];
+    const dueTimes = [40, 44].map((seconds) => evaluateJob(untouched, [], at(seconds), rules).dueAt);
+    expect(dueTimes).toEqual([at(44), undefined]);
   });
 });

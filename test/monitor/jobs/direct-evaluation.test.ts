@@ -5,14 +5,13 @@ import { lookupResources } from "../../../src/monitor/objects/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { trials } from "../../trials.ts";
+import { iso } from "../cronjobs/scene.ts";
 import { JobLives, type Move, moves, TICK_MS } from "./job-lives.ts";
 import { addJob, addPod, LiveEvaluation } from "./rig.ts";
 
 const running = { name: "main", ready: true, state: { running: { startedAt: "2026-01-01T00:00:00Z" } } };
 
-function now({ clock }: EmbeddedCluster): string {
-  return `${new Date(clock.now()).toISOString().slice(0, 19)}Z`;
-}
+const now = ({ clock }: EmbeddedCluster): string => iso(clock.now());
 
 function finish(cluster: EmbeddedCluster, name: string, type: string): void {
   const conditions = [{ type, status: "True", lastTransitionTime: now(cluster) }];

@@ -36,13 +36,6 @@ describe("evaluateObject", () => {
       "queued",
     ]);
   });
-
-  it("uses thresholds of the user", () => {
-    const thresholds = [{ check: "job-ignored", ages: { warningMs: 40_000, criticalMs: 44_000 } }];
-    const evaluation = (seconds: number) => evaluateJob(job(untouched), [], at(seconds), thresholds);
-    expect(evaluation(40)).toMatchObject({ finding: { state: "stuck", severity: "warning" }, dueAt: at(44) });
-    expect(evaluation(44)).toMatchObject({ finding: { severity: "critical" }, dueAt: undefined });
-  });
 });
 
 it("reports the controller as owner, or the Job itself", () => {

@@ -1,6 +1,7 @@
 import { type Arbitrary, array, constantFrom, integer, record } from "fast-check";
 import { type Job, type Pod, resources } from "../../../src/runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
+import { iso } from "../cronjobs/scene.ts";
 import { addJob, addPod } from "./rig.ts";
 
 /** Moves happen, and events expire, at multiples of this time. */
@@ -96,7 +97,7 @@ export class JobLives {
 
   #enter(name: string, stage: Stage): void {
     const { objects, clock } = this.#cluster;
-    const at = this.#now();
+    const at = iso(clock.now());
     if (stage === "no pod") {
       addJob(this.#cluster, name, {
         spec: { backoffLimit: 0, ttlSecondsAfterFinished: JOB_TTL_MS / 1_000 },
@@ -125,7 +126,8 @@ export class JobLives {
   #send(job: string, reasons: readonly Reason[], choice: number): void {
     const reason = reasons[choice % reasons.length];
     if (!reason) return;
-    const { objects } = this.#cluster;
+    const { objects, clock } = this.#cluster;
+    const at = iso(clock.now());
     const pod = objects.get(resources.pods, `${job}-x`);
     const { name = "", uid = "" } = (pod ?? objects.get(resources.jobs, job))?.metadata ?? {};
     const [type, message] = EVENTS[reason];
@@ -135,18 +137,14 @@ export class JobLives {
       type,
       reason,
       message,
-      firstTimestamp: this.#now(),
-      lastTimestamp: this.#now(),
+      firstTimestamp: at,
+      lastTimestamp: at,
     });
     this.#after(EVENT_TTL_MS, () => objects.delete(resources.events, metadata));
   }
 
   #after(ms: number, task: () => unknown): void {
     this.#cluster.clock.setTimer(() => void task(), ms, { unref: true });
-  }
-
-  #now(): string {
-    return `${new Date(this.#cluster.clock.now()).toISOString().slice(0, 19)}Z`;
   }
 }
 

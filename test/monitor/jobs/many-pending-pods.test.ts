@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { resolveEnv, type Transport } from "../../../src/runtime/base/index.ts";
+import { resolveEnv } from "../../../src/runtime/base/index.ts";
 import { LookupReader } from "../../../src/monitor/jobs/index.ts";
 import {
   type DeepReadonly,
+  intercepted,
   type KubeObject,
   type Resource,
   resources,
@@ -95,21 +96,18 @@ describe("lookups for 5,000 pending pods", () => {
 /** Evaluates the cluster an hour later, within `--request-timeout`. */
 async function evaluateOnce(cluster: EmbeddedCluster): Promise<object> {
   await cluster.settle({ advance: 60 * MINUTE });
-  const inner = cluster.transport();
+  const direct = cluster.connect();
   let requests = 0;
-  const transport: Transport = {
-    exchange: (request) => {
-      if (request.path.includes("/events")) requests += 1;
-      return inner.exchange(request);
-    },
-    close: () => inner.close(),
-  };
+  const counted = intercepted(direct, (request) => {
+    if (request.path.includes("/events")) requests += 1;
+    return direct.transport.exchange(request);
+  });
   const { clock } = cluster;
   const startedAt = clock.now();
   const options = { userAgent: "test", namespaces: [], ownerRules: [], discoverOwners: false, thresholds: [] };
   const evaluation = jobsInCluster({
     ...options,
-    cluster: { server: "embedded", transport },
+    cluster: counted,
     all: false,
     timeoutMs: 30_000,
     env: { clock },

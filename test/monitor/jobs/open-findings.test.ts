@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { type Meter, noopMeter } from "../../../src/runtime/base/index.ts";
 import { checks } from "../../../src/monitor/checks/index.ts";
 import type { Finding } from "../../../src/monitor/findings/index.ts";
@@ -10,21 +10,25 @@ function keyOf(name: string, labels: Readonly<Record<string, string>>): string {
   return `${name}${JSON.stringify(labels)}`;
 }
 
-/** Records the last value of each series. */
-function recordingMeter(): { meter: Meter; series: Map<string, number> } {
-  const series = new Map<string, number>();
-  const meter: Meter = {
-    ...noopMeter,
-    gauge: ({ name }) => ({
-      labels: (labels) => ({
-        set: (value) => void series.set(keyOf(name, labels), value),
-        add: () => expect.unreachable("findings only set gauges"),
-      }),
-      remove: (labels) => void series.delete(keyOf(name, labels)),
+/** The last value of each series. */
+let series: Map<string, number>;
+let findings: Findings;
+
+const meter: Meter = {
+  ...noopMeter,
+  gauge: ({ name }) => ({
+    labels: (labels) => ({
+      set: (value) => void series.set(keyOf(name, labels), value),
+      add: () => expect.unreachable("findings only set gauges"),
     }),
-  };
-  return { meter, series };
-}
+    remove: (labels) => void series.delete(keyOf(name, labels)),
+  }),
+};
+
+beforeEach(() => {
+  series = new Map();
+  findings = new Findings({ meter });
+});
 
 function stuckJob(name: string, seconds: number, createdAfter = 0): Finding {
   const subject = job({
@@ -37,8 +41,6 @@ function stuckJob(name: string, seconds: number, createdAfter = 0): Finding {
 
 describe("Findings", () => {
   it("publishes a series only while an object is stuck", () => {
-    const { meter, series } = recordingMeter();
-    const findings = new Findings({ meter });
     const before = [...series.keys()];
     findings.of(resources.jobs).set("shop/a", stuckJob("a", 120));
     findings.of(resources.jobs).set("shop/b", stuckJob("b", 120));
@@ -68,8 +70,6 @@ describe("Findings", () => {
   });
 
   it("publishes no metrics for pending findings", () => {
-    const { meter, series } = recordingMeter();
-    const findings = new Findings({ meter });
     const before = series.size;
     findings.of(resources.jobs).set("shop/a", stuckJob("a", 30));
     expect(series.size).toBe(before);
@@ -78,8 +78,6 @@ describe("Findings", () => {
   });
 
   it("replaces the series if the reason changes", () => {
-    const { meter, series } = recordingMeter();
-    const findings = new Findings({ meter });
     const withPod = evaluateJob(job(), [waitingPod("InvalidImageName")], at(3_600)).finding as Finding;
     findings.of(resources.jobs).set("shop/export-1", stuckJob("export-1", 120));
     findings.of(resources.jobs).set("shop/export-1", withPod);
@@ -89,8 +87,6 @@ describe("Findings", () => {
   });
 
   it("does not update series if only the evidence changes", () => {
-    const { meter, series } = recordingMeter();
-    const findings = new Findings({ meter });
     const of = findings.of(resources.jobs);
     of.set("shop/a", stuckJob("a", 120));
     const before = new Map(series);
@@ -105,8 +101,6 @@ describe("Findings", () => {
   });
 
   it("counts silenced objects in their own metric", () => {
-    const { meter, series } = recordingMeter();
-    const findings = new Findings({ meter });
     const before = series.size;
     findings.of(resources.jobs).set("shop/a", { ...stuckJob("a", 120), silencedUntil: "2027-01-01T00:00:00Z" });
     expect([...series].slice(before)).toEqual([
@@ -117,8 +111,6 @@ describe("Findings", () => {
   });
 
   it("replaces the series if the severity changes, and shortens its cause", () => {
-    const { meter, series } = recordingMeter();
-    const findings = new Findings({ meter });
     const cause = `webhook ${"x".repeat(500)}\u001b`;
     for (const seconds of [120, 400]) findings.of(resources.jobs).set("shop/a", { ...stuckJob("a", seconds), cause });
     const since = [...series.keys()].filter((key) => key.includes("stuck_since"));
@@ -128,7 +120,6 @@ describe("Findings", () => {
   });
 
   it("separates objects of different types with the same name", () => {
-    const findings = new Findings({ meter: noopMeter });
     findings.of(resources.jobs).set("shop/a", stuckJob("a", 120));
     findings.of(resources.cronJobs).set("shop/a", stuckJob("a", 120));
     findings.of(resources.jobs).set("shop/a", undefined);
@@ -137,7 +128,6 @@ describe("Findings", () => {
   });
 
   it("lists the most severe first, then the oldest, with their current age", () => {
-    const findings = new Findings({ meter: noopMeter });
     findings.of(resources.jobs).set("shop/young", stuckJob("young", 120, 60));
     findings.of(resources.jobs).set("shop/old", stuckJob("old", 120));
     findings.of(resources.jobs).set("shop/oldest", stuckJob("oldest", 120, -600));
@@ -152,7 +142,7 @@ describe("Findings", () => {
   });
 
   it("publishes the thresholds", () => {
-    const { meter, series } = recordingMeter();
+    series.clear();
     const thresholds = [{ check: "image-pull", ages: { warningMs: 8_000, criticalMs: 20_000 } }];
     expect(new Findings({ meter }, thresholds)).toBeDefined();
     const threshold = (check: string, severity: string): number | undefined =>

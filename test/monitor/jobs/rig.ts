@@ -150,7 +150,7 @@ export class LiveEvaluation implements AsyncDisposable {
     }
   }
 
-  async stop(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort();
     await this.cluster.settle({ advance: 1_000 });
     await this.#running;
@@ -164,10 +164,6 @@ export class LiveEvaluation implements AsyncDisposable {
     if (!object || old === current) return;
     const finding = is && [is.check, is.reason, is.severity, is.since].join(" ");
     this.alerts.push({ at: this.cluster.clock.now(), object: `${object.kind} ${keyOf(object)}`, finding });
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.stop();
   }
 }
 

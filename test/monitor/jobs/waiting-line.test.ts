@@ -3,7 +3,8 @@ import { type Job, type Pod, resources } from "../../../src/runtime/kube/index.t
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { job, meta } from "../builders.ts";
 import { condition, findingAt, podOf, time } from "../checks/scene.ts";
-import { LiveEvaluation } from "./rig.ts";
+import { iso } from "../cronjobs/scene.ts";
+import { addJob, addPod, LiveEvaluation } from "./rig.ts";
 
 const MINUTE = 60;
 const FULL = "0/3 nodes are available: 3 Insufficient memory.";
@@ -52,33 +53,12 @@ describe("an unschedulable Job in a line", () => {
     await using cluster = await EmbeddedCluster.start();
     await using live = await LiveEvaluation.start(cluster);
     const scheduled = (more: object) => [
-      {
-        type: "PodScheduled",
-        lastTransitionTime: new Date(cluster.clock.now()).toISOString().replace(/\.\d+/, ""),
-        status: "True",
-        ...more,
-      },
+      { type: "PodScheduled", lastTransitionTime: iso(cluster.clock.now()), status: "True", ...more },
     ];
     for (const name of ["e2e-btf7q", "e2e-jr95p"]) {
       const conditions = scheduled({ status: "False", reason: "Unschedulable", message: FULL });
-      const status = { startTime: conditions[0]?.lastTransitionTime ?? "", active: 1, ready: 0 };
-      const { uid } = cluster.objects.create(resources.jobs, { metadata: { name }, spec: {}, status }).metadata;
-      const ownerReferences = [{ apiVersion: "batch/v1", kind: "Job", name, uid, controller: true }];
-      const metadata = {
-        name: `${name}-x`,
-        ownerReferences,
-        labels: {
-          "job-name": name,
-          "batch.kubernetes.io/job-name": name,
-          "controller-uid": uid,
-          "batch.kubernetes.io/controller-uid": uid,
-        },
-      };
-      cluster.objects.create(resources.pods, {
-        metadata,
-        spec: { containers: [{ name: "main" }] },
-        status: { phase: "Pending", conditions },
-      });
+      const { uid } = addJob(cluster, name, { status: { startTime: iso(cluster.clock.now()), active: 1, ready: 0 } });
+      addPod(cluster, name, uid, { status: { phase: "Pending", conditions } });
     }
     const own = () => live.states().filter((line) => line.startsWith("e2e-jr95p"));
     await cluster.settle({ advance: 20 * 60_000 });

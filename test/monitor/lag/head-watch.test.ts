@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import type { ExchangeRequest, ExchangeResponse } from "../../../src/runtime/base/index.ts";
 import { KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { HeadWatch, type HeadWatchOptions, lagBounds, type LagBounds } from "../../../src/monitor/lag/index.ts";
@@ -34,12 +34,12 @@ async function start(more: Partial<HeadWatchOptions> = {}): Promise<HeadWatch> {
   return watch;
 }
 
-/** Returns the lag of a cache at the version of the head watch. */
-function lagAtHead({ table }: HeadWatch): LagBounds {
+/** Returns the lag of a cache at this version, by default that of the head watch. */
+function lagAt({ table }: HeadWatch, version: bigint = table.position): LagBounds {
   const now = clock.monotonic();
   const view = table.view();
   if (!view) throw new Error("no read yet");
-  return lagBounds(view, { version: table.position, sentAt: now, receivedAt: now, scope: "all" });
+  return lagBounds(view, { version, sentAt: now, receivedAt: now, scope: "all" });
 }
 
 /** Restarts of the head watch by reason, without zeros. */
@@ -60,7 +60,7 @@ function addJob(): string {
 }
 
 /** Changes another resource type every two seconds, as the leases of any cluster do. */
-function changeOthers(): () => void {
+function changeOthers(): void {
   const name = "shop/other";
   cluster.objects.create(resources.configMaps, { metadata: { name: "other", namespace: "shop" } });
   let timer = clock.setTimer(tick, 2_000);
@@ -70,21 +70,20 @@ function changeOthers(): () => void {
     cluster.objects.patch(resources.configMaps, name, { data: { count: String(count) } });
     timer = clock.setTimer(tick, 2_000);
   }
-  return () => timer.cancel();
+  onTestFinished(() => timer.cancel());
 }
 
 describe("a head watch", () => {
   it("confirms an idle type within the probe interval and three seconds, without a restart", async () => {
-    const stopOthers = changeOthers();
+    changeOthers();
     const watch = await start();
     let widest = 0;
     for (let second = 0; second < 300; second += 1) {
       await cluster.settle({ advance: 1_000 });
-      widest = Math.max(widest, lagAtHead(watch).upperBoundMs ?? Number.POSITIVE_INFINITY);
+      widest = Math.max(widest, lagAt(watch).upperBoundMs ?? Number.POSITIVE_INFINITY);
     }
     expect(widest).toBeLessThanOrEqual(13_000);
     expect(restarts()).toEqual({});
-    stopOthers();
   });
 
   it("records every event, including those between two watches", async () => {
@@ -103,7 +102,7 @@ describe("a head watch", () => {
     const version = addJob();
     await cluster.settle({ advance: 200_000 });
     expect(watch.table.lastEvent?.version).toBe(version);
-    expect(lagAtHead(watch)).toMatchObject({ lowerBoundMs: 0, upperBoundMs: undefined });
+    expect(lagAt(watch)).toMatchObject({ lowerBoundMs: 0, upperBoundMs: undefined });
   });
 
   it("reports missing permissions, and starts once they are granted", async () => {
@@ -121,22 +120,14 @@ describe("a head watch", () => {
 
   it("covers an older cache, and confirms it with the next closing bookmark", async () => {
     const cached = BigInt(addJob());
-    const stopOthers = changeOthers();
+    changeOthers();
     await cluster.settle({ advance: 60_000 });
     const watch = await start();
     watch.cover(() => cached);
     await cluster.settle({ advance: 13_000 });
-    const now = clock.monotonic();
-    const observation = { version: cached, sentAt: now, receivedAt: now, scope: "all" } as const;
-    const view = watch.table.view();
-    expect(view?.start).toBe(cached);
-    expect(view && lagBounds(view, observation)).toMatchObject({
-      lowerBoundMs: 0,
-      upperBoundMs: expect.any(Number),
-      eventsBehind: 0,
-    });
+    expect(watch.table.view()?.start).toBe(cached);
+    expect(lagAt(watch, cached)).toMatchObject({ lowerBoundMs: 0, upperBoundMs: expect.any(Number), eventsBehind: 0 });
     expect(restarts()).toEqual({});
-    stopOthers();
   });
 
   it("finds changes that a cache has missed since before the head watch started", async () => {
@@ -146,11 +137,8 @@ describe("a head watch", () => {
     const watch = await start();
     watch.cover(() => cached);
     await cluster.settle({ advance: 20_000 });
-    const now = clock.monotonic();
-    const view = watch.table.view();
-    expect(view?.points).toMatchObject([{ first: missed, notBefore: Number.NEGATIVE_INFINITY }]);
-    const bounds = view && lagBounds(view, { version: cached, sentAt: now, receivedAt: now, scope: "all" });
-    expect(bounds).toMatchObject({ lowerBoundMs: 20_000, upperBoundMs: undefined, eventsBehind: 1 });
+    expect(watch.table.view()?.points).toMatchObject([{ first: missed, notBefore: Number.NEGATIVE_INFINITY }]);
+    expect(lagAt(watch, cached)).toMatchObject({ lowerBoundMs: 20_000, upperBoundMs: undefined, eventsBehind: 1 });
   });
 
   it("starts with a gap if the API server no longer has the changes that the cache is missing", async () => {
@@ -219,8 +207,9 @@ describe("a head watch", () => {
     const versions = [addJob(), addJob()];
     await cluster.settle();
     expect(watch.doubt).toMatch(/jobs/);
-    await cluster.settle({ advance: 5_000 });
+    await cluster.settle({ advance: 4_000 });
     expect(watch.doubt).toBeUndefined();
+    expect(watch.table.lastEvent?.version).toBe(versions.at(-1));
     expect(watch.table.view()?.points.map(({ first }) => String(first))).toEqual(versions);
     expect(restarts()).toEqual({ unreachable: 1 });
   });
@@ -273,15 +262,6 @@ describe("a broken head watch", () => {
     },
   );
 
-  it("resumes within seconds if its connection is cut", async () => {
-    const watch = await start();
-    cluster.faults.breakWatches(resources.jobs);
-    const version = addJob();
-    await cluster.settle({ advance: 4_000 });
-    expect(watch.table.lastEvent?.version).toBe(version);
-    expect(restarts()).toEqual({ unreachable: 1 });
-  });
-
   it("leaves no watches and timers after an abort", async () => {
     await start();
     cluster.faults.halfOpen(resources.jobs);
@@ -297,12 +277,11 @@ describe("a broken head watch", () => {
     ["withholds bookmarks", resources.jobs as Resource, "batch", true],
     ["sends no bookmarks, as for events", resources.events as Resource, "", false],
   ])("is not assumed if the API server %s", async (_, resource, group, isWithheld) => {
-    const stopOthers = changeOthers();
+    changeOthers();
     if (isWithheld) cluster.faults.withholdBookmarks(resource);
     const watch = await start({ resource });
     await cluster.settle({ advance: 900_000 });
     expect(restarts(resource.resource, group)).toEqual({});
-    expect(lagAtHead(watch).upperBoundMs).toBeGreaterThan(800_000);
-    stopOthers();
+    expect(lagAt(watch).upperBoundMs).toBeGreaterThan(800_000);
   });
 });

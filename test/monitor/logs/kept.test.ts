@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { main } from "../../../src/cli/index.ts";
 import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { memoryTerminal } from "../../cli/memory-terminal.ts";
+import { runCommand } from "../../cli/run-command.ts";
 import { addJob, addPod } from "../jobs/rig.ts";
 import { type Rig, startSidecar } from "../sidecar/rig.ts";
 import { folderOf } from "../sources/files.ts";
@@ -20,7 +20,6 @@ let answer: Answer;
 let stateDir: string;
 
 async function start(keepLogs = true): Promise<void> {
-  answer = `starting\n${LINE}\n`;
   transport = withLogs(() => answer, cluster.transport());
   stateDir = folderOf({});
   sidecar = await startSidecar(cluster, { cluster: { server: "embedded", transport }, keepLogs, stateDir });
@@ -28,6 +27,7 @@ async function start(keepLogs = true): Promise<void> {
 
 beforeEach(async () => {
   cluster = await EmbeddedCluster.start();
+  answer = `starting\n${LINE}\n`;
 });
 afterEach(async () => {
   await sidecar.stop();
@@ -62,20 +62,20 @@ async function failAndRemove(name: string, reason = "BackoffLimitExceeded"): Pro
 }
 
 async function jobs(isOutputTerminal: boolean, ...flags: string[]): Promise<string> {
-  const terminal = { ...memoryTerminal(), isOutputTerminal };
-  await main(["jobs", `--sidecar=${sidecar.urls.status}`, ...flags], { terminal });
-  return terminal.stderr() + terminal.stdout();
+  const argv = ["jobs", `--sidecar=${sidecar.urls.status}`, ...flags];
+  const { out, err } = await runCommand(argv, { ...memoryTerminal(), isOutputTerminal });
+  return err + out;
 }
 
 const findings = async (): Promise<JobsAnswer["findings"]> =>
   (await sidecar.json<JobsAnswer>("/api/v1/jobs?all&logs")).findings;
 
-async function failed(keepLogs = true): Promise<void> {
+async function failed({ keepLogs = true, reason = "BackoffLimitExceeded" } = {}): Promise<void> {
   await start(keepLogs);
   run("a");
   crash("a");
   await second();
-  await failAndRemove("a");
+  await failAndRemove("a", reason);
 }
 
 describe("a sidecar with --keep-logs", () => {
@@ -119,19 +119,15 @@ describe("a sidecar with --keep-logs", () => {
   });
 
   it("keeps the excerpt and the last lines within one limit", async () => {
-    await start();
     answer = Array.from("abcdefghijklmnopqrst", (letter) => `${`${letter} `.repeat(200)}.\n`).join("");
-    run("a");
-    crash("a");
-    await second();
-    await failAndRemove("a");
+    await failed();
     const { excerpt = [], lines = [] } = (await findings())[0]?.log ?? {};
     expect([excerpt.length, lines.length]).toEqual([5, 6]);
     expect([...excerpt, ...lines].join("").length).toBeLessThanOrEqual(4_096);
   });
 
   it("is the only one that reads logs", async () => {
-    await failed(false);
+    await failed({ keepLogs: false });
     expect(transport.paths).toEqual([]);
     expect(await jobs(false, "--logs")).toMatch(/^note: the sidecar keeps no logs/);
   });
@@ -151,11 +147,7 @@ describe("a sidecar with --keep-logs", () => {
     ["BackoffLimitExceeded", true],
     ["DeadlineExceeded", false],
   ])("after %s, calls the error of an earlier attempt the cause: %s", async (reason, isCause) => {
-    await start();
-    run("a");
-    crash("a");
-    await second();
-    await failAndRemove("a", reason);
+    await failed({ reason });
     expect((await findings())[0]?.log?.line).toEqual({ text: LINE, isCause });
   });
 
@@ -174,12 +166,8 @@ describe("a sidecar with --keep-logs", () => {
     [404, "it was deleted before Stalewatch could save it"],
     [403, "reading it needs the permission to get pods/log"],
   ])("names status %d", async (status, why) => {
-    await start();
     answer = status;
-    run("a");
-    crash("a");
-    await second();
-    await failAndRemove("a");
+    await failed();
     expect(await jobs(true)).toContain(`note: no log for Job default/a: ${why}\n`);
   });
 

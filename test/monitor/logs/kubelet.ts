@@ -1,4 +1,5 @@
 import { Readable } from "node:stream";
+import type { LogFiles } from "../../../src/monitor/logs/index.ts";
 import type { ExchangeRequest, Transport } from "../../../src/runtime/base/index.ts";
 
 /** The text "hangs" means that no response comes. */
@@ -25,6 +26,16 @@ export function withLogs(answer: (pod: string, path: string) => Answer, others?:
       return { status: 200, headers: {}, body: Readable.from(chunks) };
     },
     close: async () => await others?.close(),
+  };
+}
+
+/** Stands for a dump in which each log has these chunks. */
+export function inFile(...chunks: readonly string[]): LogFiles {
+  return {
+    async copyLog(_namespace, _log, sink) {
+      for (const chunk of chunks) sink.add(Buffer.from(chunk));
+      return true;
+    },
   };
 }
 

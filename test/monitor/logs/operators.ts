@@ -4,28 +4,14 @@ import { defineResource, resources } from "../../../src/runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
 
 const RBAC = "rbac.authorization.k8s.io";
-const roles = defineResource({
-  group: RBAC,
-  version: "v1",
-  kind: "ClusterRole",
-  resource: "clusterroles",
-  namespaced: false,
-});
-const bindings = defineResource({
-  group: RBAC,
-  version: "v1",
-  kind: "ClusterRoleBinding",
-  resource: "clusterrolebindings",
-  namespaced: false,
-});
+const roles = { group: RBAC, resource: "clusterroles" };
+const bindings = { group: RBAC, resource: "clusterrolebindings" };
 
 export function registerRoles(cluster: EmbeddedCluster): void {
-  for (const type of [roles, bindings]) cluster.register(type);
-  for (const [kind, resource] of [
-    ["Role", "roles"],
-    ["RoleBinding", "rolebindings"],
-  ] as const)
-    cluster.register(defineResource({ group: RBAC, version: "v1", kind, resource }));
+  for (const kind of ["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"]) {
+    const namespaced = !kind.startsWith("Cluster");
+    cluster.register({ group: RBAC, version: "v1", kind, resource: `${kind.toLowerCase()}s`, namespaced });
+  }
 }
 
 export interface Operator {

@@ -8,7 +8,7 @@ import {
 } from "../../../src/monitor/logs/index.ts";
 import { loggerTime } from "../../../src/monitor/logs/line-times.ts";
 import { seededRandom, VirtualClock } from "../../../src/runtime/base/index.ts";
-import { type Answer, withLogs } from "./kubelet.ts";
+import { type Answer, inFile, withLogs } from "./kubelet.ts";
 import { logAt, ordinaryLine, refusedLine, type Writer } from "./operators.ts";
 
 const MINUTE = 60_000;
@@ -23,13 +23,6 @@ function wishFor(pod: string, more: Partial<LogWish> = {}): LogWish {
 function writer(from: number, everyMs: number, ...refusedAt: readonly number[]): Writer {
   return { from, everyMs, textAt: (at) => (refusedAt.includes(at) ? refusedLine(`a${at}`) : ordinaryLine(at)) };
 }
-
-const inFile = (...chunks: readonly string[]): LogFiles => ({
-  async copyLog(_, __, sink) {
-    for (const chunk of chunks) sink.add(Buffer.from(chunk));
-    return true;
-  },
-});
 
 /** About 1 MB. */
 const chunkAt = (at: number): string => `${ordinaryLine(at)}${" ".repeat(10_000)}\n`.repeat(100);

@@ -2,18 +2,20 @@ import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { type LogFiles, type LogSubject, withLogs as read } from "../../../src/monitor/logs/index.ts";
 import { Tail } from "../../../src/monitor/logs/tail.ts";
-import { VirtualClock } from "../../../src/runtime/base/index.ts";
-import { type Answer, withLogs } from "./kubelet.ts";
+import { type Transport, VirtualClock } from "../../../src/runtime/base/index.ts";
+import { type Answer, inFile, withLogs } from "./kubelet.ts";
 
 const subjectOf = (pod: string): LogSubject => ({
   object: { namespace: "shop" },
   log: { pod, container: "main", previous: false },
 });
 
-async function readOne(answer: Answer): Promise<LogSubject | undefined> {
-  const options = { transport: withLogs(() => answer), clock: new VirtualClock(), timeoutMs: 2_000, signal: undefined };
+async function readFrom(transport: Transport | LogFiles): Promise<LogSubject | undefined> {
+  const options = { transport, clock: new VirtualClock(), timeoutMs: 2_000, signal: undefined };
   return (await read([subjectOf("a")], options))[0];
 }
+
+const readOne = (answer: Answer): Promise<LogSubject | undefined> => readFrom(withLogs(() => answer));
 
 function* repeated(text: string, times: number, end: string): Generator<Uint8Array> {
   const chunk = Buffer.from(text);
@@ -66,23 +68,14 @@ describe("reading a log", () => {
     ['pods "a" is forbidden: User "kim" cannot get resource "pods/log"', "Forbidden"],
   ])("tells who has rejected it with: %s", async (message, noLog) => {
     const exchange = async () => ({ status: 403, headers: {}, body: Readable.from([Buffer.from(message)]) });
-    const transport = { ...withLogs(() => 403), exchange };
-    const options = { transport, clock: new VirtualClock(), timeoutMs: 2_000, signal: undefined };
-    expect(await read([subjectOf("a")], options)).toEqual([{ ...subjectOf("a"), noLog }]);
+    expect(await readFrom({ ...withLogs(() => 403), exchange })).toEqual({ ...subjectOf("a"), noLog });
   });
 
   it.each([
     ["unable to retrieve container logs for containerd://1f", "Deleted"],
     ["unable to retrieve container logs for containerd://1f\nretrying", undefined],
   ])("does not take the kubelet's message in a dump for the log: %j", async (text, noLog) => {
-    const transport: LogFiles = {
-      async copyLog(_namespace, _log, sink) {
-        sink.add(Buffer.from(text));
-        return true;
-      },
-    };
-    const options = { transport, clock: new VirtualClock(), timeoutMs: 2_000, signal: undefined };
-    const [subject] = await read([subjectOf("a")], options);
+    const subject = await readFrom(inFile(text));
     expect([subject?.noLog, subject?.log?.excerpt?.length]).toEqual([noLog, noLog ? undefined : 2]);
   });
 

@@ -169,8 +169,4 @@ describe("the cause in a log", () => {
     expect(pick("FATAL: no password", true)?.isCause).toBe(true);
     expect(pick("FATAL: no password", false)).toEqual({ text: "FATAL: no password", isCause: false });
   });
-
-  it("is missing in an empty log", () => {
-    expect(excerptOf([], true)).toBeUndefined();
-  });
 });

@@ -39,14 +39,12 @@ describe("unsharedIn", () => {
 });
 
 describe("rules and dashboards", () => {
-  it("use only the PromQL that engines share if native histograms are off", () => {
-    expect(shippedQueries({ ...PORTABLE, ownerLabels: ["team"] }).flatMap(unsharedIn)).toEqual([]);
-  });
-
-  it("join the labels of owners with the same PromQL", () => {
-    const rules = ruleFile({ ...PORTABLE, ownerLabels: ["team", "app"] }).groups.flatMap((group) => group.rules);
-    expect(rules.flatMap(({ expr }) => unsharedIn(expr))).toEqual([]);
-  });
+  it.each([[["team"]], [["team", "app"]]])(
+    "use only the PromQL that engines share, with the owner labels %j",
+    (ownerLabels) => {
+      expect(shippedQueries({ ...PORTABLE, ownerLabels }).flatMap(unsharedIn)).toEqual([]);
+    },
+  );
 
   it("use no other PromQL by default", () => {
     expect(shippedQueries({}).flatMap(unsharedIn)).toEqual([]);
