@@ -1,19 +1,19 @@
 // npm run test:long runs both lanes at once, and npm run test:long -- LANE runs one. Other arguments go to Vitest, such as a folder or a suite.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { constants, setPriority } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { ownCores } from "../test/real/harness/cores.ts";
 import { setup as installPackage } from "../test/real/harness/packed-product.ts";
 
-/** Folders of test/long. Each gets its own Vitest, so that what its suites share runs only as long as they do. */
+/**
+ * Folders of test/long. Each gets its own Vitest, so that what its suites share runs only as long as they do.
+ * The suites of `timed` assert how soon something happens. Those of `patient` only take longer on a busy machine.
+ */
 const LANES: ReadonlyMap<string, readonly string[]> = new Map([
-  ["shared", ["control-plane", "node", "healthy"]],
-  ["separate", ["faults", "delays", "packages"]],
+  ["timed", ["faults", "delays", "healthy"]],
+  ["patient", ["control-plane", "node", "packages"]],
 ]);
-
-/** This folder would use every core, and so gets only those that the other lane leaves. */
-const BUILDS = "packages";
 
 const ROOT = join(import.meta.dirname, "..");
 const VITEST = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--config", "vitest.long.config.ts"];
@@ -38,7 +38,11 @@ async function runVitest(vitestArgs: readonly string[]): Promise<void> {
 
 async function runLanes(lanes: readonly string[], vitestArgs: readonly string[]): Promise<void> {
   const removePackage = await installPackage();
-  const results = (await Promise.all(lanes.map((lane) => runLane(lane, vitestArgs)))).flat();
+  const cores = ownCores();
+  // A node or a build would take every core, whatever the priority of the process that has started it.
+  const half = cores.slice(Math.floor(cores.length / 2));
+  const running = lanes.map((lane) => runLane(lane, lane === "patient" && lanes.length > 1 ? half : cores, vitestArgs));
+  const results = (await Promise.all(running)).flat();
   removePackage();
   for (const { name, minutes, hasPassed } of results) {
     console.log(`${name.padEnd(16)} ${minutes.toFixed(1).padStart(5)} min  ${hasPassed ? "passed" : "FAILED"}`);
@@ -47,22 +51,22 @@ async function runLanes(lanes: readonly string[], vitestArgs: readonly string[])
 }
 
 /** Continues after a failure. Returns the result of the lane, and then those of its folders. */
-async function runLane(lane: string, vitestArgs: readonly string[]): Promise<Result[]> {
+async function runLane(lane: string, cores: readonly number[], vitestArgs: readonly string[]): Promise<Result[]> {
   const folders: Result[] = [];
-  for (const folder of LANES.get(lane) ?? []) folders.push(await runFolder(folder, vitestArgs));
+  for (const folder of LANES.get(lane) ?? []) folders.push(await runFolder(folder, cores, vitestArgs));
   const minutes = folders.reduce((sum, folder) => sum + folder.minutes, 0);
   return [{ name: lane, minutes, hasPassed: folders.every(({ hasPassed }) => hasPassed) }, ...folders];
 }
 
-async function runFolder(folder: string, vitestArgs: readonly string[]): Promise<Result> {
+async function runFolder(folder: string, cores: readonly number[], vitestArgs: readonly string[]): Promise<Result> {
   const start = performance.now();
-  const child = spawn(process.execPath, [...VITEST, `test/long/${folder}/`, ...vitestArgs], {
+  const command = [process.execPath, ...VITEST, `test/long/${folder}/`, ...vitestArgs];
+  const child = spawn("taskset", ["--cpu-list", cores.join(), ...command], {
     cwd: ROOT,
     stdio: ["ignore", "pipe", "pipe"],
     // A lane that lacks a program fails instead of skipping suites.
     env: { ...process.env, STALEWATCH_REQUIRE_REAL: "1" },
   });
-  if (folder === BUILDS && child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
   for (const input of [child.stdout, child.stderr]) {
     createInterface({ input }).on("line", (line) => console.log(`${folder} | ${line}`));
   }

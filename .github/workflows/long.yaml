@@ -25,7 +25,7 @@ jobs:
       - id: plan
         name: List the lanes and suites
         run: |
-          runs=("test:long -- shared" "test:long -- separate")
+          runs=("test:long -- timed" "test:long -- patient")
           if [ "$IS_WEEKLY" = true ]; then
             for file in test/weekly/*.test.ts; do runs+=("test:weekly -- $file"); done
           fi

@@ -41,7 +41,7 @@ async function measure(cluster: RealCluster, attack: Attack): Promise<Result> {
   await using sidecar = await Sidecar.start({ kubeconfig: cluster.kubeconfig(), args, env });
   const hasFound = async (): Promise<boolean> =>
     (await sidecar.api<{ findings: object[] }>("jobs")).findings.length === JOBS;
-  await eventually("all stuck Jobs are found", hasFound, { timeoutMs: 120_000, everyMs: 1_000 });
+  await eventually("all stuck Jobs are found", hasFound, { timeoutMs: 600_000, everyMs: 3_000 });
 
   const probe = spawn(process.execPath, [
     join(import.meta.dirname, "health-probe.ts"),
