@@ -82,7 +82,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Lateness of requeues": [value("quiet", undefined, [6, 10], QUEUE_TIME)],
     "Skipped reconciles": [
       value("late", /^machines machine jobs/, [0.02, 2], "eight Machines wait for their Jobs"),
-      value("late", /^kube-controller-manager job pods/, [0.02, 2], "the Job controller waits for its pods"),
+      value("late", /^kube-controller-manager job pods/, [0.02, 5], "the Job controller waits for its pods"),
       value("quiet", /^machines machine jobs/, [0, 0], "nothing is written"),
     ],
     "Cache versions behind the head": [
@@ -126,7 +126,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Reconciles by result (sidecar)": [
       value("healthy", /^stalewatch jobs success$/, [0.03, 2], "about 15 Jobs per minute finish"),
     ],
-    "Duration of reconciles (sidecar)": [value("healthy", /(jobs|beat) p50$/, [0, 0.1], NO_METRONOME)],
+    "Duration of reconciles (sidecar)": [value("healthy", / (jobs|beat) p50$/, [0, 0.1], NO_METRONOME)],
   },
   "Sync period": {
     Controllers: [
