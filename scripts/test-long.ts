@@ -1,9 +1,8 @@
 // npm run test:long runs both lanes at once, and npm run test:long -- LANE runs one. Other arguments go to Vitest, such as a folder or a suite.
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { ownCores } from "../test/real/harness/cores.ts";
 import { setup as installPackage } from "../test/real/harness/packed-product.ts";
 
 /**
@@ -48,6 +47,14 @@ async function runLanes(lanes: readonly string[], vitestArgs: readonly string[])
     console.log(`${name.padEnd(16)} ${minutes.toFixed(1).padStart(5)} min  ${hasPassed ? "passed" : "FAILED"}`);
   }
   process.exitCode = results.every(({ hasPassed }) => hasPassed) ? 0 : 1;
+}
+
+/** Returns the numbers of the cores on which this process may run. */
+function ownCores(): number[] {
+  const answer = execFileSync("taskset", ["--pid", String(process.pid)], { encoding: "utf8" });
+  const mask = BigInt(`0x${answer.trim().split(" ").at(-1)}`);
+  const bits = mask.toString(2).split("").toReversed();
+  return bits.flatMap((bit, core) => (bit === "1" ? [core] : []));
 }
 
 /** Continues after a failure. Returns the result of the lane, and then those of its folders. */

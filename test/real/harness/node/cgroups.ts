@@ -1,6 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { ownCores } from "../cores.ts";
 import { eventually } from "../daemon.ts";
 
 /** A cgroup hierarchy, and the cgroup in it below which nodes get theirs. */
@@ -93,10 +92,8 @@ export function createCgroups(hierarchies: readonly Hierarchy[], name: string): 
     // By default, all processes of the node together would get as much CPU time as one process beside them.
     if (own.includes("cpu")) writeFileSync(join(cgroup, "cpu.shares"), "8192");
     if (own.includes("unified")) writeFileSync(join(cgroup, "cpu.weight"), "800");
-    // A process that joins a cgroup may get all its cores, whatever `taskset` has allowed it.
-    if (own.includes("cpuset") || own.includes("unified"))
-      writeFileSync(join(cgroup, "cpuset.cpus"), ownCores().join());
-    if (own.includes("cpuset")) writeFileSync(join(cgroup, "cpuset.mems"), read(parent, "cpuset.mems"));
+    if (!own.includes("cpuset")) continue;
+    for (const file of ["cpuset.cpus", "cpuset.mems"]) writeFileSync(join(cgroup, file), read(parent, file));
   }
 }
 
