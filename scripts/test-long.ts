@@ -7,7 +7,7 @@ import { setup as installPackage } from "../test/real/harness/packed-product.ts"
 
 /**
  * Folders of test/long. Each gets its own Vitest, so that what its suites share runs only as long as they do.
- * The suites of `timed` assert how soon something happens. Those of `patient` only take longer on a busy machine.
+ * The suites of `timed` assert how soon something happens. Those of `patient` tolerate a busy machine.
  */
 const LANES: ReadonlyMap<string, readonly string[]> = new Map([
   ["timed", ["faults", "delays", "healthy"]],
