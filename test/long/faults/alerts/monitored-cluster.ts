@@ -121,6 +121,8 @@ export class MonitoredCluster implements AsyncDisposable {
       shortened("--target-interval=20s"),
       // The API server takes 3 s to confirm a probe at any speed. With a budget up to that, healthy caches are unknown.
       "--lag-budget=4s",
+      // The sidecar recommends a period for itself after two resyncs.
+      "--sync-period=20s",
     ];
     this.sidecar = this.#stack.use(await Sidecar.start({ kubeconfig: this.cluster.kubeconfig(), args }));
   }
@@ -133,10 +135,10 @@ export class MonitoredCluster implements AsyncDisposable {
     const cluster = await loadCluster({ kubeconfig: this.cluster.kubeconfig({ server: proxy.server }) });
     const orders = new Controller("orders", {
       for: { resource: resources.configMaps, scope: { namespace: "steady" } },
-      concurrency: 1,
+      concurrency: 4, // longer reconciles, so that the pauses of this busy process between them count little
       intervals: [Tick],
       async reconcile({ object: { metadata }, write, requeue }) {
-        await pause(40);
+        await pause(160);
         if (metadata.name === "job-0")
           await write.patch(resources.configMaps, metadata, {
             type: "merge",

@@ -97,7 +97,7 @@ function findings(count: number, owner: string, finding: string): string {
 }
 
 function orders(busy: string, period: string): string {
-  return `shop-operator | orders | Busy workers: ${busy} | Queued: COUNT | Period: ${period} | Work per resync: TIME | Recommended: TIME | Objects: 100 | Workers: 1 | Active workers: COUNT`;
+  return `shop-operator | orders | Busy workers: ${busy} | Queued: COUNT | Period: ${period} | Work per resync: TIME | Recommended: TIME | Objects: 100 | Workers: 4 | Active workers: COUNT`;
 }
 
 /** The whole text of each table and stat, and of the graphs in the first row. */

@@ -38,8 +38,8 @@ export function workload(name: string, spec: object = {}): object {
   return { metadata: { name }, spec: { selector: { matchLabels: labels }, template, ...spec } };
 }
 
-/** Ends with SIGTERM, so that a leader releases its lease. */
-function run(cluster: RealCluster, server: string, name: Tool, args: readonly string[]): Promise<AsyncDisposable> {
+/** Ends with SIGTERM, so that a leader releases its lease. Throws with the log if the program exits before it logs `ready`. */
+async function run(cluster: RealCluster, server: string, name: Tool, args: readonly string[], ready = "") {
   const kubeconfig = cluster.kubeconfig({ server });
   const daemon = new Daemon({
     name,
@@ -48,7 +48,8 @@ function run(cluster: RealCluster, server: string, name: Tool, args: readonly st
     directory: cluster.directory,
     env: { KUBECONFIG: kubeconfig },
   });
-  return Promise.resolve({ [Symbol.asyncDispose]: () => daemon.kill("SIGTERM") });
+  await daemon.whenReady(async () => daemon.tail(200).includes(ready), 180_000);
+  return { [Symbol.asyncDispose]: () => daemon.kill("SIGTERM") };
 }
 
 function whenServed({ raw }: RealCluster, path: string): Promise<unknown> {
@@ -182,7 +183,12 @@ export const externalSecrets: Program = {
   async install(cluster) {
     const crds = `${requireTool("external-secrets")}.crds.yaml`;
     execFileSync(requireTool("kubectl"), [`--kubeconfig=${cluster.kubeconfig()}`, "create", "-f", crds]);
-    for (const type of ["secretstores", "externalsecrets"]) await whenServed(cluster, `${SECRETS}/${type}`);
+    // The program exits if discovery lacks one of the types that it indexes.
+    for (const type of ["secretstores", "externalsecrets"])
+      await eventually(`discovery has ${type}`, async () => {
+        const { body } = await cluster.raw.exchange("GET", "/apis/external-secrets.io/v1");
+        return body.includes(`"${type}"`);
+      });
     const provider = { fake: { data: [{ key: "a", value: "b" }] } };
     for (const [name, spec] of Object.entries({ fake: {}, "other-class": { controller: "other" } })) {
       const type = { apiVersion: "external-secrets.io/v1", kind: "SecretStore" };
@@ -191,7 +197,8 @@ export const externalSecrets: Program = {
     for (const [name, spec] of Object.entries(SECRET_STATES))
       await cluster.raw.post(`${SECRETS}/externalsecrets`, externalSecret(name, spec));
   },
-  start: (cluster, server) => run(cluster, server, "external-secrets", ["--metrics-addr=127.0.0.1:0"]),
+  start: (cluster, server) =>
+    run(cluster, server, "external-secrets", ["--metrics-addr=127.0.0.1:0"], "Starting workers"),
   async ask({ raw }, name, revision) {
     if (revision === 0) await raw.post(`${SECRETS}/externalsecrets`, externalSecret(name));
     else {
