@@ -4,8 +4,8 @@ import { ApiError, isForbidden, isNotFound, type ListerWatcher } from "../kube/i
 /** As in client-go, but with a maximum of 24 s including jitter, so that caches are correct within 30 s after an outage. */
 const BACKOFF: BackoffOptions = { baseMs: 800, maxMs: 12_000, factor: 2, jitter: 1, resetAfterMs: 120_000 };
 
-/** Between two turns. At most 16 s including jitter, because all other caches must follow within the same 30 s. */
-const TURN_BACKOFF: BackoffOptions = { ...BACKOFF, baseMs: 5_000, maxMs: 8_000 };
+/** Between two turns. At most 18 s including jitter, because all other caches must follow within the same 30 s. */
+const TURN_BACKOFF: BackoffOptions = { ...BACKOFF, baseMs: 5_000, maxMs: 9_000 };
 
 /** A longer Retry-After is a guess of the API server. It may be available much sooner. */
 const MAX_RETRY_AFTER_MS = 10_000;

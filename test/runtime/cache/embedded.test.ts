@@ -175,7 +175,7 @@ function rewriting(change: (line: string) => string): Transport {
   };
 }
 
-test.each([15, 3_600])("20 caches are correct within 24 s after an outage with Retry-After: %s", async (retryAfter) => {
+test.each([15, 3_600])("20 caches are correct within 18 s after an outage with Retry-After: %s", async (retryAfter) => {
   const things = Array.from({ length: 20 }, (_, index) =>
     defineResource({ group: "example.com", version: "v1", kind: `Thing${index}`, resource: `thing${index}s` }),
   );
@@ -196,6 +196,6 @@ test.each([15, 3_600])("20 caches are correct within 24 s after an outage with R
   expect(busy.hits - hits).toBeLessThan(50);
   expect(warnings.length - lines).toBe(busy.hits - hits);
   busy.stop();
-  await cluster.settle({ advance: 24_000 });
+  await cluster.settle({ advance: 18_000 });
   expect(informers.map(names)).toEqual(things.map(() => ["new"]));
 });
