@@ -8,8 +8,8 @@ import { sourceConditions } from "./vitest.config.ts";
 // `test.env` would not reach the global setup.
 process.env["KUBEBUILDER_ASSETS"] ??= ciKubernetesFolder;
 
-/** More suites would starve each other on the two cores of CI. */
-const ONE_PER_CORE = { fileParallelism: true, maxWorkers: 2, sequence: { groupOrder: 1 } };
+/** About half of the suites mostly wait, so three keep the two cores of CI busy. More would starve each other. */
+const THREE_AT_ONCE = { fileParallelism: true, maxWorkers: 3, sequence: { groupOrder: 1 } };
 
 const config: ReturnType<typeof defineConfig> = defineConfig({
   plugins: [packedLibrary],
@@ -23,14 +23,14 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
     testTimeout: 120_000,
     hookTimeout: 600_000, // some hooks install packages
     projects: [
-      ...realProjects(ONE_PER_CORE),
+      ...realProjects(THREE_AT_ONCE),
       {
         extends: true,
         test: {
           name: "node",
           include: ["test/real/node/*.test.ts"],
           maxConcurrency: 10,
-          ...ONE_PER_CORE,
+          ...THREE_AT_ONCE,
         },
       },
     ],

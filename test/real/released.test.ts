@@ -1,6 +1,6 @@
 // Both promises of docs/releases.md, for each folder in test/released.
 import { describe, it } from "vitest";
-import { entryPointsWithoutProgram } from "../released/library.ts";
+import { entryPointsWithoutProgram, hasProgramsOf } from "../released/library.ts";
 import { lostNames, PARTS_WITHOUT_FILES } from "../released/parts.ts";
 import { type Release, releases } from "../released/releases.ts";
 import { productIn } from "../released/workspace.ts";
@@ -16,7 +16,8 @@ describe("the packed product, for the users of all releases", { timeout: 300_000
 });
 
 describe.for(releases())("the packed product, for a user of release $name", { timeout: 300_000 }, (release) => {
-  const parts = Object.keys(release.names).filter((part) => !PARTS_WITHOUT_FILES.includes(part));
+  const copied = releases().some((later) => hasProgramsOf(later, release)) ? ["programs"] : [];
+  const parts = Object.keys(release.names).filter((part) => ![...PARTS_WITHOUT_FILES, ...copied].includes(part));
 
   it.concurrent.for(parts)("keeps the %s", async (part, { expect }) => {
     expect(await lostNames(productIn(packedProduct().project), release, part)).toEqual([]);

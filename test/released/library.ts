@@ -70,9 +70,18 @@ export async function programs(workspace: Workspace): Promise<readonly string[]>
 
 /** Entry points of the release that none of its programs imports. */
 export function entryPointsWithoutProgram({ folder, names }: Release): readonly string[] {
-  const sources = globSync(PROGRAMS, { cwd: folder }).map((file) => readFileSync(join(folder, file), "utf8"));
-  const imported = new Set(matchesIn(sources.join("\n"), / from "([^"]+)"/g));
+  const imported = new Set(matchesIn(sourcesIn(folder).join("\n"), / from "([^"]+)"/g));
   return namesAfter("entry point ", names["exports"] ?? []).filter((entry) => !imported.has(entry));
+}
+
+/** Whether a later release has the same programs and promises all their results, so that they need to run only for that one. */
+export function hasProgramsOf(later: Release, earlier: Release): boolean {
+  const promises = ({ folder, names }: Release) => new Set([...sourcesIn(folder), ...(names["programs"] ?? [])]);
+  return later.frozenAt > earlier.frozenAt && promises(later).isSupersetOf(promises(earlier));
+}
+
+function sourcesIn(folder: string): readonly string[] {
+  return globSync(PROGRAMS, { cwd: folder }).map((file) => readFileSync(join(folder, file), "utf8"));
 }
 
 /** Returns the command that checks the files and the declarations that they import. */
