@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { read } from "./markdown.ts";
+import { renderRace } from "../../src/cli/tables/race.ts";
+import { raceOfRunner } from "../../src/demo/race.ts";
+import { codeBlocks, read } from "./markdown.ts";
 import { pagesWithOutputs, withOutputs } from "./outputs.ts";
 
 const block = (line: string, output = ""): string => `\`\`\`console\n$ ${line}\n${output}\`\`\`\n`;
@@ -23,6 +25,13 @@ test.each([
 ])("the manual shows an output of %s", (command) =>
   expect(pagesWithOutputs().map(read).join("")).toContain(`\`\`\`console\n$ stalewatch ${command}`),
 );
+
+test("the README shows the race of the demo, without its cures", async () => {
+  const { races, delaySeconds } = await raceOfRunner(false);
+  const reports = races.map((race) => renderRace(race, delaySeconds * 1_000, undefined, { color: false }));
+  const shown = codeBlocks(read("README.md")).filter(({ language }) => language === "text");
+  expect(shown.map(({ text }) => text)).toEqual(reports.map((report) => report.split("\n  Cures:")[0]));
+});
 
 test("an old output is replaced", async () => {
   const line = "stalewatch explain image-pull | head -n 1";

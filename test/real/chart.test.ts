@@ -6,7 +6,7 @@ import { parse } from "yaml";
 import { builtInProfiles } from "../../src/monitor/profiles/index.ts";
 import { MIXIN_CONFIGS, ONLY_OF_RULES } from "./chart/mixin-configs.ts";
 import { namespaceAdmin } from "./chart/namespace-admin.ts";
-import { addPrometheus, readmeArguments, scrape, stackSpec } from "./chart/stack.ts";
+import { addPrometheus, installArguments, scrape, stackSpec } from "./chart/stack.ts";
 import { CHART, dashboardsOf, helm, installOperatorCrds, kubectl, MONITORING, objectsOf } from "./chart/tools.ts";
 import {
   clusterTools,
@@ -342,7 +342,7 @@ describeReal(
       expect(parse(data["config.yaml"] as string)).toMatchObject(values["config"] as object);
     });
 
-    test("is selected and scraped by a default kube-prometheus-stack after the command in the README", async () => {
+    test("is selected and scraped by a default kube-prometheus-stack after the command in the install guide", async () => {
       await addPrometheus(cluster, "main", stackSpec("stack"));
       const where = ["-n", "stalewatch", `--kubeconfig=${cluster.kubeconfig()}`];
       const alertmanagers = `${MONITORING}/namespaces/monitoring/alertmanagers`;
@@ -358,7 +358,7 @@ describeReal(
         spec,
       });
       onTestFinished(async () => void (await cluster.raw.delete(`${alertmanagers}/main`)));
-      const notes = await helm(...readmeArguments(), `--kubeconfig=${cluster.kubeconfig()}`);
+      const notes = await helm(...installArguments(), `--kubeconfig=${cluster.kubeconfig()}`);
       onTestFinished(async () => void (await helm("uninstall", "stalewatch", ...where)));
       expect(notes).toMatch(/Prometheus monitoring\/main selects the ServiceMonitor.*It selects the rules/s);
       expect(notes).not.toContain("Left to do");

@@ -25,16 +25,11 @@ const printed = blocks
 
 const RUN_ELSEWHERE = [
   "npm ci && npm run demo", // .ci/run
-  "npm ci && npm test",
   "npm ci && npm run executable", // test/long/packages/release-files.test.ts
   'export PATH="$PWD/release:$PATH"',
-  "stalewatch wait --fail-fast --logs -- helm upgrade ", // node/wait.test.ts
   "stalewatch race --crd ", // race.test.ts
-  "npm run image -- ",
-  "kubectl -n monitoring create secret ", // test/long/node/notification.test.ts
-  "kubectl -n monitoring patch alertmanager ",
-  "helm install ", // chart.test.ts
   "npm install ../stalewatch/", // installs the packed product
+  "npm ci && npm test", // .ci/run
 ];
 
 /** Rejects unless the exit code is 0. */

@@ -1,4 +1,4 @@
-// From the commands of the README to a webhook, with the real Prometheus Operator, Prometheus and Alertmanager as pods.
+// From the commands of the install guide to a webhook, with the real Prometheus Operator, Prometheus and Alertmanager as pods.
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
@@ -28,7 +28,7 @@ beforeAll(async () => {
 });
 afterAll(() => webhook?.[Symbol.asyncDispose]());
 
-/** Returns a copy of the chart whose alerts fire and are sent within seconds. Only the commands of the README install the original. */
+/** Returns a copy of the chart whose alerts fire and are sent within seconds. Only the commands of the install guide install the original. */
 function writeQuickChart(): string {
   const chart = join(node().directory, "quick-chart");
   cpSync(CHART, chart, { recursive: true });
@@ -58,8 +58,8 @@ async function doctor(): Promise<string> {
   return output;
 }
 
-test("the three commands of the README deliver the test alert", async () => {
-  const block = codeBlocks(read("README.md")).find(({ text }) => text.includes("helm install"))?.text ?? "";
+test("the three commands of the install guide deliver the test alert", async () => {
+  const block = codeBlocks(read("docs/install.md")).find(({ text }) => text.includes("helm install"))?.text ?? "";
   const commands = block.trim().split(/(?<!\\)\n/);
   expect(commands).toHaveLength(3);
   for (const command of commands) {

@@ -32,10 +32,10 @@ export async function addPrometheus(
   onTestFinished(async () => void (await cluster.raw.delete(`${collection}/${name}`)));
 }
 
-/** The arguments of `helm install` in the README. */
-export function readmeArguments(): string[] {
-  const [, command] = /^helm (install (?:.*\\\n)*.*)$/m.exec(readFileSync("README.md", "utf8")) ?? [];
-  if (command === undefined) throw new Error("README.md has no helm install");
+/** The arguments of `helm install` in the install guide. */
+export function installArguments(): string[] {
+  const [, command] = /^helm (install (?:.*\\\n)*.*)$/m.exec(readFileSync("docs/install.md", "utf8")) ?? [];
+  if (command === undefined) throw new Error("docs/install.md has no helm install");
   return command
     .replace("REPOSITORY", "registry.example.com/stalewatch")
     .replace("TAG", "20261225")
