@@ -32,7 +32,7 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "docs/reference/alerts.md": () => alertsDoc(read("docs/reference/alerts.md") ?? ""),
   "test/field/README.md": fieldCasesDoc,
   "docs/reference/metrics.md": metricsDoc,
-  "docs/metrics.md": metricNamesDoc,
+  "docs/metrics.md": () => metricNamesDoc(read("docs/metrics.md") ?? ""),
   "docs/reference/flags.md": renderFlagsPage,
   "docs/reference/checks.md": checksDoc,
   "docs/reference/controllers.md": () => controllersDoc(read("docs/reference/controllers.md") ?? ""),
