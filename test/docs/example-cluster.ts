@@ -47,6 +47,27 @@ export async function troubledCluster(): Promise<EmbeddedCluster> {
   return cluster;
 }
 
+/** Gives the operator of Backups its role. The embedded API server does not serve roles, but every real one does. */
+export function addRoles(cluster: EmbeddedCluster): void {
+  const group = "rbac.authorization.k8s.io";
+  const typeOf = (kind: string) => {
+    const namespaced = !kind.startsWith("Cluster");
+    return { group, version: "v1", kind, resource: `${kind.toLowerCase()}s`, namespaced };
+  };
+  for (const kind of ["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"]) cluster.register(typeOf(kind));
+  const name = "backup-operator";
+  const verbs = ["get", "list", "watch", "patch"];
+  cluster.objects.create(defineResource(typeOf("ClusterRole")), {
+    metadata: { name },
+    rules: [{ apiGroups: [BACKUPS.group], resources: ["backups", "backups/status"], verbs }],
+  });
+  cluster.objects.create(defineResource(typeOf("ClusterRoleBinding")), {
+    metadata: { name },
+    roleRef: { apiGroup: group, kind: "ClusterRole", name },
+    subjects: [{ kind: "ServiceAccount", namespace: "backups", name }],
+  });
+}
+
 /** `outcome` is a value of `OUTCOME_ANNOTATION`. */
 export function addJob(cluster: EmbeddedCluster, metadata: { namespace: string; name: string }, outcome: string): void {
   const containers = [{ name: "main", image: "example.com/shop:v2" }];
@@ -79,7 +100,7 @@ async function addOperator(cluster: EmbeddedCluster): Promise<{ ignoreChangeOf(n
   cluster.register({ ...BACKUPS, subresources: ["status"] });
   cluster.objects.create(resources.deployments, {
     metadata: { namespace: "backups", name: "backup-operator" },
-    spec: { replicas: 1 },
+    spec: { replicas: 1, template: { spec: { serviceAccountName: "backup-operator" } } },
     status: { observedGeneration: 1, replicas: 1, readyReplicas: 1 },
   });
   const backups = defineResource(BACKUPS);

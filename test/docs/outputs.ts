@@ -10,7 +10,7 @@ import { startSidecar } from "../monitor/sidecar/rig.ts";
 import { fakePrometheus } from "../monitor/tune/fake-prometheus.ts";
 import { scrapes } from "../monitor/tune/scrapes.ts";
 import { LoopbackServer } from "../runtime/kube/loopback-server.ts";
-import { addJob, emptyCluster, troubledCluster } from "./example-cluster.ts";
+import { addJob, addRoles, emptyCluster, troubledCluster } from "./example-cluster.ts";
 import { documents, read } from "./markdown.ts";
 import { afterFailedJob, aroundFailingHook, withRefusedOperator } from "./readme-scenes.ts";
 import { runIn } from "./run-in.ts";
@@ -73,6 +73,7 @@ async function outputOf(line: string): Promise<string> {
 
 async function inTroubledCluster(argv: readonly string[], terminal: Terminal): Promise<void> {
   await using cluster = await troubledCluster();
+  addRoles(cluster);
   await runIn(cluster, argv, terminal);
 }
 
