@@ -166,7 +166,7 @@ describe("stalewatch record", () => {
     const again = await record("there", async () => {});
     expect(again).toMatchObject({
       code: 1,
-      err: expect.stringContaining("there already exists: choose another name"),
+      err: `error: ${join(folder, "there")} already exists: choose another name\n`,
     });
     expect(readFileSync(join(folder, "there"), "utf8")).toBe("x");
   });

@@ -163,9 +163,12 @@ export class RecordingFile {
 }
 
 function unwritable(path: string, error: unknown): StalewatchError {
-  const exists = (error as NodeJS.ErrnoException).code === "EEXIST";
-  const message = exists ? `${oneLine(path)} already exists` : `cannot write ${oneLine(path)}: ${fileProblem(error)}`;
-  const remedy = exists ? "choose another name" : "check the path, its permissions and the free space";
+  if ((error as NodeJS.ErrnoException).code === "EEXIST") {
+    // The cause would only repeat the message.
+    return new StalewatchError("FILE_UNWRITABLE", `${oneLine(path)} already exists`, "choose another name");
+  }
+  const message = `cannot write ${oneLine(path)}: ${fileProblem(error)}`;
+  const remedy = "check the path, its permissions and the free space";
   return new StalewatchError("FILE_UNWRITABLE", message, remedy, { cause: error });
 }
 
