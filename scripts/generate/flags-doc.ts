@@ -1,12 +1,12 @@
 import type { Command } from "../../src/cli/commands/definition.ts";
-import { connectionFlags } from "../../src/cli/flags/connection.ts";
-import { defaultOf, type Flag, type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
+import { defaultOf, type Flag, FLAG_GROUPS, type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
 import { variableOf } from "../../src/cli/flags/settings.ts";
 import { commands } from "../../src/cli/main.ts";
 
 /** A flag, and the commands in which it has the same meaning and default. */
 interface Row {
   readonly name: string;
+  readonly topic: string;
   readonly cells: string;
   readonly commands: string[];
 }
@@ -17,8 +17,8 @@ type Entry = Pick<Command<unknown>, "argument"> & {
   readonly flags: FlagTable;
 };
 
-const CONNECTION = new Set(["kubeconfig", "context", ...Object.values(connectionFlags as FlagTable).map(nameOf)]);
 const OTHER = "Other shared flags";
+const TOPICS: readonly string[] = [...FLAG_GROUPS, OTHER];
 
 /** Generates docs/reference/flags.md. A flag that several commands share has one row. */
 export async function renderFlagsPage(): Promise<string> {
@@ -27,7 +27,7 @@ export async function renderFlagsPage(): Promise<string> {
   );
   const rows = rowsOf(entries);
   const shared = rows.filter((row) => row.commands.length > 1);
-  const topics = Map.groupBy(shared.toSorted(byTopic), topicOf);
+  const topics = Map.groupBy(shared.toSorted(byTopic), ({ topic }) => topic);
   return `# Commands and flags
 
 | command | purpose |
@@ -63,7 +63,7 @@ function rowsOf(entries: readonly Entry[]): readonly Row[] {
   for (const { name, flags } of entries) {
     for (const flag of Object.values(flags).filter(({ hidden }) => !hidden)) {
       const cells = cellsOf(flag);
-      const row = rows.get(cells) ?? { name: nameOf(flag), cells, commands: [] };
+      const row = rows.get(cells) ?? { name: nameOf(flag), topic: flag.group ?? OTHER, cells, commands: [] };
       row.commands.push(name);
       rows.set(cells, row);
     }
@@ -84,16 +84,10 @@ function cellsOf(flag: Flag<unknown>): string {
   ].join(" | ");
 }
 
-function topicOf({ name }: Row): string {
-  if (CONNECTION.has(name)) return "Connection";
-  if (name.startsWith("target")) return "Targets";
-  return name.startsWith("prometheus") ? "Prometheus" : OTHER;
-}
-
 /** Puts the flags without a topic last, in the order of their names. */
 function byTopic(a: Row, b: Row): number {
-  const key = (row: Row): string => (topicOf(row) === OTHER ? row.name : "");
-  return key(a).localeCompare(key(b), "en");
+  if (a.topic === OTHER && b.topic === OTHER) return a.name.localeCompare(b.name, "en");
+  return TOPICS.indexOf(a.topic) - TOPICS.indexOf(b.topic);
 }
 
 function commandSection(

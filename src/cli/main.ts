@@ -11,70 +11,89 @@ import { note, systemTerminal, type Terminal, warn } from "./terminal.ts";
 
 type AnyCommand = Command<Record<string, never>>;
 
+/** The commands under the headings of the help. */
+const COMMANDS_BY_TASK: Readonly<Record<string, readonly CommandEntry[]>> = {
+  "Find stale caches": [
+    {
+      name: "lag",
+      summary: "Show how stale caches are, and how long controllers take",
+      load: () => import("./commands/lag.ts"),
+    },
+    {
+      name: "race",
+      summary: "Find what a controller does wrong when its cache is stale",
+      load: () => import("./commands/race.ts"),
+    },
+  ],
+  "Check controllers": [
+    {
+      name: "controllers",
+      summary: "Show which controllers have stopped answering",
+      load: () => import("./commands/controllers.ts"),
+    },
+    {
+      name: "tune",
+      summary: "Recommend a sync period and a number of workers",
+      load: () => import("./commands/tune.ts"),
+    },
+  ],
+  "Check Jobs": [
+    {
+      name: "jobs",
+      summary: "List stuck and failed Jobs in a cluster or in files",
+      load: () => import("./commands/jobs.ts"),
+    },
+    {
+      name: "cronjobs",
+      summary: "List CronJobs with their last and next runs",
+      load: () => import("./commands/cronjobs.ts"),
+    },
+    {
+      name: "wait",
+      summary: "Wait for Jobs, and say why if one fails or is stuck",
+      load: () => import("./commands/wait.ts"),
+    },
+  ],
+  "Monitor a cluster": [
+    {
+      name: "run",
+      summary: "Run the sidecar, which serves metrics and a status page",
+      load: () => import("./commands/run.ts"),
+    },
+    {
+      name: "doctor",
+      summary: "Check permissions, targets, alerts, clocks and tracing",
+      load: () => import("./commands/doctor.ts"),
+    },
+    { name: "rules", summary: "Print the alert rules with your settings", load: () => import("./commands/rules.ts") },
+    {
+      name: "dashboards",
+      summary: "Print the Grafana dashboards with your settings",
+      load: () => import("./commands/dashboards.ts"),
+    },
+  ],
+  "Record an incident": [
+    { name: "record", summary: "Save watch events to a file, for replay", load: () => import("./commands/record.ts") },
+    {
+      name: "replay",
+      summary: "Show when problems began and ended in a recording",
+      load: () => import("./commands/replay.ts"),
+    },
+  ],
+  "Other commands": [
+    { name: "demo", summary: "Show Stalewatch at work, without a cluster", load: () => import("./commands/demo.ts") },
+    { name: "explain", summary: "Explain a check, a reason or an alert", load: () => import("./commands/explain.ts") },
+    { name: "version", summary: "Print version information", load: () => import("./commands/version.ts") },
+    {
+      name: "completion",
+      summary: "Print a script for shell completion",
+      load: () => import("./commands/completion.ts"),
+    },
+  ],
+};
+
 /** All commands, in the order of the help. */
-export const commands: readonly CommandEntry[] = [
-  { name: "run", summary: "Run the sidecar", load: () => import("./commands/run.ts") },
-  { name: "demo", summary: "Show Stalewatch at work, without a cluster", load: () => import("./commands/demo.ts") },
-  {
-    name: "controllers",
-    summary: "Show which controllers have stopped answering",
-    load: () => import("./commands/controllers.ts"),
-  },
-  {
-    name: "jobs",
-    summary: "List stuck and failed Jobs in a cluster or in files",
-    load: () => import("./commands/jobs.ts"),
-  },
-  {
-    name: "wait",
-    summary: "Wait for Jobs, and say why if one fails or is stuck",
-    load: () => import("./commands/wait.ts"),
-  },
-  {
-    name: "cronjobs",
-    summary: "List CronJobs with their last and next runs",
-    load: () => import("./commands/cronjobs.ts"),
-  },
-  {
-    name: "lag",
-    summary: "Show the lag of caches and the delay of controllers",
-    load: () => import("./commands/lag.ts"),
-  },
-  {
-    name: "race",
-    summary: "Find what a controller does wrong when its cache is stale",
-    load: () => import("./commands/race.ts"),
-  },
-  {
-    name: "tune",
-    summary: "Recommend a sync period and a number of workers",
-    load: () => import("./commands/tune.ts"),
-  },
-  {
-    name: "explain",
-    summary: "Explain a check, a reason or an alert",
-    load: () => import("./commands/explain.ts"),
-  },
-  {
-    name: "doctor",
-    summary: "Check permissions, targets, clocks and tracing",
-    load: () => import("./commands/doctor.ts"),
-  },
-  { name: "record", summary: "Save watch events to a file", load: () => import("./commands/record.ts") },
-  { name: "replay", summary: "Evaluate a recording", load: () => import("./commands/replay.ts") },
-  { name: "rules", summary: "Print the alert rules with your settings", load: () => import("./commands/rules.ts") },
-  {
-    name: "dashboards",
-    summary: "Print the Grafana dashboards with your settings",
-    load: () => import("./commands/dashboards.ts"),
-  },
-  { name: "version", summary: "Print version information", load: () => import("./commands/version.ts") },
-  {
-    name: "completion",
-    summary: "Print a script for shell completion",
-    load: () => import("./commands/completion.ts"),
-  },
-];
+export const commands: readonly CommandEntry[] = Object.values(COMMANDS_BY_TASK).flat();
 
 export interface MainOptions {
   readonly terminal?: Terminal;
@@ -96,17 +115,14 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
   const isVersion = argv[0] === "--version" || argv[0] === "-V";
   let args = isVersion ? ["version", ...argv.slice(1)] : await withCommandFirst(argv, commands);
   const selected = args[0] === "help" ? args[1] : args[0];
-  const program = strict(new Parser("stalewatch"), terminal)
-    .description("Finds Kubernetes controllers that have stopped answering, stuck Jobs and stale caches.")
-    .usage("COMMAND [flags]")
-    .addHelpText("after", '\nUse "stalewatch COMMAND --help" for more information about a command.');
+  const program = programOf(terminal);
   let exitCode: number = EXIT.success;
   let aliases: readonly Alias[] = [];
-  for (const { name, summary, load } of commands) {
-    const parser = strict(program.command(name), terminal).description(summary);
-    if (name !== selected) continue;
-    const command = (await load()).command as AnyCommand;
-    aliases = aliasesOf(name, command.flags);
+  const entry = commands.find(({ name }) => name === selected);
+  const parser = program.commands.find((other) => other.name() === selected);
+  if (entry && parser) {
+    const command = (await entry.load()).command as AnyCommand;
+    aliases = aliasesOf(entry.name, command.flags);
     declare(parser, command, aliases);
     args = withLongFlags(args, command.flags);
     parser.action(async () => {
@@ -128,6 +144,21 @@ async function dispatch(argv: readonly string[], { terminal, signal }: MainOptio
     throw usageError(error, program, selected, aliases, terminal);
   }
   return exitCode;
+}
+
+/** Returns a parser with all commands but without their flags, so that no command is loaded. */
+function programOf(terminal: Terminal): Parser {
+  const program = strict(new Parser("stalewatch"), terminal)
+    .description("Finds stale caches, stopped controllers and stuck Jobs in Kubernetes.")
+    .usage("COMMAND [flags]")
+    .addHelpText("after", '\nNew here? Start with "stalewatch demo".')
+    .addHelpText("after", 'Use "stalewatch COMMAND --help" for the flags and examples of a command.');
+  for (const [task, entries] of Object.entries(COMMANDS_BY_TASK)) {
+    program.commandsGroup(`${task}:`);
+    for (const { name, summary } of entries) strict(program.command(name), terminal).description(summary);
+  }
+  // This command joins the last group.
+  return program.helpCommand("help [COMMAND]", "Show the help of a command");
 }
 
 /** The argument may be the end of a value such as `Bearer TOKEN`, so no message must quote it. */
@@ -164,9 +195,9 @@ async function settingsOf(
   return settings;
 }
 
-function declare(parser: Parser, { flags, argument, examples }: AnyCommand, aliases: readonly Alias[]): void {
+function declare(parser: Parser, { flags, argument, usage, examples }: AnyCommand, aliases: readonly Alias[]): void {
   if (argument) parser.argument(...argument);
-  parser.usage(`${argument ? `${argument[0].replace(/^<(.*)>$/, "$1")} ` : ""}[flags]`);
+  parser.usage(usage ?? `${argument ? `${argument[0].replace(/^<(.*)>$/, "$1")} ` : ""}[flags]`);
   declareFlags(parser, flags);
   declareFlags(parser, Object.fromEntries(aliases.map(({ flag }) => [nameOf(flag), flag])));
   const title = examples.length === 1 ? "Example" : "Examples";
@@ -179,7 +210,9 @@ function strict(parser: Parser, terminal: Terminal): Parser {
     .exitOverride()
     .showSuggestionAfterError(false)
     .allowExcessArguments(false)
+    .helpOption("-h, --help", "show this help")
     .configureHelp({
+      minWidthToWrap: 30, // the longest flag leaves 35 of 80 columns
       styleTitle: (title) => (title === "Options:" ? "Flags:" : title),
       optionTerm: ({ flags }) => flags.replace(" [true|false]", "").replace(/<(.*)>/, "$1"),
     })

@@ -2,9 +2,19 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { clusterFlags } from "../../src/cli/flags/common.ts";
+import { type FlagTable, nameOf } from "../../src/cli/flags/definition.ts";
 import { commands } from "../../src/cli/main.ts";
 import { memoryTerminal } from "./memory-terminal.ts";
 import { runCommand, stalewatch } from "./run-command.ts";
+
+/** Returns the headings of a help, each with the names of its commands or flags. */
+function sectionsOf(help: string): readonly { heading: string; names: readonly string[] }[] {
+  return [...help.matchAll(/^(\S.*):\n((?: .*\n)+)/gm)].map(([, heading = "", lines = ""]) => ({
+    heading,
+    names: [...lines.matchAll(/^ {2}(?:-\w, )?(\S+)/gm)].map(([, name = ""]) => name),
+  }));
+}
 
 describe("stalewatch", () => {
   it("prints its commands, with and without --help", async () => {
@@ -15,6 +25,31 @@ describe("stalewatch", () => {
     for (const { name, summary } of commands) {
       expect(bare.out).toMatch(new RegExp(`^  ${name} .*${summary.slice(0, 20)}`, "m"));
     }
+  });
+
+  it("lists every command under a task, with stale caches first", async () => {
+    const { out } = await stalewatch("--help");
+    const tasks = sectionsOf(out).filter(({ heading }) => heading !== "Flags");
+    expect(tasks[0]).toEqual({ heading: "Find stale caches", names: ["lag", "race"] });
+    expect(tasks.map(({ heading }) => heading)).not.toContain("Commands");
+    expect(tasks.flatMap(({ names }) => names)).toEqual([...commands.map(({ name }) => name), "help"]);
+  });
+
+  it.each(["lag", "controllers", "jobs", "cronjobs", "wait", "run", "doctor", "record"])(
+    "%s --help starts with its own flags, and ends with those for the connection",
+    async (name) => {
+      const { out } = await stalewatch(name, "--help");
+      const groups = sectionsOf(out).filter(({ names }) => names[0]?.startsWith("--"));
+      const connection = Object.values(clusterFlags as FlagTable).map((flag) => `--${nameOf(flag)}`);
+      expect(groups[0]?.heading).toBe("Flags");
+      expect(groups.at(-1)).toEqual({ heading: "Connection", names: expect.arrayContaining(connection) });
+    },
+  );
+
+  it("wraps the help with the longest flags at 80 columns", async () => {
+    const { out } = await runCommand(["run", "--help"], { ...memoryTerminal(), columns: 80 });
+    expect(out).toContain("--watch-resource");
+    expect(out.split("\n").filter((line) => line.length > 80)).toEqual([]);
   });
 
   it.each(commands.map(({ name }) => name))("%s --help has an example", async (name) => {

@@ -153,6 +153,6 @@ it("has a section in docs/reference/flags.md for each command, and one row for a
   for (const { name } of commands) expect(page).toContain(`\n## ${name}\n`);
   expect(page).toContain("| `--step DURATION` |");
   expect(page.match(/^\| `--kubeconfig FILE` .*\| (.*) \|$/gm)).toEqual([
-    expect.stringContaining("| run, controllers, jobs,"),
+    expect.stringContaining("| lag, controllers, jobs,"),
   ]);
 });

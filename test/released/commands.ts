@@ -10,7 +10,7 @@ export async function commands(workspace: Workspace, promised: readonly string[]
   const { bin } = JSON.parse(workspace.read(`${PACKAGE}/package.json`)) as { bin: Record<string, string> };
   const installed = Object.keys(bin).filter((name) => existsSync(workspace.path(`node_modules/.bin/${name}`)));
   const names = installed.map((name) => `executable ${name}`);
-  const [, list = ""] = (await workspace.stalewatchOutput("--help")).split("Commands:");
+  const list = await workspace.stalewatchOutput("--help");
   for (const command of new Set([...matchesIn(list, /^ {2}([a-z-]+) {2}/gm), ...namesAfter("command ", promised)])) {
     const { code, stdout: help } = await workspace.stalewatch(command, "--help");
     if (code !== 0 || !/^Usage: \S+ (?!COMMAND)/.test(help)) continue;

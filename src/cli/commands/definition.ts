@@ -9,6 +9,8 @@ export interface Command<S> {
   readonly fileFlags?: FlagTable;
   /** A positional argument: "<FILE>" if it is required, otherwise "[FILE]", or "[FILE...]" for several. */
   readonly argument?: readonly [usage: string, help: string];
+  /** What follows the command in the first line of its help. Defaults to the argument and "[flags]". */
+  readonly usage?: string;
   readonly examples: readonly string[];
   /** Set if standard error is a log. Remarks about the settings then go there. */
   openLog?(settings: S, terminal: Terminal): Log;

@@ -56,7 +56,7 @@ const monitorFlags: Flags<MonitorSettings> = {
   ...prometheusFlags,
   targetIntervalMs: { ...targetFlags.targetIntervalMs, default: INTERVAL_MS },
   probeIntervalMs: { ...runFlags.probeIntervalMs, default: INTERVAL_MS },
-  ...pickFlags(runFlags, ["lagBudgetMs", "qps", "burst", "kubeconfig", "context", "config"]),
+  ...pickFlags(runFlags, ["lagBudgetMs", "config", "kubeconfig", "context", "qps", "burst"]),
 };
 
 export const command: Command<LagSettings> = {

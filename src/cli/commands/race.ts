@@ -66,6 +66,7 @@ export const command: Command<RaceSettings> = {
     "[PROGRAM...]",
     `after --, the controller and its arguments. It gets its cluster in KUBECONFIG, and for ${KUBECONFIG_PLACEHOLDER}`,
   ],
+  usage: "[flags] -- PROGRAM [ARGS]",
   examples: [
     "stalewatch race --crd config/crd/bases --apply config/samples/cluster.yaml -- ./bin/manager",
     "stalewatch race --crd crds.yaml --scenario ./scale.sh --resource pods --delay 3s -- ./bin/manager",

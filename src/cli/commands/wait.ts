@@ -74,6 +74,7 @@ export const command: Command<WaitSettings> = {
     "[job/NAME...]",
     "the Jobs to wait for, which need not exist yet; NAME works too, and - reads them from standard input. With -- COMMAND, it runs the command, and explains the Jobs that start meanwhile",
   ],
+  usage: "[job/NAME...] [flags] [-- COMMAND]",
   examples: [
     "stalewatch wait job/migrate -n shop --timeout 10m",
     "stalewatch wait job/migrate job/seed --fail-fast --logs",

@@ -1,7 +1,7 @@
 import { isTimeZone, type OwnerOptions } from "../../monitor/objects/index.ts";
 import type { ThresholdRules } from "../../monitor/findings/index.ts";
 import { connectionFlags, type ConnectionSettings } from "./connection.ts";
-import { duration, flag, type Flag, type Flags, text, toggle, type ValueType } from "./definition.ts";
+import { duration, flag, type Flag, type Flags, inGroup, text, toggle, type ValueType } from "./definition.ts";
 import { namespacesFlag } from "./names.ts";
 import { ownersFlag } from "./owners.ts";
 import { thresholdsFlag } from "./thresholds.ts";
@@ -12,12 +12,12 @@ export interface KubeconfigSettings {
   readonly context?: string;
 }
 
-export const kubeconfigFlags: Flags<KubeconfigSettings> = {
+export const kubeconfigFlags: Flags<KubeconfigSettings> = inGroup("Connection", {
   kubeconfig: flag("--kubeconfig FILE", "path to the kubeconfig file", text, {
     defaultHelp: "KUBECONFIG, the pod's service account or ~/.kube/config",
   }),
   context: flag("--context NAME", "kubeconfig context", text, { defaultHelp: "the current context" }),
-};
+});
 
 export type ClusterSettings = KubeconfigSettings & ConnectionSettings;
 
@@ -47,7 +47,7 @@ export const cronFlags: Flags<CronSettings> = {
     "--cron-time-zone ZONE",
     "time zone of kube-controller-manager, which applies to CronJobs without spec.timeZone",
     { parse: parseTimeZone },
-    { defaultHelp: "a zone that fits the runs of each CronJob" },
+    { group: "Checks", defaultHelp: "a zone that fits the runs of each CronJob" },
   ),
 };
 
@@ -90,7 +90,7 @@ const requestTimeout: ValueType<number> = {
 
 /** The other flags would have no effect with `--sidecar`, so `conflicts` rejects them. */
 export function sidecarFlags(conflicts: readonly string[]): Flags<SidecarSettings> {
-  return {
+  return inGroup("Connection", {
     sidecar: flag("--sidecar URL", "query the status API of a running sidecar, such as http://127.0.0.1:8083", text, {
       conflicts,
     }),
@@ -102,5 +102,5 @@ export function sidecarFlags(conflicts: readonly string[]): Flags<SidecarSetting
         defaultHelp: "30s, not counting a login by a credential plugin",
       },
     ),
-  };
+  });
 }

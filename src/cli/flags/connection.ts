@@ -1,5 +1,5 @@
 import type { ConnectionOverrides } from "../../runtime/kube/index.ts";
-import { flag, type Flag, type Flags, integer, list, toggle, type ValueType } from "./definition.ts";
+import { flag, type Flag, type Flags, inGroup, integer, list, toggle, type ValueType } from "./definition.ts";
 
 export interface ConnectionSettings extends ConnectionOverrides {
   readonly verbosity?: number;
@@ -16,9 +16,9 @@ function textFlag(usage: string, help: string): Flag<string> {
 }
 
 /** The flags with which kubectl overrides a kubeconfig. */
-export const connectionFlags: Flags<ConnectionSettings> = {
-  clusterName: textFlag("--cluster NAME", "kubeconfig cluster"),
-  userName: textFlag("--user NAME", "kubeconfig user"),
+export const connectionFlags: Flags<ConnectionSettings> = inGroup("Connection", {
+  clusterName: textFlag("--cluster NAME", "kubeconfig cluster to use instead of that of the context"),
+  userName: textFlag("--user NAME", "kubeconfig user to use instead of that of the context"),
   server: textFlag("-s, --server URL", "address of the API server"),
   token: textFlag("--token TOKEN", "bearer token for the API server"),
   as: textFlag("--as USER", "user to impersonate"),
@@ -36,4 +36,4 @@ export const connectionFlags: Flags<ConnectionSettings> = {
   verbosity: flag("-v, --v LEVEL", "verbosity; 6 or higher prints each request to the API server", integer(0, 99), {
     only: "flag",
   }),
-};
+});

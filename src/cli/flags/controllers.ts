@@ -10,6 +10,7 @@ import { type Entry, readEntries } from "./yaml.ts";
 export const controllersFlag: Flag<readonly Profile[]> = {
   usage: "--controllers FILE",
   help: "YAML file with profiles of more controllers to check",
+  group: "Checks",
   default: [],
   defaultHelp: "the built-in profiles",
   repeatable: true,

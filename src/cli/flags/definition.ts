@@ -9,6 +9,11 @@ import {
 } from "../../runtime/base/index.ts";
 import { UsageError } from "../errors.ts";
 
+/** The headings of flags in the help and in the docs, in their order. */
+export const FLAG_GROUPS = ["Checks", "Targets", "Prometheus", "Endpoints", "Logging", "Connection"] as const;
+
+type FlagGroup = (typeof FLAG_GROUPS)[number];
+
 /**
  * One setting. Users set it with the flag, with a STALEWATCH_ variable or in the configuration file. Flags are written as in the help:
  * "-n, --namespace NAMESPACE", or "--all" for a switch.
@@ -17,6 +22,8 @@ export interface Flag<T> {
   readonly usage: string;
   /** A fragment without a full stop. */
   readonly help: string;
+  /** Flags without a group come first in the help. */
+  readonly group?: FlagGroup;
   readonly default?: T;
   /** Describes what happens without the flag, if `default` does not. */
   readonly defaultHelp?: string;
@@ -61,13 +68,18 @@ export function pickFlags<F, K extends keyof F>(flags: F, keys: readonly K[]): P
   return Object.fromEntries(keys.map((key) => [key, flags[key]])) as Pick<F, K>;
 }
 
+export function inGroup<S>(group: FlagGroup, flags: Flags<S>): Flags<S> {
+  const entries = Object.entries(flags as FlagTable);
+  return Object.fromEntries(entries.map(([key, flag]) => [key, { ...flag, group }])) as Flags<S>;
+}
+
 /** Converts between a value and its text. */
 export interface ValueType<T> {
   readonly parse: (text: string) => T;
   readonly format?: (value: T) => string;
 }
 
-type FlagOptions<T> = Pick<Flag<T>, "default" | "defaultHelp" | "only" | "conflicts" | "split">;
+type FlagOptions<T> = Pick<Flag<T>, "group" | "default" | "defaultHelp" | "only" | "conflicts" | "split">;
 
 export function flag<T>(usage: string, help: string, type: ValueType<T>, options: FlagOptions<T> = {}): Flag<T> {
   return {
@@ -177,15 +189,21 @@ export function parseFlag<T>(flag: Flag<T>, texts: readonly string[], where: str
 }
 
 export function declareFlags(command: Command, flags: FlagTable): void {
-  for (const flag of Object.values(flags)) {
+  // Commander prints the groups in the order of their first flags.
+  for (const flag of Object.values(flags).toSorted((a, b) => positionOf(a) - positionOf(b))) {
     if (flag.only === "file" || flag.withoutFlag) continue;
     // Commander marks the value of a flag with brackets.
     const usage = / [A-Z]/.test(flag.usage) ? flag.usage.replace(/ ([A-Z].*)$/, " <$1>") : `${flag.usage} [true|false]`;
     const option = command.createOption(usage, helpOf(flag)).conflicts((flag.conflicts ?? []).map(attributeOf));
     option.negate = false; // --no-headers is a flag of its own
     if (flag.repeatable) option.argParser((text: string, before: string[] | undefined) => [...(before ?? []), text]);
+    if (flag.group) option.helpGroup(`${flag.group}:`);
     command.addOption(option.hideHelp(flag.hidden ?? false));
   }
+}
+
+function positionOf({ group }: Flag<unknown>): number {
+  return group === undefined ? -1 : FLAG_GROUPS.indexOf(group);
 }
 
 /** Name under which commander returns the value of a flag. */

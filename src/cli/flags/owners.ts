@@ -16,6 +16,7 @@ import { type Entry, readEntries } from "./yaml.ts";
 export const ownersFlag: Flag<OwnerOptions> = {
   usage: "--owners captf|generic|FILE",
   help: "also check custom resources that own Jobs: captf (Cluster API provider for Terraform), generic (all types that own a Job) or the types in a YAML file",
+  group: "Checks",
   default: { ownerRules: [], discoverOwners: false },
   defaultHelp: "",
   repeatable: true,

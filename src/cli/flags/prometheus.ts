@@ -1,5 +1,5 @@
 import { UsageError } from "../errors.ts";
-import { flag, type Flags, list, text } from "./definition.ts";
+import { flag, type Flags, inGroup, list, text } from "./definition.ts";
 import { splitPairs } from "./lists.ts";
 
 type Header = readonly [name: string, value: string];
@@ -18,7 +18,7 @@ export interface PrometheusSettings {
   readonly prometheusKeyFile?: string;
 }
 
-export const prometheusFlags: Flags<PrometheusSettings> = {
+export const prometheusFlags: Flags<PrometheusSettings> = inGroup("Prometheus", {
   prometheus: flag("--prometheus URL", "read the metrics of controllers from this Prometheus", text),
   prometheusSelector: flag("--prometheus-selector MATCHERS", 'labels of the controllers, such as job="orders"', {
     parse: (matchers) => text.parse(matchers).replace(/^\{(.*)\}$/, "$1"),
@@ -35,7 +35,7 @@ export const prometheusFlags: Flags<PrometheusSettings> = {
   prometheusCaFile: flag("--prometheus-ca-file FILE", "CA certificates of Prometheus", text),
   prometheusCertFile: flag("--prometheus-cert-file FILE", "client certificate for Prometheus", text),
   prometheusKeyFile: flag("--prometheus-key-file FILE", "key for --prometheus-cert-file", text),
-};
+});
 
 /** The HTTP client sets these. */
 const RESERVED = /^(?:connection|content-length|expect|keep-alive|transfer-encoding|upgrade)$/;

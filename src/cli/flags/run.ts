@@ -18,6 +18,7 @@ import {
   durationOrZero,
   flag,
   type Flags,
+  inGroup,
   integer,
   list,
   number,
@@ -35,7 +36,7 @@ export interface LogSettings {
   readonly logFormat?: "json" | "text";
 }
 
-export const logFlags: Flags<LogSettings> = {
+export const logFlags: Flags<LogSettings> = inGroup("Logging", {
   logLevel: flag(
     "--log-level LEVEL",
     "minimum level: debug, info, warn or error",
@@ -47,7 +48,7 @@ export const logFlags: Flags<LogSettings> = {
   logFormat: flag("--log-format FORMAT", "json or text", oneOf("json", "text"), {
     defaultHelp: "text on a terminal, otherwise json",
   }),
-};
+});
 
 export function openLog({ logLevel: level, logFormat }: LogSettings, terminal: Terminal): Log {
   return createLog({
@@ -83,7 +84,7 @@ export type RunSettings = KubeconfigSettings &
   PrometheusSettings &
   LogSettings & { readonly config?: string };
 
-/** The flags of `run`, in the order of its help. Their properties are the options of `Sidecar`. */
+/** The flags of `run`. Their properties are the options of `Sidecar`. */
 export const runFlags: Flags<RunSettings> = {
   ...kubeconfigFlags,
   namespaces: namespacesFlag("namespaces to watch"),
@@ -104,7 +105,7 @@ export const runFlags: Flags<RunSettings> = {
   lagBudgetMs: flag("--lag-budget DURATION", "lag up to which a cache counts as fresh", duration, {
     default: defaults.lagBudgetMs,
   }),
-  strictReadiness: toggle("--strict-readiness", "fail /readyz while a cache is stale"),
+  strictReadiness: toggle("--strict-readiness", "fail /readyz while a cache is stale", { group: "Endpoints" }),
   concurrency: {
     ...flag("--concurrency N", "no effect, because evaluation is synchronous", integer(1, 1_000), {
       default: defaults.concurrency,
@@ -116,10 +117,12 @@ export const runFlags: Flags<RunSettings> = {
     "maximum requests per second to the API server; watches and discovery do not count",
     number(0.1, 10_000),
     {
+      group: "Connection",
       default: 20,
     },
   ),
   burst: flag("--kube-api-burst N", "maximum burst of requests to the API server", integer(1, 10_000), {
+    group: "Connection",
     default: 30,
   }),
   stateDir: flag(
@@ -155,30 +158,31 @@ export const runFlags: Flags<RunSettings> = {
   ...targetFlags,
   ...prometheusFlags,
   metricsBindAddress: flag("--metrics-bind-address ADDRESS", "address for /metrics; 0 disables it", text, {
+    group: "Endpoints",
     defaultHelp: ":8444 in a pod, otherwise 127.0.0.1:8444",
   }),
   metricsSecure: toggle(
     "--metrics-secure",
     "require HTTPS and the token of a user who may get the nonResourceURL /metrics; false serves plain HTTP to everyone",
-    { defaultHelp: "false on loopback addresses, otherwise true" },
+    { group: "Endpoints", defaultHelp: "false on loopback addresses, otherwise true" },
   ),
   metricsCertDir: flag(
     "--metrics-cert-dir DIR",
     "folder with tls.crt and tls.key for HTTPS; they are reloaded when they change",
     text,
-    { defaultHelp: "a self-signed certificate" },
+    { group: "Endpoints", defaultHelp: "a self-signed certificate" },
   ),
   healthProbeBindAddress: flag(
     "--health-probe-bind-address ADDRESS",
     "address for /healthz and /readyz; 0 disables them",
     text,
-    { default: ":8082" },
+    { group: "Endpoints", default: ":8082" },
   ),
   statusBindAddress: flag(
     "--status-bind-address ADDRESS",
     "address for the status page and /api/v1, or 0 to disable them; unless it is a loopback address, it is protected like /metrics",
     text,
-    { default: "127.0.0.1:8083" },
+    { group: "Endpoints", default: "127.0.0.1:8083" },
   ),
   ...logFlags,
   traceNoop: toggle("--trace-noop", "also export traces of reconciles that changed nothing"),

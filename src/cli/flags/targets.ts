@@ -17,7 +17,7 @@ import { UsageError } from "../errors.ts";
 import { connectPrometheus } from "../clients/prometheus.ts";
 import { loginOf } from "../clients/prometheus-login.ts";
 import { LOOPBACK } from "../clients/query.ts";
-import { boolean, duration, flag, type Flags, list, oneOf, text, toggle } from "./definition.ts";
+import { boolean, duration, flag, type Flags, inGroup, list, oneOf, text, toggle } from "./definition.ts";
 import type { PrometheusSettings } from "./prometheus.ts";
 import { Entry } from "./yaml.ts";
 
@@ -42,7 +42,7 @@ export interface TargetSettings {
   readonly targetSpecs: readonly TargetSpec[];
 }
 
-export const targetFlags: Flags<TargetSettings> = {
+export const targetFlags: Flags<TargetSettings> = inGroup("Targets", {
   target: list(
     "--target NAME=URL",
     "also monitor the caches of another process; instead of a URL, you can name an API server path, a Service or a pod label; NAME:all=URL says that its caches have no namespaces or selectors (docs/targets.md)",
@@ -71,7 +71,7 @@ export const targetFlags: Flags<TargetSettings> = {
     { parse: specOf },
     { only: "file" },
   ),
-};
+});
 
 const SCOPES: readonly CacheScope[] = ["all", "unknown"];
 const KEYS = ["name", "url", "scope", "token-file", "ca-file", "cert-file", "key-file", "insecure-skip-tls-verify"];
