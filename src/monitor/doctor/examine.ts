@@ -184,11 +184,7 @@ async function* examineProfiles(
     ok: true,
     message: `installed types with a profile: ${types.map(pluralOf).toSorted().join(", ") || "none"}`,
   };
-  for (const { what, message } of found.unread) {
-    if (served.unread.some(({ apiVersion }) => apiVersion === what)) continue; // already reported
-    const [problem = message, ...remedy] = message.split(": ");
-    yield { check, ok: false, message: problem, remedy: remedy.join(": ") };
-  }
+  for (const { message, remedy } of found.problems) yield { check, ok: false, message, remedy };
   const examined = new Set(requiredTypes.map(pluralOf));
   const needed = types
     .filter((type) => !examined.has(pluralOf(type)))

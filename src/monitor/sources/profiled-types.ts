@@ -31,9 +31,18 @@ export interface WantedTypes {
   readonly isOnlyControlPlane?: boolean;
 }
 
+/** Why the type of a profile is not checked. */
+interface ProfileProblem {
+  readonly what: string;
+  readonly message: string;
+  readonly remedy: string;
+}
+
 export interface TypesToCheck {
   readonly types: readonly { readonly type: ServedType; readonly profile: Profile | undefined }[];
-  /** The user's profiles without a type, the types beyond the limit, and what discovery could not read. */
+  /** The user's profiles without a type, and the types beyond the limit. */
+  readonly problems: readonly ProfileProblem[];
+  /** These problems, and what discovery could not read. */
   readonly unread: readonly Unread[];
   /** The other types to which the conventions apply. They get the origin `discovered` if they can be read. */
   readonly candidates: readonly ServedType[];
@@ -49,6 +58,7 @@ export function findProfiledTypes(discovered: ServedTypes, wanted: WantedTypes):
     const message = describeDiscoveryError(failure);
     return {
       types: [],
+      problems: [],
       unread: [{ what: "profiles", namespace: null, required: true, message }],
       candidates: [],
       unchecked: [],
@@ -74,15 +84,11 @@ export function findProfiledTypes(discovered: ServedTypes, wanted: WantedTypes):
   const missing = own.filter(
     (profile) => !found.some(({ type }) => profileFor([profile], type)) && !hiding.some((one) => isIn(one, profile)),
   );
-  const unread = [
-    ...missing.map((profile) => notServed(profile, served)),
-    ...tooMany(excess),
-    ...undiscovered(hiding, true),
-    ...undiscovered(harmless, false),
-  ];
+  const problems = [...missing.map((profile) => notServed(profile, served)), ...tooMany(excess)];
+  const unread = [...problems.map(asUnread), ...undiscovered(hiding, true), ...undiscovered(harmless, false)];
   const taken = new Set(found.map(({ type }) => pluralOf(type)));
   const rest = isOnlyControlPlane ? [] : served.filter((type) => !taken.has(pluralOf(type)));
-  return { types, unread, ...withoutProfile(rest, namespaces) };
+  return { types, problems, unread, ...withoutProfile(rest, namespaces) };
 }
 
 function withoutProfile(
@@ -129,22 +135,26 @@ function undiscovered([first, ...more]: readonly UnreadVersion[], required: bool
   return [{ what: first.apiVersion, namespace: null, required, message }];
 }
 
-function notServed({ group, version, resource }: Profile, served: readonly DiscoveredResource[]): Unread {
-  const what = pluralOf({ group, resource });
-  const type = { group, resource, version: version ?? served.find((other) => other.group === group)?.version ?? "v1" };
-  const { message, remedy } = describeNotServed(type, served);
-  const problem =
-    resource === "*"
-      ? `the API server serves no type with a status that matches ${what}: check the group`
-      : `${message}: ${remedy}`;
-  return { what, namespace: null, required: true, message: problem };
+function asUnread({ what, message, remedy }: ProfileProblem): Unread {
+  return { what, namespace: null, required: true, message: `${message}: ${remedy}` };
 }
 
-function tooMany(excess: TypesToCheck["types"]): readonly Unread[] {
+function notServed({ group, version, resource }: Profile, served: readonly DiscoveredResource[]): ProfileProblem {
+  const what = pluralOf({ group, resource });
+  if (resource === "*") {
+    const message = `the API server serves no type with a status that matches ${what}`;
+    return { what, message, remedy: "check the group" };
+  }
+  const type = { group, resource, version: version ?? served.find((other) => other.group === group)?.version ?? "v1" };
+  const { message, remedy } = describeNotServed(type, served);
+  return { what, message, remedy };
+}
+
+function tooMany(excess: TypesToCheck["types"]): readonly ProfileProblem[] {
   const [first] = excess;
   if (!first) return [];
-  const message = `${MAX_TYPES + excess.length} types have a profile, but only ${MAX_TYPES} are watched, and not ${pluralOf(first.type)} or later ones: name fewer in --controllers`;
-  return [{ what: "profiles", namespace: null, required: true, message }];
+  const message = `${MAX_TYPES + excess.length} types have a profile, but only ${MAX_TYPES} are watched, and not ${pluralOf(first.type)} or later ones`;
+  return [{ what: "profiles", message, remedy: "name fewer in --controllers" }];
 }
 
 export function noLongerServed(type: string): string {
