@@ -13,6 +13,7 @@
 {{- $labels := merge (include "stalewatch.labels" . | fromYaml) (include "stalewatch.texts" $values.labels | fromJson) }}
 {{- $object := dict "field" "alertmanagerConfig" "namespace" $namespace "labels" $labels "fixed" $values.labels "expressions" list }}
 {{- $strategy := "OnNamespaceExceptForAlertmanagerNamespace" }}
+{{- $older := "Before Prometheus Operator 0.84, use the type None, which lets every AlertmanagerConfig receive the alerts of all namespaces." }}
 {{- $found := list }}
 {{- $left := list }}
 {{- with $alertmanager }}
@@ -24,12 +25,12 @@
   {{- end }}
   {{- if eq (dig "alertmanagerConfigMatcherStrategy" "type" "OnNamespace" .spec) "OnNamespace" }}
     {{- $patch := toJson (dict "spec" (dict "alertmanagerConfigMatcherStrategy" (dict "type" $strategy))) }}
-    {{- $left = append $left (printf "%s routes only alerts about its own namespace. Change that where it comes from, or run: kubectl -n %s patch alertmanager %s --type=merge -p '%s'" $title $namespace .metadata.name $patch) }}
+    {{- $left = append $left (printf "%s routes only alerts about its own namespace. Change that where it comes from, or run: kubectl -n %s patch alertmanager %s --type=merge -p '%s'\n    %s" $title $namespace .metadata.name $patch $older) }}
   {{- end }}
 {{- else }}
   {{- $found = list (printf "The chart found no Alertmanager, or did not look. The route is in namespace %s, where the Secrets of the receiver must be too." $namespace) }}
   {{- if ne .Values.mode "namespace" }}
-    {{- $left = list (printf "Set monitoring.alertmanagerNamespace to the namespace of your Alertmanager, and its alertmanagerConfigMatcherStrategy.type to %s." $strategy) }}
+    {{- $left = list (printf "Set monitoring.alertmanagerNamespace to the namespace of your Alertmanager, and its alertmanagerConfigMatcherStrategy.type to %s. %s" $strategy $older) }}
   {{- end }}
 {{- end }}
 {{- toJson (dict "namespace" $namespace "labels" $object.labels "found" $found "left" $left) }}
