@@ -232,7 +232,9 @@ describe("stalewatch doctor", () => {
   it("prints a line per check and exits with 0 if all succeed", async () => {
     const { code, out } = await doctor();
     expect(code).toBe(0);
-    const lines = out.trimEnd().split("\n");
+    const [checks = "", summary] = out.split("\n\n");
+    expect(summary).toBe("No check failed. Whether alerts arrive is unknown.\n");
+    const lines = checks.split("\n");
     expect(lines.map((line) => line.slice(0, 17).trimEnd())).toEqual([
       "ok    tracing",
       "ok    cluster",

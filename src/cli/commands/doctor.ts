@@ -1,7 +1,7 @@
 import { oneLine, systemClock } from "../../runtime/base/index.ts";
 import { isSecured } from "../../runtime/server/index.ts";
 import type { Cluster } from "../../runtime/kube/index.ts";
-import { type Diagnosis, examine, hasFailed } from "../../monitor/doctor/index.ts";
+import { type Diagnosis, examine, hasFailed, summarize } from "../../monitor/doctor/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { connectionFlags, type ConnectionSettings } from "../flags/connection.ts";
@@ -59,7 +59,7 @@ export const command: Command<DoctorSettings> = {
       diagnoses.push(diagnosis);
       if (settings.output === "table") terminal.out(lineOf(diagnosis, terminal));
     }
-    if (settings.output !== "table") await print(terminal, settings, diagnoses, () => "");
+    await print(terminal, settings, diagnoses, () => `\n${summarize(diagnoses)}\n`);
     return diagnoses.some(hasFailed) ? EXIT.failure : EXIT.success;
   },
 };

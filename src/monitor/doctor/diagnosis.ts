@@ -32,7 +32,8 @@ export interface Diagnosis {
   readonly values?: string;
 }
 
-const LINKS: ReadonlySet<Diagnosis["check"]> = new Set(["scrape", "rules", "alerting", "route", "receiver"]);
+/** The checks on the way to a notification. */
+export const LINKS: ReadonlySet<Diagnosis["check"]> = new Set(["scrape", "rules", "alerting", "route", "receiver"]);
 
 export function skipped(check: Diagnosis["check"], message: string): Diagnosis {
   return { check, ok: !LINKS.has(check), skipped: true, message };

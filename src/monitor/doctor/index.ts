@@ -2,3 +2,4 @@
 // Start with examine.ts.
 export { type DoctorOptions, examine } from "./examine.ts";
 export { type Diagnosis, hasFailed } from "./diagnosis.ts";
+export { summarize } from "./summary.ts";

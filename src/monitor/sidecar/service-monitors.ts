@@ -32,7 +32,19 @@ type Field = "serviceMonitor" | "podMonitor" | "rule";
 interface Reader extends KubeObject {
   readonly spec?: Readonly<Partial<Record<`${Field}Selector` | `${Field}NamespaceSelector`, LabelSelector>>> & {
     readonly arbitraryFSAccessThroughSMs?: { readonly deny?: boolean };
-    readonly alerting?: { readonly alertmanagers?: readonly { readonly namespace?: string }[] };
+    readonly alerting?: {
+      readonly alertmanagers?: readonly {
+        readonly namespace?: string;
+        readonly name: string;
+        readonly alertRelabelings?: readonly unknown[];
+      }[];
+    };
+    /** Only the name of a Secret. */
+    readonly additionalAlertRelabelConfigs?: unknown;
+    readonly externalLabels?: Readonly<Record<string, string>>;
+    readonly prometheusExternalLabelName?: string;
+    readonly replicaExternalLabelName?: string;
+    readonly shards?: number;
     readonly routePrefix?: string;
     readonly overrideHonorLabels?: boolean;
     readonly enforcedNamespaceLabel?: string;
@@ -77,7 +89,10 @@ const FIELDS: readonly Field[] = ["serviceMonitor", "podMonitor", "rule"];
 function readerType(kind: string, resource: string, version = "v1"): Resource<Reader> {
   const selectors = FIELDS.flatMap((field) => [`spec.${field}Selector`, `spec.${field}NamespaceSelector`]);
   const labels = ["spec.overrideHonorLabels", "spec.enforcedNamespaceLabel", "spec.excludedFromEnforcement"];
-  const keep = [...selectors, ...labels, "spec.arbitraryFSAccessThroughSMs", "spec.alerting", "spec.routePrefix"];
+  const external = ["spec.externalLabels", "spec.prometheusExternalLabelName", "spec.replicaExternalLabelName"];
+  const alerts = ["spec.alerting", "spec.additionalAlertRelabelConfigs"];
+  const scrapes = ["spec.arbitraryFSAccessThroughSMs", "spec.shards"];
+  const keep = [...selectors, ...labels, ...external, ...alerts, ...scrapes, "spec.routePrefix"];
   return defineResource<Reader>({ group, version, kind, resource, keep });
 }
 

@@ -4,7 +4,7 @@ import { stringify } from "yaml";
 import { describe, expect, it } from "vitest";
 import { systemClock, type Transport } from "../../../src/runtime/base/index.ts";
 import { Discovery, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
-import { type Diagnosis, hasFailed } from "../../../src/monitor/doctor/index.ts";
+import { type Diagnosis, hasFailed, summarize } from "../../../src/monitor/doctor/index.ts";
 import { examineMonitoring } from "../../../src/monitor/doctor/monitoring/monitoring.ts";
 import { stackInhibitionValues } from "../../../src/monitor/mixin/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -30,6 +30,15 @@ interface Installation {
   readonly monitor: "serviceMonitor" | "podMonitor";
   readonly ruleLabels: object;
   readonly alerting: readonly object[];
+  /** More fields of the spec. */
+  readonly prometheus?: object;
+  /** The spec of a second Prometheus. */
+  readonly otherPrometheus?: object;
+  readonly namespaceSelector?: object;
+  /** Adds the Alertmanager `other`, which selects no route, and the Service `alerts`, which selects the named one. */
+  readonly serviceOf?: "main" | "other";
+  /** Those of a second shard. Undefined if it has no pod. */
+  readonly shardTargets?: readonly object[];
   readonly selector: object | undefined;
   readonly strategy: string | undefined;
   /** Undefined if there is no AlertmanagerConfig. */
@@ -70,36 +79,56 @@ const HEALTHY: Installation = {
 
 function install(cluster: EmbeddedCluster, installation: Installation): void {
   const { monitor, ruleLabels, alerting, selector, strategy, routeNamespace, forbidden, pending } = installation;
+  const { namespaceSelector, otherPrometheus, serviceOf, shardTargets } = installation;
   const main = { namespace: "monitoring", name: "main" };
   const own = { ...main, name: "stalewatch", labels: { "app.kubernetes.io/name": "stalewatch", release: "stack" } };
   const selectors = { serviceMonitorSelector: {}, podMonitorSelector: {}, ruleSelector: {} };
   const rule = { expr: "up", labels: { severity: "warning", ...ruleLabels } };
   for (const type of Object.values(TYPES)) cluster.register(type);
+  cluster.objects.create(resources.namespaces, { metadata: { name: "monitoring", labels: { alerts: "on" } } });
   cluster.objects.create(TYPES.prometheus, {
     metadata: main,
-    spec: { ...selectors, alerting: { alertmanagers: alerting } },
+    spec: { ...selectors, alerting: { alertmanagers: alerting }, ...installation.prometheus },
   });
   cluster.objects.create(TYPES.alertmanager, {
     metadata: main,
-    spec: { alertmanagerConfigSelector: selector, alertmanagerConfigMatcherStrategy: { type: strategy } },
+    spec: {
+      alertmanagerConfigSelector: selector,
+      alertmanagerConfigNamespaceSelector: namespaceSelector,
+      alertmanagerConfigMatcherStrategy: { type: strategy },
+    },
   });
   cluster.objects.create(TYPES[monitor], { metadata: own, spec: {} });
   cluster.objects.create(TYPES.rules, { metadata: own, spec: { groups: [{ rules: [rule] }] } });
   if (routeNamespace) cluster.objects.create(TYPES.route, { metadata: { ...own, namespace: routeNamespace } });
-  // The pods have no address, so only the API server is asked.
-  for (const name of ["prometheus", "alertmanager"]) {
-    const labels = { "app.kubernetes.io/name": name, "app.kubernetes.io/instance": "main" };
-    const status = { phase: name === pending ? "Pending" : "Running" };
+  if (otherPrometheus)
+    cluster.objects.create(TYPES.prometheus, { metadata: { ...main, name: "a" }, spec: otherPrometheus });
+  if (serviceOf) {
+    cluster.objects.create(TYPES.alertmanager, { metadata: { ...main, name: "other" }, spec: {} });
+    const spec = { selector: { "app.kubernetes.io/instance": serviceOf }, ports: [{ port: 9093 }] };
+    cluster.objects.create({ group: "", resource: "services" }, { metadata: { ...main, name: "alerts" }, spec });
+  }
+  // The pods have no podIP, so only the API server is asked.
+  for (const name of ["prometheus", "alertmanager", ...(shardTargets ? ["shard"] : [])]) {
+    const program = name === "shard" ? "prometheus" : name;
+    const labels = { "app.kubernetes.io/name": program, "app.kubernetes.io/instance": "main" };
+    const podIPs = name === "alertmanager" ? [{ ip: "192.0.2.1" }, { ip: "2001:db8::1" }] : [];
+    const status = { phase: name === pending ? "Pending" : "Running", podIPs };
     cluster.objects.create(resources.pods, { metadata: { ...main, name, labels }, status });
   }
   if (forbidden) cluster.forbid({ resource: forbidden });
 }
 
 /** Answers for the pods of Prometheus and Alertmanager. */
-function withPodApis(others: Transport, { targets, activeAlertmanagers, config }: Installation): Transport {
+function withPodApis(
+  others: Transport,
+  { targets, shardTargets, activeAlertmanagers, config }: Installation,
+): Transport {
   const original = typeof config === "string" ? config : stringify(config);
   const answers: Record<string, object> = {
     "prometheus:9090/proxy/api/v1/targets": { data: { activeTargets: targets } },
+    "shard:9090/proxy/api/v1/targets": { data: { activeTargets: shardTargets } },
+    "prometheus:9090/proxy/api/v1/status/config": { data: { yaml: "global: {external_labels: {shard: 0}}" } },
     "prometheus:9090/proxy/api/v1/alertmanagers": { data: { activeAlertmanagers } },
     "alertmanager:9093/proxy/api/v2/status": { config: { original } },
   };
@@ -155,6 +184,10 @@ describe("the way of an alert", () => {
   it.each<[string, Partial<Installation>, Diagnosis["check"][], string]>([
     ["Prometheus does not run", { pending: "prometheus" }, ["scrape", "alerting"], "none of its pods runs"],
     ["the first scrape is to come", { targets: [{ scrapePool: POOL, health: "unknown" }] }, ["scrape"], "yet"],
+    ["a shard does not run", { prometheus: { shards: 2 }, targets: [] }, ["scrape"], "only 1 of its 2 shards"],
+    ["another one scrapes", { otherPrometheus: { serviceMonitorSelector: {} } }, ["scrape", "rules"], "monitoring/a"],
+    ["a Secret relabels", { prometheus: { additionalAlertRelabelConfigs: { key: "a" } } }, ["alerting"], "or drop"],
+    ["the spec relabels", { alerting: [{ ...HEALTHY.alerting[0], alertRelabelings: [{}] }] }, ["alerting"], "or drop"],
     ["Alertmanagers are forbidden", { forbidden: "alertmanagers" }, ["route"], "forbidden"],
     ["AlertmanagerConfigs are forbidden", { forbidden: "alertmanagerconfigs" }, ["route"], "forbidden"],
     ["another Alertmanager is used", { alerting: [{ namespace: "other" }] }, ["route"], "not one of Prometheus"],
@@ -164,6 +197,21 @@ describe("the way of an alert", () => {
   ])("is neither confirmed nor broken if %s", async (_, change, checks, why) => {
     const message = expect.stringContaining(why) as string;
     expect(await problems(change)).toEqual(checks.map((check) => ({ check, ok: false, skipped: true, message })));
+  });
+
+  it.each<[Partial<Installation>, string]>([
+    [{}, "No check failed. Alerts have a way to a receiver."],
+    [
+      { pending: "prometheus" },
+      "No check failed, 2 could not run (scrape, alerting). Whether alerts arrive is unknown.",
+    ],
+    [{ targets: [] }, "1 check failed (scrape). Alerts may not arrive."],
+    [
+      { config: { ...LOADED, inhibit_rules: [{}] } },
+      "No check failed, 1 note to read. Alerts have a way to a receiver.",
+    ],
+  ])("with %j ends with: %s", async (change, summary) => {
+    expect(summarize(await diagnoses(change))).toBe(summary);
   });
 });
 
@@ -199,6 +247,44 @@ describe("Prometheus", () => {
     expect(found.at(-1)).toEqual(failure("alerting", `${PROMETHEUS} sends its alerts to no Alertmanager`, remedy));
   });
 
+  it("may have the target in any shard", async () => {
+    const sharded = { prometheus: { shards: 2 }, targets: [] };
+    expect(await problems({ ...sharded, shardTargets: HEALTHY.targets })).toEqual([]);
+    expect(await problems({ ...sharded, shardTargets: [] })).toEqual([
+      failure("scrape", `${PROMETHEUS} has no target from ServiceMonitor monitoring/stalewatch`, "check that the pod"),
+    ]);
+  });
+
+  it.each([
+    ["serviceMonitorNamespaceSelector", "scrape", "ServiceMonitor"],
+    ["ruleNamespaceSelector", "rules", "PrometheusRule"],
+  ] as const)("looks only in the namespaces of its %s", async (field, check, kind) => {
+    expect(await problems({ prometheus: { [field]: { matchLabels: { alerts: "on" } } } })).toEqual([]);
+    expect(await problems({ prometheus: { [field]: { matchLabels: { alerts: "off" } } } })).toEqual([
+      failure(check, `no Prometheus selects ${kind} monitoring/stalewatch`, "namespace monitoring to match alerts=off"),
+    ]);
+  });
+
+  const sendingTo = (host: string): Partial<Installation> => ({
+    forbidden: "services",
+    activeAlertmanagers: [{ url: `http://${host}:9093/api/v2/alerts` }],
+  });
+
+  it.each<[string, Partial<Installation>, string[]]>([
+    ["the Service selects main", {}, ["main"]],
+    ["the Service selects other", { serviceOf: "other" }, ["other"]],
+    ["it names the governing Service", { alerting: HEALTHY.alerting }, ["main", "other"]],
+    ["it has the address of main", sendingTo("192.0.2.1"), ["main"]],
+    ["it has the IPv6 address of main", sendingTo("[2001:db8::1]"), ["main"]],
+    ["it has another address", sendingTo("192.0.2.2"), []],
+    ["neither it nor the Service can be read", { forbidden: "services", pending: "prometheus" }, []],
+  ])("has two Alertmanagers in its namespace, and %s", async (_, change, expected) => {
+    const found = await diagnoses({ alerting: [{ name: "alerts" }], serviceOf: "main", ...change });
+    const examined = found.filter(({ check }) => check === "receiver");
+    expect(examined.map(({ message }) => /Alertmanager monitoring\/(\w+)/.exec(message)?.[1])).toEqual(expected);
+    expect(found.some(({ message }) => message.includes("where the alerts go"))).toBe(expected.length === 0);
+  });
+
   it("finds an Alertmanager without a namespace in its own", async () => {
     expect(await problems({ alerting: [{ name: "alertmanager-operated" }] })).toEqual([]);
   });
@@ -230,6 +316,14 @@ describe("Alertmanager", () => {
         "monitoring.alertmanagerNamespace=monitoring",
       ),
     ],
+    [
+      { routeNamespace: "ops", strategy: "None" },
+      failure("route", `AlertmanagerConfig ops/stalewatch is not in the namespace of ${ALERTMANAGER}`, "=monitoring"),
+    ],
+    [
+      { namespaceSelector: { matchLabels: { alerts: "off" } } },
+      failure("route", `${ALERTMANAGER} does not select the namespace of ${ROUTE}`, "monitoring to match alerts=off"),
+    ],
     [{ strategy: undefined }, onlyItsNamespace],
     [{ strategy: "OnNamespace" }, onlyItsNamespace],
   ])("with %o", (change, expected) => {
@@ -243,9 +337,11 @@ describe("Alertmanager", () => {
     });
   });
 
-  it("takes an AlertmanagerConfig from any namespace with the strategy None", async () => {
-    const found = await diagnoses({ routeNamespace: "ops", strategy: "None", pending: "alertmanager" });
-    expect(found.filter(hasFailed)).toEqual([]);
+  it.each<Partial<Installation>>([
+    { routeNamespace: "ops", strategy: "None", namespaceSelector: {} },
+    { namespaceSelector: { matchLabels: { alerts: "on" } } },
+  ])("takes the AlertmanagerConfig with %j", async (change) => {
+    expect((await diagnoses({ ...change, pending: "alertmanager" })).filter(hasFailed)).toEqual([]);
   });
 
   it.each<[string, Partial<Installation>, object, string]>([
@@ -268,6 +364,21 @@ describe("Alertmanager", () => {
     const config = configWith(['team="shop"']);
     expect(await problems({ config })).toEqual([loses("warnings and critical alerts", "monitoring.receiver")]);
     expect(await problems({ config, ruleLabels: { team: "shop" } })).toEqual([]);
+  });
+
+  it.each<[string, object, object?]>([
+    ['env="prod"', { externalLabels: { env: "prod" } }],
+    ['env="dev"', { externalLabels: { env: "prod" } }, { env: "dev" }],
+    ['prometheus="monitoring/main"', { externalLabels: { prometheus: "reserved" } }],
+    ['source="monitoring/main"', { prometheusExternalLabelName: "source" }],
+    ['prometheus=""', { prometheusExternalLabelName: "" }],
+    ['prometheus_replica=""', { externalLabels: { prometheus_replica: "dropped" } }],
+    ['shard="0"', { externalLabels: { shard: "$(SHARD)" } }],
+  ])("sees %s from a Prometheus with %j", async (matcher, prometheus, ruleLabels = {}) => {
+    expect(await problems({ prometheus, ruleLabels, config: configWith([matcher]) })).toEqual([]);
+    expect(await problems({ prometheus, ruleLabels, config: configWith([matcher.replace("=", "!=")]) })).toEqual([
+      loses("warnings and critical alerts", "monitoring.receiver"),
+    ]);
   });
 
   it.each([

@@ -10,20 +10,15 @@ import {
   type KubeObject,
   metadataOf,
   type Resource,
+  resources,
   type ServedTypes,
   whyFailed,
 } from "../../../runtime/kube/index.ts";
 import { shell } from "../../findings/index.ts";
 import { stackInhibitionValues } from "../../mixin/index.ts";
-import {
-  type LabelSelector,
-  listAll,
-  matchesSelector,
-  OWN_LABEL,
-  type SelectedObject,
-  selectorText,
-} from "../../sidecar/index.ts";
+import { type LabelSelector, listAll, matchesSelector, OWN_LABEL, selectorText } from "../../sidecar/index.ts";
 import { type Diagnosis, skipped } from "../diagnosis.ts";
+import { type Sender, sendsTo } from "./destinations.ts";
 import type { PodApis } from "./pod-apis.ts";
 import { TAKES_A_WHILE } from "./prometheus.ts";
 import { isInhibited, type Labels, receiversOf } from "./routing.ts";
@@ -32,6 +27,7 @@ interface Alertmanager extends KubeObject {
   readonly spec?: {
     readonly routePrefix?: string;
     readonly alertmanagerConfigSelector?: LabelSelector;
+    readonly alertmanagerConfigNamespaceSelector?: LabelSelector;
     readonly alertmanagerConfigMatcherStrategy?: { readonly type?: string };
   };
 }
@@ -42,7 +38,12 @@ const alertmanagers: Resource<Alertmanager> = defineResource<Alertmanager>({
   version: "v1",
   kind: "Alertmanager",
   resource: "alertmanagers",
-  keep: ["spec.routePrefix", "spec.alertmanagerConfigSelector", "spec.alertmanagerConfigMatcherStrategy"],
+  keep: [
+    "spec.routePrefix",
+    "spec.alertmanagerConfigSelector",
+    "spec.alertmanagerConfigNamespaceSelector",
+    "spec.alertmanagerConfigMatcherStrategy",
+  ],
 });
 /** Only the metadata, because a spec can contain the URL of a receiver. */
 const routes: Resource = metadataOf({
@@ -52,8 +53,11 @@ const routes: Resource = metadataOf({
   resource: "alertmanagerconfigs",
   namespaced: true,
 });
+const namespaces: Resource = metadataOf(resources.namespaces);
 
 const STRATEGY = "OnNamespaceExceptForAlertmanagerNamespace";
+const OLDER_OPERATOR =
+  "before Prometheus Operator 0.84, use None, which lets every AlertmanagerConfig receive the alerts of all namespaces";
 
 interface Sources {
   readonly client: KubeClient;
@@ -64,14 +68,19 @@ interface Sources {
 
 interface Found {
   readonly alertmanager: DeepReadonly<Alertmanager>;
-  /** The AlertmanagerConfigs of Stalewatch. */
-  readonly own: readonly DeepReadonly<KubeObject>[];
+  /** The AlertmanagerConfig of Stalewatch. */
+  readonly route: DeepReadonly<KubeObject> | undefined;
+  /** The namespace of the route. Undefined if it may not be listed. */
+  readonly routeNamespace: DeepReadonly<KubeObject> | undefined;
 }
 
+/** `labels` are those that every alert has. */
 export async function* examineAlertmanagers(
-  rules: SelectedObject,
-  { client, served, apis, signal }: Sources,
+  sender: Sender,
+  labels: Labels,
+  sources: Sources,
 ): AsyncGenerator<Diagnosis> {
+  const { client, served, apis, signal } = sources;
   const list = <T extends KubeObject>(type: Resource<T>, labelSelector: string): Promise<readonly DeepReadonly<T>[]> =>
     findServed(served.types, type) ? listAll(client, type, { labelSelector, signal }) : Promise.resolve([]);
   const lists = await Promise.all([list(alertmanagers, ""), list(routes, OWN_LABEL)]).catch(whyFailed);
@@ -80,21 +89,42 @@ export async function* examineAlertmanagers(
     return;
   }
   const [all, own] = lists;
-  const { metadata, spec } = rules.reader ?? {};
-  const namespaces = spec?.alerting?.alertmanagers?.map(({ namespace }) => namespace || metadata?.namespace) ?? [];
-  const used = all.filter((one) => namespaces.includes(one.metadata.namespace));
-  if (used.length === 0)
-    yield skipped("route", "cannot check where the alerts go: their Alertmanager is not one of Prometheus Operator");
+  const used = await usedBy(sender, all, sources);
+  if (typeof used === "string") {
+    yield skipped("route", `cannot check where the alerts go: ${used}`);
+    return;
+  }
   for (const alertmanager of used) {
+    const route = own.find(({ metadata }) => metadata.namespace === alertmanager.metadata.namespace) ?? own[0];
+    const routeNamespace = route && (await namespaceOf(route, sources));
     const status = await apis.get("alertmanager", alertmanager, "api/v2/status");
-    yield* examineStatus(status, { alertmanager, own }, labelsOf(rules));
+    yield* examineStatus(status, { alertmanager, route, routeNamespace }, labels);
   }
 }
 
-/** The labels that the user has added to each alert, which may decide its route. */
-function labelsOf({ object }: SelectedObject): Labels {
-  const first = object.spec?.groups?.flatMap(({ rules = [] }) => rules).find(({ labels }) => labels?.["severity"]);
-  return first?.labels ?? {};
+/** Returns the Alertmanagers that get the alerts, or why none is known. */
+async function usedBy(
+  sender: Sender,
+  all: readonly DeepReadonly<Alertmanager>[],
+  sources: Sources,
+): Promise<readonly DeepReadonly<Alertmanager>[] | string> {
+  const answers = await Promise.all(all.map((alertmanager) => sendsTo(sender, alertmanager, sources)));
+  const certain = all.filter((_, index) => answers[index] === true);
+  if (certain.length > 0) return certain;
+  const possible = all.filter((_, index) => answers[index] === undefined);
+  if (possible.length === 0) return "their Alertmanager is not one of Prometheus Operator";
+  if (possible.length === 1) return possible;
+  const names = possible.map(({ metadata }) => keyOf(metadata)).join(", ");
+  return `the Service that ${sender.reader.title} names cannot be read, and may select any of the Alertmanagers ${names}`;
+}
+
+async function namespaceOf(
+  { metadata }: DeepReadonly<KubeObject>,
+  { client, signal }: Sources,
+): Promise<DeepReadonly<KubeObject> | undefined> {
+  const fieldSelector = `metadata.name=${metadata.namespace}`;
+  const [namespace] = await listAll(client, namespaces, { fieldSelector, signal }).catch(() => []);
+  return namespace;
 }
 
 function examineStatus(status: Json | string, found: Found, labels: Labels): readonly Diagnosis[] {
@@ -104,7 +134,7 @@ function examineStatus(status: Json | string, found: Found, labels: Labels): rea
   if (typeof status === "string") return [brokenRoute(found, title) ?? [], unknown(status)].flat();
   try {
     const config = parse(String((status["config"] as Json)["original"]), { logLevel: "error" }) as Json;
-    return [...examineRoutes(config, found, labels, title), examineInhibitions(config, title)];
+    return [...examineRoutes(config, found, labels, title), examineInhibitions(config, labels, title)];
   } catch {
     // The error would quote the configuration.
     return [unknown("its configuration cannot be evaluated")];
@@ -128,13 +158,9 @@ function examineRoutes(config: Json, found: Found, labels: Labels, title: string
   return [broken ?? { check: "receiver", ok: false, message, remedy: remedyForReceiver(config, found) }];
 }
 
-function ownRouteOf({ alertmanager, own }: Found): DeepReadonly<KubeObject> | undefined {
-  return own.find(({ metadata }) => metadata.namespace === alertmanager.metadata.namespace) ?? own[0];
-}
-
 /** Says why the AlertmanagerConfig cannot work, as far as the objects show. */
 function brokenRoute(found: Found, title: string): Diagnosis | undefined {
-  const route = ownRouteOf(found);
+  const { route, routeNamespace } = found;
   if (!route) return undefined;
   const { metadata, spec } = found.alertmanager;
   const name = `AlertmanagerConfig ${keyOf(route.metadata)}`;
@@ -146,16 +172,23 @@ function brokenRoute(found: Found, title: string): Diagnosis | undefined {
       `${title} does not select ${name}`,
       `label it to match ${selectorText(selector)} (monitoring.labels in the chart)`,
     );
-  if (strategy === "None") return undefined;
-  if (route.metadata.namespace !== metadata.namespace)
+  const namespaceSelector = spec?.alertmanagerConfigNamespaceSelector;
+  // Without a selector of namespaces, Prometheus Operator looks only in that of the Alertmanager.
+  const acceptsOtherNamespaces = strategy === "None" && namespaceSelector !== undefined;
+  if (route.metadata.namespace !== metadata.namespace && !acceptsOtherNamespaces)
     return failure(
       `${name} is not in the namespace of ${title}`,
       `set monitoring.alertmanagerNamespace=${metadata.namespace} in the chart`,
     );
-  if (strategy === STRATEGY) return undefined;
+  if (namespaceSelector && routeNamespace && !matchesSelector(namespaceSelector, routeNamespace))
+    return failure(
+      `${title} does not select the namespace of ${name}`,
+      `label namespace ${route.metadata.namespace} to match ${selectorText(namespaceSelector)} (its alertmanagerConfigNamespaceSelector)`,
+    );
+  if (strategy === STRATEGY || strategy === "None") return undefined;
   return failure(
     `${title} gives ${name} only the alerts about namespace ${metadata.namespace}`,
-    `set its alertmanagerConfigMatcherStrategy.type to ${STRATEGY} (below alertmanager.alertmanagerSpec in kube-prometheus-stack)`,
+    `set its alertmanagerConfigMatcherStrategy.type to ${STRATEGY} (below alertmanager.alertmanagerSpec in kube-prometheus-stack); ${OLDER_OPERATOR}`,
   );
 }
 
@@ -163,8 +196,7 @@ function failure(message: string, remedy: string): Diagnosis {
   return { check: "route", ok: false, message, remedy };
 }
 
-function remedyForReceiver(config: Json, found: Found): string {
-  const route = ownRouteOf(found);
+function remedyForReceiver(config: Json, { alertmanager, route, routeNamespace }: Found): string {
   if (!route) return "set monitoring.receiver in the chart, or add a route and a receiver to your own configuration";
   const { namespace = "", name } = route.metadata;
   const isLoaded = recordsIn(config["receivers"]).some((receiver) =>
@@ -173,13 +205,15 @@ function remedyForReceiver(config: Json, found: Found): string {
   if (isLoaded)
     return `add an integration to the receivers of AlertmanagerConfig ${namespace}/${name} (monitoring.receiver in the chart); ${TAKES_A_WHILE}`;
   const events = shell`kubectl -n ${namespace} events --for alertmanagerconfig/${name}`;
-  return `Prometheus Operator has not loaded AlertmanagerConfig ${namespace}/${name}, so check that the Secrets of monitoring.receiver are in namespace ${namespace}, and run ${events}; ${TAKES_A_WHILE}`;
+  const selector = selectorText(alertmanager.spec?.alertmanagerConfigNamespaceSelector ?? {});
+  const unchecked = selector && !routeNamespace ? `that namespace ${namespace} matches ${selector} and ` : "";
+  return `Prometheus Operator has not loaded AlertmanagerConfig ${namespace}/${name}, so check ${unchecked}that the Secrets of monitoring.receiver are in namespace ${namespace}, and run ${events}; ${TAKES_A_WHILE}`;
 }
 
 /** The alerts still arrive, so this is only a remark. */
-function examineInhibitions(config: Json, title: string): Diagnosis {
+function examineInhibitions(config: Json, labels: Labels, title: string): Diagnosis {
   const check = "inhibitions";
-  const alert = { alertname: "StalewatchControllerNotAnswering" };
+  const alert = { ...labels, alertname: "StalewatchControllerNotAnswering" };
   const critical = { ...alert, severity: "critical", program: "one" };
   if (!isInhibited(config, critical, { ...alert, severity: "warning", program: "another" }))
     return {

@@ -1,11 +1,12 @@
 // Follows an alert from the scrape to its receiver, in a cluster with Prometheus Operator.
 import type { KubeClient, ServedTypes } from "../../../runtime/kube/index.ts";
 import { examineSelectors, type SelectedObject } from "../../sidecar/index.ts";
-import type { Diagnosis } from "../diagnosis.ts";
+import { type Diagnosis, hasFailed, skipped } from "../diagnosis.ts";
 import { examineAlertmanagers } from "./alertmanagers.ts";
 import { examineNamespaceLabel } from "./namespace-label.ts";
 import { PodApis, type PodApisOptions } from "./pod-apis.ts";
-import { examineAlerting, examineTarget } from "./prometheus.ts";
+import { examineAlerting, examineRelabeling, examineTarget } from "./prometheus.ts";
+import { sentLabels } from "./sent-labels.ts";
 
 interface MonitoringOptions extends Omit<PodApisOptions, "client"> {
   readonly namespaces?: readonly string[] | undefined;
@@ -31,7 +32,14 @@ export async function* examineMonitoring(
   }
   const rules = objects.rules.find(({ reader }) => reader?.title.startsWith("Prometheus "));
   if (!rules?.reader) return;
-  const alerting = await examineAlerting(rules.reader, apis);
-  yield alerting;
-  if (alerting.remedy === undefined) yield* examineAlertmanagers(rules, { client, served, apis, signal });
+  const { reader } = rules;
+  const scrapers = objects.scrape.flatMap((monitor) => monitor.reader?.title ?? []);
+  if (scrapers.length > 0 && !scrapers.includes(reader.title))
+    yield skipped("rules", `cannot check whether ${reader.title} has the samples that ${scrapers[0]} scrapes`);
+  const { diagnosis, hosts } = await examineAlerting(reader, apis);
+  yield diagnosis;
+  if (hasFailed(diagnosis)) return;
+  yield* examineRelabeling(reader);
+  const labels = await sentLabels(rules, reader, apis);
+  yield* examineAlertmanagers({ reader, hosts }, labels, { client, served, apis, signal });
 }

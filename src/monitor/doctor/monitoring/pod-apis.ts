@@ -24,7 +24,11 @@ interface Server extends DeepReadonly<KubeObject> {
 }
 
 interface AddressedPod extends KubeObject {
-  readonly status?: { readonly phase?: string; readonly podIP?: string };
+  readonly status?: {
+    readonly phase?: string;
+    readonly podIP?: string;
+    readonly podIPs?: readonly { readonly ip: string }[];
+  };
 }
 
 /** Cached pods have no address. */
@@ -33,11 +37,15 @@ const addressedPods: Resource<AddressedPod> = defineResource<AddressedPod>({
   version: "v1",
   kind: "Pod",
   resource: "pods",
-  keep: ["status.phase", "status.podIP"],
+  keep: ["status.phase", "status.podIP", "status.podIPs"],
 });
 
 const PORTS = { prometheus: 9090, alertmanager: 9093 };
 const TIMEOUT_MS = 3_000;
+const SHARD_LABEL = "operator.prometheus.io/shard";
+
+type Program = keyof typeof PORTS;
+type Pod = DeepReadonly<AddressedPod>;
 
 /** Reads the HTTP API of a pod: through the API server if the user may, and otherwise directly, which works inside the cluster. */
 export class PodApis {
@@ -47,15 +55,37 @@ export class PodApis {
     this.#options = options;
   }
 
-  /** Returns the JSON, or why that is impossible. */
-  async get(program: keyof typeof PORTS, { metadata, spec }: Server, apiPath: string): Promise<Json | string> {
+  /** Returns the JSON of one pod, or why that is impossible. */
+  async get(program: Program, server: Server, apiPath: string): Promise<Json | string> {
+    const pods = await this.pods(program, server);
+    return typeof pods === "string" ? pods : await this.#ask(program, server, pods[0], apiPath);
+  }
+
+  /** Asks one pod of each shard that runs. A pod without a shard, such as an agent in a DaemonSet, counts as one. */
+  async getFromShards(server: Server, apiPath: string): Promise<readonly (Json | string)[]> {
+    const pods = await this.pods("prometheus", server);
+    if (typeof pods === "string") return [pods];
+    const shards = new Map<string, Pod>();
+    for (const pod of pods) {
+      const shard = pod.metadata.labels?.[SHARD_LABEL] ?? pod.metadata.name;
+      if (!shards.has(shard)) shards.set(shard, pod);
+    }
+    return await Promise.all(Array.from(shards.values(), (pod) => this.#ask("prometheus", server, pod, apiPath)));
+  }
+
+  /** Returns the pods that run, or why there are none. */
+  async pods(program: Program, { metadata }: DeepReadonly<KubeObject>): Promise<readonly [Pod, ...Pod[]] | string> {
     const { client, signal } = this.#options;
     const { namespace = "", name } = metadata;
     const labelSelector = `app.kubernetes.io/name in (${program},${program}-agent),app.kubernetes.io/instance=${name}`;
     const pods = await listAll(client, addressedPods, { namespace, labelSelector, signal }).catch(whyFailed);
     if (typeof pods === "string") return `its pods cannot be listed: ${pods}`;
-    const pod = pods.find(({ status }) => status?.phase === "Running");
-    if (!pod) return "none of its pods runs";
+    const [first, ...others] = pods.filter(({ status }) => status?.phase === "Running");
+    return first ? [first, ...others] : "none of its pods runs";
+  }
+
+  async #ask(program: Program, { metadata, spec }: Server, pod: Pod, apiPath: string): Promise<Json | string> {
+    const { namespace = "" } = metadata;
     const path = `${spec?.routePrefix ?? ""}/${apiPath}`.replace(/^\/*/, "/").replaceAll("//", "/");
     const proxied = await this.#throughServer(
       `/api/v1/namespaces/${namespace}/pods/${pod.metadata.name}:${PORTS[program]}/proxy${path}`,

@@ -5,7 +5,7 @@ import type { SelectedObject } from "../../sidecar/index.ts";
 import { type Diagnosis, skipped } from "../diagnosis.ts";
 import type { PodApis } from "./pod-apis.ts";
 
-type Reader = NonNullable<SelectedObject["reader"]>;
+export type Reader = NonNullable<SelectedObject["reader"]>;
 
 export const TAKES_A_WHILE = "a change can take three minutes to arrive";
 
@@ -25,14 +25,16 @@ export async function examineTarget(
 ): Promise<Diagnosis> {
   const check = "scrape";
   const pool = `${resource === "podmonitors" ? "podMonitor" : "serviceMonitor"}/${metadata.namespace}/${metadata.name}/0`;
-  const answer = await apis.get(
-    "prometheus",
+  const answers = await apis.getFromShards(
     reader,
     `api/v1/targets?state=active&scrapePool=${encodeURIComponent(pool)}`,
   );
-  if (typeof answer === "string")
-    return skipped(check, `cannot check whether ${reader.title} scrapes the sidecar: ${answer}`);
-  const targets = listIn(answer, "activeTargets").filter(({ scrapePool }) => scrapePool === pool);
+  const targets = answers
+    .flatMap((answer) => (typeof answer === "string" ? [] : listIn(answer, "activeTargets")))
+    .filter(({ scrapePool }) => scrapePool === pool);
+  const gap = whyIncomplete(answers, reader);
+  if (targets.length === 0 && gap !== undefined)
+    return skipped(check, `cannot check whether ${reader.title} scrapes the sidecar: ${gap}`);
   if (targets.some(({ health }) => health === "up"))
     return { check, ok: true, message: `${reader.title} scrapes the sidecar` };
   const down = targets.find(({ health }) => health === "down");
@@ -46,17 +48,49 @@ export async function examineTarget(
   return { check, ok: false, message: `${reader.title} cannot scrape the sidecar (${quoted(error)})`, remedy };
 }
 
-export async function examineAlerting(reader: Reader, apis: PodApis): Promise<Diagnosis> {
+/** Each shard has only its own targets, so a missing target needs the answers of all. */
+function whyIncomplete(answers: readonly (Json | string)[], { spec }: Reader): string | undefined {
+  const failure = answers.find((answer) => typeof answer === "string");
+  if (failure !== undefined) return failure;
+  const shards = spec?.shards ?? 1;
+  return answers.length < shards ? `a pod runs in only ${answers.length} of its ${shards} shards` : undefined;
+}
+
+interface Alerting {
+  readonly diagnosis: Diagnosis;
+  /** The hosts of the Alertmanagers that Prometheus has discovered. */
+  readonly hosts: readonly string[];
+}
+
+export async function examineAlerting(reader: Reader, apis: PodApis): Promise<Alerting> {
   const check = "alerting";
   const answer = await apis.get("prometheus", reader, "api/v1/alertmanagers");
   if (typeof answer === "string")
-    return skipped(check, `cannot check whether ${reader.title} sends its alerts: ${answer}`);
-  if (listIn(answer, "activeAlertmanagers").length > 0)
-    return { check, ok: true, message: `${reader.title} sends its alerts to an Alertmanager` };
+    return { diagnosis: skipped(check, `cannot check whether ${reader.title} sends its alerts: ${answer}`), hosts: [] };
+  const active = listIn(answer, "activeAlertmanagers");
+  if (active.length > 0) {
+    const message = `${reader.title} sends its alerts to an Alertmanager`;
+    return { diagnosis: { check, ok: true, message }, hosts: active.flatMap(({ url }) => hostOf(String(url)) ?? []) };
+  }
   const remedy = reader.spec?.alerting?.alertmanagers?.length
     ? `check that the Alertmanager in its spec.alerting runs; ${TAKES_A_WHILE}`
     : "set its spec.alerting.alertmanagers (alertmanager.enabled in kube-prometheus-stack)";
-  return { check, ok: false, message: `${reader.title} sends its alerts to no Alertmanager`, remedy };
+  const message = `${reader.title} sends its alerts to no Alertmanager`;
+  return { diagnosis: { check, ok: false, message, remedy }, hosts: [] };
+}
+
+/** Returns an IPv6 address without brackets, as the status of a pod has it. */
+function hostOf(url: string): string | undefined {
+  return URL.parse(url)?.hostname.replaceAll(/[[\]]/g, "");
+}
+
+/** Relabeling can change or drop an alert, and its rules may be in a Secret. */
+export function* examineRelabeling({ title, spec }: Reader): Generator<Diagnosis> {
+  const unchecked = (field: string): Diagnosis =>
+    skipped("alerting", `cannot check whether the ${field} of ${title} change or drop the alerts`);
+  if (spec?.additionalAlertRelabelConfigs) yield unchecked("additionalAlertRelabelConfigs");
+  if (spec?.alerting?.alertmanagers?.some(({ alertRelabelings }) => alertRelabelings?.length))
+    yield unchecked("alertRelabelings");
 }
 
 function listIn({ data }: Json, key: string): readonly Json[] {

@@ -1,0 +1,86 @@
+// Finds the Alertmanagers to which a Prometheus sends. Its spec names Services, and those select pods.
+import {
+  type DeepReadonly,
+  defineResource,
+  type KubeClient,
+  type KubeObject,
+  type Resource,
+} from "../../../runtime/kube/index.ts";
+import { listAll } from "../../sidecar/index.ts";
+import type { PodApis } from "./pod-apis.ts";
+import type { Reader } from "./prometheus.ts";
+import type { Labels } from "./routing.ts";
+
+interface Service extends KubeObject {
+  readonly spec?: { readonly selector?: Labels };
+}
+
+const services: Resource<Service> = defineResource<Service>({
+  group: "",
+  version: "v1",
+  kind: "Service",
+  resource: "services",
+  keep: ["spec.selector"],
+});
+
+/** Prometheus Operator creates this Service. Its selector matches every Alertmanager of the namespace. */
+const GOVERNING_SERVICE = "alertmanager-operated";
+
+export interface Sender {
+  readonly reader: Reader;
+  /** The hosts to which Prometheus sends now. Empty if it cannot be asked. */
+  readonly hosts: readonly string[];
+}
+
+interface Sources {
+  readonly client: KubeClient;
+  readonly apis: PodApis;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Returns undefined if nothing shows it. The addresses usually suffice, so the role of the sidecar needs no permission for Services.
+ */
+export async function sendsTo(
+  { reader, hosts }: Sender,
+  alertmanager: DeepReadonly<KubeObject>,
+  sources: Sources,
+): Promise<boolean | undefined> {
+  const { namespace = "", name } = alertmanager.metadata;
+  const endpoints = reader.spec?.alerting?.alertmanagers ?? [];
+  const named = endpoints.filter((endpoint) => (endpoint.namespace || reader.metadata.namespace) === namespace);
+  if (named.length === 0) return false;
+  if (named.some((endpoint) => endpoint.name === GOVERNING_SERVICE)) return true;
+
+  const listed = await sources.apis.pods("alertmanager", alertmanager);
+  const pods = typeof listed === "string" ? [] : listed;
+  const addresses = pods.flatMap(({ status }) => status?.podIPs?.map(({ ip }) => ip) ?? []);
+  if (addresses.some((address) => hosts.includes(address))) return true;
+
+  const labels = pods[0]?.metadata.labels ?? operatorLabels(name);
+  const selectors = await Promise.all(named.map((endpoint) => selectorOf(namespace, endpoint.name, sources)));
+  if (selectors.some((selector) => selector && selects(selector, labels))) return true;
+  const isRuledOut = hosts.length > 0 || !selectors.includes(undefined);
+  return isRuledOut ? false : undefined;
+}
+
+/** The labels that Prometheus Operator gives each pod of an Alertmanager. */
+function operatorLabels(name: string): Labels {
+  return {
+    "app.kubernetes.io/name": "alertmanager",
+    "app.kubernetes.io/managed-by": "prometheus-operator",
+    "app.kubernetes.io/instance": name,
+    alertmanager: name,
+  };
+}
+
+/** Returns undefined if the Service is missing, has no selector, or may not be listed. */
+async function selectorOf(namespace: string, name: string, { client, signal }: Sources): Promise<Labels | undefined> {
+  const options = { namespace, fieldSelector: `metadata.name=${name}`, signal };
+  const [service] = await listAll(client, services, options).catch(() => []);
+  return service?.spec?.selector;
+}
+
+function selects(selector: Labels, labels: Labels): boolean {
+  return Object.entries(selector).every(([key, value]) => labels[key] === value);
+}

@@ -1,0 +1,42 @@
+// The labels that every alert of Stalewatch has when it leaves Prometheus. They may decide its route.
+import { parse } from "yaml";
+import { isRecord } from "../../../runtime/base/index.ts";
+import { keyOf } from "../../../runtime/kube/index.ts";
+import type { SelectedObject } from "../../sidecar/index.ts";
+import type { PodApis } from "./pod-apis.ts";
+import type { Reader } from "./prometheus.ts";
+import type { Labels } from "./routing.ts";
+
+/** An external label applies only if the alert has no label of that name. */
+export async function sentLabels({ object }: SelectedObject, reader: Reader, apis: PodApis): Promise<Labels> {
+  const rule = object.spec?.groups?.flatMap(({ rules = [] }) => rules).find(({ labels }) => labels?.["severity"]);
+  const declared = declaredLabels(reader);
+  const hasVariable = Object.values(declared).some((value) => value.includes("$"));
+  const loaded = hasVariable ? await loadedLabels(reader, apis) : {};
+  const external = Object.entries(declared).map(([name, value]) => [name, loaded[name] ?? value] as const);
+  return { ...Object.fromEntries(external), ...rule?.labels };
+}
+
+/** Prometheus Operator adds a label that names the Prometheus, and drops that of the replica from alerts. */
+function declaredLabels({ metadata, spec }: Reader): Labels {
+  const own = spec?.prometheusExternalLabelName ?? "prometheus";
+  const replica = spec?.replicaExternalLabelName ?? "prometheus_replica";
+  const labels = { ...spec?.externalLabels, [own]: keyOf(metadata) };
+  return Object.fromEntries(Object.entries(labels).filter(([name]) => name !== "" && name !== replica));
+}
+
+/** Only Prometheus knows the value of a variable such as `$(SHARD)`. Returns no labels if it cannot be asked. */
+async function loadedLabels(reader: Reader, apis: PodApis): Promise<Labels> {
+  const answer = await apis.get("prometheus", reader, "api/v1/status/config");
+  if (typeof answer === "string" || !isRecord(answer["data"])) return {};
+  try {
+    // The failsafe schema reads every value as a string.
+    const config = parse(String(answer["data"]["yaml"]), { logLevel: "error", schema: "failsafe" }) as {
+      readonly global?: { readonly external_labels?: Labels };
+    };
+    return config.global?.external_labels ?? {};
+  } catch {
+    // The error would quote the configuration.
+    return {};
+  }
+}

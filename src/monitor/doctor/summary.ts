@@ -1,0 +1,26 @@
+import { pluralize } from "../../runtime/base/index.ts";
+import { type Diagnosis, hasFailed, LINKS } from "./diagnosis.ts";
+
+/** Returns one line that says what has failed, what was not checked, and whether an alert has a way to a receiver. */
+export function summarize(diagnoses: readonly Diagnosis[]): string {
+  const failed = diagnoses.filter(hasFailed);
+  const skipped = diagnoses.filter((diagnosis) => diagnosis.skipped);
+  const notes = diagnoses.filter(({ values }) => values !== undefined);
+  const parts = [
+    failed.length > 0 ? `${pluralize(failed.length, "check")} failed ${namesOf(failed)}` : "No check failed",
+  ];
+  if (skipped.length > 0) parts.push(`${skipped.length} could not run ${namesOf(skipped)}`);
+  if (notes.length > 0) parts.push(`${pluralize(notes.length, "note")} to read`);
+  return `${parts.join(", ")}. ${describeDelivery(diagnoses)}`;
+}
+
+function namesOf(diagnoses: readonly Diagnosis[]): string {
+  return `(${[...new Set(diagnoses.map(({ check }) => check))].join(", ")})`;
+}
+
+function describeDelivery(diagnoses: readonly Diagnosis[]): string {
+  const links = diagnoses.filter(({ check }) => LINKS.has(check));
+  if (links.some(hasFailed)) return "Alerts may not arrive.";
+  const isConfirmed = links.every(({ ok }) => ok) && links.some(({ check }) => check === "receiver");
+  return isConfirmed ? "Alerts have a way to a receiver." : "Whether alerts arrive is unknown.";
+}
