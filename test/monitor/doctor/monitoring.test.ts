@@ -163,6 +163,11 @@ function failure(check: Diagnosis["check"], message: string, remedy: string): Di
   return { check, ok: false, message, remedy: expect.stringContaining(remedy) as string };
 }
 
+/** Only the address shows which Alertmanager gets the alerts. */
+function sendingTo(host: string): Partial<Installation> {
+  return { forbidden: "services", activeAlertmanagers: [{ url: `http://${host}:9093/api/v2/alerts` }] };
+}
+
 function down(lastError: string): object {
   return { scrapePool: POOL, health: "down", lastError };
 }
@@ -263,11 +268,6 @@ describe("Prometheus", () => {
     expect(await problems({ prometheus: { [field]: { matchLabels: { alerts: "off" } } } })).toEqual([
       failure(check, `no Prometheus selects ${kind} monitoring/stalewatch`, "namespace monitoring to match alerts=off"),
     ]);
-  });
-
-  const sendingTo = (host: string): Partial<Installation> => ({
-    forbidden: "services",
-    activeAlertmanagers: [{ url: `http://${host}:9093/api/v2/alerts` }],
   });
 
   it.each<[string, Partial<Installation>, string[]]>([

@@ -160,18 +160,28 @@ function examineRoutes(config: Json, found: Found, labels: Labels, title: string
 
 /** Says why the AlertmanagerConfig cannot work, as far as the objects show. */
 function brokenRoute(found: Found, title: string): Diagnosis | undefined {
-  const { route, routeNamespace } = found;
+  const { route } = found;
   if (!route) return undefined;
-  const { metadata, spec } = found.alertmanager;
   const name = `AlertmanagerConfig ${keyOf(route.metadata)}`;
-  const selector = spec?.alertmanagerConfigSelector;
-  const strategy = spec?.alertmanagerConfigMatcherStrategy?.type ?? "OnNamespace";
+  const selector = found.alertmanager.spec?.alertmanagerConfigSelector;
   if (!selector) return failure(`${title} selects no AlertmanagerConfig`, "set its alertmanagerConfigSelector");
   if (!matchesSelector(selector, route))
     return failure(
       `${title} does not select ${name}`,
       `label it to match ${selectorText(selector)} (monitoring.labels in the chart)`,
     );
+  return wrongNamespace(found, route, title);
+}
+
+/** Says which rule about namespaces keeps the alerts from the AlertmanagerConfig. */
+function wrongNamespace(
+  { alertmanager, routeNamespace }: Found,
+  route: DeepReadonly<KubeObject>,
+  title: string,
+): Diagnosis | undefined {
+  const { metadata, spec } = alertmanager;
+  const name = `AlertmanagerConfig ${keyOf(route.metadata)}`;
+  const strategy = spec?.alertmanagerConfigMatcherStrategy?.type ?? "OnNamespace";
   const namespaceSelector = spec?.alertmanagerConfigNamespaceSelector;
   // Without a selector of namespaces, Prometheus Operator looks only in that of the Alertmanager.
   const acceptsOtherNamespaces = strategy === "None" && namespaceSelector !== undefined;
