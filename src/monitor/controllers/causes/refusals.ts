@@ -134,5 +134,7 @@ export function isOwn(refusal: Refusal, process: Process, object?: Digest): bool
   const account = "account" in refusal ? refusal.account : undefined;
   if (account === undefined || account === accountOf(process.workload)) return true;
   const isKnown = accountOf(process.workload) !== undefined && !process.link?.isGuess;
-  return !isKnown && !account.startsWith(`${object?.metadata.namespace}/`);
+  const namespace = object?.metadata.namespace;
+  const isOfTenant = namespace !== undefined && account.startsWith(`${namespace}/`);
+  return !isKnown && !isOfTenant;
 }
