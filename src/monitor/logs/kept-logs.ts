@@ -89,13 +89,11 @@ export class KeptLogs {
     await Promise.all(this.#reads);
   }
 
-  /** A Job without a log comes first, so that one with many pods cannot use up the requests. Then the newest, whose log is at risk. */
   #next(): Slot | undefined {
     let next: Slot | undefined;
     for (const slot of this.#slots.values()) {
       if (!slot.isDue || slot.isReading) continue;
-      const order = next ? Number(hasText(next)) - Number(hasText(slot)) || slot.run.atMs - next.run.atMs : 1;
-      if (order > 0) next = slot;
+      if (!next || isMoreUrgent(slot, next)) next = slot;
     }
     return next;
   }
@@ -171,6 +169,12 @@ const WITH_CAUSE = 2;
 function textValue(result: Slot["result"]): number {
   if (typeof result !== "object") return 0;
   return result.line?.isCause ? WITH_CAUSE : 1;
+}
+
+/** A Job without a log comes first, so that one with many pods cannot use up the requests. Then the newest, whose log is at risk. */
+function isMoreUrgent(slot: Slot, other: Slot): boolean {
+  if (hasText(slot) !== hasText(other)) return !hasText(slot);
+  return slot.run.atMs > other.run.atMs;
 }
 
 function hasText({ result }: Slot): boolean {

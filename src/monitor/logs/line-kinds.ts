@@ -19,16 +19,36 @@ export const COMPLAINTS: readonly ["vague", "summary", "complaint", "error", "fa
 export type LineKind = (typeof COMPLAINTS)[number] | "detail" | "progress" | "success" | "other";
 
 /** Lines that belong to another one: details, and the help of a command. */
-const DETAIL =
-  /^(?:$|\s|[}\])╷╵│]|[*-] |\W+$|at |\/\S{1,300}:\d|\[signal |[A-Z][\w ]{1,24}:$|(?:DETAIL|HINT|CONTEXT|LINE \d+|note|Usage):)/;
+const DETAIL = startOfAny({
+  emptyLine: /$/,
+  indentation: /\s/,
+  closingBracket: /[}\])]/,
+  borderOfBox: /[╷╵│]/,
+  bullet: /[*-] /,
+  onlyPunctuation: /\W+$/,
+  frameWithAt: /at /,
+  frameWithPath: /\/\S{1,300}:\d/,
+  signalOfGo: /\[signal /,
+  heading: /[A-Z][\w ]{1,24}:$/,
+  detailOfPostgres: /(?:DETAIL|HINT|CONTEXT|LINE \d+):/,
+  noteOfRust: /note:/,
+  usage: /Usage:/,
+});
 /** npm puts this before each line of its report, whatever the line says. */
 const NPM_PREFIX = /^npm (?:ERR!|error|notice) ?/;
 /** Indentation, bullets and the borders of a box. */
 const MARGIN = /^[\s|│*-]+/;
 
 /** Starts a crash, wherever it is. */
-const CRASH =
-  /^(?:panic: |fatal error: |thread '.{1,200} panicked at |Exception in thread |Unhandled [Ee]xception\. |Caused by: \S|(?:PHP )?Fatal error: |terminate called | {1,4}(?:\[cause\]:|--->) )/;
+const CRASH = startOfAny({
+  go: /panic: |fatal error: /,
+  rust: /thread '.{1,200} panicked at /,
+  java: /Exception in thread |Caused by: \S/,
+  dotNet: /Unhandled [Ee]xception\. | {1,4}---> /,
+  php: /(?:PHP )?Fatal error: /,
+  cPlusPlus: /terminate called /,
+  node: / {1,4}\[cause\]: /,
+});
 const EXCEPTION = /(?:^|[ (])[\w.:$\\]{0,200}(?:Error|Exception)(?: \[\w{1,60}\])?(?::|\)?$)/;
 export const ONLY_EXCEPTION: RegExp = /^ {0,3}[\w.\\]{1,200}Exception$/;
 const FRAME = /^(?:\s+(?:at|from) |\/\S{1,300}:\d+:in )/;
@@ -56,6 +76,12 @@ const ENDS_PROGRAM = /\b(?:aborting|giving up)\b/i;
 const WINDS_DOWN =
   /shut|stop|clos|exit|terminat|clean|delet|remov|releas|disconnect|destroy|roll(?:ing|ed) back|flush|fail|error|abort|elapsed|total time|finished at|^\W*\w*\W*$/i;
 const SUCCESS = /\b(?:succe\w{2,9}|connected|recovered|established|ready|done|completed?|OK)\b/i;
+
+/** Matches a line that starts with one of the patterns. The names are for the reader, and flags are ignored. */
+function startOfAny(patterns: Readonly<Record<string, RegExp>>): RegExp {
+  const sources = Object.values(patterns).map(({ source }) => source);
+  return new RegExp(`^(?:${sources.join("|")})`);
+}
 
 export function kindOf(records: readonly LogRecord[], index: number, isFrame: boolean): LineKind {
   const record = records[index] as LogRecord;

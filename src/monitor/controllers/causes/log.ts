@@ -33,10 +33,8 @@ export function evidenceInLog(program: Program, context: QueryContext): readonly
   const { workload } = process;
   if (typeof log !== "object" || !workload) return [];
   const logged = { ...program, log, workload };
-  const errors = log.errors
-    .filter((error) => isAboutProgram(error, program))
-    .toReversed()
-    .toSorted((a, b) => Number(isVague(a)) - Number(isVague(b)));
+  const latestFirst = log.errors.filter((error) => isAboutProgram(error, program)).toReversed();
+  const errors = [...latestFirst.filter((error) => !isVague(error)), ...latestFirst.filter(isVague)];
   const { failure } = pods;
   if (failure)
     return errors.filter((error) => isFatal(error, log)).map((one) => ofFailedRun(one, failure, logged, context));
