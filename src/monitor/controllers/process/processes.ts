@@ -7,21 +7,14 @@ import { type Election, electionsAmong } from "./elections.ts";
 import { type Clues, leasesOf, type Link, linkOf, type LinkSources, sharedDomainsOf } from "./link.ts";
 import { isNamed } from "./names.ts";
 import { accountOf, hasNamespace, type Proof, proofOf } from "./proof.ts";
+import type { Leading, NotRunning, Running, State } from "./state.ts";
 import type { Workload, Workloads } from "./workloads.ts";
 
-/** What Leases and workloads say about the process of a controller. Times are wall time in milliseconds. */
-export interface Process {
-  /**
-   * leading: it renews a Lease. running: its workload wants pods, and nothing shows that they have stopped. no-leader, not-running: it
-   * should run, but its Lease has expired, or it has no ready pod. unknown: nothing shows that it exists.
-   */
-  readonly state: "leading" | "running" | "no-leader" | "not-running" | "scaled-to-zero" | "uninstalled" | "unknown";
-  /** When it stopped, if there is no doubt that it has and that it should run. A Lease alone may be left over. */
-  readonly stoppedAt?: number | undefined;
-  readonly lease?: DeepReadonly<Lease> | undefined;
-  readonly workload?: Workload | undefined;
-  /** The finding of the checks about its Lease. */
-  readonly leaseFinding?: Finding | undefined;
+/** What Leases and workloads say about the process of a controller. */
+export type Process = State & Origin;
+
+/** How a process was found. */
+interface Origin {
   /** The profile names its Lease or workload. */
   readonly isNamed: boolean;
   /** How the evidence has led to it, or why it has not. Undefined if no evidence was needed. */
@@ -29,8 +22,6 @@ export interface Process {
   /** What links the ServiceAccount of its workload to its type. Undefined if it has no type. */
   readonly proof?: Proof;
 }
-
-type State = Omit<Process, "isNamed" | "link" | "proof">;
 
 /** Where to look for a process. */
 export interface Wanted extends Pick<Profile, "lease" | "workload"> {
@@ -142,8 +133,8 @@ export class Processes {
       workloads.follow(workload);
       // `others` returns the processes whose Lease has expired.
       const lease = this.#elections.find((one) => one.workload === workload && isHeld(one.lease, now))?.lease;
-      const state: State = lease
-        ? { state: "leading", lease }
+      const state: Leading | Running | NotRunning = lease
+        ? { state: "leading", lease, workload }
         : stateOfWorkload(workload, { lastSeenAt: Number.NEGATIVE_INFINITY });
       const isClusterWide = links.types[key]?.clusterWide.includes(accountOf(workload) ?? "");
       const reasons = [`may write the status of each ${key.slice(key.indexOf("/") + 1)}`];
@@ -181,9 +172,11 @@ export class Processes {
       wanting.find(({ object }) => object.downSince === undefined) ??
       wanting[0];
     if (lease && isHeld(lease, this.#evidence.now)) return { state: "leading", lease, workload };
-    if (!workload && all.length > 0)
-      return { state: existing.length > 0 ? "scaled-to-zero" : "uninstalled", lease, workload: existing[0] };
-    return (lease && this.#withoutLeader(lease, workload, wanted)) ?? stateOfWorkload(workload, wanted);
+    if (!workload && existing[0]) return { state: "scaled-to-zero", lease, workload: existing[0] };
+    if (!workload && all.length > 0) return { state: "uninstalled", lease };
+    const withoutLeader = lease && this.#withoutLeader(lease, workload, wanted);
+    if (withoutLeader) return withoutLeader;
+    return workload ? stateOfWorkload(workload, wanted) : { state: "unknown" };
   }
 
   #withoutLeader(lease: DeepReadonly<Lease>, workload: Workload | undefined, wanted: Wanted): State | undefined {
@@ -235,11 +228,11 @@ function isAbandoned({ lease, workload }: Election): boolean {
   return lease.spec.leaseDurationSeconds === 1 && changedAt < renewedAt(lease) - ROLLOUT_MS;
 }
 
-function stateOfWorkload(workload: Workload | undefined, { lastSeenAt }: Wanted): State {
-  const stoppedAt = workload?.object.downSince;
+function stateOfWorkload(workload: Workload, { lastSeenAt }: Wanted): Running | NotRunning {
+  const stoppedAt = workload.object.downSince;
   // A pod that is not ready may work anyway.
   if (stoppedAt !== undefined && lastSeenAt <= stoppedAt) return { state: "not-running", workload, stoppedAt };
-  return { state: workload ? "running" : "unknown", workload };
+  return { state: "running", workload };
 }
 
 function isHeld(lease: DeepReadonly<Lease>, now: number): boolean {
