@@ -27,6 +27,7 @@ import {
   type JobsEvaluation,
   type JobsQuery,
 } from "../jobs/index.ts";
+import type { LogWish } from "../logs/index.ts";
 import { isInNamespaces, type Query, type Source } from "../sources/index.ts";
 
 /** The questions that a source can be asked. Commands, routes, metrics and the page all use these answers. */
@@ -34,6 +35,11 @@ export interface Answers {
   jobs(query: JobsQuery): JobsAnswer;
   cronJobs(query: Query): CronJobsAnswer;
   controllers(query: ControllersQuery): ControllersAnswer;
+}
+
+export interface AnswersWithLogs extends Answers {
+  /** The logs of programs that `controllers` would use. */
+  wantedLogs(query: ControllersQuery): readonly LogWish[];
 }
 
 export type Feature = keyof Answers;
@@ -49,7 +55,7 @@ export type Inspecting = Pick<ControllersOptions, "inspection" | "logs">;
  * Joins the features of one source: what one of them has found can be the root cause of what another has. A feature starts when it is first
  * used, and misses earlier changes.
  */
-export class Features implements Answers {
+export class Features implements AnswersWithLogs {
   readonly #source: Source;
   readonly #evaluation: () => JobsEvaluation;
   readonly #options: FeatureOptions & Inspecting & { readonly env: Env };
@@ -97,6 +103,10 @@ export class Features implements Answers {
   /** Without the controllers of Jobs and CronJobs, whose findings follow from those of objects. */
   profiledControllers(query: ControllersQuery): readonly ControllerView[] {
     return this.useControllers().views(query, this.#findingsOfControllers());
+  }
+
+  wantedLogs(query: ControllersQuery): readonly LogWish[] {
+    return this.useControllers().wantedLogs(query, this.#findingsOfControllers());
   }
 
   /**

@@ -131,7 +131,7 @@ async function inspect(
   if (!logs || timeoutMs === undefined) return;
   const { cluster, signal } = options;
   const logOptions = { transport: cluster.transport, clock: source.env.clock, timeoutMs, signal, now: source.now() };
-  await logs.read(() => features.profiledControllers(query), logOptions);
+  await logs.read(features.wantedLogs(query), logOptions);
   signal?.throwIfAborted();
 }
 

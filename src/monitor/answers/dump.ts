@@ -14,7 +14,7 @@ import {
   type Query,
   type Unread,
 } from "../sources/index.ts";
-import { type Answers, type FeatureOptions, Features, type Inspecting } from "./answers.ts";
+import { type Answers, type AnswersWithLogs, type FeatureOptions, Features, type Inspecting } from "./answers.ts";
 
 /**
  * Answers as of the earliest time at which a dump may have been made. What is a problem only if the dump is newer is not healthy, but
@@ -24,14 +24,15 @@ export function answersOfDump(
   dump: Dump,
   digests: DumpedDigests,
   options: FeatureOptions & Inspecting & OnceOptions,
-): Answers {
-  const asOf = (bound: Bound): Answers => {
+): AnswersWithLogs {
+  const asOf = (bound: Bound): AnswersWithLogs => {
     const source = new DumpSource(dump, digests, bound);
     const features = new Features(source, () => evaluateDump(source, options), options);
     return {
       jobs: (query) => features.jobs(query),
       cronJobs: (query) => features.cronJobs(query),
       controllers: (query) => withMissingAges(features.controllers(query), digests),
+      wantedLogs: (query) => features.wantedLogs(query),
     };
   };
   const { times } = dump;
@@ -41,6 +42,7 @@ export function answersOfDump(
     jobs: (query) => jobsAtEveryTime(bounds, query),
     cronJobs: (query) => cronJobsAtEveryTime(bounds, query),
     controllers: (query) => controllersAtEveryTime(bounds, query),
+    wantedLogs: (query) => [...bounds.earliest.wantedLogs(query), ...bounds.latest.wantedLogs(query)],
   };
 }
 

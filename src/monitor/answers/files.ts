@@ -19,7 +19,7 @@ import {
   noteMissingForJobs,
   type Query,
 } from "../sources/index.ts";
-import type { Answers, Feature, FeatureOptions } from "./answers.ts";
+import type { Answers, AnswersWithLogs, Feature, FeatureOptions } from "./answers.ts";
 import { answersOfDump } from "./dump.ts";
 import { type NamedReplay, readDumpOrRecording } from "./read-files.ts";
 import { withUnmatched } from "./unmatched.ts";
@@ -56,14 +56,15 @@ export async function answersOfFiles(feature: Feature, options: FilesOptions): P
   else requireJobs(feature, dump, options);
   const inspection = new Inspection();
   const logs = dump.logs.isEmpty || options.inspect?.logTimeoutMs === undefined ? undefined : new CommandLogs();
-  const answers = withUnmatched(answersOfDump(dump, digests, { ...options, inspection, logs }), dump, digests, options);
+  const ofDump = answersOfDump(dump, digests, { ...options, inspection, logs });
+  const answers = withUnmatched(ofDump, dump, digests, options);
   if (dump.logs.isEmpty) return answers;
-  if (logs) await readProgramLogs(answers, inspection, logs, dump, options);
+  if (logs) await readProgramLogs({ ...ofDump, ...answers }, inspection, logs, dump, options);
   return { ...answers, logs: dump.logs };
 }
 
 async function readProgramLogs(
-  answers: Answers,
+  answers: AnswersWithLogs,
   inspection: Inspection,
   logs: CommandLogs,
   dump: Dump,
@@ -74,7 +75,7 @@ async function readProgramLogs(
   const answer = answers.controllers(query);
   inspection.named = new Set(inspect?.named?.(answer));
   const logOptions = { transport: dump.logs, clock: systemClock, timeoutMs: Number.POSITIVE_INFINITY, signal };
-  await logs.read(() => answers.controllers(query), { ...logOptions, now: Date.parse(answer.at) });
+  await logs.read(answers.wantedLogs(query), { ...logOptions, now: Date.parse(answer.at) });
 }
 
 function requireJobs(feature: Feature, dump: Dump, { paths, onProblem }: FilesOptions): void {

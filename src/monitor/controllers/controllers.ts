@@ -1,7 +1,7 @@
 import { compareText, type Env } from "../../runtime/base/index.ts";
 import { parseLabelSelector, type Resource, resources } from "../../runtime/kube/index.ts";
 import { type Finding, RootCauses, type ThresholdRules } from "../findings/index.ts";
-import type { ControllerLogs } from "../logs/index.ts";
+import type { ControllerLogs, LogWish } from "../logs/index.ts";
 import { isOfKubernetes } from "../profiles/index.ts";
 import {
   answerFrom,
@@ -72,6 +72,13 @@ export class Controllers {
   /** Without the controllers of Jobs and CronJobs. `findings` are those of objects that blame a controller or a lease. */
   views(query: ControllersQuery, findings: readonly Finding[]): readonly ControllerView[] {
     return this.#views(this.#contextOf(query, findings));
+  }
+
+  /** The logs that `views` would use, once for each row. */
+  wantedLogs(query: ControllersQuery, findings: readonly Finding[]): readonly LogWish[] {
+    const wanted: LogWish[] = [];
+    this.#views({ ...this.#contextOf(query, findings), onWantedLog: (wish) => void wanted.push(wish) });
+    return wanted;
   }
 
   /** Whether no controller can have a finding. Much cheaper than an answer. */

@@ -1,5 +1,5 @@
 import type { Finding, ThresholdRules } from "../findings/index.ts";
-import type { ControllerLogs } from "../logs/index.ts";
+import type { ControllerLogs, LogWish } from "../logs/index.ts";
 import type { Digest, ProfiledType } from "../profiles/index.ts";
 import type { Coverage, Details, Links, ScrapedProcess, UnreadableType } from "../sources/index.ts";
 import type { Inspection } from "./causes/inspection.ts";
@@ -66,6 +66,8 @@ export interface QueryContext {
   readonly inspection: Inspection | undefined;
   /** Undefined unless the command or the sidecar reads logs. */
   readonly logs: ControllerLogs | undefined;
+  /** Called with each log that a row needs, whether it has been read or not. */
+  readonly onWantedLog?: (wish: LogWish) => void;
   readonly thresholds: ThresholdRules;
   /** When the API server was last seen to be unavailable. */
   readonly lastOutageAt: number;

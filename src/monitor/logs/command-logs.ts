@@ -1,12 +1,12 @@
 import type { Transport } from "../../runtime/base/index.ts";
 import type { NoLog } from "../findings/index.ts";
 import {
-  addWish,
   type ControllerLogs,
   keyOfRun,
   LOOK_BACK_MS,
   type LogWish,
   type ProgramLog,
+  wishesByRun,
 } from "./controller-logs.ts";
 import { inTurns } from "./in-turns.ts";
 import { type LineRange, LogScan, newestLines } from "./log-scan.ts";
@@ -37,21 +37,16 @@ interface Read {
 
 /** The logs of controllers that a command reads once. */
 export class CommandLogs implements ControllerLogs {
-  readonly #wishes: Map<string, LogWish> = new Map();
   readonly #logs: Map<string, ProgramLog | NoLog> = new Map();
   #hasRead = false;
 
   logOf(wish: LogWish): ProgramLog | NoLog | undefined {
-    if (this.#hasRead) return this.#logs.get(keyOfRun(wish)) ?? "Skipped";
-    addWish(this.#wishes, wish);
-    return undefined;
+    return this.#hasRead ? (this.#logs.get(keyOfRun(wish)) ?? "Skipped") : undefined;
   }
 
-  /** Reads the logs that the answer of `ask` needs. `timeoutMs` is for all of them together. Never rejects. */
-  async read(ask: () => void, options: ReadOptions): Promise<void> {
-    this.#wishes.clear();
-    ask();
-    const all = [...this.#wishes.values()];
+  /** `timeoutMs` is for all logs together. Never rejects. */
+  async read(wanted: readonly LogWish[], options: ReadOptions): Promise<void> {
+    const all = [...wishesByRun(wanted).values()];
     const troubled = all.filter(({ isTroubled }) => isTroubled);
     const wishes = [...troubled, ...all.filter(({ isTroubled }) => !isTroubled)].slice(0, MAX_LOGS);
     const { transport, now } = options;

@@ -46,9 +46,13 @@ export function keyOfRun({ namespace, log, startedAt }: LogWish): string {
   return JSON.stringify([namespace, log.pod, log.container, log.previous, startedAt]);
 }
 
-/** One program may run the controllers of several rows. */
-export function addWish(wishes: Map<string, LogWish>, wish: LogWish): void {
-  const key = keyOfRun(wish);
-  const { changes = [], isTroubled = false } = wishes.get(key) ?? {};
-  wishes.set(key, { ...wish, changes: [...changes, ...wish.changes], isTroubled: isTroubled || wish.isTroubled });
+/** Returns one wish for each `keyOfRun`, because one program may run the controllers of several rows. */
+export function wishesByRun(wishes: readonly LogWish[]): ReadonlyMap<string, LogWish> {
+  const byRun = new Map<string, LogWish>();
+  for (const wish of wishes) {
+    const key = keyOfRun(wish);
+    const { changes = [], isTroubled = false } = byRun.get(key) ?? {};
+    byRun.set(key, { ...wish, changes: [...changes, ...wish.changes], isTroubled: isTroubled || wish.isTroubled });
+  }
+  return byRun;
 }

@@ -1,6 +1,6 @@
 import { type Clock, pause, type Transport } from "../../runtime/base/index.ts";
 import type { NoLog } from "../findings/index.ts";
-import { addWish, type ControllerLogs, keyOfRun, type LogWish, type ProgramLog } from "./controller-logs.ts";
+import { type ControllerLogs, keyOfRun, type LogWish, type ProgramLog, wishesByRun } from "./controller-logs.ts";
 import { FollowedLog } from "./followed-log.ts";
 import { inTurns } from "./in-turns.ts";
 
@@ -25,8 +25,8 @@ interface FollowedLogsOptions {
   readonly clock: Clock;
   /** Logs are read only there. Empty means all. */
   readonly namespaces: readonly string[];
-  /** Computes an answer, which asks `logOf` for each log that it needs. */
-  readonly ask: () => void;
+  /** Returns the logs that an answer needs now. */
+  readonly wantedLogs: () => readonly LogWish[];
   /** Called when what is known about a pod is probably outdated. */
   readonly onOutdatedPod: (namespace: string, name: string) => void;
 }
@@ -42,8 +42,6 @@ interface Slot {
 export class FollowedLogs implements ControllerLogs {
   readonly #options: FollowedLogsOptions;
   readonly #slots: Map<string, Slot> = new Map();
-  /** Defined while a round asks what is needed. */
-  #wishes: Map<string, LogWish> | undefined;
   #round = 0;
 
   constructor(options: FollowedLogsOptions) {
@@ -51,9 +49,7 @@ export class FollowedLogs implements ControllerLogs {
   }
 
   logOf(wish: LogWish): ProgramLog | NoLog | undefined {
-    const { namespaces } = this.#options;
-    if (namespaces.length > 0 && !namespaces.includes(wish.namespace)) return "Excluded";
-    if (this.#wishes) addWish(this.#wishes, wish);
+    if (this.#isExcluded(wish)) return "Excluded";
     const slot = this.#slots.get(keyOfRun(wish));
     return !slot && this.#slots.size >= MAX_LOGS ? "Skipped" : slot?.log.result;
   }
@@ -70,11 +66,13 @@ export class FollowedLogs implements ControllerLogs {
     }
   }
 
+  #isExcluded({ namespace }: LogWish): boolean {
+    const { namespaces } = this.#options;
+    return namespaces.length > 0 && !namespaces.includes(namespace);
+  }
+
   #updateSlots(): void {
-    const wishes = new Map<string, LogWish>();
-    this.#wishes = wishes;
-    this.#options.ask();
-    this.#wishes = undefined;
+    const wishes = wishesByRun(this.#options.wantedLogs().filter((wish) => !this.#isExcluded(wish)));
     for (const [key, { wantedIn }] of this.#slots) {
       if (!wishes.has(key) && this.#round - wantedIn > FORGET_AFTER_ROUNDS) this.#slots.delete(key);
     }

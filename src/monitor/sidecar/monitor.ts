@@ -88,7 +88,7 @@ export class ClusterMonitor {
       transport: this.options.cluster.transport,
       clock,
       namespaces: this.options.controllerLogsNamespaces ?? [],
-      ask: () => this.features.profiledControllers({ limit: 0 }),
+      wantedLogs: () => this.features.wantedLogs({ limit: 0 }),
       onOutdatedPod: (namespace, name) => this.source.digests.details.doubtPod(namespace, name),
     });
   }

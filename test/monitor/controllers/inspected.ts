@@ -76,7 +76,7 @@ export async function inspected(
     features.controllers({ limit: 10 }).controllers.find(({ name }) => name === "widget-operator") as ControllerView;
   const transport = withLogs(() => log ?? "");
   const options = { transport, clock: systemClock, timeoutMs: 60_000, signal: undefined, now: NOW };
-  await logs?.read(row, options);
+  await logs?.read(features.wantedLogs({ limit: 10 }), options);
   return { ...row(), paths: transport.paths };
 }
 

@@ -67,7 +67,7 @@ describe("the logs that a command reads", () => {
     const logs = new CommandLogs();
     const transport = typeof source === "function" ? withLogs(source) : source;
     const ask = () => wishes.map((wish) => logs.logOf(wish));
-    await logs.read(ask, { transport, clock, timeoutMs: MINUTE, signal: undefined, now });
+    await logs.read(wishes, { transport, clock, timeoutMs: MINUTE, signal: undefined, now });
     return { results: ask(), first: ask()[0] as ProgramLog, paths: "paths" in transport ? transport.paths : [] };
   }
 
@@ -150,11 +150,11 @@ describe("the logs that a sidecar follows", () => {
       return answer;
     });
     const ask = () => wishes.map((wish) => logs.logOf(wish));
-    const logs: FollowedLogs = new FollowedLogs({
+    const logs = new FollowedLogs({
       transport,
       clock,
       namespaces,
-      ask,
+      wantedLogs: () => wishes,
       onOutdatedPod: (_, pod) => outdated.push(pod),
     });
     const stop = new AbortController();

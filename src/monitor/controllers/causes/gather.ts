@@ -1,4 +1,5 @@
 // Reads what a row needs, and collects the evidence that holds whatever its problem is. Events are listed only for a row in trouble.
+import type { LogWish } from "../../logs/index.ts";
 import type { Wait } from "../../profiles/index.ts";
 import type { Loop } from "../followed/write-loops.ts";
 import type { Problem } from "../problems/problem.ts";
@@ -34,7 +35,7 @@ interface Gathered {
 
 export function gather(row: Row, examined: readonly Examined[], context: QueryContext): Gathered {
   const { process } = row;
-  const { details, inspection, now } = context;
+  const { details, inspection, logs, now } = context;
   const waits = examined
     .flatMap((one) => one.waits)
     .filter(({ isRemark, sinceMs }) => !isRemark && now - sinceMs >= PENDING_AFTER_MS)
@@ -46,12 +47,13 @@ export function gather(row: Row, examined: readonly Examined[], context: QueryCo
     evidenceInObjects(one.objects, one.waits, { process, startedAt: listed?.startedAt }, context),
   );
   const pods = listed ?? (inObjects.length > 0 ? podsOf(process, details, now) : {});
-  const all = inspection?.metrics;
+  const wish = wishOf({ process, pods, waits }, isUrgent || inObjects.length > 0);
+  if (wish) context.onWantedLog?.(wish);
   const program: Program = {
     process,
     pods,
-    log: logOf({ process, pods, waits }, isUrgent || inObjects.length > 0, context),
-    metrics: process.workload && typeof all === "object" ? metricsOfWorkload(all, process.workload) : undefined,
+    log: wish && logs?.logOf(wish),
+    metrics: metricsOf(row, context),
     waits,
     countUnseen: () => countUnseen(row),
     lastAnswerAt: Math.max(...row.byType.map((objects) => objects.waits.lastTraceAt)),
@@ -65,6 +67,11 @@ export function gather(row: Row, examined: readonly Examined[], context: QueryCo
     ...longHungWorker(program, now),
   ];
   return { program, evidence };
+}
+
+function metricsOf({ process: { workload } }: Row, { inspection }: QueryContext): Program["metrics"] {
+  const all = inspection?.metrics;
+  return workload && typeof all === "object" ? metricsOfWorkload(all, workload) : undefined;
 }
 
 function countUnseen({ byType }: Row): number {
@@ -88,14 +95,13 @@ function listedPods(
   return logs && podsOf(process, details, now, true);
 }
 
-function logOf(
+function wishOf(
   { process, pods: { log, startedAt }, waits }: Pick<Program, "process" | "pods" | "waits">,
   isInTrouble: boolean,
-  { logs }: QueryContext,
-): Program["log"] {
+): LogWish | undefined {
   const namespace = process.workload?.object.metadata.namespace ?? "";
   const changes = waits
     .slice(0, MAX_SEARCHED_NAMES)
     .map(({ object, sinceMs }) => ({ name: object.metadata.name, at: sinceMs }));
-  return log && logs?.logOf({ namespace, log, startedAt, changes, isTroubled: isInTrouble });
+  return log && { namespace, log, startedAt, changes, isTroubled: isInTrouble };
 }
