@@ -86,7 +86,8 @@ function textOf({ docComment = "" }: ApiItem): string {
     .map((line) => line.replace(/^\s*\* ?/, ""))
     .join("\n")
     .trim();
-  return text.replaceAll(/^```ts$/gm, "```typescript");
+  // The tests of the docs compile each "ts" block. An example without imports is only a fragment.
+  return text.replaceAll(/^```ts\n(?!import )/gm, "```typescript\n").replaceAll(/^@example\s+/gm, "Example:\n\n");
 }
 
 function firstSentence(text: string): string {

@@ -21,6 +21,20 @@ export type ManagerStatus = ControllerGroupStatus;
  * - Only an invalid configuration ends the start. Nothing else that is wrong with telemetry stops the reconciles.
  * - With `leaderElection`, writes are sent only while the lease is held. If it is lost, `run` rejects: end the process then.
  * - The Manager never exits the process.
+ *
+ * @example
+ * ```ts
+ * import { Controller, Manager, resources, stopOnSignals } from "stalewatch";
+ *
+ * const printer = new Controller("printer", {
+ *   for: resources.jobs,
+ *   async reconcile({ object }) {
+ *     console.log(object.metadata.name);
+ *   },
+ * });
+ * const manager = new Manager({ controllers: [printer], leaderElection: { lease: { name: "printer" } } });
+ * await manager.run({ signal: stopOnSignals() });
+ * ```
  */
 export class Manager implements AsyncDisposable {
   readonly #options: ManagerOptions;
