@@ -63,10 +63,10 @@ export function isFound({ jobs = [], owners = [], pods = [], findings }: JobsAns
 export function requireJob(answer: JobsAnswer, argument: string, namespaces: readonly string[]): void {
   if (isFound(answer)) return;
   if (answer.lastEvents) throw onlyInEvents(answer, argument.slice(argument.indexOf("/") + 1), namespaces);
-  if (CRONJOB_TYPE.test(argument)) throw notFound(`CronJob ${cronJobNameOf(argument)}`, namespaces, answer.unread);
+  if (CRONJOB_TYPE.test(argument)) throw notFound("CronJob", cronJobNameOf(argument), namespaces, answer.unread);
   if (POD_TYPE.test(argument)) throw podNotFound(answer, nameIn(argument, "Pod", POD_TYPE), namespaces);
   // An unknown kind is more likely a namespace or a folder, for which `jobNameOf` throws.
-  throw notFound(`Job ${jobNameOf(argument)}`, namespaces, answer.unread);
+  throw notFound("Job", jobNameOf(argument), namespaces, answer.unread);
 }
 
 /** A dump may lack an object that exists, so this does not say that it was deleted. */
@@ -90,7 +90,7 @@ function onlyInEvents(
 }
 
 function podNotFound({ pods, unread }: JobsAnswer, name: string, namespaces: readonly string[]): StalewatchError {
-  if (pods) return notFound(`Pod ${name}`, namespaces, unread);
+  if (pods) return notFound("Pod", name, namespaces, unread);
   return new StalewatchError(
     "JOB_NOT_FOUND",
     `Pod ${oneLine(name)} has no finding of its own`,
@@ -98,10 +98,14 @@ function podNotFound({ pods, unread }: JobsAnswer, name: string, namespaces: rea
   );
 }
 
-/** `what` is a kind and a name. */
-export function notFound(what: string, namespaces: readonly string[], unread: JobsAnswer["unread"]): StalewatchError {
-  const problem = `${oneLine(what)} not found${inNamespaces(namespaces)}`;
-  const type = what.startsWith("CronJob") ? "cronjobs.batch" : "jobs.batch";
+export function notFound(
+  kind: "CronJob" | "Job" | "Pod",
+  name: string,
+  namespaces: readonly string[],
+  unread: JobsAnswer["unread"],
+): StalewatchError {
+  const problem = `${kind} ${oneLine(name)} not found${inNamespaces(namespaces)}`;
+  const type = kind === "CronJob" ? "cronjobs.batch" : "jobs.batch";
   const gap = unread.find((part) => mayHideFindings([part]) && ["files", type].includes(part.what));
   if (gap) return new StalewatchError("JOB_NOT_FOUND", `${problem}, but it may be in what was not read`, gap.message);
   const remedy = namespaces.length > 0 ? "check the name, or use -A" : "check the name; a namespace needs -n";

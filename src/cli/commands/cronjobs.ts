@@ -47,7 +47,7 @@ export const command: Command<CronJobsSettings> = {
       }),
       check({ cronJobs, unread }, namespaces) {
         if (name === undefined || cronJobs.some((one) => one.name === name)) return;
-        throw notFound(`CronJob ${name}`, namespaces, unread);
+        throw notFound("CronJob", name, namespaces, unread);
       },
       listing: (answer, view) => cronJobsListing(answer, view, context.terminal),
     };

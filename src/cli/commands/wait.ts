@@ -1,6 +1,6 @@
 import { constants } from "node:os";
 import { resolveEnv } from "../../runtime/base/index.ts";
-import { stopOnSignals } from "../../runtime/controller/index.ts";
+import { signalBehind, stopOnSignals } from "../../runtime/controller/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { errorText, UsageError } from "../errors.ts";
@@ -164,7 +164,7 @@ function abortOnSignals(controller: AbortController): void {
 
 function interrupted({ reason }: AbortSignal, context: Context): number {
   note(context.terminal, "interrupted: this does not stop any Job");
-  return endBy(String(reason).includes("SIGTERM") ? "SIGTERM" : "SIGINT", context);
+  return endBy(signalBehind(reason) ?? "SIGINT", context);
 }
 
 type Wait = (request: WaitRequest, context: WaitContext) => Promise<number>;

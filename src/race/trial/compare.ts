@@ -3,7 +3,8 @@ import type { Fact, FactKind } from "./facts.ts";
 /** The facts of a run. One that has crashed or was stopped lacks its later steps. */
 export interface Outcome {
   readonly facts: readonly Fact[];
-  readonly finishedSteps: readonly string[];
+  /** Their positions. */
+  readonly finishedSteps: readonly number[];
 }
 
 /** A fact that a run has more or less often than the runs without a delay. */
@@ -48,7 +49,7 @@ export class Baseline {
     const groups = this.#group(facts);
     const all = new Map([...this.#all(), ...Array.from(groups, ([key, [fact]]) => [key, fact as Fact] as const)]);
     return [...all].flatMap(([key, example]): Deviation | [] => {
-      if (example.step !== undefined && !finishedSteps.includes(example.step)) return [];
+      if (example.step !== undefined && !finishedSteps.includes(example.step.position)) return [];
       const own = groups.get(key) ?? [];
       const counts = this.#countsOf(key);
       const expected = Math.max(...counts);
@@ -76,7 +77,7 @@ export class Baseline {
       this.#stableNames.has(objectOf(fact)) || !fact.name ? fact : { ...fact, name: "*" },
     );
     return Map.groupBy(named, ({ kind, resource, name, status, step }) =>
-      JSON.stringify([kind, resource, name, status, step]),
+      JSON.stringify([kind, resource, name, status, step?.position]),
     );
   }
 }

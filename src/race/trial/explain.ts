@@ -31,7 +31,7 @@ export function differenceOf({ fact, expected, actual }: Deviation, run: RunReco
 function messageOf(fact: Fact, expected: number, actual: number, { problem }: RunRecord): string {
   const object = `${fact.resource}/${fact.name}`;
   const counts = `${actual} instead of ${expected}`;
-  const after = `after ${fact.step?.replace(/^\d+\. /, "")}`;
+  const after = `after ${fact.step?.name}`;
   switch (fact.kind) {
     case "created":
     case "deleted":

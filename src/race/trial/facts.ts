@@ -12,6 +12,12 @@ import { isSimulated } from "./simulation.ts";
  */
 export type FactKind = "created" | "deleted" | "remains" | "status" | "owner-first" | "crashed" | "endless";
 
+/** A part of the scenario. Two samples may have the same name. */
+export interface Step {
+  readonly position: number;
+  readonly name: string;
+}
+
 export interface Fact {
   readonly kind: FactKind;
   readonly resource?: string;
@@ -19,7 +25,7 @@ export interface Fact {
   readonly name?: string;
   /** Such as `Ready=True` or `phase=Failed`. */
   readonly status?: string;
-  readonly step?: string;
+  readonly step?: Step;
   /** The write of the program that is most to blame. Not compared. */
   readonly write?: Write | undefined;
 }
@@ -44,7 +50,7 @@ export interface History {
 const PHASE_FIELDS: readonly string[] = ["phase", "state"];
 
 /** The objects that exist now, and what the program says about them. */
-export function stateOf(history: History, step: string): readonly Fact[] {
+export function stateOf(history: History, step: Step): readonly Fact[] {
   return livesOf(history).flatMap(({ life, writes }): readonly Fact[] => {
     if (life.removedAt !== undefined) return [];
     const write = writes.findLast(({ actor }) => actor === "program");

@@ -1,7 +1,7 @@
 import { pause, sleep } from "../../runtime/base/index.ts";
 import { Api } from "./api.ts";
 import type { Outcome } from "./compare.ts";
-import { deedsOf, type Fact, type History, ownersThatWentFirst, type ShortLife, stateOf } from "./facts.ts";
+import { deedsOf, type Fact, type History, ownersThatWentFirst, type ShortLife, stateOf, type Step } from "./facts.ts";
 import {
   MAX_CREATES,
   NO_REQUEST_MS,
@@ -65,7 +65,7 @@ class Run implements Disposable {
   readonly #recorder: Recorder;
   readonly #samples: Samples;
   readonly #states: Fact[] = [];
-  readonly #finishedSteps: string[] = [];
+  readonly #finishedSteps: number[] = [];
   readonly #durations: number[] = [];
   readonly #shortLives: ShortLife[] = [];
   #program: Started | undefined;
@@ -155,7 +155,7 @@ class Run implements Disposable {
     const { samples, startScenario } = this.#setup;
     for (const [index, sample] of samples.entries()) {
       const isLast = index === samples.length - 1 && !startScenario;
-      await this.#step(`${index + 1}. ${sample.name}`, () => this.#samples.apply(sample), isLast);
+      await this.#step(sample.name, () => this.#samples.apply(sample), isLast);
     }
     if (startScenario) await this.#step("the scenario", () => this.#runScenario(startScenario), true);
     else await this.#cutLivesShort();
@@ -207,6 +207,7 @@ class Run implements Disposable {
   }
 
   async #step(name: string, change: () => Promise<void>, needsWrite = false): Promise<void> {
+    const step = { position: this.#finishedSteps.length, name };
     const startedAt = this.#now();
     const { leastDurations = [], patience } = this.#plan;
     this.#touchesLeft = this.#setup.startScenario ? 0 : MAX_TOUCHES;
@@ -214,7 +215,7 @@ class Run implements Disposable {
     if (needsWrite)
       await this.#until(() => this.#recorder.writes.some(({ actor }) => actor === "program"), FIRST_WRITE_MS);
     await this.#settle(startedAt + (leastDurations[this.#durations.length] ?? 0));
-    const hasCaughtUp = (): boolean => !patience?.isBehind(this.#outcome([name]));
+    const hasCaughtUp = (): boolean => !patience?.isBehind(this.#outcome([step]));
     if (!hasCaughtUp()) {
       this.#recorder.isDelayLifted = true;
       // What stays behind in one step would use up the time of each later one.
@@ -223,8 +224,8 @@ class Run implements Disposable {
     }
     this.#touchesLeft = 0;
     this.#recorder.isDelayLifted = false;
-    this.#states.push(...stateOf(this.#history(), name));
-    this.#finishedSteps.push(name);
+    this.#states.push(...stateOf(this.#history(), step));
+    this.#finishedSteps.push(step.position);
     this.#durations.push(this.#now() - startedAt);
   }
 
@@ -277,12 +278,12 @@ class Run implements Disposable {
   }
 
   /** `openSteps` count as finished now. */
-  #outcome(openSteps: readonly string[]): Outcome {
+  #outcome(openSteps: readonly Step[]): Outcome {
     const history = this.#history();
     const states = [...this.#states, ...openSteps.flatMap((step) => stateOf(history, step))];
     return {
       facts: [...deedsOf(history), ...ownersThatWentFirst(history), ...states],
-      finishedSteps: openSteps.length > 0 ? openSteps : this.#finishedSteps,
+      finishedSteps: openSteps.length > 0 ? openSteps.map(({ position }) => position) : this.#finishedSteps,
     };
   }
 

@@ -3,6 +3,9 @@ import { fileURLToPath } from "node:url";
 import { inspect } from "node:util";
 import { oneLine, withoutCredentials } from "./safe-text.ts";
 
+/** The message of each `StalewatchError` without its remedy. */
+const problems: WeakMap<object, string> = new WeakMap();
+
 /**
  * Base class of all errors of Stalewatch. docs/reference/errors.md lists the codes, which are stable. The message names the object or flag, and
  * ends with the remedy. Errors never contain tokens, headers or the contents of Secrets.
@@ -17,6 +20,7 @@ export class StalewatchError extends Error {
     super(remedy ? `${message}: ${remedy}` : message, options);
     this.code = code;
     this.remedy = remedy;
+    problems.set(this, message);
   }
 }
 
@@ -25,11 +29,17 @@ export function messageOf(thrown: unknown): string {
   return withoutCredentials(messagesOf(thrown));
 }
 
-function messagesOf(thrown: unknown): string {
+/** Like `messageOf`, for a caller that shows the remedy in another place. */
+export function messageWithoutRemedy(thrown: unknown): string {
+  return withoutCredentials(messagesOf(thrown, thrown instanceof Error ? problems.get(thrown) : undefined));
+}
+
+/** `first` replaces the message of the error itself. */
+function messagesOf(thrown: unknown, first?: string): string {
   if (typeof thrown === "string") return oneLine(thrown);
   if (!(thrown instanceof Error)) return oneLine(inspect(thrown, { depth: 0, breakLength: Infinity }));
   let last = oneLine(thrown.message || thrown.name);
-  const messages = [last];
+  const messages = [first === undefined ? last : oneLine(first)];
   const seen = new Set([thrown]);
   for (let { cause } = thrown; cause instanceof Error && !seen.has(cause); cause = cause.cause) {
     seen.add(cause);

@@ -82,4 +82,4 @@ export type { RecordingWriter } from "./reconcile/writer.ts";
 export type { IntervalAccount } from "./requeue/tracker.ts";
 export type { ControllerStatus } from "./running-controller.ts";
 export type { Runnable } from "./runnables.ts";
-export { stopOnSignals } from "./shutdown.ts";
+export { signalBehind, stopOnSignals } from "./shutdown.ts";

@@ -2,17 +2,29 @@ import { endsWithin, type Env, formatDuration, StalewatchError } from "../base/i
 import type { Runnables } from "./runnables.ts";
 import type { RunningController } from "./running-controller.ts";
 
+type StopSignal = "SIGINT" | "SIGTERM";
+
+/** The signal of the operating system behind each abort reason of `stopOnSignals`. */
+const received: WeakMap<object, StopSignal> = new WeakMap();
+
 /** Returns a signal that aborts on the first SIGTERM or SIGINT. A second one ends the process immediately, as Node does by default. */
 export function stopOnSignals(): AbortSignal {
   const controller = new AbortController();
-  const stop = (name: NodeJS.Signals): void => {
+  const stop = (name: StopSignal): void => {
     process.off("SIGTERM", stop);
     process.off("SIGINT", stop);
-    controller.abort(new DOMException(`received ${name}`, "AbortError"));
+    const reason = new DOMException(`received ${name}`, "AbortError");
+    received.set(reason, name);
+    controller.abort(reason);
   };
   process.on("SIGTERM", stop);
   process.on("SIGINT", stop);
   return controller.signal;
+}
+
+/** Undefined if the reason is not one of `stopOnSignals`. */
+export function signalBehind(reason: unknown): StopSignal | undefined {
+  return reason instanceof DOMException ? received.get(reason) : undefined;
 }
 
 /** Time for aborted reconciles to return, and for Events to be written. */

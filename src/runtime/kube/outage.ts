@@ -1,6 +1,6 @@
-import { type Clock, getOrCreate, messageOf, type Transport } from "../base/index.ts";
+import { type Clock, getOrCreate, type Transport } from "../base/index.ts";
 import type { Cluster } from "./api.ts";
-import { ApiError, isVersionTooLarge, type Subject } from "./errors.ts";
+import { ApiError, isVersionTooLarge, type Subject, whyFailed } from "./errors.ts";
 
 /** The API server is unavailable, or was a moment ago. It explains everything that could not be read. Times are RFC 3339 in UTC. */
 export interface Outage {
@@ -76,8 +76,7 @@ export class Availability {
     if (!this.#isDown()) return;
     const starts = Array.from(this.#failures.values(), (failure) => failure.sinceMs);
     if (this.#last && this.#last.untilMs === undefined) starts.push(this.#last.sinceMs);
-    const error = messageOf(thrown).replace(`${subject.verb} ${subject.name}: `, "");
-    this.#last = { sinceMs: Math.min(...starts), error };
+    this.#last = { sinceMs: Math.min(...starts), error: whyFailed(thrown) };
   }
 
   /** Returns the outage that lasts, or from which caches may not have recovered yet. */

@@ -42,6 +42,8 @@ export interface LinkSources {
 
 interface Evidence {
   readonly reason: string;
+  /** Replaces `reason` if the workload has lost the permission. */
+  readonly reasonIfRevoked?: string;
   readonly isGuess?: boolean;
   readonly isRole?: boolean;
   /** `candidates` is empty before the first evidence. */
@@ -50,7 +52,9 @@ interface Evidence {
   readonly isLease?: (name: string) => boolean;
 }
 
-const MAY_WRITE = "may write";
+function mayWrite(what: string): Pick<Evidence, "reason" | "reasonIfRevoked"> {
+  return { reason: `may write ${what}`, reasonIfRevoked: `was allowed to write ${what}` };
+}
 
 export function linkOf(clues: Clues, sources: LinkSources): Link {
   let candidates: readonly Workload[] = [];
@@ -66,7 +70,7 @@ export function linkOf(clues: Clues, sources: LinkSources): Link {
     const isGuess = used.some((one) => one.isGuess);
     const { revoked = [] } = sources.links.types[linkKey(clues.type)] ?? {};
     const isRevoked = fits.every((workload) => revoked.includes(accountOf(workload) ?? ""));
-    const reasons = used.map(({ reason }) => (isRevoked ? reason.replace(MAY_WRITE, "was allowed to write") : reason));
+    const reasons = used.map(({ reason, reasonIfRevoked = reason }) => (isRevoked ? reasonIfRevoked : reason));
     return { workloads: fits, reasons, isGuess, isByRole, candidates: [] };
   }
   return { workloads: [], reasons: [], isGuess: false, isByRole: false, candidates };
@@ -130,7 +134,7 @@ function evidenceFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
   return [
     {
       // Another program may have a more exact role that it never uses.
-      reason: `${MAY_WRITE} their status, and ${ofManager}`,
+      ...mayWrite(`their status, and ${ofManager}`),
       isRole: true,
       workloads() {
         const writers = withAccounts([...byName, ...byGroup, ...links.admins]);
@@ -142,9 +146,9 @@ function evidenceFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
       workloads: (left) =>
         left.length > 0 ? [] : deprivedAmong(withAccounts([...byName, ...byGroup]), clues, sources),
     },
-    { reason: `${MAY_WRITE} the status of ${pluralOf(type)}`, isRole: true, workloads: () => withAccounts(byName) },
+    { ...mayWrite(`the status of ${pluralOf(type)}`), isRole: true, workloads: () => withAccounts(byName) },
     {
-      reason: `${MAY_WRITE} each status in ${type.group}`,
+      ...mayWrite(`each status in ${type.group}`),
       isRole: true,
       workloads: (left) => (left.length > 0 ? [] : withAccounts(byGroup)),
     },

@@ -1,5 +1,11 @@
 import type { Dispatcher } from "undici";
-import { messageOf, type NetworkErrorKind, networkErrorsOf, StalewatchError } from "../../../runtime/base/index.ts";
+import {
+  messageOf,
+  messageWithoutRemedy,
+  type NetworkErrorKind,
+  networkErrorsOf,
+  StalewatchError,
+} from "../../../runtime/base/index.ts";
 
 /** The code for each reason why a scrape fails. Written out, so that a search finds it. */
 const CODES = {
@@ -42,7 +48,7 @@ export class ScrapeError extends StalewatchError {
 /** Splits the remedy from the message of an error. `fallback` is the remedy if it has none. */
 export function splitRemedy(thrown: unknown, fallback: string): { readonly message: string; readonly remedy: string } {
   const remedy = (thrown instanceof StalewatchError && thrown.remedy) || fallback;
-  return { message: messageOf(thrown).replace(`: ${remedy}`, ""), remedy };
+  return { message: messageWithoutRemedy(thrown), remedy };
 }
 
 /** Returns an error if the response cannot contain metrics. `server` is `https://host:port`. */

@@ -65,7 +65,7 @@ export class ProxyRoute {
     const headers = { host: path, connection: "keep-alive", ...this.headers };
     const asking = request({ method: "CONNECT", path, headers, createConnection: () => socket }).end();
     const [{ statusCode }] = (await once(asking, "connect")) as [IncomingMessage];
-    if (statusCode !== 200) throw this.#failure(`it answered with status ${statusCode}`, server);
+    if (statusCode !== 200) throw this.#failure(`it answered with status ${statusCode}`, server, statusCode);
   }
 
   async #askSocks(socket: Socket, server: URL): Promise<void> {
@@ -79,11 +79,12 @@ export class ProxyRoute {
   }
 
   /** Has no cause, because the errors of `socks` contain the password. */
-  #failure(thrown: unknown, server?: URL): TransportFailure {
+  #failure(thrown: unknown, server?: URL, status?: number): TransportFailure {
     const problem = networkErrorsOf(thrown).find((each) => each.problem)?.problem ?? messageOf(thrown);
     const proxy = `proxy ${this.#url.protocol}//${this.#url.host}`;
     const message = server ? `${proxy} did not connect to ${server.host}` : `cannot connect to ${proxy}`;
-    const remedy = /status 407|authentication/i.test(problem)
+    const needsLogin = status === 407 || /authentication/i.test(problem);
+    const remedy = needsLogin
       ? LOGIN_REMEDY
       : "check proxy-url in the kubeconfig, or HTTPS_PROXY, HTTP_PROXY and NO_PROXY";
     return new TransportFailure("Unreachable", `${message}: ${problem}`, remedy);
