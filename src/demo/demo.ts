@@ -12,6 +12,7 @@ import { createProblems, FAILED_CRONJOB, OPERATOR, WAITING_JOB } from "./problem
 import { raceOfRunner } from "./race.ts";
 import { REPORT_OPERATOR, startReportOperator } from "./report-operator.ts";
 import { startRoutine } from "./routine.ts";
+import { readRunnerMetrics, type RunnerMetrics } from "./runner-metrics.ts";
 import { EXTERNAL, openStage, REPORTED_AFTER_MS, type Stage, type StageOptions } from "./stage.ts";
 
 export interface DemoOptions extends StageOptions, CommandLine {
@@ -140,6 +141,7 @@ class Demo {
 
   async tolerateStaleCache(): Promise<void> {
     const { runnerEvents } = this.#stage;
+    const scrape = (): Promise<RunnerMetrics> => readRunnerMetrics(this.#stage, this.#narrator);
     this.#narrator.title("A controller with a stale cache");
     this.#narrator.say(
       "A controller creates one Job per TerraformRun. Its cache of Jobs receives no events for a while.",
@@ -149,7 +151,7 @@ class Demo {
     runnerEvents.pause(resources.jobs);
     createTerraformRuns(this.#stage.cluster, RUNS);
     await this.#narrator.until("the Jobs", () => countJobs(this.#stage.cluster) >= RUNS.length);
-    await this.#narrator.until("skipped reconciles", async () => (await this.#skippedReconciles()) >= RUNS.length);
+    await this.#narrator.until("skipped reconciles", async () => (await scrape()).skips >= RUNS.length);
     const created = countJobs(this.#stage.cluster);
     const cached = (await this.#cachedJobs()) - others;
     this.#narrator.say(
@@ -157,10 +159,14 @@ class Demo {
     );
     runnerEvents.resume();
     await this.#narrator.until("the cache", async () => (await this.#cachedJobs()) >= others + created);
-    const skipped = await this.#skippedReconciles();
+    const { skips, lines } = await scrape();
     this.#narrator.say(
-      `This one skips ${skipped} reconciles until its cache is up to date. There are still ${countJobs(this.#stage.cluster)} Jobs.`,
+      `This one skips ${skips} reconciles until its cache is up to date. There are still ${countJobs(this.#stage.cluster)} Jobs.`,
     );
+    this.#narrator.say(
+      "\nIts /metrics shows the skips, the version of its cache, and the requeues that an event has replaced:\n",
+    );
+    for (const line of lines) this.#narrator.say(`  ${line}`);
     await this.#narrator.pause();
   }
 
@@ -179,7 +185,7 @@ class Demo {
   async findStaleCache(): Promise<void> {
     const { external } = this.#stage;
     this.#narrator.title("A stale cache in another process");
-    await this.#narrator.until("the target", async () => (await this.#cache(EXTERNAL))?.state === "fresh");
+    await this.#untilCacheIs("fresh");
     this.#narrator.say(`The controller ${EXTERNAL} stops receiving events. Its own logs and metrics show no error.`);
     external.events.pause();
     // For the next scene, which would have to wait.
@@ -190,10 +196,7 @@ class Demo {
     );
     updateJob(this.#stage.cluster, STUCK_JOB);
     const changedAt = Date.now();
-    const cache = await this.#narrator.until("the lag", async () => {
-      const current = await this.#cache(EXTERNAL);
-      return (current?.state === "lagging" || current?.state === "stalled") && current;
-    });
+    const cache = await this.#untilCacheIs("lagging", "stalled");
     const lagMs = Date.parse(cache.observedAt ?? "") - changedAt;
     this.#commands.print("lag", this.#options.renderLag({ caches: [cache], delays: [] }));
     this.#narrator.say(`\nThe true lag is ${(lagMs / 1_000).toFixed(1)} seconds.`);
@@ -234,7 +237,7 @@ class Demo {
     this.#narrator.say(
       `The image of Job ${STUCK_JOB} exists now, Job ${SILENT_JOB} is deleted, and both controllers receive events again.`,
     );
-    await this.#narrator.until("the cache of the target", async () => (await this.#cache(EXTERNAL))?.state === "fresh");
+    await this.#untilCacheIs("fresh");
     await this.#commands.untilStatus(RUNNER, "ok");
     await this.#commands.showJobs("the Job", (findings) => findings.length === 0);
     await this.#narrator.pause();
@@ -277,9 +280,13 @@ class Demo {
       "The cluster gets four new problems: with a Job, a CronJob, a cache, and an operator that has no profile.",
     );
     await createProblems(this.#stage, this.#narrator);
-    external.events.pause();
     using _routine = startRoutine(this.#stage);
     await this.#stage.restartSidecar();
+    // The new sidecar can date only a change that it has seen.
+    await this.#untilCacheIs("fresh");
+    external.events.pause();
+    updateJob(this.#stage.cluster, WAITING_JOB);
+    await this.#untilCacheIs("lagging", "stalled");
     await this.#commands.untilStatus(OPERATOR, "warning");
     await this.#get("health", "/readyz");
     this.#narrator.say(`
@@ -305,21 +312,18 @@ Find them on the page, or in another terminal.
     await whenAborted(this.#options.signal);
   }
 
-  /** The cache of Jobs in a target. */
-  async #cache(name: string): Promise<CacheView | undefined> {
-    const { caches } = JSON.parse(await this.#get("status", "/api/v1/caches")) as CachesAnswer;
-    return caches.find((cache) => cache.name === name && cache.resource === resources.jobs.resource);
+  /** Resolves with the cache of Jobs in the external controller. */
+  #untilCacheIs(...states: readonly CacheView["state"][]): Promise<CacheView> {
+    return this.#narrator.until(`the cache of ${EXTERNAL} to be ${states.join(" or ")}`, async () => {
+      const { caches } = JSON.parse(await this.#get("status", "/api/v1/caches")) as CachesAnswer;
+      const cache = caches.find(({ name, resource }) => name === EXTERNAL && resource === resources.jobs.resource);
+      return cache && states.includes(cache.state) && cache;
+    });
   }
 
   async #cachedJobs(): Promise<number> {
     const { caches } = JSON.parse(await this.#get("runner", "/api/v1/caches")) as CachesAnswer;
     return caches.find(({ resource }) => resource === resources.jobs.resource)?.informer?.objects ?? 0;
-  }
-
-  async #skippedReconciles(): Promise<number> {
-    const text = await this.#get("runnerMetrics", "/metrics");
-    const values = text.matchAll(/^stale_sync_skips_total\{.*resource="jobs".*\} (\d+)$/gm);
-    return [...values].reduce((sum, [, value]) => sum + Number(value), 0);
   }
 
   #get(listener: keyof Stage["urls"], path: string): Promise<string> {

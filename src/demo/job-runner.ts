@@ -2,7 +2,14 @@
 import { rfc3339 } from "../monitor/findings/index.ts";
 import type { Profile } from "../monitor/profiles/index.ts";
 import { Controller, defineInterval, type ManagedController } from "../runtime/controller/index.ts";
-import { controllerOf, defineResource, type KubeObject, type Resource, resources } from "../runtime/kube/index.ts";
+import {
+  controllerOf,
+  defineResource,
+  isFinishedJob,
+  type KubeObject,
+  type Resource,
+  resources,
+} from "../runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../testing/index.ts";
 import { NAMESPACE } from "./jobs.ts";
 
@@ -22,6 +29,7 @@ export const terraformRuns: Resource<TerraformRun> = defineResource<TerraformRun
 });
 
 const NextRun = defineInterval({ name: "NextRun", type: "schedule", duration: "30s" });
+const JobRunning = defineInterval({ name: "JobRunning", type: "wait", duration: "10m" });
 
 export const runnerProfile: Profile = {
   controller: RUNNER,
@@ -40,7 +48,7 @@ export function jobRunner(): ManagedController {
   return new Controller(RUNNER, {
     for: terraformRuns,
     owns: [resources.jobs],
-    intervals: [NextRun],
+    intervals: [NextRun, JobRunning],
     async reconcile({ object: run, cached, write, now, requeue }) {
       const [job] = cached(resources.jobs).ownedBy(run);
       let dueMs = Date.parse(run.status?.nextRunTime ?? "");
@@ -56,7 +64,8 @@ export function jobRunner(): ManagedController {
         { ...status, ...(repeats && { nextRunTime: rfc3339(dueMs) }) },
         { fieldManager: RUNNER },
       );
-      return repeats ? requeue.after(NextRun, Math.max(0, dueMs - now())) : undefined;
+      if (repeats) return requeue.after(NextRun, Math.max(0, dueMs - now()));
+      return job && isFinishedJob(job) ? undefined : requeue.after(JobRunning);
     },
   });
 }

@@ -62,7 +62,7 @@ describeReal("stalewatch demo, in real time", ["prometheus"], () => {
           "cronjobs invoices": expect.stringMatching(/invoices +failed/),
           controllers: expect.stringMatching(/^backup-operator +warning +1 [^]*^1 of \d+ controllers needs/m),
           "controllers backup-operator": expect.stringContaining("Backup shop/orders"),
-          "lag --all": expect.stringMatching(/^billing /m),
+          "lag --all": expect.stringMatching(/^billing .* (?:lagging|stalled) /m),
         });
       await expectDataInEveryPanel(text);
     });
@@ -96,6 +96,10 @@ describeReal("stalewatch demo, in real time", ["prometheus"], () => {
     expect(second).toMatch(/^ {2}created jobs.batch\/migrate-\*: \d instead of 1$[^]*with its gate:\n\nNo race found/m);
     const [, skipped] = /skips (\d+) reconciles .* There are still 3 Jobs\./.exec(second) ?? [];
     expect(Number(skipped)).toBeGreaterThanOrEqual(3);
+    expect(second).toContain(
+      `stale_sync_skips_total{controller="job-runner",group="batch",resource="jobs"} ${skipped}\n`,
+    );
+    expect(second).toMatch(/^ {2}store_resource_version\{.*"jobs"\} [1-9]\d*\n {2}requeues_total\{.*\} [1-9]\d*$/m);
 
     const [, min, max] = /^billing +billing +jobs\.batch +(?:lagging|stalled) +([\d.]+)-([\d.]+)s /m.exec(third) ?? [];
     const [, lag] = /The true lag is ([\d.]+) seconds\./.exec(third) ?? [];

@@ -1,0 +1,22 @@
+import type { Narrator } from "./narrator.ts";
+import type { Stage } from "./stage.ts";
+
+const SKIPS = /^stale_sync_skips_total\{.*resource="jobs".*\} (\d+)$/m;
+const STORE_VERSION = /^store_resource_version\{.*resource="jobs".*$/m;
+const REQUEUES = /^requeues_total\{.*interval="JobRunning",outcome="superseded".*$/m;
+
+/** One scrape of the controller of TerraformRuns. */
+export interface RunnerMetrics {
+  /** How many reconciles it has skipped because of its cache of Jobs. */
+  readonly skips: number;
+  /** The lines about its Jobs, as it exports them. */
+  readonly lines: readonly string[];
+}
+
+export async function readRunnerMetrics({ urls }: Stage, narrator: Narrator): Promise<RunnerMetrics> {
+  const text = await narrator.read(`${urls.runnerMetrics}/metrics`);
+  return {
+    skips: Number(SKIPS.exec(text)?.[1] ?? 0),
+    lines: [SKIPS, STORE_VERSION, REQUEUES].flatMap((series) => series.exec(text)?.[0] ?? []),
+  };
+}
