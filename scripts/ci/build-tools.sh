@@ -110,6 +110,8 @@ for name in kube-apiserver kube-controller-manager kube-scheduler kubectl; do
 done
 for name in elector job-operator racer resync-peer; do build "$name" real-components "./cmd/$name"; done
 build jaeger jaeger github.com/jaegertracing/jaeger/cmd/all-in-one
+# The module of Jaeger lacks its UI, which `npm run screenshots` needs.
+provide jaeger-query 1.31.0 from_conda_forge jaeger-query jaeger-query=1.31.0
 # Only with the service discovery for Kubernetes, because the cloud clients take most of the time to build.
 prometheus=github.com/prometheus/prometheus/cmd/prometheus@v0.316.0
 discovery=remove_all_sd,enable_kubernetes_sd

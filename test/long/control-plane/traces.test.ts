@@ -1,6 +1,6 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { Controller, ControllerGroup } from "../../../src/runtime/controller/index.ts";
 import { type Cluster, KubeClient, loadCluster, resources } from "../../../src/runtime/kube/index.ts";
 import { type OpenTelemetry, startOpenTelemetry } from "../../../src/runtime/telemetry/index.ts";
@@ -9,6 +9,7 @@ import { startProgram } from "../../real/documented-program.ts";
 import {
   type ClusterAccess,
   clusterTools,
+  DelayingProxy,
   describeReal,
   eventually,
   Jaeger,
@@ -16,8 +17,9 @@ import {
   packedProduct,
   sharedCluster,
 } from "../../real/harness/index.ts";
+import { startBrowser } from "../../real/status-page/browser.ts";
 
-const service = "traces-test";
+const service = "shop";
 
 describeReal("traces of reconciles on a real cluster, in Jaeger", [...clusterTools, "jaeger"], () => {
   let access: ClusterAccess;
@@ -31,10 +33,12 @@ describeReal("traces of reconciles on a real cluster, in Jaeger", [...clusterToo
     jaeger = await Jaeger.start();
     vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", jaeger.endpoint);
     vi.stubEnv("OTEL_SERVICE_NAME", service);
+    vi.stubEnv("OTEL_BSP_SCHEDULE_DELAY", "100");
     tracing = await startOpenTelemetry();
     vi.unstubAllEnvs(); // the program of the README must choose its own name
   });
   afterAll(async () => {
+    await tracing?.stop(5_000);
     await cluster?.close();
     await jaeger?.[Symbol.asyncDispose]();
   });
@@ -85,7 +89,6 @@ describeReal("traces of reconciles on a real cluster, in Jaeger", [...clusterToo
     });
     stop.abort();
     await running;
-    await tracing.stop(5_000);
 
     const pass = await eventually("the span arrives in Jaeger", async () =>
       (await jaeger.spans(service)).find(
@@ -96,6 +99,41 @@ describeReal("traces of reconciles on a real cluster, in Jaeger", [...clusterToo
     const passes = (await jaeger.spans(service)).filter((span) => span.operationName === "writer reconcile");
     expect(passes.map(({ spanID }) => spanID).sort()).toEqual(writers);
     expect(new Set(passes.map(({ traceID }) => traceID)).size).toBe(3);
+  });
+
+  test("a skipped reconcile waits for its cache of Jobs, as in the screenshots", async () => {
+    const namespace = await access.namespace("stale");
+    await using proxy = await DelayingProxy.start(access, { resource: "jobs", delayMs: 5_000 });
+    const delayed = await loadCluster({ kubeconfig: access.kubeconfig({ server: proxy.server }) });
+    onTestFinished(() => delayed.close());
+    const runner = new Controller("job-runner", {
+      for: { resource: resources.configMaps, scope: { namespace, labelSelector: "run=once" } },
+      owns: [{ resource: resources.jobs, scope: { namespace } }],
+      async reconcile({ object, cached, write }) {
+        if (cached(resources.jobs).ownedBy(object).length > 0) return;
+        await write.create(resources.jobs, {
+          metadata: { generateName: `${object.metadata.name}-` },
+          spec: { template: { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "shop:v2" }] } } },
+        });
+        await write.patch(resources.configMaps, object.metadata, { type: "merge", body: { data: { started: "yes" } } });
+      },
+    });
+    const metadata = { name: "migrate", labels: { run: "once" } };
+    await access.raw.post(`/api/v1/namespaces/${namespace}/configmaps`, { metadata });
+    const client = new KubeClient({ transport: delayed.transport });
+    const stop = new AbortController();
+    const manager = new ControllerGroup({ controllers: [runner] });
+    const running = manager.run({ signal: stop.signal, client, env: { tracer: tracing.tracer } });
+    const wait = await eventually("the wait arrives in Jaeger", async () =>
+      (await jaeger.spans(service)).find(({ operationName }) => operationName === "wait for jobs"),
+    );
+    stop.abort();
+    await running;
+
+    const parent = (await jaeger.spans(service)).find(({ spanID }) => spanID === wait.references[0]?.spanID);
+    expect(parent?.tags).toContainEqual(expect.objectContaining({ key: "stalewatch.outcome", value: "skipped" }));
+    const folder = process.env["SCREENSHOTS"];
+    if (folder !== undefined) await takeScreenshot(jaeger, wait, `${folder}/trace.png`);
   });
 
   test("the controller in README.md sends a trace", async () => {
@@ -140,6 +178,20 @@ describeReal("traces of reconciles on a real cluster, in Jaeger", [...clusterToo
     ]);
   });
 });
+
+/** Shows the trace of a span, with the attributes of that span. */
+async function takeScreenshot(jaeger: Jaeger, span: JaegerSpan, path: string): Promise<void> {
+  await using browser = await startBrowser();
+  const page = await browser.newPage({ viewport: { width: 860, height: 600 }, deviceScaleFactor: 1.5 });
+  await using _ui = await jaeger.show(page, span.traceID);
+  await page.locator(".span-name", { hasText: span.operationName }).click();
+  await page.getByText("Tags").click();
+  const tags = await page.locator(".KeyValueTable").boundingBox();
+  const clip = { x: 0, y: 0, width: 860, height: (tags?.y ?? 0) + (tags?.height ?? 0) + 8 };
+  // These buttons need a font from the internet.
+  const style = ".TracePageSearchBar, .TimelineCollapser { display: none }";
+  await page.screenshot({ path, clip, style, animations: "disabled" });
+}
 
 function linksOf(span: JaegerSpan): string[] {
   return span.references.filter(({ refType }) => refType === "FOLLOWS_FROM").map(({ spanID }) => spanID);

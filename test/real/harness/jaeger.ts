@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Page } from "playwright-core";
 import { Daemon, freePort } from "./daemon.ts";
 import { requireTool } from "./suites.ts";
 
@@ -58,6 +59,32 @@ export class Jaeger implements AsyncDisposable {
     const response = await fetch(`${this.#query}/api/traces?service=${encodeURIComponent(service)}&limit=1500`);
     const { data } = (await response.json()) as { data: { spans: JaegerSpan[] }[] | null };
     return (data ?? []).flatMap(({ spans }) => spans);
+  }
+
+  /** Opens a trace in Jaeger's UI. This build has none, so an older release serves it, until the caller stops that. */
+  async show(page: Page, traceId: string): Promise<AsyncDisposable> {
+    const address = `127.0.0.1:${await freePort()}`;
+    const ui = new Daemon({
+      name: "jaeger-query",
+      command: requireTool("jaeger-query"),
+      directory: this.#directory,
+      env: { SPAN_STORAGE_TYPE: "memory" },
+      args: [
+        `--query.http-server.host-port=${address}`,
+        `--query.grpc-server.host-port=127.0.0.1:${await freePort()}`,
+        `--admin.http.host-port=127.0.0.1:${await freePort()}`,
+      ],
+    });
+    await ui.whenReady(async () => (await fetch(`http://${address}`)).ok);
+    await page.route(
+      ({ host }) => host !== address,
+      (route) => route.abort(),
+    );
+    await page.route("**/api/**", (route) =>
+      route.continue({ url: route.request().url().replace(`http://${address}`, this.#query) }),
+    );
+    await page.goto(`http://${address}/trace/${traceId}?uiEmbed=v0&uiTimelineHideMinimap=1`);
+    return ui;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -34,6 +34,7 @@ export type Tool =
   | "source-controller"
   | "grafana-data"
   | "jaeger"
+  | "jaeger-query"
   | "kube-state-metrics"
   | "prometheus"
   | "prometheus-3"
