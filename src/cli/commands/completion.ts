@@ -47,12 +47,11 @@ export const command: Command<object> = {
 async function wordsOf({ name, load }: CommandEntry): Promise<Words> {
   const { flags } = (await load()).command as { flags: FlagTable };
   const offered = Object.values(flags).filter(({ only, hidden }) => only !== "file" && !hidden);
-  const [, formats] = /^output format: (.*)/.exec(offered.find((flag) => nameOf(flag) === "output")?.help ?? "") ?? [];
   return {
     name,
     flags: [...offered.map(nameOf), "help"],
     args: ARGUMENTS[name] ?? [],
-    formats: formats?.split(/, | or /) ?? [],
+    formats: offered.find((flag) => nameOf(flag) === "output")?.choices ?? [],
     withValue: offered.filter(takesValue).flatMap(({ usage }) => usage.match(/(?<!\S)-[\w-]+/g) ?? []),
   };
 }

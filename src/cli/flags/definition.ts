@@ -27,6 +27,8 @@ export interface Flag<T> {
   readonly default?: T;
   /** Describes what happens without the flag, if `default` does not. */
   readonly defaultHelp?: string;
+  /** All valid values, for completion. */
+  readonly choices?: readonly string[] | undefined;
   /** Users can set it several times, as a comma-separated list, or as a list in the file. */
   readonly repeatable?: boolean;
   /** Splits a list whose values may contain commas. Defaults to splitting at every comma. */
@@ -77,6 +79,7 @@ export function inGroup<S>(group: FlagGroup, flags: Flags<S>): Flags<S> {
 export interface ValueType<T> {
   readonly parse: (text: string) => T;
   readonly format?: (value: T) => string;
+  readonly choices?: readonly string[];
 }
 
 type FlagOptions<T> = Pick<Flag<T>, "group" | "default" | "defaultHelp" | "only" | "conflicts" | "split">;
@@ -86,6 +89,7 @@ export function flag<T>(usage: string, help: string, type: ValueType<T>, options
     usage,
     help,
     ...options,
+    choices: type.choices,
     parse: (texts) => type.parse(texts.at(-1) ?? ""),
     format: (value) => type.format?.(value) ?? String(value),
   };
@@ -153,6 +157,7 @@ function range(min: number, max: number, what: string, isValid: (value: number) 
 
 export function oneOf<const V extends readonly string[]>(...values: V): ValueType<V[number]> {
   return {
+    choices: values,
     parse: (value) =>
       values.find((other) => other.toLowerCase() === value.toLowerCase()) ??
       fail(`use ${values.slice(0, -1).join(", ")} or ${values.at(-1)}`),
