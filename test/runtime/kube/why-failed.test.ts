@@ -1,5 +1,8 @@
 import { expect, it } from "vitest";
+import { requestError } from "../../../src/runtime/kube/errors.ts";
 import { resources, statusError, whyFailed } from "../../../src/runtime/kube/index.ts";
+import { Availability } from "../../../src/runtime/kube/outage.ts";
+import { describeFailure } from "../../../src/runtime/kube/transport/failure.ts";
 
 it("says why a request has failed without naming the request", () => {
   const subject = { verb: "list", name: "pods.v1", resource: resources.pods };
@@ -10,4 +13,17 @@ it("says why a request has failed without naming the request", () => {
 
 it("gives the whole message of any other error", () => {
   expect(whyFailed(new Error("the plugin has failed"))).toBe("the plugin has failed");
+});
+
+it("names the server of an outage only once", () => {
+  const server = "https://cluster.example:6443";
+  const refused = describeFailure(Object.assign(new Error("connect ECONNREFUSED"), { code: "ECONNREFUSED" }), server);
+  const availability = new Availability();
+  for (const resource of [resources.pods, resources.jobs]) {
+    const subject = { verb: "list", name: resource.resource, resource };
+    availability.failed(subject, requestError(refused, subject, undefined), 0, "request");
+  }
+  expect(whyFailed(refused)).toContain(server);
+  expect(availability.outage(server, 0)?.error).toMatch(/^connection refused/);
+  expect(availability.outage(server, 0)?.error).not.toContain(server);
 });
