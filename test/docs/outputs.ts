@@ -12,7 +12,7 @@ import { scrapes } from "../monitor/tune/scrapes.ts";
 import { LoopbackServer } from "../runtime/kube/loopback-server.ts";
 import { addJob, addRoles, emptyCluster, troubledCluster } from "./example-cluster.ts";
 import { documents, read } from "./markdown.ts";
-import { afterFailedJob, aroundFailingHook, withRefusedOperator } from "./readme-scenes.ts";
+import { afterFailedJob } from "./readme-scenes.ts";
 import { runIn } from "./run-in.ts";
 
 const BLOCK = /^```console\n\$ (.*)\n[\s\S]*?^```/gm;
@@ -28,8 +28,6 @@ const withoutCluster: Scene = (argv, terminal) => main(argv, { terminal });
 /** By the whole command line without its filters, or else by the name of the command. */
 const scenes: Readonly<Record<string, Scene>> = {
   "jobs -n billing": afterFailedJob,
-  "controllers report-operator": withRefusedOperator,
-  "wait --logs -- helm upgrade shop ./chart -n shop": aroundFailingHook,
   jobs: inTroubledCluster,
   cronjobs: inTroubledCluster,
   controllers: inTroubledCluster,
