@@ -1,13 +1,14 @@
 import { type ClusterAccess, eventually, pause } from "../../../real/harness/index.ts";
 import { background, jobSpec } from "../../../real/jobs.ts";
 
+const jobs = "/apis/batch/v1/namespaces/default/jobs";
 const widgets = "/apis/example.test/v1/namespaces/default/widgets";
 const crds = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 
 /** Objects by the path of their type. */
 const objects: Readonly<Record<string, object>> = {
   "/api/v1/namespaces/default/configmaps": {},
-  "/apis/batch/v1/namespaces/default/jobs": { spec: jobSpec },
+  [jobs]: { spec: jobSpec },
   [widgets]: { apiVersion: "example.test/v1", kind: "Widget" },
 };
 
@@ -40,6 +41,15 @@ export class Changes {
       await raw.exchange("PATCH", `${path}/round-${round - 3}`, { metadata: { labels: { changed: name } } }, patch);
       await raw.exchange("DELETE", `${path}/round-${round - 6}`, background);
     }
+  }
+
+  /** After an outage, the Job controller may need a minute. The sidecar would rightly log the Jobs that it ignores. */
+  async whenAnswered(): Promise<void> {
+    const isAnswered = async (): Promise<boolean> => {
+      const { items = [] } = await this.#cluster.raw.get(jobs);
+      return items.every((job) => job["status"].startTime !== undefined);
+    };
+    await eventually("the Job controller has started all Jobs", isAnswered, { timeoutMs: 180_000, everyMs: 500 });
   }
 }
 

@@ -73,6 +73,7 @@ export function faultMatrix(): void {
           await bed.fault.prepare?.(bed);
         }
         await changes.once();
+        await changes.whenAnswered();
         for (const bed of beds) await bed.recovered(120);
 
         const over = new AbortController();
