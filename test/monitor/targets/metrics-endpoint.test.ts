@@ -145,6 +145,12 @@ describe("a failed scrape", () => {
     expect(message).not.toContain("s3cret");
   });
 
+  it("advises credentials, and no grant, if the target denies a scrape without any", async () => {
+    await using server = await MetricsServer.start(responds(403));
+    const remedy = expect.stringMatching(/without credentials \(403\): set --target-token-file/);
+    expect(await failureOf({ url: server.url })).toEqual(["SCRAPE_FORBIDDEN", remedy]);
+  });
+
   it("stops at the size limit, before and after decompression", async () => {
     const line = Buffer.from(`${"down 1 ".padEnd(1_000, "1")}\n`.repeat(1_000));
     let sent = 0;

@@ -29,7 +29,8 @@ export class ApiServerMetrics implements MetricsSource {
         pool: "requests",
         signal,
       });
-      const error = accessError(status, path) ?? responseError({ statusCode: status, headers }, path);
+      const error =
+        accessError(status, path) ?? responseError({ statusCode: status, headers }, path, { isAnonymous: false });
       if (error) {
         await readBody(body, 0).catch(() => {}); // releases the connection
         throw error;

@@ -37,9 +37,10 @@ export class MetricsEndpoint implements MetricsSource {
       this.#options,
       (what, remedy = "check the file", cause) => new ScrapeError("credentials", what, remedy, cause),
     );
+    const isAnonymous = credentials.token === undefined && credentials.cert === undefined;
     try {
       return await this.#client.get({ url, credentials, headers: HEADERS, signal }, async (response) => {
-        const error = responseError(response, url.origin);
+        const error = responseError(response, url.origin, { isAnonymous });
         if (error) throw error;
         const parser = new ExpositionParser(wanted, limits);
         for await (const chunk of response.body) parser.push(chunk);

@@ -51,14 +51,19 @@ export function splitRemedy(thrown: unknown, fallback: string): { readonly messa
   return { message: messageWithoutRemedy(thrown), remedy };
 }
 
+const SET_CREDENTIALS = "set --target-token-file, or --target-cert-file and --target-key-file";
+
 /** Returns an error if the response cannot contain metrics. `server` is `https://host:port`. */
 export function responseError(
   { statusCode, headers }: Pick<Dispatcher.ResponseData, "statusCode" | "headers">,
   server: string,
+  { isAnonymous }: { readonly isAnonymous: boolean },
 ): ScrapeError | undefined {
   if (statusCode === 401) {
-    const remedy = "set --target-token-file, or --target-cert-file and --target-key-file";
-    return new ScrapeError("unauthorized", `${server} rejects the credentials (401)`, remedy);
+    return new ScrapeError("unauthorized", `${server} rejects the credentials (401)`, SET_CREDENTIALS);
+  }
+  if (statusCode === 403 && isAnonymous) {
+    return new ScrapeError("forbidden", `${server} denies access without credentials (403)`, SET_CREDENTIALS);
   }
   if (statusCode === 403) {
     const remedy = `add to a ClusterRole: {nonResourceURLs: ["/metrics"], verbs: ["get"]}`;
