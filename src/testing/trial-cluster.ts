@@ -11,6 +11,9 @@ const BUILT_IN_GROUP =
 /** How controller-runtime reports a type that discovery lacks. It then sends no request. */
 const NO_MATCH = /no matches for kind \\?"(\w+)\\?" in (?:version|group) \\?"(?:([\w.-]+)\/)?v\w+\\?"/;
 
+/** The same, if discovery lacks the whole group. */
+const NO_GROUP = /no matches for ([\w.-]+)\/v\w+, Resource=/;
+
 /** Starts an embedded API server for one run of a trial. */
 export async function openEmbedded(types: readonly ResourceDefinition[], clock: Clock): Promise<TrialCluster> {
   const cluster = await EmbeddedCluster.start({ clock, garbageCollector: false });
@@ -31,15 +34,18 @@ export async function openEmbedded(types: readonly ResourceDefinition[], clock: 
     },
     close: () => inner.close(),
   };
-  const lacks = (log: readonly string[]): string | undefined => {
-    const [, kind, group = ""] = NO_MATCH.exec(log.join("\n")) ?? [];
-    return lacking ?? (BUILT_IN_GROUP.test(group) ? kind : undefined);
-  };
   return {
     transport,
     namespace: "default",
     isShared: false,
-    lacks,
+    lacks: (log) => lacking ?? builtInTypeMissedIn(log.join("\n")),
     [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
   };
+}
+
+function builtInTypeMissedIn(log: string): string | undefined {
+  const [, kind, groupOfKind = ""] = NO_MATCH.exec(log) ?? [];
+  if (kind !== undefined && BUILT_IN_GROUP.test(groupOfKind)) return kind;
+  const [, group] = NO_GROUP.exec(log) ?? [];
+  return group !== undefined && BUILT_IN_GROUP.test(group) ? `the API group ${group}` : undefined;
 }
