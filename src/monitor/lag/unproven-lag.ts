@@ -49,7 +49,9 @@ function doubtAbout(lag: UnprovenLag): string | undefined {
   const problem = problemOfProbes(lag);
   if (isCovered && lowerBoundMs <= toleratedMs && problem === undefined) return undefined;
   if (upperBoundMs === undefined) {
-    return (isCovered ? problem : undefined) ?? "no upper bound yet: the cache is older than Stalewatch's watch";
+    const tooEarly =
+      "no upper bound yet: the cache is older than Stalewatch's watch, so wait, or increase --for of lag";
+    return (isCovered ? problem : undefined) ?? tooEarly;
   }
   const upper = formatDuration(upperBoundMs);
   return lowerBoundMs > 0
