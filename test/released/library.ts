@@ -76,8 +76,11 @@ export function entryPointsWithoutProgram({ folder, names }: Release): readonly 
 
 /** Whether a later release has the same programs and promises all their results, so that they need to run only for that one. */
 export function hasProgramsOf(later: Release, earlier: Release): boolean {
-  const promises = ({ folder, names }: Release) => new Set([...sourcesIn(folder), ...(names["programs"] ?? [])]);
-  return later.frozenAt > earlier.frozenAt && promises(later).isSupersetOf(promises(earlier));
+  return later.frozenAt > earlier.frozenAt && programsAndResultsOf(later).isSupersetOf(programsAndResultsOf(earlier));
+}
+
+function programsAndResultsOf({ folder, names }: Release): ReadonlySet<string> {
+  return new Set([...sourcesIn(folder), ...(names["programs"] ?? [])]);
 }
 
 function sourcesIn(folder: string): readonly string[] {
