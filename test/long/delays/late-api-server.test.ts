@@ -116,7 +116,8 @@ async function observeFault(scene: Scene) {
     { config: scrapeJobs({ stalewatch: sidecar.metricsAddress }, { scrape_interval: "5s", scrape_timeout: "5s" }) },
     SPEED,
   );
-  await whenHealthy(scene);
+  await eventually("kube-controller-manager has listed all types", () => hasListedAll(scene), WAIT);
+  await eventually("the caches of Jobs and Deployments are fresh", () => isHealthy(scene), WAIT);
   const from = Date.now();
   const blamed = new Set<string>();
   const watchUntil = async (what: string, isOver: () => boolean): Promise<void> => {
@@ -142,8 +143,10 @@ function isHealthy({ readings: { latest } }: Scene): boolean {
   return !latest.some(isServer) && busy.length >= 3 && busy.every(({ state }) => state === "fresh");
 }
 
-function whenHealthy(scene: Scene): Promise<boolean> {
-  return eventually("the caches of Jobs and Deployments are fresh", () => isHealthy(scene), WAIT);
+/** A first list that begins during the fault does not end. */
+function hasListedAll({ readings: { latest } }: Scene): boolean {
+  const caches = latest.filter(({ target, resource }) => target === TARGET && resource !== "secrets");
+  return caches.length > 50 && caches.every(({ storeResourceVersion }) => Number(storeResourceVersion) > 0);
 }
 
 /** Returns the controllers with a finding, and the causes of other findings except the API server. */

@@ -64,7 +64,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("healthy", /^shop backup Missed runs$/, [1, 2], "its first run has not ended"),
     ],
     "Duration of successful runs": [value("healthy", /^shop invoice$/, [12, 18], "its pod runs for 12 s")],
-    "Delay of scheduled runs": [value("healthy", /p50$/, [20, 30], LATE_INVOICES)],
+    "Delay of scheduled runs": [value("invoiced", /p50$/, [20, 30], LATE_INVOICES)],
     "Stuck objects": [value("quiet", /^shop image-pull/, [1, 1], "the Job of backup cannot pull its image")],
     "Delay of the Job controller": [value("late", /p50$/, [2, 5], JOB_CONTROLLER)],
   },
