@@ -91,6 +91,12 @@ export class HeadSet {
     ];
   }
 
+  /** Returns the lags of watch caches that have just caught up. */
+  endedLags(): readonly LagStatus[] {
+    const { lagBudgetMs = LAG_BUDGET_MS, env } = this.#options;
+    return this.#watches().flatMap(({ watchCache }) => watchCache.endedLag(lagBudgetMs, env.clock) ?? []);
+  }
+
   /** Runs all head watches, including later ones. Resolves after the abort, when all have stopped. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     this.#signal = signal;

@@ -10,6 +10,9 @@ export const WATCH_CACHE_WAIT_MS = 3_000;
 /** Another connection may lead to another API server. Its reads count only if the late one has not been read again in this time. */
 const OTHER_SERVER_MS = 20_000;
 
+/** When a watch cache catches up, all late changes arrive at once. Controllers get this long to answer them. */
+const BACKLOG_MS = 30_000;
+
 type Observation = Omit<CacheObservation, "scope">;
 
 /**
@@ -29,6 +32,8 @@ export class WatchCache {
   readonly #table: HeadTable;
   /** Set while it is behind the last consistent read. */
   #behind: Observation | undefined;
+  /** The last observation before it caught up. */
+  #lastBehind: Observation | undefined;
   /** On which it was last observed. */
   #connection = "";
   #caughtUpAt: number = Number.NEGATIVE_INFINITY;
@@ -42,6 +47,7 @@ export class WatchCache {
     if (this.#behind && !behind && connection !== this.#connection && now - this.#behind.receivedAt < OTHER_SERVER_MS)
       return;
     if (this.#behind) this.#caughtUpAt = now;
+    this.#lastBehind = behind ?? this.#lastBehind;
     this.#behind = behind;
     this.#connection = connection;
   }
@@ -58,21 +64,30 @@ export class WatchCache {
 
   /** Returns its version and lag at the last consistent read, or undefined unless it was behind then. */
   status(lagBudgetMs: number, clock: Clock): { readonly storeVersion: string; readonly lag: LagStatus } | undefined {
-    const reads = this.#table.view()?.reads ?? [];
     if (!this.#behind) return undefined;
-    const { version, sentAt, receivedAt } = this.#behind;
+    return { storeVersion: String(this.#behind.version), lag: this.#lagAt(this.#behind, lagBudgetMs, clock) };
+  }
+
+  /** Returns its last lag if that exceeded the budget, and has ended so recently that controllers may still have a backlog. */
+  endedLag(lagBudgetMs: number, clock: Clock): LagStatus | undefined {
+    if (this.#behind || !this.#lastBehind || clock.monotonic() - this.#caughtUpAt >= BACKLOG_MS) return undefined;
+    const lag = this.#lagAt(this.#lastBehind, lagBudgetMs, clock);
+    return lag.state === "lagging" ? lag : undefined;
+  }
+
+  #lagAt({ version, sentAt, receivedAt }: Observation, lagBudgetMs: number, clock: Clock): LagStatus {
+    const reads = this.#table.view()?.reads ?? [];
     const reached = countBefore(reads, (read) => read.version <= version);
     const [before, after] = [reads[reached - 1], reads[reached]];
     const lowerBoundMs = Math.max(0, sentAt - (after?.answeredAt ?? sentAt));
     const upperBoundMs = before && Math.max(0, receivedAt - before.sentAt);
-    const lag = {
+    return {
       ...stateOf(lowerBoundMs, upperBoundMs, lagBudgetMs),
       lowerBoundMs,
       upperBoundMs,
       headVersion: String(this.#table.newest),
       observedAt: clock.now() - (clock.monotonic() - receivedAt),
     };
-    return { storeVersion: String(version), lag };
   }
 }
 

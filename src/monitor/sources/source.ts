@@ -87,7 +87,7 @@ export interface ScrapedProcess {
 
 /** How far the API server's watch cache is behind etcd. Controllers receive each change that late, and so does Stalewatch. */
 export interface ServerLag {
-  /** The upper bound of the lag: 0 if the watch cache is up to date, and infinite if there is no upper bound. */
+  /** The upper bound of the lag: 0 if the watch cache is up to date and has been for a while, and infinite if there is no upper bound. */
   readonly atMostMs: number;
   /** Set if the lag may exceed the budget. */
   readonly problem?: string | undefined;

@@ -74,6 +74,15 @@ describe("objects without an answer", () => {
     expect(page).not.toMatch(/All clear|Job controller|statefulset\. Run stalewatch doctor/);
   });
 
+  it("blame their controllers only when they have had time for the backlog after that lag", async () => {
+    await using sidecar = await unanswered(6 * MINUTE, 11);
+    for (const replica of cluster.replicas) replica.lagMs = 0;
+    while ((await pageOf(sidecar)).includes("watch cache")) await cluster.settle({ advance: 1_000 });
+    expect(await blamedBy(sidecar)).toEqual([]);
+    await cluster.settle({ advance: 30_000 });
+    expect(await blamedBy(sidecar)).toEqual(["deployment", "job"]);
+  });
+
   it("blame their controllers if they have waited much longer than the API server lags", async () => {
     await using sidecar = await unanswered(MINUTE, 11);
     expect(await blamedBy(sidecar)).toEqual(["deployment", "job"]);

@@ -1,13 +1,20 @@
 import { formatDuration } from "../../../runtime/base/index.ts";
-import type { RemoteCacheStatus } from "../../lag/index.ts";
+import type { LagStatus, RemoteCacheStatus } from "../../lag/index.ts";
 import type { ServerLag } from "../source.ts";
 
-/** Takes the worst of these watch caches, because a controller reads several types. `now` is wall time in milliseconds. */
-export function serverLagOf(watchCaches: readonly RemoteCacheStatus[], now: number): ServerLag {
+/**
+ * Takes the worst of these watch caches, because a controller reads several types. `now` is wall time in milliseconds. Lags that have just
+ * ended set no `problem`, but still explain a missing answer.
+ */
+export function serverLagOf(
+  watchCaches: readonly RemoteCacheStatus[],
+  now: number,
+  endedLags: readonly LagStatus[] = [],
+): ServerLag {
   const lags = watchCaches.map(({ lag }) => lag);
   const atMostMs = Math.max(
     0,
-    ...lags.map(({ upperBoundMs = Infinity, observedAt }) => upperBoundMs + now - observedAt),
+    ...[...lags, ...endedLags].map(({ upperBoundMs = Infinity, observedAt }) => upperBoundMs + now - observedAt),
   );
   if (lags.every(({ state }) => state === "fresh")) return { atMostMs, problem: undefined };
   const atLeastMs = Math.max(...lags.map(({ lowerBoundMs = 0 }) => lowerBoundMs));

@@ -193,7 +193,7 @@ export class WatchedSource implements Source {
   }
 
   serverLag(): ServerLag {
-    return serverLagOf(this.heads.watchCaches(), this.now());
+    return serverLagOf(this.heads.watchCaches(), this.now(), this.heads.endedLags());
   }
 
   unread(): UnreadParts {
