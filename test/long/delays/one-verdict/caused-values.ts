@@ -124,7 +124,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Time in the queue (sidecar)": [value("healthy", /p50$/, [0, 1], NO_METRONOME)],
     "Longest reconcile in progress (sidecar)": [value("frozen", /^/, [0, 1], "the Go operator hangs, not the sidecar")],
     "Reconciles by result (sidecar)": [
-      value("healthy", /^stalewatch jobs success$/, [0.03, 2], "about 15 Jobs per minute finish"),
+      value("reconciled", /^stalewatch jobs success$/, [0.01, 2], "only a Job with a problem needs a reconcile"),
     ],
     "Duration of reconciles (sidecar)": [value("healthy", / (jobs|beat) p50$/, [0, 0.1], NO_METRONOME)],
   },

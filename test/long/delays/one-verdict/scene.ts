@@ -23,16 +23,16 @@ const QUIET_MS = 2.5 * MINUTE_MS;
 const SAMPLE_EVERY_MS = 13_000;
 /** A scrape by the sidecar, and one by Prometheus. */
 const TWO_SCRAPES_MS = 40_000;
-/** The next write after the freeze, the 90 s after which the gate relists, and a scrape. */
-const RELISTED_MS = 135_000;
+const RELISTS = 'stalewatch_relists_total{job="machines",resource="jobs"}';
+const RECONCILES_OF_SIDECAR = 'controller_runtime_reconcile_total{job="stalewatch",controller="jobs",result="success"}';
 
 export type Phase = "healthy" | "late" | "frozen" | "recovered" | "quiet";
 
 /**
  * The end of a phase, or shortly after an event: the library has relisted its frozen cache, the frozen watches were cut, the Go twin has
- * stopped, the sidecar has, or the CronJob invoice has run.
+ * stopped, the sidecar has, the CronJob invoice has run, or the sidecar has reconciled a Job.
  */
-export type Moment = Phase | "relisted" | "cut" | "no twin" | "no sidecar" | "invoiced";
+export type Moment = Phase | "relisted" | "cut" | "no twin" | "no sidecar" | "invoiced" | "reconciled";
 
 type Rows = readonly (readonly Cell[])[];
 
@@ -104,7 +104,10 @@ export async function playScene(): Promise<Observations> {
     late: await screensAt(late.to),
     // A rate over a minute spans only 45 s of scrapes. At second 5, they include the seconds 20 to 50, in which invoice changes.
     invoiced: await screensAt(late.to - (late.to % MINUTE_MS) - MINUTE_MS + 5_000),
-    relisted: await screensAt(frozen.from + RELISTED_MS),
+    reconciled: await screensAt(
+      await firstIncrease(monitoring.prometheus, RECONCILES_OF_SIDECAR, healthy.from, quiet.to),
+    ),
+    relisted: await screensAt(await firstIncrease(monitoring.prometheus, RELISTS, frozen.from, frozen.to)),
     frozen: await screensAt(frozen.to),
     cut: await screensAt(recovered.from + TWO_SCRAPES_MS),
     recovered: await screensAt(recovered.to),
@@ -148,6 +151,15 @@ async function cachedVersions(cluster: ClusterAccess): Promise<Versions> {
   const collections = ["/apis/batch/v1/jobs", "/api/v1/pods", "/apis/example.com/v1/machines"];
   const versions = await Promise.all(collections.map((collection) => serverVersions(cluster, collection)));
   return Object.assign({}, ...versions) as Versions;
+}
+
+/** Returns when Prometheus has first seen the counter grow, or else `to`. A rate shows a rare event for less than a minute. */
+async function firstIncrease(prometheus: Prometheus, counter: string, from: number, to: number): Promise<number> {
+  for (let at = from; at < to; at += 5_000) {
+    const grown = await answersOf(prometheus, at)(`${counter} > ${counter} offset 5s`, false);
+    if (grown.length > 0) return at;
+  }
+  return to;
 }
 
 async function readScreens(prometheus: Prometheus, at: number): Promise<Screens> {
