@@ -105,7 +105,9 @@ export class Controllers {
     const context = this.#contextOf(query, findings);
     const ofJobs = unreadIn(unreadOfCronJobs(source.unread().list()), namespaces);
     const count = (type: Resource): number | string | undefined =>
-      ofJobs.find(({ what }) => what === pluralOf(type))?.message ?? source.count(type, namespaces);
+      ofJobs.find(({ what }) => what === pluralOf(type))?.message ??
+      source.serverLag().problem ??
+      source.count(type, namespaces);
     const objects = { job: count(resources.jobs), cronjob: count(resources.cronJobs) };
     const { activity, accounts: delays } = this.delays;
     const views = [

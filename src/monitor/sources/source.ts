@@ -89,7 +89,7 @@ export interface ScrapedProcess {
 export interface ServerLag {
   /** The upper bound of the lag: 0 if the watch cache is up to date and has been for a while, and infinite if there is no upper bound. */
   readonly atMostMs: number;
-  /** Set if the lag may exceed the budget. */
+  /** Set if the lag may exceed the budget, or did until a moment ago. */
   readonly problem?: string | undefined;
 }
 

@@ -77,8 +77,11 @@ describe("objects without an answer", () => {
   it("blame their controllers only when they have had time for the backlog after that lag", async () => {
     await using sidecar = await unanswered(6 * MINUTE, 11);
     for (const replica of cluster.replicas) replica.lagMs = 0;
-    while ((await pageOf(sidecar)).includes("watch cache")) await cluster.settle({ advance: 1_000 });
+    while ((await sidecar.get("status", "/api/v1/caches")).body.includes("watch-cache"))
+      await cluster.settle({ advance: 1_000 });
     expect(await blamedBy(sidecar)).toEqual([]);
+    const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
+    expect(new Set(controllers.map(({ status }) => status))).toEqual(new Set(["unknown"]));
     await cluster.settle({ advance: 30_000 });
     expect(await blamedBy(sidecar)).toEqual(["deployment", "job"]);
   });

@@ -4,7 +4,7 @@ import type { ServerLag } from "../source.ts";
 
 /**
  * Takes the worst of these watch caches, because a controller reads several types. `now` is wall time in milliseconds. Lags that have just
- * ended set no `problem`, but still explain a missing answer.
+ * ended still explain a missing answer.
  */
 export function serverLagOf(
   watchCaches: readonly RemoteCacheStatus[],
@@ -16,7 +16,10 @@ export function serverLagOf(
     0,
     ...[...lags, ...endedLags].map(({ upperBoundMs = Infinity, observedAt }) => upperBoundMs + now - observedAt),
   );
-  if (lags.every(({ state }) => state === "fresh")) return { atMostMs, problem: undefined };
+  if (lags.every(({ state }) => state === "fresh")) {
+    const problem = endedLags.length > 0 ? "the API server's watch cache has only just caught up with etcd" : undefined;
+    return { atMostMs, problem };
+  }
   const atLeastMs = Math.max(...lags.map(({ lowerBoundMs = 0 }) => lowerBoundMs));
   const howFar = atLeastMs < 1_000 ? "" : `at least ${formatDuration(atLeastMs)} `;
   return { atMostMs, problem: `the API server's watch cache is ${howFar}behind etcd` };
