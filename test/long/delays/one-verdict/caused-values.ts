@@ -30,6 +30,12 @@ function stat(at: Moment, count: number, because: string): CausedValue {
  */
 export const LONGEST_LAG_SECONDS = 92;
 
+/**
+ * A rate spans 45 s. In that time, a Machine that waits is skipped 8 to 10 times for LagRequeue, twice for its own patches, and once for a
+ * resync. At least one new Machine waits. At most three do, when a watch ends, and the eight others: 8 to 143 skips.
+ */
+const SKIPS_OF_MACHINES = [0.17, 3.2] as const;
+
 const ONE_PER_SECOND = [0.85, 1.05] as const;
 const LATE_INVOICES = "each run of invoice starts 25 s late";
 const JOB_CONTROLLER = "the Job controller sees each Job 3 s late";
@@ -81,7 +87,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Deepest queue": [value("quiet", undefined, [5, 7], QUEUED)],
     "Lateness of requeues": [value("quiet", undefined, [6, 10], QUEUE_TIME)],
     "Skipped reconciles": [
-      value("late", /^machines machine jobs/, [0.02, 2], "eight Machines wait for their Jobs"),
+      value("late", /^machines machine jobs/, SKIPS_OF_MACHINES, "1 to 11 Machines wait for their Jobs"),
       value("late", /^kube-controller-manager job pods/, [0.02, 5], "the Job controller waits for its pods"),
       value("quiet", /^machines machine jobs/, [0, 0], "nothing is written"),
     ],
