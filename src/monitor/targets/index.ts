@@ -5,7 +5,7 @@ export { currentTargets, type TargetGroup } from "./groups.ts";
 export { HttpClient, type HttpRequest, readCredentials } from "./http-client.ts";
 export { knownScope } from "./known-caches.ts";
 export { targetMetrics } from "./metrics.ts";
-export { type PodSelection, podTargets } from "./pod-targets.ts";
+export { type PodSelection, podTargets, services } from "./pod-targets.ts";
 export { type PrometheusConnection, prometheusTargets, type Series } from "./prometheus-targets.ts";
 export { ApiServerMetrics, isMetricsPath } from "./scrape/api-server.ts";
 export { MetricsEndpoint, type MetricsEndpointOptions } from "./scrape/endpoint.ts";

@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import { omitUndefined } from "../../runtime/base/index.ts";
-import { defineResource, type KubeClient, type KubeObject } from "../../runtime/kube/index.ts";
+import { defineResource, type KubeClient, type KubeObject, type Resource } from "../../runtime/kube/index.ts";
 import { MetricsEndpoint, type MetricsEndpointOptions } from "./scrape/endpoint.ts";
 import { ScrapeError } from "./scrape/errors.ts";
 import type { MetricsSource } from "./scrape/parser.ts";
@@ -22,11 +22,16 @@ interface PodTargetsOptions extends Pick<Target, "name" | "scope"> {
   readonly client: Pick<KubeClient, "get" | "list">;
 }
 
+interface Service extends KubeObject {
+  readonly spec?: { readonly selector?: Readonly<Record<string, string>> };
+}
+
 const core = { group: "", version: "v1" };
-const services = defineResource<KubeObject & { spec?: { selector?: Record<string, string> } }>({
+export const services: Resource<Service> = defineResource<Service>({
   ...core,
   kind: "Service",
   resource: "services",
+  keep: ["spec.selector"],
 });
 const pods = defineResource<KubeObject & { status?: { phase?: string; podIP?: string } }>({
   ...core,

@@ -1,27 +1,10 @@
 // Finds the Alertmanagers to which a Prometheus sends. Its spec names Services, and those select pods.
-import {
-  type DeepReadonly,
-  defineResource,
-  type KubeClient,
-  type KubeObject,
-  type Resource,
-} from "../../../runtime/kube/index.ts";
+import type { DeepReadonly, KubeClient, KubeObject } from "../../../runtime/kube/index.ts";
 import { listAll } from "../../sidecar/index.ts";
+import { services } from "../../targets/index.ts";
 import type { PodApis } from "./pod-apis.ts";
 import type { Reader } from "./prometheus.ts";
 import type { Labels } from "./routing.ts";
-
-interface Service extends KubeObject {
-  readonly spec?: { readonly selector?: Labels };
-}
-
-const services: Resource<Service> = defineResource<Service>({
-  group: "",
-  version: "v1",
-  kind: "Service",
-  resource: "services",
-  keep: ["spec.selector"],
-});
 
 /** Prometheus Operator creates this Service. Its selector matches every Alertmanager of the namespace. */
 const GOVERNING_SERVICE = "alertmanager-operated";
