@@ -1,5 +1,6 @@
 import { omitUndefined, pluralize } from "../../runtime/base/index.ts";
 import { WHY_NO_LOG } from "../findings/index.ts";
+import type { ServerLag } from "../sources/index.ts";
 import { type ControllersAnswer, type ControllerView, hasProblem } from "./answer.ts";
 import { withShownName } from "./shown-name.ts";
 import { type TypeCoverage, typeCoverage } from "./type-coverage.ts";
@@ -15,6 +16,8 @@ export interface ControllersState {
     /** What is incomplete, unless a controller's own `why` says it. */
     readonly notes: readonly string[];
     readonly coverage: TypeCoverage;
+    /** Its watch cache is behind etcd, or has only just caught up. Then no controller is checked. */
+    readonly isServerLate: boolean;
   };
 }
 
@@ -31,14 +34,15 @@ export interface PageController extends Pick<
   readonly loops: readonly Omit<ControllerView["loops"][number], "ageSeconds" | "writesPerSecond">[];
 }
 
-export function controllersState(answer: ControllersAnswer): ControllersState {
+export function controllersState(answer: ControllersAnswer, serverLag: ServerLag): ControllersState {
+  const isServerLate = serverLag.problem !== undefined;
   const { controllers, notes, unread, outage, checked, unchecked } = answer;
   if (outage) {
     // The page has one message about the outage.
     const unexplained = unchecked.map((type) => (type.reason === "unreadable" ? { ...type, message: "" } : type));
     const coverage = typeCoverage({ checked, unchecked: unexplained });
     const listed = controllers.map((view) => pageController(view.status === "unknown" ? { ...view, why: "" } : view));
-    return { controllers: { listed, notes, coverage } };
+    return { controllers: { listed, notes, coverage, isServerLate } };
   }
   const coverage = typeCoverage(answer);
   const said = new Set(controllers.map(({ why }) => why.toLowerCase()));
@@ -48,6 +52,7 @@ export function controllersState(answer: ControllersAnswer): ControllersState {
       listed: controllers.map(pageController),
       notes: [...others, ...notes, ...unreadLogs(controllers)],
       coverage,
+      isServerLate,
     },
   };
 }

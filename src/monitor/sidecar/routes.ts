@@ -44,7 +44,8 @@ export function partsOf(monitor: ClusterMonitor, clock: Clock): readonly Part[] 
       routes: {
         controllers: ({ limit, namespaces }) => monitor.current().controllers({ limit, namespaces }),
       },
-      pageState: () => controllersState(monitor.current().controllers({ limit: MAX_CONTROLLER_OBJECTS })),
+      pageState: () =>
+        controllersState(monitor.current().controllers({ limit: MAX_CONTROLLER_OBJECTS }), source.serverLag()),
     },
   ];
 }

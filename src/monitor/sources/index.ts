@@ -21,7 +21,7 @@ export { type Change, recordedOwners } from "./recording/recorded-objects.ts";
 export { isDigestLine, RecordedSource } from "./recording/recorded-source.ts";
 export { twice } from "./recording/twice.ts";
 export { cachedScope, cacheName, eachNamespace, isInNamespaces } from "./scopes.ts";
-export type { Coverage, DigestObserver, Leases, ScrapedProcess, Source, Suspect } from "./source.ts";
+export type { Coverage, DigestObserver, Leases, ScrapedProcess, ServerLag, Source, Suspect } from "./source.ts";
 export { sortedByType, type Unchecked, type UnreadableType, whyNotInNamespaces } from "./unchecked.ts";
 export {
   describeUndecodable,

@@ -82,6 +82,7 @@ describe("objects without an answer", () => {
     expect(await blamedBy(sidecar)).toEqual([]);
     const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
     expect(new Set(controllers.map(({ status }) => status))).toEqual(new Set(["unknown"]));
+    expect(await pageOf(sidecar)).toMatch(/statefulset\. The API server's watch cache .* has only just caught up\./);
     await cluster.settle({ advance: 30_000 });
     expect(await blamedBy(sidecar)).toEqual(["deployment", "job"]);
   });

@@ -41,10 +41,11 @@ export const controllersSection: Section<ControllersPage["state"]> = {
     const note = `of ${listed.length}${unknown > 0 ? `, ${unknown} unknown` : ""}`;
     return [[ID, "Stopped controllers", stopped.length, tone, note]];
   },
-  notes({ controllers: { listed, notes }, caches, outage }) {
+  notes({ controllers: { listed, notes, isServerLate }, outage }) {
     const names = listed.filter(({ status }) => status === "unknown").map(({ name }) => name);
-    const isServerBehind = caches.some(({ isServer, state }) => isServer && state !== "fresh");
-    const advice = isServerBehind ? "The API server's watch cache is behind etcd." : "Run stalewatch doctor.";
+    const advice = isServerLate
+      ? "The API server's watch cache is behind etcd, or has only just caught up."
+      : "Run stalewatch doctor.";
     const unknown = `Stalewatch cannot check ${pluralize(names.length, "controller")}: ${names.join(", ")}. ${advice}`;
     return [...(names.length > 0 && !outage ? [unknown] : []), ...notes];
   },
