@@ -113,12 +113,17 @@ function problemsThatExplain(finding: Finding): readonly string[] {
   const { check, reason, cause, object, owner } = finding;
   if (waitsForKueue(finding)) return [LEADER_OF_KUEUE, SILENCE_OF_KUEUE];
   if (CONTROLLERS.has(cause)) return [LEADER_OF_MANAGER, `silence of ${MANAGER}`];
-  if (reason === "RunSkipped") return [LEADER_OF_MANAGER];
+  if (needsManager(finding)) return [LEADER_OF_MANAGER];
   if (check === "no-success") return [`failure of ${object.namespace}/${object.name}`];
   if (cause === schedulerCause(DEFAULT_SCHEDULER)) return [LEADER_OF_SCHEDULER, cause];
   if (blamesScheduler(cause)) return [cause];
   if (reason === "SandboxNotReady" && owner.kind === "CronJob") return [`volume of ${object.namespace}/${owner.name}`];
   return FOLLOWS_FROM_RUN.has(reason) ? [`run of ${object.namespace}/${object.name}`] : [];
+}
+
+/** These usually have another cause, but cannot end while kube-controller-manager has no leader. It runs the garbage collector too. */
+function needsManager({ check, reason }: Finding): boolean {
+  return reason === "RunSkipped" || reason === "ForegroundDeletion" || check === "tracking-finalizer";
 }
 
 function waitsForKueue({ check, reason, cause }: Finding): boolean {
@@ -179,9 +184,9 @@ export function blamesController({ cause, object }: Finding): boolean {
 
 /** Whether the control plane or Kueue may explain the finding, and nothing does so far. */
 export function mayFollowFromControlPlane(finding: Finding): boolean {
-  const { cause, reason, causedBy } = finding;
+  const { cause, causedBy } = finding;
   return (
-    !causedBy && (CONTROLLERS.has(cause) || blamesScheduler(cause) || reason === "RunSkipped" || waitsForKueue(finding))
+    !causedBy && (CONTROLLERS.has(cause) || blamesScheduler(cause) || needsManager(finding) || waitsForKueue(finding))
   );
 }
 

@@ -27,6 +27,20 @@ describe("a pod that is not scheduled", () => {
   });
 });
 
+describe("a finalizer that remains", () => {
+  const object = { ...base.object, kind: "Lease", namespace: "kube-system", name: "kube-controller-manager" };
+  const leader = { check: "stale-lock", reason: "LeaseNotRenewed", object };
+
+  it.each([
+    ["job-deletion-blocked", "ForegroundDeletion", object.name],
+    ["job-deletion-blocked", "CustomFinalizer", undefined],
+    ["tracking-finalizer", "JobFinished", object.name],
+    ["tracking-finalizer", "JobNotFound", object.name],
+  ])("follows from a missing leader only if that would remove it: %s, %s", (check, reason, cause) => {
+    expect(causesOf(leader, { check, reason })).toEqual([undefined, cause]);
+  });
+});
+
 describe("a run without a sandbox", () => {
   const owner = { kind: "CronJob", name: "backup" };
   const volume = { check: "volume-mount", reason: "FailedAttachVolume", owner };
