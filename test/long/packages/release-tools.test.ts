@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
 import { folderOf } from "../../monitor/sources/files.ts";
+import { reserveDist } from "../../real/harness/locks.ts";
 import { packedProduct } from "../../real/harness/packed-product.ts";
 import { lostNames, PARTS } from "../../released/parts.ts";
 import { NAMES_FILE, readRelease, RELEASES_FOLDER } from "../../released/releases.ts";
@@ -127,8 +128,9 @@ function copyOfProduct(): Product {
   return { project, chart };
 }
 
-function freezeRelease(name: string): Promise<unknown> {
-  return promisify(execFile)(process.execPath, [join(root, "scripts/freeze-release.ts"), name]);
+async function freezeRelease(name: string): Promise<void> {
+  await using _dist = await reserveDist();
+  await promisify(execFile)(process.execPath, [join(root, "scripts/freeze-release.ts"), name]);
 }
 
 describe("the check of a release", () => {
