@@ -51,7 +51,7 @@ A cause may be pending or silenced. A finding of severity \`info\`, or of a chec
 | a stuck run | \`run-blocked\` or \`too-many-jobs\` of its CronJob |
 | a failed run, or a stuck one that is no longer pending | \`no-success\` of its CronJob |
 | a run whose volume cannot be attached or mounted | \`SandboxNotReady\` of other runs of its CronJob, whose events have expired |
-| kube-controller-manager has no leader | skipped runs, finalizers of the garbage collector or the Job controller that remain, and findings about the Job, CronJob or TTL controller |
+| kube-controller-manager has no leader | skipped runs, \`ForegroundDeletion\`, \`tracking-finalizer\`, and findings about the Job, CronJob or TTL controller |
 | kube-scheduler has no leader | pods that it does not schedule |
 | Kueue has no leader | queued Jobs, \`WorkloadMissing\`, \`WorkloadIgnored\`, \`kueue-suspended\` and \`kueue-quota-leak\` |
 | a Lease has no leader | the rows of its [controllers](../controllers.md) |

@@ -16,7 +16,7 @@ export interface ControllersState {
     /** What is incomplete, unless a controller's own `why` says it. */
     readonly notes: readonly string[];
     readonly coverage: TypeCoverage;
-    /** Its watch cache is behind etcd, or has only just caught up. Then no controller is checked. */
+    /** The API server's watch cache is behind etcd, or has only just caught up. Then no controller is checked. */
     readonly isServerLate: boolean;
   };
 }

@@ -121,7 +121,7 @@ function problemsThatExplain(finding: Finding): readonly string[] {
   return FOLLOWS_FROM_RUN.has(reason) ? [`run of ${object.namespace}/${object.name}`] : [];
 }
 
-/** These usually have another cause, but cannot end while kube-controller-manager has no leader. It runs the garbage collector too. */
+/** These findings blame no controller, but only kube-controller-manager starts the run or removes the finalizer. */
 function needsManager({ check, reason }: Finding): boolean {
   return reason === "RunSkipped" || reason === "ForegroundDeletion" || check === "tracking-finalizer";
 }
