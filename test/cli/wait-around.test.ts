@@ -28,12 +28,13 @@ function hook(deletePolicy?: string) {
   return { annotations: { "helm.sh/hook": "pre-upgrade", ...policy } };
 }
 
-function fakeChild() {
+function fakeChild(output = "") {
   const { promise: ended, resolve } = Promise.withResolvers<number>();
   let isRunning = true;
   return {
     name: "helm",
     ended,
+    output: ended.then(() => output),
     stops: 0,
     stop() {
       if (isRunning) this.stops++;
@@ -50,6 +51,13 @@ async function around(line: string, request: Partial<WaitRequest> = {}, more: Pa
   const { helm, kubeconfig: connection = {} } = scopeOf(line.split(" "), {}) ?? {};
   const wait = await start({ failFast: true, ...request }, undefined, child, { helm, connection, ...more });
   return { ...wait, child };
+}
+
+/** Runs kubectl for the named Jobs. */
+async function kubectl(line: string, output: string, names = ["a"]) {
+  const child = { ...fakeChild(`${output}\n`), name: "kubectl" };
+  const call = scopeOf(["kubectl", ...line.split(" ")], {})?.kubectl;
+  return { ...(await start({ names }, undefined, child, { kubectl: call })), child };
 }
 
 const UPGRADE = "helm upgrade shop ./chart";
@@ -127,6 +135,9 @@ describe("waiting around a command", () => {
     [UPGRADE, {}],
     [UPGRADE, instance("shop")],
     [UPGRADE, { labels: { release: "shop" } }],
+    [UPGRADE, { labels: { release: "shop", heritage: "Helm" } }],
+    [UPGRADE, { labels: { release: "stable" } }],
+    [UPGRADE, { labels: { release: "stable", "app.kubernetes.io/managed-by": "kustomize" } }],
     [UPGRADE, { labels: { ...instance("shop").labels, release: "prometheus" } }],
     [UPGRADE, { ...instance("shop-db"), annotations: { "meta.helm.sh/release-name": "shop" } }],
     ["helm install --generate-name ./chart", instance("chart-1")],
@@ -141,7 +152,9 @@ describe("waiting around a command", () => {
 
   it.each([
     [UPGRADE, instance("billing"), "release billing"],
-    [UPGRADE, { labels: { release: "billing" } }, "release billing"],
+    [UPGRADE, { labels: { release: "billing", heritage: "Helm" } }, "release billing"],
+    [UPGRADE, { labels: { release: "billing", chart: "billing-1.0.0" } }, "release billing"],
+    [UPGRADE, { labels: { release: "billing", "app.kubernetes.io/managed-by": "Helm" } }, "release billing"],
     [UPGRADE, { annotations: { "meta.helm.sh/release-name": "billing" } }, "release billing"],
     [UPGRADE, { annotations: { "argocd.argoproj.io/tracking-id": "x" } }, "Argo CD"],
     [UPGRADE, owned("ScaledJob"), "ScaledJob o"],
@@ -326,12 +339,80 @@ describe("waiting around a command", () => {
     it.each([
       ["was never created", () => {}],
       ["was deleted by the command", () => [runningJob("a"), remove("a")]],
-    ])("ends with a note if the Job %s", async (_, meanwhile) => {
+    ])("ends with a warning if the Job %s", async (_, meanwhile) => {
       const wait = await apply();
       meanwhile();
       wait.child.exit(0);
       expect(await wait.after(2 * SECOND)).toBe(0);
-      expect(wait.err()).toContain("there is no Job default/a to wait for");
+      expect(wait.err()).toMatch(/^warning: .* there is no Job default\/a to wait for\n$/);
+    });
+
+    // The lines are those of kubectl 1.34.
+    it.each([
+      ["create -f .", "job.batch/a created", 1],
+      ["create -f . -o name", "job.batch/a", 1],
+      ["apply -f .", "configmap/a created\njob.batch/a created", 1],
+      ["apply -f .", "job.batch/a configured", 1],
+      ["apply -f . --dry-run=none", "job.batch/a unchanged", 1],
+      ["apply -f . --server-side", "job.batch/a serverside-applied", 1],
+      ["apply -f .", "job.batch/a created (dry run)", 0],
+      ["apply -f . --server-side", "job.batch/a serverside-applied (server dry run)", 0],
+      ["apply -f . -o name --dry-run=server", "job.batch/a", 0],
+      ["apply -f . --prune --all", "job.batch/a pruned", 0],
+      ["apply -f .", "cronjob.batch/a created", 0],
+      ["apply -f .", "job.batch/ab created", 0],
+      ["get jobs -A -o name", "job.batch/a", 0],
+    ])("exits after kubectl %s has printed %j with %d, if it never sees the Job", async (line, output, code) => {
+      const wait = await kubectl(line, output);
+      wait.child.exit(0);
+      expect(await wait.after(2 * SECOND)).toBe(code);
+      expect(wait.err()).toMatch(code === 1 ? /^error: kubectl has reported the Job a, .* default/ : /^warning: /);
+    });
+
+    it.each([
+      ["apply -f .", "job.batch/a created", 1],
+      ["create -f . -o name", "job.batch/a", 1],
+      ["apply -f .", "job.batch/a unchanged", 0],
+      ["apply -f .", "job.batch/a created\njob.batch/a unchanged", 0],
+    ])("exits after kubectl %s has printed %j with %d, if an older Job has succeeded", async (line, output, code) => {
+      runningJob("a");
+      finish("a", "Complete");
+      const wait = await kubectl(line, output);
+      wait.child.exit(0);
+      expect(await wait.after(2 * SECOND)).toBe(code);
+    });
+
+    it.each(["created", "unchanged"])("exits with 0 if the %s Job has succeeded and is gone", async (verb) => {
+      if (verb === "unchanged") runningJob("a");
+      const wait = await kubectl("apply -f .", `job.batch/a ${verb}`);
+      if (verb === "created") runningJob("a");
+      finish("a", "Complete");
+      remove("a");
+      wait.child.exit(0);
+      expect(await wait.after(2 * SECOND)).toBe(0);
+    });
+
+    it("waits for a created Job that a late watch does not show yet", async () => {
+      const wait = await kubectl("apply -f .", "job.batch/a created");
+      cluster.faults.delay(resources.jobs, 5 * SECOND);
+      runningJob("a");
+      wait.child.exit(0);
+      expect(await wait.after(10 * SECOND)).toBe("waiting");
+      finish("a", "Complete");
+      expect([await wait.after(20 * SECOND), wait.err()]).toEqual([0, expect.not.stringContaining("error")]);
+    });
+
+    it.each([
+      ["Complete", 1],
+      ["Failed", 10],
+    ] as const)("still waits for another Job, and exits after %s with %d", async (result, code) => {
+      const wait = await kubectl("apply -f .", "job.batch/a created\njob.batch/b created", ["a", "b"]);
+      runningJob("b");
+      wait.child.exit(0);
+      expect(await wait.after(5 * SECOND)).toBe("waiting");
+      if (result === "Failed") failPod("b");
+      finish("b", result);
+      expect(await wait.after(2 * SECOND)).toBe(code);
     });
 
     it("ends at once if the command fails", async () => {

@@ -28,10 +28,36 @@ describe("the command line that wait runs", () => {
     ["helm --kube-context upgrade -n install rollback shop", "rollback", "shop"],
     ["helm install --version 1.0 shop repo/chart", "install", "shop"],
     ["helm install -g ./chart", "install", undefined],
+    ["helm upgrade --server-side false shop ./chart", "upgrade", "shop"],
+    ["helm install --server-side shop ./chart", "install", "shop"],
+    ["helm -v 6 upgrade shop ./chart", "upgrade", "shop"],
+    ["helm upgrade --unknown value shop ./chart", "upgrade", undefined],
+    ["helm upgrade -x value shop ./chart", "upgrade", undefined],
+    ["helm upgrade --unknown=value shop ./chart", "upgrade", "shop"],
+    ["helm upgrade --unknown shop ./chart", "upgrade", "shop"],
+    ["helm upgrade -i shop ./chart --unknown value", "upgrade", "shop"],
+    ["helm install -g --unknown value ./chart", "install", undefined],
+    ["helm rollback --wait shop 3", "rollback", "shop"],
+    ["helm rollback --unknown value shop", "rollback", undefined],
+    ["helm rollback shop --unknown 3", "rollback", undefined],
     ["helm un shop", "uninstall", "shop"],
     ["helm uninstall shop billing", "uninstall", undefined],
   ])("%s is %s of %s", (line, subcommand, release) => {
     expect(scope(line)?.helm).toMatchObject({ subcommand, release });
+  });
+
+  it.each([
+    ["kubectl apply -f .", true],
+    ["oc -v 6 --request-timeout 5s create -f . -oname", true],
+    ["kubectl create job a --image b -- migrate --dry-run", true],
+    ["kubectl create -f . --dry-run", false],
+    ["kubectl create -f . -o yaml", false],
+    ["kubectl create -f . --edit", false],
+    ["kubectl apply edit-last-applied job/a", false],
+    ["kubectl exec -it a -- apply", false],
+    ["./deploy.sh apply", false],
+  ])("%s has an output that is read: %s", (line, isRead) => {
+    expect(scope(line)?.kubectl !== undefined).toBe(isRead);
   });
 
   it("works in the cluster and the namespace that it names", async () => {

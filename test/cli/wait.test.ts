@@ -1,3 +1,4 @@
+import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Transport } from "../../src/runtime/base/index.ts";
@@ -40,6 +41,12 @@ const notCreated = (error: string) => () =>
   jobWith("a", { waiting: { reason: "CreateContainerError", message: `container create failed: ${error}` } });
 const quota = (used: number) => () =>
   rejectedJob("a", `exceeded quota: small, requested: cpu=2, used: cpu=${used}, limited: cpu=${used + 1}`);
+
+function kubectlThatRuns(script: string): string {
+  const path = fileOf(`#!/bin/sh\n${script}\n`, "kubectl");
+  chmodSync(path, 0o700);
+  return path;
+}
 
 async function restart(wait: { after(ms: number): Promise<unknown> }, meanwhile: () => void): Promise<void> {
   cluster.faults.unreachable(true);
@@ -451,6 +458,34 @@ describe("stalewatch wait", () => {
     const { code, err } = await run(line, memoryTerminal({}, input));
     expect([code, err]).toEqual([2, expect.stringContaining(message)]);
     expect(err).not.toContain("hunter2");
+  });
+
+  it.each([
+    ["", "shop", 2],
+    ["", "default", 0],
+    ["-n shop", "shop", 0],
+    ["-- KUBECTL apply -n shop", "shop", 0],
+  ])("with %j, a Job without a namespace and one in %s, exits with %d", async (line, namespace, code) => {
+    const conditions = [{ type: "Complete", status: "True" }];
+    for (const name of ["a", "b"]) addJob(cluster, name, { metadata: { namespace }, status: { conditions } });
+    const both = `${manifest.replace("shop", namespace)}---\nkind: Job\napiVersion: batch/v1\nmetadata: {name: b}\n`;
+    const result = await run(`-f ${fileOf(both)} ${line.replace("KUBECTL", kubectlThatRuns("true"))}`.trim());
+    expect(result.code).toBe(code);
+    expect(result.err.includes("shop and default, because the manifest of the Job b names none")).toBe(code === 2);
+  });
+
+  it("prints the output of kubectl, and exits with 1 if it never sees the Job in it", async () => {
+    const kubectl = kubectlThatRuns("echo job.batch/a created");
+    expect(await run(`job/a -- ${kubectl} apply -f .`)).toEqual({
+      code: 1,
+      out: "job.batch/a created\n",
+      err: expect.stringMatching(/^error: kubectl has reported the Job a, .* with -n\n$/) as string,
+    });
+  });
+
+  it("leaves kubectl its standard output if no Job is named", async () => {
+    const kubectl = kubectlThatRuns("printf ' '");
+    expect(await run(`-- ${kubectl} apply -f .`)).toMatchObject({ code: 0, out: "" });
   });
 
   it("exits with the code of its command", async () => {

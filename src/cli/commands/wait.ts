@@ -25,7 +25,7 @@ import { scopeOf } from "../wait/command/programs.ts";
 import { findJob } from "../wait/find-job.ts";
 import { isJobName, startsWithJob } from "../wait/names.ts";
 import type { WaitContext, WaitRequest } from "../wait/observer.ts";
-import { type Selection, selectionOf, type SelectionSettings } from "../wait/selection.ts";
+import { selectedNamespace, type Selection, selectionOf, type SelectionSettings } from "../wait/selection.ts";
 
 interface WaitSettings extends ClusterSettings, SelectionSettings, Pick<CheckSettings, "thresholds"> {
   readonly condition?: string;
@@ -115,13 +115,14 @@ async function runAround(
 ): Promise<number> {
   const { terminal } = context;
   const scope = scopeOf(commandLine, terminal.env);
-  const scoped = { ...selection, namespace: selection.namespace ?? scope?.namespace };
+  const scoped = { ...selection, defaultNamespace: scope?.namespace };
+  const kubectl = selection.names.length > 0 ? scope?.kubectl : undefined;
   const connection = withConnectionOf(scope, settings);
   const { waitAround } = await import("../wait/command/around.ts");
   const afterCommand = new AbortController();
   const signal = context.signal ?? afterCommand.signal;
   const start = async (): Promise<Child> => {
-    const child = await startChild(commandLine, terminal);
+    const child = await startChild(commandLine, terminal, { readsOutput: kubectl !== undefined });
     // Until then, signals are for the command.
     if (!context.signal) void child.ended.then(() => abortOnSignals(afterCommand));
     return child;
@@ -139,7 +140,7 @@ async function runAround(
     }
     try {
       const target = await targetOf(scope);
-      return await waitAround({ start, helm: scope?.helm, ...target }, request, waitContext);
+      return await waitAround({ start, helm: scope?.helm, kubectl, ...target }, request, waitContext);
     } catch (error) {
       if (!(error instanceof CannotStartError)) throw error;
       if (mayBeOneJob && error.exitCode === 127 && settings.timeoutMs !== undefined) return await asJobs();
@@ -177,7 +178,8 @@ async function inCluster(
 ): Promise<number> {
   await using cluster = await openCluster(settings, terminal);
   const { requestTimeoutMs = 30_000 } = settings;
-  const { names, namespace = cluster.namespace } = selection;
+  const { names } = selection;
+  const namespace = selectedNamespace(selection, cluster.namespace);
   // A cache would retry a wrong address or a missing permission forever.
   await listOne(resources.jobs, namespace, { cluster, timeoutMs: requestTimeoutMs, signal });
   return await wait(

@@ -90,6 +90,15 @@ export class AwaitedJobs {
     }
   }
 
+  /** Whether the watch has shown a Job with this name, even one that is gone or older than the command. */
+  hasSeen(name: string): boolean {
+    return this.#jobs.get(name)?.job !== undefined;
+  }
+
+  isOlderThanCommand(job: DeepReadonly<Job>): boolean {
+    return this.#older.has(job.metadata.uid);
+  }
+
   owns(pod: DeepReadonly<Pod>): boolean {
     const owner = controllerOf(pod);
     return owner !== undefined && this.#jobs.has(owner.name) && !this.#older.has(owner.uid);

@@ -17,6 +17,8 @@ export interface NamedJob {
   readonly name: string;
   /** Only a manifest has one. */
   readonly namespace?: string;
+  /** Its manifest names no namespace, so kubectl creates it in the default one. */
+  readonly takesDefaultNamespace?: true;
 }
 
 /** `job/NAME` and `job NAME` in the spellings of kubectl. */
@@ -98,7 +100,9 @@ function jobsInManifests(text: string, source: string): readonly NamedJob[] {
       const remedy = "for generateName, use kubectl create -f FILE | stalewatch wait";
       throw new UsageError(`a Job in ${source} has no valid name`, remedy);
     }
-    return typeof namespace === "string" && namespace !== "" ? { name, namespace } : { name };
+    return typeof namespace === "string" && namespace !== ""
+      ? { name, namespace }
+      : { name, takesDefaultNamespace: true };
   });
 }
 

@@ -4,6 +4,8 @@
 export interface Syntax {
   /** Long flags that take the next word. Any other one has a value only after `=`. */
   readonly withValue: ReadonlySet<string>;
+  /** Long flags that are known not to take the next word. */
+  readonly switches?: ReadonlySet<string>;
   /** The long names of letters. A letter that is not here hides the rest of its word. */
   readonly letters: Readonly<Record<string, string>>;
 }
@@ -11,15 +13,22 @@ export interface Syntax {
 export interface Arguments {
   /** The subcommand and its operands. */
   readonly operands: readonly string[];
+  /** The positions in `operands` of those that follow an unknown flag, and may be its value. */
+  readonly doubtful: ReadonlySet<number>;
   /** The values of each flag by its long name, in their order. A switch has the value `true`. */
   readonly flags: ReadonlyMap<string, readonly string[]>;
 }
 
-export function parseArguments(args: readonly string[], { withValue, letters }: Syntax): Arguments {
+export function parseArguments(args: readonly string[], { withValue, switches, letters }: Syntax): Arguments {
   const words = [...args];
   const operands: string[] = [];
   const flags = new Map<string, readonly string[]>();
+  const doubtful = new Set<number>();
+  const doubtNextWord = (): void => {
+    if (words[0]?.startsWith("-") === false) doubtful.add(operands.length);
+  };
   const add = (name: string, attached: string | undefined): void => {
+    if (attached === undefined && !withValue.has(name) && !switches?.has(name)) doubtNextWord();
     const value = attached ?? (withValue.has(name) ? words.shift() : "true");
     if (value !== undefined) flags.set(name, [...(flags.get(name) ?? []), value]);
   };
@@ -27,10 +36,10 @@ export function parseArguments(args: readonly string[], { withValue, letters }: 
   const addLetters = (joined: string): void => {
     const name = letters[joined.charAt(0)];
     const rest = joined.slice(1);
-    if (name === undefined) return;
+    if (name === undefined) return doubtNextWord();
     if (rest !== "" && (withValue.has(name) || rest.startsWith("="))) return add(name, rest.replace(/^=/, ""));
     add(name, undefined);
-    addLetters(rest);
+    if (rest !== "") addLetters(rest);
   };
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
     const [, name, attached] = /^--([^=]+)(?:=(.*))?$/s.exec(word) ?? [];
@@ -39,5 +48,5 @@ export function parseArguments(args: readonly string[], { withValue, letters }: 
     else if (/^-./.test(word)) addLetters(word.slice(1));
     else operands.push(word);
   }
-  return { operands, flags };
+  return { operands, doubtful, flags };
 }

@@ -1,7 +1,7 @@
 import { endsWithin, StalewatchError } from "../../../runtime/base/index.ts";
 import { shell } from "../../../monitor/findings/index.ts";
-import { EXIT } from "../../errors.ts";
-import { note } from "../../terminal.ts";
+import { errorText, EXIT } from "../../errors.ts";
+import { note, warn } from "../../terminal.ts";
 import { AwaitedJobs } from "../awaited-jobs.ts";
 import { findJob } from "../find-job.ts";
 import { withLogsOf } from "../logs.ts";
@@ -12,6 +12,7 @@ import { awaitResult } from "../wait.ts";
 import type { Child } from "./child.ts";
 import type { CommandTarget } from "./connection.ts";
 import { catchesSigterm, stepsAfterFailure } from "./helm.ts";
+import { type JobReport, type KubectlCall, reportAboutJob } from "./kubectl.ts";
 import { otherPartyOf } from "./ownership.ts";
 import type { HelmCall } from "./programs.ts";
 
@@ -21,6 +22,8 @@ const OWN_END_MS = 5_000;
 export interface WrappedCommand extends Partial<CommandTarget> {
   readonly start: () => Promise<Child>;
   readonly helm?: HelmCall | undefined;
+  /** If it is set, the child has an `output`. */
+  readonly kubectl?: KubectlCall | undefined;
 }
 
 /** Why `wait` gives up on the command. */
@@ -147,14 +150,40 @@ class CommandWait {
   /** A command such as `kubectl apply` does not wait for its Jobs. */
   async #awaitNamedJobs(child: Child, jobs: readonly JobState[]): Promise<number> {
     const { names, namespace } = this.#request;
+    const { terminal } = this.#context;
+    const { kubectl } = this.#command;
+    const output = (await child.output) ?? "";
+    const reports = new Map(names.map((name) => [name, kubectl && reportAboutJob(name, output, kubectl)]));
     const open = names.filter((name) => !jobs.some((state) => state.name === name && state.outcome === "succeeded"));
     const found = await Promise.all(open.map((name) => findJob(name, this.#request, this.#context)));
-    this.#awaited.commandHasEnded(found.filter((job) => job !== undefined));
+    // A Job that was there before is not the one that kubectl has created.
+    const existing = found
+      .filter((job) => job !== undefined)
+      .filter((job) => reports.get(job.metadata.name) !== "created" || !this.#awaited.isOlderThanCommand(job));
+    const unseen = new Set(names.filter((name) => this.#hasMissed(name, reports.get(name))));
+    this.#awaited.commandHasEnded(existing);
     const awaited = this.#awaited.list();
-    for (const name of names.filter((each) => !awaited.some((state) => state.name === each))) {
-      note(this.#context.terminal, `${child.name} has ended, and there is no Job ${namespace}/${name} to wait for`);
+    const absent = names.filter((name) => !awaited.some((state) => state.name === name));
+    for (const name of absent) {
+      if (unseen.has(name)) terminal.err(errorText(this.#unseenJobError(name, child), false));
+      else warn(terminal, `${child.name} has ended, and there is no Job ${namespace}/${name} to wait for`);
     }
-    return awaited.length > 0 ? await awaitResult(this.#observer, this.#request, this.#context) : EXIT.success;
+    const code = awaited.length > 0 ? await awaitResult(this.#observer, this.#request, this.#context) : EXIT.success;
+    return code === EXIT.success && absent.some((name) => unseen.has(name)) ? EXIT.failure : code;
+  }
+
+  /** Whether kubectl has reported a Job that the watch has not shown. */
+  #hasMissed(name: string, reported: JobReport | undefined): boolean {
+    if (reported === "created") return !this.#awaited.list().some((state) => state.name === name);
+    return reported === "exists" && !this.#awaited.hasSeen(name);
+  }
+
+  #unseenJobError(name: string, child: Child): StalewatchError {
+    return new StalewatchError(
+      "JOB_NOT_FOUND",
+      `${child.name} has reported the Job ${name}, but wait has not seen it in namespace ${this.#request.namespace}, so its result is unknown`,
+      "if the manifest names another namespace, pass that with -n",
+    );
   }
 
   /** Returns the Jobs to report, with their logs. If its own Jobs are fine, the command may have waited for that of an operator. */

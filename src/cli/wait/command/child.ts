@@ -1,8 +1,16 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import type { Socket } from "node:net";
 import { constants } from "node:os";
 import { basename } from "node:path";
-import { codesOf, fileProblem, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
+import {
+  codesOf,
+  endsWithin,
+  fileProblem,
+  oneLine,
+  StalewatchError,
+  systemClock,
+} from "../../../runtime/base/index.ts";
 import type { Terminal } from "../../terminal.ts";
 
 /** A command that has started. */
@@ -10,6 +18,8 @@ export interface Child {
   readonly name: string;
   /** Resolves with its exit code, or as in a shell with 128 plus the number of the signal that has ended it. */
   readonly ended: Promise<number>;
+  /** Resolves with its standard output after it has ended, if that is read. */
+  readonly output?: Promise<string>;
   /** Asks it to end. It is never killed: Helm would leave its release pending. */
   stop(): void;
 }
@@ -31,10 +41,21 @@ const PASSED_SIGNALS = ["SIGINT", "SIGQUIT", "SIGTERM", "SIGHUP"] as const;
 /** A terminal sends these to the command too, and some programs skip their clean-up after a second one. */
 const FROM_KEYBOARD: ReadonlySet<NodeJS.Signals> = new Set<NodeJS.Signals>(["SIGINT", "SIGQUIT"]);
 
-/** Runs a command without a shell, with the standard streams of this process. Passes on signals until it has ended. */
-export async function startChild(words: readonly string[], { interactive }: Terminal): Promise<Child> {
+/** A process that the command has left behind can keep its output open. */
+const LAST_OUTPUT_MS = 2_000;
+
+/**
+ * Runs a command without a shell, with the standard streams of this process. Passes on signals until it has ended. With `readsOutput`, its
+ * standard output is a pipe that is copied to the terminal.
+ */
+export async function startChild(
+  words: readonly string[],
+  terminal: Terminal,
+  { readsOutput }: { readonly readsOutput: boolean },
+): Promise<Child> {
+  const { interactive } = terminal;
   const [program = "", ...args] = words;
-  const child = spawn(program, args, { stdio: "inherit" });
+  const child = spawn(program, args, { stdio: ["inherit", readsOutput ? "pipe" : "inherit", "inherit"] });
   const pass = (signal: NodeJS.Signals): void => {
     if (!interactive || !FROM_KEYBOARD.has(signal)) child.kill(signal);
   };
@@ -51,5 +72,22 @@ export async function startChild(words: readonly string[], { interactive }: Term
     stopPassing();
     throw new CannotStartError(program, thrown);
   }
-  return { name: basename(program), ended: ended.finally(stopPassing), stop: () => void child.kill("SIGTERM") };
+  return {
+    name: basename(program),
+    ended: ended.finally(stopPassing),
+    ...(child.stdout && { output: copyOutput(child.stdout as Socket, terminal, ended) }),
+    stop: () => void child.kill("SIGTERM"),
+  };
+}
+
+async function copyOutput(pipe: Socket, terminal: Terminal, ended: Promise<number>): Promise<string> {
+  let output = "";
+  pipe.setEncoding("utf8").on("data", (text: string) => {
+    output += text;
+    terminal.out(text);
+  });
+  const closed = new Promise((resolve) => pipe.once("close", resolve).on("error", resolve));
+  await ended;
+  if (!(await endsWithin(closed, LAST_OUTPUT_MS, systemClock))) pipe.unref();
+  return output;
 }

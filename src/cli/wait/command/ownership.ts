@@ -7,8 +7,8 @@ import type { HelmCall } from "./programs.ts";
 /** Helm sets it on each object of a release, except on hooks. */
 export const RELEASE_ANNOTATION = "meta.helm.sh/release-name";
 
-/** Labels in which charts put the name of their release, the most reliable first. */
-const RELEASE_LABELS: readonly string[] = ["app.kubernetes.io/instance", "release"];
+/** Labels that only charts set. */
+const CHART_LABELS: readonly string[] = ["heritage", "chart", "helm.sh/chart"];
 
 /** Labels and annotations of the tools that deploy from Git. */
 const TOOL_MARKS: Readonly<Record<string, string>> = {
@@ -35,5 +35,9 @@ export function otherPartyOf({ job, pods }: JobState, helm: HelmCall | undefined
 }
 
 function releaseLabelIn(objects: readonly DeepReadonly<KubeObject>[]): string | undefined {
-  return RELEASE_LABELS.flatMap((label) => objects.flatMap(({ metadata }) => metadata.labels?.[label] || []))[0];
+  const label = (key: string): string | undefined =>
+    objects.map(({ metadata }) => metadata.labels?.[key]).find(Boolean);
+  // Outside of charts, `release` has values such as `stable`.
+  const isOfChart = CHART_LABELS.some(label) || label("app.kubernetes.io/managed-by") === "Helm";
+  return label("app.kubernetes.io/instance") ?? (isOfChart ? label("release") : undefined);
 }

@@ -5,6 +5,7 @@ import type { ConnectionOverrides } from "../../../runtime/kube/index.ts";
 import type { KubeconfigSettings } from "../../flags/common.ts";
 import type { Terminal } from "../../terminal.ts";
 import { type Arguments, parseArguments, type Syntax } from "./arguments.ts";
+import { type KubectlCall, reportingCall } from "./kubectl.ts";
 
 /** Where a command creates its Jobs. */
 export interface CommandScope {
@@ -13,12 +14,14 @@ export interface CommandScope {
   /** Empty unless the command names another API server than that of its context. */
   readonly overrides: ConnectionOverrides;
   readonly helm: HelmCall | undefined;
+  /** Set if the output of the command names the Jobs that it has written. */
+  readonly kubectl: KubectlCall | undefined;
 }
 
 export interface HelmCall {
   /** Without aliases: `uninstall` for `delete`. */
   readonly subcommand: string;
-  /** Undefined if Helm generates the name, or the subcommand has none. */
+  /** Undefined if Helm generates the name, the subcommand has none, or the word may be the value of an unknown flag. */
   readonly release: string | undefined;
   /** The target of a rollback, if it is given. */
   readonly revision: string | undefined;
@@ -35,11 +38,19 @@ interface Program extends Syntax {
 const HELM_VALUE_FLAGS = `burst-limit ca-file cascade cert-file color content-cache description filter history-max key-file keyring
   kube-apiserver kube-as-group kube-as-user kube-ca-file kube-context kube-tls-server-name kube-token kubeconfig labels name-template
   namespace output password post-renderer post-renderer-args qps registry-config repo repository-cache repository-config set set-file
-  set-json set-literal set-string timeout username values version`;
+  server-side set-json set-literal set-string timeout username v values version vmodule`;
+
+/** Of the same commands. `--wait` and `--dry-run` take a value only after `=`. */
+const HELM_SWITCHES = `atomic cleanup-on-fail create-namespace debug dependency-update devel disable-openapi-validation dry-run enable-dns
+  force force-conflicts force-replace generate-name hide-notes hide-secret ignore-not-found insecure-skip-tls-verify install keep-history
+  kube-insecure-skip-tls-verify logs no-hooks pass-credentials plain-http recreate-pods render-subchart-notes replace
+  reset-then-reuse-values reset-values reuse-values rollback-on-failure skip-crds skip-schema-validation take-ownership verify wait
+  wait-for-jobs`;
 
 const HELM: Program = {
   withValue: new Set([...HELM_VALUE_FLAGS.split(/\s+/), "colour"]),
-  letters: { f: "values", g: "generate-name", i: "install", l: "labels", n: "namespace", o: "output" },
+  switches: new Set(HELM_SWITCHES.split(/\s+/)),
+  letters: { f: "values", g: "generate-name", i: "install", l: "labels", n: "namespace", o: "output", v: "v" },
   settings: {
     namespace: ["namespace", "HELM_NAMESPACE"],
     kubeconfig: ["kubeconfig"],
@@ -54,12 +65,31 @@ const HELM: Program = {
   },
 };
 
-const KUBECTL_VALUE_FLAGS = `as as-group certificate-authority client-certificate client-key cluster context kubeconfig namespace server
-  tls-server-name token user`;
+/** `--server-side` takes a value in `upgrade` and `rollback`, but not in `install`. */
+const HELM_INSTALL: Syntax = {
+  withValue: new Set([...HELM.withValue].filter((flag) => flag !== "server-side")),
+  switches: new Set([...HELM_SWITCHES.split(/\s+/), "server-side"]),
+  letters: HELM.letters,
+};
+
+/** All global flags, and `--output`. */
+const KUBECTL_VALUE_FLAGS = `as as-group as-uid cache-dir certificate-authority client-certificate client-key cluster context kubeconfig
+  kuberc log-flush-frequency namespace output password profile profile-output request-timeout server tls-server-name token user username v
+  vmodule`;
 
 const KUBECTL: Program = {
   withValue: new Set(KUBECTL_VALUE_FLAGS.split(/\s+/)),
-  letters: { i: "stdin", n: "namespace", q: "quiet", R: "recursive", s: "server", t: "tty", w: "watch" },
+  letters: {
+    i: "stdin",
+    n: "namespace",
+    o: "output",
+    q: "quiet",
+    R: "recursive",
+    s: "server",
+    t: "tty",
+    v: "v",
+    w: "watch",
+  },
   settings: {
     namespace: ["namespace"],
     kubeconfig: ["kubeconfig"],
@@ -89,7 +119,8 @@ function programOf(path: string): Program | undefined {
 export function scopeOf([path = "", ...args]: readonly string[], env: Terminal["env"]): CommandScope | undefined {
   const program = programOf(path);
   if (!program) return undefined;
-  const parsed = parseArguments(args, program);
+  const isHelmInstall = program === HELM && parseArguments(args, HELM).operands[0] === "install";
+  const parsed = parseArguments(args, isHelmInstall ? HELM_INSTALL : program);
   const valuesOf = (setting: Setting): readonly string[] => {
     const [flag = "", variable = ""] = program.settings[setting] ?? [];
     const ofVariable = env[variable] ?? "";
@@ -116,6 +147,7 @@ export function scopeOf([path = "", ...args]: readonly string[], env: Terminal["
     // In the cluster of the context, its user may be allowed to read more than the one that the command acts as.
     overrides: overrides.server === undefined && overrides.clusterName === undefined ? {} : overrides,
     helm: program === HELM ? helmCallOf(parsed) : undefined,
+    kubectl: program === KUBECTL ? reportingCall(parsed) : undefined,
   };
 }
 
@@ -130,10 +162,15 @@ const RELEASE_OPERANDS: ReadonlyMap<string, number> = new Map([
   ["test", 1],
 ]);
 
-function helmCallOf({ operands: [typed = "", ...operands] }: Arguments): HelmCall {
+function helmCallOf({ operands: [typed = "", ...operands], doubtful, flags }: Arguments): HelmCall {
   const subcommand = UNINSTALL_ALIASES.has(typed) ? "uninstall" : typed;
   const hasSeveral = subcommand === "uninstall" && operands.length > 1;
-  const hasRelease = operands.length >= (RELEASE_OPERANDS.get(subcommand) ?? Number.POSITIVE_INFINITY) && !hasSeveral;
+  const needed = RELEASE_OPERANDS.get(subcommand) ?? Number.POSITIVE_INFINITY;
+  const generatesName = flags.has("generate-name") || flags.has("name-template");
+  // If Helm needs every operand, none of them is the value of a flag.
+  const hasSpare = operands.length > needed || generatesName;
+  const isDoubtful = hasSpare && (doubtful.has(1) || (subcommand === "rollback" && doubtful.has(2)));
+  const hasRelease = operands.length >= needed && !hasSeveral && !isDoubtful;
   return {
     subcommand,
     release: hasRelease ? operands[0] : undefined,
