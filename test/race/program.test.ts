@@ -1,12 +1,13 @@
 // What a program gets, and what is left of it.
+import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { request } from "node:https";
 import { dirname } from "node:path";
 import { describe, expect, it } from "vitest";
-import { withheldNames } from "../../src/race/local/index.ts";
 import { startBehindProxy } from "../../src/race/local/program.ts";
+import { accessNotes } from "../../src/race/local/variables.ts";
 import { bodyOf, type Started } from "../../src/race/trial/index.ts";
 import type { ExchangeRequest } from "../../src/runtime/base/index.ts";
 import { isRunning } from "./processes.ts";
@@ -38,6 +39,9 @@ describe("variables", () => {
     XDG_CONFIG_HOME: "/home/ann/.config",
     https_proxy: "http://127.0.0.1:1",
     AWS_PROFILE: "mine",
+    AWS_CONFIG_FILE: "/home/ann/.aws/config",
+    AWS_ENDPOINT_URL_S3: "http://ann:hunter2@127.0.0.1:1",
+    AZURE_ENDPOINT_KEY: "a",
     SSH_AUTH_SOCK: "/home/ann/agent",
     GITHUB_TOKEN: "a",
     PGPASSWORD: "a",
@@ -54,6 +58,11 @@ describe("variables", () => {
     RELATED_IMAGE: "example.com/shop@sha256:0a",
     DOCS: "https://example.com/@shop",
     PWD: "/home/ann/shop",
+    AWS_ENDPOINT_URL: "http://127.0.0.1:1",
+    AWS_EC2_METADATA_DISABLED: "true",
+    AWS_SHARED_CREDENTIALS_FILE: "/dev/null",
+    CLOUDSDK_API_ENDPOINT_OVERRIDES_PUBSUB: "http://127.0.0.1:1",
+    KUBERNETES_AUTH_TRYSERVICEACCOUNT: "false",
   };
 
   it("reach the program unless they lead to a cluster or an account", async () => {
@@ -68,7 +77,14 @@ describe("variables", () => {
     expect(got).toMatchObject({ ENABLE_WEBHOOKS: "false", HOME: home, USERPROFILE: home });
     expect(readdirSync(home)).toEqual([]);
     expect(statSync(folder).mode & 0o777).toBe(0o700);
-    expect(withheldNames(variables)).toEqual(Object.keys(withheld).toSorted());
+    expect(accessNotes(variables, `${home}/no-token`)).toEqual([
+      expect.stringContaining(`these variables are withheld: ${Object.keys(withheld).toSorted().join(", ")}. `),
+    ]);
+  });
+
+  it("get no note if none is withheld, and the token of a pod gets one", () => {
+    expect(accessNotes(passed, `${import.meta.filename}.missing`)).toEqual([]);
+    expect(accessNotes(passed, import.meta.filename)).toEqual([expect.stringMatching(/kopf, prefer it to KUBECONFIG/)]);
   });
 });
 
@@ -140,5 +156,21 @@ describe("the process", () => {
     expect(before).toHaveLength(3);
     await expect.poll(running).toEqual([]);
     expect(existsSync(dirname(kubeconfig))).toBe(false);
+  });
+
+  it.runIf(process.platform === "linux")("ends with its session and its files after SIGKILL of the trial", async () => {
+    const script = `echo "$KUBECONFIG"; echo $$; timeout 600 sh -c 'echo $$; exec sleep 600' & wait`;
+    const trial = `
+      const { startBehindProxy } = await import(${JSON.stringify(import.meta.resolve("../../src/race/local/program.ts"))});
+      const program = await startBehindProxy(["sh", "-c", process.argv[1]], process.env, { namespace: "default" });
+      setInterval(() => {
+        if (program.log().length < 3) return;
+        process.stdout.write(program.log().join(" "), () => process.kill(process.pid, "SIGKILL"));
+      }, 10);`;
+    const { stdout, signal } = spawnSync(process.execPath, ["--input-type=module", "-e", trial, script]);
+    const [kubeconfig = "", ...pids] = String(stdout).split(" ");
+    expect([signal, pids.length]).toEqual(["SIGKILL", 2]);
+    await expect.poll(() => pids.map(Number).filter(isRunning)).toEqual([]);
+    await expect.poll(() => existsSync(dirname(kubeconfig))).toBe(false);
   });
 });

@@ -7,7 +7,6 @@ import {
   readTypes,
   runLocalTrial,
   type TrialPlace,
-  withheldNames,
 } from "../../race/local/index.ts";
 import { DEFAULT_DELAY_MS, InconclusiveError, type Race } from "../../race/trial/index.ts";
 import type { Command, Context } from "./definition.ts";
@@ -106,9 +105,6 @@ export const command: Command<RaceSettings> = {
       if (interruption.signal.aborted) return interruption.exitCode();
       if (!(error instanceof InconclusiveError)) throw error;
       terminal.err(errorText(error, false) + section("The end of its log", error.log));
-      const withheld = withheldNames(terminal.env).join(", ");
-      if (withheld)
-        note(terminal, `these variables were withheld: ${withheld}. To pass one, write -- env NAME=VALUE PROGRAM`);
       return EXIT.failure;
     }
   },

@@ -1,4 +1,4 @@
-import type { ExchangeRequest, ExchangeResponse, Transport } from "../../runtime/base/index.ts";
+import { type ExchangeRequest, type ExchangeResponse, getOrCreate, type Transport } from "../../runtime/base/index.ts";
 import { readBody } from "../../runtime/kube/index.ts";
 import {
   type Api,
@@ -43,6 +43,8 @@ export class Confinement implements Transport {
   readonly uncertain: Set<string> = new Set();
   /** The types that were written in the namespace. */
   readonly written: Map<string, ApiType> = new Map();
+  /** The finalizers that a write of the run has added, by the UID of their object. */
+  readonly finalizers: Map<string, Set<string>> = new Map();
   readonly #api: Api;
   readonly #namespace: string;
   readonly #onRefusal: (request: string) => void;
@@ -94,7 +96,7 @@ export class Confinement implements Transport {
   async #write(request: ExchangeRequest, path: ApiPath): Promise<ExchangeResponse> {
     if (path.namespace === this.#namespace) {
       this.written.set(typeName(path), path);
-      return await this.#api.transport.exchange(request);
+      return await this.#writeAndNote(request, path);
     }
     if (path.namespace !== undefined || !(await this.#mayWrite(request, path))) return this.#refuse(request, path);
     return await this.#writeAndNote(request, path).catch((error: unknown) => {
@@ -104,14 +106,27 @@ export class Confinement implements Transport {
   }
 
   async #writeAndNote(request: ExchangeRequest, path: ApiPath): Promise<ExchangeResponse> {
+    // Every format, also protobuf, has the name of a finalizer as plain text.
+    const sent = Buffer.from(request.body ?? "");
+    const earlier = await this.#finalizersBefore(request, path);
     const response = await this.#api.transport.exchange(inJson(request));
     const bytes = await readBody(response.body, MAX_BODY_BYTES);
     const object = jsonIn(bytes);
-    if (response.status === 201 && isObject(object) && !path.query.has("dryRun") && path.subresource === undefined) {
-      const { name, uid } = object.metadata;
-      this.created.set(`${typeName(path)}/${name}`, { type: path, name, uid });
+    if (isObject(object) && !path.query.has("dryRun")) {
+      const { name, uid, finalizers = [] } = object.metadata;
+      if (response.status === 201 && path.namespace === undefined && path.subresource === undefined)
+        this.created.set(`${typeName(path)}/${name}`, { type: path, name, uid });
+      // An update repeats the finalizers of others, and its answer may have one that a webhook has added.
+      const added = finalizers.filter((finalizer) => sent.includes(finalizer) && !earlier.includes(finalizer));
+      for (const finalizer of added) getOrCreate(this.finalizers, uid, () => new Set()).add(finalizer);
     }
     return { ...response, body: bodyOf(bytes) };
+  }
+
+  async #finalizersBefore({ method }: ExchangeRequest, path: ApiPath): Promise<readonly string[]> {
+    if (path.name === undefined || method === "DELETE") return [];
+    const body = await this.#api.require("GET", pathOf(path, path.namespace, path.name), undefined, 404);
+    return isObject(body) ? (body.metadata.finalizers ?? []) : [];
   }
 
   async #mayWrite({ method }: ExchangeRequest, path: ApiPath): Promise<boolean> {

@@ -10,11 +10,14 @@ import {
   systemClock,
 } from "../../runtime/base/index.ts";
 import { type Cluster, loadCluster } from "../../runtime/kube/index.ts";
-import { Api, type ApiType, isObject, pathOf, type TrialCluster, typeName } from "../trial/index.ts";
+import { Api, type ApiType, isObject, pathOf, type TrialCluster, typeName, type WholeObject } from "../trial/index.ts";
 import { Confinement, type Created } from "./confinement.ts";
 import { installTypes } from "./custom-types.ts";
 
 const NAMESPACES: ApiType = { group: "", version: "v1", resource: "namespaces" };
+const NAMESPACE_PREFIX = "stalewatch-race-";
+/** They protect volumes and load balancers, and the controllers of Kubernetes remove them, even if a sample has written them. */
+const FINALIZERS_OF_KUBERNETES = /^(?:[\w.-]+\.)?kubernetes\.io\/|^customresourcecleanup\./;
 const REMOVAL_MS = 30_000;
 const POLL_MS = 250;
 
@@ -43,7 +46,8 @@ export class ExistingCluster implements AsyncDisposable {
   }
 
   async openRun(types: readonly Json[], signal: AbortSignal): Promise<TrialCluster> {
-    const name = `stalewatch-race-${randomBytes(4).toString("hex")}`;
+    if (this.#namespaces.length === 0) await this.#noteOtherTrials();
+    const name = `${NAMESPACE_PREFIX}${randomBytes(4).toString("hex")}`;
     const created = await this.#api.require("POST", pathOf(NAMESPACES), { metadata: { name } });
     const namespace = { type: NAMESPACES, name, uid: isObject(created) ? created.metadata.uid : "" };
     this.#namespaces.push(namespace);
@@ -67,44 +71,61 @@ export class ExistingCluster implements AsyncDisposable {
     await this.#cluster.close();
   }
 
+  async #noteOtherTrials(): Promise<void> {
+    const { body } = await this.#api.send("GET", pathOf(NAMESPACES));
+    for (const { metadata } of recordsIn(body["items"]).filter(isObject)) {
+      if (!metadata.name.startsWith(NAMESPACE_PREFIX) || metadata.deletionTimestamp !== undefined) continue;
+      const remedy = "If that was killed, delete the namespace and the CustomResourceDefinitions that it has installed";
+      this.#note(`namespace ${metadata.name} belongs to another trial. ${remedy}`);
+    }
+  }
+
   #noteOnce(message: string): void {
     if (!this.#noted.has(message)) this.#note(message);
     this.#noted.add(message);
   }
 
-  /** The program has stopped, so nothing else removes its finalizers. */
+  /** The program has stopped, so nothing else removes its own finalizers. */
   async #removeRun(confinement: Confinement, namespace: Created): Promise<void> {
     await confinement.close();
     for (const type of confinement.uncertain)
       this.#noteOnce(`a write to ${type} got no answer, so an object of the run may remain: check the newest of them`);
     for (const type of confinement.written.values())
-      await this.#attempt(typeName(type), () => this.#release(type, namespace.name));
+      await this.#attempt(typeName(type), () => this.#release(type, namespace.name, confinement));
     // Objects go before their types.
     const created = [...confinement.created.values()].toReversed();
-    for (const object of [namespace, ...created]) await this.#attempt(titleOf(object), () => this.#delete(object));
+    for (const object of [namespace, ...created])
+      await this.#attempt(titleOf(object), () => this.#delete(object, confinement));
     // The next run uses the same names.
     await this.#awaitRemoval(created);
   }
 
-  async #release(type: ApiType, namespace: string): Promise<void> {
+  async #release(type: ApiType, namespace: string, confinement: Confinement): Promise<void> {
     const { body } = await this.#api.send("GET", pathOf(type, namespace));
-    for (const { metadata } of recordsIn(body["items"]).filter(isObject)) {
-      await this.#removeFinalizers(pathOf(type, namespace, metadata.name), metadata.uid, metadata.finalizers);
-    }
+    for (const object of recordsIn(body["items"]).filter(isObject))
+      await this.#removeOwnFinalizers(type, object, confinement);
   }
 
-  /** Those of Kubernetes protect volumes and load balancers, and its controllers remove them. */
-  async #removeFinalizers(path: string, uid: string, all: readonly string[] = []): Promise<void> {
-    const finalizers = all.filter((name) => /^(?:[\w.-]+\.)?kubernetes\.io\/|^customresourcecleanup\./.test(name));
-    if (finalizers.length < all.length)
-      await this.#api.require("PATCH", path, { metadata: { uid, finalizers } }, 404, 409);
+  /** Another controller cleans up only while its finalizer is there, such as the one that deletes a load balancer. */
+  async #removeOwnFinalizers(type: ApiType, object: WholeObject, confinement: Confinement): Promise<void> {
+    const { namespace, name, uid, resourceVersion, finalizers: all = [] } = object.metadata;
+    const own = confinement.finalizers.get(uid);
+    const finalizers = all.filter((finalizer) => !own?.has(finalizer) || FINALIZERS_OF_KUBERNETES.test(finalizer));
+    for (const finalizer of finalizers.filter((each) => !FINALIZERS_OF_KUBERNETES.test(each)))
+      this.#noteOnce(`leaving the finalizer ${finalizer} of ${typeName(type)} to its controller`);
+    if (finalizers.length === all.length) return;
+    const path = pathOf(type, namespace, name);
+    // With the resourceVersion, the patch cannot drop a finalizer that was just added.
+    const answer = await this.#api.require("PATCH", path, { metadata: { resourceVersion, finalizers } }, 404, 409);
+    if (answer["code"] !== 409) return;
+    const changed = await this.#api.require("GET", path, undefined, 404);
+    if (isObject(changed)) await this.#removeOwnFinalizers(type, changed, confinement);
   }
 
-  async #delete({ type, name, uid }: Created): Promise<void> {
-    const path = pathOf(type, undefined, name);
+  async #delete({ type, name, uid }: Created, confinement: Confinement): Promise<void> {
     const options = { propagationPolicy: "Background", preconditions: { uid } };
-    const left = await this.#api.require("DELETE", path, options, 404, 409);
-    if (isObject(left)) await this.#removeFinalizers(path, uid, left.metadata.finalizers);
+    const left = await this.#api.require("DELETE", pathOf(type, undefined, name), options, 404, 409);
+    if (isObject(left)) await this.#removeOwnFinalizers(type, left, confinement);
   }
 
   async #awaitRemoval(objects: readonly Created[]): Promise<void> {

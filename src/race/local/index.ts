@@ -3,4 +3,3 @@
 export { runLocalTrial, type TrialPlace } from "./local-trial.ts";
 export { KUBECONFIG_PLACEHOLDER } from "./program.ts";
 export { readSamples, readTypes } from "./manifests.ts";
-export { withheldNames } from "./variables.ts";

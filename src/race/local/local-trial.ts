@@ -5,7 +5,7 @@ import { requireAssets, startControlPlane } from "./control-plane.ts";
 import { embeddedTypeOf } from "./custom-types.ts";
 import { ExistingCluster } from "./existing-cluster.ts";
 import { startBehindProxy } from "./program.ts";
-import type { Variables } from "./variables.ts";
+import { accessNotes, type Variables } from "./variables.ts";
 
 /** Where the runs take place. */
 export type TrialPlace =
@@ -31,6 +31,7 @@ export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceRes
   if (place.kind === "control-plane") requireAssets(place.assets);
   await using existing =
     place.kind === "existing" ? await ExistingCluster.open(place.context, options.note) : undefined;
+  for (const message of accessNotes(variables)) options.note(message);
   const openCluster = (): Promise<TrialCluster> => {
     signal.throwIfAborted();
     if (existing) return existing.openRun(types, signal);

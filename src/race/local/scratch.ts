@@ -1,10 +1,12 @@
 import { chmodSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Watchdog } from "./watchdog.ts";
 
-/** A temporary folder that only the user can read. Goes at the latest when this process exits. */
+/** A temporary folder that only the user can read. Goes at the latest when this process ends. */
 export class Scratch implements Disposable {
   readonly path: string = mkdtempSync(join(tmpdir(), "stalewatch-race-"));
+  readonly #watchdog: Watchdog = Watchdog.forFolder(this.path);
 
   constructor() {
     process.on("exit", this.#remove);
@@ -45,6 +47,7 @@ export class Scratch implements Disposable {
       allowWrites(this.path);
       rmSync(this.path, options);
     }
+    this.#watchdog[Symbol.dispose]();
   };
 }
 

@@ -1,5 +1,8 @@
 // The flags of etcd and kube-apiserver on loopback. The harness of the tests starts its servers with them too.
 
+/** Reserved for documentation, so a program that calls one of its Services reaches nothing in the user's network. */
+const SERVICE_ADDRESSES = "192.0.2.0/24";
+
 export function etcdArguments(dataFolder: string, port: number, peerPort: number): readonly string[] {
   const url = `http://127.0.0.1:${port}`;
   const peer = `http://127.0.0.1:${peerPort}`;
@@ -36,7 +39,7 @@ export function apiServerArguments(place: ApiServerPlace): readonly string[] {
     `--tls-private-key-file=${place.keyFile}`,
     "--authorization-mode=RBAC",
     "--endpoint-reconciler-type=none",
-    "--service-cluster-ip-range=10.0.0.0/24",
+    `--service-cluster-ip-range=${SERVICE_ADDRESSES}`,
     `--service-account-issuer=${place.tokenIssuer}`,
     `--service-account-signing-key-file=${place.tokenKeyFile}`,
     `--service-account-key-file=${place.tokenKeyFile}`,

@@ -4,6 +4,7 @@ import { masked } from "../../monitor/findings/index.ts";
 import type { Started } from "../trial/index.ts";
 import { descendantsOf } from "./descendants.ts";
 import type { Variables } from "./variables.ts";
+import { Watchdog } from "./watchdog.ts";
 
 const LOG_LINES = 20;
 const MAX_LINE_LENGTH = 1_000;
@@ -17,6 +18,7 @@ export class Subprocess implements Started {
   readonly #child: ChildProcess | undefined;
   readonly #closed: Promise<void> = Promise.resolve();
   readonly #secret: string;
+  readonly #watchdog: Watchdog | undefined;
   #output = "";
 
   /** `secret` never appears in the log. */
@@ -29,6 +31,7 @@ export class Subprocess implements Started {
       this.#noteFailure(error);
       return;
     }
+    if (this.#child.pid !== undefined) this.#watchdog = Watchdog.forSession(this.#child.pid);
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       stream
         ?.setEncoding("utf8")
@@ -77,5 +80,6 @@ export class Subprocess implements Started {
       }
     }
     this.#child?.kill("SIGKILL");
+    this.#watchdog?.[Symbol.dispose]();
   };
 }

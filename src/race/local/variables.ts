@@ -1,4 +1,6 @@
-// Decides which of the user's environment variables the program and the scenario get.
+// Decides which of the user's environment variables the program and the scenario get, and says what access they lose or keep.
+import { existsSync } from "node:fs";
+
 export type Variables = Readonly<Record<string, string | undefined>>;
 
 /** They select a cluster, a proxy or a folder with settings, or lead to an account. */
@@ -10,8 +12,18 @@ const OF_CREDENTIAL =
 /** A URL with a user or a password, a private key, or a whole kubeconfig. */
 const WITH_CREDENTIAL = /:\/\/[^\s/@]*:[^\s/@]*@|https?:\/\/[^\s/@]+@|PRIVATE KEY-----|current-context"?:/;
 
+/** They keep the SDK of a cloud at an emulator, or away from the role of the machine. */
+const OF_RESTRICTION = /^(?:AWS|AZURE|ARM|GOOGLE|CLOUDSDK)_.*(?:ENDPOINT|EMULATOR|DISABLE)/i;
+
+/** Without such a variable, a program would reach more than with it. */
+function takesAccessAway(name: string, value: string): boolean {
+  const refusesTokenOfPod = name === "KUBERNETES_AUTH_TRYSERVICEACCOUNT" && value === "false";
+  return value === "/dev/null" || refusesTokenOfPod || (OF_RESTRICTION.test(name) && !OF_CREDENTIAL.test(name));
+}
+
 function isHarmless(name: string, value = ""): boolean {
-  return !OF_ACCESS.test(name) && !OF_CREDENTIAL.test(name) && !WITH_CREDENTIAL.test(value);
+  if (WITH_CREDENTIAL.test(value)) return false;
+  return takesAccessAway(name, value) || (!OF_ACCESS.test(name) && !OF_CREDENTIAL.test(name));
 }
 
 export function harmlessOf(variables: Variables): Variables {
@@ -19,7 +31,17 @@ export function harmlessOf(variables: Variables): Variables {
 }
 
 /** Returns the names of the others, except KUBECONFIG, which gets a new value. */
-export function withheldNames(variables: Variables): readonly string[] {
+function withheldNames(variables: Variables): readonly string[] {
   const names = Object.keys(variables).filter((name) => name !== "KUBECONFIG" && !isHarmless(name, variables[name]));
   return names.toSorted();
+}
+
+const TOKEN_OF_POD = "/var/run/secrets/kubernetes.io/serviceaccount/token";
+
+/** Returns what the user must know before the program starts for the first time. */
+export function accessNotes(variables: Variables, tokenFile: string = TOKEN_OF_POD): readonly string[] {
+  const withheld = withheldNames(variables).join(", ");
+  const ofVariables = `these variables are withheld: ${withheld}. To pass one, write -- env NAME=VALUE PROGRAM`;
+  const ofToken = `${tokenFile} exists. Some clients, such as kopf, prefer it to KUBECONFIG, and would work on the cluster of this pod: see docs/reference/race.md#the-program`;
+  return [...(withheld ? [ofVariables] : []), ...(existsSync(tokenFile) ? [ofToken] : [])];
 }

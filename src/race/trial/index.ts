@@ -1,7 +1,7 @@
 // trial/: runs a controller with and without delayed watches, and compares what it does. Knows neither processes nor sockets.
 // Start with trial.ts. One run is in run.ts, what it is compared by in facts.ts, and how in compare.ts.
 export type { Race, RaceDifference, RaceMoment, RaceResult } from "./answer.ts";
-export { Api, fieldsAt, isObject, isSuccess, jsonIn, MAX_BODY_BYTES, problemOf } from "./api.ts";
+export { Api, fieldsAt, isObject, isSuccess, jsonIn, MAX_BODY_BYTES, problemOf, type WholeObject } from "./api.ts";
 export { describeDelay } from "./explain.ts";
 export type { FactKind } from "./facts.ts";
 export { InconclusiveError } from "./limits.ts";

@@ -148,7 +148,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
     expect(seen + project.stdout + project.stderr).not.toMatch(new RegExp(`hunter2|[:=]${port}\\b|\\.kube|\\bmine\\b`));
 
     expect(await project.race([...TASK_FILES, ...script("false")], variables)).toBe(1);
-    expect(project.stderr).toMatch(/variables were withheld: GITHUB_TOKEN, KUBERNETES_MASTER, /);
+    expect(project.stderr).toMatch(/variables are withheld: GITHUB_TOKEN, KUBERNETES_MASTER, /);
     expect(connections).toBe(0);
 
     expect(await project.race([...TASK_FILES, "--context", "mine", ...CORRECT], variables)).toBe(1);
