@@ -23,6 +23,12 @@ export interface ListingView {
   /** Those that the user has selected, or may read. Empty means all. */
   readonly namespaces: readonly string[];
   readonly isWide: boolean;
+  /** Scripts read the rows of `-o name` and `--no-headers`, so these have the names of the JSON. */
+  readonly isForScripts?: boolean;
+}
+
+export function listingView({ output, noHeaders }: ListingSettings, namespaces: readonly string[]): ListingView {
+  return { namespaces, isWide: output === "wide", isForScripts: output === "name" || noHeaders };
 }
 
 /** An answer as a table with a row per object. */

@@ -6,7 +6,7 @@ import { EXIT, UsageError } from "./errors.ts";
 import { DEFAULT_REQUEST_TIMEOUT_MS, namespacesOf } from "./flags/common.ts";
 import { checkWatch } from "./flags/selection.ts";
 import { ListProgress } from "./list-progress.ts";
-import { printListing } from "./listing.ts";
+import { listingView, printListing } from "./listing.ts";
 import { openCluster } from "./open-cluster.ts";
 import { inAllowedNamespaces } from "./own-namespace.ts";
 import type { Question, QuestionSettings } from "./question.ts";
@@ -33,7 +33,7 @@ export async function runQuestion<A extends AnswerBase>(
   const namespaces = selected.length > 0 ? selected : (answer.namespaces ?? []);
   printRemarks(terminal, answer);
   question.check?.(whole, namespaces);
-  const listing = question.listing(answer, { namespaces, isWide: settings.output === "wide" });
+  const listing = question.listing(answer, listingView(settings, namespaces));
   await printListing(terminal, settings, { answer, listing, footer: renderTime(answer) });
   return question.exitCode?.(answer) ?? EXIT.success;
 }

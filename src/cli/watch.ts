@@ -7,6 +7,7 @@ import { ChangePrinter } from "./change-printer.ts";
 import type { Context } from "./commands/definition.ts";
 import { EXIT } from "./errors.ts";
 import { ListProgress } from "./list-progress.ts";
+import { listingView } from "./listing.ts";
 import { openCluster } from "./open-cluster.ts";
 import { inAllowedNamespaces, listOne, type ScopeOptions } from "./own-namespace.ts";
 import type { Question, QuestionSettings } from "./question.ts";
@@ -28,7 +29,7 @@ export async function watchCluster<A extends AnswerBase>(
   const stop = signal ?? stopOnSignals();
   const scope = { cluster, namespaces, selector: settings.selector };
   const monitor = new ClusterMonitor({ ...question.options, ...scope, version }, resolveEnv(), question.feature);
-  const view = { namespaces, isWide: settings.output === "wide" };
+  const view = listingView(settings, namespaces);
   const printer = new ChangePrinter(terminal, settings);
   await monitor.runDuring(async () => {
     using progress = new ListProgress(terminal);

@@ -505,6 +505,7 @@ Next:
   it.each([
     ["net", ["controller", "dns"]],
     ["net/controller", ["controller"]],
+    ["controller", ["controller"]],
     ["dns", ["dns"]],
   ])("selects by the namespace in %s, unless that is a name", async (name, rows) => {
     const { out } = await controllers([(await sidecarWith(placed)).sidecar, name, "--output=json"]);
@@ -517,6 +518,15 @@ Next:
     expect(table.map((line) => line.split(" ")[0])).toEqual(["net/controller", "dns", "zones"]);
     expect((await controllers([sidecar, "controller"])).out).toMatch(/^Name: +net\/controller$/m);
   });
+
+  it.each(["-o name", "--no-headers", "--no-headers -o wide", "net/controller -o name"])(
+    "gives scripts the bare name with %s",
+    async (line) => {
+      const { out } = await controllers([(await sidecarWith(placed)).sidecar, ...line.split(" ")]);
+      expect(out).toMatch(/^controller\s/);
+      expect(out).not.toContain("net/controller");
+    },
+  );
 
   it.each([
     ["ingresses.example.org", 0],

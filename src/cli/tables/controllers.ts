@@ -41,11 +41,11 @@ export function renderControllers(
 
 export function controllersListing(
   answer: ShownAnswer,
-  { namespaces, isWide }: ListingView,
+  { namespaces, isWide, isForScripts }: ListingView,
   terminal: Pick<Terminal, "color">,
 ): Listing {
   const { outage } = answer;
-  const controllers = answer.controllers.map(withShownName);
+  const controllers = isForScripts ? answer.controllers : answer.controllers.map(withShownName);
   const header = isWide ? HEADER.toSpliced(-1, 0, "OBJECTS", "LAST ANSWER", "PROGRAM", "RESOURCES") : HEADER;
   const cellsOf = (controller: ShownController): readonly string[] =>
     rowOf(controller).toSpliced(-1, 0, ...(isWide ? wideCellsOf(controller, Date.parse(answer.at)) : []));
