@@ -7,7 +7,7 @@ import { replayRecording } from "../../../src/monitor/answers/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { startSidecar } from "../sidecar/rig.ts";
-import { doneJob } from "./files.ts";
+import { doneJob, fileOf } from "./files.ts";
 import { after, end, type Line, listed, recordingFile, replay } from "./recordings.ts";
 import { controllersInFiles } from "../answers.ts";
 import { stalewatch } from "../../cli/run-command.ts";
@@ -117,6 +117,30 @@ describe("the controllers in a recording", () => {
     });
     expect(widgetIn(await answerAt(path))).toBe(status);
     expect(notes.filter((note) => note.includes("widgets"))).toHaveLength(isForbidden ? 1 : 0);
+  });
+
+  it.each(["list", "event"])("keep a denial from a %s in a field that 0.3.0 ignores", async (source) => {
+    await using cluster = await clusterWithWidgets();
+    const message =
+      'configmaps "a" is forbidden: cannot set blockOwnerDeletion if an ownerReference refers to a resource';
+    const deny = (): void => {
+      create(cluster);
+      const status = { conditions: [{ type: "Ready", status: "False", message }] };
+      cluster.objects.patch(widgets, "shop/a", { status });
+    };
+    if (source === "list") deny();
+    const { path } = await recorded(cluster, async () => {
+      if (source === "event") deny();
+      await cluster.settle({ advance: 600_000 });
+    });
+    const text = readFileSync(path, "utf8");
+    expect(text).toContain('"denial":{"cause":"denied"');
+    expect(text).not.toContain('"refusal"');
+
+    const shown = await answerAt(path);
+    expect(JSON.stringify(shown)).toContain("finalizers");
+    const asOf040 = fileOf(text.replaceAll('"denial":', '"refusal":'), "0.4.0.ndjson");
+    expect(await answerAt(asOf040)).toEqual(shown);
   });
 
   it("include a type that is installed later, and end with the recording", async () => {

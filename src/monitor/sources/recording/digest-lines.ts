@@ -18,6 +18,7 @@ import type { Unread } from "../unread.ts";
  * In the file, each of the `types` of PROFILES has its `origin` and `profile`, so that a replay needs no `--controllers`. DIGESTS is a complete list in
  * `object.items`. DIGEST has a digest in `object`, and a `change` of ADDED, MODIFIED or DELETED. An `undecodable` object has only its UID, and
  * makes its controller `unknown`. The `problem` of DIGEST_WATCH lasts until the next line about its resource.
+ * A digest has a refusal with the cause `denied` in the field `denial`.
  */
 export type DigestLine =
   | {
@@ -188,10 +189,24 @@ function typeIn(json: unknown): ProfiledType {
   }
 }
 
+/** Returns a digest as the file has it. 0.3.0 drops a digest whose `refusal` has a cause that it does not know. */
+export function storedDigest(digest: Digest): object {
+  if (digest.refusal?.cause !== "denied") return digest;
+  const { refusal: denial, ...others } = digest;
+  return { ...others, denial };
+}
+
+/** 0.4.0 wrote a denial into `refusal`. */
+function withDenialAsRefusal(json: unknown): unknown {
+  if (!isRecord(json) || json["denial"] === undefined) return json;
+  const { denial: refusal, ...others } = json;
+  return { ...others, refusal };
+}
+
 /** An invalid digest counts as undecodable, so that it hides no other object. */
 function validDigest(json: unknown): Digest | undefined {
   try {
-    return digestIn(json);
+    return digestIn(withDenialAsRefusal(json));
   } catch {
     return undefined;
   }
@@ -223,6 +238,7 @@ function digestIn(json: unknown): Digest {
   return json as unknown as Digest;
 }
 
+/** A new cause needs a field of its own, as in `storedDigest`. */
 const REFUSALS: Readonly<Record<Refusal["cause"], Readonly<Record<string, string>>>> = {
   forbidden: { account: "string", verb: "string", resource: "string", group: "string", namespace: "string?" },
   denied: { rule: "string", account: "string?" },

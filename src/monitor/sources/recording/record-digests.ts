@@ -8,14 +8,14 @@ import {
   resourceName,
   type Scope,
 } from "../../../runtime/kube/index.ts";
-import { digestResource, type Profile, profiledType, type ProfiledType } from "../../profiles/index.ts";
+import { type Digest, digestResource, type Profile, profiledType, type ProfiledType } from "../../profiles/index.ts";
 import type { ObjectLimit } from "../discovered/refusals.ts";
 import { type WatchSlot, WatchSlots } from "../discovered/watch-slots.ts";
 import { LinkReader } from "../links/link-reader.ts";
 import { findProfiledTypes, type TypesToCheck } from "../profiled-types.ts";
 import { scopesOf } from "../scopes.ts";
 import { sortedByType } from "../unchecked.ts";
-import { RECORDED_ORIGINS } from "./digest-lines.ts";
+import { RECORDED_ORIGINS, storedDigest } from "./digest-lines.ts";
 import type { RecordingFile } from "./format.ts";
 import { recordType, type TypeLines, type TypeOptions } from "./record-type.ts";
 
@@ -130,7 +130,8 @@ function digestLines(file: RecordingFile, type: ProfiledType, { namespace }: Sco
   const scope = { resource: resourceName(type), ...omitUndefined({ namespace }) };
   return {
     // An undecodable object is not a digest, and has all its annotations.
-    recorded: (object) => (isUndecodable(object) ? { metadata: { uid: object.metadata.uid } } : object),
+    recorded: (object) =>
+      isUndecodable(object) ? { metadata: { uid: object.metadata.uid } } : storedDigest(object as Digest),
     list: ({ undecodable }, pages) => file.writeList("DIGESTS", { ...scope, undecodable, object: {} }, pages),
     event(change, fields) {
       if (change === "ADDED" && type.profile.replicas !== undefined) linkReader.noteWorkload();
