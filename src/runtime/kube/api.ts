@@ -1,5 +1,5 @@
 import type { Env, Transport } from "../base/index.ts";
-import type { DeepReadonly, KubeObject, ObjectMeta, ObjectRef } from "./objects.ts";
+import type { DeepReadonly, KubeObject, ObjectMeta, ObjectRef, OtherFields } from "./objects.ts";
 import type { Span } from "./wire/frames.ts";
 import type { Step } from "./wire/routine.ts";
 import type { Resource } from "./resource.ts";
@@ -129,7 +129,18 @@ export interface ModelDraft {
 }
 
 /** A draft with only the fields of `T`, so that a misspelled one does not compile. */
-export type DraftOf<T> = Pick<Draft, "metadata"> & DeepReadonly<Omit<T, "metadata" | "status">>;
+export type DraftOf<T> = Pick<Draft, "metadata"> & DraftFields<Omit<T, "metadata" | "status">>;
+
+/** Like `DeepReadonly`, but the limits of a container may be numbers. Their parent is known by its `OtherFields`. */
+type DraftFields<T> = T extends (infer E)[]
+  ? readonly DraftFields<E>[]
+  : T extends object
+    ? {
+        readonly [K in keyof T]: [K, string, Record<string, string>] extends ["limits", keyof T, T[K]]
+          ? Readonly<OtherFields>
+          : DraftFields<T[K]>;
+      }
+    : T;
 
 export type Patch =
   /** A merge patch (RFC 7386). A null deletes the field. */

@@ -62,7 +62,14 @@ test("a typed draft takes values that have none of the fields that caches keep",
   expectTypeOf({ metadata, involvedObject: {}, source }).toExtend<DraftOf<Event>>();
 });
 
-test("a limit of a cached pod can be read as a string", () => {
-  const memory: string | undefined = pod.spec.containers?.[0]?.resources?.limits?.["memory"];
-  void memory;
+test("a limit of a cached pod is a string", () => {
+  expectTypeOf(pod.spec.containers?.[0]?.resources?.limits?.["memory"]).toEqualTypeOf<string | undefined>();
+});
+
+test("a draft takes numbers only as the limits of a container, also inside another type", () => {
+  type Runner = { spec: { template: Pod["spec"]; limits?: Record<string, string> } };
+  const template = { containers: [{ name: "main", resources: { limits: { cpu: 2 } } }] };
+  expectTypeOf({ metadata, spec: { template } }).toExtend<DraftOf<Runner>>();
+  expectTypeOf({ metadata, spec: { template, limits: { cpu: 2 } } }).not.toExtend<DraftOf<Runner>>();
+  expectTypeOf(pod).toExtend<Pick<DraftOf<Pod>, "spec">>();
 });

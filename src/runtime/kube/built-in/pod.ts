@@ -49,8 +49,8 @@ export interface PodContainer {
   image?: string;
   /** "Always" makes an init container a sidecar container. */
   restartPolicy?: string;
-  /** A cache has each limit as a string. A draft may also have numbers. */
-  resources?: OtherFields & { limits?: OtherFields };
+  /** A cache has each limit as a string. `DraftOf` also takes numbers. */
+  resources?: OtherFields & { limits?: Record<string, string> };
   /** Probes and hooks only show that they are set. */
   livenessProbe?: unknown;
   startupProbe?: unknown;
