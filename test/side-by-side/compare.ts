@@ -7,7 +7,7 @@ import type { Stage } from "./stage.ts";
 import type { Version } from "./version.ts";
 import { linesOfDocs, linesOfTests, type Words } from "./written-lines.ts";
 
-export const SOURCES = ["inputs", "docs", "tests", "names", "cut dumps", "flags", "wait"] as const;
+export const SOURCES = ["inputs", "rows", "docs", "tests", "names", "cut dumps", "flags", "wait"] as const;
 export type Source = (typeof SOURCES)[number];
 
 export interface Comparison {
@@ -28,6 +28,7 @@ export function linesBySource(stage: Stage, help: Help, inputs: readonly Input[]
   const bothWays = (all: readonly Words[]): readonly Words[] => [...all, ...asJson(all)];
   return {
     inputs: unique(asJson(linesOfInputs(inputs, help))),
+    rows: unique(linesOfInputs(inputs, help).flatMap((words) => lines.asRows(words))),
     docs: unique(bothWays(confined(linesOfDocs(help)))),
     tests: unique(bothWays(confined(linesOfTests(help)))),
     names: unique(asJson(namedObjects(inputs, stage))),
@@ -56,8 +57,11 @@ export async function compare(older: Version, newer: Version, lines: readonly Li
 
 async function outcomeOf(version: Version, line: Line): Promise<Outcome> {
   const { code, stdout, stderr } = await version.run(line);
+  const format = [...line.text.matchAll(/(?:-o|--output)[ =]?(json|yaml|name|wide|table)/g)].at(-1)?.[1] ?? "table";
+  const hasRows = format === "name" || (/--no-headers(?!=false)/.test(line.text) && ["table", "wide"].includes(format));
+  if (hasRows) return { code, stderr, rows: stdout };
   // Dashboards are JSON too, but their layout is not promised.
-  if (!/(?:-o|--output)[ =]?json/.test(line.text)) return { code, stderr };
+  if (format !== "json") return { code, stderr };
   try {
     return { code, stderr, json: JSON.parse(stdout) };
   } catch {

@@ -58,6 +58,17 @@ describe("differencesOf", () => {
     expect(differencesOf(outcome({ json: before }), outcome({ json: after }))).toEqual(expected);
   });
 
+  it.each<[string, string, string, string[]]>([
+    ["another name", "a\n", "net/a\n", ['changed rows[].1: "a" became "net/a"']],
+    ["a lost row", "a\nb\n", "b\n", ["lost rows[]: a"]],
+    ["a new row and another order", "a\nb\n", "c\nb\na\n", []],
+    ["another cell", "a   ok\n", "a   idle\n", ['changed rows[].2: "ok" became "idle"']],
+    ["a lost cell", "a   ok\n", "a\n", ["lost rows[].2"]],
+    ["other widths and wording", "a   it is ok\n", "a      it is fine\n", []],
+  ])("compares rows: %s", (_what, before, after, expected) => {
+    expect(differencesOf(outcome({ rows: before }), outcome({ rows: after }))).toEqual(expected);
+  });
+
   it.each<[string, Partial<Outcome>, Partial<Outcome>, string[]]>([
     ["another exit code", { code: 10 }, { code: 0 }, ["exit code 10 became 0"]],
     ["another exit code of a failure", { code: 1 }, { code: 127 }, ["exit code 1 became 127"]],

@@ -5,6 +5,8 @@ export interface Outcome {
   readonly code: number;
   /** Undefined unless the command line has asked for JSON and got it. */
   readonly json?: unknown;
+  /** The standard output, if the command line has `-o name` or `--no-headers`. */
+  readonly rows?: string;
   readonly stderr: string;
 }
 
@@ -36,6 +38,7 @@ export function differencesOf(before: Outcome, after: Outcome): readonly string[
     ...newLines("error", before, after),
     ...newLines("warning", before, after),
     ...(before.json === undefined ? [] : valueDifferences(before.json, after.json, "")),
+    ...valueDifferences(cellsByRow(before), cellsByRow(after), "rows"),
   ];
   return [...new Set(differences)];
 }
@@ -53,6 +56,14 @@ export function withoutCorrected(
 
 function names(entry: CorrectedResult, { line, difference }: Difference): boolean {
   return entry.line.test(line) && entry.difference.test(difference);
+}
+
+/** Numbers the cells of each row from 1. Only a sentence has single spaces. */
+function cellsByRow({ rows = "" }: Outcome): readonly object[] {
+  return rows
+    .split("\n")
+    .filter(Boolean)
+    .map((row) => Object.fromEntries(row.split(/ {2,}/).map((cell, index) => [index + 1, cell])));
 }
 
 /** A line may have been reworded, so only a larger number of them counts. */

@@ -86,6 +86,12 @@ export class Lines {
     return withFlags(words, [...json, ...exitCode]);
   }
 
+  /** Returns the forms that print only rows, if the command has them. */
+  asRows(words: Words): readonly Words[] {
+    if (!this.#help.get(this.#commandOf(words))?.flags.has("--no-headers")) return [];
+    return [withFlags(words, ["-o", "name"]), withFlags(words, ["--no-headers"])];
+  }
+
   /** The words must be confined, or name only what is on the stage. */
   lineOf(words: Words): Line {
     const command = this.#commandOf(words);

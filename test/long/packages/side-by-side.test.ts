@@ -1,4 +1,4 @@
-// Runs the last release and the checkout with the same command lines, and compares their exit codes, errors and JSON.
+// Runs the last release and the checkout with the same command lines, and compares their exit codes, errors, JSON and rows.
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { compare, type Comparison, linesBySource, type Source, SOURCES } from "../../side-by-side/compare.ts";
