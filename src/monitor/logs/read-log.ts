@@ -35,7 +35,7 @@ export async function readLog(
   const tail = new Tail();
   if ("copyLog" in transport) {
     const noLog = await copyLog({ namespace, log }, tail, transport);
-    return noLog ?? withText(log, tail.end().map(withoutKubeletTime));
+    return noLog ?? withText(log, tail.end(withoutKubeletTime));
   }
   // `limitBytes` would cut off the end.
   const request = { namespace, log, query: { tailLines: `${MAX_LINES}` }, maxBytes: Number.POSITIVE_INFINITY };

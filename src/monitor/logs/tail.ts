@@ -25,9 +25,9 @@ export class Tail {
   }
 
   /** Returns the lines as a terminal would leave them, masked, and without the empty ones at the end. */
-  end(): readonly string[] {
+  end(withoutPrefix: (line: string) => string = (line) => line): readonly string[] {
     this.addLines(this.#stream.end());
-    const text = masked(this.#lines.map(asDisplayed).join("\n"));
+    const text = masked(this.#lines.map(withoutPrefix).map(asDisplayed).join("\n"));
     const lines = text.split("\n").map((line) => bounded(line, MAX_LINE_LENGTH));
     return lines.slice(0, lines.findLastIndex((line) => line !== "") + 1);
   }

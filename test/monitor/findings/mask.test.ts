@@ -55,6 +55,27 @@ DbConfig { user: "app", password: Some("«hunter»") }
 GET https://maps.example/geocode?address=x&key=«0a81f2c93b4d5e6f» returned 403
 got «eyJaaaaaaaaaaaa.bbbbbbbbbbbb.c» back
 key «AKIAAAAAAAAAAAAAAAAA» is unknown
+2026-09-15T11:49:52.000000000Z   password: «hunter»
+2026-09-15T11:49:52.1Z stdout F   db_password: «hunter»
+[pod/import-x7k2p/main] I0915 11:49:52.000000       1 config.go:41] password: «hunter»
+2026-09-15 11:49:52,123 [main thread] INFO  c.e.shop.Config - password: «hunter»
+INFO:root:password: «hunter»
+Sep 15 11:49:52 host app[12]: password: «hunter»
+2026-09-15T11:49:52Z  INFO shop::config: client_secret: «hunter»
+import  | passphrase: «hunter»
+{"level":"info","msg":"settings:\n  password: «hunter»\n  user: app"}
+level=info msg="password: «hunter»" user=app
+request with «ya29.a0AfB_byC3kq9XzLm27PwRt5Vn8» was refused
+cannot refresh «1//0gAbCdEfGhIjKlMnOpQrStUvWxYzAbCdEfGh»
+Unseal Key 1: «Zk8Qw3Lr7Tn1Xc5Vb9Hm2Js6Pd0Yf4Ga8Ue3Io7Kq1W»
++ vault operator unseal «Zk8Qw3Lr7Tn1Xc5Vb9Hm2Js6Pd0Yf4Ga8Ue3Io7Kq1W»
+{"unseal_keys_b64":["«Zk8Qw3Lr7Tn1Xc5Vb9Hm2Js6Pd0Yf4Ga»","«Yf4Ga8Ue3Io7Kq1WZk8Qw3Lr7Tn1Xc5V»"]}
+cannot patch "db" with kind Secret: {"data":{"URL":"«c2Vj»","user":"«YQ==»"},"metadata":{"name":"db"}}
+patch: "{\"kind\":\"Secret\",\"stringData\":{\"url\":\"«a {b}»\"}}" is invalid
+{'kind': 'Secret', 'data': {'url': '«c2Vj»', 'user': '«YQ==»'}}
+Object: &{map[data:map[url:«c2Vj» user:«YQ==»] kind:Secret]}
+level=info secret=«hunter» user=app
+bad signature: «0a81f2c93b4d5e6f0a81»
 rejected «ghp_0123456789abcdefgh»
 -----BEGIN PRIVATE KEY----- «MIIEvQIBADANBgkqhkiG9w0B AQ==» -----END PRIVATE KEY-----
 `
@@ -76,6 +97,18 @@ automountServiceAccountToken=false PWD=/app
 flag --password is required
 unknown flag --api-key for command "sync"
 unexpected token: 'FROM'
+Error: flag --password needs an argument
+Error: --token only works with https
+error: a value is required for '--token <TOKEN>'
+msg=sync secret=postgres namespace=shop
+--token cannot be used with --username
+TypeError: no matching signature: (int32, float64)
+level=error msg="cannot get certificate" secret=tls err="not found"
+level=error msg="cannot pull" secret=regcred
+2026-09-15T11:49:52Z ERROR cannot read the password: timeout
+ERROR password: expired
+  password: None
+cannot patch "db" with kind ConfigMap: {"data":{"URL":"shop"},"metadata":{"name":"db"}}
 token_type=Bearer expires_in=3600
     connect(password=os.environ["PW"])
 cannot find secret shop-db-credentials-29384756
@@ -124,6 +157,15 @@ describe("the mask", () => {
     expect(masked(`3/aB3/\n${KEY_LINE}\naB3/a`)).toBe("***\n***\n***");
     expect(masked(`v+g==\n${KEY[4]}`)).toBe(`***\n${KEY[4]}`);
     expect(masked(`${KEY_LINE}\nKilled`)).toBe("***\nKilled");
+  });
+
+  it.each([
+    ["Secret", "***"],
+    ["ConfigMap", "c2Vj"],
+  ])("prints the data of a %s in YAML as %s", (kind, shown) => {
+    const documents = (url: string): string =>
+      `data:\n  url: ${url}\nkind: ${kind}\nmetadata:\n  name: db\n---\ndata:\n  mode: fast\n`;
+    expect(masked(documents("c2Vj"))).toBe(documents(shown));
   });
 
   it("does not throw for a text that is larger than any object", () => {

@@ -54,6 +54,11 @@ describe("the logs of kubectl cluster-info dump", () => {
     expect(missing).toEqual(["NotInDump", "NotInDump", "NotInDump"]);
   });
 
+  it("lose the kubelet's time before they are masked", async () => {
+    const log = marked("main", "2026-09-15T11:49:52Z password: tangerine\n2026-09-15T11:49:53Z \n");
+    expect(await linesOf(await dumpOf(`${PODS}\n${log}`), "main")).toEqual(["password: ***"]);
+  });
+
   it.each([readFile, dumpOf])("do not count without their end: %#", async (open) => {
     expect(await linesOf(await open(`${PODS}\n${marked("main", "one\ntwo\n").slice(0, 60)}`), "main")).toBe(
       "NotInDump",

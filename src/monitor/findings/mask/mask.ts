@@ -1,9 +1,11 @@
 // Hides credentials in what a container has written. Mask a text before you cut it: half of a credential has no shape.
 import { isRecord } from "../../../runtime/base/index.ts";
+import { withoutPasswordLines } from "./own-line.ts";
 import { withoutKeys } from "./pem.ts";
+import { withoutSecretData } from "./secret-data.ts";
 import { SHAPES } from "./shapes.ts";
 
-const RULES = Object.values(SHAPES);
+const RULES = [withoutKeys, withoutSecretData, ...Object.values(SHAPES), withoutPasswordLines];
 
 /** A much longer match overflows the stack of a pattern. An object in etcd is smaller, but a dump may contain anything. */
 const MAX_LENGTH = 2_000_000;
@@ -12,7 +14,7 @@ const MAX_LENGTH = 2_000_000;
 export function masked(text: string): string {
   const half = MAX_LENGTH / 2;
   const bounded = text.length > MAX_LENGTH ? `${text.slice(0, half)} ... ${text.slice(-half)}` : text;
-  return RULES.reduce((rest, rule) => rule(rest), withoutKeys(bounded));
+  return RULES.reduce((rest, rule) => rule(rest), bounded);
 }
 
 /** Events and conditions repeat the output of probes and hooks, and termination messages. `startError` is the runtime's message. */

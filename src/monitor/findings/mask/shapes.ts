@@ -18,17 +18,19 @@ function within(source: string, rule: Rule, flags: string = "g"): Rule {
 }
 
 /** A quote, which may be escaped because the text is in a string of JSON. */
-const QUOTE = String.raw`\\{0,3}["']`;
+export const QUOTE: string = String.raw`\\{0,3}["']`;
 
 const PASSWORD = String.raw`pass(?:word|wd|phrase)|pwd(?!=\/)|(?:[_.-]|db|ssh|store|key)pass|[_.]pw`;
-const KEY = String.raw`(?:api|access|account|secret|private|encryption|signing|master|license|subscription)[-_]?key(?:[-_]base)?`;
-/** The word alone, before something like `shop/db` or `db-login`, names a Secret of Kubernetes. */
-const SECRET = String.raw`secret(?!(?<![\w-]secret)"?[:=] ?"?[a-z]{2,63}[-/][a-z][a-z\d./-]{0,253}(?![^\s",:]))`;
+const KEY = String.raw`(?:api|access|account|secret|private|encryption|signing|master|license|subscription|unseal)[-_]?key(?:[-_]base)?`;
+/** Such as `shop/db`, `db-login`, `regcred`, a name before its namespace, or `tls`, which is too short for a credential. */
+const OBJECT_NAME = String.raw`[a-z]{2,63}[-/][a-z][a-z\d./-]{0,253}|[a-z]{0,20}(?:certs?|creds?|credentials)|[a-z][a-z\d.-]{0,62}(?="? namespace=)|[a-z]{2,3}`;
+/** The word alone, before such a name, means a Secret of Kubernetes. */
+const SECRET = String.raw`secret(?!(?<![\w-]secret)"?[:=] ?"?(?:${OBJECT_NAME})(?![^\s",:]))`;
 /** The end of a name whose value is a credential, such as `DB_PASSWORD` or `apiKey`. */
 const NAME = String.raw`(?:${PASSWORD}|${KEY}|${SECRET}|token(?<!unexpected token)|credential|signature|_auth|client-key-data)`;
 
 /** That a value is missing is often the cause. */
-const NO_VALUE = String.raw`(?:true|false|null|none|nil|<nil>|undefined)(?![^\s"',;)}\]])`;
+export const NO_VALUE: string = String.raw`(?:true|false|null|none|nil|<nil>|undefined)(?![^\s"',;)}\]])`;
 /** The quote before it has ended a string, and starts none. */
 const AFTER_STRING = String.raw`\s|[,:] ?${QUOTE}|[}\]]{1,9}(?:,|\s|$)`;
 /** What Python and Rust print before the quote. */
@@ -41,6 +43,8 @@ const IN_QUOTES = String.raw`(?!${AFTER_STRING})(?:(?!\2)\\?.)+`;
 const UNQUOTED = String.raw`(?:[^\s"'\\&;,]|[&;,](?![\w .-]{1,40}=|[\s"'\\]|$))+`;
 /** In a sentence such as "invalid token: expired", a word, a path or a URL follows. */
 const NO_WORD = String.raw`(?!\w{1,9}:\/\/|\/\w{1,20}\/)(?=[^\s"']{0,256}[\d!@#$%^&+])[^\s"'\\]{6,512}(?<![:,])(?=,?(?:[\s"'\\]|$))`;
+/** A function has a signature too. */
+const NO_FUNCTION = String.raw`(?!(?<=signature: )(?![\w+/=%-]{16}))`;
 
 const NAMED_VALUES = {
   quotedValue: after(
@@ -49,10 +53,11 @@ const NAMED_VALUES = {
   quotedAssignment: after(String.raw`(\bexport '\w{0,64}${NAME}=)[^'\n]+`),
   valueInBraces: after(String.raw`((?:password|pwd)=\{)(?:[^}\n]|\}\})+`),
   assignment: after(String.raw`((?:${NAME}|[?&]sig)=)(?!${NO_VALUE}|${CALL}|\{\*{3}\})${UNQUOTED}`),
-  valueAfterColon: after(String.raw`(${NAME}\]?(?::| {1,20}=>?) {1,20})${NO_WORD}`),
+  valueAfterColon: after(String.raw`(${NAME}\]?(?::| {1,20}=>?) {1,20})${NO_FUNCTION}${NO_WORD}`),
   randomValueAfterSpace: within(String.raw`${NAME} [\w+/=-]{20,}`, within(String.raw`(?<= ).+`, hideIfRandom), "gi"),
   keyInQuery: after(String.raw`([?&]key=)[\da-f]{16,}(?![^\s"'&:])`),
-  passwordInYaml: after(String.raw`^( *[\w.-]{0,64}password: )(?!${NO_VALUE}|required|missing)[^\s"']{4,}$`, "gim"),
+  keyOfVault: after(String.raw`(\b(?:unseal|recovery) key(?: \d{1,3})?: |\boperator unseal )[\w+/=]{32,}`),
+  keysOfVault: within(String.raw`(?<=keys_(?:b64|base64|hex)${QUOTE}: ?\[)[^\]\n]+`, after(String.raw`()[\w+/=]{32,}`)),
   fieldOfGo: after(
     String.raw`(${NAME}:(?<=[{[ ][\w-]{1,64}:)\[?)(?!${NO_VALUE}|[[{]|\/\/)[^\s"'}\]]{1,512}(?=[}\]]| \w{1,64}:)`,
   ),
@@ -81,7 +86,9 @@ const HEADERS = {
 const GAP = String.raw`(?:${QUOTE}, ?${QUOTE}| (?:${QUOTE})?)`;
 const ARGUMENT = String.raw`(?!-)(?:(?<='|'-p)[^'\n]+|(?<="|"-p)[^"\\\n]+|[^\s"'\\]+)`;
 /** What follows a flag in a sentence about it, or in a help text. */
-const NO_ARGUMENT = String.raw`(?:is|was|must|or|and|not|for|to|via|on|flag|option|argument|requires?|string)\s`;
+const NO_ARGUMENT = String.raw`(?:is|was|must|or|and|not|for|to|via|on|flag|option|argument|requires?|string|needs|cannot|can|with|without)\s`;
+/** An error that starts with a flag, or calls it one, continues with a word. A help text has a placeholder. */
+const IN_SENTENCE = String.raw`(?<=\b(?:error:|flag|option|argument|use) --?[\w-]{1,64} )[a-z]{1,12}[,.:]?(?:\s|$)|<[\w-]{1,40}>`;
 
 /** Applies the rule from the name of one of the programs to the end of its command. */
 function inCommand(programs: string, rule: Rule): Rule {
@@ -94,7 +101,9 @@ function shortFlag(programs: string, flag: string): Rule {
 }
 
 const ARGUMENTS = {
-  longFlag: after(String.raw`((?<![\w-])--?[\w-]{0,40}${NAME}${GAP})(?!${NO_ARGUMENT}|${AFTER_STRING})${ARGUMENT}`),
+  longFlag: after(
+    String.raw`((?<![\w-])--?[\w-]{0,40}${NAME}${GAP})(?!${NO_ARGUMENT}|${IN_SENTENCE}|${AFTER_STRING})${ARGUMENT}`,
+  ),
   // After a space follows the name of the database.
   mysql: inCommand(
     "mysql(?:dump|admin|import|check|pump|binlog|sh)?|mariadb(?:-dump|-admin|-import|-check)?",
@@ -149,12 +158,13 @@ function hideIfRandom(text: string): string {
   return hasBothCases && changes >= text.length / 5 ? MASK : text;
 }
 
-const PREFIXES = String.raw`gh[pousr]_|github_pat_|glpat-|xox[abprs]-|hvs\.|[sr]k_(?:live|test)_|sk-(?:proj|ant)-|AIza|dckr_pat_|pypi-Ag|AGE-SECRET-KEY-`;
+const PREFIXES = String.raw`gh[pousr]_|github_pat_|glpat-|xox[abprs]-|hvs\.|[sr]k_(?:live|test)_|sk-(?:proj|ant)-|AIza|GOCSPX-|dckr_pat_|pypi-Ag|AGE-SECRET-KEY-`;
 
 const TOKENS = {
   jsonWebToken: after(String.raw`()(?<![\w-])eyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]*`, "g"),
   accessKeyOfAws: after(String.raw`()\b(?:AKIA|ASIA)[A-Z\d]{16}`, "g"),
   tokenWithPrefix: after(String.raw`()\b(?:(?:${PREFIXES})[\w-]{16,}|(?:npm_|hf_|sk-)[A-Za-z\d]{32,})`, "g"),
+  tokenOfGoogle: after(String.raw`()\b(?:ya29\.[\w.-]{19,}[\w-]|1\/\/0[\w-]{30,})`, "g"),
   keyOnOneLine: after(String.raw`(PRIVATE KEY----- ?)[A-Za-z\d+/=]{16,}(?: [A-Za-z\d+/=]+)*`, "g"),
 };
 
