@@ -69,7 +69,8 @@ function whyNoContainer({ process, pods }: Program, { logs }: QueryContext): str
 
 function earlyError(evidence: readonly Evidence[], now: number): Evidence | undefined {
   return ranked(evidence).find(
-    ({ line, lastAt, kind }) => line && kind !== "failed-reconcile" && now - lastAt <= EARLY_MS,
+    ({ line, lastAt, kind }) =>
+      line && kind !== "failed-reconcile" && kind !== "unclear-401" && now - lastAt <= EARLY_MS,
   );
 }
 

@@ -7,9 +7,11 @@ import {
   MAY_MATTER,
   type Obstacle,
   OBSTACLES,
+  OTHER_WATCH,
   ROUTINE,
   SIGNATURES,
   REJECTED_REQUEST,
+  TOKEN_REJECTED,
 } from "./signatures.ts";
 
 export interface TimedLine {
@@ -27,7 +29,7 @@ export interface ClientError extends TimedLine {
   readonly isLasting: boolean;
   /** No error: the earlier ones of this activity are over. */
   readonly isRecovery: boolean;
-  /** The line may only repeat the text of an object. */
+  /** The line may only repeat the text of an object, or the answer of another service. */
   readonly isClaim: boolean;
   /** The latest objects whose reconcile has logged it, as NAMESPACE/NAME or NAME. */
   readonly subjects: readonly string[];
@@ -68,16 +70,23 @@ function errorIn({ at, text: whole }: TimedLine): ClientError | undefined {
   if (!meaning) return undefined;
   const { activity, refusal } = meaning;
   const hasObstacle = !refusal && activity !== "reconcile";
+  const obstacle = hasObstacle ? OBSTACLES.find(([, pattern]) => pattern.test(words))?.[0] : undefined;
   return {
     ...meaning,
+    isClaim: meaning.isClaim || (obstacle === "unauthorized" && mayBeOfOtherService(words, activity)),
     at,
     text: text.replace(STATUS_OF_FABRIC8, ""),
-    obstacle: hasObstacle ? OBSTACLES.find(([, pattern]) => pattern.test(words))?.[0] : undefined,
+    obstacle,
     subjects: subject === undefined || activity === "watch" || activity === "lease" ? [] : [subject],
     firstAt: at,
     attempts: 1,
     longestPauseMs: 0,
   };
+}
+
+function mayBeOfOtherService(words: string, activity: Activity): boolean {
+  const isOfClient = activity !== "request" && !OTHER_WATCH.test(words);
+  return !isOfClient && !TOKEN_REJECTED.some((pattern) => pattern.test(words));
 }
 
 type Meaning = Pick<ClientError, "activity" | "refusal" | "isLasting" | "isRecovery" | "isClaim">;

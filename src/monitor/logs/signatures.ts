@@ -70,15 +70,25 @@ export const SIGNATURES: readonly Signature[] = [
 export const FAILED_RECONCILE: RegExp =
   /^Reconciler error|failed (?:with an exception|temporarily)|Error during event processing/;
 
-const NO_TOKEN = /asked for the client to provide credentials|Ran out of valid credentials/;
+/** For a log, it is the kubelet that rejects the API server. */
+const NO_TOKEN = /asked for the client to provide credentials(?! \( pods\/log)|Ran out of valid credentials/;
 const TOO_MANY_REQUESTS = /the server has received too many requests|Too many requests, please try again later/;
 
-/** Registries and Git servers answer 401 and 429 too, so a request needs the words of a Kubernetes client. */
-export const REJECTED_REQUEST: readonly RegExp[] = [
-  /^[^:]*: Unauthorized$|APIUnauthorizedError|Message: Unauthorized|reason\W{1,6}Unauthorized/,
+/** Any service may answer 401. Only these show that the API server has: its Status, or the words of a Kubernetes client. */
+export const TOKEN_REJECTED: readonly RegExp[] = [
+  /^(?=.*\bstatus\W{1,9}(?:Some\()?Failure\b).*\breason\W{1,9}Unauthorized/,
+  /APIUnauthorizedError|\bkubernetes\.client\.[\w.]{0,40}Exception: .{0,400}Unauthorized/,
+  /Failure executing: \w+ at: \S+ Message: Unauthorized/,
   NO_TOKEN,
-  TOO_MANY_REQUESTS,
 ];
+
+/** A 401 that may be one of the API server, for which client-go has only the bare word. */
+const BARE_UNAUTHORIZED = /^[^:]*: Unauthorized$|Message: Unauthorized|reason\W{1,6}Unauthorized/;
+
+export const REJECTED_REQUEST: readonly RegExp[] = [...TOKEN_REJECTED, BARE_UNAUTHORIZED, TOO_MANY_REQUESTS];
+
+/** client-go names a type here. A program that watches a bucket or a key names that. */
+export const OTHER_WATCH: RegExp = /Failed to watch [A-Za-z]+[ :]/;
 
 /** The first that matches counts. */
 export const OBSTACLES: readonly (readonly [Obstacle, RegExp])[] = [

@@ -34,6 +34,17 @@ const PANIC = reconcileError("panic: runtime error: index out of range [recovere
 const THROTTLED = "I0310 11:59:00.000000 1 request.go:1] Waited for 3s due to client-side throttling, request: PUT:/x";
 const STOPPED = "ERROR Reflector - watch failed for example.com/v1/widgets, will stop";
 
+const STATUS_401 = '{"kind":"Status","status":"Failure","message":"Unauthorized","reason":"Unauthorized","code":401}';
+/** Of client-go, Kopf, kube-rs, fabric8, the official Java client and client-node. */
+const REJECTED_TOKENS = [
+  reconcileError("the server has asked for the client to provide credentials (get pods a)"),
+  "kopf._cogs.clients.errors.APIUnauthorizedError: ('Unauthorized', None)",
+  'WARN reconcile failed: Api(ErrorResponse { status: "Failure", message: "Unauthorized", reason: "Unauthorized", code: 401 })',
+  "Failure executing: PATCH at: https://10.96.0.1/apis/example.com/v1/widgets/c. Message: Unauthorized.",
+  "io.kubernetes.client.openapi.ApiException: Unauthorized",
+  `Body: ${JSON.stringify(STATUS_401)}`,
+];
+
 const at = (line: string, ...ages: readonly string[]): string => logOf(...ages.map((age) => [age, line] as const));
 const repeated = (line: string): string => at(line, "200s", "150s", "100s", "50s", "10s");
 
@@ -70,7 +81,7 @@ describe("while nothing waits, a log that repeats", () => {
       "RequestRefused (webhook-failed)",
       "expired",
     ],
-    [reconcileError("Unauthorized"), "RequestRefused (unauthorized)", "does not accept its token"],
+    ...REJECTED_TOKENS.map((line) => [line, "RequestRefused (unauthorized)", "does not accept its token"]),
     [reconcileError("x is forbidden: cannot set blockOwnerDeletion if"), "RequestRefused (forbidden)", "finalizers"],
     ["Request attempt #5/9 failed: Too many requests, please try again later.", "RequestRefused (throttled)", "429"],
     ["LoginError: Ran out of valid credentials.", "RequestRefused (unauthorized)", "its token"],
@@ -99,6 +110,14 @@ describe("while nothing waits, a log that repeats", () => {
     ["a refusal of a tenant's account", reconcileError(forbidden("services/status", "shop:deployer"))],
     ["a refused review for its metrics", reconcileError(forbidden("tokenreviews"))],
     ["the 401 of a registry", reconcileError("failed to pull: GET https://registry.example/v2/: 401 Unauthorized")],
+    ["the bare word Unauthorized", reconcileError("Unauthorized")],
+    ["the 401 of a service with a reason", 'cannot push the report: {"reason":"Unauthorized","code":401}'],
+    ["the 401 of a service with a message", "cannot push the report. Code: 401, Message: Unauthorized"],
+    ["the 401 of another watch", "Failed to watch bucket invoices: 401 Unauthorized"],
+    [
+      "the 401 of a kubelet",
+      reconcileError("the server has asked for the client to provide credentials ( pods/log a)"),
+    ],
     ["a refusal in a printed object", JSON.stringify({ level: "error", msg: "failed", object: forbidden() })],
     ["a quoted panic", reconcileError('invalid name "Observed a panic"')],
     ["a quoted failure of a watch", 'error syncing shop/c: invalid name "Failed to watch"'],
@@ -152,6 +171,15 @@ describe("while nothing waits, a log that repeats", () => {
 });
 
 describe("the cause of a wait", () => {
+  it.each([
+    ["Unauthorized", "may come from the API server or from another service", false],
+    [STATUS_401, "the API server does not accept its token", true],
+  ])("with the error %s says: %s", async (error, why, offersRestart) => {
+    const row = await inspected(SILENT, { log: repeated(reconcileError(error, "a")) });
+    expect([row.finding?.cause, commandsOf(row).includes(RESTART)]).toEqual(["unauthorized", offersRestart]);
+    expect(row.why).toContain(why);
+  });
+
   it.each([
     ["840h", "frozen-watch", 1],
     ["10m", "webhook-failed", 0],

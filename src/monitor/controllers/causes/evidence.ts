@@ -25,6 +25,7 @@ const ORDER = [
   "deep-queue",
   "reported-error",
   "failed-reconcile",
+  "unclear-401",
   "failing-reconciles",
   "reaction",
   "own-namespace",

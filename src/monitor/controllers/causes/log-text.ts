@@ -48,7 +48,7 @@ const UNKNOWN: Advice = {
 };
 
 export function describeError(error: ClientError, workload: Workload, pods: ProgramPods): Explanation {
-  const { activity, obstacle, isLasting } = error;
+  const { activity, obstacle, isLasting, isClaim } = error;
   const read = (text: string): Explanation["next"][number] => logStep(workload, pods, text);
   if (activity === "panic") {
     const step = "Read the panic, and the object that it names. Correct that object, or upgrade the program.";
@@ -62,6 +62,14 @@ export function describeError(error: ClientError, workload: Workload, pods: Prog
   if (activity === "reconcile") {
     const text = "it has seen the change, but its log says that the reconcile fails";
     return { cause: "reconcile-errors", text, next: [read("Read the error of that reconcile.")] };
+  }
+  if (obstacle === "unauthorized" && isClaim) {
+    const text = "its log says Unauthorized, which may come from the API server or from another service";
+    return {
+      cause: "unauthorized",
+      text,
+      next: [read(`Read who answers that. If it is the API server: ${TOKEN_STEP}`)],
+    };
   }
   const { why, step } = obstacle ? OBSTACLES[obstacle] : UNKNOWN;
   const when = isLasting ? "After the repair" : "If it does not recover after the repair";

@@ -107,7 +107,8 @@ function ofRun(error: ClientError, logged: Logged, { now }: QueryContext): Evide
   };
 }
 
-function kindOf({ activity, refusal }: ClientError): EvidenceKind {
+function kindOf({ activity, refusal, obstacle, isClaim }: ClientError): EvidenceKind {
+  if (obstacle === "unauthorized" && isClaim && activity !== "panic") return "unclear-401";
   if (activity === "watch" || activity === "lease") return refusal ? "refused-client" : "failing-client";
   if (activity === "request") return "refused-request";
   return activity === "reconcile" ? "failed-reconcile" : activity;
