@@ -63,7 +63,7 @@ export const noProgress: Check<Job> = {
   healthyCase:
     "The main containers run, or `spec.parallelism` is 0. An image pull, and a node that an autoscaler has announced (`TriggeredScaleUp`, `Nominated`), count as progress for 45 minutes.",
   explanation:
-    "Kubernetes has no time limit for these steps, and a pod that never starts does not count toward `backoffLimit`. The finding names the step, who must take it, and the last message of Kubernetes about it. It blames the node only if pods of other owners make no progress there in the same way. After a restart of the sidecar, and in a dump, that message is missing if its event has expired. The pods of a Job with `spec.manualSelector` may not be cached. If they are not all ready, Stalewatch lists them every minute by a label in `spec.selector.matchLabels`.",
+    "Kubernetes has no time limit for these steps, and a pod that never starts does not count toward `backoffLimit`. The finding names the step, who must take it, and the last message of Kubernetes about it. It blames the node, or a scheduler that has answered with an error, only if pods of other owners have the same message, and that names no object or setting of the pod's own. After a restart of the sidecar, and in a dump, that message is missing if its event has expired. The pods of a Job with `spec.manualSelector` may not be cached. If they are not all ready, Stalewatch lists them every minute by a label in `spec.selector.matchLabels`.",
   remedy: [
     "Read the events of the pod or the Job.",
     "Check that the scheduler, the kubelet or the controller that the finding names runs, and read its log.",

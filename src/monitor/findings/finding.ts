@@ -14,7 +14,8 @@ export interface NextStep {
 }
 
 /** The result of a check, before its age decides how severe it is. */
-export interface RawFinding extends Since, Pick<Finding, "terminationMessage" | "log" | "noLog" | "detail" | "node"> {
+export interface RawFinding
+  extends Since, Pick<Finding, "terminationMessage" | "log" | "noLog" | "detail" | "node" | "suspect"> {
   /** A key of the check's `reasons`; a label of metrics. */
   readonly reason: string;
   /** The cause, with names and values. One sentence without a full stop. Contains no ages: it must not change while the objects do not. */
@@ -97,6 +98,8 @@ export interface Finding extends FindingCore {
   readonly cause?: string;
   /** The node on which a pod makes no progress, if nothing about the pod explains that. It is the cause only if other pods agree. */
   readonly node?: string;
+  /** A scheduler or a webhook that has refused the pod, named like a `cause`. It is the cause only if the messages about it agree. */
+  readonly suspect?: string;
   /** Why entries of the object's annotation silence nothing. `evidence` has these lines too. */
   readonly silenceMistakes?: readonly string[];
   /** The failed Job no longer exists, so only a source that has seen it has this finding. */

@@ -6,7 +6,7 @@ export * from "./finding.ts";
 export { causeLabel, exportedLabelName, messageLabel, ownerLabelName, ownerLabelValue } from "./labels.ts";
 export * from "./log.ts";
 export { masked, withMaskedMessages } from "./mask/mask.ts";
-export { NodeBlame, nodeCause } from "./node-blame.ts";
+export { nodeCause, SharedCauses } from "./shared-causes.ts";
 export {
   blamesController,
   causeOfController,

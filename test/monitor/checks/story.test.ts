@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Finding, NodeBlame } from "../../../src/monitor/findings/index.ts";
+import { type Finding, SharedCauses } from "../../../src/monitor/findings/index.ts";
 import { storyOf } from "../../../src/monitor/objects/index.ts";
 import type { Pod } from "../../../src/runtime/kube/index.ts";
 import { CREATED, job } from "../builders.ts";
@@ -108,7 +108,7 @@ it.each([
     3_600,
   ) as Finding;
   const other = { ...own, owner: { kind: "Job", name } };
-  expect(new NodeBlame([own, other]).link(own).cause).toBe(cause);
+  expect(new SharedCauses([own, other]).link(own).cause).toBe(cause);
 });
 
 it.each([

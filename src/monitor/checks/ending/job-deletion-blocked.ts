@@ -1,5 +1,5 @@
 import { oneLine, pluralize } from "../../../runtime/base/index.ts";
-import { type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../../runtime/kube/index.ts";
+import { type DeepReadonly, type Job, type Pod } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
 import { firstLines, latestOf, nameOf, printObject, sinceOf, warningAfter } from "../../findings/index.ts";
 import { byName, graceEndOf, inGraceUntil, isTerminating, listPods, suspectNode } from "../../objects/index.ts";
@@ -46,7 +46,8 @@ export const jobDeletionBlocked: Check<Job> = {
     if (!since) return undefined;
     const [custom] = finalizers.filter((finalizer) => finalizer !== FOREGROUND).toSorted();
     const finalizer = oneLine(custom ?? FOREGROUND);
-    const unfinished = pods.find((pod) => !isFinishedPod(pod));
+    // The kubelet has nothing to do for a pod that has not been deleted.
+    const terminating = pods.find(isTerminating);
     return {
       reason: custom === undefined ? "ForegroundDeletion" : "CustomFinalizer",
       ...since,
@@ -59,7 +60,7 @@ export const jobDeletionBlocked: Check<Job> = {
         printObject("job", job, "Check which finalizers remain.", ".metadata.finalizers"),
         listPods(job, "Check which pods remain."),
       ],
-      ...(custom !== undefined ? { cause: `finalizer ${finalizer}` } : unfinished ? suspectNode(unfinished) : {}),
+      ...(custom !== undefined ? { cause: `finalizer ${finalizer}` } : terminating ? suspectNode(terminating) : {}),
     };
   },
 };

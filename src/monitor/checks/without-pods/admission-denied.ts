@@ -79,7 +79,7 @@ export const admissionDenied: Check<Job> = {
   },
 };
 
-type Denial = Pick<RawFinding, "reason" | "message" | "cause">;
+type Denial = Pick<RawFinding, "reason" | "message" | "cause" | "suspect">;
 
 /** Returns undefined for rejections that other checks report. */
 function denialOf({ by, name }: Rejection, job: DeepReadonly<Job>): Denial | undefined {
@@ -90,7 +90,7 @@ function denialOf({ by, name }: Rejection, job: DeepReadonly<Job>): Denial | und
     case "webhookFailed":
       return { reason: "WebhookFailed", message: `Webhook ${printed} does not answer`, cause };
     case "webhookDenied":
-      return { reason: "WebhookDenied", message: `Webhook ${printed} rejects the pods`, cause };
+      return { reason: "WebhookDenied", message: `Webhook ${printed} rejects the pods`, cause, suspect: cause };
     case "policy":
       return {
         reason: "PolicyDenied",

@@ -228,7 +228,7 @@ function findingOf<T extends KubeObject>(
       ...silence.mistakes,
     ],
     next: raw.next,
-    ...omitUndefined({ cause: raw.cause, node: raw.node, detail: raw.detail }),
+    ...omitUndefined({ cause: raw.cause, node: raw.node, suspect: raw.suspect, detail: raw.detail }),
     ...omitUndefined({ terminationMessage: raw.terminationMessage, log: raw.log, noLog: raw.noLog }),
     ...silenceFields(silence),
   };

@@ -10,8 +10,8 @@ import {
   defaultThresholds,
   type Finding,
   messageLabel,
-  NodeBlame,
   RootCauses,
+  SharedCauses,
   type ThresholdRules,
 } from "../../findings/index.ts";
 import {
@@ -99,10 +99,10 @@ export class Findings {
   #linkCauses(): void {
     if (this.#areCausesLinked) return;
     const causes = new RootCauses(this.#all);
-    const nodes = new NodeBlame(this.#all);
+    const shared = new SharedCauses(this.#all);
     for (const findings of this.#byType.values()) {
       for (const finding of findings.all()) {
-        const linked = nodes.link(causes.link(finding));
+        const linked = causes.link(shared.link(finding));
         if (linked !== finding) findings.set(keyOf(finding.object), linked);
       }
     }

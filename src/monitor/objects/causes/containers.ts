@@ -121,10 +121,13 @@ export const SANDBOXES: readonly Rule[] = [
 ];
 
 /** Dynamic resource allocation. */
-export function deviceSteps(subject: Subject): readonly NextStep[] {
+export function deviceSteps(message: string, subject: Subject): readonly NextStep[] {
+  const claims = { text: "Check the pod's ResourceClaims.", command: inNamespace(subject)`get resourceclaims` };
+  // The kubelet has not called the driver yet.
+  if (/is not allowed to use ResourceClaim|ResourceClaim not created yet/.test(message)) return [claims];
   return [
     podsOnNode(subject, "Check that the driver of the pod's devices runs on the node, and read its log."),
-    { text: "Check the pod's ResourceClaims.", command: inNamespace(subject)`get resourceclaims` },
+    claims,
   ];
 }
 

@@ -48,7 +48,7 @@ const BY_REASON: readonly (readonly [RegExp, (message: string, subject: Subject)
     /^(?:FailedCreatePodSandBox|NetworkNotReady)$/,
     (message, subject) => stepsByRules(SANDBOXES, message, subject) ?? [onNode(subject, UNKNOWN)],
   ],
-  [/^FailedPrepareDynamicResources$/, (_, subject) => deviceSteps(subject)],
+  [/^FailedPrepareDynamicResources$/, deviceSteps],
   [
     /^CreateContainerConfigError$/,
     (message, subject) =>

@@ -1,6 +1,8 @@
+import { omitUndefined } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, Pod } from "../../../runtime/kube/index.ts";
 import {
   DEFAULT_SCHEDULER,
+  describeObject,
   firstLines,
   nameOf,
   printObject,
@@ -10,7 +12,8 @@ import {
   schedulerCause,
   showEvents,
 } from "../../findings/index.ts";
-import { MEMORY_TOO_LOW, memoryClause, uselessMemoryLimit } from "../causes/containers.ts";
+import { memoryClause, uselessMemoryLimit } from "../causes/containers.ts";
+import { namesOwnFault } from "../causes/own-faults.ts";
 import { printSpec } from "../causes/rule.ts";
 import { type Said, stepsForCause } from "../causes/steps.ts";
 import type { StoryEntry } from "./entries.ts";
@@ -20,17 +23,19 @@ import { containerOf } from "./pod.ts";
 import type { PodStory } from "./story.ts";
 import { isUntouched, podCondition, type PodStep, type StepName } from "./waiting.ts";
 
-type StepText = Pick<RawFinding, "reason" | "message" | "next" | "cause" | "node">;
+type StepText = Pick<RawFinding, "reason" | "message" | "next" | "cause" | "node" | "suspect">;
 
 /** Names the step that a pod waits for, who must take it, and what Kubernetes last said about it. `story` is undefined if its events are not known. */
 export function describeStep(waiting: PodStep, story: PodStory | undefined): StepText & Pick<RawFinding, "evidence"> {
   const { pod, step } = waiting;
   const open = (story?.open ?? []).filter((entry) => isAbout(waiting, entry));
   const [last] = open;
-  const text = (STARTING.has(step) ? startingText(waiting, story, last) : undefined) ?? plainText(waiting, last);
+  const { node, suspect, ...text } =
+    (STARTING.has(step) ? startingText(waiting, story, last) : undefined) ?? plainText(waiting, last);
   const warnings = open.flatMap(({ outcome, event }) => (event && outcome !== "begun" ? eventLine(event) : []));
   return {
     ...text,
+    ...(!isOwnFault(waiting, last) && omitUndefined({ node, suspect })),
     evidence: [
       `${nameOf("Pod", pod)}: phase ${quoted(pod.status.phase) || "not set"}, node ${quoted(pod.spec.nodeName) || "not set"}`,
       ...firstLines(warnings),
@@ -38,9 +43,40 @@ export function describeStep(waiting: PodStep, story: PodStory | undefined): Ste
   };
 }
 
+/** What the pod asks for or runs is at fault, and not its node or its scheduler. */
+function isOwnFault(waiting: PodStep, last: StoryEntry | undefined): boolean {
+  const { pod, step, container } = waiting;
+  if (step === "sandbox" && uselessMemoryLimit({ pod }) !== undefined) return true;
+  if (step === "initialized" && container?.state?.running) return true;
+  return namesOwnFault(wordsInStatus(waiting) || (last?.message ?? ""));
+}
+
+/** A scheduler that has written about the pod runs. The API server writes the reason `SchedulingGated`. */
+function hasSchedulerAnswered({ pod, step }: PodStep, last: StoryEntry | undefined): boolean {
+  const { reason = "SchedulingGated" } = podCondition(pod, "PodScheduled") ?? {};
+  return step === "scheduled" && (reason !== "SchedulingGated" || last?.reason === "FailedScheduling");
+}
+
+function schedulerErrorText(pod: DeepReadonly<Pod>): StepText {
+  const scheduler = schedulerName(pod);
+  const text = `If the message names an object or a field of the pod, correct that. Otherwise read the log of scheduler ${scheduler}.`;
+  return {
+    reason: "PodNotScheduled",
+    message: `Scheduler ${scheduler} has tried to place the pod, and has failed`,
+    next: [describeObject("pod", pod, text)],
+    suspect: schedulerCause(scheduler),
+  };
+}
+
+function schedulerName({ spec }: DeepReadonly<Pod>): string {
+  return quoted(spec.schedulerName) || DEFAULT_SCHEDULER;
+}
+
 function plainText(waiting: PodStep, last: StoryEntry | undefined): StepText {
   const { pod, step, container } = waiting;
-  const text = TEXTS[step](pod, quoted(container?.name));
+  const text = hasSchedulerAnswered(waiting, last)
+    ? schedulerErrorText(pod)
+    : TEXTS[step](pod, quoted(container?.name));
   const words = step === "ungated" ? "" : gistOf(wordsInStatus(waiting) || last?.message || last?.reason);
   return words ? { ...text, message: `${text.message}: ${words}` } : text;
 }
@@ -78,16 +114,9 @@ function failureText(waiting: PodStep, said: Said, last: StoryEntry | undefined)
   }
   const words = gistOf(said.message || said.reason);
   if (last?.step !== "sandbox") return { reason: "SandboxNotReady", message: `The pod does not start: ${words}`, next };
-  const isOwnFault = OF_POD.test(words) || uselessMemoryLimit({ pod }) !== undefined;
   const message = `The pod's sandbox does not start${memoryClause(pod)}: ${words}`;
-  return { reason: "SandboxNotReady", message, next, ...(!isOwnFault && suspectNode(pod)) };
+  return { reason: "SandboxNotReady", message, next, ...suspectNode(pod) };
 }
-
-/** What the pod asks for is at fault, and not its node. */
-const OF_POD = new RegExp(
-  `${MEMORY_TOO_LOW.source}|no runtime for|runtime ?handler|seccomp|apparmor|sysctl|network-?attachment-?definition`,
-  "i",
-);
 
 function pullText(pod: DeepReadonly<Pod>, image: string): StepText {
   const text = "Check that the registry answers the node, and how large the image is.";
@@ -145,7 +174,7 @@ const TEXTS: Readonly<Record<StepName, (pod: DeepReadonly<Pod>, container: strin
     };
   },
   scheduled(pod) {
-    const scheduler = quoted(pod.spec.schedulerName) || DEFAULT_SCHEDULER;
+    const scheduler = schedulerName(pod);
     const command =
       scheduler === DEFAULT_SCHEDULER
         ? "kubectl -n kube-system get lease kube-scheduler -o yaml"

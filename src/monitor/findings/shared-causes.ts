@@ -1,0 +1,65 @@
+import { getOrCreate } from "../../runtime/base/index.ts";
+import type { Finding } from "./finding.ts";
+
+const MIN_OWNERS = 2;
+
+/** An error ends with its reason, and a long message has lost its middle. */
+const COMPARED_LENGTH = 60;
+/** The API server cuts a longer `generateName`. */
+const MAX_GENERATE_NAME = 58;
+
+/** The `cause` of findings that this node explains. */
+export function nodeCause(name: string): string {
+  return `node ${name}`;
+}
+
+/** One stuck pod does not prove that its node or its scheduler is at fault. Pods of different owners do, if their messages agree. */
+export class SharedCauses {
+  /** The owners by suspect and symptom. */
+  readonly #owners: Map<string, Map<string, Set<string>>> = new Map();
+
+  constructor(findings: Iterable<Finding>) {
+    for (const finding of findings) {
+      const { state, object, owner } = finding;
+      const suspect = suspectedCause(finding);
+      if (suspect === undefined || state === "pending") continue;
+      const bySymptom = getOrCreate(this.#owners, suspect, () => new Map<string, Set<string>>());
+      const owners = getOrCreate(bySymptom, comparableSymptom(finding), () => new Set<string>());
+      owners.add(`${object.namespace} ${owner.kind} ${owner.name}`);
+    }
+  }
+
+  /** Returns the finding with its current `cause`: the same object if that has not changed. */
+  link(finding: Finding): Finding {
+    const suspect = suspectedCause(finding);
+    if (suspect === undefined) return finding;
+    const isCause = this.#isCause(suspect, finding);
+    if (isCause === (finding.cause !== undefined)) return finding;
+    const { cause: _, ...unlinked } = finding;
+    return isCause ? { ...unlinked, cause: suspect } : unlinked;
+  }
+
+  #isCause(suspect: string, finding: Finding): boolean {
+    const bySymptom = this.#owners.get(suspect);
+    const agreeing = bySymptom?.get(comparableSymptom(finding))?.size ?? 0;
+    // A denial names its webhook, so it needs no second owner. But one webhook may enforce many unrelated rules.
+    const isUncontested = finding.reason === "WebhookDenied" && (bySymptom?.size ?? 0) <= 1;
+    return agreeing >= MIN_OWNERS || isUncontested;
+  }
+}
+
+function suspectedCause({ node, suspect }: Finding): string | undefined {
+  return node === undefined ? suspect : nodeCause(node);
+}
+
+/** The message of a finding quotes Kubernetes after its first colon. Names, addresses and IDs differ even if the fault is the same. */
+function comparableSymptom({ check, reason, message, object }: Finding): string {
+  const quote = /: (.*)/.exec(message)?.[1] ?? "";
+  const general = quote.replaceAll(/[a-z\d]+(?:[.-][a-z\d]+)*/gi, (word) => (differsByPod(word, object) ? "*" : word));
+  return `${check} ${reason} ${general.slice(-COMPARED_LENGTH)}`;
+}
+
+/** The name of a pod starts with that of its Job. */
+function differsByPod(word: string, { namespace, name }: Finding["object"]): boolean {
+  return /\d/.test(word) || word === namespace || `${word}-`.startsWith(`${name}-`.slice(0, MAX_GENERATE_NAME));
+}
