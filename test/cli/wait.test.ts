@@ -437,6 +437,8 @@ describe("stalewatch wait", () => {
         items: [{ kind: "Job", apiVersion: "batch/v1", metadata: { name: "a", namespace: "shop" } }],
       }),
     ],
+    ["-n shop", JSON.stringify({ kind: "JobList", apiVersion: "batch/v1", items: [{ metadata: { name: "a" } }] })],
+    ["-f -", `${manifest}spec:\n  args: [\n    a,\n  ]\n`],
     ["-n shop -- job/a", ""],
     ["-n shop", "job.batch/a patched (no change)\njob.batch/old pruned\n"],
     ["-n shop job.batch/old pruned job.batch/a not labeled configmap/x annotated", ""],
@@ -453,6 +455,8 @@ describe("stalewatch wait", () => {
     ["", manifest.replace("name: a", "generateName: a-"), "for generateName, use kubectl create"],
     ["", "configmap/x created", "no Job in standard input"],
     ["", "PASSWORD=hunter2", "error: line 1 of standard input names no Job"],
+    ["", `${manifest}spec: {{ .Values.hunter2 }}`, "error: standard input is a template"],
+    ["-n other", manifest.replace("shop", "no"), "but got other and no"],
     ["", "kind: [hunter2", "error: standard input is neither YAML nor JSON"],
   ])("rejects %j with the input %j", async (line, input, message) => {
     const { code, err } = await run(line, memoryTerminal({}, input));

@@ -4,11 +4,12 @@ import { join } from "node:path";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { stringify } from "yaml";
 import { main } from "../../src/cli/index.ts";
-import { readSamples, readTypes } from "../../src/race/local/index.ts";
+import { readObjects, readTrialFiles } from "../../src/race/local/index.ts";
 import { memoryTerminal } from "../cli/memory-terminal.ts";
 import { SAVED_FORMS } from "../file-forms.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { definitionOf, TASK } from "./controllers.ts";
+import { MANIFEST_FORMS, TEMPLATES } from "./manifest-forms.ts";
 
 const KUSTOMIZATION = "resources:\n- task.yaml\n";
 let folder: string;
@@ -29,6 +30,16 @@ async function race(args: readonly string[], env: Record<string, string> = {}): 
   const code = await main(["race", ...args], { terminal, signal: new AbortController().signal });
   expect(terminal.stdout()).toBe("");
   return [code, terminal.stderr().replaceAll(`${folder}/`, "")];
+}
+
+async function read(paths: { typePaths?: string[]; samplePaths?: string[] }) {
+  const notes: string[] = [];
+  const files = await readTrialFiles({ typePaths: [], samplePaths: [], ...paths }, (note) => notes.push(note));
+  return { ...files, notes: notes.map((note) => note.replaceAll(folder, "DIR")) };
+}
+
+async function readSamples(samplePaths: string[]) {
+  return (await read({ samplePaths })).samples;
 }
 
 function raceWithAssets(): Promise<[number, string]> {
@@ -74,15 +85,29 @@ describe("the command line", () => {
 describe("files", () => {
   it.each(SAVED_FORMS)("are read with %s", async (_, save) => {
     const path = write("all.yaml", save(`---\n${stringify(definitionOf("Task"))}---\n${stringify(TASK)}---\n`));
-    expect(await readSamples([path])).toEqual([{ name: path, objects: [definitionOf("Task"), TASK] }]);
-    expect(await readTypes([path, path])).toEqual([definitionOf("Task")]);
+    expect(await readObjects(path, () => {})).toEqual([definitionOf("Task"), TASK]);
+    expect((await read({ typePaths: [path, path] })).types).toEqual([definitionOf("Task")]);
+  });
+
+  it("of --apply have their CustomResourceDefinitions installed as types", async () => {
+    write("a.yaml", stringify(definitionOf("Step")));
+    const name = write("b.yaml", `${stringify(TASK)}---\n${stringify(definitionOf("Task"))}`);
+    expect(await read({ samplePaths: [folder] })).toEqual({
+      types: [definitionOf("Step"), definitionOf("Task")],
+      samples: [{ name, objects: [TASK] }],
+      notes: [],
+    });
+  });
+
+  it.each(Object.entries(MANIFEST_FORMS))("may have %s", async (_, { text, objects }) => {
+    expect(await readObjects(write("a.yaml", text), () => {})).toEqual(objects);
   });
 
   it("of a folder come in the order of their names, without those that are not manifests", async () => {
     write("b.json", JSON.stringify({ apiVersion: "v1", kind: "List", items: [TASK] }));
     write("a.YML", stringify(TASK));
     write("empty.yaml", "# nothing yet\n");
-    for (const name of ["kustomization.yaml", "._a.yaml", "README.md"]) write(name, KUSTOMIZATION);
+    for (const name of ["kustomization.yaml", "._a.yaml", "README.md"]) write(name, "resources: [a.YML, b.json]");
     expect(await readSamples([folder])).toEqual(
       ["a.YML", "b.json"].map((name) => ({ name: join(folder, name), objects: [TASK] })),
     );
@@ -104,7 +129,73 @@ describe("files", () => {
 
   const patch = { ...definitionOf("Task"), spec: { conversion: { strategy: "Webhook" } } };
 
+  describe("next to a kustomization", () => {
+    const SKIPPING = "skipping a file that the kustomization does not list: ";
+    const ADVICE = "in the kustomization of DIR. To use all of it, pass the output of kustomize build";
+
+    beforeEach(() => void write("task.yaml", stringify(TASK)));
+
+    it.each([
+      ["workers: 2", "document 1 of DIR/old.yaml lacks kind or apiVersion"],
+      ["image: {{ .image }}", "DIR/old.yaml is a template, not a manifest"],
+      [stringify(patch), "a CustomResourceDefinition in DIR/old.yaml lacks its name, group, kind, plural or versions"],
+    ])("are skipped with %j, unless it lists them", async (content, problem) => {
+      write("old.yaml", content);
+      write("kustomization.yaml", KUSTOMIZATION);
+      expect(await read({ samplePaths: [folder] })).toMatchObject({
+        samples: [{ objects: [TASK] }],
+        notes: [SKIPPING + problem],
+      });
+      write("kustomization.yaml", `${KUSTOMIZATION}- ./old.yaml\n`);
+      await expect(readSamples([folder])).rejects.toThrow(problem.replace("DIR", folder));
+    });
+
+    it.each(["kustomization.yaml", "kustomization.yml", "Kustomization"])(
+      "are marked if %s lacks them",
+      async (name) => {
+        write("old.yaml", stringify(TASK));
+        write(name, KUSTOMIZATION);
+        expect((await readSamples([folder])).map(({ isUnlisted }) => isUnlisted)).toEqual([true, undefined]);
+      },
+    );
+
+    it("are all read if it is broken", async () => {
+      write("kustomization.yaml", "resources: [");
+      expect(await readSamples([folder])).toEqual([{ name: join(folder, "task.yaml"), objects: [TASK] }]);
+    });
+
+    it.each([
+      ["kind: Kustomization\npatches:\n", []],
+      [
+        "- more\n- ../a.yaml\nnamePrefix: a-\n",
+        [`ignoring namePrefix, the resource more, the resource ../a.yaml ${ADVICE}`],
+      ],
+    ])("get a note about what is ignored of %j", async (rest, notes) => {
+      write("kustomization.yaml", KUSTOMIZATION + rest);
+      expect(await read({ samplePaths: [folder] })).toMatchObject({ samples: [{ objects: [TASK] }], notes });
+    });
+
+    it("are those that it lists, if the folder has no manifest", async () => {
+      folder = folderOf({
+        "bases/tasks.yaml": stringify(definitionOf("Task")),
+        "kustomization.yaml": "resources: [bases/tasks.yaml, 'https://example.test/a.yaml']",
+        "kustomizeconfig.yaml": "nameReference: []",
+      });
+      expect(await read({ typePaths: [folder] })).toMatchObject({
+        types: [definitionOf("Task")],
+        notes: [expect.stringContaining(SKIPPING), `ignoring the resource https://example.test/a.yaml ${ADVICE}`],
+      });
+    });
+  });
+
+  it.each(TEMPLATES)("are refused as a template with %j", async (text) => {
+    await expect(readSamples([write("a.yaml", text)])).rejects.toThrow(
+      "a.yaml is a template, not a manifest: pass the",
+    );
+  });
+
   it.each([
+    ["--apply", "a.yaml", "# {{ a }}\na: '{{ b }}'\nc: |\n  {{ d }}\ne: [", "a.yaml is neither YAML nor JSON"],
     ["--apply", "a.yaml", "", "--apply a.yaml has no objects"],
     ["--apply", "a.yaml", "password: [hunter2", "a.yaml is neither YAML nor JSON"],
     ["--apply", "a.yaml", "spec: *missing", "a.yaml is neither YAML nor JSON"],

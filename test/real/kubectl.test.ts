@@ -4,8 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { readObjects } from "../../src/race/local/index.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
+import { MANIFEST_FORMS, TEMPLATES } from "../race/manifest-forms.ts";
 import { describeReal, requireTool } from "./harness/index.ts";
 
 const job = {
@@ -74,6 +76,32 @@ describeReal("kubectl on the embedded API server", ["kubectl"], () => {
     expect(await kubectl("delete", "job", "import")).toBe('job.batch "import" deleted from default namespace');
     expect(cluster.objects.list(resources.jobs)).toEqual([]);
   });
+
+  test.each(Object.entries(MANIFEST_FORMS))("reads %s as Stalewatch does", async (_, { text }) => {
+    const file = join(folder, "form.yaml");
+    writeFileSync(file, text);
+    expect(await readObjects(file, () => {})).toEqual(await objectsOfKubectl(file));
+  });
+
+  test.each(TEMPLATES)("refuses the template %j as Stalewatch does", async (text) => {
+    const file = join(folder, "template.yaml");
+    writeFileSync(file, text);
+    await expect(objectsOfKubectl(file)).rejects.toThrow("error parsing");
+    await expect(readObjects(file, () => {})).rejects.toThrow("is a template");
+  });
+
+  /** The empty patch makes kubectl print what it has read. */
+  async function objectsOfKubectl(file: string): Promise<unknown> {
+    const output = await kubectl(
+      "patch",
+      "--local",
+      `--filename=${file}`,
+      "--type=merge",
+      "--patch={}",
+      "--output=json",
+    );
+    return JSON.parse(`[${output.replaceAll("\n}\n{", "\n},{")}]`);
+  }
 
   /** Returns the output. Rejects with the error message. */
   async function kubectl(...args: readonly string[]): Promise<string> {

@@ -1,13 +1,7 @@
 import { constants } from "node:os";
 import { formatDuration, oneLine } from "../../runtime/base/index.ts";
 import { masked, shellQuoted } from "../../monitor/findings/index.ts";
-import {
-  KUBECONFIG_PLACEHOLDER,
-  readSamples,
-  readTypes,
-  runLocalTrial,
-  type TrialPlace,
-} from "../../race/local/index.ts";
+import { KUBECONFIG_PLACEHOLDER, readTrialFiles, runLocalTrial, type TrialPlace } from "../../race/local/index.ts";
 import { DEFAULT_DELAY_MS, InconclusiveError, type Race } from "../../race/trial/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { invocation } from "./installation.ts";
@@ -74,8 +68,7 @@ export const command: Command<RaceSettings> = {
     const { terminal } = context;
     const program = programOf(settings, context);
     // Ctrl-C must still end the process while it waits for a pipe.
-    const types = await readTypes(settings.typePaths);
-    const samples = await readSamples(settings.samplePaths);
+    const { types, samples } = await readTrialFiles(settings, (message) => note(terminal, message));
     const place = placeOf(settings, terminal);
     const commandFor = ({ delayed }: Race): string =>
       commandLineOf({ ...settings, resource: delayed }, program, terminal);

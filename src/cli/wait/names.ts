@@ -1,5 +1,5 @@
 // Finds the names of Jobs in what the users of kubectl type and pipe.
-import { CORE_SCHEMA, loadAll, mergeTag } from "js-yaml";
+import { itemsOfList, parseManifests } from "../../monitor/sources/index.ts";
 import {
   decodeText,
   fileProblem,
@@ -91,9 +91,9 @@ function jobsInLines(text: string, source: string): readonly NamedJob[] {
 }
 
 function jobsInManifests(text: string, source: string): readonly NamedJob[] {
-  const objects = recordsIn(documentsIn(text, source)).flatMap((one) =>
-    "items" in one ? recordsIn(one["items"]) : one,
-  );
+  const errorFor = (problem: string, remedy: string): Error => new UsageError(`${source} ${problem}`, remedy);
+  const documents = recordsIn(parseManifests(withoutPaste(text), errorFor, true));
+  const objects = documents.flatMap((one) => ("items" in one ? recordsIn(itemsOfList(one)) : one));
   return objects.filter(isJob).map(({ metadata }) => {
     const { name, namespace } = isRecord(metadata) ? metadata : {};
     if (typeof name !== "string" || !NAME.test(name)) {
@@ -104,15 +104,6 @@ function jobsInManifests(text: string, source: string): readonly NamedJob[] {
       ? { name, namespace }
       : { name, takesDefaultNamespace: true };
   });
-}
-
-function documentsIn(text: string, source: string): readonly unknown[] {
-  try {
-    return loadAll(withoutPaste(text), { schema: CORE_SCHEMA.withTags(mergeTag), json: true });
-  } catch {
-    // The error would quote lines, and the file may contain a Secret.
-    throw new UsageError(`${source} is neither YAML nor JSON`, "check it with kubectl apply --dry-run=client");
-  }
 }
 
 function isJob({ kind, apiVersion }: Json): boolean {

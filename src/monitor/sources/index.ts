@@ -13,6 +13,7 @@ export { dumpName, type DumpOptions, type DumpProgress, readDump } from "./dump/
 export { linkKey, type Links } from "./links/links.ts";
 export { lacksAllStatusRights, lacksStatusRight } from "./links/status-rights.ts";
 export { type ListedOptions, ListedSource, timeoutError } from "./listed/listed-source.ts";
+export { itemsOfList, parseManifests } from "./manifests.ts";
 export { OwnerDiscovery } from "./owner-discovery.ts";
 export { findProfiledTypes, mayHideProfiledTypes } from "./profiled-types.ts";
 export { readRecording, type RecordedLine } from "./recording/format.ts";

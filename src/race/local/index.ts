@@ -2,4 +2,4 @@
 // Start with local-trial.ts.
 export { runLocalTrial, type TrialPlace } from "./local-trial.ts";
 export { KUBECONFIG_PLACEHOLDER } from "./program.ts";
-export { readSamples, readTypes } from "./manifests.ts";
+export { readObjects, readTrialFiles } from "./manifests.ts";

@@ -1,57 +1,127 @@
 // Reads the files of --crd and --apply.
 import { readdir, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { type Document, parseAllDocuments, type ScalarTag } from "yaml";
+import { itemsOfList, parseManifests } from "../../monitor/sources/index.ts";
 import {
   fileProblem,
   isRecord,
   type Json,
+  messageWithoutRemedy,
   oneLine,
   readText,
   recordsIn,
   StalewatchError,
-  yamlProblem,
 } from "../../runtime/base/index.ts";
 import { fieldsAt, MAX_BODY_BYTES, type Sample } from "../trial/index.ts";
 
+type Note = (message: string) => void;
+
 const KIND_OF_TYPES = "CustomResourceDefinition";
-const KUSTOMIZATION = /^kustomization\./i;
+const KUSTOMIZATIONS = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
+const MANIFEST = /^(?!\.|kustomization\.).+\.(?:ya?ml|json)$/i;
+const HEEDED_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "kind", "metadata", "resources"]);
 
-/** kubectl reads these as YAML 1.1 does. The parser's own mode for that version would also turn `.` and dates into other types. */
-const AS_KUBECTL: readonly ScalarTag[] = [
-  { tag: "tag:yaml.org,2002:int", default: true, test: /^0[0-7]+$/, resolve: (text) => Number.parseInt(text, 8) },
-  { tag: "tag:yaml.org,2002:bool", default: true, test: /^(?:[Yy]|[Yy]es|YES|[Oo]n|ON)$/, resolve: () => true },
-  { tag: "tag:yaml.org,2002:bool", default: true, test: /^(?:[Nn]|[Nn]o|NO|[Oo]ff|OFF)$/, resolve: () => false },
-];
-
-/** Returns a sample for each file with objects. The files of a folder come in the order of their names. */
-export async function readSamples(paths: readonly string[]): Promise<readonly Sample[]> {
+/** Returns the CustomResourceDefinitions of all paths, and a sample for each file of `samplePaths` with other objects. */
+export async function readTrialFiles(
+  { typePaths, samplePaths }: { readonly typePaths: readonly string[]; readonly samplePaths: readonly string[] },
+  note: Note,
+): Promise<{ readonly types: readonly Json[]; readonly samples: readonly Sample[] }> {
+  const types: Json[] = [];
   const samples: Sample[] = [];
-  for (const path of paths) {
-    const found = await samplesAt(path);
-    if (found.length === 0) throw badFile(`--apply ${path} has no objects`, "pass the manifest of a sample");
-    samples.push(...found);
+  for (const path of typePaths) {
+    // The whole bundle of an operator works too.
+    const found = (await readObjects(path, note)).filter(isType);
+    if (found.length === 0)
+      throw badFile(`--crd ${path} has no ${KIND_OF_TYPES}`, "pass a folder such as config/crd/bases");
+    types.push(...found);
+  }
+  for (const path of samplePaths) {
+    const files = await readPath(path, note);
+    if (files.length === 0) throw badFile(`--apply ${path} has no objects`, "pass the manifest of a sample");
+    types.push(...files.flatMap(({ objects }) => objects.filter(isType)));
+    samples.push(...files.map((file) => ({ ...file, objects: file.objects.filter((object) => !isType(object)) })));
+  }
+  const byName = new Map(types.map((type) => [fieldsAt(type, "metadata")["name"], type]));
+  return { types: [...byName.values()], samples: samples.filter(({ objects }) => objects.length > 0) };
+}
+
+/** Returns all objects of a file or a folder, in their order. Rejects with `RACE_SAMPLE`. */
+export async function readObjects(path: string, note: Note): Promise<readonly Json[]> {
+  return (await readPath(path, note)).flatMap(({ objects }) => objects);
+}
+
+async function readPath(path: string, note: Note): Promise<readonly Sample[]> {
+  const entry = await stat(path).catch((error: unknown) => unreadable(path, error));
+  if (entry.isDirectory()) return await readFolder(path, note);
+  if (/^kustomization\./i.test(basename(path)))
+    throw badFile(`${path} is not a manifest`, "pass its folder, or the output of kustomize build");
+  return await readFiles([path], note);
+}
+
+async function readFolder(folder: string, note: Note): Promise<readonly Sample[]> {
+  const names = await readdir(folder).catch((error: unknown) => unreadable(folder, error));
+  const own = names.toSorted().flatMap((name) => (MANIFEST.test(name) ? join(folder, name) : []));
+  // A kustomization that cannot be read counts as none, so that it excuses no file.
+  const candidates = await Promise.all(KUSTOMIZATIONS.map((name) => documentsIn(join(folder, name)).catch(() => [])));
+  const kustomization = candidates.flat().find(isRecord);
+  if (!kustomization) return await readFiles(own, note);
+  const resources = [kustomization["resources"] ?? []].flat().map(String);
+  const listed = resources.map((resource) => join(folder, resource));
+  const found = await readFiles(own, note, listed);
+  // Kubebuilder's config/crd has no manifest of its own, and lists those in bases/.
+  const local = listed.filter((file) => MANIFEST.test(basename(file)) && !/https?:/.test(file));
+  const files = found.length > 0 ? own : local;
+  const fields = Object.keys(kustomization).filter((key) => !HEEDED_FIELDS.has(key) && kustomization[key] !== null);
+  const unread = resources.filter((resource) => !files.includes(join(folder, resource)));
+  const ignored = [...fields, ...unread.map((resource) => `the resource ${resource}`)].join(", ");
+  const advice = "To use all of it, pass the output of kustomize build";
+  if (ignored) note(`ignoring ${ignored} in the kustomization of ${folder}. ${advice}`);
+  return found.length > 0 ? found : await readFiles(files, note);
+}
+
+/** `listed` has the resources of the kustomization, if there is one. */
+async function readFiles(names: readonly string[], note: Note, listed?: readonly string[]): Promise<Sample[]> {
+  const samples: Sample[] = [];
+  for (const name of names) {
+    const isUnlisted = listed?.includes(name) === false;
+    try {
+      const objects = await objectsIn(name);
+      if (objects.length > 0) samples.push({ name, objects, ...(isUnlisted && { isUnlisted }) });
+    } catch (error) {
+      if (!isUnlisted) throw error;
+      note(`skipping a file that the kustomization does not list: ${messageWithoutRemedy(error)}`);
+    }
   }
   return samples;
 }
 
-/** Skips other kinds, so that the whole bundle of an operator works too. */
-export async function readTypes(paths: readonly string[]): Promise<readonly Json[]> {
-  const types = new Map<unknown, Json>();
-  for (const path of paths) {
-    const found = (await samplesAt(path)).flatMap(typesIn);
-    if (found.length === 0)
-      throw badFile(`--crd ${path} has no ${KIND_OF_TYPES}`, "pass a folder such as config/crd/bases");
-    for (const type of found) types.set(fieldsAt(type, "metadata")["name"], type);
-  }
-  return [...types.values()];
+async function documentsIn(file: string): Promise<readonly unknown[]> {
+  const text = await readText(file, MAX_BODY_BYTES).catch((error: unknown) => unreadable(file, error));
+  return parseManifests(text, (problem, remedy) => badFile(`${file} ${problem}`, remedy));
 }
 
-function typesIn({ name, objects }: Sample): readonly Json[] {
-  const types = objects.filter(({ kind }) => kind === KIND_OF_TYPES);
-  if (types.every(isComplete)) return types;
-  const message = `a ${KIND_OF_TYPES} in ${name} lacks its name, group, kind, plural or versions`;
+async function objectsIn(file: string): Promise<readonly Json[]> {
+  const objects = (await documentsIn(file)).flatMap((document, index) => {
+    if (document === null) return [];
+    return (isList(document) ? itemsOfList(document) : [document]).map((object) => {
+      if (isRecord(object) && typeof object["kind"] === "string" && typeof object["apiVersion"] === "string")
+        return object;
+      throw badFile(`document ${index + 1} of ${file} lacks kind or apiVersion`, "pass only manifests");
+    });
+  });
+  if (objects.filter(isType).every(isComplete)) return objects;
+  const message = `a ${KIND_OF_TYPES} in ${file} lacks its name, group, kind, plural or versions`;
   throw badFile(message, "pass whole definitions of apiextensions.k8s.io/v1, not patches");
+}
+
+/** A custom resource may have a field `items` too, or a kind such as `AccessList`. */
+function isList(value: unknown): value is Json {
+  if (!isRecord(value) || !String(value["kind"]).endsWith("List")) return false;
+  return Array.isArray(value["items"]) || value["items"] === null;
+}
+
+function isType({ kind }: Json): boolean {
+  return kind === KIND_OF_TYPES;
 }
 
 /** The embedded API server does not validate it. */
@@ -60,68 +130,6 @@ function isComplete(type: Json): boolean {
   const { kind, plural } = fieldsAt(spec, "names");
   const texts = [fieldsAt(type, "metadata")["name"], spec["group"], kind, plural];
   return texts.every((text) => typeof text === "string") && recordsIn(spec["versions"]).length > 0;
-}
-
-async function samplesAt(path: string): Promise<readonly Sample[]> {
-  const files = await filesAt(path).catch((error: unknown) => unreadable(path, error));
-  const samples = await Promise.all(files.map(async (name) => ({ name, objects: await objectsIn(name) })));
-  return samples.filter(({ objects }) => objects.length > 0);
-}
-
-async function filesAt(path: string): Promise<readonly string[]> {
-  if (!(await stat(path)).isDirectory()) return [path];
-  const names = (await readdir(path)).filter(
-    (name) => /^[^.].*\.(?:ya?ml|json)$/i.test(name) && !KUSTOMIZATION.test(name),
-  );
-  return names.toSorted().map((name) => join(path, name));
-}
-
-function documentsIn(text: string): readonly Document[] {
-  return parseAllDocuments(text, { merge: true, uniqueKeys: false, customTags: (tags) => [...AS_KUBECTL, ...tags] });
-}
-
-const BLOCK_VALUE = String.raw`^( *)\S.*: +[|>][-+\d]*\r?\n(?:\1 .*\r?\n|\r?\n)*`;
-const QUOTED_VALUE = String.raw`^([ -]*[\w./-]+: +)('(?:[^']|'')*'|"(?:[^"\\]|\\[^])*")`;
-const BLOCK_OR_QUOTED = new RegExp(`${BLOCK_VALUE}|${QUOTED_VALUE}`, "gm");
-
-/** kubectl accepts a quoted value whose further lines are not indented, and some published CRDs have such values. */
-function withIndentedQuotes(text: string): string {
-  return text.replace(BLOCK_OR_QUOTED, (whole, _: string | undefined, key: string | undefined, value: string) =>
-    key === undefined ? whole : key + value.replaceAll("\n", `\n${" ".repeat(key.length)}`),
-  );
-}
-
-async function objectsIn(file: string): Promise<readonly Json[]> {
-  if (KUSTOMIZATION.test(basename(file)))
-    throw badFile(`${file} is not a manifest`, "pass its folder, or the output of kustomize build");
-  const text = await readText(file, MAX_BODY_BYTES).catch((error: unknown) => unreadable(file, error));
-  const strictly = documentsIn(text);
-  const documents = strictly.some(({ errors }) => errors.length > 0) ? documentsIn(withIndentedQuotes(text)) : strictly;
-  return documents.flatMap((document, index) => {
-    const value = valueOf(document, file);
-    if (value === null) return [];
-    return itemsOf(value).map((object) => {
-      if (isRecord(object) && typeof object["kind"] === "string" && typeof object["apiVersion"] === "string")
-        return object;
-      throw badFile(`document ${index + 1} of ${file} lacks kind or apiVersion`, "pass only manifests");
-    });
-  });
-}
-
-function valueOf(document: Document, file: string): unknown {
-  try {
-    const [error] = document.errors;
-    if (error) throw error;
-    // An alias may lack its anchor, or refer to itself.
-    return JSON.parse(JSON.stringify(document.toJS()));
-  } catch (error) {
-    throw badFile(`${file} is neither YAML nor JSON: ${yamlProblem(error)}`, "correct it");
-  }
-}
-
-function itemsOf(value: unknown): readonly unknown[] {
-  const items = isRecord(value) && String(value["kind"]).endsWith("List") ? value["items"] : undefined;
-  return Array.isArray(items) ? items : [value];
 }
 
 function unreadable(path: string, error: unknown): never {

@@ -10,7 +10,7 @@ import {
   type Transport,
   withTimeout,
 } from "../../runtime/base/index.ts";
-import { type ObjectMeta, readBody } from "../../runtime/kube/index.ts";
+import { type ObjectMeta, parseWarnings, readBody } from "../../runtime/kube/index.ts";
 import { type ApiType, pathOf, versionPathOf } from "./paths.ts";
 
 /** An object with all of its fields, which a cache of the library would not keep. */
@@ -26,6 +26,7 @@ export interface ServedType extends ApiType {
 export interface Answer {
   readonly status: number;
   readonly body: Json;
+  readonly warnings: readonly string[];
 }
 
 export const MAX_BODY_BYTES: number = 64 * 2 ** 20;
@@ -64,7 +65,8 @@ export class Api {
     return withTimeout({ clock: this.#clock, ms: REQUEST_MS, signal: this.#signal, timeoutError }, async (signal) => {
       const request = { method, path, headers, pool: "requests", signal } as const;
       const response = await this.transport.exchange({ ...request, ...(body && { body: JSON.stringify(body) }) });
-      return { status: response.status, body: jsonIn(await readBody(response.body, MAX_BODY_BYTES)) };
+      const warnings = parseWarnings(response.headers["warning"]);
+      return { status: response.status, body: jsonIn(await readBody(response.body, MAX_BODY_BYTES)), warnings };
     });
   }
 
@@ -107,7 +109,7 @@ export function isSuccess({ status }: Pick<Answer, "status">): boolean {
   return status >= 200 && status < 300;
 }
 
-export function problemOf({ status, body }: Answer): string {
+export function problemOf({ status, body }: Pick<Answer, "status" | "body">): string {
   return typeof body["message"] === "string" ? body["message"] : `status ${status}`;
 }
 

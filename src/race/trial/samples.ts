@@ -1,6 +1,6 @@
-import { isRecord, type Json, StalewatchError } from "../../runtime/base/index.ts";
+import { isRecord, type Json, messageWithoutRemedy, StalewatchError } from "../../runtime/base/index.ts";
 import { type Api, fieldsAt, isObject, isSuccess, problemOf, type ServedType, type WholeObject } from "./api.ts";
-import { pathOf } from "./paths.ts";
+import { pathOf, typeName } from "./paths.ts";
 import type { Sample, TrialCluster } from "./setup.ts";
 
 /** An object of a sample, as it was last applied. */
@@ -18,38 +18,28 @@ const COPY_SUFFIX = "-brief";
 export class Samples {
   readonly #api: Api;
   readonly #cluster: TrialCluster;
-  /** By path. */
+  readonly #note: ((message: string) => void) | undefined;
+  /** By `keyOf`. */
   readonly #applied: Map<string, Applied> = new Map();
   #touches = 0;
 
-  constructor(api: Api, cluster: TrialCluster) {
+  constructor(api: Api, cluster: TrialCluster, note?: (message: string) => void) {
     this.#api = api;
     this.#cluster = cluster;
+    this.#note = note;
   }
 
   get applied(): readonly Applied[] {
     return [...this.#applied.values()];
   }
 
-  /** An object of an earlier sample is changed. Rejects with `RACE_SAMPLE`. */
-  async apply({ name: file, objects }: Sample): Promise<void> {
-    for (const object of objects) {
-      const type = await this.#typeOf(object, file);
-      if (this.#cluster.isShared && type.kind === "Namespace") continue;
-      const { name, namespace: written, uid: _, resourceVersion: __, ...others } = fieldsAt(object, "metadata");
-      const namespace = type.namespaced ? await this.#namespaceFor(written) : undefined;
-      const draft = { ...object, metadata: { ...others, name, namespace } };
-      const before = typeof name === "string" ? this.#applied.get(pathOf(type, namespace, name)) : undefined;
-      const answer = before
-        ? await this.#api.send("PATCH", before.path, mergePatch(before.draft, draft))
-        : await this.#api.send("POST", pathOf(type, namespace), draft);
-      if (type.kind === "Namespace" && answer.status === 409) continue;
-      if (!isSuccess(answer) || !isObject(answer.body)) {
-        const message = `the API server has refused the ${type.kind} in ${file}: ${problemOf(answer)}`;
-        throw new StalewatchError("RACE_SAMPLE", message, "correct the sample. Webhooks set no defaults here");
-      }
-      const applied = appliedOf(type, draft, answer.body);
-      this.#applied.set(applied.path, applied);
+  /** An object of an earlier sample is changed, also through another version. Rejects with `RACE_SAMPLE`. */
+  async apply(sample: Sample): Promise<void> {
+    for (const object of sample.objects) {
+      await this.#applyObject(object, sample.name).catch((error: unknown) => {
+        if (!sample.isUnlisted || !(error instanceof StalewatchError) || error.code !== "RACE_SAMPLE") throw error;
+        this.#note?.(`skipping an object that the kustomization does not list: ${messageWithoutRemedy(error)}`);
+      });
     }
   }
 
@@ -74,12 +64,33 @@ export class Samples {
     await this.#api.require("DELETE", path, { propagationPolicy: "Background" }, 404);
   }
 
+  async #applyObject(object: Json, file: string): Promise<void> {
+    const type = await this.#typeOf(object, file);
+    if (this.#cluster.isShared && type.kind === "Namespace") return;
+    const { name, namespace: written, uid: _, resourceVersion: __, ...others } = fieldsAt(object, "metadata");
+    const namespace = type.namespaced ? await this.#namespaceFor(written) : undefined;
+    const draft = { ...object, metadata: { ...others, name, namespace } };
+    const before = typeof name === "string" ? this.#applied.get(keyOf(type, namespace, name)) : undefined;
+    const answer = before
+      ? await this.#api.send("PATCH", pathOf(type, namespace, String(name)), mergePatch(before.draft, draft))
+      : await this.#api.send("POST", pathOf(type, namespace), draft);
+    if (type.kind === "Namespace" && answer.status === 409) return;
+    if (!isSuccess(answer) || !isObject(answer.body)) {
+      const message = `the API server has refused the ${type.kind} in ${file}: ${problemOf(answer)}`;
+      throw new StalewatchError("RACE_SAMPLE", message, "correct the sample. Webhooks set no defaults here");
+    }
+    for (const warning of answer.warnings.filter((text) => text.startsWith("unknown field ")))
+      this.#note?.(`the API server has dropped the ${warning} of the ${type.kind} in ${file}`);
+    this.#applied.set(keyOf(type, namespace, answer.body.metadata.name), appliedOf(type, draft, answer.body));
+  }
+
   async #typeOf({ apiVersion, kind }: Json, file: string): Promise<ServedType> {
     const [version = "", group = ""] = String(apiVersion).split("/").toReversed();
     const type = await this.#api.findType(group, version, (served) => served.kind === kind);
     if (type) return type;
     const message = `the API server does not serve the ${String(kind)} of ${String(apiVersion)} in ${file}`;
-    throw new StalewatchError("RACE_SAMPLE", message, "pass its CustomResourceDefinition with --crd");
+    const remedy = "pass its CustomResourceDefinition with --crd. The embedded server has only the stored version";
+    throw new StalewatchError("RACE_SAMPLE", message, remedy);
   }
 
   async #namespaceFor(written: unknown): Promise<string> {
@@ -87,6 +98,11 @@ export class Samples {
     await this.#api.require("POST", "/api/v1/namespaces", { metadata: { name: written } }, 409);
     return written;
   }
+}
+
+/** All versions of a type have the same objects. */
+function keyOf(type: ServedType, namespace: string | undefined, name: string): string {
+  return [typeName(type), namespace, name].join("/");
 }
 
 function appliedOf(type: ServedType, draft: Json, { metadata }: WholeObject): Applied {

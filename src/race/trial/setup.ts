@@ -30,6 +30,8 @@ export interface Started extends AsyncDisposable {
 export interface Sample {
   readonly name: string;
   readonly objects: readonly Json[];
+  /** The kustomization of its folder does not list it, so it may be no sample at all. */
+  readonly isUnlisted?: boolean;
 }
 
 export interface TrialSetup {

@@ -105,6 +105,7 @@ export { JsonObjects } from "./wire/codec.ts";
 export { DecodeError, type Span } from "./wire/frames.ts";
 export { progressOf, type Step } from "./wire/routine.ts";
 export { project } from "./wire/json-reader.ts";
+export { parseWarnings } from "./warnings.ts";
 export { readBody } from "./responses.ts";
 export { TransportFailure } from "./transport/failure.ts";
 export type { ClientUsage } from "./request-executor.ts";

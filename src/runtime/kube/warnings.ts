@@ -23,10 +23,7 @@ export class WarningLog {
   }
 
   record(header: string | undefined, { verb, name }: Subject): void {
-    if (header === undefined) return;
-    for (const [, code, quoted] of header.matchAll(WARNING)) {
-      if (code === API_SERVER_CODE && quoted) this.#log(textOf(quoted), `${verb} ${name}`);
-    }
+    for (const warning of parseWarnings(header)) this.#log(warning, `${verb} ${name}`);
   }
 
   #log(warning: string, request: string): void {
@@ -42,6 +39,12 @@ export class WarningLog {
       log.warn("Suppressing further API server warnings", { limitPerHour: MAX_PER_PERIOD });
     }
   }
+}
+
+/** Returns the texts of the API server in a `Warning` header. */
+export function parseWarnings(header: string = ""): readonly string[] {
+  const matches = [...header.matchAll(WARNING)];
+  return matches.flatMap(([, code, quoted]) => (code === API_SERVER_CODE && quoted ? textOf(quoted) : []));
 }
 
 function textOf(quoted: string): string {
