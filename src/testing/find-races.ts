@@ -25,6 +25,8 @@ export interface FindRacesOptions {
   readonly delayMs?: number;
   /** The only type to delay, such as `jobs`. Defaults to each type that the program watches, in turn. */
   readonly resource?: string;
+  /** How long nothing must change for a step to end. Defaults to 2 seconds. */
+  readonly settleMs?: number;
 }
 
 const TICK_MS = 1_000;
@@ -43,7 +45,7 @@ const TICK_MS = 1_000;
  * ```
  */
 export async function findRaces(options: FindRacesOptions): Promise<RaceResult> {
-  const { program, samples = [], scenario, types = [], delayMs = DEFAULT_DELAY_MS, resource } = options;
+  const { program, samples = [], scenario, types = [], delayMs = DEFAULT_DELAY_MS, resource, settleMs } = options;
   const clock = new VirtualClock();
   const env = { clock, random: seededRandom(1) };
   const trial = runTrial({
@@ -53,6 +55,7 @@ export async function findRaces(options: FindRacesOptions): Promise<RaceResult> 
     samples: samples.map((object, index) => ({ name: `sample ${index + 1}`, objects: [object as Json] })),
     delayMs,
     resource,
+    settleMs,
     clock,
     signal: new AbortController().signal,
   });
@@ -92,6 +95,7 @@ function start(
       return end;
     },
     log: () => [],
+    output: () => [],
     async [Symbol.asyncDispose]() {
       stop.abort();
       await running;

@@ -10,7 +10,15 @@ export { StatusError } from "./errors.ts";
 export { type Failure, type FaultControl } from "./faults/fault-control.ts";
 export { type RequestFault, type RequestMatch } from "./faults/request-faults.ts";
 export { findRaces, type FindRacesOptions, type RaceRun } from "./find-races.ts";
-export type { FactKind, Race, RaceDifference, RaceMoment, RaceResult } from "../race/trial/index.ts";
+export type {
+  Exercised,
+  FactKind,
+  NotTried,
+  Race,
+  RaceDifference,
+  RaceMoment,
+  RaceResult,
+} from "../race/trial/index.ts";
 export { LOG_ANNOTATION, OUTCOME_ANNOTATION, type PodOutcome } from "./simulation/pod-outcome.ts";
 export { simulateJobs, type SimulationOptions } from "./simulation/simulate-jobs.ts";
 export { type DeleteOptions } from "./storage/object-deleter.ts";

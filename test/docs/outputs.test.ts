@@ -28,7 +28,7 @@ test.each([
 
 test("the README shows the race of the demo, without its cures", async () => {
   const { races, delaySeconds } = await raceOfRunner(false);
-  const reports = races.map((race) => renderRace(race, delaySeconds * 1_000, undefined, { color: false }));
+  const reports = races.map((race) => renderRace(race, delaySeconds * 1_000, { color: false }));
   const shown = codeBlocks(read("README.md")).filter(({ language }) => language === "text");
   expect(shown.map(({ text }) => text)).toEqual(reports.map((report) => report.split("\n  Cures:")[0]));
 });

@@ -113,6 +113,8 @@ describe("findRaces", () => {
       unstable: [],
       unconfirmed: [],
       runs: 4,
+      exercised: expect.arrayContaining([expect.objectContaining({ resource: "jobs.batch" })]),
+      notTried: [],
     });
   });
 
@@ -121,6 +123,7 @@ describe("findRaces", () => {
     const [first] = /a-\w+$/.exec(races[0]?.timeline[0]?.text ?? "") ?? [];
     expect(races[0]?.timeline).toEqual([
       { seconds: 0, text: `the program created jobs.batch/${first}` },
+      { seconds: 0.2, text: "an event set off a reconcile: the scenario changed tasks.example.com/a" },
       { seconds: 0.2, text: expect.stringMatching(/^with that not yet delivered, the program created jobs.batch\/a-/) },
       { seconds: 3, text: `the watch delivered jobs.batch/${first}` },
     ]);

@@ -13,7 +13,7 @@ const CASES = [
   { name: "twice", resource: "tasks.example.com", kind: "created" },
 ] as const;
 
-vi.setConfig({ maxConcurrency: 2 * CASES.length });
+vi.setConfig({ maxConcurrency: 2 * CASES.length + 1 });
 
 describeReal("stalewatch race", ["etcd", "kube-apiserver"], () => {
   test.for(CASES)("finds the race $name", OPTIONS, async ({ name, resource, kind }, { expect }) => {
@@ -36,12 +36,28 @@ describeReal("stalewatch race", ["etcd", "kube-apiserver"], () => {
     expect(project.remains()).toEqual([]);
   });
 
+  test("lets an accepted race pass, and keeps the files of its runs", OPTIONS, async ({ expect }) => {
+    await using project = new RaceProject();
+    const accept = ["--accept", "created jobs.batch/a-*", "--accept", "deleted *"];
+    const flags = [...TASK_FILES, "--resource", "jobs", ...DELAY, ...accept, "--artifacts", "runs", "--settle", "3s"];
+    const code = await project.race([...flags, "--", ...controller("duplicate", false)]);
+    expect(code, project.stdout + project.stderr).toBe(0);
+    expect(project.stdout).toMatch(/^Found 1 race, 1 accepted, in /);
+    expect(project.stderr).toMatch(
+      /accepting a known race .* created jobs.batch[^]*--accept 'deleted \*' matches no race/,
+    );
+    expect(project.read("runs/run-01.log")).toMatch(/^# run 1: without a delay\n/);
+    expect(project.read("runs/run-01.writes.jsonl")).toContain('"actor":"program","verb":"created"');
+  });
+
   test.for(CASES)("finds no race in $name with the gate", OPTIONS, async ({ name, resource }, { expect }) => {
     await using project = new RaceProject();
     const isReal = name === "duplicate";
     const args = [...TASK_FILES, "--resource", resource, ...DELAY, "--", ...controller(name, true)];
     expect(await project.race(args, isReal ? project.assets() : {}), project.stdout + project.stderr).toBe(0);
-    expect(project.stdout).toMatch(new RegExp(`^No race found in \\d runs. Delayed by 2s, one at a time: ${resource}`));
+    expect(project.stdout).toMatch(
+      new RegExp(`^No race found in \\d+ runs. Delayed by 2s, one at a time: ${resource}`),
+    );
     expect(project.stderr.includes("using the embedded API server")).toBe(!isReal);
     expect(project.remains()).toEqual([]);
   });

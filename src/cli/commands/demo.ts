@@ -43,7 +43,7 @@ export const command: Command<DemoSettings> = {
       renderJobs: (answer) => renderJobs({ ...answer, findings: withLinesOf(answer.findings, 0) }, [], terminal),
       renderLag: (answer) => renderLag(answer, terminal),
       renderRaces: (result) =>
-        result.races.map((race) => renderRace(race, result.delaySeconds * 1_000, undefined, terminal)).join("") +
+        result.races.map((race) => renderRace(race, result.delaySeconds * 1_000, terminal)).join("") +
         renderTrial(result),
       waitAround: (program) => waitAroundProgram(program, terminal),
     });

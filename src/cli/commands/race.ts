@@ -1,14 +1,26 @@
 import { constants } from "node:os";
 import { formatDuration, oneLine } from "../../runtime/base/index.ts";
 import { masked, shellQuoted } from "../../monitor/findings/index.ts";
-import { KUBECONFIG_PLACEHOLDER, readTrialFiles, runLocalTrial, type TrialPlace } from "../../race/local/index.ts";
-import { DEFAULT_DELAY_MS, InconclusiveError, type Race } from "../../race/trial/index.ts";
+import {
+  KUBECONFIG_PLACEHOLDER,
+  readTraits,
+  readTrialFiles,
+  runLocalTrial,
+  type TrialPlace,
+} from "../../race/local/index.ts";
+import {
+  DEFAULT_DELAY_MS,
+  InconclusiveError,
+  isAccepted,
+  type RaceResult,
+  unmatchedPatterns,
+} from "../../race/trial/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { invocation } from "./installation.ts";
 import { errorText, EXIT, UsageError } from "../errors.ts";
 import { duration, flag, type Flags, list, text } from "../flags/definition.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
-import { renderRace, renderTrial, section } from "../tables/race.ts";
+import { renderRace, renderTrial, type ReportedRace, section } from "../tables/race.ts";
 import { note, type Terminal } from "../terminal.ts";
 
 interface RaceSettings extends OutputSettings {
@@ -17,25 +29,28 @@ interface RaceSettings extends OutputSettings {
   readonly scenario?: string;
   readonly delayMs: number;
   readonly resource?: string;
+  readonly settleMs?: number;
   readonly context?: string;
+  readonly artifacts?: string;
+  readonly accept: readonly string[];
 }
 
 /** The command writes to a cluster, so no variable and no file may choose one. */
 const ONLY_FLAG = { only: "flag" } as const;
-const PATHS = { ...ONLY_FLAG, split: (path: string): readonly string[] => [path] };
+const UNSPLIT = { ...ONLY_FLAG, split: (value: string): readonly string[] => [value] };
 
 const flags: Flags<RaceSettings> = {
   typePaths: list(
     "--crd PATH",
     "file or folder with the CustomResourceDefinitions to install; repeatable",
     text,
-    PATHS,
+    UNSPLIT,
   ),
   samplePaths: list(
     "--apply PATH",
     "file or folder with samples, which are applied in this order; repeatable",
     text,
-    PATHS,
+    UNSPLIT,
   ),
   scenario: flag("--scenario COMMAND", "shell command that changes the cluster, with KUBECONFIG set", text, ONLY_FLAG),
   delayMs: flag("--delay DURATION", "how late the events arrive", duration, {
@@ -46,10 +61,21 @@ const flags: Flags<RaceSettings> = {
     ...ONLY_FLAG,
     defaultHelp: "each watched type in turn",
   }),
+  settleMs: flag("--settle DURATION", "how long nothing must change for a step to end", duration, {
+    ...ONLY_FLAG,
+    defaultHelp: "2s, or up to 8s if the program starts slowly",
+  }),
   context: flag("--context NAME", "kubeconfig context of an existing cluster to write to", text, {
     ...ONLY_FLAG,
     defaultHelp: "a new API server for each run, from KUBEBUILDER_ASSETS or else the embedded one",
   }),
+  artifacts: flag("--artifacts DIR", "folder that gets the masked log and the writes of each run", text, ONLY_FLAG),
+  accept: list(
+    "--accept PATTERN",
+    "known race that does not change the exit code, such as 'created pods/web-*'; repeatable",
+    text,
+    UNSPLIT,
+  ),
   ...outputFlags,
 };
 
@@ -70,38 +96,61 @@ export const command: Command<RaceSettings> = {
     // Ctrl-C must still end the process while it waits for a pipe.
     const { types, samples } = await readTrialFiles(settings, (message) => note(terminal, message));
     const place = placeOf(settings, terminal);
-    const commandFor = ({ delayed }: Race): string =>
-      commandLineOf({ ...settings, resource: delayed }, program, terminal);
-    const onRace = (race: Race): void => {
-      if (settings.output === "table") terminal.out(renderRace(race, settings.delayMs, commandFor(race), terminal));
-      else note(terminal, `found a race with ${race.delayed} delayed`);
+    const { goLibrary, variables } = readTraits(program, terminal.env);
+    const report = async (result: RaceResult): Promise<number> => {
+      const races = result.races.map((race) => ({
+        ...race,
+        command: commandLineOf({ ...settings, resource: race.delayed }, program, variables, terminal),
+        accepted: isAccepted(race, settings.accept),
+      }));
+      const notTried = result.notTried.map(({ what, reason }) => ({ what, reason: masked(reason) }));
+      const answer = { ...result, races, notTried, cluster: place.kind };
+      const reports = races
+        .filter(({ accepted }) => !accepted)
+        .map((race) => renderRace(race, settings.delayMs, terminal));
+      await print(terminal, settings, answer, () => reports.join("") + renderTrial(answer));
+      noteAccepted(races, settings.accept, terminal);
+      return reports.length > 0 ? EXIT.found : EXIT.success;
     };
+    let soFar: RaceResult | undefined;
     using interruption = watchSignals(context);
     try {
       const result = await runLocalTrial({
         ...settings,
         scenario: settings.scenario,
         program,
+        goLibrary,
         types,
         samples,
         place,
         variables: terminal.env,
         signal: interruption.signal,
         note: (message) => note(terminal, message),
-        onRun: (description) => terminal.err(`${oneLine(description)}\n`),
-        onRace,
+        onProgress: (description) => terminal.err(`${oneLine(description)}\n`),
+        onRace(delayed, confirmed) {
+          note(terminal, `found a race with ${delayed} delayed`);
+          soFar = confirmed;
+        },
       });
-      const races = result.races.map((race) => ({ ...race, command: commandFor(race) }));
-      await print(terminal, settings, { ...result, races, cluster: place.kind }, () => renderTrial(result));
-      return races.length > 0 ? EXIT.found : EXIT.success;
+      return await report(result);
     } catch (error) {
-      if (interruption.signal.aborted) return interruption.exitCode();
+      if (interruption.signal.aborted) {
+        if (soFar && settings.output === "table") await report(soFar);
+        return interruption.exitCode();
+      }
       if (!(error instanceof InconclusiveError)) throw error;
-      terminal.err(errorText(error, false) + section("The end of its log", error.log));
+      terminal.err(masked(errorText(error, false)) + section("The end of its log", error.log));
       return EXIT.failure;
     }
   },
 };
+
+function noteAccepted(races: readonly ReportedRace[], patterns: readonly string[], terminal: Terminal): void {
+  for (const { delayed, differences } of races.filter(({ accepted }) => accepted))
+    note(terminal, `accepting a known race with ${delayed} delayed: ${differences[0]?.message}`);
+  for (const pattern of unmatchedPatterns(races, patterns))
+    note(terminal, `--accept ${shellQuoted(pattern)} matches no race of this trial: remove it if that race is fixed`);
+}
 
 function programOf(
   { samplePaths, scenario }: RaceSettings,
@@ -138,13 +187,29 @@ function placeOf({ context }: RaceSettings, terminal: Terminal): TrialPlace {
   return { kind: "embedded" };
 }
 
-function commandLineOf(settings: RaceSettings, program: readonly string[], { env }: Terminal): string {
-  const { typePaths, samplePaths, scenario, context, resource, delayMs } = settings;
-  const values = { crd: typePaths, apply: samplePaths, scenario, context, resource, delay: formatDuration(delayMs) };
+/** `ofProgram` are the variables that the program reads. */
+function commandLineOf(
+  settings: RaceSettings,
+  program: readonly string[],
+  ofProgram: Terminal["env"],
+  { env }: Terminal,
+): string {
+  const { typePaths, samplePaths, scenario, context, resource, delayMs, settleMs } = settings;
+  const times = {
+    delay: formatDuration(delayMs),
+    settle: settleMs === undefined ? undefined : formatDuration(settleMs),
+  };
+  const values = { crd: typePaths, apply: samplePaths, scenario, context, resource, ...times };
   const words = Object.entries(values).flatMap(([name, value]) =>
     [value ?? []].flat().flatMap((one) => [`--${name}`, one]),
   );
-  return masked([...invocation(env), "race", ...words, "--", ...program].map(shellQuoted).join(" "));
+  const ofCluster = context === undefined ? "KUBEBUILDER_ASSETS" : "KUBECONFIG";
+  const variables = Object.entries({ [ofCluster]: env[ofCluster], ...ofProgram });
+  const assignments = variables.flatMap(([name, value]) =>
+    value && /^\w+$/.test(name) ? `${name}=${shellQuoted(value)}` : [],
+  );
+  const command = [...invocation(env), "race", ...words, "--", ...program].map(shellQuoted);
+  return masked([...assignments, ...command].join(" "));
 }
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;

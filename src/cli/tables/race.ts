@@ -1,49 +1,74 @@
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
-import { describeDelay, type Race, type RaceResult } from "../../race/trial/index.ts";
+import { shellQuoted } from "../../monitor/findings/index.ts";
+import { causesOf, describeDelay, type Exercised, type Race, type RaceResult } from "../../race/trial/index.ts";
 import { styled, type Terminal } from "../terminal.ts";
 import { aligned } from "./job.ts";
 
 const MAX_LISTED = 8;
+const MAX_WHAT_LENGTH = 300;
 
-/** `command` repeats the runs that have shown the race. */
-export function renderRace(
-  race: Race,
-  delayMs: number,
-  command: string | undefined,
-  terminal: Pick<Terminal, "color">,
-): string {
+/** A race with what only the command knows. */
+export interface ReportedRace extends Race {
+  /** Repeats the runs that have shown the race. */
+  readonly command?: string;
+  /** It matches the patterns of `--accept`. */
+  readonly accepted?: boolean;
+}
+
+export function renderRace(race: ReportedRace, delayMs: number, terminal: Pick<Terminal, "color">): string {
+  const { command } = race;
   const title = `${styled(terminal, ["bold", "red"], "Race")} with ${oneLine(describeDelay({ resource: race.delayed, ms: delayMs }))}:\n`;
   const moments = race.timeline.map(({ seconds, text }) => [`${seconds.toFixed(3)}s`, oneLine(text)]);
+  const cures = race.cures.map((cure) => `- ${cure}`);
+  const flags = new Set(causesOf(race).map((difference) => `--accept ${shellQuoted(difference.title)}`));
   return [
     title,
     indented(firstOf(race.differences.map(({ message }) => message)), "  "),
     moments.length > 0 ? `\n  Timeline:\n${aligned(moments, "    ")}` : "",
+    section("Logged only in the runs with this race", race.evidence),
     section("Log", race.log),
     section("Repeat it", command === undefined ? [] : [command]),
-    section(
-      "Cures",
-      race.cures.map((cure) => `- ${cure}`),
-    ),
+    section("Cures", cures),
+    section("To let it pass until it is fixed", command === undefined ? [] : [[...flags].join(" ")]),
     "\n",
   ].join("");
 }
 
 /** Says what the trial covers. */
-export function renderTrial(result: RaceResult): string {
-  const { races, delayed, delaySeconds, unchanged, unstable, unconfirmed, runs } = result;
+export function renderTrial(result: RaceResult & { readonly races: readonly ReportedRace[] }): string {
+  const { delayed, delaySeconds, unconfirmed, exercised, notTried, runs } = result;
+  const races: readonly ReportedRace[] = result.races;
+  const accepted = races.filter((race) => race.accepted).length;
   const found = races.length > 0 ? `Found ${pluralize(races.length, "race")}` : "No race found";
+  const known = accepted > 0 ? `, ${accepted} accepted,` : "";
+  const gaps = notTried.map(({ what, reason }) => `${shortened(what)}: ${reason}`);
+  const limit = exercised.some(({ created }) => created > 0)
+    ? "The trial covers only this scenario, and sees no effect outside the cluster."
+    : "The program has created nothing, so the trial says little. If it should create objects, read its log with --artifacts DIR.";
   const lines = [
-    `${found} in ${runs} runs. Delayed by ${formatDuration(delaySeconds * 1_000)}, one at a time: ${delayed.join(", ")}.`,
-    ...listed("Seen only once, so not counted", unconfirmed),
-    ...listed("Not compared, because runs without a delay differ, which can be a race too", unstable),
-    ...(unchanged.length > 0 ? [`Watched, but without an event to delay: ${unchanged.join(", ")}.`] : []),
-    "The trial covers only this scenario, and sees no effect outside the cluster.",
+    `${found}${known} in ${runs} runs. Delayed by ${formatDuration(delaySeconds * 1_000)}, one at a time: ${delayed.join(", ")}.`,
+    ...listed("Seen, but not confirmed", firstOf(unconfirmed)),
+    ...listed("Without a delay, the program", deedsOf(exercised)),
+    ...listed("Not tried", gaps),
+    limit,
   ];
   return indented(lines, "");
 }
 
+function deedsOf(exercised: readonly Exercised[]): readonly string[] {
+  return (["created", "changed", "deleted"] as const).flatMap((verb) => {
+    const counts = exercised.filter((type) => type[verb] > 0).map((type) => `${type[verb]} ${type.resource}`);
+    return counts.length > 0 ? `${verb} ${counts.join(", ")}` : [];
+  });
+}
+
+function shortened(text: string): string {
+  const end = text.length > MAX_WHAT_LENGTH ? text.lastIndexOf(", ", MAX_WHAT_LENGTH) : -1;
+  return end > 0 ? `${text.slice(0, end)} and more, which -o json has` : text;
+}
+
 function listed(title: string, items: readonly string[]): readonly string[] {
-  return items.length > 0 ? [`${title}: ${firstOf(items).join("; ")}.`] : [];
+  return items.length > 0 ? [`${title}:`, ...items.map((item) => `- ${item}`)] : [];
 }
 
 function firstOf(items: readonly string[]): readonly string[] {

@@ -13,6 +13,7 @@ import {
   MAX_BODY_BYTES,
   parsePath,
   pathOf,
+  PROXY_NAME,
   typeName,
 } from "../trial/index.ts";
 import { refusal } from "./proxy.ts";
@@ -151,7 +152,7 @@ export class Confinement implements Transport {
     return refusal(
       403,
       "Forbidden",
-      `stalewatch race keeps this run to namespace ${this.#namespace} and to the objects that it has created`,
+      `${PROXY_NAME} keeps this run to namespace ${this.#namespace} and to the objects that it has created`,
     );
   }
 }

@@ -1,6 +1,7 @@
 import { type Json, systemClock } from "../../runtime/base/index.ts";
 import { openEmbedded } from "../../testing/index.ts";
 import { type RaceResult, runTrial, type TrialCluster, type TrialListener, type TrialSetup } from "../trial/index.ts";
+import { prepareArtifacts, saveRun } from "./artifacts.ts";
 import { requireAssets, startControlPlane } from "./control-plane.ts";
 import { embeddedTypeOf } from "./custom-types.ts";
 import { ExistingCluster } from "./existing-cluster.ts";
@@ -14,7 +15,7 @@ export type TrialPlace =
   | { readonly kind: "existing"; readonly context: string };
 
 export interface LocalTrialOptions
-  extends TrialListener, Pick<TrialSetup, "samples" | "delayMs" | "resource" | "signal"> {
+  extends Omit<TrialListener, "onRun">, Omit<TrialSetup, "openCluster" | "startProgram" | "startScenario" | "clock"> {
   readonly program: readonly string[];
   /** CustomResourceDefinitions. */
   readonly types: readonly Json[];
@@ -22,13 +23,16 @@ export interface LocalTrialOptions
   readonly scenario: string | undefined;
   readonly place: TrialPlace;
   readonly variables: Variables;
+  /** The folder for the log and the writes of each run. */
+  readonly artifacts?: string;
   readonly note: (message: string) => void;
 }
 
 /** Runs a trial of a program on this machine. Leaves no process and no file, also after an abort. */
 export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceResult> {
-  const { program, scenario, types, samples, place, variables, delayMs, resource, signal } = options;
+  const { program, scenario, types, place, variables, artifacts, signal } = options;
   if (place.kind === "control-plane") requireAssets(place.assets);
+  if (artifacts !== undefined) prepareArtifacts(artifacts);
   await using existing =
     place.kind === "existing" ? await ExistingCluster.open(place.context, options.note) : undefined;
   for (const message of accessNotes(variables)) options.note(message);
@@ -40,15 +44,17 @@ export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceRes
       : openEmbedded(types.map(embeddedTypeOf), systemClock);
   };
   const setup: TrialSetup = {
+    ...options,
     openCluster,
     startProgram: (access) => startBehindProxy(program, variables, access),
     startScenario:
       scenario === undefined ? undefined : (access) => startBehindProxy(["sh", "-c", scenario], variables, access),
-    samples,
-    delayMs,
-    resource,
     clock: systemClock,
-    signal,
   };
-  return await runTrial(setup, options);
+  return await runTrial(setup, {
+    ...options,
+    onRun(run, number, description) {
+      if (artifacts !== undefined) saveRun(artifacts, run, number, description);
+    },
+  });
 }

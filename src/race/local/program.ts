@@ -25,7 +25,9 @@ export async function startBehindProxy(
   const isAuthorized = (authorization = ""): boolean => hash("sha256", authorization) === expected;
   await using parts = new Parts();
   const scratch = parts.use(new Scratch());
-  const proxy = parts.use(await ApiProxy.start({ upstream: access.transport, identity, isAuthorized }));
+  const proxy = parts.use(
+    await ApiProxy.start({ upstream: access.transport, identity, isAuthorized, onRefusal: access.onRefusal }),
+  );
   const kubeconfig = scratch.writeKubeconfig(proxy.url, identity.cert, token, access.namespace);
   const home = join(scratch.path, "home");
   mkdirSync(home);
@@ -43,6 +45,7 @@ export async function startBehindProxy(
       return child.end;
     },
     log: () => child.log(),
+    output: () => child.output(),
     [Symbol.asyncDispose]: () => started[Symbol.asyncDispose](),
   };
 }

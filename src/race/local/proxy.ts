@@ -6,13 +6,14 @@ import { pipeline } from "node:stream/promises";
 import type { ExchangeRequest, ExchangeResponse, Transport } from "../../runtime/base/index.ts";
 import { readBody } from "../../runtime/kube/index.ts";
 import type { KeyPair } from "../../runtime/server/index.ts";
-import { bodyOf, MAX_BODY_BYTES } from "../trial/index.ts";
+import { type Access, bodyOf, MAX_BODY_BYTES, PROXY_NAME } from "../trial/index.ts";
 
 export interface ProxyOptions {
   readonly upstream: Pick<Transport, "exchange">;
   readonly identity: KeyPair;
   /** Gets the header Authorization. */
   readonly isAuthorized: (authorization: string | undefined) => boolean;
+  readonly onRefusal?: Access["onRefusal"];
 }
 
 const METHODS: readonly ExchangeRequest["method"][] = ["GET", "POST", "PUT", "PATCH", "DELETE"];
@@ -76,8 +77,11 @@ async function answer(incoming: IncomingMessage, gone: AbortSignal, options: Pro
   // A watch that ends at once makes fabric8 repeat it without a WebSocket. After a 4xx it gives up, and a 503 costs it 20 s.
   if (incoming.headers.upgrade && isForWatch)
     return { status: 200, headers: { "content-type": "application/json" }, body: bodyOf(Buffer.alloc(0)) };
-  if (!method || incoming.headers.upgrade)
-    return refusal(405, "MethodNotAllowed", "stalewatch race does not pass on this request");
+  if (!method || incoming.headers.upgrade) {
+    const message = `${PROXY_NAME} does not pass on this request`;
+    if (method) options.onRefusal?.({ method, path }, message);
+    return refusal(405, "MethodNotAllowed", message);
+  }
   const body = await readBody(incoming, MAX_BODY_BYTES);
   return await options.upstream.exchange({
     method,

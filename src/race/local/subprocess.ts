@@ -1,14 +1,11 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { endsWithin, fileProblem, systemClock, withoutEscapes } from "../../runtime/base/index.ts";
-import { masked } from "../../monitor/findings/index.ts";
-import type { Started } from "../trial/index.ts";
+import { endsWithin, fileProblem, systemClock } from "../../runtime/base/index.ts";
+import type { LogLine, Started } from "../trial/index.ts";
 import { descendantsOf } from "./descendants.ts";
+import { Output } from "./output.ts";
 import type { Variables } from "./variables.ts";
 import { Watchdog } from "./watchdog.ts";
 
-const LOG_LINES = 20;
-const MAX_LINE_LENGTH = 1_000;
-const KEPT_CHARACTERS = 64 * 1_024;
 /** The pipes close after the exit, unless a process that has left the group holds them. */
 const LAST_OUTPUT_MS = 1_000;
 
@@ -17,13 +14,12 @@ export class Subprocess implements Started {
   end: Started["end"];
   readonly #child: ChildProcess | undefined;
   readonly #closed: Promise<void> = Promise.resolve();
-  readonly #secret: string;
   readonly #watchdog: Watchdog | undefined;
-  #output = "";
+  readonly #output: Output;
 
   /** `secret` never appears in the log. */
   constructor([program = "", ...args]: readonly string[], env: Variables, secret: string) {
-    this.#secret = secret;
+    this.#output = new Output(secret);
     try {
       this.#child = spawn(program, args, { env, stdio: ["ignore", "pipe", "pipe"], detached: true });
     } catch (error) {
@@ -33,9 +29,7 @@ export class Subprocess implements Started {
     }
     if (this.#child.pid !== undefined) this.#watchdog = Watchdog.forSession(this.#child.pid);
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
-      stream
-        ?.setEncoding("utf8")
-        .on("data", (text: string) => (this.#output = (this.#output + text).slice(-KEPT_CHARACTERS)));
+      stream?.setEncoding("utf8").on("data", (text: string) => this.#output.add(stream, text, systemClock.monotonic()));
     }
     this.#closed = new Promise((resolve) => this.#child?.once("close", () => resolve()));
     this.#child.once("error", (error) => this.#noteFailure(error));
@@ -48,13 +42,11 @@ export class Subprocess implements Started {
   }
 
   log(): readonly string[] {
-    const isCut = this.#output.length === KEPT_CHARACTERS;
-    const whole = isCut ? this.#output.slice(this.#output.indexOf("\n") + 1) : this.#output;
-    const lines = masked(withoutEscapes(whole).replaceAll(this.#secret, "***")).split(/\r?\n/).filter(Boolean);
-    // A stack trace of Go pushes its first line far up.
-    const panic = lines.findLastIndex((line) => /^(?:panic|fatal error): /.test(line));
-    const shown = panic >= 0 ? lines.slice(panic, panic + LOG_LINES) : lines.slice(-LOG_LINES);
-    return shown.map((line) => line.slice(0, MAX_LINE_LENGTH));
+    return this.#output.tail();
+  }
+
+  output(): readonly LogLine[] {
+    return this.#output.all();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -2,7 +2,7 @@
 import type { FactKind } from "./facts.ts";
 
 export interface RaceResult {
-  /** What a delay has changed in two runs, and in no run without one. */
+  /** What a delay has changed in two runs and in no run without one, or in four runs and rarely without one. */
   readonly races: readonly Race[];
   readonly delaySeconds: number;
   /** The resource types whose events were delayed, such as `jobs.batch`. */
@@ -14,6 +14,23 @@ export interface RaceResult {
   /** What a delay has changed only once. */
   readonly unconfirmed: readonly string[];
   readonly runs: number;
+  /** What the program has done without a delay, by resource type. */
+  readonly exercised: readonly Exercised[];
+  /** What the trial has left out, or has not compared. */
+  readonly notTried: readonly NotTried[];
+}
+
+/** How many objects of one type the program has written. */
+export interface Exercised {
+  readonly resource: string;
+  readonly created: number;
+  readonly changed: number;
+  readonly deleted: number;
+}
+
+export interface NotTried {
+  readonly what: string;
+  readonly reason: string;
 }
 
 export interface Race {
@@ -22,6 +39,8 @@ export interface Race {
   readonly differences: readonly RaceDifference[];
   /** What led to the first difference. */
   readonly timeline: readonly RaceMoment[];
+  /** The lines of the log that only the runs with this race have, near the write that is blamed. */
+  readonly evidence: readonly string[];
   readonly cures: readonly string[];
   /** The last lines of the program, if it has crashed. */
   readonly log: readonly string[];
@@ -29,6 +48,8 @@ export interface Race {
 
 export interface RaceDifference {
   readonly kind: FactKind;
+  /** The same in each trial, such as `created pods/web-*`. */
+  readonly title: string;
   readonly message: string;
   /** Null if the difference is about the program as a whole. */
   readonly resource: string | null;

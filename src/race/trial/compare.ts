@@ -1,4 +1,4 @@
-import type { Fact, FactKind } from "./facts.ts";
+import { type Fact, type FactKind, STATE_KINDS } from "./facts.ts";
 
 /** The facts of a run. One that has crashed or was stopped lacks its later steps. */
 export interface Outcome {
@@ -15,13 +15,19 @@ export interface Deviation {
   readonly fact: Fact;
   readonly expected: number;
   readonly actual: number;
+  /** A run without a delay has it too. */
+  readonly isDisputed: boolean;
 }
 
-/** A program that skips a state creates and deletes less, which is harmless. If that leaves something undone, another fact shows it. */
-const HARMFUL_IF_FEWER: ReadonlySet<FactKind> = new Set<FactKind>(["remains", "status"]);
+/** A state may still be corrected, and a write cannot be undone. */
+export function isState({ fact }: Deviation): boolean {
+  return fact.step !== undefined;
+}
 
 /** A busy machine delays watches too, so a bad race also makes the runs without a delay differ a little. */
 const BEYOND_NOISE = 2;
+/** Among this many runs without a delay, two exceptions are as rare as one among fewer. */
+const MANY_RUNS = 8;
 
 /** Compares runs with those without a delay. */
 export class Baseline {
@@ -51,16 +57,19 @@ export class Baseline {
     return [...all].flatMap(([key, example]): Deviation | [] => {
       if (example.step !== undefined && !finishedSteps.includes(example.step.position)) return [];
       const own = groups.get(key) ?? [];
-      const counts = this.#countsOf(key);
-      const expected = Math.max(...counts);
       const actual = own.length;
-      const isStable = Math.min(...counts) === expected;
-      const isFarMore = example.kind === "created" && Math.min(...counts) > 0 && actual > BEYOND_NOISE * expected;
-      if (actual > expected && (isStable || isFarMore))
-        return { key: `more ${key}`, fact: own[expected] as Fact, expected, actual };
-      const isLess = actual < expected && isStable && HARMFUL_IF_FEWER.has(example.kind);
-      return isLess ? { key: `less ${key}`, fact: { ...example, write: undefined }, expected, actual } : [];
+      const usual = usualCount(this.#countsOf(key), actual, example.kind);
+      if (!usual) return [];
+      const { expected, isDisputed } = usual;
+      if (actual > expected) return { key: `more ${key}`, fact: own[expected] as Fact, expected, actual, isDisputed };
+      // A program that skips a state creates and deletes less, which is harmless. If that leaves something undone, a state shows it.
+      const isLess = actual < expected && STATE_KINDS.has(example.kind);
+      return isLess ? { key: `less ${key}`, fact: { ...example, write: undefined }, expected, actual, isDisputed } : [];
     });
+  }
+
+  shows(outcome: Outcome, { key }: Deviation): boolean {
+    return this.deviationsOf(outcome).some((deviation) => deviation.key === key);
   }
 
   #all(): readonly (readonly [key: string, fact: Fact])[] {
@@ -80,6 +89,23 @@ export class Baseline {
       JSON.stringify([kind, resource, name, status, step?.position]),
     );
   }
+}
+
+/** Returns the count of the runs without a delay that `actual` can be compared with, if they agree well enough on one. */
+function usualCount(
+  counts: readonly number[],
+  actual: number,
+  kind: FactKind,
+): Pick<Deviation, "expected" | "isDisputed"> | undefined {
+  const least = Math.min(...counts);
+  const most = Math.max(...counts);
+  const isFarMore = kind === "created" && least > 0 && actual > BEYOND_NOISE * most;
+  if (least === most || isFarMore) return { expected: most, isDisputed: false };
+  // A race can also happen without a delay, but only rarely.
+  const median = counts.toSorted((a, b) => a - b)[counts.length >> 1] ?? most;
+  const exceptions = counts.filter((count) => count !== median).length;
+  const isRare = counts.length > 2 && exceptions <= (counts.length < MANY_RUNS ? 1 : 2);
+  return isRare ? { expected: median, isDisputed: true } : undefined;
 }
 
 function objectOf({ resource, name }: Fact): string {

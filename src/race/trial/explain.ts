@@ -1,31 +1,43 @@
 // Turns the deviations of a run into words: what differs, how it came about, and what helps.
 import { formatDuration } from "../../runtime/base/index.ts";
-import type { Race, RaceDifference, RaceMoment } from "./answer.ts";
+import type { Race, RaceDifference } from "./answer.ts";
 import type { Deviation } from "./compare.ts";
+import { curesFor } from "./cures.ts";
 import type { Fact, FactKind } from "./facts.ts";
+import type { Judgement } from "./judge.ts";
 import { MAX_CREATES } from "./limits.ts";
-import type { Delay, HeldEvent, Write } from "./recorder.ts";
-import type { RunRecord } from "./run.ts";
+import { linesOnlyIn } from "./log-evidence.ts";
+import type { Delay } from "./recorder.ts";
+import type { RunRecord } from "./run-record.ts";
+import type { GoLibrary } from "./setup.ts";
+import { findBlame, timelineOf } from "./timeline.ts";
 
 /** Causes before their consequences. */
 const ORDER: readonly FactKind[] = ["created", "deleted", "owner-first", "crashed", "status", "remains", "endless"];
-const MAX_HELD_EVENTS = 3;
 
-export function raceOf(deviations: readonly Deviation[], run: RunRecord, delay: Delay): Race {
+/** `usual` are the runs without a delay that do not have the race. */
+export function raceOf(
+  { delay, deviations, run, shownIn }: Extract<Judgement, { state: "race" }>,
+  usual: readonly RunRecord[],
+  goLibrary: GoLibrary | undefined,
+): Race {
   const sorted = deviations.toSorted((a, b) => ORDER.indexOf(a.fact.kind) - ORDER.indexOf(b.fact.kind));
-  const blamed = sorted.find(({ fact }) => fact.write)?.fact.write ?? lastWriteDuringDelay(run);
+  const blame = findBlame(sorted, run);
+  const [racyLogs = [], usualLogs = []] = [shownIn, usual].map((runs) => runs.map(({ output }) => output));
   return {
     delayed: delay.resource,
     differences: sorted.map((deviation) => differenceOf(deviation, run)),
-    timeline: blamed ? timelineOf(blamed, run) : [],
-    cures: curesFor(sorted, run, blamed),
+    timeline: blame ? timelineOf(blame, run) : [],
+    evidence: linesOnlyIn(racyLogs, usualLogs, blame?.write.sentAt ?? 0),
+    cures: curesFor(sorted, run, blame, goLibrary),
     log: run.problem?.kind === "ended" ? run.log : [],
   };
 }
 
 export function differenceOf({ fact, expected, actual }: Deviation, run: RunRecord): RaceDifference {
   const { kind, resource = null, name = null } = fact;
-  return { kind, message: messageOf(fact, expected, actual, run), resource, name, expected, actual };
+  const message = messageOf(fact, expected, actual, run);
+  return { kind, title: titleOf(fact), message, resource, name, expected, actual };
 }
 
 function messageOf(fact: Fact, expected: number, actual: number, { problem }: RunRecord): string {
@@ -57,96 +69,7 @@ function endOf(problem: RunRecord["problem"]): string {
 
 /** Such as `created pods/a-*`. */
 export function titleOf({ kind, resource, name, status }: Fact): string {
-  return [kind === "remains" ? "remaining" : kind, status, `${resource}/${name}`].filter(Boolean).join(" ");
-}
-
-/** The changes that had happened before the write, and that its cache lacked. Several watches may send the same one. */
-function unseenBy(write: Write, { held }: RunRecord): readonly HeldEvent[] {
-  const isOwnResult = ({ uid, version, arrivedAt }: HeldEvent): boolean =>
-    uid === write.uid && (version === write.version || arrivedAt >= write.sentAt);
-  const unseen = held.filter(
-    (event) => event.arrivedAt <= write.answeredAt && event.deliveredAt > write.sentAt && !isOwnResult(event),
-  );
-  return [...new Map(unseen.map((event) => [event.version, event])).values()];
-}
-
-function lastWriteDuringDelay(run: RunRecord): Write | undefined {
-  return run.writes.findLast((write) => write.actor === "program" && unseenBy(write, run).length > 0);
-}
-
-function causeOf(event: HeldEvent, { writes }: RunRecord): Write | undefined {
-  const isSame = ({ verb, version }: Write): boolean =>
-    version === event.version || (verb === "deleted" && event.verb === "deleted");
-  return writes.find((write) => write.uid === event.uid && isSame(write));
-}
-
-function timelineOf(blamed: Write, run: RunRecord): readonly RaceMoment[] {
-  const all = unseenBy(blamed, run);
-  const own = all.filter((event) => causeOf(event, run)?.actor === "program");
-  const unseen = (own.length > 0 ? own : all).slice(0, MAX_HELD_EVENTS);
-  const [first] = unseen;
-  const before = unseen.map((event) => {
-    const cause = causeOf(event, run);
-    const text = cause ? `the ${cause.actor} ${deedOf(cause)}` : `the cluster ${deedOf(event)}`;
-    return { at: Math.min(cause?.sentAt ?? event.arrivedAt, blamed.sentAt), text };
-  });
-  const lacking = first ? `with ${unseen.length > 1 ? "those" : "that"} not yet delivered, ` : "";
-  const after = first ? [{ at: first.deliveredAt, text: `the watch delivered ${first.resource}/${first.name}` }] : [];
-  const moments = [...before, { at: blamed.sentAt, text: `${lacking}the program ${deedOf(blamed)}` }, ...after];
-  const startAt = Math.min(...moments.map(({ at }) => at));
-  return moments.map(({ at, text }) => ({ seconds: Math.round(at - startAt) / 1_000, text }));
-}
-
-function deedOf({ verb, resource, name }: Pick<Write, "verb" | "resource" | "name">): string {
-  return `${verb} ${resource}/${name}`;
-}
-
-const LIVE_READ =
-  "Before an action that cannot be repeated or undone, read the objects from the API server instead of the cache.";
-
-const GO_CURES: readonly string[] = [
-  "With controller-runtime 0.25, let reads wait for the program's own writes. Add to ctrl.Options: Client: client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: new(true)}}",
-  "That option is experimental. It does not help if the cache has a list of several namespaces, or if a type is written and read in different forms: typed, unstructured or metadata only.",
-  "With client-go 0.36 alone, keep a consistency store: remember the resourceVersion of each write, and requeue until LastStoreSyncResourceVersion() of that cache has reached it.",
-];
-
-/** By the User-Agent. The first match counts. */
-const FRAMEWORK_CURES: readonly (readonly [agent: RegExp, cures: readonly string[]])[] = [
-  // The default of client-go begins with the name of the program, which may be that of any other framework.
-  [/ \(\w+\/\w+\) kubernetes\//, GO_CURES],
-  [
-    /^stalewatch(?:\/|$)/,
-    [
-      "Turn the gate of the controller on, which is its default, and send each write through `write`: see docs/consistency.md.",
-    ],
-  ],
-  [/^kopf\//, ["With kopf, an index is a cache: it may lack what a handler has just written, even to a status."]],
-  [
-    /^fabric8-kubernetes-client\//,
-    [
-      "With the Java Operator SDK, manage the children as dependent resources, whose cache includes what the program has created or changed.",
-    ],
-  ],
-  // kube-rs sends none.
-  [/^(?:kubernetes-client-\w+|Kubernetes Java Client|OpenAPI-Generator|python[\w-]*|node|undici|)(?:\/|$)/i, []],
-  // Many programs in Go choose their own.
-  [/./, GO_CURES],
-];
-
-export function curesOfFramework(userAgent: string): readonly string[] {
-  return FRAMEWORK_CURES.find(([agent]) => agent.test(userAgent))?.[1] ?? [];
-}
-
-/** Waiting for its own writes does not help a program that lacks the change of another. */
-function curesFor(deviations: readonly Deviation[], run: RunRecord, blamed: Write | undefined): readonly string[] {
-  const unseen = blamed ? unseenBy(blamed, run) : [];
-  const isForeign = unseen.length > 0 && unseen.every((event) => causeOf(event, run)?.actor !== "program");
-  const ofFramework = isForeign ? [] : curesOfFramework(run.userAgent ?? "");
-  const isDuplicate = deviations.some(
-    ({ fact, expected }) => fact.kind === "created" && expected > 0 && fact.name?.endsWith("*"),
-  );
-  const fixedName = "Give each child a fixed name, so that the API server refuses a second one.";
-  return [...ofFramework, ...(isDuplicate ? [fixedName] : []), LIVE_READ];
+  return [kind === "remains" ? "remaining" : kind, status, resource && `${resource}/${name}`].filter(Boolean).join(" ");
 }
 
 export function describeDelay({ resource, ms }: Delay): string {

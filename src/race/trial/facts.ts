@@ -12,6 +12,8 @@ import { isSimulated } from "./simulation.ts";
  */
 export type FactKind = "created" | "deleted" | "remains" | "status" | "owner-first" | "crashed" | "endless";
 
+export const STATE_KINDS: ReadonlySet<FactKind> = new Set<FactKind>(["remains", "status"]);
+
 /** A part of the scenario. Two samples may have the same name. */
 export interface Step {
   readonly position: number;

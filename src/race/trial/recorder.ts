@@ -12,6 +12,7 @@ import { fieldsAt, isObject, isSuccess, jsonIn, MAX_BODY_BYTES } from "./api.ts"
 import { MAX_CREATES } from "./limits.ts";
 import type { Mirror } from "./mirror.ts";
 import { type ApiPath, isWatch, parsePath, typeName } from "./paths.ts";
+import { Refusals } from "./refusals.ts";
 import { bodyOf, delayed, EventReader } from "./streams.ts";
 
 /** The events of one resource type arrive this much later. */
@@ -36,8 +37,8 @@ export interface Write {
   readonly answeredAt: number;
 }
 
-/** An event that was held back. */
-export interface HeldEvent extends Pick<Write, "verb" | "resource" | "name" | "uid" | "version"> {
+/** A change that a watch of the program has delivered. */
+export interface WatchEvent extends Pick<Write, "verb" | "resource" | "name" | "uid" | "version"> {
   readonly arrivedAt: number;
   readonly deliveredAt: number;
 }
@@ -55,11 +56,12 @@ const EVENT_VERBS: Readonly<Record<string, Write["verb"]>> = {
 /** Passes the requests of one run to the API server. Notes the writes, and delays the program's watches of one type. */
 export class Recorder {
   readonly writes: Write[] = [];
-  readonly held: HeldEvent[] = [];
+  readonly events: WatchEvent[] = [];
+  readonly refusals: Refusals = new Refusals();
   /** The types that the program watches, and whether a watch has sent a change since `noteChangesFromNow`. */
   readonly watched: Map<string, boolean> = new Map();
-  /** Undefined until the program sends a request. */
-  userAgent: string | undefined;
+  /** Those of the program's first request. */
+  headers: ExchangeRequest["headers"] | undefined;
   /** When the program last began to watch a further type. */
   lastWatchAt = 0;
   writesInProgress = 0;
@@ -101,7 +103,18 @@ export class Recorder {
   }
 
   async #exchange(actor: Actor, original: ExchangeRequest): Promise<ExchangeResponse> {
-    if (actor === "program") this.userAgent ??= original.headers["user-agent"] ?? "";
+    if (actor !== "program") return await this.#pass(actor, original);
+    this.headers ??= original.headers;
+    // The trial must be able to read why a write is refused.
+    const request = original.method === "GET" ? original : inJson(original);
+    const response = await this.#pass(actor, request);
+    if (response.status < 400) return response;
+    const bytes = await readBody(response.body, MAX_BODY_BYTES);
+    this.refusals.add(request, response.status, jsonIn(bytes));
+    return { ...response, body: bodyOf(bytes) };
+  }
+
+  async #pass(actor: Actor, original: ExchangeRequest): Promise<ExchangeResponse> {
     const signal = original.signal ? AbortSignal.any([original.signal, this.#signal]) : this.#signal;
     const request = { ...original, signal };
     const path = parsePath(request.path);
@@ -131,10 +144,9 @@ export class Recorder {
     const verb = EVENT_VERBS[String(type)];
     if (verb === undefined || !isObject(object)) return;
     this.watched.set(resource, true);
-    if (delayMs === 0) return;
     const { name, uid, resourceVersion: version } = object.metadata;
     const arrivedAt = this.#clock.monotonic();
-    this.held.push({ verb, resource, name, uid, version, arrivedAt, deliveredAt: arrivedAt + delayMs });
+    this.events.push({ verb, resource, name, uid, version, arrivedAt, deliveredAt: arrivedAt + delayMs });
   }
 
   async #write(actor: Actor, request: ExchangeRequest, path: ApiPath): Promise<ExchangeResponse> {

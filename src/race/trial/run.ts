@@ -1,138 +1,112 @@
-import { pause, sleep } from "../../runtime/base/index.ts";
+import { formatDuration } from "../../runtime/base/index.ts";
 import { Api } from "./api.ts";
 import type { Outcome } from "./compare.ts";
-import { deedsOf, type Fact, type History, ownersThatWentFirst, type ShortLife, stateOf, type Step } from "./facts.ts";
-import {
-  MAX_CREATES,
-  NO_REQUEST_MS,
-  type Problem,
-  ProgramProblem,
-  scenarioFailed,
-  START_MS,
-  STEP_MS,
-} from "./limits.ts";
+import { deedsOf, type Fact, type History, ownersThatWentFirst, stateOf, type Step } from "./facts.ts";
+import { withLeaseNamespaces } from "./lease-namespaces.ts";
+import { FIRST_PATIENCE_MS, LAST_PATIENCE_MS, type Problem, ProgramProblem } from "./limits.ts";
 import { Mirror } from "./mirror.ts";
-import { typeName } from "./paths.ts";
-import { type Delay, Recorder, type Write } from "./recorder.ts";
-import { type Applied, Samples } from "./samples.ts";
-import type { Started, TrialCluster, TrialSetup } from "./setup.ts";
+import { Pace, POLL_MS } from "./pace.ts";
+import { Recorder, type Write } from "./recorder.ts";
+import { hasTriedToCreate, type RunPlan, type RunRecord } from "./run-record.ts";
+import { Samples } from "./samples.ts";
+import { Scenario } from "./scenario.ts";
+import type { TrialCluster, TrialSetup } from "./setup.ts";
 import { simulate } from "./simulation.ts";
 
-export interface RunPlan {
-  readonly delay?: Delay;
-  /** For each step, so that a program that polls gets as far as in another run. */
-  readonly leastDurations?: readonly number[];
-  /** How long a step continues without the delay while it `isBehind`: after a conflict, a correct program may try again only much later. */
-  readonly patience?: { readonly ms: number; readonly isBehind: (outcome: Outcome) => boolean };
+/** What a run learns from the earlier ones. */
+export interface RunConditions {
+  readonly slowness: number;
+  /** 2 after a run in which the program did not start. */
+  readonly attempt: number;
+  /** The first create may come on a timer. False once a run has waited for it in vain. */
+  readonly awaitsCreate: boolean;
+  /** Returns how long a step waits for the program to correct this outcome. */
+  readonly patienceFor: (outcome: Outcome) => number;
+  readonly onWait: (description: string) => void;
 }
 
-export interface RunRecord extends Outcome, Pick<Recorder, "writes" | "held" | "watched" | "userAgent"> {
-  readonly durations: readonly number[];
-  /** Why the run has ended early. */
-  readonly problem: Problem | undefined;
-  readonly log: readonly string[];
-  readonly lacks: string | undefined;
-}
-
-const POLL_MS = 200;
-/** A step ends when nothing has changed for this long. */
-const QUIET_MS = 2_000;
-/** A step that lasts longer than this, and than twenty times the delay, continues without the delay. */
-const LIFT_AFTER_MS = 20_000;
-/** The program has started when it has begun no further watch for this long. */
-const WATCHES_MS = 1_000;
 /** Some programs take long from their first watch to their first reconcile. */
 const FIRST_WRITE_MS = 15_000;
-/** After a write, a healthy cache has it by then. */
-const TOUCH_MS = 200;
-/** In each step. A program may answer each touch with a new object. */
-const MAX_TOUCHES = 5;
 
 /** Runs the program and the scenario once, in a new cluster or namespace. */
-export async function runOnce(setup: TrialSetup, plan: RunPlan): Promise<RunRecord> {
+export async function runOnce(setup: TrialSetup, plan: RunPlan, conditions: RunConditions): Promise<RunRecord> {
   await using cluster = await setup.openCluster();
-  using run = new Run(setup, plan, cluster);
+  using run = new Run(setup, plan, conditions, cluster);
   return await run.play();
 }
 
 class Run implements Disposable {
   readonly #setup: TrialSetup;
   readonly #plan: RunPlan;
+  readonly #conditions: RunConditions;
   readonly #cluster: TrialCluster;
   readonly #stop: AbortController = new AbortController();
-  readonly #signal: AbortSignal;
   readonly #mirror: Mirror;
   readonly #recorder: Recorder;
-  readonly #samples: Samples;
+  readonly #pace: Pace;
+  readonly #scenario: Scenario;
   readonly #states: Fact[] = [];
   readonly #finishedSteps: number[] = [];
   readonly #durations: number[] = [];
-  readonly #shortLives: ShortLife[] = [];
-  #program: Started | undefined;
-  /** When the program has seen the last change. */
-  #activeUntil = 0;
-  #patienceMs: number;
-  #touchesLeft = 0;
-  #isTouchDue = false;
+  #waitedMs = 0;
+  /** What has stayed wrong for this long in one step would use up the time of each later one. */
+  #waitedInVainMs = 0;
 
-  constructor(setup: TrialSetup, plan: RunPlan, cluster: TrialCluster) {
+  constructor(ofTrial: TrialSetup, plan: RunPlan, conditions: RunConditions, cluster: TrialCluster) {
+    const signal = AbortSignal.any([ofTrial.signal, this.#stop.signal]);
+    const setup = { ...ofTrial, signal };
     const { clock } = setup;
-    const signal = AbortSignal.any([setup.signal, this.#stop.signal]);
+    const { namespace, isShared } = cluster;
     const api = new Api(cluster.transport, clock, signal);
+    const mirror = new Mirror(api, isShared ? namespace : undefined, signal);
+    const upstream = isShared ? cluster.transport : withLeaseNamespaces(api);
+    const recorder = new Recorder(upstream, mirror, plan.purpose === "delayed" ? plan.delay : undefined, clock, signal);
+    const samples = new Samples(new Api(recorder.transportFor("scenario"), clock, signal), cluster, setup.note);
+    const pace = new Pace(setup, mirror, recorder, conditions.slowness);
+    if (!isShared) simulate(api, mirror, clock, signal);
     this.#setup = setup;
     this.#plan = plan;
+    this.#conditions = conditions;
     this.#cluster = cluster;
-    this.#signal = signal;
-    this.#patienceMs = plan.patience?.ms ?? 0;
-    this.#mirror = new Mirror(api, cluster.isShared ? cluster.namespace : undefined, signal);
-    this.#recorder = new Recorder(cluster.transport, this.#mirror, plan.delay, clock, signal);
-    this.#samples = new Samples(new Api(this.#recorder.transportFor("scenario"), clock, signal), cluster);
-    if (!cluster.isShared) simulate(api, this.#mirror, clock, signal);
-    const written = new Set<string>();
-    this.#mirror.onChange(({ type, object }) => {
-      if (written.has(object.metadata.uid)) this.#noteChange(typeName(type));
-    });
-    this.#recorder.onWrite((write) => {
-      if (!written.has(write.uid)) this.#noteChange(write.resource);
-      written.add(write.uid);
-      if (write.actor === "program" && write.verb !== "changed") this.#touchSoon();
-    });
+    this.#mirror = mirror;
+    this.#recorder = recorder;
+    this.#pace = pace;
+    this.#scenario = new Scenario({ setup, namespace, mirror, recorder, samples, pace, step: this.#step.bind(this) });
   }
 
   async play(): Promise<RunRecord> {
-    const { writes, held, watched } = this.#recorder;
-    const { namespace } = this.#cluster;
+    const recorder = this.#recorder;
     await using program = await this.#setup.startProgram({
-      transport: this.#recorder.transportFor("program"),
-      namespace,
+      transport: recorder.transportFor("program"),
+      namespace: this.#cluster.namespace,
+      onRefusal: (request, message) => recorder.refusals.add({ ...request, headers: {} }, 405, { message }),
     });
-    this.#program = program;
+    this.#pace.program = program;
     // A program may wait for its requests before it ends.
     using _requests = { [Symbol.dispose]: (): void => this.#stop.abort() };
-    let problem: Problem | undefined;
-    try {
-      await this.#awaitStart();
-      await this.#playScenario();
-    } catch (error) {
-      if (!(error instanceof ProgramProblem)) throw error;
-      problem = error.problem;
-    }
+    const problem = await this.#playToEnd();
     const { facts, finishedSteps } = this.#outcome([]);
-    const write = writes.findLast(({ actor }) => actor === "program");
-    const ofProblem: readonly Fact[] = problem
-      ? [{ kind: problem.kind === "ended" ? "crashed" : "endless", write }]
-      : [];
+    const write = this.#writesOfProgram().at(-1);
+    const ofProblem: Fact[] = problem ? [{ kind: problem.kind === "ended" ? "crashed" : "endless", write }] : [];
+    const log = program.log();
     return {
+      plan: this.#plan,
       facts: [...facts, ...ofProblem],
       finishedSteps,
-      writes: [...writes],
-      held,
-      watched,
-      userAgent: this.#recorder.userAgent,
+      writes: [...recorder.writes],
+      events: [...recorder.events],
+      refusals: recorder.refusals.all,
+      watched: new Map(recorder.watched),
+      headers: recorder.headers,
+      startMs: this.#pace.startMs,
       durations: this.#durations,
+      waitedMs: this.#waitedMs,
+      notTried: this.#scenario.notTried,
       problem,
-      log: program.log(),
-      lacks: this.#cluster.lacks?.(program.log()),
+      log,
+      output: program.output(),
+      isEmbedded: this.#cluster.lacks !== undefined,
+      lacks: this.#cluster.lacks?.(log),
     };
   }
 
@@ -140,141 +114,71 @@ class Run implements Disposable {
     this.#stop.abort();
   }
 
-  async #awaitStart(): Promise<void> {
-    const recorder = this.#recorder;
-    if (!(await this.#until(() => recorder.userAgent !== undefined, NO_REQUEST_MS)))
-      throw new ProgramProblem({ kind: "silent" });
-    // A watch that starts with the list is late too.
-    const waitMs = Math.max(WATCHES_MS, this.#plan.delay?.ms ?? 0);
-    const hasStarted = (): boolean => recorder.watched.size > 0 && this.#now() - recorder.lastWatchAt >= waitMs;
-    if (!(await this.#until(hasStarted, START_MS + waitMs))) throw new ProgramProblem({ kind: "unwatched" });
-    recorder.noteChangesFromNow();
-  }
-
-  async #playScenario(): Promise<void> {
-    const { samples, startScenario } = this.#setup;
-    for (const [index, sample] of samples.entries()) {
-      const isLast = index === samples.length - 1 && !startScenario;
-      await this.#step(sample.name, () => this.#samples.apply(sample), isLast);
+  async #playToEnd(): Promise<Problem | undefined> {
+    try {
+      await this.#pace.awaitStart(this.#conditions.attempt);
+      await this.#scenario.play();
+    } catch (error) {
+      if (error instanceof ProgramProblem) return error.problem;
+      throw error;
     }
-    if (startScenario) await this.#step("the scenario", () => this.#runScenario(startScenario), true);
-    else await this.#cutLivesShort();
-    const deleted = this.#samples.applied.filter(({ type }) => type.kind !== "Namespace").toReversed();
-    if (deleted.length === 0) return;
-    await this.#step("the deletion", () => this.#delete(deleted));
+    // With a delay, the states show what the program has failed to do.
+    return this.#plan.purpose !== "delayed" && this.#writesOfProgram().length === 0 ? { kind: "idle" } : undefined;
   }
 
-  /** Objects with a finalizer go first and one by one, because their cleanup may need the others, such as a Secret. */
-  async #delete(objects: readonly Applied[]): Promise<void> {
-    const guarded = objects.filter((applied) => this.#hadFinalizer(applied));
-    for (const applied of guarded) {
-      await this.#samples.delete(applied);
-      await this.#settle();
-    }
-    for (const applied of objects) if (!guarded.includes(applied)) await this.#samples.delete(applied);
-  }
-
-  #hadFinalizer({ uid }: Applied): boolean {
-    return this.#mirror.lives.get(uid)?.hadFinalizer === true;
-  }
-
-  async #runScenario(start: NonNullable<TrialSetup["startScenario"]>): Promise<void> {
-    await using scenario = await start({
-      transport: this.#recorder.transportFor("scenario"),
-      namespace: this.#cluster.namespace,
-    });
-    await this.#until(() => scenario.end !== undefined, 10 * STEP_MS);
-    if (!scenario.end?.isSuccess) throw new ProgramProblem(scenarioFailed(scenario));
-  }
-
-  /** A finalizer goes too early only if its object is deleted while the cache lacks a child. */
-  async #cutLivesShort(): Promise<void> {
-    const { writes } = this.#recorder;
-    const guarded = this.#samples.applied.filter((applied) => this.#hadFinalizer(applied));
-    for (const [original] of Map.groupBy(guarded, ({ type }) => type.kind).values()) {
-      const from = writes.length;
-      const copying = this.#samples.copy(original as Applied);
-      let deletion: Promise<void> | undefined;
-      const remove = (): Promise<void> => (deletion ??= copying.then((copy) => copy && this.#samples.delete(copy)));
-      this.#recorder.onWrite(({ actor, verb }: Write) =>
-        actor === "program" && verb === "created" && !deletion ? this.#awaitHealthyCache().then(remove) : undefined,
-      );
-      const copy = await copying;
-      await this.#settle();
-      if (!deletion) await remove().then(() => this.#settle());
-      this.#shortLives.push({ owner: copy?.uid ?? "", from, to: writes.length });
-    }
-  }
-
-  async #step(name: string, change: () => Promise<void>, needsWrite = false): Promise<void> {
+  async #step(name: string, change: () => Promise<void>, completesSamples = false): Promise<void> {
+    const pace = this.#pace;
     const step = { position: this.#finishedSteps.length, name };
-    const startedAt = this.#now();
-    const { leastDurations = [], patience } = this.#plan;
-    this.#touchesLeft = this.#setup.startScenario ? 0 : MAX_TOUCHES;
+    const changedAt = pace.now();
     await change();
-    if (needsWrite)
-      await this.#until(() => this.#recorder.writes.some(({ actor }) => actor === "program"), FIRST_WRITE_MS);
-    await this.#settle(startedAt + (leastDurations[this.#durations.length] ?? 0));
-    const hasCaughtUp = (): boolean => !patience?.isBehind(this.#outcome([step]));
-    if (!hasCaughtUp()) {
-      this.#recorder.isDelayLifted = true;
-      // What stays behind in one step would use up the time of each later one.
-      if (!(await this.#until(hasCaughtUp, this.#patienceMs, 5 * POLL_MS))) this.#patienceMs = 0;
-      await this.#settle();
-    }
-    this.#touchesLeft = 0;
-    this.#recorder.isDelayLifted = false;
+    const firstCreateAt = completesSamples ? await this.#awaitWork() : undefined;
+    // The wait for a timer differs between runs, and must not make the next one longer.
+    const startedAt = Math.max(changedAt, firstCreateAt ?? 0);
+    await pace.settle(startedAt + (this.#plan.leastDurations?.[step.position] ?? 0));
+    await this.#awaitCorrection(step);
     this.#states.push(...stateOf(this.#history(), step));
     this.#finishedSteps.push(step.position);
-    this.#durations.push(this.#now() - startedAt);
+    this.#durations.push(pace.now() - startedAt);
   }
 
-  /** Waits until the writes stop. What is wrong only while events are late ends with the delay, and is not a race. */
-  async #settle(notBefore = 0): Promise<void> {
-    const delayMs = this.#plan.delay?.ms ?? 0;
-    const quietFrom = this.#now();
-    const isQuiet = (): boolean =>
-      this.#recorder.writesInProgress === 0 &&
-      this.#now() >= Math.max(notBefore, quietFrom + POLL_MS, this.#activeUntil + QUIET_MS);
-    if (await this.#until(isQuiet, Math.max(notBefore - quietFrom, LIFT_AFTER_MS, 20 * delayMs))) return;
-    const wasLifted = this.#recorder.isDelayLifted;
-    this.#recorder.isDelayLifted = true;
-    if (!(await this.#until(isQuiet, STEP_MS))) throw new ProgramProblem({ kind: "restless" });
-    this.#recorder.isDelayLifted = wasLifted;
-  }
-
-  /** Returns false after `limitMs`. Throws if the run cannot continue. */
-  async #until(isDone: () => boolean, limitMs: number, everyMs: number = POLL_MS): Promise<boolean> {
-    const deadline = this.#now() + limitMs;
-    for (; ; await sleep(this.#setup.clock, everyMs, this.#signal)) {
-      const end = this.#program?.end;
-      if (this.#mirror.failure !== undefined) throw this.#mirror.failure;
-      if (end) throw new ProgramProblem({ kind: "ended", text: end.text });
-      if (this.#recorder.creates >= MAX_CREATES) throw new ProgramProblem({ kind: "prolific" });
-      if (isDone()) return true;
-      if (this.#now() >= deadline) return false;
+  /** Returns the time of the program's first create, or the end of the wait for it. */
+  async #awaitWork(): Promise<number | undefined> {
+    const pace = this.#pace;
+    const hasTried = (): boolean =>
+      hasTriedToCreate({ writes: this.#recorder.writes, refusals: this.#recorder.refusals.all });
+    await pace.until(() => this.#writesOfProgram().length > 0 || hasTried(), pace.slowness * FIRST_WRITE_MS);
+    if (!this.#conditions.awaitsCreate) return undefined;
+    if (!hasTried()) await pace.settle();
+    if (!hasTried()) {
+      this.#conditions.onWait(
+        `nothing is created yet, so waiting up to ${formatDuration(LAST_PATIENCE_MS)} for a timer`,
+      );
+      await pace.until(hasTried, LAST_PATIENCE_MS);
     }
+    return this.#writesOfProgram().find(({ verb }) => verb === "created")?.sentAt ?? pace.now();
   }
 
-  /** Most races need a second reconcile while the cache lacks the write of the first. Runs without a delay get the same touches. */
-  #touchSoon(): void {
-    if (this.#isTouchDue || this.#touchesLeft === 0) return;
-    this.#isTouchDue = true;
-    this.#touchesLeft--;
-    const touch = async (): Promise<void> => {
-      if (await this.#awaitHealthyCache()) await this.#samples.touch();
-      this.#isTouchDue = false;
-    };
-    touch().catch((error: unknown) => (this.#mirror.failure ??= error));
+  /** Ends the delay while the state differs from that of the baseline. */
+  async #awaitCorrection(step: Step): Promise<void> {
+    const pace = this.#pace;
+    const patienceMs = (): number => this.#conditions.patienceFor(this.#outcome([step]));
+    const limitMs = patienceMs();
+    if (limitMs > 0) {
+      const from = pace.now();
+      this.#recorder.isDelayLifted = true;
+      if (limitMs > Math.max(FIRST_PATIENCE_MS, this.#waitedInVainMs))
+        this.#conditions.onWait(`a state differs, so waiting up to ${formatDuration(limitMs)} for a retry`);
+      const isOver = (): boolean => patienceMs() <= Math.max(pace.now() - from, this.#waitedInVainMs);
+      await pace.until(isOver, LAST_PATIENCE_MS, 5 * POLL_MS);
+      this.#waitedMs = Math.max(this.#waitedMs, pace.now() - from);
+      this.#waitedInVainMs = Math.max(this.#waitedInVainMs, patienceMs());
+      await pace.settle();
+    }
+    this.#recorder.isDelayLifted = false;
   }
 
-  /** Any sooner, a race would show without a delay too, and be set aside. Returns false if the run has ended. */
-  #awaitHealthyCache(): Promise<boolean> {
-    return pause(this.#setup.clock, Math.min(TOUCH_MS, this.#setup.delayMs / 2), this.#signal);
-  }
-
-  #noteChange(resource: string): void {
-    this.#activeUntil = Math.max(this.#activeUntil, this.#now() + this.#recorder.delayOf(resource));
+  #writesOfProgram(): readonly Write[] {
+    return this.#recorder.writes.filter(({ actor }) => actor === "program");
   }
 
   /** `openSteps` count as finished now. */
@@ -289,10 +193,6 @@ class Run implements Disposable {
 
   #history(): History {
     const { namespace } = this.#cluster;
-    return { mirror: this.#mirror, writes: this.#recorder.writes, shortLives: this.#shortLives, namespace };
-  }
-
-  #now(): number {
-    return this.#setup.clock.monotonic();
+    return { mirror: this.#mirror, writes: this.#recorder.writes, shortLives: this.#scenario.shortLives, namespace };
   }
 }

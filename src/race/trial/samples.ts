@@ -12,7 +12,6 @@ export interface Applied {
 }
 
 const TOUCH_ANNOTATION = "stalewatch.dev/touched";
-const COPY_SUFFIX = "-brief";
 
 /** Applies, touches and deletes the objects of the samples. */
 export class Samples {
@@ -51,13 +50,13 @@ export class Samples {
     await Promise.all(owners.map(({ path }) => this.#api.send("PATCH", path, patch)));
   }
 
-  /** Returns undefined if the API server refuses a second one. */
-  async copy({ type, draft }: Applied): Promise<Applied | undefined> {
+  /** Creates a second object with the suffix after its name. */
+  async copy({ type, draft }: Applied, suffix: string): Promise<Applied | { readonly refusal: string }> {
     const metadata = fieldsAt(draft, "metadata");
     const { name, namespace } = metadata as { name?: string; namespace?: string };
-    const copy = { ...draft, metadata: { ...metadata, name: name && `${name}${COPY_SUFFIX}` } };
-    const { body } = await this.#api.send("POST", pathOf(type, namespace), copy);
-    return isObject(body) ? appliedOf(type, copy, body) : undefined;
+    const copy = { ...draft, metadata: { ...metadata, name: name && `${name}${suffix}` } };
+    const answer = await this.#api.send("POST", pathOf(type, namespace), copy);
+    return isObject(answer.body) ? appliedOf(type, copy, answer.body) : { refusal: problemOf(answer) };
   }
 
   async delete({ path }: Applied): Promise<void> {

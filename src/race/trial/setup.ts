@@ -1,5 +1,5 @@
 // The parts of a trial that its caller provides.
-import type { Clock, Json, Transport } from "../../runtime/base/index.ts";
+import type { Clock, ExchangeRequest, Json, Transport } from "../../runtime/base/index.ts";
 
 /** The cluster of one run, with the custom resource types installed. */
 export interface TrialCluster extends AsyncDisposable {
@@ -16,6 +16,14 @@ export interface TrialCluster extends AsyncDisposable {
 export interface Access {
   readonly transport: Transport;
   readonly namespace: string;
+  /** Gets each request that cannot be passed to the transport, such as an `exec`. */
+  readonly onRefusal?: (request: Pick<ExchangeRequest, "method" | "path">, message: string) => void;
+}
+
+/** `at` is the monotonic time at which the line was read. */
+export interface LogLine {
+  readonly at: number;
+  readonly text: string;
 }
 
 /** The program or the scenario, after it has started. Disposing stops it. */
@@ -24,6 +32,8 @@ export interface Started extends AsyncDisposable {
   readonly end: { readonly isSuccess: boolean; readonly text: string } | undefined;
   /** The last lines, without credentials. */
   log(): readonly string[];
+  /** All lines that were kept, without credentials. */
+  output(): readonly LogLine[];
 }
 
 /** The objects of one file. */
@@ -34,6 +44,9 @@ export interface Sample {
   readonly isUnlisted?: boolean;
 }
 
+/** `client-go` stands for a program without a manager of controller-runtime. */
+export type GoLibrary = "controller-runtime" | "client-go";
+
 export interface TrialSetup {
   readonly openCluster: () => Promise<TrialCluster>;
   readonly startProgram: (access: Access) => Promise<Started>;
@@ -43,8 +56,15 @@ export interface TrialSetup {
   readonly delayMs: number;
   /** Such as `jobs` or `jobs.batch`. Defaults to each type that the program watches. */
   readonly resource?: string | undefined;
+  /** How long nothing must change for a step to end. Defaults to 2 seconds, or more if the program starts slowly. */
+  readonly settleMs?: number | undefined;
+  /** What the file of the program shows that it is built with. */
+  readonly goLibrary?: GoLibrary | undefined;
+  /** Gets each remark once. */
+  readonly note?: ((message: string) => void) | undefined;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
 
 export const DEFAULT_DELAY_MS = 1_000;
+export const DEFAULT_SETTLE_MS = 2_000;

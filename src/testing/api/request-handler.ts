@@ -99,7 +99,8 @@ async function answerOther(
   const aggregated =
     request.method === "GET" && discoverAggregated(backend.resources, pathname, request.headers["accept"]);
   if (aggregated) return aggregatedResponse(aggregated, request);
-  const found = request.method === "GET" ? discover(backend.resources, pathname) : undefined;
+  // The client for Python ends these paths with a slash.
+  const found = request.method === "GET" ? discover(backend.resources, pathname.replace(/\/$/, "")) : undefined;
   if (typeof found === "string") return text(200, found);
   if (found) return json(200, found);
   if (path && hasVersion(backend.resources, path)) throw noSuchResource();

@@ -62,7 +62,7 @@ export function describeControllerRuntime(...races: readonly Race[]): void {
       const twin = [...faulty, "--read-your-writes"];
       const cures = await expectRaceOnlyIn(faulty, twin, race, [JOBS, PRIORITY_CLASSES, TASKS]);
 
-      expect(frameworksOf(cures)).toEqual(["controller-runtime 0.25", "client-go 0.36 alone"]);
+      expect(frameworksOf(cures)).toEqual(["controller-runtime 0.25"]);
       const [, printed] = /: (Client: .*)$/.exec(cures[0] ?? "") ?? [];
       expect(readFileSync(GO_SOURCE, "utf8")).toContain(`return ctrl.Options{\n\t\t${printed},\n\t}`);
 

@@ -1,0 +1,46 @@
+// Keeps the log and the writes of each run in the folder of --artifacts.
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileProblem, oneLine, StalewatchError } from "../../runtime/base/index.ts";
+import { masked } from "../../monitor/findings/index.ts";
+import type { RunRecord } from "../trial/index.ts";
+
+const FILE_OF_RUN = /^run-\d+\.(?:log|writes\.jsonl)$/;
+
+/** Removes the runs of an earlier trial, which would look like runs of this one. Throws `RACE_ARTIFACTS`. */
+export function prepareArtifacts(folder: string): void {
+  writeTo(folder, () => {
+    mkdirSync(folder, { recursive: true });
+    for (const name of readdirSync(folder)) if (FILE_OF_RUN.test(name)) rmSync(join(folder, name));
+  });
+}
+
+/** The times in both files are seconds since the first entry of either. The writes have no content of an object. */
+export function saveRun(folder: string, run: RunRecord, number: number, description: string): void {
+  const startAt = Math.min(run.output[0]?.at ?? Infinity, run.writes[0]?.sentAt ?? Infinity);
+  const secondsAt = (at: number): number => Math.round(at - startAt) / 1_000;
+  const log = run.output.map(({ at, text }) => `${secondsAt(at).toFixed(3).padStart(8)}s ${text}`);
+  const writes = run.writes.map(({ sentAt, actor, verb, resource, name, version }) =>
+    JSON.stringify({ seconds: secondsAt(sentAt), actor, verb, resource, name, resourceVersion: version }),
+  );
+  const refusals = run.refusals.map(({ request, status, count, message }) =>
+    JSON.stringify({ actor: "program", verb: "refused", request, status, count, message: masked(message) }),
+  );
+  const save = (ending: string, lines: readonly string[]): void => {
+    const path = join(folder, `run-${String(number).padStart(2, "0")}.${ending}`);
+    writeFileSync(path, lines.map((line) => `${line}\n`).join(""), { mode: 0o600 });
+  };
+  writeTo(folder, () => {
+    save("log", [`# run ${number}: ${description}`, ...log]);
+    save("writes.jsonl", [...writes, ...refusals]);
+  });
+}
+
+function writeTo(folder: string, write: () => void): void {
+  try {
+    write();
+  } catch (error) {
+    const message = `--artifacts: cannot write to ${oneLine(folder)}: ${fileProblem(error)}`;
+    throw new StalewatchError("RACE_ARTIFACTS", message, "choose a folder that you can write to");
+  }
+}

@@ -1,0 +1,59 @@
+import { withoutEscapes } from "../../runtime/base/index.ts";
+import { masked } from "../../monitor/findings/index.ts";
+import type { LogLine } from "../trial/index.ts";
+
+/** Masking keeps the lines of a text of this length. */
+const KEPT_CHARACTERS = 1_500_000;
+const TAIL_CHARACTERS = 64 * 1_024;
+const TAIL_LINES = 20;
+const MAX_LINE_LENGTH = 1_000;
+
+/** Keeps the end of what a process prints in memory, and returns it masked. */
+export class Output {
+  readonly #secret: string;
+  readonly #lines: LogLine[] = [];
+  /** The last line of each stream, until its end arrives. */
+  readonly #unfinished: Map<unknown, LogLine> = new Map();
+  #length = 0;
+  #dropped = 0;
+
+  /** `secret` never appears in a line. */
+  constructor(secret: string) {
+    this.#secret = secret;
+  }
+
+  add(stream: unknown, chunk: string, at: number): void {
+    const texts = ((this.#unfinished.get(stream)?.text ?? "") + chunk).split(/\r?\n/);
+    this.#unfinished.set(stream, { at, text: (texts.pop() ?? "").slice(0, TAIL_CHARACTERS) });
+    for (const text of texts.filter(Boolean)) {
+      this.#lines.push({ at, text: text.slice(0, TAIL_CHARACTERS) });
+      this.#length += Math.min(text.length, TAIL_CHARACTERS) + 1;
+    }
+    for (; this.#length > KEPT_CHARACTERS; this.#dropped++) this.#length -= (this.#lines.shift()?.text.length ?? 0) + 1;
+  }
+
+  all(): readonly LogLine[] {
+    const lines = this.#maskedEnd(Infinity);
+    const notice = { at: lines[0]?.at ?? 0, text: `(${this.#dropped} earlier lines were not kept)` };
+    return this.#dropped > 0 ? [notice, ...lines] : lines;
+  }
+
+  /** Returns the few lines that an error shows. */
+  tail(): readonly string[] {
+    const lines = this.#maskedEnd(TAIL_CHARACTERS).map(({ text }) => text.slice(0, MAX_LINE_LENGTH));
+    // A stack trace of Go pushes its first line far up.
+    const panic = lines.findLastIndex((line) => /^(?:panic|fatal error): /.test(line));
+    return panic >= 0 ? lines.slice(panic, panic + TAIL_LINES) : lines.slice(-TAIL_LINES);
+  }
+
+  /** Masks the lines together, because a private key has several. */
+  #maskedEnd(characters: number): readonly LogLine[] {
+    const all = [...this.#lines, ...this.#unfinished.values()];
+    let length = 0;
+    const lastLeftOut = all.findLastIndex(({ text }) => (length += text.length) > characters);
+    const lines = all.slice(Math.max(0, lastLeftOut));
+    const plain = lines.map(({ text }) => withoutEscapes(text).replaceAll(this.#secret, "***"));
+    const texts = masked(plain.join("\n")).split("\n");
+    return texts.map((text, index) => ({ at: lines[index]?.at ?? 0, text })).filter(({ text }) => text !== "");
+  }
+}

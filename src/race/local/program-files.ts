@@ -1,0 +1,38 @@
+// Learns from the files on a program's command line what it is built with, and which variables it reads.
+import { readFileSync, statSync } from "node:fs";
+import type { GoLibrary } from "../trial/index.ts";
+import { harmlessOf, type Variables } from "./variables.ts";
+
+export interface ProgramTraits {
+  readonly goLibrary: GoLibrary | undefined;
+  /** The user's variables that the program gets, and whose names are in its files. */
+  readonly variables: Variables;
+}
+
+const MAX_FILE_BYTES = 2 ** 30;
+/** Every runtime has the names of those that a shell or a toolchain sets, and a short name is in any binary. */
+const OF_ANY_PROGRAM =
+  /^(?:.{1,3}|PATH|HOME|USER|LOGNAME|SHELL|SHLVL|OLDPWD|HOSTNAME|TERM|LANG|LANGUAGE|LC_\w+|TMPDIR|EDITOR|PAGER|COLUMNS|LINES|MAIL|DISPLAY|GO[A-Z\d]+|SSL_CERT_\w+)$|^[^A-Z]/;
+
+export function readTraits(words: readonly string[], variables: Variables): ProgramTraits {
+  const files = words.flatMap((word) => contentOf(word) ?? []);
+  const mentions = (text: string): boolean => files.some((file) => file.includes(text));
+  const candidates = Object.entries(harmlessOf(variables)).filter(([name]) => !OF_ANY_PROGRAM.test(name));
+  const hasClientGo = mentions("k8s.io/client-go/rest.");
+  const hasManager = mentions("sigs.k8s.io/controller-runtime/pkg/manager.");
+  const goLibrary = hasManager ? "controller-runtime" : "client-go";
+  return {
+    goLibrary: hasClientGo ? goLibrary : undefined,
+    variables: Object.fromEntries(candidates.filter(([name]) => mentions(name))),
+  };
+}
+
+/** Returns undefined for a word that is not the path of a readable file. */
+function contentOf(path: string): Buffer | undefined {
+  try {
+    const stats = statSync(path);
+    return stats.isFile() && stats.size <= MAX_FILE_BYTES ? readFileSync(path) : undefined;
+  } catch {
+    return undefined;
+  }
+}

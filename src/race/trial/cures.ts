@@ -1,0 +1,62 @@
+// Chooses the cures that fit the program and its race.
+import type { Deviation } from "./compare.ts";
+import type { RunRecord } from "./run-record.ts";
+import type { GoLibrary } from "./setup.ts";
+import { type Blame, causeOf } from "./timeline.ts";
+
+const LIVE_READ =
+  "Before an action that cannot be repeated or undone, read the objects from the API server instead of the cache.";
+const FIXED_NAME = "Give each child a fixed name, so that the API server refuses a second one.";
+
+const GO_CURES: Readonly<Record<GoLibrary, readonly string[]>> = {
+  "controller-runtime": [
+    "With controller-runtime 0.25, let reads wait for the program's own writes. Add to ctrl.Options: Client: client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: new(true)}}",
+    "That option is experimental. It does not help if the cache has a list of several namespaces, or if a type is written and read in different forms: typed, unstructured or metadata only.",
+  ],
+  "client-go": [
+    "With client-go alone, keep expectations, as the ReplicaSet controller does: note each create and delete before you send it, and skip the key until its event has arrived.",
+    "With client-go 0.36 alone, keep a consistency store: remember the resourceVersion of each write, and requeue until LastStoreSyncResourceVersion() of that cache has reached it.",
+  ],
+};
+
+/** By the User-Agent. */
+const FRAMEWORK_CURES: readonly (readonly [agent: RegExp, cure: string])[] = [
+  [
+    /^stalewatch(?:\/|$)/,
+    "Turn the gate of the controller on, which is its default, and send each write through `write`: see docs/consistency.md.",
+  ],
+  [/^kopf\//, "With kopf, an index is a cache: it may lack what a handler has just written, even to a status."],
+  [
+    /^fabric8-kubernetes-client\//,
+    "With the Java Operator SDK, write through context.resourceOperations(), which since 5.3 puts the result into the cache. Before that, manage the children as dependent resources.",
+  ],
+];
+
+/** The default User-Agent of client-go begins with the name of the program, which may be that of any other framework. */
+const AGENT_OF_CLIENT_GO = / \(\w+\/\w+\) kubernetes\//;
+/** Many programs in Go choose their own User-Agent, but keep what client-go accepts. */
+const ACCEPT_OF_CLIENT_GO = /^application\/(?:json|vnd\.kubernetes\.protobuf), \*\/\*$/;
+
+/** `headers` are those of a request of the program. */
+export function curesOfFramework(headers: RunRecord["headers"], goLibrary: GoLibrary | undefined): readonly string[] {
+  const { "user-agent": agent = "", accept = "" } = headers ?? {};
+  if (goLibrary) return GO_CURES[goLibrary];
+  if (AGENT_OF_CLIENT_GO.test(agent) || ACCEPT_OF_CLIENT_GO.test(accept)) return Object.values(GO_CURES).flat();
+  return FRAMEWORK_CURES.filter(([pattern]) => pattern.test(agent)).map(([, cure]) => cure);
+}
+
+/** Waiting for its own writes does not help a program that lacks the change of another. */
+export function curesFor(
+  deviations: readonly Deviation[],
+  run: RunRecord,
+  blame: Blame | undefined,
+  goLibrary: GoLibrary | undefined,
+): readonly string[] {
+  const unseen = blame?.unseen ?? [];
+  const isForeign = unseen.length > 0 && unseen.every((event) => causeOf(event, run)?.actor !== "program");
+  const isDuplicate = deviations.some(
+    ({ fact, expected }) => fact.kind === "created" && expected > 0 && fact.name?.endsWith("*"),
+  );
+  const ofFramework = isForeign ? [] : curesOfFramework(run.headers, goLibrary);
+  return [...ofFramework, ...(isDuplicate ? [FIXED_NAME] : []), LIVE_READ];
+}

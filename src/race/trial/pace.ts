@@ -1,0 +1,99 @@
+import { sleep } from "../../runtime/base/index.ts";
+import { MAX_CREATES, NO_REQUEST_MS, ProgramProblem, slownessAfter, START_MS, STEP_MS } from "./limits.ts";
+import type { Mirror } from "./mirror.ts";
+import { typeName } from "./paths.ts";
+import type { Recorder } from "./recorder.ts";
+import { DEFAULT_SETTLE_MS, type Started, type TrialSetup } from "./setup.ts";
+
+export const POLL_MS = 200;
+/** A step that lasts longer than this, and than twenty times the delay, continues without the delay. */
+const LIFT_AFTER_MS = 20_000;
+/** The program has started when it has begun no further watch for this long. */
+const WATCHES_MS = 1_000;
+
+/** Does all the waiting of a run. Each wait throws a `ProgramProblem` if the run cannot continue. */
+export class Pace {
+  program: Started | undefined;
+  /** From the start of the program to its first watch. */
+  startMs = 0;
+  /** Multiplies the limits and the quiet time. */
+  slowness: number;
+  readonly #setup: TrialSetup;
+  readonly #mirror: Mirror;
+  readonly #recorder: Recorder;
+  /** When the program has seen the last change. */
+  #activeUntil = 0;
+
+  /** The signal of `setup` must abort at the end of the run. */
+  constructor(setup: TrialSetup, mirror: Mirror, recorder: Recorder, slowness: number) {
+    this.#setup = setup;
+    this.#mirror = mirror;
+    this.#recorder = recorder;
+    this.slowness = slowness;
+    const written = new Set<string>();
+    mirror.onChange(({ type, object }) => {
+      if (written.has(object.metadata.uid)) this.#noteChange(typeName(type));
+    });
+    recorder.onWrite(({ uid, resource }) => {
+      if (!written.has(uid)) this.#noteChange(resource);
+      written.add(uid);
+    });
+  }
+
+  now(): number {
+    return this.#setup.clock.monotonic();
+  }
+
+  /** Each further `attempt` to start the program gets more time. */
+  async awaitStart(attempt: number): Promise<void> {
+    const recorder = this.#recorder;
+    const startedAt = this.now();
+    const factor = this.slowness * attempt;
+    if (!(await this.until(() => recorder.headers !== undefined, factor * NO_REQUEST_MS)))
+      throw new ProgramProblem({ kind: "silent", limitMs: factor * NO_REQUEST_MS });
+    if (!(await this.until(() => recorder.watched.size > 0, factor * START_MS)))
+      throw new ProgramProblem({ kind: "unwatched", limitMs: factor * START_MS });
+    this.startMs = this.now() - startedAt;
+    this.slowness = Math.max(this.slowness, slownessAfter(this.startMs));
+    // A watch that starts with the list is late too. Runs without a delay wait as long, so that timers are at the same point.
+    const waitMs = Math.max(this.slowness * WATCHES_MS, this.#setup.delayMs);
+    await this.until(() => this.now() - recorder.lastWatchAt >= waitMs, START_MS + waitMs);
+    recorder.noteChangesFromNow();
+  }
+
+  /** Waits until the writes stop. What is wrong only while events are late ends with the delay, and is not a race. */
+  async settle(notBefore = 0): Promise<void> {
+    const { delayMs, settleMs } = this.#setup;
+    const from = this.now();
+    const isQuietFor = (ms: number): boolean =>
+      this.#recorder.writesInProgress === 0 &&
+      this.now() >= Math.max(notBefore, from + POLL_MS, this.#activeUntil + ms);
+    const quietMs = settleMs ?? this.slowness * DEFAULT_SETTLE_MS;
+    const liftAfterMs = Math.max(notBefore - from, this.slowness * LIFT_AFTER_MS, 20 * delayMs, 2 * quietMs);
+    if (await this.until(() => isQuietFor(quietMs), liftAfterMs)) return;
+    const wasLifted = this.#recorder.isDelayLifted;
+    this.#recorder.isDelayLifted = true;
+    const limitMs = this.slowness * STEP_MS + (settleMs ?? 0);
+    // The longer quiet time of a slow machine must not make a timer look like endless work.
+    if (!(await this.until(() => isQuietFor(settleMs ?? DEFAULT_SETTLE_MS), limitMs)))
+      throw new ProgramProblem({ kind: "restless", limitMs });
+    this.#recorder.isDelayLifted = wasLifted;
+  }
+
+  /** Returns false after `limitMs`. */
+  async until(isDone: () => boolean, limitMs: number, everyMs: number = POLL_MS): Promise<boolean> {
+    const deadline = this.now() + limitMs;
+    for (; ; await sleep(this.#setup.clock, everyMs, this.#setup.signal)) {
+      const end = this.program?.end;
+      if (this.#mirror.failure !== undefined) throw this.#mirror.failure;
+      if (end) throw new ProgramProblem({ kind: "ended", text: end.text });
+      if (this.#recorder.creates >= MAX_CREATES) throw new ProgramProblem({ kind: "prolific" });
+      if (isDone()) return true;
+      if (this.now() >= deadline) return false;
+    }
+  }
+
+  #noteChange(resource: string): void {
+    this.#activeUntil = Math.max(this.#activeUntil, this.now() + this.#recorder.delayOf(resource));
+  }
+}

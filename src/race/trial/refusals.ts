@@ -1,0 +1,66 @@
+import type { ExchangeRequest, Json } from "../../runtime/base/index.ts";
+import { fieldsAt, problemOf } from "./api.ts";
+import { parsePath, typeName } from "./paths.ts";
+
+/** Requests of the program that have failed in the same way. */
+export interface Refusal {
+  /** The method and the path of the last one. */
+  readonly request: string;
+  /** The same in each run: the resource type with its subresource, or else the path. */
+  readonly subject: string;
+  readonly status: number;
+  readonly message: string;
+  readonly count: number;
+  readonly isCreate: boolean;
+  /** The API server does not know the path, which is not the same as a missing object. */
+  readonly isUnserved: boolean;
+  /** It asks for the objects of a type, or for its discovery. */
+  readonly isForType: boolean;
+  /** The trial itself has refused it. */
+  readonly isOfProxy: boolean;
+}
+
+/** Begins the message of each request that the trial itself refuses. */
+export const PROXY_NAME = "stalewatch race";
+
+type RefusedRequest = Pick<ExchangeRequest, "method" | "path" | "headers">;
+
+/** Conflicts, duplicates, expired watches and throttling are part of a healthy run. */
+const ORDINARY: ReadonlySet<number> = new Set([409, 410, 429]);
+
+/** Keeps the requests of a program that have failed. */
+export class Refusals {
+  readonly #refusals: Map<string, Refusal> = new Map();
+
+  /** The most recent one comes last. */
+  get all(): readonly Refusal[] {
+    return [...this.#refusals.values()];
+  }
+
+  /** `answer` is the Status, or empty if that is not in JSON. */
+  add({ method, path: pathAndQuery, headers }: RefusedRequest, status: number, answer: Json): void {
+    const [plainPath = ""] = pathAndQuery.split("?");
+    const path = parsePath(pathAndQuery);
+    // A program works on without its Events, and a dry run only asks.
+    if (ORDINARY.has(status) || path?.resource === "events" || path?.query.has("dryRun")) return;
+    const subject = path ? [typeName(path), path.subresource].filter(Boolean).join("/") : plainPath;
+    const isForObjects = path !== undefined && path.subresource === undefined;
+    const isApply = headers["content-type"]?.startsWith("application/apply-patch") === true;
+    const isMissingObject = fieldsAt(answer, "details")["name"] !== undefined || (isForObjects && method === "GET");
+    const message = problemOf({ status, body: answer });
+    const key = `${method} ${subject} ${status}`;
+    const count = (this.#refusals.get(key)?.count ?? 0) + 1;
+    this.#refusals.delete(key);
+    this.#refusals.set(key, {
+      request: `${method} ${plainPath}`,
+      subject,
+      status,
+      message,
+      count,
+      isCreate: isForObjects && (method === "POST" || isApply) && !path.resource.endsWith("reviews"),
+      isUnserved: status === 404 && !isMissingObject,
+      isForType: isForObjects || (!path && /^\/apis?(?:\/|$)/.test(plainPath)),
+      isOfProxy: message.startsWith(PROXY_NAME),
+    });
+  }
+}

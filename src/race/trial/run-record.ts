@@ -1,0 +1,67 @@
+// What a run is asked to do, and what is known of it afterwards. Both are plain data, from which the trial decides everything.
+import type { NotTried } from "./answer.ts";
+import type { Outcome } from "./compare.ts";
+import type { Problem } from "./limits.ts";
+import type { Delay, WatchEvent, Write } from "./recorder.ts";
+import type { Refusal } from "./refusals.ts";
+import type { LogLine } from "./setup.ts";
+
+export interface RunPlan {
+  /** A baseline shows what the program does without a delay. So does a control, which lasts longer than the runs with its `delay`. */
+  readonly purpose: "baseline" | "delayed" | "control";
+  /** Only a delayed run applies it. */
+  readonly delay?: Delay;
+  /** For each step, so that a program that polls gets as far as in another run. */
+  readonly leastDurations?: readonly number[];
+  /** The keys of the deviations that the run tries to repeat. */
+  readonly suspects?: readonly string[];
+  /** The run gives the program over a minute to correct a suspect state. */
+  readonly isPatient?: boolean;
+}
+
+export interface RunRecord extends Outcome {
+  readonly plan: RunPlan;
+  readonly writes: readonly Write[];
+  readonly events: readonly WatchEvent[];
+  /** The most recent one comes last. */
+  readonly refusals: readonly Refusal[];
+  /** The types that the program has watched, and whether each had a change to deliver. */
+  readonly watched: ReadonlyMap<string, boolean>;
+  /** The headers of the program's first request. Undefined if it has sent none. */
+  readonly headers: Readonly<Record<string, string>> | undefined;
+  /** From the start of the program to its first watch. */
+  readonly startMs: number;
+  readonly durations: readonly number[];
+  /** The longest time that a step has waited for the program to correct a state. */
+  readonly waitedMs: number;
+  /** The parts of the scenario that the run could not play. */
+  readonly notTried: readonly NotTried[];
+  /** Why the run has ended early. */
+  readonly problem: Problem | undefined;
+  /** The last lines, for an error. */
+  readonly log: readonly string[];
+  readonly output: readonly LogLine[];
+  readonly isEmbedded: boolean;
+  /** What the program has asked for that a real API server has, and the embedded one lacks. */
+  readonly lacks: string | undefined;
+}
+
+/** The run has ended before the program's first watch, so no delay has had an effect. */
+export function isFailedStart({ problem, watched }: RunRecord): boolean {
+  return problem !== undefined && watched.size === 0;
+}
+
+/** Whether the program has tried to create an object, even in vain. */
+export function hasTriedToCreate({ writes, refusals }: Pick<RunRecord, "writes" | "refusals">): boolean {
+  return hasCreated({ writes }) || refusals.some(({ isCreate }) => isCreate);
+}
+
+export function hasCreated({ writes }: Pick<RunRecord, "writes">): boolean {
+  return writes.some(({ actor, verb }) => actor === "program" && verb === "created");
+}
+
+/** Returns the longest duration of each step. */
+export function longestDurations(runs: readonly RunRecord[]): readonly number[] {
+  const steps = Math.max(0, ...runs.map(({ durations }) => durations.length));
+  return Array.from({ length: steps }, (_, step) => Math.max(...runs.map(({ durations }) => durations[step] ?? 0)));
+}

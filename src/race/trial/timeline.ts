@@ -1,0 +1,92 @@
+// Finds the write that is most to blame for a race, and tells how it came about.
+import type { RaceMoment } from "./answer.ts";
+import type { Deviation } from "./compare.ts";
+import type { WatchEvent, Write } from "./recorder.ts";
+import type { RunRecord } from "./run-record.ts";
+
+interface Moment {
+  readonly at: number;
+  readonly text: string;
+}
+
+/** A write of the program, and the changes that its cache lacked at that time. */
+export interface Blame {
+  readonly write: Write;
+  readonly unseen: readonly WatchEvent[];
+}
+
+const MAX_UNSEEN = 3;
+
+/** `deviations` are sorted with the causes first. Returns undefined if the program has written nothing. */
+export function findBlame(deviations: readonly Deviation[], run: RunRecord): Blame | undefined {
+  const blame = (write: Write): Blame => ({ write, unseen: unseenBy(write, run) });
+  const ofProgram = run.writes.filter(({ actor }) => actor === "program");
+  const ofFacts = deviations.flatMap(({ fact }) => fact.write ?? []).map(blame);
+  // What is missing has no write. Then the program has most likely missed the object that lacks it.
+  const lateCreates = ofProgram.filter((write) => write.verb === "created" && lateEventOf(write, run));
+  const ofSubject = lateCreates.find((write) => deviations.some(({ fact }) => fact.resource === write.resource));
+  const isExplained = ({ unseen }: Blame): boolean => unseen.length > 0;
+  const fallback = ofSubject ? blame(ofSubject) : ofProgram.map(blame).findLast(isExplained);
+  return ofFacts.find(isExplained) ?? fallback ?? lateCreates.map(blame)[0] ?? ofFacts[0];
+}
+
+/** Several watches may send the same change. */
+function unseenBy(write: Write, { events }: RunRecord): readonly WatchEvent[] {
+  const isOwnResult = ({ uid, version, arrivedAt }: WatchEvent): boolean =>
+    uid === write.uid && (version === write.version || arrivedAt >= write.sentAt);
+  const unseen = events
+    .filter(isLate)
+    .filter((event) => event.arrivedAt <= write.answeredAt && event.deliveredAt > write.sentAt && !isOwnResult(event));
+  return [...new Map(unseen.map((event) => [event.version, event])).values()];
+}
+
+function isLate({ arrivedAt, deliveredAt }: WatchEvent): boolean {
+  return deliveredAt > arrivedAt;
+}
+
+function lateEventOf(write: Write, run: RunRecord): WatchEvent | undefined {
+  return run.events.find((event) => isLate(event) && causeOf(event, run) === write);
+}
+
+/** Returns undefined for a change by the cluster. */
+export function causeOf(event: WatchEvent, { writes }: RunRecord): Write | undefined {
+  const isSame = ({ verb, version }: Write): boolean =>
+    version === event.version || (verb === "deleted" && event.verb === "deleted");
+  return writes.find((write) => write.uid === event.uid && isSame(write));
+}
+
+export function timelineOf({ write, unseen: all }: Blame, run: RunRecord): readonly RaceMoment[] {
+  const own = all.filter((event) => causeOf(event, run)?.actor === "program");
+  const unseen = (own.length > 0 ? own : all).slice(0, MAX_UNSEEN);
+  const before = unseen.map((event): Moment => {
+    const cause = causeOf(event, run);
+    return { at: Math.min(cause?.sentAt ?? event.arrivedAt, write.sentAt), text: describeChange(event, run) };
+  });
+  const lacking = unseen.length > 0 ? `with ${unseen.length > 1 ? "those" : "that"} not yet delivered, ` : "";
+  const late = unseen[0] ?? lateEventOf(write, run);
+  const moments: Moment[] = [
+    ...before,
+    ...triggerOf(write, before[0]?.at ?? write.sentAt, run),
+    { at: write.sentAt, text: `${lacking}the program ${describeDeed(write)}` },
+    ...(late ? [{ at: late.deliveredAt, text: `the watch delivered ${late.resource}/${late.name}` }] : []),
+  ];
+  const startAt = Math.min(...moments.map(({ at }) => at));
+  const sorted = moments.toSorted((a, b) => a.at - b.at);
+  return sorted.map(({ at, text }) => ({ seconds: Math.round(at - startAt) / 1_000, text }));
+}
+
+/** The proxy does not see reconciles, so the last event before the write stands for what has set this one off. */
+function triggerOf(write: Write, since: number, run: RunRecord): readonly Moment[] {
+  const between = run.events.filter(({ deliveredAt }) => deliveredAt > since && deliveredAt <= write.sentAt);
+  const last = between.toSorted((a, b) => a.deliveredAt - b.deliveredAt).at(-1);
+  return last ? [{ at: last.deliveredAt, text: `an event set off a reconcile: ${describeChange(last, run)}` }] : [];
+}
+
+function describeChange(event: WatchEvent, run: RunRecord): string {
+  const cause = causeOf(event, run);
+  return cause ? `the ${cause.actor} ${describeDeed(cause)}` : `the cluster ${describeDeed(event)}`;
+}
+
+function describeDeed({ verb, resource, name }: Pick<Write, "verb" | "resource" | "name">): string {
+  return `${verb} ${resource}/${name}`;
+}

@@ -1,0 +1,29 @@
+import type { RunRecord } from "./run-record.ts";
+
+/** The types that the program watches, by what a trial does with them. */
+export interface TypeSelection {
+  readonly wanted: string | undefined;
+  /** They are delayed. Those that the program creates come first, because most races are about them. */
+  readonly changed: readonly string[];
+  /** They have no event to delay. */
+  readonly unchanged: readonly string[];
+  /** The user has chosen another type. */
+  readonly unwanted: readonly string[];
+}
+
+/** `wanted` is such as `jobs` or `jobs.batch`. */
+export function selectTypes(baseline: readonly RunRecord[], wanted: string | undefined): TypeSelection {
+  const watched = [...new Set(baseline.flatMap((run) => [...run.watched.keys()]))].toSorted();
+  const isWanted = (type: string): boolean => wanted === undefined || `${type}.`.startsWith(`${wanted.toLowerCase()}.`);
+  const hasChanged = (type: string): boolean => baseline.some((run) => run.watched.get(type) === true);
+  const isCreated = (type: string): boolean =>
+    baseline.some(({ facts }) => facts.some(({ kind, resource }) => kind === "created" && resource === type));
+  const selected = watched.filter(isWanted);
+  const changed = selected.filter(hasChanged);
+  return {
+    wanted,
+    changed: [...changed.filter(isCreated), ...changed.filter((type) => !isCreated(type))],
+    unchanged: selected.filter((type) => !hasChanged(type)),
+    unwanted: watched.filter((type) => !isWanted(type)),
+  };
+}

@@ -1,0 +1,151 @@
+// What a trial says that it has tried, and what it does for a program that is slow or needs more than the samples.
+import { resources } from "stalewatch";
+import { findRaces } from "stalewatch/testing";
+import { describe, expect, it } from "vitest";
+import { renderTrial } from "../../src/cli/tables/race.ts";
+import { Api } from "../../src/race/trial/index.ts";
+import { noopLog, sleep } from "../../src/runtime/base/index.ts";
+import { EVERY_SECOND, JOB_SPEC, managerOf, RACES, TASK, TASKS } from "./controllers.ts";
+
+/** `before` runs at each start of the program, with a client of its own. */
+function trial(reconcile, more = {}, before = async () => {}) {
+  return findRaces({
+    async program({ cluster, env, signal }) {
+      const api = new Api(cluster.transport, env.clock, signal);
+      await before(api, (ms) => sleep(env.clock, ms, signal));
+      const withApi = (context) => reconcile(context, api);
+      await managerOf(withApi, false, { cluster, env: { ...env, log: noopLog } }).run({ signal });
+    },
+    types: [TASKS],
+    samples: [TASK],
+    resource: "jobs",
+    ...more,
+  });
+}
+
+const ageOf = ({ object, now }) => now() - Date.parse(object.metadata.creationTimestamp);
+const createJob = ({ write }) => write.create(resources.jobs, { metadata: { name: "a" }, spec: JOB_SPEC });
+const correct = async (context) =>
+  void (context.cached(resources.jobs).ownedBy(context.object)[0] ?? (await createJob(context)));
+const onlyStatus = async ({ object, write }) =>
+  void (object.status ?? (await write.patchStatus(object, { phase: "Seen" })));
+
+/** Has its race only in a second stage, which begins after some seconds. */
+const racyAfter = (ms, firstStage) => async (context) => {
+  await firstStage(context);
+  return ageOf(context) < ms ? context.requeue.after(EVERY_SECOND) : await RACES.duplicate(context);
+};
+
+describe("a pass", () => {
+  it("says what the program has done, and what was left out", async () => {
+    expect(renderTrial(await trial(correct))).toBe(
+      [
+        "No race found in 3 runs. Delayed by 1s, one at a time: jobs.batch.",
+        "Without a delay, the program:",
+        "- created 1 jobs.batch",
+        "Not tried:",
+        "- delaying tasks.example.com: another type was chosen",
+        "The trial covers only this scenario, and sees no effect outside the cluster.\n",
+      ].join("\n"),
+    );
+  });
+
+  it("ends by saying that the program has created nothing", async () => {
+    expect(renderTrial(await trial(onlyStatus, { resource: "tasks" }))).toMatch(
+      /\nThe program has created nothing.*\n$/,
+    );
+  });
+
+  it("names the touches that a scenario replaces", async () => {
+    const { races, notTried } = await trial(RACES.duplicate, { scenario: async () => {} });
+    expect([races, notTried[0].what]).toEqual([[], expect.stringMatching(/^touching the samples/)]);
+  });
+
+  it("names a copy that the API server refuses", async () => {
+    const reconcile = (context) => RACES.finalizer({ ...context, write: withShortNames(context.write) });
+    const { notTried } = await trial(reconcile, { samples: [{ ...TASK, metadata: { name: "a".repeat(250) } }] });
+    expect(notTried[0]).toEqual({
+      what: "deleting a Task while it gets its children",
+      reason: expect.stringMatching(/refused a copy of the sample: .*metadata.name/),
+    });
+  });
+
+  it("does not count dry runs, Events or refused duplicates", async () => {
+    const reconcile = async (context, api) => {
+      const named = { metadata: { generateName: "a-" } };
+      await api.require("POST", "/api/v1/namespaces/default/configmaps?dryRun=All", named);
+      await api.send("POST", "/api/v1/namespaces/default/secrets?dryRun=All", {});
+      await api.send("POST", "/api/v1/namespaces/missing/events", named);
+      await api.send("POST", "/api/v1/namespaces", { metadata: { name: "default" } });
+      await correct(context);
+    };
+    const { races, exercised, notTried } = await trial(reconcile);
+    expect([races, exercised.map(({ resource }) => resource), notTried.length]).toEqual([[], ["jobs.batch"], 1]);
+  });
+});
+
+function withShortNames(write) {
+  return {
+    patch: (...args) => write.patch(...args),
+    create: (type, draft) => write.create(type, { ...draft, metadata: { name: "a" } }),
+  };
+}
+
+describe("the surroundings", () => {
+  it.each([
+    ["POST", "/api/v1/namespaces/missing/configmaps", /refused each create of configmaps: .*"missing" not found/],
+    ["GET", "/logs", /needs GET \/logs, which the embedded API server lacks/],
+  ])("that refuse %s %s end the trial", async (method, path, message) => {
+    const reconcile = async (context, api) => {
+      await onlyStatus(context);
+      await api.send(method, path, method === "POST" ? { metadata: { name: "a" } } : undefined);
+    };
+    await expect(trial(reconcile, { resource: "tasks" })).rejects.toThrow(message);
+  });
+
+  it.each([
+    ["GET", "/version/", undefined],
+    ["POST", "/apis/coordination.k8s.io/v1/namespaces/operator/leases", { metadata: { name: "a" } }],
+  ])("answer %s %s", async (method, path, body) => {
+    expect(await trial(correct, {}, (api) => api.require(method, path, body))).toMatchObject({ runs: 3 });
+  });
+});
+
+describe("time", () => {
+  it("is given to a first create that comes on a timer", async () => {
+    expect((await trial(racyAfter(45_000, onlyStatus))).races).toHaveLength(1);
+  });
+
+  it.each([
+    ["not by default", {}, 0, 0],
+    ["with settleMs", { settleMs: 7_000 }, 0, 1],
+    ["with a program that starts slowly", {}, 20_000, 1],
+  ])("is given to a second stage after 5 seconds %s: %j", async (_, more, startMs, races) => {
+    const firstStage = ({ write }) => write.create(resources.configMaps, { metadata: { name: "a" } }).catch(() => {});
+    const result = await trial(racyAfter(5_000, firstStage), { ...more, resource: undefined }, (_api, wait) =>
+      wait(startMs),
+    );
+    expect(result.races).toHaveLength(races);
+  });
+
+  it("is doubled for a program that has not started in time", async () => {
+    let starts = 0;
+    expect(await trial(correct, {}, (_, wait) => wait(++starts > 2 ? 45_000 : 0))).toMatchObject({
+      races: [],
+      runs: 4,
+    });
+  });
+
+  it.each([3, 4, 5])("does not accuse a program that creates an object every %i seconds", async (seconds) => {
+    let lastAt;
+    const reconcile = async ({ write, now, requeue }) => {
+      if (now() - lastAt >= seconds * 1_000) {
+        lastAt = now();
+        await write.create(resources.configMaps, { metadata: { generateName: "report-" } });
+      }
+      return requeue.after(EVERY_SECOND);
+    };
+    const result = await trial(reconcile, { resource: undefined }, async () => void (lastAt = -Infinity));
+    expect(result.races).toEqual([]);
+  });
+});

@@ -1,0 +1,101 @@
+// What comes with a race: the lines of the log, its variables, its files, and the patterns that accept it.
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { prepareArtifacts, saveRun } from "../../src/race/local/artifacts.ts";
+import { readTraits } from "../../src/race/local/index.ts";
+import { Output } from "../../src/race/local/output.ts";
+import { isAccepted, unmatchedPatterns } from "../../src/race/trial/index.ts";
+import { linesOnlyIn } from "../../src/race/trial/log-evidence.ts";
+import { folderOf } from "../monitor/sources/files.ts";
+
+const logOf = (...texts) => texts.map((text, at) => ({ at, text }));
+
+describe("the lines of a race", () => {
+  it("differ by more than times, UIDs and generated names", () => {
+    const usual = logOf("10:00:01 created web-bcdfg uid=0a1b-ffff in 3ms");
+    const racy = logOf("10:07:33 created web-x7k2p uid=abcd-77e0 in 12ms", "10:07:34 web not found");
+    expect(linesOnlyIn([racy, racy], [usual], 0)).toEqual(["10:07:34 web not found"]);
+  });
+
+  it("are in each run with the race, and are no frames of a stack", () => {
+    const both = ["not found", "example.com/web.(*Reconciler).Reconcile", "\t/src/web.go:12"];
+    expect(linesOnlyIn([logOf(...both), logOf("slow disk", ...both)], [], 0)).toEqual(["not found"]);
+  });
+
+  it("are the five nearest to the write, in their order, and each only once", () => {
+    const racy = logOf("one", "two", "three", "retry 1", "retry 2", "six", "seven", "eight", "nine");
+    expect(linesOnlyIn([racy], [], 5)).toEqual(["three", "retry 2", "six", "seven", "eight"]);
+  });
+});
+
+describe("the output of a process", () => {
+  it("keeps the lines of its two streams apart, each with its time", () => {
+    const output = new Output("t0ken");
+    output.add("out", "got t0", 1);
+    output.add("err", "password=hunter2\n", 2);
+    output.add("out", "ken\nlast", 3);
+    expect(output.all()).toEqual([
+      { at: 2, text: "password=***" },
+      { at: 3, text: "got ***" },
+      { at: 3, text: "last" },
+    ]);
+  });
+
+  it("says that it has dropped its start", () => {
+    const output = new Output("t0ken");
+    output.add("out", `${"a ".repeat(25_000)}\n`.repeat(31), 1);
+    expect(output.all()[0].text).toBe("(2 earlier lines were not kept)");
+  });
+});
+
+it("--artifacts keeps the log and the writes of a run, and no run of an earlier trial", () => {
+  const folder = folderOf({ "run-09.log": "", "notes.txt": "" });
+  const writes = [{ sentAt: 1_500, actor: "program", verb: "created", resource: "pods", name: "a", version: "7" }];
+  const refusals = [{ request: "POST /a", status: 422, count: 2, message: "password=hunter2" }];
+  prepareArtifacts(folder);
+  saveRun(folder, { output: [{ at: 1_000, text: "started" }], writes, refusals }, 1, "without a delay");
+  expect(readdirSync(folder)).toEqual(["notes.txt", "run-01.log", "run-01.writes.jsonl"]);
+  expect(readFileSync(join(folder, "run-01.log"), "utf8")).toBe("# run 1: without a delay\n   0.000s started\n");
+  expect(readFileSync(join(folder, "run-01.writes.jsonl"), "utf8").trim().split("\n").map(JSON.parse)).toEqual([
+    { seconds: 0.5, actor: "program", verb: "created", resource: "pods", name: "a", resourceVersion: "7" },
+    { actor: "program", verb: "refused", request: "POST /a", status: 422, count: 2, message: "password=***" },
+  ]);
+  expect(() => prepareArtifacts(join(folder, "notes.txt"))).toThrow(/--artifacts: cannot write to .*notes.txt/);
+});
+
+it.each([
+  ["", undefined],
+  ["k8s.io/client-go/rest.Config", "client-go"],
+  ["k8s.io/client-go/rest.Config sigs.k8s.io/controller-runtime/pkg/manager.New", "controller-runtime"],
+])("a program whose file has %j is built with %s, and reads the variables that it names", (symbols, goLibrary) => {
+  const path = join(folderOf({}), "manager");
+  writeFileSync(path, `${symbols} ENABLE_WEBHOOKS PATH GOPROXY API_TOKEN`);
+  const variables = { ENABLE_WEBHOOKS: "false", PATH: "/bin", GOPROXY: "off", API_TOKEN: "a", OTHER: "a" };
+  expect(readTraits(["env", path, "--flag"], variables)).toEqual({
+    goLibrary,
+    variables: { ENABLE_WEBHOOKS: "false" },
+  });
+});
+
+describe("--accept", () => {
+  const raceOf = (...titles) => ({ differences: titles.map((title) => ({ title, kind: title.split(" ")[0] })) });
+  const duplicate = ["created pods/web-*", "status Ready=True apps/web"];
+
+  it.each([
+    [duplicate, [], false],
+    [duplicate, ["created pods/web-*"], true],
+    [duplicate, ["created pods/*"], true],
+    [duplicate, ["created pods/web"], false],
+    [duplicate, ["created p.ds/*"], false],
+    [duplicate, ["status *"], false],
+    [[...duplicate, "deleted pods/web-*"], ["created pods/web-*"], false],
+    [["status Ready=True apps/web"], ["status *"], true],
+  ])("of %j with %j is %s", (titles, patterns, expected) => {
+    expect(isAccepted(raceOf(...titles), patterns)).toBe(expected);
+  });
+
+  it("knows the patterns that match nothing", () => {
+    expect(unmatchedPatterns([raceOf(...duplicate)], ["created pods/*", "deleted *"])).toEqual(["deleted *"]);
+  });
+});
