@@ -10,4 +10,9 @@ export const CORRECTED_RESULTS: readonly CorrectedResult[] = [
     line: /^controllers .* (-o name|--no-headers)/,
     difference: /^changed rows\[\]\.1: "[\w-]+\/([\w-]+)" became "\1"$/,
   },
+  {
+    reason: "wait only noted that a named Job was absent after its command, although that can hide a failed Job",
+    line: /^wait .* -- /,
+    difference: /^new warning: \S+ has ended, and there is no Job \S+ to wait for$/,
+  },
 ];
