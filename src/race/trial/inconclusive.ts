@@ -127,6 +127,11 @@ function describeProblem(
     }
     case "unwatched":
       return [`watches nothing after ${formatDuration(problem.limitMs)}`, "read its log"];
+    case "webhook":
+      return [
+        `has not answered for ${formatDuration(problem.limitMs)} as ${problem.text}`,
+        "read its log. If you have turned its webhooks off, remove them from the installation",
+      ];
     case "idle":
       return ["has written nothing", "read its log, and apply a sample that it acts on"];
     case "prolific":

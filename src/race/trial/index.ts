@@ -14,6 +14,7 @@ export type { RunRecord } from "./run-record.ts";
 export {
   type Access,
   DEFAULT_DELAY_MS,
+  type DirectAccess,
   type GoLibrary,
   type LogLine,
   type Sample,

@@ -28,6 +28,7 @@ export type Problem =
   | { readonly kind: "prolific" }
   | { readonly kind: "idle" }
   | { readonly kind: "silent" | "unwatched" | "restless"; readonly limitMs: number }
+  | { readonly kind: "webhook"; readonly limitMs: number; readonly text: string }
   | { readonly kind: "ended"; readonly text: string }
   | { readonly kind: "scenario"; readonly text: string; readonly log: readonly string[] };
 

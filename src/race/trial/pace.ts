@@ -55,6 +55,7 @@ export class Pace {
       throw new ProgramProblem({ kind: "unwatched", limitMs: factor * START_MS });
     this.startMs = this.now() - startedAt;
     this.slowness = Math.max(this.slowness, slownessAfter(this.startMs));
+    await this.#awaitWebhooks(factor * START_MS);
     // A watch that starts with the list is late too. Runs without a delay wait as long, so that timers are at the same point.
     const waitMs = Math.max(this.slowness * WATCHES_MS, this.#setup.delayMs);
     await this.until(() => this.now() - recorder.lastWatchAt >= waitMs, START_MS + waitMs);
@@ -90,6 +91,16 @@ export class Pace {
       if (this.#recorder.creates >= MAX_CREATES) throw new ProgramProblem({ kind: "prolific" });
       if (isDone()) return true;
       if (this.now() >= deadline) return false;
+    }
+  }
+
+  async #awaitWebhooks(limitMs: number): Promise<void> {
+    const deadline = this.now() + limitMs;
+    for (;;) {
+      const text = await this.program?.silentWebhook?.();
+      if (text === undefined) return;
+      if (this.now() >= deadline) throw new ProgramProblem({ kind: "webhook", limitMs, text });
+      await this.until(() => false, POLL_MS);
     }
   }
 

@@ -46,9 +46,9 @@ export interface RunRecord extends Outcome {
   readonly lacks: string | undefined;
 }
 
-/** The run has ended before the program's first watch, so no delay has had an effect. */
+/** The run has ended before the program's first watch or its webhooks, so no delay has had an effect. */
 export function isFailedStart({ problem, watched }: RunRecord): boolean {
-  return problem !== undefined && watched.size === 0;
+  return problem !== undefined && (watched.size === 0 || problem.kind === "webhook");
 }
 
 /** Whether the program has tried to create an object, even in vain. */

@@ -10,7 +10,7 @@ import { Recorder, type Write } from "./recorder.ts";
 import { hasTriedToCreate, type RunPlan, type RunRecord } from "./run-record.ts";
 import { Samples } from "./samples.ts";
 import { Scenario } from "./scenario.ts";
-import type { TrialCluster, TrialSetup } from "./setup.ts";
+import type { Access, TrialCluster, TrialSetup } from "./setup.ts";
 import { simulate } from "./simulation.ts";
 
 /** What a run learns from the earlier ones. */
@@ -41,6 +41,7 @@ class Run implements Disposable {
   readonly #conditions: RunConditions;
   readonly #cluster: TrialCluster;
   readonly #stop: AbortController = new AbortController();
+  readonly #api: Api;
   readonly #mirror: Mirror;
   readonly #recorder: Recorder;
   readonly #pace: Pace;
@@ -68,6 +69,7 @@ class Run implements Disposable {
     this.#plan = plan;
     this.#conditions = conditions;
     this.#cluster = cluster;
+    this.#api = api;
     this.#mirror = mirror;
     this.#recorder = recorder;
     this.#pace = pace;
@@ -76,11 +78,12 @@ class Run implements Disposable {
 
   async play(): Promise<RunRecord> {
     const recorder = this.#recorder;
-    await using program = await this.#setup.startProgram({
+    const access: Access = {
       transport: recorder.transportFor("program"),
       namespace: this.#cluster.namespace,
       onRefusal: (request, message) => recorder.refusals.add({ ...request, headers: {} }, 405, { message }),
-    });
+    };
+    await using program = await this.#setup.startProgram(access, { api: this.#api, mirror: this.#mirror });
     this.#pace.program = program;
     // A program may wait for its requests before it ends.
     using _requests = { [Symbol.dispose]: (): void => this.#stop.abort() };
@@ -101,7 +104,7 @@ class Run implements Disposable {
       startMs: this.#pace.startMs,
       durations: this.#durations,
       waitedMs: this.#waitedMs,
-      notTried: this.#scenario.notTried,
+      notTried: [...(program.notTried ?? []), ...this.#scenario.notTried],
       problem,
       log,
       output: program.output(),

@@ -1,5 +1,8 @@
 // The parts of a trial that its caller provides.
 import type { Clock, ExchangeRequest, Json, Transport } from "../../runtime/base/index.ts";
+import type { NotTried } from "./answer.ts";
+import type { Api } from "./api.ts";
+import type { Mirror } from "./mirror.ts";
 
 /** The cluster of one run, with the custom resource types installed. */
 export interface TrialCluster extends AsyncDisposable {
@@ -20,6 +23,12 @@ export interface Access {
   readonly onRefusal?: (request: Pick<ExchangeRequest, "method" | "path">, message: string) => void;
 }
 
+/** The trial's own way into the cluster of a run, which is neither recorded nor delayed. */
+export interface DirectAccess {
+  readonly api: Api;
+  readonly mirror: Mirror;
+}
+
 /** `at` is the monotonic time at which the line was read. */
 export interface LogLine {
   readonly at: number;
@@ -34,6 +43,10 @@ export interface Started extends AsyncDisposable {
   log(): readonly string[];
   /** All lines that were kept, without credentials. */
   output(): readonly LogLine[];
+  /** Says which of its webhooks does not answer yet, and why. The samples wait until it returns undefined. */
+  readonly silentWebhook?: () => Promise<string | undefined>;
+  /** The parts of its installation that were left out. */
+  readonly notTried?: readonly NotTried[];
 }
 
 /** The objects of one file. */
@@ -49,7 +62,7 @@ export type GoLibrary = "controller-runtime" | "client-go";
 
 export interface TrialSetup {
   readonly openCluster: () => Promise<TrialCluster>;
-  readonly startProgram: (access: Access) => Promise<Started>;
+  readonly startProgram: (access: Access, direct: DirectAccess) => Promise<Started>;
   readonly samples: readonly Sample[];
   /** Runs after the samples are applied, instead of the trial's own changes to them. */
   readonly startScenario?: ((access: Access) => Promise<Started>) | undefined;
