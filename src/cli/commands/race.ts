@@ -3,6 +3,7 @@ import { formatDuration, oneLine } from "../../runtime/base/index.ts";
 import { masked, shellQuoted } from "../../monitor/findings/index.ts";
 import {
   KUBECONFIG_PLACEHOLDER,
+  readInstallation,
   readTraits,
   readTrialFiles,
   runLocalTrial,
@@ -24,6 +25,8 @@ import { renderRace, renderTrial, type ReportedRace, section } from "../tables/r
 import { note, type Terminal } from "../terminal.ts";
 
 interface RaceSettings extends OutputSettings {
+  readonly installPaths: readonly string[];
+  readonly workload?: string;
   readonly typePaths: readonly string[];
   readonly samplePaths: readonly string[];
   readonly scenario?: string;
@@ -40,6 +43,16 @@ const ONLY_FLAG = { only: "flag" } as const;
 const UNSPLIT = { ...ONLY_FLAG, split: (value: string): readonly string[] => [value] };
 
 const flags: Flags<RaceSettings> = {
+  installPaths: list(
+    "--install PATH",
+    "manifests to apply before the program starts, which stands in for their Deployment; repeatable",
+    text,
+    UNSPLIT,
+  ),
+  workload: flag("--workload NAME[/CONTAINER]", "the Deployment of --install that the program stands in for", text, {
+    ...ONLY_FLAG,
+    defaultHelp: "the one that fits the program's name",
+  }),
   typePaths: list(
     "--crd PATH",
     "file or folder with the CustomResourceDefinitions to install; repeatable",
@@ -87,14 +100,17 @@ export const command: Command<RaceSettings> = {
   ],
   usage: "[flags] -- PROGRAM [ARGS]",
   examples: [
-    "stalewatch race --crd config/crd/bases --apply config/samples/cluster.yaml -- ./bin/manager",
+    "stalewatch race --install install.yaml --apply examples/small.yaml -- ./bin/manager",
     "stalewatch race --crd crds.yaml --scenario ./scale.sh --resource pods --delay 3s -- ./bin/manager",
   ],
   async run(settings, context) {
     const { terminal } = context;
     const program = programOf(settings, context);
     // Ctrl-C must still end the process while it waits for a pipe.
-    const { types, samples } = await readTrialFiles(settings, (message) => note(terminal, message));
+    const remark = (message: string): void => note(terminal, message);
+    const installation =
+      settings.installPaths.length > 0 ? await readInstallation(settings, program, remark) : undefined;
+    const { types, samples } = await readTrialFiles(settings, remark, installation?.types);
     const place = placeOf(settings, terminal);
     const { goLibrary, variables } = readTraits(program, terminal.env);
     const report = async (result: RaceResult): Promise<number> => {
@@ -121,11 +137,12 @@ export const command: Command<RaceSettings> = {
         program,
         goLibrary,
         types,
+        installation,
         samples,
         place,
         variables: terminal.env,
         signal: interruption.signal,
-        note: (message) => note(terminal, message),
+        note: remark,
         onProgress: (description) => terminal.err(`${oneLine(description)}\n`),
         onRace(delayed, confirmed) {
           note(terminal, `found a race with ${delayed} delayed`);
@@ -153,7 +170,7 @@ function noteAccepted(races: readonly ReportedRace[], patterns: readonly string[
 }
 
 function programOf(
-  { samplePaths, scenario }: RaceSettings,
+  { samplePaths, scenario, installPaths, workload, context }: RaceSettings,
   { allArguments, afterDashes = [] }: Context,
 ): readonly string[] {
   if (!afterDashes[0] || allArguments.length > afterDashes.length) {
@@ -161,6 +178,10 @@ function programOf(
   }
   if (samplePaths.length === 0 && scenario === undefined)
     throw new UsageError("no scenario", "use --apply or --scenario");
+  if (installPaths.length > 0 && context !== undefined)
+    throw new UsageError("--install would change the cluster of --context for all its users", "use --crd there");
+  if (installPaths.length === 0 && workload !== undefined)
+    throw new UsageError("--workload names a Deployment of --install", "add --install");
   requireKubeconfigOfTrial("program", afterDashes.join(" "));
   requireKubeconfigOfTrial("scenario", scenario ?? "");
   return afterDashes;
@@ -199,7 +220,8 @@ function commandLineOf(
     delay: formatDuration(delayMs),
     settle: settleMs === undefined ? undefined : formatDuration(settleMs),
   };
-  const values = { crd: typePaths, apply: samplePaths, scenario, context, resource, ...times };
+  const installation = { install: settings.installPaths, workload: settings.workload };
+  const values = { ...installation, crd: typePaths, apply: samplePaths, scenario, context, resource, ...times };
   const words = Object.entries(values).flatMap(([name, value]) =>
     [value ?? []].flat().flatMap((one) => [`--${name}`, one]),
   );

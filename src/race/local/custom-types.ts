@@ -3,7 +3,7 @@ import { type Json, recordsIn, StalewatchError } from "../../runtime/base/index.
 import type { ResourceDefinition } from "../../testing/index.ts";
 import { type Api, fieldsAt, isSuccess, problemOf } from "../trial/index.ts";
 
-const DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+export const DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 
 /** Leaves a type as it is if the cluster has it already, and returns the names of those. Rejects with `RACE_SAMPLE`. */
 export async function installTypes(api: Api, definitions: readonly Json[]): Promise<readonly string[]> {
@@ -15,12 +15,10 @@ export async function installTypes(api: Api, definitions: readonly Json[]): Prom
         kept.push(name);
         return;
       }
-      // The API server could not reach a webhook of the program.
-      const spec = { ...fieldsAt(definition, "spec"), conversion: undefined };
-      const answer = await api.send("POST", DEFINITIONS, { ...definition, spec });
+      const answer = await api.send("POST", DEFINITIONS, definition);
       if (!isSuccess(answer)) {
         const message = `the API server has refused the CustomResourceDefinition ${name}: ${problemOf(answer)}`;
-        throw new StalewatchError("RACE_SAMPLE", message, "correct the file of --crd");
+        throw new StalewatchError("RACE_SAMPLE", message, "correct its file");
       }
       await api.whenServed(embeddedTypeOf(definition));
     }),

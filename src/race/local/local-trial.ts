@@ -5,6 +5,8 @@ import { prepareArtifacts, saveRun } from "./artifacts.ts";
 import { requireAssets, startControlPlane } from "./control-plane.ts";
 import { embeddedTypeOf } from "./custom-types.ts";
 import { ExistingCluster } from "./existing-cluster.ts";
+import type { Installation } from "./install/installation.ts";
+import { startInstalled } from "./install/stand-in.ts";
 import { startBehindProxy } from "./program.ts";
 import { accessNotes, type Variables } from "./variables.ts";
 
@@ -19,6 +21,7 @@ export interface LocalTrialOptions
   readonly program: readonly string[];
   /** CustomResourceDefinitions. */
   readonly types: readonly Json[];
+  readonly installation?: Installation | undefined;
   /** A command for `sh`. */
   readonly scenario: string | undefined;
   readonly place: TrialPlace;
@@ -46,7 +49,9 @@ export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceRes
   const setup: TrialSetup = {
     ...options,
     openCluster,
-    startProgram: (access) => startBehindProxy(program, variables, access),
+    startProgram: options.installation
+      ? startInstalled(options.installation, program, variables, options.note)
+      : (access) => startBehindProxy(program, variables, access),
     startScenario:
       scenario === undefined ? undefined : (access) => startBehindProxy(["sh", "-c", scenario], variables, access),
     clock: systemClock,

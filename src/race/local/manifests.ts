@@ -21,10 +21,11 @@ const KUSTOMIZATIONS = ["kustomization.yaml", "kustomization.yml", "Kustomizatio
 const MANIFEST = /^(?!\.|kustomization\.).+\.(?:ya?ml|json)$/i;
 const HEEDED_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "kind", "metadata", "resources"]);
 
-/** Returns the CustomResourceDefinitions of all paths, and a sample for each file of `samplePaths` with other objects. */
+/** Returns the CustomResourceDefinitions of all paths and the `installed` ones, and a sample for each file of `samplePaths` with other objects. */
 export async function readTrialFiles(
   { typePaths, samplePaths }: { readonly typePaths: readonly string[]; readonly samplePaths: readonly string[] },
   note: Note,
+  installed: readonly Json[] = [],
 ): Promise<{ readonly types: readonly Json[]; readonly samples: readonly Sample[] }> {
   const types: Json[] = [];
   const samples: Sample[] = [];
@@ -41,7 +42,9 @@ export async function readTrialFiles(
     types.push(...files.flatMap(({ objects }) => objects.filter(isType)));
     samples.push(...files.map((file) => ({ ...file, objects: file.objects.filter((object) => !isType(object)) })));
   }
-  const byName = new Map(types.map((type) => [fieldsAt(type, "metadata")["name"], type]));
+  // Only an installation leads the API server to a webhook of the program.
+  const plain = types.map((type): Json => ({ ...type, spec: { ...fieldsAt(type, "spec"), conversion: undefined } }));
+  const byName = new Map([...plain, ...installed].map((type) => [fieldsAt(type, "metadata")["name"], type]));
   return { types: [...byName.values()], samples: samples.filter(({ objects }) => objects.length > 0) };
 }
 
@@ -120,7 +123,7 @@ function isList(value: unknown): value is Json {
   return Array.isArray(value["items"]) || value["items"] === null;
 }
 
-function isType({ kind }: Json): boolean {
+export function isType({ kind }: Json): boolean {
   return kind === KIND_OF_TYPES;
 }
 

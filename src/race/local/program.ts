@@ -12,11 +12,24 @@ import { harmlessOf, type Variables } from "./variables.ts";
 
 export const KUBECONFIG_PLACEHOLDER = "{kubeconfig}";
 
+export interface Launch {
+  readonly words: readonly string[];
+  readonly env: Variables;
+}
+
+export interface ProxyAccess {
+  readonly scratch: Scratch;
+  readonly url: string;
+  readonly certificate: string;
+  readonly token: string;
+}
+
 /** Its home is an empty folder, because clients fall back to ~/.kube/config. */
 export async function startBehindProxy(
   words: readonly string[],
   variables: Variables,
   access: Access,
+  adapt: (launch: Launch & ProxyAccess) => Launch = (launch) => launch,
 ): Promise<Started> {
   const token = randomBytes(32).toString("hex");
   const identity = selfSignedPair(Date.now());
@@ -32,10 +45,11 @@ export async function startBehindProxy(
   const home = join(scratch.path, "home");
   mkdirSync(home);
   const env = { ...harmlessOf(variables), KUBECONFIG: kubeconfig, HOME: home, USERPROFILE: home };
+  const launch = adapt({ words, env, scratch, url: proxy.url, certificate: identity.cert, token });
   const child = parts.use(
     new Subprocess(
-      words.map((word) => word.replaceAll(KUBECONFIG_PLACEHOLDER, kubeconfig)),
-      env,
+      launch.words.map((word) => word.replaceAll(KUBECONFIG_PLACEHOLDER, kubeconfig)),
+      launch.env,
       token,
     ),
   );

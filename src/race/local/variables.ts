@@ -36,10 +36,10 @@ function withheldNames(variables: Variables): readonly string[] {
   return names.toSorted();
 }
 
-const TOKEN_OF_POD = "/var/run/secrets/kubernetes.io/serviceaccount/token";
+export const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 /** Returns what the user must know before the program starts for the first time. */
-export function accessNotes(variables: Variables, tokenFile: string = TOKEN_OF_POD): readonly string[] {
+export function accessNotes(variables: Variables, tokenFile: string = `${SERVICE_ACCOUNT}/token`): readonly string[] {
   const withheld = withheldNames(variables).join(", ");
   const ofVariables = `these variables are withheld: ${withheld}. To pass one, write -- env NAME=VALUE PROGRAM`;
   const ofToken = `${tokenFile} exists. Some clients, such as kopf, prefer it to KUBECONFIG, and would work on the cluster of this pod: see docs/reference/race.md#the-program`;

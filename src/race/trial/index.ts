@@ -4,6 +4,7 @@
 export { causesOf, isAccepted, unmatchedPatterns } from "./accepted.ts";
 export type { Exercised, NotTried, Race, RaceDifference, RaceMoment, RaceResult } from "./answer.ts";
 export { Api, fieldsAt, isObject, isSuccess, jsonIn, MAX_BODY_BYTES, problemOf, type WholeObject } from "./api.ts";
+export { notTriedIfAny } from "./coverage.ts";
 export { describeDelay } from "./explain.ts";
 export type { FactKind } from "./facts.ts";
 export { InconclusiveError } from "./inconclusive.ts";

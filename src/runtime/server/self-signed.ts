@@ -12,10 +12,10 @@ const VALIDITY_MS = 10 * 365 * 86_400_000;
 const MAX_SKEW_MS = 86_400_000;
 
 /**
- * Creates a certificate for localhost, because Node has no API for that, and libraries for it bring many packages. Only a client
+ * Creates a certificate for localhost and `otherNames`, because Node has no API for that, and libraries for it bring many packages. Only a client
  * that is given the certificate can verify it.
  */
-export function selfSignedPair(now: number): KeyPair {
+export function selfSignedPair(now: number, otherNames: readonly string[] = []): KeyPair {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const certificate = der(
     TAG.sequence,
@@ -26,7 +26,7 @@ export function selfSignedPair(now: number): KeyPair {
     der(TAG.sequence, time(now - MAX_SKEW_MS), time(now + VALIDITY_MS)),
     NAME,
     publicKey.export({ type: "spki", format: "der" }),
-    der(TAG.explicit3, der(TAG.sequence, SUBJECT_ALT_NAME)),
+    der(TAG.explicit3, der(TAG.sequence, subjectAltName(["localhost", ...otherNames]))),
   );
   const signature = der(TAG.bitString, Buffer.of(0), sign("sha256", certificate, privateKey));
   const base64 = der(TAG.sequence, certificate, ECDSA_WITH_SHA256, signature).toString("base64");
@@ -83,16 +83,12 @@ const ECDSA_WITH_SHA256 = der(TAG.sequence, objectId("2a8648ce3d040302"));
 const COMMON_NAME = der(TAG.sequence, objectId("550403"), der(TAG.utf8String, Buffer.from("stalewatch")));
 const NAME = der(TAG.sequence, der(TAG.set, COMMON_NAME));
 
-const SUBJECT_ALT_NAME = der(
-  TAG.sequence,
-  objectId("551d11"),
-  der(
-    TAG.octetString,
-    der(
-      TAG.sequence,
-      der(TAG.dnsName, Buffer.from("localhost")),
-      der(TAG.ipAddress, Buffer.of(127, 0, 0, 1)),
-      der(TAG.ipAddress, Buffer.alloc(16).fill(1, 15)), // ::1
-    ),
-  ),
-);
+function subjectAltName(hosts: readonly string[]): Buffer {
+  const names = der(
+    TAG.sequence,
+    ...hosts.map((host) => der(TAG.dnsName, Buffer.from(host))),
+    der(TAG.ipAddress, Buffer.of(127, 0, 0, 1)),
+    der(TAG.ipAddress, Buffer.alloc(16).fill(1, 15)), // ::1
+  );
+  return der(TAG.sequence, objectId("551d11"), der(TAG.octetString, names));
+}

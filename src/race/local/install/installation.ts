@@ -1,0 +1,92 @@
+// Turns the manifests of --install into the objects that each run creates. stand-in.ts creates them, and starts the program.
+import { type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { type KeyPair, selfSignedPair } from "../../../runtime/server/index.ts";
+import { fieldsAt, type NotTried, notTriedIfAny } from "../../trial/index.ts";
+import { isType, readObjects } from "../manifests.ts";
+import { badInstallation, nameOf, namespaceOf, textAt } from "./objects.ts";
+import { hostOf, isConfiguration, localPort, webhooksIn, withLocalWebhooks } from "./webhooks.ts";
+import { chooseWorkload, containerArguments, type Workload } from "./workload.ts";
+
+export interface Installation {
+  /** CustomResourceDefinitions. */
+  readonly types: readonly Json[];
+  /** All others, in the order of their creation. */
+  readonly objects: readonly Json[];
+  readonly workload: Workload | undefined;
+  readonly notTried: readonly NotTried[];
+}
+
+/** Rejects with `RACE_SAMPLE` or `RACE_INSTALL`. */
+export async function readInstallation(
+  { installPaths, workload: wanted }: { readonly installPaths: readonly string[]; readonly workload?: string },
+  program: readonly string[],
+  note: (message: string) => void,
+): Promise<Installation> {
+  const byTitle = new Map<string, Json>();
+  for (const path of installPaths) {
+    const found = await readObjects(path, note);
+    if (found.length === 0)
+      throw badInstallation(`--install ${path} has no objects`, "pass the output of kustomize build or helm template");
+    for (const object of found)
+      byTitle.set([object["kind"], namespaceOf(object, ""), nameOf(object)].join("/"), object);
+  }
+  const written = [...byTitle.values()];
+  const workload = chooseWorkload(written, program, wanted);
+  if (workload) note(`the program stands in for the container ${workload.title}`);
+  if (workload && !containerArguments(workload.container, program))
+    note("that container runs a shell, so the program gets only the arguments of the command line");
+  const webhooks = written.flatMap(webhooksIn);
+  const own = webhooks.filter(({ clientConfig }) => localPort(clientConfig, written, workload) !== undefined);
+  const hosts = new Set(own.map(({ clientConfig }) => hostOf(clientConfig)));
+  const pair = selfSignedPair(Date.now(), [...hosts]);
+  const secrets = workload
+    ? certificateSecrets(written, workload, own.length > 0).map((name) => tlsSecret(name, pair))
+    : [];
+  const all = withLocalWebhooks([...written, ...secrets], workload, secrets.length > 0 ? pair.cert : undefined);
+  const foreign = webhooks.filter((webhook) => !own.includes(webhook)).map(({ name }) => name);
+  // An APIService that does not answer breaks discovery for every client.
+  const services = all.filter(({ kind }) => kind === "APIService");
+  const initContainers = recordsIn(fieldsAt(workload?.pod ?? {}, "spec")["initContainers"]).map((each) =>
+    textAt(each, "name"),
+  );
+  const objects = [...all, ...(workload ? [workload.pod] : [])].filter(
+    (object) => !isType(object) && !services.includes(object),
+  );
+  return {
+    types: all.filter(isType),
+    objects: objects.toSorted((first, second) => rankOf(first) - rankOf(second)),
+    workload,
+    notTried: [
+      ...notTriedIfAny("calling the webhook", foreign, "no Service leads from there to the program"),
+      ...notTriedIfAny("serving the APIService", services.map(nameOf), "the trial has no aggregated APIs"),
+      ...notTriedIfAny("running the init container", initContainers, "only the program runs"),
+    ],
+  };
+}
+
+/** A pod may need a class of the installation. Webhooks come last, because nothing answers them yet. */
+function rankOf(object: Json): number {
+  if (object["kind"] === "Namespace") return 0;
+  if (isConfiguration(object)) return 3;
+  return object["kind"] === "Pod" ? 2 : 1;
+}
+
+/** Returns the missing Secrets that cert-manager would create, or else a Job or the platform for the webhooks. */
+function certificateSecrets(
+  objects: readonly Json[],
+  { pod, namespace }: Workload,
+  hasWebhooks: boolean,
+): readonly string[] {
+  const ofKind = (kind: string): readonly Json[] =>
+    objects.filter((object) => object["kind"] === kind && namespaceOf(object, namespace) === namespace);
+  const issued = ofKind("Certificate").map((certificate) => textAt(fieldsAt(certificate, "spec"), "secretName"));
+  const mounted = recordsIn(fieldsAt(pod, "spec")["volumes"]).map((volume) => fieldsAt(volume, "secret"));
+  const required = mounted.filter(({ optional }) => optional !== true).map((secret) => textAt(secret, "secretName"));
+  const expected = required.filter((name) => hasWebhooks && /cert|tls/.test(name));
+  return [...new Set([...issued, ...expected])].filter((name) => !ofKind("Secret").map(nameOf).includes(name));
+}
+
+function tlsSecret(name: string, { cert, key }: KeyPair): Json {
+  const data = { "tls.crt": btoa(cert), "tls.key": btoa(key), "ca.crt": btoa(cert) };
+  return { apiVersion: "v1", kind: "Secret", metadata: { name }, type: "kubernetes.io/tls", data };
+}

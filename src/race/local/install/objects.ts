@@ -1,0 +1,25 @@
+// Names the objects of an installation, in which any field may be missing.
+import { type Json, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
+import { fieldsAt } from "../../trial/index.ts";
+
+export function nameOf(object: Json): string {
+  return String(fieldsAt(object, "metadata")["name"]);
+}
+
+export function namespaceOf(object: Json, fallback: string): string {
+  return textAt(fieldsAt(object, "metadata"), "namespace") || fallback;
+}
+
+/** Returns an empty text for a missing field. */
+export function textAt(object: Json, field: string): string {
+  const value = object[field];
+  return typeof value === "string" || typeof value === "number" ? String(value) : "";
+}
+
+export function wordsAt(object: Json, field: string): readonly string[] {
+  return [object[field] ?? []].flat().map(String);
+}
+
+export function badInstallation(message: string, remedy: string): StalewatchError {
+  return new StalewatchError("RACE_INSTALL", oneLine(message), remedy);
+}

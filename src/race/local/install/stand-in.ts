@@ -1,0 +1,85 @@
+// Creates the objects of an installation in the cluster of a run, and starts the program in place of its container.
+import type { Json } from "../../../runtime/base/index.ts";
+import {
+  type Api,
+  type ApiType,
+  fieldsAt,
+  isSuccess,
+  notTriedIfAny,
+  pathOf,
+  problemOf,
+  type TrialSetup,
+} from "../../trial/index.ts";
+import { DEFINITIONS } from "../custom-types.ts";
+import { startBehindProxy } from "../program.ts";
+import type { Variables } from "../variables.ts";
+import type { Installation } from "./installation.ts";
+import { launchAsContainer } from "./launch.ts";
+import { badInstallation, nameOf, namespaceOf } from "./objects.ts";
+import { findUnshare } from "./pod-root.ts";
+import { firstSilent, webhooksIn } from "./webhooks.ts";
+
+/** The container reads the first three, and the simulation must see the workloads. */
+const FOLLOWED: readonly ApiType[] = [
+  ...["configmaps", "secrets", "pods"].map((resource) => ({ group: "", version: "v1", resource })),
+  ...["deployments", "statefulsets", "daemonsets"].map((resource) => ({ group: "apps", version: "v1", resource })),
+];
+
+export function startInstalled(
+  installation: Installation,
+  program: readonly string[],
+  variables: Variables,
+  note: (message: string) => void,
+): TrialSetup["startProgram"] {
+  const { types, objects, workload } = installation;
+  const unshare = workload && findUnshare(variables);
+  if (workload && !unshare)
+    note(
+      "this system allows no mount namespace, so the program gets no service account, other paths for its volumes, and --leader-elect=false",
+    );
+  return async (access, direct) => {
+    const namespace = workload?.namespace ?? access.namespace;
+    const unserved = new Set<string>();
+    const withWebhooks = types.filter(hasWebhooks).map((type) => `${DEFINITIONS}/${encodeURIComponent(nameOf(type))}`);
+    for (const object of objects) {
+      const path = await create(object, namespace, direct.api);
+      if (path === undefined) unserved.add(String(object["kind"]));
+      else if (hasWebhooks(object)) withWebhooks.push(path);
+    }
+    await Promise.all(FOLLOWED.map((type) => direct.mirror.follow(type)));
+    const started = await startBehindProxy(program, variables, { ...access, namespace }, (launch) =>
+      workload ? launchAsContainer(workload, direct.mirror, unshare, launch) : launch,
+    );
+    return Object.assign(started, {
+      notTried: [
+        ...installation.notTried,
+        ...notTriedIfAny("installing", [...unserved].toSorted(), "the API server lacks such a type"),
+      ],
+      // The program may write the caBundle itself.
+      async silentWebhook() {
+        const answers = await Promise.all(withWebhooks.map((path) => direct.api.send("GET", path)));
+        return await firstSilent(answers.flatMap(({ body }) => webhooksIn(body)));
+      },
+    });
+  };
+}
+
+function hasWebhooks(object: Json): boolean {
+  return webhooksIn(object).length > 0;
+}
+
+/** Returns the path of the object, or undefined if its type is not served. An object that exists stays as it is. */
+async function create(object: Json, fallback: string, api: Api): Promise<string | undefined> {
+  const [version = "", group = ""] = String(object["apiVersion"]).split("/").toReversed();
+  const type = await api.findType(group, version, ({ kind }) => kind === object["kind"]);
+  if (!type) return undefined;
+  const namespace = type.namespaced ? namespaceOf(object, fallback) : undefined;
+  if (namespace) await api.send("POST", "/api/v1/namespaces", { metadata: { name: namespace } });
+  const metadata = { ...fieldsAt(object, "metadata"), namespace, resourceVersion: undefined };
+  const answer = await api.send("POST", pathOf(type, namespace), { ...object, metadata });
+  if (!isSuccess(answer) && answer.status !== 409) {
+    const message = `the API server has refused the ${type.kind} ${nameOf(object)}: ${problemOf(answer)}`;
+    throw badInstallation(message, "correct the file of --install");
+  }
+  return pathOf(type, namespace, nameOf(object));
+}
