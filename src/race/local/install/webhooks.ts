@@ -40,17 +40,21 @@ export function localPort(
 ): number | undefined {
   const service = objects.find((object) => workload && serviceHost(object, workload) === hostOf(clientConfig));
   if (!workload || !service || "url" in clientConfig) return undefined;
-  const { labels = {} } = fieldsAt(workload.pod, "metadata") as { labels?: Json };
+  const labels = fieldsAt(fieldsAt(workload.pod, "metadata"), "labels");
   const selector = Object.entries(fieldsAt(fieldsAt(service, "spec"), "selector"));
   if (selector.length === 0 || selector.some(([key, value]) => labels[key] !== value)) return undefined;
   const { port = 443 } = fieldsAt(clientConfig, "service");
   const entry = recordsIn(fieldsAt(service, "spec")["ports"]).find((each) => each["port"] === port);
-  const target = entry?.["targetPort"] ?? entry?.["port"];
+  return entry && ownPort(entry["targetPort"] ?? port, workload);
+}
+
+/** Another container of the pod may have the port. */
+function ownPort(target: unknown, workload: Workload): number | undefined {
   for (const container of recordsIn(fieldsAt(workload.pod, "spec")["containers"])) {
-    const declared = recordsIn(container["ports"]).find(
-      ({ name, containerPort }) => target === name || target === containerPort,
+    const declared = recordsIn(container["ports"]).find((port) =>
+      [port["name"], port["containerPort"]].includes(target),
     );
-    if (declared && entry) return container === workload.container ? Number(declared["containerPort"]) : undefined;
+    if (declared) return container === workload.container ? Number(declared["containerPort"]) : undefined;
   }
   return typeof target === "number" ? target : undefined;
 }
