@@ -28,8 +28,9 @@ const POLL_MS = 100;
 const START_ATTEMPTS = 3;
 const PORT_TAKEN = "address already in use";
 
-/** No controller runs that would create ServiceAccounts, or remove the finalizer of a volume claim. */
-const WITHOUT_CONTROLLERS = "--disable-admission-plugins=ServiceAccount,StorageObjectInUseProtection";
+/** No controller runs that would create ServiceAccounts, or remove the finalizer of a volume claim or the taint of a new node. */
+const WITHOUT_CONTROLLERS =
+  "--disable-admission-plugins=ServiceAccount,StorageObjectInUseProtection,TaintNodesByCondition";
 
 /** Throws `RACE_CLUSTER` unless the folder has both programs. */
 export function requireAssets(assets: string): void {

@@ -5,6 +5,7 @@ import type { Life, Mirror } from "./mirror.ts";
 import { typeName } from "./paths.ts";
 import type { Write } from "./recorder.ts";
 import { isSimulated } from "./simulation.ts";
+import { isFromSimulation } from "./workload-pods.ts";
 
 /**
  * `remains` and `status` describe the end of a step. `owner-first`: the program has let an owner go while one of its children was at work.
@@ -54,7 +55,7 @@ const PHASE_FIELDS: readonly string[] = ["phase", "state"];
 /** The objects that exist now, and what the program says about them. */
 export function stateOf(history: History, step: Step): readonly Fact[] {
   return livesOf(history).flatMap(({ life, writes }): readonly Fact[] => {
-    if (life.removedAt !== undefined) return [];
+    if (life.removedAt !== undefined || isFromSimulation(life.object)) return [];
     const write = writes.findLast(({ actor }) => actor === "program");
     const subject = { ...subjectOf(life, history), step, write };
     return [
@@ -83,7 +84,7 @@ export function deedsOf(history: History): readonly Fact[] {
 
 export function ownersThatWentFirst(history: History): readonly Fact[] {
   const { mirror, writes, shortLives } = history;
-  const lives = [...mirror.lives.values()];
+  const lives = [...mirror.lives.values()].filter(({ object }) => !isFromSimulation(object));
   return lives.flatMap((owner): readonly Fact[] => {
     const { uid } = owner.object.metadata;
     const write = writes.findLast((each) => each.uid === uid && each.actor === "program");

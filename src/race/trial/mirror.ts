@@ -62,6 +62,10 @@ export class Mirror {
     return (object.metadata.ownerReferences ?? []).flatMap(({ uid }) => this.lives.get(uid) ?? []);
   }
 
+  dependentsOf(owner: Life): readonly Life[] {
+    return [...this.lives.values()].filter((life) => this.ownersOf(life).includes(owner));
+  }
+
   /** Returns its owners, their owners, and so on. */
   ancestorsOf(life: Life): readonly Life[] {
     const ancestors = new Set(this.ownersOf(life));

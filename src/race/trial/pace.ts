@@ -4,6 +4,7 @@ import type { Mirror } from "./mirror.ts";
 import { typeName } from "./paths.ts";
 import type { Recorder } from "./recorder.ts";
 import { DEFAULT_SETTLE_MS, type Started, type TrialSetup } from "./setup.ts";
+import { isFromSimulation } from "./workload-pods.ts";
 
 export const POLL_MS = 200;
 /** A step that lasts longer than this, and than twenty times the delay, continues without the delay. */
@@ -32,7 +33,7 @@ export class Pace {
     this.slowness = slowness;
     const written = new Set<string>();
     mirror.onChange(({ type, object }) => {
-      if (written.has(object.metadata.uid)) this.#noteChange(typeName(type));
+      if (written.has(object.metadata.uid) || isFromSimulation(object)) this.#noteChange(typeName(type));
     });
     recorder.onWrite(({ uid, resource }) => {
       if (!written.has(uid)) this.#noteChange(resource);

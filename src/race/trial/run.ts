@@ -22,6 +22,8 @@ export interface RunConditions {
   readonly awaitsCreate: boolean;
   /** Returns how long a step waits for the program to correct this outcome. */
   readonly patienceFor: (outcome: Outcome) => number;
+  /** The simulation adds to it. */
+  readonly managedTypes: Set<string>;
   readonly onWait: (description: string) => void;
 }
 
@@ -64,7 +66,7 @@ class Run implements Disposable {
     const recorder = new Recorder(upstream, mirror, plan.purpose === "delayed" ? plan.delay : undefined, clock, signal);
     const samples = new Samples(new Api(recorder.transportFor("scenario"), clock, signal), cluster, setup.note);
     const pace = new Pace(setup, mirror, recorder, conditions.slowness);
-    if (!isShared) simulate(api, mirror, clock, signal);
+    if (!isShared) simulate(api, mirror, { endsPods: false, managedTypes: conditions.managedTypes, clock, signal });
     this.#setup = setup;
     this.#plan = plan;
     this.#conditions = conditions;

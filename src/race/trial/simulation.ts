@@ -1,12 +1,15 @@
 // Simulates the kubelet and kube-controller-manager, as far as an operator needs them to get past its first step.
+import { hash } from "node:crypto";
 import { type Clock, type Json, pause, recordsIn } from "../../runtime/base/index.ts";
 import { type Api, fieldsAt, type WholeObject } from "./api.ts";
 import type { Life, Mirror } from "./mirror.ts";
 import { pathOf, typeName } from "./paths.ts";
+import { isFromSimulation, syncPods, templateRevision } from "./workload-pods.ts";
 
 const START_MS = 200;
 /** Shorter than the quiet time that ends a step. */
 const JOB_MS = 1_000;
+const NODE = { metadata: { name: "stalewatch-race" }, status: { conditions: [{ type: "Ready", status: "True" }] } };
 
 /** Returns the statuses that an object goes through, each with the time before it. `now` is in RFC 3339. */
 type Plan = (object: WholeObject, now: string) => readonly (readonly [afterMs: number, status: Json])[];
@@ -22,7 +25,7 @@ const PLANS: Readonly<Record<string, Plan>> = {
     return [[START_MS, { ...readyReplicas(object), updatedReplicas: replicasOf(object), conditions }]];
   },
   "statefulsets.apps": (object) => {
-    const revision = `${object.metadata.name}-${object.metadata.generation}`;
+    const revision = templateRevision(object);
     const counts = { currentReplicas: replicasOf(object), updatedReplicas: replicasOf(object) };
     return [[START_MS, { ...readyReplicas(object), ...counts, currentRevision: revision, updateRevision: revision }]];
   },
@@ -39,33 +42,52 @@ export function isSimulated(resource: string): boolean {
   return Object.hasOwn(PLANS, resource);
 }
 
-/** Pods and workloads become ready, Jobs succeed, and objects go with their owners. Runs until the signal aborts. */
-export function simulate(api: Api, mirror: Mirror, clock: Clock, signal: AbortSignal): void {
+/** Such a pod may be a task or a server, so it ends only with `endsPods`. */
+export function mayEnd({ type, object }: Life): boolean {
+  return typeName(type) === "pods" && fieldsAt(object, "spec")["restartPolicy"] === "Never";
+}
+
+export interface SimulationOptions {
+  readonly endsPods: boolean;
+  /** The types of workloads whose children the program creates. All runs add to one set, because a delayed program comes too late. */
+  readonly managedTypes: Set<string>;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/** Workloads get pods, both become ready, Jobs succeed, and objects go with their owners. Runs until the signal aborts. */
+export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clock, signal }: SimulationOptions): void {
   const started = new Set<string>();
   const once = (key: string, work: () => Promise<unknown>): void => {
     if (started.has(key)) return;
     started.add(key);
     work().catch((error: unknown) => (mirror.failure ??= error));
   };
-  const remove = ({ type, object: { metadata } }: Life): void => {
-    const options = { gracePeriodSeconds: 0, propagationPolicy: "Background", preconditions: { uid: metadata.uid } };
-    const path = pathOf(type, metadata.namespace, metadata.name);
+  const remove = (life: Life): void => {
+    const { namespace, name, uid } = life.object.metadata;
+    const isAwaited = mirror.ownersOf(life).some((owner) => isLeaving(owner) && owner.removedAt === undefined);
+    const propagationPolicy = isAwaited ? "Foreground" : "Background";
+    const options = { gracePeriodSeconds: 0, propagationPolicy, preconditions: { uid } };
+    const path = pathOf(life.type, namespace, name);
     // Without the pause, a program that restores the object would do so hundreds of times.
     once(
-      `${metadata.uid} removal`,
+      `${uid} removal`,
       async () => (await pause(clock, START_MS, signal)) && api.require("DELETE", path, options, 404, 409),
     );
   };
   /** The UIDs of the owners that were deleted without their children. */
   const orphaning = new Set<string>();
-  const release = ({ type, object: { metadata } }: Life): void => {
-    const { uid, resourceVersion, finalizers: all = [] } = metadata;
-    const finalizers = all.filter((name) => name !== "orphan" && name !== "foregroundDeletion");
+  const release = (life: Life): void => {
+    const { namespace, name, uid, resourceVersion, finalizers: all = [] } = life.object.metadata;
+    const finalizers = all.filter((each) => each !== "orphan" && each !== "foregroundDeletion");
     if (all.includes("orphan")) orphaning.add(uid);
     if (finalizers.length === all.length) return;
-    const path = pathOf(type, metadata.namespace, metadata.name);
+    const blocks = ({ object }: Life): boolean =>
+      (object.metadata.ownerReferences ?? []).some((owner) => owner.uid === uid && owner.blockOwnerDeletion === true);
+    if (mirror.dependentsOf(life).some((each) => each.removedAt === undefined && isOrphan(each) && blocks(each)))
+      return;
     once(`${uid} ${resourceVersion} release`, () =>
-      api.require("PATCH", path, { metadata: { resourceVersion, finalizers } }, 404, 409),
+      api.require("PATCH", pathOf(life.type, namespace, name), { metadata: { resourceVersion, finalizers } }, 404, 409),
     );
   };
   const play = async (life: Life, plan: Plan): Promise<void> => {
@@ -73,36 +95,66 @@ export function simulate(api: Api, mirror: Mirror, clock: Clock, signal: AbortSi
     for (const [afterMs, status] of plan(life.object, new Date(clock.now()).toISOString().replace(/\.\d+/, ""))) {
       if (!(await pause(clock, afterMs, signal))) return;
       if (life.endedAt !== undefined || life.object.metadata.generation !== generation) return;
+      // A program that replaces kube-controller-manager would evict the pods of a node without a kubelet.
+      if (typeName(life.type) === "pods" && managedTypes.size === 0) await bind(api, life);
       // The program may have deleted the object, or written a status that this one does not fit.
       await api.require("PATCH", `${pathOf(life.type, namespace, name)}/status`, { status }, 404, 409, 422);
     }
   };
+  const advance = (life: Life): void => {
+    const { uid, generation } = life.object.metadata;
+    const plan = endsPods && mayEnd(life) ? taskPlan : PLANS[typeName(life.type)];
+    if (plan) once(`${uid} ${generation}`, () => play(life, plan));
+  };
+  const keepPods = async (workload: Life): Promise<void> => {
+    while ((await pause(clock, START_MS, signal)) && workload.deletedAt === undefined) {
+      const count = managedTypes.has(typeName(workload.type)) ? 0 : replicasOf(workload.object);
+      if (!(await syncPods(api, mirror, workload, count))) advance(workload);
+    }
+  };
   const isOrphan = (life: Life): boolean => {
     const owners = life.object.metadata.ownerReferences ?? [];
-    return (
-      owners.length > 0 &&
-      owners.every(({ uid }) => mirror.lives.get(uid)?.removedAt !== undefined && !orphaning.has(uid))
-    );
+    return owners.length > 0 && owners.every(({ uid }) => isLeaving(mirror.lives.get(uid)) && !orphaning.has(uid));
   };
   mirror.onChange((life) => {
-    const resource = typeName(life.type);
-    const { uid, generation } = life.object.metadata;
-    const candidates = life.removedAt === undefined ? [life] : mirror.lives.values();
-    for (const each of candidates) if (each.deletedAt === undefined && isOrphan(each)) remove(each);
-    const isTerminating = life.deletedAt !== undefined && life.removedAt === undefined;
-    if (isTerminating) release(life);
-    if (isTerminating && resource === "pods") remove(life);
-    const plan = isSimulated(resource) ? PLANS[resource] : undefined;
-    if (plan) once(`${uid} ${generation}`, () => play(life, plan));
+    for (const each of mirror.lives.values()) {
+      if (each.removedAt !== undefined) continue;
+      if (each.deletedAt !== undefined) release(each);
+      if (each.deletedAt === undefined ? isOrphan(each) : typeName(each.type) === "pods") remove(each);
+    }
+    if (["pods", "replicasets.apps"].includes(typeName(life.type)) && !isFromSimulation(life.object))
+      for (const owner of mirror.ownersOf(life).filter(isWorkload)) managedTypes.add(typeName(owner.type));
+    if (isWorkload(life)) once(`${life.object.metadata.uid} pods`, () => keepPods(life));
+    else if (isSimulated(typeName(life.type))) advance(life);
   });
+}
+
+function isWorkload({ type }: Life): boolean {
+  return type.group === "apps" && isSimulated(typeName(type));
+}
+
+/** It is gone, or waits for its dependents to go. */
+function isLeaving(life: Life | undefined): boolean {
+  const isInForeground = life?.object.metadata.finalizers?.includes("foregroundDeletion") === true;
+  return life?.removedAt !== undefined || (life?.deletedAt !== undefined && isInForeground);
+}
+
+async function bind(api: Api, { type, object }: Life): Promise<void> {
+  if (fieldsAt(object, "spec")["nodeName"]) return;
+  const path = pathOf(type, object.metadata.namespace, object.metadata.name);
+  await api.send("POST", "/api/v1/nodes", NODE);
+  const binding = { metadata: { name: object.metadata.name }, target: NODE.metadata };
+  const { status } = await api.send("POST", `${path}/binding`, binding);
+  // The embedded API server has no bindings.
+  if (status === 404) await api.send("PATCH", path, { spec: { nodeName: NODE.metadata.name } });
 }
 
 function condition(type: string, now: string, reason?: string): Json {
   return { type, status: "True", reason, lastTransitionTime: now };
 }
 
-function replicasOf(object: WholeObject): unknown {
-  return fieldsAt(object, "spec")["replicas"] ?? 1;
+function replicasOf(object: WholeObject): number {
+  return Number(fieldsAt(object, "spec")["replicas"] ?? 1);
 }
 
 function readyReplicas(object: WholeObject): Json {
@@ -117,14 +169,33 @@ function runningPod(pod: WholeObject, now: string): Json {
   return {
     phase: "Running",
     startTime: now,
+    podIP: podAddress(pod),
     conditions: ["PodScheduled", "Initialized", "ContainersReady", "Ready"].map((type) => condition(type, now)),
     containerStatuses: containers.map(({ name, image }) => ({ name, image, ...running })),
   };
 }
 
+/** The network is reserved for documentation. The pods of a workload get consecutive addresses. */
+function podAddress({ metadata: { namespace, name } }: WholeObject): string {
+  const [, stem = name, ordinal = 0] = /^(.*)-(\d{1,9})$/.exec(name) ?? [];
+  const first = hash("sha256", `${namespace}/${stem}`, "buffer").readUInt32BE();
+  return `198.51.100.${1 + ((first + Number(ordinal)) % 254)}`;
+}
+
+function taskPlan(pod: WholeObject, now: string): ReturnType<Plan> {
+  const running = runningPod(pod, now);
+  const ended = { ready: false, started: false, state: { terminated: { exitCode: 0, finishedAt: now } } };
+  const containerStatuses = recordsIn(running["containerStatuses"]).map((status) => ({ ...status, ...ended }));
+  const conditions = [{ ...condition("Ready", now, "PodCompleted"), status: "False" }];
+  return [
+    [START_MS, running],
+    [JOB_MS, { phase: "Succeeded", conditions, containerStatuses }],
+  ];
+}
+
 function jobPlan(job: WholeObject, now: string): ReturnType<Plan> {
-  const { suspend, completions = 1 } = fieldsAt(job, "spec");
-  if (suspend === true) return [];
+  const { suspend, managedBy, completions = 1 } = fieldsAt(job, "spec");
+  if (suspend === true || (managedBy !== undefined && managedBy !== "kubernetes.io/job-controller")) return [];
   const { startTime = now } = fieldsAt(job, "status");
   const conditions = ["SuccessCriteriaMet", "Complete"].map((type) => condition(type, now, "CompletionsReached"));
   return [

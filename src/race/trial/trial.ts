@@ -23,13 +23,14 @@ export interface TrialListener {
 export async function runTrial(original: TrialSetup, listener: TrialListener = {}): Promise<RaceResult> {
   const setup = { ...original, note: withoutRepeats(original.note) };
   const runs: RunRecord[] = [];
+  const managedTypes = new Set<string>();
   const announced = new Set<string>();
   try {
     for (let plan = nextRun(runs, setup); plan; plan = nextRun(runs, setup)) {
       const description = describeRun(plan, runs);
       const report = (text: string): void => listener.onProgress?.(`run ${runs.length + 1}: ${text}`);
       report(description);
-      const run = await runOnce(setup, plan, { ...conditionsAfter(runs, plan, setup), onWait: report });
+      const run = await runOnce(setup, plan, { ...conditionsAfter(runs, plan, setup), managedTypes, onWait: report });
       runs.push(run);
       listener.onRun?.(run, runs.length, description);
       for (const { state, delay } of assess(runs, setup).judgements) {
@@ -45,7 +46,11 @@ export async function runTrial(original: TrialSetup, listener: TrialListener = {
   return verdict(runs, setup);
 }
 
-function conditionsAfter(runs: readonly RunRecord[], plan: RunPlan, setup: TrialSetup): Omit<RunConditions, "onWait"> {
+function conditionsAfter(
+  runs: readonly RunRecord[],
+  plan: RunPlan,
+  setup: TrialSetup,
+): Omit<RunConditions, "managedTypes" | "onWait"> {
   const { undelayed, baseline } = assess(runs, setup);
   const [first] = undelayed;
   return {

@@ -1,0 +1,68 @@
+// Gives workloads their pods. Names depend on neither time nor chance, so they are the same in each run.
+import { hash } from "node:crypto";
+import { type Json, recordsIn } from "../../runtime/base/index.ts";
+import { type Api, fieldsAt, type WholeObject } from "./api.ts";
+import type { Life, Mirror } from "./mirror.ts";
+import { pathOf } from "./paths.ts";
+
+const PODS = { group: "", version: "v1", resource: "pods" };
+const REVISION = "simulation.stalewatch.dev/revision";
+/** For each workload. Its status still counts all replicas. */
+const MAX_PODS = 100;
+
+export function isFromSimulation({ metadata }: WholeObject): boolean {
+  return metadata.labels?.[REVISION] !== undefined;
+}
+
+export function templateRevision(workload: WholeObject): string {
+  return hash("sha256", JSON.stringify(fieldsAt(workload, "spec")["template"])).slice(0, 10);
+}
+
+/** Creates the missing pods, and deletes those that are too many or outdated. Returns whether it waits for one. */
+export async function syncPods(api: Api, mirror: Mirror, workload: Life, count: number): Promise<boolean> {
+  await mirror.follow(PODS);
+  const { type, object } = workload;
+  const pods = mirror.dependentsOf(workload).filter((pod) => isFromSimulation(pod.object));
+  const missing = new Set(podNames(workload, pods, Math.min(count, MAX_PODS)));
+  const strategy = fieldsAt(fieldsAt(object, "spec"), "updateStrategy")["type"];
+  const isRolling = type.kind !== "ReplicaSet" && strategy !== "OnDelete";
+  let isWaiting = pods.some(({ deletedAt, removedAt }) => deletedAt !== undefined && removedAt === undefined);
+  for (const pod of pods.filter(({ deletedAt }) => deletedAt === undefined)) {
+    const { namespace, name, uid, labels } = pod.object.metadata;
+    const isWanted = missing.delete(name) && (!isRolling || labels?.[REVISION] === templateRevision(object));
+    if (!isWanted) await api.send("DELETE", pathOf(PODS, namespace, name), { preconditions: { uid } });
+    isWaiting ||= !isWanted || fieldsAt(pod.object, "status")["phase"] === "Pending";
+  }
+  for (const name of missing) {
+    const { status } = await api.send("POST", pathOf(PODS, object.metadata.namespace), newPod(workload, name));
+    // A workload does not wait for a pod that is refused, because this cluster may lack what the pod needs.
+    isWaiting ||= status === 201;
+  }
+  return isWaiting;
+}
+
+/** Only a StatefulSet uses a name again. */
+function podNames({ type, object }: Life, pods: readonly Life[], count: number): readonly string[] {
+  const start = Number(fieldsAt(fieldsAt(object, "spec"), "ordinals")["start"] ?? 0);
+  const isStateful = type.kind === "StatefulSet";
+  const prefix = isStateful ? object.metadata.name : `${object.metadata.name}-${type.kind.toLowerCase()}`;
+  const used = pods.flatMap((pod) => (isStateful || pod.deletedAt === undefined ? [] : pod.object.metadata.name));
+  const names = Array.from({ length: count + used.length }, (_, index) => `${prefix}-${start + index}`);
+  return names.filter((name) => !used.includes(name)).slice(0, count);
+}
+
+function newPod({ type: { kind }, object }: Life, name: string): Json {
+  const template = fieldsAt(fieldsAt(object, "spec"), "template");
+  const metadata = fieldsAt(template, "metadata");
+  const spec = fieldsAt(template, "spec");
+  const revision = templateRevision(object);
+  const identity = { "controller-revision-hash": revision, "statefulset.kubernetes.io/pod-name": name };
+  const labels = { ...fieldsAt(metadata, "labels"), ...(kind === "StatefulSet" && identity), [REVISION]: revision };
+  const owner = { apiVersion: "apps/v1", kind, name: object.metadata.name, uid: object.metadata.uid };
+  const ownerReferences = [{ ...owner, controller: true, blockOwnerDeletion: true }];
+  // The API server refuses a mount without a volume.
+  const claims = recordsIn(fieldsAt(object, "spec")["volumeClaimTemplates"]);
+  const ofClaims = claims.map((claim) => ({ name: fieldsAt(claim, "metadata")["name"], emptyDir: {} }));
+  const volumes = [...new Map([...recordsIn(spec["volumes"]), ...ofClaims].map((each) => [each.name, each])).values()];
+  return { metadata: { ...metadata, name, labels, ownerReferences }, spec: { ...spec, volumes } };
+}
