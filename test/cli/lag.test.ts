@@ -414,7 +414,7 @@ describe("stalewatch lag", () => {
       .toMatchObject({
         out: expect.stringContaining("Lag in seconds is missing for other controllers"),
         err: expect.stringMatching(
-          /target old has no lag in seconds: .* since 1\.36.*\n.*has no cache versions: check that it scrapes/,
+          /target old has no lag in seconds: .* since 1\.37.*\n.*has no cache versions: check that it scrapes/,
         ),
       });
   });
@@ -427,7 +427,7 @@ describe("stalewatch lag", () => {
     const argv = [`--kubeconfig=${kubeconfig}`, `--target=kcm=${old.url.href}`, "--exit-code"];
     await vi.waitFor(async () => {
       const { code, out, err } = await run(argv, { interactive: true, until: /: 4 of 4 caches known/ });
-      expect(err).toMatch(/target kcm has no lag in seconds: .* since 1\.36/);
+      expect(err).toMatch(/target kcm has no lag in seconds: .* since 1\.37/);
       expect(out).toMatch(/^Cannot determine whether caches are stale: .* Not measured: kcm\.$/m);
       expect(out).not.toContain("no --target");
       expect(code).toBe(1);

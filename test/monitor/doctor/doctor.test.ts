@@ -340,7 +340,7 @@ describe("stalewatch doctor", () => {
         check: "target",
         ok: false,
         message: "old does not export the versions of its caches",
-        remedy: expect.stringMatching(/since 1\.36.*examples\/cacheversions\.go/) as string,
+        remedy: expect.stringMatching(/since 1\.37.*examples\/cacheversions\.go/) as string,
       },
       { check: "target", ok: false, message: "locked: https://locked.test answers 401", remedy: "give a token" },
     ]);

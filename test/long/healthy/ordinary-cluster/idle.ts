@@ -120,7 +120,7 @@ export function describeIdle(sceneOf: () => Scene, seconds: number): void {
 
 /** Older versions of kube-controller-manager do not export the versions of their caches. */
 function needsTarget(context: TestContext): void {
-  context.skip(kubernetesMinor() < 36);
+  context.skip(kubernetesMinor() < 37);
 }
 
 async function cachesOf(sidecar: Sidecar): Promise<Reading[]> {
@@ -132,7 +132,7 @@ async function whenHealthy(sidecar: Sidecar): Promise<void> {
     const caches = await cachesOf(sidecar);
     const other = caches.find((cache) => !isHealthy(cache) && !FORBIDDEN.includes(cache.resource));
     if (other) throw new Error(JSON.stringify(other));
-    return caches.some(({ target }) => target !== "self" || kubernetesMinor() < 36);
+    return caches.some(({ target }) => target !== "self" || kubernetesMinor() < 37);
   };
   await eventually("every cache is healthy, except forbidden ones", areHealthy, { ...WAIT, timeoutMs: 240_000 });
 }

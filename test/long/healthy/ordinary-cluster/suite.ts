@@ -118,7 +118,7 @@ export function describeOrdinaryCluster(plan: Plan): void {
       expect(await scene.monitoring.prometheus.query(`stalewatch_target_up{target="${TARGET}"} == 1`)).toHaveLength(1);
       const caches = (await cachesOf(scene.sidecar)).filter(({ target }) => target === TARGET);
       // Older versions of kube-controller-manager do not export the versions of their caches.
-      if (kubernetesMinor() >= 36) expect(caches.length).toBeGreaterThan(50);
+      if (kubernetesMinor() >= 37) expect(caches.length).toBeGreaterThan(50);
     });
 
     testRules(() => scene);
