@@ -346,9 +346,44 @@ spec:
             label_replace(statefulset_controller_stale_sync_skips_total, "controller", "statefulset", "", "")
         - record: controller:stale_sync_skips:ratio15m
           expr: |-
-            (sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[15m])) > 10)
+            (sum by (cluster, namespace, job, controller) (rate(controller:stale_sync_skips:total[15m])) > 0)
             /
-            (sum by (cluster, namespace, job, controller) (label_replace(increase(workqueue_adds_total[15m]), "controller", "$1", "name", "(.+)")) or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[15m])))
+            ((sum by (cluster, namespace, job, controller) (label_replace(rate(workqueue_adds_total[15m]), "controller", "$1", "name", "(.+)")) or sum by (cluster, namespace, job, controller) (rate(controller_runtime_reconcile_total[15m]))) > 0)
+            and
+            sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[15m])) > 10
+        - record: controller:stale_sync_skips:ratio3m
+          expr: |-
+            (sum by (cluster, namespace, job, controller) (rate(controller:stale_sync_skips:total[3m])) > 0)
+            /
+            ((sum by (cluster, namespace, job, controller) (label_replace(rate(workqueue_adds_total[3m]), "controller", "$1", "name", "(.+)")) or sum by (cluster, namespace, job, controller) (rate(controller_runtime_reconcile_total[3m]))) > 0)
+        - record: controller:stale_sync_skips:ratio1m
+          expr: |-
+            (sum by (cluster, namespace, job, controller) (controller:stale_sync_skips:total - controller:stale_sync_skips:total offset 1m) > 0)
+            /
+            ((sum by (cluster, namespace, job, controller) (label_replace(workqueue_adds_total - workqueue_adds_total offset 1m, "controller", "$1", "name", "(.+)")) or sum by (cluster, namespace, job, controller) (controller_runtime_reconcile_total - controller_runtime_reconcile_total offset 1m)) > 0)
+        - record: controller:stalewatch_write_delay_seconds:max3m
+          expr: |-
+            max by (cluster, namespace, job, controller) (
+              ((increase(stale_sync_wait_seconds_sum[3m]) / (increase(stale_sync_wait_seconds_count[3m]) > 0) > max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m]) or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m])) unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m]) unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m]))
+              or
+              0 * (increase(stale_sync_skips_total[3m]) > 0) + on (cluster, namespace, job, instance, group, resource) group_left () max by (cluster, namespace, job, instance, group, resource) (max_over_time(stalewatch_cache_late_write_seconds[3m]))
+            )
+        - record: program:stalewatch_cache_fresh:max5m
+          expr: |-
+            max by (cluster, program, resource) (
+              label_replace(max_over_time(stalewatch_cache_state{state="fresh"}[5m]), "program", "$1", "target", "(.+)")
+              or
+              label_replace(max_over_time(stalewatch_cache_state{state="fresh"}[5m]), "program", "$1", "name", "(.+)")
+            )
+        - record: controller:stalewatch_lag_unmeasured:group
+          expr: |-
+            group by (cluster, namespace, job, controller) (
+              label_replace(controller:stale_sync_skips:total, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?") unless on (cluster, program) program:stalewatch_cache_fresh:max5m == 1
+              or
+              label_replace(controller:stale_sync_skips:total, "program", "$1", "job", "(?:.+/)?(.+?)(?:-metrics)?") and on (cluster, program, resource) program:stalewatch_cache_fresh:max5m == 0
+            )
+            unless on (cluster, namespace, job, controller)
+            stalewatch_longest_stale_sync_wait_seconds
         - record: job:consistency_wait_seconds:usual15m
           expr: |-
             sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[15m]))
@@ -443,13 +478,14 @@ spec:
         - alert: StalewatchStaleSkips
           expr: |-
             (round(
-              ((sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[3m])) > 0) / ((sum by (cluster, namespace, job, controller) (label_replace(increase(workqueue_adds_total[3m]), "controller", "$1", "name", "(.+)")) or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[3m]))) > 0) > 0.2 and sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[15m])) > 10
+              (controller:stale_sync_skips:ratio3m and controller:stalewatch_write_delay_seconds:max3m > 30
               or
-              (sum by (cluster, namespace, job, controller) (increase(controller:stale_sync_skips:total[3m])) > 0) / ((sum by (cluster, namespace, job, controller) (label_replace(increase(workqueue_adds_total[3m]), "controller", "$1", "name", "(.+)")) or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[3m]))) > 0) and max by (cluster, namespace, job, controller) (((increase(stale_sync_wait_seconds_sum[3m]) / (increase(stale_sync_wait_seconds_count[3m]) > 0) > max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m]) or max_over_time(stalewatch_longest_stale_sync_wait_seconds[3m])) unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{name!~"client-node-.*"}[5m]) unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{name!~"client-node-.*"}[5m])) or 0 * (increase(stale_sync_skips_total[3m]) > 0) + on (cluster, namespace, job, instance, group, resource) group_left () max by (cluster, namespace, job, instance, group, resource) (max_over_time(stalewatch_cache_late_write_seconds[3m]))) > 30)
+              controller:stale_sync_skips:ratio3m and (controller:stale_sync_skips:ratio3m > 0.55 or controller:stale_sync_skips:ratio1m > 0.55)
+              and controller:stale_sync_skips:ratio15m and controller:stalewatch_lag_unmeasured:group)
               unless on (cluster) ALERTS{alertname="StalewatchCacheLagging", alertstate="pending"}
               unless on (cluster, namespace, job) ALERTS{alertname="StalewatchWatchStalled", alertstate="pending"}
               or
-              controller:stale_sync_skips:ratio15m > 0.2 and count_over_time((controller:stale_sync_skips:ratio15m > 0.2)[15m:1m]) >= 15,
+              controller:stale_sync_skips:ratio15m > 0.55 and count_over_time((controller:stale_sync_skips:ratio15m > 0.55)[15m:1m]) >= 15 and controller:stalewatch_lag_unmeasured:group,
               0.01
             ))
             unless on (cluster, namespace, job, controller)
@@ -460,7 +496,7 @@ spec:
             severity: warning
           annotations:
             summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} keeps waiting for its stale cache of {{ range $i, $s := printf `(topk(1, sum by (resource) (increase(controller:stale_sync_skips:total{cluster=%q, namespace=%q, job=%q, controller=%q}[15m])))) or (last_over_time((topk(1, sum by (resource) (increase(controller:stale_sync_skips:total{cluster=%q, namespace=%q, job=%q, controller=%q}[15m]))))[1m:30s]) unless on () (topk(1, sum by (resource) (increase(controller:stale_sync_skips:total{cluster=%q, namespace=%q, job=%q, controller=%q}[15m])))))` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") | query | sortByLabel "resource" }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ $s.Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ with query "vector(time())" }} (as of {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC){{ end }}'
-            description: '{{ with printf `floor(max(((increase(stale_sync_wait_seconds_sum{cluster=%q, namespace=%q, job=%q, controller=%q}[3m]) / (increase(stale_sync_wait_seconds_count{cluster=%q, namespace=%q, job=%q, controller=%q}[3m]) > 0) > max_over_time(stalewatch_longest_stale_sync_wait_seconds{cluster=%q, namespace=%q, job=%q, controller=%q}[3m]) or max_over_time(stalewatch_longest_stale_sync_wait_seconds{cluster=%q, namespace=%q, job=%q, controller=%q}[3m])) unless on (cluster, job, instance) last_over_time(stalewatch_cache_late_write_seconds{cluster=%q, namespace=%q, job=%q, name!~"client-node-.*"}[5m]) unless on (cluster, job, instance) last_over_time(stalewatch_cache_scope_info{cluster=%q, namespace=%q, job=%q, name!~"client-node-.*"}[5m])) or 0 * (increase(stale_sync_skips_total{cluster=%q, namespace=%q, job=%q, controller=%q}[3m]) > 0) + on (cluster, namespace, job, instance, group, resource) group_left () max by (cluster, namespace, job, instance, group, resource) (max_over_time(stalewatch_cache_late_write_seconds{cluster=%q, namespace=%q, job=%q}[3m])))) > 0` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") | query }}Its own writes take {{ . | first | value | humanizeDuration }} or more to reach the cache. {{ else }}Its own writes reach the cache late. {{ end }}Controller {{ $labels.controller }} skips {{ if gt $value 0.0 }}{{ $value | humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchStaleSkips", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` (or $labels.cluster "") (or $labels.namespace "") (or $labels.owner_kind "") (or $labels.owner_name "") (or $labels.check "") (or $labels.cause "") (or $labels.program "") (or $labels.target "") (or $labels.job "") (or $labels.controller "") | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchStaleSkips'
+            description: '{{ with printf `floor(controller:stalewatch_write_delay_seconds:max3m{cluster=%q, namespace=%q, job=%q, controller=%q}) > 0` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") | query }}Its own writes take {{ . | first | value | humanizeDuration }} or more to reach the cache. {{ else }}Its own writes reach the cache late. {{ end }}Controller {{ $labels.controller }} skips {{ if gt $value 0.0 }}{{ $value | humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.{{ with query "vector(time())" }} {{ with printf `min(ALERTS_FOR_STATE{alertname="StalewatchStaleSkips", cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q, cause=%q, program=%q, target=%q, job=%q, controller=%q})` (or $labels.cluster "") (or $labels.namespace "") (or $labels.owner_kind "") (or $labels.owner_name "") (or $labels.check "") (or $labels.cause "") (or $labels.program "") (or $labels.target "") (or $labels.job "") (or $labels.controller "") | query }}First seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}, last{{ else }}Last{{ end }} seen {{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }} UTC.{{ end }} Next: stalewatch explain StalewatchStaleSkips'
         - alert: StalewatchStaleReads
           expr: |-
             (round(

@@ -19,7 +19,7 @@ const COUNTS_ACROSS_GAP = /^Stalewatch(?:WatchFailing|EventsLost) survives a scr
 const RIVALS =
   /^StalewatchControllerNotAnswering differs if .*(?:before|after|together|beside|outlasts|less than a minute)/;
 /** With vmalert, the recorded skips lack the last minute of 15. */
-const BARELY_SKIPPING = /^StalewatchStaleSkips fires if (?:21%|11 of 15) are skipped/;
+const BARELY_SKIPPING = /^StalewatchStaleSkips fires if (?:56%|11 of 15) are skipped/;
 
 /** Returns the labels of the alerts. */
 function keysOf(alerts: readonly FiredAlert[]): string[] {

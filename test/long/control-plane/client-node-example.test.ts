@@ -123,8 +123,8 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
     expect(readFileSync(controller.log, "utf8")).not.toMatch(/"level":"(warn|error)"/i);
   }, 200_000);
 
-  test("with Jobs 15 s late, StalewatchStaleSkips fires", async () => {
-    proxy.delayMs = 15_000;
+  test("with Jobs 45 s late, StalewatchStaleSkips fires", async () => {
+    proxy.delayMs = 45_000;
     await createReports("shop", 40);
     await whenFiring("StalewatchStaleSkips");
   }, 200_000);

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { alertmanagerFile, ruleFile } from "../../../src/monitor/mixin/index.ts";
-import { type FiredAlert, firedAlerts, renderedAlerts, type Series, START } from "./evaluate.ts";
+import { type FiredAlert, firedAlerts, type Labels, renderedAlerts, type Series, START } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
 import { series, sidecar } from "./rule-case.ts";
 import { withLabels } from "./scenarios.ts";
@@ -69,11 +69,47 @@ function burstOf(all: readonly Series[]): Series[] {
   return all.map((one) => ({ ...one, until: START + (one.metric === LATE_WRITE ? 6 : 4) }));
 }
 
+/** The sidecar's verdict on a cache of kube-controller-manager, or of the target with other labels. */
+function verdict(resource: string, isFresh: boolean, labels: Labels = { target: "kcm" }): Series {
+  return series("stalewatch_cache_state", { ...labels, resource, state: "fresh" }, Number(isFresh), Number(isFresh));
+}
+
+const clusterApi = [
+  series(
+    "capi_reconcile_stale_cache_skips_total",
+    { ...PROGRAM, controller: "machine", cached_kind: "Machine" },
+    90,
+    0,
+  ),
+  series("workqueue_adds_total", { ...PROGRAM, name: "machine" }, 100, 100),
+];
+
+/** Each skips most of its reconciles, although its cache is in time. */
+const MEASURED: Readonly<Record<string, readonly Series[]>> = {
+  "the library's writes arrive in time": library(69, 0),
+  "the library 0.3.0 waits briefly": olderLibrary(69, 1),
+  "the sidecar calls the cache fresh": [...manager, verdict("pods", true), verdict("secrets", false)],
+  "the sidecar knows the program by its informers": [
+    ...withLabels(manager, { job: "kube-controller-manager" }),
+    verdict("pods", true, { target: "other", name: "kube-controller-manager" }),
+  ],
+  "the sidecar restarts": [...manager, { ...verdict("pods", true), isScraped: (minute) => minute % 12 < 5 }],
+  "the sidecar measures Cluster API": [...clusterApi, verdict("machines", true, { target: "machine" })],
+};
+
+const UNMEASURED: Readonly<Record<string, readonly Series[]>> = {
+  "the sidecar measures another program": [...manager, verdict("pods", true, { target: "other" })],
+  "the sidecar measures only another cache": [...manager, verdict("pods", false), verdict("jobs", true)],
+  "the sidecar measures no cache of Cluster API": [...clusterApi, verdict("machines", false, { target: "machine" })],
+};
+
+const GONE_AT = 25;
+
 /** Skips in two minutes of six, so that the short range is often empty. */
 const nowAndThen = [
   ...Array.from({ length: 10 }, (_, index) => {
     const from = START + 6 * index;
-    return { ...series("stale_sync_skips_total", { ...JOBS, instance: `${index}` }, 100, 0), from, until: from + 2 };
+    return { ...series("stale_sync_skips_total", { ...JOBS, instance: `${index}` }, 275, 0), from, until: from + 2 };
   }),
   series("workqueue_adds_total", { ...PROGRAM, name: "machine" }, 100, 100),
 ];
@@ -102,6 +138,9 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
     ...Object.fromEntries(Object.entries(LAGS).map(([name, [, all]]) => [name, all])),
     ...Object.fromEntries(Object.entries(LAGS).map(([name, [, all]]) => [`burst ${name}`, burstOf(all)])),
     ...QUIET,
+    ...MEASURED,
+    ...UNMEASURED,
+    gone: manager.map((one) => ({ ...one, isScraped: (minute) => minute < GONE_AT })),
     ...Object.fromEntries(Object.entries(OUTAGES).map(([name, minutes]) => [name, outageOf(minutes)])),
     "another name": [...library(69, 45), ...seenBySidecar("other")],
     "now and then": nowAndThen,
@@ -132,6 +171,18 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
 
   it.each(Object.keys(QUIET))("raises nothing for few skips if %s", (name) => {
     expect(alertsOf(name)).toEqual([]);
+  });
+
+  it.each(Object.keys(MEASURED))("raises nothing for many skips if %s", (name) => {
+    expect(alertsOf(name)).toEqual([]);
+  });
+
+  it.each(Object.keys(UNMEASURED))("is reported for many skips if %s", (name) => {
+    expect(alertsOf(name)).toMatchObject([{ labels: { alertname: SKIPS } }]);
+  });
+
+  it("is reported only for keep_firing_for after its program is gone", () => {
+    expect(alertsOf("gone")).toMatchObject([{ labels: { alertname: SKIPS }, until: GONE_AT + 10 }]);
   });
 
   it("raises nothing for one restart of the API server", () => {

@@ -20,6 +20,8 @@ export interface Series {
   readonly isScraped?: (minute: number) => boolean;
   /** The minute at which a counter starts from 0 again. */
   readonly resetAt?: number;
+  /** What a real program has exported in each minute, in the notation of promtool. Replaces all other values. */
+  readonly samples?: string;
 }
 
 export interface FiredAlert {
@@ -120,6 +122,7 @@ function nameOf({ metric, labels }: Series): string {
 
 /** Returns the value of each minute in the notation of promtool. */
 export function valuesOf(series: Series, minutes: number): string {
+  if (series.samples !== undefined) return series.samples;
   const { metric, from = START, until = Infinity, isScraped = () => true } = series;
   let total: number | undefined;
   const values = Array.from({ length: minutes + 1 }, (_, minute) => {

@@ -60,8 +60,8 @@ describe("rules", () => {
     });
     const identity = ["alertname", "owner_kind", "owner_name", "check", "cause", "program", "target", "controller"];
     known.set("ALERTS_FOR_STATE", Object.fromEntries(identity.map((label) => [label, "open"])));
-    // The rule about the API server adds this label.
-    known.set("stalewatch_cache_state", { ...known.get("stalewatch_cache_state"), problem: "open" });
+    // The rules about the API server and about skips add these labels.
+    known.set("stalewatch_cache_state", { ...known.get("stalewatch_cache_state"), problem: "open", program: "open" });
     for (const { record, expr } of rules) {
       // A recorded series has at most the labels of its sources.
       const labels = parseQuery(expr).selectors.flatMap(({ metric }) => Object.entries(known.get(metric) ?? {}));

@@ -8,6 +8,7 @@ import {
   ALERTED,
   CONTROLLER,
   increaseOf,
+  ofJob,
   ofQueues,
   PROCESS,
   RECONCILES,
@@ -22,6 +23,11 @@ const FOR = "6m";
 
 const SKIPS = "controller:stale_sync_skips:total";
 const SKIPPED_SHARE = "controller:stale_sync_skips:ratio15m";
+const RECENT_SHARE = "controller:stale_sync_skips:ratio3m";
+const LAST_MINUTE_SHARE = "controller:stale_sync_skips:ratio1m";
+const WRITE_DELAY = "controller:stalewatch_write_delay_seconds:max3m";
+const IS_FRESH = "program:stalewatch_cache_fresh:max5m";
+const UNMEASURED = "controller:stalewatch_lag_unmeasured:group";
 const SKIP_WAITS = "stale_sync_wait_seconds";
 const READ_WAITS = "controller_runtime_client_consistency_wait_duration_seconds";
 const USUAL_READ_WAIT = "job:consistency_wait_seconds:usual15m";
@@ -32,33 +38,37 @@ const MANAGER_SKIPS = Object.entries(SKIPPING_CONTROLLERS).map(([queue, metric])
   return `label_replace(${metric}, "controller", "${queue}", "", "")`;
 });
 
-/** Fewer skips say nothing about a share. */
-const MANY_SKIPS = `${increaseOf(SKIPS)} > 10`;
-
-function reconciles(range: string): string {
-  const adds = ofQueues(`increase(workqueue_adds_total[${range}])`);
-  return `(sum by (${CONTROLLER}) (${adds}) or ${increaseOf(RECONCILES, range)})`;
+/** Returns the share of skipped reconciles. `growth` returns how much a counter has grown. */
+function skippedShare(growth: (counter: string) => string): string {
+  const skips = `sum by (${CONTROLLER}) (${growth(SKIPS)})`;
+  const adds = `sum by (${CONTROLLER}) (${ofQueues(growth("workqueue_adds_total"))})`;
+  const reconciles = `sum by (${CONTROLLER}) (${growth(RECONCILES)})`;
+  return `(${skips} > 0)\n/\n((${adds} or ${reconciles}) > 0)`;
 }
 
-const RECENT_SHARE = `(${increaseOf(SKIPS, SHORT)} > 0) / (${reconciles(SHORT)} > 0)`;
+/** Divides rates, because in VictoriaMetrics the increase of a recorded series lacks the last interval. */
+function skippedShareIn(range: string): string {
+  return skippedShare((counter) => `rate(${counter}[${range}])`);
+}
+
+/** The program of a cache has the name of its target or of its informer, which kube-controller-manager names after itself. */
+const FRESH_BY_PROGRAM = ["target", "name"].map((label) => {
+  return `label_replace(max_over_time(stalewatch_cache_state{state="fresh"}[5m]), "program", "$1", "${label}", "(.+)")`;
+});
 
 /** Scrapes miss the end of a wait, and the mean includes short waits. */
-function longestWait(matchers: string): string {
-  const ended = (part: string): string => `increase(${recentOf(`${SKIP_WAITS}_${part}`, matchers)})`;
-  const longest = `max_over_time(${recentOf(LONGEST_WAIT, matchers)})`;
+function longestWait(): string {
+  const ended = (part: string): string => `increase(${SKIP_WAITS}_${part}[${SHORT}])`;
+  const longest = `max_over_time(${LONGEST_WAIT}[${SHORT}])`;
   return `${ended("sum")} / (${ended("count")} > 0) > ${longest} or ${longest}`;
 }
 
 /** Returns how late writes reach each cache for which a controller of the library skips. The skips keep a held state from prolonging a burst. */
-function lateWrites(ofProcess: string = "", ofController: string = ""): string {
+function lateWrites(): string {
   const cache = `${PROCESS}, instance, group, resource`;
-  const skips = `increase(${recentOf("stale_sync_skips_total", ofController)}) > 0`;
-  const late = `max by (${cache}) (max_over_time(${recentOf(LATE_WRITE, ofProcess)}))`;
-  return `${withoutLateWrites(longestWait(ofController), ofProcess)} or 0 * (${skips}) + on (${cache}) group_left () ${late}`;
-}
-
-function recentOf(metric: string, matchers: string): string {
-  return `${metric}${matchers && `{${matchers}}`}[${SHORT}]`;
+  const skips = `increase(stale_sync_skips_total[${SHORT}]) > 0`;
+  const late = `max by (${cache}) (max_over_time(${LATE_WRITE}[${SHORT}]))`;
+  return `${withoutLateWrites(longestWait())}\n  or\n  0 * (${skips}) + on (${cache}) group_left () ${late}`;
 }
 
 function readWaits(suffix: "_sum" | "_count" | "", range: string): string {
@@ -77,17 +87,21 @@ function pending(alert: AlertRule["name"]): string {
 
 /**
  * Joins the two ranges. `recent` yields to the alerts that are about to name the cause, because they start later and would be a second
- * notification. Like the inhibition, that does not depend on the name of a target. `recorded` must exceed the threshold for `minutes`.
+ * notification. Like the inhibition, that does not depend on the name of a target.
  */
-function eitherRange(recent: string, recorded: string, minutes: number): string {
+function eitherRange(recent: string, lasting: string): string {
   return `round(
   (${recent})
   unless on (cluster) ${pending("StalewatchCacheLagging")}
   unless on (${PROCESS}) ${pending(WATCH_STALLED)}
   or
-  ${recorded} > $threshold and count_over_time((${recorded} > $threshold)[${minutes}m:1m]) >= ${minutes},
+  ${lasting},
   0.01
 )`;
+}
+
+function aboveThresholdFor(recorded: string, minutes: number): string {
+  return `${recorded} > $threshold and count_over_time((${recorded} > $threshold)[${minutes}m:1m]) >= ${minutes}`;
 }
 
 export const waitRecords: Readonly<Record<string, string>> = {
@@ -97,7 +111,23 @@ or
 label_replace(capi_reconcile_stale_cache_skips_total, "resource", "$1", "cached_kind", "(.+)")
 or
 ${MANAGER_SKIPS.join("\nor\n")}`,
-  [SKIPPED_SHARE]: `(${MANY_SKIPS})\n/\n${reconciles("15m")}`,
+  // Fewer skips say nothing about a share.
+  [SKIPPED_SHARE]: `${skippedShareIn("15m")}\nand\n${increaseOf(SKIPS)} > 10`,
+  [RECENT_SHARE]: skippedShareIn(SHORT),
+  // The short range takes minutes to fill. Meanwhile, the last minute starts `for`, although it may be too short for `rate`.
+  [LAST_MINUTE_SHARE]: skippedShare((counter) => `${counter} - ${counter} offset 1m`),
+  [WRITE_DELAY]: `max by (${CONTROLLER}) (\n  ${lateWrites()}\n)`,
+  // The range bridges a restart of the sidecar.
+  [IS_FRESH]: `max by (cluster, program, resource) (\n  ${FRESH_BY_PROGRAM.join("\n  or\n  ")}\n)`,
+  // These controllers run, and have a cache that neither the sidecar calls fresh nor the library times. The sidecar's verdict on the
+  // program counts if it knows no cache of that name, because Cluster API names kinds instead of resources.
+  [UNMEASURED]: `group by (${CONTROLLER}) (
+  ${ofJob(SKIPS)} unless on (cluster, program) ${IS_FRESH} == 1
+  or
+  ${ofJob(SKIPS)} and on (cluster, program, resource) ${IS_FRESH} == 0
+)
+unless on (${CONTROLLER})
+${LONGEST_WAIT}`,
   // With a native histogram, the median replaces the mean, and the number of reconciles that of the reads.
   [USUAL_READ_WAIT]: orNative(
     `${readWaits("_sum", "15m")}\n/\n(${readWaits("_count", "15m")} > 10)`,
@@ -109,24 +139,26 @@ export const waitAlerts: readonly AlertRule[] = [
   {
     name: "StalewatchStaleSkips",
     severity: "warning",
-    // Some skips are normal. Skips for a cache that lags are not, whatever their share.
+    needsNoSidecar: true,
+    // A healthy controller skips whenever an event overtakes its own write, so the share counts only if nothing measures time.
     expr: unlessReported(
       "StalewatchStaleSkips",
       "warning",
       eitherRange(
-        `${RECENT_SHARE} > $threshold and ${MANY_SKIPS}
+        `${RECENT_SHARE} and ${WRITE_DELAY} > ${BUDGET_SECONDS}
   or
-  ${RECENT_SHARE} and max by (${CONTROLLER}) (${lateWrites()}) > ${BUDGET_SECONDS}`,
-        SKIPPED_SHARE,
-        15,
+  ${RECENT_SHARE} and (${RECENT_SHARE} > $threshold or ${LAST_MINUTE_SHARE} > $threshold)
+  and ${SKIPPED_SHARE} and ${UNMEASURED}`,
+        `${aboveThresholdFor(SKIPPED_SHARE, 15)} and ${UNMEASURED}`,
       ),
     ),
-    threshold: { value: 0.2, unit: "share" },
+    // docs/evidence.md has the shares of kube-controller-manager, with a healthy and with a late cache.
+    threshold: { value: 0.55, unit: "share" },
     for: FOR,
-    when: `a larger share of reconciles than the threshold is skipped, or reconciles are skipped for a cache that receives the program's writes over ${BUDGET_SECONDS} s late`,
+    when: `reconciles are skipped for a cache that receives the program's writes over ${BUDGET_SECONDS} s late or, if nothing measures the cache, a larger share of them than the threshold`,
     summary: `{{ $labels.job }} keeps waiting for its stale cache of ${worstCache(`sum by (resource) (increase(${SKIPS}{${ALERTED_CONTROLLER}}[15m]))`)}`,
     description: [
-      `{{ with ${lookUp(`floor(max(${lateWrites(ALERTED, ALERTED_CONTROLLER)})) > 0`)} }}`,
+      `{{ with ${lookUp(`floor(${WRITE_DELAY}{${ALERTED_CONTROLLER}}) > 0`)} }}`,
       "Its own writes take {{ . | first | value | humanizeDuration }} or more to reach the cache. ",
       "{{ else }}Its own writes reach the cache late. {{ end }}",
       "Controller {{ $labels.controller }} skips {{ if gt $value 0.0 }}{{ $value | humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.",
@@ -141,7 +173,7 @@ export const waitAlerts: readonly AlertRule[] = [
     expr: unlessReported(
       "StalewatchStaleReads",
       "warning",
-      eitherRange(`(${RECENT_READ_WAIT}) > $threshold`, USUAL_READ_WAIT, 11),
+      eitherRange(`(${RECENT_READ_WAIT}) > $threshold`, aboveThresholdFor(USUAL_READ_WAIT, 11)),
       PROCESS,
     ),
     threshold: { value: 0.25, unit: "seconds" },

@@ -8,7 +8,7 @@ export interface AlertRule {
   readonly name: `Stalewatch${string}`;
   /** Defaults to the severity of the finding, which `expr` keeps as a label. */
   readonly severity?: Severity;
-  /** It reads a metric of the sidecar only to leave the sidecar out, so the rules for a controller alone have it too. */
+  /** It reads a metric of the sidecar only to leave something out, so the rules for a controller alone have it too. */
   readonly needsNoSidecar?: true;
   /** Drops the labels of instances, so that a new pod or a second replica raises no second alert. */
   readonly expr: string;

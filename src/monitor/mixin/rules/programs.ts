@@ -29,7 +29,7 @@ const ofDefaultScheduler = link("cause", schedulerCause(DEFAULT_SCHEDULER), "kub
 const ofKueue = link("cause", KUEUE_CAUSE, KUEUE);
 
 // Prometheus Operator names a job after a Service, or NAMESPACE/NAME after a PodMonitor.
-const ofJob = link("job", "(?:.+/)?(.+?)(?:-metrics)?");
+export const ofJob: Link = link("job", "(?:.+/)?(.+?)(?:-metrics)?");
 
 type Linked = `Stalewatch${"JobsBlocked" | "CacheLagging" | "CacheStalled"}`;
 

@@ -81,11 +81,9 @@ export class Programs implements AsyncDisposable {
     };
     // With 200 custom types, the metrics of an API server cost much CPU time.
     const rarely = { scrape_interval: "60s", scrape_timeout: "60s" };
-    // In rollouts on this cluster, the ReplicaSet controller skips 15 to 55 % of its reconciles, which can raise StalewatchStaleSkips.
-    const drop = { source_labels: ["__name__"], regex: "replicaset_controller_stale_sync_skips_total", action: "drop" };
     const jobs = [
       ["apiserver", cluster.apiServers.map(({ port }) => port), { ...secure, ...rarely }],
-      ["kube-controller-manager", [new URL(manager.url).port], { ...secure, metric_relabel_configs: [drop] }],
+      ["kube-controller-manager", [new URL(manager.url).port], secure],
       ["kube-scheduler", [this.#ports.scheduler], secure],
       ["orders-operator", [this.#ports.peer], {}],
     ] as const;

@@ -61,6 +61,14 @@ export function testRules(sceneOf: () => Scene): void {
     expect(scene.monitoring.notifications.map((sent) => `${headOf(sent)}\n${textOf(sent)}`)).toEqual([]);
   });
 
+  test("the rollouts have skipped reconciles, but StalewatchStaleSkips was never pending", async ({ skip }) => {
+    skip(kubernetesMinor() < 36, "older controllers skip no reconciles");
+    const scene = sceneOf();
+    const skips = `increase(controller:stale_sync_skips:total{${KCM}, controller="replicaset"}[1d]) > 0`;
+    expect(await labelsOf(scene, skips)).not.toEqual([]);
+    expect(await labelsOf(scene, 'count_over_time(ALERTS{alertname="StalewatchStaleSkips"}[1d])')).toEqual([]);
+  });
+
   test("no evaluation of a rule has failed", async () => {
     const metrics = await (await fetch(`${sceneOf().monitoring.prometheus.url}/metrics`)).text();
     expect(new Set(metrics.match(/(?<=^prometheus_rule_evaluation_failures_total.* )\d+$/gm))).toEqual(new Set(["0"]));

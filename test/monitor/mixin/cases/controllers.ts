@@ -176,32 +176,32 @@ export const controllerCases: readonly RuleCase[] = [
   {
     alert: "StalewatchStaleSkips",
     series: {
-      skips: series("stale_sync_skips_total", { ...RUNNER, resource: "jobs" }, 50, 0),
+      skips: series("stale_sync_skips_total", { ...RUNNER, resource: "jobs" }, 70, 0),
       adds: series("workqueue_adds_total", QUEUE, 100, 100),
       depth: emptyQueue,
     },
-    minutes: [12, 45, 63],
+    minutes: [11, 45, 58],
     labels: { severity: "warning", ...RUNNER },
     summary: "operator keeps waiting for its stale cache of jobs",
     description:
-      "Its own writes reach the cache late. Controller runner skips 50% of its reconciles to wait for them, so its work is delayed. Next: stalewatch explain StalewatchStaleSkips",
+      "Its own writes reach the cache late. Controller runner skips 70% of its reconciles to wait for them, so its work is delayed. Next: stalewatch explain StalewatchStaleSkips",
     silent: {
-      "20% are skipped": { skips: { value: 20 } },
+      "54% are skipped": { skips: { value: 54 } },
       "10 of 15 are skipped": { skips: { value: 10 / 15 }, adds: { value: 1, healthy: 1 } },
       "the skips end after 5 minutes": { skips: { until: 10 } },
       "Prometheus does not store the queue": { adds: { isScraped: () => false } },
     },
     firing: {
-      "21% are skipped": { skips: { value: 21 } },
+      "56% are skipped": { skips: { value: 56 } },
       "11 of 15 are skipped": { skips: { value: 11 / 15 }, adds: { value: 1, healthy: 1 } },
       "the HPA controller skips": {
         skips: { value: 0 },
-        ...upstream("horizontalpodautoscaler", 50, "horizontal_pod_autoscaler"),
+        ...upstream("horizontalpodautoscaler", 70, "horizontal_pod_autoscaler"),
       },
       "Prometheus stores the reconciles, but not the queue": { adds: { metric: "controller_runtime_reconcile_total" } },
     },
     others: {
-      ...withNoAnswer("StalewatchStaleSkips", 12),
+      ...withNoAnswer("StalewatchStaleSkips", 11),
       "the cache of the program lags": [
         {
           state: cacheState({ target: "operator" }),
@@ -214,7 +214,7 @@ export const controllerCases: readonly RuleCase[] = [
         "StalewatchCacheLagging",
       ],
       "two of three upstream controllers skip reconciles": [
-        { skips: { value: 0 }, ...upstream("job", 50), ...upstream("daemonset", 50), ...upstream("replicaset", 1) },
+        { skips: { value: 0 }, ...upstream("job", 70), ...upstream("daemonset", 70), ...upstream("replicaset", 1) },
         "StalewatchStaleSkips",
         "StalewatchStaleSkips",
       ],
