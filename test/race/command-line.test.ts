@@ -55,6 +55,8 @@ describe("the command line", () => {
     [[...scenario, "stray", "--", "manager"], "a word before --"],
     [["--", "manager"], "no scenario"],
     [[...scenario, "--delay", "0s", "--", "manager"], "above 0"],
+    [[...scenario, "--install", "a.yaml", "--context", "kind", "--", "manager"], "--install would change the cluster"],
+    [[...scenario, "--workload", "tasks", "--", "manager"], "add --install"],
     [[...scenario, "--context", "", "--", "manager"], "not empty"],
     [[...scenario, "--", "manager", "--kubeconfig", "mine"], "the program would use another kubeconfig"],
     [[...scenario, "--", "manager", "-kubeconfig=mine"], "the program would use another kubeconfig"],

@@ -42,6 +42,6 @@ export const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 export function accessNotes(variables: Variables, tokenFile: string = `${SERVICE_ACCOUNT}/token`): readonly string[] {
   const withheld = withheldNames(variables).join(", ");
   const ofVariables = `these variables are withheld: ${withheld}. To pass one, write -- env NAME=VALUE PROGRAM`;
-  const ofToken = `${tokenFile} exists. Some clients, such as kopf, prefer it to KUBECONFIG, and would work on the cluster of this pod: see docs/reference/race.md#the-program`;
+  const ofToken = `${tokenFile} exists. Unless --install hides it, some clients, such as kopf, prefer it to KUBECONFIG, and would work on the cluster of this pod: see docs/reference/race.md#the-program`;
   return [...(withheld ? [ofVariables] : []), ...(existsSync(tokenFile) ? [ofToken] : [])];
 }

@@ -62,7 +62,7 @@ function blockedError(first: RunRecord, second: RunRecord): InconclusiveError | 
   const message = `the API server has refused each create of ${create.subject}: ${create.message}`;
   const remedy = create.isUnserved
     ? "pass the CustomResourceDefinition of that type with --crd"
-    : "correct the sample, which may lack a value that a webhook sets";
+    : "correct the sample. Only the webhooks of --install set defaults";
   return new InconclusiveError(message, remedy, second.log);
 }
 

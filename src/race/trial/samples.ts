@@ -76,7 +76,11 @@ export class Samples {
     if (type.kind === "Namespace" && answer.status === 409) return;
     if (!isSuccess(answer) || !isObject(answer.body)) {
       const message = `the API server has refused the ${type.kind} in ${file}: ${problemOf(answer)}`;
-      throw new StalewatchError("RACE_SAMPLE", message, "correct the sample. Webhooks set no defaults here");
+      throw new StalewatchError(
+        "RACE_SAMPLE",
+        message,
+        "correct the sample. Only the webhooks of --install set defaults",
+      );
     }
     for (const warning of answer.warnings.filter((text) => text.startsWith("unknown field ")))
       this.#note?.(`the API server has dropped the ${warning} of the ${type.kind} in ${file}`);

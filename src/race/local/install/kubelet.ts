@@ -63,7 +63,7 @@ export class Kubelet {
       if (path.split("/").includes(".."))
         throw badInstallation(`the path ${path} leaves the volume ${textAt(mount, "name")}`, "correct it");
       const inMount = posix.relative(`/${textAt(mount, "subPath")}`, `/${path}`);
-      return inMount.startsWith("..") ? [] : [[posix.join(textAt(mount, "mountPath"), inMount), content]];
+      return inMount.startsWith("..") ? [] : [[posix.join("/", textAt(mount, "mountPath"), inMount), content]];
     });
   }
 

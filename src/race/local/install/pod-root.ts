@@ -1,19 +1,12 @@
 // A folder with the files of a pod. In a mount namespace, it becomes the root of the program, and shows the machine's files beside them.
 import { spawnSync } from "node:child_process";
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readlinkSync,
-  realpathSync,
-  renameSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
+import { fileProblem } from "../../../runtime/base/index.ts";
 import type { Scratch } from "../scratch.ts";
 import type { Variables } from "../variables.ts";
+import { badInstallation } from "./objects.ts";
 
 /** Root needs no user namespace, in which it would lose its access to the files of others. */
 const WAYS_TO_UNSHARE: readonly (readonly string[])[] = [
@@ -49,9 +42,13 @@ export class PodRoot {
     if (this.#contents.get(path)?.equals(content)) return;
     this.#contents.set(path, content);
     const draft = join(this.#scratch.path, "draft");
-    writeFileSync(draft, content);
-    mkdirSync(dirname(this.locate(path)), { recursive: true });
-    renameSync(draft, this.locate(path));
+    fs.writeFileSync(draft, content);
+    try {
+      fs.mkdirSync(this.locate(dirname(path)), { recursive: true });
+      fs.renameSync(draft, join(this.locate(dirname(path)), basename(path)));
+    } catch (error) {
+      throw badInstallation(`cannot mount ${path}: ${fileProblem(error)}`, "correct the volumes of the container");
+    }
   }
 
   /** Returns the words that run a program with this root. The mounts exist only in its namespace, and end with it. */
@@ -67,26 +64,35 @@ export class PodRoot {
 
   /** Adds the entries of the machine's `folder` that the pod does not replace. Returns their lines for fstab. */
   #addMountPoints(folder: string, volumes: ReadonlySet<string>): readonly string[] {
-    const own = new Set(readdirSync(join(this.#folder, folder)));
-    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    const own = new Set(fs.readdirSync(join(this.#folder, folder)));
+    return entriesIn(folder).flatMap((entry) => {
       const source = join(folder, entry.name);
       const target = join(this.#folder, source);
       if (own.has(entry.name))
         return entry.isDirectory() && !volumes.has(target) ? this.#addMountPoints(source, volumes) : [];
       if (entry.isSymbolicLink()) {
-        symlinkSync(readlinkSync(source), target);
+        fs.symlinkSync(fs.readlinkSync(source), target);
         return [];
       }
-      if (entry.isDirectory()) mkdirSync(target);
-      else writeFileSync(target, "");
+      if (entry.isDirectory()) fs.mkdirSync(target);
+      else fs.writeFileSync(target, "");
       return `${escapeField(source)} ${escapeField(target)} none rbind\n`;
     });
   }
 }
 
+/** The user may not be allowed to list a folder on the way to a volume, such as /root. */
+function entriesIn(folder: string): readonly fs.Dirent[] {
+  try {
+    return fs.readdirSync(folder, { withFileTypes: true });
+  } catch {
+    return [];
+  }
+}
+
 /** /var/run leads to /run on most systems, and the pod's files must be at both. */
 function withoutLinks(path: string): string {
-  return existsSync(path) ? realpathSync(path) : join(withoutLinks(dirname(path)), basename(path));
+  return fs.existsSync(path) ? fs.realpathSync(path) : join(withoutLinks(dirname(path)), basename(path));
 }
 
 function escapeField(path: string): string {

@@ -25,6 +25,12 @@ const FOLLOWED: readonly ApiType[] = [
   ...["deployments", "statefulsets", "daemonsets"].map((resource) => ({ group: "apps", version: "v1", resource })),
 ];
 
+const WEBHOOKS: ApiType = {
+  group: "admissionregistration.k8s.io",
+  version: "v1",
+  resource: "mutatingwebhookconfigurations",
+};
+
 export function startInstalled(
   installation: Installation,
   program: readonly string[],
@@ -32,6 +38,7 @@ export function startInstalled(
   note: (message: string) => void,
 ): TrialSetup["startProgram"] {
   const { types, objects, workload } = installation;
+  const webhookNames = [...types, ...objects].flatMap(webhooksIn).map(({ name }) => name);
   const unshare = workload && findUnshare(variables);
   if (workload && !unshare)
     note(
@@ -40,7 +47,9 @@ export function startInstalled(
   return async (access, direct) => {
     const namespace = workload?.namespace ?? access.namespace;
     const unserved = new Set<string>();
-    const withWebhooks = types.filter(hasWebhooks).map((type) => `${DEFINITIONS}/${encodeURIComponent(nameOf(type))}`);
+    const callsWebhooks = (await direct.api.served(WEBHOOKS)) !== undefined;
+    const converted = callsWebhooks ? types.filter(hasWebhooks) : [];
+    const withWebhooks = converted.map((type) => `${DEFINITIONS}/${encodeURIComponent(nameOf(type))}`);
     for (const object of objects) {
       const path = await create(object, namespace, direct.api);
       if (path === undefined) unserved.add(String(object["kind"]));
@@ -53,6 +62,7 @@ export function startInstalled(
     return Object.assign(started, {
       notTried: [
         ...installation.notTried,
+        ...notTriedIfAny("calling the webhook", callsWebhooks ? [] : webhookNames, "that needs a real API server"),
         ...notTriedIfAny("installing", [...unserved].toSorted(), "the API server lacks such a type"),
       ],
       // The program may write the caBundle itself.

@@ -100,7 +100,7 @@ function authorityOf(clientConfig: Json): string | undefined {
 
 /** Connects as the API server would. Returns the first webhook that it could not call, with the reason. */
 export async function firstSilent(webhooks: readonly Webhook[]): Promise<string | undefined> {
-  for (const { name, clientConfig } of webhooks) {
+  for (const { name, clientConfig } of webhooks.filter((webhook) => webhook.clientConfig["service"])) {
     const port = Number(fieldsAt(clientConfig, "service")["port"]);
     const ca = authorityOf(clientConfig);
     if (ca === undefined) return `the webhook ${name} (it has no caBundle)`;

@@ -61,13 +61,14 @@ export function containerArguments(container: Json, program: readonly string[]):
   return SHELL.test(basename(words[0] ?? "")) ? undefined : withoutRepeats(rest, program);
 }
 
-/** Leaves out the subcommands and the flags that the command line has, and the flag for another cluster. */
+/** Leaves out the subcommands, files and flags that the command line has, and the flag for another cluster. */
 function withoutRepeats(words: readonly string[], program: readonly string[]): readonly string[] {
   const flags = new Set(["kubeconfig", ...program.flatMap((word) => flagName(word) ?? [])]);
+  const names = new Set(program.map((word) => basename(word)));
   return words.filter((word, index) => {
     const previous = words[index - 1] ?? "";
     const flag = flagName(word) ?? (previous.includes("=") ? undefined : flagName(previous));
-    return flag === undefined ? !program.includes(word) : !flags.has(flag);
+    return flag === undefined ? !names.has(basename(word)) : !flags.has(flag);
   });
 }
 
