@@ -11,15 +11,15 @@ import { findUnshare } from "../../src/race/local/install/pod-root.ts";
 import { startInstalled } from "../../src/race/local/install/stand-in.ts";
 import { firstSilent, webhooksIn } from "../../src/race/local/install/webhooks.ts";
 import { containerArguments } from "../../src/race/local/install/workload.ts";
-import { Api } from "../../src/race/trial/index.ts";
+import { Api, runTrial } from "../../src/race/trial/index.ts";
 import { Mirror } from "../../src/race/trial/mirror.ts";
-import { systemClock } from "../../src/runtime/base/index.ts";
+import { systemClock, VirtualClock } from "../../src/runtime/base/index.ts";
 import { selfSignedPair } from "../../src/runtime/server/index.ts";
 import { openEmbedded } from "../../src/testing/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";
-import { definitionOf } from "./controllers.ts";
+import { TASK } from "./controllers.ts";
 import {
-  conversion,
+  convertedType,
   deployment,
   NAMESPACE,
   namespaced,
@@ -110,11 +110,7 @@ describe("the workload", () => {
 
 describe("webhooks", () => {
   const ports = { ports: [{ name: "hooks", containerPort: 9443 }] };
-  const type = definitionOf("Task") as { spec: object };
-  const converted = (clientConfig?: object) => ({
-    ...type,
-    spec: { ...type.spec, conversion: conversion(clientConfig) },
-  });
+  const converted = (clientConfig?: object) => convertedType("Task", ["v1", "v2"], clientConfig);
   const certificate = { ...namespaced("Certificate", "a", "cert-manager.io/v1"), spec: { secretName: "issued" } };
 
   it.each([9443, "hooks"])("lead to the program's port %s, and trust a generated certificate", async (port) => {
@@ -165,6 +161,28 @@ describe("webhooks", () => {
     expect((await readTrialFiles(paths, () => {}, types)).types.flatMap(webhooksIn)).toHaveLength(1);
   });
 
+  it.each([
+    [30_000, /^the API server does not serve the Task/],
+    [Infinity, /^the program has not answered for 2m as the webhook a: /],
+  ])("that answer after %d ms hold back the samples", async (answersAt, message) => {
+    const clock = new VirtualClock();
+    const from = clock.monotonic();
+    const trial = runTrial({
+      openCluster: () => openEmbedded([], clock),
+      async startProgram({ transport }) {
+        await transport.exchange({ method: "GET", path: "/api/v1/pods?watch=true", headers: {}, pool: "watches" });
+        const silentWebhook = async () => (clock.monotonic() - from < answersAt ? "the webhook a" : undefined);
+        return { end: undefined, log: () => [], output: () => [], silentWebhook, async [Symbol.asyncDispose]() {} };
+      },
+      samples: [{ name: "task.yaml", objects: [TASK] }],
+      delayMs: 1_000,
+      clock,
+      signal: new AbortController().signal,
+    }).catch((error) => ({ message: error.message, isLate: clock.monotonic() - from >= 30_000 }));
+    await clock.advance(300_000);
+    expect(await trial).toEqual({ message: expect.stringMatching(message), isLate: true });
+  });
+
   it("answer only with the certificate of their caBundle", async () => {
     const pair = selfSignedPair(Date.now(), [HOST]);
     const server = createServer(pair, (socket) => socket.end()).listen(0, "127.0.0.1");
@@ -196,10 +214,9 @@ describe("the objects", () => {
       kind: "APIService",
       metadata: { name: "v1.a.example.com" },
     };
-    const type = definitionOf("Task") as { spec: object };
-    const converted = { ...type, spec: { ...type.spec, conversion: conversion() } };
+    const types = [convertedType("Task", ["v1", "v2"]), convertedType("Single", ["v1"])];
     const workload = deployment({}, { initContainers: [{ name: "migrate" }] });
-    const { program, cluster } = await start([role, aggregated, converted, workload, service(9443)], "true");
+    const { program, cluster } = await start([role, aggregated, ...types, workload, service(9443)], "true");
     expect(program.notTried?.map(({ what }) => what)).toEqual([
       "serving the APIService v1.a.example.com",
       "running the init container migrate",

@@ -1,4 +1,6 @@
 // Builds the manifests of an operator with one Deployment.
+import { definitionOf } from "./controllers.ts";
+
 export const NAMESPACE = "tasks-system";
 const LABELS = { app: "tasks" };
 
@@ -35,6 +37,10 @@ export function webhookConfiguration(clientConfig: object = toService("/default"
   };
 }
 
-export function conversion(clientConfig: object = toService("/convert")): object {
-  return { strategy: "Webhook", webhook: { conversionReviewVersions: ["v1"], clientConfig } };
+/** Stores the first version. */
+export function convertedType(kind: string, names: readonly string[], clientConfig = toService("/convert")): object {
+  const type = definitionOf(kind) as { spec: { versions: object[] } };
+  const versions = names.map((name, index) => ({ ...type.spec.versions[0], name, storage: index === 0 }));
+  const conversion = { strategy: "Webhook", webhook: { conversionReviewVersions: ["v1"], clientConfig } };
+  return { ...type, spec: { ...type.spec, versions, conversion } };
 }

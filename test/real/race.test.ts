@@ -1,7 +1,11 @@
 // The installed `stalewatch race` with controllers in processes of their own. Trials mostly wait, so all run concurrently.
+import { symlinkSync } from "node:fs";
+import { join } from "node:path";
 import { test, vi } from "vitest";
-import { describeReal } from "./harness/index.ts";
-import { controller, RaceProject, TASK_FILES } from "./race-process.ts";
+import { TASK } from "../race/controllers.ts";
+import { convertedType, deployment, namespaced, service, webhookConfiguration } from "../race/installations.ts";
+import { describeReal, freePort } from "./harness/index.ts";
+import { controller, nodeWith, RaceProject, TASK_FILES } from "./race-process.ts";
 
 const OPTIONS = { concurrent: true, timeout: 600_000 };
 /** A busy machine may need more than the default for the steps of a race. */
@@ -13,12 +17,14 @@ const CASES = [
   { name: "twice", resource: "tasks.example.com", kind: "created" },
 ] as const;
 
-vi.setConfig({ maxConcurrency: 2 * CASES.length + 1 });
+vi.setConfig({ maxConcurrency: 2 * CASES.length + 3 });
 
 describeReal("stalewatch race", ["etcd", "kube-apiserver"], () => {
   test.for(CASES)("finds the race $name", OPTIONS, async ({ name, resource, kind }, { expect }) => {
     await using project = new RaceProject();
-    const flags = [...TASK_FILES, "--resource", resource, ...DELAY];
+    project.write("install.json", deployment());
+    const installation = name === "twice" ? ["--install", "install.json", "--workload", "tasks"] : [];
+    const flags = [...installation, ...TASK_FILES, "--resource", resource, ...DELAY];
     const code = await project.race([...flags, "-o", "json", "--", ...controller(name, false)]);
     expect(code, project.stdout + project.stderr).toBe(10);
     expect(JSON.parse(project.stdout)).toMatchObject({
@@ -61,4 +67,46 @@ describeReal("stalewatch race", ["etcd", "kube-apiserver"], () => {
     expect(project.stderr.includes("using the embedded API server")).toBe(!isReal);
     expect(project.remains()).toEqual([]);
   });
+
+  test.for([true, false])(
+    "runs an installation, with a mount namespace: %s",
+    OPTIONS,
+    async (inNamespace, { expect }) => {
+      await using project = new RaceProject();
+      const port = await freePort();
+      const container = {
+        args: ["/etc/tasks/color", "/etc/hooks"],
+        env: [{ name: "WEBHOOK_PORT", value: String(port) }],
+        volumeMounts: [
+          { name: "settings", mountPath: "/etc/tasks" },
+          { name: "certs", mountPath: "/etc/hooks" },
+        ],
+      };
+      const volumes = [
+        { name: "settings", configMap: { name: "settings" } },
+        { name: "certs", secret: { secretName: "issued" } },
+      ];
+      const items = [
+        convertedType("Task", ["v1", "v2"]),
+        webhookConfiguration(),
+        service(port),
+        deployment(container, { volumes }),
+        { ...namespaced("ConfigMap", "settings"), data: { color: "brown" } },
+        { ...namespaced("Certificate", "hooks", "cert-manager.io/v1"), spec: { secretName: "issued" } },
+      ];
+      project.write("install.json", { kind: "List", items });
+      project.write("task.json", { ...TASK, apiVersion: "example.com/v2" });
+      if (!inNamespace) symlinkSync("/bin/false", join(project.folder, "unshare"));
+      // In the namespace, only the service account leads to the cluster.
+      const program = [...(inNamespace ? ["env", "-u", "KUBECONFIG"] : []), ...nodeWith("race/installed-program.ts")];
+      const flags = ["--install", "install.json", "--apply", "task.json", "--resource", "jobs", "--artifacts", "runs"];
+      const variables = { ...project.assets(), PATH: `${project.folder}:${process.env["PATH"]}` };
+      expect(await project.race([...flags, "--", ...program], variables), project.stdout + project.stderr).toBe(0);
+      expect(project.read("runs/run-01.writes.jsonl")).toContain('"resource":"jobs.batch","name":"brown"');
+      expect(project.read("runs/run-01.log")).toContain("converted to example.com/v1");
+      expect(project.stdout).toContain("- installing Certificate: ");
+      expect(project.stderr.includes("allows no mount namespace")).toBe(!inNamespace);
+      expect(project.remains()).toEqual([]);
+    },
+  );
 });

@@ -1,5 +1,5 @@
 // Creates the objects of an installation in the cluster of a run, and starts the program in place of its container.
-import type { Json } from "../../../runtime/base/index.ts";
+import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import {
   type Api,
   type ApiType,
@@ -38,7 +38,11 @@ export function startInstalled(
   note: (message: string) => void,
 ): TrialSetup["startProgram"] {
   const { types, objects, workload } = installation;
-  const webhookNames = [...types, ...objects].flatMap(webhooksIn).map(({ name }) => name);
+  // A type with one version is never converted, so its webhook may lack a caBundle for good.
+  const converted = types.filter(
+    (type) => hasWebhooks(type) && recordsIn(fieldsAt(type, "spec")["versions"]).length > 1,
+  );
+  const webhookNames = [...converted, ...objects].flatMap(webhooksIn).map(({ name }) => name);
   const unshare = workload && findUnshare(variables);
   if (workload && !unshare)
     note(
@@ -48,8 +52,9 @@ export function startInstalled(
     const namespace = workload?.namespace ?? access.namespace;
     const unserved = new Set<string>();
     const callsWebhooks = (await direct.api.served(WEBHOOKS)) !== undefined;
-    const converted = callsWebhooks ? types.filter(hasWebhooks) : [];
-    const withWebhooks = converted.map((type) => `${DEFINITIONS}/${encodeURIComponent(nameOf(type))}`);
+    const withWebhooks = (callsWebhooks ? converted : []).map(
+      (type) => `${DEFINITIONS}/${encodeURIComponent(nameOf(type))}`,
+    );
     for (const object of objects) {
       const path = await create(object, namespace, direct.api);
       if (path === undefined) unserved.add(String(object["kind"]));

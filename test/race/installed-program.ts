@@ -1,0 +1,38 @@
+// Usage: node installed-program.ts COLOR_FILE CERTIFICATE_FOLDER. Its webhooks convert Tasks and give them a color, which names their Job.
+import { readFileSync } from "node:fs";
+import { createServer } from "node:https";
+import { json } from "node:stream/consumers";
+import { resources, stopOnSignals } from "stalewatch";
+import { JOB_SPEC, managerOf, type Reconcile } from "./controllers.ts";
+
+const [colorFile = "", folder] = process.argv.slice(2);
+const patch = [{ op: "add", path: "/metadata/labels", value: { color: readFileSync(colorFile, "utf8") } }];
+const pair = { cert: readFileSync(`${folder}/tls.crt`), key: readFileSync(`${folder}/tls.key`) };
+
+interface Review {
+  readonly request: { readonly uid: string; readonly objects?: object[]; readonly desiredAPIVersion?: string };
+}
+
+function answer({ request, ...review }: Review): object {
+  const convertedObjects = request.objects?.map((object) => ({ ...object, apiVersion: request.desiredAPIVersion }));
+  const response = convertedObjects
+    ? { convertedObjects, result: { status: "Success" } }
+    : { allowed: true, patchType: "JSONPatch", patch: btoa(JSON.stringify(patch)) };
+  if (convertedObjects) console.log(`converted to ${request.desiredAPIVersion}`);
+  return { ...review, response: { uid: request.uid, ...response } };
+}
+
+createServer(pair, (incoming, outgoing) => {
+  outgoing.setHeader("content-type", "application/json");
+  void json(incoming).then((review) => outgoing.end(JSON.stringify(answer(review as Review))));
+}).listen(Number(process.env["WEBHOOK_PORT"]), "127.0.0.1");
+
+const reconcile: Reconcile = async ({ object, cached, write }) => {
+  if (cached(resources.jobs).ownedBy(object).length > 0) return;
+  await write.create(resources.jobs, {
+    metadata: { name: object.metadata.labels?.["color"] ?? "none" },
+    spec: JOB_SPEC,
+  });
+};
+const addresses = { metricsBindAddress: "0", healthProbeBindAddress: "0" };
+await managerOf(reconcile, true, addresses).run({ signal: stopOnSignals() });
