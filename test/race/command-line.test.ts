@@ -235,6 +235,15 @@ describe("KUBEBUILDER_ASSETS", () => {
     ]);
   });
 
+  it.each(["TEST_ASSET_ETCD", "TEST_ASSET_KUBE_APISERVER"])("gives way to %s", async (name) => {
+    for (const program of ["etcd", "kube-apiserver"]) write(program, "");
+    const env = { KUBEBUILDER_ASSETS: folder, [name]: join(folder, "other") };
+    expect(await race(["--scenario", "true", "--", "manager"], env)).toEqual([
+      1,
+      expect.stringContaining("cannot run other:"),
+    ]);
+  });
+
   it.each([
     ["unknown flag", 1],
     ["bind: address already in use", 3],

@@ -2,7 +2,10 @@ import { constants } from "node:os";
 import { formatDuration, oneLine } from "../../runtime/base/index.ts";
 import { masked, shellQuoted } from "../../monitor/findings/index.ts";
 import {
+  ASSET_VARIABLES,
+  downloadedBinaries,
   KUBECONFIG_PLACEHOLDER,
+  namedBinaries,
   readInstallation,
   readTraits,
   readTrialFiles,
@@ -13,6 +16,7 @@ import {
   DEFAULT_DELAY_MS,
   InconclusiveError,
   isAccepted,
+  LackError,
   type RaceResult,
   unmatchedPatterns,
 } from "../../race/trial/index.ts";
@@ -80,7 +84,7 @@ const flags: Flags<RaceSettings> = {
   }),
   context: flag("--context NAME", "kubeconfig context of an existing cluster to write to", text, {
     ...ONLY_FLAG,
-    defaultHelp: "a new API server for each run, from KUBEBUILDER_ASSETS or else the embedded one",
+    defaultHelp: "an API server from KUBEBUILDER_ASSETS, or else the embedded one",
   }),
   artifacts: flag("--artifacts DIR", "folder that gets the masked log and the writes of each run", text, ONLY_FLAG),
   accept: list(
@@ -111,7 +115,7 @@ export const command: Command<RaceSettings> = {
     const installation =
       settings.installPaths.length > 0 ? await readInstallation(settings, program, remark) : undefined;
     const { types, samples } = await readTrialFiles(settings, remark, installation?.types);
-    const place = placeOf(settings, terminal);
+    let place = placeOf(settings, terminal);
     const { goLibrary, variables } = readTraits(program, terminal.env);
     const report = async (result: RaceResult): Promise<number> => {
       const races = result.races.map((race) => ({
@@ -130,8 +134,8 @@ export const command: Command<RaceSettings> = {
     };
     let soFar: RaceResult | undefined;
     using interruption = watchSignals(context);
-    try {
-      const result = await runLocalTrial({
+    const trial = (): Promise<RaceResult> =>
+      runLocalTrial({
         ...settings,
         scenario: settings.scenario,
         program,
@@ -148,6 +152,13 @@ export const command: Command<RaceSettings> = {
           note(terminal, `found a race with ${delayed} delayed`);
           soFar = confirmed;
         },
+      });
+    try {
+      const result = await trial().catch((error: unknown) => {
+        const better = error instanceof LackError ? downloadedPlace(error.message, terminal) : undefined;
+        if (!better) throw error;
+        place = better;
+        return trial();
       });
       return await report(result);
     } catch (error) {
@@ -196,10 +207,20 @@ function requireKubeconfigOfTrial(who: string, commandLine: string): void {
   throw new UsageError(`the ${who} would use another kubeconfig than that of the trial`, remedy);
 }
 
-function placeOf({ context }: RaceSettings, terminal: Terminal): TrialPlace {
-  const assets = terminal.env["KUBEBUILDER_ASSETS"];
+function downloadedPlace(reason: string, terminal: Terminal): TrialPlace | undefined {
+  const binaries = downloadedBinaries(terminal.env);
+  if (binaries) note(terminal, `${reason}, so using ${binaries["kube-apiserver"]} from setup-envtest`);
+  return binaries && { kind: "control-plane", binaries };
+}
+
+function placeOf({ context, installPaths }: RaceSettings, terminal: Terminal): TrialPlace {
+  const binaries = namedBinaries(terminal.env);
   if (context !== undefined) return { kind: "existing", context };
-  if (assets) return { kind: "control-plane", assets };
+  if (binaries) return { kind: "control-plane", binaries };
+  const downloaded =
+    installPaths.length > 0 &&
+    downloadedPlace("the embedded API server would skip the roles and webhooks of --install", terminal);
+  if (downloaded) return downloaded;
   const how = "export KUBEBUILDER_ASSETS=$(setup-envtest use -p path)";
   note(
     terminal,
@@ -225,8 +246,8 @@ function commandLineOf(
   const words = Object.entries(values).flatMap(([name, value]) =>
     [value ?? []].flat().flatMap((one) => [`--${name}`, one]),
   );
-  const ofCluster = context === undefined ? "KUBEBUILDER_ASSETS" : "KUBECONFIG";
-  const variables = Object.entries({ [ofCluster]: env[ofCluster], ...ofProgram });
+  const ofCluster = context === undefined ? ASSET_VARIABLES : ["KUBECONFIG"];
+  const variables = Object.entries({ ...Object.fromEntries(ofCluster.map((name) => [name, env[name]])), ...ofProgram });
   const assignments = variables.flatMap(([name, value]) =>
     value && /^\w+$/.test(name) ? `${name}=${shellQuoted(value)}` : [],
   );

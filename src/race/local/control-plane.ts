@@ -3,7 +3,7 @@ import { generateKeyPairSync, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { accessSync, constants } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import {
   fileProblem,
   type Json,
@@ -16,7 +16,9 @@ import {
 import { loadCluster } from "../../runtime/kube/index.ts";
 import { selfSignedPair } from "../../runtime/server/index.ts";
 import { Api, isSuccess, type TrialCluster } from "../trial/index.ts";
+import type { Binaries } from "./binaries.ts";
 import { installTypes } from "./custom-types.ts";
+import { restoreSnapshot, takeSnapshot } from "./etcd-snapshot.ts";
 import { Parts } from "./parts.ts";
 import { Scratch } from "./scratch.ts";
 import { apiServerArguments, etcdArguments } from "./server-arguments.ts";
@@ -32,34 +34,60 @@ const PORT_TAKEN = "address already in use";
 const WITHOUT_CONTROLLERS =
   "--disable-admission-plugins=ServiceAccount,StorageObjectInUseProtection,TaintNodesByCondition";
 
-/** Throws `RACE_CLUSTER` unless the folder has both programs. */
-export function requireAssets(assets: string): void {
-  for (const name of ["etcd", "kube-apiserver"]) {
-    try {
-      accessSync(join(assets, name), constants.X_OK);
-    } catch (error) {
-      const message = `KUBEBUILDER_ASSETS: cannot run ${oneLine(join(assets, name))}: ${fileProblem(error)}`;
-      throw new StalewatchError("RACE_CLUSTER", message, "set it to the output of setup-envtest use -p path");
+/** Each read then comes from etcd, so no cache can show what an earlier run has left. */
+const WITHOUT_CACHES = "--watch-cache=false";
+
+/** Gives each run the state in which the first one has found the API server. */
+export class ControlPlane implements AsyncDisposable {
+  readonly #binaries: Binaries;
+  readonly #parts: Parts = new Parts();
+  #servers: Servers | undefined;
+
+  /** Throws `RACE_CLUSTER` unless both programs can be run. */
+  constructor(binaries: Binaries) {
+    this.#binaries = binaries;
+    for (const path of Object.values(binaries)) {
+      try {
+        accessSync(path, constants.X_OK);
+      } catch (error) {
+        const message = `KUBEBUILDER_ASSETS: cannot run ${oneLine(path)}: ${fileProblem(error)}`;
+        const remedy = "set it to the output of setup-envtest use -p path, and check TEST_ASSET_*";
+        throw new StalewatchError("RACE_CLUSTER", message, remedy);
+      }
     }
+  }
+
+  /** Starts new servers unless it can prove that the earlier run is undone. */
+  async openRun(types: readonly Json[], signal: AbortSignal): Promise<TrialCluster> {
+    let servers = (await this.#servers?.reset().catch(() => false)) ? this.#servers : undefined;
+    for (let attempt = 1; !servers; attempt++) {
+      await this.#parts[Symbol.asyncDispose]();
+      try {
+        servers = await startServers(this.#binaries, types, this.#parts, signal);
+      } catch (error) {
+        if (attempt === START_ATTEMPTS || !messageOf(error).includes(PORT_TAKEN)) throw error;
+      }
+    }
+    this.#servers = servers;
+    const { transport } = servers;
+    return { transport, namespace: "default", isShared: false, [Symbol.asyncDispose]: () => Promise.resolve() };
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#parts[Symbol.asyncDispose]();
   }
 }
 
-export async function startControlPlane(
-  assets: string,
+interface Servers extends Pick<TrialCluster, "transport"> {
+  readonly reset: () => Promise<boolean>;
+}
+
+async function startServers(
+  binaries: Binaries,
   types: readonly Json[],
+  parts: Parts,
   signal: AbortSignal,
-): Promise<TrialCluster> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      return await startOnce(assets, types, signal);
-    } catch (error) {
-      if (attempt === START_ATTEMPTS || !messageOf(error).includes(PORT_TAKEN)) throw error;
-    }
-  }
-}
-
-async function startOnce(assets: string, types: readonly Json[], signal: AbortSignal): Promise<TrialCluster> {
-  await using parts = new Parts();
+): Promise<Servers> {
   const scratch = parts.use(new Scratch());
   const [etcdPort = 0, peerPort = 0, port = 0] = await freePorts(3);
   const token = randomBytes(32).toString("hex");
@@ -75,13 +103,14 @@ async function startOnce(assets: string, types: readonly Json[], signal: AbortSi
   };
   const users = `--token-auth-file=${scratch.write("tokens.csv", `${token},admin,admin,system:masters\n`)}`;
   // It starts sooner if it collects less garbage.
-  const start = (name: string, args: readonly string[]): Subprocess =>
-    parts.use(new Subprocess([resolve(assets, name), ...args], { GOGC: "400" }, token));
+  const start = (name: keyof Binaries, args: readonly string[]): Subprocess =>
+    parts.use(new Subprocess([binaries[name], ...args], { GOGC: "400" }, token));
   const servers = {
     etcd: start("etcd", etcdArguments(join(scratch.path, "etcd"), etcdPort, peerPort)),
     "kube-apiserver": start("kube-apiserver", [
       ...apiServerArguments(place),
       WITHOUT_CONTROLLERS,
+      WITHOUT_CACHES,
       "--allow-privileged=true",
       users,
     ]),
@@ -91,13 +120,10 @@ async function startOnce(assets: string, types: readonly Json[], signal: AbortSi
   const api = new Api(transport, systemClock, signal);
   await whenReady(api, servers, signal);
   await installTypes(api, types);
-  const started = parts.move();
-  return {
-    transport,
-    namespace: "default",
-    isShared: false,
-    [Symbol.asyncDispose]: () => started[Symbol.asyncDispose](),
-  };
+  const snapshot = await takeSnapshot(place.etcdUrl).catch(() => undefined);
+  const reset = async (): Promise<boolean> =>
+    snapshot !== undefined && (await restoreSnapshot(place.etcdUrl, snapshot)) && !servers["kube-apiserver"].end;
+  return { transport, reset };
 }
 
 async function whenReady(api: Api, servers: Readonly<Record<string, Subprocess>>, signal: AbortSignal): Promise<void> {

@@ -2,7 +2,8 @@ import { type Json, systemClock } from "../../runtime/base/index.ts";
 import { openEmbedded } from "../../testing/index.ts";
 import { type RaceResult, runTrial, type TrialCluster, type TrialListener, type TrialSetup } from "../trial/index.ts";
 import { prepareArtifacts, saveRun } from "./artifacts.ts";
-import { requireAssets, startControlPlane } from "./control-plane.ts";
+import type { Binaries } from "./binaries.ts";
+import { ControlPlane } from "./control-plane.ts";
 import { embeddedTypeOf } from "./custom-types.ts";
 import { ExistingCluster } from "./existing-cluster.ts";
 import type { Installation } from "./install/installation.ts";
@@ -13,7 +14,7 @@ import { accessNotes, type Variables } from "./variables.ts";
 /** Where the runs take place. */
 export type TrialPlace =
   | { readonly kind: "embedded" }
-  | { readonly kind: "control-plane"; readonly assets: string }
+  | { readonly kind: "control-plane"; readonly binaries: Binaries }
   | { readonly kind: "existing"; readonly context: string };
 
 export interface LocalTrialOptions
@@ -34,17 +35,14 @@ export interface LocalTrialOptions
 /** Runs a trial of a program on this machine. Leaves no process and no file, also after an abort. */
 export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceResult> {
   const { program, scenario, types, place, variables, artifacts, signal } = options;
-  if (place.kind === "control-plane") requireAssets(place.assets);
+  await using controlPlane = place.kind === "control-plane" ? new ControlPlane(place.binaries) : undefined;
   if (artifacts !== undefined) prepareArtifacts(artifacts);
   await using existing =
     place.kind === "existing" ? await ExistingCluster.open(place.context, options.note) : undefined;
   for (const message of accessNotes(variables)) options.note(message);
   const openCluster = (): Promise<TrialCluster> => {
     signal.throwIfAborted();
-    if (existing) return existing.openRun(types, signal);
-    return place.kind === "control-plane"
-      ? startControlPlane(place.assets, types, signal)
-      : openEmbedded(types.map(embeddedTypeOf), systemClock);
+    return (existing ?? controlPlane)?.openRun(types, signal) ?? openEmbedded(types.map(embeddedTypeOf), systemClock);
   };
   const setup: TrialSetup = {
     ...options,

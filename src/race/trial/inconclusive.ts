@@ -18,6 +18,9 @@ export class InconclusiveError extends StalewatchError {
   }
 }
 
+/** A real API server would serve the program. */
+export class LackError extends InconclusiveError {}
+
 interface TrialSoFar {
   readonly runs: readonly RunRecord[];
   readonly undelayed: readonly RunRecord[];
@@ -48,7 +51,7 @@ export function noProofError(trial: TrialSoFar): InconclusiveError | undefined {
 }
 
 function lackError(what: string, { log }: RunRecord): InconclusiveError {
-  return new InconclusiveError(`the program needs ${what}, which the embedded API server lacks`, GET_ASSETS, log);
+  return new LackError(`the program needs ${what}, which the embedded API server lacks`, GET_ASSETS, log);
 }
 
 /** The surroundings have stopped the program in both runs, so what it has not done was not tried. */

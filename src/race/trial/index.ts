@@ -7,7 +7,7 @@ export { Api, fieldsAt, isObject, isSuccess, jsonIn, MAX_BODY_BYTES, problemOf, 
 export { notTriedIfAny } from "./coverage.ts";
 export { describeDelay } from "./explain.ts";
 export type { FactKind } from "./facts.ts";
-export { InconclusiveError } from "./inconclusive.ts";
+export { InconclusiveError, LackError } from "./inconclusive.ts";
 export { type ApiPath, type ApiType, isAmbiguous, parsePath, pathOf, typeName } from "./paths.ts";
 export { inJson } from "./recorder.ts";
 export { PROXY_NAME } from "./refusals.ts";

@@ -1,0 +1,39 @@
+// Undoes a run in etcd, where no finalizer, webhook or owner can keep an object.
+import { type Json, recordsIn, sleep, systemClock } from "../../runtime/base/index.ts";
+import { jsonIn } from "../trial/index.ts";
+
+/** The keys and values of the API server, in base64. */
+export type Snapshot = ReadonlyMap<unknown, unknown>;
+
+/** The API server finishes its requests in this time, and its own controllers see what has changed. */
+const QUIET_MS = 200;
+const REQUEST_MS = 30_000;
+const ROUNDS = 5;
+
+export async function takeSnapshot(url: string): Promise<Snapshot> {
+  await sleep(systemClock, QUIET_MS);
+  const { kvs } = await call(url, "range", { key: btoa("/registry/"), range_end: btoa("/registry0") });
+  return new Map(recordsIn(kvs).map(({ key, value }) => [key, value]));
+}
+
+/** Resolves with true only if it has read back exactly the snapshot. */
+export async function restoreSnapshot(url: string, snapshot: Snapshot): Promise<boolean> {
+  for (let round = 0; round < ROUNDS; round++) {
+    const current = await takeSnapshot(url);
+    const keys = [...new Set([...current.keys(), ...snapshot.keys()])];
+    const changed = keys.filter((key) => current.get(key) !== snapshot.get(key));
+    if (changed.length === 0) return true;
+    for (const key of changed)
+      await (snapshot.has(key)
+        ? call(url, "put", { key, value: snapshot.get(key) })
+        : call(url, "deleterange", { key }));
+  }
+  return false;
+}
+
+async function call(url: string, verb: string, body: Json): Promise<Json> {
+  const request = { method: "POST", body: JSON.stringify(body), signal: AbortSignal.timeout(REQUEST_MS) };
+  const response = await fetch(`${url}/v3/kv/${verb}`, request);
+  if (!response.ok) throw new Error(`etcd has answered ${verb} with ${response.status}`);
+  return jsonIn(await response.text());
+}
