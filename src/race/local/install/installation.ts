@@ -28,7 +28,7 @@ export async function readInstallation(
     if (found.length === 0)
       throw badInstallation(`--install ${path} has no objects`, "pass the output of kustomize build or helm template");
     for (const object of found)
-      byTitle.set([object["kind"], namespaceOf(object, ""), nameOf(object)].join("/"), object);
+      byTitle.set([object["apiVersion"], object["kind"], namespaceOf(object, ""), nameOf(object)].join("/"), object);
   }
   const written = [...byTitle.values()];
   const workload = chooseWorkload(written, program, wanted);

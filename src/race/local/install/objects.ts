@@ -3,7 +3,8 @@ import { type Json, oneLine, StalewatchError } from "../../../runtime/base/index
 import { fieldsAt } from "../../trial/index.ts";
 
 export function nameOf(object: Json): string {
-  return String(fieldsAt(object, "metadata")["name"]);
+  const metadata = fieldsAt(object, "metadata");
+  return textAt(metadata, "name") || textAt(metadata, "generateName");
 }
 
 export function namespaceOf(object: Json, fallback: string): string {
