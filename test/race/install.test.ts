@@ -8,7 +8,7 @@ import { createServer } from "node:tls";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { readInstallation, readTrialFiles } from "../../src/race/local/index.ts";
 import { findUnshare } from "../../src/race/local/install/pod-root.ts";
-import { startInstalled } from "../../src/race/local/install/stand-in.ts";
+import { startInstalled } from "../../src/race/local/install/start.ts";
 import { firstSilent, webhooksIn } from "../../src/race/local/install/webhooks.ts";
 import { containerArguments } from "../../src/race/local/install/workload.ts";
 import { Api, runTrial } from "../../src/race/trial/index.ts";
@@ -74,6 +74,15 @@ function mounting(mount: object, volume: object, container: object = {}): object
   );
 }
 
+const converted = (clientConfig?: object) => convertedType("Task", ["v1", "v2"], clientConfig);
+const keyRef = (key: string) =>
+  deployment({ env: [{ name: "A", valueFrom: { secretKeyRef: { name: "login", key } } }] });
+const items = (path: string) => ({ configMap: { name: "settings", items: [{ key: "color", path }] } });
+const field = (fieldPath: string) => ({ valueFrom: { fieldRef: { fieldPath } } });
+const resource = (name: string, divisor?: string) => ({
+  valueFrom: { resourceFieldRef: { resource: name, divisor } },
+});
+
 describe("the workload", () => {
   const two = [deployment(), deployment({ name: "main", image: "example.com/tasks-webhook:1" }, {}, "hooks")];
 
@@ -110,7 +119,6 @@ describe("the workload", () => {
 
 describe("webhooks", () => {
   const ports = { ports: [{ name: "hooks", containerPort: 9443 }] };
-  const converted = (clientConfig?: object) => convertedType("Task", ["v1", "v2"], clientConfig);
   const certificate = { ...namespaced("Certificate", "a", "cert-manager.io/v1"), spec: { secretName: "issued" } };
 
   it.each([9443, "hooks"])("lead to the program's port %s, and trust a generated certificate", async (port) => {
@@ -170,9 +178,15 @@ describe("webhooks", () => {
     const trial = runTrial({
       openCluster: () => openEmbedded([], clock),
       async startProgram({ transport }) {
+        await new Api(transport, clock).send("GET", "/api/v1/namespaces/default/configmaps/optional");
         await transport.exchange({ method: "GET", path: "/api/v1/pods?watch=true", headers: {}, pool: "watches" });
-        const silentWebhook = async () => (clock.monotonic() - from < answersAt ? "the webhook a" : undefined);
-        return { end: undefined, log: () => [], output: () => [], silentWebhook, async [Symbol.asyncDispose]() {} };
+        return {
+          end: undefined,
+          log: () => [],
+          output: () => [],
+          silentWebhook: async () => (clock.monotonic() - from < answersAt ? "the webhook a" : undefined),
+          async [Symbol.asyncDispose]() {},
+        };
       },
       samples: [{ name: "task.yaml", objects: [TASK] }],
       delayMs: 1_000,
@@ -226,10 +240,6 @@ describe("the objects", () => {
     expect([await program.silentWebhook?.(), cluster.lacks?.([])]).toEqual([undefined, undefined]);
   });
 
-  const keyRef = (key: string) =>
-    deployment({ env: [{ name: "A", valueFrom: { secretKeyRef: { name: "login", key } } }] });
-  const items = (path: string) => ({ configMap: { name: "settings", items: [{ key: "color", path }] } });
-
   it.each([
     [[keyRef("user")], `the container tasks/manager needs the Secret ${NAMESPACE}/login`],
     [[keyRef("group"), LOGIN], `needs the key group of the Secret ${NAMESPACE}/login`],
@@ -250,11 +260,6 @@ describe("the objects", () => {
 });
 
 describe("the variables", () => {
-  const field = (fieldPath: string) => ({ valueFrom: { fieldRef: { fieldPath } } });
-  const resource = (name: string, divisor?: string) => ({
-    valueFrom: { resourceFieldRef: { resource: name, divisor } },
-  });
-
   it("come from the container, its objects and its pod", async () => {
     const env = [
       { name: "COLOR", value: "$(SET_color) $$(SET_color) $(UNKNOWN)" },

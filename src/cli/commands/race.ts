@@ -49,11 +49,11 @@ const UNSPLIT = { ...ONLY_FLAG, split: (value: string): readonly string[] => [va
 const flags: Flags<RaceSettings> = {
   installPaths: list(
     "--install PATH",
-    "manifests to apply before the program starts, which stands in for their Deployment; repeatable",
+    "manifests to apply before the program starts, which replaces their Deployment; repeatable",
     text,
     UNSPLIT,
   ),
-  workload: flag("--workload NAME[/CONTAINER]", "the Deployment of --install that the program stands in for", text, {
+  workload: flag("--workload NAME[/CONTAINER]", "the Deployment of --install that the program replaces", text, {
     ...ONLY_FLAG,
     defaultHelp: "the one that fits the program's name",
   }),

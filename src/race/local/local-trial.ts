@@ -7,7 +7,7 @@ import { ControlPlane } from "./control-plane.ts";
 import { embeddedTypeOf } from "./custom-types.ts";
 import { ExistingCluster } from "./existing-cluster.ts";
 import type { Installation } from "./install/installation.ts";
-import { startInstalled } from "./install/stand-in.ts";
+import { startInstalled } from "./install/start.ts";
 import { startBehindProxy } from "./program.ts";
 import { accessNotes, type Variables } from "./variables.ts";
 

@@ -107,7 +107,8 @@ function problemError(problem: Problem, run: RunRecord, runs: readonly RunRecord
     return new InconclusiveError(`the scenario ${problem.text}`, "correct it, so that it exits with 0", problem.log);
   const hasConnected = runs.some(({ headers }) => headers !== undefined);
   const [message, remedy] = describeProblem(problem, run, hasConnected);
-  const refusal = run.refusals.at(-1);
+  // A program that watches has got past a missing object, such as its first Lease.
+  const refusal = run.refusals.findLast(({ status }) => problem.kind !== "webhook" || status !== 404);
   const mayExplain = refusal && problem.kind !== "prolific" && problem.kind !== "restless";
   const refused = mayExplain ? `. Its last refused request was ${refusal.request} (${refusal.message})` : "";
   return new InconclusiveError(`the program ${message}${refused}`, remedy, run.log);

@@ -1,4 +1,4 @@
-// Turns the manifests of --install into the objects that each run creates. stand-in.ts creates them, and starts the program.
+// Turns the manifests of --install into the objects that each run creates. start.ts creates them, and starts the program.
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { type KeyPair, selfSignedPair } from "../../../runtime/server/index.ts";
 import { fieldsAt, type NotTried, notTriedIfAny } from "../../trial/index.ts";
@@ -32,7 +32,7 @@ export async function readInstallation(
   }
   const written = [...byTitle.values()];
   const workload = chooseWorkload(written, program, wanted);
-  if (workload) note(`the program stands in for the container ${workload.title}`);
+  if (workload) note(`the program replaces the container ${workload.title}`);
   if (workload && !containerArguments(workload.container, program))
     note("that container runs a shell, so the program gets only the arguments of the command line");
   const webhooks = written.flatMap(webhooksIn);

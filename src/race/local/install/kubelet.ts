@@ -130,7 +130,7 @@ export class Kubelet {
   }
 }
 
-/** Replaces each `$(NAME)` that is known. `$$` stands for `$`. */
+/** Replaces each `$(NAME)` that is known. `$$` becomes `$`. */
 export function expand(text: string, variables: ReadonlyMap<string, string>): string {
   return text.replaceAll(/\$\$|\$\(([^)]+)\)/g, (whole, name?: string) =>
     name === undefined ? "$" : (variables.get(name) ?? whole),

@@ -1,4 +1,4 @@
-// A folder with the files of a pod. In a mount namespace, it becomes the root of the program, and shows the machine's files beside them.
+// A folder with the files of a pod. In a mount namespace, it becomes the root of the program, and shows the machine's files next to them.
 import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { tmpdir } from "node:os";

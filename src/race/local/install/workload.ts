@@ -1,4 +1,4 @@
-// Chooses the container that the program stands in for, and merges its arguments with the command line.
+// Chooses the container that the program replaces, and merges its arguments with the command line.
 import { basename } from "node:path";
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
