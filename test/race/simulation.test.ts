@@ -155,6 +155,23 @@ describe("a workload", () => {
     expect(await second.names(PODS)).toEqual(["web-0"]);
   });
 
+  it("leaves a second to a program that may be its controller, and then its children too", async () => {
+    const { send, life } = await start();
+    const owner = await send("POST", `${APPS}/deployments`, workload(), 900);
+    await send("POST", `${APPS}/replicasets`, { ...workload(), metadata: { name: "web", ...ownedBy(owner) } });
+    expect([life(`${PODS}/web-deployment-0`), life(`${PODS}/web-replicaset-0`)]).toEqual([undefined, undefined]);
+  });
+
+  it.each([
+    ["/status?fieldManager=other", []],
+    ["?fieldManager=other", ["web-0"]],
+  ])("after a write to web%s has the pods %j", async (ending, pods) => {
+    const { send, names } = await start();
+    await send("POST", `${APPS}/statefulsets`, workload());
+    await send("PATCH", `${APPS}/statefulsets/web${ending}`, { spec: { minReadySeconds: 1 }, status: { replicas: 2 } });
+    expect(await names(PODS)).toEqual(pods);
+  });
+
   it("keeps its pods if the program gives it another child", async () => {
     const { send, names } = await start();
     const owner = await send("POST", `${APPS}/statefulsets`, workload());

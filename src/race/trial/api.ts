@@ -30,6 +30,7 @@ export interface Answer {
 }
 
 export const MAX_BODY_BYTES: number = 64 * 2 ** 20;
+export const USER_AGENT = "stalewatch-race";
 const REQUEST_MS = 60_000;
 /** A new CustomResourceDefinition needs a moment until it is served. */
 const ATTEMPTS = 300;
@@ -60,7 +61,7 @@ export class Api {
 
   #sendOnce(method: ExchangeRequest["method"], path: string, body: object | undefined): Promise<Answer> {
     const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
-    const headers = { accept: "application/json", "content-type": type, "user-agent": "stalewatch-race" };
+    const headers = { accept: "application/json", "content-type": type, "user-agent": USER_AGENT };
     const timeoutError = (): Error => requestFailed(`${method} ${path}`, "no answer");
     return withTimeout({ clock: this.#clock, ms: REQUEST_MS, signal: this.#signal, timeoutError }, async (signal) => {
       const request = { method, path, headers, pool: "requests", signal } as const;

@@ -1,7 +1,7 @@
 // Simulates the kubelet and kube-controller-manager, as far as an operator needs them to get past its first step.
 import { hash } from "node:crypto";
 import { type Clock, type Json, pause, recordsIn } from "../../runtime/base/index.ts";
-import { type Api, fieldsAt, type WholeObject } from "./api.ts";
+import { type Api, fieldsAt, USER_AGENT, type WholeObject } from "./api.ts";
 import type { Life, Mirror } from "./mirror.ts";
 import { pathOf, typeName } from "./paths.ts";
 import { isFromSimulation, syncPods, templateRevision } from "./workload-pods.ts";
@@ -49,7 +49,7 @@ export function mayEnd({ type, object }: Life): boolean {
 
 export interface SimulationOptions {
   readonly endsPods: boolean;
-  /** The types of workloads whose children the program creates. All runs add to one set, because a delayed program comes too late. */
+  /** The types of workloads whose children or status the program writes. All runs add to one set, because a delayed program comes too late. */
   readonly managedTypes: Set<string>;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -107,8 +107,11 @@ export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clo
     if (plan) once(`${uid} ${generation}`, () => play(life, plan));
   };
   const keepPods = async (workload: Life): Promise<void> => {
+    // The program may be the controller of a workload without an owner, and must get there first.
+    if (workload.object.metadata.ownerReferences === undefined) await pause(clock, JOB_MS - START_MS, signal);
     while ((await pause(clock, START_MS, signal)) && workload.deletedAt === undefined) {
-      const count = managedTypes.has(typeName(workload.type)) ? 0 : replicasOf(workload.object);
+      const isManaged = [workload, ...mirror.ownersOf(workload)].some(({ type }) => managedTypes.has(typeName(type)));
+      const count = isManaged ? 0 : replicasOf(workload.object);
       if (!(await syncPods(api, mirror, workload, count))) advance(workload);
     }
   };
@@ -124,6 +127,7 @@ export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clo
     }
     if (["pods", "replicasets.apps"].includes(typeName(life.type)) && !isFromSimulation(life.object))
       for (const owner of mirror.ownersOf(life).filter(isWorkload)) managedTypes.add(typeName(owner.type));
+    if (isWorkload(life) && hasForeignStatus(life)) managedTypes.add(typeName(life.type));
     if (isWorkload(life)) once(`${life.object.metadata.uid} pods`, () => keepPods(life));
     else if (isSimulated(typeName(life.type))) advance(life);
   });
@@ -131,6 +135,11 @@ export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clo
 
 function isWorkload({ type }: Life): boolean {
   return type.group === "apps" && isSimulated(typeName(type));
+}
+
+function hasForeignStatus({ object }: Life): boolean {
+  const writers = recordsIn(fieldsAt(object, "metadata")["managedFields"]);
+  return writers.some(({ manager, subresource }) => subresource === "status" && manager !== USER_AGENT);
 }
 
 /** It is gone, or waits for its dependents to go. */
