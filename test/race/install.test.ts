@@ -243,10 +243,7 @@ describe("the objects", () => {
   it.each([
     [[keyRef("user")], `the container tasks/manager needs the Secret ${NAMESPACE}/login`],
     [[keyRef("group"), LOGIN], `needs the key group of the Secret ${NAMESPACE}/login`],
-    [
-      [mounting({ mountPath: "/a" }, { secret: { secretName: "hook-cert" } })],
-      `needs the Secret ${NAMESPACE}/hook-cert`,
-    ],
+    [[mounting({ mountPath: "/a" }, { secret: { secretName: "login" } })], `needs the Secret ${NAMESPACE}/login`],
     [[deployment({ envFrom: [{ configMapRef: { name: "settings" } }] })], `needs the ConfigMap ${NAMESPACE}/settings`],
     [[mounting({ mountPath: "/a" }, items("../../b")), SETTINGS], "the path ../../b leaves the volume one"],
     [[mounting({ mountPath: "/a".padEnd(300, "a") }, items("b")), SETTINGS], "cannot mount /aaa"],

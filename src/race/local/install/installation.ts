@@ -39,9 +39,7 @@ export async function readInstallation(
   const own = webhooks.filter(({ clientConfig }) => localPort(clientConfig, written, workload) !== undefined);
   const hosts = new Set(own.map(({ clientConfig }) => hostOf(clientConfig)));
   const pair = selfSignedPair(Date.now(), [...hosts]);
-  const secrets = workload
-    ? certificateSecrets(written, workload, own.length > 0).map((name) => tlsSecret(name, pair))
-    : [];
+  const secrets = workload ? certificateSecrets(written, workload).map((name) => tlsSecret(name, pair)) : [];
   const all = withLocalWebhooks([...written, ...secrets], workload, secrets.length > 0 ? pair.cert : undefined);
   const foreign = webhooks.filter((webhook) => !own.includes(webhook)).map(({ name }) => name);
   // An APIService that does not answer breaks discovery for every client.
@@ -71,18 +69,14 @@ function rankOf(object: Json): number {
   return object["kind"] === "Pod" ? 2 : 1;
 }
 
-/** Returns the missing Secrets that cert-manager would create, or else a Job or the platform for the webhooks. */
-function certificateSecrets(
-  objects: readonly Json[],
-  { pod, namespace }: Workload,
-  hasWebhooks: boolean,
-): readonly string[] {
+/** Returns the missing Secrets that cert-manager would create, and the mounted certificates that a Job or the platform would. */
+function certificateSecrets(objects: readonly Json[], { pod, namespace }: Workload): readonly string[] {
   const ofKind = (kind: string): readonly Json[] =>
     objects.filter((object) => object["kind"] === kind && namespaceOf(object, namespace) === namespace);
   const issued = ofKind("Certificate").map((certificate) => textAt(fieldsAt(certificate, "spec"), "secretName"));
   const mounted = recordsIn(fieldsAt(pod, "spec")["volumes"]).map((volume) => fieldsAt(volume, "secret"));
   const required = mounted.filter(({ optional }) => optional !== true).map((secret) => textAt(secret, "secretName"));
-  const expected = required.filter((name) => hasWebhooks && /cert|tls/.test(name));
+  const expected = required.filter((name) => /cert|tls/.test(name));
   return [...new Set([...issued, ...expected])].filter((name) => !ofKind("Secret").map(nameOf).includes(name));
 }
 
