@@ -1,6 +1,13 @@
 import { type Env, type Json, messageOf, seededRandom, VirtualClock } from "../runtime/base/index.ts";
 import type { Cluster } from "../runtime/kube/index.ts";
-import { type Access, DEFAULT_DELAY_MS, type RaceResult, runTrial, type Started } from "../race/trial/index.ts";
+import {
+  type Access,
+  DEFAULT_DELAY_MS,
+  type Lateness,
+  type RaceResult,
+  runTrial,
+  type Started,
+} from "../race/trial/index.ts";
 import type { ResourceDefinition } from "./storage/served-resource.ts";
 import { openEmbedded } from "./trial-cluster.ts";
 
@@ -25,6 +32,8 @@ export interface FindRacesOptions {
   readonly delayMs?: number;
   /** The only type to delay, such as `jobs`. Defaults to each type that the program watches, in turn. */
   readonly resource?: string;
+  /** The kinds of lateness, as for `--try`. Defaults to all. */
+  readonly try?: readonly Lateness[];
   /** How long nothing must change for a step to end. Defaults to 2 seconds. */
   readonly settleMs?: number;
 }
@@ -56,6 +65,7 @@ export async function findRaces(options: FindRacesOptions): Promise<RaceResult> 
     delayMs,
     resource,
     settleMs,
+    latenesses: options.try,
     clock,
     signal: new AbortController().signal,
   });

@@ -13,11 +13,13 @@ export { findRaces, type FindRacesOptions, type RaceRun } from "./find-races.ts"
 export type {
   Exercised,
   FactKind,
+  Lateness,
   NotTried,
   Race,
   RaceDifference,
   RaceMoment,
   RaceResult,
+  SceneName,
 } from "../race/trial/index.ts";
 export { LOG_ANNOTATION, OUTCOME_ANNOTATION, type PodOutcome } from "./simulation/pod-outcome.ts";
 export { simulateJobs, type SimulationOptions } from "./simulation/simulate-jobs.ts";

@@ -24,9 +24,13 @@ export const TASKS = {
 export const TASK = { apiVersion: "example.com/v1", kind: "Task", metadata: { name: "a" }, spec: {} };
 
 /** Returns the CustomResourceDefinition of a kind in the group of Tasks. */
-export function definitionOf(kind: string, scope: "Namespaced" | "Cluster" = "Namespaced"): object {
+export function definitionOf(
+  kind: string,
+  scope: "Namespaced" | "Cluster" = "Namespaced",
+  openAPIV3Schema: object = { type: "object", "x-kubernetes-preserve-unknown-fields": true },
+): object {
   const plural = `${kind.toLowerCase()}s`;
-  const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
+  const schema = { openAPIV3Schema };
   const version = { name: "v1", served: true, storage: true, schema, subresources: { status: {} } };
   return {
     apiVersion: "apiextensions.k8s.io/v1",

@@ -19,6 +19,7 @@ function trial(reconcile, more = {}, before = async () => {}) {
     types: [TASKS],
     samples: [TASK],
     resource: "jobs",
+    try: ["late"],
     ...more,
   });
 }
@@ -36,6 +37,34 @@ const racyAfter = (ms, firstStage) => async (context) => {
   return ageOf(context) < ms ? context.requeue.after(EVERY_SECOND) : await RACES.duplicate(context);
 };
 
+const finalizerWithShortJob = (context) => RACES.finalizer({ ...context, write: withShortNames(context.write) });
+
+const withHarmlessRefusals = async (context, api) => {
+  const named = { metadata: { generateName: "a-" } };
+  await api.require("POST", "/api/v1/namespaces/default/configmaps?dryRun=All", named);
+  await api.send("POST", "/api/v1/namespaces/default/secrets?dryRun=All", {});
+  await api.send("POST", "/api/v1/namespaces/missing/events", named);
+  await api.send("POST", "/api/v1/namespaces", { metadata: { name: "default" } });
+  await correct(context);
+};
+
+/** Has its race only after its pod has succeeded. */
+const afterPod = (restartPolicy) => async (context, api) => {
+  const pods = "/api/v1/namespaces/default/pods";
+  await api.send("POST", pods, { metadata: { name: "a" }, spec: { ...JOB_SPEC.template.spec, restartPolicy } });
+  const { status } = await api.require("GET", `${pods}/a`);
+  return status?.phase === "Succeeded" ? await RACES.duplicate(context) : context.requeue.after(EVERY_SECOND);
+};
+
+const createSettings = ({ write }) => write.create(resources.configMaps, { metadata: { name: "a" } }).catch(() => {});
+
+let certificates = 0;
+const createCertificate = (api) =>
+  api.require("POST", "/api/v1/namespaces/default/secrets", {
+    metadata: { name: "tls" },
+    data: { key: btoa(String(++certificates)) },
+  });
+
 describe("a pass", () => {
   it("says what the program has done, and what was left out", async () => {
     expect(renderTrial(await trial(correct))).toBe(
@@ -44,16 +73,21 @@ describe("a pass", () => {
         "Without a delay, the program:",
         "- created 1 jobs.batch",
         "Not tried:",
+        "- the lateness together, answers: another kind was chosen",
         "- delaying tasks.example.com: another type was chosen",
         "The trial covers only this scenario, and sees no effect outside the cluster.\n",
       ].join("\n"),
     );
   });
 
-  it("ends by saying that the program has created nothing", async () => {
-    expect(renderTrial(await trial(onlyStatus, { resource: "tasks" }))).toMatch(
+  it("ends by saying that the program has created nothing, apart from its certificate", async () => {
+    expect(renderTrial(await trial(onlyStatus, { resource: "tasks" }, createCertificate))).toMatch(
       /\nThe program has created nothing.*\n$/,
     );
+  });
+
+  it("does not compare the contents of what the program has written at its start", async () => {
+    expect(renderTrial(await trial(correct, {}, createCertificate))).not.toContain("secrets");
   });
 
   it("names the touches that a scenario replaces", async () => {
@@ -62,25 +96,18 @@ describe("a pass", () => {
   });
 
   it("names a copy that the API server refuses", async () => {
-    const reconcile = (context) => RACES.finalizer({ ...context, write: withShortNames(context.write) });
-    const { notTried } = await trial(reconcile, { samples: [{ ...TASK, metadata: { name: "a".repeat(250) } }] });
-    expect(notTried[0]).toEqual({
-      what: "deleting a Task while it gets its children",
-      reason: expect.stringMatching(/refused a copy of the sample: .*metadata.name/),
-    });
+    const samples = [{ ...TASK, metadata: { name: "a".repeat(250) } }];
+    const { notTried } = await trial(finalizerWithShortJob, { samples, try: ["together"] });
+    const reason = expect.stringMatching(/refused a copy of the sample: .*metadata.name/);
+    expect(notTried.slice(0, 2)).toEqual([
+      { what: "deleting a Task while it gets its children", reason },
+      { what: "several objects of the kind Task", reason },
+    ]);
   });
 
   it("does not count dry runs, Events or refused duplicates", async () => {
-    const reconcile = async (context, api) => {
-      const named = { metadata: { generateName: "a-" } };
-      await api.require("POST", "/api/v1/namespaces/default/configmaps?dryRun=All", named);
-      await api.send("POST", "/api/v1/namespaces/default/secrets?dryRun=All", {});
-      await api.send("POST", "/api/v1/namespaces/missing/events", named);
-      await api.send("POST", "/api/v1/namespaces", { metadata: { name: "default" } });
-      await correct(context);
-    };
-    const { races, exercised, notTried } = await trial(reconcile);
-    expect([races, exercised.map(({ resource }) => resource), notTried.length]).toEqual([[], ["jobs.batch"], 1]);
+    const { races, exercised, notTried } = await trial(withHarmlessRefusals);
+    expect([races, exercised.map(({ resource }) => resource), notTried.length]).toEqual([[], ["jobs.batch"], 2]);
   });
 });
 
@@ -111,6 +138,17 @@ describe("the surroundings", () => {
   });
 });
 
+describe("a pod that is never restarted", () => {
+  it.each([
+    ["Never", ["ending-pods"]],
+    ["Always", []],
+  ])("ends in extra runs: with restartPolicy %s, the races are in %j", async (policy, scenarios) => {
+    const reconcile = async (context, api) => (await onlyStatus(context), await afterPod(policy)(context, api));
+    const { races } = await trial(reconcile, { resource: undefined, try: undefined, settleMs: 3_000 });
+    expect(races.map(({ scenario }) => scenario)).toEqual(scenarios);
+  });
+});
+
 describe("time", () => {
   it("is given to a first create that comes on a timer", async () => {
     expect((await trial(racyAfter(45_000, onlyStatus))).races).toHaveLength(1);
@@ -121,8 +159,7 @@ describe("time", () => {
     ["with settleMs", { settleMs: 7_000 }, 0, 1],
     ["with a program that starts slowly", {}, 20_000, 1],
   ])("is given to a second stage after 5 seconds %s: %j", async (_, more, startMs, races) => {
-    const firstStage = ({ write }) => write.create(resources.configMaps, { metadata: { name: "a" } }).catch(() => {});
-    const result = await trial(racyAfter(5_000, firstStage), { ...more, resource: undefined }, (_api, wait) =>
+    const result = await trial(racyAfter(5_000, createSettings), { ...more, resource: undefined }, (_api, wait) =>
       wait(startMs),
     );
     expect(result.races).toHaveLength(races);

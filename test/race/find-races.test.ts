@@ -112,9 +112,10 @@ describe("findRaces", () => {
       unchanged: [],
       unstable: [],
       unconfirmed: [],
-      runs: 4,
+      alsoTried: expect.arrayContaining([expect.stringMatching(/^the answers to writes of jobs.batch/)]),
+      runs: expect.toSatisfy((runs: number) => runs === 11 || runs === 12),
       exercised: expect.arrayContaining([expect.objectContaining({ resource: "jobs.batch" })]),
-      notTried: [],
+      notTried: name === "twice" ? [expect.objectContaining({ what: "deleting a child" })] : [],
     });
   });
 
@@ -249,6 +250,12 @@ describe("findRaces", () => {
       ],
       ["does not connect", idle, { program: ({ env, signal }) => sleep(env.clock, 3_600_000, signal) }, /no request/],
       ["does not watch the type", fixedName, { resource: "pods" }, /does not watch pods.*it watches jobs.batch, tasks/],
+      [
+        "writes nothing whose answer could be late",
+        fixedName,
+        { resource: "tasks", try: ["answers"] },
+        /writes no tasks/,
+      ],
       [
         "has a scenario that fails",
         fixedName,

@@ -11,6 +11,8 @@ import { folderOf } from "../monitor/sources/files.ts";
 
 const logOf = (...texts) => texts.map((text, at) => ({ at, text }));
 
+const raceOf = (...titles) => ({ differences: titles.map((title) => ({ title, kind: title.split(" ")[0] })) });
+
 describe("the lines of a race", () => {
   it("differ by more than times, UIDs and generated names", () => {
     const usual = logOf("10:00:01 created web-bcdfg uid=0a1b-ffff in 3ms");
@@ -18,7 +20,7 @@ describe("the lines of a race", () => {
     expect(linesOnlyIn([racy, racy], [usual], 0)).toEqual(["10:07:34 web not found"]);
   });
 
-  it("are in each run with the race, and are no frames of a stack", () => {
+  it("are in each run with the race, and are not frames of a stack", () => {
     const both = ["not found", "example.com/web.(*Reconciler).Reconcile", "\t/src/web.go:12"];
     expect(linesOnlyIn([logOf(...both), logOf("slow disk", ...both)], [], 0)).toEqual(["not found"]);
   });
@@ -79,7 +81,6 @@ it.each([
 });
 
 describe("--accept", () => {
-  const raceOf = (...titles) => ({ differences: titles.map((title) => ({ title, kind: title.split(" ")[0] })) });
   const duplicate = ["created pods/web-*", "status Ready=True apps/web"];
 
   it.each([

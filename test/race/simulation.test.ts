@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import { Api } from "../../src/race/trial/api.ts";
-import { deedsOf, ownersThatWentFirst, stateOf } from "../../src/race/trial/facts.ts";
+import { findFacts } from "../../src/race/trial/comparisons.ts";
+import { findOwnersThatWentFirst } from "../../src/race/trial/facts.ts";
 import { Mirror } from "../../src/race/trial/mirror.ts";
 import { parsePath } from "../../src/race/trial/paths.ts";
 import { Recorder } from "../../src/race/trial/recorder.ts";
@@ -185,11 +186,11 @@ describe("a workload", () => {
     await send("POST", `${APPS}/statefulsets`, { ...workload({ replicas: 2 }), metadata });
     await send("PATCH", `${PODS}/web-0`, { metadata: { labels: { role: "leader" } } });
     await send("DELETE", `${PODS}/web-1`);
-    const facts = [...stateOf(history, { position: 0, name: "a" }), ...deedsOf(history)];
+    const facts = [...findFacts(history, { position: 0, name: "a" }), ...findFacts(history)];
     expect(facts.filter(({ resource }) => resource === "pods")).toMatchObject([{ kind: "deleted", name: "web-1" }]);
     await send("DELETE", `${APPS}/statefulsets/web`);
     await send("PATCH", `${APPS}/statefulsets/web`, { metadata: { finalizers: null } });
-    expect(ownersThatWentFirst(history)).toEqual([]);
+    expect(findOwnersThatWentFirst(history)).toEqual([]);
   });
 });
 

@@ -1,11 +1,11 @@
 // The choice of the next run and the verdict, for recorded runs that are written by hand.
 import { describe, expect, it } from "vitest";
 import { nextRun } from "../../src/race/trial/assessment.ts";
-import { patienceFor } from "../../src/race/trial/judge.ts";
+import { patienceFor } from "../../src/race/trial/evaluation.ts";
 import { verdict } from "../../src/race/trial/verdict.ts";
 import { StalewatchError } from "../../src/runtime/base/index.ts";
 
-const RULES = { delayMs: 1_000 };
+const RULES = { delayMs: 1_000, latenesses: ["late"] };
 const STEP = { position: 0, name: "a.yaml" };
 const write = (verb, resource, uid = "1") => ({
   actor: "program",
@@ -36,6 +36,7 @@ function record(plan, { pods = 1, isReady = true, ...more } = {}) {
     headers: {},
     startMs: 0,
     durations: [plan.leastDurations?.[0] ?? (plan.delay ? 10_000 : 3_000)],
+    stepEnds: [0],
     waitedMs: !isReady && plan.isPatient ? 65_000 : 0,
     notTried: [],
     problem: undefined,
@@ -65,7 +66,9 @@ const TWO = { pods: 2 };
 const UNREADY = { isReady: false };
 const NO_START = { pods: 0, watched: new Map(), headers: undefined, problem: { kind: "silent", limitMs: 30_000 } };
 
-describe("the runs and the verdict", () => {
+const logOf = (...texts) => ({ output: texts.map((text) => ({ at: 0, text })) });
+
+describe("the runs and their result", () => {
   // b: baseline, c: control, d: delayed, D: delayed and patient.
   it.each([
     ["no difference", [USUAL], [USUAL], "bbd", [], 0],
@@ -92,7 +95,8 @@ describe("the runs and the verdict", () => {
     ["a state that a retry corrects", [USUAL], [UNREADY, { waitedMs: 20_000 }], "bbdD", [], 0],
     ["a state for which no run can wait", [USUAL], [{ ...UNREADY, waitedMs: 0 }], "bbdDDDD", [], 1],
     ["a program that does not start once", [NO_START, USUAL], [NO_START, NO_START, USUAL], "bbbddd", [], 0],
-  ])("with %s", (_, without, delayed, order, races, unconfirmed) => {
+  ])("with %s", (_, ...row) => {
+    const [without, delayed, order, races, unconfirmed] = row;
     const trial = play({ without, delayed });
     const result = trial.result();
     expect(trial.order).toBe(order);
@@ -113,7 +117,6 @@ describe("the runs and the verdict", () => {
   });
 
   it("quotes the lines that the runs without the race lack", () => {
-    const logOf = (...texts) => ({ output: texts.map((text) => ({ at: 0, text })) });
     const racy = { ...TWO, ...logOf("started", "pod not found") };
     const { result } = play({ without: [logOf("started"), logOf("started"), racy, logOf("started")], delayed: [racy] });
     expect(result().races[0].evidence).toEqual(["pod not found"]);
@@ -130,7 +133,11 @@ describe("a failure after a race", () => {
   it("keeps the race, and names the types that remain", () => {
     const { order, result } = play({ without: [{ watched }], delayed: [TWO, TWO, NO_START] });
     expect(order).toBe("bbdDcddd");
-    expect(result()).toMatchObject({ races: [{ delayed: "pods" }], delayed: ["pods"], notTried: [later] });
+    expect(result()).toMatchObject({
+      races: [{ delayed: "pods" }],
+      delayed: ["pods"],
+      notTried: expect.arrayContaining([later]),
+    });
   });
 
   it("proves nothing without a race, and does not suspect KUBECONFIG", () => {
@@ -143,7 +150,7 @@ describe("a failure after a race", () => {
     const failure = new StalewatchError("RACE_CLUSTER", "etcd has exited", "check it");
     expect(verdict(runs.slice(0, 5), RULES, failure)).toMatchObject({
       races: [{ delayed: "pods" }],
-      notTried: [later],
+      notTried: expect.arrayContaining([later]),
     });
     expect(() => verdict(runs.slice(0, 4), RULES, failure)).toThrow(failure);
   });
@@ -196,15 +203,15 @@ describe("a refusal in the runs without a delay", () => {
       { refusals: [{ ...create, status: 403, isOfProxy: true }] },
       ["what follows a create of services"],
     ],
-    ["of a probe for a path", { refusals: [path], isEmbedded: true }, ["what follows GET /logs"]],
-    ["of a path by a real API server", { refusals: [{ ...path, count: 3 }] }, ["what follows GET /logs"]],
+    ["of a probe for a path", { refusals: [path], isEmbedded: true }, ["what follows a request for /logs"]],
+    ["of a path by a real API server", { refusals: [{ ...path, count: 3 }] }, ["what follows a request for /logs"]],
     ["of a probe for a type", { refusals: [{ ...path, count: 3, isForType: true }], isEmbedded: true }, []],
   ])("%s lets the trial continue", (_, run, notTried) => {
     expect(
       play({ without: [run] })
         .result()
         .notTried.map(({ what }) => what),
-    ).toEqual(notTried);
+    ).toEqual([...notTried, "the lateness together, answers"]);
   });
 
   it("is named if the program does not start", () => {

@@ -2,7 +2,7 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { test, vi } from "vitest";
-import { TASK } from "../race/controllers.ts";
+import { definitionOf, TASK } from "../race/controllers.ts";
 import { convertedType, deployment, namespaced, service, webhookConfiguration } from "../race/installations.ts";
 import { describeReal, freePort } from "./harness/index.ts";
 import { controller, nodeWith, RaceProject, TASK_FILES } from "./race-process.ts";
@@ -59,12 +59,18 @@ describeReal("stalewatch race", ["etcd", "kube-apiserver"], () => {
   test.for(CASES)("finds no race in $name with the gate", OPTIONS, async ({ name, resource }, { expect }) => {
     await using project = new RaceProject();
     const isReal = name === "duplicate";
-    const args = [...TASK_FILES, "--resource", resource, ...DELAY, "--", ...controller(name, true)];
+    const schema = { type: "object", properties: { spec: { type: "object" }, status: { type: "object" } } };
+    if (isReal) project.write("crd.json", definitionOf("Task", "Namespaced", schema));
+    const kinds = isReal ? [] : ["--try", "late"];
+    const args = [...TASK_FILES, "--resource", resource, ...DELAY, ...kinds, "--", ...controller(name, true)];
     expect(await project.race(args, isReal ? project.assets() : {}), project.stdout + project.stderr).toBe(0);
     expect(project.stdout).toMatch(
       new RegExp(`^No race found in \\d+ runs. Delayed by 2s, one at a time: ${resource}`),
     );
     expect(project.stderr.includes("using the embedded API server")).toBe(!isReal);
+    // A real API server keeps the field that raises the generation only if the trial has added it to the type.
+    expect(project.stdout).not.toContain("raising the generation");
+    expect(project.stdout.includes("delivered together, with copies and a deleted child")).toBe(isReal);
     expect(project.remains()).toEqual([]);
   });
 
@@ -101,7 +107,10 @@ describeReal("stalewatch race", ["etcd", "kube-apiserver"], () => {
       const program = [...(inNamespace ? ["env", "-u", "KUBECONFIG"] : []), ...nodeWith("race/installed-program.ts")];
       const flags = ["--install", "install.json", "--apply", "task.json", "--resource", "jobs", "--artifacts", "runs"];
       const variables = { ...project.assets(), PATH: `${project.folder}:${process.env["PATH"]}` };
-      expect(await project.race([...flags, "--", ...program], variables), project.stdout + project.stderr).toBe(0);
+      expect(
+        await project.race([...flags, "--try", "late", "--", ...program], variables),
+        project.stdout + project.stderr,
+      ).toBe(0);
       expect(project.read("runs/run-01.writes.jsonl")).toContain('"resource":"jobs.batch","name":"brown"');
       expect(project.read("runs/run-01.log")).toContain("converted to example.com/v1");
       expect(project.stdout).toContain("- installing Certificate: ");

@@ -1,6 +1,6 @@
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import { shellQuoted } from "../../monitor/findings/index.ts";
-import { causesOf, describeDelay, type Exercised, type Race, type RaceResult } from "../../race/trial/index.ts";
+import { causesOf, describeAttempt, type Exercised, type Race, type RaceResult } from "../../race/trial/index.ts";
 import { styled, type Terminal } from "../terminal.ts";
 import { aligned } from "./job.ts";
 
@@ -17,7 +17,7 @@ export interface ReportedRace extends Race {
 
 export function renderRace(race: ReportedRace, delayMs: number, terminal: Pick<Terminal, "color">): string {
   const { command } = race;
-  const title = `${styled(terminal, ["bold", "red"], "Race")} with ${oneLine(describeDelay({ resource: race.delayed, ms: delayMs }))}:\n`;
+  const title = `${styled(terminal, ["bold", "red"], "Race")} with ${oneLine(describeAttempt({ lateness: race.lateness, resource: race.delayed, ms: delayMs }, race.scenario))}:\n`;
   const moments = race.timeline.map(({ seconds, text }) => [`${seconds.toFixed(3)}s`, oneLine(text)]);
   const cures = race.cures.map((cure) => `- ${cure}`);
   const flags = new Set(causesOf(race).map((difference) => `--accept ${shellQuoted(difference.title)}`));
@@ -36,7 +36,7 @@ export function renderRace(race: ReportedRace, delayMs: number, terminal: Pick<T
 
 /** Says what the trial covers. */
 export function renderTrial(result: RaceResult & { readonly races: readonly ReportedRace[] }): string {
-  const { delayed, delaySeconds, unconfirmed, exercised, notTried, runs } = result;
+  const { delayed, alsoTried, delaySeconds, unconfirmed, exercised, notTried, runs } = result;
   const races: readonly ReportedRace[] = result.races;
   const accepted = races.filter((race) => race.accepted).length;
   const found = races.length > 0 ? `Found ${pluralize(races.length, "race")}` : "No race found";
@@ -47,6 +47,7 @@ export function renderTrial(result: RaceResult & { readonly races: readonly Repo
     : "The program has created nothing, so the trial says little. If it should create objects, read its log with --artifacts DIR.";
   const lines = [
     `${found}${known} in ${runs} runs. Delayed by ${formatDuration(delaySeconds * 1_000)}, one at a time: ${delayed.join(", ")}.`,
+    ...listed("Also tried", alsoTried),
     ...listed("Seen, but not confirmed", firstOf(unconfirmed)),
     ...listed("Without a delay, the program", deedsOf(exercised)),
     ...listed("Not tried", gaps),

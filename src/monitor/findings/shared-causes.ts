@@ -15,7 +15,7 @@ export function nodeCause(name: string): string {
 
 /** One stuck pod does not prove that its node or its scheduler is at fault. Pods of different owners do, if their messages agree. */
 export class SharedCauses {
-  /** The owners by suspect and symptom. */
+  /** The owners by suspect and message. */
   readonly #owners: Map<string, Map<string, Set<string>>> = new Map();
 
   constructor(findings: Iterable<Finding>) {

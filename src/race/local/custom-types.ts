@@ -1,7 +1,7 @@
 // Installs CustomResourceDefinitions.
 import { type Json, recordsIn, StalewatchError } from "../../runtime/base/index.ts";
 import type { ResourceDefinition } from "../../testing/index.ts";
-import { type Api, fieldsAt, isSuccess, problemOf } from "../trial/index.ts";
+import { type Api, fieldsAt, GENERATION_FIELD, isSuccess, problemOf } from "../trial/index.ts";
 
 export const DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 
@@ -15,7 +15,7 @@ export async function installTypes(api: Api, definitions: readonly Json[]): Prom
         kept.push(name);
         return;
       }
-      const answer = await api.send("POST", DEFINITIONS, definition);
+      const answer = await api.send("POST", DEFINITIONS, withGenerationField(definition));
       if (!isSuccess(answer)) {
         const message = `the API server has refused the CustomResourceDefinition ${name}: ${problemOf(answer)}`;
         throw new StalewatchError("RACE_SAMPLE", message, "correct its file");
@@ -24,6 +24,16 @@ export async function installTypes(api: Api, definitions: readonly Json[]): Prom
     }),
   );
   return kept.toSorted();
+}
+
+/** A change of any field outside `metadata` and `status` raises the generation. */
+function withGenerationField(definition: Json): Json {
+  const copy = structuredClone(definition);
+  for (const version of recordsIn(fieldsAt(copy, "spec")["versions"])) {
+    const schema = fieldsAt(fieldsAt(version, "schema"), "openAPIV3Schema");
+    Object.assign(fieldsAt(schema, "properties"), { [GENERATION_FIELD]: { type: "integer" } });
+  }
+  return copy;
 }
 
 /** The embedded API server serves one version of a type. */

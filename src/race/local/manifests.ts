@@ -28,7 +28,7 @@ export async function readTrialFiles(
   installed: readonly Json[] = [],
 ): Promise<{ readonly types: readonly Json[]; readonly samples: readonly Sample[] }> {
   const types: Json[] = [];
-  const samples: Sample[] = [];
+  const applied: Sample[] = [];
   for (const path of typePaths) {
     // The whole bundle of an operator works too.
     const found = (await readObjects(path, note)).filter(isType);
@@ -39,9 +39,15 @@ export async function readTrialFiles(
   for (const path of samplePaths) {
     const files = await readPath(path, note);
     if (files.length === 0) throw badFile(`--apply ${path} has no objects`, "pass the manifest of a sample");
-    types.push(...files.flatMap(({ objects }) => objects.filter(isType)));
-    samples.push(...files.map((file) => ({ ...file, objects: file.objects.filter((object) => !isType(object)) })));
+    applied.push(...files);
   }
+  // Without an object of its type, a definition is itself the sample, for a program that watches definitions.
+  const all = applied.flatMap(({ objects }) => objects);
+  const definedKinds = new Set(all.filter(isType).map((type) => fieldsAt(fieldsAt(type, "spec"), "names")["kind"]));
+  const bringsTypes = all.some(({ kind }) => definedKinds.has(kind));
+  const isInstalled = (object: Json): boolean => bringsTypes && isType(object);
+  types.push(...all.filter(isInstalled));
+  const samples = applied.map((file) => ({ ...file, objects: file.objects.filter((object) => !isInstalled(object)) }));
   // Only an installation leads the API server to a webhook of the program.
   const plain = types.map((type): Json => ({ ...type, spec: { ...fieldsAt(type, "spec"), conversion: undefined } }));
   const byName = new Map([...plain, ...installed].map((type) => [fieldsAt(type, "metadata")["name"], type]));

@@ -1,10 +1,10 @@
 // Decides which races the user knows already.
 import type { Race, RaceDifference } from "./answer.ts";
-import { STATE_KINDS } from "./facts.ts";
+import { COMPARISONS } from "./comparisons.ts";
 
 /** Returns the differences that a pattern must match. States follow from wrong writes, and vary more, so they count only without those. */
 export function causesOf({ differences }: Race): readonly RaceDifference[] {
-  const deeds = differences.filter(({ kind }) => !STATE_KINDS.has(kind));
+  const deeds = differences.filter(({ kind }) => !COMPARISONS[kind].isState);
   return deeds.length > 0 ? deeds : differences;
 }
 
@@ -17,7 +17,7 @@ export function unmatchedPatterns(races: readonly Race[], patterns: readonly str
   return patterns.filter((pattern) => !titles.some((title) => matches(title, pattern)));
 }
 
-/** In a pattern, `*` stands for any text. */
+/** In a pattern, `*` matches any text. */
 function matches(title: string, pattern: string): boolean {
   const parts = pattern.split("*").map((part) => part.replace(/\W/g, "\\$&"));
   return new RegExp(`^${parts.join(".*")}$`, "s").test(title);

@@ -1,5 +1,24 @@
 // The result of a trial, as `stalewatch race -o json` prints it.
-import type { FactKind } from "./facts.ts";
+import type { Lateness } from "./perturbations.ts";
+
+/**
+ * `remains`, `status`, `key` and `value` describe the end of a step, and `key` is that of a label or an annotation. `replaced`: the program has
+ * overwritten a generated value. `owner-first`: it has let an owner go while one of its children was at work. `endless`: it did not stop writing.
+ */
+export type FactKind =
+  | "created"
+  | "deleted"
+  | "remains"
+  | "status"
+  | "owner-first"
+  | "crashed"
+  | "endless"
+  | "replaced"
+  | "key"
+  | "value";
+
+/** `samples` plays the samples and the script. `ending-pods` lets the pods end that may be tasks. `competition` adds copies and deletes a child. */
+export type SceneName = "samples" | "ending-pods" | "competition";
 
 export interface RaceResult {
   /** What a delay has changed in two runs and in no run without one, or in four runs and rarely without one. */
@@ -7,6 +26,8 @@ export interface RaceResult {
   readonly delaySeconds: number;
   /** The resource types whose events were delayed, such as `jobs.batch`. */
   readonly delayed: readonly string[];
+  /** The other kinds of lateness and the further scenarios that were tried. */
+  readonly alsoTried: readonly string[];
   /** Types that the program watches, but that had no event to delay. */
   readonly unchanged: readonly string[];
   /** What was not compared, because it differs between runs without a delay. */
@@ -14,7 +35,7 @@ export interface RaceResult {
   /** What a delay has changed only once. */
   readonly unconfirmed: readonly string[];
   readonly runs: number;
-  /** What the program has done without a delay, by resource type. */
+  /** What the program has done for the samples without a delay, by resource type. */
   readonly exercised: readonly Exercised[];
   /** What the trial has left out, or has not compared. */
   readonly notTried: readonly NotTried[];
@@ -36,6 +57,8 @@ export interface NotTried {
 export interface Race {
   /** The resource type whose events were delayed. */
   readonly delayed: string;
+  readonly lateness: Lateness;
+  readonly scenario: SceneName;
   readonly differences: readonly RaceDifference[];
   /** What led to the first difference. */
   readonly timeline: readonly RaceMoment[];

@@ -1,54 +1,160 @@
-// What the recorded runs of a trial show so far. The next run and the verdict are both read from this.
+// Works out what the recorded runs of a trial show so far. The next run and the result are both read from this.
 import { Baseline } from "./compare.ts";
-import { type InconclusiveError, noProofError } from "./inconclusive.ts";
-import { type Judgement, judgeDelay } from "./judge.ts";
-import { isFailedStart, longestDurations, type RunPlan, type RunRecord } from "./run-record.ts";
+import { InconclusiveError, noProofError } from "./inconclusive.ts";
+import { type Evaluation, evaluateDelay } from "./evaluation.ts";
+import { LATENESSES, type Lateness } from "./perturbations.ts";
+import { isFailedStart, longestDurations, type RunPlan, type RunRecord, type Scene } from "./run-record.ts";
+import { type Attempt, chooseChild, hasStalled, isSameScene, MAX_FURTHER_ATTEMPTS, rankAttempts } from "./scenes.ts";
 import type { TrialSetup } from "./setup.ts";
 import { selectTypes, type TypeSelection } from "./type-selection.ts";
 
 /** The choices of the user that decide which runs a trial has. */
-export type TrialRules = Pick<TrialSetup, "delayMs" | "resource">;
+export type TrialRules = Pick<TrialSetup, "delayMs" | "resource" | "latenesses" | "startScenario">;
 
+/** What the runs of one scene show. */
 export interface Assessment {
+  readonly scene: Scene;
   /** The complete runs without a delay, the controls too. */
   readonly undelayed: readonly RunRecord[];
   readonly baseline: Baseline;
   readonly types: TypeSelection;
   /** One for each delay, once the baseline is complete. */
-  readonly judgements: readonly Judgement[];
-  /** Why the trial cannot continue. */
+  readonly evaluations: readonly Evaluation[];
+  /** What the scene leaves out to keep the trial short. */
+  readonly leftOut: readonly Attempt[];
+  /** Why the scene cannot continue. */
+  readonly error: InconclusiveError | undefined;
+}
+
+export interface TrialAssessment {
+  /** The scene `samples` comes first. */
+  readonly scenes: readonly [Assessment, ...Assessment[]];
+  /** Why the whole trial cannot continue. */
   readonly error: InconclusiveError | undefined;
 }
 
 /** A program that has never connected is more likely broken than slow. */
 const STARTS = { first: 2, later: 3 };
 
-export function assess(all: readonly RunRecord[], { delayMs, resource }: TrialRules): Assessment {
-  const runs = all.filter((run) => !isFailedStart(run));
-  const undelayed = runs.filter(({ plan, problem }) => plan.purpose !== "delayed" && !problem);
-  const baseline = new Baseline(undelayed);
-  const types = selectTypes(undelayed.slice(0, 2), resource);
-  const judged = [...undelayed, ...runs.filter(({ plan }) => plan.purpose === "delayed")];
-  const judgements = (needsBaselineRun(undelayed) ? [] : types.changed).map((type) => {
-    const own = judged.filter(({ plan }) => plan.delay?.resource === type);
-    return judgeDelay({ resource: type, ms: delayMs }, own, baseline);
-  });
-  const maxStarts = runs.length > 0 ? STARTS.later : STARTS.first;
-  const mayStartAgain = failedStartsInRow(all) < maxStarts;
-  const error = noProofError({ runs: all, undelayed, types, mayStartAgain, isComplete: !needsBaselineRun(undelayed) });
-  return { undelayed, baseline, types, judgements, error };
+export function assess(runs: readonly RunRecord[], rules: TrialRules): TrialAssessment {
+  const first = assessBaseline({ name: "samples" }, runs, rules);
+  if (needsBaselineRun(first.undelayed)) return { scenes: [first], error: first.error };
+  const triesLate = (rules.latenesses ?? LATENESSES).includes("late");
+  const late = (triesLate ? first.types.changed : []).map((type) =>
+    evaluateAttempt(["late", type], first, runs, rules),
+  );
+  const scenes = withFurtherAttempts({ ...first, evaluations: late }, runs, rules);
+  // A further scene may fail, but a program that no longer starts ends the trial.
+  const last = runs.at(-1);
+  const ofLast = scenes.find(({ scene }) => last && isFailedStart(last) && isSameScene(scene, last.plan.scene));
+  return { scenes, error: first.error ?? ofLast?.error };
+}
+
+/** Adds the other kinds of lateness and the further scenes. */
+function withFurtherAttempts(
+  main: Assessment,
+  runs: readonly RunRecord[],
+  rules: TrialRules,
+): TrialAssessment["scenes"] {
+  const { latenesses = LATENESSES } = rules;
+  const others = latenesses.filter((lateness) => lateness !== "late");
+  const [example] = main.undelayed;
+  if (!example || others.length === 0) return [main];
+  const child = chooseChild(example);
+  const racy = new Set(racyTypes(main));
+  const extend = (scene: Assessment, kinds: readonly Lateness[]): Assessment => {
+    const ranked = rankAttempts(scene.undelayed.slice(0, 2), scene.types, kinds, child);
+    const attempts = needsBaselineRun(scene.undelayed) ? [] : ranked;
+    const evaluations = [...scene.evaluations];
+    for (const attempt of attempts.slice(0, MAX_FURTHER_ATTEMPTS)) {
+      const [, type] = attempt;
+      // One race of a type would show in each of its other runs too.
+      if (racy.has(type)) continue;
+      const evaluation = evaluateAttempt(attempt, scene, runs, rules);
+      if (evaluation.state === "race") racy.add(type);
+      evaluations.push(evaluation);
+    }
+    return { ...scene, evaluations, leftOut: attempts.slice(MAX_FURTHER_ATTEMPTS) };
+  };
+  // A scene can show nothing new if each of its types has a race.
+  const isNeeded = (scene: Assessment, types: readonly string[]): boolean =>
+    scene.undelayed.length > 0 || types.some((type) => !racy.has(type));
+
+  const { changed, unchanged } = main.types;
+  const competitions = rules.startScenario ? [] : assessCompetitions(child, runs, rules);
+  // The competition includes the samples, so these need no runs of their own with the other kinds of lateness.
+  const competes = competitions.some(({ error }) => !error);
+  const scenes: [Assessment, ...Assessment[]] = [extend(main, competes ? [] : others)];
+  const ending = assessBaseline({ name: "ending-pods" }, runs, rules);
+  if (example.hasEndlessTask && isNeeded(ending, [...changed, ...unchanged]))
+    scenes.push(extend(ending, latenesses.slice(0, 1)));
+  for (const scene of competitions) if (isNeeded(scene, changed)) scenes.push(extend(scene, latenesses));
+  return scenes;
 }
 
 /** Returns undefined when the trial is over. */
 export function nextRun(runs: readonly RunRecord[], rules: TrialRules): RunPlan | undefined {
-  const { undelayed, judgements, error } = assess(runs, rules);
-  if (error) return undefined;
-  if (needsBaselineRun(undelayed)) return { purpose: "baseline", leastDurations: longestDurations(undelayed) };
-  return judgements.find((judgement) => judgement.state === "open")?.next;
+  const { scenes, error } = assess(runs, rules);
+  for (const { scene, undelayed, evaluations } of error ? [] : scenes.filter((each) => !each.error)) {
+    if (needsBaselineRun(undelayed)) return { scene, purpose: "baseline", leastDurations: longestDurations(undelayed) };
+    const open = evaluations.find((evaluation) => evaluation.state === "open");
+    if (open) return { scene, ...open.next };
+  }
+  return undefined;
+}
+
+/** If the program fails with a raised generation, the competition is played again without that. */
+function assessCompetitions(
+  child: string | undefined,
+  runs: readonly RunRecord[],
+  rules: TrialRules,
+): readonly Assessment[] {
+  const raising = assessBaseline({ name: "competition", child, raisesGeneration: true }, runs, rules);
+  const stalled = new InconclusiveError(
+    "the program has done nothing more, so it may not be able to read the added field",
+    "",
+    [],
+  );
+  const error = raising.error ?? (raising.undelayed.slice(0, 1).some(hasStalled) ? stalled : undefined);
+  if (!error) return [raising];
+  return [{ ...raising, error }, assessBaseline({ name: "competition", child }, runs, rules)];
+}
+
+function assessBaseline(scene: Scene, all: readonly RunRecord[], { resource }: TrialRules): Assessment {
+  const runs = all.filter(({ plan }) => isSameScene(plan.scene, scene));
+  const undelayed = runs.filter(({ plan, problem }) => plan.purpose !== "delayed" && !problem);
+  const types = selectTypes(undelayed.slice(0, 2), resource);
+  const error = noProofError({
+    last: runs.at(-1),
+    hasConnected: all.some(({ headers }) => headers !== undefined),
+    undelayed,
+    mayStartAgain: failedStartsInRow(runs) < (all.every(isFailedStart) ? STARTS.first : STARTS.later),
+    isComplete: !needsBaselineRun(undelayed),
+  });
+  return { scene, undelayed, baseline: new Baseline(undelayed), types, evaluations: [], leftOut: [], error };
+}
+
+function evaluateAttempt(
+  [lateness, resource]: Attempt,
+  scene: Assessment,
+  runs: readonly RunRecord[],
+  rules: TrialRules,
+): Evaluation {
+  const delayed = runs.filter(
+    (run) => run.plan.purpose === "delayed" && isSameScene(run.plan.scene, scene.scene) && !isFailedStart(run),
+  );
+  const own = [...scene.undelayed, ...delayed].filter(
+    ({ plan }) => plan.delay?.lateness === lateness && plan.delay.resource === resource,
+  );
+  return evaluateDelay({ lateness, resource, ms: rules.delayMs }, own, scene.baseline);
+}
+
+function racyTypes({ evaluations }: Assessment): readonly string[] {
+  return evaluations.filter(({ state }) => state === "race").map(({ delay }) => delay.resource);
 }
 
 /** If two runs disagree, a third shows which is the usual result. */
-function needsBaselineRun(undelayed: readonly RunRecord[]): boolean {
+export function needsBaselineRun(undelayed: readonly RunRecord[]): boolean {
   return undelayed.length < 2 || (undelayed.length === 2 && new Baseline(undelayed).unstable.length > 0);
 }
 

@@ -1,4 +1,5 @@
-import { type Fact, type FactKind, STATE_KINDS } from "./facts.ts";
+import type { FactKind } from "./answer.ts";
+import type { Fact } from "./facts.ts";
 
 /** The facts of a run. One that has crashed or was stopped lacks its later steps. */
 export interface Outcome {
@@ -7,7 +8,7 @@ export interface Outcome {
   readonly finishedSteps: readonly number[];
 }
 
-/** A fact that a run has more or less often than the runs without a delay. */
+/** A fact that a run has more or less often than the runs without a delay, or a field with another value. */
 export interface Deviation {
   /** The same in all runs, and different for more and for less. */
   readonly key: string;
@@ -17,6 +18,8 @@ export interface Deviation {
   readonly actual: number;
   /** A run without a delay has it too. */
   readonly isDisputed: boolean;
+  /** What the runs without a delay have instead of the value of the fact. */
+  readonly usualValue?: string | undefined;
 }
 
 /** A state may still be corrected, and a write cannot be undone. */
@@ -29,51 +32,105 @@ const BEYOND_NOISE = 2;
 /** Among this many runs without a delay, two exceptions are as rare as one among fewer. */
 const MANY_RUNS = 8;
 
+type FactGroups = ReadonlyMap<string, readonly Fact[]>;
+
 /** Compares runs with those without a delay. */
 export class Baseline {
-  readonly #runs: readonly ReadonlyMap<string, readonly Fact[]>[];
+  /** The fields on whose values the runs without a delay disagree, such as `secrets data.password`. */
+  readonly randomFields: ReadonlySet<string>;
+  readonly #runs: readonly FactGroups[];
+  /** One fact for each key of any run. */
+  readonly #examples: ReadonlyMap<string, Fact>;
   readonly #stableNames: ReadonlySet<string>;
 
   constructor(outcomes: readonly Outcome[]) {
     // The first two decide, so that a later run changes no key.
-    const [first = [], second = []] = outcomes.map(({ facts }) => facts.map(objectOf));
-    this.#stableNames = new Set(first.filter((name) => second.includes(name)));
+    const [first = [], second] = outcomes.map(({ facts }) => new Set(facts.map(objectOf)));
+    this.#stableNames = new Set([...first].filter((name) => second?.has(name)));
     this.#runs = outcomes.map(({ facts }) => this.#group(facts));
+    this.#examples = new Map(this.#runs.flatMap(examplesIn));
+    const random = [...this.#examples].filter(
+      ([key, { kind }]) => kind === "value" && new Set(this.#runs.map((run) => valuesOf(run.get(key)))).size > 1,
+    );
+    this.randomFields = new Set(random.map(([, fact]) => fieldOf(fact)));
   }
 
-  /** What differs between the runs without a delay. */
+  /** What differs between the runs without a delay, other than their contents. */
   get unstable(): readonly Fact[] {
-    return this.#all().flatMap(([key, fact]) => (new Set(this.#countsOf(key)).size > 1 ? fact : []));
+    const differing = [...this.#examples].filter(([key]) => !this.#isStable(key)).map(([, fact]) => fact);
+    const isConsequence = (fact: Fact): boolean => differing.some((other) => hasOtherObjects(other, fact));
+    return differing.filter((fact) => fact.field === undefined || (fact.kind === "key" && !isConsequence(fact)));
   }
 
   /** Whether the runs agree on something that the program has done or said. */
   get provesSomething(): boolean {
-    return this.#all().some(([key, { write }]) => write !== undefined && new Set(this.#countsOf(key)).size === 1);
+    return [...this.#examples].some(([key, { write, field }]) => write && field === undefined && this.#isStable(key));
   }
 
   deviationsOf({ facts, finishedSteps }: Outcome): readonly Deviation[] {
     const groups = this.#group(facts);
-    const all = new Map([...this.#all(), ...Array.from(groups, ([key, [fact]]) => [key, fact as Fact] as const)]);
-    return [...all].flatMap(([key, example]): Deviation | [] => {
-      if (example.step !== undefined && !finishedSteps.includes(example.step.position)) return [];
+    const examples = [...new Map([...this.#examples, ...examplesIn(groups)])];
+    const compared = examples.filter(([, { step }]) => step === undefined || finishedSteps.includes(step.position));
+    const all = compared.flatMap(([key, example]) => {
       const own = groups.get(key) ?? [];
-      const actual = own.length;
-      const usual = usualCount(this.#countsOf(key), actual, example.kind);
-      if (!usual) return [];
-      const { expected, isDisputed } = usual;
-      if (actual > expected) return { key: `more ${key}`, fact: own[expected] as Fact, expected, actual, isDisputed };
-      // A program that skips a state creates and deletes less, which is harmless. If that leaves something undone, a state shows it.
-      const isLess = actual < expected && STATE_KINDS.has(example.kind);
-      return isLess ? { key: `less ${key}`, fact: { ...example, write: undefined }, expected, actual, isDisputed } : [];
+      return (
+        (example.kind === "value"
+          ? this.#valueDeviation(key, example, own)
+          : this.#countDeviation(key, example, own)) ?? []
+      );
     });
+    // The contents of an object that is missing or extra add nothing.
+    const counted = compared.filter(([key]) =>
+      this.#countsOf(key).some((count) => count !== (groups.get(key)?.length ?? 0)),
+    );
+    const otherObjects = counted.map(([, fact]) => fact).filter(({ kind }) => kind === "remains");
+    return all.filter(
+      ({ fact }) => fact.field === undefined || !otherObjects.some((other) => hasOtherObjects(other, fact)),
+    );
   }
 
   shows(outcome: Outcome, { key }: Deviation): boolean {
     return this.deviationsOf(outcome).some((deviation) => deviation.key === key);
   }
 
-  #all(): readonly (readonly [key: string, fact: Fact])[] {
-    return [...new Map(this.#runs.flatMap((run) => Array.from(run, ([key, [fact]]) => [key, fact as Fact] as const)))];
+  #countDeviation(key: string, example: Fact, own: readonly Fact[]): Deviation | undefined {
+    const actual = own.length;
+    const usual = usualCount(this.#countsOf(key), actual, example.kind);
+    if (!usual || usual.expected === actual) return undefined;
+    // Correct programs rewrite a child on their way, but not with a value that is new in each run.
+    if (example.kind === "replaced" && (usual.expected > 0 || !this.randomFields.has(fieldOf(example))))
+      return undefined;
+    const others = this.#runs.map((run) => run.get(key) ?? []).find(({ length }) => length === usual.expected) ?? [];
+    if (actual > usual.expected)
+      return { ...usual, key: `more ${key}`, actual, fact: without(own, others, objectOf)[0] as Fact };
+    // A program that skips a state creates and deletes less, which is harmless. If that leaves something undone, a state shows it.
+    if (example.step === undefined) return undefined;
+    return {
+      ...usual,
+      key: `less ${key}`,
+      actual,
+      fact: { ...(without(others, own, objectOf)[0] as Fact), write: undefined },
+    };
+  }
+
+  #valueDeviation(key: string, example: Fact, own: readonly Fact[]): Deviation | undefined {
+    const usual = this.#runs[0]?.get(key) ?? [];
+    if (this.randomFields.has(fieldOf(example)) || valuesOf(own) === valuesOf(usual)) return undefined;
+    // An object that has the same value in both runs is not the one to name.
+    const changed = without(own, usual, objectWithValue);
+    const original = without(usual, own, objectWithValue);
+    const [extra] = without(changed, original, valueOf);
+    const [missing] = without(original, changed, valueOf);
+    // A counter of attempts rightly gets further with a delay.
+    if (extra?.isCounter && Number(extra.value) > Number(missing?.value ?? 0)) return undefined;
+    const fact = extra ?? { ...(missing as Fact), value: undefined, write: undefined };
+    const count = (facts: readonly Fact[]): number =>
+      facts.filter(({ value }) => value === (extra ?? missing)?.value).length;
+    return { key, fact, expected: count(usual), actual: count(own), isDisputed: false, usualValue: missing?.value };
+  }
+
+  #isStable(key: string): boolean {
+    return new Set(this.#countsOf(key)).size === 1;
   }
 
   #countsOf(key: string): readonly number[] {
@@ -81,14 +138,45 @@ export class Baseline {
   }
 
   /** Objects whose names the program makes up are counted together. */
-  #group(facts: readonly Fact[]): ReadonlyMap<string, readonly Fact[]> {
+  #group(facts: readonly Fact[]): FactGroups {
     const named = facts.map((fact) =>
       this.#stableNames.has(objectOf(fact)) || !fact.name ? fact : { ...fact, name: "*" },
     );
-    return Map.groupBy(named, ({ kind, resource, name, status, step }) =>
-      JSON.stringify([kind, resource, name, status, step?.position]),
+    return Map.groupBy(named, ({ kind, resource, name, status, field, step }) =>
+      JSON.stringify([kind, resource, field ?? name, status, step?.position]),
     );
   }
+}
+
+function examplesIn(groups: FactGroups): readonly (readonly [key: string, fact: Fact])[] {
+  return Array.from(groups, ([key, [fact]]) => [key, fact as Fact] as const);
+}
+
+function valueOf({ value }: Fact): string {
+  return value ?? "";
+}
+
+function objectWithValue({ name, value }: Fact): string {
+  return `${name} ${value}`;
+}
+
+function valuesOf(facts: readonly Fact[] = []): string {
+  return JSON.stringify(facts.map(valueOf).toSorted());
+}
+
+function fieldOf({ resource, field }: Fact): string {
+  return `${resource} ${field}`;
+}
+
+/** Whether the first fact counts the objects of the type and the step that the second is about. */
+function hasOtherObjects(count: Fact, fact: Fact): boolean {
+  return count.kind === "remains" && count.resource === fact.resource && count.step?.position === fact.step?.position;
+}
+
+/** Returns the facts that remain when each of the others has removed the first one with its key. */
+function without(facts: readonly Fact[], others: readonly Fact[], keyOf: (fact: Fact) => string): readonly Fact[] {
+  const left = Map.groupBy(others, keyOf);
+  return facts.filter((fact) => left.get(keyOf(fact))?.pop() === undefined);
 }
 
 /** Returns the count of the runs without a delay that `actual` can be compared with, if they agree well enough on one. */

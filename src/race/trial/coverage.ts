@@ -2,12 +2,12 @@
 import type { Exercised, NotTried } from "./answer.ts";
 import type { Write } from "./recorder.ts";
 import type { Refusal } from "./refusals.ts";
-import type { RunRecord } from "./run-record.ts";
+import { type RunRecord, workOf } from "./run-record.ts";
 import type { TypeSelection } from "./type-selection.ts";
 
 /** Counts objects, not writes. Of the runs, the highest number counts. */
 export function exercisedIn(baseline: readonly RunRecord[]): readonly Exercised[] {
-  const runs = baseline.map(({ writes }) => writes.filter(({ actor }) => actor === "program"));
+  const runs = baseline.map(workOf);
   const types = new Set(runs.flat().map(({ resource }) => resource));
   return [...types].toSorted().map((resource) => {
     const count = (verb: Write["verb"]): number => {
@@ -34,12 +34,11 @@ export function stepsNotTried(baseline: readonly RunRecord[]): readonly NotTried
   const isInEach = ({ subject }: Refusal): boolean =>
     baseline.every(({ refusals }) => refusals.some((other) => other.subject === subject));
   const refused = (baseline[0]?.refusals ?? []).filter((refusal) => mayHideWork(refusal) && isInEach(refusal));
-  const afterRefusals = refused.map(({ subject, isCreate, request, message }) => ({
-    what: `what follows ${isCreate ? `a create of ${subject}` : request}`,
+  const afterRefusals = refused.map(({ subject, isCreate, message }) => ({
+    what: `what follows ${isCreate ? "a create of" : "a request for"} ${subject}`,
     reason: `it was refused: ${message}`,
   }));
-  const all = [...baseline.flatMap(({ notTried }) => notTried), ...afterRefusals];
-  return [...new Map(all.map((entry) => [entry.what, entry])).values()];
+  return [...baseline.flatMap(({ notTried }) => notTried), ...afterRefusals];
 }
 
 /** A missing object or optional type is an ordinary answer. */

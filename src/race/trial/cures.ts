@@ -6,6 +6,10 @@ import { type Blame, causeOf } from "./timeline.ts";
 
 const LIVE_READ =
   "Before an action that cannot be repeated or undone, read the objects from the API server instead of the cache.";
+const LATE_ANSWER =
+  "Objects can change while the program waits for an answer. Note what you expect before you send the write, never let an answer replace a newer object, and try a write again after a conflict.";
+const MERGED_EVENTS =
+  "A reconcile may never see an object that was created and deleted. End an expectation in the event handler, also for a deletion, and let it expire.";
 const FIXED_NAME = "Give each child a fixed name, so that the API server refuses a second one.";
 
 const GO_CURES: Readonly<Record<GoLibrary, readonly string[]>> = {
@@ -57,6 +61,13 @@ export function curesFor(
   const isDuplicate = deviations.some(
     ({ fact, expected }) => fact.kind === "created" && expected > 0 && fact.name?.endsWith("*"),
   );
+  const lateness = run.plan.delay?.lateness;
+  if (lateness === "answers") return [LATE_ANSWER];
   const ofFramework = isForeign ? [] : curesOfFramework(run.headers, goLibrary);
-  return [...ofFramework, ...(isDuplicate ? [FIXED_NAME] : []), LIVE_READ];
+  return [
+    ...ofFramework,
+    ...(isDuplicate ? [FIXED_NAME] : []),
+    ...(lateness === "together" ? [MERGED_EVENTS] : []),
+    LIVE_READ,
+  ];
 }

@@ -21,10 +21,11 @@ export class InconclusiveError extends StalewatchError {
 /** A real API server would serve the program. */
 export class LackError extends InconclusiveError {}
 
-interface TrialSoFar {
-  readonly runs: readonly RunRecord[];
+interface SceneSoFar {
+  readonly last: RunRecord | undefined;
+  /** The program has sent a request in some run. */
+  readonly hasConnected: boolean;
   readonly undelayed: readonly RunRecord[];
-  readonly types: TypeSelection;
   readonly mayStartAgain: boolean;
   /** The baseline has all of its runs. */
   readonly isComplete: boolean;
@@ -35,19 +36,18 @@ const USE_KUBECONFIG = "let it read the variable KUBECONFIG, or pass {kubeconfig
 /** A program that asks this often for a missing path is not just probing for it. */
 const RETRIES = 3;
 
-/** Returns undefined while the trial can continue. */
-export function noProofError(trial: TrialSoFar): InconclusiveError | undefined {
-  const { runs, undelayed, types, mayStartAgain, isComplete } = trial;
-  const last = runs.at(-1);
+/** Returns undefined while the runs of a scene can continue. */
+export function noProofError(trial: SceneSoFar): InconclusiveError | undefined {
+  const { last, hasConnected, undelayed, mayStartAgain, isComplete } = trial;
   if (!last) return undefined;
   if (last.lacks !== undefined && last.plan.purpose !== "delayed") return lackError(last.lacks, last);
   if (isFailedStart(last) && mayStartAgain) return undefined;
   if (last.problem && (isFailedStart(last) || last.plan.purpose !== "delayed"))
-    return problemError(last.problem, last, runs);
+    return problemError(last.problem, last, hasConnected);
   const [first, second] = undelayed;
   const blocked = first && second && blockedError(first, second);
   const baseline = undelayed.filter(({ plan }) => plan.purpose === "baseline");
-  return blocked ?? (isComplete ? emptyError(baseline, types) : undefined);
+  return blocked ?? (isComplete ? chanceError(baseline) : undefined);
 }
 
 function lackError(what: string, { log }: RunRecord): InconclusiveError {
@@ -88,24 +88,30 @@ function blockedCreates(run: RunRecord): readonly Refusal[] {
   return creates.filter((refusal) => !hasSucceeded(refusal) && !(refusal.isUnserved && hasCreated(run)));
 }
 
-function emptyError(baseline: readonly RunRecord[], types: TypeSelection): InconclusiveError | undefined {
-  if (!new Baseline(baseline).provesSomething) {
-    const remedy = "use a scenario whose result does not depend on chance or on time";
-    const log = baseline.at(-1)?.log ?? [];
-    return new InconclusiveError("the runs without a delay agree on nothing that the program has done", remedy, log);
-  }
-  const { wanted, changed, unchanged, unwanted } = types;
-  if (changed.length > 0) return undefined;
+function chanceError(baseline: readonly RunRecord[]): InconclusiveError | undefined {
+  if (new Baseline(baseline).provesSomething) return undefined;
+  const remedy = "use a scenario whose result does not depend on chance or on time";
+  const log = baseline.at(-1)?.log ?? [];
+  return new InconclusiveError("the runs without a delay agree on nothing that the program has done", remedy, log);
+}
+
+/** For a trial that has ended without a delayed run. */
+export function nothingToDelayError({ wanted, changed, unchanged, unwanted }: TypeSelection): InconclusiveError {
+  if (changed.length > 0)
+    return new InconclusiveError(
+      `the program writes no ${changed.join(" or ")}, so no answer can be late`,
+      "try another kind of lateness",
+      [],
+    );
   const message =
     unchanged.length > 0 ? `the scenario changes no ${unchanged.join(" or ")}` : `the program does not watch ${wanted}`;
   const watched = [...unchanged, ...unwanted].toSorted().join(", ");
   return new InconclusiveError(`${message}, so there is nothing to delay`, `it watches ${watched}`, []);
 }
 
-function problemError(problem: Problem, run: RunRecord, runs: readonly RunRecord[]): InconclusiveError {
+function problemError(problem: Problem, run: RunRecord, hasConnected: boolean): InconclusiveError {
   if (problem.kind === "scenario")
     return new InconclusiveError(`the scenario ${problem.text}`, "correct it, so that it exits with 0", problem.log);
-  const hasConnected = runs.some(({ headers }) => headers !== undefined);
   const [message, remedy] = describeProblem(problem, run, hasConnected);
   // A program that watches has got past a missing object, such as its first Lease.
   const refusal = run.refusals.findLast(({ status }) => problem.kind !== "webhook" || status !== 404);

@@ -16,6 +16,8 @@ import { EventReader } from "./streams.ts";
 export interface Life {
   readonly type: ServedType;
   object: WholeObject;
+  /** Each version that differs from the one before it in more than times. */
+  readonly versions: WholeObject[];
   readonly createdAt: bigint;
   /** When its deletion began. */
   deletedAt?: bigint;
@@ -110,13 +112,20 @@ export class Mirror {
     const { uid, resourceVersion, deletionTimestamp, finalizers = [] } = object.metadata;
     const version = BigInt(resourceVersion);
     const before = this.lives.get(uid)?.object;
-    const life = getOrCreate(this.lives, uid, () => ({ type, object, createdAt: version, hadFinalizer: false }));
+    const life = getOrCreate(this.lives, uid, () => ({
+      type,
+      object,
+      versions: [],
+      createdAt: version,
+      hadFinalizer: false,
+    }));
     life.object = object;
     life.hadFinalizer ||= finalizers.length > 0;
     if (isRemoved) life.removedAt = version;
     if (isRemoved || deletionTimestamp !== undefined) life.deletedAt ??= version;
     if (life.deletedAt !== undefined || hasFinished(life)) life.endedAt ??= version;
     if (!isRemoved && before && essenceOf(before) === essenceOf(object)) return;
+    life.versions.push(object);
     for (const listener of this.#listeners) listener(life);
   }
 }

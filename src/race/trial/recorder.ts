@@ -4,6 +4,7 @@ import {
   type ExchangeResponse,
   type Json,
   recordsIn,
+  sleep,
   type Transport,
   whenAborted,
 } from "../../runtime/base/index.ts";
@@ -12,15 +13,9 @@ import { fieldsAt, isObject, isSuccess, jsonIn, MAX_BODY_BYTES } from "./api.ts"
 import { MAX_CREATES } from "./limits.ts";
 import type { Mirror } from "./mirror.ts";
 import { type ApiPath, isWatch, parsePath, typeName } from "./paths.ts";
+import { type Delay, PERTURBATIONS } from "./perturbations.ts";
 import { Refusals } from "./refusals.ts";
 import { bodyOf, delayed, EventReader } from "./streams.ts";
-
-/** The events of one resource type arrive this much later. */
-export interface Delay {
-  /** Such as `jobs.batch`. */
-  readonly resource: string;
-  readonly ms: number;
-}
 
 type Actor = "program" | "scenario";
 
@@ -35,6 +30,8 @@ export interface Write {
   readonly version: string | undefined;
   readonly sentAt: number;
   readonly answeredAt: number;
+  /** When the writer got that answer. */
+  readonly deliveredAt: number;
 }
 
 /** A change that a watch of the program has delivered. */
@@ -53,7 +50,7 @@ const EVENT_VERBS: Readonly<Record<string, Write["verb"]>> = {
   DELETED: "deleted",
 };
 
-/** Passes the requests of one run to the API server. Notes the writes, and delays the program's watches of one type. */
+/** Passes the requests of one run to the API server. Notes the writes, and makes one type late for the program. */
 export class Recorder {
   readonly writes: Write[] = [];
   readonly events: WatchEvent[] = [];
@@ -132,8 +129,10 @@ export class Recorder {
       this.lastWatchAt = this.#clock.monotonic();
     }
     const reader = new EventReader();
+    const schedule = this.#delay && PERTURBATIONS[this.#delay.lateness].scheduleEvents?.(this.#delay.ms);
     const delayMs = (chunk: Uint8Array | undefined): number => {
-      const ms = this.delayOf(resource);
+      const now = this.#clock.monotonic();
+      const ms = schedule && this.delayOf(resource) > 0 ? schedule(now) - now : 0;
       for (const event of chunk ? reader.read(chunk) : []) this.#noteEvent(resource, event, ms);
       return ms;
     };
@@ -161,13 +160,18 @@ export class Recorder {
       const bytes = await readBody(response.body, MAX_BODY_BYTES);
       const changedVerb = response.status === 201 ? "created" : "changed";
       const verb = request.method === "DELETE" ? "deleted" : changedVerb;
-      const common = { actor, verb, resource: typeName(path), sentAt, answeredAt: this.#clock.monotonic() } as const;
+      const resource = typeName(path);
+      const answeredAt = this.#clock.monotonic();
+      const isLate = actor === "program" && this.#delay && PERTURBATIONS[this.#delay.lateness].delaysAnswers;
+      const deliveredAt = answeredAt + (isLate && isSuccess(response) ? this.delayOf(resource) : 0);
+      const common = { actor, verb, resource, sentAt, answeredAt, deliveredAt } as const;
       for (const subject of isSuccess(response) ? subjectsOf(jsonIn(bytes)) : []) {
         const write = { ...common, ...subject };
         this.writes.push(write);
         if (actor === "program" && verb === "created") this.creates++;
         for (const listener of this.#listeners) await listener(write);
       }
+      if (deliveredAt > answeredAt) await sleep(this.#clock, deliveredAt - answeredAt, this.#signal);
       return { ...response, body: bodyOf(bytes) };
     } finally {
       this.writesInProgress--;
@@ -194,4 +198,9 @@ export function inJson(request: ExchangeRequest): ExchangeRequest {
     "application/json",
   );
   return { ...request, headers: { ...request.headers, ...(accept && { accept }), "accept-encoding": "identity" } };
+}
+
+/** Returns when the scenario has sent its first write. */
+export function startOfScenario(writes: readonly Write[]): number {
+  return writes.find(({ actor }) => actor === "scenario")?.sentAt ?? -Infinity;
 }

@@ -38,29 +38,37 @@ export class Refusals {
   }
 
   /** `answer` is the Status, or empty if that is not in JSON. */
-  add({ method, path: pathAndQuery, headers }: RefusedRequest, status: number, answer: Json): void {
-    const [plainPath = ""] = pathAndQuery.split("?");
-    const path = parsePath(pathAndQuery);
+  add(request: RefusedRequest, status: number, answer: Json): void {
+    const path = parsePath(request.path);
     // A program works on without its Events, and a dry run only asks.
     if (ORDINARY.has(status) || path?.resource === "events" || path?.query.has("dryRun")) return;
-    const subject = path ? [typeName(path), path.subresource].filter(Boolean).join("/") : plainPath;
-    const isForObjects = path !== undefined && path.subresource === undefined;
-    const isApply = headers["content-type"]?.startsWith("application/apply-patch") === true;
-    const isMissingObject = fieldsAt(answer, "details")["name"] !== undefined || (isForObjects && method === "GET");
-    const message = problemOf({ status, body: answer });
-    const key = `${method} ${subject} ${status}`;
+    const refusal = describeRefusal(request, status, answer);
+    const key = `${request.method} ${refusal.subject} ${status}`;
     const count = (this.#refusals.get(key)?.count ?? 0) + 1;
     this.#refusals.delete(key);
-    this.#refusals.set(key, {
-      request: `${method} ${plainPath}`,
-      subject,
-      status,
-      message,
-      count,
-      isCreate: isForObjects && (method === "POST" || isApply) && !path.resource.endsWith("reviews"),
-      isUnserved: status === 404 && !isMissingObject,
-      isForType: isForObjects || (!path && /^\/apis?(?:\/|$)/.test(plainPath)),
-      isOfProxy: message.startsWith(PROXY_NAME),
-    });
+    this.#refusals.set(key, { ...refusal, count });
   }
+}
+
+function describeRefusal(
+  { method, path: pathAndQuery, headers }: RefusedRequest,
+  status: number,
+  answer: Json,
+): Omit<Refusal, "count"> {
+  const [plainPath = ""] = pathAndQuery.split("?");
+  const path = parsePath(pathAndQuery);
+  const isForObjects = path !== undefined && path.subresource === undefined;
+  const isApply = headers["content-type"]?.startsWith("application/apply-patch") === true;
+  const isMissingObject = fieldsAt(answer, "details")["name"] !== undefined || (isForObjects && method === "GET");
+  const message = problemOf({ status, body: answer });
+  return {
+    request: `${method} ${plainPath}`,
+    subject: path ? [typeName(path), path.subresource].filter(Boolean).join("/") : plainPath,
+    status,
+    message,
+    isCreate: isForObjects && (method === "POST" || isApply) && !path.resource.endsWith("reviews"),
+    isUnserved: status === 404 && !isMissingObject,
+    isForType: isForObjects || (!path && /^\/apis?(?:\/|$)/.test(plainPath)),
+    isOfProxy: message.startsWith(PROXY_NAME),
+  };
 }

@@ -1,12 +1,22 @@
-// What a run is asked to do, and what is known of it afterwards. Both are plain data, from which the trial decides everything.
-import type { NotTried } from "./answer.ts";
+// The plan of a run, and its record. Both are plain data, from which the trial decides everything.
+import type { NotTried, SceneName } from "./answer.ts";
 import type { Outcome } from "./compare.ts";
 import type { Problem } from "./limits.ts";
-import type { Delay, WatchEvent, Write } from "./recorder.ts";
+import type { Delay } from "./perturbations.ts";
+import { startOfScenario, type WatchEvent, type Write } from "./recorder.ts";
 import type { Refusal } from "./refusals.ts";
 import type { LogLine } from "./setup.ts";
 
+/** A version of the scenario, with a baseline of its own. */
+export interface Scene {
+  readonly name: SceneName;
+  /** The type of the main child. */
+  readonly child?: string | undefined;
+  readonly raisesGeneration?: boolean;
+}
+
 export interface RunPlan {
+  readonly scene: Scene;
   /** A baseline shows what the program does without a delay. So does a control, which lasts longer than the runs with its `delay`. */
   readonly purpose: "baseline" | "delayed" | "control";
   /** Only a delayed run applies it. */
@@ -32,8 +42,12 @@ export interface RunRecord extends Outcome {
   /** From the start of the program to its first watch. */
   readonly startMs: number;
   readonly durations: readonly number[];
+  /** When each step has ended. */
+  readonly stepEnds: readonly number[];
   /** The longest time that a step has waited for the program to correct a state. */
   readonly waitedMs: number;
+  /** It had a pod that may be a server or a task, which the simulation leaves running. */
+  readonly hasEndlessTask: boolean;
   /** The parts of the scenario that the run could not play. */
   readonly notTried: readonly NotTried[];
   /** Why the run has ended early. */
@@ -51,13 +65,19 @@ export function isFailedStart({ problem, watched }: RunRecord): boolean {
   return problem !== undefined && (watched.size === 0 || problem.kind === "webhook");
 }
 
-/** Whether the program has tried to create an object, even in vain. */
+/** Whether the program has tried to create an object, even without success. */
 export function hasTriedToCreate({ writes, refusals }: Pick<RunRecord, "writes" | "refusals">): boolean {
   return hasCreated({ writes }) || refusals.some(({ isCreate }) => isCreate);
 }
 
-export function hasCreated({ writes }: Pick<RunRecord, "writes">): boolean {
-  return writes.some(({ actor, verb }) => actor === "program" && verb === "created");
+export function hasCreated(run: Pick<RunRecord, "writes">): boolean {
+  return workOf(run).some(({ verb }) => verb === "created");
+}
+
+/** Returns the writes of the program, without those of its start, such as a certificate. */
+export function workOf({ writes }: Pick<RunRecord, "writes">): readonly Write[] {
+  const from = startOfScenario(writes);
+  return writes.filter(({ actor, sentAt }) => actor === "program" && sentAt >= from);
 }
 
 /** Returns the longest duration of each step. */

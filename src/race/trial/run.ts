@@ -1,24 +1,26 @@
 import { formatDuration } from "../../runtime/base/index.ts";
 import { Api } from "./api.ts";
 import type { Outcome } from "./compare.ts";
-import { deedsOf, type Fact, type History, ownersThatWentFirst, stateOf, type Step } from "./facts.ts";
+import { findFacts } from "./comparisons.ts";
+import type { Fact, History, Step } from "./facts.ts";
 import { withLeaseNamespaces } from "./lease-namespaces.ts";
 import { FIRST_PATIENCE_MS, LAST_PATIENCE_MS, type Problem, ProgramProblem } from "./limits.ts";
 import { Mirror } from "./mirror.ts";
 import { Pace, POLL_MS } from "./pace.ts";
-import { Recorder, type Write } from "./recorder.ts";
-import { hasTriedToCreate, type RunPlan, type RunRecord } from "./run-record.ts";
+import { Recorder } from "./recorder.ts";
+import { hasTriedToCreate, type RunPlan, type RunRecord, workOf } from "./run-record.ts";
 import { Samples } from "./samples.ts";
 import { Scenario } from "./scenario.ts";
 import type { Access, TrialCluster, TrialSetup } from "./setup.ts";
-import { simulate } from "./simulation.ts";
+import { mayEnd, simulate } from "./simulation.ts";
 
 /** What a run learns from the earlier ones. */
 export interface RunConditions {
+  readonly number: number;
   readonly slowness: number;
   /** 2 after a run in which the program did not start. */
   readonly attempt: number;
-  /** The first create may come on a timer. False once a run has waited for it in vain. */
+  /** The first create may come on a timer. False once a run has waited for it without success. */
   readonly awaitsCreate: boolean;
   /** Returns how long a step waits for the program to correct this outcome. */
   readonly patienceFor: (outcome: Outcome) => number;
@@ -49,7 +51,7 @@ class Run implements Disposable {
   readonly #pace: Pace;
   readonly #scenario: Scenario;
   readonly #states: Fact[] = [];
-  readonly #finishedSteps: number[] = [];
+  readonly #stepEnds: number[] = [];
   readonly #durations: number[] = [];
   #waitedMs = 0;
   /** What has stayed wrong for this long in one step would use up the time of each later one. */
@@ -66,7 +68,8 @@ class Run implements Disposable {
     const recorder = new Recorder(upstream, mirror, plan.purpose === "delayed" ? plan.delay : undefined, clock, signal);
     const samples = new Samples(new Api(recorder.transportFor("scenario"), clock, signal), cluster, setup.note);
     const pace = new Pace(setup, mirror, recorder, conditions.slowness);
-    if (!isShared) simulate(api, mirror, { endsPods: false, managedTypes: conditions.managedTypes, clock, signal });
+    const endsPods = plan.scene.name === "ending-pods";
+    if (!isShared) simulate(api, mirror, { endsPods, managedTypes: conditions.managedTypes, clock, signal });
     this.#setup = setup;
     this.#plan = plan;
     this.#conditions = conditions;
@@ -75,7 +78,17 @@ class Run implements Disposable {
     this.#mirror = mirror;
     this.#recorder = recorder;
     this.#pace = pace;
-    this.#scenario = new Scenario({ setup, namespace, mirror, recorder, samples, pace, step: this.#step.bind(this) });
+    this.#scenario = new Scenario({
+      setup,
+      scene: plan.scene,
+      number: conditions.number,
+      namespace,
+      mirror,
+      recorder,
+      samples,
+      pace,
+      step: this.#step.bind(this),
+    });
   }
 
   async play(): Promise<RunRecord> {
@@ -90,14 +103,12 @@ class Run implements Disposable {
     // A program may wait for its requests before it ends.
     using _requests = { [Symbol.dispose]: (): void => this.#stop.abort() };
     const problem = await this.#playToEnd();
-    const { facts, finishedSteps } = this.#outcome([]);
-    const write = this.#writesOfProgram().at(-1);
-    const ofProblem: Fact[] = problem ? [{ kind: problem.kind === "ended" ? "crashed" : "endless", write }] : [];
     const log = program.log();
     return {
       plan: this.#plan,
-      facts: [...facts, ...ofProblem],
-      finishedSteps,
+      facts: [...findFacts({ ...this.#history(), problem }), ...this.#states],
+      finishedSteps: [...this.#stepEnds.keys()],
+      stepEnds: this.#stepEnds,
       writes: [...recorder.writes],
       events: [...recorder.events],
       refusals: recorder.refusals.all,
@@ -106,6 +117,7 @@ class Run implements Disposable {
       startMs: this.#pace.startMs,
       durations: this.#durations,
       waitedMs: this.#waitedMs,
+      hasEndlessTask: !this.#cluster.isShared && [...this.#mirror.lives.values()].some(mayEnd),
       notTried: [...(program.notTried ?? []), ...this.#scenario.notTried],
       problem,
       log,
@@ -128,12 +140,13 @@ class Run implements Disposable {
       throw error;
     }
     // With a delay, the states show what the program has failed to do.
-    return this.#plan.purpose !== "delayed" && this.#writesOfProgram().length === 0 ? { kind: "idle" } : undefined;
+    const isIdle = !this.#recorder.writes.some(({ actor }) => actor === "program");
+    return this.#plan.purpose !== "delayed" && isIdle ? { kind: "idle" } : undefined;
   }
 
   async #step(name: string, change: () => Promise<void>, completesSamples = false): Promise<void> {
     const pace = this.#pace;
-    const step = { position: this.#finishedSteps.length, name };
+    const step = { position: this.#stepEnds.length, name };
     const changedAt = pace.now();
     await change();
     const firstCreateAt = completesSamples ? await this.#awaitWork() : undefined;
@@ -141,8 +154,8 @@ class Run implements Disposable {
     const startedAt = Math.max(changedAt, firstCreateAt ?? 0);
     await pace.settle(startedAt + (this.#plan.leastDurations?.[step.position] ?? 0));
     await this.#awaitCorrection(step);
-    this.#states.push(...stateOf(this.#history(), step));
-    this.#finishedSteps.push(step.position);
+    this.#states.push(...findFacts(this.#history(), step));
+    this.#stepEnds.push(pace.now());
     this.#durations.push(pace.now() - startedAt);
   }
 
@@ -151,7 +164,7 @@ class Run implements Disposable {
     const pace = this.#pace;
     const hasTried = (): boolean =>
       hasTriedToCreate({ writes: this.#recorder.writes, refusals: this.#recorder.refusals.all });
-    await pace.until(() => this.#writesOfProgram().length > 0 || hasTried(), pace.slowness * FIRST_WRITE_MS);
+    await pace.until(() => workOf(this.#recorder).length > 0 || hasTried(), pace.slowness * FIRST_WRITE_MS);
     if (!this.#conditions.awaitsCreate) return undefined;
     if (!hasTried()) await pace.settle();
     if (!hasTried()) {
@@ -160,13 +173,13 @@ class Run implements Disposable {
       );
       await pace.until(hasTried, LAST_PATIENCE_MS);
     }
-    return this.#writesOfProgram().find(({ verb }) => verb === "created")?.sentAt ?? pace.now();
+    return workOf(this.#recorder).find(({ verb }) => verb === "created")?.sentAt ?? pace.now();
   }
 
   /** Ends the delay while the state differs from that of the baseline. */
   async #awaitCorrection(step: Step): Promise<void> {
     const pace = this.#pace;
-    const patienceMs = (): number => this.#conditions.patienceFor(this.#outcome([step]));
+    const patienceMs = (): number => this.#conditions.patienceFor(this.#outcomeAtEndOf(step));
     const limitMs = patienceMs();
     if (limitMs > 0) {
       const from = pace.now();
@@ -182,18 +195,10 @@ class Run implements Disposable {
     this.#recorder.isDelayLifted = false;
   }
 
-  #writesOfProgram(): readonly Write[] {
-    return this.#recorder.writes.filter(({ actor }) => actor === "program");
-  }
-
-  /** `openSteps` count as finished now. */
-  #outcome(openSteps: readonly Step[]): Outcome {
+  /** Returns the outcome if the step ended now, without the states of earlier steps. */
+  #outcomeAtEndOf(step: Step): Outcome {
     const history = this.#history();
-    const states = [...this.#states, ...openSteps.flatMap((step) => stateOf(history, step))];
-    return {
-      facts: [...deedsOf(history), ...ownersThatWentFirst(history), ...states],
-      finishedSteps: openSteps.length > 0 ? openSteps.map(({ position }) => position) : this.#finishedSteps,
-    };
+    return { facts: [...findFacts(history), ...findFacts(history, step)], finishedSteps: [step.position] };
   }
 
   #history(): History {

@@ -12,6 +12,8 @@ export interface Applied {
 }
 
 const TOUCH_ANNOTATION = "stalewatch.dev/touched";
+/** An optional field next to `spec` that means nothing, which a trial adds to each CustomResourceDefinition. */
+export const GENERATION_FIELD = "stalewatchTouch";
 
 /** Applies, touches and deletes the objects of the samples. */
 export class Samples {
@@ -42,12 +44,23 @@ export class Samples {
     }
   }
 
-  /** Causes a reconcile of each object. */
-  async touch(): Promise<void> {
-    const patch = { metadata: { annotations: { [TOUCH_ANNOTATION]: String(++this.#touches) } } };
+  /** The objects of custom types. */
+  get custom(): readonly Applied[] {
+    return this.applied.filter(({ type }) => type.group.includes(".") && !type.group.endsWith(".k8s.io"));
+  }
+
+  /** Causes a reconcile of each object. The value differs between runs, so that nothing that follows from it is compared. */
+  async touch(run: number): Promise<void> {
+    const patch = { metadata: { annotations: { [TOUCH_ANNOTATION]: `${run}.${++this.#touches}` } } };
     const owners = this.applied.filter(({ type }) => type.kind !== "Namespace");
     // The program may have deleted it, and a policy may forbid the change.
     await Promise.all(owners.map(({ path }) => this.#api.send("PATCH", path, patch)));
+  }
+
+  /** Causes a reconcile even of a program that ignores changes of metadata. Returns whether the object has kept the field. */
+  async raiseGeneration({ path }: Applied): Promise<boolean> {
+    const { body } = await this.#api.send("PATCH", path, { [GENERATION_FIELD]: ++this.#touches });
+    return GENERATION_FIELD in body;
   }
 
   /** Creates a second object with the suffix after its name. */
@@ -59,7 +72,7 @@ export class Samples {
     return isObject(answer.body) ? appliedOf(type, copy, answer.body) : { refusal: problemOf(answer) };
   }
 
-  async delete({ path }: Applied): Promise<void> {
+  async delete({ path }: Pick<Applied, "path">): Promise<void> {
     await this.#api.require("DELETE", path, { propagationPolicy: "Background" }, 404);
   }
 

@@ -1,18 +1,23 @@
 // The changes that a run makes to the cluster, which are the same with and without a delay.
-import { pause } from "../../runtime/base/index.ts";
+import { compareText, pause } from "../../runtime/base/index.ts";
 import type { NotTried } from "./answer.ts";
-import type { ShortLife } from "./facts.ts";
+import { COPY_SUFFIXES, type ShortLife } from "./facts.ts";
 import { ProgramProblem, SCENARIO_MS, scenarioFailed } from "./limits.ts";
-import type { Mirror } from "./mirror.ts";
+import type { Life, Mirror } from "./mirror.ts";
 import type { Pace } from "./pace.ts";
+import { pathOf } from "./paths.ts";
 import type { Recorder, Write } from "./recorder.ts";
 import type { Applied, Samples } from "./samples.ts";
+import type { Scene } from "./run-record.ts";
 import type { TrialSetup } from "./setup.ts";
 
 /** The parts of a run that its scenario acts on. */
 export interface Stage {
   /** Its signal aborts at the end of the run. */
   readonly setup: TrialSetup;
+  readonly scene: Scene;
+  /** The number of the run. */
+  readonly number: number;
   readonly namespace: string;
   readonly mirror: Mirror;
   readonly recorder: Recorder;
@@ -26,27 +31,40 @@ export interface Stage {
 const TOUCH_MS = 200;
 /** In each step. A program may answer each touch with a new object. */
 const MAX_TOUCHES = 5;
+/** Long enough for a healthy cache to have the successor of a child, and shorter than the quiet time. */
+const SUCCESSOR_MS = 1_000;
 
 export class Scenario {
   readonly shortLives: ShortLife[] = [];
   readonly notTried: NotTried[] = [];
   readonly #stage: Stage;
+  #finishedSteps = 0;
   #touchesLeft = 0;
   #isTouchDue = false;
+  #mayRaiseGeneration = false;
 
   constructor(stage: Stage) {
     this.#stage = stage;
-    stage.recorder.onWrite(({ actor, verb }) => {
-      if (actor === "program" && verb !== "changed") this.#touchSoon();
+    stage.recorder.onWrite(({ actor, verb, resource }) => {
+      if (actor !== "program") return;
+      if (verb !== "changed") this.#touchSoon();
+      if (stage.scene.child === undefined || (resource === stage.scene.child && verb !== "changed"))
+        this.#raiseGenerationSoon();
     });
   }
 
   async play(): Promise<void> {
-    const { setup, samples } = this.#stage;
+    const { setup, scene, samples } = this.#stage;
     const { startScenario } = setup;
     for (const [index, sample] of setup.samples.entries()) {
       const isLast = index === setup.samples.length - 1 && !startScenario;
+      this.#mayRaiseGeneration = scene.raisesGeneration === true;
       await this.#step(sample.name, () => samples.apply(sample), isLast);
+      this.#mayRaiseGeneration = false;
+    }
+    if (scene.name === "competition") {
+      await this.#step("the deletion of a child and its successor", () => this.#deleteChild());
+      return await this.#step("two copies", () => this.#addCopies());
     }
     if (startScenario) await this.#step("the scenario", () => this.#runScript(startScenario), true);
     else await this.#cutLivesShort();
@@ -58,6 +76,7 @@ export class Scenario {
     this.#touchesLeft = this.#stage.setup.startScenario ? 0 : MAX_TOUCHES;
     await this.#stage.step(name, change, completesSamples);
     this.#touchesLeft = 0;
+    this.#finishedSteps++;
   }
 
   /** Objects with a finalizer go first and one by one, because their cleanup may need the others, such as a Secret. */
@@ -105,6 +124,41 @@ export class Scenario {
     }
   }
 
+  /** Chooses by name, because the order of creation differs between runs. */
+  async #deleteChild(): Promise<void> {
+    const { setup, scene, mirror, recorder, samples } = this.#stage;
+    const isChild = ({ actor, verb, resource }: Write): boolean =>
+      actor === "program" && verb === "created" && resource === scene.child;
+    const children = recorder.writes.filter(isChild).flatMap(({ uid }) => mirror.lives.get(uid) ?? []);
+    const [child] = children
+      .filter(({ deletedAt }) => deletedAt === undefined)
+      .toSorted((a, b) => compareText(stableName(a), stableName(b)));
+    if (!child)
+      return void this.notTried.push({ what: "deleting a child", reason: "the program keeps none that it watches" });
+    const remove = (name: string): Promise<void> =>
+      samples.delete({ path: pathOf(child.type, child.object.metadata.namespace, name) });
+    const until = this.#finishedSteps;
+    let hasSuccessor = false;
+    recorder.onWrite((write) => {
+      if (hasSuccessor || this.#finishedSteps > until || !isChild(write)) return;
+      hasSuccessor = true;
+      const afterMs = Math.min(setup.delayMs / 2, SUCCESSOR_MS);
+      this.#inBackground(async () => (await pause(setup.clock, afterMs, setup.signal)) && remove(write.name));
+    });
+    await remove(child.object.metadata.name);
+  }
+
+  /** The copies come so close together that a stale cache lacks what the first has taken. */
+  async #addCopies(): Promise<void> {
+    const kinds = Map.groupBy(this.#stage.samples.custom, ({ type }) => type.kind);
+    if (kinds.size === 0) this.notTried.push({ what: "copies that compete", reason: "no sample is of a custom type" });
+    for (const suffix of COPY_SUFFIXES) {
+      for (const [kind, [original]] of kinds)
+        await this.#copy(original as Applied, suffix, `several objects of the kind ${kind}`);
+      await this.#awaitHealthyCache();
+    }
+  }
+
   /** Returns undefined if the API server refuses the copy, and notes that the `purpose` was not tried. */
   async #copy(original: Applied, suffix: string, purpose: string): Promise<Applied | undefined> {
     const copy = await this.#stage.samples.copy(original, suffix);
@@ -116,14 +170,30 @@ export class Scenario {
   /** Most races need a second reconcile while the cache lacks the write of the first. Runs without a delay get the same touches. */
   #touchSoon(): void {
     if (this.#isTouchDue || this.#touchesLeft === 0) return;
-    const { samples, mirror } = this.#stage;
     this.#isTouchDue = true;
     this.#touchesLeft--;
-    const touch = async (): Promise<void> => {
-      if (await this.#awaitHealthyCache()) await samples.touch();
+    this.#inBackground(async () => {
+      if (await this.#awaitHealthyCache()) await this.#stage.samples.touch(this.#stage.number);
       this.#isTouchDue = false;
-    };
-    touch().catch((error: unknown) => (mirror.failure ??= error));
+    });
+  }
+
+  /** Only once for each sample, so that all runs have the same generations: a correct program may act on each, or skip one. */
+  #raiseGenerationSoon(): void {
+    if (!this.#mayRaiseGeneration) return;
+    const { samples } = this.#stage;
+    this.#mayRaiseGeneration = false;
+    this.#inBackground(async () => {
+      for (const applied of (await this.#awaitHealthyCache()) ? samples.custom : []) {
+        if (await samples.raiseGeneration(applied)) continue;
+        const what = `raising the generation of a ${applied.type.kind}`;
+        this.notTried.push({ what, reason: "its definition or a webhook does not allow a further field" });
+      }
+    });
+  }
+
+  #inBackground(work: () => Promise<unknown>): void {
+    work().catch((error: unknown) => (this.#stage.mirror.failure ??= error));
   }
 
   /** Any sooner, a race would show without a delay too, and be set aside. Returns false if the run has ended. */
@@ -131,4 +201,8 @@ export class Scenario {
     const { clock, delayMs, signal } = this.#stage.setup;
     return pause(clock, Math.min(this.#stage.pace.slowness * TOUCH_MS, delayMs / 2), signal);
   }
+}
+
+function stableName({ object: { metadata } }: Life): string {
+  return metadata.generateName ?? metadata.name;
 }

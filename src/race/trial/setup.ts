@@ -3,6 +3,7 @@ import type { Clock, ExchangeRequest, Json, Transport } from "../../runtime/base
 import type { NotTried } from "./answer.ts";
 import type { Api } from "./api.ts";
 import type { Mirror } from "./mirror.ts";
+import type { Lateness } from "./perturbations.ts";
 
 /** The cluster of one run, with the custom resource types installed. */
 export interface TrialCluster extends AsyncDisposable {
@@ -57,7 +58,7 @@ export interface Sample {
   readonly isUnlisted?: boolean;
 }
 
-/** `client-go` stands for a program without a manager of controller-runtime. */
+/** `client-go` means a program without a manager of controller-runtime. */
 export type GoLibrary = "controller-runtime" | "client-go";
 
 export interface TrialSetup {
@@ -69,6 +70,8 @@ export interface TrialSetup {
   readonly delayMs: number;
   /** Such as `jobs` or `jobs.batch`. Defaults to each type that the program watches. */
   readonly resource?: string | undefined;
+  /** Defaults to all kinds. `late` alone also leaves out the further scenes. */
+  readonly latenesses?: readonly Lateness[] | undefined;
   /** How long nothing must change for a step to end. Defaults to 2 seconds, or more if the program starts slowly. */
   readonly settleMs?: number | undefined;
   /** What the file of the program shows that it is built with. */

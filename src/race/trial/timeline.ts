@@ -1,4 +1,4 @@
-// Finds the write that is most to blame for a race, and tells how it came about.
+// Finds the write that is most to blame for a race, and shows how it came about.
 import type { RaceMoment } from "./answer.ts";
 import type { Deviation } from "./compare.ts";
 import type { WatchEvent, Write } from "./recorder.ts";
@@ -20,9 +20,15 @@ const MAX_UNSEEN = 3;
 /** `deviations` are sorted with the causes first. Returns undefined if the program has written nothing. */
 export function findBlame(deviations: readonly Deviation[], run: RunRecord): Blame | undefined {
   const blame = (write: Write): Blame => ({ write, unseen: unseenBy(write, run) });
-  const ofProgram = run.writes.filter(({ actor }) => actor === "program");
+  // A wrong state cannot come from a later step.
+  const until = run.stepEnds[deviations[0]?.fact.step?.position ?? -1] ?? Infinity;
+  const ofProgram = run.writes.filter(({ actor, sentAt }) => actor === "program" && sentAt < until);
+  const overtaken = ofProgram.filter((write) => overtakersOf(write, run).length > 0);
+  // An answer that a newer change has overtaken does more harm than one that is only behind its own event.
+  const [lateAnswer] = overtaken.toSorted((a, b) => overtakersOf(b, run).length - overtakersOf(a, run).length);
+  if (lateAnswer) return blame(lateAnswer);
   const ofFacts = deviations.flatMap(({ fact }) => fact.write ?? []).map(blame);
-  // What is missing has no write. Then the program has most likely missed the object that lacks it.
+  // A missing thing has no write. Then the program has most likely missed the object that lacks it.
   const lateCreates = ofProgram.filter((write) => write.verb === "created" && lateEventOf(write, run));
   const ofSubject = lateCreates.find((write) => deviations.some(({ fact }) => fact.resource === write.resource));
   const isExplained = ({ unseen }: Blame): boolean => unseen.length > 0;
@@ -38,6 +44,13 @@ function unseenBy(write: Write, { events }: RunRecord): readonly WatchEvent[] {
     .filter(isLate)
     .filter((event) => event.arrivedAt <= write.answeredAt && event.deliveredAt > write.sentAt && !isOwnResult(event));
   return [...new Map(unseen.map((event) => [event.version, event])).values()];
+}
+
+/** Returns the changes of its object that the program has got before the late answer to a write. */
+function overtakersOf(write: Write, { events }: RunRecord): readonly WatchEvent[] {
+  const isBetween = (at: number): boolean => at >= write.sentAt && at < write.deliveredAt;
+  const all = events.filter(({ uid, deliveredAt }) => uid === write.uid && isBetween(deliveredAt));
+  return write.deliveredAt > write.answeredAt ? all : [];
 }
 
 function isLate({ arrivedAt, deliveredAt }: WatchEvent): boolean {
@@ -64,21 +77,28 @@ export function timelineOf({ write, unseen: all }: Blame, run: RunRecord): reado
   });
   const lacking = unseen.length > 0 ? `with ${unseen.length > 1 ? "those" : "that"} not yet delivered, ` : "";
   const late = unseen[0] ?? lateEventOf(write, run);
+  const overtakers = overtakersOf(write, run).slice(0, MAX_UNSEEN);
   const moments: Moment[] = [
     ...before,
     ...triggerOf(write, before[0]?.at ?? write.sentAt, run),
     { at: write.sentAt, text: `${lacking}the program ${describeDeed(write)}` },
     ...(late ? [{ at: late.deliveredAt, text: `the watch delivered ${late.resource}/${late.name}` }] : []),
+    ...overtakers.map((event) => ({
+      at: event.deliveredAt,
+      text: `the watch delivered that ${describeChange(event, run)}`,
+    })),
+    ...(overtakers.length > 0 ? [{ at: write.deliveredAt, text: "the program got the answer to its write" }] : []),
   ];
   const startAt = Math.min(...moments.map(({ at }) => at));
   const sorted = moments.toSorted((a, b) => a.at - b.at);
   return sorted.map(({ at, text }) => ({ seconds: Math.round(at - startAt) / 1_000, text }));
 }
 
-/** The proxy does not see reconciles, so the last event before the write stands for what has set this one off. */
+/** The proxy does not see reconciles, so the last event before the write is taken to be what has set this one off. */
 function triggerOf(write: Write, since: number, run: RunRecord): readonly Moment[] {
   const between = run.events.filter(({ deliveredAt }) => deliveredAt > since && deliveredAt <= write.sentAt);
-  const last = between.toSorted((a, b) => a.deliveredAt - b.deliveredAt).at(-1);
+  const others = between.filter((event) => causeOf(event, run) !== write);
+  const last = others.toSorted((a, b) => a.deliveredAt - b.deliveredAt).at(-1);
   return last ? [{ at: last.deliveredAt, text: `an event set off a reconcile: ${describeChange(last, run)}` }] : [];
 }
 

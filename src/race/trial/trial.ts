@@ -1,12 +1,13 @@
-// Plays the runs that `nextRun` asks for, and returns the verdict.
+// Plays the runs that `nextRun` asks for, and returns the result.
 import { StalewatchError } from "../../runtime/base/index.ts";
 import type { RaceResult } from "./answer.ts";
 import { assess, failedStartsInRow, nextRun } from "./assessment.ts";
-import { describeDelay } from "./explain.ts";
-import { patienceFor } from "./judge.ts";
+import { describeAttempt } from "./explain.ts";
+import { patienceFor } from "./evaluation.ts";
 import { slownessAfter } from "./limits.ts";
 import { type RunConditions, runOnce } from "./run.ts";
 import { hasTriedToCreate, isFailedStart, type RunPlan, type RunRecord } from "./run-record.ts";
+import { isSameScene } from "./scenes.ts";
 import type { TrialSetup } from "./setup.ts";
 import { verdict } from "./verdict.ts";
 
@@ -33,7 +34,7 @@ export async function runTrial(original: TrialSetup, listener: TrialListener = {
       const run = await runOnce(setup, plan, { ...conditionsAfter(runs, plan, setup), managedTypes, onWait: report });
       runs.push(run);
       listener.onRun?.(run, runs.length, description);
-      for (const { state, delay } of assess(runs, setup).judgements) {
+      for (const { state, delay } of assess(runs, setup).scenes.flatMap(({ evaluations }) => evaluations)) {
         if (state !== "race" || announced.has(delay.resource)) continue;
         announced.add(delay.resource);
         listener.onRace?.(delay.resource, verdict(runs, setup, "it was interrupted"));
@@ -51,9 +52,11 @@ function conditionsAfter(
   plan: RunPlan,
   setup: TrialSetup,
 ): Omit<RunConditions, "managedTypes" | "onWait"> {
-  const { undelayed, baseline } = assess(runs, setup);
-  const [first] = undelayed;
+  const { scenes } = assess(runs, setup);
+  const [first] = scenes[0].undelayed;
+  const { baseline } = scenes.find(({ scene }) => isSameScene(scene, plan.scene)) ?? scenes[0];
   return {
+    number: runs.length + 1,
     slowness: slownessAfter(first?.startMs ?? 0),
     attempt: failedStartsInRow(runs) + 1,
     awaitsCreate: first === undefined || hasTriedToCreate(first),
@@ -61,12 +64,13 @@ function conditionsAfter(
   };
 }
 
-function describeRun({ purpose, delay, suspects }: RunPlan, earlier: readonly RunRecord[]): string {
+function describeRun({ scene, purpose, delay, suspects }: RunPlan, earlier: readonly RunRecord[]): string {
   const last = earlier.at(-1);
-  const restart = last && isFailedStart(last) ? ", because the program did not start" : "";
-  if (purpose === "control") return `without a delay, for longer than the delayed runs${restart}`;
-  if (delay) return `${describeDelay(delay)}${suspects ? ", to repeat a difference" : ""}${restart}`;
-  return `without a delay${last ? ", again" : ""}${restart}`;
+  const attempt = describeAttempt(purpose === "delayed" ? delay : undefined, scene.name);
+  if (last && isFailedStart(last)) return `${attempt}, again, because the program did not start`;
+  if (purpose === "control") return `${attempt}, for longer than the delayed runs`;
+  if (suspects) return `${attempt}, to repeat a difference`;
+  return purpose === "baseline" && last?.plan.scene.name === scene.name ? `${attempt}, again` : attempt;
 }
 
 function withoutRepeats(note: TrialSetup["note"]): (message: string) => void {

@@ -27,3 +27,7 @@ export function selectTypes(baseline: readonly RunRecord[], wanted: string | und
     unwanted: watched.filter((type) => !isWanted(type)),
   };
 }
+
+export function hasProgramWritten(runs: readonly RunRecord[], type: string): boolean {
+  return runs.some(({ writes }) => writes.some(({ actor, resource }) => actor === "program" && resource === type));
+}

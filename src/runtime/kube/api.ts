@@ -131,7 +131,7 @@ export interface ModelDraft {
 /** A draft with only the fields of `T`, so that a misspelled one does not compile. */
 export type DraftOf<T> = Pick<Draft, "metadata"> & DraftFields<Omit<T, "metadata" | "status">>;
 
-/** Like `DeepReadonly`, but the limits of a container may be numbers. Their parent is known by its `OtherFields`. */
+/** Like `DeepReadonly`, but the limits of a container may be numbers. The object around them is known by its `OtherFields`. */
 type DraftFields<T> = T extends (infer E)[]
   ? readonly DraftFields<E>[]
   : T extends object

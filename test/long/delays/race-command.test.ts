@@ -202,7 +202,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
 
     test("gives each run a namespace, refuses writes outside it, and leaves the cluster as it was", async () => {
       await using project = new RaceProject();
-      expect(await greedy(project, "example.com/hold", "-o", "json"), project.stderr).toBe(0);
+      expect(await greedy(project, "example.com/hold", "--try", "late", "-o", "json"), project.stderr).toBe(0);
       expect(JSON.parse(project.stdout)).toMatchObject({ cluster: "existing", races: [], runs: 3 });
       const reports = reportsOf(project);
       expect(reports).toMatchObject([REPORT, REPORT, REPORT]);

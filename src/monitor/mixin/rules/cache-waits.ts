@@ -119,7 +119,7 @@ ${MANAGER_SKIPS.join("\nor\n")}`,
   [WRITE_DELAY]: `max by (${CONTROLLER}) (\n  ${lateWrites()}\n)`,
   // The range bridges a restart of the sidecar.
   [IS_FRESH]: `max by (cluster, program, resource) (\n  ${FRESH_BY_PROGRAM.join("\n  or\n  ")}\n)`,
-  // These controllers run, and have a cache that neither the sidecar calls fresh nor the library times. The sidecar's verdict on the
+  // These controllers run, and have a cache that neither the sidecar calls fresh nor the library times. The state of the whole
   // program counts if it knows no cache of that name, because Cluster API names kinds instead of resources.
   [UNMEASURED]: `group by (${CONTROLLER}) (
   ${ofJob(SKIPS)} unless on (cluster, program) ${IS_FRESH} == 1
@@ -152,7 +152,7 @@ export const waitAlerts: readonly AlertRule[] = [
         `${aboveThresholdFor(SKIPPED_SHARE, 15)} and ${UNMEASURED}`,
       ),
     ),
-    // docs/evidence.md has the shares of kube-controller-manager, with a healthy and with a late cache.
+    // docs/evidence.md has the shares of kube-controller-manager, with a healthy and with a stale cache.
     threshold: { value: 0.55, unit: "share" },
     for: FOR,
     when: `reconciles are skipped for a cache that receives the program's writes over ${BUDGET_SECONDS} s late or, if nothing measures the cache, a larger share of them than the threshold`,

@@ -1,18 +1,18 @@
 // Decides what the runs with one delay prove. One run proves nothing: rules about a single run accuse correct programs.
 import { type Baseline, type Deviation, isState } from "./compare.ts";
 import { FIRST_PATIENCE_MS, LAST_PATIENCE_MS } from "./limits.ts";
-import type { Delay } from "./recorder.ts";
+import type { Delay } from "./perturbations.ts";
 import { longestDurations, type RunPlan, type RunRecord } from "./run-record.ts";
 
 /** What one delay has shown in `run`. */
-export interface Finding {
+interface Finding {
   readonly delay: Delay;
   readonly deviations: readonly Deviation[];
   readonly run: RunRecord;
 }
 
-export type Judgement =
-  | { readonly state: "open"; readonly delay: Delay; readonly next: RunPlan }
+export type Evaluation =
+  | { readonly state: "open"; readonly delay: Delay; readonly next: Omit<RunPlan, "scene"> }
   /** `shownIn` has each delayed run with one of the deviations. */
   | ({ readonly state: "race"; readonly shownIn: readonly RunRecord[] } & Finding)
   /** The deviations were seen, but not confirmed. */
@@ -29,8 +29,12 @@ const MARGIN_MS = 1_000;
 const MARGIN_SHARE = 0.1;
 
 /** `runs` are the delayed runs and the controls of this delay, in their order. */
-export function judgeDelay(delay: Delay, runs: readonly RunRecord[], baseline: Baseline): Judgement {
-  const open = (next: Omit<RunPlan, "delay">): Judgement => ({ state: "open", delay, next: { ...next, delay } });
+export function evaluateDelay(delay: Delay, runs: readonly RunRecord[], baseline: Baseline): Evaluation {
+  const open = (next: Omit<RunPlan, "delay" | "scene">): Evaluation => ({
+    state: "open",
+    delay,
+    next: { ...next, delay },
+  });
   const delayed = runs.filter(({ plan }) => plan.purpose === "delayed");
   const controls = runs.filter(({ plan }) => plan.purpose === "control");
   const [first, ...repetitions] = delayed;
@@ -41,9 +45,9 @@ export function judgeDelay(delay: Delay, runs: readonly RunRecord[], baseline: B
     deviations.get(run)?.some((deviation) => deviation.key === key) === true;
   const seen = deviations.get(first) ?? [];
   const suspects = seen.filter((one) => repetitions.filter((run) => !shows(run, one)).length <= allowedMisses(one));
-  const repeat = (isPatient: boolean): Judgement =>
+  const repeat = (isPatient: boolean): Evaluation =>
     open({ purpose: "delayed", suspects: suspects.map(({ key }) => key), isPatient });
-  const cleared: Judgement = { state: "cleared", delay, deviations: unexplained(seen, repetitions), run: first };
+  const cleared: Evaluation = { state: "cleared", delay, deviations: unexplained(seen, repetitions), run: first };
   if (suspects.length === 0) return cleared;
 
   const shownIn = delayed.filter((run) => suspects.some((suspect) => shows(run, suspect)));

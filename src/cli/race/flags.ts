@@ -1,0 +1,78 @@
+import { DEFAULT_DELAY_MS, type Lateness, LATENESSES } from "../../race/trial/index.ts";
+import { duration, flag, type Flags, list, oneOf, text } from "../flags/definition.ts";
+import { outputFlags, type OutputSettings } from "../output.ts";
+
+export interface RaceSettings extends OutputSettings {
+  readonly installPaths: readonly string[];
+  readonly workload?: string;
+  readonly typePaths: readonly string[];
+  readonly samplePaths: readonly string[];
+  readonly scenario?: string;
+  readonly delayMs: number;
+  readonly resource?: string;
+  readonly latenesses: readonly Lateness[];
+  readonly settleMs?: number;
+  readonly context?: string;
+  readonly artifacts?: string;
+  readonly accept: readonly string[];
+}
+
+/** The command writes to a cluster, so no variable and no file may choose one. */
+const ONLY_FLAG = { only: "flag" } as const;
+const UNSPLIT = { ...ONLY_FLAG, split: (value: string): readonly string[] => [value] };
+
+export const raceFlags: Flags<RaceSettings> = {
+  installPaths: list(
+    "--install PATH",
+    "manifests to apply before the program starts, which replaces their Deployment; repeatable",
+    text,
+    UNSPLIT,
+  ),
+  workload: flag("--workload NAME[/CONTAINER]", "the Deployment of --install that the program replaces", text, {
+    ...ONLY_FLAG,
+    defaultHelp: "the one that fits the program's name",
+  }),
+  typePaths: list(
+    "--crd PATH",
+    "file or folder with the CustomResourceDefinitions to install; repeatable",
+    text,
+    UNSPLIT,
+  ),
+  samplePaths: list(
+    "--apply PATH",
+    "file or folder with samples, which are applied in this order; repeatable",
+    text,
+    UNSPLIT,
+  ),
+  scenario: flag("--scenario COMMAND", "shell command that changes the cluster, with KUBECONFIG set", text, ONLY_FLAG),
+  delayMs: flag("--delay DURATION", "how late the events or answers arrive", duration, {
+    ...ONLY_FLAG,
+    default: DEFAULT_DELAY_MS,
+  }),
+  resource: flag("--resource TYPE", "delay only this type, such as pods", text, {
+    ...ONLY_FLAG,
+    defaultHelp: "each watched type in turn",
+  }),
+  latenesses: list(
+    "--try KIND",
+    "kinds of lateness: late events, events together, and late answers to writes; late alone also leaves out the further scenarios",
+    oneOf(...LATENESSES),
+    { ...ONLY_FLAG, default: LATENESSES },
+  ),
+  settleMs: flag("--settle DURATION", "how long nothing must change for a step to end", duration, {
+    ...ONLY_FLAG,
+    defaultHelp: "2s, or up to 8s if the program starts slowly",
+  }),
+  context: flag("--context NAME", "kubeconfig context of an existing cluster to write to", text, {
+    ...ONLY_FLAG,
+    defaultHelp: "an API server from KUBEBUILDER_ASSETS, or else the embedded one",
+  }),
+  artifacts: flag("--artifacts DIR", "folder that gets the masked log and the writes of each run", text, ONLY_FLAG),
+  accept: list(
+    "--accept PATTERN",
+    "known race that does not change the exit code, such as 'created pods/web-*'; repeatable",
+    text,
+    UNSPLIT,
+  ),
+  ...outputFlags,
+};

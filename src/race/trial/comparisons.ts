@@ -1,0 +1,103 @@
+// What runs are compared by. Each row finds one kind of fact, and puts a difference into words.
+import type { FactKind } from "./answer.ts";
+import type { Deviation } from "./compare.ts";
+import * as facts from "./facts.ts";
+import type { Fact, History, Step } from "./facts.ts";
+import { MAX_CREATES, type Problem } from "./limits.ts";
+
+interface Comparison {
+  /** A state is noted at the end of each step, and the program may still correct it. Anything else cannot be undone. */
+  readonly isState: boolean;
+  readonly find: (history: History) => readonly Omit<Fact, "kind">[];
+  readonly describe: (deviation: Deviation, object: string) => string;
+}
+
+const MAX_VALUE_LENGTH = 60;
+
+/** Causes come before their consequences, as in a report. */
+export const COMPARISONS: Readonly<Record<FactKind, Comparison>> = {
+  created: {
+    isState: false,
+    find: facts.findCreated,
+    describe: (deviation, object) => `created ${object}: ${countsOf(deviation)}`,
+  },
+  deleted: {
+    isState: false,
+    find: facts.findDeleted,
+    describe: (deviation, object) => `deleted ${object}: ${countsOf(deviation)}`,
+  },
+  replaced: {
+    isState: false,
+    find: facts.findReplaced,
+    describe: ({ fact }, object) => `replaced the generated ${fact.field} of ${object}, which it otherwise sets once`,
+  },
+  "owner-first": {
+    isState: false,
+    find: facts.findOwnersThatWentFirst,
+    describe: ({ fact }) => `let ${fact.resource}/${fact.write?.name} go while one of its children was still there`,
+  },
+  crashed: {
+    isState: false,
+    find: ({ problem, writes }) => (problem?.kind === "ended" ? [facts.endOfRun(problem, writes)] : []),
+    describe: ({ fact }) => describeEnd(fact.problem),
+  },
+  key: {
+    isState: true,
+    find: facts.findKeys,
+    describe: ({ fact, expected, actual }, object) =>
+      `${object} ${actual > expected ? "has" : "lacks"} the ${fact.field}`,
+  },
+  status: {
+    isState: true,
+    find: facts.findStatuses,
+    describe(deviation, object) {
+      const { fact, expected, actual } = deviation;
+      if (Math.max(expected, actual) > 1) return `${object} with ${fact.status}: ${countsOf(deviation)}`;
+      return `${object} ${actual > expected ? "has" : "lacks"} ${fact.status}`;
+    },
+  },
+  remains: {
+    isState: true,
+    find: facts.findRemaining,
+    describe: (deviation, object) => `remaining ${object}: ${countsOf(deviation)}`,
+  },
+  endless: {
+    isState: false,
+    find: ({ problem, writes }) => (problem && problem.kind !== "ended" ? [facts.endOfRun(problem, writes)] : []),
+    describe: ({ fact }) => describeEnd(fact.problem),
+  },
+  value: {
+    isState: true,
+    find: facts.findValues,
+    describe({ fact, usualValue }, object) {
+      if (fact.resource === "secrets") return `${object} has another value in ${fact.field}`;
+      return `${object} has ${quoted(fact.value)} instead of ${quoted(usualValue)} in ${fact.field}`;
+    },
+  },
+};
+
+export const FACT_KINDS: readonly FactKind[] = Object.keys(COMPARISONS) as FactKind[];
+
+/** With a step, returns the states at its end. Without one, returns all other facts. */
+export function findFacts(history: History, step?: Step): readonly Fact[] {
+  const kinds = FACT_KINDS.filter((kind) => COMPARISONS[kind].isState === (step !== undefined));
+  return kinds.flatMap((kind) =>
+    COMPARISONS[kind].find(history).map((fact) => ({ ...fact, kind, ...(step && { step }) })),
+  );
+}
+
+function countsOf({ actual, expected }: Deviation): string {
+  return `${actual} instead of ${expected}`;
+}
+
+/** Shows no part of a long value, because masking may not recognize a part of a credential. */
+function quoted(value: string | undefined): string {
+  if (value === undefined) return "nothing";
+  return value.length > MAX_VALUE_LENGTH ? `a text of ${value.length} characters` : JSON.stringify(value);
+}
+
+function describeEnd(problem: Problem | undefined): string {
+  if (problem?.kind === "ended") return `the program ${problem.text}`;
+  if (problem?.kind === "scenario") return `the scenario ${problem.text}`;
+  return problem?.kind === "prolific" ? `was stopped at the limit of ${MAX_CREATES} created objects` : "never settled";
+}

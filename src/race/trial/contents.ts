@@ -1,0 +1,68 @@
+// Describes what is in an object, without what rightly differs between two runs of a correct program.
+import { isRecord } from "../../runtime/base/index.ts";
+import type { WholeObject } from "./api.ts";
+
+/** A value, and its path such as `spec.containers[].image`. The items of a list share a path, so their order does not count. */
+export interface Leaf {
+  readonly field: string;
+  readonly value: string;
+}
+
+/** Fields that tell the way and not the result: times, versions, hashes of these, and counters of attempts. */
+const WAY_WORDS =
+  /conditions|message|reason|error|history|events$|time|duration|elapsed|since|^last|generation|revision|resourceversion|uid$|hash|checksum|attempt|retr[yi]|reconcil|nodename|stalewatch/i;
+const TIME_FIELD = /[a-z](?:At|_at)$/;
+const DURATION = /^(?:\d+(?:\.\d+)?[mµn]?[hms])+$/;
+const KEY_OF_WAY = /^stalewatch\.dev\/|attempt|retr[yi]|error/i;
+/** A generated suffix, a hash or a long number in a key. */
+const GENERATED = /(?<=-)[bcdfghjklmnpqrstvwxz2-9]{5,10}\b|\b(?=[a-f]*\d)[\da-f]{5,}\b/g;
+
+/** An empty value, `false` and 0 mean the same as none. */
+export function leavesOf(object: WholeObject, parts: readonly string[]): readonly Leaf[] {
+  return parts.flatMap((part) => leavesAt(part, object[part]));
+}
+
+function leavesAt(field: string, value: unknown): readonly Leaf[] {
+  if (Array.isArray(value)) return value.flatMap((item) => leavesAt(`${field}[]`, item));
+  if (isRecord(value)) {
+    const entries = Object.entries(value).filter(([key]) => !WAY_WORDS.test(key) && !TIME_FIELD.test(key));
+    return entries.flatMap(([key, item]) => leavesAt(`${field}.${key.replace(GENERATED, "*")}`, item));
+  }
+  const text = typeof value === "string" ? value : JSON.stringify(value);
+  return value && !(field.startsWith("status.") && DURATION.test(text)) ? [{ field, value: text }] : [];
+}
+
+/** Returns the keys of its labels and annotations, such as `annotation example.com/ready`. */
+export function metadataKeysOf({ metadata }: WholeObject): readonly string[] {
+  return Object.entries({ label: metadata.labels, annotation: metadata.annotations }).flatMap(([what, entries]) => {
+    const keys = Object.keys(entries ?? {}).filter((key) => !KEY_OF_WAY.test(key));
+    return keys.map((key) => `${what} ${key.replace(GENERATED, "*")}`);
+  });
+}
+
+/** Whether a field of the status has only ever counted up. `versions` are those of one object, the oldest first. */
+export function hasCountedUp(field: string, versions: readonly WholeObject[]): boolean {
+  const numbers = versions.map((object) => leavesOf(object, ["status"]).find((leaf) => leaf.field === field)?.value);
+  const steps = [...new Set(numbers.filter((value) => value !== undefined))];
+  const rises = numbers.every((value, index) => Number(value ?? 0) >= Number(numbers[index - 1] ?? 0));
+  return rises && (steps.length > 1 || steps[0] === "1");
+}
+
+/** Returns the fields in which a change has put one random value in the place of another. */
+export function regeneratedFields(before: WholeObject, after: WholeObject): readonly string[] {
+  const [olds = [], news = []] = [before, after].map((object) => leavesOf(object, ["spec", "data"]));
+  const gone = olds.filter((old) => !news.some(({ value }) => value === old.value));
+  return gone.flatMap(({ field, value }) =>
+    news.some((leaf) => leaf.field === field && isUnrelated(value, leaf.value)) ? field : [],
+  );
+}
+
+/** Two values of one generator are about as long, and share little. An edited file shares most of its start and its end. */
+function isUnrelated(first: string, second: string): boolean {
+  const length = Math.min(first.length, second.length);
+  let start = 0;
+  let end = 0;
+  while (start < length && first[start] === second[start]) start++;
+  while (end < length && first.at(-1 - end) === second.at(-1 - end)) end++;
+  return length >= 0.9 * Math.max(first.length, second.length) && start + end < length / 2;
+}

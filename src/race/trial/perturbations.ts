@@ -1,0 +1,44 @@
+// The ways in which a trial makes a cluster slow. Each is something that a real cluster can do, and none loses or reorders an event.
+import { formatDuration } from "../../runtime/base/index.ts";
+
+export const LATENESSES = ["late", "together", "answers"] as const;
+
+/** `late`: each event comes late. `together`: events are held and delivered together. `answers`: the answer to a write comes after its event. */
+export type Lateness = (typeof LATENESSES)[number];
+
+/** One kind of lateness for one resource type. */
+export interface Delay {
+  readonly lateness: Lateness;
+  /** Such as `jobs.batch`. */
+  readonly resource: string;
+  readonly ms: number;
+}
+
+interface Perturbation {
+  readonly describe: (resource: string, duration: string) => string;
+  /** Called once for each watch. Its result returns when an event that arrives `now` is delivered. */
+  readonly scheduleEvents?: (ms: number) => (now: number) => number;
+  readonly delaysAnswers?: true;
+}
+
+export const PERTURBATIONS: Readonly<Record<Lateness, Perturbation>> = {
+  late: {
+    describe: (resource, duration) => `${resource} delayed by ${duration}`,
+    scheduleEvents: (ms) => (now) => now + ms,
+  },
+  together: {
+    describe: (resource, duration) => `${resource} held for ${duration} and delivered together`,
+    scheduleEvents(ms) {
+      let releaseAt = -Infinity;
+      return (now) => (now < releaseAt ? releaseAt : (releaseAt = now + ms));
+    },
+  },
+  answers: {
+    describe: (resource, duration) => `the answers to writes of ${resource} delayed by ${duration}`,
+    delaysAnswers: true,
+  },
+};
+
+export function describeDelay({ lateness, resource, ms }: Delay): string {
+  return PERTURBATIONS[lateness].describe(resource, formatDuration(ms));
+}
