@@ -69,6 +69,18 @@ const copying = (tools) => ({
   reconcile: async (team) => (await tools.create(team, team.metadata.name), copyAnnotations(tools, team)),
 });
 
+/** Goes through two stages, and writes the last status only if its cache lacks the child. */
+const withStages =
+  (last) =>
+  ({ own, create, setStatus }) => ({
+    async reconcile(team) {
+      if ((await own(team)).length > 0) return;
+      const isFirst = await create(team, team.metadata.name);
+      for (const status of isFirst ? [{ stage: "submitted" }, { stage: "requested" }] : [last])
+        await setStatus(team, status);
+    },
+  });
+
 describe("a trial", () => {
   it.each([
     [
@@ -181,6 +193,16 @@ describe("a trial", () => {
 });
 
 const decoded = ({ data }) => ({ data: { seat: atob(data.seat) } });
+
+describe("a status that passes its usual value", () => {
+  it.each([
+    ["gets further", { stage: "running", driver: "up" }, []],
+    ["goes back", { stage: "submitted" }, ["value status.stage teams.example.com"]],
+  ])("and %s gives the races %j", async (_, status, titles) => {
+    const { races } = await trial(programOf(withStages(status), false), { resource: "configmaps", try: ["late"] });
+    expect(races.map(({ differences }) => differences[0].title)).toEqual(titles);
+  });
+});
 
 describe("a correct program", () => {
   it.each([

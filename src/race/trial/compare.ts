@@ -1,4 +1,5 @@
 import type { FactKind } from "./answer.ts";
+import { hasCountedUp } from "./contents.ts";
 import type { Fact } from "./facts.ts";
 
 /** The facts of a run. One that has crashed or was stopped lacks its later steps. */
@@ -19,7 +20,7 @@ export interface Deviation {
   /** A run without a delay has it too. */
   readonly isDisputed: boolean;
   /** What the runs without a delay have instead of the value of the fact. */
-  readonly usualValue?: string | undefined;
+  readonly usual?: Fact | undefined;
 }
 
 /** A state may still be corrected, and a write cannot be undone. */
@@ -58,7 +59,8 @@ export class Baseline {
   /** What differs between the runs without a delay, other than their contents. */
   get unstable(): readonly Fact[] {
     const differing = [...this.#examples].filter(([key]) => !this.#isStable(key)).map(([, fact]) => fact);
-    const isConsequence = (fact: Fact): boolean => differing.some((other) => hasOtherObjects(other, fact));
+    const isConsequence = (fact: Fact): boolean =>
+      differing.some((other) => other.kind === "remains" && isSameTypeAndStep(other, fact));
     return differing.filter((fact) => fact.field === undefined || (fact.kind === "key" && !isConsequence(fact)));
   }
 
@@ -84,9 +86,12 @@ export class Baseline {
       this.#countsOf(key).some((count) => count !== (groups.get(key)?.length ?? 0)),
     );
     const otherObjects = counted.map(([, fact]) => fact).filter(({ kind }) => kind === "remains");
-    return all.filter(
-      ({ fact }) => fact.field === undefined || !otherObjects.some((other) => hasOtherObjects(other, fact)),
-    );
+    const ahead = all.filter(isFurtherAlong).map(({ fact }) => fact);
+    return all
+      .filter(({ fact }) => fact.field === undefined || !otherObjects.some((other) => isSameTypeAndStep(other, fact)))
+      .filter(
+        ({ fact }) => !fact.field?.startsWith("status.") || !ahead.some((other) => isSameTypeAndStep(other, fact)),
+      );
   }
 
   shows(outcome: Outcome, { key }: Deviation): boolean {
@@ -122,11 +127,12 @@ export class Baseline {
     const [extra] = without(changed, original, valueOf);
     const [missing] = without(original, changed, valueOf);
     // A counter of attempts rightly gets further with a delay.
-    if (extra?.isCounter && Number(extra.value) > Number(missing?.value ?? 0)) return undefined;
+    if (extra && hasCountedUp(extra.course ?? []) && Number(extra.value) > Number(missing?.value ?? 0))
+      return undefined;
     const fact = extra ?? { ...(missing as Fact), value: undefined, write: undefined };
     const count = (facts: readonly Fact[]): number =>
       facts.filter(({ value }) => value === (extra ?? missing)?.value).length;
-    return { key, fact, expected: count(usual), actual: count(own), isDisputed: false, usualValue: missing?.value };
+    return { key, fact, expected: count(usual), actual: count(own), isDisputed: false, usual: missing };
   }
 
   #isStable(key: string): boolean {
@@ -168,9 +174,14 @@ function fieldOf({ resource, field }: Fact): string {
   return `${resource} ${field}`;
 }
 
-/** Whether the first fact counts the objects of the type and the step that the second is about. */
-function hasOtherObjects(count: Fact, fact: Fact): boolean {
-  return count.kind === "remains" && count.resource === fact.resource && count.step?.position === fact.step?.position;
+function isSameTypeAndStep(first: Fact, second: Fact): boolean {
+  return first.resource === second.resource && first.step?.position === second.step?.position;
+}
+
+/** The status has passed the usual value, and has not gone back: without a delay, the program still waits for its next resync. */
+function isFurtherAlong({ fact, usual }: Deviation): boolean {
+  if (!usual || fact.value === undefined) return false;
+  return fact.course?.includes(valueOf(usual)) === true && usual.course?.includes(fact.value) === false;
 }
 
 /** Returns the facts that remain when each of the others has removed the first one with its key. */

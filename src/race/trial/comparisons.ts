@@ -69,9 +69,9 @@ export const COMPARISONS: Readonly<Record<FactKind, Comparison>> = {
   value: {
     isState: true,
     find: facts.findValues,
-    describe({ fact, usualValue }, object) {
+    describe({ fact, usual }, object) {
       if (fact.resource === "secrets") return `${object} has another value in ${fact.field}`;
-      return `${object} has ${quoted(fact.value)} instead of ${quoted(usualValue)} in ${fact.field}`;
+      return `${object} has ${quoted(fact.value)} instead of ${quoted(usual?.value)} in ${fact.field}`;
     },
   },
 };

@@ -40,12 +40,10 @@ export function metadataKeysOf({ metadata }: WholeObject): readonly string[] {
   });
 }
 
-/** Whether a field of the status has only ever counted up. `versions` are those of one object, the oldest first. */
-export function hasCountedUp(field: string, versions: readonly WholeObject[]): boolean {
-  const numbers = versions.map((object) => leavesOf(object, ["status"]).find((leaf) => leaf.field === field)?.value);
-  const steps = [...new Set(numbers.filter((value) => value !== undefined))];
-  const rises = numbers.every((value, index) => Number(value ?? 0) >= Number(numbers[index - 1] ?? 0));
-  return rises && (steps.length > 1 || steps[0] === "1");
+/** Whether the values of a field, the oldest first, have only ever counted up. */
+export function hasCountedUp(values: readonly string[]): boolean {
+  const rises = values.every((value, index) => Number(value) >= Number(values[index - 1] ?? 0));
+  return rises && (new Set(values).size > 1 || values[0] === "1");
 }
 
 /** Returns the fields in which a change has put one random value in the place of another. */

@@ -2,7 +2,7 @@
 import { recordsIn } from "../../runtime/base/index.ts";
 import type { FactKind } from "./answer.ts";
 import { fieldsAt, type WholeObject } from "./api.ts";
-import { hasCountedUp, leavesOf, metadataKeysOf, regeneratedFields } from "./contents.ts";
+import { type Leaf, leavesOf, metadataKeysOf, regeneratedFields } from "./contents.ts";
 import type { Problem } from "./limits.ts";
 import type { Life, Mirror } from "./mirror.ts";
 import { typeName } from "./paths.ts";
@@ -26,8 +26,8 @@ export interface Fact {
   /** Such as `spec.replicas` or `label app`. Facts with a field are compared for the whole type, because objects may swap their roles. */
   readonly field?: string;
   readonly value?: string | undefined;
-  /** The value has only ever counted up. */
-  readonly isCounter?: boolean;
+  /** All values that a field of the status has had, the oldest first. */
+  readonly course?: readonly string[];
   readonly problem?: Problem;
   readonly step?: Step;
   /** The write of the program that is most to blame. Not compared. */
@@ -102,15 +102,20 @@ export function findValues(history: History): readonly Found[] {
     all.flatMap((one) => (isGenerated(one) ? [one.uid, one.name.slice(-SUFFIX_LENGTH)] : [one.uid])),
   );
   const withoutAssigned = (text: string): string => text.replace(ASSIGNED, (part) => (assigned.has(part) ? "*" : part));
+  const neutralLeaves = (object: WholeObject, parts: readonly string[]): readonly Leaf[] =>
+    leavesOf(object, parts).map(({ field, value }) => ({
+      field: neutral(field, history),
+      value: neutral(withoutAssigned(value), history),
+    }));
   const describe = ({ type, object, versions }: Life): readonly Found[] => {
-    const leaves = leavesOf(object, ["spec", "data", ...(isSimulated(typeName(type)) ? [] : ["status"])]);
-    return leaves
+    const status = isSimulated(typeName(type)) ? [] : ["status"];
+    const courses = Map.groupBy(
+      versions.flatMap((version) => neutralLeaves(version, status)),
+      ({ field }) => field,
+    );
+    return neutralLeaves(object, ["spec", "data", ...status])
       .filter(({ field }) => !PHASE_FIELDS.some((name) => field === `status.${name}`))
-      .map(({ field, value }) => ({
-        field: neutral(field, history),
-        value: neutral(withoutAssigned(value), history),
-        isCounter: /^\d+$/.test(value) && field.startsWith("status.") && hasCountedUp(field, versions),
-      }));
+      .map((leaf) => ({ ...leaf, course: courses.get(leaf.field)?.map(({ value }) => value) ?? [] }));
   };
   return inEachObject(history, describe, livesOfWork(history));
 }
