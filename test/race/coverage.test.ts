@@ -58,12 +58,14 @@ const afterPod = (restartPolicy) => async (context, api) => {
 
 const createSettings = ({ write }) => write.create(resources.configMaps, { metadata: { name: "a" } }).catch(() => {});
 
-let certificates = 0;
+const correctAfter = (ms) => async (context) => {
+  await onlyStatus(context);
+  return ageOf(context) < ms ? context.requeue.after(EVERY_SECOND) : await correct(context);
+};
+
+let starts = 0;
 const createCertificate = (api) =>
-  api.require("POST", "/api/v1/namespaces/default/secrets", {
-    metadata: { name: "tls" },
-    data: { key: btoa(String(++certificates)) },
-  });
+  api.require("POST", "/api/v1/namespaces/default/secrets", { metadata: { name: "tls" } });
 
 describe("a pass", () => {
   it("says what the program has done, and what was left out", async () => {
@@ -86,8 +88,11 @@ describe("a pass", () => {
     );
   });
 
-  it("does not compare the contents of what the program has written at its start", async () => {
-    expect(renderTrial(await trial(correct, {}, createCertificate))).not.toContain("secrets");
+  it("does not compare the contents of an object that was there before", async () => {
+    const result = await trial(correct, {}, (api) =>
+      api.require("PATCH", "/api/v1/namespaces/default", { metadata: { labels: { [`start-${++starts}`]: "yes" } } }),
+    );
+    expect(result).toMatchObject({ runs: 3, unstable: [], unconfirmed: [] });
   });
 
   it("names the touches that a scenario replaces", async () => {
@@ -155,6 +160,15 @@ describe("time", () => {
   });
 
   it.each([
+    [45_000, true],
+    [1_000, false],
+  ])("is saved by leaving out the further runs if the first create comes after %i ms: %s", async (ms, isLeftOut) => {
+    const { alsoTried, notTried } = await trial(correctAfter(ms), { resource: undefined, try: undefined });
+    expect(alsoTried.length === 0).toBe(isLeftOut);
+    expect(notTried.some(({ reason }) => reason.includes("waits for a timer"))).toBe(isLeftOut);
+  });
+
+  it.each([
     ["not by default", {}, 0, 0],
     ["with settleMs", { settleMs: 7_000 }, 0, 1],
     ["with a program that starts slowly", {}, 20_000, 1],
@@ -166,8 +180,8 @@ describe("time", () => {
   });
 
   it("is doubled for a program that has not started in time", async () => {
-    let starts = 0;
-    expect(await trial(correct, {}, (_, wait) => wait(++starts > 2 ? 45_000 : 0))).toMatchObject({
+    let count = 0;
+    expect(await trial(correct, {}, (_, wait) => wait(++count > 2 ? 45_000 : 0))).toMatchObject({
       races: [],
       runs: 4,
     });

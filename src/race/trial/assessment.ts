@@ -50,6 +50,15 @@ export function assess(runs: readonly RunRecord[], rules: TrialRules): TrialAsse
   return { scenes, error: first.error ?? ofLast?.error };
 }
 
+/** If each run waits for a timer, the further runs take place only if the user has narrowed the trial. */
+export function isTooSlowForMore(
+  { undelayed }: Assessment,
+  { resource, latenesses = LATENESSES }: TrialRules,
+): boolean {
+  const isNarrowed = resource !== undefined || latenesses.length < LATENESSES.length;
+  return !isNarrowed && undelayed.slice(0, 2).some(({ hasWaitedForTimer }) => hasWaitedForTimer);
+}
+
 /** Adds the other kinds of lateness and the further scenes. */
 function withFurtherAttempts(
   main: Assessment,
@@ -59,7 +68,7 @@ function withFurtherAttempts(
   const { latenesses = LATENESSES } = rules;
   const others = latenesses.filter((lateness) => lateness !== "late");
   const [example] = main.undelayed;
-  if (!example || others.length === 0) return [main];
+  if (!example || others.length === 0 || isTooSlowForMore(main, rules)) return [main];
   const child = chooseChild(example);
   const racy = new Set(racyTypes(main));
   const extend = (scene: Assessment, kinds: readonly Lateness[]): Assessment => {

@@ -6,7 +6,7 @@ import { type Leaf, leavesOf, metadataKeysOf, regeneratedFields } from "./conten
 import type { Problem } from "./limits.ts";
 import type { Life, Mirror } from "./mirror.ts";
 import { typeName } from "./paths.ts";
-import { startOfScenario, type Write } from "./recorder.ts";
+import type { Write } from "./recorder.ts";
 import { isSimulated } from "./simulation.ts";
 import { isFromSimulation } from "./workload-pods.ts";
 
@@ -93,7 +93,7 @@ export function findStatuses(history: History): readonly Found[] {
 export function findKeys(history: History): readonly Found[] {
   const describe = ({ object }: Life): readonly Found[] =>
     metadataKeysOf(object).map((key) => ({ field: neutral(key, history) }));
-  return inEachObject(history, describe, livesOfWork(history));
+  return inEachObject(history, describe, createdLives(history));
 }
 
 export function findValues(history: History): readonly Found[] {
@@ -117,11 +117,11 @@ export function findValues(history: History): readonly Found[] {
       .filter(({ field }) => !PHASE_FIELDS.some((name) => field === `status.${name}`))
       .map((leaf) => ({ ...leaf, course: courses.get(leaf.field)?.map(({ value }) => value) ?? [] }));
   };
-  return inEachObject(history, describe, livesOfWork(history));
+  return inEachObject(history, describe, createdLives(history));
 }
 
 export function findReplaced(history: History): readonly Found[] {
-  return livesOfWork(history).flatMap(({ life, writes }) =>
+  return createdLives(history).flatMap(({ life, writes }) =>
     life.versions.flatMap((after, index) => {
       const before = life.versions[index - 1];
       const write = writes.find(({ version }) => version === after.metadata.resourceVersion);
@@ -179,10 +179,9 @@ function livesOf({ mirror, writes, shortLives }: History): readonly WrittenLife[
   });
 }
 
-/** Leaves out what the program has written only at its start, such as a certificate in a huge CustomResourceDefinition. */
-function livesOfWork(history: History): readonly WrittenLife[] {
-  const from = startOfScenario(history.writes);
-  return livesOf(history).filter(({ writes }) => writes.some(({ sentAt }) => sentAt >= from));
+/** Leaves out objects that were there before, such as those of the installation: when the program first writes to these is chance. */
+function createdLives(history: History): readonly WrittenLife[] {
+  return livesOf(history).filter(({ writes }) => writes.some(({ verb }) => verb === "created"));
 }
 
 function createdIn(shortLives: readonly ShortLife[], writes: readonly Write[]): ReadonlySet<string> {

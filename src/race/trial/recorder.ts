@@ -199,8 +199,3 @@ export function inJson(request: ExchangeRequest): ExchangeRequest {
   );
   return { ...request, headers: { ...request.headers, ...(accept && { accept }), "accept-encoding": "identity" } };
 }
-
-/** Returns when the scenario has sent its first write. */
-export function startOfScenario(writes: readonly Write[]): number {
-  return writes.find(({ actor }) => actor === "scenario")?.sentAt ?? -Infinity;
-}

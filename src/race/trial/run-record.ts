@@ -3,7 +3,7 @@ import type { NotTried, SceneName } from "./answer.ts";
 import type { Outcome } from "./compare.ts";
 import type { Problem } from "./limits.ts";
 import type { Delay } from "./perturbations.ts";
-import { startOfScenario, type WatchEvent, type Write } from "./recorder.ts";
+import type { WatchEvent, Write } from "./recorder.ts";
 import type { Refusal } from "./refusals.ts";
 import type { LogLine } from "./setup.ts";
 
@@ -46,6 +46,8 @@ export interface RunRecord extends Outcome {
   readonly stepEnds: readonly number[];
   /** The longest time that a step has waited for the program to correct a state. */
   readonly waitedMs: number;
+  /** Its first create has come only after the step would have ended. */
+  readonly hasWaitedForTimer: boolean;
   /** It had a pod that may be a server or a task, which the simulation leaves running. */
   readonly hasEndlessTask: boolean;
   /** The parts of the scenario that the run could not play. */
@@ -76,7 +78,7 @@ export function hasCreated(run: Pick<RunRecord, "writes">): boolean {
 
 /** Returns the writes of the program, without those of its start, such as a certificate. */
 export function workOf({ writes }: Pick<RunRecord, "writes">): readonly Write[] {
-  const from = startOfScenario(writes);
+  const from = writes.find(({ actor }) => actor === "scenario")?.sentAt ?? -Infinity;
   return writes.filter(({ actor, sentAt }) => actor === "program" && sentAt >= from);
 }
 

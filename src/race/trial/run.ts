@@ -54,6 +54,7 @@ class Run implements Disposable {
   readonly #stepEnds: number[] = [];
   readonly #durations: number[] = [];
   #waitedMs = 0;
+  #hasWaitedForTimer = false;
   /** What has stayed wrong for this long in one step would use up the time of each later one. */
   #waitedInVainMs = 0;
 
@@ -117,6 +118,7 @@ class Run implements Disposable {
       startMs: this.#pace.startMs,
       durations: this.#durations,
       waitedMs: this.#waitedMs,
+      hasWaitedForTimer: this.#hasWaitedForTimer,
       hasEndlessTask: !this.#cluster.isShared && [...this.#mirror.lives.values()].some(mayEnd),
       notTried: [...(program.notTried ?? []), ...this.#scenario.notTried],
       problem,
@@ -171,7 +173,7 @@ class Run implements Disposable {
       this.#conditions.onWait(
         `nothing is created yet, so waiting up to ${formatDuration(LAST_PATIENCE_MS)} for a timer`,
       );
-      await pace.until(hasTried, LAST_PATIENCE_MS);
+      this.#hasWaitedForTimer = await pace.until(hasTried, LAST_PATIENCE_MS);
     }
     return workOf(this.#recorder).find(({ verb }) => verb === "created")?.sentAt ?? pace.now();
   }

@@ -1,7 +1,7 @@
 // Turns the recorded runs of a trial into its result.
 import { messageOf, messageWithoutRemedy } from "../../runtime/base/index.ts";
 import type { NotTried, RaceResult, SceneName } from "./answer.ts";
-import { assess, type Assessment, needsBaselineRun, type TrialRules } from "./assessment.ts";
+import { assess, type Assessment, isTooSlowForMore, needsBaselineRun, type TrialRules } from "./assessment.ts";
 import { exercisedIn, notTriedIfAny, stepsNotTried, typesNotTried } from "./coverage.ts";
 import { describeAttempt, differenceOf, raceOf, titleOf } from "./explain.ts";
 import { nothingToDelayError } from "./inconclusive.ts";
@@ -10,6 +10,11 @@ import { LATENESSES } from "./perturbations.ts";
 import type { RunRecord } from "./run-record.ts";
 import { SCENE_TITLES } from "./scenes.ts";
 import type { TrialSetup } from "./setup.ts";
+
+const SKIPPED_FOR_TIMER: NotTried = {
+  what: "other kinds of lateness, and further scenarios",
+  reason: "each run waits for a timer, and --resource TYPE tries them",
+};
 
 /**
  * Evaluates each delay against all runs of its scene without one. `failure` is what has ended the trial early, if the runs do not show that. A
@@ -46,6 +51,7 @@ export function verdict(
   const hasMore = latenesses.some((lateness) => lateness !== "late");
   const notTried = [
     ...scenes.flatMap((scene) => attemptsNotTried(scene, scene === main, stop)),
+    ...(isTooSlowForMore(main, rules) ? [SKIPPED_FOR_TIMER] : []),
     ...played.flatMap(({ undelayed }) => stepsNotTried(undelayed.filter(isBaseline))),
     ...notTriedIfAny("comparing", unstableIn(played), "runs without a delay differ in that, which can be a race too"),
     ...notTriedIfAny("comparing", randomFields, "runs without a delay have different values there"),
