@@ -72,19 +72,19 @@ describe("the runs and their result", () => {
   // b: baseline, c: control, d: delayed, D: delayed and patient.
   it.each([
     ["no difference", [USUAL], [USUAL], "bbd", [], 0],
-    ["a duplicate in each delayed run", [USUAL], [TWO], "bbdDc", ["created pods/a-*"], 0],
-    ["a duplicate in each second delayed run", [USUAL], [TWO, USUAL, TWO], "bbdDDc", ["created pods/a-*"], 0],
-    ["a duplicate in one delayed run", [USUAL], [TWO, USUAL], "bbdDD", [], 1],
-    ["a timer, which also fires in the controls", [USUAL, USUAL, TWO], [TWO], "bbdDcc", [], 0],
-    ["a duplicate that one control has too", [USUAL, USUAL, TWO, USUAL], [TWO], "bbdDcccdd", ["created pods/a-*"], 0],
-    ["the same, but one delayed run lacks it", [USUAL, USUAL, TWO, USUAL], [TWO, TWO, USUAL], "bbdDcccd", [], 0],
-    ["a duplicate that one baseline run has too", [TWO, USUAL], [TWO], "bbbdDcccdd", ["created pods/a-*"], 0],
+    ["a duplicate in each delayed run", [USUAL], [TWO], "bbddc", ["created pods/a-*"], 0],
+    ["a duplicate in each second delayed run", [USUAL], [TWO, USUAL, TWO], "bbdddc", ["created pods/a-*"], 0],
+    ["a duplicate in one delayed run", [USUAL], [TWO, USUAL], "bbddd", [], 1],
+    ["a timer, which also fires in the controls", [USUAL, USUAL, TWO], [TWO], "bbddcc", [], 0],
+    ["a duplicate that one control has too", [USUAL, USUAL, TWO, USUAL], [TWO], "bbddcccdd", ["created pods/a-*"], 0],
+    ["the same, but one delayed run lacks it", [USUAL, USUAL, TWO, USUAL], [TWO, TWO, USUAL], "bbddcccd", [], 0],
+    ["a duplicate that one baseline run has too", [TWO, USUAL], [TWO], "bbbddcccdd", ["created pods/a-*"], 0],
     ["a duplicate that two baseline runs have too", [TWO, USUAL, TWO], [TWO], "bbbd", [], 0],
     [
       "more than twice a baseline that differs",
       [USUAL, TWO, { pods: 3 }],
       [{ pods: 7 }],
-      "bbbdDc",
+      "bbbddc",
       ["created pods/a-*"],
       0,
     ],
@@ -113,7 +113,7 @@ describe("the runs and their result", () => {
   it("waits for a state that came with a timer, before it counts", () => {
     const both = { ...TWO, ...UNREADY, waitedMs: 0 };
     const trial = play({ without: [USUAL, USUAL, TWO], delayed: [both, both, { ...TWO, waitedMs: 20_000 }] });
-    expect([trial.order, trial.result().races]).toEqual(["bbdDccD", []]);
+    expect([trial.order, trial.result().races]).toEqual(["bbddccD", []]);
   });
 
   it("quotes the lines that the runs without the race lack", () => {
@@ -132,7 +132,7 @@ describe("a failure after a race", () => {
 
   it("keeps the race, and names the types that remain", () => {
     const { order, result } = play({ without: [{ watched }], delayed: [TWO, TWO, NO_START] });
-    expect(order).toBe("bbdDcddd");
+    expect(order).toBe("bbddcddd");
     expect(result()).toMatchObject({
       races: [{ delayed: "pods" }],
       delayed: ["pods"],

@@ -54,7 +54,9 @@ export function evaluateDelay(delay: Delay, runs: readonly RunRecord[], baseline
   const witness = shownIn.at(-1) ?? first;
   const repeated = suspects.filter((suspect) => shows(witness, suspect));
   const mayEndByItself = repeated.every(isState) && !shownIn.some(({ waitedMs }) => waitedMs >= LAST_PATIENCE_MS);
-  if (witness === first || mayEndByItself) return delayed.length < MAX_DELAYED_RUNS ? repeat(true) : cleared;
+  // Waiting cannot undo a write too many, so it is worth a minute only if nothing but states is left.
+  if (witness === first || mayEndByItself)
+    return delayed.length < MAX_DELAYED_RUNS ? repeat(repeated.every(isState)) : cleared;
 
   const needed = isClearCut(repeated) ? PROOF : STRICT_PROOF;
   const durations = longestDurations(shownIn);
