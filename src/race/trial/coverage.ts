@@ -1,13 +1,28 @@
 // Says what a trial has exercised, and what it has left out.
-import type { Exercised, NotTried } from "./answer.ts";
+import { messageOf, messageWithoutRemedy } from "../../runtime/base/index.ts";
+import type { Exercised, NotTried, Race, RaceResult } from "./answer.ts";
+import {
+  type Assessment,
+  isTooSlowForMore,
+  needsBaselineRun,
+  type TrialAssessment,
+  type TrialRules,
+} from "./assessment.ts";
+import { titleOf } from "./explain.ts";
+import { LATENESSES } from "./perturbations.ts";
 import type { Write } from "./recorder.ts";
 import type { Refusal } from "./refusals.ts";
 import { type RunRecord, workOf } from "./run-record.ts";
-import type { TypeSelection } from "./type-selection.ts";
+import { SCENE_TITLES } from "./scenes.ts";
+
+const SKIPPED_FOR_TIMER: NotTried = {
+  what: "other kinds of lateness, and further scenarios",
+  reason: "each run waits for a timer, and --resource TYPE tries them",
+};
 
 /** Counts objects, not writes. Of the runs, the highest number counts. */
-export function exercisedIn(baseline: readonly RunRecord[]): readonly Exercised[] {
-  const runs = baseline.map(workOf);
+export function exercisedIn(scene: Assessment): readonly Exercised[] {
+  const runs = baselineRuns(scene).map(workOf);
   const types = new Set(runs.flat().map(({ resource }) => resource));
   return [...types].toSorted().map((resource) => {
     const count = (verb: Write["verb"]): number => {
@@ -18,11 +33,43 @@ export function exercisedIn(baseline: readonly RunRecord[]): readonly Exercised[
   });
 }
 
-export function typesNotTried({ unchanged, unwanted }: TypeSelection): readonly NotTried[] {
-  return [
+/** Returns the titles of what differs between runs without a delay, unless it is part of a race. */
+export function unstableIn(scenes: readonly Assessment[], races: readonly Race[]): readonly string[] {
+  const ofRaces = new Set(races.flatMap(({ differences }) => differences.map(({ title }) => title)));
+  const titles = new Set(scenes.flatMap(({ baseline }) => baseline.unstable.map(titleOf)));
+  return [...titles].filter((title) => !ofRaces.has(title));
+}
+
+/** `stop` is what has ended the trial early. */
+export function notTriedIn(
+  scenes: TrialAssessment["scenes"],
+  rules: TrialRules,
+  { races, delayed }: Pick<RaceResult, "races" | "delayed">,
+  stop: unknown,
+): readonly NotTried[] {
+  const [main] = scenes;
+  const { latenesses = LATENESSES } = rules;
+  const played = scenes.filter((scene) => scene === main || !scene.error);
+  const randomFields = new Set(played.flatMap(({ baseline }) => [...baseline.randomFields]));
+  const racy = latenesses.some((lateness) => lateness !== "late") ? races.map((race) => race.delayed) : [];
+  const unchosen = LATENESSES.filter((lateness) => !latenesses.includes(lateness));
+  const unchanged = main.types.unchanged.filter((type) => !delayed.includes(type));
+  const all = [
+    ...scenes.flatMap((scene) => attemptsNotTried(scene, scene === main, stop)),
+    ...(isTooSlowForMore(main, rules) ? [SKIPPED_FOR_TIMER] : []),
+    ...played.flatMap((scene) => stepsNotTried(baselineRuns(scene))),
+    ...notTriedIfAny(
+      "comparing",
+      unstableIn(played, races),
+      "runs without a delay differ in that, which can be a race too",
+    ),
+    ...notTriedIfAny("comparing", [...randomFields], "runs without a delay have different values there"),
+    ...notTriedIfAny("further runs for", racy, "its race would show in each"),
+    ...notTriedIfAny("the lateness", unchosen, "another kind was chosen"),
     ...notTriedIfAny("delaying", unchanged, "they are watched, but had no event"),
-    ...notTriedIfAny("delaying", unwanted, "another type was chosen"),
+    ...notTriedIfAny("delaying", main.types.unwanted, "another type was chosen"),
   ];
+  return [...new Map(all.map((entry) => [entry.what, entry])).values()];
 }
 
 export function notTriedIfAny(action: string, subjects: readonly string[], reason: string): readonly NotTried[] {
@@ -30,7 +77,7 @@ export function notTriedIfAny(action: string, subjects: readonly string[], reaso
 }
 
 /** What the runs could not play, and what the program would have done after a request that each of them has refused. */
-export function stepsNotTried(baseline: readonly RunRecord[]): readonly NotTried[] {
+function stepsNotTried(baseline: readonly RunRecord[]): readonly NotTried[] {
   const isInEach = ({ subject }: Refusal): boolean =>
     baseline.every(({ refusals }) => refusals.some((other) => other.subject === subject));
   const refused = (baseline[0]?.refusals ?? []).filter((refusal) => mayHideWork(refusal) && isInEach(refusal));
@@ -44,4 +91,35 @@ export function stepsNotTried(baseline: readonly RunRecord[]): readonly NotTried
 /** A missing object or optional type is an ordinary answer. */
 function mayHideWork({ status, isCreate, isUnserved, isForType }: Refusal): boolean {
   return status !== 404 || isCreate || (isUnserved && !isForType);
+}
+
+function attemptsNotTried(
+  { scene, undelayed, evaluations, leftOut, error }: Assessment,
+  isMain: boolean,
+  stop: unknown,
+): readonly NotTried[] {
+  const title = SCENE_TITLES[scene.name];
+  const ended = `the trial has ended early: ${messageOf(stop)}`;
+  if (error && !isMain)
+    return [
+      {
+        what: scene.raisesGeneration ? "raising the generation" : title,
+        reason: `with that, ${messageWithoutRemedy(error)}`,
+      },
+    ];
+  if (needsBaselineRun(undelayed)) return [{ what: title, reason: ended }];
+  const open = evaluations.filter(({ state }) => state === "open").map(({ delay }) => delay.resource);
+  const action = title ? `${title}, while delaying` : "delaying";
+  return [
+    ...notTriedIfAny(action, [...new Set(open)], ended),
+    ...notTriedIfAny(
+      action,
+      [...new Set(leftOut.map(([, type]) => type))],
+      "that keeps the trial short, and --resource TYPE tries it",
+    ),
+  ];
+}
+
+function baselineRuns({ undelayed }: Assessment): readonly RunRecord[] {
+  return undelayed.filter(({ plan }) => plan.purpose === "baseline");
 }
