@@ -27,7 +27,8 @@ const RUN_ELSEWHERE = [
   "npm ci && npm run demo", // .ci/run
   "npm ci && npm run executable", // test/long/packages/release-files.test.ts
   'export PATH="$PWD/release:$PATH"',
-  "stalewatch race --crd ", // race.test.ts
+  "kustomize build config/default > install.yaml", // of the user's own project
+  "stalewatch race --install ", // race.test.ts
   "npm install ../stalewatch/", // installs the packed product
   "npm ci && npm test", // .ci/run
 ];

@@ -129,7 +129,9 @@ export interface ModelDraft {
 }
 
 /** A draft with only the fields of `T`, so that a misspelled one does not compile. */
-export type DraftOf<T> = Pick<Draft, "metadata"> & DraftFields<Omit<T, "metadata" | "status">>;
+export type DraftOf<T> = Pick<Draft, "metadata"> &
+  // The compiler does not see that the second includes the first if `T` is generic.
+  (DeepReadonly<Omit<T, "metadata" | "status">> | DraftFields<Omit<T, "metadata" | "status">>);
 
 /** Like `DeepReadonly`, but the limits of a container may be numbers. The object around them is known by its `OtherFields`. */
 type DraftFields<T> = T extends (infer E)[]
