@@ -127,6 +127,8 @@ describeReal("examples/client-node", [...clusterTools, "kubectl", "prometheus"],
     proxy.delayMs = 45_000;
     await createReports("shop", 40);
     await whenFiring("StalewatchStaleSkips");
+    // The dashboard needs waits that end.
+    proxy.delayMs = 15_000;
   }, 200_000);
 
   // The panels show the last minute, so this must follow the skips.

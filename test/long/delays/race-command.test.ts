@@ -59,7 +59,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
       const token = `grep -o '[0-9a-f]\\{64\\}' "$KUBECONFIG"`;
       const crash = `${KUBECTL} get --raw /api; echo "got $(${token})"; echo password=hunter2; kill -KILL $$`;
       context.expect(await project.race([...TASK_FILES, ...script(crash)], withKubectl())).toBe(1);
-      context.expect(project.stderr).toMatch(/killed by SIGKILL in a run without a delay[^]*got \*\*\*\n +password=/);
+      context.expect(project.stderr).toMatch(/killed by SIGKILL before its first watch[^]*got \*\*\*\n +password=/);
       context.expect(project.stderr).not.toMatch(/hunter2|[\da-f]{64}/);
     });
 
@@ -144,7 +144,7 @@ describeReal("stalewatch race", [...clusterTools, "kubectl"], () => {
     const args = [...TASK_FILES, "--resource", "jobs", "--scenario", scenario, ...program];
     expect(await project.race(args, variables), project.stderr).toBe(0);
     const seen = project.read("seen");
-    expect(seen.match(/^KUBECONFIG=/gm)).toHaveLength(6);
+    expect(seen.match(/^KUBECONFIG=/gm)).toHaveLength(10);
     expect(seen + project.stdout + project.stderr).not.toMatch(new RegExp(`hunter2|[:=]${port}\\b|\\.kube|\\bmine\\b`));
 
     expect(await project.race([...TASK_FILES, ...script("false")], variables)).toBe(1);
