@@ -280,3 +280,30 @@ describe("findRaces", () => {
     });
   });
 });
+
+/** Each Task claims the same ConfigMap twice a second, unless it has it already. */
+const claimsSettings: Reconcile = async ({ object, live, write, requeue }) => {
+  const { name, deletionTimestamp, finalizers } = object.metadata;
+  if (!finalizers || deletionTimestamp) {
+    const body = { metadata: { finalizers: deletionTimestamp ? null : ["example.com/a"] } };
+    return void (await write.patch(tasks, object.metadata, { type: "merge", body }));
+  }
+  const settings = await live.get(resources.configMaps, { namespace: "default", name: "settings" });
+  if (settings && settings.data?.["owner"] !== name)
+    await write.patch(resources.configMaps, settings.metadata, { type: "merge", body: { data: { owner: name } } });
+  return requeue.after(EVERY_SECOND, 500);
+};
+
+describe("a program whose objects fight over a ConfigMap", () => {
+  const settings = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings" } };
+
+  it("is tried if only the trial's own copy begins the fight", async () => {
+    const result = await trial(claimsSettings, true, { samples: [settings, TASK] });
+    expect(result).toMatchObject({ races: [], delayed: ["tasks.example.com"] });
+  });
+
+  it("is told which object it keeps changing if the samples do", async () => {
+    const samples = [settings, TASK, { ...TASK, metadata: { name: "b" } }];
+    await expect(trial(claimsSettings, true, { samples })).rejects.toThrow("keeps changing configmaps/settings");
+  });
+});

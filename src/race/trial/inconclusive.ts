@@ -149,10 +149,12 @@ function describeProblem(
         `was stopped at the limit of ${MAX_CREATES} created objects, in a run without a delay`,
         "use a smaller sample, or find out why it does not stop",
       ];
-    default:
+    default: {
+      const last = run.writes.findLast(({ actor }) => actor === "program");
       return [
         `never settles: it still writes after more than ${formatDuration(problem.limitMs)}, in a run without a delay`,
-        "find out what it keeps changing. Times alone do not count",
+        `find out why it keeps changing ${last ? `${last.resource}/${last.name}` : "objects"}. Times alone do not count`,
       ];
+    }
   }
 }

@@ -65,21 +65,24 @@ export class Pace {
 
   /** Waits until the writes stop. What is wrong only while events are late ends with the delay, and is not a race. */
   async settle(notBefore = 0): Promise<void> {
-    const { delayMs, settleMs } = this.#setup;
-    const from = this.now();
-    const isQuietFor = (ms: number): boolean =>
-      this.#recorder.writesInProgress === 0 &&
-      this.now() >= Math.max(notBefore, from + POLL_MS, this.#activeUntil + ms);
-    const quietMs = settleMs ?? this.slowness * DEFAULT_SETTLE_MS;
-    const liftAfterMs = Math.max(notBefore - from, this.slowness * LIFT_AFTER_MS, 20 * delayMs, 2 * quietMs);
-    if (await this.until(() => isQuietFor(quietMs), liftAfterMs)) return;
+    const { settleMs } = this.#setup;
+    if (await this.awaitQuiet(notBefore)) return;
     const wasLifted = this.#recorder.isDelayLifted;
     this.#recorder.isDelayLifted = true;
     const limitMs = this.slowness * STEP_MS + (settleMs ?? 0);
     // The longer quiet time of a slow machine must not make a timer look like endless work.
-    if (!(await this.until(() => isQuietFor(settleMs ?? DEFAULT_SETTLE_MS), limitMs)))
+    if (!(await this.until(() => this.#isQuietFor(settleMs ?? DEFAULT_SETTLE_MS), limitMs)))
       throw new ProgramProblem({ kind: "restless", limitMs });
     this.#recorder.isDelayLifted = wasLifted;
+  }
+
+  /** Returns false if the writes go on for longer than a step usually takes. */
+  awaitQuiet(notBefore = 0): Promise<boolean> {
+    const { delayMs, settleMs } = this.#setup;
+    const earliestEnd = Math.max(notBefore, this.now() + POLL_MS);
+    const quietMs = settleMs ?? this.slowness * DEFAULT_SETTLE_MS;
+    const limitMs = Math.max(notBefore - this.now(), this.slowness * LIFT_AFTER_MS, 20 * delayMs, 2 * quietMs);
+    return this.until(() => this.now() >= earliestEnd && this.#isQuietFor(quietMs), limitMs);
   }
 
   /** Returns false after `limitMs`. */
@@ -103,6 +106,10 @@ export class Pace {
       if (this.now() >= deadline) throw new ProgramProblem({ kind: "webhook", limitMs, text });
       await this.until(() => false, POLL_MS);
     }
+  }
+
+  #isQuietFor(ms: number): boolean {
+    return this.#recorder.writesInProgress === 0 && this.now() >= this.#activeUntil + ms;
   }
 
   #noteChange(resource: string): void {

@@ -118,8 +118,10 @@ export class Scenario {
         actor === "program" && verb === "created" && !deletion ? this.#awaitHealthyCache().then(remove) : undefined,
       );
       const copy = await copying;
+      // A copy may fight with its original over an object that both name, for as long as it exists.
+      await pace.awaitQuiet();
+      await remove();
       await pace.settle();
-      if (!deletion) await remove().then(() => pace.settle());
       this.shortLives.push({ owner: copy?.uid ?? "", from, to: recorder.writes.length });
     }
   }
