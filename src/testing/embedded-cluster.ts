@@ -250,7 +250,7 @@ function createBackend(clock: Clock, activity: Activity, options: StateOptions):
   const deleter = new ObjectDeleter(store, clock);
   const watches = new OpenWatches(store, clock);
   const replicas = Array.from({ length: options.replicas ?? 1 }, () => new Replica(store, clock, progressNotifyMs));
-  const requestFaults = new RequestFaults(clock, (replica) => replicas.indexOf(replica));
+  const requestFaults = new RequestFaults(clock, replicas);
   const storage = { clock, store, resources, writer, deleter };
 
   store.onChange((change) => {

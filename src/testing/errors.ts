@@ -119,6 +119,11 @@ export function unsupportedMediaType(message: string): StatusError {
   return new StatusError(415, "UnsupportedMediaType", message);
 }
 
+export function unknownFormat(offered: string): StatusError {
+  const problem = "the body of the request was in an unknown format";
+  return unsupportedMediaType(`${problem} - accepted media types include: ${offered}`);
+}
+
 /** Has the code of a Node socket error, so that clients handle the in-process transport like a real one. */
 function connectionError(code: string, message: string): Error {
   return Object.assign(new Error(message), { code });

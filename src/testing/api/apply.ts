@@ -12,20 +12,19 @@ import {
 } from "../storage/managed-fields.ts";
 import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
 import { copyJson, type Fields } from "../storage/values.ts";
-import { readBody, typedObject } from "./body.ts";
-import type { ServerRequest, Target } from "./request.ts";
+import { mediaTypeOf, readBody, typedObject } from "./body.ts";
+import type { ResourceRequest } from "./request.ts";
 
-export const APPLY = "application/apply-patch+yaml";
+export function isApply(request: ResourceRequest): boolean {
+  return request.verb === "patch" && mediaTypeOf(request) === "application/apply-patch+yaml";
+}
 
 /**
- * Parses the object of a server-side apply, which must be JSON, and removes what this endpoint cannot change. `type` is for a subresource
- * with a kind of its own.
+ * Parses the object of a server-side apply, which must be JSON, and removes what this endpoint cannot change. `type` differs from
+ * that of the request for a subresource with a kind of its own.
  */
-export function readApplied(
-  request: ServerRequest,
-  { resource, path }: Target,
-  type: ServedResource = resource,
-): StoredObject {
+export function readApplied(request: ResourceRequest, type: ServedResource): StoredObject {
+  const { resource, path } = request;
   if (!TYPES_WITH_SCHEMA.includes(resource.id)) {
     throw unsupportedMediaType(
       `the embedded API server cannot apply ${resource.id}, because it does not know the keys of their lists: ` +

@@ -17,5 +17,5 @@ export interface Backend extends Storage {
   /** User names by bearer token. */
   readonly users: ReadonlyMap<string, string>;
   /** Records an event that no timer or request announces. */
-  noteActivity(): void;
+  readonly noteActivity: () => void;
 }

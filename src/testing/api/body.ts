@@ -1,17 +1,19 @@
 import type { Fields } from "../storage/values.ts";
 import { isRecord, messageOf } from "../../runtime/base/index.ts";
 import type { Shape } from "../../runtime/kube/index.ts";
-import { badRequest, unsupportedMediaType } from "../errors.ts";
+import { badRequest, unknownFormat } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
 import { readProtobuf, UnknownFieldError } from "../wire/protobuf-reader.ts";
 import type { ServerRequest } from "./request.ts";
+
+type Content = Pick<ServerRequest, "headers" | "body">;
 
 /**
  * Parses the request body from JSON or, if there is a `shape`, from protobuf. Returns undefined for an empty body. Throws 400 for an
  * invalid body, and 415 for protobuf fields that the shape does not have: storing the rest would lose data.
  */
 export function readBody(
-  request: ServerRequest,
+  request: Content,
   shape: Shape<unknown> | undefined,
   why: (problem: string) => string,
 ): unknown {
@@ -24,19 +26,18 @@ export function readBody(
   } catch (error) {
     if (!(error instanceof UnknownFieldError)) throw badRequest(why(messageOf(error)));
   }
-  throw unsupportedMediaType(OFFERED);
+  throw unknownFormat("application/json");
 }
 
 const PROTOBUF = "application/vnd.kubernetes.protobuf";
-const OFFERED = "the body of the request was in an unknown format - accepted media types include: application/json";
 const OBJECT_TYPES = new Set(["", "application/json", PROTOBUF]);
 
 /**
  * Parses the object of a create or update and removes `apiVersion` and `kind`. Throws 400 or 415 if the object is invalid or has another
  * type.
  */
-export function readObject(request: ServerRequest, resource: ServedResource): Fields {
-  if (!OBJECT_TYPES.has(mediaTypeOf(request))) throw unsupportedMediaType(OFFERED);
+export function readObject(request: Content, resource: ServedResource): Fields {
+  if (!OBJECT_TYPES.has(mediaTypeOf(request))) throw unknownFormat("application/json");
   const unrecognized = (problem: string): string =>
     `the object provided is unrecognized (must be of type ${resource.kind}): couldn't get version/kind; json parse error: ${problem}`;
   const body = readBody(request, resource.shape, unrecognized) ?? {};
@@ -85,12 +86,12 @@ function wrongType(field: string): Error {
   return badRequest(`json: cannot unmarshal the value of ${field} into its Go type`);
 }
 
-export function mediaTypeOf(request: ServerRequest): string {
+export function mediaTypeOf(request: Content): string {
   return (request.headers["content-type"] ?? "").split(";", 1)[0]?.trim() ?? "";
 }
 
 /** Removes nulls: in a typed object, null means absent. */
-function withoutNulls(value: Fields): Fields {
+export function withoutNulls(value: Fields): Fields {
   for (const [key, field] of Object.entries(value)) {
     if (field === null) delete value[key];
     else if (Array.isArray(field)) for (const item of field.filter(isRecord)) withoutNulls(item);

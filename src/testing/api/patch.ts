@@ -1,6 +1,6 @@
 import { applyPatch, type Operation, Pointer } from "rfc6902";
 import { isRecord } from "../../runtime/base/index.ts";
-import { badRequest, StatusError, unsupportedMediaType } from "../errors.ts";
+import { badRequest, StatusError, unknownFormat } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
 import { type Fields, mergePatch } from "../storage/values.ts";
 
@@ -20,14 +20,10 @@ export function applyPatchBody(resource: ServedResource, contentType: string, bo
       return applyOperations(target, body);
     case STRATEGIC:
       if (!resource.custom) return strategicMerge(target, asObject(body));
-      throw unsupportedMediaType(offered([JSON_PATCH, MERGE]));
+      throw unknownFormat(`${JSON_PATCH}, ${MERGE}`);
     default:
       throw new StatusError(415, "UnsupportedMediaType", "415: Unsupported Media Type", {});
   }
-}
-
-function offered(types: readonly string[]): string {
-  return `the body of the request was in an unknown format - accepted media types include: ${types.join(", ")}`;
 }
 
 function applyOperations(target: Fields, body: unknown): Fields {
@@ -74,7 +70,6 @@ const MERGE_KEYS: Readonly<Record<string, string>> = {
   initContainers: "name",
   ephemeralContainers: "name",
   env: "name",
-  envFrom: "",
   imagePullSecrets: "name",
   ownerReferences: "uid",
   ports: "containerPort",
@@ -84,8 +79,6 @@ const MERGE_KEYS: Readonly<Record<string, string>> = {
   volumeMounts: "mountPath",
   volumes: "name",
 };
-/** Lists of strings that are merged as sets. */
-const SETS = new Set(["finalizers"]);
 
 /**
  * Applies a strategic merge patch
@@ -112,7 +105,7 @@ function mergeField(merged: Fields, key: string, value: unknown): void {
 }
 
 function mergeList(field: string, old: readonly unknown[], patch: readonly unknown[]): unknown[] {
-  if (SETS.has(field)) return [...new Set([...old, ...patch])];
+  if (field === "finalizers") return [...new Set([...old, ...patch])];
   const mergeKey = MERGE_KEYS[field];
   const items = patch.filter(isRecord);
   if (!mergeKey || items.length < patch.length) return [...patch];

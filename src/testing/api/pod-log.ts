@@ -1,12 +1,10 @@
 // The subresource pods/log. Not supported: logs from before a restart, and the parameters follow, limitBytes, sinceSeconds and sinceTime.
-import { keyOf } from "../../runtime/kube/index.ts";
-import { badRequest, methodNotAllowed, notFound } from "../errors.ts";
+import { badRequest, methodNotAllowed } from "../errors.ts";
 import { fieldsOf, itemsOf, textOf } from "../resources/fields.ts";
 import type { LogLine } from "../storage/container-logs.ts";
 import type { StoredObject } from "../storage/served-resource.ts";
 import type { Backend } from "./backend.ts";
-import type { ServerResponse, Target } from "./request.ts";
-import { refOf } from "./write.ts";
+import { type ResourceRequest, respond, type ServerResponse } from "./request.ts";
 
 /** The kubelet has its own words for these reasons of a waiting container. */
 const WHY_WAITING: Readonly<Record<string, string>> = {
@@ -15,13 +13,12 @@ const WHY_WAITING: Readonly<Record<string, string>> = {
 };
 
 /** Returns undefined if the request is not for a log. */
-export function answerPodLog({ store, logs }: Backend, { resource, path, verb }: Target): ServerResponse | undefined {
+export function answerPodLog({ store, logs }: Backend, request: ResourceRequest): ServerResponse | undefined {
+  const { resource, path, verb, ref } = request;
   if (path.subresource !== "log") return undefined;
   if (verb !== "get") throw methodNotAllowed();
   const { query } = path;
-  const ref = refOf(path);
-  const pod = store.table(resource).get(keyOf(ref));
-  if (!pod) throw notFound(resource, ref.name);
+  const pod = store.require(resource, ref);
   const container = selectContainer(pod, query.get("container") ?? "");
   // Without a node, there is no kubelet to ask.
   if (!fieldsOf(pod["spec"])["nodeName"]) return { status: 204, headers: {}, body: Buffer.alloc(0) };
@@ -29,7 +26,7 @@ export function answerPodLog({ store, logs }: Backend, { resource, path, verb }:
   const lines = tailOf(logs.linesOf(pod.metadata.uid, container), query.get("tailLines"));
   const hasTimestamps = query.get("timestamps") === "true";
   const text = lines.map((line) => `${hasTimestamps ? timestampOf(line) : ""}${line.text}\n`).join("");
-  return { status: 200, headers: { "content-type": "text/plain" }, body: Buffer.from(text) };
+  return respond(200, "text/plain", Buffer.from(text));
 }
 
 /** `wanted` may be empty if the pod has one container. Throws 400 if it does not select one. */

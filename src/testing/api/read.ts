@@ -6,28 +6,21 @@ import type { ServedResource, StoredObject } from "../storage/served-resource.ts
 import { countLeading, type Store } from "../storage/store.ts";
 import type { Replica } from "../watching/replica.ts";
 import type { WatchSetup, WatchStream } from "../watching/watch-stream.ts";
-import type { ListMeta } from "../wire/codec.ts";
-import { negotiate } from "../wire/negotiate.ts";
+import type { Codec, ListMeta } from "../wire/codec.ts";
 import { invalidListVersion, type ReadOptions, type Selection, invalidVersion } from "./read-options.ts";
 import type { Backend } from "./backend.ts";
-import type { ServerRequest, ServerResponse, Target } from "./request.ts";
+import { type ResourceRequest, respond, type ServerResponse } from "./request.ts";
 
 /** Gets one object: from the store, or from the replica's cache if the request has a resourceVersion. */
-export async function readOne(
-  backend: Backend,
-  request: ServerRequest,
-  { resource, path: { namespace, name = "", query } }: Target,
-): Promise<ServerResponse> {
-  const { store } = backend;
-  const codec = negotiate(request.headers["accept"], resource, backend.clock, query);
-  const asked = query.get("resourceVersion") ?? "";
+export async function readOne({ store }: Backend, request: ResourceRequest, codec: Codec): Promise<ServerResponse> {
+  const { resource, path, ref, replica } = request;
+  const asked = path.query.get("resourceVersion") ?? "";
   const wanted = asked === "" ? 0 : store.scale.revision(asked);
   if (wanted === undefined) throw invalidVersion(asked);
-  if (wanted > 0) await waitForVersion(store, request.replica, asked, wanted);
-  const revision = asked === "" ? store.revision : request.replica.horizon;
-  const object = store.get(resource, keyOf({ namespace, name }), revision);
-  if (!object) throw notFound(resource, name);
-  return { status: 200, headers: { "content-type": codec.contentType }, body: codec.object(resource, object) };
+  if (wanted > 0) await waitForVersion(store, replica, asked, wanted);
+  const object = store.get(resource, keyOf(ref), asked === "" ? store.revision : replica.horizon);
+  if (!object) throw notFound(resource, ref.name);
+  return respond(200, codec.contentType, codec.object(resource, object));
 }
 
 export interface List {
@@ -46,17 +39,14 @@ interface Position {
   readonly limit: number;
 }
 
-interface ListRequest {
-  readonly resource: ServedResource;
-  readonly namespace: string | undefined;
-  readonly selection: Selection;
-  readonly options: ReadOptions;
-}
+/** A list or a watch. */
+type CollectionRequest = ResourceRequest & { readonly selection: Selection; readonly options: ReadOptions };
 
 /** Lists objects by the rules of https://kubernetes.io/docs/reference/using-api/api-concepts/#resource-versions. */
-export async function list(store: Store, replica: Replica, request: ListRequest): Promise<List> {
-  const { resource, namespace, selection, options } = request;
-  const position = await positionOf(store, replica, resource, options);
+export async function list(store: Store, request: CollectionRequest): Promise<List> {
+  const { resource, selection } = request;
+  const { namespace } = request.path;
+  const position = await positionOf(store, request);
   const all = store.read(resource, position.revision);
   const items: StoredObject[] = [];
   let remaining = 0;
@@ -78,12 +68,7 @@ export async function list(store: Store, replica: Replica, request: ListRequest)
   return { items, meta: { resourceVersion, ...more, ...(!selection.selective && { remainingItemCount: remaining }) } };
 }
 
-async function positionOf(
-  store: Store,
-  replica: Replica,
-  resource: ServedResource,
-  options: ReadOptions,
-): Promise<Position> {
+async function positionOf(store: Store, { replica, resource, options }: CollectionRequest): Promise<Position> {
   const { limit, resourceVersion: asked, match } = options;
   if (options.continue !== "") return positionFromToken(store, options);
   if (asked === "") {
@@ -156,11 +141,9 @@ function decodeToken(token: string): { rv: string; start: string } {
 /** Without timeoutSeconds, a watch lasts for 30 to 60 minutes (kube-apiserver --min-request-timeout). */
 const MIN_TIMEOUT_MS = 1_800_000;
 
-type WatchRequest = Pick<WatchSetup, "resource" | "selection" | "codec"> & { readonly options: ReadOptions };
-
 /** Opens a watch. Like kube-apiserver, reports errors that occur after validation as an ERROR event in the stream. */
-export async function watch(backend: Backend, replica: Replica, request: WatchRequest): Promise<WatchStream> {
-  const { resource, codec, selection, options } = request;
+export async function watch(backend: Backend, request: CollectionRequest, codec: Codec): Promise<WatchStream> {
+  const { resource, replica, selection, options } = request;
   const { store, random, watches } = backend;
   const { resourceVersion: asked, allowWatchBookmarks: bookmarks, timeoutSeconds } = options;
   const wanted = asked === "" ? 0 : store.scale.revision(asked);

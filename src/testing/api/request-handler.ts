@@ -1,7 +1,9 @@
 // An old Node lacks `hash`, and a named import would fail before the check of the version.
 import * as crypto from "node:crypto";
+import type { ApiPath } from "../../race/trial/index.ts";
 import { noSuchResource, StatusError } from "../errors.ts";
 import type { ServedResource, ResourceRegistry } from "../storage/served-resource.ts";
+import type { Codec } from "../wire/codec.ts";
 import { jsonCodec } from "../wire/json-codec.ts";
 import { negotiate } from "../wire/negotiate.ts";
 import { review } from "./reviews.ts";
@@ -11,14 +13,14 @@ import { readOptions, selectionOf } from "./read-options.ts";
 import { list, readOne, watch } from "./read.ts";
 import type { Backend } from "./backend.ts";
 import {
-  type ApiPath,
   requestedVerb,
   streamPieces,
   parseApiPath,
+  type ResourceRequest,
+  resourceRequest,
+  respond,
   type ServerRequest,
   type ServerResponse,
-  type Target,
-  verbOf,
 } from "./request.ts";
 import { answerSubresource } from "./subresources.ts";
 import { deleteCollection, deleteOne, writeOne } from "./write.ts";
@@ -31,54 +33,47 @@ export async function handleRequest(backend: Backend, request: ServerRequest): P
     const user = userOf(backend, request);
     resource = path && backend.resources.find(path.group, path.version, path.resource);
     if (!path || !resource) return await answerOther(backend, request, path, user);
-    const target = { resource, path, verb: verbOf(request.method, resource, path) };
-    const faulted = await backend.requestFaults.before(target, request.replica);
-    if (faulted) throw faulted;
-    backend.access.check({ ...path, user, verb: target.verb });
+    const known = resourceRequest(request, resource, path);
+    await backend.requestFaults.before(known);
+    backend.access.check({ ...path, user, verb: known.verb });
     const response =
-      answerPodLog(backend, target) ??
-      answerSubresource(backend, request, target) ??
-      (await answer(backend, request, target));
-    backend.requestFaults.after(target, request.replica);
+      answerPodLog(backend, known) ?? answerSubresource(backend, known) ?? (await answer(backend, known));
+    backend.requestFaults.after(known);
     return response;
   } catch (error) {
-    if (error instanceof StatusError) return errorResponse(backend, error, request, resource);
+    if (error instanceof StatusError) return errorResponse(error, errorCodec(backend, request, resource));
     throw error;
   }
 }
 
-function answer(backend: Backend, request: ServerRequest, target: Target): Promise<ServerResponse> | ServerResponse {
-  switch (target.verb) {
+function answer(backend: Backend, request: ResourceRequest): Promise<ServerResponse> | ServerResponse {
+  const query = request.method === "GET" ? request.path.query : undefined;
+  const codec = negotiate(request.headers["accept"], request.resource, backend.clock, query);
+  switch (request.verb) {
     case "list":
     case "watch":
-      return readCollection(backend, request, target);
+      return readCollection(backend, request, codec);
     case "get":
-      return readOne(backend, request, target);
+      return readOne(backend, request, codec);
     case "delete":
-      return deleteOne(backend, request, target);
+      return deleteOne(backend, request, codec);
     case "deletecollection":
-      return deleteCollection(backend, request, target);
+      return deleteCollection(backend, request, codec);
     default:
-      return writeOne(backend, request, target);
+      return writeOne(backend, request, codec);
   }
 }
 
-async function readCollection(
-  backend: Backend,
-  request: ServerRequest,
-  { resource, path, verb }: Target,
-): Promise<ServerResponse> {
-  const { namespace, query } = path;
-  const codec = negotiate(request.headers["accept"], resource, backend.clock, query);
-  const options = readOptions(query, verb === "watch");
-  const selection = selectionOf(resource, namespace, query);
+async function readCollection(backend: Backend, request: ResourceRequest, codec: Codec): Promise<ServerResponse> {
+  const { resource, path, verb } = request;
+  const options = readOptions(path.query, verb === "watch");
+  const selection = selectionOf(resource, path.namespace, path.query);
   if (verb === "watch") {
-    const stream = await watch(backend, request.replica, { resource, selection, options, codec });
-    return { status: 200, headers: { "content-type": codec.streamContentType }, body: stream.body };
+    const stream = await watch(backend, { ...request, selection, options }, codec);
+    return respond(200, codec.streamContentType, stream.body);
   }
-  const { meta, items } = await list(backend.store, request.replica, { resource, namespace, selection, options });
-  const body = streamPieces(codec.list(resource, meta, items), () => backend.noteActivity());
-  return { status: 200, headers: { "content-type": codec.contentType }, body };
+  const { meta, items } = await list(backend.store, { ...request, selection, options });
+  return respond(200, codec.contentType, streamPieces(codec.list(resource, meta, items), backend.noteActivity));
 }
 
 /** Answers requests for reviews, discovery, health and version, and 404 for all others. */
@@ -127,13 +122,7 @@ function userOf({ users }: Backend, request: ServerRequest): string {
   throw new StatusError(401, "Unauthorized", "Unauthorized");
 }
 
-function errorResponse(
-  backend: Backend,
-  error: StatusError,
-  request: ServerRequest,
-  resource: ServedResource | undefined,
-): ServerResponse {
-  const codec = resource ? errorCodec(backend, request, resource) : jsonCodec;
+function errorResponse(error: StatusError, codec: Codec): ServerResponse {
   const headers: Record<string, string> = { "content-type": codec.contentType };
   const retryAfter = error.status.details?.retryAfterSeconds;
   if (retryAfter !== undefined) headers["retry-after"] = String(retryAfter);
@@ -141,9 +130,9 @@ function errorResponse(
 }
 
 /** Errors use the media type that the client accepts, or else JSON. */
-function errorCodec(backend: Backend, request: ServerRequest, resource: ServedResource): typeof jsonCodec {
+function errorCodec(backend: Backend, request: ServerRequest, resource: ServedResource | undefined): Codec {
   try {
-    return negotiate(request.headers["accept"], resource, backend.clock);
+    return resource ? negotiate(request.headers["accept"], resource, backend.clock) : jsonCodec;
   } catch (error) {
     if (error instanceof StatusError) return jsonCodec;
     throw error;
@@ -151,9 +140,9 @@ function errorCodec(backend: Backend, request: ServerRequest, resource: ServedRe
 }
 
 function json(status: number, value: unknown): ServerResponse {
-  return { status, headers: { "content-type": "application/json" }, body: Buffer.from(JSON.stringify(value)) };
+  return respond(status, "application/json", Buffer.from(JSON.stringify(value)));
 }
 
 function text(status: number, value: string): ServerResponse {
-  return { status, headers: { "content-type": "text/plain; charset=utf-8" }, body: Buffer.from(value) };
+  return respond(status, "text/plain; charset=utf-8", Buffer.from(value));
 }

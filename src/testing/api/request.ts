@@ -1,3 +1,5 @@
+import type { ApiPath } from "../../race/trial/index.ts";
+import type { ObjectRef } from "../../runtime/kube/index.ts";
 import { methodNotAllowed, noSuchResource } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
 import type { Replica } from "../watching/replica.ts";
@@ -21,24 +23,19 @@ export interface ServerResponse {
   readonly body: Uint8Array | AsyncIterable<Uint8Array>;
 }
 
+export function respond(status: number, contentType: string, body: ServerResponse["body"]): ServerResponse {
+  return { status, headers: { "content-type": contentType }, body };
+}
+
 export type Verb = "get" | "list" | "watch" | "create" | "update" | "patch" | "delete" | "deletecollection";
 
 /** A request for a known resource type. */
-export interface Target {
+export interface ResourceRequest extends Omit<ServerRequest, "path"> {
   readonly resource: ServedResource;
   readonly path: ApiPath;
   readonly verb: Verb;
-}
-
-/** The parts of a request URL. The resource type may not exist. */
-export interface ApiPath {
-  readonly group: string;
-  readonly version: string;
-  readonly namespace: string | undefined;
-  readonly resource: string;
-  readonly name: string | undefined;
-  readonly subresource: string | undefined;
-  readonly query: URLSearchParams;
+  /** The name is empty in a request for a collection. */
+  readonly ref: ObjectRef;
 }
 
 /** Parses `/api/v1/...` and `/apis/GROUP/VERSION/...`. Returns undefined for paths that do not name a resource. */
@@ -62,7 +59,6 @@ function isNamespaceSubresource(rest: readonly string[]): boolean {
 }
 
 function decode(step: string): string {
-  if (!step.includes("%")) return step;
   try {
     return decodeURIComponent(step);
   } catch {
@@ -70,12 +66,13 @@ function decode(step: string): string {
   }
 }
 
-/** Returns the verb of a request. Throws 404 for a path and 405 for a method that the resource type does not support. */
-export function verbOf(method: string, resource: ServedResource, path: ApiPath): Verb {
+/** Throws 404 for a path and 405 for a method that the resource type does not support. */
+export function resourceRequest(request: ServerRequest, resource: ServedResource, path: ApiPath): ResourceRequest {
   if (!isServed(resource, path)) throw noSuchResource();
-  const verb = requestedVerb(method, path);
+  const verb = requestedVerb(request.method, path);
   if (!verb || !isAllowed(verb, resource, path)) throw methodNotAllowed();
-  return verb;
+  const { namespace, name = "" } = path;
+  return { ...request, resource, path, verb, ref: namespace === undefined ? { name } : { namespace, name } };
 }
 
 /** Returns the verb that authorization checks, also for unknown resource types. Undefined if no resource supports the method. */

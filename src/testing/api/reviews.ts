@@ -1,9 +1,10 @@
+import type { ApiPath } from "../../race/trial/index.ts";
 import { methodNotAllowed } from "../errors.ts";
 import { reviewShapes } from "../wire/shapes.ts";
 import { readBody } from "./body.ts";
 import type { Backend } from "./backend.ts";
 import { VERBS } from "./discovery.ts";
-import type { ApiPath, ServerRequest } from "./request.ts";
+import type { ServerRequest } from "./request.ts";
 
 interface ReviewSpec {
   token?: string;

@@ -1,21 +1,20 @@
-import { keyOf } from "../../runtime/kube/index.ts";
-import { conflict, invalid, methodNotAllowed, notFound } from "../errors.ts";
+import { conflict, invalid, methodNotAllowed } from "../errors.ts";
 import { fieldsOf, itemsOf, numberOf, textOf } from "../resources/fields.ts";
 import type { WriteOptions } from "../storage/object-writer.ts";
 import { type ServedResource, servedResource, type StoredObject } from "../storage/served-resource.ts";
 import { randomUid, timestamp } from "../storage/values.ts";
 import { jsonCodec } from "../wire/json-codec.ts";
-import { APPLY, applyTo, readApplied } from "./apply.ts";
-import { mediaTypeOf, readObject } from "./body.ts";
+import { applyTo, isApply, readApplied } from "./apply.ts";
+import { readObject } from "./body.ts";
 import type { Backend } from "./backend.ts";
-import type { ServerRequest, ServerResponse, Target, Verb } from "./request.ts";
-import { applyOptionsOf, checkIdentity, optionsOf, patching, refOf, replacement } from "./write.ts";
+import { type ResourceRequest, respond, type ServerResponse, type Verb } from "./request.ts";
+import { applyOptionsOf, changeOf, checkIdentity, isDryRun, optionsOf } from "./write.ts";
 
 interface Subresource {
   readonly type: ServedResource;
   readonly verbs: readonly Verb[];
   /** Returns the body of the response. */
-  answer(backend: Backend, request: ServerRequest, target: Target, parent: StoredObject): Uint8Array;
+  answer(backend: Backend, request: ResourceRequest, parent: StoredObject): Uint8Array;
 }
 
 const SCALE = servedResource({ group: "autoscaling", kind: "Scale", resource: "scale" });
@@ -29,27 +28,19 @@ export const SUBRESOURCES: Readonly<Record<NonNullable<ServedResource["subresour
 };
 
 /** Returns undefined if the request is for the object itself or for its status. */
-export function answerSubresource(
-  backend: Backend,
-  request: ServerRequest,
-  target: Target,
-): ServerResponse | undefined {
-  const { resource, path, verb } = target;
+export function answerSubresource(backend: Backend, request: ResourceRequest): ServerResponse | undefined {
+  const { resource, path, verb, ref } = request;
   if (!resource.subresource || path.subresource !== resource.subresource) return undefined;
   const subresource = SUBRESOURCES[resource.subresource];
   if (!subresource.verbs.includes(verb)) throw methodNotAllowed();
-  const ref = refOf(path);
-  const parent = backend.store.table(resource).get(keyOf(ref));
-  if (!parent) throw notFound(resource, ref.name);
-  const body = subresource.answer(backend, request, target, parent);
-  return { status: verb === "create" ? 201 : 200, headers: { "content-type": jsonCodec.contentType }, body };
+  const body = subresource.answer(backend, request, backend.store.require(resource, ref));
+  return respond(verb === "create" ? 201 : 200, jsonCodec.contentType, body);
 }
 
-function scale({ writer }: Backend, request: ServerRequest, target: Target, parent: StoredObject): Uint8Array {
-  const { resource, path, verb } = target;
+function scale({ writer }: Backend, request: ResourceRequest, parent: StoredObject): Uint8Array {
+  const { resource, ref, verb } = request;
   if (verb === "get") return jsonCodec.object(SCALE, scaleOf(parent));
-  const ref = refOf(path);
-  const { wanted, options } = readScale(request, target, parent);
+  const { wanted, options } = readScale(request, parent);
   const replicas = numberOf(fieldsOf(wanted["spec"])["replicas"], 0);
   if (replicas < 0) {
     const message = `Invalid value: ${replicas}: must be greater than or equal to 0`;
@@ -62,19 +53,14 @@ function scale({ writer }: Backend, request: ServerRequest, target: Target, pare
 }
 
 /** `wanted` has the new replicas, and the resourceVersion that the write requires. */
-function readScale(
-  request: ServerRequest,
-  target: Target,
-  parent: StoredObject,
-): { wanted: StoredObject; options: WriteOptions } {
-  const { resource, path, verb } = target;
-  const ref = refOf(path);
-  if (verb === "update" || mediaTypeOf(request) !== APPLY) {
-    const wanted = (verb === "update" ? replacement : patching)(request, SCALE, ref)(scaleOf(parent));
+function readScale(request: ResourceRequest, parent: StoredObject): { wanted: StoredObject; options: WriteOptions } {
+  const { resource, ref } = request;
+  if (!isApply(request)) {
+    const wanted = changeOf(request, SCALE)(scaleOf(parent));
     // A Scale omits zero replicas, so kube-apiserver sees a removed field, which has no manager.
-    return { wanted, options: { ...optionsOf(request, path), isUnowned: !fieldsOf(wanted["spec"])["replicas"] } };
+    return { wanted, options: { ...optionsOf(request), isUnowned: !fieldsOf(wanted["spec"])["replicas"] } };
   }
-  const { metadata, spec } = readApplied(request, target, SCALE);
+  const { metadata, spec } = readApplied(request, SCALE);
   const { name, namespace, uid, resourceVersion } = metadata;
   checkIdentity(ref, name, namespace);
   if (uid && uid !== parent.metadata.uid) {
@@ -84,7 +70,7 @@ function readScale(
   // The replicas have the same path in the scaled object, which stores their managers.
   const { replicas } = fieldsOf(spec);
   const applied = { metadata: { name, uid, resourceVersion }, ...(replicas !== undefined && { spec: { replicas } }) };
-  const options = applyOptionsOf(request, target, applied);
+  const options = applyOptionsOf(request, applied);
   return { wanted: applyTo(resource, parent, applied, options), options };
 }
 
@@ -109,15 +95,14 @@ function selectorText(selector: unknown): string {
 }
 
 /** There are no PodDisruptionBudgets, so an eviction is a delete. */
-function evict({ deleter }: Backend, request: ServerRequest, { resource, path }: Target): Uint8Array {
+function evict({ deleter }: Backend, request: ResourceRequest): Uint8Array {
   const { dryRun, ...options } = fieldsOf(readObject(request, EVICTION)["deleteOptions"]);
-  const isDryRun = optionsOf(request, path).dryRun === true || (Array.isArray(dryRun) && dryRun.includes("All"));
-  deleter.delete(resource, refOf(path), { ...options, dryRun: isDryRun });
+  deleter.delete(request.resource, request.ref, { ...options, dryRun: isDryRun(request, dryRun) });
   return jsonCodec.status({ metadata: {}, status: "Success", code: 201 });
 }
 
 /** The token is random text, which this server does not accept as a credential. */
-function issueToken({ clock, random }: Backend, request: ServerRequest, { path }: Target): Uint8Array {
+function issueToken({ clock, random }: Backend, request: ResourceRequest): Uint8Array {
   const spec = fieldsOf(readObject(request, TOKEN)["spec"]);
   const expirationSeconds = numberOf(spec["expirationSeconds"], 3_600);
   const status = {
@@ -126,6 +111,6 @@ function issueToken({ clock, random }: Backend, request: ServerRequest, { path }
   };
   const { kind, apiVersion } = TOKEN;
   return Buffer.from(
-    JSON.stringify({ kind, apiVersion, metadata: refOf(path), spec: { ...spec, expirationSeconds }, status }),
+    JSON.stringify({ kind, apiVersion, metadata: request.ref, spec: { ...spec, expirationSeconds }, status }),
   );
 }

@@ -9,27 +9,25 @@ import {
   notFound,
   StatusError,
 } from "../errors.ts";
+import { fieldsOf } from "../resources/fields.ts";
 import { changedFields, type FieldTree } from "../storage/managed-fields.ts";
 import type { DeleteOptions } from "../storage/object-deleter.ts";
 import type { WriteOptions } from "../storage/object-writer.ts";
 import { NAMESPACES, type ServedResource, type StoredObject } from "../storage/served-resource.ts";
-import { copyJson } from "../storage/values.ts";
-import { negotiate } from "../wire/negotiate.ts";
+import { copyJson, type Fields } from "../storage/values.ts";
+import type { Codec } from "../wire/codec.ts";
 import { deleteOptionsShape } from "../wire/shapes.ts";
-import { APPLY, applyTo, readApplied } from "./apply.ts";
-import { checkMetadata, mediaTypeOf, readBody, readObject } from "./body.ts";
+import { applyTo, isApply, readApplied } from "./apply.ts";
+import { checkMetadata, mediaTypeOf, readBody, readObject, withoutNulls } from "./body.ts";
 import { applyPatchBody } from "./patch.ts";
 import { selectionOf } from "./read-options.ts";
 import type { Backend } from "./backend.ts";
-import { type ApiPath, streamPieces, type ServerRequest, type ServerResponse, type Target } from "./request.ts";
+import { type ResourceRequest, respond, type ServerResponse, streamPieces } from "./request.ts";
 
 /** Handles POST, PUT and PATCH of one object. */
-export function writeOne(backend: Backend, request: ServerRequest, target: Target): ServerResponse {
-  const { resource } = target;
-  const codec = negotiate(request.headers["accept"], resource, backend.clock);
-  const { status, object } = write(backend, request, target);
-  const headers = { "content-type": codec.contentType };
-  return { status, headers, body: codec.object(resource, object) };
+export function writeOne(backend: Backend, request: ResourceRequest, codec: Codec): ServerResponse {
+  const { status, object } = write(backend, request);
+  return respond(status, codec.contentType, codec.object(request.resource, object));
 }
 
 interface Written {
@@ -37,19 +35,20 @@ interface Written {
   readonly object: StoredObject;
 }
 
-function write(backend: Backend, request: ServerRequest, target: Target): Written {
-  if (target.verb === "create") return { status: 201, object: create(backend, request, target) };
-  if (target.verb === "patch" && mediaTypeOf(request) === APPLY) return apply(backend, request, target);
-  return { status: 200, object: change(backend, request, target) };
+function write(backend: Backend, request: ResourceRequest): Written {
+  const { resource, ref, verb } = request;
+  if (isApply(request)) return apply(backend, request);
+  const options = optionsOf(request);
+  if (verb === "create") return create(backend, request, readObject(request, resource), options);
+  return { status: 200, object: backend.writer.update(resource, ref, changeOf(request, resource), options) };
 }
 
-function apply(backend: Backend, request: ServerRequest, target: Target): Written {
-  const { resource, path } = target;
-  const ref = refOf(path);
-  const wanted = readApplied(request, target);
+function apply(backend: Backend, request: ResourceRequest): Written {
+  const { resource, path, ref } = request;
+  const wanted = readApplied(request, resource);
   const { name, namespace, uid } = wanted.metadata;
   checkIdentity(ref, name, namespace);
-  const options = applyOptionsOf(request, target, wanted);
+  const options = applyOptionsOf(request, wanted);
   const current = backend.store.table(resource).get(keyOf(ref));
   if (current) {
     const next = applyTo(resource, current, wanted, options);
@@ -58,25 +57,23 @@ function apply(backend: Backend, request: ServerRequest, target: Target): Writte
   }
   if (path.subresource) throw notFound(resource, name);
   if (uid) throw conflict(resource, name, `uid mismatch: no object with UID ${uid} exists`);
-  if (path.namespace !== undefined) requireNamespace(backend, resource, path.namespace, wanted);
-  return { status: 201, object: backend.writer.create(resource, path.namespace, wanted, options) };
+  return create(backend, request, wanted, options);
 }
 
-function create(backend: Backend, request: ServerRequest, { resource, path }: Target): StoredObject {
-  const draft = readObject(request, resource);
+function create(backend: Backend, { resource, path }: ResourceRequest, draft: Fields, options: WriteOptions): Written {
   if (path.namespace !== undefined) requireNamespace(backend, resource, path.namespace, draft);
-  return backend.writer.create(resource, path.namespace, draft, optionsOf(request, path));
-}
-
-function change({ writer }: Backend, request: ServerRequest, { resource, path, verb }: Target): StoredObject {
-  const ref = refOf(path);
-  const make = verb === "update" ? replacement(request, resource, ref) : patching(request, resource, ref);
-  return writer.update(resource, ref, make, optionsOf(request, path));
+  return { status: 201, object: backend.writer.create(resource, path.namespace, draft, options) };
 }
 
 type Change = (current: StoredObject) => StoredObject;
 
-export function replacement(request: ServerRequest, resource: ServedResource, ref: ObjectRef): Change {
+/** Reads the body of an update or a patch as a change to an object of the type `resource`. */
+export function changeOf(request: ResourceRequest, resource: ServedResource): Change {
+  return request.verb === "update" ? replacement(request, resource) : patching(request, resource);
+}
+
+function replacement(request: ResourceRequest, resource: ServedResource): Change {
+  const { ref } = request;
   const wanted = readObject(request, resource) as unknown as StoredObject;
   const { name, namespace, uid, resourceVersion } = wanted.metadata ?? {};
   if (!name) {
@@ -97,14 +94,14 @@ export function replacement(request: ServerRequest, resource: ServedResource, re
   };
 }
 
-export function patching(request: ServerRequest, resource: ServedResource, ref: ObjectRef): Change {
+function patching(request: ResourceRequest, resource: ServedResource): Change {
   const body = readBody(request, undefined, () => "invalid JSON patch");
   return (current) => {
     const target = copyJson(current) as unknown as Record<string, unknown>;
     const { apiVersion: _, kind: __, ...patched } = applyPatchBody(resource, mediaTypeOf(request), body, target);
     checkMetadata(patched);
     const next = { metadata: {}, ...patched } as unknown as StoredObject;
-    checkIdentity(ref, next.metadata.name, next.metadata.namespace);
+    checkIdentity(request.ref, next.metadata.name, next.metadata.namespace);
     checkUid(resource, next, current);
     return next;
   };
@@ -124,70 +121,49 @@ export function checkIdentity(ref: ObjectRef, name: string, namespace: string | 
 }
 
 /** Handles DELETE of one object. Returns the object if finalizers or a grace period keep it, otherwise a Status. */
-export function deleteOne(backend: Backend, request: ServerRequest, { resource, path }: Target): ServerResponse {
-  const codec = negotiate(request.headers["accept"], resource, backend.clock);
-  const options = readDeleteOptions(request, path);
-  const { object, gone } = backend.deleter.delete(resource, refOf(path), options);
-  const headers = { "content-type": codec.contentType };
-  if (!gone || resource.rules.returnsDeleted) {
-    return { status: 200, headers, body: codec.object(resource, object) };
-  }
+export function deleteOne({ deleter }: Backend, request: ResourceRequest, codec: Codec): ServerResponse {
+  const { resource, ref } = request;
+  const { object, gone } = deleter.delete(resource, ref, readDeleteOptions(request));
+  if (!gone || resource.rules.returnsDeleted) return respond(200, codec.contentType, codec.object(resource, object));
   const { name, uid } = object.metadata;
   const details = { ...detailsOf(resource, name), uid };
-  return { status: 200, headers, body: codec.status({ metadata: {}, status: "Success", details }) };
+  return respond(200, codec.contentType, codec.status({ metadata: {}, status: "Success", details }));
 }
 
 /** Deletes all objects that match the selectors and returns a list of them. */
-export function deleteCollection(backend: Backend, request: ServerRequest, { resource, path }: Target): ServerResponse {
-  const codec = negotiate(request.headers["accept"], resource, backend.clock);
-  const options = readDeleteOptions(request, path);
+export function deleteCollection(backend: Backend, request: ResourceRequest, codec: Codec): ServerResponse {
+  const { resource, path } = request;
+  const options = readDeleteOptions(request);
   const selection = selectionOf(resource, path.namespace, path.query);
   const { store, deleter } = backend;
   const resourceVersion = store.scale.text(store.revision);
-  const items = store
-    .table(resource)
-    .sorted()
-    .filter((object) => selection.matches(object));
+  const items = store.read(resource, store.revision).filter((object) => selection.matches(object));
   for (const { metadata } of items) deleter.delete(resource, metadata, options);
-  return {
-    status: 200,
-    headers: { "content-type": codec.contentType },
-    body: streamPieces(codec.list(resource, { resourceVersion }, items), () => backend.noteActivity()),
-  };
+  const body = streamPieces(codec.list(resource, { resourceVersion }, items), backend.noteActivity);
+  return respond(200, codec.contentType, body);
 }
 
-export function refOf({ namespace, name = "" }: ApiPath): ObjectRef {
-  return namespace === undefined ? { name } : { namespace, name };
-}
-
-export function optionsOf(request: ServerRequest, { query, subresource }: ApiPath): WriteOptions {
+export function optionsOf(request: ResourceRequest): WriteOptions {
+  const { query, subresource } = request.path;
   const agent = (request.headers["user-agent"] ?? "unknown").split("/", 1)[0] || "unknown";
   return {
-    dryRun: isDryRun(query),
+    dryRun: isDryRun(request),
     fieldManager: query.get("fieldManager") ?? agent,
     subresource: subresource === "status" || subresource === "scale" ? subresource : undefined,
   };
 }
 
 export function applyOptionsOf(
-  request: ServerRequest,
-  { resource, path }: Target,
+  request: ResourceRequest,
   wanted: StoredObject,
 ): WriteOptions & { applied: FieldTree; force: boolean } {
-  const force = path.query.get("force") === "true";
-  return { ...optionsOf(request, path), applied: changedFields(resource, wanted), force };
+  const force = request.path.query.get("force") === "true";
+  return { ...optionsOf(request), applied: changedFields(request.resource, wanted), force };
 }
 
 /** Throws 404 if the namespace does not exist and 403 if it is terminating. */
-function requireNamespace(
-  { store, resources }: Backend,
-  resource: ServedResource,
-  name: string,
-  draft: Record<string, unknown>,
-): void {
-  const namespaces = resources.require(NAMESPACES);
-  const namespace = store.table(namespaces).get(name);
-  if (!namespace) throw notFound(namespaces, name);
+function requireNamespace({ store, resources }: Backend, resource: ServedResource, name: string, draft: Fields): void {
+  const namespace = store.require(resources.require(NAMESPACES), { name });
   if (!namespace.metadata.deletionTimestamp) return;
   const own = (draft["metadata"] as { name?: string } | undefined)?.name ?? "";
   const why = `unable to create new content in namespace ${name} because it is being terminated`;
@@ -202,24 +178,23 @@ function requireNamespace(
 const POLICIES = new Set(["Background", "Foreground", "Orphan"]);
 
 /** Reads DeleteOptions from the body or the query. Throws 400 or 422 if they are invalid. */
-function readDeleteOptions(request: ServerRequest, { query }: ApiPath): DeleteOptions {
-  const body = withoutNulls(readBody(request, deleteOptionsShape, (problem) => `invalid DeleteOptions: ${problem}`));
+function readDeleteOptions(request: ResourceRequest): DeleteOptions {
+  const { query } = request.path;
+  const sent = readBody(request, deleteOptionsShape, (problem) => `invalid DeleteOptions: ${problem}`);
+  const body = withoutNulls(fieldsOf(sent));
   const { dryRun, gracePeriodSeconds = query.get("gracePeriodSeconds") ?? undefined, preconditions } = body;
   const propagationPolicy = policyOf(body, query);
   return {
     ...(propagationPolicy !== undefined && { propagationPolicy }),
     ...(gracePeriodSeconds !== undefined && { gracePeriodSeconds: Number(gracePeriodSeconds) }),
     ...(preconditions !== undefined && { preconditions: preconditions as object }),
-    dryRun: isDryRun(query) || (Array.isArray(dryRun) && dryRun.includes("All")),
+    dryRun: isDryRun(request, dryRun),
   };
 }
 
-function withoutNulls(body: unknown): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(body ?? {}).filter(([, value]) => value !== null));
-}
-
-function isDryRun(query: URLSearchParams): boolean {
-  return query.get("dryRun") === "All";
+/** `inBody` is the field dryRun of DeleteOptions. */
+export function isDryRun({ path }: ResourceRequest, inBody?: unknown): boolean {
+  return path.query.get("dryRun") === "All" || (Array.isArray(inBody) && inBody.includes("All"));
 }
 
 /** `orphanDependents` is the deprecated form of propagationPolicy. */

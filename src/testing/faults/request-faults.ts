@@ -1,5 +1,5 @@
 import { type Clock, sleep } from "../../runtime/base/index.ts";
-import type { Target, Verb } from "../api/request.ts";
+import type { ResourceRequest, Verb } from "../api/request.ts";
 import { connectionReset, type StatusError } from "../errors.ts";
 import type { Replica } from "../watching/replica.ts";
 
@@ -33,12 +33,12 @@ interface Armed {
 /** Delays or fails requests, before or after they are executed. */
 export class RequestFaults {
   readonly #clock: Clock;
-  readonly #indexOf: (replica: Replica) => number;
+  readonly #replicas: readonly Replica[];
   readonly #armed: Set<Armed> = new Set();
 
-  constructor(clock: Clock, indexOf: (replica: Replica) => number) {
+  constructor(clock: Clock, replicas: readonly Replica[]) {
     this.#clock = clock;
-    this.#indexOf = indexOf;
+    this.#replicas = replicas;
   }
 
   arm(fault: Omit<Armed, "hits">): RequestFault {
@@ -52,29 +52,26 @@ export class RequestFaults {
     };
   }
 
-  /** Waits if the request must be slow. Returns an error if it must fail. */
-  async before(target: Target, replica: Replica): Promise<StatusError | undefined> {
-    if (this.#armed.size === 0) return undefined;
+  /** Waits if the request must be slow, and rejects if it must fail. */
+  async before(request: ResourceRequest): Promise<void> {
     let error: StatusError | undefined;
     let delayMs = 0;
-    for (const fault of this.#matching(target, replica, (candidate) => !candidate.losesAnswer)) {
+    for (const fault of this.#matching(request, (candidate) => !candidate.losesAnswer)) {
       error ??= fault.error;
       delayMs += fault.delayMs ?? 0;
     }
     if (delayMs > 0) await sleep(this.#clock, delayMs);
-    return error;
+    if (error) throw error;
   }
 
   /** Breaks the connection if the response must be lost. The request has been executed. */
-  after(target: Target, replica: Replica): void {
-    if (this.#armed.size === 0) return;
-    for (const _ of this.#matching(target, replica, (candidate) => candidate.losesAnswer === true))
-      throw connectionReset();
+  after(request: ResourceRequest): void {
+    for (const _ of this.#matching(request, (candidate) => candidate.losesAnswer === true)) throw connectionReset();
   }
 
-  *#matching(target: Target, replica: Replica, wanted: (fault: Armed) => boolean): Iterable<Armed> {
+  *#matching(request: ResourceRequest, wanted: (fault: Armed) => boolean): Iterable<Armed> {
     for (const fault of this.#armed) {
-      if (!wanted(fault) || !fits(fault.match, target, this.#indexOf(replica))) continue;
+      if (!wanted(fault) || !fits(fault.match, request, this.#replicas.indexOf(request.replica))) continue;
       fault.hits += 1;
       fault.left -= 1;
       if (fault.left <= 0) this.#armed.delete(fault);
@@ -83,7 +80,7 @@ export class RequestFaults {
   }
 }
 
-function fits(match: RequestMatch, { path, verb }: Target, replica: number): boolean {
+function fits(match: RequestMatch, { path, verb }: ResourceRequest, replica: number): boolean {
   const { verb: verbs, ...rest } = match;
   if (verbs !== undefined && !(Array.isArray(verbs) ? verbs.includes(verb) : verbs === verb)) return false;
   const actual: Record<string, unknown> = { ...path, replica };

@@ -212,7 +212,7 @@ export function cleanNamespaces(services: Storage): void {
       if (!emptyNamespace(services, name)) continue;
       const namespace = store.table(namespaces).get(name);
       terminating.delete(name);
-      if (namespace) store.remove(namespaces, name, namespace);
+      if (namespace) store.remove(namespaces, namespace);
     }
   });
   store.onChange(({ resource, type, object }) => {

@@ -1,6 +1,7 @@
+import { isDeepStrictEqual } from "node:util";
 import type { Clock } from "../../runtime/base/index.ts";
-import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
-import { notFound, preconditionFailed } from "../errors.ts";
+import type { ObjectRef } from "../../runtime/kube/index.ts";
+import { preconditionFailed } from "../errors.ts";
 import type { ServedResource, StoredMeta, StoredObject } from "./served-resource.ts";
 import type { Store } from "./store.ts";
 import { timestamp } from "./values.ts";
@@ -35,9 +36,7 @@ export class ObjectDeleter {
   }
 
   delete(resource: ServedResource, ref: ObjectRef, options: DeleteOptions): Deleted {
-    const key = keyOf(ref);
-    const current = this.#store.table(resource).get(key);
-    if (!current) throw notFound(resource, ref.name);
+    const current = this.#store.require(resource, ref);
     checkPreconditions(resource, current, options);
     const finalizers = finalizersFor(resource, current.metadata, options);
     const grace = resource.rules.graceSeconds?.(current, options.gracePeriodSeconds) ?? 0;
@@ -48,10 +47,10 @@ export class ObjectDeleter {
     if (resource.rules.terminating) delete metadata.deletionGracePeriodSeconds;
     const next: StoredObject = { ...(resource.rules.terminating?.(current) ?? current), metadata };
     if (!resource.rules.terminating && metadata.deletionGracePeriodSeconds === 0 && finalizers.length === 0) {
-      return { object: options.dryRun ? next : this.#store.remove(resource, key, next), gone: true };
+      return { object: options.dryRun ? next : this.#store.remove(resource, next), gone: true };
     }
-    if (options.dryRun || isUnchanged(metadata, current.metadata)) return { object: current, gone: false };
-    return { object: this.#store.put(resource, key, next), gone: false };
+    if (options.dryRun || isDeepStrictEqual(metadata, current.metadata)) return { object: current, gone: false };
+    return { object: this.#store.put(resource, next), gone: false };
   }
 
   /** A second delete can shorten the grace period but not extend it. */
@@ -65,14 +64,6 @@ export class ObjectDeleter {
     if (old.generation !== undefined && !old.deletionTimestamp) metadata.generation = old.generation + 1;
     return metadata;
   }
-}
-
-function isUnchanged(next: StoredMeta, old: StoredMeta): boolean {
-  return (
-    next.deletionTimestamp === old.deletionTimestamp &&
-    next.deletionGracePeriodSeconds === old.deletionGracePeriodSeconds &&
-    (next.finalizers ?? []).join() === (old.finalizers ?? []).join()
-  );
 }
 
 /** Orphan and Foreground are finalizers, which the garbage collector removes after it has handled the dependents. */

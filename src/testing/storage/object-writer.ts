@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Clock, Random } from "../../runtime/base/index.ts";
 import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
-import { alreadyExists, conflict, invalid, namespaceMismatch, notFound, StatusError } from "../errors.ts";
+import { alreadyExists, conflict, invalid, namespaceMismatch, StatusError } from "../errors.ts";
 import { changesOwnership, type ManagedWrite, recordManager } from "./managed-fields.ts";
 import type { FieldCause, ServedResource, StoredMeta, StoredObject } from "./served-resource.ts";
 import type { Store } from "./store.ts";
@@ -46,10 +46,9 @@ export class ObjectWriter {
     resource.rules.prepareCreate?.(object, metadata.uid);
     if (resource.status && !resource.custom) object["status"] ??= {};
     this.#validate(resource, object, undefined, options);
-    const key = keyOf(metadata);
-    if (this.#store.table(resource).get(key)) throw alreadyExists(resource, metadata.name);
+    if (this.#store.table(resource).get(keyOf(metadata))) throw alreadyExists(resource, metadata.name);
     recordManager(resource, object, undefined, this.#manager(options));
-    return options.dryRun ? object : this.#store.put(resource, key, object);
+    return options.dryRun ? object : this.#store.put(resource, object);
   }
 
   /** `change` returns the new object and must not modify the stored one. */
@@ -59,9 +58,7 @@ export class ObjectWriter {
     change: (current: StoredObject) => StoredObject,
     options: WriteOptions,
   ): StoredObject {
-    const key = keyOf(ref);
-    const current = this.#store.table(resource).get(key);
-    if (!current) throw notFound(resource, ref.name);
+    const current = this.#store.require(resource, ref);
     const wanted = change(current);
     const version = wanted.metadata.resourceVersion as string | undefined;
     if (version && version !== current.metadata.resourceVersion)
@@ -72,8 +69,8 @@ export class ObjectWriter {
     bumpGeneration(resource, next, current, options);
     recordManager(resource, next, current, this.#manager(options));
     if (options.dryRun) return next;
-    if (!isFinished(resource, next)) return this.#store.put(resource, key, next);
-    this.#store.remove(resource, key, next);
+    if (!isFinished(resource, next)) return this.#store.put(resource, next);
+    this.#store.remove(resource, next);
     return next;
   }
 

@@ -1,4 +1,6 @@
 import { type Clock, getOrCreate } from "../../runtime/base/index.ts";
+import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
+import { notFound } from "../errors.ts";
 import type { ServedResource, StoredObject } from "./served-resource.ts";
 
 export interface StoreOptions {
@@ -44,8 +46,16 @@ export class Store {
     return getOrCreate(this.#tables, resource.id, () => new ObjectTable());
   }
 
+  /** Throws 404 if the object does not exist. */
+  require(resource: ServedResource, ref: ObjectRef): StoredObject {
+    const object = this.table(resource).get(keyOf(ref));
+    if (!object) throw notFound(resource, ref.name);
+    return object;
+  }
+
   /** Stores `object` and sets its resourceVersion. */
-  put(resource: ServedResource, key: string, object: StoredObject): StoredObject {
+  put(resource: ServedResource, object: StoredObject): StoredObject {
+    const key = keyOf(object.metadata);
     const previous = this.table(resource).get(key);
     object.metadata.resourceVersion = this.scale.text(this.revision + 1);
     this.#commit({ type: previous ? "MODIFIED" : "ADDED", resource, key, object, previous });
@@ -53,7 +63,8 @@ export class Store {
   }
 
   /** Removes the object. Returns its last state, with the resourceVersion of the delete. */
-  remove(resource: ServedResource, key: string, last: StoredObject): StoredObject {
+  remove(resource: ServedResource, last: StoredObject): StoredObject {
+    const key = keyOf(last.metadata);
     const metadata = { ...last.metadata, resourceVersion: this.scale.text(this.revision + 1) };
     const object = { ...last, metadata };
     this.#commit({ type: "DELETED", resource, key, object, previous: this.table(resource).get(key) });
