@@ -1,4 +1,5 @@
-import type { FieldCause, ServedResource } from "./storage/served-resource.ts";
+import type { FieldCause } from "./causes.ts";
+import type { ServedResource } from "./storage/served-resource.ts";
 
 /** The Status object of API responses (https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/status/). */
 export interface ApiStatus {

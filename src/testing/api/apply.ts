@@ -1,4 +1,5 @@
 import { isRecord, pluralize } from "../../runtime/base/index.ts";
+import { required } from "../causes.ts";
 import { badRequest, invalidOptions, StatusError, unsupportedMediaType } from "../errors.ts";
 import { fromParts, partsOf, pathOfPart, TYPES_WITH_SCHEMA } from "../storage/field-schema.ts";
 import {
@@ -32,8 +33,7 @@ export function readApplied(request: ResourceRequest, type: ServedResource): Sto
     );
   }
   if (!path.query.get("fieldManager")) {
-    const message = "Required value: is required for apply patch";
-    throw invalidOptions("PatchOptions", [{ reason: "FieldValueRequired", message, field: "fieldManager" }]);
+    throw invalidOptions("PatchOptions", [required("fieldManager", "is required for apply patch")]);
   }
   const body = readBody(request, undefined, (problem) => `the embedded API server applies only JSON: ${problem}`);
   if (!isRecord(body) || !body["apiVersion"] || !body["kind"])

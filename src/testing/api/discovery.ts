@@ -1,4 +1,4 @@
-import type { Field, Shape } from "../../runtime/kube/index.ts";
+import { apiVersionOf, type Field, type Shape } from "../../runtime/kube/index.ts";
 import type { ServedResource, ResourceRegistry } from "../storage/served-resource.ts";
 import { metadataOnlyShape } from "../wire/shapes.ts";
 import { SUBRESOURCES } from "./subresources.ts";
@@ -93,7 +93,7 @@ function aggregated(entries: readonly Entry[], group: string, version: string): 
 }
 
 /** A resource or subresource in an APIResourceList. */
-interface Entry {
+export interface Entry {
   readonly name: string;
   readonly singularName: string;
   readonly namespaced: boolean;
@@ -127,46 +127,34 @@ function groups(resources: ResourceRegistry): ApiGroup[] {
 }
 
 function entriesIn(resources: ResourceRegistry, group: string, version: string): readonly Entry[] {
-  const entries = reviewsOf(group, version);
-  for (const resource of resources.all()) {
-    if (resource.group === group && resource.version === version)
-      entries.push(...entriesOf(resource), ...subresourceEntries(resource), ...logEntries(resource));
-  }
-  return entries;
+  const served = [...resources.all()].filter((resource) => resource.group === group && resource.version === version);
+  return [...reviewsOf(group, version), ...served.flatMap(entriesOf)];
 }
 
 function resourceList(resources: ResourceRegistry, group: string, version: string): object | undefined {
   const entries = entriesIn(resources, group, version);
   if (entries.length === 0) return undefined;
-  const groupVersion = group === "" ? version : `${group}/${version}`;
+  const groupVersion = apiVersionOf({ group, version });
   return { kind: "APIResourceList", apiVersion: "v1", groupVersion, resources: entries };
 }
 
-function entriesOf({ plural, singular, namespaced, kind, shortNames, status }: ServedResource): Entry[] {
-  const entry = {
-    name: plural,
-    singularName: singular,
-    namespaced,
-    kind,
-    verbs: VERBS,
-    ...(shortNames.length > 0 && { shortNames }),
+/** Returns the entry of a resource type, and those of its subresources. */
+function entriesOf({ plural, namespaced, kind, shortNames, status, subresource, id }: ServedResource): Entry[] {
+  const names = { name: plural, singularName: kind.toLowerCase() };
+  const entries: Entry[] = [{ ...names, namespaced, kind, verbs: VERBS, ...(shortNames.length > 0 && { shortNames }) }];
+  const add = (name: string, type: Pick<Entry, "group" | "version" | "kind">, verbs: readonly string[]): void => {
+    entries.push({ name: `${plural}/${name}`, singularName: "", namespaced, ...type, verbs });
   };
-  if (!status) return [entry];
-  return [entry, { name: `${plural}/status`, singularName: "", namespaced, kind, verbs: ["get", "patch", "update"] }];
+  if (status) add("status", { kind }, ["get", "patch", "update"]);
+  if (subresource) {
+    const { type, verbs } = SUBRESOURCES[subresource];
+    add(subresource, { group: type.group, version: type.version, kind: type.kind }, verbs);
+  }
+  if (id === "pods") add("log", { kind }, ["get"]);
+  return entries;
 }
 
-function subresourceEntries({ plural, namespaced, subresource }: ServedResource): Entry[] {
-  if (!subresource) return [];
-  const { type, verbs } = SUBRESOURCES[subresource];
-  const { group, version, kind } = type;
-  return [{ name: `${plural}/${subresource}`, singularName: "", namespaced, group, version, kind, verbs }];
-}
-
-function logEntries({ id, namespaced, kind }: ServedResource): Entry[] {
-  return id === "pods" ? [{ name: "pods/log", singularName: "", namespaced, kind, verbs: ["get"] }] : [];
-}
-
-function reviewsOf(group: string, version: string): Entry[] {
+export function reviewsOf(group: string, version: string): Entry[] {
   const kinds = version === "v1" ? (REVIEWS[group] ?? []) : [];
   return kinds.map((kind) => {
     const singularName = kind.toLowerCase();
@@ -186,7 +174,6 @@ function openApi(resources: ResourceRegistry, path: string): object | undefined 
       .map((entry) => [entry, { serverRelativeURL: `${ROOT}/${entry}` }]);
     return { paths: Object.fromEntries(entries) as object };
   }
-  if (!path.startsWith(`${ROOT}/`)) return undefined;
   const wanted = [...resources.all()].filter((resource) => `${ROOT}/${groupPath(resource)}` === path);
   if (wanted.length === 0) return undefined;
   const paths = Object.fromEntries(wanted.map((resource) => [objectPath(resource), operations(resource)])) as object;

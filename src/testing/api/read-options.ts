@@ -1,7 +1,8 @@
 import { StalewatchError } from "../../runtime/base/index.ts";
 import { type FieldRequirement, parseFieldSelector, parseLabelSelector } from "../../runtime/kube/index.ts";
+import { type FieldCause, forbidden, unsupported } from "../causes.ts";
 import { badRequest, invalidOptions, StatusError } from "../errors.ts";
-import type { FieldCause, ServedResource, StoredObject } from "../storage/served-resource.ts";
+import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
 
 /** Options of a list or watch request. */
 export interface ReadOptions {
@@ -38,16 +39,16 @@ export function readOptions(query: URLSearchParams, watch: boolean): ReadOptions
 
 function listCauses({ resourceVersion, match, sendInitialEvents, continue: token }: ReadOptions): FieldCause[] {
   if (sendInitialEvents !== undefined) {
-    return [forbidden("sendInitialEvents is forbidden for list", "sendInitialEvents")];
+    return [forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list")];
   }
   if (match === "") return [];
   const causes: FieldCause[] = [];
   const field = "resourceVersionMatch";
-  if (resourceVersion === "") causes.push(forbidden(`${field} is forbidden unless resourceVersion is provided`, field));
-  if (token !== "") causes.push(forbidden(`${field} is forbidden when continue is provided`, field));
-  if (!MATCHES.has(match)) causes.push(unsupported(match, '"Exact", "NotOlderThan", ""'));
+  if (resourceVersion === "") causes.push(forbidden(field, `${field} is forbidden unless resourceVersion is provided`));
+  if (token !== "") causes.push(forbidden(field, `${field} is forbidden when continue is provided`));
+  if (!MATCHES.has(match)) causes.push(unsupported(field, match, '"Exact", "NotOlderThan", ""'));
   if (match === "Exact" && resourceVersion === "0") {
-    causes.push(forbidden(`${field} "exact" is forbidden for resourceVersion "0"`, field));
+    causes.push(forbidden(field, `${field} "exact" is forbidden for resourceVersion "0"`));
   }
   return causes;
 }
@@ -57,20 +58,11 @@ function watchCauses({ match, sendInitialEvents }: ReadOptions): FieldCause[] {
   if (sendInitialEvents === undefined) {
     return match === ""
       ? []
-      : [forbidden(`${field} is forbidden for watch unless sendInitialEvents is provided`, field)];
+      : [forbidden(field, `${field} is forbidden for watch unless sendInitialEvents is provided`)];
   }
   if (match === "NotOlderThan") return [];
-  const causes = [forbidden("sendInitialEvents requires setting resourceVersionMatch to NotOlderThan", field)];
-  return match === "" ? causes : [...causes, unsupported(match, '"NotOlderThan"')];
-}
-
-function forbidden(message: string, field: string): FieldCause {
-  return { reason: "FieldValueForbidden", message: `Forbidden: ${message}`, field };
-}
-
-function unsupported(value: string, supported: string): FieldCause {
-  const message = `Unsupported value: ${JSON.stringify(value)}: supported values: ${supported}`;
-  return { reason: "FieldValueNotSupported", message, field: "resourceVersionMatch" };
+  const causes = [forbidden(field, "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan")];
+  return match === "" ? causes : [...causes, unsupported(field, match, '"NotOlderThan"')];
 }
 
 function integer(query: URLSearchParams, name: string): number | undefined {

@@ -1,33 +1,24 @@
 import type { ApiPath } from "../../race/trial/index.ts";
 import { methodNotAllowed } from "../errors.ts";
 import { reviewShapes } from "../wire/shapes.ts";
+import type { AccessAttributes } from "./access.ts";
 import { readBody } from "./body.ts";
 import type { Backend } from "./backend.ts";
-import { VERBS } from "./discovery.ts";
+import { reviewsOf, VERBS } from "./discovery.ts";
 import type { ServerRequest } from "./request.ts";
 
 interface ReviewSpec {
   token?: string;
   user?: string;
   namespace?: string;
-  resourceAttributes?: { verb?: string; group?: string; resource?: string; subresource?: string } & {
-    namespace?: string;
-    name?: string;
-  };
+  resourceAttributes?: Partial<AccessAttributes>;
   nonResourceAttributes?: { verb?: string; path?: string };
 }
-
-const KINDS: Readonly<Record<string, string>> = {
-  "authentication.k8s.io/tokenreviews": "TokenReview",
-  "authorization.k8s.io/selfsubjectaccessreviews": "SelfSubjectAccessReview",
-  "authorization.k8s.io/selfsubjectrulesreviews": "SelfSubjectRulesReview",
-  "authorization.k8s.io/subjectaccessreviews": "SubjectAccessReview",
-};
 
 /** Answers a review of a token, of an access or of the rules of the user. Returns undefined for other paths. */
 export function review(backend: Backend, request: ServerRequest, path: ApiPath, user: string): object | undefined {
   const { group, resource } = path;
-  const kind = path.version === "v1" ? KINDS[`${group}/${resource}`] : undefined;
+  const kind = reviewsOf(group, path.version).find(({ name }) => name === resource)?.kind;
   if (!kind) return undefined;
   if (request.method !== "POST" || path.name !== undefined) throw methodNotAllowed();
   // By default, RBAC allows every user to review their own access.

@@ -1,3 +1,4 @@
+import { invalidValue } from "../causes.ts";
 import { conflict, invalid, methodNotAllowed } from "../errors.ts";
 import { fieldsOf, itemsOf, numberOf, textOf } from "../resources/fields.ts";
 import type { WriteOptions } from "../storage/object-writer.ts";
@@ -43,8 +44,7 @@ function scale({ writer }: Backend, request: ResourceRequest, parent: StoredObje
   const { wanted, options } = readScale(request, parent);
   const replicas = numberOf(fieldsOf(wanted["spec"])["replicas"], 0);
   if (replicas < 0) {
-    const message = `Invalid value: ${replicas}: must be greater than or equal to 0`;
-    throw invalid(SCALE, ref.name, [{ reason: "FieldValueInvalid", message, field: "spec.replicas" }]);
+    throw invalid(SCALE, ref.name, [invalidValue("spec.replicas", replicas, "must be greater than or equal to 0")]);
   }
   const metadata = { ...parent.metadata, resourceVersion: wanted.metadata.resourceVersion };
   const scaled = { ...parent, metadata, spec: { ...fieldsOf(parent["spec"]), replicas } };

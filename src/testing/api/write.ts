@@ -1,4 +1,5 @@
 import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
+import { invalidValue, unsupported } from "../causes.ts";
 import {
   badRequest,
   conflict,
@@ -87,8 +88,7 @@ function replacement(request: ResourceRequest, resource: ServedResource): Change
       throw conflict(resource, name, `StorageError: invalid object, Code: 4, AdditionalErrorMsg: ${why}`);
     }
     if (!resourceVersion && resource.rules.conditionalUpdate) {
-      const message = "Invalid value: 0: must be specified for an update";
-      throw invalid(resource, name, [{ reason: "FieldValueInvalid", message, field: "metadata.resourceVersion" }]);
+      throw invalid(resource, name, [invalidValue("metadata.resourceVersion", 0, "must be specified for an update")]);
     }
     return wanted;
   };
@@ -109,8 +109,7 @@ function patching(request: ResourceRequest, resource: ServedResource): Change {
 
 function checkUid(resource: ServedResource, { metadata }: StoredObject, current: StoredObject): void {
   if (metadata.uid === current.metadata.uid) return;
-  const message = `Invalid value: ${JSON.stringify(metadata.uid)}: field is immutable`;
-  throw invalid(resource, metadata.name, [{ reason: "FieldValueInvalid", message, field: "metadata.uid" }]);
+  throw invalid(resource, metadata.name, [invalidValue("metadata.uid", metadata.uid, "field is immutable")]);
 }
 
 export function checkIdentity(ref: ObjectRef, name: string, namespace: string | undefined): void {
@@ -205,7 +204,6 @@ function policyOf(body: Record<string, unknown>, query: URLSearchParams): Delete
     return orphanDependents ? "Orphan" : "Background";
   }
   if (typeof policy === "string" && POLICIES.has(policy)) return policy as "Background";
-  const supported = 'supported values: "Foreground", "Background", "Orphan", "nil"';
-  const message = `Unsupported value: ${JSON.stringify(policy)}: ${supported}`;
-  throw invalidOptions("DeleteOptions", [{ reason: "FieldValueNotSupported", message, field: "propagationPolicy" }]);
+  const supported = '"Foreground", "Background", "Orphan", "nil"';
+  throw invalidOptions("DeleteOptions", [unsupported("propagationPolicy", policy, supported)]);
 }

@@ -1,35 +1,22 @@
-import {
-  type ResourceRules,
-  type ServedResource,
-  servedResource,
-  type StoredObject,
-} from "../storage/served-resource.ts";
+import { recordOf } from "../../runtime/base/index.ts";
+import { type ResourceRules, type ServedResource, servedResource } from "../storage/served-resource.ts";
 import { objectShapes } from "../wire/shapes.ts";
 import { defaults, fieldsOf, itemsOf, mapAt, textAt } from "./fields.ts";
 import { cronJobRules, jobRules } from "./jobs.ts";
 import { podRules } from "./pods.ts";
 import { workloads } from "./workloads.ts";
 
-const involved = (field: string): ((event: StoredObject) => string) => textAt("involvedObject", field);
+const INVOLVED = ["kind", "namespace", "name", "uid", "apiVersion", "resourceVersion", "fieldPath"];
+const EVENT_FIELDS = [...INVOLVED.map((field) => `involvedObject.${field}`), "reason", "type", "reportingComponent"];
+const involvedKind = textAt("involvedObject.kind");
+const involvedName = textAt("involvedObject.name");
 
 const eventRules: ResourceRules = {
-  selectable: {
-    "involvedObject.kind": involved("kind"),
-    "involvedObject.namespace": involved("namespace"),
-    "involvedObject.name": involved("name"),
-    "involvedObject.uid": involved("uid"),
-    "involvedObject.apiVersion": involved("apiVersion"),
-    "involvedObject.resourceVersion": involved("resourceVersion"),
-    "involvedObject.fieldPath": involved("fieldPath"),
-    reason: textAt("reason"),
-    type: textAt("type"),
-    source: textAt("source", "component"),
-    reportingComponent: textAt("reportingComponent"),
-  },
+  selectable: { ...recordOf(EVENT_FIELDS, textAt), source: textAt("source.component") },
   columns: [
     { name: "Type", cell: textAt("type") },
     { name: "Reason", cell: textAt("reason") },
-    { name: "Object", cell: (event) => `${involved("kind")(event).toLowerCase()}/${involved("name")(event)}` },
+    { name: "Object", cell: (event) => `${involvedKind(event).toLowerCase()}/${involvedName(event)}` },
     { name: "Message", cell: textAt("message") },
   ],
 };
@@ -42,14 +29,14 @@ const namespaceRules: ResourceRules = {
     defaults(mapAt(namespace, "status"), { phase: "Active" });
   },
   terminating: (namespace) => ({ ...namespace, status: { ...fieldsOf(namespace["status"]), phase: "Terminating" } }),
-  selectable: { "status.phase": textAt("status", "phase"), name: textAt("metadata", "name") },
+  selectable: { "status.phase": textAt("status.phase"), name: textAt("metadata.name") },
   returnsDeleted: true,
-  columns: [{ name: "Status", cell: textAt("status", "phase") }],
+  columns: [{ name: "Status", cell: textAt("status.phase") }],
 };
 
 const nodeRules: ResourceRules = {
   prepareCreate: (node) => defaults(node, { spec: {} }),
-  selectable: { "spec.unschedulable": textAt("spec", "unschedulable") },
+  selectable: { "spec.unschedulable": textAt("spec.unschedulable") },
 };
 
 const secretRules: ResourceRules = {
@@ -80,7 +67,6 @@ export const builtInResources: readonly ServedResource[] = [
   servedResource({
     group: "batch",
     kind: "Job",
-    resource: "jobs",
     status: true,
     generation: true,
     shape: objectShapes.jobs,
@@ -89,7 +75,6 @@ export const builtInResources: readonly ServedResource[] = [
   servedResource({
     group: "batch",
     kind: "CronJob",
-    resource: "cronjobs",
     shortNames: ["cj"],
     status: true,
     generation: true,
@@ -98,7 +83,6 @@ export const builtInResources: readonly ServedResource[] = [
   }),
   servedResource({
     kind: "Pod",
-    resource: "pods",
     shortNames: ["po"],
     status: true,
     generation: true,
@@ -109,59 +93,25 @@ export const builtInResources: readonly ServedResource[] = [
   servedResource({
     group: "coordination.k8s.io",
     kind: "Lease",
-    resource: "leases",
     shape: objectShapes.leases,
     rules: { conditionalUpdate: true },
   }),
-  servedResource({
-    kind: "Event",
-    resource: "events",
-    shortNames: ["ev"],
-    cached: false,
-    shape: objectShapes.events,
-    rules: eventRules,
-  }),
-  servedResource({ kind: "ConfigMap", resource: "configmaps", shortNames: ["cm"], shape: objectShapes.configMaps }),
+  servedResource({ kind: "Event", shortNames: ["ev"], cached: false, shape: objectShapes.events, rules: eventRules }),
+  servedResource({ kind: "ConfigMap", shortNames: ["cm"], shape: objectShapes.configMaps }),
   servedResource({
     kind: "Namespace",
-    resource: "namespaces",
     shortNames: ["ns"],
     namespaced: false,
     status: true,
     shape: objectShapes.namespaces,
     rules: namespaceRules,
   }),
-  servedResource({
-    kind: "Node",
-    resource: "nodes",
-    shortNames: ["no"],
-    namespaced: false,
-    status: true,
-    rules: nodeRules,
-  }),
-  servedResource({
-    group: "apiregistration.k8s.io",
-    kind: "APIService",
-    resource: "apiservices",
-    namespaced: false,
-    status: true,
-  }),
-  servedResource({ kind: "Secret", resource: "secrets", rules: secretRules }),
-  servedResource({ kind: "ResourceQuota", resource: "resourcequotas", shortNames: ["quota"], status: true }),
-  servedResource({ kind: "Service", resource: "services", shortNames: ["svc"], status: true, rules: serviceRules }),
-  servedResource({
-    kind: "ServiceAccount",
-    resource: "serviceaccounts",
-    shortNames: ["sa"],
-    subresource: "token",
-    rules: { returnsDeleted: true },
-  }),
-  servedResource({
-    kind: "PersistentVolumeClaim",
-    resource: "persistentvolumeclaims",
-    shortNames: ["pvc"],
-    status: true,
-    rules: claimRules,
-  }),
+  servedResource({ kind: "Node", shortNames: ["no"], namespaced: false, status: true, rules: nodeRules }),
+  servedResource({ group: "apiregistration.k8s.io", kind: "APIService", namespaced: false, status: true }),
+  servedResource({ kind: "Secret", rules: secretRules }),
+  servedResource({ kind: "ResourceQuota", shortNames: ["quota"], status: true }),
+  servedResource({ kind: "Service", shortNames: ["svc"], status: true, rules: serviceRules }),
+  servedResource({ kind: "ServiceAccount", shortNames: ["sa"], subresource: "token", rules: { returnsDeleted: true } }),
+  servedResource({ kind: "PersistentVolumeClaim", shortNames: ["pvc"], status: true, rules: claimRules }),
   ...workloads,
 ];

@@ -1,7 +1,6 @@
 // Accessors for untyped JSON. They return an empty value if a field is missing or has another type.
 import { isRecord } from "../../runtime/base/index.ts";
 import type { Fields } from "../storage/values.ts";
-import type { FieldCause } from "../storage/served-resource.ts";
 
 export function fieldsOf(value: unknown): Fields {
   return isRecord(value) ? value : {};
@@ -16,7 +15,8 @@ export function textOf(value: unknown): string {
 }
 
 /** Returns a function that reads a string or a boolean as text, for field selectors and columns. */
-export function textAt(...steps: string[]): (object: Fields) => string {
+export function textAt(path: string): (object: Fields) => string {
+  const steps = path.split(".");
   return (object) => {
     const value = steps.reduce<unknown>((parent, step) => fieldsOf(parent)[step], object);
     return typeof value === "boolean" ? String(value) : textOf(value);
@@ -37,13 +37,4 @@ export function mapAt(parent: Fields, key: string): Fields {
 /** Sets only missing fields. */
 export function defaults(target: Fields, values: Fields): void {
   for (const [key, value] of Object.entries(values)) target[key] ??= value;
-}
-
-export function required(field: string, detail?: string): FieldCause {
-  return { reason: "FieldValueRequired", message: detail ? `Required value: ${detail}` : "Required value", field };
-}
-
-export function immutable(field: string, value: unknown): FieldCause {
-  const message = `Invalid value: ${JSON.stringify(value ?? null)}: field is immutable`;
-  return { reason: "FieldValueInvalid", message, field };
 }

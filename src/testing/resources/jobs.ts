@@ -1,8 +1,9 @@
 import type { Fields } from "../storage/values.ts";
 import { isDeepStrictEqual } from "node:util";
 import { formatDuration } from "../../runtime/base/index.ts";
-import type { FieldCause, ResourceRules, StoredObject } from "../storage/served-resource.ts";
-import { defaults, fieldsOf, immutable, itemsOf, mapAt, numberOf, required, textAt, textOf } from "./fields.ts";
+import { type FieldCause, immutable, required } from "../causes.ts";
+import type { ResourceRules, StoredObject } from "../storage/served-resource.ts";
+import { defaults, fieldsOf, itemsOf, mapAt, numberOf, textAt, textOf } from "./fields.ts";
 import { defaultPodSpec, validatePodSpec } from "./pods.ts";
 
 /** Applies the defaults of batch/v1 (pkg/apis/batch/v1/defaults.go). */
@@ -17,6 +18,10 @@ function defaultJobSpec(spec: Fields): void {
     podReplacementPolicy: spec["podFailurePolicy"] === undefined ? "TerminatingOrFailed" : "Failed",
     manualSelector: false,
   });
+  defaultPodTemplate(spec);
+}
+
+function defaultPodTemplate(spec: Fields): void {
   const podSpec = mapAt(mapAt(spec, "template"), "spec");
   const restartPolicy = podSpec["restartPolicy"];
   defaultPodSpec(podSpec);
@@ -114,11 +119,8 @@ export const cronJobRules: ResourceRules = {
       successfulJobsHistoryLimit: 3,
       failedJobsHistoryLimit: 1,
     });
-    const jobSpec = mapAt(mapAt(spec, "jobTemplate"), "spec");
-    const before = { ...jobSpec };
-    defaultJobSpec(jobSpec);
     // A CronJob's template gets only the defaults of its pod template. Each Job gets its own defaults when it is created.
-    for (const key of Object.keys(jobSpec)) if (key !== "template" && !(key in before)) delete jobSpec[key];
+    defaultPodTemplate(mapAt(mapAt(spec, "jobTemplate"), "spec"));
   },
   validate(cronJob) {
     const spec = fieldsOf(cronJob["spec"]);
@@ -126,7 +128,7 @@ export const cronJobRules: ResourceRules = {
     return [...causes, ...validateJobSpec(fieldsOf(fieldsOf(spec["jobTemplate"])["spec"]), "spec.jobTemplate.spec")];
   },
   columns: [
-    { name: "Schedule", cell: textAt("spec", "schedule") },
+    { name: "Schedule", cell: textAt("spec.schedule") },
     { name: "Timezone", cell: (cronJob) => textOf(fieldsOf(cronJob["spec"])["timeZone"]) || "<none>" },
     { name: "Suspend", cell: (cronJob) => (fieldsOf(cronJob["spec"])["suspend"] === true ? "True" : "False") },
     { name: "Active", cell: (cronJob) => itemsOf(fieldsOf(cronJob["status"])["active"]).length },

@@ -1,6 +1,8 @@
+import { recordOf } from "../../runtime/base/index.ts";
 import type { Fields } from "../storage/values.ts";
-import type { FieldCause, ResourceRules, StoredObject } from "../storage/served-resource.ts";
-import { defaults, fieldsOf, itemsOf, mapAt, numberOf, required, textAt, textOf } from "./fields.ts";
+import { type FieldCause, required } from "../causes.ts";
+import type { ResourceRules, StoredObject } from "../storage/served-resource.ts";
+import { defaults, fieldsOf, itemsOf, mapAt, numberOf, textAt, textOf } from "./fields.ts";
 
 const DEFAULT_GRACE_SECONDS = 30;
 
@@ -54,7 +56,7 @@ function statusWord(pod: StoredObject): string {
     const reason = textOf(fieldsOf(state["waiting"])["reason"]) || textOf(fieldsOf(state["terminated"])["reason"]);
     if (reason) return reason;
   }
-  return textAt("status", "reason")(pod) || textAt("status", "phase")(pod);
+  return textAt("status.reason")(pod) || textAt("status.phase")(pod);
 }
 
 function restarts(pod: StoredObject): number {
@@ -71,13 +73,8 @@ export const podRules: ResourceRules = {
   },
   validate: (pod) => validatePodSpec(fieldsOf(pod["spec"]), "spec"),
   selectable: {
-    "spec.nodeName": textAt("spec", "nodeName"),
-    "spec.restartPolicy": textAt("spec", "restartPolicy"),
-    "spec.schedulerName": textAt("spec", "schedulerName"),
-    "spec.serviceAccountName": textAt("spec", "serviceAccountName"),
-    "status.phase": textAt("status", "phase"),
-    "status.podIP": textAt("status", "podIP"),
-    "status.nominatedNodeName": textAt("status", "nominatedNodeName"),
+    ...recordOf(["spec.nodeName", "spec.restartPolicy", "spec.schedulerName", "spec.serviceAccountName"], textAt),
+    ...recordOf(["status.phase", "status.podIP", "status.nominatedNodeName"], textAt),
   },
   graceSeconds,
   returnsDeleted: true,

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
+import { immutable, required } from "../causes.ts";
 import { type ResourceRules, type ServedResource, servedResource } from "../storage/served-resource.ts";
-import { defaults, fieldsOf, immutable, mapAt, required } from "./fields.ts";
+import { defaults, fieldsOf, mapAt } from "./fields.ts";
 import { defaultPodSpec, validatePodSpec } from "./pods.ts";
 
 const validate: NonNullable<ResourceRules["validate"]> = (object, previous) => {
@@ -21,7 +22,6 @@ function workload(kind: string, shortName: string, { scales }: { scales: boolean
   return servedResource({
     group: "apps",
     kind,
-    resource: `${kind.toLowerCase()}s`,
     shortNames: [shortName],
     status: true,
     generation: true,

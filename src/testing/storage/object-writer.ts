@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Clock, Random } from "../../runtime/base/index.ts";
 import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
+import { type FieldCause, forbidden } from "../causes.ts";
 import { alreadyExists, conflict, invalid, namespaceMismatch, StatusError } from "../errors.ts";
 import { changesOwnership, type ManagedWrite, recordManager } from "./managed-fields.ts";
-import type { FieldCause, ServedResource, StoredMeta, StoredObject } from "./served-resource.ts";
+import type { ServedResource, StoredMeta, StoredObject } from "./served-resource.ts";
 import type { Store } from "./store.ts";
 import { checkName, randomSuffix, randomUid, timestamp } from "./values.ts";
 
@@ -178,8 +179,7 @@ function newFinalizers(object: StoredObject, previous: StoredObject): FieldCause
   if (added.length === 0) return [];
   const list = added.map((finalizer) => JSON.stringify(finalizer)).join(", ");
   const rule = "no new finalizers can be added if the object is being deleted, found new finalizers";
-  const message = `Forbidden: ${rule} []string{${list}}`;
-  return [{ reason: "FieldValueForbidden", message, field: "metadata.finalizers" }];
+  return [forbidden("metadata.finalizers", `${rule} []string{${list}}`)];
 }
 
 function versionConflict(store: Store, resource: ServedResource, name: string, version: string): StatusError {

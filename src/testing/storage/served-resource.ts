@@ -1,5 +1,7 @@
+import { typeName } from "../../race/trial/index.ts";
 import { StalewatchError } from "../../runtime/base/index.ts";
-import type { ObjectMeta, Shape } from "../../runtime/kube/index.ts";
+import { apiVersionOf, type ObjectMeta, type Shape } from "../../runtime/kube/index.ts";
+import type { FieldCause } from "../causes.ts";
 
 /** A stored object, without `apiVersion` and `kind`. Immutable once stored. */
 export interface StoredObject {
@@ -9,13 +11,6 @@ export interface StoredObject {
 
 export interface StoredMeta extends ObjectMeta {
   managedFields?: object[];
-}
-
-/** One reason for a validation error, as in `Status.details.causes`. */
-export interface FieldCause {
-  reason: "FieldValueRequired" | "FieldValueInvalid" | "FieldValueForbidden" | "FieldValueNotSupported";
-  message: string;
-  field: string;
 }
 
 /** Behavior that differs between resource types. */
@@ -54,7 +49,6 @@ export interface ServedResource {
   readonly apiVersion: string;
   readonly kind: string;
   readonly plural: string;
-  readonly singular: string;
   readonly shortNames: readonly string[];
   readonly namespaced: boolean;
   /** Has a status subresource. */
@@ -130,7 +124,7 @@ export class ResourceRegistry {
 
   /** Returns undefined if the type has another version. */
   find(group: string, version: string, plural: string): ServedResource | undefined {
-    const resource = this.#byId.get(groupResource(group, plural));
+    const resource = this.#byId.get(typeName({ group, resource: plural }));
     return resource?.version === version ? resource : undefined;
   }
 
@@ -139,8 +133,8 @@ export class ResourceRegistry {
   }
 
   /** Throws `RESOURCE_NOT_SERVED` if the type is unknown. */
-  require({ group, resource: plural }: ResourceRef): ServedResource {
-    const id = groupResource(group, plural);
+  require(ref: ResourceRef): ServedResource {
+    const id = typeName(ref);
     const resource = this.#byId.get(id);
     if (resource) return resource;
     throw new StalewatchError(
@@ -151,13 +145,13 @@ export class ResourceRegistry {
   }
 }
 
-/** The required properties of a resource type. The others default to those of most built-in types. */
-type Declaration = { readonly resource: string; readonly kind: string } & Partial<
-  Omit<ServedResource, "id" | "apiVersion" | "plural" | "singular">
+/** The properties of a resource type. All but the kind default to those of most built-in types. */
+type Declaration = { readonly resource?: string; readonly kind: string } & Partial<
+  Omit<ServedResource, "id" | "apiVersion" | "plural">
 >;
 
 export function servedResource(declaration: Declaration): ServedResource {
-  const { group = "", version = "v1", kind, resource: plural } = declaration;
+  const { group = "", version = "v1", kind, resource: plural = `${kind.toLowerCase()}s` } = declaration;
   return {
     shortNames: [],
     namespaced: true,
@@ -168,15 +162,10 @@ export function servedResource(declaration: Declaration): ServedResource {
     shape: undefined,
     rules: {},
     ...declaration,
-    id: groupResource(group, plural),
+    id: typeName({ group, resource: plural }),
     group,
     version,
-    apiVersion: group === "" ? version : `${group}/${version}`,
+    apiVersion: apiVersionOf({ group, version }),
     plural,
-    singular: kind.toLowerCase(),
   };
-}
-
-function groupResource(group: string, plural: string): string {
-  return group === "" ? plural : `${plural}.${group}`;
 }

@@ -1,5 +1,6 @@
 import { isRecord, type Random } from "../../runtime/base/index.ts";
-import type { FieldCause, StoredMeta } from "./served-resource.ts";
+import { type FieldCause, invalidValue, required } from "../causes.ts";
+import type { StoredMeta } from "./served-resource.ts";
 
 /** Untyped JSON. */
 export type Fields = Record<string, unknown>;
@@ -68,12 +69,10 @@ export function randomUid(random: Random): string {
 
 export function checkName(metadata: StoredMeta): FieldCause[] {
   const field = "metadata.name";
-  if (!metadata.name) {
-    return [{ reason: "FieldValueRequired", message: "Required value: name or generateName is required", field }];
-  }
+  if (!metadata.name) return [required(field, "name or generateName is required")];
   if (metadata.name.length <= 253 && NAME.test(metadata.name)) return [];
   const rule =
     "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end " +
     `with an alphanumeric character (e.g. 'example.com', regex used for validation is '${SUBDOMAIN}')`;
-  return [{ reason: "FieldValueInvalid", message: `Invalid value: ${JSON.stringify(metadata.name)}: ${rule}`, field }];
+  return [invalidValue(field, metadata.name, rule)];
 }
