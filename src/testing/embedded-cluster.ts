@@ -24,7 +24,7 @@ import { ObjectWriter } from "./storage/object-writer.ts";
 import { NAMESPACES, type ResourceRef, ResourceRegistry, type ResourceDefinition } from "./storage/served-resource.ts";
 import { type ChangeType, Store } from "./storage/store.ts";
 import { HttpListener, kubeconfigFor } from "./transport/http-listener.ts";
-import { InProcessTransport } from "./transport/in-process-transport.ts";
+import { embeddedConnection, InProcessTransport } from "./transport/in-process-transport.ts";
 import { Replica } from "./watching/replica.ts";
 import { OpenWatches } from "./watching/watch-stream.ts";
 
@@ -136,17 +136,7 @@ export class EmbeddedCluster implements AsyncDisposable {
 
   /** Returns a connection for a `Manager`, which then opens no ports by default. */
   connect(): Cluster {
-    const transport = this.transport();
-    const close = (): Promise<void> => transport.close();
-    return {
-      server: "embedded",
-      contextName: undefined,
-      namespace: "default",
-      source: "embedded",
-      transport,
-      close,
-      [Symbol.asyncDispose]: close,
-    };
+    return embeddedConnection(this.transport(), "default");
   }
 
   /** Serves a custom resource type from now on. */
@@ -244,7 +234,7 @@ export interface StateOptions {
 function createBackend(clock: Clock, activity: Activity, options: StateOptions): Backend {
   const { historySize = 10_000, baseVersion = 0n, progressNotifyMs = 5_000 } = options;
   const random = options.random ?? seededRandom(1);
-  const store = new Store({ clock, historySize, baseVersion });
+  const store = new Store(clock, historySize, baseVersion);
   const resources = new ResourceRegistry(builtInResources);
   const writer = new ObjectWriter(store, { clock, random });
   const deleter = new ObjectDeleter(store, clock);

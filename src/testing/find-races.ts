@@ -9,6 +9,7 @@ import {
   type Started,
 } from "../race/trial/index.ts";
 import type { ResourceDefinition } from "./storage/served-resource.ts";
+import { embeddedConnection } from "./transport/in-process-transport.ts";
 import { openEmbedded } from "./trial-cluster.ts";
 
 /** What a program or a scenario needs for one run. A `Manager` takes `cluster` and `env` as its options. */
@@ -83,16 +84,7 @@ function start(
   env: RaceRun["env"],
 ): Started {
   const stop = new AbortController();
-  const close = (): Promise<void> => transport.close();
-  const cluster: Cluster = {
-    server: "embedded",
-    contextName: undefined,
-    namespace,
-    source: "embedded",
-    transport,
-    close,
-    [Symbol.asyncDispose]: close,
-  };
+  const cluster = embeddedConnection(transport, namespace);
   let end: Started["end"];
   const running = Promise.resolve()
     .then(() => work({ cluster, env, signal: stop.signal }))

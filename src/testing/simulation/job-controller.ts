@@ -5,14 +5,13 @@ import {
   isFinishedPod,
   type Job,
   type JobStatus,
-  keyOf,
   type Pod,
   resources,
 } from "../../runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../embedded-cluster.ts";
 import { timestamp } from "../storage/values.ts";
 import type { PodOutcome } from "./pod-outcome.ts";
-import { recordEvent } from "./record-event.ts";
+import { type EventText, recordEvent } from "./record-event.ts";
 
 const CONTROLLER = "kubernetes.io/job-controller";
 
@@ -52,16 +51,12 @@ function start(cluster: EmbeddedCluster, job: Job, now: number): Job {
   const { suspend = false } = job.spec;
   const isSuspended = hasCondition(job.status, "Suspended");
   if (suspend && !isSuspended) {
-    recordEvent(cluster, "job-controller", "Job", job, {
-      type: "Normal",
-      reason: "Suspended",
-      message: "Job suspended",
-    });
+    record(cluster, job, "Normal", "Suspended", "Job suspended");
     const conditions = withCondition(job.status, ["Suspended", "True", "JobSuspended", "Job suspended"], now);
     return setStatus(cluster, job, { conditions, startTime: null });
   }
   if (!suspend && isSuspended) {
-    recordEvent(cluster, "job-controller", "Job", job, { type: "Normal", reason: "Resumed", message: "Job resumed" });
+    record(cluster, job, "Normal", "Resumed", "Job resumed");
     const conditions = withCondition(job.status, ["Suspended", "False", "JobResumed", "Job resumed"], now);
     return setStatus(cluster, job, { conditions, startTime: timestamp(now) });
   }
@@ -112,9 +107,8 @@ function finish(cluster: EmbeddedCluster, job: Job, count: PodCount, decision: D
   const conditions = withCondition(job.status, [final, "True", reason, message], now);
   const completionTime = final === "Complete" ? { completionTime: timestamp(now) } : {};
   setStatus(cluster, job, { conditions, ...completionTime, active: null, ready: 0, terminating: 0 });
-  const event =
-    final === "Complete" ? { type: "Normal" as const, reason: "Completed", message: "Job completed" } : undefined;
-  recordEvent(cluster, "job-controller", "Job", job, event ?? { type: "Warning", reason, message });
+  if (final === "Complete") record(cluster, job, "Normal", "Completed", "Job completed");
+  else record(cluster, job, "Warning", reason, message);
   return NEVER;
 }
 
@@ -145,7 +139,7 @@ const QUOTA_RETRY_MS = 60_000;
 function rejectPod(cluster: EmbeddedCluster, job: Job): void {
   const quota = "exceeded quota: compute, requested: pods=1, used: pods=10, limited: pods=10";
   const message = `Error creating: pods "${job.metadata.name}-" is forbidden: ${quota}`;
-  recordEvent(cluster, "job-controller", "Job", job, { type: "Warning", reason: "FailedCreate", message });
+  record(cluster, job, "Warning", "FailedCreate", message);
 }
 
 /** Returns the time of the last pod failure, or 0. */
@@ -170,14 +164,16 @@ function createPod(cluster: EmbeddedCluster, job: Job): void {
     },
     spec: template.spec,
   });
-  const message = `Created pod: ${pod.metadata.name}`;
-  recordEvent(cluster, "job-controller", "Job", job, { type: "Normal", reason: "SuccessfulCreate", message });
+  record(cluster, job, "Normal", "SuccessfulCreate", `Created pod: ${pod.metadata.name}`);
 }
 
 function deletePod(cluster: EmbeddedCluster, job: Job, pod: Pod): void {
   cluster.objects.delete(resources.pods, pod.metadata);
-  const message = `Deleted pod: ${pod.metadata.name}`;
-  recordEvent(cluster, "job-controller", "Job", job, { type: "Normal", reason: "SuccessfulDelete", message });
+  record(cluster, job, "Normal", "SuccessfulDelete", `Deleted pod: ${pod.metadata.name}`);
+}
+
+function record(cluster: EmbeddedCluster, job: Job, type: EventText["type"], reason: string, message: string): void {
+  recordEvent(cluster, "job-controller", "Job", job, { type, reason, message });
 }
 
 type NewCondition = readonly [type: string, status: string, reason: string, message: string];
@@ -195,7 +191,7 @@ function withCondition(
 
 /** Null deletes a field. An unchanged status is not written. */
 function setStatus(cluster: EmbeddedCluster, job: Job, status: Record<string, unknown>): Job {
-  return cluster.objects.patch(resources.jobs, keyOf(job.metadata), { status });
+  return cluster.objects.patch(resources.jobs, job.metadata, { status });
 }
 
 /** The pods of a Job by state. */

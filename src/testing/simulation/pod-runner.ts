@@ -1,9 +1,16 @@
 import type { Timer } from "../../runtime/base/index.ts";
-import { isFinishedPod, keyOf, type Pod, resources } from "../../runtime/kube/index.ts";
+import {
+  type ContainerState,
+  isFinishedPod,
+  keyOf,
+  type Pod,
+  type PodContainer,
+  resources,
+} from "../../runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../embedded-cluster.ts";
 import { timestamp } from "../storage/values.ts";
 import type { PodOutcome } from "./pod-outcome.ts";
-import { type ContainerState, type KubeletView, podStatusOf } from "./pod-status.ts";
+import { type KubeletView, podStatusOf } from "./pod-status.ts";
 import { type EventText, recordEvent } from "./record-event.ts";
 
 const NODE = "node-1";
@@ -27,11 +34,6 @@ const NEVER_STARTED: ContainerState = {
     message: "The container could not be located when the pod was terminated",
   },
 };
-
-interface Container {
-  readonly name: string;
-  readonly image?: string;
-}
 
 /**
  * Simulates the scheduler and the kubelet: moves each pod through its phases and writes the status and Events that they would write.
@@ -152,7 +154,7 @@ export class PodRunner {
   }
 
   /** Records one Event per container. */
-  #kubeletEvent(pod: Pod, type: EventText["type"], reason: string, messageOf: (container: Container) => string): void {
+  #kubeletEvent(pod: Pod, type: EventText["type"], reason: string, messageOf: (each: PodContainer) => string): void {
     for (const container of pod.spec.containers ?? []) {
       const fieldPath = `spec.containers{${container.name}}`;
       recordEvent(this.#cluster, "kubelet", "Pod", pod, { type, reason, message: messageOf(container), fieldPath });

@@ -1,7 +1,4 @@
-import type { Condition, Pod, PodStatus } from "../../runtime/kube/index.ts";
-
-type ContainerStatus = NonNullable<PodStatus["containerStatuses"]>[number];
-export type ContainerState = NonNullable<ContainerStatus["state"]>;
+import type { Condition, ContainerState, Pod, PodStatus } from "../../runtime/kube/index.ts";
 
 /** What the kubelet knows about a pod. All containers of a simulated pod are in the same state. */
 export interface KubeletView {

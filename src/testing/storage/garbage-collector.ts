@@ -1,6 +1,6 @@
 import { type Clock, getOrCreate, type Timer } from "../../runtime/base/index.ts";
 import { keyOf, type OwnerReference } from "../../runtime/kube/index.ts";
-import { type DeleteOptions, FOREGROUND, type ObjectDeleter, ORPHAN } from "./object-deleter.ts";
+import { FOREGROUND, type ObjectDeleter, ORPHAN } from "./object-deleter.ts";
 import type { ObjectWriter } from "./object-writer.ts";
 import {
   NAMESPACES,
@@ -73,16 +73,13 @@ class GarbageCollector {
     if (type === "DELETED") {
       for (const dependent of this.#dependents.get(object.metadata.uid)?.values() ?? []) this.#enqueue(dependent);
       // The owner may have been waiting for this dependent.
-      for (const owner of owners) this.#enqueueOwner(owner, object);
+      for (const owner of owners.flatMap((reference) => this.#ownerOf(reference, object) ?? [])) {
+        if (this.#get(owner)) this.#enqueue(owner);
+      }
       return;
     }
     this.#addDependent(item, object);
     if (owners.length > 0 || awaitsCollector(object)) this.#enqueue(item);
-  }
-
-  #enqueueOwner(reference: OwnerReference, dependent: StoredObject): void {
-    const owner = this.#ownerOf(reference, dependent);
-    if (owner.resource && owner.object) this.#enqueue({ resource: owner.resource, key: keyOf(owner.object.metadata) });
   }
 
   #enqueue(item: Item): void {
@@ -94,7 +91,7 @@ class GarbageCollector {
     const items = [...this.#waiting.values()];
     this.#waiting.clear();
     for (const item of items) {
-      const object = this.#services.store.table(item.resource).get(item.key);
+      const object = this.#get(item);
       if (!object) continue;
       if (awaitsCollector(object)) this.#finishOwner(item, object);
       else if (!object.metadata.deletionTimestamp) this.#checkDependent(item, object);
@@ -129,36 +126,32 @@ class GarbageCollector {
     }
     const waits = all.includes("waiting");
     const hasDependents = (this.#dependents.get(object.metadata.uid)?.size ?? 0) > 0;
-    this.#delete(item, object, waits && hasDependents ? "Foreground" : "Background");
+    const propagationPolicy = waits && hasDependents ? "Foreground" : "Background";
+    this.#services.deleter.delete(item.resource, object.metadata, { propagationPolicy });
   }
 
   #stateOf(reference: OwnerReference, dependent: StoredObject): "exists" | "gone" | "waiting" {
-    const { resource, object } = this.#ownerOf(reference, dependent);
-    if (!resource) return "exists";
+    const owner = this.#ownerOf(reference, dependent);
+    if (!owner) return "exists";
+    const object = this.#get(owner);
     if (object?.metadata.uid !== reference.uid) return "gone";
     return object.metadata.deletionTimestamp && object.metadata.finalizers?.includes(FOREGROUND) ? "waiting" : "exists";
   }
 
-  #ownerOf(
-    { apiVersion, kind: name, name: ownerName }: OwnerReference,
-    dependent: StoredObject,
-  ): { resource: ServedResource | undefined; object: StoredObject | undefined } {
-    const resource = this.#services.resources.byKind(apiVersion, name);
+  /** Returns undefined for an owner of an unknown resource type. */
+  #ownerOf({ apiVersion, kind, name }: OwnerReference, dependent: StoredObject): Item | undefined {
+    const resource = this.#services.resources.byKind(apiVersion, kind);
     const namespace = resource?.namespaced ? dependent.metadata.namespace : undefined;
-    return {
-      resource,
-      object: resource && this.#services.store.table(resource).get(keyOf({ namespace, name: ownerName })),
-    };
+    return resource && { resource, key: keyOf({ namespace, name }) };
   }
 
-  #blocks({ resource, key }: Item, ownerUid: string): boolean {
-    const references = this.#services.store.table(resource).get(key)?.metadata.ownerReferences ?? [];
+  #get({ resource, key }: Item): StoredObject | undefined {
+    return this.#services.store.table(resource).get(key);
+  }
+
+  #blocks(item: Item, ownerUid: string): boolean {
+    const references = this.#get(item)?.metadata.ownerReferences ?? [];
     return references.some(({ uid, blockOwnerDeletion }) => uid === ownerUid && blockOwnerDeletion === true);
-  }
-
-  #delete({ resource }: Item, object: StoredObject, propagationPolicy: "Background" | "Foreground"): void {
-    const options: DeleteOptions = { propagationPolicy, preconditions: { uid: object.metadata.uid } };
-    this.#services.deleter.delete(resource, object.metadata, options);
   }
 
   #dropOwners(item: Item, drop: (reference: OwnerReference) => boolean): void {
@@ -172,11 +165,11 @@ class GarbageCollector {
   }
 
   /** Changes the metadata of an object, if it still exists. */
-  #update({ resource, key }: Item, change: (metadata: StoredMeta) => Partial<StoredMeta>): void {
-    const object = this.#services.store.table(resource).get(key);
+  #update(item: Item, change: (metadata: StoredMeta) => Partial<StoredMeta>): void {
+    const object = this.#get(item);
     if (!object) return;
     const metadata = { ...object.metadata, ...change(object.metadata) };
-    this.#services.writer.update(resource, metadata, () => ({ ...object, metadata }), BY);
+    this.#services.writer.update(item.resource, metadata, () => ({ ...object, metadata }), BY);
   }
 }
 

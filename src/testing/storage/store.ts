@@ -3,14 +3,6 @@ import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
 import { notFound } from "../errors.ts";
 import type { ServedResource, StoredObject } from "./served-resource.ts";
 
-export interface StoreOptions {
-  clock: Clock;
-  /** Number of changes to keep for watches, reads of old versions and rollbacks. */
-  historySize: number;
-  /** The resourceVersion before the first write. */
-  baseVersion: bigint;
-}
-
 /**
  * Stores all objects and the log of changes, with one revision counter for all resource types, as in etcd. Does not validate objects; see
  * `ObjectWriter`.
@@ -26,10 +18,11 @@ export class Store {
   #log: Change[] = [];
   #compacted = 0;
 
-  constructor(options: StoreOptions) {
-    this.#clock = options.clock;
-    this.#historySize = options.historySize;
-    this.scale = new VersionScale(options.baseVersion);
+  /** Keeps `historySize` changes. `baseVersion` is the resourceVersion before the first write. */
+  constructor(clock: Clock, historySize: number, baseVersion: bigint) {
+    this.#clock = clock;
+    this.#historySize = historySize;
+    this.scale = new VersionScale(baseVersion);
   }
 
   /** The revision of the last write. */
@@ -78,14 +71,16 @@ export class Store {
 
   /** Returns the objects as of `revision`, sorted by key. */
   read(resource: ServedResource, revision: number): readonly StoredObject[] {
-    const table = this.table(resource);
     const undone = this.#undo(resource, revision);
-    return undone.size === 0 ? table.sorted() : table.sortedWith(undone);
+    if (undone.size === 0) return this.table(resource).sorted();
+    const earlier = this.table(resource).copy();
+    for (const [key, object] of undone) earlier.set(key, object);
+    return earlier.sorted();
   }
 
   get(resource: ServedResource, key: string, revision: number): StoredObject | undefined {
-    const undone = revision < this.revision ? this.#undo(resource, revision) : undefined;
-    return undone?.has(key) ? undone.get(key) : this.table(resource).get(key);
+    const undone = this.#undo(resource, revision);
+    return undone.has(key) ? undone.get(key) : this.table(resource).get(key);
   }
 
   /** Returns the latest revision at a monotonic time. */
@@ -170,7 +165,7 @@ export interface Change {
 
 /** The objects of one resource type by `namespace/name`. Lists are sorted by key, as in etcd. */
 export class ObjectTable {
-  readonly #objects: Map<string, StoredObject> = new Map();
+  #objects: Map<string, StoredObject> = new Map();
   #sorted: StoredObject[] | undefined;
 
   get(key: string): StoredObject | undefined {
@@ -185,18 +180,14 @@ export class ObjectTable {
 
   /** Returns all objects. The array is immutable. */
   sorted(): readonly StoredObject[] {
-    this.#sorted ??= inOrder(this.#objects);
+    this.#sorted ??= [...this.#objects.keys()].sort().map((key) => this.get(key) as StoredObject);
     return this.#sorted;
   }
 
-  /** Returns all objects, with the states in `others` instead of the current ones. */
-  sortedWith(others: ReadonlyMap<string, StoredObject | undefined>): readonly StoredObject[] {
-    const objects = new Map(this.#objects);
-    for (const [key, object] of others) {
-      if (object) objects.set(key, object);
-      else objects.delete(key);
-    }
-    return inOrder(objects);
+  copy(): ObjectTable {
+    const copy = new ObjectTable();
+    copy.#objects = new Map(this.#objects);
+    return copy;
   }
 }
 
@@ -210,11 +201,6 @@ export function countLeading<T>(items: readonly T[], matches: (item: T) => boole
     else high = middle;
   }
   return low;
-}
-
-function inOrder(objects: ReadonlyMap<string, StoredObject>): StoredObject[] {
-  const keys = [...objects.keys()].sort();
-  return keys.map((key) => objects.get(key) as StoredObject);
 }
 
 /** Converts revisions, which count from 1, to resourceVersions, which are decimal strings above `base`. */

@@ -32,17 +32,9 @@ export function mergePatch(target: Fields, patch: Fields): Fields {
   return merged;
 }
 
-let lastSecond = Number.NaN;
-let lastText = "";
-
-/** Formats a time like metav1.Time: RFC 3339 with seconds. Caches the last result, since many objects share a second. */
+/** Formats a time like metav1.Time: RFC 3339 with seconds. */
 export function timestamp(nowMs: number): string {
-  const second = Math.floor(nowMs / 1_000);
-  if (second !== lastSecond) {
-    lastSecond = second;
-    lastText = `${new Date(second * 1_000).toISOString().slice(0, 19)}Z`;
-  }
-  return lastText;
+  return `${new Date(nowMs).toISOString().slice(0, 19)}Z`;
 }
 
 /** Letters of generated names. Without vowels, so that names contain no words (k8s.io/apimachinery util/rand). */

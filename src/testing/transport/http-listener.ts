@@ -1,6 +1,8 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse as NodeResponse, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { buffer } from "node:stream/consumers";
+import { pipeline } from "node:stream/promises";
 import { stringify } from "yaml";
 import type { ServerRequest, ServerResponse } from "../api/request.ts";
 
@@ -33,13 +35,11 @@ export class HttpListener {
 }
 
 async function answer(handle: Handle, request: IncomingMessage, response: NodeResponse): Promise<void> {
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of request) chunks.push(chunk as Uint8Array);
   const { status, headers, body } = await handle({
     method: request.method ?? "GET",
     path: request.url ?? "/",
     headers: request.headers as Record<string, string | undefined>,
-    body: chunks.length === 0 ? undefined : Buffer.concat(chunks),
+    body: await buffer(request),
   });
   if (body instanceof Uint8Array) {
     response.writeHead(status, { ...headers, "content-length": body.length });
@@ -48,33 +48,9 @@ async function answer(handle: Handle, request: IncomingMessage, response: NodeRe
   }
   response.writeHead(status, headers);
   response.flushHeaders();
-  await pipe(body, response);
-}
-
-/** Writes the body with backpressure. Stops reading when the client disconnects. */
-async function pipe(body: AsyncIterable<Uint8Array>, response: NodeResponse): Promise<void> {
-  const chunks = body[Symbol.asyncIterator]();
-  const gone = (): void => void chunks.return?.();
-  response.once("close", gone);
-  for (;;) {
-    const { done, value } = await chunks.next();
-    if (done) break;
-    if (!response.write(value)) await drained(response);
-  }
-  response.removeListener("close", gone);
-  response.end();
-}
-
-function drained(response: NodeResponse): Promise<void> {
-  return new Promise((resolve) => {
-    const settle = (): void => {
-      response.removeListener("drain", settle);
-      response.removeListener("close", settle);
-      resolve();
-    };
-    response.once("drain", settle);
-    response.once("close", settle);
-  });
+  // The pipeline would notice only with the next chunk that the client has left.
+  response.once("close", () => void body[Symbol.asyncIterator]().return?.());
+  await pipeline(body, response);
 }
 
 /** Returns a kubeconfig with one context and no credentials. */

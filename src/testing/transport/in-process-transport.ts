@@ -3,9 +3,9 @@ import {
   type ExchangeRequest,
   type ExchangeResponse,
   getOrCreate,
-  type Timer,
   type Transport,
 } from "../../runtime/base/index.ts";
+import type { Cluster } from "../../runtime/kube/index.ts";
 import type { Activity } from "../activity.ts";
 import type { ServerRequest, ServerResponse } from "../api/request.ts";
 import { connectionReset, idleTimeout } from "../errors.ts";
@@ -17,6 +17,13 @@ export interface TransportServices {
   /** Rejects if the server is unreachable. */
   handle(request: ServerRequest): Promise<ServerResponse>;
   replica(): Replica;
+}
+
+/** Returns a connection for a `Manager`, which then opens no ports by default. */
+export function embeddedConnection(transport: Transport, namespace: string): Cluster {
+  const close = (): Promise<void> => transport.close();
+  const closing = { close, [Symbol.asyncDispose]: close };
+  return { server: "embedded", contextName: undefined, namespace, source: "embedded", transport, ...closing };
 }
 
 /** Sends requests to the server without sockets, on the cluster's clock. */
@@ -31,18 +38,13 @@ export class InProcessTransport implements Transport {
   }
 
   async exchange(request: ExchangeRequest): Promise<ExchangeResponse> {
-    const { clock } = this.#services;
-    const watcher = new IdleWatch(clock, request, this.#closing.signal);
     this.#services.activity.note();
     try {
       request.beforeSend?.();
       const asked = { ...request, headers: lowerCase(request.headers), replica: this.#replicaFor(request) };
       const answer = this.#services.handle({ ...asked, body: request.body });
-      const response = await watcher.race(answer);
-      return { status: response.status, headers: response.headers, body: this.#body(response, watcher) };
-    } catch (error) {
-      watcher.stop();
-      throw error;
+      const response = await this.#waitFor(answer, request);
+      return { status: response.status, headers: response.headers, body: this.#body(response, request) };
     } finally {
       this.#services.activity.note();
     }
@@ -58,12 +60,12 @@ export class InProcessTransport implements Transport {
     return connection === undefined ? choose() : getOrCreate(this.#connections, connection, choose);
   }
 
-  async *#body({ body }: ServerResponse, watcher: IdleWatch): AsyncIterable<Uint8Array> {
+  async *#body({ body }: ServerResponse, request: ExchangeRequest): AsyncIterable<Uint8Array> {
     const { activity } = this.#services;
     const chunks = (body instanceof Uint8Array ? single(body) : body)[Symbol.asyncIterator]();
     try {
       for (;;) {
-        const { done, value } = await watcher.race(chunks.next());
+        const { done, value } = await this.#waitFor(chunks.next(), request);
         activity.note();
         if (done) return;
         activity.countReader(1);
@@ -74,10 +76,30 @@ export class InProcessTransport implements Transport {
         }
       }
     } finally {
-      watcher.stop();
       await chunks.return?.();
       activity.note();
     }
+  }
+
+  /** Rejects if the caller cancels the request, the transport closes, or `work` exceeds the idle timeout. */
+  #waitFor<T>(work: Promise<T>, { signal, idleTimeoutMs: ms }: ExchangeRequest): Promise<T> {
+    const { clock } = this.#services;
+    const signals = signal ? [signal, this.#closing.signal] : [this.#closing.signal];
+    const { promise, resolve, reject } = Promise.withResolvers<T>();
+    const rejectIfAborted = (): void => {
+      const aborted = signals.find((each) => each.aborted);
+      if (aborted) reject(aborted.reason);
+    };
+    const timer = ms === undefined ? undefined : clock.setTimer(() => reject(idleTimeout(ms)), ms);
+    const finish = (): void => {
+      timer?.cancel();
+      for (const each of signals) each.removeEventListener("abort", rejectIfAborted);
+    };
+    for (const each of signals) each.addEventListener("abort", rejectIfAborted);
+    rejectIfAborted();
+    work.then(resolve, reject);
+    promise.then(finish, finish);
+    return promise;
   }
 }
 
@@ -87,54 +109,4 @@ async function* single(bytes: Uint8Array): AsyncIterable<Uint8Array> {
 
 function lowerCase(headers: Readonly<Record<string, string>>): Record<string, string> {
   return Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
-}
-
-/** Aborts an operation if the caller cancels it, the transport closes, or no data arrives within the idle timeout. */
-class IdleWatch {
-  readonly #clock: Clock;
-  readonly #idleMs: number | undefined;
-  readonly #signals: readonly AbortSignal[];
-  #giveUp: ((reason: Error) => void) | undefined;
-  #timer: Timer | undefined;
-
-  constructor(clock: Clock, { idleTimeoutMs, signal }: ExchangeRequest, closing: AbortSignal) {
-    this.#clock = clock;
-    this.#idleMs = idleTimeoutMs;
-    this.#signals = signal ? [signal, closing] : [closing];
-    for (const each of this.#signals) each.addEventListener("abort", this.#onAbort);
-  }
-
-  race<T>(work: Promise<T>): Promise<T> {
-    return new Promise((resolve, reject) => {
-      const aborted = this.#signals.find((signal) => signal.aborted);
-      if (aborted) {
-        work.catch(() => {}); // No caller handles this error.
-        reject(aborted.reason as Error);
-        return;
-      }
-      const finish = (): void => {
-        this.#timer?.cancel();
-        this.#giveUp = undefined;
-      };
-      this.#giveUp = (reason) => {
-        finish();
-        reject(reason);
-      };
-      if (this.#idleMs !== undefined) {
-        const waitedMs = this.#idleMs;
-        this.#timer = this.#clock.setTimer(() => this.#giveUp?.(idleTimeout(waitedMs)), waitedMs);
-      }
-      work.then(finish, finish);
-      work.then(resolve, reject);
-    });
-  }
-
-  stop(): void {
-    this.#timer?.cancel();
-    for (const signal of this.#signals) signal.removeEventListener("abort", this.#onAbort);
-  }
-
-  readonly #onAbort = (event: Event): void => {
-    this.#giveUp?.((event.target as AbortSignal).reason as Error);
-  };
 }

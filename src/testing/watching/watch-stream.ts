@@ -42,7 +42,7 @@ export class WatchStream {
   readonly #setup: WatchSetup;
   readonly #services: WatchServices;
   readonly #openedAt: number;
-  readonly #timers: Set<Timer> = new Set();
+  readonly #timers: Timer[] = [];
   #pending: PendingFrame[] = [];
   #flushTimer: Timer | undefined;
   /** Bookmarks must be newer than this revision. */
@@ -69,14 +69,14 @@ export class WatchStream {
 
   /** Sends objects as ADDED events, then the changes after `revision`. With `endMark`, sends a bookmark between them (WatchList). */
   replayState(objects: readonly StoredObject[], revision: number, endMark: number | undefined): void {
-    const at = this.#openedAt - this.#setup.replica.lagMs;
+    const { codec, replica, selection } = this.#setup;
+    const at = this.#openedAt - replica.lagMs;
     for (const object of objects) {
       // Encoding 100,000 objects before the first byte would look like a dead watch.
-      if (this.#setup.selection.matches(object)) this.#send(at, () => this.#frame("ADDED", object));
+      if (selection.matches(object)) this.#send(() => codec.event(this.resource, "ADDED", object), at);
     }
     if (endMark !== undefined && !this.#services.faults.omitsInitialEventsEnd) {
-      const { codec } = this.#setup;
-      this.#send(at, codec.bookmark(this.resource, this.#services.store.scale.text(endMark), true));
+      this.#send(codec.bookmark(this.resource, this.#services.store.scale.text(endMark), true), at);
     }
     this.replayFrom(revision);
   }
@@ -86,19 +86,18 @@ export class WatchStream {
     const type = this.#typeFor(change);
     if (!type) return;
     // An object that leaves the selection is sent as DELETED, in its new state.
-    this.#send(change.monotonicAt, this.#frame(type, change.object));
+    this.#send(this.#setup.codec.event(this.resource, type, change.object), change.monotonicAt);
   }
 
   /** Ends the watch with an ERROR event. */
   endWithError(status: ApiStatus): void {
-    const at = this.#services.clock.monotonic() - this.#setup.replica.lagMs;
-    this.#send(at, this.#setup.codec.errorEvent(status));
-    this.#send(at, undefined);
+    this.#send(this.#setup.codec.errorEvent(status));
+    this.end();
   }
 
   /** Ends the watch after all pending events. */
   end(): void {
-    this.#send(this.#services.clock.monotonic() - this.#setup.replica.lagMs, undefined);
+    this.#send(undefined);
   }
 
   /** Sends nothing more, and does not end the watch. */
@@ -149,14 +148,11 @@ export class WatchStream {
     } else this.body.push(bytes);
   }
 
-  #send(at: number, bytes: Chunk | undefined): void {
+  /** Without `bytes`, ends the watch. By default, the replica sees the event now. */
+  #send(bytes: Chunk | undefined, at = this.#services.clock.monotonic() - this.#setup.replica.lagMs): void {
     if (this.#stalled) return;
     this.#pending.push({ at, bytes });
     if (this.#pending.length === 1) this.flush();
-  }
-
-  #frame(type: ChangeType, object: StoredObject): Uint8Array {
-    return this.#setup.codec.event(this.resource, type, object);
   }
 
   /** An object that enters the selection is ADDED for this watch. One that leaves it is DELETED. */
@@ -183,32 +179,23 @@ export class WatchStream {
 
   #bookmark(): void {
     const { replica, codec } = this.#setup;
-    const { faults, store, clock } = this.#services;
+    const { faults, store } = this.#services;
     if (faults.withholdsBookmarks) return;
     const revision = replica.knownRevision(this.resource);
     if (revision <= this.#startedAt) return;
-    this.#send(clock.monotonic() - replica.lagMs, codec.bookmark(this.resource, store.scale.text(revision), false));
+    this.#send(codec.bookmark(this.resource, store.scale.text(revision), false));
   }
 
   /** Does nothing after the end of the watch, because the last timer may have ended it. */
   #after(delayMs: number, run: () => void): void {
     if (this.#closed) return;
-    const timer = this.#services.clock.setTimer(
-      () => {
-        this.#timers.delete(timer);
-        run();
-      },
-      delayMs,
-      { unref: true },
-    );
-    this.#timers.add(timer);
+    this.#timers.push(this.#services.clock.setTimer(run, delayMs, { unref: true }));
   }
 
   #close(): void {
     this.#closed = true;
     this.#flushTimer?.cancel();
     for (const timer of this.#timers) timer.cancel();
-    this.#timers.clear();
     this.#stalled = true;
     this.#services.onClose(this);
   }

@@ -17,7 +17,7 @@ export class ByteStream implements AsyncIterable<Uint8Array> {
   #closed = false;
 
   /** `onClose` is called once, when the reader stops or reaches the end. */
-  constructor(onClose: () => void = () => {}) {
+  constructor(onClose: () => void) {
     this.#onClose = onClose;
   }
 

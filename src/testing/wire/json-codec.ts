@@ -2,17 +2,10 @@ import { type Clock, formatDuration } from "../../runtime/base/index.ts";
 import type { ApiStatus } from "../errors.ts";
 import type { Column, ServedResource, StoredObject } from "../storage/served-resource.ts";
 import type { ChangeType } from "../storage/store.ts";
-import {
-  type Codec,
-  type Form,
-  INITIAL_EVENTS_END,
-  ITEMS_PER_PIECE,
-  type ListMeta,
-  type TypeMeta,
-  typeMetaOf,
-} from "./codec.ts";
+import { type Codec, type Form, INITIAL_EVENTS_END, ITEMS_PER_PIECE, type ListMeta, typeMetaOf } from "./codec.ts";
 
 const encoder = new TextEncoder();
+const STATUS = { kind: "Status", apiVersion: "v1" };
 
 /** Encodes JSON as kube-apiserver does. Watch events are separated by newlines. */
 class JsonCodec implements Codec {
@@ -27,11 +20,11 @@ class JsonCodec implements Codec {
   }
 
   object(resource: ServedResource, object: StoredObject): Uint8Array {
-    return encoder.encode(this.#text(resource, object));
+    return encoder.encode(JSON.stringify(this.#typed(resource, object)));
   }
 
   *list(resource: ServedResource, meta: ListMeta, items: readonly StoredObject[]): Iterable<Uint8Array> {
-    const head = withTypeMeta(typeMetaOf(resource, this.#form, "List"), JSON.stringify({ metadata: meta }));
+    const head = JSON.stringify({ ...typeMetaOf(resource, this.#form, "List"), metadata: meta });
     let text = `${head.slice(0, -1)},"items":`;
     if (items.length === 0) {
       // An empty list is an empty or a nil slice in Go.
@@ -51,7 +44,7 @@ class JsonCodec implements Codec {
 
   event(resource: ServedResource, type: ChangeType, object: StoredObject): Uint8Array {
     if (this.#last?.object === object && this.#last.type === type) return this.#last.bytes;
-    const bytes = encoder.encode(`{"type":"${type}","object":${this.#text(resource, object)}}\n`);
+    const bytes = line({ type, object: this.#typed(resource, object) });
     this.#last = { type, object, bytes };
     return bytes;
   }
@@ -59,36 +52,30 @@ class JsonCodec implements Codec {
   bookmark(resource: ServedResource, resourceVersion: string, initialEventsEnd: boolean): Uint8Array {
     const annotations = initialEventsEnd ? { annotations: { [INITIAL_EVENTS_END]: "true" } } : {};
     const object = { ...typeMetaOf(resource, this.#form), metadata: { resourceVersion, ...annotations } };
-    return encoder.encode(`${JSON.stringify({ type: "BOOKMARK", object })}\n`);
+    return line({ type: "BOOKMARK", object });
   }
 
   errorEvent(status: ApiStatus): Uint8Array {
-    return encoder.encode(`{"type":"ERROR","object":${statusText(status)}}\n`);
+    return line({ type: "ERROR", object: { ...STATUS, ...status } });
   }
 
   status(status: ApiStatus): Uint8Array {
-    return encoder.encode(`${statusText(status)}\n`);
+    return line({ ...STATUS, ...status });
   }
 
-  #text(resource: ServedResource, object: StoredObject): string {
+  #typed(resource: ServedResource, object: StoredObject): object {
     const sent = this.#form === "whole" ? object : { metadata: object.metadata };
-    return withTypeMeta(typeMetaOf(resource, this.#form), JSON.stringify(sent));
+    return { ...typeMetaOf(resource, this.#form), ...sent };
   }
 
   /** Items of typed lists have no kind. Items of custom resources and metadata lists do. */
   #itemText(resource: ServedResource, object: StoredObject): string {
-    return resource.custom || this.#form === "metadata" ? this.#text(resource, object) : JSON.stringify(object);
+    return JSON.stringify(resource.custom || this.#form === "metadata" ? this.#typed(resource, object) : object);
   }
 }
 
-/** Adds `kind` and `apiVersion` to encoded JSON without copying the object. */
-function withTypeMeta(names: TypeMeta, text: string): string {
-  const head = `{"kind":${JSON.stringify(names.kind)},"apiVersion":${JSON.stringify(names.apiVersion)}`;
-  return text === "{}" ? `${head}}` : `${head},${text.slice(1)}`;
-}
-
-function statusText(status: ApiStatus): string {
-  return withTypeMeta({ kind: "Status", apiVersion: "v1" }, JSON.stringify(status));
+function line(value: object): Uint8Array {
+  return encoder.encode(`${JSON.stringify(value)}\n`);
 }
 
 export const jsonCodec: Codec = new JsonCodec("whole");
@@ -100,45 +87,36 @@ const NAMES = { kind: "Table", apiVersion: "meta.k8s.io/v1" };
  * Encodes the tables that `kubectl get` prints
  * (https://kubernetes.io/docs/reference/using-api/api-concepts/#receiving-resources-as-tables). Create one codec per request.
  */
-export class TableCodec implements Codec {
-  readonly contentType = "application/json";
-  readonly streamContentType = "application/json";
+export class TableCodec extends JsonCodec {
   readonly #clock: Clock;
   readonly #includesMetadata: boolean;
   /** Only the first event of a watch defines the columns. */
   #columnsSent = false;
 
   constructor(clock: Clock, includesMetadata: boolean) {
+    super("whole");
     this.#clock = clock;
     this.#includesMetadata = includesMetadata;
   }
 
-  object(resource: ServedResource, object: StoredObject): Uint8Array {
+  override object(resource: ServedResource, object: StoredObject): Uint8Array {
     return encoder.encode(JSON.stringify(this.#table(resource, object.metadata, [object])));
   }
 
-  *list(resource: ServedResource, meta: ListMeta, items: readonly StoredObject[]): Iterable<Uint8Array> {
+  override *list(resource: ServedResource, meta: ListMeta, items: readonly StoredObject[]): Iterable<Uint8Array> {
     yield encoder.encode(JSON.stringify(this.#table(resource, meta, items)));
   }
 
-  event(resource: ServedResource, type: ChangeType, object: StoredObject): Uint8Array {
+  override event(resource: ServedResource, type: ChangeType, object: StoredObject): Uint8Array {
     const columns = this.#columnsSent ? { columnDefinitions: null } : {};
     this.#columnsSent = true;
     const table = { ...this.#table(resource, object.metadata, [object]), ...columns };
-    return encoder.encode(`${JSON.stringify({ type, object: table })}\n`);
+    return line({ type, object: table });
   }
 
-  bookmark(_: ServedResource, resourceVersion: string): Uint8Array {
+  override bookmark(_: ServedResource, resourceVersion: string): Uint8Array {
     const object = { ...NAMES, metadata: { resourceVersion }, columnDefinitions: null, rows: [] };
-    return encoder.encode(`${JSON.stringify({ type: "BOOKMARK", object })}\n`);
-  }
-
-  errorEvent(status: ApiStatus): Uint8Array {
-    return jsonCodec.errorEvent(status);
-  }
-
-  status(status: ApiStatus): Uint8Array {
-    return jsonCodec.status(status);
+    return line({ type: "BOOKMARK", object });
   }
 
   #table(resource: ServedResource, meta: ListMeta, items: readonly StoredObject[]): object {

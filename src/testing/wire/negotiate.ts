@@ -14,18 +14,9 @@ interface MediaRange {
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** Parsed Accept headers. Clients repeat the same few. */
-const parsed: Map<string, readonly MediaRange[]> = new Map();
-
-function parseAccept(header: string): readonly MediaRange[] {
-  let ranges = parsed.get(header);
-  if (ranges) return ranges;
-  ranges = header.split(",").map((range) => {
-    const [type = "", ...parameters] = range.split(";").map((part) => part.trim());
-    return { type, parameters: Object.fromEntries(parameters.map((parameter) => parameter.split("=", 2))) };
-  });
-  if (parsed.size < 100) parsed.set(header, ranges);
-  return ranges;
+function parseRange(range: string): MediaRange {
+  const [type = "", ...parameters] = range.split(";").map((part) => part.trim());
+  return { type, parameters: Object.fromEntries(parameters.map((parameter) => parameter.split("=", 2))) };
 }
 
 /** Returns a codec for the first media type that the client accepts and the resource type supports. Throws 406 if there is none. */
@@ -36,7 +27,7 @@ export function negotiate(
   query?: URLSearchParams,
 ): Codec {
   if (!accept) return jsonCodec;
-  for (const range of parseAccept(accept)) {
+  for (const range of accept.split(",").map(parseRange)) {
     const codec = codecFor(range, resource, clock, query);
     if (codec) return codec;
   }
