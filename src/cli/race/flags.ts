@@ -19,31 +19,23 @@ export interface RaceSettings extends OutputSettings {
 
 /** The command writes to a cluster, so no variable and no file may choose one. */
 const ONLY_FLAG = { only: "flag" } as const;
-const UNSPLIT = { ...ONLY_FLAG, split: (value: string): readonly string[] => [value] };
+
+/** A comma is part of the value. */
+function repeatable(usage: string, help: string): Flags<RaceSettings>["accept"] {
+  return list(usage, `${help}; repeatable`, text, { ...ONLY_FLAG, split: (value) => [value] });
+}
 
 export const raceFlags: Flags<RaceSettings> = {
-  installPaths: list(
+  installPaths: repeatable(
     "--install PATH",
-    "manifests to apply before the program starts, which replaces their Deployment; repeatable",
-    text,
-    UNSPLIT,
+    "manifests to apply before the program starts, which replaces their Deployment",
   ),
   workload: flag("--workload NAME[/CONTAINER]", "the Deployment of --install that the program replaces", text, {
     ...ONLY_FLAG,
     defaultHelp: "the one that fits the program's name",
   }),
-  typePaths: list(
-    "--crd PATH",
-    "file or folder with the CustomResourceDefinitions to install; repeatable",
-    text,
-    UNSPLIT,
-  ),
-  samplePaths: list(
-    "--apply PATH",
-    "file or folder with samples, which are applied in this order; repeatable",
-    text,
-    UNSPLIT,
-  ),
+  typePaths: repeatable("--crd PATH", "file or folder with the CustomResourceDefinitions to install"),
+  samplePaths: repeatable("--apply PATH", "file or folder with samples, which are applied in this order"),
   scenario: flag("--scenario COMMAND", "shell command that changes the cluster, with KUBECONFIG set", text, ONLY_FLAG),
   delayMs: flag("--delay DURATION", "how late the events or answers arrive", duration, {
     ...ONLY_FLAG,
@@ -68,11 +60,6 @@ export const raceFlags: Flags<RaceSettings> = {
     defaultHelp: "an API server from KUBEBUILDER_ASSETS, or else the embedded one",
   }),
   artifacts: flag("--artifacts DIR", "folder that gets the masked log and the writes of each run", text, ONLY_FLAG),
-  accept: list(
-    "--accept PATTERN",
-    "known race that does not change the exit code, such as 'created pods/web-*'; repeatable",
-    text,
-    UNSPLIT,
-  ),
+  accept: repeatable("--accept PATTERN", "known race that does not change the exit code, such as 'created pods/web-*'"),
   ...outputFlags,
 };

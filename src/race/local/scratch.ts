@@ -1,12 +1,12 @@
 import { chmodSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Watchdog } from "./watchdog.ts";
+import { REMOVE_FOLDER, startWatchdog } from "./watchdog.ts";
 
 /** A temporary folder that only the user can read. Goes at the latest when this process ends. */
 export class Scratch implements Disposable {
   readonly path: string = mkdtempSync(join(tmpdir(), "stalewatch-race-"));
-  readonly #watchdog: Watchdog = Watchdog.forFolder(this.path);
+  readonly #watchdog: Disposable = startWatchdog(REMOVE_FOLDER, this.path);
 
   constructor() {
     process.on("exit", this.#remove);

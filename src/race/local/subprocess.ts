@@ -4,7 +4,7 @@ import type { LogLine, Started } from "../trial/index.ts";
 import { descendantsOf } from "./descendants.ts";
 import { Output } from "./output.ts";
 import type { Variables } from "./variables.ts";
-import { Watchdog } from "./watchdog.ts";
+import { KILL_SESSION, startWatchdog } from "./watchdog.ts";
 
 /** The pipes close after the exit, unless a process that has left the group holds them. */
 const LAST_OUTPUT_MS = 1_000;
@@ -14,7 +14,7 @@ export class Subprocess implements Started {
   end: Started["end"];
   readonly #child: ChildProcess | undefined;
   readonly #closed: Promise<void> = Promise.resolve();
-  readonly #watchdog: Watchdog | undefined;
+  readonly #watchdog: Disposable | undefined;
   readonly #output: Output;
 
   /** `secret` never appears in the log. */
@@ -27,7 +27,7 @@ export class Subprocess implements Started {
       this.#noteFailure(error);
       return;
     }
-    if (this.#child.pid !== undefined) this.#watchdog = Watchdog.forSession(this.#child.pid);
+    if (this.#child.pid !== undefined) this.#watchdog = startWatchdog(KILL_SESSION, String(this.#child.pid));
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       stream?.setEncoding("utf8").on("data", (text: string) => this.#output.add(stream, text, systemClock.monotonic()));
     }

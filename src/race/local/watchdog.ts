@@ -1,9 +1,9 @@
 // Cleans up after this process has been killed with SIGKILL, which no handler sees.
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import type { Socket } from "node:net";
 
 /** Kills the process group of a leader, and on Linux also the other groups of its session. */
-const KILL_SESSION = `kill -KILL "-$TARGET"
+export const KILL_SESSION: string = `kill -KILL "-$TARGET"
 for stat in /proc/[0-9]*/stat; do
   read -r line <"$stat" || continue
   set -- \${line##*) }
@@ -11,35 +11,16 @@ for stat in /proc/[0-9]*/stat; do
 done`;
 
 /** The pause lets the processes that write there end first. */
-const REMOVE_FOLDER = `sleep 1; chmod -R u+w "$TARGET"; rm -rf "$TARGET"`;
+export const REMOVE_FOLDER = `sleep 1; chmod -R u+w "$TARGET"; rm -rf "$TARGET"`;
 
-/** A shell that waits for its standard input to close, which happens when this process ends, and then runs a script. Disposing cancels that. */
-export class Watchdog implements Disposable {
-  readonly #shell: ChildProcess;
-
-  private constructor(script: string, target: string) {
-    const env = { PATH: process.env["PATH"], TARGET: target };
-    // In a session of its own, it survives a signal to the process group of a CI job.
-    this.#shell = spawn("sh", ["-c", `read _; ${script}`], {
-      env,
-      stdio: ["pipe", "ignore", "ignore"],
-      detached: true,
-    });
-    // A system without sh has only the cleanup at a normal exit.
-    this.#shell.once("error", () => {});
-    this.#shell.unref();
-    (this.#shell.stdin as Socket | null)?.unref();
-  }
-
-  static forSession(leader: number): Watchdog {
-    return new Watchdog(KILL_SESSION, String(leader));
-  }
-
-  static forFolder(path: string): Watchdog {
-    return new Watchdog(REMOVE_FOLDER, path);
-  }
-
-  [Symbol.dispose](): void {
-    this.#shell.kill("SIGKILL");
-  }
+/** Starts a shell that waits for its standard input to close, which happens when this process ends, and then runs a script. Disposing cancels that. */
+export function startWatchdog(script: string, target: string): Disposable {
+  const env = { PATH: process.env["PATH"], TARGET: target };
+  // In a session of its own, it survives a signal to the process group of a CI job.
+  const shell = spawn("sh", ["-c", `read _; ${script}`], { env, stdio: ["pipe", "ignore", "ignore"], detached: true });
+  // A system without sh has only the cleanup at a normal exit.
+  shell.once("error", () => {});
+  shell.unref();
+  (shell.stdin as Socket | null)?.unref();
+  return { [Symbol.dispose]: () => void shell.kill("SIGKILL") };
 }
