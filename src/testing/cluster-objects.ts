@@ -1,3 +1,4 @@
+import type { Json } from "../runtime/base/index.ts";
 import { type DeepReadonly, keyOf, type KubeObject, type ObjectRef, refOf } from "../runtime/kube/index.ts";
 import type { DeleteOptions, ObjectDeleter } from "./storage/object-deleter.ts";
 import type { ObjectWriter, WriteOptions } from "./storage/object-writer.ts";
@@ -9,7 +10,7 @@ import {
   type StoredObject,
 } from "./storage/served-resource.ts";
 import type { ChangeType, Store } from "./storage/store.ts";
-import { copyJson, type Fields, mergePatch } from "./storage/values.ts";
+import { copyJson, mergePatch } from "./storage/values.ts";
 
 /** Names a resource type and carries the TypeScript type of its objects. Every `Resource<T>` is one. */
 export type TypedResourceRef<T extends KubeObject> = ResourceRef & { readonly shape?: { readonly phantom?: T } };
@@ -50,7 +51,7 @@ export class ClusterObjects {
   /** The namespace defaults to `default`. */
   create<T extends KubeObject>(resource: TypedResourceRef<T>, draft: ObjectDraft): T {
     const served = this.#kinds.require(resource);
-    const own = copyJson(draft) as Record<string, unknown>;
+    const own = copyJson(draft) as Json;
     delete own["apiVersion"];
     delete own["kind"];
     const namespace = served.namespaced ? (draft.metadata.namespace ?? "default") : undefined;
@@ -102,7 +103,7 @@ export class ClusterObjects {
 
   /** Merges into spec, status and metadata; null deletes a field. Throws a `StatusError` with code 404 if the object does not exist. */
   patch<T extends KubeObject>(resource: TypedResourceRef<T>, ref: ObjectRef | string, patch: object): T {
-    return this.update<T>(resource, ref, (object) => mergePatch(object as Fields, patch as Fields) as T);
+    return this.update<T>(resource, ref, (object) => mergePatch(object as Json, patch as Json) as T);
   }
 
   /**

@@ -1,4 +1,4 @@
-import { isRecord, pluralize } from "../../runtime/base/index.ts";
+import { isRecord, type Json, pluralize } from "../../runtime/base/index.ts";
 import { required } from "../causes.ts";
 import { badRequest, invalidOptions, StatusError, unsupportedMediaType } from "../errors.ts";
 import { fromParts, partsOf, pathOfPart, TYPES_WITH_SCHEMA } from "../storage/field-schema.ts";
@@ -12,7 +12,7 @@ import {
   united,
 } from "../storage/managed-fields.ts";
 import type { ServedResource, StoredObject } from "../storage/served-resource.ts";
-import { copyJson, type Fields } from "../storage/values.ts";
+import { copyJson } from "../storage/values.ts";
 import { mediaTypeOf, readBody, typedObject } from "./body.ts";
 import type { ResourceRequest } from "./request.ts";
 
@@ -38,7 +38,7 @@ export function readApplied(request: ResourceRequest, type: ServedResource): Sto
   const body = readBody(request, undefined, (problem) => `the embedded API server applies only JSON: ${problem}`);
   if (!isRecord(body) || !body["apiVersion"] || !body["kind"])
     throw badRequest("an apply requires apiVersion and kind");
-  const fields: Fields = { metadata: {}, ...typedObject(body, type) };
+  const fields: Json = { metadata: {}, ...typedObject(body, type) };
   if (resource.status) delete fields[path.subresource === "status" ? "spec" : "status"];
   const object = fields as StoredObject;
   if (object.metadata.managedFields) throw badRequest("metadata.managedFields must be nil");
@@ -122,6 +122,6 @@ function sharedFields(a: FieldTree, b: FieldTree): string[] {
 
 function stepOf(key: string): string {
   if (!key.startsWith("k:")) return `.${key.slice(2)}`;
-  const pairs = Object.entries(JSON.parse(key.slice(2)) as Fields);
+  const pairs = Object.entries(JSON.parse(key.slice(2)) as Json);
   return `[${pairs.map(([name, value]) => `${name}=${JSON.stringify(value)}`).join(",")}]`;
 }

@@ -1,5 +1,4 @@
-import type { Fields } from "../storage/values.ts";
-import { isRecord, messageOf } from "../../runtime/base/index.ts";
+import { isRecord, type Json, messageOf } from "../../runtime/base/index.ts";
 import type { Shape } from "../../runtime/kube/index.ts";
 import { badRequest, unknownFormat } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
@@ -36,7 +35,7 @@ const OBJECT_TYPES = new Set(["", "application/json", PROTOBUF]);
  * Parses the object of a create or update and removes `apiVersion` and `kind`. Throws 400 or 415 if the object is invalid or has another
  * type.
  */
-export function readObject(request: Content, resource: ServedResource): Fields {
+export function readObject(request: Content, resource: ServedResource): Json {
   if (!OBJECT_TYPES.has(mediaTypeOf(request))) throw unknownFormat("application/json");
   const unrecognized = (problem: string): string =>
     `the object provided is unrecognized (must be of type ${resource.kind}): couldn't get version/kind; json parse error: ${problem}`;
@@ -46,7 +45,7 @@ export function readObject(request: Content, resource: ServedResource): Fields {
 }
 
 /** Checks and removes `apiVersion` and `kind`, and checks the metadata. */
-export function typedObject(body: Fields, resource: ServedResource): Fields {
+export function typedObject(body: Json, resource: ServedResource): Json {
   const { apiVersion = resource.apiVersion, kind: name = resource.kind, ...object } = withoutNulls(body);
   if (apiVersion !== resource.apiVersion || name !== resource.kind) {
     const [found, version] = [JSON.stringify(name), String(apiVersion)];
@@ -68,7 +67,7 @@ const LISTS: Readonly<Record<string, (item: unknown) => boolean>> = {
 const TEXTS = ["name", "namespace", "generateName", "uid", "resourceVersion"];
 
 /** Throws 400 if a field of metadata does not fit its Go type. */
-export function checkMetadata(object: Fields): void {
+export function checkMetadata(object: Json): void {
   const metadata = object["metadata"] ?? {};
   if (!isRecord(metadata)) throw wrongType("metadata");
   for (const field of MAPS) {
@@ -91,7 +90,7 @@ export function mediaTypeOf(request: Content): string {
 }
 
 /** Removes nulls: in a typed object, null means absent. */
-export function withoutNulls(value: Fields): Fields {
+export function withoutNulls(value: Json): Json {
   for (const [key, field] of Object.entries(value)) {
     if (field === null) delete value[key];
     else if (Array.isArray(field)) for (const item of field.filter(isRecord)) withoutNulls(item);

@@ -1,8 +1,8 @@
 import { applyPatch, type Operation, Pointer } from "rfc6902";
-import { isRecord } from "../../runtime/base/index.ts";
+import { isRecord, type Json } from "../../runtime/base/index.ts";
 import { badRequest, StatusError, unknownFormat } from "../errors.ts";
 import type { ServedResource } from "../storage/served-resource.ts";
-import { type Fields, mergePatch } from "../storage/values.ts";
+import { mergePatch } from "../storage/values.ts";
 
 const MERGE = "application/merge-patch+json";
 const JSON_PATCH = "application/json-patch+json";
@@ -12,7 +12,7 @@ const STRATEGIC = "application/strategic-merge-patch+json";
  * Applies a merge, JSON or strategic merge patch to `target`, which it may change. Throws 415 for other types,
  * 400 for an invalid body, and 422 for operations that fail.
  */
-export function applyPatchBody(resource: ServedResource, contentType: string, body: unknown, target: Fields): Fields {
+export function applyPatchBody(resource: ServedResource, contentType: string, body: unknown, target: Json): Json {
   switch (contentType) {
     case MERGE:
       return mergePatch(target, asObject(body));
@@ -26,7 +26,7 @@ export function applyPatchBody(resource: ServedResource, contentType: string, bo
   }
 }
 
-function applyOperations(target: Fields, body: unknown): Fields {
+function applyOperations(target: Json, body: unknown): Json {
   if (!Array.isArray(body) || !body.every(isOperation)) {
     throw badRequest("error decoding patch: json: cannot unmarshal the patch into a list of operations");
   }
@@ -39,11 +39,11 @@ function applyOperations(target: Fields, body: unknown): Fields {
 }
 
 function isOperation(value: unknown): value is Operation {
-  const { op, path, from = "" } = Object(value) as Record<string, unknown>;
+  const { op, path, from = "" } = Object(value) as Json;
   return typeof op === "string" && typeof path === "string" && typeof from === "string";
 }
 
-function succeeds(target: Fields, operation: Operation): boolean {
+function succeeds(target: Json, operation: Operation): boolean {
   try {
     return applyPatch(target, [lenient(target, operation)]).every((error) => error === null);
   } catch {
@@ -52,13 +52,13 @@ function succeeds(target: Fields, operation: Operation): boolean {
 }
 
 /** kube-apiserver accepts `replace` for a missing member of a map. */
-function lenient(target: Fields, operation: Operation): Operation {
+function lenient(target: Json, operation: Operation): Operation {
   if (operation.op !== "replace") return operation;
   const { parent, value } = Pointer.fromJSON(operation.path).evaluate(target);
   return isRecord(parent) && value === undefined ? { ...operation, op: "add" } : operation;
 }
 
-function asObject(value: unknown): Fields {
+function asObject(value: unknown): Json {
   if (isRecord(value)) return value;
   throw badRequest("json: cannot unmarshal the patch into an object");
 }
@@ -85,7 +85,7 @@ const MERGE_KEYS: Readonly<Record<string, string>> = {
  * (https://github.com/kubernetes/community/blob/main/contributors/devel/sig-api-machinery/strategic-merge-patch.md). Ignores
  * `$setElementOrder`, which affects only the order of items.
  */
-function strategicMerge(target: Fields, patch: Fields): Fields {
+function strategicMerge(target: Json, patch: Json): Json {
   if (patch["$patch"] === "replace") return withoutDirectives(patch);
   const merged = retained(target, patch["$retainKeys"]);
   for (const [key, value] of Object.entries(patch)) {
@@ -95,7 +95,7 @@ function strategicMerge(target: Fields, patch: Fields): Fields {
   return merged;
 }
 
-function mergeField(merged: Fields, key: string, value: unknown): void {
+function mergeField(merged: Json, key: string, value: unknown): void {
   const old = merged[key];
   if (value === null) delete merged[key];
   else if (Array.isArray(value)) merged[key] = mergeList(key, Array.isArray(old) ? old : [], value);
@@ -117,22 +117,22 @@ function mergeList(field: string, old: readonly unknown[], patch: readonly unkno
     const at = merged.findIndex((candidate) => candidate[mergeKey] === item[mergeKey]);
     if (item["$patch"] === "delete") {
       if (at >= 0) merged.splice(at, 1);
-    } else if (at >= 0) merged[at] = strategicMerge(merged[at] as Fields, item);
+    } else if (at >= 0) merged[at] = strategicMerge(merged[at] as Json, item);
     else merged.push(strategicMerge({}, item));
   }
   return merged;
 }
 
-function retained(target: Fields, keys: unknown): Fields {
+function retained(target: Json, keys: unknown): Json {
   if (!Array.isArray(keys)) return { ...target };
   return Object.fromEntries(Object.entries(target).filter(([key]) => keys.includes(key)));
 }
 
-function removeFrom(merged: Fields, field: string, values: unknown): void {
+function removeFrom(merged: Json, field: string, values: unknown): void {
   const old = merged[field];
   if (Array.isArray(old) && Array.isArray(values)) merged[field] = old.filter((value) => !values.includes(value));
 }
 
-function withoutDirectives(patch: Fields): Fields {
+function withoutDirectives(patch: Json): Json {
   return Object.fromEntries(Object.entries(patch).filter(([key]) => !key.startsWith("$")));
 }

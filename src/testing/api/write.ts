@@ -1,3 +1,4 @@
+import type { Json } from "../../runtime/base/index.ts";
 import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
 import { invalidValue, unsupported } from "../causes.ts";
 import {
@@ -15,7 +16,7 @@ import { changedFields, type FieldTree } from "../storage/managed-fields.ts";
 import type { DeleteOptions } from "../storage/object-deleter.ts";
 import type { WriteOptions } from "../storage/object-writer.ts";
 import { NAMESPACES, type ServedResource, type StoredObject } from "../storage/served-resource.ts";
-import { copyJson, type Fields } from "../storage/values.ts";
+import { copyJson } from "../storage/values.ts";
 import type { Codec } from "../wire/codec.ts";
 import { deleteOptionsShape } from "../wire/shapes.ts";
 import { applyTo, isApply, readApplied } from "./apply.ts";
@@ -61,7 +62,7 @@ function apply(backend: Backend, request: ResourceRequest): Written {
   return create(backend, request, wanted, options);
 }
 
-function create(backend: Backend, { resource, path }: ResourceRequest, draft: Fields, options: WriteOptions): Written {
+function create(backend: Backend, { resource, path }: ResourceRequest, draft: Json, options: WriteOptions): Written {
   if (path.namespace !== undefined) requireNamespace(backend, resource, path.namespace, draft);
   return { status: 201, object: backend.writer.create(resource, path.namespace, draft, options) };
 }
@@ -97,7 +98,7 @@ function replacement(request: ResourceRequest, resource: ServedResource): Change
 function patching(request: ResourceRequest, resource: ServedResource): Change {
   const body = readBody(request, undefined, () => "invalid JSON patch");
   return (current) => {
-    const target = copyJson(current) as unknown as Record<string, unknown>;
+    const target = copyJson(current) as unknown as Json;
     const { apiVersion: _, kind: __, ...patched } = applyPatchBody(resource, mediaTypeOf(request), body, target);
     checkMetadata(patched);
     const next = { metadata: {}, ...patched } as unknown as StoredObject;
@@ -161,7 +162,7 @@ export function applyOptionsOf(
 }
 
 /** Throws 404 if the namespace does not exist and 403 if it is terminating. */
-function requireNamespace({ store, resources }: Backend, resource: ServedResource, name: string, draft: Fields): void {
+function requireNamespace({ store, resources }: Backend, resource: ServedResource, name: string, draft: Json): void {
   const namespace = store.require(resources.require(NAMESPACES), { name });
   if (!namespace.metadata.deletionTimestamp) return;
   const own = (draft["metadata"] as { name?: string } | undefined)?.name ?? "";
@@ -197,7 +198,7 @@ export function isDryRun({ path }: ResourceRequest, inBody?: unknown): boolean {
 }
 
 /** `orphanDependents` is the deprecated form of propagationPolicy. */
-function policyOf(body: Record<string, unknown>, query: URLSearchParams): DeleteOptions["propagationPolicy"] {
+function policyOf(body: Json, query: URLSearchParams): DeleteOptions["propagationPolicy"] {
   const { propagationPolicy: policy = query.get("propagationPolicy") ?? undefined, orphanDependents } = body;
   if (policy === undefined) {
     if (typeof orphanDependents !== "boolean") return undefined;

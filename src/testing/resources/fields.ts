@@ -1,12 +1,11 @@
 // Accessors for untyped JSON. They return an empty value if a field is missing or has another type.
-import { isRecord } from "../../runtime/base/index.ts";
-import type { Fields } from "../storage/values.ts";
+import { isRecord, type Json } from "../../runtime/base/index.ts";
 
-export function fieldsOf(value: unknown): Fields {
+export function fieldsOf(value: unknown): Json {
   return isRecord(value) ? value : {};
 }
 
-export function itemsOf(value: unknown): Fields[] {
+export function itemsOf(value: unknown): Json[] {
   return Array.isArray(value) ? value.map(fieldsOf) : [];
 }
 
@@ -15,7 +14,7 @@ export function textOf(value: unknown): string {
 }
 
 /** Returns a function that reads a string or a boolean as text, for field selectors and columns. */
-export function textAt(path: string): (object: Fields) => string {
+export function textAt(path: string): (object: Json) => string {
   const steps = path.split(".");
   return (object) => {
     const value = steps.reduce<unknown>((parent, step) => fieldsOf(parent)[step], object);
@@ -28,13 +27,13 @@ export function numberOf(value: unknown, otherwise: number): number {
 }
 
 /** Returns the map at `key`. Creates it if it is missing. */
-export function mapAt(parent: Fields, key: string): Fields {
+export function mapAt(parent: Json, key: string): Json {
   const there = fieldsOf(parent[key]);
   parent[key] = there;
   return there;
 }
 
 /** Sets only missing fields. */
-export function defaults(target: Fields, values: Fields): void {
+export function defaults(target: Json, values: Json): void {
   for (const [key, value] of Object.entries(values)) target[key] ??= value;
 }

@@ -1,13 +1,12 @@
-import type { Fields } from "../storage/values.ts";
 import { isDeepStrictEqual } from "node:util";
-import { formatDuration } from "../../runtime/base/index.ts";
+import { formatDuration, type Json } from "../../runtime/base/index.ts";
 import { type FieldCause, immutable, required } from "../causes.ts";
 import type { ResourceRules, StoredObject } from "../storage/served-resource.ts";
 import { defaults, fieldsOf, itemsOf, mapAt, numberOf, textAt, textOf } from "./fields.ts";
 import { defaultPodSpec, validatePodSpec } from "./pods.ts";
 
 /** Applies the defaults of batch/v1 (pkg/apis/batch/v1/defaults.go). */
-function defaultJobSpec(spec: Fields): void {
+function defaultJobSpec(spec: Json): void {
   if (spec["completions"] === undefined && spec["parallelism"] === undefined) spec["completions"] = 1;
   const perIndex = spec["backoffLimitPerIndex"] !== undefined;
   defaults(spec, {
@@ -21,7 +20,7 @@ function defaultJobSpec(spec: Fields): void {
   defaultPodTemplate(spec);
 }
 
-function defaultPodTemplate(spec: Fields): void {
+function defaultPodTemplate(spec: Json): void {
   const podSpec = mapAt(mapAt(spec, "template"), "spec");
   const restartPolicy = podSpec["restartPolicy"];
   defaultPodSpec(podSpec);
@@ -29,7 +28,7 @@ function defaultPodTemplate(spec: Fields): void {
 }
 
 /** A Job selects its pods by its own UID, unless the user set a selector. */
-function prepareCreate(job: Fields, uid: string): void {
+function prepareCreate(job: Json, uid: string): void {
   const spec = mapAt(job, "spec");
   defaultJobSpec(spec);
   if (spec["manualSelector"] === true) return;
@@ -62,7 +61,7 @@ function validate(job: StoredObject, previous: StoredObject | undefined): FieldC
   return causes;
 }
 
-function validateJobSpec(spec: Fields, path: string): FieldCause[] {
+function validateJobSpec(spec: Json, path: string): FieldCause[] {
   const podSpec = fieldsOf(fieldsOf(spec["template"])["spec"]);
   const causes = validatePodSpec(podSpec, `${path}.template.spec`);
   if (podSpec["restartPolicy"] === undefined) {

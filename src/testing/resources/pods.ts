@@ -1,5 +1,4 @@
-import { recordOf } from "../../runtime/base/index.ts";
-import type { Fields } from "../storage/values.ts";
+import { type Json, recordOf } from "../../runtime/base/index.ts";
 import { type FieldCause, required } from "../causes.ts";
 import type { ResourceRules, StoredObject } from "../storage/served-resource.ts";
 import { defaults, fieldsOf, itemsOf, mapAt, numberOf, textAt, textOf } from "./fields.ts";
@@ -7,7 +6,7 @@ import { defaults, fieldsOf, itemsOf, mapAt, numberOf, textAt, textOf } from "./
 const DEFAULT_GRACE_SECONDS = 30;
 
 /** Applies the defaults of a pod spec, in a pod or in a template. */
-export function defaultPodSpec(spec: Fields): void {
+export function defaultPodSpec(spec: Json): void {
   for (const container of [...itemsOf(spec["containers"]), ...itemsOf(spec["initContainers"])]) {
     defaults(container, {
       resources: {},
@@ -30,7 +29,7 @@ function pullPolicy(image: string): string {
   return tag === "latest" ? "Always" : "IfNotPresent";
 }
 
-export function validatePodSpec(spec: Fields, path: string): FieldCause[] {
+export function validatePodSpec(spec: Json, path: string): FieldCause[] {
   return itemsOf(spec["containers"]).length === 0 ? [required(`${path}.containers`)] : [];
 }
 

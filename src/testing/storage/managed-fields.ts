@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
+import type { Json } from "../../runtime/base/index.ts";
 import { partsOf, pathOfPart } from "./field-schema.ts";
 import type { ServedResource, StoredObject } from "./served-resource.ts";
-import type { Fields } from "./values.ts";
 
 /** A set of fields in the format FieldsV1. The key "." represents a list item itself. */
 export type FieldTree = { readonly [key: string]: FieldTree };
@@ -89,11 +89,11 @@ export function recordManager(
 }
 
 /** Returns the fields of `object` that are missing or different in `base`. */
-export function changedFields({ kind }: ServedResource, object: Fields, base: Fields = {}): FieldTree {
+export function changedFields({ kind }: ServedResource, object: Json, base: Json = {}): FieldTree {
   return difference(ownable(object), ownable(base), kind) ?? {};
 }
 
-function ownable(object: Fields): Fields {
+function ownable(object: Json): Json {
   const metadata = Object.entries(object["metadata"] ?? {}).filter(([name]) => !UNOWNED.has(name));
   return { status: {}, ...object, metadata: Object.fromEntries(metadata) };
 }

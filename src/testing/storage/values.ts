@@ -1,9 +1,6 @@
-import { isRecord, type Random } from "../../runtime/base/index.ts";
+import { isRecord, type Json, type Random } from "../../runtime/base/index.ts";
 import { type FieldCause, invalidValue, required } from "../causes.ts";
 import type { StoredMeta } from "./served-resource.ts";
-
-/** Untyped JSON. */
-export type Fields = Record<string, unknown>;
 
 /** Copies plain JSON. Leaves out undefined members, as JSON does. Much faster than structuredClone. */
 export function copyJson<T>(value: T): T {
@@ -13,16 +10,16 @@ export function copyJson<T>(value: T): T {
 function copy(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(copy);
-  const result: Record<string, unknown> = {};
+  const result: Json = {};
   for (const key of Object.keys(value)) {
-    const member = (value as Record<string, unknown>)[key];
+    const member = (value as Json)[key];
     if (member !== undefined) result[key] = copy(member);
   }
   return result;
 }
 
 /** https://www.rfc-editor.org/rfc/rfc7386 */
-export function mergePatch(target: Fields, patch: Fields): Fields {
+export function mergePatch(target: Json, patch: Json): Json {
   const merged = { ...target };
   for (const [key, value] of Object.entries(patch)) {
     const old = merged[key];

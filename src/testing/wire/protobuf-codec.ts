@@ -1,5 +1,5 @@
 import protobuf, { type Writer } from "protobufjs/minimal.js";
-import { type Fields } from "../storage/values.ts";
+import type { Json } from "../../runtime/base/index.ts";
 import { type Field, objectMetaShape, type Shape } from "../../runtime/kube/index.ts";
 import type { ApiStatus } from "../errors.ts";
 import { itemsOf } from "../resources/fields.ts";
@@ -118,7 +118,7 @@ function frame(type: string, object: Uint8Array): Uint8Array {
 }
 
 function unknown(name: TypeMeta, shape: Shape<unknown>, object: object): Uint8Array {
-  const raw = encode((writer) => writeFields(writer, shape, object as Fields));
+  const raw = encode((writer) => writeFields(writer, shape, object as Json));
   return Buffer.concat([unknownHead(name, raw.length), raw, UNKNOWN_TAIL]);
 }
 
@@ -146,7 +146,7 @@ const TIMES_BY_VALUE = new Set([
 const STRUCTS_BY_VALUE = new Set(["metadata", "spec", "status", "involvedObject", "source", "template", "jobTemplate"]);
 
 /** Encodes fields as gogo/protobuf does for k8s.io/api: plain fields always, pointers only if they are set. */
-function writeFields(writer: Writer, shape: Shape<unknown>, object: Fields): void {
+function writeFields(writer: Writer, shape: Shape<unknown>, object: Json): void {
   for (const field of shape.fields) {
     const value = object[field.name];
     if (field.repeated) for (const item of Array.isArray(value) ? value : []) writeValue(writer, field, item);
@@ -157,7 +157,7 @@ function writeFields(writer: Writer, shape: Shape<unknown>, object: Fields): voi
 }
 
 /** `fieldsV1` is a message that contains JSON text. */
-function writeManagers(writer: Writer, entries: readonly Fields[]): void {
+function writeManagers(writer: Writer, entries: readonly Json[]): void {
   for (const entry of entries)
     writeMessage(writer, MANAGED_FIELDS, managerShape, {
       ...entry,
@@ -166,7 +166,7 @@ function writeManagers(writer: Writer, entries: readonly Fields[]): void {
 }
 
 function writeMessage(writer: Writer, number: number, shape: Shape<unknown>, object: object): void {
-  writeFields(startField(writer, number).fork(), shape, object as Fields);
+  writeFields(startField(writer, number).fork(), shape, object as Json);
   writer.ldelim();
 }
 

@@ -1,5 +1,5 @@
 import protobuf, { type Reader } from "protobufjs/minimal.js";
-import { type Fields } from "../storage/values.ts";
+import type { Json } from "../../runtime/base/index.ts";
 import { type Field, objectMetaShape, type Shape } from "../../runtime/kube/index.ts";
 import { MANAGED_FIELDS } from "./shapes.ts";
 
@@ -22,7 +22,7 @@ interface Raw {
  * Decodes a request body: `k8s\0` and an Unknown message with an object. Throws `UnknownFieldError` if a field is set that the shape does
  * not have, and another error if the body is not valid protobuf.
  */
-export function readProtobuf(body: Uint8Array, shape: Shape<unknown>): Fields {
+export function readProtobuf(body: Uint8Array, shape: Shape<unknown>): Json {
   if (Buffer.from(body.subarray(0, 4)).toString("latin1") !== "k8s\0") throw new RangeError("no k8s prefix");
   const parts = new Map([...fieldsIn(body.subarray(4))].map((field) => [field.number, field.bytes]));
   const type = new Map(
@@ -32,8 +32,8 @@ export function readProtobuf(body: Uint8Array, shape: Shape<unknown>): Fields {
   return { ...readFields(parts.get(2) ?? new Uint8Array(), shape), ...names };
 }
 
-function readFields(bytes: Uint8Array, shape: Shape<unknown>): Fields {
-  const object: Fields = {};
+function readFields(bytes: Uint8Array, shape: Shape<unknown>): Json {
+  const object: Json = {};
   for (const raw of fieldsIn(bytes)) {
     // Only the server writes them.
     if (shape === objectMetaShape && raw.number === MANAGED_FIELDS) continue;
@@ -44,7 +44,7 @@ function readFields(bytes: Uint8Array, shape: Shape<unknown>): Fields {
   return object;
 }
 
-function readInto(object: Fields, field: Field, raw: Raw): void {
+function readInto(object: Json, field: Field, raw: Raw): void {
   const { name } = field;
   if (field.type === "map") {
     const map = (object[name] ??= {}) as Record<string, string>;
