@@ -1,5 +1,5 @@
 import { DEFAULT_DELAY_MS, type Lateness, LATENESSES } from "../../race/trial/index.ts";
-import { duration, flag, type Flags, list, oneOf, text } from "../flags/definition.ts";
+import { duration, flag, type Flag, type Flags, list, oneOf, text } from "../flags/definition.ts";
 import { outputFlags, type OutputSettings } from "../output.ts";
 
 export interface RaceSettings extends OutputSettings {
@@ -21,7 +21,7 @@ export interface RaceSettings extends OutputSettings {
 const ONLY_FLAG = { only: "flag" } as const;
 
 /** A comma is part of the value. */
-function repeatable(usage: string, help: string): Flags<RaceSettings>["accept"] {
+function repeatable(usage: string, help: string): Flag<readonly string[]> {
   return list(usage, `${help}; repeatable`, text, { ...ONLY_FLAG, split: (value) => [value] });
 }
 

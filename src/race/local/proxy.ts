@@ -6,7 +6,6 @@ import { pipeline } from "node:stream/promises";
 import type { ExchangeRequest, ExchangeResponse, Transport } from "../../runtime/base/index.ts";
 import { readBody } from "../../runtime/kube/index.ts";
 import type { KeyPair } from "../../runtime/server/index.ts";
-import { StatusError } from "../../testing/index.ts";
 import { type Access, bodyOf, MAX_BODY_BYTES, PROXY_NAME } from "../trial/index.ts";
 
 export interface ProxyOptions {
@@ -103,6 +102,14 @@ function pick(headers: Readonly<Record<string, unknown>>, names: readonly string
 
 /** Answers with a Status, as the API server would. */
 export function refusal(code: number, reason: string, message: string): ExchangeResponse {
-  const body = JSON.stringify({ kind: "Status", apiVersion: "v1", ...new StatusError(code, reason, message).status });
+  const body = JSON.stringify({
+    kind: "Status",
+    apiVersion: "v1",
+    metadata: {},
+    status: "Failure",
+    message,
+    reason,
+    code,
+  });
   return { status: code, headers: { "content-type": "application/json" }, body: bodyOf(Buffer.from(body)) };
 }

@@ -93,7 +93,7 @@ function aggregated(entries: readonly Entry[], group: string, version: string): 
 }
 
 /** A resource or subresource in an APIResourceList. */
-export interface Entry {
+interface Entry {
   readonly name: string;
   readonly singularName: string;
   readonly namespaced: boolean;
