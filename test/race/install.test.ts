@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } fro
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { createServer } from "node:tls";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { readInstallation, readTrialFiles } from "../../src/race/local/index.ts";
 import { findUnshare } from "../../src/race/local/install/pod-root.ts";
 import { startInstalled } from "../../src/race/local/install/start.ts";
@@ -356,4 +356,12 @@ it.skipIf(!hasMountNamespace).for([
     name,
   );
   expect(await output()).toEqual([files]);
+});
+
+// The embedded API server has no nodes, so only the request shows this.
+it("starts the program of a Deployment in a cluster that has a node with an address", async () => {
+  using send = vi.spyOn(Api.prototype, "send");
+  await start([deployment()], "true");
+  const creates = send.mock.calls.filter(([, path]) => path === "/api/v1/nodes");
+  expect(creates).toMatchObject([["POST", "/api/v1/nodes", { status: { addresses: [{ address: "192.0.2.1" }] } }]]);
 });

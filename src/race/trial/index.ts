@@ -34,5 +34,6 @@ export {
   type TrialCluster,
   type TrialSetup,
 } from "./setup.ts";
+export { addNode } from "./simulation.ts";
 export { bodyOf, delayed } from "./streams.ts";
 export { runTrial, type TrialListener } from "./trial.ts";

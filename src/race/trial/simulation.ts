@@ -9,7 +9,14 @@ import { isFromSimulation, syncPods, templateRevision } from "./workload-pods.ts
 const START_MS = 200;
 /** Shorter than the quiet time that ends a step. */
 const JOB_MS = 1_000;
-const NODE = { metadata: { name: "stalewatch-race" }, status: { conditions: [{ type: "Ready", status: "True" }] } };
+const NODE = {
+  metadata: { name: "stalewatch-race" },
+  // The address is reserved for documentation.
+  status: {
+    conditions: [{ type: "Ready", status: "True" }],
+    addresses: [{ type: "InternalIP", address: "192.0.2.1" }],
+  },
+};
 
 /** Returns the statuses that an object goes through, each with the time before it. `now` is in RFC 3339. */
 type Plan = (object: WholeObject, now: string) => readonly (readonly [afterMs: number, status: Json])[];
@@ -148,10 +155,15 @@ function isLeaving(life: Life | undefined): boolean {
   return life?.removedAt !== undefined || (life?.deletedAt !== undefined && isInForeground);
 }
 
+/** Creates the only node of the cluster, unless it exists. */
+export async function addNode(api: Api): Promise<void> {
+  await api.send("POST", "/api/v1/nodes", NODE);
+}
+
 async function bind(api: Api, { type, object }: Life): Promise<void> {
   if (fieldsAt(object, "spec")["nodeName"]) return;
   const path = pathOf(type, object.metadata.namespace, object.metadata.name);
-  await api.send("POST", "/api/v1/nodes", NODE);
+  await addNode(api);
   const binding = { metadata: { name: object.metadata.name }, target: NODE.metadata };
   const { status } = await api.send("POST", `${path}/binding`, binding);
   // The embedded API server has no bindings.

@@ -1,6 +1,7 @@
 // Creates the objects of an installation in the cluster of a run, and starts the program in place of its container.
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import {
+  addNode,
   type Api,
   type ApiType,
   fieldsAt,
@@ -55,6 +56,8 @@ export function startInstalled(
     const withWebhooks = (callsWebhooks ? converted : []).map(
       (type) => `${DEFINITIONS}/${encodeURIComponent(nameOf(type))}`,
     );
+    // A pod runs on a node, so an operator may rely on finding one.
+    if (workload) await addNode(direct.api);
     for (const object of objects) {
       const path = await create(object, namespace, direct.api);
       if (path === undefined) unserved.add(String(object["kind"]));
