@@ -2,7 +2,7 @@
 // Start with env.ts: all code gets time, randomness and telemetry from an Env.
 export { Backoff, type BackoffOptions } from "./backoff.ts";
 export { Burst } from "./burst.ts";
-export { BoundedMap, getOrCreate, KeyedHeap, omitUndefined, recordOf } from "./collections.ts";
+export { BoundedMap, getOrCreate, omitUndefined, recordOf } from "./collections.ts";
 export { requireOneName, withAliases } from "./deprecated.ts";
 export {
   exactDuration,
@@ -33,6 +33,7 @@ export {
 export * from "./errors.ts";
 export { parseSeries, type Sample, TYPE_LINE } from "./exposition.ts";
 export { decodeText, FileDecoder, readText, readTextSync } from "./file-text.ts";
+export { Heap, type HeapItem, KeyedHeap } from "./heap.ts";
 export { IdleTimer } from "./idle-timer.ts";
 export { isRecord, type Json, parseJson, recordsIn } from "./json.ts";
 export { type NetworkErrorKind, networkErrorsOf } from "./network-errors.ts";

@@ -1,6 +1,7 @@
+import { setImmediate } from "node:timers/promises";
 import type { Clock, Timer } from "./env.ts";
 import { StalewatchError } from "./errors.ts";
-import { KeyedHeap } from "./collections.ts";
+import { KeyedHeap } from "./heap.ts";
 
 /** After two turns of the event loop without activity, all code waits for timers. */
 const QUIET_TURNS = 2;
@@ -108,22 +109,17 @@ export class VirtualClock implements Clock {
     let seen = this.#activity;
     let quietTurns = 0;
     while (quietTurns < QUIET_TURNS || (quietTurns < MAX_BUSY_TURNS && this.#isBusy())) {
-      await eventLoopTurn();
+      await setImmediate();
       quietTurns = this.#activity === seen ? quietTurns + 1 : 0;
       seen = this.#activity;
     }
   }
 
   #isBusy(): boolean {
-    for (const busy of this.#busyProbes) if (busy()) return true;
-    return false;
+    return this.#busyProbes.values().some((busy) => busy());
   }
 }
 
 interface VirtualTimer {
   readonly run: () => void;
-}
-
-function eventLoopTurn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
 }

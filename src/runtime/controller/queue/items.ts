@@ -1,8 +1,8 @@
-import type { Clock, Timer } from "../../base/index.ts";
+import { type Clock, Heap, type HeapItem, type Timer } from "../../base/index.ts";
 import type { DelayedAdd, Trigger } from "./triggers.ts";
 
 /** State of one key in the queue. Removed once no worker has the key and nothing is pending. */
-export interface Item<K> {
+export interface Item<K> extends HeapItem {
   readonly key: K;
   /** `ready`: must be processed now, or as soon as the current worker is done with it. */
   pending: "none" | "delayed" | "ready";
@@ -15,10 +15,6 @@ export interface Item<K> {
   readyAt: number;
   /** The delayed add that is pending, or that has become due. */
   delayed: DelayedAdd | undefined;
-  /** Position in the one heap that contains the item. */
-  order: number;
-  sequence: number;
-  heapIndex: number;
   /** Time at which the item became available to workers, and its neighbors in that order. */
   availableAt: number;
   newer: Item<K> | undefined;
@@ -60,7 +56,7 @@ const AGED_SHARE = 10;
  */
 export class AvailableItems<K> {
   readonly #agingMs: number;
-  readonly #byPriority: ItemHeap<K> = new ItemHeap();
+  readonly #byPriority: Heap<Item<K>> = new Heap();
   /** Both ends of a linked list, so that an item can leave from the middle in constant time. */
   #oldest: Item<K> | undefined;
   #newest: Item<K> | undefined;
@@ -90,7 +86,7 @@ export class AvailableItems<K> {
 
   /** Call this after raising the item's priority. */
   priorityRaised(item: Item<K>): void {
-    this.#byPriority.moveForward(item, -item.priority);
+    this.#byPriority.move(item, -item.priority);
   }
 
   take(now: number): Item<K> | undefined {
@@ -128,7 +124,7 @@ export class AvailableItems<K> {
 export class DelayedItems<K> {
   readonly #clock: Clock;
   readonly #onDue: (item: Item<K>, now: number) => void;
-  #heap: ItemHeap<K> = new ItemHeap();
+  #heap: Heap<Item<K>> = new Heap();
   #timer: Timer | undefined;
   #timerAt: number = Number.POSITIVE_INFINITY;
 
@@ -166,7 +162,7 @@ export class DelayedItems<K> {
   clear(): void {
     this.#timer?.cancel();
     this.#timerAt = Number.POSITIVE_INFINITY;
-    this.#heap = new ItemHeap();
+    this.#heap = new Heap();
   }
 
   #setTimer(): void {
@@ -182,83 +178,4 @@ export class DelayedItems<K> {
     this.release(this.#clock.monotonic());
     this.#setTimer();
   }
-}
-
-/**
- * A binary heap: the lowest `order` first, equal items in the order in which they were pushed. Items store their own position, so that
- * any item can be moved or removed without a lookup. An item can be in one heap at a time.
- */
-class ItemHeap<K> {
-  readonly #items: Item<K>[] = [];
-  #sequence = 0;
-
-  get size(): number {
-    return this.#items.length;
-  }
-
-  get items(): readonly Item<K>[] {
-    return this.#items;
-  }
-
-  get first(): Item<K> | undefined {
-    return this.#items[0];
-  }
-
-  push(item: Item<K>, order: number): void {
-    item.order = order;
-    item.sequence = this.#sequence++;
-    this.#items.push(item);
-    this.#rise(item, this.#items.length - 1);
-  }
-
-  /** `order` must be lower than before. The item keeps its place among equals. */
-  moveForward(item: Item<K>, order: number): void {
-    item.order = order;
-    this.#rise(item, item.heapIndex);
-  }
-
-  remove(item: Item<K>): void {
-    const last = this.#items.pop();
-    if (!last || last === item) return;
-    const hole = item.heapIndex;
-    this.#rise(last, hole);
-    if (last.heapIndex === hole) this.#sink(last, hole);
-  }
-
-  #rise(item: Item<K>, from: number): void {
-    let at = from;
-    while (at > 0) {
-      const up = (at - 1) >> 1;
-      const parent = this.#items[up] as Item<K>;
-      if (!isBefore(item, parent)) break;
-      this.#put(parent, at);
-      at = up;
-    }
-    this.#put(item, at);
-  }
-
-  #sink(item: Item<K>, from: number): void {
-    let at = from;
-    for (;;) {
-      const left = 2 * at + 1;
-      if (left >= this.#items.length) break;
-      let down = this.#items[left] as Item<K>;
-      const right = this.#items[left + 1];
-      if (right && isBefore(right, down)) down = right;
-      if (!isBefore(down, item)) break;
-      const next = down.heapIndex;
-      this.#put(down, at);
-      at = next;
-    }
-    this.#put(item, at);
-  }
-
-  #put(item: Item<K>, at: number): void {
-    this.#items[at] = item;
-    item.heapIndex = at;
-  }
-}
-
-function isBefore<K>(a: Item<K>, b: Item<K>): boolean {
-  return a.order < b.order || (a.order === b.order && a.sequence < b.sequence);
 }
