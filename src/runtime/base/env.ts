@@ -106,6 +106,16 @@ export function whenAborted(signal: AbortSignal): Promise<void> {
   });
 }
 
+/** Settles like `work`, or rejects with the signal's reason after an abort. `work` continues. */
+export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal?.reason);
+    if (signal?.aborted) abort();
+    signal?.addEventListener("abort", abort);
+    void work.then(resolve, reject).finally(() => signal?.removeEventListener("abort", abort));
+  });
+}
+
 /** Waits for `work` for a limited time. Returns false if it takes longer, or if `giveUp` aborts first. */
 export async function endsWithin(
   work: Promise<unknown>,

@@ -27,6 +27,7 @@ export {
   systemClock,
   systemRandom,
   type Timer,
+  unlessAborted,
   whenAborted,
   withTimeout,
 } from "./env.ts";
@@ -65,7 +66,7 @@ export {
   type Tracer,
 } from "./telemetry.ts";
 export { bareValue, compareText, CURLY_QUOTED, inCurlyQuotes, pluralize, similarName } from "./text.ts";
-export { parseTime } from "./time.ts";
+export { formatTime, parseTime } from "./time.ts";
 export { TokenBucket } from "./token-bucket.ts";
 export type { ExchangeRequest, ExchangeResponse, Transport } from "./transport.ts";
 export { callHandler, immediateResult, requireKnownOptions } from "./user-input.ts";

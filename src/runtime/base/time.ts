@@ -26,3 +26,8 @@ export function parseTime(text: string): ParsedTime | "impossible" | undefined {
   if (clock === undefined) return { ms, lacks: "time" };
   return { ms, lacks: (utc ?? hours) === undefined ? "zone" : undefined };
 }
+
+/** Formats a wall time as the API server stores it: RFC 3339 in UTC, without fractions of a second. */
+export function formatTime(ms: number): string {
+  return `${new Date(ms).toISOString().slice(0, 19)}Z`;
+}

@@ -1,3 +1,5 @@
+import { unlessAborted } from "../base/index.ts";
+
 interface Waiter {
   readonly condition: () => boolean;
   readonly resolve: () => void;
@@ -16,14 +18,11 @@ export class CacheConditions {
     signal?.throwIfAborted();
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const waiter = { condition, resolve, reject };
-    const abort = (): void => reject(signal?.reason);
     this.#waiters.add(waiter);
-    signal?.addEventListener("abort", abort, { once: true });
     try {
-      await promise;
+      await unlessAborted(promise, signal);
     } finally {
       this.#waiters.delete(waiter);
-      signal?.removeEventListener("abort", abort);
     }
   }
 

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { type Env, isRecord } from "../base/index.ts";
+import { type Env, isRecord, recordsIn } from "../base/index.ts";
 import { type ForeignWrite, type RecordingWriter, unattributedWrites } from "../controller/index.ts";
 import { keyOf, type KubeObject, type Resource, resourceName } from "../kube/index.ts";
 import type { InformerFeed } from "./informer-feed.ts";
@@ -142,6 +142,5 @@ async function recordInAll(reconciles: readonly Reconcile[], write: ForeignWrite
 /** Returns the UIDs in the `ownerReferences` of a request's body. */
 function ownersIn(body: unknown): readonly unknown[] {
   const metadata = isRecord(body) ? body["metadata"] : undefined;
-  const references: unknown = isRecord(metadata) ? metadata["ownerReferences"] : undefined;
-  return Array.isArray(references) ? references.filter(isRecord).map((reference) => reference["uid"]) : [];
+  return isRecord(metadata) ? recordsIn(metadata["ownerReferences"]).map((reference) => reference["uid"]) : [];
 }

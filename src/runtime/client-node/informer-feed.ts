@@ -1,4 +1,13 @@
-import { type Clock, type Env, isRecord, messageOf, pause, sleep, StalewatchError } from "../base/index.ts";
+import {
+  type Clock,
+  type Env,
+  isRecord,
+  messageOf,
+  pause,
+  sleep,
+  StalewatchError,
+  unlessAborted,
+} from "../base/index.ts";
 import {
   ApiError,
   compareVersions,
@@ -95,6 +104,7 @@ export class InformerFeed {
   /** Returns a version that includes all writes in doubt. The feed reaches it when the informer has them. */
   async readVersion(signal?: AbortSignal): Promise<string> {
     this.#requireRunning();
+    // The list function of an informer takes no signal.
     const version = await unlessAborted(this.#live.version(), signal);
     this.#wake.abort();
     return version;
@@ -216,16 +226,6 @@ async function untilWoken(clock: Clock, wake: AbortController, signal: AbortSign
   signal?.addEventListener("abort", stop);
   await pause(clock, HEARTBEAT_MS, wake.signal);
   signal?.removeEventListener("abort", stop);
-}
-
-/** The list function of an informer takes no signal. */
-function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(signal?.reason);
-    if (signal?.aborted) abort();
-    signal?.addEventListener("abort", abort);
-    void promise.then(resolve, reject).finally(() => signal?.removeEventListener("abort", abort));
-  });
 }
 
 function newest(first: string, ...others: readonly (string | undefined)[]): string {

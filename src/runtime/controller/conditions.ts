@@ -1,4 +1,4 @@
-import { isRecord, StalewatchError } from "../base/index.ts";
+import { formatTime, isRecord, StalewatchError } from "../base/index.ts";
 import type { Condition, DeepReadonly, KubeObject } from "../kube/index.ts";
 import type { ReconcileContext, StatusPatch } from "./api.ts";
 
@@ -37,8 +37,7 @@ export async function setConditions<T extends ObjectWithConditions>(
   // The cached object lacks the earlier writes of this reconcile.
   const { metadata, status } = (write as { latest?: typeof reconciled }).latest ?? reconciled;
   const before = status?.conditions ?? [];
-  // The API server stores times without fractions.
-  const time = new Date(now()).toISOString().replace(/\.\d+Z$/, "Z");
+  const time = formatTime(now());
   let conditions = before;
   for (const update of updates) conditions = withCondition(conditions, update, reconciled.metadata.generation, time);
   if (conditions === before) return false;

@@ -1,6 +1,7 @@
 import {
   type Counter,
   type Env,
+  formatTime,
   messageOf,
   omitUndefined,
   pause,
@@ -144,7 +145,7 @@ export class EventRecorder {
 
   /** Returns false if the Event no longer exists. The API server keeps Events for one hour. */
   async #updated({ ref, count, message, lastAt }: CountedEvent): Promise<boolean> {
-    const body = { count, message, lastTimestamp: timeOf(lastAt) };
+    const body = { count, message, lastTimestamp: formatTime(lastAt) };
     try {
       await this.#client.patch(resources.events, ref, { type: "merge", body });
     } catch (error) {
@@ -162,16 +163,11 @@ export class EventRecorder {
       type,
       reason,
       message,
-      firstTimestamp: timeOf(firstAt),
-      lastTimestamp: timeOf(lastAt),
+      firstTimestamp: formatTime(firstAt),
+      lastTimestamp: formatTime(lastAt),
       count,
       source: { component: this.#component },
       reportingComponent: this.#component,
     };
   }
-}
-
-/** metav1.Time has no fractions of a second. */
-function timeOf(ms: number): string {
-  return `${new Date(ms).toISOString().slice(0, 19)}Z`;
 }

@@ -42,10 +42,10 @@ import {
   deleteBody,
   identified,
   isGone,
+  jsonRequest,
   markLive,
   objectPath,
   patchBody,
-  REQUEST_IDLE_TIMEOUT_MS,
   requireLive,
   requireNamespace,
   subjectOf,
@@ -159,7 +159,7 @@ export class KubeClient implements LiveReader, Writer {
 
   async get<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, options?: CallOptions): Promise<Live<T>> {
     requireArguments("get", resource, ref);
-    const request = this.#request("GET", objectPath(resource, ref), subjectOf("get", resource, ref));
+    const request = jsonRequest("GET", objectPath(resource, ref), subjectOf("get", resource, ref));
     return this.#sendForObject<T>({ ...request, signal: options?.signal });
   }
 
@@ -218,7 +218,7 @@ export class KubeClient implements LiveReader, Writer {
   ): Promise<Live<T> | undefined> {
     requireArguments("delete", resource, ref);
     const request = {
-      ...this.#request("DELETE", objectPath(resource, ref), subjectOf("delete", resource, ref), deleteBody(options)),
+      ...jsonRequest("DELETE", objectPath(resource, ref), subjectOf("delete", resource, ref), deleteBody(options)),
       signal: options.signal,
       beforeSend: options.beforeSend,
     };
@@ -235,7 +235,7 @@ export class KubeClient implements LiveReader, Writer {
     requireNamespace(resource, namespace);
     const path = withQuery(collectionPath(resource, namespace), { labelSelector, fieldSelector });
     const subject = subjectOf("deletecollection", resource, { namespace });
-    const request = this.#request("DELETE", path, subject, deleteBody(options));
+    const request = jsonRequest("DELETE", path, subject, deleteBody(options));
     // The response to a retry would lack the objects that the first attempt deleted.
     const list = await this.#send({ ...request, isIdempotent: false, signal, beforeSend });
     const items = isRecord(list) ? list["items"] : undefined;
@@ -245,9 +245,10 @@ export class KubeClient implements LiveReader, Writer {
   }
 
   async serverVersion(signal?: AbortSignal): Promise<ServerVersion> {
-    const version = await this.#read("/version", signal);
+    const subject = { verb: "get", name: "/version" };
+    const version = await this.#send({ ...jsonRequest("GET", "/version", subject), signal });
     if (!isRecord(version) || typeof version["gitVersion"] !== "string") {
-      throw invalidResponse({ verb: "get", name: "/version" }, "gitVersion is missing");
+      throw invalidResponse(subject, "gitVersion is missing");
     }
     return version as unknown as ServerVersion;
   }
@@ -270,15 +271,11 @@ export class KubeClient implements LiveReader, Writer {
         ? { nonResourceAttributes: { verb: access.verb, path: access.nonResourcePath } }
         : { resourceAttributes: access };
     const body = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectAccessReview", spec };
-    const review = await this.#send({ ...this.#request("POST", path, subject, body), signal });
+    const review = await this.#send({ ...jsonRequest("POST", path, subject, body), signal });
     const status = isRecord(review) ? review["status"] : undefined;
     if (!isRecord(status)) throw invalidResponse(subject, "status is missing");
     const { allowed, reason } = status;
     return { allowed: allowed === true, ...(typeof reason === "string" && reason !== "" ? { reason } : {}) };
-  }
-
-  #read(path: string, signal: AbortSignal | undefined): Promise<unknown> {
-    return this.#send({ ...this.#request("GET", path, { verb: "get", name: path }), signal });
   }
 
   #write(
@@ -295,24 +292,11 @@ export class KubeClient implements LiveReader, Writer {
     }: WriteOptions & { force?: boolean } = {},
   ): ApiRequest {
     const query = { fieldManager, dryRun: dryRun ? "All" : undefined, force: force ? true : undefined };
-    return { ...this.#request(method, withQuery(path, query), subject, body), signal, beforeSend };
-  }
-
-  #request(method: ApiRequest["method"], path: string, subject: Subject, body?: unknown): ApiRequest {
-    return {
-      method,
-      path,
-      subject,
-      accept: "application/json",
-      pool: this.#pool,
-      idleTimeoutMs: REQUEST_IDLE_TIMEOUT_MS,
-      isIdempotent: method !== "POST",
-      ...(body === undefined ? {} : { body: JSON.stringify(body), contentType: "application/json" }),
-    };
+    return { ...jsonRequest(method, withQuery(path, query), subject, body), signal, beforeSend };
   }
 
   #send(request: ApiRequest): Promise<unknown> {
-    return this.#executor.run(request, (response) => readJson(response, request.subject));
+    return this.#executor.run({ ...request, pool: this.#pool }, (response) => readJson(response, request.subject));
   }
 
   async #sendForObject<T extends KubeObject>(request: ApiRequest): Promise<Live<T>> {

@@ -4,13 +4,14 @@ import {
   type Json,
   messageOf,
   oneLine,
+  recordsIn,
   resolveEnv,
   type Transport,
   withTimeout,
 } from "../base/index.ts";
 import { ApiError, ignoreNotFound, invalidResponse } from "./errors.ts";
 import { RequestExecutor } from "./request-executor.ts";
-import { type ApiRequest, REQUEST_IDLE_TIMEOUT_MS } from "./requests.ts";
+import { type ApiRequest, jsonRequest } from "./requests.ts";
 import { apiVersionOf, groupVersionOf } from "./resource.ts";
 import { readBody, readJson } from "./responses.ts";
 import type { DiscoveredResource } from "./served-types.ts";
@@ -115,7 +116,7 @@ export class DiscoveryReader {
     const { group, version } = groupVersionOf(apiVersion);
     const request = requestFor(`${group ? "/apis" : "/api"}/${apiVersion}`, signal);
     const list = await this.#executor.run(request, (response) => readJson(response, request.subject));
-    const entries = recordsIn(list, "resources");
+    const entries = isRecord(list) ? recordsIn(list["resources"]) : [];
     const names = new Set(entries.map(({ name }) => name));
     return entries
       .filter(({ name }) => typeof name === "string" && !name.includes("/"))
@@ -125,7 +126,7 @@ export class DiscoveryReader {
         kind: String(entry["kind"]),
         resource: String(entry["name"]),
         namespaced: entry["namespaced"] === true,
-        verbs: textsIn(entry, "verbs"),
+        verbs: textsIn(entry["verbs"]),
         hasStatus: names.has(`${String(entry["name"])}/status`),
       }));
   }
@@ -142,16 +143,7 @@ export class DiscoveryReader {
 }
 
 function requestFor(path: string, signal: AbortSignal | undefined): ApiRequest {
-  return {
-    method: "GET",
-    path,
-    subject: { verb: "get", name: path },
-    accept: "application/json",
-    pool: "requests",
-    idleTimeoutMs: REQUEST_IDLE_TIMEOUT_MS,
-    isIdempotent: true,
-    signal,
-  };
+  return { ...jsonRequest("GET", path, { verb: "get", name: path }), signal };
 }
 
 function unavailable(apiVersion: string, why: string): ApiError {
@@ -164,21 +156,21 @@ function unavailable(apiVersion: string, why: string): ApiError {
 /** Reads an APIGroupDiscoveryList, an APIGroupList or APIVersions. Returns undefined for anything else. */
 function listedIn(root: unknown): readonly Listed[] | undefined {
   if (!isRecord(root)) return undefined;
-  if ("items" in root) return recordsIn(root, "items").flatMap(aggregatedVersions);
-  if ("versions" in root) return textsIn(root, "versions");
+  if ("items" in root) return recordsIn(root["items"]).flatMap(aggregatedVersions);
+  if ("versions" in root) return textsIn(root["versions"]);
   if (!("groups" in root)) return undefined;
-  const versions = recordsIn(root, "groups").flatMap((group) => recordsIn(group, "versions"));
+  const versions = recordsIn(root["groups"]).flatMap((group) => recordsIn(group["versions"]));
   return versions.map(({ groupVersion }) => String(groupVersion));
 }
 
 function aggregatedVersions(item: Json): readonly VersionResult[] {
   const name = isRecord(item["metadata"]) ? item["metadata"]["name"] : undefined;
   const group = typeof name === "string" ? name : "";
-  return recordsIn(item, "versions").map((entry) => {
+  return recordsIn(item["versions"]).map((entry) => {
     const version = String(entry["version"]);
     const apiVersion = apiVersionOf({ group, version });
     if (entry["freshness"] === "Stale") return { apiVersion, error: unavailable(apiVersion, "its discovery is stale") };
-    const types = recordsIn(entry, "resources").flatMap((type) => {
+    const types = recordsIn(entry["resources"]).flatMap((type) => {
       const kind = isRecord(type["responseKind"]) ? type["responseKind"]["kind"] : undefined;
       // An entry without a kind only holds subresources.
       if (typeof kind !== "string" || kind === "") return [];
@@ -188,20 +180,14 @@ function aggregatedVersions(item: Json): readonly VersionResult[] {
         kind,
         resource: String(type["resource"]),
         namespaced: type["scope"] === "Namespaced",
-        verbs: textsIn(type, "verbs"),
-        hasStatus: recordsIn(type, "subresources").some(({ subresource }) => subresource === "status"),
+        verbs: textsIn(type["verbs"]),
+        hasStatus: recordsIn(type["subresources"]).some(({ subresource }) => subresource === "status"),
       };
     });
     return { apiVersion, types };
   });
 }
 
-function recordsIn(value: unknown, name: string): Json[] {
-  const list = isRecord(value) ? value[name] : undefined;
-  return Array.isArray(list) ? list.filter(isRecord) : [];
-}
-
-function textsIn(value: unknown, name: string): string[] {
-  const list = isRecord(value) ? value[name] : undefined;
+function textsIn(list: unknown): string[] {
   return Array.isArray(list) ? list.filter((item) => typeof item === "string") : [];
 }

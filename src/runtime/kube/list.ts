@@ -3,7 +3,7 @@ import type { ListOptions, ListPage } from "./api.ts";
 import { invalidResponse, type Subject } from "./errors.ts";
 import type { KubeObject } from "./objects.ts";
 import type { RequestExecutor } from "./request-executor.ts";
-import { acceptFor, collectionPath, REQUEST_IDLE_TIMEOUT_MS, subjectOf, withQuery } from "./requests.ts";
+import { acceptFor, collectionPath, jsonRequest, subjectOf, withQuery } from "./requests.ts";
 import { isProtobuf, readBody, requireJson } from "./responses.ts";
 import { DecodeError } from "./wire/frames.ts";
 import { readJsonPage } from "./wire/json-envelope.ts";
@@ -38,19 +38,14 @@ export async function* listPages<T extends KubeObject>(
     const from = token ? { continue: token } : { resourceVersion, resourceVersionMatch };
     const query = { limit, labelSelector, fieldSelector, ...from };
     const request = {
-      method: "GET",
-      path: withQuery(collectionPath(resource, namespace), query),
-      subject,
+      ...jsonRequest("GET", withQuery(collectionPath(resource, namespace), query), subject),
       accept: acceptFor(resource, "list"),
-      pool: "requests",
-      idleTimeoutMs: REQUEST_IDLE_TIMEOUT_MS,
       maxRetryDelayMs: MAX_RETRY_DELAY_MS,
-      isIdempotent: true,
       isFinal: options.isFinal,
       connection: options.connection,
       beforeSend: options.beforeSend,
       signal: options.signal,
-    } as const;
+    };
     const page = await executor.run(request, (response) => readPage(decoder, response, subject));
     token = page.metadata.continue;
     const { items, undecodable, metadata } = page;

@@ -1,4 +1,4 @@
-import { type Clock, getOrCreate, type Transport } from "../base/index.ts";
+import { type Clock, formatTime, getOrCreate, type Transport } from "../base/index.ts";
 import type { Cluster } from "./api.ts";
 import { ApiError, isVersionTooLarge, type Subject, whyFailed } from "./errors.ts";
 
@@ -83,8 +83,8 @@ export class Availability {
   outage(server: string, nowMs: number): Outage | undefined {
     if (!this.#last || nowMs - (this.#last.untilMs ?? nowMs) >= RECOVERY_MS) return undefined;
     const { sinceMs, untilMs } = this.#last;
-    const since = secondOf(sinceMs);
-    const until = untilMs === undefined ? null : secondOf(untilMs);
+    const since = formatTime(sinceMs);
+    const until = untilMs === undefined ? null : formatTime(untilMs);
     const error = this.#last.error.replace(`${URL.parse(server)?.origin}: `, "");
     const message =
       until === null
@@ -121,8 +121,4 @@ function isUnavailable(error: ApiError): boolean {
   if (status === 0) return reason !== "InvalidResponse" && !OWN_FAULTS.has(reason);
   // A late watch cache has a report of its own.
   return status >= 500 && !isVersionTooLarge(error);
-}
-
-function secondOf(ms: number): string {
-  return `${new Date(ms).toISOString().slice(0, 19)}Z`;
 }

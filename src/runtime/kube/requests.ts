@@ -26,7 +26,21 @@ export interface ApiRequest extends Pick<ExchangeRequest, "method" | "path" | "p
   readonly beforeSend?: (() => void) | undefined;
 }
 
-export const REQUEST_IDLE_TIMEOUT_MS = 60_000;
+const REQUEST_IDLE_TIMEOUT_MS = 60_000;
+
+/** Returns a request that sends and accepts JSON. Callers replace what differs. */
+export function jsonRequest(method: ApiRequest["method"], path: string, subject: Subject, body?: unknown): ApiRequest {
+  return {
+    method,
+    path,
+    subject,
+    accept: "application/json",
+    pool: "requests",
+    idleTimeoutMs: REQUEST_IDLE_TIMEOUT_MS,
+    isIdempotent: method !== "POST",
+    ...(body === undefined ? {} : { body: JSON.stringify(body), contentType: "application/json" }),
+  };
+}
 
 /** Describes a request about a resource type, or about one of its objects, for error messages. */
 export function subjectOf(

@@ -5,6 +5,7 @@ import {
   type ExchangeResponse,
   getOrCreate,
   type Transport,
+  unlessAborted,
 } from "../../base/index.ts";
 import { ConnectionCheck } from "./connection-check.ts";
 import type { Credentials } from "../auth/credentials.ts";
@@ -73,7 +74,7 @@ export class UndiciTransport implements Transport {
   }
 
   async #exchange(request: Omit<ExchangeRequest, "pool">, pool: Pool): Promise<ExchangeResponse> {
-    const { headers, tls, fingerprint } = await untilAborted(this.#credentials.current(), request.signal);
+    const { headers, tls, fingerprint } = await unlessAborted(this.#credentials.current(), request.signal);
     request.signal?.throwIfAborted();
     if (this.#closed) throw this.#closedError();
     const dispatcher = this.#dispatcherFor(pool, request.connection, tls, fingerprint);
@@ -170,19 +171,6 @@ export class UndiciTransport implements Transport {
  */
 function mayBeCompressed({ method, headers }: Omit<ExchangeRequest, "pool">, pool: Pool): boolean {
   return method === "GET" && (pool === "requests" || pool === "watches") && headers["accept-encoding"] === undefined;
-}
-
-/** Settles like `work`, or rejects with the signal's reason after an abort. `work` continues. */
-async function untilAborted<R>(work: Promise<R>, signal: AbortSignal | undefined): Promise<R> {
-  if (!signal) return work;
-  const { promise: aborted, reject } = Promise.withResolvers<never>();
-  const abort = (): void => reject(signal.reason);
-  signal.addEventListener("abort", abort, { once: true });
-  try {
-    return await Promise.race([work, aborted]);
-  } finally {
-    signal.removeEventListener("abort", abort);
-  }
 }
 
 /** The URL of an API server behind a gateway may contain a path. */
