@@ -17,6 +17,7 @@ export { InformerSet, type InformerSetOptions } from "./informer-set.ts";
 export { Informer, type InformerOptions } from "./informer.ts";
 export {
   CLIENT_NODE_PREFIX,
+  cacheLabels,
   cacheMetrics,
   type FailureReason,
   handlerErrors,

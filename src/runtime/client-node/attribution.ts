@@ -65,7 +65,7 @@ export class Reconciles {
     }
   }
 
-  feedOf({ group, resource }: Resource): InformerFeed | undefined {
+  feedOf({ group, resource }: Pick<Resource, "group" | "resource">): InformerFeed | undefined {
     return this.#feeds.get(`${group}/${resource}`);
   }
 

@@ -99,7 +99,7 @@ export class InformerController<T extends ListedObject, N extends string = never
     this.#reconciles = new Reconciles(name, this.#feeds, this.#env);
     const informers = new Map<InformerFeed, unknown>();
     const sourceOf = (source: InformerSource): SourceOptions => {
-      const feed = this.#feedOf(source?.resource ?? {}) ?? new InformerFeed(name, source, base);
+      const feed = this.#reconciles.feedOf(source?.resource ?? {}) ?? new InformerFeed(name, source, base);
       if ((informers.get(feed) ?? source.informer) !== source.informer) throw twoInformers(name, feed.resource);
       informers.set(feed, source.informer);
       this.#feeds.set(`${feed.resource.group}/${feed.resource.resource}`, feed);
@@ -174,12 +174,8 @@ export class InformerController<T extends ListedObject, N extends string = never
     return result instanceof Requeue ? result : undefined;
   }
 
-  #feedOf({ group, resource }: Pick<Resource, "group" | "resource">): InformerFeed | undefined {
-    return this.#feeds.get(`${group}/${resource}`);
-  }
-
   #listerWatcher(): ListerWatcher {
-    const feedOf = (resource: Resource): InformerFeed => this.#feedOf(resource) as InformerFeed;
+    const feedOf = (resource: Resource): InformerFeed => this.#reconciles.feedOf(resource) as InformerFeed;
     return {
       async *list(resource: Resource, { signal } = {}) {
         const feed = feedOf(resource);

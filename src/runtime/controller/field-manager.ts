@@ -18,7 +18,8 @@ export function requireFieldManager(name: unknown): void {
   );
 }
 
-interface Names {
+/** What the field manager of a write is chosen from. */
+export interface FieldManagerNames {
   readonly controller: string;
   /** The option of the Manager. */
   readonly fieldManager?: string | undefined;
@@ -30,7 +31,7 @@ interface Names {
  * The field manager of a write that names none. Undefined leaves it to the client. A raw apply patch must keep the client's: under another
  * name, it would conflict with the fields that release 0.2.0 has applied, and could not remove them.
  */
-export function defaultFieldManager(names: Names, patch?: Patch): string | undefined {
+export function defaultFieldManager(names: FieldManagerNames, patch?: Patch): string | undefined {
   const { controller, fieldManager = names.clientFieldManager } = names;
   if (fieldManager !== undefined) return fieldManager;
   return patch?.type !== "apply" && isFieldManager(controller) ? controller : undefined;

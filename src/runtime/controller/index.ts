@@ -40,7 +40,6 @@ export { type Lead, LeaderElector, type LeaderElectorOptions, LeadershipLostErro
 export type { LeaderElectionOptions } from "./election/leadership.ts";
 export type { EventType } from "./event-correlator.ts";
 export { EventRecorder, type EventRecorderOptions } from "./event-recorder.ts";
-export { consistencyGate, parseFeatureGates } from "./feature-gates.ts";
 export {
   addFinalizer,
   type ControllerCache,
@@ -62,7 +61,7 @@ export { annotationsChanged, generationChanged, labelsChanged } from "./predicat
 export { workqueueMetrics } from "./queue/metrics.ts";
 export { type AddOptions, LOW_PRIORITY, PriorityQueue, type PriorityQueueOptions } from "./queue/priority-queue.ts";
 export type { RateLimiterOptions } from "./queue/rate-limiter.ts";
-export { type DelayedAdd, MAX_TRIGGERS, type QueueEntry, type Trigger, type TriggerType } from "./queue/triggers.ts";
+export { type QueueEntry, type Trigger, type TriggerType } from "./queue/triggers.ts";
 export {
   ActiveJobRequeue,
   builtInIntervals,

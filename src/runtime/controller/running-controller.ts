@@ -111,7 +111,7 @@ export class RunningController {
   readonly #name: string;
   readonly #resource: Resource;
   readonly #concurrency: number;
-  readonly #clientUsage: ControllerHost["clientUsage"];
+  readonly #host: ControllerHost;
   readonly #env: Env;
   /** The only partition of a controller without `namespaces`. */
   readonly #whole: Partition | undefined;
@@ -123,7 +123,6 @@ export class RunningController {
   readonly #invalidReferences: InvalidReferences;
   readonly #stop: AbortController = new AbortController();
   readonly #running: Map<string, number> = new Map();
-  readonly #syncPeriodMs: number;
   readonly #load: Record<WorkType, { count: number; ms: number }> = {
     firstList: { count: 0, ms: 0 },
     resyncs: { count: 0, ms: 0 },
@@ -136,15 +135,14 @@ export class RunningController {
     { name, options, intervals, concurrency, timeoutMs, rateLimiter }: RunningControllerOptions,
     host: ControllerHost,
   ) {
-    const { env, client, writeSpans } = host;
+    const { env, client } = host;
     const resource = resourceOf(options.for);
     this.everyReplica = options.everyReplica === true;
     this.#name = name;
-    this.#clientUsage = host.clientUsage;
+    this.#host = host;
     this.#resource = resource;
     this.#concurrency = concurrency;
     this.#env = env;
-    this.#syncPeriodMs = host.syncPeriodMs;
     this.#requeues = new RequeueTracker(name, intervals, env.meter);
     this.#queue = new PriorityQueue({
       name,
@@ -157,26 +155,20 @@ export class RunningController {
     this.#recorder = new EventRecorder({ client, component: name, env });
     this.#invalidReferences = new InvalidReferences(name, env.log);
     const shared: PartitionOptions = {
+      ...host,
       controller: name,
-      fieldManager: host.fieldManager,
-      clientFieldManager: host.clientFieldManager,
       resource,
       options,
       intervals,
       timeoutMs,
-      client,
       queue: this.#queue,
       recorder: this.#recorder,
       invalidReferences: this.#invalidReferences,
       triggerLinks: new TriggerLinks(),
-      writeSpans,
       metrics: this.#metrics,
       waitsForOwnWrites: host.waitsForOwnWrites(resource.kind),
-      syncPeriodMs: host.syncPeriodMs,
-      cacheOf: (other, scope) => host.cacheOf(other, scope),
       enqueue: (key, type, span) => this.#queue.add(key, { trigger: this.#trigger(type, span) }),
       sourcesOf: (key) => this.#partitionOf(key)?.startedSources,
-      env,
     };
     const namespaces = options.namespaces ? [...new Set(options.namespaces)] : [undefined];
     this.#partitions = new Map(namespaces.map((namespace) => [namespace, new Partition(namespace, shared)]));
@@ -260,8 +252,8 @@ export class RunningController {
       load: {
         ...structuredClone(this.#load),
         runningMs: this.#startedAt === undefined ? 0 : this.#env.clock.monotonic() - this.#startedAt,
-        syncPeriodMs: this.#syncPeriodMs,
-        client: this.#clientUsage(),
+        syncPeriodMs: this.#host.syncPeriodMs,
+        client: this.#host.clientUsage(),
         objects: partitions.reduce((sum, { sources }) => sum + sources.selectedObjects, 0),
       },
       lastError: this.#metrics.lastError,

@@ -240,10 +240,6 @@ function periodLimit({ today, safe, behavior }: Situation, { recommendedSeconds 
   return isLonger && (today < safe || !behavior.drains) ? "period" : null;
 }
 
-function limitOf({ qps }: ReturnType<typeof capacityFor>): Recommendation["limit"] {
-  return qps ? "rate-limiter" : "workers";
-}
-
 /** No period is both safe and short enough. */
 function moreCapacity({ values, settings, today, safe, longest }: Situation): Advice {
   const period = today !== undefined && today <= longest ? today : wholeUnits(Math.min(longest, DEFAULT_PERIOD), 0);
@@ -264,7 +260,7 @@ function moreCapacity({ values, settings, today, safe, longest }: Situation): Ad
   const alternative = requeue ? ` Or requeue less often: after more than ${roundedDuration(requeue)}.` : "";
   return {
     decision: "add-workers",
-    limit: limitOf(capacity),
+    limit: capacity.qps ? "rate-limiter" : "workers",
     workers: allowed,
     requeueAfterSeconds: rounded(requeue),
     apply: lines.filter(Boolean).join("\n") || null,

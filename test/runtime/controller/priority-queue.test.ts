@@ -1,13 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import {
-  type DelayedAdd,
-  LOW_PRIORITY,
-  MAX_TRIGGERS,
-  PriorityQueue,
-  type Trigger,
-  type TriggerType,
-} from "../../../src/runtime/controller/index.ts";
+import { LOW_PRIORITY, PriorityQueue, type Trigger, type TriggerType } from "../../../src/runtime/controller/index.ts";
+import { type DelayedAdd, MAX_TRIGGERS } from "../../../src/runtime/controller/queue/triggers.ts";
 import { ManualClock } from "../telemetry/manual-clock.ts";
 import { RecordingMeter } from "./recording.ts";
 

@@ -1,5 +1,5 @@
-import { type Env, type MetricDefinition } from "../../base/index.ts";
-import { CLIENT_NODE_PREFIX, type Informer, type ObservedWatch } from "../../cache/index.ts";
+import { type Env, getOrCreate, type MetricDefinition } from "../../base/index.ts";
+import { cacheLabels, CLIENT_NODE_PREFIX, type Informer, type ObservedWatch } from "../../cache/index.ts";
 import {
   compareVersions,
   type DeepReadonly,
@@ -50,9 +50,7 @@ export class MissingWrites {
 
   /** Controllers that share a cache share the result. */
   static of(cache: Informer, env: Env): MissingWrites {
-    const writes = byCache.get(cache) ?? new MissingWrites(cache, env);
-    byCache.set(cache, writes);
-    return writes;
+    return getOrCreate(byCache, cache, () => new MissingWrites(cache, env));
   }
 
   private constructor(cache: Informer, env: Env) {
@@ -165,8 +163,7 @@ export class MissingWrites {
   /** Returns a function that removes the series. */
   #publish(): () => void {
     const { meter } = this.#env;
-    const { group, version, resource } = this.#cache.resource;
-    const labels = { name: this.#cache.name, group, version, resource };
+    const labels = cacheLabels(this.#cache.name, this.#cache.resource);
     const set = (definition: MetricDefinition<WrittenCacheLabel>, ms: number): void => {
       const gauge = meter.gauge(definition).labels(labels);
       gauge.set(ms / 1_000);

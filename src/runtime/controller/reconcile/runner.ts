@@ -24,6 +24,7 @@ import type { StaleCache } from "../consistency/cache-waits.ts";
 import type { ConsistencyGate } from "../consistency/gate.ts";
 import { withKind } from "../deprecated.ts";
 import type { EventRecorder } from "../event-recorder.ts";
+import type { FieldManagerNames } from "../field-manager.ts";
 import type { QueueEntry } from "../queue/triggers.ts";
 import { type Interval, LagRequeue, Requeue } from "../requeue/intervals.ts";
 import type { FallbackReconcile, LostTriggerDetector } from "../requeue/lost-triggers.ts";
@@ -33,10 +34,7 @@ import type { ReconcileCompletion, ReconcileMetrics } from "./completion.ts";
 import { ReconcileSpan, type TriggerLinks, type WriteSpans } from "./tracing.ts";
 import { RecordingWriter } from "./writer.ts";
 
-export interface ReconcileRunnerOptions {
-  readonly controller: string;
-  readonly fieldManager?: string | undefined;
-  readonly clientFieldManager?: string | undefined;
+export interface ReconcileRunnerOptions extends FieldManagerNames {
   readonly resource: Resource;
   readonly options: Pick<ControllerOptions<KubeObject, string>, "reconcile" | "onDeleted" | "onWatchEvent">;
   readonly intervals: readonly Interval[];

@@ -24,17 +24,14 @@ import type { ApplyOptions, CreateOptions, ReconcileWriter, StatusPatch } from "
 import type { ControllerCaches } from "../caches.ts";
 import type { ConsistencyGate } from "../consistency/gate.ts";
 import type { DeletionStage } from "../consistency/own-writes.ts";
-import { defaultFieldManager } from "../field-manager.ts";
+import { defaultFieldManager, type FieldManagerNames } from "../field-manager.ts";
 import { ReconcileCalls } from "./api-calls.ts";
 import { draftToApply, draftToCreate } from "./drafts.ts";
 import type { ForeignWrite } from "./foreign-write.ts";
 import { Revisions, type Sent, writtenKey } from "./revisions.ts";
 import type { WriteSpans } from "./tracing.ts";
 
-export interface RecordingWriterOptions<T extends KubeObject> {
-  readonly controller: string;
-  readonly fieldManager?: string | undefined;
-  readonly clientFieldManager?: string | undefined;
+export interface RecordingWriterOptions<T extends KubeObject> extends FieldManagerNames {
   readonly client: Writer;
   readonly calls: ReconcileCalls;
   /** The reconciled object and its type. */
@@ -45,6 +42,9 @@ export interface RecordingWriterOptions<T extends KubeObject> {
   /** Undefined if tracing is off. */
   readonly writeSpans: WriteSpans | undefined;
 }
+
+/** What a write does, and to which object. */
+type Call = Pick<ForeignWrite, "verb" | "resource" | "ref">;
 
 /** The writes of one reconcile. Reports each of them to the consistency gate, and remembers whether any changed something. */
 export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T> {
@@ -115,7 +115,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
       this.#options.gate.deleted(this.#options.object, resource, ref as ObjectRef, uid, stage);
     let answer: KubeObject | undefined;
     try {
-      await this.#observe(verb, resource, ref, {}, async ({ beforeSend }: WriteOptions) => {
+      await this.#observe({ verb, resource, ref }, {}, async ({ beforeSend }: WriteOptions) => {
         beforeSend?.();
         answer = await send();
         this.#wrote(resource, answer);
@@ -149,7 +149,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     const placed = draftToCreate(this.#options, resource, draft, owner);
     const { namespace, name } = placed.metadata;
     const ref = { ...(namespace && { namespace }), ...(name && { name }) };
-    return this.#write("create", resource, ref, rest, (options) =>
+    return this.#write({ verb: "create", resource, ref }, rest, (options) =>
       this.#options.client.create(resource, placed, this.#named(options)),
     );
   }
@@ -189,7 +189,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
       : this.#advance(resource, metadata, metadata.resourceVersion);
     // The client rejects a copy of a live object.
     if (resourceVersion !== metadata.resourceVersion) Object.assign(metadata, { resourceVersion });
-    const answer = await this.#write("update", resource, metadata, options, (options) =>
+    const answer = await this.#write({ verb: "update", resource, ref: metadata }, options, (options) =>
       this.#options.client.update(resource, object, this.#named(options)),
     );
     if (!options.dryRun) this.#revised(resource, answer, { body: object, precondition: resourceVersion, subresource });
@@ -204,7 +204,7 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
   ): Promise<Live<O>> {
     requireArguments("patch", resource, ref, patch);
     const advanced = this.#advanced(resource, ref, options);
-    const answer = await this.#write("patch", resource, ref, advanced, (options) =>
+    const answer = await this.#write({ verb: "patch", resource, ref }, advanced, (options) =>
       this.#options.client.patch(resource, ref, patch, this.#named(options, patch)),
     );
     const { resourceVersion: precondition, subresource } = advanced;
@@ -226,8 +226,10 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     requireArguments("delete", resource, ref);
     const deleted = this.#expectDelete(resource, ref, options.uid);
     try {
-      const remaining = await this.#write("delete", resource, ref, this.#advanced(resource, ref, options), (options) =>
-        this.#options.client.delete(resource, ref, options),
+      const remaining = await this.#write(
+        { verb: "delete", resource, ref },
+        this.#advanced(resource, ref, options),
+        (options) => this.#options.client.delete(resource, ref, options),
       );
       if (!remaining && !options.dryRun) deleted("gone");
       return remaining;
@@ -241,9 +243,8 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     requireArguments("deleteCollection", resource, options);
     const { client, gate, object } = this.#options;
     const { namespace } = options;
-    const deleted = await this.#send("deletecollection", resource, namespace ? { namespace } : {}, options, (options) =>
-      client.deleteCollection(resource, options),
-    );
+    const call: Call = { verb: "deletecollection", resource, ref: namespace ? { namespace } : {} };
+    const deleted = await this.#send(call, options, (options) => client.deleteCollection(resource, options));
     if (options.dryRun) return deleted;
     for (const metadata of deleted) {
       this.#changed = true;
@@ -263,7 +264,9 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
     const placed = draftToCreate(this.#options, resource, draft, false);
     const ref = { name: "", ...placed.metadata };
     const create = (): Promise<Live<O>> =>
-      this.#send("create", resource, ref, options, (options) => this.#options.client.create(resource, placed, options));
+      this.#send({ verb: "create", resource, ref }, options, (options) =>
+        this.#options.client.create(resource, placed, options),
+      );
     const { deleteOptions } = draft;
     const isDryRun = options.dryRun === true || (isRecord(deleteOptions) && String(deleteOptions["dryRun"]) === "All");
     if (resource.subresource?.name !== "eviction" || isDryRun) return create();
@@ -325,36 +328,26 @@ export class RecordingWriter<T extends KubeObject> implements ReconcileWriter<T>
   }
 
   async #write<A extends KubeObject | undefined, W extends WriteOptions>(
-    verb: string,
-    resource: Resource,
-    ref: Partial<ObjectRef>,
+    call: Call,
     options: W,
     send: (options: W) => Promise<A>,
   ): Promise<A> {
-    return this.#send(verb, resource, ref, options, async (options) => {
+    return this.#send(call, options, async (options) => {
       const answer = await send(options);
-      if (!options.dryRun) this.#wrote(resource, answer);
+      if (!options.dryRun) this.#wrote(call.resource, answer);
       return answer;
     });
   }
 
   /** Throws `RECONCILE_ENDED`. */
-  #send<A, W extends WriteOptions>(
-    verb: string,
-    resource: Resource,
-    ref: Partial<ObjectRef>,
-    options: W,
-    send: (options: W) => Promise<A>,
-  ): Promise<A> {
+  #send<A, W extends WriteOptions>(call: Call, options: W, send: (options: W) => Promise<A>): Promise<A> {
     this.#options.calls.requireRunning();
-    return this.#observe(verb, resource, ref, options, send);
+    return this.#observe(call, options, send);
   }
 
   /** Sends a write, and records it if its outcome is unknown. */
   async #observe<A, W extends WriteOptions>(
-    verb: string,
-    resource: Resource,
-    ref: Partial<ObjectRef>,
+    { verb, resource, ref }: Call,
     options: W,
     send: (options: W) => Promise<A>,
   ): Promise<A> {

@@ -7,12 +7,6 @@ import { type Credential, pemOf } from "./credential-values.ts";
 import type { ClusterEntry, ExecConfig } from "./kubeconfig-entries.ts";
 import { TransportFailure } from "../transport/failure.ts";
 
-interface PluginOptions {
-  readonly exec: ExecConfig;
-  /** For `provideClusterInfo`. */
-  readonly cluster: ClusterEntry;
-}
-
 const STDIN = 0;
 
 /** On a terminal, a plugin may ask for a login in a browser. */
@@ -34,13 +28,14 @@ const MIN_VALIDITY_MS = 60_000;
  */
 export class CredentialPlugin {
   readonly #exec: ExecConfig;
+  /** For `provideClusterInfo`. */
   readonly #cluster: ClusterEntry;
   readonly #name: string;
   readonly #env: Pick<Env, "clock" | "log">;
   #credential: Credential | undefined;
   #stop: (() => void) | undefined;
 
-  constructor({ exec, cluster }: PluginOptions, env: Pick<Env, "clock" | "log">) {
+  constructor(exec: ExecConfig, cluster: ClusterEntry, env: Pick<Env, "clock" | "log">) {
     this.#exec = exec;
     this.#cluster = cluster;
     this.#name = oneLine(exec.command);

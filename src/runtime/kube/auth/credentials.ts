@@ -43,7 +43,7 @@ export class Credentials {
     this.#cluster = { ...cluster };
     this.#user = { ...user };
     this.#env = env;
-    this.#plugin = user.exec && new CredentialPlugin({ exec: user.exec, cluster }, env);
+    this.#plugin = user.exec && new CredentialPlugin(user.exec, cluster, env);
   }
 
   /** Rejects with a `TransportFailure`, for example if a file is missing or a plugin fails. `limitMs` applies to a plugin and to OIDC. */
