@@ -1,3 +1,4 @@
+import { withLabel } from "../promql.ts";
 import { CLUSTER, histogramQuantile, type PanelSpec, type Query } from "./panels.ts";
 
 const ROW = "cluster, controller";
@@ -14,20 +15,13 @@ function quantileInRange(quantile: number, histogram: string, by: string): strin
   );
 }
 
-/** The Job and CronJob controllers have histograms of their own, without these labels. */
-function labelled(expr: string, labels: Readonly<Record<string, string>>): string {
-  return Object.entries(labels).reduce(
-    (inner, [name, value]) => `label_replace(${inner}, "${name}", "${value}", "", "")`,
-    expr,
-  );
-}
-
 function lateness(quantile: number): Query {
   const runs = quantileInRange(quantile, "stalewatch_controller_run_lateness_seconds", `${ROW}, interval`);
+  // The Job and CronJob controllers have histograms of their own, without these labels.
   const cronJobs = quantileInRange(quantile, "stalewatch_cronjob_schedule_delay_seconds", "cluster");
   return {
     name: `p${quantile * 100}`,
-    expr: `${runs} or ${labelled(cronJobs, { controller: "cronjob", interval: "schedule" })}`,
+    expr: `${runs} or ${withLabel("interval", "schedule", withLabel("controller", "cronjob", cronJobs))}`,
   };
 }
 
@@ -52,7 +46,7 @@ export const answers: PanelSpec = {
       name: "Oldest",
       expr: `time() - min by (${ROW}) (stalewatch_controller_waiting_since_timestamp_seconds{${CLUSTER}}) or ${WAITING} == 0`,
     },
-    { name: "Response time", expr: `${responses} or ${labelled(jobStarts, { controller: "job" })}` },
+    { name: "Response time", expr: `${responses} or ${withLabel("controller", "job", jobStarts)}` },
   ],
 };
 

@@ -1,4 +1,5 @@
 import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
+import { withLabel } from "../promql.ts";
 import { ofQueues } from "../rules/programs.ts";
 import { CLUSTER, ofPrograms, type PanelSpec, PROCESS } from "./panels.ts";
 
@@ -11,9 +12,9 @@ function scrapedSkips(selector: string): string {
   return [
     ofPrograms(rate("stale_sync_skips_total", selector)),
     `label_replace(${rate("capi_reconcile_stale_cache_skips_total", selector)}, "resource", "$1", "cached_kind", "(.+)")`,
-    ...Object.entries(SKIPPING_CONTROLLERS).map(([queue, counter]) => {
-      return `label_replace(${rate(counter, selector)}, "controller", "${queue}", "", "")`;
-    }),
+    ...Object.entries(SKIPPING_CONTROLLERS).map(([queue, counter]) =>
+      withLabel("controller", queue, rate(counter, selector)),
+    ),
   ].join(" or ");
 }
 

@@ -8,6 +8,7 @@ import {
   withoutLateWrites,
   withSilentWatches,
 } from "../own-staleness.ts";
+import { withLabel } from "../promql.ts";
 import { CLUSTER, CONTROLLER, durations, ofPrograms, type PanelSpec, problems, PROCESS, SIDECAR } from "./panels.ts";
 
 const STALLED_SECONDS = STALLED_AFTER_MS / 1_000;
@@ -26,10 +27,6 @@ const READS = "controller_runtime_client_consistency_wait_duration_seconds";
 
 function asTarget(series: string): string {
   return `label_replace(${series}, "target", "$1", "job", "(.*)")`;
-}
-
-function inState(state: string, series: string): string {
-  return `label_replace(${series}, "state", "${state}", "", "")`;
 }
 
 function increaseOf(metric: string, by: string, range: string, matchers: string = PROCESS): string {
@@ -72,7 +69,7 @@ const OWN_LAG = `(${MISSING} or ${withoutLateWrites(WAITS, PROCESS)})`;
 /** The states of `stateOfWrites`. Silent watches also show a stalled cache that the program does not write to. */
 const STALLED = `(${MISSING} >= ${STALLED_SECONDS} and (${UNCHANGED}) or ${withSilentWatches(`(${OWN_LAG} or 0 * ${WAITS})`, PROCESS)})`;
 const LAGGING = `(${MISSING} and ${LATE_WRITE}{${PROCESS}} > 0 or ${withoutLateWrites(LONG_WAITS, PROCESS)})`;
-const OF_LIBRARY = `${inState("stalled", STALLED)} or ${inState("lagging", `${LAGGING} unless on (cluster, job, group, resource) ${STALLED}`)}`;
+const OF_LIBRARY = `${withLabel("state", "stalled", STALLED)} or ${withLabel("state", "lagging", `${LAGGING} unless on (cluster, job, group, resource) ${STALLED}`)}`;
 
 /** The caches whose state the sidecar knows, by scrape job. With --prometheus, a target has the name JOB/INSTANCE. */
 const MEASURED = `label_replace(stalewatch_cache_state{${CLUSTER}, state!="unknown"} == 1, "target", "$1", "target", "(.+)/[^/]+")`;
@@ -81,7 +78,7 @@ const MEASURED = `label_replace(stalewatch_cache_state{${CLUSTER}, state!="unkno
 const OWN_STALE = [
   `(${asTarget(OF_LIBRARY)} unless on (${CACHE}) ${MEASURED} unless on (cluster, group, resource) ${STALE})`,
   // The histogram of reads has no label for the cache.
-  `(${asTarget(inState("lagging", `${slowReads(HOLD)} > ${BUDGET_SECONDS}`))} unless on (cluster, target) ${MEASURED} unless on (cluster) ${STALE})`,
+  `(${asTarget(withLabel("state", "lagging", `${slowReads(HOLD)} > ${BUDGET_SECONDS}`))} unless on (cluster, target) ${MEASURED} unless on (cluster) ${STALE})`,
 ].join(" or ");
 
 /** If a sidecar has stopped, programs cannot give the all-clear for the caches that it has watched. */

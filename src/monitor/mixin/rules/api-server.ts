@@ -1,4 +1,5 @@
 import { WATCH_CACHE } from "../../../runtime/status/index.ts";
+import { withLabel } from "../promql.ts";
 import { listOf, lookUp, type RuleGroup } from "./definition.ts";
 
 export const API_SERVER_STALE = "StalewatchApiServerStale";
@@ -13,10 +14,6 @@ const CHECKS = "apiserver_storage_consistency_checks_total";
 const FAILED = `${CHECKS}{status="failure"}`;
 const LAG = `max(stalewatch_cache_lag_lower_bound_seconds{cluster=%q, name="${WATCH_CACHE.name}"})`;
 
-function withProblem(problem: string, expr: string): string {
-  return `label_replace(${expr}, "problem", "${problem}", "", "")`;
-}
-
 /** One replica can be stale while the others answer most reads. */
 function readsOf(selector: string): string {
   return `sum by (cluster, instance, resource) (increase(${selector}[2m]))`;
@@ -29,11 +26,12 @@ export const apiServerRules: RuleGroup = {
     // A consistent read falls back to etcd, or is rejected, after it has waited 3 s for the cache. The counter of failed checks appears
     // with the value 1, which is not an increase.
     [STALE]: `group by (cluster, resource, problem) (
-  ${withProblem("lags", LAGGING_API_SERVER)}
+  ${withLabel("problem", "lags", LAGGING_API_SERVER)}
   or
-  ${withProblem("lags", `(${readsOf(`${READS}{fallback=~"true|skipped"}`)} > 5) / ${readsOf(READS)} > 0.5`)}
+  ${withLabel("problem", "lags", `(${readsOf(`${READS}{fallback=~"true|skipped"}`)} > 5) / ${readsOf(READS)} > 0.5`)}
   or
-  ${withProblem(
+  ${withLabel(
+    "problem",
     "differs from etcd",
     `increase(${FAILED}[10m]) > 0
   or

@@ -2,6 +2,7 @@
 // a burst before `for` has passed. The long one finds a controller that waits now and then, but again and again.
 import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
 import { BUDGET_SECONDS, LATE_WRITE, LONGEST_WAIT, withoutLateWrites } from "../own-staleness.ts";
+import { withLabel } from "../promql.ts";
 import { type AlertRule, lookUp, worstCache } from "./definition.ts";
 import { orNative } from "./histograms.ts";
 import {
@@ -34,9 +35,9 @@ const USUAL_READ_WAIT = "job:consistency_wait_seconds:usual15m";
 
 const ALERTED_CONTROLLER = `${ALERTED}, controller=%q`;
 
-const MANAGER_SKIPS = Object.entries(SKIPPING_CONTROLLERS).map(([queue, metric]) => {
-  return `label_replace(${metric}, "controller", "${queue}", "", "")`;
-});
+const MANAGER_SKIPS = Object.entries(SKIPPING_CONTROLLERS).map(([queue, metric]) =>
+  withLabel("controller", queue, metric),
+);
 
 /** Returns the share of skipped reconciles. `growth` returns how much a counter has grown. */
 function skippedShare(growth: (counter: string) => string): string {

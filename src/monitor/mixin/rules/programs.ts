@@ -6,6 +6,7 @@ import {
   schedulerCause,
   type Severity,
 } from "../../findings/index.ts";
+import { withLabel } from "../promql.ts";
 import { API_SERVER_STALE } from "./api-server.ts";
 import type { AlertRule } from "./definition.ts";
 
@@ -100,21 +101,18 @@ export const otherAlerts: string = anyOf("cluster, program", [
   ),
 ]);
 
-function labelled(severity: Severity, expr: string): string {
-  return `label_replace(${expr}, "severity", "${severity}", "", "")`;
-}
-
 /** Returns the severities of the alerts that fire for each of these controllers, for its program or for the API server. */
 export function reportedAmong(controllers: string): string {
   return anyOf(CONTROLLER, [
     `${firing(CAUSES)} unless ALERTS{severity="info"}`,
     ...(["critical", "warning"] as const).map((severity) =>
-      labelled(
+      withLabel(
+        "severity",
         severity,
         `${ofController(controllers)} and on (cluster, program) (${firing(NOT_ANSWERING, severity)} or ${PROGRAM_ALERTS}{severity="${severity}"})`,
       ),
     ),
-    labelled("critical", `${controllers} and on (cluster) ${firing(API_SERVER_STALE, "critical")}`),
+    withLabel("severity", "critical", `${controllers} and on (cluster) ${firing(API_SERVER_STALE, "critical")}`),
   ]);
 }
 
@@ -133,7 +131,7 @@ unless on (${labels})
 
 /** Returns one series per program, with this severity. */
 export function withSeverity(severity: Severity, expr: string): string {
-  return labelled(severity, `min by (cluster, program) (${expr})`);
+  return withLabel("severity", severity, `min by (cluster, program) (${expr})`);
 }
 
 /**
