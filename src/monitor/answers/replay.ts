@@ -4,6 +4,7 @@ import { resources } from "../../runtime/kube/index.ts";
 import type { ControllersAnswer, ControllersQuery } from "../controllers/index.ts";
 import type { Finding } from "../findings/index.ts";
 import { evaluatedTypes, OfflineEvaluation } from "../jobs/index.ts";
+import type { RemoteCacheStatus } from "../lag/index.ts";
 import type { OwnerOptions } from "../objects/index.ts";
 import {
   type Bytes,
@@ -17,7 +18,6 @@ import {
   type Unread,
   UnreadParts,
 } from "../sources/index.ts";
-import type { TargetCacheStatus } from "../targets/index.ts";
 import { type Answers, type FeatureOptions, Features } from "./answers.ts";
 import { type ControllerTransition, ControllerTransitions } from "./controller-transitions.ts";
 import { type Transition, transitionOf } from "./transitions.ts";
@@ -40,7 +40,7 @@ export interface ReplayAnswer {
   /** Findings at the end. */
   readonly final: readonly Finding[];
   /** Lag of the targets' caches when they were last scraped. */
-  readonly caches: readonly TargetCacheStatus[];
+  readonly caches: readonly RemoteCacheStatus[];
   /** What could not be read at some time. */
   readonly unread: readonly Unread[];
   /** `final` is as of the end of the recording, or of `until` if that is earlier. */

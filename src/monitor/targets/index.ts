@@ -18,7 +18,6 @@ export {
   type Target,
   WHO_EXPORTS_VERSIONS,
 } from "./scraped-metrics.ts";
-export type { TargetCacheStatus } from "./target-caches.ts";
 export { Targets } from "./targets.ts";
 export { Throttling } from "./throttling.ts";
 export { lagView, targetCacheView, type TargetsAnswer, type TargetView, targetView } from "./views.ts";

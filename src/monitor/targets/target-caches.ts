@@ -1,6 +1,6 @@
 import { type Env, pluralize } from "../../runtime/base/index.ts";
 import type { WriteEvidence } from "../../runtime/controller/index.ts";
-import { type Resource, resourceName, type Scope } from "../../runtime/kube/index.ts";
+import { type Discovery, type Resource, resourceName, type Scope } from "../../runtime/kube/index.ts";
 import {
   BookmarkEvidence,
   CacheLag,
@@ -19,7 +19,7 @@ import { ExportedScopes } from "./exported-scopes.ts";
 import { knownScope, requestsBookmarks } from "./known-caches.ts";
 import { longestReadWaitMs, type ReadWaits } from "./read-waits.ts";
 import type { ScrapeTimes } from "./scrape/parser.ts";
-import type { ResourceTypes } from "./resource-types.ts";
+import { findExportedType, type FoundType } from "./resource-types.ts";
 import type { ExportedCache, TargetMetrics } from "./scraped-metrics.ts";
 
 export interface TargetCachesOptions {
@@ -28,19 +28,16 @@ export interface TargetCachesOptions {
   readonly scope: CacheScope | undefined;
   /** Run by the caller. */
   readonly heads: HeadSet;
-  readonly types: ResourceTypes;
+  readonly discovery: Discovery;
   readonly lagBudgetMs?: number | undefined;
   readonly intervalMs: number;
   readonly env: Env;
 }
 
-/** A cache of a target at the last successful scrape. Its `resource` is the exported name if the API server does not know the type. */
-export type TargetCacheStatus = RemoteCacheStatus;
-
 /** A state that does not depend on the version of the cache. */
 export type TargetState = Pick<LagStatus, "state" | "message" | "unsyncedMs">;
 
-interface TargetCache extends Omit<TargetCacheStatus, "lag" | keyof LagLabels> {
+interface TargetCache extends Omit<RemoteCacheStatus, "lag" | keyof LagLabels> {
   readonly labels: LagLabels;
   readonly observedAt: number;
   /** First scrape without the first list (monotonic milliseconds). Undefined once the cache has synced. */
@@ -110,12 +107,13 @@ export class TargetCaches {
     scrape: ScrapeInfo,
     signal: AbortSignal,
   ): Promise<void> {
-    await this.#options.types.whenDiscovered(signal);
+    const { discovery } = this.#options;
+    await discovery.next(signal); // waits only for the first discovery
     if (scrape.isNewProcess) this.clear();
     this.#scopes.begin();
     const keys = new Set<string>();
     for (const cache of exported) {
-      const type = this.#options.types.find(cache);
+      const type = findExportedType(cache, discovery.latest);
       const resource = "resource" in type ? type.resource.resource : cache.resource;
       const key = [cache.name, cache.group, cache.version, resource].join("\u0000");
       if (!keys.has(key)) this.#observe(key, { ...cache, resource }, type, scrape);
@@ -128,7 +126,7 @@ export class TargetCaches {
   }
 
   /** `common` overrides the state of all caches. */
-  status(common?: TargetState): readonly TargetCacheStatus[] {
+  status(common?: TargetState): readonly RemoteCacheStatus[] {
     return Array.from(this.#caches.values(), ({ labels, storeVersion, observedAt, tracked, state, writes }) => {
       if (common) return { ...labels, storeVersion, lag: { ...common, observedAt } };
       const lag =
@@ -159,12 +157,7 @@ export class TargetCaches {
     if (!another) suspect?.tracked?.lag.waited(ms);
   }
 
-  #observe(
-    key: string,
-    exported: ExportedCache,
-    type: ReturnType<ResourceTypes["find"]>,
-    { sentAt, receivedAt, isStandby }: ScrapeInfo,
-  ): void {
+  #observe(key: string, exported: ExportedCache, type: FoundType, { sentAt, receivedAt, isStandby }: ScrapeInfo): void {
     const { target, heads, env } = this.#options;
     const { name, group, version, resource, storeVersion } = exported;
     const known = this.#caches.get(key);

@@ -1,14 +1,13 @@
 import { getOrCreate, messageOf, type Meter, pause, StalewatchError } from "../../runtime/base/index.ts";
-import type { Discovery } from "../../runtime/kube/index.ts";
 import { isUnmeasurable } from "../../runtime/status/index.ts";
+import type { RemoteCacheStatus } from "../lag/index.ts";
 import { isMeasured, type Replica } from "./coverage.ts";
 import { targetMeasured, targetRestartsTotal, targetScrapeFailuresTotal, targetUp } from "./metrics.ts";
 import { SCRAPE_REASONS, ScrapeError } from "./scrape/errors.ts";
 import type { ScrapeTimes } from "./scrape/parser.ts";
 import { currentTargets, type TargetGroup } from "./groups.ts";
-import { ResourceTypes } from "./resource-types.ts";
 import { StaleSyncSkipsCounter } from "./stale-sync-skips.ts";
-import { TargetCaches, type TargetCachesOptions, type TargetCacheStatus, type TargetState } from "./target-caches.ts";
+import { TargetCaches, type TargetCachesOptions, type TargetState } from "./target-caches.ts";
 import {
   parseTargetMetrics,
   scrapeTarget,
@@ -20,8 +19,7 @@ import {
 import { TargetProcess } from "./target-process.ts";
 import { Throttling } from "./throttling.ts";
 
-export interface TargetsOptions extends Omit<TargetWatchOptions, "target" | "types"> {
-  readonly discovery: Discovery;
+export interface TargetsOptions extends Omit<TargetWatchOptions, "target"> {
   readonly targets: readonly (Target | TargetGroup)[];
 }
 
@@ -30,10 +28,9 @@ export class Targets {
   readonly #loops: readonly ScrapeLoop[];
   readonly #meter: Meter;
 
-  constructor({ discovery, targets, ...options }: TargetsOptions) {
-    const types = new ResourceTypes(discovery);
+  constructor({ targets, ...options }: TargetsOptions) {
     this.#meter = options.env.meter;
-    this.#loops = targets.map((target) => new ScrapeLoop(target, { ...options, types }));
+    this.#loops = targets.map((target) => new ScrapeLoop(target, options));
   }
 
   /** Resolves after the abort. */
@@ -46,7 +43,7 @@ export class Targets {
     return this.#loops.flatMap((loop) => loop.watches).map((watch) => watch.status());
   }
 
-  caches(): readonly TargetCacheStatus[] {
+  caches(): readonly RemoteCacheStatus[] {
     return this.#loops.flatMap((loop) => loop.watches).flatMap((watch) => watch.caches());
   }
 
@@ -227,7 +224,7 @@ class TargetWatch {
   }
 
   /** Empty before the first successful scrape. */
-  caches(): readonly TargetCacheStatus[] {
+  caches(): readonly RemoteCacheStatus[] {
     return this.#caches.status(this.#commonState());
   }
 

@@ -1,7 +1,6 @@
 import { type CacheView, type LagView, timestamp } from "../../runtime/status/index.ts";
-import type { LagStatus } from "../lag/index.ts";
+import type { LagStatus, RemoteCacheStatus } from "../lag/index.ts";
 import type { TargetMetrics } from "./scraped-metrics.ts";
-import type { TargetCacheStatus } from "./target-caches.ts";
 import type { TargetStatus } from "./targets.ts";
 
 /** `/api/v1/targets`. */
@@ -40,7 +39,7 @@ export interface TargetView {
   readonly notes: readonly string[];
 }
 
-export function targetCacheView({ lag, storeVersion, ...cache }: TargetCacheStatus): CacheView {
+export function targetCacheView({ lag, storeVersion, ...cache }: RemoteCacheStatus): CacheView {
   return { ...cache, storeResourceVersion: storeVersion, ...lagView(lag) };
 }
 

@@ -1,7 +1,7 @@
 import { getOrCreate, isRecord, type Json } from "../../../runtime/base/index.ts";
 import { groupVersionOf } from "../../../runtime/kube/index.ts";
-import { CacheLag, HeadTable } from "../../lag/index.ts";
-import { knownScope, parseTargetMetrics, type TargetCacheStatus, Throttling } from "../../targets/index.ts";
+import { CacheLag, HeadTable, type RemoteCacheStatus } from "../../lag/index.ts";
+import { knownScope, parseTargetMetrics, Throttling } from "../../targets/index.ts";
 import { itemTypeOf } from "../dump/format.ts";
 import type { ScrapedProcess } from "../source.ts";
 import type { RecordedLine, RecordedSample } from "./format.ts";
@@ -19,7 +19,7 @@ const EMPTY = new HeadTable();
 
 interface Cache {
   readonly lag: CacheLag;
-  readonly labels: Omit<TargetCacheStatus, "lag" | "storeVersion">;
+  readonly labels: Omit<RemoteCacheStatus, "lag" | "storeVersion">;
   storeVersion: string;
 }
 
@@ -57,7 +57,7 @@ export class RecordedCaches {
     if (line.type === "TARGET") this.#addScrape(line.target, line.samples, line.sentAt ?? line.at);
   }
 
-  answers(): readonly TargetCacheStatus[] {
+  answers(): readonly RemoteCacheStatus[] {
     return [...this.#caches.values()].map(({ labels, storeVersion, lag }) => ({
       ...labels,
       storeVersion,
