@@ -1,9 +1,7 @@
+import type { ObjectName } from "../findings/page/index.ts";
+
 /** An object that controls Jobs or has a finding, such as a CronJob. */
-export interface OwnerName {
-  readonly kind: string;
-  readonly namespace: string;
-  readonly name: string;
-}
+export type OwnerName = ObjectName;
 
 /** Returns a test for `NAME` or `KIND/NAME`. Like kubectl, it takes a kind in any case, in the plural and with its group. */
 export function ownerMatcher(typed: string): (owner: Pick<OwnerName, "kind" | "name">) => boolean {

@@ -5,6 +5,7 @@ import {
   type Discovery,
   discoveryErrorOf,
   findServed,
+  type JobSpec,
   type KubeClient,
   type KubeObject,
   type ListOptions,
@@ -16,14 +17,7 @@ import {
   whyFailed,
 } from "../../runtime/kube/index.ts";
 
-export interface LabelSelector {
-  readonly matchLabels?: Readonly<Record<string, string>>;
-  readonly matchExpressions?: readonly {
-    readonly key: string;
-    readonly operator: string;
-    readonly values?: readonly string[];
-  }[];
-}
+export type LabelSelector = DeepReadonly<NonNullable<JobSpec["selector"]>>;
 
 /** The start of the names of two selectors. */
 type Field = "serviceMonitor" | "podMonitor" | "rule";

@@ -6,20 +6,17 @@ import {
   defineResource,
   findServed,
   keyOf,
-  type KubeClient,
   type KubeObject,
   metadataOf,
   type Resource,
   resources,
-  type ServedTypes,
   whyFailed,
 } from "../../../runtime/kube/index.ts";
 import { shell } from "../../findings/index.ts";
 import { stackInhibitionValues } from "../../mixin/index.ts";
 import { type LabelSelector, listAll, matchesSelector, OWN_LABEL, selectorText } from "../../sidecar/index.ts";
 import { type Diagnosis, skipped } from "../diagnosis.ts";
-import { type Sender, sendsTo } from "./destinations.ts";
-import type { PodApis } from "./pod-apis.ts";
+import { type Sender, sendsTo, type Sources } from "./destinations.ts";
 import { TAKES_A_WHILE } from "./prometheus.ts";
 import { isInhibited, type Labels, receiversOf } from "./routing.ts";
 
@@ -58,13 +55,6 @@ const namespaces: Resource = metadataOf(resources.namespaces);
 const STRATEGY = "OnNamespaceExceptForAlertmanagerNamespace";
 const OLDER_OPERATOR =
   "before Prometheus Operator 0.84, use None, which lets every AlertmanagerConfig receive the alerts of all namespaces";
-
-interface Sources {
-  readonly client: KubeClient;
-  readonly served: ServedTypes;
-  readonly apis: PodApis;
-  readonly signal: AbortSignal;
-}
 
 interface Found {
   readonly alertmanager: DeepReadonly<Alertmanager>;

@@ -1,5 +1,5 @@
 // Finds the Alertmanagers to which a Prometheus sends. Its spec names Services, and those select pods.
-import type { DeepReadonly, KubeClient, KubeObject } from "../../../runtime/kube/index.ts";
+import type { DeepReadonly, KubeClient, KubeObject, ServedTypes } from "../../../runtime/kube/index.ts";
 import { listAll } from "../../sidecar/index.ts";
 import { services } from "../../targets/index.ts";
 import type { PodApis } from "./pod-apis.ts";
@@ -15,8 +15,9 @@ export interface Sender {
   readonly hosts: readonly string[];
 }
 
-interface Sources {
+export interface Sources {
   readonly client: KubeClient;
+  readonly served: ServedTypes;
   readonly apis: PodApis;
   readonly signal: AbortSignal;
 }

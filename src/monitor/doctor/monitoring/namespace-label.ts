@@ -1,9 +1,7 @@
 import type { SelectedObject } from "../../sidecar/index.ts";
+import type { Diagnosis } from "../diagnosis.ts";
 
-interface Result {
-  readonly message: string;
-  readonly remedy?: string;
-}
+type Result = Pick<Diagnosis, "message" | "remedy">;
 
 const EXPORTED = "exported_namespace";
 const SETTING = `set monitoring.config.namespace-label=${EXPORTED} in the chart, or pass --namespace-label=${EXPORTED} to stalewatch rules and stalewatch dashboards`;

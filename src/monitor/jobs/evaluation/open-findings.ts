@@ -1,4 +1,11 @@
-import { compareText, type Env, type Family, type Gauge, type LabelValues } from "../../../runtime/base/index.ts";
+import {
+  compareText,
+  type Env,
+  type Family,
+  type Gauge,
+  getOrCreate,
+  type LabelValues,
+} from "../../../runtime/base/index.ts";
 import { keyOf, type Resource, resourceName } from "../../../runtime/kube/index.ts";
 import { checks } from "../../checks/index.ts";
 import {
@@ -66,12 +73,8 @@ export class Findings {
 
   /** Returns the findings of one resource type. */
   of(type: ResourceType): TypeFindings {
-    const name = resourceName(type);
-    const known = this.#byType.get(name);
-    if (known) return known;
-    const created = new TypeFindings((before, after) => this.#publish(type, before, after));
-    this.#byType.set(name, created);
-    return created;
+    const create = (): TypeFindings => new TypeFindings((before, after) => this.#publish(type, before, after));
+    return getOrCreate(this.#byType, resourceName(type), create);
   }
 
   /**

@@ -1,12 +1,12 @@
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, Event, Job } from "../../../runtime/kube/index.ts";
-import { firstSeen, quoted } from "../../findings/index.ts";
+import { quoted } from "../../findings/index.ts";
 import { NO_VICTIMS } from "../causes/scheduling.ts";
 import type { LastWords } from "../cluster/cluster-view.ts";
 import { isEviction } from "../pod/entries.ts";
 import { storyOf, whyKilled } from "../pod/story.ts";
 import { createdMs, finishedSince } from "./job.ts";
-import { gistOf, lastMs, latestFirst } from "../pod/events.ts";
+import { firstMs, gistOf, lastMs, latestFirst } from "../pod/events.ts";
 
 type Events = readonly DeepReadonly<Event>[];
 
@@ -82,10 +82,6 @@ function podEventsOf(job: DeepReadonly<Job>, events: Events): Events {
     .filter(({ involvedObject: about }) => about?.kind === "Pod" && indexOf(job, about.name ?? "") !== undefined)
     .filter((event) => firstMs(event) >= createdMs(job) && firstMs(event) <= untilMs)
     .toSorted(latestFirst);
-}
-
-function firstMs(event: DeepReadonly<Event>): number {
-  return firstSeen(event)?.sinceMs ?? lastMs(event);
 }
 
 function podOf({ involvedObject }: DeepReadonly<Event>): string {

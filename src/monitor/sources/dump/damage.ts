@@ -9,6 +9,7 @@ import {
   resources,
   type UndecodableObject,
 } from "../../../runtime/kube/index.ts";
+import type { ObjectName } from "../../findings/page/index.ts";
 import { textOf } from "../../language/index.ts";
 import { isDeleting, isTracked } from "../../objects/index.ts";
 import { type Digest, mapIn } from "../../profiles/index.ts";
@@ -17,12 +18,6 @@ import type { ItemType } from "./item-types.ts";
 /** A placeholder has the same digits in each group. */
 const REAL_UID = /^[\da-f]{8}-([\da-f]{4})-(?!\1-\1-)[\da-f]{4}-[\da-f]{4}-[\da-f]{12}$/;
 
-interface Name {
-  readonly kind: string;
-  readonly namespace: string;
-  readonly name: string;
-}
-
 /** Gives an object whose UID was removed or redacted one from its kind, namespace and name. So do the references to it. */
 export class Identities {
   /** The usable UID of each object, by `keyOf`. */
@@ -30,7 +25,7 @@ export class Identities {
   /** The objects that have got their key as their UID. */
   readonly #lost: Set<string> = new Set();
   /** The first object with each UID that does not look real, and the UIDs that several have. */
-  readonly #holders: Map<string, Name> = new Map();
+  readonly #holders: Map<string, ObjectName> = new Map();
   readonly #shared: Set<string> = new Set();
 
   /** Changes the JSON. Returns true if the object's own UID was not usable. */
@@ -46,7 +41,7 @@ export class Identities {
     return isLost;
   }
 
-  #repairObject(metadata: Json, name: Name): boolean {
+  #repairObject(metadata: Json, name: ObjectName): boolean {
     const key = keyOf(name);
     const usable = this.#usable(metadata, name);
     // Nothing refers to an Event.
@@ -58,14 +53,14 @@ export class Identities {
     return true;
   }
 
-  #repairReference(reference: Json, name: Name): void {
+  #repairReference(reference: Json, name: ObjectName): void {
     const key = keyOf(name);
     const usable = this.#lost.has(key) ? undefined : this.#usable(reference, name);
     if (usable === undefined) Object.assign(reference, { uid: this.#uids.get(key) ?? key });
     else if (!this.#uids.has(key)) this.#uids.set(structuredClone(key), structuredClone(usable));
   }
 
-  #usable({ uid }: Json, name: Name): string | undefined {
+  #usable({ uid }: Json, name: ObjectName): string | undefined {
     if (typeof uid !== "string" || uid === "") return undefined;
     if (REAL_UID.test(uid)) return uid;
     const holder = this.#holders.get(uid);
@@ -79,11 +74,11 @@ export class Identities {
   }
 }
 
-function nameIn({ kind, namespace, name }: Json, defaultNamespace: string): Name {
+function nameIn({ kind, namespace, name }: Json, defaultNamespace: string): ObjectName {
   return { kind: textOf(kind) ?? "", namespace: textOf(namespace) ?? defaultNamespace, name: textOf(name) ?? "" };
 }
 
-function keyOf({ kind, namespace, name }: Name): string {
+function keyOf({ kind, namespace, name }: ObjectName): string {
   return `${kind}/${namespace}/${name}`;
 }
 

@@ -10,10 +10,12 @@ import {
   type Json,
   oneLine,
   parseJson,
+  type Sample,
   StalewatchError,
   type Timer,
 } from "../../../runtime/base/index.ts";
 import type { Recording } from "../dump/format.ts";
+import type { UnreadParts } from "../unread.ts";
 import { type DigestLine, parseDigestLine } from "./digest-lines.ts";
 import { isEarlyEnd, type Line, linesOf } from "./lines.ts";
 
@@ -51,17 +53,10 @@ export type RecordedLine = { readonly at: number; readonly line: number; readonl
     }
   /** The reason `NotFound` means that the type is not installed. */
   | { readonly type: "WATCH_ENDED"; readonly apiVersion: string; readonly kind: string; readonly reason: string }
-  | { readonly type: "TARGET"; readonly target: string; readonly samples: readonly RecordedSample[] }
+  | { readonly type: "TARGET"; readonly target: string; readonly samples: readonly Sample[] }
   | { readonly type: "END" }
   | DigestLine
 );
-
-/** One series from a target's `/metrics`. */
-export interface RecordedSample {
-  readonly name: string;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly value: number;
-}
 
 /**
  * Writes lines in the order of the calls, each with its time, and the first with the format version. Compresses them if the name of the
@@ -173,10 +168,7 @@ function unwritable(path: string, error: unknown): StalewatchError {
 }
 
 /** Receives what a recording lacks, as `UnreadParts` does. */
-interface Gaps {
-  addFile(message: string): void;
-  addRemark(message: string): void;
-}
+type Gaps = Pick<UnreadParts, "addFile" | "addRemark">;
 
 const IGNORED: Gaps = { addFile: () => {}, addRemark: () => {} };
 
@@ -363,7 +355,7 @@ function undecodableIn(json: Json): readonly (Json | undefined)[] {
   return undecodable.map((each: unknown) => (isRecord(each) && isRecord(each["object"]) ? each["object"] : undefined));
 }
 
-function samplesIn({ samples }: Json): readonly RecordedSample[] {
+function samplesIn({ samples }: Json): readonly Sample[] {
   if (!Array.isArray(samples)) throw new Error('"samples" is missing');
   return samples.map((sample: unknown) => {
     if (!isRecord(sample) || typeof sample["name"] !== "string" || typeof sample["value"] !== "number") {
@@ -372,7 +364,7 @@ function samplesIn({ samples }: Json): readonly RecordedSample[] {
     const labels = isRecord(sample["labels"]) ? Object.entries(sample["labels"]) : [];
     return {
       name: sample["name"],
-      labels: Object.fromEntries(labels.map(([label, value]) => [label, String(value)])),
+      labels: new Map(labels.map(([label, value]) => [label, String(value)])),
       value: sample["value"],
     };
   });

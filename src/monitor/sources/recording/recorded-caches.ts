@@ -1,10 +1,10 @@
-import { getOrCreate, isRecord, type Json } from "../../../runtime/base/index.ts";
+import { getOrCreate, isRecord, type Json, type Sample } from "../../../runtime/base/index.ts";
 import { groupVersionOf } from "../../../runtime/kube/index.ts";
 import { CacheLag, HeadTable, type RemoteCacheStatus } from "../../lag/index.ts";
 import { knownScope, parseTargetMetrics, Throttling } from "../../targets/index.ts";
 import { itemTypeOf } from "../dump/format.ts";
 import type { ScrapedProcess } from "../source.ts";
-import type { RecordedLine, RecordedSample } from "./format.ts";
+import type { RecordedLine } from "./format.ts";
 
 interface Head {
   readonly group: string;
@@ -99,9 +99,8 @@ export class RecordedCaches {
     return getOrCreate(this.#heads, `${apiVersion} ${kind}`, create);
   }
 
-  #addScrape(target: string, samples: readonly RecordedSample[], sentAt: number): void {
-    const page = samples.map(({ name, labels, value }) => ({ name, labels: new Map(Object.entries(labels)), value }));
-    const metrics = parseTargetMetrics({ samples: page, types: new Map(), duplicates: 0, malformed: 0 });
+  #addScrape(target: string, samples: readonly Sample[], sentAt: number): void {
+    const metrics = parseTargetMetrics({ samples, types: new Map(), duplicates: 0, malformed: 0 });
     const at = this.#now;
     const intervalMs = at - (this.#scrapes.get(target)?.at ?? at - FIRST_INTERVAL_MS);
     const throttling = this.#scrapes.get(target)?.throttling ?? new Throttling();
