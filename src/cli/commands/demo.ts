@@ -7,7 +7,7 @@ import { EXIT } from "../errors.ts";
 import { duration, flag } from "../flags/definition.ts";
 import { logFlags, type LogSettings, openLog } from "../flags/run.ts";
 import { withLinesOf } from "../logs.ts";
-import { renderControllers } from "../tables/controllers.ts";
+import { controllersListing } from "../tables/controllers.ts";
 import { renderJobs } from "../tables/jobs.ts";
 import { renderLag } from "../tables/lag.ts";
 import { renderRace, renderTrial } from "../tables/race.ts";
@@ -39,7 +39,7 @@ export const command: Command<DemoSettings> = {
       color: terminal.color,
       invocation: invocation(terminal.env),
       renderAdvice,
-      renderControllers: (answer) => renderControllers(answer, [], terminal),
+      renderControllers: (answer) => controllersListing(answer, { namespaces: [], isWide: false }, terminal).page(),
       renderJobs: (answer) => renderJobs({ ...answer, findings: withLinesOf(answer.findings, 0) }, [], terminal),
       renderLag: (answer) => renderLag(answer, terminal),
       renderRaces: (result) =>

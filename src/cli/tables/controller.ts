@@ -7,6 +7,7 @@ import { formatAge, renderRows, renderTable, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { notRead } from "../unread.ts";
 import { controllersListing, duration, logOf, objectLines, paintStatus, remarksOf, statusOf } from "./controllers.ts";
+import { stepLines } from "./job.ts";
 
 /** Of each list of objects. */
 const SHOWN = 20;
@@ -94,10 +95,7 @@ function describe(
   }).flatMap(([label, value]) => (value ? [[label, value]] : []));
   const header = ["", "STATUS"];
   const widths = widthsOf(fields);
-  const steps = (finding?.next ?? []).flatMap(({ text, command }, index) => [
-    oneLine(`${index + 1}. ${text}`),
-    ...(command === undefined ? [] : [`   ${oneLine(command)}`]),
-  ]);
+  const steps = stepLines(finding?.next ?? []).map(oneLine);
   const blocks = [
     fields
       .map((row) =>

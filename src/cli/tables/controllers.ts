@@ -1,4 +1,5 @@
 import { logSentence } from "../../monitor/findings/index.ts";
+import { aligned } from "./job.ts";
 import { renderLog } from "./log.ts";
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import {
@@ -10,7 +11,7 @@ import {
 } from "../../monitor/controllers/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import type { ShownAnswer, ShownController } from "../named-controller.ts";
-import { colored, type Paint, renderRows, renderTable, widthsOf } from "../output.ts";
+import { colored, type Paint, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 
@@ -30,15 +31,7 @@ export function mayHideProblems({ controllers, unread, outage }: ShownAnswer): b
   return outage !== undefined || mayHideFindings(unread) || controllers.some(({ status }) => status === "unknown");
 }
 
-/** Renders a row per controller, the details of each finding, and a summary. `namespaces` are those that the user selected. */
-export function renderControllers(
-  answer: ShownAnswer,
-  namespaces: readonly string[],
-  terminal: Pick<Terminal, "color">,
-): string {
-  return controllersListing(answer, { namespaces, isWide: false }, terminal).page();
-}
-
+/** The page has a row per controller, the details of each finding, and a summary. */
 export function controllersListing(
   answer: ShownAnswer,
   { namespaces, isWide, isForScripts }: ListingView,
@@ -212,7 +205,7 @@ function coverageOf({ controllers, checked, unchecked = [], unread }: ShownAnswe
 
 function renderTypes({ title, meaning, entries }: TypeCoverage["lists"][number]): string {
   const rows = entries.flatMap(([name, text]) => wrapped(text).map((line, index) => [index === 0 ? name : "", line]));
-  const lines = renderRows(rows, { widths: widthsOf(rows) }).replaceAll(/^(?=.)/gm, "  ");
+  const lines = aligned(rows, "  ");
   return `${oneLine(meaning ? `${title} (${meaning})` : title)}:\n${lines}`;
 }
 

@@ -28,11 +28,7 @@ export function report(ending: Ending, terminal: Terminal): void {
 
 export function reportSteps(title: string, steps: readonly NextStep[], terminal: Terminal): void {
   if (steps.length === 0) return;
-  const safe = steps.map(({ text, command }) => ({
-    text: oneLine(text),
-    ...(command && { command: oneLine(command) }),
-  }));
-  terminal.out(`\n${[`${title}:`, ...stepLines(safe)].join("\n  ")}\n`);
+  terminal.out(`\n${[`${title}:`, ...stepLines(steps).map(oneLine)].join("\n  ")}\n`);
 }
 
 /** For Jobs that have not all succeeded. */

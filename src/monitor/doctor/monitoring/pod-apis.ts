@@ -89,37 +89,33 @@ export class PodApis {
     const path = `${spec?.routePrefix ?? ""}/${apiPath}`.replace(/^\/*/, "/").replaceAll("//", "/");
     const proxied = await this.#throughServer(
       `/api/v1/namespaces/${namespace}/pods/${pod.metadata.name}:${PORTS[program]}/proxy${path}`,
-    );
+    ).catch(describeNoAnswer);
     const podIP = pod.status?.podIP;
     if (typeof proxied !== "string" || podIP === undefined) return proxied;
     const host = podIP.includes(":") ? `[${podIP}]` : podIP;
-    return await this.#directly(new URL(`http://${host}:${PORTS[program]}${path}`));
+    return await this.#directly(new URL(`http://${host}:${PORTS[program]}${path}`)).catch(describeNoAnswer);
   }
 
   async #throughServer(path: string): Promise<Json | string> {
-    try {
-      const request = { method: "GET", path, headers: {}, pool: "requests", signal: this.#limited() } as const;
-      const { status, body } = await this.#options.cluster.transport.exchange(request);
-      return jsonOf(status, await text(body));
-    } catch (error) {
-      return `its API does not answer: ${messageOf(error)}`;
-    }
+    const request = { method: "GET", path, headers: {}, pool: "requests", signal: this.#limited() } as const;
+    const { status, body } = await this.#options.cluster.transport.exchange(request);
+    return jsonOf(status, await text(body));
   }
 
   async #directly(url: URL): Promise<Json | string> {
     await using http = new HttpClient();
-    try {
-      return await http.get({ url, signal: this.#limited() }, async ({ statusCode, body }) =>
-        jsonOf(statusCode, await text(body)),
-      );
-    } catch (error) {
-      return `its API does not answer: ${messageOf(error)}`;
-    }
+    return await http.get({ url, signal: this.#limited() }, async ({ statusCode, body }) =>
+      jsonOf(statusCode, await text(body)),
+    );
   }
 
   #limited(): AbortSignal {
     return AbortSignal.any([this.#options.signal, AbortSignal.timeout(TIMEOUT_MS)]);
   }
+}
+
+function describeNoAnswer(error: unknown): string {
+  return `its API does not answer: ${messageOf(error)}`;
 }
 
 /** Never quotes the body: the status of Alertmanager can contain the URL of a receiver. */
