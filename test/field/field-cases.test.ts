@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { groupsOf } from "../../src/monitor/findings/index.ts";
-import { replayRecording } from "../../src/monitor/answers/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";
+import { replayFile } from "../monitor/sources/replay-file.ts";
 import { fieldCases } from "./field-cases.ts";
 import { outcomeOf } from "./outcome.ts";
 import { recordingOf } from "./recordings.ts";
@@ -27,7 +27,7 @@ describe("field cases", () => {
     const [text = ""] = fieldCases.filter((fieldCase) => fieldCase.id === id).map(recordingOf);
     const path = join(folderOf({ "case.ndjson": text }), "case.ndjson");
     const options = { stepMs: 10_000, until: msAt(15 * 60) };
-    const { answer } = await replayRecording(path, options);
+    const { answer } = await replayFile(path, options);
     expect(groupsOf(answer.final)).toMatchObject([{ cause, members }]);
   });
 });

@@ -2,7 +2,8 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Finding } from "../../src/monitor/findings/index.ts";
-import { type ReplayAnswer, replayRecording } from "../../src/monitor/answers/index.ts";
+import type { ReplayAnswer } from "../../src/monitor/answers/index.ts";
+import { replayFile } from "../monitor/sources/replay-file.ts";
 import type { ExpectedFinding, FieldCase } from "./field-case.ts";
 import { from, RecordingBuilder, type RecordingLine, textOf } from "./recording-builder.ts";
 import { msAt } from "./time.ts";
@@ -119,7 +120,7 @@ async function replay(fieldCase: FieldCase, lines: readonly RecordingLine[], unt
   try {
     const path = join(folder, `${fieldCase.id}.ndjson`);
     await writeFile(path, textOf(lines));
-    const { answer, failure } = await replayRecording(path, {
+    const { answer, failure } = await replayFile(path, {
       ownerRules: fieldCase.ownerRules ?? [],
       stepMs: 1_000,
       until: msAt(until),

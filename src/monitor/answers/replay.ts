@@ -1,5 +1,4 @@
-import { createReadStream } from "node:fs";
-import { messageOf, oneLine, StalewatchError } from "../../runtime/base/index.ts";
+import { messageOf, StalewatchError } from "../../runtime/base/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import type { ControllersAnswer, ControllersQuery } from "../controllers/index.ts";
 import type { Finding } from "../findings/index.ts";
@@ -7,7 +6,6 @@ import { evaluatedTypes, OfflineEvaluation } from "../jobs/index.ts";
 import type { RemoteCacheStatus } from "../lag/index.ts";
 import type { OwnerOptions } from "../objects/index.ts";
 import {
-  type Bytes,
   isDigestLine,
   readRecording,
   type RecordedLine,
@@ -63,9 +61,8 @@ export interface Replayed {
  * Evaluates a recording, or several joined ones in turn. Rejects with `BAD_RECORDING` or `RECORDING_TOO_NEW` if its first line cannot be
  * used.
  */
-export async function replayRecording(source: string | Recording, options: ReplayOptions): Promise<Replayed> {
+export async function replayRecording(given: Recording, options: ReplayOptions): Promise<Replayed> {
   const { ownerRules = [], discoverOwners, until } = options;
-  const given = typeof source === "string" ? recordingAt(source) : source;
   const [first, recording] = discoverOwners ? await twice(given) : [undefined, given];
   const found = first ? await recordedOwners(first, ownerRules) : [];
   const unread = new UnreadParts(ownerRules);
@@ -91,11 +88,6 @@ export async function replayRecording(source: string | Recording, options: Repla
   }
   if (startedAt === undefined) throw new StalewatchError("BAD_RECORDING", `${recording.name} is empty`);
   return { ...replay.end(), failure: undefined, startedAt };
-}
-
-function recordingAt(path: string): Recording {
-  const reopen = (): Bytes => createReadStream(path);
-  return { name: oneLine(path), bytes: reopen(), reopen };
 }
 
 type Ended = Pick<Replayed, "answer" | "source" | "answers">;

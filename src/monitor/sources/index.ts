@@ -3,7 +3,6 @@
 export { type AnswerBase, answerFrom, type Query } from "./answer.ts";
 export { lookupTypes, optionalTypes, recordedTypes, requiredTypes } from "./checked-types.ts";
 export type { Details } from "./details/details.ts";
-export type { Bytes } from "./dump/bytes.ts";
 export { DumpSource } from "./dump/dump-source.ts";
 export { type Bound, DumpTimes, MAX_PAUSE_MS } from "./dump/dump-times.ts";
 export { Dump } from "./dump/dump.ts";

@@ -6,11 +6,12 @@ import { beforeEach, expect, test } from "vitest";
 import { resolveEnv } from "../../../src/runtime/base/index.ts";
 import type { Finding } from "../../../src/monitor/findings/index.ts";
 import { record } from "../../../src/monitor/sources/index.ts";
-import { type ReplayAnswer, replayRecording } from "../../../src/monitor/answers/index.ts";
+import type { ReplayAnswer } from "../../../src/monitor/answers/index.ts";
 import { Discovery, KubeClient, keyOf, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
 import { folderOf } from "../sources/files.ts";
 import { isFullRun } from "../../trials.ts";
+import { replayFile } from "../sources/replay-file.ts";
 import { JobLives, type Move, moves, TICK_MS } from "./job-lives.ts";
 import { type Alert, LiveEvaluation } from "./rig.ts";
 
@@ -143,7 +144,7 @@ if (isFullRun)
       asyncProperty(steps, async (story) => {
         const path = join(folderOf({}), "recording.ndjson");
         const live = await recordLive(path, (cluster) => simulate(cluster, story));
-        const replayed = alertsOf((await replayRecording(path, { stepMs: 10_000 })).answer);
+        const replayed = alertsOf((await replayFile(path, { stepMs: 10_000 })).answer);
         expect({ missing: missingIn(replayed, live), additional: missingIn(live, replayed) }).toEqual({
           missing: [],
           additional: [],
@@ -188,10 +189,10 @@ async function expectSameAsReplay(story: readonly Move[]): Promise<ReadonlySet<s
   });
   expect(linesOf(tooOld)).toEqual([]);
   for (const [until, findings] of seen) {
-    const { final } = (await replayRecording(path, { stepMs: 1_000, until })).answer;
+    const { final } = (await replayFile(path, { stepMs: 1_000, until })).answer;
     expect({ until, findings: linesOf(findings) }).toEqual({ until, findings: linesOf(final) });
   }
-  const replayed = alertsOf((await replayRecording(path, { stepMs: 1_000 })).answer);
+  const replayed = alertsOf((await replayFile(path, { stepMs: 1_000 })).answer);
   expect({ missing: missingIn(replayed, alerts), additional: missingIn(alerts, replayed) }).toEqual({
     missing: [],
     additional: [],

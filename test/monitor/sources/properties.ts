@@ -3,12 +3,12 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { type Dump, recordedTypes } from "../../../src/monitor/sources/index.ts";
-import { replayRecording } from "../../../src/monitor/answers/index.ts";
 import { apiVersionOf, resources } from "../../../src/runtime/kube/index.ts";
 import { arbitraryOf } from "../../runtime/kube/arbitrary-objects.ts";
 import { dumpOf, folderOf, jobNames, jsonList, NOW, wireJob, yamlList } from "./files.ts";
 import { jobsInDump } from "../answers.ts";
 import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
+import { replayFile } from "./replay-file.ts";
 
 type Json = Record<string, unknown>;
 
@@ -78,7 +78,7 @@ export function dumpProperties(numRuns: number): void {
         fc.asyncProperty(fc.array(lines, { maxLength: 5 }), async (all) => {
           writeFileSync(path, all.join("\n"));
           const options = { stepMs: 3_600_000 };
-          const replayed = await replayRecording(path, options).catch((failure: unknown) => ({ failure }));
+          const replayed = await replayFile(path, options).catch((failure: unknown) => ({ failure }));
           if (replayed.failure) expect(replayed.failure).toMatchObject({ code: "BAD_RECORDING" });
         }),
         { numRuns },

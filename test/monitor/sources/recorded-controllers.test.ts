@@ -3,7 +3,6 @@ import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
 import type { Profile } from "../../../src/monitor/profiles/index.ts";
-import { replayRecording } from "../../../src/monitor/answers/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { startSidecar } from "../sidecar/rig.ts";
@@ -12,6 +11,7 @@ import { after, end, type Line, listed, recordingFile, replay } from "./recordin
 import { controllersInFiles } from "../answers.ts";
 import { stalewatch } from "../../cli/run-command.ts";
 import { startRecorder } from "./recorder.ts";
+import { replayFile } from "./replay-file.ts";
 
 const widgets = { group: "example.com", version: "v1", kind: "Widget", resource: "widgets" };
 const profile: Profile = { group: "example.com", resource: "widgets", acknowledges: ["status.seen"], tested: true };
@@ -97,7 +97,7 @@ describe("the controllers in a recording", () => {
     // An earlier release skips the new lines.
     const lines = readFileSync(path, "utf8").trimEnd().split("\n");
     const { answer: earlier } = await replay(lines.filter((line) => !/"type":"(?:PROFILES|DIGEST)/.test(line)));
-    const { answer: whole } = await replayRecording(path, { stepMs: 10_000 });
+    const { answer: whole } = await replayFile(path, { stepMs: 10_000 });
     expect({ ...whole, controllers: null }).toEqual({ ...earlier, controllers: null });
   });
 

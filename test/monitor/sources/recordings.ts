@@ -1,6 +1,7 @@
-import { type Replayed, type ReplayOptions, replayRecording } from "../../../src/monitor/answers/index.ts";
+import type { Replayed, ReplayOptions } from "../../../src/monitor/answers/index.ts";
 import { CREATED } from "../builders.ts";
 import { fileOf, jsonList, type WireObject } from "./files.ts";
+import { replayFile } from "./replay-file.ts";
 
 export type Line = Record<string, unknown>;
 
@@ -36,5 +37,5 @@ export function recordingFile(lines: readonly (Line | string)[]): string {
 }
 
 export function replay(lines: readonly (Line | string)[], options: Partial<ReplayOptions> = {}): Promise<Replayed> {
-  return replayRecording(recordingFile(lines), { stepMs: 10_000, ...options });
+  return replayFile(recordingFile(lines), { stepMs: 10_000, ...options });
 }

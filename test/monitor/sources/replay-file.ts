@@ -1,0 +1,6 @@
+import { createReadStream } from "node:fs";
+import { type Replayed, type ReplayOptions, replayRecording } from "../../../src/monitor/answers/index.ts";
+
+export function replayFile(path: string, options: ReplayOptions): Promise<Replayed> {
+  return replayRecording({ name: path, bytes: createReadStream(path), reopen: () => createReadStream(path) }, options);
+}
