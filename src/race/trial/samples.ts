@@ -1,6 +1,6 @@
 import { isRecord, type Json, messageWithoutRemedy, StalewatchError } from "../../runtime/base/index.ts";
 import { type Api, fieldsAt, isObject, isSuccess, problemOf, type ServedType, type WholeObject } from "./api.ts";
-import { pathOf, typeName } from "./paths.ts";
+import { type ApiType, pathOf, typeName } from "./paths.ts";
 import type { Sample, TrialCluster } from "./setup.ts";
 
 /** An object of a sample, as it was last applied. */
@@ -11,6 +11,10 @@ export interface Applied {
   readonly uid: string;
 }
 
+export type Deletable = Pick<Applied, "path"> & { readonly type: ApiType };
+
+/** The statuses with which admission denies a request. */
+const REFUSALS: readonly number[] = [400, 403, 409, 422];
 const TOUCH_ANNOTATION = "stalewatch.dev/touched";
 /** An optional field next to `spec` that means nothing, which a trial adds to each CustomResourceDefinition. */
 export const GENERATION_FIELD = "stalewatchTouch";
@@ -72,8 +76,10 @@ export class Samples {
     return isObject(answer.body) ? appliedOf(type, copy, answer.body) : { refusal: problemOf(answer) };
   }
 
-  async delete({ path }: Pick<Applied, "path">): Promise<void> {
-    await this.#api.require("DELETE", path, { propagationPolicy: "Background" }, 404);
+  /** Returns why a webhook or a policy has refused that, if one has. */
+  async delete({ path }: Deletable): Promise<string | undefined> {
+    const body = await this.#api.require("DELETE", path, { propagationPolicy: "Background" }, 404, ...REFUSALS);
+    return REFUSALS.some((status) => status === body["code"]) ? String(body["message"]) : undefined;
   }
 
   async #applyObject(object: Json, file: string): Promise<void> {

@@ -5,9 +5,9 @@ import { COPY_SUFFIXES, type ShortLife } from "./facts.ts";
 import { ProgramProblem, SCENARIO_MS, scenarioFailed } from "./limits.ts";
 import type { Life, Mirror } from "./mirror.ts";
 import type { Pace } from "./pace.ts";
-import { pathOf } from "./paths.ts";
+import { pathOf, typeName } from "./paths.ts";
 import type { Recorder, Write } from "./recorder.ts";
-import type { Applied, Samples } from "./samples.ts";
+import type { Applied, Deletable, Samples } from "./samples.ts";
 import type { Scene } from "./run-record.ts";
 import type { TrialSetup } from "./setup.ts";
 
@@ -83,11 +83,22 @@ export class Scenario {
   async #delete(objects: readonly Applied[]): Promise<void> {
     const { samples, pace } = this.#stage;
     const guarded = objects.filter((applied) => this.#hadFinalizer(applied));
-    for (const applied of guarded) {
-      await samples.delete(applied);
-      await pace.settle();
+    const refused: Applied[] = [];
+    for (const applied of new Set([...guarded, ...objects])) {
+      if (await samples.delete(applied)) refused.push(applied);
+      if (guarded.includes(applied)) await pace.settle();
     }
-    for (const applied of objects) if (!guarded.includes(applied)) await samples.delete(applied);
+    // A webhook may protect an object for as long as another one uses it.
+    for (const applied of refused) {
+      await pace.settle();
+      await this.#deleteOrNote(applied);
+    }
+  }
+
+  async #deleteOrNote(object: Deletable): Promise<void> {
+    const refusal = await this.#stage.samples.delete(object);
+    if (refusal)
+      this.notTried.push({ what: `deleting ${typeName(object.type)}`, reason: `it was refused: ${refusal}` });
   }
 
   #hadFinalizer({ uid }: Applied): boolean {
@@ -113,7 +124,7 @@ export class Scenario {
       const from = recorder.writes.length;
       const copying = this.#copy(original as Applied, "-brief", `deleting a ${kind} while it gets its children`);
       let deletion: Promise<void> | undefined;
-      const remove = (): Promise<void> => (deletion ??= copying.then((copy) => copy && samples.delete(copy)));
+      const remove = (): Promise<void> => (deletion ??= copying.then((copy) => copy && this.#deleteOrNote(copy)));
       recorder.onWrite(({ actor, verb }: Write) =>
         actor === "program" && verb === "created" && !deletion ? this.#awaitHealthyCache().then(remove) : undefined,
       );
@@ -128,7 +139,7 @@ export class Scenario {
 
   /** Chooses by name, because the order of creation differs between runs. */
   async #deleteChild(): Promise<void> {
-    const { setup, scene, mirror, recorder, samples } = this.#stage;
+    const { setup, scene, mirror, recorder } = this.#stage;
     const isChild = ({ actor, verb, resource }: Write): boolean =>
       actor === "program" && verb === "created" && resource === scene.child;
     const children = recorder.writes.filter(isChild).flatMap(({ uid }) => mirror.lives.get(uid) ?? []);
@@ -138,7 +149,7 @@ export class Scenario {
     if (!child)
       return void this.notTried.push({ what: "deleting a child", reason: "the program keeps none that it watches" });
     const remove = (name: string): Promise<void> =>
-      samples.delete({ path: pathOf(child.type, child.object.metadata.namespace, name) });
+      this.#deleteOrNote({ type: child.type, path: pathOf(child.type, child.object.metadata.namespace, name) });
     const until = this.#finishedSteps;
     let hasSuccessor = false;
     recorder.onWrite((write) => {
