@@ -129,6 +129,24 @@ describe("a pass", () => {
     expect([races, notTried.filter(({ what }) => what.startsWith("deleting"))]).toEqual([[], expected]);
   });
 
+  it("does not take a deletion in the foreground for the removal of a finalizer", async () => {
+    const maps = "/api/v1/namespaces/default/configmaps";
+    // The child stays only if the cache lacks the Job, but it is the garbage collector that lets its owner go.
+    const reconcile = async (context, api) => {
+      await correct(context).catch(() => {});
+      if (!context.object.metadata.annotations || (await api.send("GET", `${maps}/child`)).status === 200) return;
+      const { metadata } = await api.require("POST", maps, { metadata: { name: "owner" } });
+      const isStale = context.cached(resources.jobs).ownedBy(context.object).length === 0;
+      const owners = [{ apiVersion: "v1", kind: "ConfigMap", name: "owner", uid: metadata.uid }];
+      const root = (await api.require("GET", "/api/v1/namespaces/default")).metadata;
+      const namespace = { apiVersion: "v1", kind: "Namespace", name: "default", uid: root.uid };
+      const ownerReferences = [namespace, ...(isStale ? owners : [])];
+      await api.require("POST", maps, { metadata: { name: "child", ownerReferences } });
+      await api.require("DELETE", `${maps}/owner`, { propagationPolicy: "Foreground" });
+    };
+    expect(await trial(reconcile)).toMatchObject({ races: [], unconfirmed: [] });
+  });
+
   it("does not count dry runs, Events or refused duplicates", async () => {
     const { races, exercised, notTried } = await trial(withHarmlessRefusals);
     expect([races, exercised.map(({ resource }) => resource), notTried.length]).toEqual([[], ["jobs.batch"], 2]);

@@ -24,6 +24,7 @@ export interface Life {
   /** When it finished, or else when its deletion began. */
   endedAt?: bigint;
   removedAt?: bigint;
+  /** Those of the garbage collector do not count. */
   hadFinalizer: boolean;
 }
 
@@ -120,7 +121,7 @@ export class Mirror {
       hadFinalizer: false,
     }));
     life.object = object;
-    life.hadFinalizer ||= finalizers.length > 0;
+    life.hadFinalizer ||= !finalizers.every(isOfGarbageCollector);
     if (isRemoved) life.removedAt = version;
     if (isRemoved || deletionTimestamp !== undefined) life.deletedAt ??= version;
     if (life.deletedAt !== undefined || hasFinished(life)) life.endedAt ??= version;
@@ -139,4 +140,8 @@ function hasFinished({ type, object }: Life): boolean {
   if (typeName(type) === "pods") return status["phase"] === "Succeeded" || status["phase"] === "Failed";
   const trueOnes = recordsIn(status["conditions"]).filter((condition) => condition["status"] === "True");
   return typeName(type) === "jobs.batch" && trueOnes.some(({ type: name }) => name === "Complete" || name === "Failed");
+}
+
+export function isOfGarbageCollector(finalizer: string): boolean {
+  return finalizer === "orphan" || finalizer === "foregroundDeletion";
 }

@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { type Clock, type Json, pause, recordsIn } from "../../runtime/base/index.ts";
 import { type Api, fieldsAt, USER_AGENT, type WholeObject } from "./api.ts";
-import type { Life, Mirror } from "./mirror.ts";
+import { isOfGarbageCollector, type Life, type Mirror } from "./mirror.ts";
 import { pathOf, typeName } from "./paths.ts";
 import { isFromSimulation, syncPods, templateRevision } from "./workload-pods.ts";
 
@@ -86,7 +86,7 @@ export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clo
   const orphaning = new Set<string>();
   const release = (life: Life): void => {
     const { namespace, name, uid, resourceVersion, finalizers: all = [] } = life.object.metadata;
-    const finalizers = all.filter((each) => each !== "orphan" && each !== "foregroundDeletion");
+    const finalizers = all.filter((each) => !isOfGarbageCollector(each));
     if (all.includes("orphan")) orphaning.add(uid);
     if (finalizers.length === all.length) return;
     const blocks = ({ object }: Life): boolean =>
