@@ -105,6 +105,15 @@ describe("the runs and their result", () => {
     expect(result.unstable.filter((title) => races.includes(title))).toEqual([]);
   });
 
+  it.each([
+    ["has come and gone with another type", [UNREADY, USUAL], "bbdDdDcccdd", []],
+    ["no other type has shown", [USUAL], "bbddDc", ["tasks"]],
+  ])("asks for four delayed runs only for a difference that %s", (_, withPods, order, delayed) => {
+    const watched = new Map(["pods", "tasks"].map((type) => [type, true]));
+    const trial = play({ without: [{ watched }], delayed: [...withPods, UNREADY, UNREADY, UNREADY, USUAL] });
+    expect([trial.order, trial.result().races.map((race) => race.delayed)]).toEqual([order, delayed]);
+  });
+
   it("gives the control a margin over the longest delayed run", () => {
     const { runs } = play({ delayed: [{ ...TWO, durations: [20_000] }, TWO] });
     expect(runs.at(-1).plan).toMatchObject({ purpose: "control", leastDurations: [23_000] });

@@ -40,10 +40,10 @@ export function assess(runs: readonly RunRecord[], rules: TrialRules): TrialAsse
   const first = assessBaseline({ name: "samples" }, runs, rules);
   if (needsBaselineRun(first.undelayed)) return { scenes: [first], error: first.error };
   const triesLate = (rules.latenesses ?? LATENESSES).includes("late");
-  const late = (triesLate ? first.types.changed : []).map((type) =>
-    evaluateAttempt(["late", type], first, runs, rules),
-  );
-  const scenes = withFurtherAttempts({ ...first, evaluations: late }, runs, rules);
+  const evaluations: Evaluation[] = [];
+  for (const type of triesLate ? first.types.changed : [])
+    evaluations.push(evaluateAttempt(["late", type], { ...first, evaluations }, runs, rules));
+  const scenes = withFurtherAttempts({ ...first, evaluations }, runs, rules);
   // A further scene may fail, but a program that no longer starts ends the trial.
   const last = runs.at(-1);
   const ofLast = scenes.find(({ scene }) => last && isFailedStart(last) && isSameScene(scene, last.plan.scene));
@@ -79,7 +79,7 @@ function withFurtherAttempts(
       const [, type] = attempt;
       // One race of a type would show in each of its other runs too.
       if (racy.has(type)) continue;
-      const evaluation = evaluateAttempt(attempt, scene, runs, rules);
+      const evaluation = evaluateAttempt(attempt, { ...scene, evaluations }, runs, rules);
       if (evaluation.state === "race") racy.add(type);
       evaluations.push(evaluation);
     }
@@ -155,7 +155,7 @@ function evaluateAttempt(
   const own = [...scene.undelayed, ...delayed].filter(
     ({ plan }) => plan.delay?.lateness === lateness && plan.delay.resource === resource,
   );
-  return evaluateDelay({ lateness, resource, ms: rules.delayMs }, own, scene.baseline);
+  return evaluateDelay({ lateness, resource, ms: rules.delayMs }, own, scene.baseline, scene.evaluations);
 }
 
 function racyTypes({ evaluations }: Assessment): readonly string[] {

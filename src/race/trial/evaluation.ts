@@ -20,7 +20,7 @@ export type Evaluation =
 
 /** How many runs a deviation needs with the delay, and without it. */
 const PROOF = { delayed: 2, controls: 1 };
-/** For a deviation that a run without a delay has too. */
+/** For a deviation that may be chance: a run without a delay has it too, or it has come and gone with another delay. */
 const STRICT_PROOF = { delayed: 4, controls: 3 };
 /** Ends a state that comes and goes, so that no run can wait for it. */
 const MAX_DELAYED_RUNS = 5;
@@ -28,8 +28,13 @@ const MAX_DELAYED_RUNS = 5;
 const MARGIN_MS = 1_000;
 const MARGIN_SHARE = 0.1;
 
-/** `runs` are the delayed runs and the controls of this delay, in their order. */
-export function evaluateDelay(delay: Delay, runs: readonly RunRecord[], baseline: Baseline): Evaluation {
+/** `runs` are the delayed runs and the controls of this delay, in their order. `earlier` are the evaluations of other delays. */
+export function evaluateDelay(
+  delay: Delay,
+  runs: readonly RunRecord[],
+  baseline: Baseline,
+  earlier: readonly Evaluation[],
+): Evaluation {
   const open = (next: Omit<RunPlan, "delay" | "scene">): Evaluation => ({
     state: "open",
     delay,
@@ -58,7 +63,8 @@ export function evaluateDelay(delay: Delay, runs: readonly RunRecord[], baseline
   if (witness === first || mayEndByItself)
     return delayed.length < MAX_DELAYED_RUNS ? repeat(repeated.every(isState)) : cleared;
 
-  const needed = isClearCut(repeated) ? PROOF : STRICT_PROOF;
+  const unconfirmed = earlier.flatMap((other) => (other.state === "cleared" ? other.deviations : []));
+  const needed = isClearCut(repeated, unconfirmed) ? PROOF : STRICT_PROOF;
   const durations = longestDurations(shownIn);
   if (controls.length < needed.controls || !controls.some((control) => lastsAsLong(control, durations)))
     return open({ purpose: "control", leastDurations: durations.map((ms) => ms * (1 + MARGIN_SHARE) + MARGIN_MS) });
@@ -76,9 +82,11 @@ function allowedMisses(deviation: Deviation): number {
 }
 
 /** States only follow from the writes, if there are any too many. */
-function isClearCut(deviations: readonly Deviation[]): boolean {
+function isClearCut(deviations: readonly Deviation[], unconfirmed: readonly Deviation[]): boolean {
   const deeds = deviations.filter((deviation) => !isState(deviation));
-  return (deeds.length > 0 ? deeds : deviations).some(({ isDisputed }) => !isDisputed);
+  return (deeds.length > 0 ? deeds : deviations).some(
+    ({ key, isDisputed }) => !isDisputed && unconfirmed.every((other) => other.key !== key),
+  );
 }
 
 function lastsAsLong({ plan }: RunRecord, durations: readonly number[]): boolean {
