@@ -18,6 +18,7 @@ import { architectureDoc } from "./generate/architecture-doc.ts";
 import { chartFiles } from "./generate/chart.ts";
 import { controllersDoc, profilesDoc } from "./generate/controllers-doc.ts";
 import { fieldCasesDoc } from "./generate/field-cases-doc.ts";
+import { libraryMetricsForGo } from "./generate/go-metrics.ts";
 import { metricNamesDoc, metricsDoc } from "./generate/metrics-doc.ts";
 import { referencePages } from "./generate/reference-doc.ts";
 import { checksDoc } from "./generate/checks-doc.ts";
@@ -33,6 +34,7 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "test/field/README.md": fieldCasesDoc,
   "docs/reference/metrics.md": metricsDoc,
   "docs/metrics.md": () => metricNamesDoc(read("docs/metrics.md") ?? ""),
+  "go/stalewatch/testdata/library-metrics.json": libraryMetricsForGo,
   "docs/reference/flags.md": renderFlagsPage,
   "docs/reference/checks.md": checksDoc,
   "docs/reference/controllers.md": () => controllersDoc(read("docs/reference/controllers.md") ?? ""),

@@ -1,0 +1,351 @@
+package stalewatch
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/go-logr/logr"
+	"github.com/go-logr/logr/funcr"
+	"go.opentelemetry.io/otel"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
+	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+)
+
+// patience only catches hangs.
+const patience = time.Minute
+
+var (
+	serverConfig *rest.Config
+	live         client.Client
+	spans        = &spanRecorder{}
+	operators    atomic.Int32
+	never        = limits{wait: time.Hour, doubt: time.Hour, check: time.Hour}
+)
+
+// TestMain needs etcd and kube-apiserver, as envtest does.
+func TestMain(m *testing.M) {
+	log.SetLogger(logr.Discard())
+	otel.SetTracerProvider(spans)
+	environment := &envtest.Environment{ControlPlaneStartTimeout: 2 * patience, ControlPlaneStopTimeout: patience}
+	var err error
+	if serverConfig, err = environment.Start(); err == nil {
+		live, err = client.New(serverConfig, client.Options{})
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "cannot start the control plane: set KUBEBUILDER_ASSETS:", err)
+		os.Exit(1)
+	}
+	code := m.Run()
+	if err := environment.Stop(); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		code = 1
+	}
+	os.Exit(code)
+}
+
+// network can hold the events of watches, and change the responses to writes.
+type network struct {
+	held    sync.RWMutex
+	watches sync.Map
+	answer  func(*http.Response) (*http.Response, error)
+}
+
+type roundTripper func(*http.Request) (*http.Response, error)
+
+func (send roundTripper) RoundTrip(request *http.Request) (*http.Response, error) {
+	return send(request)
+}
+
+func (n *network) wrap(next http.RoundTripper) http.RoundTripper {
+	return roundTripper(func(request *http.Request) (*http.Response, error) {
+		response, err := next.RoundTrip(request)
+		if err == nil && request.URL.Query().Has("watch") {
+			n.watches.Store(request.URL.Path, true)
+			response.Body = heldBody{response.Body, n}
+		}
+		if err == nil && request.Method != http.MethodGet && n.answer != nil {
+			return n.answer(response)
+		}
+		return response, err
+	})
+}
+
+type heldBody struct {
+	io.ReadCloser
+	network *network
+}
+
+func (b heldBody) Read(buffer []byte) (int, error) {
+	count, err := b.ReadCloser.Read(buffer)
+	b.network.held.RLock()
+	defer b.network.held.RUnlock()
+	return count, err
+}
+
+type work func(ctx context.Context) (reconcile.Result, error)
+
+// operator is a real manager with one controller, in a namespace of its own. Its name is also that of both.
+type operator struct {
+	*testing.T
+	client.Client
+	network
+	name    string
+	manager manager.Manager
+	gate    *Gate[reconcile.Request]
+	queue   workqueue.TypedRateLimitingInterface[reconcile.Request]
+	stop    func()
+	release func()
+	// next has the work of the next reconcile that runs.
+	next chan work
+	// ended says of each reconcile whether it was skipped.
+	ended chan bool
+
+	logMu sync.Mutex
+	log   []string
+}
+
+type setup struct {
+	cache  func(namespace string) cache.Options
+	limits limits
+	// existing objects are created first.
+	existing []client.Object
+	// cached defaults to ConfigMaps.
+	cached      []client.Object
+	answer      func(*http.Response) (*http.Response, error)
+	measureOnly bool
+	lacksSource bool
+	backoff     workqueue.TypedRateLimiter[reconcile.Request]
+}
+
+func start(t *testing.T, with setup) *operator {
+	t.Helper()
+	o := &operator{T: t, name: fmt.Sprintf("test-%d", operators.Add(1)), next: make(chan work, 1), ended: make(chan bool, 1000), release: func() {}}
+	o.answer = with.answer
+	o.must(live.Create(context.Background(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: o.name}}))
+	for _, object := range with.existing {
+		o.must(client.NewNamespacedClient(live, o.name).Create(context.Background(), object))
+	}
+	o.createManager(with)
+	ctx, cancel := context.WithCancel(context.Background())
+	if with.cached == nil {
+		with.cached = []client.Object{&corev1.ConfigMap{}}
+	}
+	for _, object := range with.cached {
+		_, err := o.manager.GetCache().GetInformer(ctx, object)
+		o.must(err)
+	}
+	started := o.createController(with)
+	stopped := make(chan error, 1)
+	go func() { stopped <- o.manager.Start(ctx) }()
+	o.stop = sync.OnceFunc(func() {
+		o.release()
+		cancel()
+		o.must(receive(t, stopped))
+	})
+	t.Cleanup(o.stop)
+	o.queue = receive(t, started)
+	return o
+}
+
+func (o *operator) createManager(with setup) {
+	options := manager.Options{Metrics: server.Options{BindAddress: "0"}, Logger: funcr.New(o.addToLog, funcr.Options{})}
+	options.Cache = cache.Options{DefaultNamespaces: map[string]cache.Config{o.name: {}}}
+	if with.cache != nil {
+		options.Cache = with.cache(o.name)
+	}
+	if with.limits == (limits{}) {
+		with.limits = never
+	}
+	config := rest.CopyConfig(serverConfig)
+	config.Wrap(o.wrap)
+	var err error
+	o.manager, err = newManager(o.name, config, options, with.limits)
+	o.must(err)
+	o.Client = client.NewNamespacedClient(o.manager.GetClient(), o.name)
+}
+
+func (o *operator) createController(with setup) <-chan workqueue.TypedRateLimitingInterface[reconcile.Request] {
+	hasRun := false
+	o.gate = NewGate(o.name, reconcile.Func(func(ctx context.Context, _ reconcile.Request) (reconcile.Result, error) {
+		hasRun = true
+		select {
+		case do := <-o.next:
+			return do(ctx)
+		default:
+			return reconcile.Result{}, nil
+		}
+	}))
+	o.gate.MeasureOnly = with.measureOnly
+	observed := reconcile.Func(func(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
+		hasRun = false
+		defer func() { o.ended <- !hasRun }()
+		return o.gate.Reconcile(ctx, request)
+	})
+	if with.backoff == nil {
+		with.backoff = workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](time.Hour, time.Hour)
+	}
+	created, err := controller.New(o.name, o.manager, controller.Options{Reconciler: observed, RateLimiter: with.backoff, LogConstructor: func(*reconcile.Request) logr.Logger { return o.manager.GetLogger() }})
+	o.must(err)
+	if !with.lacksSource {
+		o.must(created.Watch(o.gate))
+	}
+	started := make(chan workqueue.TypedRateLimitingInterface[reconcile.Request], 1)
+	o.must(created.Watch(source.Func(func(_ context.Context, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
+		started <- queue
+		return nil
+	})))
+	return started
+}
+
+func (o *operator) addToLog(_, line string) {
+	o.logMu.Lock()
+	defer o.logMu.Unlock()
+	o.log = append(o.log, line)
+}
+
+func (o *operator) expectLog(text string) {
+	o.Helper()
+	o.logMu.Lock()
+	defer o.logMu.Unlock()
+	if !slices.ContainsFunc(o.log, func(line string) bool { return strings.Contains(line, text) }) {
+		o.Fatalf("the log lacks %q: %q", text, o.log)
+	}
+}
+
+func (o *operator) must(err error) {
+	o.Helper()
+	if err != nil {
+		o.Fatal(err)
+	}
+}
+
+func receive[value any](t *testing.T, from <-chan value) value {
+	t.Helper()
+	select {
+	case received := <-from:
+		return received
+	case <-time.After(patience):
+		t.Fatal("nothing has happened")
+		panic("unreachable")
+	}
+}
+
+func (o *operator) eventually(what string, isTrue func() bool) {
+	o.Helper()
+	for deadline := time.Now().Add(patience); !isTrue(); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			o.Fatal("still not true: ", what)
+		}
+	}
+}
+
+// hold keeps all events back until release.
+func (o *operator) hold() {
+	o.held.Lock()
+	o.release = sync.OnceFunc(o.held.Unlock)
+}
+
+func (o *operator) request(name string) reconcile.Request {
+	return reconcile.Request{NamespacedName: client.ObjectKey{Namespace: o.name, Name: name}}
+}
+
+// isSkipped enqueues an object, and waits for its reconcile.
+func (o *operator) isSkipped(name string) bool {
+	o.Helper()
+	o.queue.Add(o.request(name))
+	return receive(o.T, o.ended)
+}
+
+// reconcile runs the work as a reconcile of the object "owner".
+func (o *operator) reconcile(do work) {
+	o.Helper()
+	o.next <- do
+	if o.isSkipped("owner") {
+		o.Fatal("the reconcile was skipped")
+	}
+}
+
+func (o *operator) write(send func(context.Context) error) {
+	o.Helper()
+	var err error
+	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
+		err = send(ctx)
+		return reconcile.Result{}, nil
+	})
+	o.must(err)
+}
+
+func (o *operator) expectSkip(expected bool) {
+	o.Helper()
+	if actual := o.isSkipped("owner"); actual != expected {
+		o.Fatalf("skipped: %v, expected %v", actual, expected)
+	}
+}
+
+// expectWake waits for a reconcile that the test has not enqueued.
+func (o *operator) expectWake() {
+	o.Helper()
+	if receive(o.T, o.ended) {
+		o.Fatal("the gate has woken the object, and skipped it again")
+	}
+}
+
+// metric sums the series of this operator that have all these values of labels. A histogram gives its count, and no series gives -1.
+func (o *operator) metric(name string, values ...string) float64 {
+	families, err := metrics.Registry.Gather()
+	o.must(err)
+	sum := -1.0
+	for _, family := range families {
+		for _, series := range family.GetMetric() {
+			var own []string
+			for _, label := range series.GetLabel() {
+				own = append(own, label.GetValue())
+			}
+			isForeign := func(value string) bool { return !slices.Contains(own, value) }
+			if family.GetName() == name && !isForeign(o.name) && !slices.ContainsFunc(values, isForeign) {
+				sum = max(sum, 0) + series.GetCounter().GetValue() + series.GetGauge().GetValue() + float64(series.GetHistogram().GetSampleCount())
+			}
+		}
+	}
+	return sum
+}
+
+func (o *operator) expectMetric(expected float64, name string, values ...string) {
+	o.Helper()
+	if actual := o.metric(name, values...); actual != expected {
+		o.Fatalf("%s%v is %v, expected %v", name, values, actual, expected)
+	}
+}
+
+func configMap(name string, labels ...string) *corev1.ConfigMap {
+	object := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{}}}
+	for _, label := range labels {
+		object.Labels[label] = "yes"
+	}
+	return object
+}
+
+func (o *operator) createChild(ctx context.Context) error {
+	return o.Create(ctx, configMap("child"))
+}

@@ -1,0 +1,167 @@
+package stalewatch
+
+import (
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
+)
+
+// Names, labels and buckets are those of the TypeScript library. Only timeouts is new.
+var (
+	byType     = []string{"controller", "group", "resource"}
+	byInterval = []string{"controller", "interval"}
+	byCache    = []string{"name", "group", "version", "resource"}
+
+	skips = counter("stale_sync_skips_total",
+		"Total reconciles skipped because the cache did not yet contain the controller's latest writes.", byType...)
+	waitSeconds = histogram("stale_sync_wait_seconds",
+		"Time from the first skipped reconcile of a key until the cache contained the controller's writes.", byType,
+		0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300)
+	timeouts = counter("stalewatch_stale_sync_timeouts_total",
+		"Total writes that had not reached the cache when reconciles stopped waiting for them.", byType...)
+	unattributedWrites = counter("stalewatch_unattributed_writes_total",
+		"Total writes to a cached type that belong to no running reconcile, so that no reconcile waits for them.", byType...)
+	reconciles = counter("stalewatch_reconciles_total",
+		"Total reconciles by result: whether they changed an object, were skipped or failed.", "controller", "result")
+	syncPeriod = gauge("stalewatch_sync_period_seconds", "Configured sync period. 0 if resyncs are off.", "controller")
+
+	requeues = counter("requeues_total",
+		"Total requeues by result: fired on time, superseded by an earlier event, or dropped at shutdown.", "controller", "interval", "outcome")
+	requeueInterval = gauge("requeue_interval_seconds", "Last duration of the named interval.", byInterval...)
+	requeueDelay    = histogram("requeue_delay_seconds", "Delay requested by reconciles.", byInterval,
+		0.1, 1, 5, 10, 30, 60, 120, 300, 600, 1800, 3600)
+	requeueLateness = histogram("requeue_lateness_seconds", "Time from when a requeue was due until its reconcile started.", byInterval,
+		0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300)
+
+	longestWait = prometheus.NewDesc("stalewatch_longest_stale_sync_wait_seconds",
+		"Longest time for which a key is now waiting until the cache contains the controller's writes. 0 if none waits.", byType, nil)
+	missingSeconds = prometheus.NewDesc("stalewatch_cache_missing_write_seconds",
+		"Time for which the cache has lacked a write of its own process, which is a lower bound of its lag.", byCache, nil)
+	lateSeconds = prometheus.NewDesc("stalewatch_cache_late_write_seconds",
+		"Last delay above 30 s of a write on its way to the cache, while the cache counts as lagging. Otherwise 0.", byCache, nil)
+	storeVersion = prometheus.NewDesc("store_resource_version", "Last 15 digits of the cache's resourceVersion.", byCache, nil)
+	scopeInfo    = prometheus.NewDesc("stalewatch_cache_scope_info", "Namespace and selectors of the cache, always 1. An empty label means all.",
+		[]string{"name", "group", "version", "resource", "cache_namespace", "label_selector", "field_selector"}, nil)
+)
+
+func counter(name, help string, labels ...string) *prometheus.CounterVec {
+	return prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, labels)
+}
+
+func gauge(name, help string, labels ...string) *prometheus.GaugeVec {
+	return prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: name, Help: help}, labels)
+}
+
+func histogram(name, help string, labels []string, buckets ...float64) *prometheus.HistogramVec {
+	return prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: name, Help: help, Buckets: buckets}, labels)
+}
+
+// registerMetrics runs after each init function. So a program that has cacheversions.go, or a metric of the same name, keeps its own.
+var registerMetrics = sync.OnceFunc(func() {
+	for _, each := range []prometheus.Collector{
+		skips, waitSeconds, timeouts, unattributedWrites, reconciles, syncPeriod, requeues, requeueInterval, requeueDelay, requeueLateness,
+		collector{[]*prometheus.Desc{longestWait}, collectWaits},
+		collector{[]*prometheus.Desc{missingSeconds, lateSeconds}, collectLag},
+		collector{[]*prometheus.Desc{storeVersion, scopeInfo}, collectVersions},
+	} {
+		if err := metrics.Registry.Register(each); err != nil {
+			log.Log.Info("Stalewatch leaves a metric to the collector that has registered it first", "reason", err.Error())
+		}
+	}
+})
+
+type collector struct {
+	descriptions []*prometheus.Desc
+	collect      func(chan<- prometheus.Metric)
+}
+
+func (c collector) Describe(out chan<- *prometheus.Desc) {
+	for _, description := range c.descriptions {
+		out <- description
+	}
+}
+
+func (c collector) Collect(out chan<- prometheus.Metric) {
+	c.collect(out)
+}
+
+func gaugeValue(description *prometheus.Desc, value float64, labels ...string) prometheus.Metric {
+	return prometheus.MustNewConstMetric(description, prometheus.GaugeValue, value, labels...)
+}
+
+type waiter interface {
+	longestWait(schema.GroupResource) time.Duration
+}
+
+type waitKey struct {
+	controller string
+	resource   schema.GroupResource
+}
+
+// waiters maps a waitKey to the last gate with that name.
+var waiters sync.Map
+
+// createWaitSeries lets the series of a type start at 0, because a rate misses the first increase of a new series.
+func createWaitSeries(gate waiter, controller string, resource schema.GroupResource) {
+	skips.WithLabelValues(controller, resource.Group, resource.Resource)
+	timeouts.WithLabelValues(controller, resource.Group, resource.Resource)
+	waitSeconds.WithLabelValues(controller, resource.Group, resource.Resource)
+	waiters.Store(waitKey{controller, resource}, gate)
+}
+
+func collectWaits(out chan<- prometheus.Metric) {
+	for key, gate := range waiters.Range {
+		of := key.(waitKey)
+		out <- gaugeValue(longestWait, gate.(waiter).longestWait(of.resource).Seconds(), of.controller, of.resource.Group, of.resource.Resource)
+	}
+}
+
+// runningCaches yields each informer with the values of byCache. A type has several informers if it is cached in several namespaces, or
+// also as unstructured objects or as metadata. They are named NAME, NAME-2, NAME-3 and so on.
+func runningCaches(yield func(*informer, []string) bool) {
+	taken := map[[4]string]bool{}
+	for _, each := range allInformers.list() {
+		scope := each.scope()
+		// A stopped informer would look like a dead watch.
+		if scope == nil || each.IsStopped() {
+			continue
+		}
+		labels := [4]string{each.cluster.name, scope.Group, scope.Version, scope.Resource}
+		for number := 2; taken[labels]; number++ {
+			labels[0] = fmt.Sprintf("%s-%d", each.cluster.name, number)
+		}
+		taken[labels] = true
+		if !yield(each, labels[:]) {
+			return
+		}
+	}
+}
+
+func collectLag(out chan<- prometheus.Metric) {
+	for each, labels := range runningCaches {
+		if missing, late, ok := each.lag(time.Now()); ok {
+			out <- gaugeValue(missingSeconds, missing.Seconds(), labels...)
+			out <- gaugeValue(lateSeconds, late.Seconds(), labels...)
+		}
+	}
+}
+
+func collectVersions(out chan<- prometheus.Metric) {
+	for each, labels := range runningCaches {
+		version := each.storeVersion()
+		if version == "" && each.hasSynced() {
+			version = each.LastSyncResourceVersion()
+		}
+		// The version is empty before the first list, which gives 0. A float holds 15 digits exactly.
+		if number := parseVersion(version); number > 0 || version == "" {
+			out <- gaugeValue(storeVersion, float64(number%1e15), labels...)
+		}
+		scope := each.scope()
+		out <- gaugeValue(scopeInfo, 1, append(labels, scope.namespace, scope.labels.String(), scope.fields.String())...)
+	}
+}

@@ -1,0 +1,120 @@
+package stalewatch
+
+import (
+	"context"
+	"encoding/json"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+)
+
+type family struct {
+	Type    string
+	Labels  []string
+	Buckets []float64
+}
+
+func TestMetricsAreThoseOfTheLibrary(t *testing.T) {
+	o := start(t, setup{})
+	o.must(o.Create(context.Background(), configMap("unattributed")))
+	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
+		return RequeueAfter(ctx, "Poll", time.Hour), o.createChild(ctx)
+	})
+	text, err := os.ReadFile("testdata/library-metrics.json")
+	o.must(err)
+	var expected map[string]family
+	o.must(json.Unmarshal(text, &expected))
+
+	gathered, err := metrics.Registry.Gather()
+	o.must(err)
+	actual := map[string]family{}
+	for _, each := range gathered {
+		found := family{Type: strings.ToLower(each.GetType().String())}
+		for _, label := range each.GetMetric()[0].GetLabel() {
+			found.Labels = append(found.Labels, label.GetName())
+		}
+		for _, bucket := range each.GetMetric()[0].GetHistogram().GetBucket() {
+			found.Buckets = append(found.Buckets, bucket.GetUpperBound())
+		}
+		actual[each.GetName()] = found
+	}
+	for name, ofLibrary := range expected {
+		if !reflect.DeepEqual(actual[name], ofLibrary) {
+			t.Errorf("%s is %v, and in the library %v", name, actual[name], ofLibrary)
+		}
+	}
+	for name := range actual {
+		isOurs := slices.ContainsFunc([]string{"stale", "requeue", "store_"}, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+		if _, isKnown := expected[name]; isOurs && !isKnown && name != "stalewatch_stale_sync_timeouts_total" {
+			t.Errorf("the library has no metric %s", name)
+		}
+	}
+}
+
+func TestEachCacheHasAVersionAndAScope(t *testing.T) {
+	period := 2 * time.Minute
+	o := start(t, setup{cached: []client.Object{&corev1.ConfigMap{}, onlyMetadata()}, cache: func(namespace string) cache.Options {
+		return cache.Options{SyncPeriod: &period, DefaultNamespaces: map[string]cache.Config{namespace: gold}}
+	}})
+	written := configMap("a", "gold")
+	o.must(o.Create(context.Background(), written))
+	o.eventually("the version is that of the write", func() bool {
+		return o.metric("store_resource_version", "v1", "configmaps") == float64(parseVersion(written.ResourceVersion))
+	})
+	o.expectMetric(2, "stalewatch_cache_scope_info", "gold=yes")
+	o.expectMetric(1, "stalewatch_cache_scope_info", "gold=yes", o.name+"-2")
+	o.eventually("the period is exported", func() bool { return o.metric("stalewatch_sync_period_seconds") == 120 })
+}
+
+func TestLatenessHoldsOnlyAPattern(t *testing.T) {
+	const late = 45 * time.Second
+	now := time.Unix(1e9, 0)
+	for name, each := range map[string]struct {
+		delays   []time.Duration
+		after    time.Duration
+		expected time.Duration
+	}{
+		"one late write":            {[]time.Duration{late}, 0, 0},
+		"two late writes":           {[]time.Duration{late, late}, lagHolds, late},
+		"two writes at the budget":  {[]time.Duration{lagBudget, lagBudget}, 0, 0},
+		"a write in time after two": {[]time.Duration{late, late, time.Second}, 0, 0},
+		"two late writes long ago":  {[]time.Duration{late, late}, lagHolds + time.Second, 0},
+	} {
+		var measured lateness
+		for _, delay := range each.delays {
+			measured.arrived(delay, now)
+			measured.caughtUp()
+		}
+		if actual := measured.held(now.Add(each.after)); actual != each.expected {
+			t.Errorf("%s: %v, expected %v", name, actual, each.expected)
+		}
+	}
+}
+
+func TestTargets(t *testing.T) {
+	for path, expected := range map[string]string{
+		"/api/v1/namespaces/a":                        "namespaces.v1 a ",
+		"/api/v1/namespaces/a/finalize":               "namespaces.v1 a finalize",
+		"/api/v1/namespaces/a/pods/status/status":     "pods.v1 a/status status",
+		"/apis/batch/v1/namespaces/namespaces/jobs/b": "jobs.v1.batch namespaces/b ",
+		"/apis/batch/v1":                              "",
+		"/version":                                    "",
+	} {
+		actual := ""
+		if parsed, ok := parseTarget(path); ok {
+			actual = resourceName(parsed.GroupVersionResource) + " " + parsed.key() + " " + parsed.subresource
+		}
+		if actual != expected {
+			t.Errorf("%s: %q, expected %q", path, actual, expected)
+		}
+	}
+}

@@ -1,0 +1,48 @@
+package stalewatch
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"go.opentelemetry.io/otel/trace"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+)
+
+// object is what the gate keeps between two reconciles of a request.
+type object struct {
+	missing []*missingWrite
+	// waits has an entry for each type from the first skip until the last write of that type has arrived.
+	waits   map[schema.GroupResource]wait
+	requeue *requeue
+	// previous is the span of a reconcile that was skipped, has failed or has asked for a requeue.
+	previous trace.SpanContext
+}
+
+type wait struct {
+	since time.Time
+	span  trace.Span
+}
+
+// startWaits returns the types whose caches lack a write.
+func (o *object) startWaits(ctx context.Context) []schema.GroupResource {
+	var stale []schema.GroupResource
+	var scopes []*scope
+	for _, missing := range slices.Backward(o.missing) {
+		scope := missing.informer.probedScope()
+		resource := scope.GroupResource()
+		if slices.Contains(stale, resource) {
+			continue
+		}
+		stale = append(stale, resource)
+		scopes = append(scopes, scope)
+		if o.waits == nil {
+			o.waits = map[schema.GroupResource]wait{}
+		}
+		if _, isWaiting := o.waits[resource]; !isWaiting {
+			o.waits[resource] = wait{since: time.Now(), span: startWaitSpan(ctx, scope, missing)}
+		}
+	}
+	setStale(ctx, scopes)
+	return stale
+}

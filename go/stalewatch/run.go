@@ -1,0 +1,70 @@
+package stalewatch
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+)
+
+// run is one call of a Reconciler. Its context carries it to the transport.
+type run struct {
+	controller string
+	follow     func(schema.GroupResource, []*missingWrite)
+	hasWritten atomic.Bool
+
+	mu       sync.Mutex
+	hasEnded bool
+	// named has the names that RequeueAfter has given to durations.
+	named map[time.Duration]string
+}
+
+type runKey struct{}
+
+// runFrom returns nil outside of a reconcile.
+func runFrom(ctx context.Context) *run {
+	current, _ := ctx.Value(runKey{}).(*run)
+	return current
+}
+
+// controllerName is empty for nil.
+func (r *run) controllerName() string {
+	if r == nil {
+		return ""
+	}
+	return r.controller
+}
+
+// adopt returns false after the end of the reconcile. Otherwise, a goroutine that keeps writing could block the object for good.
+func (r *run) adopt(resource schema.GroupResource, writes []*missingWrite) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.hasEnded {
+		r.follow(resource, writes)
+	}
+	return !r.hasEnded
+}
+
+func (r *run) end() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.hasEnded = true
+}
+
+func (r *run) nameInterval(after time.Duration, name string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.named == nil {
+		r.named = map[time.Duration]string{}
+	}
+	r.named[after] = name
+}
+
+// intervalOf is empty if the duration has no name.
+func (r *run) intervalOf(after time.Duration) string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.named[after]
+}

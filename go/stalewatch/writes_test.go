@@ -1,0 +1,287 @@
+package stalewatch
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"regexp"
+	"testing"
+	"testing/iotest"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	autoscalingv1 "k8s.io/api/autoscaling/v1"
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+type writeCase struct {
+	setup
+	send func(context.Context, *operator) error
+}
+
+func existing(objects ...client.Object) setup {
+	return setup{existing: objects, cached: []client.Object{objects[0].DeepCopyObject().(client.Object)}}
+}
+
+func pod() *corev1.Pod {
+	return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "main"}}}}
+}
+
+func replicaSet() *appsv1.ReplicaSet {
+	selected := map[string]string{"app": "a"}
+	template := corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: selected}, Spec: pod().Spec}
+	return &appsv1.ReplicaSet{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: appsv1.ReplicaSetSpec{Selector: &metav1.LabelSelector{MatchLabels: selected}, Template: template}}
+}
+
+func guarded() *corev1.ConfigMap {
+	object := configMap("a")
+	object.Finalizers = []string{"example.com/guard"}
+	return object
+}
+
+func unstructuredMap(name string) *unstructured.Unstructured {
+	return &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": name}}}
+}
+
+func onlyMetadata() *metav1.PartialObjectMetadata {
+	return &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}}
+}
+
+func merge(body string) client.Patch {
+	return client.RawPatch(types.MergePatchType, []byte(body))
+}
+
+func selecting(config cache.Config, objects ...client.Object) setup {
+	return setup{existing: objects, cache: func(namespace string) cache.Options {
+		return cache.Options{DefaultNamespaces: map[string]cache.Config{namespace: config}}
+	}}
+}
+
+func inNamespaces(others ...string) func(string) cache.Options {
+	return func(namespace string) cache.Options {
+		options := cache.Options{DefaultNamespaces: map[string]cache.Config{}}
+		for _, other := range others {
+			if other == "own" {
+				other = namespace
+			}
+			options.DefaultNamespaces[other] = cache.Config{}
+		}
+		return options
+	}
+}
+
+var gold = cache.Config{LabelSelector: labels.SelectorFromSet(labels.Set{"gold": "yes"})}
+
+func create(object client.Object, options ...client.CreateOption) func(context.Context, *operator) error {
+	return func(ctx context.Context, o *operator) error {
+		return o.Create(ctx, object.DeepCopyObject().(client.Object), options...)
+	}
+}
+
+func remove(object client.Object, options ...client.DeleteOption) func(context.Context, *operator) error {
+	return func(ctx context.Context, o *operator) error { return o.Delete(ctx, object, options...) }
+}
+
+func patch(body string) func(context.Context, *operator) error {
+	return func(ctx context.Context, o *operator) error { return o.Patch(ctx, configMap("a"), merge(body)) }
+}
+
+func evict(options *metav1.DeleteOptions) func(context.Context, *operator) error {
+	return func(ctx context.Context, o *operator) error {
+		return o.SubResource("eviction").Create(ctx, pod(), &policyv1.Eviction{DeleteOptions: options})
+	}
+}
+
+func TestAReconcileWaitsFor(t *testing.T) {
+	for name, each := range map[string]writeCase{
+		"a create":                  {setup{}, create(configMap("a"))},
+		"a generated name":          {setup{}, create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{GenerateName: "a-"}})},
+		"a write in another form":   {setup{}, create(unstructuredMap("a"))},
+		"a cache of metadata":       {setup{cached: []client.Object{onlyMetadata()}}, create(configMap("a"))},
+		"a cache in two forms":      {setup{cached: []client.Object{unstructuredMap(""), &corev1.ConfigMap{}}}, create(configMap("a"))},
+		"one of several namespaces": {setup{cache: inNamespaces("default", "own")}, create(configMap("a"))},
+		"a selected object":         {selecting(gold), create(configMap("a", "gold"))},
+		"a selected name":           {selecting(cache.Config{FieldSelector: fields.OneTermEqualSelector("metadata.name", "a")}), create(configMap("a"))},
+		"a lost label":              {selecting(gold, configMap("a", "gold")), patch(`{"metadata":{"labels":null}}`)},
+		"a patch":                   {existing(configMap("a")), patch(`{"data":{"a":"b"}}`)},
+		"a delete":                  {existing(configMap("a")), remove(configMap("a"))},
+		"a delete in JSON":          {existing(configMap("a")), remove(unstructuredMap("a"))},
+		"a delete of a pod":         {existing(pod()), remove(pod())},
+		"a delete with a finalizer": {existing(guarded()), remove(configMap("a"))},
+		"an eviction":               {existing(pod()), evict(nil)},
+		"an update": {existing(configMap("a")), func(ctx context.Context, o *operator) error {
+			return o.Update(ctx, configMap("a", "changed"))
+		}},
+		"an apply": {setup{}, func(ctx context.Context, o *operator) error {
+			body := []byte(`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a"}}`)
+			return o.Patch(ctx, configMap("a"), client.RawPatch(types.ApplyPatchType, body), client.FieldOwner("test"))
+		}},
+		"a status": {existing(pod()), func(ctx context.Context, o *operator) error {
+			return o.Status().Patch(ctx, pod(), merge(`{"status":{"phase":"Running"}}`))
+		}},
+		"a scale": {existing(replicaSet()), func(ctx context.Context, o *operator) error {
+			scale := &autoscalingv1.Scale{Spec: autoscalingv1.ScaleSpec{Replicas: 3}}
+			return o.SubResource("scale").Update(ctx, replicaSet(), client.WithSubResourceBody(scale))
+		}},
+		"a delete of a collection": {existing(configMap("a"), configMap("b")), func(ctx context.Context, o *operator) error {
+			return o.DeleteAllOf(ctx, &corev1.ConfigMap{})
+		}},
+		"a delete of a namespace": {setup{cached: []client.Object{&corev1.Namespace{}}}, func(ctx context.Context, o *operator) error {
+			return o.manager.GetClient().Delete(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: o.name}})
+		}},
+		"a create and its delete": {setup{}, func(ctx context.Context, o *operator) error {
+			return errors.Join(o.Create(ctx, configMap("a")), o.Delete(ctx, configMap("a")))
+		}},
+		"an object that is created again": {existing(configMap("a")), func(ctx context.Context, o *operator) error {
+			return errors.Join(o.Delete(ctx, configMap("a")), o.Create(ctx, configMap("a")))
+		}},
+		"a delete of what another creates again": {existing(configMap("a")), func(ctx context.Context, o *operator) error {
+			return errors.Join(o.Delete(ctx, configMap("a")), client.NewNamespacedClient(live, o.name).Create(ctx, configMap("a")))
+		}},
+		"a create that another deletes": {setup{}, func(ctx context.Context, o *operator) error {
+			return errors.Join(o.Create(ctx, configMap("a")), client.NewNamespacedClient(live, o.name).Delete(ctx, configMap("a")))
+		}},
+		"a clientset": {setup{}, func(ctx context.Context, o *operator) error {
+			_, err := kubernetes.NewForConfigOrDie(o.manager.GetConfig()).CoreV1().ConfigMaps(o.name).Create(ctx, configMap("a"), metav1.CreateOptions{})
+			return err
+		}},
+		"another goroutine of the reconcile": {setup{}, func(ctx context.Context, o *operator) error {
+			done := make(chan error)
+			go func() { done <- o.createChild(ctx) }()
+			return <-done
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o := start(t, each.setup)
+			o.hold()
+			o.write(func(ctx context.Context) error { return each.send(ctx, o) })
+			o.expectSkip(true)
+			o.release()
+			o.expectWake()
+		})
+	}
+}
+
+func withOpaqueVersions(response *http.Response) (*http.Response, error) {
+	body, err := bufferBody(response)
+	opaque := regexp.MustCompile(`"resourceVersion":"`).ReplaceAll(body, []byte(`${0}x`))
+	response.Body = io.NopCloser(bytes.NewReader(opaque))
+	return response, err
+}
+
+func TestNoReconcileWaitsFor(t *testing.T) {
+	for name, each := range map[string]writeCase{
+		"a type that is not cached":     {setup{}, create(pod())},
+		"another namespace":             {setup{cache: inNamespaces("default", "kube-public")}, create(configMap("a"))},
+		"other labels":                  {selecting(gold), create(configMap("a"))},
+		"another name":                  {selecting(cache.Config{FieldSelector: fields.OneTermNotEqualSelector("metadata.name", "a")}), create(configMap("a"))},
+		"a delete outside the selector": {selecting(gold, configMap("a")), remove(configMap("a"))},
+		"a dry run":                     {setup{}, create(configMap("a"), client.DryRunAll)},
+		"a dry run of a delete":         {existing(configMap("a")), remove(configMap("a"), client.DryRunAll)},
+		"a dry run of a delete in JSON": {existing(configMap("a")), remove(unstructuredMap("a"), client.DryRunAll)},
+		"a dry run of an eviction":      {existing(pod()), evict(&metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}})},
+		"a patch that changes nothing":  {existing(configMap("a")), patch(`{}`)},
+		"a version that is no number":   {setup{answer: withOpaqueVersions}, create(unstructuredMap("a"))},
+		"a refused write": {existing(configMap("a")), func(ctx context.Context, o *operator) error {
+			return client.IgnoreAlreadyExists(o.Create(ctx, configMap("a")))
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o := start(t, each.setup)
+			o.hold()
+			o.write(func(ctx context.Context) error { return each.send(ctx, o) })
+			o.expectSkip(false)
+		})
+	}
+}
+
+func TestAWriteStartsNoInformer(t *testing.T) {
+	o := start(t, setup{})
+	o.write(func(ctx context.Context) error { return o.Create(ctx, pod()) })
+	o.expectSkip(false)
+	o.expectMetric(-1, "store_resource_version", "pods")
+	for path := range o.watches.Range {
+		if path != "/api/v1/namespaces/"+o.name+"/configmaps" {
+			t.Error("a watch of", path)
+		}
+	}
+}
+
+func TestAReconcileWaitsForTheRemovalOfTheLastFinalizer(t *testing.T) {
+	o := start(t, existing(guarded()))
+	o.must(client.NewNamespacedClient(live, o.name).Delete(context.Background(), configMap("a")))
+	o.eventually("the cache has the terminating object", func() bool {
+		cached := configMap("a")
+		return o.Get(context.Background(), client.ObjectKey{Name: "a"}, cached) == nil && isTerminating(cached)
+	})
+	o.hold()
+	o.write(func(ctx context.Context) error { return patch(`{"metadata":{"finalizers":null}}`)(ctx, o) })
+	o.expectSkip(true)
+	o.release()
+	o.expectWake()
+}
+
+func TestAWriteInDoubtEndsWithItsShortLimit(t *testing.T) {
+	lost := errors.New("connection lost")
+	for name, each := range map[string]writeCase{
+		"no response": {setup{answer: func(*http.Response) (*http.Response, error) { return nil, lost }}, create(configMap("a"))},
+		"a timeout of the server": {setup{answer: func(response *http.Response) (*http.Response, error) {
+			response.StatusCode = http.StatusGatewayTimeout
+			return response, nil
+		}}, create(configMap("a"))},
+		"a broken body": {setup{answer: func(response *http.Response) (*http.Response, error) {
+			response.Body = io.NopCloser(iotest.ErrReader(lost))
+			return response, nil
+		}}, create(configMap("a"))},
+		"a field selector": {setup{cached: []client.Object{&corev1.Pod{}}, cache: selecting(cache.Config{FieldSelector: fields.OneTermEqualSelector("spec.nodeName", "a")}).cache}, create(pod())},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			each.limits = limits{wait: time.Hour, doubt: 0, check: time.Hour}
+			impatient := start(t, each.setup)
+			each.limits = never
+			patient := start(t, each.setup)
+			for _, o := range []*operator{impatient, patient} {
+				o.hold()
+				o.write(func(ctx context.Context) error {
+					if err := each.send(ctx, o); (err == nil) != (o.answer == nil) {
+						return errors.Join(errors.New("the client must get the error of the network, and no other"), err)
+					}
+					return nil
+				})
+				o.expectSkip(o == patient)
+			}
+			impatient.expectMetric(0, "stalewatch_stale_sync_timeouts_total")
+			patient.expectMetric(-1, "stalewatch_cache_late_write_seconds", "configmaps")
+		})
+	}
+}
+
+func TestAWriteEndsIfItsObjectHasGoneBeforeTheResponse(t *testing.T) {
+	var o *operator
+	o = start(t, setup{limits: limits{wait: time.Hour, doubt: time.Hour, check: 10 * time.Millisecond}, answer: func(response *http.Response) (*http.Response, error) {
+		ctx := context.Background()
+		isCached := func() bool { return o.Get(ctx, client.ObjectKey{Name: "child"}, &corev1.ConfigMap{}) == nil }
+		o.eventually("the cache has the object", isCached)
+		err := client.NewNamespacedClient(live, o.name).Delete(ctx, configMap("child"))
+		o.eventually("the cache has lost it", func() bool { return !isCached() })
+		return response, err
+	}})
+	o.write(o.createChild)
+	if o.isSkipped("owner") {
+		o.expectWake()
+	}
+}
