@@ -40,6 +40,7 @@ export function cacheWaitsOf(processes: readonly (readonly Scrape[])[]): RecentW
     workSeconds,
     readShare: Math.min(1, total(steps, "readWaitSeconds") / ofProcess),
     skips: total(steps, "skips"),
+    skipWaits,
     skipWaitSeconds: skipWaits > 0 ? total(steps, "skipWaitSeconds") / skipWaits : undefined,
   };
 }

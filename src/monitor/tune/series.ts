@@ -23,6 +23,8 @@ export const MAX_POINTS: number = MAX_SCRAPES / 2;
 /** The labels of the metrics themselves. Series that differ only in others are copies, as from two replicas of Prometheus. */
 const OWN_LABELS = "name, priority, result, trigger, code, method, verb, host, operation, group, resource";
 
+const TRIGGERS = "stalewatch_reconcile_triggers_total";
+
 export type History = (promql: string) => Promise<readonly Series[]>;
 export type Gauge = (promql: string) => Promise<number | undefined>;
 
@@ -73,7 +75,8 @@ export async function readGauges(gauge: Gauge, { ofQueue, ofController }: Select
     inputsFrom(metric, { [name]: await gauge(ofController(metric)) });
 
   const period = await input("syncPeriodSeconds", syncPeriod.name);
-  const isLibrary = period.syncPeriodSeconds !== undefined;
+  // go/stalewatch exports the period too, but no triggers.
+  const isLibrary = period.syncPeriodSeconds !== undefined && (await gauge(ofController(TRIGGERS))) !== undefined;
   return {
     ...period,
     ...(await input("workers", "controller_runtime_max_concurrent_reconciles")),
@@ -201,7 +204,7 @@ export async function readSeries(
   };
   const errors = await current(ofController("controller_runtime_reconcile_errors_total"));
   const triggers = async (matcher: string): Promise<readonly Series[]> =>
-    isLibrary ? await history(ofController("stalewatch_reconcile_triggers_total", matcher)) : [];
+    isLibrary ? await history(ofController(TRIGGERS, matcher)) : [];
   return {
     adds,
     depth: await current(ofQueue("workqueue_depth")),

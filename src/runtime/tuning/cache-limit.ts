@@ -1,5 +1,6 @@
 // Recognizes a controller that a stale cache holds back. Reads that wait look like work, and skipped reconciles leave the queue empty.
 import { roundedDuration } from "../base/index.ts";
+import { LAG_BUDGET_MS } from "../controller/index.ts";
 import { type Obstacle, percent } from "./limit.ts";
 
 /** The latest waits of a controller for its own writes. */
@@ -10,7 +11,9 @@ export interface RecentWaits {
   readonly readShare?: number | undefined;
   /** The library and kube-controller-manager skip a reconcile instead of waiting in it. */
   readonly skips?: number | undefined;
-  /** The mean wait after a skip. Only the library measures it. */
+  /** How many waits after a skip have ended. Only the library and go/stalewatch measure them. */
+  readonly skipWaits?: number | undefined;
+  /** Their mean duration. */
   readonly skipWaitSeconds?: number | undefined;
 }
 
@@ -18,10 +21,12 @@ const WAITING_SHARE = 0.5;
 /** A healthy cache has a write after some milliseconds, which can also be most of a short reconcile. */
 const SLOW_WAIT_SECONDS = 0.25;
 const MIN_SKIPS = 10;
+/** One or two long waits can be for a write whose outcome is unknown. */
+const MIN_LONG_WAITS = 3;
 
-/** Undefined if the controller does not mostly wait for its cache. */
+/** Undefined unless the controller mostly waits for its cache, or waits long. */
 export function cacheObstacle(waits: RecentWaits): Obstacle | undefined {
-  const evidence = waitingReads(waits) ?? skippedReconciles(waits);
+  const evidence = waitingReads(waits) ?? skippedReconciles(waits) ?? longWaits(waits);
   if (evidence === undefined) return undefined;
   return {
     limit: "cache",
@@ -46,4 +51,10 @@ function skippedReconciles({ skips = 0, skipWaitSeconds, reconciles }: RecentWai
   return skipWaitSeconds < SLOW_WAIT_SECONDS
     ? undefined
     : `${evidence} A wait takes ${roundedDuration(skipWaitSeconds)}.`;
+}
+
+/** A controller that does not poll while it waits skips only once for each write, however late that is. */
+function longWaits({ skips = 0, skipWaits = 0, skipWaitSeconds = 0 }: RecentWaits): string | undefined {
+  if (Math.min(skips, skipWaits) < MIN_LONG_WAITS || skipWaitSeconds * 1_000 <= LAG_BUDGET_MS) return undefined;
+  return `After a skipped reconcile, an object waits ${roundedDuration(skipWaitSeconds)} until the cache has the controller's own writes.`;
 }

@@ -124,6 +124,18 @@ describe("a controller whose cache is 45 s late", () => {
     expect((await tune({ ...skipping, stale_sync_wait_seconds_sum: 0.005 })).limit).toBeNull();
   });
 
+  it.each([
+    ["45 s", "cache", 0.1, 45],
+    ["30 s", null, 0.1, 30],
+    ["45 s, but only twice", null, 0.0035, 45],
+  ])("with few skips, each of which waits %s, has the limit %s", async (_, limit, perSecond, seconds) => {
+    const waits = {
+      stale_sync_wait_seconds_count: perSecond,
+      stale_sync_wait_seconds_sum: perSecond * seconds * 0.999,
+    };
+    expect((await tune({ ...skipping, ...waits, [SKIPS]: perSecond })).limit).toBe(limit);
+  });
+
   it("is limited by it as long as the lag lasts", async () => {
     expect((await tune({ ...skipping, [SKIPS]: (at) => (at < 100 ? 0 : 8) }, 120)).limit).toBe("cache");
     expect((await tune({ ...skipping, [SKIPS]: (at) => (at < 100 ? 8 : 0) }, 120)).limit).toBeNull();
@@ -322,4 +334,15 @@ it("leaves out internal queues and those of the sidecar", async () => {
   const ranking = await rankControllers({}, { query, selector: "", historySeconds: 3_600 });
   expect(ranking.leftOut).toEqual(["DynamicCABundle-client-ca-bundle", "jobs"]);
   expect(renderRanking(ranking)).toMatch(/^0 of 1 controller needs a change\.\n\n1 controller keeps up/);
+});
+
+describe("a controller that exports its sync period", () => {
+  it.each([
+    ["the library, which also exports triggers", { stalewatch_reconcile_triggers_total: 1 }, "spread"],
+    ["go/stalewatch", {}, undefined],
+  ])("is recognized as one of %s", async (_, more, resync) => {
+    const query = prometheus({ stalewatch_sync_period_seconds: 120, ...more });
+    const { inputs } = await measureWithPrometheus("orders", {}, { query, historySeconds: 3_600 });
+    expect([inputs.syncPeriodSeconds.value, inputs.resync?.value]).toEqual([120, resync]);
+  });
 });
