@@ -72,7 +72,7 @@ from_module() {
 # build NAME MODULE PACKAGE [LDFLAGS]: from_tools, if the module's dependencies or the program's own source have changed.
 build() {
   local files=(go.mod go.sum) version
-  [[ "$3" == ./* ]] && files+=("$3")
+  [[ "$3" == ./* ]] && files+=("$3" ../../go/stalewatch)
   version="$({ echo "$*" && cd "$tools/$2" && find -L "${files[@]}" -type f | sort | xargs cat; } | sha256sum | cut -c1-64)"
   provide "$1" "$version" from_tools "$1" "$2" "$3" "${4:-}"
 }
@@ -108,7 +108,7 @@ stamps+=" -X $component.gitCommit=unknown -X $component.buildDate=2026-01-01T00:
 for name in kube-apiserver kube-controller-manager kube-scheduler kubectl; do
   build "$name" real-components "k8s.io/kubernetes/cmd/$name" "$stamps"
 done
-for name in elector job-operator racer resync-peer; do build "$name" real-components "./cmd/$name"; done
+for name in elector fleet-operator job-operator racer resync-peer; do build "$name" real-components "./cmd/$name"; done
 build jaeger jaeger github.com/jaegertracing/jaeger/cmd/all-in-one
 # The module of Jaeger lacks its UI, which `npm run screenshots` needs.
 provide jaeger-query 1.31.0 from_conda_forge jaeger-query jaeger-query=1.31.0

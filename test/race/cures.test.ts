@@ -2,7 +2,8 @@ import { expect, it } from "vitest";
 import { curesOfFramework } from "../../src/race/trial/cures.ts";
 
 const CLIENT_GO = ["client-go alone", "client-go 0.36 alone"];
-const GO = ["controller-runtime 0.25", ...CLIENT_GO];
+const CONTROLLER_RUNTIME = ["controller-runtime 0.20 or later", "controller-runtime 0.25"];
+const GO = [...CONTROLLER_RUNTIME, ...CLIENT_GO];
 
 function frameworksOf(agent: string, accept: string, goLibrary?: "client-go" | "controller-runtime"): string[] {
   const cures = curesOfFramework({ "user-agent": agent, accept }, goLibrary);
@@ -32,7 +33,7 @@ it.each([
   ["application/json, */*", undefined, GO],
   ["application/vnd.kubernetes.protobuf, */*", undefined, GO],
   ["application/json", "client-go", CLIENT_GO],
-  ["application/json, */*", "controller-runtime", ["controller-runtime 0.25"]],
+  ["application/json, */*", "controller-runtime", CONTROLLER_RUNTIME],
 ] as const)("a program with its own name that accepts %j and is built with %s gets %j", (accept, library, expected) => {
   expect(frameworksOf("java-operator/1.2.0", accept, library)).toEqual(expected);
 });

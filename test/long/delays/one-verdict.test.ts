@@ -11,7 +11,15 @@ import { NOTIFIED_WITHIN_MS, type Observations, playScene } from "./one-verdict/
 import { PROGRAMS } from "./one-verdict/stage.ts";
 import { alarmsOf, ROWS, samplesOf, verdictTable } from "./one-verdict/table.ts";
 
-const TOOLS = [...clusterTools, "job-operator", "prometheus", "prometheus-alertmanager", "grafana-data"] as const;
+const TOOLS = [
+  ...clusterTools,
+  "job-operator",
+  "fleet-operator",
+  "jaeger",
+  "prometheus",
+  "prometheus-alertmanager",
+  "grafana-data",
+] as const;
 
 describeReal("one verdict per cache, with default settings", TOOLS, () => {
   let observed: Observations;
@@ -23,7 +31,14 @@ describeReal("one verdict per cache, with default settings", TOOLS, () => {
     const notifications = observed.notifications.map((it) => `${headOf(it)}\n${textOf(it)}`);
     const delay = `The notification about machines arrived after ${observed.notified?.afterMs} ms.`;
     console.log(
-      [verdictTable(observed), delay, ...notifications, observed.tune.text, `All samples: ${file}`].join("\n\n"),
+      [
+        verdictTable(observed),
+        delay,
+        ...notifications,
+        observed.tune.reports.text,
+        observed.tune.fleet.text,
+        `All samples: ${file}`,
+      ].join("\n\n"),
     );
   }, 2_100_000);
 
@@ -104,11 +119,29 @@ describeReal("one verdict per cache, with default settings", TOOLS, () => {
     expect(alerts.filter(({ labels }) => twins.has(programOf(labels) ?? ""))).toEqual([]);
   });
 
-  test("tune names the cache as the limit of the Go operator, and advises no workers", () => {
-    const { limit, workers, decision } = JSON.parse(observed.tune.json) as Recommendation;
-    expect({ limit, workers }).toEqual({ limit: "cache", workers: null });
-    expect(decision).not.toBe("add-workers");
-    expect(observed.tune.text).not.toMatch(/MaxConcurrentReconciles|workers: +\d+ -> /);
+  test.each(["reports", "fleet"] as const)(
+    "tune names the cache as the limit of %s, and advises no workers",
+    (name) => {
+      const { json, text } = observed.tune[name];
+      const { limit, workers, decision } = JSON.parse(json) as Recommendation;
+      expect({ limit, workers }).toEqual({ limit: "cache", workers: null });
+      expect(decision).not.toBe("add-workers");
+      expect(text).not.toMatch(/MaxConcurrentReconciles|workers: +\d+ -> /);
+    },
+  );
+
+  test("Jaeger has the waits of fleet for its Jobs, each below a skipped reconcile", () => {
+    const { spans } = observed;
+    const waits = spans.filter(({ operationName, duration }) => operationName === "wait for jobs" && duration > 40e6);
+    expect(waits.length).toBeGreaterThan(10);
+    for (const { references } of waits) {
+      const parent = spans.find(({ spanID }) => spanID === references[0]?.spanID);
+      expect(parent?.operationName).toBe("fleet reconcile");
+      expect(parent?.tags).toContainEqual(expect.objectContaining({ key: "stalewatch.outcome", value: "skipped" }));
+    }
+    expect(spans.map(({ operationName }) => operationName)).toEqual(
+      expect.arrayContaining(["create jobs", "patch machines/status"]),
+    );
   });
 
   describe.each(Object.entries(CAUSED_VALUES))("the dashboard %s", (dashboard, panels) => {

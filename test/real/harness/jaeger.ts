@@ -10,6 +10,8 @@ export interface JaegerSpan {
   traceID: string;
   spanID: string;
   operationName: string;
+  /** In microseconds. */
+  duration: number;
   references: { refType: "CHILD_OF" | "FOLLOWS_FROM"; traceID: string; spanID: string }[];
   tags: { key: string; value: unknown }[];
 }

@@ -47,6 +47,7 @@ export type Tool =
   | "racer"
   | "resync-peer"
   | "job-operator"
+  | "fleet-operator"
   | "promtool"
   | "git"
   | "unshare"

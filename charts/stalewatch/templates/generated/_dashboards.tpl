@@ -1437,7 +1437,7 @@ generated: {
             "fieldConfig": {"defaults":{"custom":{"lineWidth":1,"fillOpacity":5},"unit":"ops","min":0},"overrides":[]},
             "gridPos": {"h":8,"w":12,"x":0,"y":65},
             "title": "Reconciles by result",
-            "description": "Errors are retried with backoff. Skipped reconciles count as requeue_after.",
+            "description": "Errors are retried with backoff. Skipped reconciles count as requeue_after, and in Go as success or requeue.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -1666,7 +1666,7 @@ generated: {
             "fieldConfig": {"defaults":{"custom":{"lineWidth":1,"fillOpacity":5},"unit":"ops","min":0},"overrides":[]},
             "gridPos": {"h":8,"w":12,"x":0,"y":91},
             "title": "Reconciles by result (sidecar)",
-            "description": "Needs the sidecar. Errors are retried with backoff. Skipped reconciles count as requeue_after.",
+            "description": "Needs the sidecar. Errors are retried with backoff. Skipped reconciles count as requeue_after, and in Go as success or requeue.",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
@@ -1883,7 +1883,7 @@ generated: {
           },
         ],
         "title": "Controllers",
-        "description": "A resync must be much shorter than the period. Go controllers do not export their period, and kube-controller-manager not its number of workers: run stalewatch tune CONTROLLER --prometheus URL",
+        "description": "A resync must be much shorter than the period. Go controllers export their period only with go/stalewatch, and kube-controller-manager does not export its number of workers: run stalewatch tune CONTROLLER --prometheus URL",
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
@@ -2278,7 +2278,7 @@ generated: {
               },
             ],
             "title": "Controllers (sidecar)",
-            "description": "Needs the sidecar. A resync must be much shorter than the period. Go controllers do not export their period, and kube-controller-manager not its number of workers: run stalewatch tune CONTROLLER --prometheus URL",
+            "description": "Needs the sidecar. A resync must be much shorter than the period. Go controllers export their period only with go/stalewatch, and kube-controller-manager does not export its number of workers: run stalewatch tune CONTROLLER --prometheus URL",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {

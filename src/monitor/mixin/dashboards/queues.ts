@@ -46,7 +46,8 @@ export function queuePanels(filter: Filter): readonly PanelSpec[] {
     {
       type: "graph",
       title: "Reconciles by result",
-      description: "Errors are retried with backoff. Skipped reconciles count as requeue_after.",
+      description:
+        "Errors are retried with backoff. Skipped reconciles count as requeue_after, and in Go as success or requeue.",
       unit: "ops",
       width: 12,
       queries: [{ expr: rateOf("controller_runtime_reconcile_total", CONTROLLER, `${BY}, result`, filter) }],

@@ -56,7 +56,7 @@ function controllersTable(filter: Filter): PanelSpec {
     type: "table",
     title: "Controllers",
     description:
-      "A resync must be much shorter than the period. Go controllers do not export their period, and kube-controller-manager not its number of workers: run stalewatch tune CONTROLLER --prometheus URL",
+      "A resync must be much shorter than the period. Go controllers export their period only with go/stalewatch, and kube-controller-manager does not export its number of workers: run stalewatch tune CONTROLLER --prometheus URL",
     unit: "s",
     queries: [
       // The number of active workers misses short reconciles between scrapes, so it is only for a Prometheus without the classic histogram.

@@ -77,8 +77,8 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
   Controllers: {
     "Stale caches": [
       stat("healthy", 0, NOTHING),
-      stat("late", 3, "three watches are late"),
-      stat("frozen", 3, "three watches are frozen"),
+      stat("late", 4, "four watches are late"),
+      stat("frozen", 4, "four watches are frozen"),
       stat("quiet", 0, "all have recovered"),
     ],
     "Missing leaders": [stat("healthy", 0, NOTHING), stat("quiet", 1, "nobody renews the scheduler's Lease")],
@@ -89,16 +89,25 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Skipped reconciles": [
       value("late", /^machines machine jobs/, SKIPS_OF_MACHINES, "1 to 11 Machines wait for their Jobs"),
       value("late", /^kube-controller-manager job pods/, [0.02, 5], "the Job controller waits for its pods"),
-      value("quiet", /^machines machine jobs/, [0, 0], "nothing is written"),
+      value(
+        "late",
+        /^fleet fleet jobs/,
+        [0.02, 0.5],
+        "each of 1 to 7 new Jobs is followed by a skip, and a resync adds some",
+      ),
+      value("quiet", /^(machines machine|fleet fleet) jobs/, [0, 0], "nothing is written"),
     ],
     "Cache versions behind the head": [
       value("frozen", /^reports .*jobs/, [20, 2_000], FREEZE),
       value("quiet", /^reports .*jobs/, [0, 0], "no Job changes"),
     ],
-    "Lateness of requeues per interval": [value("quiet", /^metronome beat Beat p50$/, [5, 10], QUEUE_TIME)],
+    "Lateness of requeues per interval": [
+      value("quiet", /^metronome beat Beat p50$/, [5, 10], QUEUE_TIME),
+      value("healthy", /^fleet fleet DriftCheck p50$/, [0, 0.5], "its worker is idle"),
+    ],
     "Do the controllers answer?": [value("late", /^job .*Response time$/, [2, 5], JOB_CONTROLLER)],
     "Lateness per interval": [value("invoiced", /^cronjob schedule p50$/, [20, 30], LATE_INVOICES)],
-    "Caches that are stale now": [value("frozen", /^reports batch jobs /, [120, 230], FREEZE)],
+    "Caches that are stale now": [value("frozen", /^(reports|fleet) batch jobs /, [120, 230], FREEZE)],
     Lag: [
       value("late", /^reports at least$/, [15, LONGEST_LAG_SECONDS], DELAY),
       value("frozen", /^reports at least$/, [120, 230], FREEZE),
@@ -107,16 +116,26 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Wait for a stale cache": [
       value("late", /^reports slow reads$/, [30, LONGEST_LAG_SECONDS], DELAY),
       value("late", /^machines machine jobs p99$/, [30, 120], DELAY),
+      value("late", /^fleet fleet jobs p99$/, [30, 120], DELAY),
     ],
     "Increase of resourceVersion": [
       value("healthy", /^machines jobs$/, [1, 20], "about 15 Jobs per minute cause about 15 writes each"),
     ],
     "Failed watches and lists": [value("cut", /^machines jobs watch$/, [0.01, 0.05], "one watch was cut")],
     "Lost watch events": [value("relisted", /^machines jobs$/, [0.01, 2], "the gate relists the frozen cache")],
-    "Requeues by result": [value("quiet", /^metronome beat Beat fired$/, ONE_PER_SECOND, BEATS)],
+    "Requeues by result": [
+      value("quiet", /^metronome beat Beat fired$/, ONE_PER_SECOND, BEATS),
+      value(
+        "healthy",
+        /^fleet fleet DriftCheck fired$/,
+        [0.08, 0.19],
+        "each of four Machines drifts once or twice in 45 s",
+      ),
+    ],
     "Requested delay": [
       value("quiet", /^metronome beat Beat mean$/, [4.99, 5.01], "the interval is 5 s"),
       value("healthy", /^machines machine ActiveJobRequeue mean$/, [59.9, 60.1], "the interval is 60 s"),
+      value("healthy", /^fleet fleet ActiveJobRequeue mean$/, [59.9, 60.1], "the interval is 60 s"),
     ],
     "Queued objects": QUEUED_OBJECTS,
     "Time in the queue": [value("quiet", /^metronome beat p50$/, [1, 10], QUEUE_TIME)],
@@ -139,6 +158,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("quiet", /^metronome beat Busy workers$/, [0.9, 1.05], "its only worker never rests"),
       value("quiet", /^metronome beat Objects$/, [12, 12], "there are twelve beats"),
       value("healthy", /^machines machine Period$/, [120, 120], "its period is two minutes"),
+      value("healthy", /^fleet fleet Period$/, [120, 120], "its period is two minutes"),
     ],
     "Time of the workers": [
       value("quiet", /^metronome in reconciles$/, [0.9, 1.05], "its only worker never rests"),

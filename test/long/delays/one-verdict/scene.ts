@@ -1,6 +1,13 @@
 import { panelsOf } from "../../../monitor/mixin/dashboard-panels.ts";
 import type { Notification } from "../../../real/alerts/monitoring.ts";
-import { type ClusterAccess, type Daemon, pause, type Prometheus, stalewatch } from "../../../real/harness/index.ts";
+import {
+  type ClusterAccess,
+  type Daemon,
+  type JaegerSpan,
+  pause,
+  type Prometheus,
+  stalewatch,
+} from "../../../real/harness/index.ts";
 import { serverVersions, type Versions } from "../../../real/jobs.ts";
 import { type Cell, computePanel, loadGrafana } from "../../faults/alerts/grafana.ts";
 import { answersOf, dashboards } from "../../faults/alerts/panels.ts";
@@ -39,6 +46,11 @@ type Rows = readonly (readonly Cell[])[];
 /** By the title of a dashboard, and that of its panel. */
 export type Screens = Readonly<Record<string, Readonly<Record<string, Rows>>>>;
 
+interface Advice {
+  readonly text: string;
+  readonly json: string;
+}
+
 /** All that the scene has observed. Times are wall times in milliseconds. */
 export interface Observations {
   readonly phases: Readonly<Record<Phase, { readonly from: number; readonly samples: readonly Sample[] }>>;
@@ -46,8 +58,10 @@ export interface Observations {
   /** The first notification about the controller of the library, if it arrived before the freeze. */
   readonly notified: { readonly afterMs: number; readonly notification: Notification } | undefined;
   readonly notifications: readonly Notification[];
-  /** What `tune` prints about the Go operator at the end of the phase `late`. */
-  readonly tune: { readonly text: string; readonly json: string };
+  /** What `tune` prints about the Go operators at the end of the phase `late`. */
+  readonly tune: Readonly<Record<"reports" | "fleet", Advice>>;
+  /** Those of fleet, at the same time. */
+  readonly spans: readonly JaegerSpan[];
   /** Of the cached objects, at the start and the end of the phase `quiet`. */
   readonly quietVersions: readonly [Versions, Versions];
 }
@@ -72,7 +86,11 @@ export async function playScene(): Promise<Observations> {
     notified ??= notification && { afterMs, notification };
     return afterMs >= (notified ? LATE_AT_LEAST_MS : NOTIFIED_WITHIN_MS);
   });
-  const tune = await tuneOperator(monitoring.prometheus);
+  const tune = {
+    reports: await tuneOperator(monitoring.prometheus, "reports"),
+    fleet: await tuneOperator(monitoring.prometheus, "fleet"),
+  };
+  const spans = await stage.jaeger.spans("fleet");
 
   managerJobs.delayMs = 0;
   for (const proxy of proxies) proxy.delayMs = 2 * FROZEN_MS;
@@ -115,7 +133,7 @@ export async function playScene(): Promise<Observations> {
     "no twin": await screensAt(withoutTwin),
   };
   const phases = { healthy, late, frozen, recovered, quiet };
-  return { phases, screens, notified, notifications: monitoring.notifications, tune, quietVersions };
+  return { phases, screens, notified, notifications: monitoring.notifications, tune, spans, quietVersions };
 }
 
 async function sampleUntil(
@@ -141,9 +159,9 @@ async function stutter({ pid }: Daemon, forMs: number): Promise<void> {
   }
 }
 
-async function tuneOperator({ url }: Prometheus): Promise<Observations["tune"]> {
-  const text = await stalewatch("tune", "reports", `--prometheus=${url}`);
-  const json = await stalewatch("tune", "reports", `--prometheus=${url}`, "--output=json");
+async function tuneOperator({ url }: Prometheus, name: string): Promise<Advice> {
+  const text = await stalewatch("tune", name, `--prometheus=${url}`);
+  const json = await stalewatch("tune", name, `--prometheus=${url}`, "--output=json");
   return { text: text.stdout + text.stderr, json: json.stdout };
 }
 

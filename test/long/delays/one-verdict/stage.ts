@@ -7,6 +7,7 @@ import {
   DelayingProxy,
   eventually,
   freePort,
+  Jaeger,
   RealCluster,
   requireTool,
   Sidecar,
@@ -27,6 +28,7 @@ export interface Program {
 export const PROGRAMS: readonly Program[] = [
   { name: "machines", kind: "library", resource: "jobs", isTwin: false },
   { name: "reports", kind: "go", resource: "jobs", isTwin: false },
+  { name: "fleet", kind: "go", resource: "jobs", isTwin: false },
   { name: "kube-controller-manager", kind: "kubernetes", resource: "pods", isTwin: false },
   { name: "gold-machines", kind: "library", resource: "jobs", isTwin: true },
   { name: "gold-reports", kind: "go", resource: "jobs", isTwin: true },
@@ -52,8 +54,12 @@ export interface Stage {
   /** Delivers the Jobs to kube-controller-manager. */
   readonly managerJobs: DelayingProxy;
   /** All programs but kube-controller-manager, by name. */
-  readonly running: Readonly<Record<"machines" | "reports" | "gold-machines" | "gold-reports" | "metronome", Running>>;
+  readonly running: Readonly<
+    Record<"machines" | "reports" | "fleet" | "gold-machines" | "gold-reports" | "metronome", Running>
+  >;
   readonly sidecar: Sidecar;
+  /** Gets the traces of fleet. */
+  readonly jaeger: Jaeger;
   readonly monitoring: Monitoring;
 }
 
@@ -71,9 +77,11 @@ export async function startStage(stack: AsyncDisposableStack): Promise<Stage> {
     await ControllerManager.start(cluster, { controllers: CONTROLLERS, server: pods.server, newest: true }),
   );
   await createObjects(cluster);
+  const jaeger = stack.use(await Jaeger.start());
   const running = {
     machines: await startLibrary(cluster, "machines", "machines.ts", jobs.server, { namespace: "machines" }),
     reports: await startOperator(cluster, "reports", jobs.server, ""),
+    fleet: await startFleet(cluster, jobs.server, jaeger),
     "gold-machines": await startLibrary(cluster, "gold-machines", "machines.ts", cluster.server, {
       labelSelector: SELECTOR,
     }),
@@ -98,7 +106,7 @@ export async function startStage(stack: AsyncDisposableStack): Promise<Stage> {
     },
     { timeoutMs: 180_000, everyMs: 1_000 },
   );
-  return { cluster, proxies: [jobs, pods], managerJobs, running, sidecar, monitoring };
+  return { cluster, proxies: [jobs, pods], managerJobs, running, sidecar, jaeger, monitoring };
 }
 
 async function freeAddress(): Promise<string> {
@@ -133,6 +141,18 @@ async function startOperator(cluster: ClusterAccess, name: string, server: strin
     `--metrics-bind-address=${metrics}`,
   ];
   const daemon = new Daemon({ name, directory: cluster.directory, command: requireTool("job-operator"), args });
+  return { daemon, metrics };
+}
+
+async function startFleet(cluster: ClusterAccess, server: string, { endpoint }: Jaeger): Promise<Running> {
+  const metrics = await freeAddress();
+  const daemon = new Daemon({
+    name: "fleet",
+    directory: cluster.directory,
+    command: requireTool("fleet-operator"),
+    args: [`--kubeconfig=${cluster.kubeconfig({ server })}`, `--metrics-bind-address=${metrics}`],
+    env: { OTEL_EXPORTER_OTLP_ENDPOINT: endpoint, OTEL_SERVICE_NAME: "fleet" },
+  });
   return { daemon, metrics };
 }
 

@@ -9,8 +9,9 @@ import {
 } from "../../../real/harness/index.ts";
 import { createJob, endOf, jobSpec } from "../../../real/jobs.ts";
 
-const NAMESPACES = ["machines", "reports", "gold", "beats", "shop"];
+const NAMESPACES = ["machines", "fleet", "reports", "gold", "beats", "shop"];
 const MACHINES = Array.from({ length: 8 }, (_, index) => `machine-${index}`);
+const FLEET = MACHINES.slice(0, 4);
 const BEATS = 12;
 const GOLD = { tier: "gold" };
 const DAY_SECONDS = 86_400;
@@ -60,9 +61,9 @@ function planOf({ metadata: { name } }: Json): readonly PodStep[] {
 }
 
 /**
- * Eight Machines run a Job 30 s after their last one. Every 30 s, a new Machine runs one Job, and the Go operator gets a ConfigMap. Each
- * twin runs one Job, and then only objects outside its selector change. In the namespace shop, one Job fails, one CronJob is blocked, and
- * one always starts 25 s late.
+ * Eight Machines run a Job 30 s after their last one, and so do four of fleet. Every 30 s, each of the two gets a new Machine that runs one
+ * Job, and reports gets a ConfigMap. Each twin runs one Job, and then only objects outside its selector change. In the namespace shop,
+ * one Job fails, one CronJob is blocked, and one always starts 25 s late.
  */
 export class Workload implements AsyncDisposable {
   readonly #cluster: ClusterAccess;
@@ -78,6 +79,7 @@ export class Workload implements AsyncDisposable {
   async start(): Promise<void> {
     const { raw } = this.#cluster;
     for (const name of MACHINES) await this.#createMachine("machines", { name }, 30);
+    for (const name of FLEET) await this.#createMachine("fleet", { name }, 30);
     await this.#createMachine("gold", { name: "gold", labels: GOLD }, DAY_SECONDS);
     await raw.post("/api/v1/namespaces/gold/configmaps", {
       metadata: { name: "gold", labels: { ...GOLD, operator: "gold-reports" } },
@@ -100,6 +102,8 @@ export class Workload implements AsyncDisposable {
     // A change between the creation of a Job and the update of the status would keep the Job out of the status.
     await pause(5_000);
     await this.#suspendInvoices(true);
+    for (const name of FLEET)
+      await raw.patch(`${machinesIn("fleet")}/${name}`, { spec: { driftSeconds: DAY_SECONDS } });
     for (const name of MACHINES)
       await raw.patch(`${machinesIn("machines")}/${name}`, { spec: { driftSeconds: DAY_SECONDS } });
     const isOver = async (): Promise<boolean> => {
@@ -140,6 +144,7 @@ export class Workload implements AsyncDisposable {
       const second = new Date(step * STEP_MS).getUTCSeconds();
       if (second === 25 || second === 40) await this.#suspendInvoices(second === 40);
       if (second % 30 === 15) await this.#createMachine("machines", { generateName: "new-" }, DAY_SECONDS);
+      if (second % 30 === 20) await this.#createMachine("fleet", { generateName: "new-" }, DAY_SECONDS);
       if (second % 30 === 0) {
         const metadata = { generateName: "report-", labels: { operator: "reports" } };
         await this.#cluster.raw.post("/api/v1/namespaces/reports/configmaps", { metadata });

@@ -32,16 +32,16 @@ async function trial(program: readonly string[]): Promise<RaceResult & { readonl
 /** Returns the cures that the report gives for `faulty`. */
 async function expectRaceOnlyIn(
   faulty: readonly string[],
-  twin: readonly string[],
+  twins: readonly (readonly string[])[],
   race: Race,
   watched: readonly string[],
 ): Promise<readonly string[]> {
   const { delayed, difference } = RACES[race];
-  const trials = [trial(faulty), trial(twin)] as const;
+  const trials = [trial(faulty), ...twins.map(trial)] as const;
   await Promise.allSettled(trials);
-  const [found, clean] = await Promise.all(trials);
+  const [found, ...cured] = await Promise.all(trials);
   const common = { cluster: "control-plane", delayed: watched };
-  expect(clean).toMatchObject({ ...common, code: 0, races: [] });
+  for (const clean of cured) expect(clean).toMatchObject({ ...common, code: 0, races: [] });
   expect(found).toMatchObject({ ...common, code: 10, races: [{ delayed }] });
   expect(found.races[0]?.differences[0]?.message).toMatch(difference);
   return found.races[0]?.cures ?? [];
@@ -54,16 +54,22 @@ function frameworksOf(cures: readonly string[]): readonly string[] {
 
 export function describeControllerRuntime(...races: readonly Race[]): void {
   describeReal("controller-runtime", [...CONTROL_PLANE, "racer"], () => {
-    test.each(races)("%s gives 10, and 0 with the line that the report prints", async (race) => {
+    test.each(races)("%s gives 10, and 0 with each cure that the report prints", async (race) => {
       const folder = mkdtempSync(join(tmpdir(), "stalewatch-racer-"));
       onTestFinished(() => rmSync(folder, { recursive: true }));
       const log = join(folder, "requests");
       const faulty = [requireTool("racer"), `--race=${race}`, `--requests=${log}`];
-      const twin = [...faulty, "--read-your-writes"];
-      const cures = await expectRaceOnlyIn(faulty, twin, race, [JOBS, PRIORITY_CLASSES, TASKS]);
+      const twins = ["--gate", "--read-your-writes"].map((cure) => [...faulty, cure]);
+      const cures = await expectRaceOnlyIn(faulty, twins, race, [JOBS, PRIORITY_CLASSES, TASKS]);
 
-      expect(frameworksOf(cures)).toEqual(["controller-runtime 0.25"]);
-      const [, printed] = /: (Client: .*)$/.exec(cures[0] ?? "") ?? [];
+      expect(frameworksOf(cures)).toEqual(["controller-runtime 0.20 or later", "controller-runtime 0.25"]);
+      for (const call of [
+        "stalewatch.NewManager(",
+        "gate := stalewatch.NewGate(",
+        ".WatchesRawSource(gate).Complete(gate)",
+      ])
+        for (const text of [cures[0], readFileSync(GO_SOURCE, "utf8")]) expect(text).toContain(call);
+      const [, printed] = /: (Client: .*)$/.exec(cures[1] ?? "") ?? [];
       expect(readFileSync(GO_SOURCE, "utf8")).toContain(`return ctrl.Options{\n\t\t${printed},\n\t}`);
 
       const requests = readFileSync(log, "utf8");
@@ -83,7 +89,7 @@ export function describeKopf(...races: readonly Race[]): void {
       const variables = ["env", "PYTHONDONTWRITEBYTECODE=1", `RACE=${race}`];
       const faulty = [...variables, "LIVE_READ=false", ...kopf];
       const twin = [...variables, "LIVE_READ=true", ...kopf];
-      expect(frameworksOf(await expectRaceOnlyIn(faulty, twin, race, [JOBS, TASKS]))).toEqual(["kopf"]);
+      expect(frameworksOf(await expectRaceOnlyIn(faulty, [twin], race, [JOBS, TASKS]))).toEqual(["kopf"]);
     });
   });
 }
@@ -92,7 +98,7 @@ export function describeClientNode(): void {
   describeReal("client-node", CONTROL_PLANE, () => {
     test("duplicate gives 10, and 0 with a fixed name", async () => {
       const program = [process.execPath, join(FOLDER, "client-node.ts")];
-      const cures = await expectRaceOnlyIn([...program, "generateName"], [...program, "name"], "duplicate", [
+      const cures = await expectRaceOnlyIn([...program, "generateName"], [[...program, "name"]], "duplicate", [
         JOBS,
         TASKS,
       ]);

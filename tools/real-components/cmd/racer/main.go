@@ -1,4 +1,5 @@
-// racer is an operator with the races of test/race/controllers.ts, for test/long/delays/race.test.ts. With --read-your-writes, each is correct.
+// racer is an operator with the races of test/race/controllers.ts, for test/long/delays/race.test.ts. With --gate or
+// --read-your-writes, each is correct.
 package main
 
 import (
@@ -11,14 +12,18 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"stalewatch.dev/go/stalewatch"
 )
 
 var raceName = flag.String("race", "", "duplicate, finalizer or twice")
-var readYourWrites = flag.Bool("read-your-writes", false, "apply the cure that stalewatch race prints")
+var readYourWrites = flag.Bool("read-your-writes", false, "apply the second cure that stalewatch race prints")
+var hasGate = flag.Bool("gate", false, "apply the first cure that stalewatch race prints")
 var requestsPath = flag.String("requests", os.DevNull, "file that gets a line for each answered request")
 
 func main() {
@@ -55,7 +60,7 @@ func operate(ctx context.Context) error {
 	addTasks(scheme.Scheme)
 	options := managerOptions()
 	options.Metrics.BindAddress = "0"
-	manager, err := ctrl.NewManager(config, options)
+	manager, err := newManager(config, options)
 	if err != nil {
 		return err
 	}
@@ -66,10 +71,25 @@ func operate(ctx context.Context) error {
 	reconciler := reconcile.Func(func(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 		return ctrl.Result{}, run.reconcile(ctx, manager.GetClient(), request)
 	})
-	if err := ctrl.NewControllerManagedBy(manager).For(&Task{}).Owns(&batchv1.Job{}).Complete(reconciler); err != nil {
+	if err := complete(ctrl.NewControllerManagedBy(manager).For(&Task{}).Owns(&batchv1.Job{}), reconciler); err != nil {
 		return err
 	}
 	return manager.Start(ctx)
+}
+
+func newManager(config *rest.Config, options ctrl.Options) (ctrl.Manager, error) {
+	if !*hasGate {
+		return ctrl.NewManager(config, options)
+	}
+	return stalewatch.NewManager("racer", config, options)
+}
+
+func complete(builder *ctrl.Builder, reconciler reconcile.Reconciler) error {
+	if !*hasGate {
+		return builder.Complete(reconciler)
+	}
+	gate := stalewatch.NewGate("task", reconciler)
+	return builder.WatchesRawSource(gate).Complete(gate)
 }
 
 // requestLog shows the suite which parts of the protocol the program has used.
