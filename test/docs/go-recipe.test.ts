@@ -18,3 +18,19 @@ test("the Go program of the real tests contains the recipe, and every Go line of
       .map((line) => line.trim()),
   ).toEqual(expect.arrayContaining(lines!));
 });
+
+test("the controller of one-verdict contains every Go line of the guide to the package", () => {
+  const folder = "tools/real-components/cmd/fleet-operator";
+  const source = `${read(`${folder}/main.go`)}${read(`${folder}/tracing.go`)}`;
+  const blocks = codeBlocks(read("docs/go.md")).filter(({ language }) => language === "go");
+  const lines = blocks.flatMap(({ text }) => text.split("\n").map((line) => line.trim()));
+  expect(blocks).toHaveLength(2);
+  expect(lines.filter((line) => !source.includes(line))).toEqual([]);
+});
+
+test("the guide names the two versions of controller-runtime that are tested", () => {
+  const [oldest, newest] = ["go/stalewatch", "tools/real-components"].map(
+    (module) => /controller-runtime v(\d+\.\d+)/.exec(read(`${module}/go.mod`))?.[1],
+  );
+  expect(read("docs/go.md")).toContain(`tested with controller-runtime ${oldest} and ${newest}.`);
+});
