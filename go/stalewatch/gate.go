@@ -64,8 +64,8 @@ func (g *Gate[request]) Start(ctx context.Context, queue workqueue.TypedRateLimi
 		return errors.New("the gate " + g.name + " already belongs to a controller: create one for each")
 	}
 	g.queue = queue
-	if period, ok := ctx.Value(syncPeriodKey{}).(time.Duration); ok {
-		syncPeriod.WithLabelValues(g.name).Set(period.Seconds())
+	if cluster := clusterFrom(ctx); cluster != nil {
+		syncPeriod.WithLabelValues(g.name).Set(cluster.syncPeriod.Seconds())
 	}
 	context.AfterFunc(ctx, g.dropRequeues)
 	return nil
@@ -95,8 +95,10 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 var errPanic = errors.New("the reconcile has panicked")
 
 func (g *Gate[request]) logMissingSetup(ctx context.Context) {
-	if ctx.Value(syncPeriodKey{}) == nil {
+	if cluster := clusterFrom(ctx); cluster == nil {
 		log.FromContext(ctx).Error(nil, "The gate sees no writes: create the manager with stalewatch.NewManager")
+	} else if !cluster.hasInformer.Load() {
+		log.FromContext(ctx).Info("The gate knows no informer yet: a NewCache of the manager must keep the option NewInformer")
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -152,14 +154,12 @@ func (g *Gate[request]) follow(ctx context.Context, req request, resource schema
 	defer g.mu.Unlock()
 	if !g.written[resource] {
 		g.written[resource] = true
-		createWaitSeries(g, g.name, resource)
+		createWaitSeries(g.name, resource, func() time.Duration { return g.longestWait(resource) })
 	}
 	for _, missing := range writes {
 		onEnd := func() {
 			if missing.hasTimedOut {
-				timeouts.WithLabelValues(g.name, resource.Group, resource.Resource).Inc()
-				log.FromContext(ctx).Error(nil, "The cache still lacks a write, but the next reconcile no longer waits for it",
-					"resource", resource.String(), "key", missing.key, "waited", time.Since(missing.since).Round(time.Second).String())
+				reportTimeout(ctx, g.name, missing)
 			}
 			g.release(req, resource, missing)
 		}
@@ -170,13 +170,25 @@ func (g *Gate[request]) follow(ctx context.Context, req request, resource schema
 	}
 }
 
+func reportTimeout(ctx context.Context, controller string, missing *missingWrite) {
+	resource := missing.scope.GroupResource()
+	logger := log.FromContext(ctx, "resource", resource.String(), "key", missing.key, "waited", time.Since(missing.since).Round(time.Second).String())
+	if missing.isCertain {
+		timeouts.WithLabelValues(controller, resource.Group, resource.Resource, writeMissing).Inc()
+		logger.Error(nil, "The cache still lacks a write, but the next reconcile no longer waits for it")
+		return
+	}
+	timeouts.WithLabelValues(controller, resource.Group, resource.Resource, writeInDoubt).Inc()
+	logger.Info("The cache may never receive a write, so the next reconcile no longer waits for it")
+}
+
 // release forgets a write, and wakes its object if that was the last one.
 func (g *Gate[request]) release(req request, resource schema.GroupResource, ended *missingWrite) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	state := g.objects[req]
 	state.missing = slices.DeleteFunc(state.missing, func(other *missingWrite) bool { return other == ended })
-	isOfType := func(other *missingWrite) bool { return other.informer.probedScope().GroupResource() == resource }
+	isOfType := func(other *missingWrite) bool { return other.scope.GroupResource() == resource }
 	if wait, isWaiting := state.waits[resource]; isWaiting && !slices.ContainsFunc(state.missing, isOfType) {
 		delete(state.waits, resource)
 		waitSeconds.WithLabelValues(g.name, resource.Group, resource.Resource).Observe(time.Since(wait.since).Seconds())

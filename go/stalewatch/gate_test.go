@@ -124,7 +124,7 @@ func TestAWaitHasALimit(t *testing.T) {
 	if o.isSkipped("owner") {
 		o.expectWake()
 	}
-	o.expectMetric(1, "stalewatch_stale_sync_timeouts_total", "configmaps")
+	o.expectMetric(1, "stalewatch_stale_sync_timeouts_total", "configmaps", "missing")
 	o.expectLog("no longer waits")
 }
 

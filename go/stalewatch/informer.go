@@ -15,6 +15,7 @@ import (
 type missingWrite struct {
 	write
 	informer *informer
+	scope    *scope
 	since    time.Time
 	// isSelected means that the informer's selectors may match the object, so that its absence proves nothing.
 	isSelected bool
@@ -45,12 +46,16 @@ type versionedStore interface {
 // informer follows writes until the store of one informer contains them.
 type informer struct {
 	toolscache.SharedIndexInformer
-	cluster     *cluster
-	probedScope func() *scope
-	isSynced    atomic.Bool
+	cluster    *cluster
+	source     toolscache.ListerWatcher
+	knownScope atomic.Pointer[scope]
+	// probedAt is guarded by the mutex probing of the cluster.
+	probedAt time.Time
+	isSynced atomic.Bool
 
 	mu sync.Mutex
-	// missing has the writes of each key, the oldest first.
+	// missing has the writes of each key, the oldest first. They end in that order: while a create is missing, the absence of the object
+	// does not show a later write.
 	missing        map[string][]*missingWrite
 	isCheckDue     bool
 	highestWritten uint64
@@ -62,14 +67,7 @@ type informer struct {
 }
 
 func follow(cluster *cluster, shared toolscache.SharedIndexInformer, source toolscache.ListerWatcher) *informer {
-	followed := &informer{SharedIndexInformer: shared, cluster: cluster, missing: map[string][]*missingWrite{}}
-	followed.probedScope = sync.OnceValue(func() *scope {
-		scope, err := cluster.probe(source)
-		if err != nil {
-			log.Log.Error(err, "Stalewatch cannot follow an informer, so no reconcile waits for it")
-		}
-		return scope
-	})
+	followed := &informer{SharedIndexInformer: shared, cluster: cluster, source: source, missing: map[string][]*missingWrite{}}
 	handler := toolscache.ResourceEventHandlerFuncs{
 		AddFunc:    followed.onEvent,
 		UpdateFunc: func(_, object any) { followed.onEvent(object) },
@@ -79,15 +77,6 @@ func follow(cluster *cluster, shared toolscache.SharedIndexInformer, source tool
 		log.Log.Error(err, "Stalewatch gets no events from an informer, so waits for it end later")
 	}
 	return followed
-}
-
-// scope returns nil if it is not known yet, or cannot be known.
-func (i *informer) scope() *scope {
-	// The source of an old controller-runtime works only after the cache has started.
-	if _, isRecent := i.GetStore().(versionedStore); !isRecent && !i.hasSynced() {
-		return nil
-	}
-	return i.probedScope()
 }
 
 // hasSynced spares each write the locks that an old client-go takes for HasSynced.
@@ -115,7 +104,7 @@ func (i *informer) storeVersion() string {
 
 // await returns the writes that the store lacks, and follows them.
 func (i *informer) await(writes []write) []*missingWrite {
-	scope := i.scope()
+	scope := i.knownScope.Load()
 	now := time.Now()
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -131,7 +120,7 @@ func (i *informer) await(writes []write) []*missingWrite {
 		// A write that changes nothing returns an old version, which shows no progress.
 		isProgress := write.version > i.highestWritten && match == certainMatch
 		i.highestWritten = max(i.highestWritten, write.version)
-		if !write.mustFollow(i.missing[write.key]) && write.isShownBy(cached, reached, match != noMatch) {
+		if len(i.missing[write.key]) == 0 && write.isShownBy(cached, reached, match != noMatch) {
 			if isProgress && len(i.missing) == 0 {
 				i.lateness.arrived(0, now)
 			}
@@ -139,7 +128,7 @@ func (i *informer) await(writes []write) []*missingWrite {
 		}
 		write.object = nil
 		isCertain := !write.isUnknown && (cached != nil || match != possibleMatch)
-		missing := &missingWrite{write: write, informer: i, since: now, isSelected: match != noMatch, isCertain: isCertain}
+		missing := &missingWrite{write: write, informer: i, scope: scope, since: now, isSelected: match != noMatch, isCertain: isCertain}
 		i.missing[write.key] = append(i.missing[write.key], missing)
 		added = append(added, missing)
 	}
@@ -186,7 +175,7 @@ func (i *informer) endWrites(key string, seen uint64) []*missingWrite {
 	var remaining []*missingWrite
 	for _, missing := range i.missing[key] {
 		age := now.Sub(missing.since)
-		hasArrived := !missing.mustFollow(remaining) && missing.isShownBy(cached, reached, missing.isSelected)
+		hasArrived := len(remaining) == 0 && missing.isShownBy(cached, reached, missing.isSelected)
 		switch {
 		case hasArrived && missing.isCertain:
 			i.lateness.arrived(age, now)
@@ -194,9 +183,11 @@ func (i *informer) endWrites(key string, seen uint64) []*missingWrite {
 		case age < i.limitOf(missing):
 			remaining = append(remaining, missing)
 			continue
-		case missing.isCertain:
+		default:
 			missing.hasTimedOut = true
-			i.lateness.lagged(age, now)
+			if missing.isCertain {
+				i.lateness.lagged(age, now)
+			}
 		}
 		missing.hasEnded = true
 		ended = append(ended, missing)

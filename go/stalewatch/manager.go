@@ -32,10 +32,8 @@ var defaultLimits = limits{wait: 5 * time.Minute, doubt: 5 * time.Second, check:
 // defaultSyncPeriod is that of controller-runtime.
 const defaultSyncPeriod = 10 * time.Hour
 
-type syncPeriodKey struct{}
-
-// NewManager is manager.New for a program with a [Gate]. It follows the writes of each client that uses the manager's configuration,
-// until the informers of the manager's cache contain them. It starts no informer, and sends no request of its own.
+// NewManager is manager.New for a program with a [Gate]. It follows the writes of its client, and of each that is built from its
+// GetConfig, until the informers of the manager's cache contain them. It starts no informer, and sends no request of its own.
 //
 // The name, such as that of the program, is the label "name" of the metrics about caches.
 func NewManager(name string, config *rest.Config, options manager.Options) (manager.Manager, error) {
@@ -51,7 +49,7 @@ func newManager(name string, config *rest.Config, options manager.Options, limit
 		return nil, fmt.Errorf("cannot create the manager %q: %w", name, err)
 	}
 	registerMetrics()
-	cluster := &cluster{name: name, pathPrefix: strings.TrimSuffix(server.Path, "/"), limits: limits}
+	cluster := &cluster{name: name, host: server.Host, pathPrefix: strings.TrimSuffix(server.Path, "/"), syncPeriod: defaultSyncPeriod, limits: limits}
 	config = rest.CopyConfig(config)
 	config.Wrap(cluster.wrapTransport)
 	options.Cache.HTTPClient = cluster.wrapClient(options.Cache.HTTPClient)
@@ -63,31 +61,42 @@ func newManager(name string, config *rest.Config, options manager.Options, limit
 	}
 	options.Cache.NewInformer = func(source toolscache.ListerWatcher, object runtime.Object, resync time.Duration, indexers toolscache.Indexers) toolscache.SharedIndexInformer {
 		created := newInformer(source, object, resync, indexers)
-		allInformers.add(follow(cluster, created, source))
+		allInformers.update(follow(cluster, created, source))
+		cluster.hasInformer.Store(true)
 		return created
 	}
 
-	syncPeriod := defaultSyncPeriod
 	if options.Cache.SyncPeriod != nil {
-		syncPeriod = *options.Cache.SyncPeriod
+		cluster.syncPeriod = *options.Cache.SyncPeriod
 	}
 	baseContext := options.BaseContext
 	if baseContext == nil {
 		baseContext = context.Background
 	}
-	options.BaseContext = func() context.Context { return context.WithValue(baseContext(), syncPeriodKey{}, syncPeriod) }
+	options.BaseContext = func() context.Context { return context.WithValue(baseContext(), clusterKey{}, cluster) }
 	return manager.New(config, options)
 }
 
 // cluster is what the clients and the informers of one manager share.
 type cluster struct {
-	name       string
-	pathPrefix string
-	limits     limits
+	name        string
+	host        string
+	pathPrefix  string
+	syncPeriod  time.Duration
+	hasInformer atomic.Bool
+	limits      limits
 
 	// probing lets one informer at a time use probed, in which the transport leaves the URL of a probe.
 	probing sync.Mutex
 	probed  atomic.Pointer[url.URL]
+}
+
+type clusterKey struct{}
+
+// clusterFrom returns nil unless the context comes from a manager of NewManager.
+func clusterFrom(ctx context.Context) *cluster {
+	found, _ := ctx.Value(clusterKey{}).(*cluster)
+	return found
 }
 
 func (c *cluster) wrapTransport(next http.RoundTripper) http.RoundTripper {
@@ -130,10 +139,12 @@ type informerList struct {
 	items []*informer
 }
 
-func (l *informerList) add(added *informer) {
+// update adds informers, and returns all. It removes the stopped ones, which would keep their objects and look like dead watches.
+func (l *informerList) update(added ...*informer) []*informer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.items = append(slices.DeleteFunc(slices.Clone(l.items), (*informer).IsStopped), added)
+	l.items = append(slices.DeleteFunc(slices.Clone(l.items), (*informer).IsStopped), added...)
+	return l.items
 }
 
 func (l *informerList) list() []*informer {

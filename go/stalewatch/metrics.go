@@ -23,7 +23,7 @@ var (
 		"Time from the first skipped reconcile of a key until the cache contained the controller's writes.", byType,
 		0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300)
 	timeouts = counter("stalewatch_stale_sync_timeouts_total",
-		"Total writes that had not reached the cache when reconciles stopped waiting for them.", byType...)
+		"Total writes whose wait has reached its limit, by whether the cache must receive them.", "controller", "group", "resource", "write")
 	unattributedWrites = counter("stalewatch_unattributed_writes_total",
 		"Total writes to a cached type that belong to no running reconcile, so that no reconcile waits for them.", byType...)
 	reconciles = counter("stalewatch_reconciles_total",
@@ -47,6 +47,12 @@ var (
 	storeVersion = prometheus.NewDesc("store_resource_version", "Last 15 digits of the cache's resourceVersion.", byCache, nil)
 	scopeInfo    = prometheus.NewDesc("stalewatch_cache_scope_info", "Namespace and selectors of the cache, always 1. An empty label means all.",
 		[]string{"name", "group", "version", "resource", "cache_namespace", "label_selector", "field_selector"}, nil)
+)
+
+// The values of the label "write".
+const (
+	writeMissing = "missing"
+	writeInDoubt = "in_doubt"
 )
 
 func counter(name, help string, labels ...string) *prometheus.CounterVec {
@@ -94,30 +100,27 @@ func gaugeValue(description *prometheus.Desc, value float64, labels ...string) p
 	return prometheus.MustNewConstMetric(description, prometheus.GaugeValue, value, labels...)
 }
 
-type waiter interface {
-	longestWait(schema.GroupResource) time.Duration
-}
-
 type waitKey struct {
 	controller string
 	resource   schema.GroupResource
 }
 
-// waiters maps a waitKey to the last gate with that name.
-var waiters sync.Map
+// longestWaits maps a waitKey to a function of the last gate with that name.
+var longestWaits sync.Map
 
 // createWaitSeries lets the series of a type start at 0, because a rate misses the first increase of a new series.
-func createWaitSeries(gate waiter, controller string, resource schema.GroupResource) {
+func createWaitSeries(controller string, resource schema.GroupResource, longest func() time.Duration) {
 	skips.WithLabelValues(controller, resource.Group, resource.Resource)
-	timeouts.WithLabelValues(controller, resource.Group, resource.Resource)
+	timeouts.WithLabelValues(controller, resource.Group, resource.Resource, writeMissing)
+	timeouts.WithLabelValues(controller, resource.Group, resource.Resource, writeInDoubt)
 	waitSeconds.WithLabelValues(controller, resource.Group, resource.Resource)
-	waiters.Store(waitKey{controller, resource}, gate)
+	longestWaits.Store(waitKey{controller, resource}, longest)
 }
 
 func collectWaits(out chan<- prometheus.Metric) {
-	for key, gate := range waiters.Range {
+	for key, longest := range longestWaits.Range {
 		of := key.(waitKey)
-		out <- gaugeValue(longestWait, gate.(waiter).longestWait(of.resource).Seconds(), of.controller, of.resource.Group, of.resource.Resource)
+		out <- gaugeValue(longestWait, longest.(func() time.Duration)().Seconds(), of.controller, of.resource.Group, of.resource.Resource)
 	}
 }
 
@@ -125,10 +128,9 @@ func collectWaits(out chan<- prometheus.Metric) {
 // also as unstructured objects or as metadata. They are named NAME, NAME-2, NAME-3 and so on.
 func runningCaches(yield func(*informer, []string) bool) {
 	taken := map[[4]string]bool{}
-	for _, each := range allInformers.list() {
+	for _, each := range allInformers.update() {
 		scope := each.scope()
-		// A stopped informer would look like a dead watch.
-		if scope == nil || each.IsStopped() {
+		if scope == nil {
 			continue
 		}
 		labels := [4]string{each.cluster.name, scope.Group, scope.Version, scope.Resource}

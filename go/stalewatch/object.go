@@ -29,7 +29,7 @@ func (o *object) startWaits(ctx context.Context) []schema.GroupResource {
 	var stale []schema.GroupResource
 	var scopes []*scope
 	for _, missing := range slices.Backward(o.missing) {
-		scope := missing.informer.probedScope()
+		scope := missing.scope
 		resource := scope.GroupResource()
 		if slices.Contains(stale, resource) {
 			continue

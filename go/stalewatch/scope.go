@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
@@ -12,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/selection"
 	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 )
 
 // target is what the path of a request names.
@@ -59,18 +61,41 @@ type scope struct {
 // probeVersion marks a watch that the transport answers itself.
 const probeVersion = "stalewatch-probe"
 
+// probeRetry is the time after a failed probe, for example because a credential plugin has failed.
+const probeRetry = time.Minute
+
+// scope returns nil if it is not known yet, or cannot be known.
+func (i *informer) scope() *scope {
+	if known := i.knownScope.Load(); known != nil {
+		return known
+	}
+	// The source of an old controller-runtime works only after the cache has started.
+	if _, isRecent := i.GetStore().(versionedStore); !isRecent && !i.hasSynced() {
+		return nil
+	}
+	i.cluster.probing.Lock()
+	defer i.cluster.probing.Unlock()
+	if i.knownScope.Load() == nil && time.Since(i.probedAt) > probeRetry {
+		i.probedAt = time.Now()
+		probed, err := i.cluster.probe(i.source)
+		if err != nil {
+			log.Log.Error(err, "Stalewatch cannot follow an informer, so no reconcile waits for it")
+		}
+		i.knownScope.Store(probed)
+	}
+	return i.knownScope.Load()
+}
+
 // probe reads the scope from the URL of a watch, which has the result of all options of the cache. controller-runtime passes neither
 // the namespace nor the selectors to NewInformer.
 func (c *cluster) probe(source toolscache.ListerWatcher) (*scope, error) {
-	c.probing.Lock()
-	defer c.probing.Unlock()
 	events, err := source.Watch(metav1.ListOptions{ResourceVersion: probeVersion})
 	if err == nil {
 		events.Stop()
 	}
 	address := c.probed.Swap(nil)
 	if address == nil {
-		return nil, errors.Join(errors.New("it does not use the manager's configuration: pass that to its cache"), err)
+		return nil, errors.Join(errors.New("its watch has not reached the manager's transport: check the credentials, and that its cache uses mgr.GetConfig()"), err)
 	}
 	return c.parseScope(address)
 }

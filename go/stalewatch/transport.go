@@ -27,10 +27,9 @@ func (t *transport) WrappedRoundTripper() http.RoundTripper {
 
 func (t *transport) RoundTrip(request *http.Request) (*http.Response, error) {
 	target, isResource := parseTarget(strings.TrimPrefix(request.URL.Path, t.cluster.pathPrefix))
-	if !isResource || slices.Contains(connections, target.subresource) {
+	if !isResource || request.URL.Host != t.cluster.host || slices.Contains(connections, target.subresource) {
 		return t.next.RoundTrip(request)
 	}
-	send := t.write
 	if request.Method == http.MethodGet {
 		query := request.URL.Query()
 		if query.Get("resourceVersion") == probeVersion {
@@ -41,20 +40,15 @@ func (t *transport) RoundTrip(request *http.Request) (*http.Response, error) {
 		if query.Has("watch") {
 			return t.next.RoundTrip(request)
 		}
-		send = t.read
 	}
 	span := startRequestSpan(request, target)
-	response, err := send(request, target)
+	response, err := t.send(request, target)
 	endRequestSpan(span, response, err)
 	return response, err
 }
 
-func (t *transport) read(request *http.Request, _ target) (*http.Response, error) {
-	return t.next.RoundTrip(request)
-}
-
-func (t *transport) write(request *http.Request, written target) (*http.Response, error) {
-	if isDryRun(request, written) {
+func (t *transport) send(request *http.Request, written target) (*http.Response, error) {
+	if request.Method == http.MethodGet || isDryRun(request, written) {
 		return t.next.RoundTrip(request)
 	}
 	informers := t.cluster.informersFor(written)

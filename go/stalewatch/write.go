@@ -2,6 +2,7 @@ package stalewatch
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"io"
 	"net/http"
@@ -37,15 +38,11 @@ func (w *write) isShownBy(cached metav1.Object, reached uint64, isSelected bool)
 	if cached == nil {
 		return !isSelected || reached >= w.version
 	}
-	if max(reached, parseVersion(cached.GetResourceVersion())) < w.version {
+	// A transform may have removed the version of the object.
+	if cmp.Or(parseVersion(cached.GetResourceVersion()), reached) < w.version {
 		return false
 	}
 	return w.showsDeletion == nil || cached.GetUID() != w.uid || w.showsDeletion(cached)
-}
-
-// mustFollow is true for a deletion behind other writes of its key: if the create is missing, a cache lacks the object only for now.
-func (w *write) mustFollow(earlier []*missingWrite) bool {
-	return w.showsDeletion != nil && len(earlier) > 0
 }
 
 // parseVersion returns 0 for a version that is not a number.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"regexp"
+	"strings"
 	"testing"
 	"testing/iotest"
 	"time"
@@ -21,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -194,6 +196,12 @@ func TestNoReconcileWaitsFor(t *testing.T) {
 		"a dry run of an eviction":      {existing(pod()), evict(&metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}})},
 		"a patch that changes nothing":  {existing(configMap("a")), patch(`{}`)},
 		"a version that is no number":   {setup{answer: withOpaqueVersions}, create(unstructuredMap("a"))},
+		"another server": {setup{}, func(ctx context.Context, o *operator) error {
+			config := rest.CopyConfig(o.manager.GetConfig())
+			config.Host = strings.Replace(config.Host, "127.0.0.1", "localhost", 1)
+			_, err := kubernetes.NewForConfigOrDie(config).CoreV1().ConfigMaps(o.name).Create(ctx, configMap("a"), metav1.CreateOptions{})
+			return err
+		}},
 		"a refused write": {existing(configMap("a")), func(ctx context.Context, o *operator) error {
 			return client.IgnoreAlreadyExists(o.Create(ctx, configMap("a")))
 		}},
@@ -264,7 +272,9 @@ func TestAWriteInDoubtEndsWithItsShortLimit(t *testing.T) {
 				})
 				o.expectSkip(o == patient)
 			}
-			impatient.expectMetric(0, "stalewatch_stale_sync_timeouts_total")
+			impatient.expectMetric(0, "stalewatch_stale_sync_timeouts_total", "missing")
+			impatient.expectMetric(1, "stalewatch_stale_sync_timeouts_total", "in_doubt")
+			impatient.expectLog("may never receive")
 			patient.expectMetric(-1, "stalewatch_cache_late_write_seconds", "configmaps")
 		})
 	}
