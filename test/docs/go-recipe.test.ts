@@ -19,7 +19,7 @@ test("the Go program of the real tests contains the recipe, and every Go line of
   ).toEqual(expect.arrayContaining(lines!));
 });
 
-test("the controller of one-verdict contains every Go line of the guide to the package", () => {
+test("fleet-operator contains every Go line of the guide to the package", () => {
   const folder = "tools/real-components/cmd/fleet-operator";
   const source = `${read(`${folder}/main.go`)}${read(`${folder}/tracing.go`)}`;
   const blocks = codeBlocks(read("docs/go.md")).filter(({ language }) => language === "go");

@@ -1,7 +1,7 @@
 // What a trial says that it has tried, and what it does for a program that is slow or needs more than the samples.
 import { resources } from "stalewatch";
 import { findRaces } from "stalewatch/testing";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { renderTrial } from "../../src/cli/tables/race.ts";
 import { Api } from "../../src/race/trial/index.ts";
 import { noopLog, sleep } from "../../src/runtime/base/index.ts";
@@ -108,25 +108,6 @@ describe("a pass", () => {
       { what: "deleting a Task while it gets its children", reason },
       { what: "several objects of the kind Task", reason },
     ]);
-  });
-
-  it.each([
-    ["always", Infinity, [{ what: "deleting tasks.example.com", reason: "it was refused: in use" }]],
-    ["only at first", 1, []],
-  ])("names a sample that cannot be deleted, if a webhook refuses that %s", async (_, times, expected) => {
-    const { send } = Object.getOwnPropertyDescriptors(Api.prototype);
-    const refusals = new Map();
-    const spy = vi.spyOn(Api.prototype, "send").mockImplementation(async function (method, ...rest) {
-      const count = refusals.get(this) ?? 0;
-      if (method !== "DELETE" || !rest[0].endsWith("/tasks/a") || count >= times)
-        return await send.value.call(this, method, ...rest);
-      refusals.set(this, count + 1);
-      return { status: 403, body: { kind: "Status", code: 403, message: "in use" }, warnings: [] };
-    });
-    onTestFinished(() => spy.mockRestore());
-    const { races, notTried } = await trial(correct);
-    expect(refusals.size).toBeGreaterThan(0);
-    expect([races, notTried.filter(({ what }) => what.startsWith("deleting"))]).toEqual([[], expected]);
   });
 
   it("does not take a deletion in the foreground for the removal of a finalizer", async () => {

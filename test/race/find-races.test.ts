@@ -302,7 +302,7 @@ describe("a program whose objects fight over a ConfigMap", () => {
     expect(result).toMatchObject({ races: [], delayed: ["tasks.example.com"] });
   });
 
-  it("is told which object it keeps changing if the samples do", async () => {
+  it("names the object that keeps changing if the samples do", async () => {
     const samples = [settings, TASK, { ...TASK, metadata: { name: "b" } }];
     await expect(trial(claimsSettings, true, { samples })).rejects.toThrow("keeps changing configmaps/settings");
   });

@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } fro
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { createServer } from "node:tls";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { readInstallation, readTrialFiles } from "../../src/race/local/index.ts";
 import { findUnshare } from "../../src/race/local/install/pod-root.ts";
 import { startInstalled } from "../../src/race/local/install/start.ts";
@@ -51,7 +51,12 @@ async function start(objects: readonly object[], script: string, inNamespace = f
     stop.abort();
     await cluster[Symbol.asyncDispose]();
   });
-  const api = new Api(cluster.transport, systemClock, stop.signal);
+  const requests = [];
+  const exchange = (request) => {
+    requests.push(request);
+    return cluster.transport.exchange(request);
+  };
+  const api = new Api({ exchange }, systemClock, stop.signal);
   const tools = folderOf({});
   for (const tool of ["cat", "ls"]) symlinkSync(`/bin/${tool}`, join(tools, tool));
   const variables = { PATH: inNamespace ? process.env["PATH"] : tools, COLOR: "mine" };
@@ -64,7 +69,7 @@ async function start(objects: readonly object[], script: string, inNamespace = f
     await expect.poll(() => program.end, { timeout: 60_000 }).toBeDefined();
     return program.log();
   };
-  return { api, cluster, program, notes, output };
+  return { api, cluster, program, notes, output, requests };
 }
 
 function mounting(mount: object, volume: object, container: object = {}): object {
@@ -360,8 +365,9 @@ it.skipIf(!hasMountNamespace).for([
 
 // The embedded API server has no nodes, so only the request shows this.
 it("starts the program of a Deployment in a cluster that has a node with an address", async () => {
-  using send = vi.spyOn(Api.prototype, "send");
-  await start([deployment()], "true");
-  const creates = send.mock.calls.filter(([, path]) => path === "/api/v1/nodes");
+  const { requests } = await start([deployment()], "true");
+  const creates = requests
+    .filter(({ path }) => path === "/api/v1/nodes")
+    .map(({ method, path, body }) => [method, path, JSON.parse(body)]);
   expect(creates).toMatchObject([["POST", "/api/v1/nodes", { status: { addresses: [{ address: "192.0.2.1" }] } }]]);
 });

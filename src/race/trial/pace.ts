@@ -76,7 +76,7 @@ export class Pace {
     this.#recorder.isDelayLifted = wasLifted;
   }
 
-  /** Returns false if the writes go on for longer than a step usually takes. */
+  /** Returns false if the writes continue for longer than a step usually takes. */
   awaitQuiet(notBefore = 0): Promise<boolean> {
     const { delayMs, settleMs } = this.#setup;
     const earliestEnd = Math.max(notBefore, this.now() + POLL_MS);
