@@ -103,6 +103,8 @@ async function bundleCommands(): Promise<void> {
           dynamicImportInCjs: false, // the single executable has only `require`
           // As deep as the sources of the commands, which find other files relative to themselves.
           chunkFileNames: "chunks/[name].cjs",
+          // Every command needs these, and one file loads faster than several.
+          codeSplitting: { groups: [{ name: "base", test: /src\/runtime\/base\/(?:duration|errors|text|time)\.ts$/ }] },
           // Node needs twice the memory for a file with other characters.
           charset: "ascii",
           comments: false,
