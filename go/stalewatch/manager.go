@@ -32,8 +32,8 @@ var defaultLimits = limits{wait: 5 * time.Minute, doubt: 5 * time.Second, check:
 // defaultSyncPeriod is that of controller-runtime.
 const defaultSyncPeriod = 10 * time.Hour
 
-// NewManager is manager.New for a program with a [Gate]. It follows the writes of its client, and of each that is built from its
-// GetConfig, until the informers of the manager's cache contain them. It starts no informer, and sends no request of its own.
+// NewManager is manager.New for a program with a [Gate]. It follows each write until the manager's cache contains it. That covers
+// the manager's client, and any client that is built from GetConfig. It starts no informer, and sends no request of its own.
 //
 // The name, such as that of the program, is the label "name" of the metrics about caches.
 func NewManager(name string, config *rest.Config, options manager.Options) (manager.Manager, error) {

@@ -75,8 +75,10 @@ export async function readGauges(gauge: Gauge, { ofQueue, ofController }: Select
     inputsFrom(metric, { [name]: await gauge(ofController(metric)) });
 
   const period = await input("syncPeriodSeconds", syncPeriod.name);
-  // go/stalewatch exports the period too, but no triggers.
-  const isLibrary = period.syncPeriodSeconds !== undefined && (await gauge(ofController(TRIGGERS))) !== undefined;
+  const objects = await input("objects", resyncObjects.name);
+  // go/stalewatch exports the period too, but neither of these. Prometheus may drop one of them.
+  const isLibrary =
+    period.syncPeriodSeconds !== undefined && (objects.objects ?? (await gauge(ofController(TRIGGERS)))) !== undefined;
   return {
     ...period,
     ...(await input("workers", "controller_runtime_max_concurrent_reconciles")),
@@ -85,7 +87,7 @@ export async function readGauges(gauge: Gauge, { ofQueue, ofController }: Select
     }),
     ...(isLibrary && {
       ...inputsFrom(syncPeriod.name, { resync: "spread" }),
-      ...(await input("objects", resyncObjects.name)),
+      ...objects,
       ...(await input("reconcileSeconds", resyncReconcileSeconds.name)),
     }),
   };

@@ -339,6 +339,7 @@ it("leaves out internal queues and those of the sidecar", async () => {
 describe("a controller that exports its sync period", () => {
   it.each([
     ["the library, which also exports triggers", { stalewatch_reconcile_triggers_total: 1 }, "spread"],
+    ["the library whose triggers are dropped", { stalewatch_sync_period_objects: 10 }, "spread"],
     ["go/stalewatch", {}, undefined],
   ])("is recognized as one of %s", async (_, more, resync) => {
     const query = prometheus({ stalewatch_sync_period_seconds: 120, ...more });

@@ -95,7 +95,8 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
         [0.02, 0.5],
         "each of 1 to 7 new Jobs is followed by a skip, and a resync adds some",
       ),
-      value("quiet", /^(machines machine|fleet fleet) jobs/, [0, 0], "nothing is written"),
+      value("quiet", /^machines machine jobs/, [0, 0], "nothing is written"),
+      value("quiet", /^fleet fleet jobs/, [0, 0], "nothing is written"),
     ],
     "Cache versions behind the head": [
       value("frozen", /^reports .*jobs/, [20, 2_000], FREEZE),
@@ -107,7 +108,10 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     ],
     "Do the controllers answer?": [value("late", /^job .*Response time$/, [2, 5], JOB_CONTROLLER)],
     "Lateness per interval": [value("invoiced", /^cronjob schedule p50$/, [20, 30], LATE_INVOICES)],
-    "Caches that are stale now": [value("frozen", /^(reports|fleet) batch jobs /, [120, 230], FREEZE)],
+    "Caches that are stale now": [
+      value("frozen", /^reports batch jobs /, [120, 230], FREEZE),
+      value("frozen", /^fleet batch jobs /, [120, 230], FREEZE),
+    ],
     Lag: [
       value("late", /^reports at least$/, [15, LONGEST_LAG_SECONDS], DELAY),
       value("frozen", /^reports at least$/, [120, 230], FREEZE),
