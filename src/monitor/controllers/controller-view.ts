@@ -6,7 +6,7 @@ import { pluralOf } from "../sources/index.ts";
 import type { ControllerView } from "./answer.ts";
 import { type Examined, PENDING_AFTER_MS } from "./causes/gather.ts";
 import { investigate, withStartOfLoop } from "./investigate.ts";
-import { assess, findingAt, severityOfLoop } from "./problems/assess.ts";
+import { assess, findingAt, severityOfLoop } from "./followed/assess.ts";
 import { conventionOf, followsConvention, isUndated } from "./coverage.ts";
 import type { ResponseTimes } from "./delays/response-times.ts";
 import { findingOf, silencedUntil, timeText, worstOf } from "./problems/problem.ts";

@@ -9,7 +9,7 @@ import { type Examined, gather } from "./causes/gather.ts";
 import { factsInMetrics } from "./causes/metrics.ts";
 import { podsOf } from "./causes/pods.ts";
 import type { Program } from "./causes/program.ts";
-import { evidenceOfSilence } from "./causes/silence.ts";
+import { evidenceOfSilence } from "./causes/unanswered.ts";
 import { lostTypeProblem, problemsOfEvidence } from "./problems/hampered.ts";
 import { type Problem, worstOf } from "./problems/problem.ts";
 import { stopProblem } from "./problems/stopped-process.ts";

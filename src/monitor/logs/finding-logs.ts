@@ -1,5 +1,5 @@
 import type { CheckId, ContainerLog, Finding, NoLog } from "../findings/index.ts";
-import { inTurns } from "./in-turns.ts";
+import { inTurns } from "./reading/in-turns.ts";
 import { type LogOptions, readLog } from "./read-log.ts";
 
 const MAX_LOGS = 50;

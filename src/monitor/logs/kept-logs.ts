@@ -4,7 +4,7 @@ import { type ContainerLog, type Finding, KEEP_NEXT_LOG, type NextStep, type NoL
 import { decisiveFailure, type EndedRun, failedRunIn, stoppedRunIn } from "../objects/index.ts";
 import { withResult } from "./finding-logs.ts";
 import { readLog } from "./read-log.ts";
-import { withText } from "./tail.ts";
+import { withText } from "./excerpt/tail.ts";
 
 /** SECURITY.md states these limits. */
 const MAX_LOGS = 1_000;

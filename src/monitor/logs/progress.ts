@@ -1,10 +1,10 @@
 // Tells a container that works from one that waits, for findings that rest only on how long it has run.
 import { oneLine } from "../../runtime/base/index.ts";
 import { bySeverity, type ContainerLog, type Finding } from "../findings/index.ts";
-import { inTurns } from "./in-turns.ts";
-import { kubeletTime, withoutKubeletTime } from "./line-times.ts";
+import { inTurns } from "./reading/in-turns.ts";
+import { kubeletTime, withoutKubeletTime } from "./reading/line-times.ts";
 import { type LogOptions, requestLog } from "./read-log.ts";
-import { Tail } from "./tail.ts";
+import { Tail } from "./excerpt/tail.ts";
 
 const BY_AGE: ReadonlySet<string> = new Set(["InitContainerRunning", "LongerThanUsual"]);
 

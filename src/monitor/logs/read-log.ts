@@ -1,7 +1,7 @@
 import { type Clock, type Transport, withTimeout } from "../../runtime/base/index.ts";
 import type { ContainerLog, NoLog } from "../findings/index.ts";
-import { withoutKubeletTime } from "./line-times.ts";
-import { MAX_LINES, Tail, withText } from "./tail.ts";
+import { withoutKubeletTime } from "./reading/line-times.ts";
+import { MAX_LINES, Tail, withText } from "./excerpt/tail.ts";
 
 /** Takes the bytes of a log. */
 export interface LogSink {

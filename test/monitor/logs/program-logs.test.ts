@@ -6,7 +6,7 @@ import {
   type LogWish,
   type ProgramLog,
 } from "../../../src/monitor/logs/index.ts";
-import { loggerTime } from "../../../src/monitor/logs/line-times.ts";
+import { loggerTime } from "../../../src/monitor/logs/reading/line-times.ts";
 import { seededRandom, VirtualClock } from "../../../src/runtime/base/index.ts";
 import { type Answer, inFile, withLogs } from "./kubelet.ts";
 import { logAt, ordinaryLine, refusedLine, type Writer } from "./operators.ts";

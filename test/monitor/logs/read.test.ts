@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { type LogFiles, type LogSubject, withLogs as read } from "../../../src/monitor/logs/index.ts";
-import { Tail } from "../../../src/monitor/logs/tail.ts";
+import { Tail } from "../../../src/monitor/logs/excerpt/tail.ts";
 import { type Transport, VirtualClock } from "../../../src/runtime/base/index.ts";
 import { type Answer, inFile, withLogs } from "./kubelet.ts";
 

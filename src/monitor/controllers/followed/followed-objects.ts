@@ -8,7 +8,7 @@ import {
   type ProfiledType,
 } from "../../profiles/index.ts";
 import { type DigestObserver, linkKey, type Suspect } from "../../sources/index.ts";
-import { assess, severityOfLoop } from "../problems/assess.ts";
+import { assess, severityOfLoop } from "./assess.ts";
 import { ResponseTimes, type ResponseTimesOptions } from "../delays/response-times.ts";
 import { nameOf } from "../problems/problem.ts";
 import { Workloads } from "../process/workloads.ts";

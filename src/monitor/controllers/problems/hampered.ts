@@ -10,7 +10,7 @@ import { explainMissingType } from "../causes/refusal-text.ts";
 import { objectsOf } from "../process/diagnosis.ts";
 import type { Process } from "../process/processes.ts";
 import type { QueryContext, Row } from "../row.ts";
-import { thresholdsOf } from "./assess.ts";
+import { thresholdsOf } from "../followed/assess.ts";
 import { type Problem, silencedUntil } from "./problem.ts";
 
 const RUNS: ReadonlySet<Process["state"]> = new Set(["leading", "running", "unknown"]);

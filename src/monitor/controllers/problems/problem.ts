@@ -5,7 +5,7 @@ import { bySeverity, type NextStep, rfc3339, shell } from "../../findings/index.
 import type { Digest, ErrorReport, ProfiledType } from "../../profiles/index.ts";
 import { pluralOf } from "../../sources/index.ts";
 import type { ControllerFinding } from "../answer.ts";
-import type { Assessment } from "./assess.ts";
+import type { Assessment } from "../followed/assess.ts";
 
 /** The objects of one type that have waited for too long. */
 export interface Waiting {

@@ -1,7 +1,7 @@
 import { noAnswer } from "../../checks/index.ts";
 import { atMost, type Severity, severityAt, thresholdsFor } from "../../findings/index.ts";
 import { isOfKubernetes, MIN_GRACE_MS, type ProfiledType } from "../../profiles/index.ts";
-import type { Assessment } from "./assess.ts";
+import type { Assessment } from "../followed/assess.ts";
 import { diagnose, type Diagnosis } from "../process/diagnosis.ts";
 import { causeInside } from "../process/inside.ts";
 import type { Process } from "../process/processes.ts";

@@ -2,7 +2,7 @@ import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import { causeOfController, rfc3339 } from "../../findings/index.ts";
 import type { ProfiledType, Wait } from "../../profiles/index.ts";
-import type { Assessment } from "./assess.ts";
+import type { Assessment } from "../followed/assess.ts";
 import { objectsOf } from "../process/diagnosis.ts";
 import { nameOf, type Problem, silencedUntil, timeText } from "./problem.ts";
 import { type Case, judge } from "./severity.ts";

@@ -6,7 +6,7 @@ import { pluralOf, type UnreadableType } from "../../sources/index.ts";
 import { describeWebhook } from "../causes/refusal-text.ts";
 import { objectsOf } from "../process/diagnosis.ts";
 import type { QueryContext, Row } from "../row.ts";
-import { thresholdsOf } from "./assess.ts";
+import { thresholdsOf } from "../followed/assess.ts";
 import { type Problem, silencedUntil } from "./problem.ts";
 
 export function failedWebhookOf({ message }: UnreadableType): FailedWebhook | undefined {

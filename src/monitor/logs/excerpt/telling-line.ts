@@ -1,6 +1,6 @@
 // Picks the line that a person would quote: the strongest complaint after the last sign that the program went on.
 import { COMPLAINTS, type LineKind } from "./line-kinds.ts";
-import type { LogRecord } from "./log-record.ts";
+import type { LogRecord } from "../reading/log-record.ts";
 
 /** After so many other lines, a complaint may be about something that the program has survived. An exception can have a long message. */
 const MAX_LINES_AFTER = 5;

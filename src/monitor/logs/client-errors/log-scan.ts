@@ -1,10 +1,10 @@
 import { type ClientError, clientErrorsIn, keptErrors, type TimedLine } from "./client-errors.ts";
 import type { Change, LogWish, ProgramLog } from "./controller-logs.ts";
-import { kubeletTime, loggerTime, withoutKubeletTime } from "./line-times.ts";
-import { asDisplayed, Lines } from "./lines.ts";
+import { kubeletTime, loggerTime, withoutKubeletTime } from "../reading/line-times.ts";
+import { asDisplayed, Lines } from "../reading/lines.ts";
 import { Mentions } from "./mentions.ts";
-import type { LogSink } from "./read-log.ts";
-import { asQuote, Tail, withText } from "./tail.ts";
+import type { LogSink } from "../read-log.ts";
+import { asQuote, Tail, withText } from "../excerpt/tail.ts";
 
 /** The end of what was read of a log. */
 export interface Position {

@@ -1,5 +1,5 @@
 // The interface between an answer and the logs of controllers.
-import type { ContainerLog, NoLog } from "../findings/index.ts";
+import type { ContainerLog, NoLog } from "../../findings/index.ts";
 import type { ClientError } from "./client-errors.ts";
 
 /** The logs of the programs that run controllers. */

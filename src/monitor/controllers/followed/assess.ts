@@ -10,7 +10,7 @@ import {
   thresholdsFor,
 } from "../../findings/index.ts";
 import type { Wait } from "../../profiles/index.ts";
-import type { Loop } from "../followed/write-loops.ts";
+import type { Loop } from "./write-loops.ts";
 
 /** What the waits of one resource type say about its controller, before anything else is known about it. */
 export interface Assessment {

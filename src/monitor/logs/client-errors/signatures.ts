@@ -1,5 +1,5 @@
 // The words with which Kubernetes clients say that they cannot work. Levels say nothing: a healthy log is full of errors.
-import { COLLECTION_NOT_FOUND } from "../profiles/index.ts";
+import { COLLECTION_NOT_FOUND } from "../../profiles/index.ts";
 
 /**
  * watch: it cannot list, watch or fill its cache. lease: it cannot get or renew its Lease. request: another request was refused.

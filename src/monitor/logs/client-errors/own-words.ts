@@ -1,6 +1,6 @@
 // Separates what a program says in a line from the objects and other values that it prints next to it.
-import { isRecord, parseJson } from "../../runtime/base/index.ts";
-import { recordOf } from "./log-record.ts";
+import { isRecord, parseJson } from "../../../runtime/base/index.ts";
+import { recordOf } from "../reading/log-record.ts";
 
 export interface OwnWords {
   /** The message and its error. For a line without fields, all of it. */

@@ -1,8 +1,8 @@
 // Picks the few lines of a log that are worth reading.
-import type { LogLine } from "../findings/index.ts";
+import type { LogLine } from "../../findings/index.ts";
 import { fold, framesIn, MAX_EXAMINED, recordsOf, shapeOf } from "./folding.ts";
 import { complaintInWords, kindOf, type LineKind, ONLY_EXCEPTION } from "./line-kinds.ts";
-import type { LogRecord } from "./log-record.ts";
+import type { LogRecord } from "../reading/log-record.ts";
 import { indexOfCause } from "./telling-line.ts";
 
 const MAX_EXCERPT_LINES = 5;

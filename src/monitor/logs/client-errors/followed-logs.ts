@@ -1,8 +1,8 @@
-import { type Clock, pause, type Transport } from "../../runtime/base/index.ts";
-import type { NoLog } from "../findings/index.ts";
+import { type Clock, pause, type Transport } from "../../../runtime/base/index.ts";
+import type { NoLog } from "../../findings/index.ts";
 import { type ControllerLogs, keyOfRun, type LogWish, type ProgramLog, wishesByRun } from "./controller-logs.ts";
 import { FollowedLog } from "./followed-log.ts";
-import { inTurns } from "./in-turns.ts";
+import { inTurns } from "../reading/in-turns.ts";
 
 /** SECURITY.md states these limits. */
 const ROUND_MS = 30_000;

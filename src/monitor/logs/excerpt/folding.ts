@@ -1,6 +1,6 @@
 // Turns the lines of a log into records, and finds those that a reader skips.
-import { masked } from "../findings/index.ts";
-import { type LogRecord, recordOf, traceIn } from "./log-record.ts";
+import { masked } from "../../findings/index.ts";
+import { type LogRecord, recordOf, traceIn } from "../reading/log-record.ts";
 
 /** The patterns look only at this much of a line. */
 export const MAX_EXAMINED = 600;

@@ -1,11 +1,11 @@
-import type { Transport } from "../../runtime/base/index.ts";
-import type { ContainerLog, NoLog } from "../findings/index.ts";
+import type { Transport } from "../../../runtime/base/index.ts";
+import type { ContainerLog, NoLog } from "../../findings/index.ts";
 import { keptErrors } from "./client-errors.ts";
 import { type Change, LOOK_BACK_MS, type LogWish, type ProgramLog } from "./controller-logs.ts";
 import { LogScan, namesOf, newestLines, type Position } from "./log-scan.ts";
 import { HABIT_MS } from "./mentions.ts";
-import { type LogOptions, requestLog } from "./read-log.ts";
-import { MAX_LINES } from "./tail.ts";
+import { type LogOptions, requestLog } from "../read-log.ts";
+import { MAX_LINES } from "../excerpt/tail.ts";
 
 /** Until a line was seen. The kubelet's time and a line of JSON fit. */
 const USUAL_LINE_BYTES = 400;

@@ -1,6 +1,6 @@
 // Says what one line of a log is, from its words and from the lines next to it.
 import { PYTHON_FRAME } from "./folding.ts";
-import type { LogRecord } from "./log-record.ts";
+import type { LogRecord } from "../reading/log-record.ts";
 
 /**
  * The complaints, from the weakest to the strongest. `vague` does not even say what has failed, and `summary` not why. `complaint` has no

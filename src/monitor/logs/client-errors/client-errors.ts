@@ -1,5 +1,5 @@
 // Finds the lines in which a controller says that it cannot work, and counts how they repeat.
-import { type Refusal, refusalIn } from "../profiles/index.ts";
+import { type Refusal, refusalIn } from "../../profiles/index.ts";
 import { ownWordsOf } from "./own-words.ts";
 import {
   type Activity,

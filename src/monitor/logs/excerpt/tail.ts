@@ -1,6 +1,6 @@
-import { type ContainerLog, masked, shortened } from "../findings/index.ts";
+import { type ContainerLog, masked, shortened } from "../../findings/index.ts";
 import { excerptOf } from "./excerpt.ts";
-import { asDisplayed, bounded, Lines, MAX_LINE_LENGTH } from "./lines.ts";
+import { asDisplayed, bounded, Lines, MAX_LINE_LENGTH } from "../reading/lines.ts";
 
 /** A stack trace of Java or Go can be this long. */
 export const MAX_LINES = 300;

@@ -1,5 +1,5 @@
-import type { Transport } from "../../runtime/base/index.ts";
-import type { NoLog } from "../findings/index.ts";
+import type { Transport } from "../../../runtime/base/index.ts";
+import type { NoLog } from "../../findings/index.ts";
 import {
   type ControllerLogs,
   keyOfRun,
@@ -8,10 +8,10 @@ import {
   type ProgramLog,
   wishesByRun,
 } from "./controller-logs.ts";
-import { inTurns } from "./in-turns.ts";
+import { inTurns } from "../reading/in-turns.ts";
 import { type LineRange, LogScan, newestLines } from "./log-scan.ts";
-import { copyLog, type LogFiles, type LogOptions, type LogSink, requestLog } from "./read-log.ts";
-import { MAX_LINES } from "./tail.ts";
+import { copyLog, type LogFiles, type LogOptions, type LogSink, requestLog } from "../read-log.ts";
+import { MAX_LINES } from "../excerpt/tail.ts";
 
 /** docs/reference/controllers.md states these limits. */
 const MAX_LOGS = 50;
