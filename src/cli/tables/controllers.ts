@@ -196,7 +196,7 @@ export function duration(seconds: number): string {
 
 /** A sidecar of an earlier release has checked the types of its rows, and no others. */
 function coverageOf({ controllers, checked, unchecked = [], unread }: ShownAnswer): TypeCoverage {
-  if (checked) return typeCoverage({ checked, unchecked });
+  if (checked) return typeCoverage({ checked, unchecked, controllers });
   const types = new Set(controllers.flatMap(({ resources }) => resources));
   for (const { what } of unread) types.delete(what);
   const { summary, lists } = typeCoverage({ checked: [...types].toSorted(), unchecked });

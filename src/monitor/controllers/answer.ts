@@ -44,6 +44,7 @@ export const CONTROLLER_CAUSES = [
   "panic",
   "throttled",
   "other-namespace",
+  "write-rejected",
 ] as const;
 
 export type ControllerCause = (typeof CONTROLLER_CAUSES)[number];
@@ -63,6 +64,8 @@ export interface ControllerView {
   readonly tested: boolean;
   /** Such as `deployments.apps`. */
   readonly resources: readonly string[];
+  /** Only if its process is checked, but none of its objects: its types, which `unchecked` explains. */
+  readonly uncheckedTypes?: readonly string[];
   /** Its objects. Paused ones never wait. */
   readonly objects: { readonly total: number; readonly failing: number; readonly paused: number };
   readonly waiting: number;

@@ -4,8 +4,8 @@ import { rfc3339 } from "../findings/index.ts";
 import { type Digest, domainOf, isOfKubernetes, type ProfiledType } from "../profiles/index.ts";
 import { pluralOf } from "../sources/index.ts";
 import type { ControllerView } from "./answer.ts";
-import { type Examined, PENDING_AFTER_MS } from "./causes/gather.ts";
-import { investigate, withStartOfLoop } from "./investigate.ts";
+import { PENDING_AFTER_MS } from "./causes/gather.ts";
+import { type Examined, investigate, withStartOfLoop } from "./investigate.ts";
 import { assess, findingAt, severityOfLoop } from "./followed/assess.ts";
 import { conventionOf, followsConvention, isUndated } from "./coverage.ts";
 import type { ResponseTimes } from "./delays/response-times.ts";
@@ -60,7 +60,7 @@ function hasNamedWriter({ waits: { type, stats } }: ControllerObjects): boolean 
 function controllerView(given: Row, context: ViewContext): ControllerView {
   const { now, limit, isOnce, times } = context;
   const row = withStartOfLoop(given, context);
-  const { name, program, byType, process, unreadable = [] } = row;
+  const { name, program, byType, process, unreadable = [], unchecked } = row;
   const examined = byType.map((objects) => examine(objects, row, context));
   const { problem, pending, facts, ...log } = investigate(row, examined, context);
   const worst = worstOf([problem, ...unreadable.map((one) => conversionProblem(one, row, context))]);
@@ -80,6 +80,7 @@ function controllerView(given: Row, context: ViewContext): ControllerView {
     ...(isShown ? { status: worst.severity, why: worst.message } : withDeadline(calm, row, examined, context)),
     tested: profiled.length > 0 && profiled.every(isTested),
     resources: [...new Set([...byType.map(({ waits }) => waits), ...unreadable].map(({ type }) => pluralOf(type)))],
+    ...(unchecked && { uncheckedTypes: unchecked.map(({ type }) => type) }),
     objects: countObjects(byType, context),
     waiting: waiting.length,
     waitingObjects: waiting.slice(0, limit).map(({ kind, wait }) => waitingObject(kind, wait, now, isOnce)),
@@ -162,6 +163,9 @@ function statusWithoutFinding(
     waits.some(({ sinceMs, graceMs }) => now - sinceMs - graceMs >= PENDING_AFTER_MS);
   const calm = calmStatus({ problem, isPending, lastAnswerAt, now });
   if (calm.status !== "idle") return calm;
+  const [unread] = row.unchecked ?? [];
+  if (unread)
+    return { ...calm, why: `Only its process is checked, and no object of ${unread.type}: ${unread.message}` };
   if (waits.length > 0) return calmStatus({ problem, isPending: true, lastAnswerAt, now });
   const types = byType.map(({ waits: all }) => all);
   const unproven = types.find(({ type, hasReconciled, size }) => type.isAssumed && !hasReconciled && size > 0);

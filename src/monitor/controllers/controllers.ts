@@ -17,6 +17,7 @@ import {
 } from "../sources/index.ts";
 import { CONTROLLER_STATUSES, type ControllersAnswer, type ControllerView } from "./answer.ts";
 import type { Inspection } from "./causes/inspection.ts";
+import { KeptCauses } from "./causes/kept-causes.ts";
 import { controllerViews } from "./controller-view.ts";
 import { coverageOf, whyUnselected } from "./coverage.ts";
 import { Delays } from "./delays/delays.ts";
@@ -52,6 +53,7 @@ export class Controllers {
   readonly #logs: ControllerLogs | undefined;
   readonly #source: Source;
   readonly #thresholds: ThresholdRules;
+  readonly #keptCauses: KeptCauses = new KeptCauses();
   #lastOutageAt: number = Number.NEGATIVE_INFINITY;
 
   constructor(source: Source, { thresholds, delayHistoryMs = 0, inspection, logs, env }: ControllersOptions) {
@@ -62,6 +64,7 @@ export class Controllers {
     this.delays = new Delays(source, { since: source.startedAt - delayHistoryMs, env });
     this.followed = new FollowedObjects({
       thresholds,
+      isOnce: source.isOnce,
       headOf: (type, object) => source.digests.headOf?.(type, object),
       onGeneration: (type, object, measured) => this.delays.addGeneration(type, object, measured),
       env,
@@ -117,7 +120,7 @@ export class Controllers {
     const unread = [...source.digests.unread(), ...ofJobs, ...unreadLeases(source.leases(), views)];
     const { checked, unchecked } = coverageOf(
       this.followed.all(),
-      source.digests.unchecked(),
+      context.unchecked,
       unreadIn(unread, namespaces),
       context,
     );
@@ -126,8 +129,22 @@ export class Controllers {
       controllers: views.toSorted((a, b) => rank(a) - rank(b) || compareText(a.name, b.name)),
       checked: [...checked, ...(selector === undefined ? withOwnChecks.map(pluralOf) : [])].toSorted(compareText),
       unchecked,
-      notes: [...source.notes([]), ...this.followed.notes(context.isSelected), ...source.digests.notes()],
+      notes: [
+        ...source.notes([]),
+        ...this.followed.notes(context.isSelected),
+        ...source.digests.notes(),
+        ...this.#lostRows(views, context),
+      ],
       unread,
+    });
+  }
+
+  /** Notes on the controllers that had a row until their type could no longer be read. */
+  #lostRows(views: readonly ControllerView[], { unchecked }: QueryContext): readonly string[] {
+    return [...this.followed.formerRows.values()].flatMap(({ name, type }) => {
+      const why = unchecked.find((one) => one.type === type);
+      const hasRow = views.some((view) => view.name === name);
+      return why && !hasRow ? `controller ${name} is no longer checked: ${type}: ${why.message}` : [];
     });
   }
 
@@ -167,6 +184,8 @@ export class Controllers {
       lastOutageAt: this.#lastOutageAt,
       links,
       details: source.digests.details,
+      unchecked: source.digests.unchecked(),
+      keptCauses: this.#keptCauses,
       inspection: this.#inspection,
       logs: this.#logs,
       thresholds: this.#thresholds,

@@ -1,22 +1,34 @@
 // Picks the worst problem of a row: one that its objects or its process show, with its cause, or one that strong evidence raises.
-import { omitUndefined } from "../../runtime/base/index.ts";
+import { omitUndefined, oneLine } from "../../runtime/base/index.ts";
 import type { LogLine } from "../findings/index.ts";
 import type { ControllerView } from "./answer.ts";
-import { type Explained, explanationOf, isSameRefusal, needsCause, withCause } from "./causes/cause.ts";
+import { explanationOf, isSameRefusal } from "./causes/cause.ts";
 import { whyLogIsUnread } from "./causes/checks.ts";
-import { type Evidence, ranked } from "./causes/evidence.ts";
-import { type Examined, gather } from "./causes/gather.ts";
+import { causesOf, type Evidence, type EvidenceKind, ranked, troubleOf } from "./causes/evidence.ts";
+import { gather, type TypeState } from "./causes/gather.ts";
 import { factsInMetrics } from "./causes/metrics.ts";
+import { otherNamespace } from "./causes/other-namespace.ts";
 import { podsOf } from "./causes/pods.ts";
 import type { Program } from "./causes/program.ts";
 import { evidenceOfSilence } from "./causes/unanswered.ts";
+import type { Loop } from "./followed/write-loops.ts";
 import { lostTypeProblem, problemsOfEvidence } from "./problems/hampered.ts";
 import { type Problem, worstOf } from "./problems/problem.ts";
 import { stopProblem } from "./problems/stopped-process.ts";
+import { type Explained, needsCause, withCause } from "./problems/with-cause.ts";
 import type { QueryContext, Row } from "./row.ts";
 
 /** An error that is not yet a finding keeps its row pending for this long. */
 const EARLY_MS = 90_000;
+
+/** Healthy programs log these too. */
+const COMMON: ReadonlySet<EvidenceKind> = new Set(["failed-reconcile", "unclear-401", "repeated-error"]);
+
+/** The state of one type of a row, with its problems. */
+export interface Examined extends TypeState {
+  readonly loops: readonly Loop[];
+  readonly problems: readonly Problem[];
+}
 
 interface Investigated extends Pick<ControllerView, "log" | "noLog"> {
   readonly problem: Problem | undefined;
@@ -31,17 +43,21 @@ export function investigate(row: Row, examined: readonly Examined[], context: Qu
   const { program, evidence } = gather(row, examined, context);
   const seen = worstOf([...examined.flatMap(({ problems }) => problems), stopProblem(process, context)]);
   const raised = problemsOfEvidence(evidence, process, context);
-  const ofSeen = seen && explained(seen, evidence, program, context);
+  const { keptCauses, now } = context;
+  const ofSeen = seen && explained(seen, keptCauses.add(row.name, evidence, program, now), program, context);
   const candidates = [ofSeen, lostTypeProblem(row, evidence, context), ...raised].filter((one) => one !== undefined);
   const problem = worstOf(candidates.map((one) => one.problem));
   const worst = candidates.find((one) => one.problem === problem);
-  const early = problem ? undefined : earlyError(evidence, context.now);
+  keptCauses.keep(row.name, worst?.cause);
+  const early = problem ? undefined : earlyError(evidence, now);
+  const known = problem ? undefined : causeSoFar(evidence, program, now);
   const whyUnread = whyLogIsUnread(program) ?? whyNoContainer(program, context);
   return {
     problem,
     pending: early && `Not yet a finding, but ${explanationOf(early, [], process).text}`,
-    ...shownLog(program, worst?.line ?? early?.line),
+    ...shownLog(program, worst?.line ?? early?.line ?? known?.line),
     facts: [
+      ...(known && known !== early ? [oneLine(`Known so far: ${explanationOf(known, [], process).text}`)] : []),
       ...otherProblem(raised, worst),
       ...(program.metrics ? factsInMetrics(program.metrics) : []),
       ...(whyUnread === undefined || problem?.notChecked ? [] : [`Its log was not checked: ${whyUnread}`]),
@@ -69,16 +85,23 @@ function whyNoContainer({ process, pods }: Program, { logs }: QueryContext): str
 
 function earlyError(evidence: readonly Evidence[], now: number): Evidence | undefined {
   return ranked(evidence).find(
-    ({ line, lastAt, kind }) =>
-      line && kind !== "failed-reconcile" && kind !== "unclear-401" && now - lastAt <= EARLY_MS,
+    ({ line, lastAt, kind, explanation }) =>
+      line && !COMMON.has(kind) && explanation?.cause !== "write-rejected" && now - lastAt <= EARLY_MS,
   );
+}
+
+/** What would explain the waits that have not reached their threshold. */
+function causeSoFar(evidence: readonly Evidence[], program: Program, now: number): Evidence | undefined {
+  const { waits } = program;
+  if (waits.length === 0) return undefined;
+  return causesOf(troubleOf(now, waits, program), [...evidence, ...otherNamespace(waits, program, now)])[0];
 }
 
 /** A row has one finding, which must not hide another fault. */
 function otherProblem(raised: readonly Explained[], worst: Explained | undefined): readonly string[] {
   const shown = worst?.cause;
   const isShown = ({ cause }: Explained): boolean =>
-    cause !== undefined && shown !== undefined && (cause.kind === shown.kind || isSameRefusal(cause, shown.says));
+    cause !== undefined && shown !== undefined && (cause.kind === shown.kind || isSameRefusal(cause, shown));
   const other = raised.find((one) => !isShown(one));
   return other ? [`Another problem: ${other.problem.message}`] : [];
 }

@@ -1,8 +1,9 @@
 import type { Finding, ThresholdRules } from "../findings/index.ts";
 import type { ControllerLogs, LogWish } from "../logs/index.ts";
 import type { Digest, ProfiledType } from "../profiles/index.ts";
-import type { Coverage, Details, Links, ScrapedProcess, UnreadableType } from "../sources/index.ts";
+import type { Coverage, Details, Links, ScrapedProcess, Unchecked, UnreadableType } from "../sources/index.ts";
 import type { Inspection } from "./causes/inspection.ts";
+import type { KeptCauses } from "./causes/kept-causes.ts";
 import type { Process, Processes } from "./process/processes.ts";
 import type { Workloads } from "./process/workloads.ts";
 import type { Waits } from "./followed/waits.ts";
@@ -25,6 +26,8 @@ export interface UnreadableObjects extends UnreadableType {
 
 export interface FormerRow {
   readonly name: string;
+  /** Such as `widgets.example.com`. */
+  readonly type: string;
   readonly manager: string | undefined;
 }
 
@@ -43,6 +46,8 @@ export interface Row {
   readonly unreadable?: readonly UnreadableType[];
   /** Only its role shows that it is a controller, because its types have no objects. The answer has the row only with a finding. */
   readonly isWithoutObjects?: boolean;
+  /** Only its process and its log are checked, because the objects of none of its types are read. */
+  readonly unchecked?: readonly Unchecked[];
 }
 
 /** What a query and its source decide. */
@@ -62,6 +67,9 @@ export interface QueryContext {
   readonly workloads: Workloads;
   readonly links: Links;
   readonly details: Details;
+  /** The types whose objects the source does not deliver. */
+  readonly unchecked: readonly Unchecked[];
+  readonly keptCauses: KeptCauses;
   /** Only for a command. */
   readonly inspection: Inspection | undefined;
   /** Undefined unless the command or the sidecar reads logs. */

@@ -72,8 +72,11 @@ function addWithoutObjects(rows: Map<string, Row>, context: QueryContext): void 
   );
   const byRole = context.processes
     .withRoles(new Set(answered))
-    .filter(({ workload }) => !known.has(workload))
-    .map((process) => ({ process, isWithoutObjects: true }));
+    .filter(({ process }) => !known.has(process.workload))
+    .map(({ process, types }) => {
+      const unchecked = context.unchecked.filter(({ type, reason }) => types.includes(type) && reason !== "skipped");
+      return unchecked.length === types.length ? { process, unchecked } : { process, isWithoutObjects: true };
+    });
   for (const other of [...others, ...withoutTypes, ...byRole]) {
     const { object } = other.process.workload;
     const name = rows.has(object.metadata.name) ? keyOf(object.metadata) : object.metadata.name;
@@ -159,6 +162,7 @@ function processOf(byType: readonly [ControllerObjects, ...ControllerObjects[]],
   );
   return context.processes.of({
     ...omitUndefined({ lease: names.lease, workload: names.workload }),
+    isNamedByUser: type.origin === "user" && controller === type.controller,
     ...(hasClues && { clues: { type, controller: type.profile.controller, manager: stats.manager, reporters } }),
     lastSeenAt: Math.max(...seenAt),
   });

@@ -1,7 +1,7 @@
-import { compareText, pluralize } from "../../runtime/base/index.ts";
+import { compareText, oneLine, pluralize } from "../../runtime/base/index.ts";
 import { isOfKubernetes } from "../profiles/index.ts";
 import type { Unchecked } from "../sources/index.ts";
-import type { ControllersAnswer } from "./answer.ts";
+import type { ControllersAnswer, ControllerView } from "./answer.ts";
 
 /** Which types an answer covers, in the words that the command and the page share. */
 export interface TypeCoverage {
@@ -42,7 +42,13 @@ const REASONS: Readonly<Record<Unchecked["reason"], Wording>> = {
   skipped: { words: "skipped" },
 };
 
-export function typeCoverage({ checked, unchecked }: Pick<ControllersAnswer, "checked" | "unchecked">): TypeCoverage {
+const SHOWN_PROGRAMS = 5;
+
+type Covered = Pick<ControllersAnswer, "checked" | "unchecked"> & {
+  readonly controllers?: readonly Pick<ControllerView, "name" | "uncheckedTypes">[];
+};
+
+export function typeCoverage({ checked, unchecked, controllers = [] }: Covered): TypeCoverage {
   const byReason = Map.groupBy(unchecked, ({ reason }): string => reason);
   const wordings = new Map(Object.entries(REASONS));
   // A later release of the sidecar may have more reasons.
@@ -52,8 +58,12 @@ export function typeCoverage({ checked, unchecked }: Pick<ControllersAnswer, "ch
   });
   const title = `${pluralize(checked.length, "type")} checked`;
   const lists = others.flatMap(({ types, ...wording }) => listsOf(types, wording));
+  const counts = [title, ...others.map(({ types, words }) => `${types.length} ${words}`)].join(", ");
+  const names = controllers.filter(({ uncheckedTypes }) => uncheckedTypes).map(({ name }) => oneLine(name));
+  const more = names.length > SHOWN_PROGRAMS ? ` and ${names.length - SHOWN_PROGRAMS} more` : "";
+  const programs = `. No object is checked for ${names.slice(0, SHOWN_PROGRAMS).join(", ")}${more}`;
   return {
-    summary: [title, ...others.map(({ types, words }) => `${types.length} ${words}`)].join(", "),
+    summary: names.length > 0 ? `${counts}${programs}` : counts,
     ...caveatOf(checked, byReason.get("forbidden") ?? []),
     lists: [...(checked.length > 0 ? [{ title, meaning: "", entries: byGroup(checked) }] : []), ...lists],
   };

@@ -37,7 +37,8 @@ const CHECKABLE: ReadonlySet<string> = new Set([
   "validatingadmissionpolicies",
 ]);
 
-type NamedType = Pick<Resource, "group" | "resource">;
+/** `hasStatus` is false for a type without the subresource. */
+type NamedType = Pick<Resource, "group" | "resource"> & { readonly hasStatus?: boolean };
 
 /**
  * Finds those of the types without a profile that may not be read. Sends one review per namespace, however many types there are.
@@ -67,7 +68,8 @@ export async function examineCoverage(
 function adviceFor(denied: readonly NamedType[], namespaces: readonly string[]): string {
   if (namespaces.length > 0) return "add those that you may read yourself";
   const hasCustomType = denied.some(({ group }) => !isOfKubernetes(group));
-  return hasCustomType ? "set rbac.installedTypes=true, or add these" : "add these";
+  const more = denied.some(({ hasStatus }) => hasStatus === false) ? " and rbac.typesWithoutSubresource=true" : "";
+  return hasCustomType ? `set rbac.installedTypes=true${more}, or add these` : "add these";
 }
 
 async function deniedIn(

@@ -20,6 +20,7 @@ import { type AggregatedApi, apiServices, endsInitialEvents, listAggregatedApis,
 import { type MonitorOptions } from "../sidecar/index.ts";
 import {
   findProfiledTypes,
+  StatusSchemas,
   lookupTypes,
   mayHideProfiledTypes,
   optionalTypes,
@@ -174,10 +175,11 @@ function examineUnread(
 async function* examineProfiles(
   client: KubeClient,
   served: ServedTypes,
-  { profiles = [], namespaces = [], signal }: DoctorOptions,
+  { profiles = [], namespaces = [], signal, clock }: DoctorOptions,
 ): AsyncGenerator<Diagnosis> {
   const check = "profiles";
-  const found = findProfiledTypes(served, { profiles, namespaces, others: [] });
+  const withStatus = await new StatusSchemas({ client, env: { clock } }).typesWithStatus(served, signal);
+  const found = findProfiledTypes(served, { profiles, namespaces, others: [], withStatus });
   const types = found.types.map(({ type }) => type);
   yield {
     check,

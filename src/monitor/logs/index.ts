@@ -4,7 +4,13 @@
 // running controller. Start with finding-logs.ts for Jobs, and with client-errors/controller-logs.ts for controllers.
 export { type LogSubject, withLogs, withoutLogLines } from "./finding-logs.ts";
 export { KeptLogs } from "./kept-logs.ts";
-export { type ClientError, LONGEST_RETRY_MS, longestRetryOf, patienceWith } from "./client-errors/client-errors.ts";
+export {
+  type ClientError,
+  isOfOneObject,
+  LONGEST_RETRY_MS,
+  longestRetryOf,
+  patienceWith,
+} from "./client-errors/client-errors.ts";
 export { CommandLogs } from "./client-errors/command-logs.ts";
 export type { ControllerLogs, LogWish, ProgramLog } from "./client-errors/controller-logs.ts";
 export { FollowedLogs } from "./client-errors/followed-logs.ts";

@@ -71,8 +71,9 @@ export async function copyLog(
     start = withStartOf(start, bytes);
     sink.add(bytes);
   };
+  const lacksStart = (): void => sink.lacksStart?.();
   // A collector saves whatever the kubelet sends with status 200.
-  return (await files.copyLog(namespace, log, { add })) ? kubeletErrorIn(start) : "NotInDump";
+  return (await files.copyLog(namespace, log, { add, lacksStart })) ? kubeletErrorIn(start) : "NotInDump";
 }
 
 function withStartOf(start: string, bytes: Uint8Array): string {

@@ -10,11 +10,14 @@ const CLUSTER_API_PAUSED = ["spec.paused", "metadata.annotations[cluster.x-k8s.i
 /** Where kopf keeps the last spec that it has handled. */
 export const KOPF_SPEC = "metadata.annotations[kopf.zalando.org/last-handled-configuration].spec";
 
+/** Where kopf notes when it tries a failed handler again. */
+export const KOPF_RETRY = "metadata.annotations[kopf.zalando.org/*].delayed";
+
 /** Frameworks without fixed types. A profile takes their fields with `like`. */
 export const frameworks: Readonly<Record<"kopf" | "crossplane", Conventions>> = {
   kopf: {
     handledSpec: KOPF_SPEC,
-    retryAt: "metadata.annotations[kopf.zalando.org/*].delayed",
+    retryAt: KOPF_RETRY,
     finalizers: ["kopf.zalando.org/KopfFinalizerMarker"],
     releasesByFinalizer: true,
     tested: true,

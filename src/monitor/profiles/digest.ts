@@ -85,7 +85,7 @@ export interface NamespaceScope {
   /** A flag or a variable, such as `--namespaced` or `WATCH_NAMESPACE`. */
   readonly setting: string;
   readonly namespaces: readonly string[];
-  /** The setting may only tell the program in which namespace it runs. */
+  /** The setting is not a known limit, and may have another purpose, such as telling the program where it runs. */
   readonly isAmbiguous?: true;
 }
 

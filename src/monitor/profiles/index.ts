@@ -9,6 +9,7 @@ export {
   COLLECTION_NOT_FOUND,
   refusalIn,
 } from "./refusal.ts";
+export { namesSelection } from "./namespace-scope.ts";
 export { rules } from "./rules/order.ts";
 export { builtInProfiles, CONTROLLER_MANAGER, controlPlaneProfiles, frameworks, scheduler } from "./built-in.ts";
 export { domainOf, isOfKubernetes, mapIn } from "./conventions.ts";
@@ -27,7 +28,7 @@ export {
 } from "./profiled-type.ts";
 export type { KeptLabels } from "./read-digest.ts";
 export { mayWait, waitsAmong } from "./rules/apply.ts";
-export { BURST_MS, type ErrorReport, MIN_GRACE_MS, type ObjectHistory, type Wait } from "./rules/rule.ts";
+export { BURST_MS, countedFrom, type ErrorReport, MIN_GRACE_MS, type ObjectHistory, type Wait } from "./rules/rule.ts";
 export {
   answeredChangeAt,
   covers,

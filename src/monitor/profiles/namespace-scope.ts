@@ -15,6 +15,11 @@ const LIST_VARIABLE = /^(?:[A-Z\d]{1,30}_){0,4}(?:WATCH(?:ED)?_NAMESPACES?|NAMES
 const NEGATION = /(?:^|_)(?:NO|NOT|EXCLUDED?|IGNORED?|SKIP|DENY|DISABLED?)_/;
 /** Programs use this flag both for a limit and for the namespace in which they run. */
 const AMBIGUOUS_FLAG = /^--?namespace$/;
+/** Any other setting with this word may be a limit, unless its name gives it another purpose. */
+const ANY_SETTING = /namespace/i;
+const OTHER_PURPOSE =
+  /(?:^|[_.-])(?:no|not|excluded?|ignored?|skip|deny|disabled?|pod|leader|election|lease|lock|webhook|service|secret|cert|metrics|label|selector|annotation)(?:[_.-]|$)/i;
+const SWITCH_VALUE = /^(?:true|false|yes|no|on|off|all|\d+)$/;
 const OWN_SWITCH = /^--?namespaced$/;
 const ALL_SWITCH = /^--?(?:watch-)?all-namespaces$/;
 const NAMESPACE = /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/;
@@ -25,27 +30,42 @@ export function namespaceScopeIn(template: Json, own: string): NamespaceScope | 
   const containers = recordsIn(mapIn(template, "spec")["containers"]).filter(mayHaveScope);
   const limits = containers.flatMap((container) => limitsOf(container, template, own));
   const [first] = limits;
-  if (!first) return containers.map((container) => ownNamespaceFlag(container, template, own)).find(Boolean);
+  if (!first) return containers.map((container) => possibleLimitOf(container, template, own)).find(Boolean);
+  return scopeOf(first.name, limits);
+}
+
+function scopeOf(setting: string, limits: readonly Setting[]): NamespaceScope | undefined {
   const namespaces = [...new Set(limits.flatMap(({ value = "" }) => value.trim().split(/\s*,\s*/)))];
   const isKnown = namespaces.every((name) => NAMESPACE.test(name) && name !== "all");
   // The copy does not keep the arguments in memory.
-  return isKnown && namespaces.length <= MAX_NAMESPACES
-    ? structuredClone({ setting: first.name, namespaces })
-    : undefined;
+  return isKnown && namespaces.length <= MAX_NAMESPACES ? structuredClone({ setting, namespaces }) : undefined;
 }
 
-function ownNamespaceFlag(container: Json, template: Json, own: string): NamespaceScope | undefined {
+/** Whether the name of a setting says that it selects namespaces, and not only that it is about one. */
+export function namesSelection(setting: string): boolean {
+  return /watch|scope|target|managed|allow|include|namespaces$/i.test(setting);
+}
+
+function possibleLimitOf(container: Json, template: Json, own: string): NamespaceScope | undefined {
   const variables = variablesOf(container, template, own);
   const flags = flagsIn(argumentsOf(container).flatMap((text) => wordsOf(expand(text, variables))));
-  const flag = flags.find(({ name, value }) => AMBIGUOUS_FLAG.test(name) && value === own);
-  return flag && structuredClone({ setting: flag.name, namespaces: [own], isAmbiguous: true });
+  // Most programs are given their own namespace in a variable.
+  const others = Array.from(variables, ([name, value]) => ({ name, value })).filter(
+    ({ name, value }) => value !== own || namesSelection(name),
+  );
+  const settings = [...flags, ...others].filter(
+    ({ name, value = "" }) => ANY_SETTING.test(name) && !OTHER_PURPOSE.test(name) && !SWITCH_VALUE.test(value),
+  );
+  const setting = settings.find(({ name }) => namesSelection(name)) ?? settings[0];
+  const scope = setting && scopeOf(setting.name, [setting]);
+  return scope && { ...scope, isAmbiguous: true };
 }
 
 /** Saves parsing the settings of most workloads. */
 function mayHaveScope(container: Json): boolean {
   return (
     argumentsOf(container).some((text) => /namespace|kopf/i.test(text)) ||
-    recordsIn(container["env"]).some(({ name }) => LIST_VARIABLE.test(textOf(name) ?? ""))
+    recordsIn(container["env"]).some(({ name }) => ANY_SETTING.test(textOf(name) ?? ""))
   );
 }
 

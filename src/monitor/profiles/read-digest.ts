@@ -17,7 +17,7 @@ import {
   timeIn,
   timesAt,
 } from "../language/index.ts";
-import { KOPF_SPEC, scheduler } from "./built-in.ts";
+import { KOPF_RETRY, KOPF_SPEC, scheduler } from "./built-in.ts";
 import {
   downSinceIn,
   hasWrittenStatus,
@@ -48,7 +48,9 @@ export type DigestReader = (json: Json, labels: KeptLabels) => Digest;
 export function digestReader(profile: Profile, group: string): DigestReader {
   const controller = pathOrNothing(profile.controllerFrom);
   const replicas = pathOrNothing(profile.replicas);
-  const retryAt = pathOrNothing(profile.retryAt);
+  const retryAt = pathOrNothing(
+    profile.retryAt ?? (isAssumed(profile) && !isOfKubernetes(group) ? KOPF_RETRY : undefined),
+  );
   const progress = (profile.progress ?? []).map((text) => parsePath(text));
   const stateOf = stateReader(profile, group);
   const acknowledgement = acknowledgementReader(profile);
@@ -58,7 +60,7 @@ export function digestReader(profile: Profile, group: string): DigestReader {
   return (json, labels) => {
     const metadata = json["metadata"] as Json;
     const writes = latestWrites(metadata["managedFields"]);
-    const { wanted, handled, isReconciled } = acknowledgement(json, writes);
+    const { wanted, handled, isReconciled } = withStatusAsAnswer(acknowledgement(json, writes), writes);
     const retries = timesAt(retryAt, json);
     const state = stateOf(json, retries.length > 0, isReconciled);
     const scheduled = state === "active" ? runOf(json, writes) : undefined;
@@ -123,6 +125,15 @@ function stateReader(profile: Profile, group: string): StateReader {
 }
 
 type Acknowledgement = Pick<Digest, "wanted" | "handled" | "isReconciled">;
+
+/** Without the subresource, each write of the status raises the generation, so the observed one never catches up. */
+function withStatusAsAnswer(read: Acknowledgement, { specWrite, statusWrite }: LatestWrites): Acknowledgement {
+  if (typeof read.handled !== "number" || statusWrite?.at === undefined || statusWrite.isToStatus) return read;
+  const changedAt = specWrite ? (specWrite.at ?? Number.POSITIVE_INFINITY) : 0;
+  // A user who applies an object together with its status has not answered it.
+  const isAnswer = statusWrite.at >= changedAt && statusWrite.managers !== specWrite?.managers;
+  return isAnswer ? { ...read, handled: read.wanted } : read;
+}
 
 function acknowledgementReader(profile: Profile): (json: Json, writes: LatestWrites) => Acknowledgement {
   if (isAssumed(profile)) return assumedReader(profile);

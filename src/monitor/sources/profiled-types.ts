@@ -29,6 +29,8 @@ export interface WantedTypes {
   readonly namespaces: readonly string[];
   /** Wants only the types whose controllers Jobs depend on. */
   readonly isOnlyControlPlane?: boolean;
+  /** From `StatusSchemas`. Without it, only a type with the subresource has a status. */
+  readonly withStatus?: ReadonlySet<string> | undefined;
 }
 
 /** Why the type of a profile is not checked. */
@@ -45,7 +47,7 @@ export interface TypesToCheck {
   /** These problems, and what discovery could not read. */
   readonly unread: readonly Unread[];
   /** The other types to which the conventions apply. They get the origin `discovered` if they can be read. */
-  readonly candidates: readonly ServedType[];
+  readonly candidates: readonly DiscoveredResource[];
   /** All remaining types that have objects to list, except Jobs and CronJobs. */
   readonly unchecked: readonly Unchecked[];
 }
@@ -88,21 +90,22 @@ export function findProfiledTypes(discovered: ServedTypes, wanted: WantedTypes):
   const unread = [...problems.map(asUnread), ...undiscovered(hiding, true), ...undiscovered(harmless, false)];
   const taken = new Set(found.map(({ type }) => pluralOf(type)));
   const rest = isOnlyControlPlane ? [] : served.filter((type) => !taken.has(pluralOf(type)));
-  return { types, problems, unread, ...withoutProfile(rest, namespaces) };
+  return { types, problems, unread, ...withoutProfile(rest, wanted) };
 }
 
 function withoutProfile(
   served: readonly DiscoveredResource[],
-  namespaces: readonly string[],
+  { namespaces, withStatus }: WantedTypes,
 ): Pick<TypesToCheck, "candidates" | "unchecked"> {
-  const candidates: ServedType[] = [];
+  const candidates: DiscoveredResource[] = [];
   const unchecked: Unchecked[] = [];
   // Types that cannot be listed are requests, such as TokenReview.
   const listable = served.filter((type) => type.verbs.includes("list") && !hasOwnChecks(type));
   for (const versions of Map.groupBy(listable, pluralOf).values()) {
-    const type = versions.find(({ hasStatus }) => hasStatus) ?? versions[0];
+    const type = versions.find((version) => version.hasStatus) ?? versions[0];
     if (!type) continue;
-    const why = whyNotByConventions(type) ?? whySkipped(type, namespaces);
+    const hasStatus = type.hasStatus || withStatus?.has(pluralOf(type)) === true;
+    const why = whyNotByConventions({ ...type, hasStatus }) ?? whySkipped(type, namespaces);
     if (why) unchecked.push(why);
     else candidates.push(type);
   }

@@ -249,7 +249,7 @@ describe("the log of a controller that is silent", () => {
     [
       "Go",
       'E0310 11:59:00.000000 1 controller.go:1] "Reconciler error" err="failed to list pods: label is invalid"',
-      "frozen-watch",
+      null,
     ],
     [
       "Go",
@@ -264,7 +264,7 @@ describe("the log of a controller that is silent", () => {
     [
       "Go",
       `E0310 11:59:00.000000 1 controller.go:1] "Reconciler error" err="${forbidden("get", { account: "shop:deployer" })}"`,
-      "frozen-watch",
+      null,
     ],
   ])("from %s repeats %s: %s", async (_, line, cause) => {
     const row = await inspected(SILENT, { log: logOf(["50s", line], ["10s", line]) });

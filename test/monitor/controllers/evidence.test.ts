@@ -229,7 +229,7 @@ describe("the cause of a wait", () => {
   });
 
   it.each([
-    ["30m", /--namespace may limit it to namespace ops$/],
+    ["30m", /--namespace may limit it to namespace ops, and it has answered nothing elsewhere/],
     ["100h", /has probably stopped/],
   ])("with its own namespace in --namespace, and a start %s ago", async (started, why) => {
     const limited = withContainer({ args: ["--namespace=ops"] });

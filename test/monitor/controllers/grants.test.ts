@@ -132,12 +132,14 @@ it("does not let the source of an Event choose between two accounts with a role"
 });
 
 it.each([
-  ["ops/widget-operator", "shop"],
-  ["*/widget-operator", NOTHING],
-  ["widget-operator", NOTHING],
-])("without roles, a profile with the workload %s gives: %s", async (workload, advice) => {
+  ["ops/widget-operator", "tenant", "shop"],
+  ["*/widget-operator", "tenant", NOTHING],
+  ["widget-operator", "tenant", NOTHING],
+  ["widget-operator", undefined, "shop"],
+])("without roles, a profile with the workload %s and a namesake in %s gives: %s", async (workload, other, advice) => {
   const profile = { group: "example.com", resource: "widgets", workload };
-  expect(adviceIn(await rowOf([failing(refusal()), ...BY_NAME], [profile]))).toBe(advice);
+  const namesake = other === undefined ? [] : [deployment("widget-operator", { namespace: other })];
+  expect(adviceIn(await rowOf([failing(refusal()), ...BY_NAME, ...namesake], [profile]))).toBe(advice);
 });
 
 describe("a refusal in the log", () => {

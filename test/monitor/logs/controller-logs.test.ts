@@ -95,6 +95,19 @@ describe("a sidecar with --controller-logs", () => {
     expect([...others, ...files, JSON.stringify([sidecar.lines, spans])].join()).not.toMatch(/marker|hunter2/);
   });
 
+  it("keeps the cause of a wait when the log falls silent, until a new run has not repeated it", async () => {
+    await waited();
+    log = { from: cluster.clock.now(), everyMs: 20_000, textAt: () => "idle" };
+    expect((await row())?.finding?.cause).toBe("forbidden");
+    await cluster.settle({ advance: 5 * MINUTE });
+    expect((await row())?.finding?.cause).toBe("forbidden");
+    operator.restart();
+    await cluster.settle({ advance: 2 * MINUTE });
+    expect((await row())?.finding?.cause).toBe("forbidden");
+    await cluster.settle({ advance: 3 * MINUTE });
+    expect((await row())?.why).toContain("it has restarted since then");
+  });
+
   it("raises a finding although nothing waits, and ends it after a restart of the container", async () => {
     await start();
     await cluster.settle({ advance: 8 * MINUTE });

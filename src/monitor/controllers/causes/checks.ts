@@ -2,7 +2,7 @@
 import { formatDuration, oneLine } from "../../../runtime/base/index.ts";
 import { WHY_NO_LOG } from "../../findings/index.ts";
 import { LONGEST_RETRY_MS } from "../../logs/index.ts";
-import type { Waiting } from "../problems/problem.ts";
+import type { Waiting } from "../followed/assess.ts";
 import type { QueryContext } from "../row.ts";
 import { SLACK_MS } from "./evidence.ts";
 import type { Explanation } from "./explanation.ts";

@@ -1,10 +1,10 @@
 // Reads what a row needs, and collects the evidence that holds whatever its problem is. Events are listed only for a row in trouble.
+import type { Severity } from "../../findings/index.ts";
 import type { LogWish } from "../../logs/index.ts";
 import type { Wait } from "../../profiles/index.ts";
-import type { Loop } from "../followed/write-loops.ts";
-import type { Problem } from "../problems/problem.ts";
 import type { ControllerObjects, QueryContext, Row } from "../row.ts";
 import type { Evidence } from "./evidence.ts";
+import { withFailingObjects } from "./failing-objects.ts";
 import { evidenceInLog } from "./log.ts";
 import { longHungWorker } from "./metrics.ts";
 import { evidenceInPods, podsOf, type ProgramPods } from "./pods.ts";
@@ -21,11 +21,10 @@ const RECENT_STATUS_MS = 10 * 60_000;
 const MAX_SEARCHED_NAMES = 20;
 
 /** The state of one type of a row. */
-export interface Examined {
+export interface TypeState {
   readonly objects: ControllerObjects;
   readonly waits: readonly Wait[];
-  readonly loops: readonly Loop[];
-  readonly problems: readonly Problem[];
+  readonly problems: readonly { readonly severity: Severity }[];
 }
 
 interface Gathered {
@@ -33,7 +32,7 @@ interface Gathered {
   readonly evidence: readonly Evidence[];
 }
 
-export function gather(row: Row, examined: readonly Examined[], context: QueryContext): Gathered {
+export function gather(row: Row, examined: readonly TypeState[], context: QueryContext): Gathered {
   const { process } = row;
   const { details, inspection, logs, now } = context;
   const waits = examined
@@ -55,18 +54,18 @@ export function gather(row: Row, examined: readonly Examined[], context: QueryCo
     log: wish && logs?.logOf(wish),
     metrics: metricsOf(row, context),
     waits,
-    countUnseen: () => countUnseen(row),
+    byType: row.byType,
     lastAnswerAt: Math.max(...row.byType.map((objects) => objects.waits.lastTraceAt)),
   };
   // Refusals are not why a program has stopped, unless its log says so.
-  const refusals = process.stoppedAt === undefined ? [...inObjects, ...evidenceInRoles(row, program, context)] : [];
+  const refusals = process.stoppedAt === undefined ? [...inObjects, ...evidenceInRoles(program, context)] : [];
   const evidence = [
     ...evidenceInPods(pods, now),
     ...evidenceInLog(program, context),
     ...refusals,
     ...longHungWorker(program, now),
   ];
-  return { program, evidence };
+  return { program, evidence: withFailingObjects(evidence, program) };
 }
 
 function metricsOf({ process: { workload } }: Row, { inspection }: QueryContext): Program["metrics"] {
@@ -74,13 +73,8 @@ function metricsOf({ process: { workload } }: Row, { inspection }: QueryContext)
   return workload && typeof all === "object" ? metricsOfWorkload(all, workload) : undefined;
 }
 
-function countUnseen({ byType }: Row): number {
-  const objects = byType.flatMap(({ waits }) => [...waits.objects()]);
-  return objects.filter(({ state, isReconciled }) => state === "paused" && !isReconciled).length;
-}
-
-function isTroubled({ process, lostType }: Row, examined: readonly Examined[]): boolean {
-  const hasTrouble = ({ objects, problems }: Examined): boolean =>
+function isTroubled({ process, lostType }: Row, examined: readonly TypeState[]): boolean {
+  const hasTrouble = ({ objects, problems }: TypeState): boolean =>
     objects.waits.refused.size > 0 || problems.some(({ severity }) => severity !== "info");
   return process.stoppedAt !== undefined || lostType !== undefined || examined.some(hasTrouble);
 }

@@ -20,6 +20,10 @@ const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, Advice>> 
     why: ", because the API server answers with 429",
     step: "Check the load of the API server, and the FlowSchema and priority level of its ServiceAccount.",
   },
+  invalid: {
+    why: ", because the API server rejects it as invalid",
+    step: "Read which field is rejected. If the program has filled it in, its CRD may be outdated: apply that of its release. Otherwise correct the object.",
+  },
   undecodable: {
     why: ", because it cannot decode one of them",
     step: "Find the object with the value that the error names, and correct it. Until then, a restart does not help.",
@@ -63,6 +67,11 @@ export function describeError(error: ClientError, workload: Workload, pods: Prog
     const text = "it has seen the change, but its log says that the reconcile fails";
     return { cause: "reconcile-errors", text, next: [read("Read the error of that reconcile.")] };
   }
+  if (activity === "other") return { text: "its log keeps repeating an error", next: [read("Read that error.")] };
+  if (activity === "request" && obstacle === "invalid") {
+    const text = "its log says that the API server rejects a write as invalid";
+    return { cause: "write-rejected", text, next: [read(OBSTACLES.invalid.step)] };
+  }
   if (obstacle === "unauthorized" && isClaim) {
     const text = "its log says Unauthorized, which may come from the API server or from another service";
     return {
@@ -78,6 +87,8 @@ export function describeError(error: ClientError, workload: Workload, pods: Prog
   const next = [read(`Read why its requests fail. ${step}`), ...restart];
   if (activity === "request" && obstacle === "overloaded")
     return { cause: "throttled", text: "the API server answers its requests with 429", next: next.slice(0, 1) };
+  if (activity === "request" && obstacle !== "unauthorized")
+    return { cause: "api-errors", text: `its requests fail${why}`, next: next.slice(0, 1) };
   if (activity === "request") return { cause: "unauthorized", text: "the API server does not accept its token", next };
   if (activity === "lease") return { cause: "lease-failed", text: `it cannot get or renew its Lease${why}`, next };
   const text = isLasting ? "it has stopped watching its objects" : "it cannot list or watch its objects";

@@ -1,6 +1,7 @@
 // Turns the errors in the log of a program into evidence.
 import { keyOf } from "../../../runtime/kube/index.ts";
-import { type ClientError, longestRetryOf, patienceWith, type ProgramLog } from "../../logs/index.ts";
+import { type ClientError, isOfOneObject, longestRetryOf, patienceWith, type ProgramLog } from "../../logs/index.ts";
+import { countedFrom } from "../../profiles/index.ts";
 import type { Workload } from "../process/workloads.ts";
 import type { QueryContext } from "../row.ts";
 import { type Alone, type Evidence, type EvidenceKind, SLACK_MS } from "./evidence.ts";
@@ -51,22 +52,25 @@ function isAboutProgram({ refusal, isRecovery }: ClientError, { process }: Progr
 }
 
 /** A program survives a refused request, unless that is the last thing that it says. */
-function isFatal({ activity, obstacle, at, isLasting, text }: ClientError, { endsAt, log }: ProgramLog): boolean {
-  if (activity === "throttled" || activity === "reconcile") return false;
+function isFatal(error: ClientError, { endsAt, log }: ProgramLog): boolean {
+  const { activity, obstacle, at, isLasting, isUnrelated, text } = error;
+  if (activity === "throttled" || isUnrelated || isOfOneObject(error)) return false;
   if (isLasting || text === log.line?.text) return true;
   if (activity === "watch" || activity === "lease" || obstacle === "unauthorized") return at >= endsAt - FATAL_MS;
   return !log.isUnfinished && endsAt > 0 && at >= endsAt - SLACK_MS;
 }
 
 function ofFailedRun(error: ClientError, failure: Explanation, logged: Logged, { now }: QueryContext): Evidence {
-  const common = { subjects: [], firstAt: undefined, lastAt: now, line: { text: error.text, isCause: true } };
+  const line = { text: error.text, isCause: true };
+  const common = { about: "program", firstAt: undefined, lastAt: now, line } as const;
   // A program that ends at a refusal has usually not begun to reconcile.
   const report = reportOf(error, logged.workload.object.metadata.namespace);
-  if (report) return { ...common, kind: "fatal-refusal", says: { ...report, after: failure.text } };
+  if (report) return { ...common, kind: "fatal-refusal", report: { ...report, after: failure.text } };
   if (error.activity === "panic")
-    return { ...common, kind: "fatal-panic", says: { ...failure, text: `${failure.text}, after a panic` } };
-  const explanation = describeError(error, logged.workload, logged.pods);
-  return { ...common, kind: "fatal-error", says: { ...explanation, text: `${failure.text}, and ${explanation.text}` } };
+    return { ...common, kind: "fatal-panic", explanation: { ...failure, text: `${failure.text}, after a panic` } };
+  const described = describeError(error, logged.workload, logged.pods);
+  const explanation = { ...described, text: `${failure.text}, and ${described.text}` };
+  return { ...common, kind: "fatal-error", explanation };
 }
 
 function mayExplain(error: ClientError, logged: Logged, { now, lastOutageAt }: QueryContext): boolean {
@@ -74,10 +78,12 @@ function mayExplain(error: ClientError, logged: Logged, { now, lastOutageAt }: Q
   const { log, waits, process } = logged;
   if (isLasting) return true;
   if (at < now - longestRetryOf(error)) return false;
+  if (activity === "other" && !isStartKnown(error, log, now)) return false;
+  if (aboutOf(error) === "unknown" && error.attempts < 2) return false;
   // An object may name a type that does not exist.
   if (refusal) return activity !== "request" || refusal.cause !== "type-not-served";
   if (activity === "throttled") return (hasBacklog(logged) && isCurrent(error, log)) || repeats(error, log);
-  if (activity === "reconcile") return hasBegunWithWait(error, waits);
+  if (isOfOneObject(error)) return error.subjects.length === 0 || hasBegunWithWait(error, waits);
   if (activity === "panic" || obstacle === "unauthorized") return true;
   // One failure is normal when an API server restarts.
   const isEnough = error.attempts > 1 || process.stoppedAt !== undefined;
@@ -87,30 +93,41 @@ function mayExplain(error: ClientError, logged: Logged, { now, lastOutageAt }: Q
 /** An object that failed before its change also fails in a cache that lacks that change. */
 function hasBegunWithWait({ subjects, firstAt }: ClientError, waits: Program["waits"]): boolean {
   return waits.some(
-    ({ object, sinceMs }) => subjects.includes(keyOf(object.metadata)) && firstAt >= sinceMs - SLACK_MS,
+    (wait) => subjects.includes(keyOf(wait.object.metadata)) && firstAt >= countedFrom(wait) - SLACK_MS,
   );
+}
+
+function aboutOf(error: ClientError): Evidence["about"] {
+  if (error.subjects.length > 0) return error.subjects;
+  return error.isUnrelated || isOfOneObject(error) ? "unknown" : "program";
 }
 
 function ofRun(error: ClientError, logged: Logged, { now }: QueryContext): Evidence {
   const { log, workload, pods, waits } = logged;
   const report = reportOf(error, waits[0]?.object.metadata.namespace);
-  // An error in the first lines that were read may be much older.
-  const isStartKnown = (log.coveredFrom ?? now) < error.firstAt - patienceWith(error);
   return {
     kind: kindOf(error),
-    subjects: error.subjects,
-    firstAt: isStartKnown ? error.firstAt : undefined,
+    // No request gets through, whichever object it was for.
+    about: error.obstacle === "unreachable" ? "program" : aboutOf(error),
+    firstAt: error.firstAt,
+    mayBeOlder: !isStartKnown(error, log, now),
     lastAt: error.isLasting ? now : error.at,
     alone: isStrong(error, logged) ? aloneOf(error, logged) : undefined,
-    says: report ?? describeError(error, workload, pods),
+    ...(report ? { report } : { explanation: describeError(error, workload, pods) }),
     line: { text: error.text, isCause: true },
   };
+}
+
+/** An error in the first lines that were read may be much older. */
+function isStartKnown(error: ClientError, { coveredFrom }: ProgramLog, now: number): boolean {
+  return (coveredFrom ?? now) < error.firstAt - patienceWith(error);
 }
 
 function kindOf({ activity, refusal, obstacle, isClaim }: ClientError): EvidenceKind {
   if (obstacle === "unauthorized" && isClaim && activity !== "panic") return "unclear-401";
   if (activity === "watch" || activity === "lease") return refusal ? "refused-client" : "failing-client";
   if (activity === "request") return "refused-request";
+  if (activity === "other") return "repeated-error";
   return activity === "reconcile" ? "failed-reconcile" : activity;
 }
 
@@ -118,7 +135,9 @@ function isStrong(error: ClientError, logged: Logged): boolean {
   const { log, lastAnswerAt, process } = logged;
   const { activity, obstacle, isClaim, isLasting, at } = error;
   // A watch of a type that is gone misses nothing. Many programs watch the types that objects name.
-  if (isClaim || activity === "reconcile" || obstacle === "not-found") return false;
+  if (isClaim || isOfOneObject(error) || activity === "other" || obstacle === "not-found") return false;
+  // A program may also talk to other clusters.
+  if (activity === "request" && (obstacle === "unreachable" || obstacle === "untrusted")) return false;
   // A program that answers may have replaced the watch.
   if (isLasting) return at > lastAnswerAt;
   if (activity === "throttled" && !hasBacklog(logged)) return false;
@@ -127,8 +146,11 @@ function isStrong(error: ClientError, logged: Logged): boolean {
   return repeats(error, log) || (failsAgain(error, logged) && isCurrent(error, log));
 }
 
-function hasBacklog({ waits, countUnseen }: Program): boolean {
-  return waits.length >= BACKLOG || waits.length + countUnseen() >= BACKLOG;
+/** A paused object that it has never touched does not wait, but a worker still has to look at it. */
+function hasBacklog({ waits, byType }: Program): boolean {
+  const objects = byType.flatMap((one) => [...one.waits.objects()]);
+  const unseen = objects.filter(({ state, isReconciled }) => state === "paused" && !isReconciled);
+  return waits.length + unseen.length >= BACKLOG;
 }
 
 /** A program whose cache does not fill ends after two minutes, so no single run repeats its error for longer. */

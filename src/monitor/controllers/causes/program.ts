@@ -2,12 +2,14 @@ import type { NoLog } from "../../findings/index.ts";
 import type { ProgramLog } from "../../logs/index.ts";
 import type { Wait } from "../../profiles/index.ts";
 import type { Process } from "../process/processes.ts";
+import type { ControllerObjects } from "../row.ts";
 import type { ProgramPods } from "./pods.ts";
 import type { ProgramMetrics } from "./program-metrics.ts";
 
 /** All that was read about the program of one row. */
 export interface Program {
   readonly process: Process;
+  readonly byType: readonly ControllerObjects[];
   readonly pods: ProgramPods;
   /** Undefined if logs are off, or if it was not read yet. */
   readonly log: ProgramLog | NoLog | undefined;
@@ -15,8 +17,6 @@ export interface Program {
   readonly metrics: ProgramMetrics | undefined;
   /** Those of all its types that are later than a normal answer, oldest first. */
   readonly waits: readonly Wait[];
-  /** Counts the paused objects that it has never touched. They do not wait, but a worker still has to look at each. */
-  readonly countUnseen: () => number;
   /** When it last answered a change. */
   readonly lastAnswerAt: number;
 }

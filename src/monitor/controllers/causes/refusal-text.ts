@@ -78,7 +78,7 @@ function describePermission(
   const scope = namespace === undefined ? "--all-namespaces" : shell`-n ${namespace}`;
   const part = subresource === undefined ? "" : shell` --subresource=${subresource}`;
   const check = {
-    text: "Check that the permission is still missing: this then prints no. That does not show that the program needs it.",
+    text: "Check that the permission is still missing: the answer should be no.",
     command: `${shell`kubectl auth can-i ${verb} ${type} --as=system:serviceaccount:${home}:${name}`}${part} ${scope}`,
   };
   const others = reports.some(({ refusal }) => refusal.namespace !== namespace) ? " and elsewhere" : "";

@@ -3,7 +3,7 @@ import { type DeepReadonly, type Event, keyOf } from "../../../runtime/kube/inde
 import { LONGEST_RETRY_MS } from "../../logs/index.ts";
 import { firstMs, lastMs } from "../../objects/index.ts";
 import { type Digest, isOfKubernetes, type Refusal, refusalIn, type Wait } from "../../profiles/index.ts";
-import { nameOf, stepFor } from "../problems/problem.ts";
+import { nameOf, stepFor } from "../followed/object-text.ts";
 import type { Process } from "../process/processes.ts";
 import { accountOf } from "../process/proof.ts";
 import type { ControllerObjects, QueryContext } from "../row.ts";
@@ -66,11 +66,11 @@ export function evidenceInObjects(
     const next = [stepFor(type, object, "Read the whole error.", "describe")];
     return {
       kind: "quoted-refusal",
-      subjects: [keyOf(object.metadata)],
+      about: [keyOf(object.metadata)],
       firstAt: since,
       lastAt: context.now,
       alone: { reason: "RequestRefused", message, since, object, next },
-      says: report,
+      report,
     };
   });
 }

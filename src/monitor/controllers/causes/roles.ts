@@ -1,21 +1,38 @@
-// Turns a role that no longer lets a program write a status into evidence.
+// Finds what keeps a program from writing a status that it has written: its role, or the definition of the type.
+import { shell } from "../../findings/index.ts";
+import { linkKey, pluralOf } from "../../sources/index.ts";
 import { lostStatusRight } from "../process/lost-right.ts";
-import type { QueryContext, Row } from "../row.ts";
+import type { ControllerObjects, QueryContext } from "../row.ts";
 import { type Evidence, holdsNow } from "./evidence.ts";
 import type { Program } from "./program.ts";
 
-export function evidenceInRoles(
-  { byType, process }: Row,
-  { waits }: Program,
-  context: QueryContext,
-): readonly Evidence[] {
-  return byType.flatMap((objects): Evidence | [] => {
+export function evidenceInRoles({ byType, process, waits }: Program, context: QueryContext): readonly Evidence[] {
+  return byType.flatMap((objects) => {
     const refusal = lostStatusRight(process, objects, context.links);
-    if (!refusal) return [];
+    if (!refusal) return lostSubresource(objects, context);
     // A role does not show when it lost a rule, but the last write that it allowed was before that.
     const since = Math.max(objects.waits.lastStatusAt, waits[0]?.sinceMs ?? 0);
     const message = `It cannot write the status of its ${objects.waits.type.kind} objects`;
-    const evidence = holdsNow("lost-right", { refusal, source: "roles", namespace: refusal.namespace }, context.now);
-    return { ...evidence, alone: { reason: "RequestRefused", message, since } };
+    return {
+      kind: "lost-right",
+      about: "program",
+      firstAt: undefined,
+      lastAt: context.now,
+      report: { refusal, source: "roles", namespace: refusal.namespace },
+      alone: { reason: "RequestRefused", message, since },
+    };
   });
+}
+
+function lostSubresource({ waits }: ControllerObjects, { links, now }: QueryContext): readonly Evidence[] {
+  if (!links.types[linkKey(waits.type)]?.lacksSubresource) return [];
+  const latest = [...waits.objects()].find(({ statusWrite }) => statusWrite?.at === waits.lastStatusAt);
+  if (!latest?.statusWrite?.isToStatus) return [];
+  const name = pluralOf(waits.type);
+  const text = `the CRD of ${name} no longer has the status subresource, to which it writes`;
+  const next = [
+    { text: "Check that the subresources are missing.", command: shell`kubectl get crd ${name} -o yaml` },
+    { text: "Apply the CRD from the release that the program comes from." },
+  ];
+  return [holdsNow("lost-subresource", { cause: "type-not-served", text, next }, now)];
 }

@@ -1,19 +1,19 @@
 // The evidence about a program that runs and does not answer. A watch that has stopped leaves nothing in a log or in the usual metrics, so
 // it is the suspect that remains.
 import { type DeepReadonly, type Event, keyOf } from "../../../runtime/kube/index.ts";
-import { changes, kubectl } from "../../findings/index.ts";
+import { changes } from "../../findings/index.ts";
 import { firstMs, lastMs } from "../../objects/index.ts";
 import type { Wait } from "../../profiles/index.ts";
 import { pluralOf } from "../../sources/index.ts";
-import type { Waiting } from "../problems/problem.ts";
+import type { Waiting } from "../followed/assess.ts";
 import { tellingWords } from "../process/names.ts";
-import { settingThatExcludes } from "../process/scope.ts";
 import { typeOf, type Workload } from "../process/workloads.ts";
 import type { QueryContext } from "../row.ts";
 import { checksBehind, coversRetries } from "./checks.ts";
 import { type Evidence, holdsNow, SLACK_MS } from "./evidence.ts";
 import type { Explanation } from "./explanation.ts";
 import { evidenceInMetrics, failingReconciles } from "./metrics.ts";
+import { otherNamespace } from "./other-namespace.ts";
 import { logStep, saveLogStep } from "./pods.ts";
 import type { Program } from "./program.ts";
 import { keyOfSubject } from "./refusals.ts";
@@ -44,7 +44,7 @@ export function evidenceOfSilence(waiting: Waiting, program: Program, context: Q
   const measured = program.metrics && { metrics: program.metrics, workload, pods: program.pods };
   const failing = measured && failingReconciles(measured, queue);
   const known = [
-    ...otherNamespace(silent, now),
+    ...otherNamespace(waiting.assessment.due, program, now),
     ...reportedErrors(silent, context),
     ...(measured ? evidenceInMetrics(measured, queue, now) : []),
   ];
@@ -62,30 +62,6 @@ function looksUnseen({ assessment: { pattern, due } }: Waiting): boolean {
   // One new object may be meant for another controller, and one deletion may wait for something else.
   const isEnough = unseen.length > 1 || unseen[0]?.reason === "ChangeNotAcknowledged";
   return pattern === "silent" && isEnough && !due.some(({ reason }) => reason === "WorkOverdue");
-}
-
-function otherNamespace({ process, workload, waiting, pods, lastAnswerAt }: Silent, now: number): readonly Evidence[] {
-  const [scope, ...others] = waiting.assessment.due.map(({ object: { metadata } }) =>
-    metadata.namespace === undefined ? undefined : settingThatExcludes(process, metadata.namespace),
-  );
-  if (!scope || others.includes(undefined)) return [];
-  const { setting, namespaces } = scope;
-  const where = `namespace${namespaces.length > 1 ? "s" : ""} ${namespaces.join(", ")}`;
-  const read = readWorkload(workload, `Read ${setting} in its pod template.`);
-  const cure = {
-    text: `Move the objects, or change ${setting} where the workload comes from. A restart does not help.`,
-  };
-  if (scope.isAmbiguous) {
-    const doubt = `it has answered nothing since its start, and ${setting} may limit it to ${where}`;
-    const hasAnswered = pods.startedAt === undefined || lastAnswerAt > pods.startedAt;
-    return hasAnswered ? [] : [holdsNow("own-namespace", { text: doubt, next: [read] }, now)];
-  }
-  const text = `it watches only ${where}, because of ${setting}`;
-  return [holdsNow("other-namespace", { cause: "other-namespace", text, next: [read, cure] }, now)];
-}
-
-function readWorkload(workload: Workload, text: string): Explanation["next"][number] {
-  return { text, command: kubectl(workload.object)`describe ${typeOf(workload)}/${workload.object.metadata.name}` };
 }
 
 /** Some controllers answer an invalid object only with an Event. Many such objects are unlikely to be their users' mistakes. */
@@ -114,7 +90,10 @@ function reactionTo(silent: Silent, context: QueryContext): readonly Evidence[] 
   const { details, now } = context;
   // A user's mistake that it has reported says nothing about the later changes.
   const open = unreported(silent, context);
-  const due = (open.length > 0 ? open : waiting.assessment.due).filter(({ reason }) => FROM_WATCH.has(reason));
+  // The object at which it hangs shows a sign of life, so it may not be among those behind the finding.
+  const sinceAnswer = silent.waits.filter(({ isHeld, sinceMs }) => isHeld && sinceMs > silent.lastAnswerAt);
+  const all = [...(open.length > 0 ? open : waiting.assessment.due), ...sinceAnswer];
+  const due = all.filter(({ reason }) => FROM_WATCH.has(reason));
   const changedAt = new Map(due.map(({ object, sinceMs }) => [keyOf(object.metadata), sinceMs]));
   const follows = (event: DeepReadonly<Event>): boolean => {
     const at = changedAt.get(keyOfSubject(event)) ?? Number.NaN;
@@ -142,7 +121,7 @@ function isOfProgram(event: DeepReadonly<Event>, { workload, waiting: { type, as
 
 /** Without the log, a watch that fails looks the same, so the cause is not known. Without the metrics, so do workers that hang. */
 function suspicion(silent: Silent, context: QueryContext): readonly Evidence[] {
-  const { workload, pods, metrics, waiting } = silent;
+  const { workload, pods, metrics, waiting, log } = silent;
   const { now } = context;
   if (workload.object.downSince !== undefined) return [];
   // A new process lists all objects.
@@ -157,5 +136,9 @@ function suspicion(silent: Silent, context: QueryContext): readonly Evidence[] {
   const advice: Omit<Explanation, "text"> = coversRetries(waiting, silent, now)
     ? { cause: "frozen-watch", next: [saveLogStep(workload, pods), restart] }
     : { next: [logStep(workload, pods, "Read its log before you restart it: an error there would be the cause.")] };
-  return [holdsNow("frozen-watch", { text, ...advice, ...checks }, now)];
+  const evidence = holdsNow("frozen-watch", { text, ...advice, ...checks }, now);
+  const errors = typeof log === "object" ? log.errors : [];
+  const since = waiting.assessment.due[0]?.sinceMs ?? now;
+  const newest = errors.findLast(({ activity, attempts, at }) => activity === "other" && attempts > 1 && at >= since);
+  return [newest ? { ...evidence, line: { text: newest.text, isCause: true } } : evidence];
 }

@@ -9,7 +9,7 @@ import {
   type ThresholdRules,
   thresholdsFor,
 } from "../../findings/index.ts";
-import type { Wait } from "../../profiles/index.ts";
+import type { ProfiledType, Wait } from "../../profiles/index.ts";
 import type { Loop } from "./write-loops.ts";
 
 /** What the waits of one resource type say about its controller, before anything else is known about it. */
@@ -22,6 +22,14 @@ export interface Assessment {
   readonly due: readonly Wait[];
   /** Set if annotations silence all of them. Wall time in milliseconds. */
   readonly silencedUntilMs?: number;
+}
+
+/** The objects of one type that have waited for too long. */
+export interface Waiting {
+  readonly type: ProfiledType;
+  readonly assessment: Assessment;
+  /** The fault may be that of these objects. */
+  readonly isAboutObjects: boolean;
 }
 
 /** A second object counts towards a critical finding after this share of the threshold. */

@@ -7,10 +7,10 @@ import {
   type Observation,
   type ProfiledType,
 } from "../../profiles/index.ts";
-import { type DigestObserver, linkKey, type Suspect } from "../../sources/index.ts";
+import { type DigestObserver, linkKey, pluralOf, type Suspect } from "../../sources/index.ts";
 import { assess, severityOfLoop } from "./assess.ts";
 import { ResponseTimes, type ResponseTimesOptions } from "../delays/response-times.ts";
-import { nameOf } from "../problems/problem.ts";
+import { nameOf } from "./object-text.ts";
 import { Workloads } from "../process/workloads.ts";
 import type { ControllerObjects, FormerRow } from "../row.ts";
 import { Waits } from "./waits.ts";
@@ -18,6 +18,8 @@ import { WriteLoops } from "./write-loops.ts";
 
 interface FollowedOptions extends ResponseTimesOptions {
   readonly thresholds?: ThresholdRules | undefined;
+  /** The source reads the objects only once. */
+  readonly isOnce?: boolean;
 }
 
 /** Objects choose the name of their controller, and names become labels of metrics. */
@@ -55,7 +57,7 @@ export class FollowedObjects implements DigestObserver {
     for (const { waits } of all) for (const object of waits.objects()) this.workloads.forget(object);
     const own = this.#byType.get(type)?.get(type.controller);
     if (own && own.waits.size > 0)
-      this.formerRows.set(linkKey(type), { name: own.row, manager: own.waits.stats.manager });
+      this.formerRows.set(linkKey(type), { name: own.row, type: pluralOf(type), manager: own.waits.stats.manager });
     this.#byType.delete(type);
     const reports = this.#reports.get(type.group);
     for (const [uid, report] of reports ?? []) if (report.type === type) reports?.delete(uid);
@@ -157,6 +159,7 @@ export class FollowedObjects implements DigestObserver {
         type,
         this.times.listenerFor(type, () => objects.row, counts),
         {
+          isOnce: this.#options.isOnce ?? false,
           workloadsOf: ({ metadata }) => this.workloads.ownedBy(metadata.uid).map(({ object }) => object),
           latestReport: () => this.#latestReport(type.group),
         },

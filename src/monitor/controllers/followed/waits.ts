@@ -36,6 +36,7 @@ export interface WaitsListener {
 
 /** What the objects of other types show. */
 export interface Surroundings {
+  readonly isOnce: boolean;
   workloadsOf(this: void, object: Digest): readonly Digest[];
   latestReport(): ErrorReport | undefined;
 }
@@ -164,7 +165,8 @@ export class Waits {
       isUninstalled,
       ...progress,
     };
-    const others = { workloadsOf: this.#surroundings.workloadsOf, report: this.#surroundings.latestReport() };
+    const { isOnce, workloadsOf } = this.#surroundings;
+    const others = { isOnce, workloadsOf, report: this.#surroundings.latestReport() };
     const entries = this.#entries.values().filter((entry) => mayWait(entry) && !this.isPaused(entry.object));
     return waitsAmong([...entries], this.size, { ...controller, ...others }, now);
   }

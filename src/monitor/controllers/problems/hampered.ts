@@ -3,7 +3,7 @@ import { omitUndefined } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import { atMost, rfc3339, type Severity, severityAt } from "../../findings/index.ts";
-import { type Explained, explanationOf, messagesOf } from "../causes/cause.ts";
+import { explanationOf } from "../causes/cause.ts";
 import { type Evidence, ranked } from "../causes/evidence.ts";
 import type { Explanation } from "../causes/explanation.ts";
 import { explainMissingType } from "../causes/refusal-text.ts";
@@ -12,6 +12,7 @@ import type { Process } from "../process/processes.ts";
 import type { QueryContext, Row } from "../row.ts";
 import { thresholdsOf } from "../followed/assess.ts";
 import { type Problem, silencedUntil } from "./problem.ts";
+import { type Explained, messagesOf } from "./with-cause.ts";
 
 const RUNS: ReadonlySet<Process["state"]> = new Set(["leading", "running", "unknown"]);
 
@@ -47,8 +48,8 @@ function mostExact(strong: Evidence, evidence: readonly Evidence[]): Evidence {
   return evidence.find((other) => resourceOf(other) === resourceOf(strong)) ?? strong;
 }
 
-function resourceOf({ says }: Evidence): string | undefined {
-  return "refusal" in says && says.refusal.cause === "forbidden" ? says.refusal.resource : undefined;
+function resourceOf({ report }: Evidence): string | undefined {
+  return report?.refusal.cause === "forbidden" ? report.refusal.resource : undefined;
 }
 
 function factsOf({ alone }: Evidence, process: Process, { now, thresholds }: QueryContext): Facts | undefined {
@@ -67,8 +68,8 @@ export function lostTypeProblem(
   if (lostType === undefined) return undefined;
   const [name = "", ...group] = lostType.split(".");
   const explanation = explainMissingType({ cause: "type-not-served", name, group: group.join(".") }, process);
-  const confirming = evidence.find(({ says }) =>
-    "refusal" in says ? says.refusal.cause === "type-not-served" : says.cause === "watch-failed",
+  const confirming = evidence.find(
+    (one) => one.report?.refusal.cause === "type-not-served" || one.explanation?.cause === "watch-failed",
   );
   const problem = problemOf(
     { ...explanation, text: `the API server does not serve ${lostType}, whose status it may write` },

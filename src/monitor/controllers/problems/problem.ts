@@ -1,19 +1,11 @@
 import { oneLine } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 import { silenceOf } from "../../checks/index.ts";
-import { bySeverity, type NextStep, rfc3339, shell } from "../../findings/index.ts";
-import type { Digest, ErrorReport, ProfiledType } from "../../profiles/index.ts";
-import { pluralOf } from "../../sources/index.ts";
+import { bySeverity, type NextStep, rfc3339 } from "../../findings/index.ts";
+import type { ErrorReport } from "../../profiles/index.ts";
 import type { ControllerFinding } from "../answer.ts";
-import type { Assessment } from "../followed/assess.ts";
-
-/** The objects of one type that have waited for too long. */
-export interface Waiting {
-  readonly type: ProfiledType;
-  readonly assessment: Assessment;
-  /** The fault may be that of these objects. */
-  readonly isAboutObjects: boolean;
-}
+import type { Waiting } from "../followed/assess.ts";
+import { nameOf, stepFor } from "../followed/object-text.ts";
 
 /** A finding, before it is known whose it is. */
 export interface Problem extends Omit<ControllerFinding, "object" | "owner"> {
@@ -59,21 +51,6 @@ export function silencedUntil(
   now: number,
 ): number | undefined {
   return objects.map((object) => silenceOf(object, check, now).untilMs).find((ms) => ms !== undefined);
-}
-
-export function stepFor(
-  type: ProfiledType,
-  { metadata: { namespace, name } }: Digest,
-  text: string,
-  verb: "describe" | "get",
-): NextStep {
-  const where = namespace === undefined ? "" : shell` -n ${namespace}`;
-  const watch = verb === "get" ? " --watch -o yaml --show-managed-fields" : "";
-  return { text, command: `kubectl${where} ${shell`${verb} ${pluralOf(type)} ${name}`}${watch}` };
-}
-
-export function nameOf(kind: string, { metadata: { namespace, name } }: Digest): string {
-  return oneLine(`${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`);
 }
 
 /** With the date only if it is another day. */

@@ -1,10 +1,11 @@
 import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import { causeOfController, rfc3339 } from "../../findings/index.ts";
-import type { ProfiledType, Wait } from "../../profiles/index.ts";
+import { countedFrom, type ProfiledType, type Wait } from "../../profiles/index.ts";
 import type { Assessment } from "../followed/assess.ts";
 import { objectsOf } from "../process/diagnosis.ts";
-import { nameOf, type Problem, silencedUntil, timeText } from "./problem.ts";
+import { nameOf } from "../followed/object-text.ts";
+import { type Problem, silencedUntil, timeText } from "./problem.ts";
 import { type Case, judge } from "./severity.ts";
 import type { QueryContext } from "../row.ts";
 
@@ -46,11 +47,11 @@ function describeWaits(
   now: number,
 ): string {
   const { rule, reason, detail, object } = oldest;
-  const since = timeText(oldest.sinceMs, now);
+  const since = timeText(countedFrom(oldest), now);
   const which = `${nameOf(kind, object)}${due.length > 1 ? " and others" : ""}`;
   const sentence = rule.describe(oldest, which, since);
   const others = pattern === "forgotten" ? ", although it has answered others" : "";
-  if (reason === "WorkOverdue") return `${sentence}${others}`;
+  if (reason === "WorkOverdue" || oldest.unansweredChanges !== undefined) return `${sentence}${others}`;
   if (reason === "DeletionWaiting" && detail) return sentence;
   if (pattern === "ignored") return `It has never touched ${which}, but has answered newer objects`;
   if (pattern === "slow") return `It answers, but ${which} still wait${due.length > 1 ? "" : "s"} since ${since}`;

@@ -3,7 +3,8 @@ import { writeLoop } from "../../checks/index.ts";
 import { rfc3339, type Severity } from "../../findings/index.ts";
 import type { ProfiledType } from "../../profiles/index.ts";
 import type { Loop } from "../followed/write-loops.ts";
-import { nameOf, type Problem, stepFor } from "./problem.ts";
+import { nameOf, stepFor } from "../followed/object-text.ts";
+import type { Problem } from "./problem.ts";
 
 export function loopProblem(
   type: ProfiledType,

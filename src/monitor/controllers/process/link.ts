@@ -115,7 +115,7 @@ export function mayAnswer({ object }: Workload, type: ServedType): boolean {
 function evidenceFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
   const { type, controller = "", manager = "", reporters } = clues;
   const { workloads, elections, links } = sources;
-  const { byName = [], byGroup = [], releases = [] } = links.types[linkKey(type)] ?? {};
+  const { byName = [], byGroup = [], releases = [], lacksSubresource } = links.types[linkKey(type)] ?? {};
   const withAccounts = (accounts: readonly string[]): readonly Workload[] =>
     accounts.flatMap((account) => workloads.withAccount(account));
   const ofManager = `is named after their field manager ${manager}`;
@@ -146,7 +146,11 @@ function evidenceFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
       workloads: (left) =>
         left.length > 0 ? [] : deprivedAmong(withAccounts([...byName, ...byGroup]), clues, sources),
     },
-    { ...mayWrite(`the status of ${pluralOf(type)}`), isRole: true, workloads: () => withAccounts(byName) },
+    {
+      ...mayWrite(`${lacksSubresource ? "" : "the status of "}${pluralOf(type)}`),
+      isRole: true,
+      workloads: () => withAccounts(byName),
+    },
     {
       ...mayWrite(`each status in ${type.group}`),
       isRole: true,

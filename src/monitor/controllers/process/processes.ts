@@ -2,7 +2,7 @@ import type { DeepReadonly, Lease } from "../../../runtime/kube/index.ts";
 import type { Finding, RootCauses } from "../../findings/index.ts";
 import { holderPodNames, leaseClassOf } from "../../objects/index.ts";
 import type { Profile, ServedType } from "../../profiles/index.ts";
-import type { Links } from "../../sources/index.ts";
+import type { Links, TypeLinks } from "../../sources/index.ts";
 import { type Election, electionsAmong } from "./elections.ts";
 import { type Clues, leasesOf, type Link, linkOf, type LinkSources, sharedDomainsOf } from "./link.ts";
 import { isNamed } from "./names.ts";
@@ -25,10 +25,18 @@ interface Origin {
 
 /** Where to look for a process. */
 export interface Wanted extends Pick<Profile, "lease" | "workload"> {
+  /** The names come from a profile of the user. */
+  readonly isNamedByUser?: boolean;
   /** Used if the names match no workload. */
   readonly clues?: Clues;
   /** When its objects last showed that it works. */
   readonly lastSeenAt: number;
+}
+
+interface ProcessWithRole {
+  readonly process: Process & { readonly workload: Workload };
+  /** Such as `widgets.example.com`. */
+  readonly types: readonly string[];
 }
 
 interface Evidence {
@@ -83,7 +91,8 @@ export class Processes {
     // A shard with a workload of its own can stop alone.
     const shards = own.filter(({ workload }) => workload && state.workload && workload !== state.workload);
     for (const lease of allLeases) if (!shards.some((shard) => shard.lease === lease)) this.#claimed.add(lease);
-    const pinned = hasNamespace(wanted.workload) ? workloads : [];
+    const isOnly = wanted.isNamedByUser === true && workloads.length === 1;
+    const pinned = isOnly || hasNamespace(wanted.workload) ? workloads : [];
     const proof = proofOf(state.workload, { clues, link, pinned }, this.#evidence.links);
     return { ...state, isNamed: named.length + workloads.length > 0, link, proof };
   }
@@ -121,36 +130,47 @@ export class Processes {
     });
   }
 
-  /** The workloads that want pods, and whose role names the status of a served type. `except` has keys of types. */
-  withRoles(except: ReadonlySet<string>): readonly (Process & { readonly workload: Workload })[] {
+  /** The workloads that want pods, with the served types whose status their role lets them write. `except` has keys of types. */
+  withRoles(except: ReadonlySet<string>): readonly ProcessWithRole[] {
     const { links, workloads, now } = this.#evidence;
-    const keys = new Map<Workload, string>();
-    for (const [key, { byName }] of Object.entries(links.types)) {
-      const own = except.has(key) ? [] : byName.flatMap((account) => this.#programsOf(account));
-      for (const workload of own) if (workload.object.workload?.owner?.type !== key) keys.set(workload, key);
-    }
-    return Array.from(keys, ([workload, key]) => {
-      workloads.follow(workload);
-      // `others` returns the processes whose Lease has expired.
-      const lease = this.#elections.find((one) => one.workload === workload && isHeld(one.lease, now))?.lease;
-      const state: Leading | Running | NotRunning = lease
-        ? { state: "leading", lease, workload }
-        : stateOfWorkload(workload, { lastSeenAt: Number.NEGATIVE_INFINITY });
-      const isClusterWide = links.types[key]?.clusterWide.includes(accountOf(workload) ?? "");
-      const reasons = [`may write the status of each ${key.slice(key.indexOf("/") + 1)}`];
-      const link = { workloads: [workload], reasons, isGuess: false, isByRole: true, candidates: [] };
-      return { ...state, workload, link, isNamed: false, proof: isClusterWide ? "cluster" : "name" };
-    });
+    const found = Object.entries(links.types)
+      .filter(([key]) => !except.has(key))
+      .flatMap(([key, type]) => this.#programsOf(key, type).map((workload) => ({ workload, key, type })));
+    return Array.from(
+      Map.groupBy(found, ({ workload }) => workload),
+      ([workload, own]): ProcessWithRole => {
+        const { key, type } = own.at(-1) as (typeof found)[number];
+        workloads.follow(workload);
+        // `others` returns the processes whose Lease has expired.
+        const lease = this.#elections.find((one) => one.workload === workload && isHeld(one.lease, now))?.lease;
+        const state: Leading | Running | NotRunning = lease
+          ? { state: "leading", lease, workload }
+          : stateOfWorkload(workload, { lastSeenAt: Number.NEGATIVE_INFINITY });
+        const isClusterWide = type.clusterWide.includes(accountOf(workload) ?? "");
+        const reasons = [
+          `may write ${type.lacksSubresource ? "" : "the status of "}each ${key.slice(key.indexOf("/") + 1)}`,
+        ];
+        const link = { workloads: [workload], reasons, isGuess: false, isByRole: true, candidates: [] };
+        return {
+          process: { ...state, workload, link, isNamed: false, proof: isClusterWide ? "cluster" : "name" },
+          types: own.map((one) => one.type.name ?? one.key),
+        };
+      },
+    );
   }
 
-  /** Of several workloads that share the account, only those with a Lease are known to be controllers. */
-  #programsOf(account: string): readonly Workload[] {
-    const wanting = this.#evidence.workloads
-      .withAccount(account)
-      .filter(({ isDeleted, object }) => !isDeleted && object.replicas !== 0 && !object.workload?.isStalewatch);
-    return wanting.length > 1
-      ? wanting.filter((one) => this.#elections.some(({ workload }) => workload === one))
-      : wanting;
+  /** Of several workloads that share an account, or that may write a whole type, only those with a Lease are known to be controllers. */
+  #programsOf(key: string, { byName, lacksSubresource }: TypeLinks): readonly Workload[] {
+    const byAccount = byName.map((account) =>
+      this.#evidence.workloads
+        .withAccount(account)
+        .filter(({ isDeleted, object }) => !isDeleted && object.replicas !== 0 && !object.workload?.isStalewatch),
+    );
+    return (lacksSubresource ? [byAccount.flat()] : byAccount)
+      .flatMap((some) =>
+        some.filter((one) => some.length === 1 || this.#elections.some(({ workload }) => workload === one)),
+      )
+      .filter(({ object }) => object.workload?.owner?.type !== key);
   }
 
   /** If the workloads are known, only a Lease in their namespace can be theirs. */

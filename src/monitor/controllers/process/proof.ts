@@ -4,7 +4,7 @@ import { linkKey, type Links } from "../../sources/index.ts";
 import type { Workload } from "./workloads.ts";
 
 /**
- * cluster: a ClusterRoleBinding lets it write the status of the type, or a profile names its namespace. namespace: only RoleBindings let
+ * cluster: a ClusterRoleBinding lets it write the status of the type, or a profile names exactly it. namespace: only RoleBindings let
  * anyone write that status, and the admin of a namespace can create those. name: all else.
  */
 export type Proof = "cluster" | "namespace" | "name";
@@ -13,7 +13,7 @@ interface Found {
   readonly clues: { readonly type: ServedType } | undefined;
   /** Undefined if a profile has named the workload or its Lease. */
   readonly link: { readonly isByRole: boolean; readonly workloads: readonly Workload[] } | undefined;
-  /** The workloads that a profile names together with their namespace. */
+  /** The workloads that a profile names together with their namespace, or the only one that the user's profile matches. */
   readonly pinned: readonly Workload[];
 }
 

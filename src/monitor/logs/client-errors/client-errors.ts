@@ -1,16 +1,16 @@
 // Finds the lines in which a controller says that it cannot work, and counts how they repeat.
 import { type Refusal, refusalIn } from "../../profiles/index.ts";
-import { ownWordsOf } from "./own-words.ts";
+import { isFrame, shapeOf } from "../excerpt/folding.ts";
+import { type OwnWords, ownWordsOf } from "./own-words.ts";
 import {
   type Activity,
-  FAILED_RECONCILE,
-  MAY_MATTER,
+  EXCEPTION_LINE,
+  FAILED_RECONCILES,
+  FAST_FILTER,
   type Obstacle,
   OBSTACLES,
-  OTHER_WATCH,
-  ROUTINE,
+  type Signature,
   SIGNATURES,
-  REJECTED_REQUEST,
   TOKEN_REJECTED,
 } from "./signatures.ts";
 
@@ -31,6 +31,8 @@ export interface ClientError extends TimedLine {
   readonly isRecovery: boolean;
   /** The line may only repeat the text of an object, or the answer of another service. */
   readonly isClaim: boolean;
+  /** Unless it names an object, the line may have nothing to do with the controllers of the program. */
+  readonly isUnrelated: boolean;
   /** The latest objects whose reconcile has logged it, as NAMESPACE/NAME or NAME. */
   readonly subjects: readonly string[];
   readonly firstAt: number;
@@ -48,68 +50,124 @@ const MIN_PATIENCE_MS = 90_000;
 const BACKOFF_FACTOR = 2.5;
 const SAME_ATTEMPT_MS = 2_000;
 const MAX_SEARCHED = 4_000;
+/** The lines of a stack trace are written at once. */
+const SAME_RECORD_MS = 1_000;
+const MAX_EXCEPTIONS = 8;
+const SHAPE_LENGTH = 100;
 const MAX_SUBJECTS = 20;
-/** Of the failed reconciles, and of all other errors. */
+/** Of each of these: failed reconciles, errors in unknown words, and the rest. */
 const MAX_KEPT = 40;
 
-/** It repeats the message, and would push it out of a shortened line. */
-const STATUS_OF_FABRIC8 = / Received status: Status\(.*/;
+/** fabric8, Kopf and kube-rs print the Status after its message, which would push that out of a shortened line. */
+const REPEATED_STATUS = / Received status: Status\(.*|, \{'kind': 'Status'.*| \((?:Status|ErrorResponse) \{ status: .*/;
 const QUOTATION = /"(?:[^"\\]|\\.)*"|(?<!\w)'[^']*'/g;
+
+/** client-go names a type here. A program that watches a bucket or a key names that. */
+const OTHER_WATCH = /Failed to watch [A-Za-z]+[ :]/;
+/** A client says these in its own words, so a quotation cannot match. */
+const OF_CLIENT: ReadonlySet<Activity> = new Set(["watch", "lease", "panic", "throttled"]);
+
+/** A line, with the exceptions of its stack trace. */
+interface LogEntry extends OwnWords {
+  readonly at: number;
+  readonly line: string;
+  readonly exceptions: string[];
+}
 
 /** The text of the result is not masked. */
 export function clientErrorsIn(lines: readonly TimedLine[]): readonly ClientError[] {
-  return keptErrors(lines.flatMap((line) => errorIn(line) ?? []));
+  return keptErrors(entriesIn(lines).flatMap((entry) => errorIn(entry) ?? []));
 }
 
-function errorIn({ at, text: whole }: TimedLine): ClientError | undefined {
-  const line = whole.slice(0, MAX_SEARCHED);
-  if (!MAY_MATTER.test(line) || ROUTINE.test(line)) return undefined;
-  const { text, subject } = ownWordsOf(whole);
-  const words = text.slice(0, MAX_SEARCHED);
-  const meaning = bySignature(words, line) ?? withoutSignature(words, subject);
-  if (!meaning) return undefined;
-  const { activity, refusal } = meaning;
-  const hasObstacle = !refusal && activity !== "reconcile";
-  const obstacle = hasObstacle ? OBSTACLES.find(([, pattern]) => pattern.test(words))?.[0] : undefined;
+function entriesIn(lines: readonly TimedLine[]): readonly LogEntry[] {
+  const entries: LogEntry[] = [];
+  let head: LogEntry | undefined;
+  for (const { at, text: line } of lines) {
+    if (head && at - head.at < SAME_RECORD_MS && head.exceptions.length < MAX_EXCEPTIONS && EXCEPTION_LINE.test(line)) {
+      head.exceptions.push(line);
+    } else if (FAST_FILTER.test(line)) {
+      const words = ownWordsOf(line);
+      const exceptions = words.trace.filter((one) => EXCEPTION_LINE.test(one)).slice(-MAX_EXCEPTIONS);
+      entries.push({ ...words, at, line, exceptions });
+      if (!/^\s/.test(line) && !isFrame(line)) head = entries.at(-1);
+    }
+  }
+  return entries;
+}
+
+/** Returns the row that decides a line, or undefined if it is no error. */
+export function signatureOf(line: string): Signature | undefined {
+  const [entry] = entriesIn([{ at: 0, text: line }]);
+  return entry && decidingRow(entry, wordsOf(entry));
+}
+
+function wordsOf({ text, exceptions }: LogEntry): readonly string[] {
+  return [text, ...exceptions].map((part) => part.slice(0, MAX_SEARCHED));
+}
+
+function decidingRow({ subject, isError, line, values }: LogEntry, parts: readonly string[]): Signature | undefined {
+  const words = parts.join(": ");
+  const unquoted = parts.map((part) => part.replaceAll(QUOTATION, "")).join(": ");
+  // A refusal in another field may be part of a printed object, so it counts only for the object that the line names.
+  const texts = subject === undefined ? parts : [...parts, ...values];
+  const row = SIGNATURES.find(({ activity, pattern, needs }) => {
+    if (needs === "level") return isError && pattern.test(line);
+    if (needs === "refusal") return texts.some((part) => pattern.test(part) && refusalIn(part));
+    if (!pattern.test(OF_CLIENT.has(activity) ? unquoted : words)) return false;
+    return needs !== "object" || subject !== undefined;
+  });
+  return row?.except?.pattern.test(`${line} ${words}`) ? undefined : row;
+}
+
+function refusalAmong(parts: readonly string[]): Refusal | undefined {
+  return parts.map(refusalIn).find(Boolean);
+}
+
+function errorIn(entry: LogEntry): ClientError | undefined {
+  const { at, subject, line } = entry;
+  const parts = wordsOf(entry);
+  const row = decidingRow(entry, parts);
+  if (!row) return undefined;
+  const { isLasting = false, isRecovery = false, isUnrelated = false } = row;
+  const activity = row.activity === "other" && subject !== undefined ? "reconcile" : row.activity;
+  const words = parts.join(": ");
+  const isOfCache = activity === "watch" || activity === "lease";
+  const isRequest = isOfCache || activity === "request";
+  // The line of a client has no values but its own.
+  const ownRefusal = isRequest ? refusalAmong(isOfCache ? [...parts, line] : parts) : undefined;
+  const refusal = ownRefusal ?? (row.needs === "refusal" ? refusalAmong(entry.values) : undefined);
+  const obstacle = isRequest && !refusal ? OBSTACLES.find(([, pattern]) => pattern.test(words))?.[0] : undefined;
+  const isRepeatedText = isOfCache
+    ? FAILED_RECONCILES.some(({ pattern }) => pattern.test(words))
+    : isRequest && (refusal !== ownRefusal || isQuoted(words));
+  if (isRepeatedText && isRecovery) return undefined;
   return {
-    ...meaning,
-    isClaim: meaning.isClaim || (obstacle === "unauthorized" && mayBeOfOtherService(words, activity)),
-    at,
-    text: text.replace(STATUS_OF_FABRIC8, ""),
+    activity,
+    refusal,
     obstacle,
-    subjects: subject === undefined || activity === "watch" || activity === "lease" ? [] : [subject],
+    isLasting: isLasting && !isRepeatedText,
+    isRecovery,
+    isUnrelated,
+    isClaim: isRepeatedText || (obstacle === "unauthorized" && mayBeOfOtherService(words, activity)),
+    at,
+    text: quoteOf(refusal === ownRefusal ? entry : { ...entry, exceptions: [...entry.values] }),
+    subjects: subject === undefined || isOfCache ? [] : [subject],
     firstAt: at,
     attempts: 1,
     longestPauseMs: 0,
   };
 }
 
+/** The message, and the exception with a refusal or else the last one. */
+function quoteOf({ text, exceptions }: LogEntry): string {
+  const exception = refusalIn(text) ? undefined : (exceptions.find(refusalIn) ?? exceptions.at(-1));
+  const parts = exception === undefined || text.includes(exception) ? [text] : [text, exception];
+  return parts.map((part) => part.replace(REPEATED_STATUS, "")).join(": ");
+}
+
 function mayBeOfOtherService(words: string, activity: Activity): boolean {
   const isOfClient = activity !== "request" && !OTHER_WATCH.test(words);
-  return !isOfClient && !TOKEN_REJECTED.some((pattern) => pattern.test(words));
-}
-
-type Meaning = Pick<ClientError, "activity" | "refusal" | "isLasting" | "isRecovery" | "isClaim">;
-
-function bySignature(words: string, line: string): Meaning | undefined {
-  const unquoted = words.replaceAll(QUOTATION, "");
-  const signature = SIGNATURES.find(({ pattern }) => pattern.test(unquoted));
-  if (!signature) return undefined;
-  const { activity, isLasting = false, isRecovery = false } = signature;
-  if (activity === "panic" || activity === "throttled")
-    return { activity, refusal: undefined, isLasting, isRecovery, isClaim: false };
-  // The error of a reconcile can repeat a spec, and that can imitate the words of a client.
-  const isClaim = /reconcil/i.test(unquoted);
-  if (isClaim && isRecovery) return undefined;
-  // The line of a client has no values but its own.
-  return { activity, refusal: refusalIn(line), isLasting: isLasting && !isClaim, isRecovery, isClaim };
-}
-
-function withoutSignature(words: string, subject: string | undefined): Meaning | undefined {
-  const refusal = refusalIn(words);
-  const meaning = { refusal, isLasting: false, isRecovery: false, isClaim: isQuoted(words) };
-  if (refusal || REJECTED_REQUEST.some((pattern) => pattern.test(words))) return { ...meaning, activity: "request" };
-  return subject !== undefined && FAILED_RECONCILE.test(words) ? { ...meaning, activity: "reconcile" } : undefined;
+  return !isOfClient && !TOKEN_REJECTED.some(({ pattern }) => pattern.test(words));
 }
 
 /** The API server's own quotes are escaped only in a quotation, or in the JSON of its Status. */
@@ -129,20 +187,28 @@ export function keptErrors(errors: readonly ClientError[]): readonly ClientError
     kept.set(key, earlier && isRepetition(error, earlier) ? joined(earlier, error) : error);
   }
   const all = [...kept.values()];
-  const byKind = Map.groupBy(all, ({ activity }) => activity === "reconcile");
+  const byKind = Map.groupBy(all, (error) => (error.activity === "other" ? "other" : isOfOneObject(error)));
   const latest = new Set([...byKind.values()].flatMap((some) => some.slice(-MAX_KEPT)));
   // The copy does not keep the text of a whole response in memory.
   return structuredClone(all.filter((error) => latest.has(error)));
 }
 
-function keyOf({ activity, refusal, obstacle, isLasting, isRecovery, isClaim, subjects }: ClientError): string {
-  const subject = activity === "reconcile" ? subjects[0] : undefined;
-  return JSON.stringify([activity, refusal, obstacle, isLasting, isRecovery, isClaim, subject]);
+/** The mistake of a user may be the cause. */
+export function isOfOneObject({ activity, obstacle }: ClientError): boolean {
+  return activity === "reconcile" || obstacle === "invalid";
+}
+
+function keyOf(error: ClientError): string {
+  const { activity, refusal, obstacle, isLasting, isRecovery, isClaim, isUnrelated, subjects, text } = error;
+  const subject = isOfOneObject(error) ? subjects[0] : undefined;
+  // Only its start, because the text of a kept error is shortened.
+  const shape = activity === "other" ? shapeOf(text.slice(0, SHAPE_LENGTH)).split(" ").slice(0, -1) : undefined;
+  return JSON.stringify([activity, refusal, obstacle, isLasting, isRecovery, isClaim, subject ?? isUnrelated, shape]);
 }
 
 /** A webhook or a connection also fails for a moment in a healthy cluster, so two such failures may have nothing in common. */
 function isRepetition(error: ClientError, earlier: ClientError): boolean {
-  const mayPass = error.activity !== "panic" && error.activity !== "reconcile" && !isAboutPermission(error);
+  const mayPass = error.activity !== "panic" && !isOfOneObject(error) && !isAboutPermission(error);
   return error.firstAt - earlier.at <= (mayPass ? patienceWith(earlier) : longestRetryOf(error));
 }
 

@@ -1,14 +1,21 @@
 // Separates what a program says in a line from the objects and other values that it prints next to it.
 import { isRecord, parseJson } from "../../../runtime/base/index.ts";
-import { recordOf } from "../reading/log-record.ts";
+import { recordOf, traceIn } from "../reading/log-record.ts";
 
 export interface OwnWords {
   /** The message and its error. For a line without fields, all of it. */
   readonly text: string;
   /** The object that a reconcile is about, as NAMESPACE/NAME or NAME. */
   readonly subject: string | undefined;
+  /** Its level is that of an error. */
+  readonly isError: boolean;
+  /** The lines of a stack trace in one of its fields. */
+  readonly trace: readonly string[];
+  /** For an error in JSON: the lines of all its texts, which may come from any object. */
+  readonly values: readonly string[];
 }
 
+type Said = Pick<OwnWords, "text" | "subject">;
 type Fields = Readonly<Record<string, unknown>>;
 
 /** The console format of zap ends with the fields as JSON. */
@@ -16,14 +23,40 @@ const ZAP_CONSOLE = /([^\t]*)\t(\{".*)$/;
 /** klog quotes the message, and the values that follow it. */
 const KLOG_MESSAGE = /^"((?:[^"\\]|\\.)*)"(?= \w+=|$)/;
 const PAIR = /(?<= )(err|error|panic|name|namespace)=("(?:[^"\\]|\\.)*")/g;
-/** Kopf, and the Java Operator SDK. */
 const KOPF_OBJECT = /\] \[((?:[a-z\d-]{1,63}\/)?[a-z\d][a-z\d.-]{0,252})\] /;
 const JAVA_OBJECT = /ResourceID\{name='([a-z\d.-]{1,253})', namespace='([a-z\d-]{1,63})'/;
+/** `KIND.VERSION.GROUP/NAME.NAMESPACE`. The name of a cluster-scoped object is misread if it has a dot. */
+const KUBE_RS_OBJECT =
+  /\b[A-Z]\w{0,62}\.v\d\w{0,20}\.[a-z\d.-]{0,253}\/([a-z\d.-]{1,253}?)(?:\.([a-z\d-]{1,63}))?(?![\w.-])/;
+const MAX_DEPTH = 4;
 const KEY = /^(?:[a-z\d-]{1,63}\/)?[a-z\d][a-z\d.-]{0,252}$/;
 
 export function ownWordsOf(line: string): OwnWords {
-  const { text } = recordOf(line);
-  if (line.startsWith("{")) return { text, subject: subjectIn(parseJson(line)) };
+  const { text, level } = recordOf(line);
+  const isError = level === "error" || level === "fatal";
+  if (!line.startsWith("{")) return { ...saidInText(text), isError, trace: [], values: [] };
+  const record = parseJson(line);
+  const values = isError ? textsIn(record, MAX_DEPTH) : [];
+  return { ...saidInJson(text, record), isError, trace: traceIn(line).split("\n"), values };
+}
+
+function textsIn(value: unknown, depth: number): readonly string[] {
+  if (typeof value === "string") return value.split("\n");
+  if (depth === 0 || typeof value !== "object" || value === null) return [];
+  return Object.values(value).flatMap((part: unknown) => textsIn(part, depth - 1));
+}
+
+/** Kopf names the object in `object`, Java's loggers in `mdc`, and Rust's tracing has `span` and `fields`. */
+function saidInJson(message: string, record: unknown): Said {
+  if (!isRecord(record)) return { text: message, subject: undefined };
+  const { object, mdc, span, fields } = record;
+  const text =
+    isRecord(fields) && typeof fields["message"] === "string" ? fromFields(fields["message"], fields).text : message;
+  const reference = isRecord(span) && typeof span["object.ref"] === "string" ? span["object.ref"] : text;
+  return { text, subject: subjectIn(record) ?? subjectIn(object) ?? subjectIn(mdc) ?? subjectInText(reference) };
+}
+
+function saidInText(text: string): Said {
   const [, ofZap, json = ""] = ZAP_CONSOLE.exec(text) ?? [];
   const fields = parseJson(json);
   if (ofZap !== undefined && isRecord(fields)) return fromFields(ofZap, fields);
@@ -41,20 +74,22 @@ function pairsIn(text: string): Fields {
   );
 }
 
-function fromFields(message: string, fields: Fields): OwnWords {
+function fromFields(message: string, fields: Fields): Said {
   const error = fields["error"] ?? fields["err"] ?? fields["panic"];
   return { text: typeof error === "string" ? `${message}: ${error}` : message, subject: subjectIn(fields) };
 }
 
 function subjectIn(fields: unknown): string | undefined {
   if (!isRecord(fields)) return undefined;
-  const { namespace, name } = fields;
+  const { namespace = fields["resource.namespace"], name = fields["resource.name"] } = fields;
   if (typeof name !== "string") return undefined;
-  const key = typeof namespace === "string" && namespace !== "" ? `${namespace}/${name}` : name;
+  // The Java Operator SDK writes these for a cluster-scoped object.
+  const key =
+    typeof namespace === "string" && !["", "null", "no namespace"].includes(namespace) ? `${namespace}/${name}` : name;
   return KEY.test(key) ? key : undefined;
 }
 
 function subjectInText(text: string): string | undefined {
-  const [, name, namespace] = JAVA_OBJECT.exec(text) ?? [];
-  return name === undefined ? KOPF_OBJECT.exec(text)?.[1] : `${namespace}/${name}`;
+  const [, name, namespace] = JAVA_OBJECT.exec(text) ?? KUBE_RS_OBJECT.exec(text) ?? [];
+  return name === undefined ? KOPF_OBJECT.exec(text)?.[1] : subjectIn({ name, namespace });
 }

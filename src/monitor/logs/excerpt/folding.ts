@@ -52,7 +52,7 @@ export function recordsOf(lines: readonly string[]): readonly PlacedRecord[] {
   });
 }
 
-function isFrame(text: string): boolean {
+export function isFrame(text: string): boolean {
   const start = text.slice(0, MAX_EXAMINED);
   return FRAMES.some((frame) => frame.test(start)) || PYTHON_FRAME.test(start) || GO_LOCATION.test(start);
 }

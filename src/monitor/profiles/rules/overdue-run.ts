@@ -1,4 +1,5 @@
 import { JITTER } from "../../language/index.ts";
+import { KOPF_RETRY } from "../built-in.ts";
 import type { Run } from "../digest.ts";
 import type { Profile } from "../profile.ts";
 import { PRECISION_MS } from "../starts.ts";
@@ -25,7 +26,7 @@ export const overdueRun: Rule = {
   describe: ({ object }, objects, since) => `No ${object.run?.name} of ${objects} since ${since}`,
 };
 
-function fieldOf({ name }: Run, { schedule, retryAt = "" }: Profile): string {
+function fieldOf({ name }: Run, { schedule, retryAt = KOPF_RETRY }: Profile): string {
   if (name !== schedule?.name) return retryAt;
   return schedule.due ?? `${[schedule.last].flat()[0]} + ${schedule.every}`;
 }

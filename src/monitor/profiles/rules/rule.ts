@@ -29,7 +29,7 @@ export interface Wait extends Start {
   readonly reason: Need | "RunOverdue" | "RequestNotHandled" | "WorkOverdue" | "StatusOutdated";
   /** What it waits in or for. */
   readonly detail?: string | undefined;
-  /** This much of its age is normal. */
+  /** This much of its age is normal. Negative if the threshold counts from `earliestMs`. */
   readonly graceMs: number;
   /** The controller has handled something newer, so it has forgotten or ignores this one. */
   readonly isOvertaken: boolean;
@@ -39,6 +39,8 @@ export interface Wait extends Start {
   readonly isRemark: boolean;
   /** Since when the controller has not answered anything like it. */
   readonly silentSinceMs: number;
+  /** Only if the threshold counts from the last answer, which is `earliestMs`: the number of changes since then. */
+  readonly unansweredChanges?: number;
   /** An error that the controller has reported about itself since the wait began. */
   readonly report?: ErrorReport;
 }
@@ -72,7 +74,9 @@ export interface Siblings {
   readonly stats: {
     /** How long an answer may take before the threshold starts. */
     readonly graceMs: number;
-    /** The same for a deletion, until the controller writes the object. */
+    /** How long an answer usually takes. Undefined before the first one. */
+    readonly usualMs: number | undefined;
+    /** The grace period of a deletion, until the controller writes the object. */
     readonly deletionGraceMs: number;
     /** Some object has had as many replicas in its status as in its spec. */
     readonly countsReplicas: boolean;
@@ -89,6 +93,8 @@ export interface Siblings {
   readonly workloadsOf: (object: Digest) => readonly Digest[];
   /** The latest one of its API group. */
   readonly report: ErrorReport | undefined;
+  /** The objects were read only once, so nobody has seen their earlier changes. */
+  readonly isOnce: boolean;
   /** Nothing is left that could run the controller. */
   readonly isUninstalled: boolean;
   /** The latest write of any status. */
@@ -121,6 +127,11 @@ export const BURST_MS = 60_000;
 
 /** The shortest grace period of a controller that need not answer at once. */
 export const MIN_GRACE_MS: number = 3 * 60_000;
+
+/** The time from which the threshold of a wait counts, apart from its grace period. */
+export function countedFrom({ sinceMs, earliestMs = sinceMs, unansweredChanges }: Wait): number {
+  return unansweredChanges === undefined ? sinceMs : earliestMs;
+}
 
 /** A wait that the controller ends when it receives the event. */
 export function answerable(object: Digest, reason: Wait["reason"], start: Start, context: RuleContext): RuleWait {

@@ -17,12 +17,36 @@ export const unansweredChange: Rule = {
     const change = datedByWorkloads(first, object, context.workloadsOf(object));
     const wait = answerable(object, "ChangeNotAcknowledged", change, context);
     const busyUntil = Math.max(ownWorkUntil(history, context), queueUntil(change, context));
-    const graceMs = Math.max(wait.graceMs, busyUntil - change.sinceMs);
     const hasReacted = isWrittenAfter(change, history, context) || hasChangedWorkload(change, history, context);
-    return { ...wait, graceMs, isHeld: wait.isHeld || hasReacted };
+    const bound = hasReacted ? undefined : boundOfFirstChange(change, history, context);
+    const deadline = Math.max((bound?.earliestMs ?? change.sinceMs) + wait.graceMs, busyUntil);
+    return { ...wait, ...bound, graceMs: deadline - change.sinceMs, isHeld: wait.isHeld || hasReacted };
   },
-  describe: (_, objects, since) => `No answer to the change of ${objects} since ${since}`,
+  describe: ({ unansweredChanges }, objects, since) =>
+    unansweredChanges === undefined
+      ? `No answer to the change of ${objects} since ${since}`
+      : `No answer to ${unansweredChanges} changes of ${objects}, counted from its last answer at ${since}`,
 };
+
+/** An operator that fills in defaults makes two changes of one. */
+const MIN_REPEATED_CHANGES = 3;
+/** A burst of changes may still be on its way to the controller. */
+const MIN_LAST_WAIT_MS = 20_000;
+
+/** People change an object again when nothing happens, and managedFields date only the last change. The first came after the last answer. */
+function boundOfFirstChange(
+  { sinceMs, source }: Start,
+  { object: { wanted, handled, statusWrite } }: ObjectHistory,
+  { isOnce, now, stats }: RuleContext,
+): { readonly earliestMs: number; readonly unansweredChanges: number } | undefined {
+  if (!isOnce || source !== "metadata.managedFields" || !statusWrite?.isToStatus) return undefined;
+  if (typeof wanted !== "number" || typeof handled !== "number") return undefined;
+  const unansweredChanges = wanted - handled;
+  const earliestMs = statusWrite.at ?? sinceMs;
+  const isOverdue = now - sinceMs >= Math.max(MIN_LAST_WAIT_MS, 2 * (stats.usualMs ?? 0));
+  const isRepeated = unansweredChanges >= MIN_REPEATED_CHANGES && earliestMs < sinceMs;
+  return isOverdue && isRepeated ? { earliestMs, unansweredChanges } : undefined;
+}
 
 /** Whether a controller that need not acknowledge at once has written the status after a change. */
 export function isWrittenAfter({ sinceMs }: Start, { object }: ObjectHistory, { type }: RuleContext): boolean {

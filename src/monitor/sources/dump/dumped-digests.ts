@@ -10,11 +10,11 @@ import {
   profiledType,
   type ProfiledType,
   profileFor,
-  type ServedType,
   usualPluralOf,
 } from "../../profiles/index.ts";
-import { linkKey, type Links } from "../links/links.ts";
+import { type LinkedType, linkKey, type Links } from "../links/links.ts";
 import { RBAC_GROUP, Roles } from "../links/roles.ts";
+import { lacksSubresource } from "../status-schemas.ts";
 import { hasOwnChecks, type Unchecked, type UnreadableType, whyNotByConventions } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
 import { usableDigest } from "./damage.ts";
@@ -65,7 +65,7 @@ export class DumpedDigests {
   readonly #roles: Roles = new Roles();
   #hasCutRoles = false;
   /** The types that the definitions in the dump describe, by group and kind. */
-  readonly #defined: Map<string, ServedType> = new Map();
+  readonly #defined: Map<string, LinkedType> = new Map();
 
   constructor(profiles: readonly Profile[], findsOthers: boolean = false) {
     this.#findsOthers = findsOthers;
@@ -155,10 +155,10 @@ export class DumpedDigests {
   }
 
   /** Includes the types of which the dump has only the definition. */
-  #servedAmong(all: readonly DumpedType[]): readonly ServedType[] {
+  #servedAmong(all: readonly DumpedType[]): readonly LinkedType[] {
     const served = new Map(this.#defined);
     for (const { type } of all)
-      served.set(linkKey(type), { ...type, resource: served.get(linkKey(type))?.resource ?? type.resource });
+      served.set(linkKey(type), { ...type, ...this.#defined.get(linkKey(type)), namespaced: type.namespaced });
     return [...served.values()];
   }
 
@@ -168,7 +168,8 @@ export class DumpedDigests {
     const plural = valueAt(json, ["spec", "names", "plural"]);
     if (typeof group !== "string" || typeof kind !== "string" || typeof plural !== "string") return;
     const namespaced = valueAt(json, ["spec", "scope"]) !== "Cluster";
-    this.#defined.set(linkKey({ group, kind }), { group, version: "", kind, resource: plural, namespaced });
+    const hasStatus = !lacksSubresource(json);
+    this.#defined.set(linkKey({ group, kind }), { group, version: "", kind, resource: plural, namespaced, hasStatus });
   }
 
   #typeOf({ group, version, kind }: OwnerType, json: Json): DumpedType | undefined {

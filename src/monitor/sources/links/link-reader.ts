@@ -16,7 +16,8 @@ import {
 import { isOfKubernetes, type ServedType } from "../../profiles/index.ts";
 import { noResponse } from "../discovered/refusals.ts";
 import { eachNamespace } from "../scopes.ts";
-import { type Links, noLinks, type StatusRights } from "./links.ts";
+import { DEFINITION_TYPE, typesWithoutSubresource } from "../status-schemas.ts";
+import { type LinkedType, linkKey, type Links, noLinks, type StatusRights } from "./links.ts";
 import { RBAC_GROUP, Roles } from "./roles.ts";
 import { withRevoked } from "./status-rights.ts";
 
@@ -34,13 +35,7 @@ const ROLE_TYPES: readonly ServedType[] = ["ClusterRoleBinding", "ClusterRole", 
   namespaced: !kind.startsWith("Cluster"),
 }));
 
-const DEFINITIONS: Resource = metadataOf({
-  group: "apiextensions.k8s.io",
-  version: "v1",
-  kind: "CustomResourceDefinition",
-  resource: "customresourcedefinitions",
-  namespaced: false,
-});
+const DEFINITIONS: Resource = metadataOf(DEFINITION_TYPE);
 
 /** The types that it lists. */
 export const linkTypes: readonly Pick<Resource, "group" | "resource" | "namespaced">[] = [...ROLE_TYPES, DEFINITIONS];
@@ -56,7 +51,7 @@ interface LinkReaderOptions {
 export class LinkReader {
   readonly #options: LinkReaderOptions;
   #client: ListerWatcher | undefined;
-  #types: readonly ServedType[] = [];
+  #types: readonly LinkedType[] = [];
   #links: Links = noLinks("they have not been listed yet");
   /** Undefined until the types are known. */
   #isServed: ((group: string) => boolean) | undefined;
@@ -75,11 +70,12 @@ export class LinkReader {
     return this.#links;
   }
 
-  /** `types` are the checked ones among `served`. */
+  /** `types` are the checked ones among `served`. The types without the subresource are linked even if they are not checked. */
   setTypes(types: readonly ServedType[], served: ServedTypes): void {
-    const known = this.#types.map(resourceName).join();
-    this.#types = types.filter(({ group }) => !isOfKubernetes(group));
-    this.#isOutdated ||= this.#types.map(resourceName).join() !== known;
+    const known = namesOf(this.#types);
+    const custom = [...types.filter(({ group }) => !isOfKubernetes(group)), ...typesWithoutSubresource(served)];
+    this.#types = [...new Map(custom.map((type) => [linkKey(type), type])).values()];
+    this.#isOutdated ||= namesOf(this.#types) !== known;
     // A list without types has linked nothing.
     if (known === "" && this.#types.length > 0) this.#readAt = Number.NEGATIVE_INFINITY;
     const groups = new Set(served.types.map(({ group }) => group));
@@ -160,6 +156,10 @@ export class LinkReader {
         for (const item of items) add(item as KubeObject);
     }
   }
+}
+
+function namesOf(types: readonly LinkedType[]): string {
+  return types.map((type) => `${resourceName(type)} ${type.hasStatus}`).join();
 }
 
 function whyUnlisted({ resource }: ServedType, error: unknown): string {

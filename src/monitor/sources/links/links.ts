@@ -14,8 +14,14 @@ export interface Links {
   readonly problem?: string | undefined;
 }
 
+/** A type whose program is wanted. `hasStatus` is false if it is known to lack the `status` subresource. */
+export type LinkedType = ServedType & { readonly hasStatus?: boolean };
+
 export interface TypeLinks {
-  /** The accounts whose role names the status of the type. */
+  /** Such as `widgets.example.com`. Missing in a recording of an earlier release. */
+  readonly name?: string;
+  readonly lacksSubresource?: true;
+  /** The accounts whose role names the status of the type. If there is none and no subresource: those that may write and watch the type. */
   readonly byName: readonly string[];
   /** The accounts that may write each status in its group. */
   readonly byGroup: readonly string[];
@@ -31,7 +37,7 @@ export interface TypeLinks {
 export interface StatusRights {
   /** One per role. A status is GROUP/RESOURCE and a subject is an account, and each part of both may be `*`. */
   readonly grants: readonly { readonly statuses: readonly string[]; readonly subjects: readonly string[] }[];
-  /** By `linkKey`. Lacks the types whose plural is a guess. */
+  /** By `linkKey`. Lacks the types whose plural is a guess, and those without the subresource. */
   readonly types: Readonly<Record<string, TypeRights>>;
   /** The wall time at which a list first showed these grants. Missing for a dump. */
   readonly since?: number;

@@ -3,7 +3,7 @@ import { parseLabelSelector } from "../../../runtime/kube/index.ts";
 import { textOf } from "../../language/index.ts";
 import { isOfKubernetes, mapIn, releasesIn, selectorText, type ServedType } from "../../profiles/index.ts";
 import { pluralOf } from "../unread.ts";
-import { linkKey, type Links, type StatusRights, type TypeLinks, type TypeRights } from "./links.ts";
+import { type LinkedType, linkKey, type Links, type StatusRights, type TypeLinks, type TypeRights } from "./links.ts";
 import { accountOf, groupOf, type Permissions, permissionsIn } from "./rules.ts";
 
 export const RBAC_GROUP = "rbac.authorization.k8s.io";
@@ -59,36 +59,45 @@ export class Roles {
   }
 
   /** The controllers of Kubernetes' own types have no workload, and others may write parts of their status. */
-  linksOf(types: readonly ServedType[], problem: string | undefined): Links {
-    const everywhere = this.#accountsBy("statuses", "cluster");
-    const somewhere = this.#accountsBy("statuses");
+  linksOf(types: readonly LinkedType[], problem: string | undefined): Links {
+    const ofStatus = this.#scopesOf("statuses");
+    const ofType = this.#scopesOf("updates");
+    const watchers = this.#accountsBy("watches");
     const entries = types.flatMap((type): readonly (readonly [string, TypeLinks])[] => {
       if (isOfKubernetes(type.group)) return [];
-      const accounts = type.namespaced ? somewhere : everywhere;
-      const byName = naming(type, accounts);
-      const byGroup = [...(accounts.get(`${type.group}/*`) ?? [])].toSorted();
-      const inCluster = [...naming(type, everywhere), ...(everywhere.get(`${type.group}/*`) ?? [])];
-      const clusterWide = [...new Set(inCluster)].toSorted();
-      const releases = this.#releases.get(pluralOf(type)) ?? [];
-      return byName.length + byGroup.length + releases.length > 0
-        ? [[linkKey(type), { byName, byGroup, clusterWide, releases }]]
-        : [];
+      const scope = type.namespaced ? "somewhere" : "everywhere";
+      const lacksSubresource = type.hasStatus === false;
+      const isByType = lacksSubresource && naming(type, ofStatus[scope]).length === 0;
+      const writers = isByType ? ofType : ofStatus;
+      // The tools of people may write a type too, but only a controller has to watch it.
+      const isController = (account: string): boolean => !isByType || naming(type, watchers).includes(account);
+      const byName = naming(type, writers[scope]).filter(isController);
+      const byGroup = [...(ofStatus[scope].get(`${type.group}/*`) ?? [])].toSorted();
+      const inCluster = naming(type, writers.everywhere).filter(isController);
+      const clusterWide = [
+        ...new Set([...inCluster, ...(ofStatus.everywhere.get(`${type.group}/*`) ?? [])]),
+      ].toSorted();
+      const name = pluralOf(type);
+      const releases = this.#releases.get(name) ?? [];
+      if (byName.length + byGroup.length + releases.length === 0 && !lacksSubresource) return [];
+      const links = { name, byName, byGroup, clusterWide, releases };
+      return [[linkKey(type), lacksSubresource ? { ...links, lacksSubresource } : links]];
     });
     // The copy does not keep the text of a file or a response in memory.
     return structuredClone({
       types: Object.fromEntries(entries),
-      admins: [...(somewhere.get("*/*") ?? [])].toSorted(),
+      admins: [...(ofStatus.somewhere.get("*/*") ?? [])].toSorted(),
       problem,
     });
   }
 
   /** For roles that were listed completely. */
-  statusRightsOf(types: readonly ServedType[]): StatusRights {
+  statusRightsOf(types: readonly LinkedType[]): StatusRights {
     return this.#statusRights(types, [], () => ({}));
   }
 
   /** A dump may have only some roles, and does not have the plural of each type. */
-  statusRightsInDump(types: readonly ServedType[]): StatusRights | undefined {
+  statusRightsInDump(types: readonly LinkedType[]): StatusRights | undefined {
     if (!KINDS.every((kind) => this.#kinds.has(kind))) return undefined;
     const named = new Set(this.#roles.values().flatMap(({ watches, updates }) => [...watches, ...updates]));
     const known = types.filter((type) => this.#releases.has(pluralOf(type)) || named.has(keyOfRule(type)));
@@ -98,7 +107,7 @@ export class Roles {
   }
 
   #statusRights(
-    types: readonly ServedType[],
+    types: readonly LinkedType[],
     ofMissingRole: readonly string[],
     limitOf: (type: ServedType) => Pick<TypeRights, "provenFor">,
   ): StatusRights {
@@ -110,7 +119,7 @@ export class Roles {
     const watchers = this.#accountsBy("watches");
     const finalizers = this.#accountsBy("finalizers");
     const entries = types
-      .filter(({ group }) => !isOfKubernetes(group))
+      .filter(({ group, hasStatus }) => !isOfKubernetes(group) && hasStatus !== false)
       .map((type): readonly [string, TypeRights] => {
         const accounts = { watchers: naming(type, watchers), finalizers: naming(type, finalizers) };
         return [linkKey(type), { resource: type.resource, ...accounts, ...limitOf(type) }];
@@ -155,6 +164,10 @@ export class Roles {
     this.#hasAllClusterBindings ||= !isNamespaced && metadata["name"] === ALWAYS_BOUND.name;
     this.#hasAllNamespaces ||= isNamespaced && namespace === ALWAYS_BOUND.namespace;
     if (accounts.length + groups.length > 0) this.#bindings.push({ role, accounts, groups, isNamespaced });
+  }
+
+  #scopesOf(permission: keyof Permissions): Readonly<Record<"everywhere" | "somewhere", AccountsByType>> {
+    return { everywhere: this.#accountsBy(permission, "cluster"), somewhere: this.#accountsBy(permission) };
   }
 
   #accountsBy(permission: keyof Permissions, scope?: "cluster"): AccountsByType {

@@ -32,10 +32,12 @@ export function withRevoked(links: Links, old: Links, types: readonly Type[]): L
     const before = old.types[linkKey(type)] ?? NO_ACCOUNTS;
     const now = links.types[linkKey(type)] ?? NO_ACCOUNTS;
     const earlier = new Set([...before.byName, ...before.byGroup]);
-    const revoked = [...earlier].filter((account) => lacksStatusRight(account, type, links));
+    const current = [...now.byName, ...now.byGroup];
+    const revoked = [...earlier].filter((account) =>
+      now.lacksSubresource ? !current.includes(account) : lacksStatusRight(account, type, links),
+    );
     const hasSuccessor =
-      [...now.byName, ...now.byGroup].some((account) => !earlier.has(account)) ||
-      links.admins.some((account) => !old.admins.includes(account));
+      current.some((account) => !earlier.has(account)) || links.admins.some((account) => !old.admins.includes(account));
     if (revoked.length === 0 || hasSuccessor) return [];
     const joined = (list: "byName" | "byGroup" | "clusterWide"): readonly string[] =>
       [...now[list], ...before[list].filter((account) => revoked.includes(account))].toSorted();

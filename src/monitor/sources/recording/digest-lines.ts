@@ -97,11 +97,13 @@ function linksIn({ links }: Json): Links {
   const { types, problem, lostTypes, statusRights } = links;
   check(types, "the types of the links", {});
   const entries = Object.entries(types).map(([key, type]) => {
-    check(type, "a link", {});
+    check(type, "a link", { name: "string?", lacksSubresource: "boolean?" });
     const clusterWide = type["clusterWide"] === undefined ? [] : textsIn(type, "clusterWide");
     return [
       key,
       {
+        ...(typeof type["name"] === "string" && { name: type["name"] }),
+        ...(type["lacksSubresource"] === true && { lacksSubresource: true as const }),
         byName: textsIn(type, "byName"),
         byGroup: textsIn(type, "byGroup"),
         clusterWide,

@@ -13,6 +13,7 @@ import type { ObjectLimit } from "../discovered/refusals.ts";
 import { type WatchSlot, WatchSlots } from "../discovered/watch-slots.ts";
 import { LinkReader } from "../links/link-reader.ts";
 import { findProfiledTypes, type TypesToCheck } from "../profiled-types.ts";
+import { StatusSchemas } from "../status-schemas.ts";
 import { scopesOf } from "../scopes.ts";
 import { sortedByType } from "../unchecked.ts";
 import { RECORDED_ORIGINS, storedDigest } from "./digest-lines.ts";
@@ -42,6 +43,7 @@ export async function recordDigests(options: DigestOptions, shared: Shared, sign
   const { discovery, namespaces, profiles = [], onNote = () => {} } = options;
   const slots = new WatchSlots(options);
   const linkReader = new LinkReader(options);
+  const schemas = new StatusSchemas(options);
   const recorders = new Map<string, AbortController>();
   const started = new WeakSet<WatchSlot>();
   let latest: TypesToCheck | undefined;
@@ -49,7 +51,8 @@ export async function recordDigests(options: DigestOptions, shared: Shared, sign
   let noted: ReadonlySet<string> = new Set();
   shared.parts.start(async (stop) => {
     for await (const served of discovery.follow(stop)) {
-      latest = findProfiledTypes(served, { profiles, namespaces, others: shared.owners });
+      const withStatus = await schemas.typesWithStatus(served, stop);
+      latest = findProfiledTypes(served, { profiles, namespaces, others: shared.owners, withStatus });
       linkReader.setTypes([...latest.types.map(({ type }) => type), ...latest.candidates], served);
       slots.setCandidates(latest.candidates);
     }

@@ -16,6 +16,7 @@ import { LinkReader } from "../links/link-reader.ts";
 import type { Links } from "../links/links.ts";
 import { findProfiledTypes, noLongerServed, type WantedTypes } from "../profiled-types.ts";
 import type { Coverage, DigestObserver, DigestSource } from "../source.ts";
+import { StatusSchemas } from "../status-schemas.ts";
 import { sortedByType, type Unchecked, type UnreadableType } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
 import { DigestCache, type DigestCacheOptions } from "./digest-cache.ts";
@@ -45,6 +46,7 @@ export class WatchedDigests implements DigestSource {
   readonly details: ListedDetails;
   readonly #options: WatchedDigestsOptions;
   readonly #linkReader: LinkReader;
+  readonly #schemas: StatusSchemas;
   /** By `resourceName`. */
   readonly #caches: Map<string, DigestCache> = new Map();
   #unserved: readonly Unread[] = [
@@ -59,6 +61,7 @@ export class WatchedDigests implements DigestSource {
   constructor(options: WatchedDigestsOptions) {
     this.#options = options;
     this.#linkReader = new LinkReader(options);
+    this.#schemas = new StatusSchemas(options);
     this.details = new ListedDetails(options);
   }
 
@@ -119,7 +122,9 @@ export class WatchedDigests implements DigestSource {
     const observer = this.#observer;
     if (!observer) return;
     const { profiles = [], others, thresholds = [], selector = "" } = this.#options;
-    const wanted = { ...this.#options, profiles, others: others?.() ?? [] };
+    const readsOthers = this.#options.discovered !== undefined && !this.#options.isOnlyControlPlane;
+    const withStatus = readsOthers ? await this.#schemas.typesWithStatus(served, signal) : undefined;
+    const wanted = { ...this.#options, profiles, others: others?.() ?? [], withStatus };
     const { types, unread, candidates, unchecked } = findProfiledTypes(served, wanted);
     const names = new Set(types.map(({ type }) => resourceName(type)));
     for (const [name, cache] of this.#caches) {

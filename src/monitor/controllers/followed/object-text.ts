@@ -1,0 +1,20 @@
+// Names an object that a controller answers, in a sentence and in a command.
+import { oneLine } from "../../../runtime/base/index.ts";
+import { type NextStep, shell } from "../../findings/index.ts";
+import type { Digest, ProfiledType } from "../../profiles/index.ts";
+import { pluralOf } from "../../sources/index.ts";
+
+export function stepFor(
+  type: ProfiledType,
+  { metadata: { namespace, name } }: Digest,
+  text: string,
+  verb: "describe" | "get",
+): NextStep {
+  const where = namespace === undefined ? "" : shell` -n ${namespace}`;
+  const watch = verb === "get" ? " --watch -o yaml --show-managed-fields" : "";
+  return { text, command: `kubectl${where} ${shell`${verb} ${pluralOf(type)} ${name}`}${watch}` };
+}
+
+export function nameOf(kind: string, { metadata: { namespace, name } }: Digest): string {
+  return oneLine(`${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`);
+}
