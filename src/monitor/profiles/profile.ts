@@ -56,7 +56,7 @@ export interface Profile {
 
   /** The controller's Lease, as NAME or NAMESPACE/NAME. May be a pattern. Needed only if Stalewatch does not find it. */
   readonly lease?: string;
-  /** The Deployment, StatefulSet or DaemonSet of the controller, as NAME or NAMESPACE/NAME. May be a pattern. With a fixed namespace, its ServiceAccount gets advice on grants. */
+  /** The Deployment, StatefulSet or DaemonSet of the controller, as NAME or NAMESPACE/NAME. May be a pattern. If it has a fixed namespace or matches only one workload, its ServiceAccount gets advice on grants. */
   readonly workload?: string;
   /** The name of its work queue in the metrics of a target. Defaults to the lower-case kind. */
   readonly queue?: string;

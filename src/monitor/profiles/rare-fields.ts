@@ -15,14 +15,16 @@ type RareFields = Pick<
 
 /** The fields of a digest that most objects lack, and that take no memory then. `isAssumed`: the conventions describe the type. */
 export function rareFieldsIn(json: Json, digest: Digest, { group }: Profile, isAssumed: boolean): RareFields {
-  const { state, handled, isReconciled, wanted } = digest;
+  const { state, handled, isReconciled, wanted, statusWrite } = digest;
+  // Without the subresource, `status.observedGeneration` is always behind.
+  const mayCatchUp = statusWrite === undefined || statusWrite.isToStatus === true;
   const isActive = state === "active";
   const copies = isActive && isAssumed && handled === undefined ? copiesIn(json) : undefined;
   if (isOfKubernetes(group)) return omitUndefined({ copies, counts: digest.workload?.owner && countsIn(json) });
   return omitUndefined({
     copies,
     refusal: isActive || state === "failing" ? refusalOfConditions(json) : undefined,
-    isUnfinished: (isActive && isUnfinishedIn(json, handled)) || undefined,
+    isUnfinished: (isActive && mayCatchUp && isUnfinishedIn(json, handled)) || undefined,
     mayBeResumed: (!isReconciled && wanted !== 1 && hasInactivePauseSwitch(json)) || undefined,
     ...(isAssumed && assumedFieldsIn(json, digest)),
   });

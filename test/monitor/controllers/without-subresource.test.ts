@@ -113,7 +113,7 @@ describe("a sidecar", () => {
       return (await sidecar.json<ControllersAnswer>("/api/v1/controllers")).notes;
     };
     expect(await notesAfter(10_000)).toEqual([]);
-    cluster.faults.failRequests({ match: widgets, status: 403 });
+    cluster.faults.failRequests({ match: { resource: "widgets" }, status: 403 });
     cluster.faults.breakWatches(widgets);
     expect(await notesAfter(120_000)).toEqual([expect.stringMatching(/is no longer checked: widgets.example.com: /)]);
   });
