@@ -1,12 +1,27 @@
 import { oneLine } from "../../runtime/base/index.ts";
-import type { ContainerLog } from "../../monitor/findings/index.ts";
-import type { LogSubject } from "../../monitor/logs/index.ts";
+import { type ContainerLog, masked, rfc3339 } from "../../monitor/findings/index.ts";
+import { loggerTime, type LogSubject, partsOfJson } from "../../monitor/logs/index.ts";
 
 /** The end of a log, if that was asked for. */
 export function renderLog({ object, log }: LogSubject): string {
   if (!log?.lines) return "";
-  const lines = (log.lines.length > 0 ? log.lines : ["<empty>"]).map((line) => `  ${oneLine(line)}\n`);
+  const lines = (log.lines.length > 0 ? readable(log.lines) : ["<empty>"]).map((line) => `  ${oneLine(line)}\n`);
   return `\nLog of ${oneLine(`${object.namespace}/${log.pod}, container ${log.container}${log.previous ? ", before its restart" : ""}`)}:\n${lines.join("")}`;
+}
+
+/** Turns lines of JSON into time, level, object, message and error. Of those that repeat, the last stays, with a count. */
+function readable(lines: readonly string[]): readonly string[] {
+  // Decoding can reveal a credential that the masked line did not show as one.
+  const texts = lines.map((line) => partsOfJson(line)?.filter(Boolean).map(masked).join("  "));
+  return lines.flatMap((line, index) => {
+    const text = texts[index];
+    if (text === undefined) return line;
+    if (texts.includes(text, index + 1)) return [];
+    const count = texts.filter((other) => other === text).length;
+    // Only the times of klog's text format need the current year.
+    const time = loggerTime(line, Number.NaN);
+    return `${Number.isNaN(time) ? "" : `${rfc3339(time)}  `}${text}${count > 1 ? ` (${count} times)` : ""}`;
+  });
 }
 
 /** A title and the indented lines of the excerpt, safe to print and without line breaks. Empty without an excerpt. */

@@ -9,4 +9,6 @@ export { CommandLogs } from "./client-errors/command-logs.ts";
 export type { ControllerLogs, LogWish, ProgramLog } from "./client-errors/controller-logs.ts";
 export { FollowedLogs } from "./client-errors/followed-logs.ts";
 export type { LogFiles, LogSink, LogSource } from "./read-log.ts";
+export { loggerTime } from "./reading/line-times.ts";
+export { partsOfJson } from "./reading/log-record.ts";
 export { repeatsItself, withProgress } from "./progress.ts";

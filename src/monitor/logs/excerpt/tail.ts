@@ -1,3 +1,4 @@
+import { parseJson } from "../../../runtime/base/index.ts";
 import { type ContainerLog, masked, shortened } from "../../findings/index.ts";
 import { excerptOf } from "./excerpt.ts";
 import { asDisplayed, bounded, Lines, MAX_LINE_LENGTH } from "../reading/lines.ts";
@@ -45,10 +46,22 @@ export class Tail {
 export function withText(log: ContainerLog, all: readonly string[]): ContainerLog {
   const excerpt = excerptOf(all, log.isUnfinished !== true);
   const shown = shownLines(all, excerpt?.line.isCause ? excerpt.position : undefined);
-  const lines = shown.map((line) => shortened(line, MAX_SHOWN_LENGTH));
+  const lines = shown.map(shownLine);
   if (!excerpt) return { ...log, lines };
   const line = { ...excerpt.line, text: asQuote(excerpt.line.text) };
   return { ...log, lines, line, excerpt: excerpt.lines.map(asQuote) };
+}
+
+/** A long line of JSON loses the middle of its longest texts, because its own middle often has the error. */
+function shownLine(line: string): string {
+  if (line.length <= MAX_SHOWN_LENGTH || !line.startsWith("{") || !parseJson(line))
+    return shortened(line, MAX_SHOWN_LENGTH);
+  const cutTo = (length: number): string =>
+    line.replaceAll(/"(?:[^"\\]|\\.)*"/g, (text) =>
+      text.length > length ? JSON.stringify(shortened(masked(String(parseJson(text))), length)) : text,
+    );
+  const attempts = [600, 450, 300, 200, 100].values().map(cutTo);
+  return attempts.find(({ length }) => length <= MAX_SHOWN_LENGTH) ?? shortened(line, MAX_SHOWN_LENGTH);
 }
 
 /** The last lines. If a long stack trace has pushed the cause out of them, that comes first. */

@@ -79,6 +79,26 @@ export function traceIn(line: string): string {
   return error !== "" && head.endsWith(error) ? rest.join("\n") : trace;
 }
 
+const JSON_PAIR = /"([\w.@]{1,40})": ?("(?:[^"\\]|\\.)*"|\d+)/g;
+
+/** The level as written, the object and the text of a line of JSON, not masked. Undefined if the line itself says more. */
+export function partsOfJson(line: string): readonly [level: string, object: string, text: string] | undefined {
+  if (!line.startsWith("{")) return undefined;
+  const whole = jsonFields(line);
+  // A line that has lost its middle still has most of its pairs. Of two equal keys, the first is more likely the outer one.
+  const pairs = whole || !line.includes(" ... ") ? [] : [...line.matchAll(JSON_PAIR)].toReversed();
+  const fields = whole ?? Object.fromEntries(pairs.map(([, key = "", value = ""]) => [key, parseJson(value)]));
+  const { text, level = "" } = fromFields(fields, "");
+  const hasLostError = !whole && level !== "info" && firstText(fields, ERROR_KEYS) === "";
+  if (text === "" || hasLostError) return undefined;
+  const object = isRecord(fields["object"]) ? fields["object"] : fields;
+  const key = [firstText(object, ["namespace"]), firstText(object, ["name"])];
+  // Without a namespace, `name` is usually that of the logger.
+  const hasObject = key[1] !== "" && (object !== fields || "namespace" in fields);
+  const word = firstText(fields, LEVEL_KEYS).toLowerCase();
+  return [/^\d/.test(word) ? level : word, hasObject ? key.filter(Boolean).join("/") : "", text];
+}
+
 function fromFields(fields: Fields, line: string): LogRecord {
   const message = firstText(fields, MESSAGE_KEYS);
   const error = firstText(fields, ERROR_KEYS);
