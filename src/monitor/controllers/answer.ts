@@ -44,6 +44,7 @@ export const CONTROLLER_CAUSES = [
   "panic",
   "throttled",
   "other-namespace",
+  "write-rejected",
 ] as const;
 
 export type ControllerCause = (typeof CONTROLLER_CAUSES)[number];

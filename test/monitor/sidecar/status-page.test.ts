@@ -131,11 +131,17 @@ describe("the status page", () => {
     await using sidecar = await startSidecar(cluster);
     const hasNoteAfter = async (advance: number): Promise<boolean> => {
       await cluster.settle({ advance });
-      return (await pageOf(sidecar)).includes("Prometheus does not scrape");
+      return (await pageOf(sidecar)).includes("raises no alerts");
     };
     expect([await hasNoteAfter(2 * MINUTE), await hasNoteAfter(MINUTE)]).toEqual([false, true]);
     await sidecar.get("metrics", "/metrics");
     expect([await hasNoteAfter(2 * MINUTE), await hasNoteAfter(MINUTE)]).toEqual([false, true]);
+  });
+
+  it("does not warn about missing scrapes if it knows no monitor", async () => {
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: 3 * MINUTE });
+    expect(await pageOf(sidecar)).toMatch(/id="notes"><li><svg class="icon calm".*If you use Prometheus/);
   });
 
   it("groups a blocked CronJob under the cause of its run", async () => {
@@ -189,11 +195,13 @@ describe("the controllers on the status page", () => {
     await changeDeployments();
     const page = await pageOf(sidecar);
     expect([headlineOf(page), statusOf(page)]).toEqual([
-      "Controller deployment leaves objects waiting",
+      "Controller deployment of kube-controller-manager leaves objects waiting",
       "critical critical",
     ]);
     expect(page).not.toContain("All clear");
     expect(countOf(page, "controllers")).toBe(1);
+    expect(page).toContain("<small>of 7, 1 critical</small>");
+    expect(page).not.toContain("0 critical");
     expect(page).toMatch(/<b>deployment<\/b>.*<summary>1 controller known to answer/s);
     expect(page).toContain('href="?show=controllers"');
     for (const path of ["/?show=controllers", "/?show=controllers&q=default/cart"]) {
@@ -240,6 +248,26 @@ describe("the controllers on the status page", () => {
     const list = await pageOf(sidecar, "/?show=controllers");
     expect(list.match(/(?<=<b>)[^<]*(?=<\/b> <span class="status critical")/g)).toEqual(["kube-controller-manager"]);
     expect(list).toContain("<li>Lease kube-system/kube-controller-manager was last renewed");
+  });
+
+  it.each([
+    ["kube-controller-manager", "no-answer", 0],
+    ["backup", "stale-lock", 1],
+  ])("reports the expired Lease of %s once, with the check %s", async (name, check, stuck) => {
+    const holder = { metadata: { name: "a", namespace: "kube-system" }, status: { phase: "Running" } };
+    cluster.objects.create(resources.pods, holder);
+    const renewTime = new Date(cluster.clock.now()).toISOString();
+    const spec = { holderIdentity: "a_1", leaseDurationSeconds: 15, renewTime };
+    cluster.objects.create(resources.leases, { metadata: { name, namespace: "kube-system" }, spec });
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: 5 * MINUTE });
+    const page = await pageOf(sidecar);
+    expect([headlineOf(page), countOf(page, "stuck")]).toEqual([expect.stringContaining(name), stuck]);
+    expect(page).toContain(`check ${check}<`);
+    expect(page).not.toContain('id="stuck-section"');
+    expect(page.includes("<title>1 stuck")).toBe(stuck === 1);
+    // The link of the alert still leads to the Lease.
+    expect(await pageOf(sidecar, `/?finding=kube-system/Lease/${name}/stale-lock`)).toContain("Read the lease.");
   });
 
   it("lists a silenced controller, but does not answer with it", async () => {

@@ -152,7 +152,7 @@ function controlPlaneSteps(lease: DeepReadonly<Lease>): readonly NextStep[] {
 
 function holderSteps(lease: DeepReadonly<Lease>, pod: string): readonly NextStep[] {
   return [
-    { text: "Read the log of the last leader, whose pod still runs.", command: kubectl(lease)`logs ${pod} --tail=100` },
+    { text: "Read the log of the last leader.", command: kubectl(lease)`logs ${pod} --tail=100` },
     changes.deleteLeader(lease, pod),
   ];
 }

@@ -19,7 +19,8 @@ import {
 } from "../../../runtime/status/page/index.ts";
 import { logSentence, WHY_NO_LOG } from "../../findings/page/index.ts";
 import type { ControllersState, PageController } from "../page-state.ts";
-import { checksOf, joinStopped, stoppedText } from "./stopped.ts";
+import { headlineOf } from "./headline.ts";
+import { checksOf, isStopped, joinStopped } from "./stopped.ts";
 
 type ControllersPage = Page<PageState & ControllersState>;
 type WaitingObject = PageController["waitingObjects"][number];
@@ -37,9 +38,11 @@ export const controllersSection: Section<ControllersPage["state"]> = {
   counters({ controllers: { listed } }) {
     const stopped = listed.filter(({ hasProblem, finding }) => hasProblem && finding?.check !== "write-loop");
     const unknown = listed.filter(({ status }) => status === "unknown").length;
-    const tone = stopped.some(({ status }) => status === "critical") ? "critical" : "warning";
-    const note = `of ${listed.length}${unknown > 0 ? `, ${unknown} unknown` : ""}`;
-    return [[ID, "Stopped controllers", stopped.length, tone, note]];
+    const critical = stopped.filter(({ status }) => status === "critical").length;
+    const looping = listed.filter(({ hasProblem }) => hasProblem).length - stopped.length;
+    const counts = Object.entries({ critical, "in a write loop": looping, unknown }).filter(([, count]) => count > 0);
+    const note = [`of ${listed.length}`, ...counts.map(([text, count]) => `${count} ${text}`)].join(", ");
+    return [[ID, "Stopped controllers", stopped.length, critical > 0 ? "critical" : "warning", note]];
   },
   notes({ controllers: { listed, notes, isServerLate }, outage }) {
     const names = listed.filter(({ status }) => status === "unknown").map(({ name }) => name);
@@ -59,7 +62,7 @@ function toneOf({ status, hasProblem }: PageController): Tone {
 
 /** A program that has stopped is one problem, however many controllers it runs. */
 function answersFor(problems: readonly PageController[]): readonly Answer[] {
-  const stopped = problems.filter((one) => stoppedText(one) !== undefined);
+  const stopped = problems.filter(isStopped);
   const isRepeated = (one: PageController): boolean =>
     stopped.includes(one) && stopped.find(({ program }) => program === one.program) !== one;
   return problems.filter((one) => !isRepeated(one)).map(answerFor);
@@ -77,12 +80,6 @@ function answerFor(controller: PageController): Answer {
     more: () =>
       html`<a href="?show=${ID}">${link}</a><span class="soft">${typesOf(resources) || name}, check ${finding?.check}</span>`,
   };
-}
-
-function headlineOf({ name, program, finding }: PageController): string {
-  if (finding?.check === "write-loop") return `Objects of controller ${name} are rewritten in a loop`;
-  const stopped = stoppedText({ finding });
-  return stopped ? `${program} ${stopped}` : `Controller ${name} leaves objects waiting`;
 }
 
 /** A program may have a hundred types. */

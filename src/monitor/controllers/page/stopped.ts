@@ -5,17 +5,16 @@ type Row = Pick<PageController, "name" | "program" | "status" | "why" | "resourc
   readonly evidence?: readonly string[];
 };
 
-/** Returns what is wrong with the whole process of a controller, such as `has no leader`. */
-export function stoppedText({ finding }: Pick<Row, "finding">): string | undefined {
-  if (finding?.reason === "NoLeader") return "has no leader";
-  return finding?.reason === "NotRunning" ? "is not running" : undefined;
+/** Whether the whole process of a controller has stopped. */
+export function isStopped({ finding }: Pick<Row, "finding">): boolean {
+  return finding?.reason === "NoLeader" || finding?.reason === "NotRunning";
 }
 
 /** Joins the controllers of which there is nothing to say but that their program has stopped. */
 export function joinStopped<R extends Row>(rows: readonly R[]): readonly R[] {
   const groups = new Map<unknown, [R, ...R[]]>();
   for (const row of rows) {
-    const isBare = stoppedText(row) !== undefined && row.waiting + row.loops.length === 0;
+    const isBare = isStopped(row) && row.waiting + row.loops.length === 0;
     const key = isBare ? JSON.stringify([row.program, row.status, row.why, row.finding?.silencedUntil]) : row;
     groups.set(key, [...(groups.get(key) ?? []), row] as [R, ...R[]]);
   }

@@ -24,7 +24,13 @@ export const stuckSection: Section<PageState & JobsState> = {
   lists: (page) => ({ stuck: () => stuckList(page), queued: () => queuedList(page) }),
   answers: (state) => worstOf(state, "stuck"),
   counters({ findings: { totals } }) {
-    const note = `${totals.critical} critical, ${pluralize(totals.stuck - totals.critical, "warning")}`;
+    const warnings = totals.stuck - totals.critical;
+    // "0 critical" would contradict a critical problem of another section.
+    const counts = [
+      totals.critical > 0 && `${totals.critical} critical`,
+      warnings > 0 && pluralize(warnings, "warning"),
+    ];
+    const note = counts.filter(Boolean).join(", ") || "Jobs and related objects";
     return [
       ["stuck", "Stuck", totals.stuck, totals.critical > 0 ? "critical" : "warning", note],
       ["failed", "Failed", totals.failed, "warning", "last runs"],

@@ -14,8 +14,9 @@ import type { ControllersState } from "../../controllers/index.ts";
 import { controllersSection } from "../../controllers/page/index.ts";
 import { cronJobsSection, type CronJobsState } from "../../cronjobs/page/index.ts";
 import { openProblem } from "../../findings/page/index.ts";
-import { detail, failedSection, headlineOf, type JobsState, stuckList, stuckSection } from "../../jobs/page/index.ts";
+import { detail, failedSection, headlineOf, type JobsState, stuckList } from "../../jobs/page/index.ts";
 import { targetsSection, type TargetsState } from "../../targets/page/index.ts";
+import { stuckObjectsSection, withoutControllerLeases } from "./leases.ts";
 
 type State = PageState & JobsState & ControllersState & CronJobsState & TargetsState;
 
@@ -33,7 +34,10 @@ const findingList: FindingList<State> = {
       ? "It has ended, or does not fit on this page. Run stalewatch jobs to list all."
       : "It has probably ended. Alerts end some minutes later.";
   },
-  title: ({ findings: { totals } }) => (totals.stuck > 0 ? `${totals.stuck} stuck` : undefined),
+  title(state) {
+    const { stuck } = withoutControllerLeases(state).findings.totals;
+    return stuck > 0 ? `${stuck} stuck` : undefined;
+  },
   held: (state, { findings }) => ({ ...state, findings }),
 };
 
@@ -69,7 +73,7 @@ export const monitorLayout: Layout<State> = {
   name: "Stalewatch",
   sections: [
     apiServerSection,
-    stuckSection,
+    stuckObjectsSection,
     controllersSection,
     cachesSection,
     failedSection,

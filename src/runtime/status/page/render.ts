@@ -54,21 +54,20 @@ function counters({ sections }: Layout, { state, view }: Page): Html {
     ${view.show && html`<p class="all"><a href="${linkTo(view, { show: "" })}">Show everything</a> <kbd>Esc</kbd></p>`}</nav>`;
 }
 
+const NO_ALERTS =
+  "This process raises no alerts, because nothing has read /metrics for 3 minutes. If you use Prometheus, run stalewatch doctor.";
+
 /** Reasons why the page or the alerts are incomplete. */
 function notes({ sections }: Layout, { state }: Page): Content {
   const { process } = state;
-  const lines = [
-    ...(process.isScraped
-      ? []
-      : [
-          "Prometheus does not scrape this process, so it raises no alerts. Nothing has read /metrics for 3 minutes. Run stalewatch doctor.",
-        ]),
-    ...(state.outage ? [] : process.scrapeNotes),
-    ...sections.flatMap((section) => section.notes?.(state) ?? []),
-  ];
+  const scrapeNotes = state.outage ? [] : process.scrapeNotes;
+  const lines = [...scrapeNotes, ...sections.flatMap((section) => section.notes?.(state) ?? [])];
+  const item = (tone: Tone, line: string): Html => html`<li>${icon(tone, tone)}<span>${line}</span></li>`;
+  // Without a note about a monitor, the user may have chosen to do without Prometheus.
+  const unscraped = !process.isScraped && item(scrapeNotes.length > 0 ? "warning" : "calm", NO_ALERTS);
   return (
-    lines.length > 0 &&
-    html`<ul class="notes gaps" id="notes">${lines.map((line) => html`<li>${icon("warning", "warning")}<span>${line}</span></li>`)}</ul>`
+    (unscraped || lines.length > 0) &&
+    html`<ul class="notes gaps" id="notes">${unscraped}${lines.map((line) => item("warning", line))}</ul>`
   );
 }
 

@@ -1,0 +1,43 @@
+// An expired Lease and the controller that it belongs to are one fault. The controller knows the program and the cause, so it reports it.
+import type { Page, PageState, Section } from "../../../runtime/status/page/index.ts";
+import type { ControllersState } from "../../controllers/index.ts";
+import type { Problem } from "../../findings/page/index.ts";
+import { type JobsState, stuckSection } from "../../jobs/page/index.ts";
+
+type State = PageState & JobsState & ControllersState;
+
+function isOfController({ list, finding: { object } }: Problem, { controllers }: State): boolean {
+  if (list !== "stuck" || object.kind !== "Lease") return false;
+  return controllers.listed.some(({ hasProblem, finding }) => {
+    const cause = finding?.causedBy;
+    return hasProblem && cause?.kind === "Lease" && cause.namespace === object.namespace && cause.name === object.name;
+  });
+}
+
+/** Does not count those Leases, and lists one only if other objects are stuck because of it. */
+export function withoutControllerLeases(state: State): State {
+  const { problems, totals } = state.findings;
+  const leases = problems.filter((problem) => isOfController(problem, state));
+  const critical = leases.filter(({ finding }) => finding.severity === "critical");
+  const findings = {
+    ...state.findings,
+    problems: problems.filter((problem) => problem.size > 1 || !leases.includes(problem)),
+    totals: { ...totals, stuck: totals.stuck - leases.length, critical: totals.critical - critical.length },
+  };
+  return { ...state, findings };
+}
+
+function pageWithoutLeases(page: Page<State>): Page<State> {
+  return { ...page, state: withoutControllerLeases(page.state) };
+}
+
+export const stuckObjectsSection: Section<State> = {
+  ...stuckSection,
+  render: (page, answer) => stuckSection.render?.(pageWithoutLeases(page), answer),
+  lists: (page) => stuckSection.lists?.(pageWithoutLeases(page)) ?? {},
+  counters: (state) => stuckSection.counters?.(withoutControllerLeases(state)) ?? [],
+  answers(state) {
+    const worst = state.findings.problems.find(({ list }) => list === "stuck");
+    return worst && isOfController(worst, state) ? [] : (stuckSection.answers?.(state) ?? []);
+  },
+};

@@ -1,0 +1,29 @@
+import { expect, it } from "vitest";
+import type { ControllerFinding } from "../../../src/monitor/controllers/answer.ts";
+import { headlineOf } from "../../../src/monitor/controllers/page/headline.ts";
+
+const FINDING: ControllerFinding = {
+  check: "no-answer",
+  reason: "ErrorInLog",
+  severity: "warning",
+  object: { kind: "Controller", namespace: "", name: "mirrors" },
+  owner: { kind: "Program", name: "mirrors" },
+  since: null,
+  message: "",
+  next: [],
+  cause: null,
+};
+
+it.each<[string, Partial<ControllerFinding>, number, string]>([
+  ["mirrors", {}, 1, "mirrors leaves objects waiting"],
+  ["mirrors", {}, 0, "mirrors needs attention"],
+  ["mirrors", { cause: "forbidden" }, 1, "mirrors lacks a permission"],
+  ["sync", { cause: "forbidden" }, 1, "Controller sync of mirrors lacks a permission"],
+  ["sync", { reason: "NoLeader", cause: "forbidden" }, 1, "mirrors lacks a permission"],
+  ["mirrors", { reason: "NotRunning", cause: "not-running" }, 0, "mirrors is not running"],
+  ["mirrors", { reason: "CrashLoop", cause: "not-running" }, 0, "mirrors keeps crashing"],
+  ["mirrors", { reason: "CrashLoop", cause: "panic" }, 0, "mirrors panics"],
+  ["mirrors", { check: "write-loop" }, 0, "mirrors has objects that are rewritten in a loop"],
+])("the headline of %s with %j and %i waiting objects is: %s", (name, finding, waiting, headline) => {
+  expect(headlineOf({ name, program: "mirrors", finding: { ...FINDING, ...finding }, waiting })).toBe(headline);
+});
