@@ -1,6 +1,6 @@
-import { oneLine } from "../../runtime/base/index.ts";
+import { isRecord, oneLine } from "../../runtime/base/index.ts";
 import { type ContainerLog, masked, rfc3339 } from "../../monitor/findings/index.ts";
-import { loggerTime, type LogSubject, partsOfJson } from "../../monitor/logs/index.ts";
+import { jsonRecordOf, loggerTime, type LogSubject } from "../../monitor/logs/index.ts";
 
 /** The end of a log, if that was asked for. */
 export function renderLog({ object, log }: LogSubject): string {
@@ -11,8 +11,7 @@ export function renderLog({ object, log }: LogSubject): string {
 
 /** Turns lines of JSON into time, level, object, message and error. Of those that repeat, the last stays, with a count. */
 function readable(lines: readonly string[]): readonly string[] {
-  // Decoding can reveal a credential that the masked line did not show as one.
-  const texts = lines.map((line) => partsOfJson(line)?.filter(Boolean).map(masked).join("  "));
+  const texts = lines.map(textOfJson);
   return lines.flatMap((line, index) => {
     const text = texts[index];
     if (text === undefined) return line;
@@ -22,6 +21,23 @@ function readable(lines: readonly string[]): readonly string[] {
     const time = loggerTime(line, Number.NaN);
     return `${Number.isNaN(time) ? "" : `${rfc3339(time)}  `}${text}${count > 1 ? ` (${count} times)` : ""}`;
   });
+}
+
+function textOfJson(line: string): string | undefined {
+  const record = jsonRecordOf(line);
+  if (!record) return undefined;
+  const { text, fields } = record;
+  const level = typeof fields["level"] === "string" ? fields["level"].toLowerCase() : (record.level ?? "");
+  // Decoding can reveal a credential that the masked line did not show as one.
+  return [level, objectIn(fields), text].filter(Boolean).map(masked).join("  ");
+}
+
+/** kopf logs it as `object`, and controller-runtime as two fields. Without a namespace, `name` is usually that of the logger. */
+function objectIn({ object, ...fields }: Readonly<Record<string, unknown>>): string {
+  if (!isRecord(object) && !("namespace" in fields)) return "";
+  const { namespace, name } = isRecord(object) ? object : fields;
+  if (typeof name !== "string") return "";
+  return typeof namespace === "string" && namespace !== "" ? `${namespace}/${name}` : name;
 }
 
 /** A title and the indented lines of the excerpt, safe to print and without line breaks. Empty without an excerpt. */

@@ -10,5 +10,5 @@ export type { ControllerLogs, LogWish, ProgramLog } from "./client-errors/contro
 export { FollowedLogs } from "./client-errors/followed-logs.ts";
 export type { LogFiles, LogSink, LogSource } from "./read-log.ts";
 export { loggerTime } from "./reading/line-times.ts";
-export { partsOfJson } from "./reading/log-record.ts";
+export { jsonRecordOf } from "./reading/log-record.ts";
 export { repeatsItself, withProgress } from "./progress.ts";

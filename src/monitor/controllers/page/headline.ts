@@ -26,12 +26,9 @@ const CAUSES: Readonly<Record<ControllerCause, string>> = {
   "write-rejected": "sends writes that the API server rejects as invalid",
 };
 
-export function headlineOf({
-  name,
-  program,
-  finding,
-  waiting,
-}: Pick<PageController, "name" | "program" | "finding" | "waiting">): string {
+type Row = Pick<PageController, "name" | "program" | "finding" | "waiting">;
+
+export function headlineOf({ name, program, finding, waiting }: Row): string {
   const isWholeProgram = name === program || isStopped({ finding }) || finding?.causedBy?.kind === "Lease";
   const subject = isWholeProgram ? program : `Controller ${name} of ${program}`;
   if (finding?.check === "write-loop") return `${subject} has objects that are rewritten in a loop`;

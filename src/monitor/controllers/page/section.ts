@@ -62,9 +62,8 @@ function toneOf({ status, hasProblem }: PageController): Tone {
 
 /** A program that has stopped is one problem, however many controllers it runs. */
 function answersFor(problems: readonly PageController[]): readonly Answer[] {
-  const stopped = problems.filter(isStopped);
   const isRepeated = (one: PageController): boolean =>
-    stopped.includes(one) && stopped.find(({ program }) => program === one.program) !== one;
+    isStopped(one) && problems.find((other) => isStopped(other) && other.program === one.program) !== one;
   return problems.filter((one) => !isRepeated(one)).map(answerFor);
 }
 

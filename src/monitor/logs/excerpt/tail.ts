@@ -54,8 +54,7 @@ export function withText(log: ContainerLog, all: readonly string[]): ContainerLo
 
 /** A long line of JSON loses the middle of its longest texts, because its own middle often has the error. */
 function shownLine(line: string): string {
-  if (line.length <= MAX_SHOWN_LENGTH || !line.startsWith("{") || !parseJson(line))
-    return shortened(line, MAX_SHOWN_LENGTH);
+  if (line.length <= MAX_SHOWN_LENGTH || !parseJson(line)) return shortened(line, MAX_SHOWN_LENGTH);
   const cutTo = (length: number): string =>
     line.replaceAll(/"(?:[^"\\]|\\.)*"/g, (text) =>
       text.length > length ? JSON.stringify(shortened(masked(String(parseJson(text))), length)) : text,

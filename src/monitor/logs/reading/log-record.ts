@@ -81,22 +81,15 @@ export function traceIn(line: string): string {
 
 const JSON_PAIR = /"([\w.@]{1,40})": ?("(?:[^"\\]|\\.)*"|\d+)/g;
 
-/** The level as written, the object and the text of a line of JSON, not masked. Undefined if the line itself says more. */
-export function partsOfJson(line: string): readonly [level: string, object: string, text: string] | undefined {
-  if (!line.startsWith("{")) return undefined;
+/** Also reads a line that has lost its middle. Not masked. Undefined if the line itself says more. */
+export function jsonRecordOf(line: string): (LogRecord & { readonly fields: Fields }) | undefined {
   const whole = jsonFields(line);
-  // A line that has lost its middle still has most of its pairs. Of two equal keys, the first is more likely the outer one.
-  const pairs = whole || !line.includes(" ... ") ? [] : [...line.matchAll(JSON_PAIR)].toReversed();
+  // Of two equal keys, the first is more likely the outer one.
+  const pairs = !whole && /^\{.* \.\.\. /.test(line) ? [...line.matchAll(JSON_PAIR)].toReversed() : [];
   const fields = whole ?? Object.fromEntries(pairs.map(([, key = "", value = ""]) => [key, parseJson(value)]));
-  const { text, level = "" } = fromFields(fields, "");
-  const hasLostError = !whole && level !== "info" && firstText(fields, ERROR_KEYS) === "";
-  if (text === "" || hasLostError) return undefined;
-  const object = isRecord(fields["object"]) ? fields["object"] : fields;
-  const key = [firstText(object, ["namespace"]), firstText(object, ["name"])];
-  // Without a namespace, `name` is usually that of the logger.
-  const hasObject = key[1] !== "" && (object !== fields || "namespace" in fields);
-  const word = firstText(fields, LEVEL_KEYS).toLowerCase();
-  return [/^\d/.test(word) ? level : word, hasObject ? key.filter(Boolean).join("/") : "", text];
+  const record = fromFields(fields, "");
+  const hasLostError = !whole && record.level !== "info" && firstText(fields, ERROR_KEYS) === "";
+  return record.text === "" || hasLostError ? undefined : { ...record, fields };
 }
 
 function fromFields(fields: Fields, line: string): LogRecord {
