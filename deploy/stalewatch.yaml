@@ -199,7 +199,7 @@ spec:
         app.kubernetes.io/instance: stalewatch
         app.kubernetes.io/name: stalewatch
       annotations:
-        checksum/stalewatch: 3b4cf8c61775c642c3e355627e610d1495d480ae4d3a0d64e50b8b9a144a0027
+        checksum/stalewatch: 559e412ea6b1183db16490b931ca8ab9b548b44dd9a90507ecbe1996ce7149f4
     spec:
       serviceAccountName: stalewatch
       containers:

@@ -13,7 +13,7 @@ imagePullSecrets: []
 config: {}
 # Texts by file name, mounted in /etc/stalewatch. For the flags `thresholds` and `owners`.
 files: {}
-# Profiles of more resource types, as in the file of the flag `controllers`. Each type also needs a rule in rbac.extraRules.
+# Profiles of more resource types, as in the file of the flag `controllers`. A profile grants nothing: Helm prints the rule that it needs.
 controllers: []
 # Environment variables of the container, such as OTEL_EXPORTER_OTLP_ENDPOINT.
 env: []
@@ -84,9 +84,12 @@ rbac:
   # More rules for the role, as `controllers` and the flags `target`, `owners` and `watch-resource` need them.
   # Each type with a status that the role covers is checked. `stalewatch doctor` prints the rules for the rest of your cluster.
   extraRules: []
-  # Grants list and watch for each custom type with a status that is installed now, by name. Run `helm upgrade` after you install another.
+  # Grants list and watch for each installed custom type with a status subresource, by name. Run `helm upgrade` after you install another.
   # It needs Helm's lookup, so not `helm template`, Argo CD or mode namespace. In mode sidecar, your controller gets these permissions too.
   installedTypes: false
+  # With installedTypes, also grants them for types without that subresource, if their schema has a status or allows any field.
+  # Operators built with kopf often have such types. Like other custom objects, theirs may contain credentials.
+  typesWithoutSubresource: false
   # Lets Stalewatch list roles, bindings and CustomResourceDefinitions, which show the workload that answers each type.
   readRoles: true
   # Also binds Kubernetes' role `view`, to which many operators add their types. It grants more than Stalewatch reads, such as ConfigMaps

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { builtInProfiles } from "../../src/monitor/profiles/index.ts";
+import { addType, TYPES_GROUP } from "./chart/custom-types.ts";
 import { MIXIN_CONFIGS, ONLY_OF_RULES } from "./chart/mixin-configs.ts";
 import { namespaceAdmin } from "./chart/namespace-admin.ts";
 import { addPrometheus, installArguments, scrape, stackSpec } from "./chart/stack.ts";
@@ -527,6 +528,55 @@ describeReal(
         );
       },
     );
+
+    test("covers types without the status subresource only with their value, and otherwise names them", async () => {
+      await addType(cluster, "subresources", { subresources: { status: {} } });
+      await addType(cluster, "fields", { root: { properties: { status: { type: "object" } } } });
+      await addType(cluster, "opens", { root: { "x-kubernetes-preserve-unknown-fields": true } });
+      await addType(cluster, "settings", { root: { properties: { spec: { type: "object" } } } });
+      await addType(cluster, "retireds", { root: { properties: { status: { type: "object" } } }, served: false });
+      const resultOf = async (values: string): Promise<readonly unknown[]> => {
+        const { notes, objects } = await dryRun(`monitoring.enabled=false,${values}`);
+        const rules = objects.flatMap((object) => (object["rules"] ?? []) as Json[]);
+        const granted = rules.flatMap((rule) => (rule["apiGroups"]?.[0] === TYPES_GROUP ? rule["resources"] : []));
+        return [granted, /subresource: (.*)\. To check .* rbac.typesWithoutSubresource=true/.exec(notes)?.[1]];
+      };
+      const installed = "rbac.installedTypes=true,rbac.typesWithoutSubresource";
+      const omitted = [["subresources"], "fields.types.example.com, opens.types.example.com"];
+      expect(await resultOf("rbac.installedTypes=true")).toEqual(omitted);
+      // After --reuse-values, the key is missing.
+      expect(await resultOf(`${installed}=null`)).toEqual(omitted);
+      expect(await resultOf(`${installed}=true`)).toEqual([["fields", "opens", "subresources"], undefined]);
+      expect(await resultOf("rbac.typesWithoutSubresource=true")).toEqual([[], undefined]);
+      const rule = `rbac.extraRules[0].apiGroups={${TYPES_GROUP}},rbac.extraRules[0].resources={opens},rbac.extraRules[0].verbs={list,watch}`;
+      expect((await resultOf(`${installed}=false,${rule}`))[1]).toBe("fields.types.example.com");
+    });
+
+    const NEEDED = '{apiGroups: ["example.com"], resources: ["backups"], verbs: [list, watch]}';
+    test.each([
+      ["example.com", "backups", "others", "list,watch", NEEDED],
+      ["example.com", "backups", "backups", "list", NEEDED],
+      ["example.com", "backups", "backups", "list,watch", undefined],
+      ["example.com", "backups", "*", "*", undefined],
+      ["cert-manager.io", "certificates", "others", "list,watch", undefined],
+      ["*.org", "*", "backups", "list,watch", "the rules that `stalewatch doctor` prints"],
+      ["*.com", "*", "backups", "list,watch", undefined],
+    ])(
+      "with a profile of %s %s and a rule for %s to %s, asks for %s",
+      async (group, resource, granted, verbs, rule) => {
+        const profile = `controllers[0].group=${group},controllers[0].resource=${resource}`;
+        const extra = `rbac.extraRules[0].apiGroups={example.com},rbac.extraRules[0].resources={${granted}},rbac.extraRules[0].verbs={${verbs}}`;
+        const { notes } = await dryRun(`monitoring.enabled=false,${profile},${extra}`);
+        expect(/needs a permission\. Add to rbac.extraRules: (.*)/.exec(notes)?.[1]).toBe(rule);
+      },
+    );
+
+    test("needs no type of Prometheus Operator with the guide's command for a cluster without it", async () => {
+      const [, ...args] = installArguments("## Without Prometheus");
+      const manifests = await helm("template", ...args);
+      expect(manifests).toContain("pods/log");
+      expect(manifests).not.toContain("monitoring.coreos.com");
+    });
 
     test("stores the labels of `stalewatch rules --operator` as they were typed", async () => {
       const labels = { page: "yes", version: "1.10", team: '{{ $labels.namespace | reReplaceAll "-.*" "" }}' };

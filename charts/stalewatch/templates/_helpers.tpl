@@ -124,17 +124,51 @@ Without a cluster, Helm knows some API versions but no kinds.
 {{ if .Capabilities.APIVersions.Has "batch/v1/Job" }}true{{ end }}
 {{- end }}
 
-{{/* The custom resources with a status, by API group, as JSON. Empty unless rbac.installedTypes is set and Helm can look them up. */}}
-{{- define "stalewatch.installedTypes" -}}
-{{- $types := dict }}
+{{/*
+The custom resources that can have a status, as a JSON list of group, resource and hasSubresource. Empty unless rbac.installedTypes is set
+and Helm can look them up.
+*/}}
+{{- define "stalewatch.typesWithStatus" -}}
+{{- $types := list }}
 {{- if and .Values.rbac.installedTypes (ne .Values.mode "namespace") }}
   {{- range (lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "").items }}
-    {{- $hasStatus := false }}
-    {{- range .spec.versions }}{{ if and .served (hasKey (.subresources | default dict) "status") }}{{ $hasStatus = true }}{{ end }}{{ end }}
-    {{- if $hasStatus }}{{ $_ := set $types .spec.group (append (get $types .spec.group | default list) .spec.names.plural) }}{{ end }}
+    {{- $hasSubresource := false }}
+    {{- $hasField := false }}
+    {{- range .spec.versions }}
+      {{- if .served }}
+        {{- $schema := dig "schema" "openAPIV3Schema" dict . }}
+        {{- if hasKey (.subresources | default dict) "status" }}{{ $hasSubresource = true }}{{ end }}
+        {{- if or (hasKey ($schema.properties | default dict) "status") (get $schema "x-kubernetes-preserve-unknown-fields") }}{{ $hasField = true }}{{ end }}
+      {{- end }}
+    {{- end }}
+    {{- if or $hasSubresource $hasField }}{{ $types = append $types (dict "group" .spec.group "resource" .spec.names.plural "hasSubresource" $hasSubresource) }}{{ end }}
   {{- end }}
 {{- end }}
 {{- toJson $types }}
+{{- end }}
+
+{{/* The installed custom resources that the role covers, by API group, as JSON. */}}
+{{- define "stalewatch.installedTypes" -}}
+{{- $types := dict }}
+{{- range include "stalewatch.typesWithStatus" . | fromJsonArray }}
+  {{- if or .hasSubresource $.Values.rbac.typesWithoutSubresource }}{{ $_ := set $types .group (append (get $types .group | default list) .resource) }}{{ end }}
+{{- end }}
+{{- toJson $types }}
+{{- end }}
+
+{{/* Takes rules, a group and a resource. Empty unless the rules grant list and watch. With a `*` in either name, one type that fits is enough. */}}
+{{- define "stalewatch.covers" -}}
+{{- $group := printf "^%s$" (regexQuoteMeta .group | replace "\\*" ".*") }}
+{{- $verbs := list }}
+{{- range .rules }}
+  {{- $resources := .resources | default list }}
+  {{- $hasGroup := false }}
+  {{- range .apiGroups }}{{ if or (eq . "*") (regexMatch $group .) }}{{ $hasGroup = true }}{{ end }}{{ end }}
+  {{- if and $hasGroup (not .resourceNames) (or (eq $.resource "*") (has $.resource $resources) (has "*" $resources)) }}
+    {{- $verbs = concat $verbs (.verbs | default list) }}
+  {{- end }}
+{{- end }}
+{{- if or (has "*" $verbs) (and (has "list" $verbs) (has "watch" $verbs)) }}true{{ end }}
 {{- end }}
 
 {{/* The name of the claim for the state directory. Empty without persistence. */}}

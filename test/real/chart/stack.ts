@@ -32,9 +32,10 @@ export async function addPrometheus(
   onTestFinished(async () => void (await cluster.raw.delete(`${collection}/${name}`)));
 }
 
-/** The arguments of `helm install` in the install guide. */
-export function installArguments(): string[] {
-  const [, command] = /^helm (install (?:.*\\\n)*.*)$/m.exec(readFileSync("docs/install.md", "utf8")) ?? [];
+/** The arguments of the first `helm install` after a heading of the install guide. */
+export function installArguments(heading: string = "## With Helm"): string[] {
+  const [, section = ""] = readFileSync("docs/install.md", "utf8").split(`\n${heading}\n`);
+  const [, command] = /^helm (install (?:.*\\\n)*.*)$/m.exec(section) ?? [];
   if (command === undefined) throw new Error("docs/install.md has no helm install");
   return command
     .replace("REPOSITORY", "registry.example.com/stalewatch")
