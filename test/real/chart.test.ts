@@ -529,27 +529,29 @@ describeReal(
       },
     );
 
+    /** Returns the test's types that the role covers, and those that the notes name. */
+    async function coverageWith(values: string): Promise<readonly unknown[]> {
+      const { notes, objects } = await dryRun(`monitoring.enabled=false,${values}`);
+      const rules = objects.flatMap((object) => (object["rules"] ?? []) as Json[]);
+      const granted = rules.flatMap((rule) => (rule["apiGroups"]?.[0] === TYPES_GROUP ? rule["resources"] : []));
+      return [granted, /subresource: (.*)\. To check .* rbac.typesWithoutSubresource=true/.exec(notes)?.[1]];
+    }
+
     test("covers types without the status subresource only with their value, and otherwise names them", async () => {
       await addType(cluster, "subresources", { subresources: { status: {} } });
       await addType(cluster, "fields", { root: { properties: { status: { type: "object" } } } });
       await addType(cluster, "opens", { root: { "x-kubernetes-preserve-unknown-fields": true } });
       await addType(cluster, "settings", { root: { properties: { spec: { type: "object" } } } });
       await addType(cluster, "retireds", { root: { properties: { status: { type: "object" } } }, served: false });
-      const resultOf = async (values: string): Promise<readonly unknown[]> => {
-        const { notes, objects } = await dryRun(`monitoring.enabled=false,${values}`);
-        const rules = objects.flatMap((object) => (object["rules"] ?? []) as Json[]);
-        const granted = rules.flatMap((rule) => (rule["apiGroups"]?.[0] === TYPES_GROUP ? rule["resources"] : []));
-        return [granted, /subresource: (.*)\. To check .* rbac.typesWithoutSubresource=true/.exec(notes)?.[1]];
-      };
       const installed = "rbac.installedTypes=true,rbac.typesWithoutSubresource";
       const omitted = [["subresources"], "fields.types.example.com, opens.types.example.com"];
-      expect(await resultOf("rbac.installedTypes=true")).toEqual(omitted);
+      expect(await coverageWith("rbac.installedTypes=true")).toEqual(omitted);
       // After --reuse-values, the key is missing.
-      expect(await resultOf(`${installed}=null`)).toEqual(omitted);
-      expect(await resultOf(`${installed}=true`)).toEqual([["fields", "opens", "subresources"], undefined]);
-      expect(await resultOf("rbac.typesWithoutSubresource=true")).toEqual([[], undefined]);
+      expect(await coverageWith(`${installed}=null`)).toEqual(omitted);
+      expect(await coverageWith(`${installed}=true`)).toEqual([["fields", "opens", "subresources"], undefined]);
+      expect(await coverageWith("rbac.typesWithoutSubresource=true")).toEqual([[], undefined]);
       const rule = `rbac.extraRules[0].apiGroups={${TYPES_GROUP}},rbac.extraRules[0].resources={opens},rbac.extraRules[0].verbs={list,watch}`;
-      expect((await resultOf(`${installed}=false,${rule}`))[1]).toBe("fields.types.example.com");
+      expect((await coverageWith(`${installed}=false,${rule}`))[1]).toBe("fields.types.example.com");
     });
 
     const NEEDED = '{apiGroups: ["example.com"], resources: ["backups"], verbs: [list, watch]}';

@@ -84,7 +84,7 @@ const JSON_PAIR = /"([\w.@]{1,40})": ?("(?:[^"\\]|\\.)*"|\d+)/g;
 /** Also reads a line that has lost its middle. Not masked. Undefined if the line itself says more. */
 export function jsonRecordOf(line: string): (LogRecord & { readonly fields: Fields }) | undefined {
   const whole = jsonFields(line);
-  // Of two equal keys, the first is more likely the outer one.
+  // If a key repeats, the first is more likely the outer one.
   const pairs = !whole && /^\{.* \.\.\. /.test(line) ? [...line.matchAll(JSON_PAIR)].toReversed() : [];
   const fields = whole ?? Object.fromEntries(pairs.map(([, key = "", value = ""]) => [key, parseJson(value)]));
   const record = fromFields(fields, "");

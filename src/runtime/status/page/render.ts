@@ -62,13 +62,16 @@ function notes({ sections }: Layout, { state }: Page): Content {
   const { process } = state;
   const scrapeNotes = state.outage ? [] : process.scrapeNotes;
   const lines = [...scrapeNotes, ...sections.flatMap((section) => section.notes?.(state) ?? [])];
-  const item = (tone: Tone, line: string): Html => html`<li>${icon(tone, tone)}<span>${line}</span></li>`;
   // Without a note about a monitor, the user may have chosen to do without Prometheus.
-  const unscraped = !process.isScraped && item(scrapeNotes.length > 0 ? "warning" : "calm", NO_ALERTS);
+  const unscraped = !process.isScraped && note(scrapeNotes.length > 0 ? "warning" : "calm", NO_ALERTS);
   return (
     (unscraped || lines.length > 0) &&
-    html`<ul class="notes gaps" id="notes">${unscraped}${lines.map((line) => item("warning", line))}</ul>`
+    html`<ul class="notes gaps" id="notes">${unscraped}${lines.map((line) => note("warning", line))}</ul>`
   );
+}
+
+function note(tone: Tone, line: string): Html {
+  return html`<li>${icon(tone, tone)}<span>${line}</span></li>`;
 }
 
 /** Appears above the answer if the page is out of date, or cannot show what its link names. */
