@@ -79,6 +79,19 @@ export function traceIn(line: string): string {
   return error !== "" && head.endsWith(error) ? rest.join("\n") : trace;
 }
 
+const JSON_PAIR = /"([\w.@]{1,40})": ?("(?:[^"\\]|\\.)*"|\d+)/g;
+
+/** Also reads a line that has lost its middle. Not masked. Undefined if the line itself says more. */
+export function jsonRecordOf(line: string): (LogRecord & { readonly fields: Fields }) | undefined {
+  const whole = jsonFields(line);
+  // If a key repeats, the first is more likely the outer one.
+  const pairs = !whole && /^\{.* \.\.\. /.test(line) ? [...line.matchAll(JSON_PAIR)].toReversed() : [];
+  const fields = whole ?? Object.fromEntries(pairs.map(([, key = "", value = ""]) => [key, parseJson(value)]));
+  const record = fromFields(fields, "");
+  const hasLostError = !whole && record.level !== "info" && firstText(fields, ERROR_KEYS) === "";
+  return record.text === "" || hasLostError ? undefined : { ...record, fields };
+}
+
 function fromFields(fields: Fields, line: string): LogRecord {
   const message = firstText(fields, MESSAGE_KEYS);
   const error = firstText(fields, ERROR_KEYS);
