@@ -1,6 +1,6 @@
 // Finds the setting that limits a program to some namespaces. Keeps its name and the namespaces, and no other value.
 import { type Json, recordsIn } from "../../runtime/base/index.ts";
-import { textOf } from "../language/index.ts";
+import { textOf, wordSet, wordsIn } from "../language/index.ts";
 import { mapIn } from "./conventions.ts";
 import type { NamespaceScope } from "./digest.ts";
 
@@ -15,10 +15,11 @@ const LIST_VARIABLE = /^(?:[A-Z\d]{1,30}_){0,4}(?:WATCH(?:ED)?_NAMESPACES?|NAMES
 const NEGATION = /(?:^|_)(?:NO|NOT|EXCLUDED?|IGNORED?|SKIP|DENY|DISABLED?)_/;
 /** Programs use this flag both for a limit and for the namespace in which they run. */
 const AMBIGUOUS_FLAG = /^--?namespace$/;
-/** Any other setting with this word may be a limit, unless its name gives it another purpose. */
-const ANY_SETTING = /namespace/i;
-const OTHER_PURPOSE =
-  /(?:^|[_.-])(?:no|not|excluded?|ignored?|skip|deny|disabled?|pod|leader|election|lease|lock|webhook|service|secret|cert|metrics|label|selector|annotation)(?:[_.-]|$)/i;
+/** Any other setting whose value is named as namespaces may be a limit, unless its name gives it another purpose. */
+const ANY_SETTING = /namespaces?(?:[_.-]?(?:list|scope|names?))?$/i;
+const OTHER_PURPOSE: ReadonlySet<string> =
+  wordSet(`no not exclude excluded ignore ignored skip deny denylist blacklist blocklist
+  protected disable disabled pod leader election lease lock webhook service secret cert metrics label selector annotation`);
 const SWITCH_VALUE = /^(?:true|false|yes|no|on|off|all|\d+)$/;
 const OWN_SWITCH = /^--?namespaced$/;
 const ALL_SWITCH = /^--?(?:watch-)?all-namespaces$/;
@@ -43,7 +44,7 @@ function scopeOf(setting: string, limits: readonly Setting[]): NamespaceScope | 
 
 /** Whether the name of a setting says that it selects namespaces, and not only that it is about one. */
 export function namesSelection(setting: string): boolean {
-  return /watch|scope|target|managed|allow|include|namespaces$/i.test(setting);
+  return /watch|scope|target|managed|allow|include/i.test(setting);
 }
 
 function possibleLimitOf(container: Json, template: Json, own: string): NamespaceScope | undefined {
@@ -54,7 +55,8 @@ function possibleLimitOf(container: Json, template: Json, own: string): Namespac
     ({ name, value }) => value !== own || namesSelection(name),
   );
   const settings = [...flags, ...others].filter(
-    ({ name, value = "" }) => ANY_SETTING.test(name) && !OTHER_PURPOSE.test(name) && !SWITCH_VALUE.test(value),
+    ({ name, value = "" }) =>
+      ANY_SETTING.test(name) && !wordsIn(name).some((word) => OTHER_PURPOSE.has(word)) && !SWITCH_VALUE.test(value),
   );
   const setting = settings.find(({ name }) => namesSelection(name)) ?? settings[0];
   const scope = setting && scopeOf(setting.name, [setting]);

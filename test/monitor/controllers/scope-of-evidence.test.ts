@@ -1,6 +1,6 @@
 // Which of several errors in a log is the cause, and what is shown before the threshold.
 import { describe, expect, it } from "vitest";
-import { inspected, logOf, operator, pod, running } from "./inspected.ts";
+import { commandsOf, inspected, logOf, operator, pod, running } from "./inspected.ts";
 import { grant } from "./roles.ts";
 import { answered, changed, condition, deployment, widget } from "./small-dumps.ts";
 
@@ -78,6 +78,8 @@ describe("a setting with namespaces", () => {
     ["OPERATOR_NAMESPACE", "other", "72h", /OPERATOR_NAMESPACE may limit it to namespace other/],
     ["OPERATOR_NAMESPACE", "ops", "72h", /has probably stopped/],
     ["LEADER_NAMESPACE", "other", "72h", /has probably stopped/],
+    ["excludeNamespaces", "other", "72h", /has probably stopped/],
+    ["NAMESPACE_PASSWORD", "hunter2", "72h", /has probably stopped/],
     ["CREATE_NAMESPACES", "true", "72h", /has probably stopped/],
   ])("%s=%s, with a write in shop %s ago, gives %s", async (name, value, written, why) => {
     expect(await whyWith(name, value, written)).toMatch(why);
@@ -101,6 +103,7 @@ describe("new objects that all fail", () => {
 
   it.each([
     ["a refusal for each", forbidden("create"), "72h", "forbidden"],
+    ["a failing webhook for each", 'failed calling webhook "check.example.com": EOF', "72h", undefined],
     ["another error for each", "no such size", "72h", undefined],
     ["a refusal for each, but a later success", forbidden("create"), "5m", undefined],
   ])("with %s", async (_, error, created, cause) => {
@@ -117,3 +120,17 @@ it.each([
   const row = await inspected([widget("a", { generation, changed: since, written: "20m" }), ...operator(), pod()]);
   expect(row).toMatchObject({ status, why: expect.stringMatching(why) });
 });
+
+it.each([
+  ["30s", "pending"],
+  ["100s", "warning"],
+])(
+  "three changes, the last %s ago and days after the last answer, are %s and advise no restart",
+  async (since, status) => {
+    const row = await inspected([widget("a", { generation: 4, changed: since }), ...operator(), pod()], {
+      log: logOf(),
+    });
+    expect(row.status).toBe(status);
+    expect(commandsOf(row).join()).not.toContain("restart");
+  },
+);

@@ -64,6 +64,17 @@ it.each([
 });
 
 it.each([
+  [2, "quiet"],
+  [1, "warning ChangeNotAcknowledged"],
+])("one write of both the spec and the status of generation 3, with %i observed", async (observed, verdict) => {
+  const fieldsV1 = { "f:spec": {}, "f:status": { "f:observedGeneration": {} } };
+  const metadata = { managedFields: [{ manager: "alpha", time: ago("20m"), fieldsV1 }] };
+  const object = widget("a", { generation: 3, status: { observedGeneration: observed }, metadata });
+  const other = widget("b", { generation: 2, status: { observedGeneration: 2 } });
+  expect(verdictIn(await answerOf([object, other, deployment("alpha")]))).toBe(verdict);
+});
+
+it.each([
   [{}, "type-not-served"],
   [{ subresources: { status: {} } }, null],
 ])("a status that was written to the subresource, in a version with %j, gives the cause %s", async (version, cause) => {

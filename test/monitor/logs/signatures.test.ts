@@ -73,3 +73,18 @@ it.each([
 ])("%s may repeat the text of an object: %s", (line, isClaim) => {
   expect(errorsIn(line)).toMatchObject([{ activity: "lease", isClaim }]);
 });
+
+it.each([
+  ["during watch: The resourceVersion for the provided watch is too old.: Expired", undefined],
+  ["Max retries exceeded with url: /api/v1/query", undefined],
+  ["Max retries exceeded with url: /api/v1/namespaces/shop/pods", "request"],
+  [json({ level: "warn", msg: "failed", name: "a", reason: FORBIDDEN }), "request"],
+  [json({ level: "warn", msg: "failed", name: "a", spec: { note: FORBIDDEN } }), undefined],
+])("%s is an error of the activity %s", (line, activity) => {
+  expect(signatureOf(line)?.activity).toBe(activity);
+});
+
+it("an exception does not belong to a line that reports no error", () => {
+  const acquired = "I0310 11:59:00.000000 1 leaderelection.go:1] successfully acquired lease ops/widgets";
+  expect(errorsIn(acquired, `Error: ${FORBIDDEN}`).at(-1)).toMatchObject({ refusal: { verb: "create" } });
+});

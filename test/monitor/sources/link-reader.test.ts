@@ -5,7 +5,7 @@ import { VirtualClock } from "../../../src/testing/index.ts";
 import { grant } from "../controllers/roles.ts";
 
 const WIDGET = { group: "example.com", version: "v1", kind: "Widget", resource: "widgets", namespaced: true };
-const SERVED = { types: [WIDGET], unread: [] } as unknown as ServedTypes;
+const SERVED: ServedTypes = { types: [{ ...WIDGET, verbs: ["list", "watch"], hasStatus: true }], unread: [] };
 const KINDS = ["clusterrolebindings", "clusterroles", "rolebindings", "roles", "customresourcedefinitions"];
 
 let clock: VirtualClock;
@@ -39,7 +39,13 @@ it("lists each kind once when types or workloads change, at most every ten minut
   reader.setTypes([WIDGET], SERVED);
   expect(await refreshAfter(0)).toEqual(KINDS);
   expect(reader.links.types).toEqual({
-    "example.com/Widget": { byName: ["ops/alpha"], byGroup: [], clusterWide: ["ops/alpha"], releases: [] },
+    "example.com/Widget": {
+      name: "widgets.example.com",
+      byName: ["ops/alpha"],
+      byGroup: [],
+      clusterWide: ["ops/alpha"],
+      releases: [],
+    },
   });
   reader.noteWorkload();
   expect(await refreshAfter(9)).toEqual([]);

@@ -7,11 +7,12 @@ import type { Program } from "./program.ts";
 
 const MIN_OBJECTS = 3;
 
-/** Makes a refusal in the log strong if it names several of the objects that have all failed since the last success. */
+/** Makes a missing permission in the log strong if it names several of the objects that have all failed since the last success. */
 export function withFailingObjects(all: readonly Evidence[], { byType }: Program): readonly Evidence[] {
   return all.map((evidence) => {
     const { about, alone, line, report } = evidence;
-    if (alone || !line || !report || typeof about === "string" || about.length < MIN_OBJECTS) return evidence;
+    // A webhook also fails for a moment in a healthy cluster.
+    if (alone || !line || report?.refusal.cause !== "forbidden" || typeof about === "string") return evidence;
     return { ...evidence, alone: byType.map((objects) => findingAbout(objects, about)).find(Boolean) };
   });
 }

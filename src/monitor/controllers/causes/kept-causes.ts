@@ -13,11 +13,13 @@ export class KeptCauses {
   add(row: string, current: readonly Evidence[], program: Program, now: number): readonly Evidence[] {
     const kept = this.#causes.get(row);
     if (!kept) return current;
-    const { startedAt = 0 } = program.pods;
+    const { startedAt = 0, failure, log } = program.pods;
+    // Of a pod that is down, only the log of its last run counts, as soon as that was read.
+    const isDownOtherwise = failure !== undefined && (log === undefined || program.log !== undefined);
     const hasAnswered = typeof kept.about === "string" && program.lastAnswerAt > kept.lastAt;
     const isOfOldRun = startedAt > kept.lastAt;
     const hasOtherCause = isOfOldRun && (now - startedAt > NEW_RUN_MS || current.some(({ line }) => line));
-    if (!hasAnswered && !hasOtherCause) return [...current, kept];
+    if (!hasAnswered && !hasOtherCause && !isDownOtherwise) return [...current, kept];
     this.#causes.delete(row);
     return current;
   }

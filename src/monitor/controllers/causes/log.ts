@@ -54,7 +54,7 @@ function isAboutProgram({ refusal, isRecovery }: ClientError, { process }: Progr
 /** A program survives a refused request, unless that is the last thing that it says. */
 function isFatal(error: ClientError, { endsAt, log }: ProgramLog): boolean {
   const { activity, obstacle, at, isLasting, isUnrelated, text } = error;
-  if (activity === "throttled" || isUnrelated || isOfOneObject(error)) return false;
+  if (activity === "throttled" || isUnrelated || (isOfOneObject(error) && error.subjects.length > 0)) return false;
   if (isLasting || text === log.line?.text) return true;
   if (activity === "watch" || activity === "lease" || obstacle === "unauthorized") return at >= endsAt - FATAL_MS;
   return !log.isUnfinished && endsAt > 0 && at >= endsAt - SLACK_MS;

@@ -133,9 +133,12 @@ function suspicion(silent: Silent, context: QueryContext): readonly Evidence[] {
   const text = `its watch of ${pluralOf(waiting.type)} has probably stopped${hasMetrics ? "" : ", or its workers hang"}`;
   const checks = checksBehind(waiting, silent, context);
   const restart = changes.restartWorkload(workload.object, typeOf(workload), "If the log shows no other cause");
-  const advice: Omit<Explanation, "text"> = coversRetries(waiting, silent, now)
-    ? { cause: "frozen-watch", next: [saveLogStep(workload, pods), restart] }
-    : { next: [logStep(workload, pods, "Read its log before you restart it: an error there would be the cause.")] };
+  // The first of repeated changes may be much younger than its bound.
+  const isDated = waiting.assessment.due.some(({ unansweredChanges }) => unansweredChanges === undefined);
+  const advice: Omit<Explanation, "text"> =
+    isDated && coversRetries(waiting, silent, now)
+      ? { cause: "frozen-watch", next: [saveLogStep(workload, pods), restart] }
+      : { next: [logStep(workload, pods, "Read its log before you restart it: an error there would be the cause.")] };
   const evidence = holdsNow("frozen-watch", { text, ...advice, ...checks }, now);
   const errors = typeof log === "object" ? log.errors : [];
   const since = waiting.assessment.due[0]?.sinceMs ?? now;

@@ -89,7 +89,7 @@ function entriesIn(lines: readonly TimedLine[]): readonly LogEntry[] {
       const words = ownWordsOf(line);
       const exceptions = words.trace.filter((one) => EXCEPTION_LINE.test(one)).slice(-MAX_EXCEPTIONS);
       entries.push({ ...words, at, line, exceptions });
-      if (!/^\s/.test(line) && !isFrame(line)) head = entries.at(-1);
+      if (words.level !== "info" && !/^\s/.test(line) && !isFrame(line)) head = entries.at(-1);
     }
   }
   return entries;
@@ -105,13 +105,13 @@ function wordsOf({ text, exceptions }: LogEntry): readonly string[] {
   return [text, ...exceptions].map((part) => part.slice(0, MAX_SEARCHED));
 }
 
-function decidingRow({ subject, isError, line, values }: LogEntry, parts: readonly string[]): Signature | undefined {
+function decidingRow({ subject, level, line, values }: LogEntry, parts: readonly string[]): Signature | undefined {
   const words = parts.join(": ");
   const unquoted = parts.map((part) => part.replaceAll(QUOTATION, "")).join(": ");
   // A refusal in another field may be part of a printed object, so it counts only for the object that the line names.
   const texts = subject === undefined ? parts : [...parts, ...values];
   const row = SIGNATURES.find(({ activity, pattern, needs }) => {
-    if (needs === "level") return isError && pattern.test(line);
+    if (needs === "level") return (level === "error" || level === "fatal") && pattern.test(line);
     if (needs === "refusal") return texts.some((part) => pattern.test(part) && refusalIn(part));
     if (!pattern.test(OF_CLIENT.has(activity) ? unquoted : words)) return false;
     return needs !== "object" || subject !== undefined;

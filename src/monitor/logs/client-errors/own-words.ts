@@ -1,17 +1,16 @@
 // Separates what a program says in a line from the objects and other values that it prints next to it.
 import { isRecord, parseJson } from "../../../runtime/base/index.ts";
-import { recordOf, traceIn } from "../reading/log-record.ts";
+import { type LogRecord, recordOf, traceIn } from "../reading/log-record.ts";
 
 export interface OwnWords {
   /** The message and its error. For a line without fields, all of it. */
   readonly text: string;
   /** The object that a reconcile is about, as NAMESPACE/NAME or NAME. */
   readonly subject: string | undefined;
-  /** Its level is that of an error. */
-  readonly isError: boolean;
+  readonly level: LogRecord["level"];
   /** The lines of a stack trace in one of its fields. */
   readonly trace: readonly string[];
-  /** For an error in JSON: the lines of all its texts, which may come from any object. */
+  /** For an error or a warning in JSON: the lines of its texts, which may quote an object. */
   readonly values: readonly string[];
 }
 
@@ -19,7 +18,7 @@ type Said = Pick<OwnWords, "text" | "subject">;
 type Fields = Readonly<Record<string, unknown>>;
 
 /** The console format of zap ends with the fields as JSON. */
-const ZAP_CONSOLE = /([^\t]*)\t(\{".*)$/;
+const ZAP_CONSOLE = /(?<![^\t])([^\t]*)\t(\{".*)$/;
 /** klog quotes the message, and the values that follow it. */
 const KLOG_MESSAGE = /^"((?:[^"\\]|\\.)*)"(?= \w+=|$)/;
 const PAIR = /(?<= )(err|error|panic|name|namespace)=("(?:[^"\\]|\\.)*")/g;
@@ -29,21 +28,22 @@ const JAVA_OBJECT = /ResourceID\{name='([a-z\d.-]{1,253})', namespace='([a-z\d-]
 const KUBE_RS_OBJECT =
   /\b[A-Z]\w{0,62}\.v\d\w{0,20}\.[a-z\d.-]{0,253}\/([a-z\d.-]{1,253}?)(?:\.([a-z\d-]{1,63}))?(?![\w.-])/;
 const MAX_DEPTH = 4;
+/** The users of an object choose these. */
+const OF_OBJECT = /^(?:spec|metadata|data|object)$/i;
 const KEY = /^(?:[a-z\d-]{1,63}\/)?[a-z\d][a-z\d.-]{0,252}$/;
 
 export function ownWordsOf(line: string): OwnWords {
   const { text, level } = recordOf(line);
-  const isError = level === "error" || level === "fatal";
-  if (!line.startsWith("{")) return { ...saidInText(text), isError, trace: [], values: [] };
+  if (!line.startsWith("{")) return { ...saidInText(text), level, trace: [], values: [] };
   const record = parseJson(line);
-  const values = isError ? textsIn(record, MAX_DEPTH) : [];
-  return { ...saidInJson(text, record), isError, trace: traceIn(line).split("\n"), values };
+  const values = level === "info" ? [] : textsIn(record, MAX_DEPTH);
+  return { ...saidInJson(text, record), level, trace: traceIn(line).split("\n"), values };
 }
 
 function textsIn(value: unknown, depth: number): readonly string[] {
   if (typeof value === "string") return value.split("\n");
   if (depth === 0 || typeof value !== "object" || value === null) return [];
-  return Object.values(value).flatMap((part: unknown) => textsIn(part, depth - 1));
+  return Object.entries(value).flatMap(([key, part]) => (OF_OBJECT.test(key) ? [] : textsIn(part, depth - 1)));
 }
 
 /** Kopf names the object in `object`, Java's loggers in `mdc`, and Rust's tracing has `span` and `fields`. */

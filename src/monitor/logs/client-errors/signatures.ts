@@ -45,7 +45,8 @@ interface Exception {
 
 /** A client lists again after 410, and ends its watches when it stops. */
 const RELIST: Exception = {
-  pattern: /too old resource version|\b(?:code|status)\W{1,3}410\b|\breason\W{1,6}Expired|context canceled/,
+  pattern:
+    /too old resource version|resourceVersion for the provided \w+ is too old|\b(?:code|status)\W{1,3}410\b|\breason\W{1,6}Expired|context canceled/,
   example: ": too old resource version: 1 (9): Expired",
 };
 /** A standby loses races for the Lease, and a reconcile tries again after a conflict. */
@@ -53,6 +54,8 @@ const CONFLICT: Exception = {
   pattern: /the object has been modified|context canceled/,
   example: ": the object has been modified",
 };
+/** A program that stops cancels its requests. */
+const CANCELED: Exception = { pattern: /context canceled/, example: ": context canceled" };
 /** Discovery is always throttled. */
 const DISCOVERY: Exception = { pattern: /timeout=32s/, example: ", request: GET:https://10.0.0.1/apis?timeout=32s" };
 
@@ -127,7 +130,7 @@ const PROCESS: readonly Signature[] = [
 /** For a log, it is the kubelet that rejects the API server. */
 const NO_TOKEN = /asked for the client to provide credentials(?! \( pods\/log)|Ran out of valid credentials/;
 const TOO_MANY_REQUESTS = /the server has received too many requests|Too many requests, please try again later/;
-const INVALID = /\b[A-Z][\w.-]{1,300} \\*"[^"]{1,253}" is invalid: /;
+const INVALID = / is invalid: (?<=\b[A-Z][\w.-]{1,300} \\*"[^"]{1,253}" is invalid: )/;
 
 /** Any service may answer 401. Only these show that the API server has: its Status, or the words of a Kubernetes client. */
 // prettier-ignore
@@ -141,7 +144,7 @@ export const TOKEN_REJECTED: readonly Signature[] = rows({ activity: "request" }
 
 // prettier-ignore
 const REQUESTS: readonly Signature[] = [
-  ...rows({ activity: "request", needs: "refusal" }, [
+  ...rows({ activity: "request", needs: "refusal", except: CANCELED }, [
     [/ cannot \w+ resource /, 'User "system:serviceaccount:ops:op" cannot create resource "pods" in API group ""'],
     [/cannot set blockOwnerDeletion|attempting to grant RBAC permissions/, 'pods "a" is forbidden: cannot set blockOwnerDeletion'],
     [/failed calling webhook|conversion webhook for/, 'failed calling webhook "check.example.com": EOF'],
@@ -155,7 +158,7 @@ const REQUESTS: readonly Signature[] = [
     [INVALID, 'Widget.example.com "a" is invalid: status.size: Required value'],
     // No connection: Kopf, the official Python client, kube-rs and fabric8
     [/Request attempt .{0,500}\b(?:ClientConnector\w*|ConnectionTimeout|Timeout)Error\(/, "Request attempt #1/9 failed; will retry: PATCH https://10.0.0.1/api/v1/namespaces/a -> ClientConnectorError(113)"],
-    [/Max retries exceeded with url: \/apis?\/[\w.]{0,253}\/?v\d/, "Max retries exceeded with url: /apis/apps/v1/deployments (Failed to establish a new connection)"],
+    [/Max retries exceeded with url: \/(?:apis\/[\w.-]{1,253}\/v\d|api\/v1\/namespaces)/, "Max retries exceeded with url: /apis/apps/v1/deployments (Failed to establish a new connection)"],
     [/(?:ServiceError:|failed with error) client error \(Connect\)/, "ServiceError: client error (Connect)"],
     [/KubernetesClientException: .{0,900}\b(?:Connect|ConnectTimeout|UnknownHost|NoRouteToHost|SSLHandshake)Exception/, "KubernetesClientException: Operation: [get] failed.: java.net.ConnectException"],
   ]),

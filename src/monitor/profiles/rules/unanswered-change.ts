@@ -30,8 +30,9 @@ export const unansweredChange: Rule = {
 
 /** An operator that fills in defaults makes two changes of one. */
 const MIN_REPEATED_CHANGES = 3;
-/** A burst of changes may still be on its way to the controller. */
-const MIN_LAST_WAIT_MS = 20_000;
+/** A burst of changes may still be on its way to the controller. An old answer says less about when the first came. */
+const MIN_LAST_WAIT_MS = { afterRecentAnswer: 20_000, otherwise: 90_000 };
+const RECENT_ANSWER_MS = 3_600_000;
 
 /** People change an object again when nothing happens, and managedFields date only the last change. The first came after the last answer. */
 function boundOfFirstChange(
@@ -43,7 +44,8 @@ function boundOfFirstChange(
   if (typeof wanted !== "number" || typeof handled !== "number") return undefined;
   const unansweredChanges = wanted - handled;
   const earliestMs = statusWrite.at ?? sinceMs;
-  const isOverdue = now - sinceMs >= Math.max(MIN_LAST_WAIT_MS, 2 * (stats.usualMs ?? 0));
+  const minWaitMs = MIN_LAST_WAIT_MS[now - earliestMs < RECENT_ANSWER_MS ? "afterRecentAnswer" : "otherwise"];
+  const isOverdue = now - sinceMs >= Math.max(minWaitMs, 2 * (stats.usualMs ?? 0));
   const isRepeated = unansweredChanges >= MIN_REPEATED_CHANGES && earliestMs < sinceMs;
   return isOverdue && isRepeated ? { earliestMs, unansweredChanges } : undefined;
 }
