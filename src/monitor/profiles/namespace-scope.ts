@@ -44,7 +44,7 @@ function scopeOf(setting: string, limits: readonly Setting[]): NamespaceScope | 
 
 /** Whether the name of a setting says that it selects namespaces, and not only that it is about one. */
 export function namesSelection(setting: string): boolean {
-  return /watch|scope|target|managed|allow|include/i.test(setting);
+  return /watch|scope|target|managed|allow|include|^namespaces$/i.test(setting);
 }
 
 function possibleLimitOf(container: Json, template: Json, own: string): NamespaceScope | undefined {

@@ -55,11 +55,16 @@ function ownsSpec({ fieldsV1 }: Json): boolean {
   return isRecord(fieldsV1) && "f:spec" in fieldsV1;
 }
 
-/** A client that creates an object of a type without the subresource may send an empty status. */
-function ownsStatus({ subresource, fieldsV1 }: Json): boolean {
+/** A client that creates an object of a type without the subresource may send an empty status, and owns the defaults of the schema. */
+function ownsStatus({ subresource, fieldsV1, manager }: Json): boolean {
   const fields = isRecord(fieldsV1) ? fieldsV1["f:status"] : undefined;
   if (subresource === "status" || fields === undefined) return subresource === "status";
-  return !ownsSpec({ fieldsV1 }) || (isRecord(fields) && Object.keys(fields).some((key) => key !== "."));
+  if (!ownsSpec({ fieldsV1 })) return true;
+  return (
+    !/^(?:kubectl|helm$)/.test(textOf(manager) ?? "") &&
+    isRecord(fields) &&
+    Object.keys(fields).some((key) => key !== ".")
+  );
 }
 
 function latestWrite(entries: readonly Json[]): Write | undefined {

@@ -78,6 +78,7 @@ describe("a setting with namespaces", () => {
     ["OPERATOR_NAMESPACE", "other", "72h", /OPERATOR_NAMESPACE may limit it to namespace other/],
     ["OPERATOR_NAMESPACE", "ops", "72h", /has probably stopped/],
     ["LEADER_NAMESPACE", "other", "72h", /has probably stopped/],
+    ["NAMESPACES", "ops", "72h", /probably watches only namespace ops/],
     ["excludeNamespaces", "other", "72h", /has probably stopped/],
     ["NAMESPACE_PASSWORD", "hunter2", "72h", /has probably stopped/],
     ["CREATE_NAMESPACES", "true", "72h", /has probably stopped/],

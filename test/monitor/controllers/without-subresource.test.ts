@@ -75,6 +75,16 @@ it.each([
 });
 
 it.each([
+  ["kubectl-client-side-apply", "warning NeverReconciled"],
+  ["alpha", "quiet"],
+])("a default of the status that %s owns together with the spec", async (manager, verdict) => {
+  const fieldsV1 = { "f:spec": {}, "f:status": { "f:state": {} } };
+  const metadata = { managedFields: [{ manager, time: ago("20m"), fieldsV1 }] };
+  const object = widget("a", { created: "20m", status: { state: "pending" }, metadata });
+  expect(verdictIn(await answerOf([object, widget("b"), deployment("alpha")]))).toBe(verdict);
+});
+
+it.each([
   [{}, "type-not-served"],
   [{ subresources: { status: {} } }, null],
 ])("a status that was written to the subresource, in a version with %j, gives the cause %s", async (version, cause) => {
