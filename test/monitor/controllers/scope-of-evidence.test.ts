@@ -11,7 +11,7 @@ const forbidden = (verb: string): string =>
   `User "system:serviceaccount:ops:widget-operator" cannot ${verb} resource "services" in API group "" in the namespace "shop"`;
 const line = (fields: object): string => JSON.stringify({ level: "error", msg: "Reconciler error", ...fields });
 const failure = (name: string, error: string): string => line({ namespace: "shop", name, error });
-const INVALID = 'Widget.example.com "a" is invalid: status.size: Required value';
+const INVALID = 'Service "a" is invalid: spec.ports: Required value';
 const REFUSAL = line({ msg: "cannot clean up", error: forbidden("delete") });
 
 async function causeOf(items: readonly object[], ...lines: readonly (readonly [string, string])[]): Promise<unknown> {
@@ -135,3 +135,12 @@ it.each([
     expect(commandsOf(row).join()).not.toContain("restart");
   },
 );
+
+it.each([
+  [".status.url", "write-rejected"],
+  [".spec.url", undefined],
+])("while nothing waits, a log that repeats that %s is not in the schema gives %s", async (field, cause) => {
+  const error = failure("a", `failed to create typed patch object: ${field}: field not declared in schema`);
+  const lines = ["200s", "150s", "100s", "50s", "10s"].map((age) => [age, error] as const);
+  expect(await causeOf([widget("a"), ...operator(), pod()], ...lines)).toBe(cause);
+});

@@ -20,9 +20,13 @@ const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, Advice>> 
     why: ", because the API server answers with 429",
     step: "Check the load of the API server, and the FlowSchema and priority level of its ServiceAccount.",
   },
+  "invalid-status": {
+    why: ", because the API server rejects its status as invalid",
+    step: "Read which field is rejected. Its CRD is probably older than the program: apply that of its release.",
+  },
   invalid: {
     why: ", because the API server rejects it as invalid",
-    step: "Read which field is rejected. If the program has filled it in, its CRD may be outdated: apply that of its release. Otherwise correct the object.",
+    step: "Read which field is rejected. If it comes from the object that waits, correct that. Otherwise a CRD may be outdated.",
   },
   undecodable: {
     why: ", because it cannot decode one of them",
@@ -68,9 +72,9 @@ export function describeError(error: ClientError, workload: Workload, pods: Prog
     return { cause: "reconcile-errors", text, next: [read("Read the error of that reconcile.")] };
   }
   if (activity === "other") return { text: "its log keeps repeating an error", next: [read("Read that error.")] };
-  if (activity === "request" && obstacle === "invalid") {
-    const text = "its log says that the API server rejects a write as invalid";
-    return { cause: "write-rejected", text, next: [read(OBSTACLES.invalid.step)] };
+  if (activity === "request" && (obstacle === "invalid" || obstacle === "invalid-status")) {
+    const text = `its log says that the API server rejects ${obstacle === "invalid" ? "a write" : "its status"} as invalid`;
+    return { cause: "write-rejected", text, next: [read(OBSTACLES[obstacle].step)] };
   }
   if (obstacle === "unauthorized" && isClaim) {
     const text = "its log says Unauthorized, which may come from the API server or from another service";

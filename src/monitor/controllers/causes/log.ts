@@ -84,7 +84,7 @@ function mayExplain(error: ClientError, logged: Logged, { now, lastOutageAt }: Q
   if (refusal) return activity !== "request" || refusal.cause !== "type-not-served";
   if (activity === "throttled") return (hasBacklog(logged) && isCurrent(error, log)) || repeats(error, log);
   if (isOfOneObject(error)) return error.subjects.length === 0 || hasBegunWithWait(error, waits);
-  if (activity === "panic" || obstacle === "unauthorized") return true;
+  if (activity === "panic" || obstacle === "unauthorized" || obstacle === "invalid-status") return true;
   // One failure is normal when an API server restarts.
   const isEnough = error.attempts > 1 || process.stoppedAt !== undefined;
   return isEnough && at > lastOutageAt + RECONNECT_MS;

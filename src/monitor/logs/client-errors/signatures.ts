@@ -12,6 +12,7 @@ export type Activity = "watch" | "lease" | "request" | "panic" | "throttled" | "
 export type Obstacle =
   | "unauthorized"
   | "overloaded"
+  | "invalid-status"
   | "invalid"
   | "undecodable"
   | "untrusted"
@@ -130,7 +131,9 @@ const PROCESS: readonly Signature[] = [
 /** For a log, it is the kubelet that rejects the API server. */
 const NO_TOKEN = /asked for the client to provide credentials(?! \( pods\/log)|Ran out of valid credentials/;
 const TOO_MANY_REQUESTS = /the server has received too many requests|Too many requests, please try again later/;
-const INVALID = / is invalid: (?<=\b[A-Z][\w.-]{1,300} \\*"[^"]{1,253}" is invalid: )/;
+const INVALID = / is invalid: (?<=\b[A-Z][\w.-]{1,300} \\*"[^"]{1,253}" is invalid: )|: field not declared in schema/;
+/** Only the program writes a status, so no user is at fault. */
+const INVALID_STATUS = /" is invalid: \[?status\.|\.status\.\S{1,200}: field not declared in schema/;
 
 /** Any service may answer 401. Only these show that the API server has: its Status, or the words of a Kubernetes client. */
 // prettier-ignore
@@ -196,6 +199,7 @@ export const OBSTACLES: readonly (readonly [Obstacle, pattern: RegExp, example: 
   ["unauthorized", /Unauthorized/, "Unauthorized"],
   ["unauthorized", NO_TOKEN, "Ran out of valid credentials"],
   ["overloaded", TOO_MANY_REQUESTS, "Too many requests, please try again later"],
+  ["invalid-status", INVALID_STATUS, ".status.url: field not declared in schema"],
   ["invalid", INVALID, 'Service "a" is invalid: spec.ports: Required value'],
   ["undecodable", /quantities must match|parsing time|illegal base64|error unmarshaling/, "illegal base64 data"],
   ["undecodable", /cannot unmarshal|unable to decode|[Dd]eserializ|SerdeError|time: (?:invalid|unknown|missing) /, "Cannot deserialize value"],
