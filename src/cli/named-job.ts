@@ -78,7 +78,9 @@ function onlyInEvents(
   const own = lastEvents.find(({ object }) => object.name === name)?.object;
   const sentences = lastEvents.map(({ object, at: eventAt, reason, message }) => {
     const age = eventAt === null ? "" : `, ${formatAge(Math.max(0, Date.parse(at) - Date.parse(eventAt)))} ago`;
-    return `${object.name === name ? "" : `${object.kind} ${object.name}: `}${message} (${reason}${age})`;
+    // The kubelet reports `Killing` only for a container that runs.
+    const fate = reason === "Killing" ? " was stopped while it ran" : "";
+    return `${object.name === name ? "" : `${object.kind} ${object.name}${fate}: `}${message} (${reason}${age})`;
   });
   const where = namespaces.length === 1 ? "" : ` in namespace ${own?.namespace}`;
   const problem = `${own?.kind} ${name} not found${inNamespaces(namespaces)}, but its Events remain${where}: ${sentences.join("; ")}`;

@@ -90,11 +90,14 @@ function neededExcerpt(log: Finding["log"]): readonly string[] {
   return log?.lines && log.lines.length <= (log.excerpt?.length ?? 1) ? [] : excerptLines(log);
 }
 
+const LOST_LEADER =
+  'Index 0 has succeeded. If the other indexes only work for it, they wait forever: a successPolicy with succeededIndexes "0" ends such a Job.';
+
 /** A status cannot show whether a running container makes progress. */
-export function stillRuns({ name, namespace, log, noLog, timeline }: JobView, at: string): string {
+export function stillRuns({ name, namespace, log, noLog, timeline, hasLostLeader }: JobView, at: string): string {
   const startMs = Date.parse(timeline.find(({ step }) => step === "started")?.at ?? "");
   const age = Number.isNaN(startMs) ? "" : ` after ${formatAge(Math.max(0, Date.parse(at) - startMs))}`;
-  const state = `Job ${oneLine(name)} still runs${age}. Its status shows no problem, but only its log shows whether it makes progress.`;
+  const state = `Job ${oneLine(name)} still runs${age}. Its status shows no problem, but only its log shows whether it makes progress.${hasLostLeader ? `\n${LOST_LEADER}` : ""}`;
   if (!log || log.lines || noLog !== undefined) return state;
   return `${state}\n  ${oneLine(kubectl({ metadata: { namespace } })`logs ${log.pod} -c ${log.container} --tail=20`)}`;
 }

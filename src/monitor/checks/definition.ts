@@ -59,6 +59,8 @@ export interface Stage<T extends KubeObject> {
   readonly final: boolean;
   /** Runs after a final stage too, because it needs no explanation to report an object. */
   readonly general?: true;
+  /** Its findings concern only some pods, so that of another such stage can be a second problem. */
+  readonly partial?: true;
   /** Its checks observe no states, so an evaluation that ends before it has seen all that still last. */
   readonly stateless?: true;
 }

@@ -103,7 +103,7 @@ export const removedJobOrder: readonly Stage<Job>[] = [{ ...result, applies: isF
 
 /**
  * The checks for a Job, from the most certain explanation to the least certain one. `evaluateObject` reports the first finding that is
- * old enough.
+ * old enough, together with a second problem of other pods.
  */
 export const jobOrder: readonly Stage<Job>[] = [
   { stage: "being deleted", applies: isDeleting, checks: [orphanFinalizer, jobDeletionBlocked], final: true },
@@ -142,17 +142,18 @@ export const jobOrder: readonly Stage<Job>[] = [
     applies: lacksSomePods,
     checks: [quotaExceeded, serviceAccountMissing, admissionDenied],
     final: false,
+    partial: true,
   },
   { stage: "any", applies: () => true, checks: [jobRecreated], final: false },
   { ...abnormalPods, checks: [unkillableProcess, podNotTerminating], final: false },
-  { ...abnormalPods, checks: [imagePull, containerConfig], final: false },
-  { ...abnormalPods, checks: [volumeMount, unschedulable], final: false },
-  { ...abnormalPods, checks: [initContainer], final: false },
+  { ...abnormalPods, checks: [imagePull, containerConfig], final: false, partial: true },
+  { ...abnormalPods, checks: [volumeMount, unschedulable], final: false, partial: true },
+  { ...abnormalPods, checks: [initContainer], final: false, partial: true },
   { ...abnormalPods, checks: [sidecarNotExiting], final: false },
   { stage: "any", applies: () => true, checks: [staleStatus], final: false },
   { stage: "any", applies: () => true, checks: [deadlineIgnored], final: false },
-  { stage: "any", applies: () => true, checks: [indexFailed], final: false },
-  { stage: "any", applies: () => true, checks: [crashLoop], final: false },
+  { stage: "any", applies: () => true, checks: [indexFailed], final: false, partial: true },
+  { stage: "any", applies: () => true, checks: [crashLoop], final: false, partial: true },
   { stage: "any", applies: () => true, checks: [longRunning], final: false },
   { stage: "waits for its next step", applies: isWaiting, checks: [noProgress], final: true, general: true },
   {

@@ -43,6 +43,8 @@ export interface RawFinding
   readonly pendingUntilMs?: number;
   /** The pods whose state the finding explains. */
   readonly pods?: readonly DeepReadonly<Pod>[];
+  /** Other pods of the Job were admitted, so a problem of those may be why the rest is rejected. */
+  readonly mayFollowFromPods?: true;
   /** When the finding ends or changes although no object changes, wall time in milliseconds. */
   readonly untilMs?: number;
   /** Identifies a root cause that several objects may share: `webhook deny.example.com`, `node worker-3`. */

@@ -80,6 +80,8 @@ export interface JobView {
   readonly wantedPods?: number;
   /** Only if there are any. */
   readonly failedIndexes?: string;
+  /** Only if index 0 has succeeded while all other indexes still run, and no `successPolicy` ends the Job. */
+  readonly hasLostLeader?: true;
   /** How its containers have failed, one line each. Only if there are any. */
   readonly failures?: readonly string[];
   /** The log of its work if it runs, or of its last failure if it has failed. Only the command reads the text, on request. */

@@ -9,7 +9,7 @@ import { ownerMatcher } from "./named-owner.ts";
 
 type Events = readonly DeepReadonly<Event>[];
 
-/** Returns the success of the last object with the name. Without one, its last Event, its last warning, and that of its last pod. */
+/** Returns the success of the last object with the name. Without one, its last Event, its last warning, and the last warning and the end of its last pod. */
 export function lastEventsOf(source: Source, query: JobsQuery): readonly LastEvent[] {
   const { namespaces = [] } = query;
   if (source.count(resources.events, []) === undefined) return [];
@@ -28,7 +28,12 @@ export function lastEventsOf(source: Source, query: JobsQuery): readonly LastEve
   const ofPod = events.filter(({ metadata, involvedObject: about }) => {
     return about?.kind === "Pod" && about.name === pod && metadata.namespace === latest.metadata.namespace;
   });
-  const shown = new Set([ofPod.find(isWarning), own.find(isWarning), latest]);
+  const shown = new Set([
+    ofPod.find(isWarning),
+    ofPod.find(({ reason }) => reason === "Killing"),
+    own.find(isWarning),
+    latest,
+  ]);
   return [...shown]
     .flatMap((event) => (event ? lastEventOf(event) : []))
     .sort((a, b) => compareText(a.at ?? "", b.at ?? ""));

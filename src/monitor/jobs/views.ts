@@ -55,11 +55,16 @@ export function jobViewOf(
     failure: [failure?.reason, masked(failure?.message ?? "")].filter(Boolean).join(": ") || null,
     ...(isOpen && (isSuspended(job) ? { suspended: true } : { wantedPods: wantedPods(job) })),
     ...(failedIndexes && { failedIndexes }),
+    ...(isOpen && hasLostLeader(job) && { hasLostLeader: true }),
     ...(failures.length > 0 && { failures }),
     ...logOf(job, pods),
     pods: { active, succeeded, failed },
     timeline: timelineOf(resources.jobs, job, { podsOf: () => pods }),
   };
+}
+
+function hasLostLeader({ spec, status: { completedIndexes, active = 0 } }: DeepReadonly<Job>): boolean {
+  return completedIndexes === "0" && active > 0 && active + 1 === spec.completions && !spec.successPolicy;
 }
 
 function logOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Pick<JobView, "log"> {

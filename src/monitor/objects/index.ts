@@ -18,7 +18,7 @@ export {
   type Workload,
 } from "./cluster/cluster-view.ts";
 export { countIndexes, hasIndexIn, indexOfPod, needsFailedIndex, wantedPods } from "./job/indexes.ts";
-export { type Retries, retriesOf } from "./job/retries.ts";
+export { MAX_FAILURES, type Retries, retriesOf } from "./job/retries.ts";
 export {
   describeExit,
   type ExitExplanation,
@@ -46,7 +46,7 @@ export {
   observedFacts,
   presentFacts,
 } from "./cronjob/cronjob.ts";
-export { failureStreak } from "./cronjob/failure-streak.ts";
+export { failureStreak, ownerFailureStreak } from "./cronjob/failure-streak.ts";
 export {
   conditionText,
   describeFailure,
@@ -161,3 +161,4 @@ export { hasWaitedForRoom, movingLine } from "./job/waiting-line.ts";
 export { type EndedRun, failedRunIn, mainContainerOf, runningLogIn, stoppedRunIn, unfinishedLog } from "./pod/logs.ts";
 export { isMissingReference } from "./causes/references.ts";
 export { parseQuantity } from "./pod/quantity.ts";
+export { missingObjectIn } from "./causes/references.ts";

@@ -16,6 +16,7 @@ import {
   lastFailureIn,
   namePrefixOf,
   needsEvents,
+  ownerFailureStreak,
   presentFacts,
   runsOf,
   seriesOf,
@@ -33,7 +34,7 @@ export const jobFailed: Check<Job> = {
     "The Job has the condition `Failed`, and no later run has finished. Runs are Jobs of the same owner. Jobs without an owner are runs of the same work if they have the same labels, apart from versions, and generated names with the same prefix.",
   healthyCase: "A pod has failed and its retry has succeeded, or a later run has succeeded.",
   explanation:
-    "Kubernetes does not retry a failed Job, so its work is not done. The finding remains while the next run is in progress. It ends when that run finishes, or when a user deletes the Job. If the next run of a CronJob fails too, its finding counts the runs since the last success, and is as old as the first of them. If a TTL removes the Job, a sidecar keeps the finding until a later run finishes, or for 24 hours if it cannot read an owner. It keeps up to 2,000 such Jobs. If no pod shows the reason of a failure in the last three hours, the reason comes from events. If an owner other than a CronJob deletes its successful Jobs without a TTL, an older failed Job is reported again.",
+    "Kubernetes does not retry a failed Job, so its work is not done. The finding remains while the next run is in progress. It ends when that run finishes, or when a user deletes the Job. If the next run fails too, its finding counts the runs since the last success, and is as old as the first of them. If a TTL removes the Job, a sidecar keeps the finding until a later run finishes, or for 24 hours if it cannot read an owner. It keeps up to 2,000 such Jobs. If no pod shows the reason of a failure in the last three hours, the reason comes from events. If an owner other than a CronJob deletes its successful Jobs without a TTL, an older failed Job is reported again.",
   remedy: [
     "If a container exited with an error, read its log: `stalewatch jobs --logs`. A sidecar with `--keep-logs` has it after the pod is deleted.",
     "Fix the cause. After an OOM kill, increase the memory limit. After a deadline, check whether the Job was slow or never started.",
@@ -71,7 +72,7 @@ export const jobFailed: Check<Job> = {
         .filter((run) => !isFinishedJob(run) && createdMs(run) > createdMs(job))
         .flatMap((run) => cluster.podsOf(run.metadata.uid));
     const described = describeFailure({ job, condition, failure, pod, words, laterPods });
-    const streak = cronJob && failureStreak(job, presentFacts(cronJob, cluster, now));
+    const streak = cronJob ? failureStreak(job, presentFacts(cronJob, cluster, now)) : streakOfSeries(job, cluster);
     const awaitsSuccess = isRunOfCronJob(job) && cronJob?.spec.suspend !== true;
     return {
       ...described,
@@ -92,6 +93,10 @@ export const jobFailed: Check<Job> = {
     };
   },
 };
+
+function streakOfSeries(job: DeepReadonly<Job>, cluster: ClusterView): ReturnType<typeof ownerFailureStreak> {
+  return hasOnlyRandomName(job) ? undefined : ownerFailureStreak(job, historyAround(job, cluster));
+}
 
 /** Whether a later run of the same series has finished. */
 function hasLaterRun(job: DeepReadonly<Job>, failedMs: number, cluster: ClusterView): boolean {

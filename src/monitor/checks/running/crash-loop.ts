@@ -3,6 +3,7 @@ import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import {
   bySinceAndPod,
   firstLines,
+  KEEP_NEXT_LOG,
   nameOf,
   type RawFinding,
   readEvents,
@@ -14,6 +15,7 @@ import {
   type ClusterView,
   describePodFailure,
   explainExit,
+  MAX_FAILURES,
   podStart,
   removedLast,
   type RestartingContainer,
@@ -25,9 +27,6 @@ import {
 } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 import { warnOfFailedPods, warnOfRestarts } from "./early-warning.ts";
-
-/** A few failures are normal. */
-const MAX_FAILURES = 5;
 
 /** A `backoffLimit` from here on is never reached. */
 const UNREACHABLE_LIMIT = 1_000_000;
@@ -48,7 +47,7 @@ export const crashLoop: Check<Job> = {
   title: "Job keeps crashing",
   description: "Containers or pods keep failing without reaching `backoffLimit`.",
   detects:
-    "A container or a native sidecar has restarted more than 5 times and still crashes, or more than twice if it last ran out of memory. Or more than 5 pods per parallel pod have failed since one last succeeded, whether or not a `podFailurePolicy` ignores that. Or the Job is about to fail: its failures since the last success exceed half of `backoffLimit` and two per parallel pod, or it has run out of memory more than once per parallel pod. From the first failure until then, the finding is pending with the reason `Retrying`.",
+    "A container or a native sidecar has restarted more than 5 times and still crashes, or more than twice if it last ran out of memory. Or more than 5 pods per parallel pod have failed since one last succeeded, or more than 5 of one index, whether or not a `podFailurePolicy` ignores that. Or the Job is about to fail: its failures since the last success exceed half of `backoffLimit` and two per parallel pod, or it has run out of memory more than once per parallel pod. From the first failure until then, the finding is pending with the reason `Retrying`.",
   healthyCase:
     "A later pod has succeeded. Or the new attempt has run for ten minutes, and twice as long as the one that failed.",
   explanation:
@@ -142,8 +141,9 @@ function failingPods(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
   if (!retries || !failure) return endless;
   const { message: why, ...steps } = failure;
   const first = { sinceMs: retries.firstMs, sinceSource: "end of the first failed pod" };
+  const ofIndex = retries.index === undefined ? "" : ` for index ${retries.index}`;
   const ignored = retries.areIgnored ? ", which the podFailurePolicy ignores" : "";
-  const message = `${retries.failed === 1 ? "1 pod has" : `${retries.failed} pods have`} failed${ignored}: ${why}`;
+  const message = `${retries.failed === 1 ? "1 pod has" : `${retries.failed} pods have`} failed${ofIndex}${ignored}: ${why}`;
   return {
     ...steps,
     ...reasonOf(job, retries, endless !== undefined),
@@ -159,7 +159,8 @@ function failingPods(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
 }
 
 function reasonOf({ spec }: DeepReadonly<Job>, retries: Retries, isEndless: boolean): typeof RETRYING {
-  if (!isEndless && retries.failed <= MAX_FAILURES * (spec.parallelism ?? 1)) return RETRYING;
+  const pods = retries.index === undefined ? (spec.parallelism ?? 1) : 1;
+  if (!isEndless && retries.failed <= MAX_FAILURES * pods) return RETRYING;
   return { reason: retries.areIgnored ? "FailuresIgnored" : "PodsFailing" };
 }
 
@@ -175,6 +176,6 @@ function endlessFailures(job: DeepReadonly<Job>): RawFinding | undefined {
     ...since,
     message: `No pod has succeeded, ${failed} pods have failed, and backoffLimit is ${backoffLimit}`,
     evidence: [`${nameOf("Job", job)}: failed ${failed}, succeeded 0`],
-    next: [readLog(job), readEvents("Job", job)],
+    next: [readLog(job), readEvents("Job", job), KEEP_NEXT_LOG],
   };
 }

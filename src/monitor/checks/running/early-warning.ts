@@ -28,7 +28,11 @@ export function warnOfRestarts(
 /** The Job's status leaves out the failures that a `podFailurePolicy` ignores. */
 export function warnOfFailedPods(job: DeepReadonly<Job>, retries: Retries, message: string): EarlyWarning {
   if (retries.areIgnored) return {};
-  const counted = Math.min(retries.failed, job.status.failed ?? 0);
+  // The failures of all indexes count toward `backoffLimit`.
+  const counted = Math.min(
+    retries.index === undefined ? retries.failed : Number.POSITIVE_INFINITY,
+    job.status.failed ?? 0,
+  );
   const reason = "PodsFailing";
   if (isNearLimit(job, counted)) {
     return { earlyWarning: { reason, message: `${message}; backoffLimit is ${job.spec.backoffLimit}` } };

@@ -1,6 +1,17 @@
-import { controllerOf, type DeepReadonly, type Event, type Job } from "../../../runtime/kube/index.ts";
-import { bySince, firstSeen, kubectl, nameOf, quoted, type Since, warningAfter } from "../../findings/index.ts";
-import { createdMs, eventsOfName, hasFixedName, lastMs } from "../../objects/index.ts";
+import { controllerOf, type DeepReadonly, type Event, type Job, type Pod } from "../../../runtime/kube/index.ts";
+import {
+  bySince,
+  firstSeen,
+  KEEP_NEXT_LOG,
+  kubectl,
+  nameOf,
+  quoted,
+  type RawFinding,
+  type Since,
+  sinceIn,
+  warningAfter,
+} from "../../findings/index.ts";
+import { createdMs, eventsOfName, hasFixedName, lastCrashIn, lastMs } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
 /** A person may try a few times. */
@@ -28,18 +39,21 @@ export const jobRecreated: Check<Job> = {
   evaluate(job, cluster, now) {
     const untilMs = createdMs(job) + SURVIVED_MS;
     if (!(now < untilMs) || !hasFixedName(job) || !cluster.mayBeRecreated(job)) return undefined;
-    const starts = predecessorsOf(job, cluster.eventsOfRun(job) ?? []);
-    const [since] = starts;
-    if (!since || starts.length < MIN_PREDECESSORS) return undefined;
+    const predecessors = predecessorsOf(job, cluster.eventsOfRun(job) ?? []);
+    const [first] = predecessors;
+    if (!first || predecessors.length < MIN_PREDECESSORS) return undefined;
+    const failure = whyFailed(predecessors, cluster.podsOf(job.metadata.uid));
     const { name } = job.metadata;
     const owner = controllerOf(job);
     return {
       reason: "RecreatedRepeatedly",
-      ...since,
+      ...sinceIn(first),
       untilMs,
-      message: "The Job is deleted and created again and again, and none has succeeded",
-      evidence: [`${nameOf("Job", job)}: events show ${starts.length} earlier Jobs with this name`],
+      ...failure,
+      message: failure?.message ?? "The Job is deleted and created again and again, and none has succeeded",
+      evidence: [`${nameOf("Job", job)}: events show ${predecessors.length} earlier Jobs with this name`],
       next: [
+        ...(failure?.next ?? []),
         {
           text: `Find out why ${owner ? `the controller of ${quoted(`${owner.kind} ${owner.name}`)}` : "its creator"} deletes the Job. The events show how long each has lived.`,
           command: kubectl(
@@ -52,15 +66,44 @@ export const jobRecreated: Check<Job> = {
   },
 };
 
-/** Returns when each earlier Job with the name has started, since one last completed. The oldest first. */
-function predecessorsOf(job: DeepReadonly<Job>, events: readonly DeepReadonly<Event>[]): readonly Since[] {
+/** An earlier Job with the same name, and when it has started. */
+interface Predecessor extends Since {
+  /** The reason of its condition Failed. */
+  readonly failure: string | undefined;
+}
+
+/** The Job controller repeats these reasons of the condition Failed in an event. */
+const FAILED = /^(?:BackoffLimitExceeded|DeadlineExceeded|PodFailurePolicy|FailedIndexes|MaxFailedIndexesExceeded)$/;
+
+/** Undefined unless most of them have failed, which is then why they were replaced. */
+function whyFailed(
+  predecessors: readonly Predecessor[],
+  pods: readonly DeepReadonly<Pod>[],
+): Pick<RawFinding, "message" | "next" | "log" | "noLog"> | undefined {
+  const failed = predecessors.filter(({ failure }) => failure !== undefined);
+  const last = failed.at(-1);
+  if (!last || failed.length <= predecessors.length / 2) return undefined;
+  const message = `${failed.length} earlier Jobs with this name have failed and were replaced, the last with ${last.failure}`;
+  const crash = lastCrashIn(pods);
+  if (crash) return { ...crash, message: `${message}. In this one, ${crash.what}` };
+  const [pod] = pods;
+  const text = "The earlier logs were deleted with their pods. Follow that of this attempt until it fails.";
+  const follow = pod ? [{ text, command: kubectl(pod)`logs --follow --all-containers ${pod.metadata.name}` }] : [];
+  return { message, next: [...follow, KEEP_NEXT_LOG] };
+}
+
+/** Returns the earlier Jobs with the name, since one last completed. The oldest first. */
+function predecessorsOf(job: DeepReadonly<Job>, events: readonly DeepReadonly<Event>[]): readonly Predecessor[] {
   const earlier = eventsOfName(job, events).filter(({ involvedObject }) => involvedObject?.uid !== job.metadata.uid);
   const completedMs = earlier.reduce(
     (ms, event) => (event.reason === "Completed" ? Math.max(ms, lastMs(event)) : ms),
     0,
   );
   return [...Map.groupBy(earlier, ({ involvedObject }) => involvedObject?.uid).values()]
-    .flatMap((ofJob) => ofJob.flatMap((event) => firstSeen(event) ?? []).sort(bySince)[0] ?? [])
+    .flatMap((ofJob) => {
+      const [start] = ofJob.flatMap((event) => firstSeen(event) ?? []).sort(bySince);
+      return start ? { ...start, failure: ofJob.find(({ reason = "" }) => FAILED.test(reason))?.reason } : [];
+    })
     .filter(({ sinceMs }) => sinceMs > completedMs)
     .sort(bySince);
 }

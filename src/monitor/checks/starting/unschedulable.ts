@@ -4,6 +4,7 @@ import {
   announcedNode,
   autoscalerRefusal,
   claimProblem,
+  missingObjectIn,
   movingLine,
   NO_VICTIMS,
   stepsForCause,
@@ -42,17 +43,21 @@ export const unschedulable: Check<Job> = {
     const pods = unschedulablePods(job, cluster).filter(({ condition }) => !claimProblem(condition));
     const [first] = pods;
     if (!first) return undefined;
-    const message = withTaints(first.condition.message?.replace(NO_VICTIMS, "") ?? "", cluster);
+    const events = cluster.eventsAbout(first.pod) ?? [];
+    const said = withTaints(first.condition.message?.replace(NO_VICTIMS, "") ?? "", cluster);
+    // The scheduler knows only that a claim is missing, and another controller says why.
+    const ofClaim =
+      /not created yet/.test(said) && events.find(({ reason }) => reason === "FailedResourceClaimCreation");
+    const message = ofClaim ? (ofClaim.message ?? said) : said;
     const why = quoted(message);
     const obstacle = ONE_OBSTACLE.exec(why)?.[1];
-    const events = cluster.eventsAbout(first.pod) ?? [];
     const refusal = autoscalerRefusal(events, { pod: first.pod });
     return {
       reason: "Unschedulable",
       ...sinceIn(first),
       ...movingLine(job, first, cluster, announcedNode(events, now)),
       pods: pods.map(({ pod }) => pod),
-      message: `No node fits the pod: ${why}`,
+      message: `${missingObjectIn(message) ? "The pod needs an object that does not exist" : "No node fits the pod"}: ${why}`,
       ...(obstacle && { cause: `all nodes: ${obstacle}` }),
       evidence: firstLines(
         pods.map(({ pod, condition }) => `${nameOf("Pod", pod)}: PodScheduled=False, ${quoted(condition.message)}`),

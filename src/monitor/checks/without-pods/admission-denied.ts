@@ -74,7 +74,7 @@ export const admissionDenied: Check<Job> = {
       ...rejectionFacts(rejection),
       message: `${missingPodsClause(job)}${message}${why && `: ${why}`}`,
       next: [...stepsForCause({ reason: "FailedCreate", message: rejection.text }, { job }), readEvents("Job", job)],
-      ...(rejection.by === "webhookFailed" ? {} : { thresholds: DENIED }),
+      ...(rejection.by === "webhookFailed" ? {} : { thresholds: DENIED, mayFollowFromPods: true }),
     };
   },
 };

@@ -47,7 +47,7 @@ export const quotaExceeded: Check<Job> = {
       reason: "QuotaDenied",
       ...rejectionFacts(rejection),
       ...((Boolean(required) || isUnused(rejection.words)) && { detail: "NeverFits" }),
-      ...(takesTurns(job) && { thresholds: infoAfter(WARNING_MS) }),
+      ...(takesTurns(job) && { thresholds: infoAfter(WARNING_MS), mayFollowFromPods: true }),
       message: `${missingPodsClause(job)}ResourceQuota ${quota ? `${oneLine(quota)} ` : ""}in namespace ${oneLine(namespace)} rejects the pods${why && `: ${why}`}`,
       next: [...stepsForCause({ reason: "FailedCreate", message: rejection.text }, { job }), readEvents("Job", job)],
       ...quotaCause(namespace, quota),

@@ -34,6 +34,7 @@ import {
   isDeleting,
   isRunOfCronJob,
 } from "../../objects/index.ts";
+import { isSecondProblem, joinProblems } from "./two-problems.ts";
 
 /** An object, and the checks for its type. */
 export interface Subject<T extends KubeObject> {
@@ -70,12 +71,14 @@ export function evaluateObject<T extends KubeObject>(
   let pending: Finding | undefined;
   let silence: Judged | undefined;
   let isWhole = true;
+  const pass = { cluster, now, rules, young, times };
   for (const stage of stagesOf(order, object, cluster)) {
-    const judged = firstFinding(subject, stage, { cluster, now, rules, young, times });
+    const judged = firstFinding(subject, stage, pass);
     if (!judged) continue;
     const { finding, raw, check } = judged;
     if (isFinal(judged, silence)) {
-      return { finding, dueAt: nextAfter(now, times), isWhole: isWhole && isLastToObserve(check, stage, order) };
+      const whole = stage.partial ? withSecondProblem(judged, subject, stage, pass) : finding;
+      return { finding: whole, dueAt: nextAfter(now, times), isWhole: isWhole && isLastToObserve(check, stage, order) };
     }
     if (finding.state !== "pending" && raw.isSilence) silence ??= judged;
     pending ??= finding;
@@ -124,6 +127,20 @@ function firstFinding<T extends KubeObject>(subject: Subject<T>, stage: Stage<T>
     return { check, raw, thresholds, finding: findingOf(subject, check, raw, { cluster, now, thresholds, silence }) };
   }
   return undefined;
+}
+
+function withSecondProblem<T extends KubeObject>(
+  first: Judged,
+  subject: Subject<T>,
+  after: Stage<T>,
+  pass: Pass,
+): Finding {
+  const { object, order } = subject;
+  for (const stage of order.slice(order.indexOf(after) + 1)) {
+    const other = stage.partial && stage.applies(object, pass.cluster) ? firstFinding(subject, stage, pass) : undefined;
+    if (other && isSecondProblem(first, other)) return joinProblems(first, other);
+  }
+  return first.finding;
 }
 
 function withEarlyWarning(raw: RawFinding, { id }: Judged["check"], rules: ThresholdRules): RawFinding {

@@ -29,6 +29,8 @@ const LEVEL_WORD =
 const LEVEL_LETTER = /^[DIWEF](?= (?:\||\S{1,200}:\d+\]))/;
 /** Time, thread and logger come before it. */
 const LEVEL_WITHIN = 100;
+/** A level comes before the message, which a quotation, an exception or a few plain words give away. */
+const MESSAGE_START = /(?<![\w[])["'`]|(?:Error|Exception): |(?<![^ ])[A-Za-z][a-z]+ [a-z]+ [a-z]+ /;
 
 export function recordOf(line: string): LogRecord {
   const klog = KLOG.exec(line);
@@ -37,7 +39,8 @@ export function recordOf(line: string): LogRecord {
   const fields = jsonFields(text) ?? logfmtFields(text);
   if (fields) return fromFields(fields, text);
   const letter = text === line ? undefined : LEVEL_LETTER.exec(text)?.[0];
-  const [, capitals, word] = LEVEL_WORD.exec(text.slice(0, LEVEL_WITHIN)) ?? [];
+  const [prefix = ""] = text.slice(0, LEVEL_WITHIN).split(MESSAGE_START, 1);
+  const [, capitals, word] = LEVEL_WORD.exec(prefix) ?? [];
   return { text, level: levelOf(letter ?? capitals ?? word) };
 }
 

@@ -1,5 +1,6 @@
 // Tells a fault of what a pod asks for from one of its node or its scheduler.
 import { MEMORY_TOO_LOW } from "./containers.ts";
+import { missingObjectIn } from "./references.ts";
 
 const OF_POD: readonly RegExp[] = [
   // An object that the pod refers to. A node's own agents have ServiceAccounts and Secrets too, but not in this form.
@@ -13,5 +14,5 @@ const OF_POD: readonly RegExp[] = [
 
 /** Whether a message of Kubernetes names an object or a setting of the pod's own. */
 export function namesOwnFault(message: string): boolean {
-  return OF_POD.some((pattern) => pattern.test(message));
+  return missingObjectIn(message) !== undefined || OF_POD.some((pattern) => pattern.test(message));
 }

@@ -1,4 +1,4 @@
-// Secrets and ConfigMaps, which a pod uses as variables or as volumes.
+// Objects that a pod refers to, such as the Secrets and ConfigMaps of its variables and volumes.
 import { type NextStep, quoted } from "../../findings/index.ts";
 import { inNamespace, printSpec, type Rule, type Subject } from "./rule.ts";
 
@@ -28,6 +28,28 @@ export const REFERENCES: readonly Rule[] = [
 
 export function isMissingReference(message: string): boolean {
   return REFERENCES.some(([pattern]) => pattern.test(message));
+}
+
+/** An object that does not exist. `type` is spelled as in the message, such as `podgroups.scheduling.x-k8s.io`. */
+export interface MissingObject {
+  readonly type: string;
+  readonly name: string;
+}
+
+const NOT_FOUND = /\b([a-z][a-z\d.-]{2,200}) \\?"([a-z\d][a-z\d.-]{0,252})\\?" not found/i;
+/** No pod chooses these. The last words name no type. */
+const NOT_OF_POD =
+  /^(?:(?:csi|cilium)?nodes?|pods?|namespaces?|leases?|services?|container|sandbox|file|image|key)(?:\.|$)/i;
+
+/** Reads the API server's words for an object of any type. */
+export function missingObjectIn(message: string): MissingObject | undefined {
+  const [, type, name = ""] = NOT_FOUND.exec(message) ?? [];
+  return type === undefined || NOT_OF_POD.test(type) ? undefined : { type, name };
+}
+
+export function stepForMissing({ type, name }: MissingObject, subject: Subject): NextStep {
+  const text = `If the pod names ${quoted(type)} ${quoted(name)}, create it, or correct the name where the Job comes from.`;
+  return { text, command: inNamespace(subject)`get ${type}` };
 }
 
 function create(subject: Subject, kind: "Secret" | "ConfigMap", name: string): NextStep {

@@ -3,6 +3,7 @@ import type { NextStep } from "../../findings/index.ts";
 import { admissionSteps } from "./admission.ts";
 import { CONTAINERS, deviceSteps, raiseMemory, SANDBOXES, uselessMemoryLimit } from "./containers.ts";
 import { checkImage, imageSteps } from "./images.ts";
+import { missingObjectIn, stepForMissing } from "./references.ts";
 import { changeTemplate, onNode, podsOnNode, printNode, printSpec, stepsByRules, type Subject } from "./rule.ts";
 import { schedulingSteps } from "./scheduling.ts";
 import { checkVolume, VOLUMES } from "./volumes.ts";
@@ -22,7 +23,10 @@ export function stepsForCause({ reason = "", message = "" }: Said, subject: Subj
   const isAboutImage = reason === "Failed" ? IMAGE_EVENT.test(message) : IMAGE_REASON.test(reason);
   if (isAboutImage) return imageSteps(`${reason}: ${message}`, subject) ?? [checkImage(subject)];
   if (SET_UP.test(reason) && uselessMemoryLimit(subject)) return raiseMemory(subject);
-  return BY_REASON.find(([pattern]) => pattern.test(reason))?.[1](message, subject) ?? [];
+  const steps = BY_REASON.find(([pattern]) => pattern.test(reason))?.[1](message, subject) ?? [];
+  const missing = missingObjectIn(message);
+  const isCovered = !missing || steps.some(({ text, command }) => `${text} ${command}`.includes(missing.name));
+  return isCovered ? steps : [stepForMissing(missing, subject), ...steps];
 }
 
 const SET_UP = /^(?:FailedMount|FailedCreatePodSandBox|(?:Create|Run)ContainerError|Failed)$/;

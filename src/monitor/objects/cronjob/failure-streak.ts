@@ -2,9 +2,9 @@ import type { Job, DeepReadonly } from "../../../runtime/kube/index.ts";
 import { type Since, sinceOf } from "../../findings/index.ts";
 import { CONTROLLER_GRACE_MS, type CronJobFacts, isUnchanged } from "./cronjob.ts";
 import { type CronJobRun, latestMs, runOf, scheduledMs } from "./cronjob-run.ts";
-import { historyOf } from "../job/run-history.ts";
+import { historyOf, type RunHistory } from "../job/run-history.ts";
 
-/** Two or more runs of a CronJob without a success. */
+/** Two or more runs without a success. */
 export interface FailureStreak {
   /** When the first one failed or, if its Job no longer exists, was due. */
   readonly since: Since;
@@ -41,6 +41,22 @@ export function failureStreak(job: DeepReadonly<Job>, facts: CronJobFacts): Fail
   );
   if (!since || count < 2) return undefined;
   return { since, runs: `${more && hasDeletedRuns ? `over ${times.length}` : count} runs`, lastSuccessMs };
+}
+
+/** The same for any other owner, which has no schedule. Jobs that have run side by side are parts of one run. */
+export function ownerFailureStreak(
+  job: DeepReadonly<Job>,
+  { failures, lastSuccessMs }: RunHistory,
+): FailureStreak | undefined {
+  let first = runOf(job);
+  let count = 1;
+  for (const run of failures.toReversed()) {
+    if (run.job === first.job || latestMs([run.finishedAt]) > latestMs([first.createdAt])) continue;
+    first = run;
+    count += 1;
+  }
+  const since = sinceOf(first.finishedAt ?? undefined, "condition Failed of the first failed run");
+  return since && count > 1 ? { since, runs: `${count} runs`, lastSuccessMs } : undefined;
 }
 
 /** After a suspension, the controller starts the last missed run immediately. The runs before it were never due. */

@@ -1,3 +1,4 @@
+// Says how a container has ended. `kindOf` classifies the end, and `ENDS` has all that follows from the kind.
 import type { ContainerStatus, DeepReadonly, KubeObject, Pod, PodContainer } from "../../../runtime/kube/index.ts";
 import { CONTAINERS } from "../causes/containers.ts";
 import { stepsByRules } from "../causes/rule.ts";
@@ -5,6 +6,7 @@ import type { ClusterView, ContainerExit } from "../cluster/cluster-view.ts";
 import {
   kubectl,
   type NextStep,
+  type NoLog,
   printObject,
   quoted,
   type RawFinding,
@@ -30,25 +32,96 @@ const EXIT_CODES: Readonly<Record<number, string>> = {
   143: "stopped by SIGTERM",
 };
 
-const NOT_STARTED = "it could not start";
+/** The kubelet makes up the exit code for the first three, and containerd for `lost-by-runtime`. */
+type ExitKind =
+  | "not-started"
+  | "removed-by-rule"
+  | "lost-by-kubelet"
+  | "lost-by-runtime"
+  | "out-of-memory"
+  | "failed-check"
+  | "signaled"
+  | "exited";
 
-/** A rule with the action `RestartAllContainers` has matched, maybe for another container. */
-const RESTARTING_ALL = "RestartingAllContainers";
+/** `words` is what an event says about the end, or empty. */
+interface End {
+  /** Completes "Container main …". */
+  readonly describe: (exit: ContainerExit, words: string) => string;
+  readonly steps: (run: FailedRun, words: string) => readonly NextStep[];
+  /** Whether the log says why, only shows how far the container got, or does not exist. */
+  readonly log: "explains" | "unfinished" | NoLog;
+}
 
-/** The kubelet makes up an exit code for these reasons. */
-const NO_PROCESS: ReadonlyMap<string, string> = new Map([
-  ["StartError", NOT_STARTED],
-  ["ContainerCannotRun", NOT_STARTED],
-  ["ContainerStatusUnknown", "the kubelet has lost it"],
-  [RESTARTING_ALL, "a rule restarts all containers of its pod"],
+const ENDS: Readonly<Record<ExitKind, End>> = {
+  "not-started": {
+    describe({ exitCode = 0, startError = "" }, words) {
+      const error = words || startError;
+      return error ? `could not start: ${startProblem(error)}` : `exited with code ${exitCode} (it could not start)`;
+    },
+    steps: stepsWithoutProcess,
+    log: "NotStarted",
+  },
+  "removed-by-rule": {
+    describe: () => "was removed because a rule restarts all containers of its pod",
+    steps: ({ pod }) => [printObject("pod", pod, FIND_RESTART_RULE), readEvents("Pod", pod)],
+    log: "Deleted",
+  },
+  "lost-by-kubelet": {
+    describe: ({ exitCode = 0 }) => `exited with code ${exitCode} (the kubelet has lost it)`,
+    steps: stepsWithoutProcess,
+    log: "Deleted",
+  },
+  "lost-by-runtime": {
+    describe: ({ exitCode }) => `was lost, as after a restart of its node (exit code ${exitCode})`,
+    steps: ({ pod }) => [checkRestartOfNode(pod), readEvents("Pod", pod)],
+    log: "unfinished",
+  },
+  "out-of-memory": {
+    describe: (exit) => `ran out of memory${limitClause(exit)} (exit code ${exit.exitCode ?? 0})`,
+    steps: ({ pod }) => [{ ...readEvents("Pod", pod), text: RAISE_MEMORY }],
+    log: "unfinished",
+  },
+  "failed-check": {
+    describe: (_, words) => `was killed because it failed its ${fatalCheckIn(words)}`,
+    steps: (run, words) => [stepAfterKill(run.pod, run.pod.metadata.name, words) ?? [], readLogOf(run)].flat(),
+    log: "unfinished",
+  },
+  signaled: { describe: describeCode, steps: stepsAfterProcess, log: "unfinished" },
+  exited: { describe: describeCode, steps: stepsAfterProcess, log: "explains" },
+};
+
+const FIND_RESTART_RULE =
+  "Find the container whose restartPolicyRules have the action RestartAllContainers: its exit is the cause.";
+const RAISE_MEMORY = "Read the container's memory limit, and raise it where the Job comes from.";
+
+/** By the kubelet's reason. A rule with the action `RestartAllContainers` may have matched for another container. */
+const KINDS: ReadonlyMap<string, ExitKind> = new Map([
+  ["StartError", "not-started"],
+  ["ContainerCannotRun", "not-started"],
+  ["RestartingAllContainers", "removed-by-rule"],
+  ["ContainerStatusUnknown", "lost-by-kubelet"],
+  ["OOMKilled", "out-of-memory"],
 ]);
+
+function kindOf(exit: ContainerExit, words: string = ""): ExitKind {
+  const { exitCode, reason = "", isProbed } = exit;
+  const known = KINDS.get(reason);
+  if (known) return known;
+  if (reason === "Unknown" && exitCode === 255) return "lost-by-runtime";
+  // A process that handles SIGTERM chooses its exit code.
+  if ((isSignaled(exit) || isProbed) && fatalCheckIn(words) !== undefined) return "failed-check";
+  return isSignaled(exit) ? "signaled" : "exited";
+}
 
 type Terminated = NonNullable<NonNullable<DeepReadonly<ContainerStatus>["state"]>["terminated"]>;
 
 export function exitOf(pod: DeepReadonly<Pod>, container: string, ended: Terminated): ContainerExit {
   const { exitCode = 0, reason = "", startedAt = "", message } = ended;
   const spec = containerOf(pod, container);
-  const memory = spec?.resources?.limits?.["memory"];
+  const statuses = [...(pod.status.initContainerStatuses ?? []), ...(pod.status.containerStatuses ?? [])];
+  // After a resize, the spec has what was asked for, and the status what is in force.
+  const resources = statuses.find(({ name }) => name === container)?.resources ?? spec?.resources;
+  const memory = resources?.limits?.["memory"];
   const startedMs = Date.parse(startedAt);
   return {
     exitCode,
@@ -66,14 +139,11 @@ function hasFatalCheck({ livenessProbe, startupProbe, lifecycle }: DeepReadonly<
 
 /** Completes "Container main …", for a run that has failed. `words` is what an event says about its end. */
 export function describeExit(exit: ContainerExit, words = ""): string {
-  const { exitCode = 0, reason = "", startError = "" } = exit;
-  if (hasNeverRun(exit) && (words || startError)) return `could not start: ${startProblem(words || startError)}`;
-  if (isRemovedByRule(exit)) return `was removed because ${NO_PROCESS.get(reason)}`;
-  if (isLostByRuntime(exit)) return `was lost, as after a restart of its node (exit code ${exitCode})`;
-  const check = failedCheck(exit, words);
-  if (check) return `was killed because it failed its ${check}`;
-  if (reason === "OOMKilled") return `ran out of memory${limitClause(exit)} (exit code ${exitCode})`;
-  return `exited with code ${exitCode} (${NO_PROCESS.get(reason) ?? EXIT_CODES[exitCode] ?? "application error"})`;
+  return ENDS[kindOf(exit, words)].describe(exit, words);
+}
+
+function describeCode({ exitCode = 0 }: ContainerExit): string {
+  return `exited with code ${exitCode} (${EXIT_CODES[exitCode] ?? "application error"})`;
 }
 
 function limitClause({ memoryLimit }: ContainerExit): string {
@@ -100,7 +170,8 @@ function startProblem(error: string): string {
 
 /** Whether only an event can say why the container ended: it never ran, or the kubelet may have stopped it. */
 export function needsWords(exit: ContainerExit): boolean {
-  return hasNeverRun(exit) || mayBeKilled(exit);
+  const kind = kindOf(exit);
+  return kind === "not-started" || kind === "signaled" || (kind === "exited" && exit.isProbed === true);
 }
 
 /** Returns the `words` for a container of a pod that still exists. May need a lookup. */
@@ -116,41 +187,23 @@ export function wordsAboutExit(
   return kill && (isSignaled(exit) || kill.atMs >= (exit.startedMs ?? 0)) ? kill.message : undefined;
 }
 
-export function isSignaled({ exitCode, reason }: ContainerExit): boolean {
-  return reason !== "OOMKilled" && reason !== RESTARTING_ALL && (exitCode === 137 || exitCode === 143);
+/** The kubelet also makes up such a code for a container that it has lost. */
+export function isSignaled({ exitCode, reason = "" }: ContainerExit): boolean {
+  return (exitCode === 137 || exitCode === 143) && (KINDS.get(reason) ?? "lost-by-kubelet") === "lost-by-kubelet";
 }
 
-export function isRemovedByRule({ reason }: ContainerExit): boolean {
-  return reason === RESTARTING_ALL;
+export function isRemovedByRule(exit: ContainerExit): boolean {
+  return kindOf(exit) === "removed-by-rule";
 }
 
-/** containerd makes up this code for a container whose process it no longer finds. The log still exists. */
-function isLostByRuntime({ exitCode, reason }: ContainerExit): boolean {
-  return reason === "Unknown" && exitCode === 255;
-}
-
-/** A process that handles SIGTERM chooses its exit code. */
-function mayBeKilled(exit: ContainerExit): boolean {
-  if (isRemovedByRule(exit) || isLostByRuntime(exit)) return false;
-  return isSignaled(exit) || (exit.isProbed === true && exit.reason !== "OOMKilled");
-}
-
-function failedCheck(exit: ContainerExit, words: string): string | undefined {
-  return mayBeKilled(exit) ? fatalCheckIn(words) : undefined;
-}
-
-export function hasNeverRun({ reason = "" }: ContainerExit): boolean {
-  return NO_PROCESS.get(reason) === NOT_STARTED;
-}
-
-/** Whether the container's log can say why it ended. */
-function hasTellingLog(exit: ContainerExit): boolean {
-  return exit.reason !== "OOMKilled" && hasProcess(exit) && !isLostByRuntime(exit);
+export function hasNeverRun(exit: ContainerExit): boolean {
+  return kindOf(exit) === "not-started";
 }
 
 /** Whether the exit code and the message are those of a process, and not made up by the kubelet. */
-export function hasProcess({ reason = "" }: ContainerExit): boolean {
-  return !NO_PROCESS.has(reason);
+export function hasProcess(exit: ContainerExit): boolean {
+  const { log } = ENDS[kindOf(exit)];
+  return log === "explains" || log === "unfinished";
 }
 
 /** A failed run of a container in a pod that still exists. */
@@ -169,15 +222,15 @@ export interface ExitExplanation extends Pick<RawFinding, "next" | "log" | "noLo
 
 /** Says why a run has failed, and what to do about it. */
 export function explainExit(run: FailedRun, words: string = ""): ExitExplanation {
-  return { what: describeExit(run.exit, words), next: stepsAfterExit(run, words), ...logOfRun(run, words) };
+  const { describe, steps } = ENDS[kindOf(run.exit, words)];
+  return { what: describe(run.exit, words), next: steps(run, words), ...logOfRun(run, words) };
 }
 
 export function logOfRun(run: FailedRun, words: string = ""): Pick<RawFinding, "log" | "noLog"> {
   const { pod, container, exit, previous } = run;
-  if (!hasProcess(exit)) return { noLog: hasNeverRun(exit) ? "NotStarted" : "Deleted" };
-  const wasKilled =
-    exit.reason === "OOMKilled" || isSignaled(exit) || isLostByRuntime(exit) || failedCheck(exit, words) !== undefined;
-  return { log: { pod: pod.metadata.name, container, previous, ...(wasKilled && { isUnfinished: true }) } };
+  const { log } = ENDS[kindOf(exit, words)];
+  if (log !== "explains" && log !== "unfinished") return { noLog: log };
+  return { log: { pod: pod.metadata.name, container, previous, ...(log === "unfinished" && { isUnfinished: true }) } };
 }
 
 /** For a pod of this name, which may be gone. Undefined unless `words` name a probe or a hook. */
@@ -192,33 +245,22 @@ export function stepAfterKill(
     : showEvents(inNamespaceOf, pod, `Read why the ${check} fails, and correct or remove it where the Job comes from.`);
 }
 
-function stepsAfterExit({ pod, container, exit, previous }: FailedRun, words: string): readonly NextStep[] {
-  const { name } = pod.metadata;
-  const events = readEvents("Pod", pod);
-  if (hasTellingLog(exit)) {
-    const command = kubectl(pod)`logs ${name} -c ${container} --tail=50`;
-    const log = {
-      text: "Read the log of the failed container.",
-      command: previous ? `${command} --previous` : command,
-    };
-    const afterKill = stepAfterKill(pod, name, words);
-    return afterKill ? [afterKill, log] : [log, events];
-  }
-  if (exit.reason === "OOMKilled") {
-    return [{ ...events, text: "Read the container's memory limit, and raise it where the Job comes from." }];
-  }
-  if (isLostByRuntime(exit)) {
-    const text = "Check whether the node or its container runtime has restarted.";
-    return [
-      pod.spec.nodeName ? { text, command: shell`kubectl describe node ${pod.spec.nodeName}` } : { text },
-      events,
-    ];
-  }
-  if (isRemovedByRule(exit)) {
-    const text =
-      "Find the container whose restartPolicyRules have the action RestartAllContainers: its exit is the cause.";
-    return [printObject("pod", pod, text), events];
-  }
+function readLogOf({ pod, container, previous }: FailedRun): NextStep {
+  const command = kubectl(pod)`logs ${pod.metadata.name} -c ${container} --tail=50`;
+  return { text: "Read the log of the failed container.", command: previous ? `${command} --previous` : command };
+}
+
+function stepsAfterProcess(run: FailedRun): readonly NextStep[] {
+  return [readLogOf(run), readEvents("Pod", run.pod)];
+}
+
+function stepsWithoutProcess({ pod, exit }: FailedRun, words: string): readonly NextStep[] {
   const known = stepsByRules(CONTAINERS, words || (exit.startError ?? ""), { pod }) ?? [];
-  return [...known, { ...events, text: "Read the container's last state, and check its command and its image." }];
+  const text = "Read the container's last state, and check its command and its image.";
+  return [...known, { ...readEvents("Pod", pod), text }];
+}
+
+function checkRestartOfNode({ spec: { nodeName } }: DeepReadonly<Pod>): NextStep {
+  const text = "Check whether the node or its container runtime has restarted.";
+  return nodeName ? { text, command: shell`kubectl describe node ${nodeName}` } : { text };
 }

@@ -79,6 +79,8 @@ export interface ContainerStatus {
   restartCount?: number;
   /** The container runs and has passed its startup probe. */
   started?: boolean;
+  /** The limits that are in force. They differ from those in the spec while a resize is pending. */
+  resources?: OtherFields & { limits?: Record<string, string> };
 }
 
 export interface ContainerState {
@@ -103,11 +105,15 @@ const volumeShape: Shape<object> = shape<{ persistentVolumeClaim?: object; ephem
   ephemeral: message(29, presenceShape),
 });
 
+const limitsShape: Shape<{ limits?: Record<string, string> }> = shape<{ limits?: Record<string, string> }>({
+  limits: quantities(1),
+});
+
 const containerShape: Shape<PodContainer> = shape<PodContainer>({
   name: requiredString(1),
   image: string(2),
   restartPolicy: optionalString(24),
-  resources: struct(8, shape<{ limits?: Record<string, string> }>({ limits: quantities(1) })),
+  resources: struct(8, limitsShape),
   livenessProbe: message(10, presenceShape),
   startupProbe: message(22, presenceShape),
   lifecycle: message(12, shape<{ postStart?: object }>({ postStart: message(1, presenceShape) })),
@@ -136,6 +142,7 @@ const containerStatusShape: Shape<ContainerStatus> = shape<ContainerStatus>({
   ready: bool(4),
   restartCount: int(5),
   started: optionalBool(9),
+  resources: message(11, limitsShape),
 });
 
 /** Field numbers: k8s.io/api core/v1 generated.proto. */

@@ -1,0 +1,38 @@
+// Joins two problems of one Job into one finding, so that the first does not hide the second.
+import { omitUndefined } from "../../../runtime/base/index.ts";
+import { bySeverity, type Finding, type RawFinding } from "../../findings/index.ts";
+
+interface JobProblem {
+  readonly raw: RawFinding;
+  readonly finding: Finding;
+}
+
+/** Whether `other`, which a later check has found, is about other pods, and is old enough or may be the cause. */
+export function isSecondProblem(first: JobProblem, other: JobProblem): boolean {
+  const { raw, finding } = other;
+  if (finding.silencedUntil !== undefined || raw.pods?.some((pod) => first.raw.pods?.includes(pod))) return false;
+  return finding.state === "stuck" || (mayCause(other, first) && raw.pendingUntilMs === undefined);
+}
+
+/** A pod that has been stuck from the start. Times have whole seconds, and the scheduler needs a moment. */
+function mayCause({ raw: cause }: JobProblem, { raw: effect }: JobProblem): boolean {
+  return effect.mayFollowFromPods === true && cause.pods !== undefined && cause.sinceMs <= effect.sinceMs + 10_000;
+}
+
+/** The more severe problem gives the finding its check and its age. The cause comes first in the message and the steps. */
+export function joinProblems(first: JobProblem, second: JobProblem): Finding {
+  const isWorse = second.finding.state === "stuck" && bySeverity(second.finding.severity, first.finding.severity) < 0;
+  const isSilenced = first.finding.silencedUntil !== undefined && second.finding.state === "stuck";
+  const main = isWorse || isSilenced ? second : first;
+  const [leading, following] =
+    main === second || mayCause(second, first) ? [second.finding, first.finding] : [first.finding, second.finding];
+  const { cause: _, suspect: __, ...finding } = main.finding;
+  return {
+    ...finding,
+    ...omitUndefined({ cause: leading.cause, suspect: leading.suspect }),
+    headline: leading.headline.replace(" may be stuck: ", " is stuck: "),
+    message: `${leading.message.replace(/\.$/, "")}. Also: ${following.message}`,
+    evidence: [...leading.evidence, ...following.evidence],
+    next: [...leading.next, ...following.next],
+  };
+}
