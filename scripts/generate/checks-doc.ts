@@ -63,7 +63,7 @@ Only a sidecar knows that the API server is late. The last three causes do not c
 
 ## Order
 
-An object has at most one finding. The checks run in the order below, and the first finding that is not pending is reported. Checks run only if the
+An object has at most one finding. The checks run in the order below, and the first finding that is not pending is reported. Its message also names [a second problem](jobs.md#two-problems). Checks run only if the
 object is in the state on the left. "Stop" means that no later check runs.
 
 ${orderOf("Job", jobOrder)}

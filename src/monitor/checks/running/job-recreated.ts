@@ -87,8 +87,9 @@ function whyFailed(
   const crash = lastCrashIn(pods);
   if (crash) return { ...crash, message: `${message}. In this one, ${crash.what}` };
   const [pod] = pods;
-  const text = "The earlier logs were deleted with their pods. Follow that of this attempt until it fails.";
-  const follow = pod ? [{ text, command: kubectl(pod)`logs --follow --all-containers ${pod.metadata.name}` }] : [];
+  const text =
+    "The earlier logs were deleted with their pods. Read that of this attempt, and add --follow to see it fail.";
+  const follow = pod ? [{ text, command: kubectl(pod)`logs ${pod.metadata.name} --all-containers --tail=50` }] : [];
   return { message, next: [...follow, KEEP_NEXT_LOG] };
 }
 

@@ -8,12 +8,11 @@ const ONLY_PORT = { ports: [{ containerPort: 9, hostPort: 31_009 }] };
 
 const ADMISSION = "/apis/admissionregistration.k8s.io/v1";
 
-/** Resolves when the API server rejects pods without the label `team` in this namespace. */
-async function requireTeam({ node, name, core }: NodeNamespace): Promise<void> {
-  const metadata = { name: "require-team" };
+/** Resolves when the API server rejects the pods in this namespace that fail the validation, as one without labels must. */
+export async function requireOfPods({ node, name, core }: NodeNamespace, validation: object): Promise<void> {
+  const metadata = { name: `rule-of-${name}` };
   const resourceRules = [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] }];
-  const validations = [{ expression: "'team' in object.metadata.labels", message: "pods need the label team" }];
-  const policy = { matchConstraints: { resourceRules }, validations };
+  const policy = { matchConstraints: { resourceRules }, validations: [validation] };
   await node.raw.post(`${ADMISSION}/validatingadmissionpolicies`, { metadata, spec: policy });
   const matchResources = { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } } };
   const binding = { policyName: metadata.name, validationActions: ["Deny"], matchResources };
@@ -85,8 +84,9 @@ export const slow: readonly Fault[] = [
   {
     name: "admission-policy",
     shows: /pods need the label team/,
-    before: requireTeam,
-    answer: /^admission-denied: .*require-team/,
+    before: (namespace) =>
+      requireOfPods(namespace, { expression: "'team' in object.metadata.labels", message: "pods need the label team" }),
+    answer: /^admission-denied: .*rule-of-admission-policy/,
   },
   {
     name: "namespace-terminating",

@@ -1,0 +1,126 @@
+// Two problems of one Job, the history of its failures, and what was in force.
+import { describe, expect, it } from "vitest";
+import { recordOf } from "../../../src/monitor/logs/reading/log-record.ts";
+import { stepsForCause } from "../../../src/monitor/objects/index.ts";
+import type { Event, Job, Pod } from "../../../src/runtime/kube/index.ts";
+import { CREATED, job, waitingPod } from "../builders.ts";
+import { condition, endedPod, eventAbout, findingAt, podOf, time } from "./scene.ts";
+
+const INDEXED = { completionMode: "Indexed", completions: 3, parallelism: 3 };
+const named = (name: string): { metadata: { name: string; uid: string } } => ({ metadata: { name, uid: name } });
+
+function unplaced(since: number, message = "0/1 nodes are available: 1 Insufficient example.com/tpu."): Pod {
+  const conditions = [condition("PodScheduled", since, { status: "False", reason: "Unschedulable", message })];
+  return podOf({ spec: { nodeName: "" }, status: { phase: "Pending", conditions } });
+}
+
+describe("a Job with two problems", () => {
+  const DENIED = 'Error creating: admission webhook "followers.example.com" denied the request: no leader';
+  const FAILED = 'Error creating: failed calling webhook "followers.example.com": EOF';
+
+  it.each([
+    ["its cause first, before that reaches its threshold", DENIED, 0, 400, /^No node fits.*tpu\. Also: Only 1 of 3/],
+    ["only the rejection if the other is young and later", DENIED, 300, 400, /^Only 1 of 3[^]*no leader$/],
+    ["both once they are old", FAILED, 0, 1_000, /^Only 1 of 3 .*EOF\. Also: No node fits/],
+  ])("has %s", (_, message, since, now, expected) => {
+    const events = [eventAbout("export-1", "FailedCreate", { message, first: 1, last: now })];
+    const finding = findingAt({ job: job({ spec: INDEXED }), pods: [unplaced(since)], events }, now);
+    expect(finding).toMatchObject({ check: "admission-denied", message: expect.stringMatching(expected) });
+    expect(finding?.next[0]?.text.includes("tpu")).toBe(finding?.message.startsWith("No node"));
+  });
+
+  it("is not hidden by a quota that only makes its pods take turns", () => {
+    const message = "Error creating: exceeded quota: small, requested: pods=1, used: pods=1, limited: pods=1";
+    const events = [eventAbout("export-1", "FailedCreate", { message, first: 1, last: 1_000 })];
+    const scene = { job: job({ spec: { parallelism: 3, completions: 3 } }), events };
+    expect(findingAt({ ...scene, pods: [podOf()] }, 1_000)).toMatchObject({ severity: "info" });
+    expect(findingAt({ ...scene, pods: [unplaced(0)] }, 1_000)).toMatchObject({
+      check: "unschedulable",
+      severity: "warning",
+      message: expect.stringContaining("Also: Only 1 of 3"),
+    });
+  });
+
+  it("names the problems of different pods", () => {
+    const pods = [waitingPod("CreateContainerConfigError", named("other")), unplaced(0)];
+    const scene = { job: job({ spec: INDEXED, status: { startTime: CREATED, active: 3 } }), pods, events: [] };
+    expect(findingAt(scene, 2_000)?.message).toMatch(/\. Also: No node fits/);
+  });
+});
+
+it.each([
+  ["one index", [1, 1, 1, 1, 1, 1], "stuck", /^6 pods have failed for index 1/],
+  ["two indexes", [1, 1, 1, 1, 1, 2], "pending", /^6 pods have failed: /],
+])("six failures of %s", (_, indexes, state, message) => {
+  const pods = indexes.map((index, run) =>
+    endedPod(1_800 + run, { phase: "Failed", ...named(`export-1-${index}-bbbb${run}`) }),
+  );
+  const object = job({ spec: { ...INDEXED, backoffLimit: 20 }, status: { startTime: CREATED, active: 2, failed: 6 } });
+  expect(findingAt({ job: object, pods }, 1_900)).toMatchObject({ state, message: expect.stringMatching(message) });
+});
+
+it.each([
+  ["BackoffLimitExceeded", /^5 earlier Jobs with this name have failed .* BackoffLimitExceeded$/],
+  ["SuccessfulCreate", /^The Job is deleted and created again/],
+])("a Job whose predecessors have the event %s", (reason, message) => {
+  const events = [0, 100, 200, 300, 400].map((first): Event => {
+    const event = eventAbout(`earlier-${first}`, reason, { first });
+    return { ...event, involvedObject: { ...event.involvedObject, kind: "Job", name: "export-1" } };
+  });
+  const object = job({ metadata: { creationTimestamp: time(500) }, status: { startTime: time(500), active: 1 } });
+  expect(findingAt({ job: object, pods: [podOf()], events }, 700)?.message).toMatch(message);
+});
+
+it.each([
+  ["one after the other", 100, /^No success in 2 runs: /, 50],
+  ["side by side", 10, /^The Job reached/, 150],
+])("two failed Jobs of any owner that have run %s", (_, created, message, since) => {
+  const ownerReferences = [{ apiVersion: "example.com/v1", kind: "Backup", name: "b", uid: "b", controller: true }];
+  const failed = (name: string, from: number, until: number): Job =>
+    job({
+      metadata: { name, uid: name, ownerReferences, creationTimestamp: time(from) },
+      status: { startTime: time(from), conditions: [condition("Failed", until, { reason: "BackoffLimitExceeded" })] },
+    });
+  const finding = findingAt({ job: failed("second", created, 150), jobs: [failed("first", 0, 50)], events: [] }, 200);
+  expect(finding).toMatchObject({ message: expect.stringMatching(message), since: time(since) });
+});
+
+it.each([
+  [{ limits: { memory: "32Mi" } }, "32Mi"],
+  [undefined, "1Gi"],
+])("a container with the resources %j in its status ran out of memory at %s", (resources, limit) => {
+  const state = { terminated: { exitCode: 137, reason: "OOMKilled", finishedAt: time(10) } };
+  const pod = podOf({
+    spec: { containers: [{ name: "main", resources: { limits: { memory: "1Gi" } } }] },
+    status: { phase: "Failed", containerStatuses: [{ name: "main", state, ...(resources && { resources }) }] },
+  });
+  const object = job({ status: { startTime: CREATED, conditions: [condition("Failed", 11)] } });
+  expect(findingAt({ job: object, pods: [pod] }, 20)?.message).toContain(`with a limit of ${limit}`);
+});
+
+describe("an object that does not exist", () => {
+  it.each([
+    ["gadgets.example.com", /^If the pod names gadgets.example.com fast, create it/],
+    ["nodes", /^Read the kubelet's whole message/],
+  ])("of the type %s", (type, text) => {
+    const said = { reason: "FailedCreatePodSandBox", message: `failed: ${type} "fast" not found` };
+    expect(stepsForCause(said, { pod: podOf() })[0]?.text).toMatch(text);
+  });
+
+  it.each([
+    ["ResourceClaim not created yet", /^The pod needs an object that does not exist: .*"gpus" not found/],
+    ["1 Insufficient cpu", /^No node fits/],
+  ])("explains the scheduler's %s", (said, expected) => {
+    const message = 'resourceclaimtemplate.resource.k8s.io "gpus" not found';
+    const events = [eventAbout("export-1-x", "FailedResourceClaimCreation", { message })];
+    expect(findingAt({ job: job(), pods: [unplaced(0, said)], events }, 1_000)?.message).toMatch(expected);
+  });
+});
+
+it.each([
+  ['Error: unknown log level "TRACE"', undefined],
+  ["cannot parse the level DEBUG", undefined],
+  ["[main] com.example.Importer DEBUG cannot parse the level", "info"],
+])("the level of %s is %s", (line, level) => {
+  expect(recordOf(line).level).toBe(level);
+});
