@@ -55,7 +55,7 @@ it.each([
   const pods = indexes.map((index, run) =>
     endedPod(1_800 + run, { phase: "Failed", ...named(`export-1-${index}-bbbb${run}`) }),
   );
-  const object = job({ spec: { ...INDEXED, backoffLimit: 20 }, status: { startTime: CREATED, active: 2, failed: 6 } });
+  const object = job({ spec: { ...INDEXED, backoffLimit: 20 }, status: { startTime: CREATED, failed: 6 } });
   expect(findingAt({ job: object, pods }, 1_900)).toMatchObject({ state, message: expect.stringMatching(message) });
 });
 
@@ -73,7 +73,7 @@ it.each([
 
 it.each([
   ["one after the other", 100, /^No success in 2 runs: /, 50],
-  ["side by side", 10, /^The Job reached/, 150],
+  ["side by side", 10, /^A container kept crashing/, 150],
 ])("two failed Jobs of any owner that have run %s", (_, created, message, since) => {
   const ownerReferences = [{ apiVersion: "example.com/v1", kind: "Backup", name: "b", uid: "b", controller: true }];
   const failed = (name: string, from: number, until: number): Job =>
