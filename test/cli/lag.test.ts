@@ -2,6 +2,7 @@ import { describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
 import type { CachesAnswer, CacheView, DelayView } from "../../src/runtime/status/index.ts";
 import type { TargetView } from "../../src/monitor/targets/index.ts";
+import { STATES } from "../../src/cli/lag-summary.ts";
 import { resources } from "../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../src/testing/index.ts";
 import { fileOf } from "../monitor/sources/files.ts";
@@ -86,10 +87,10 @@ describe("stalewatch lag --sidecar", () => {
     );
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(out).toBe(`TARGET   NAME                      RESOURCE           STATE     LAG         MISSED      WHY
-kcm      kube-controller-manager   deployments.apps   lagging   >=2m5s      7
-kcm      kube-controller-manager   jobs.batch         lagging   41-44s      7
+kcm      kube-controller-manager   deployments.apps   lagging   >=2m5s      7           the lag exceeds --lag-budget
+kcm      kube-controller-manager   jobs.batch         lagging   41-44s      7           the lag exceeds --lag-budget
 kcm      kube-controller-manager   widgets            unknown   <unknown>   <unknown>   ${message}
-self     stalewatch                nodes              stopped   <unknown>   <unknown>
+self     stalewatch                nodes              stopped   <unknown>   <unknown>   its informer has stopped, or its process is a standby
 kcm      kube-controller-manager   services           fresh     0.8-0.9s    0
 kcm      kube-controller-manager   pods               fresh     0-3.5s      0
 
@@ -121,6 +122,11 @@ kcm      kube-controller-manager   pods               fresh     0-3.5s      0
     expect(JSON.parse((await lag(caches, [], "-o", "json")).out)).toMatchObject({ caches });
   });
 
+  it.each(STATES)("says why a cache is %s, unless it is fresh", async (state) => {
+    const { out } = await lag([cache({ state })], [], "--all");
+    expect(/3\.5s +0 +\w/.test(out)).toBe(state !== "fresh");
+  });
+
   it("prints a reason once if many unknown caches share it", async () => {
     const types = ["pods", "nodes", "services", "configmaps"];
     const caches = [
@@ -148,8 +154,8 @@ Cannot determine whether caches are stale: 4 unknown in kcm, 1 fresh. Covers kcm
     });
     const { out } = await lag([cache({ resource: "jobs", ...late }), ...ofController, ...ofServer]);
     expect(out).toBe(`TARGET      NAME                      RESOURCE   STATE     LAG         MISSED      WHY
-apiserver   watch-cache               4 types    lagging   35-53s      <unknown>
-kcm         kube-controller-manager   jobs       lagging   41-44s      7
+apiserver   watch-cache               4 types    lagging   35-53s      <unknown>   the lag exceeds --lag-budget
+kcm         kube-controller-manager   jobs       lagging   41-44s      7           the lag exceeds --lag-budget
 kcm         kube-controller-manager   4 types    unknown   <unknown>   <unknown>   ${waiting.message}
 
 Use --all to list each resource type.

@@ -49,7 +49,7 @@ shop        Job/export-1   warning   16m   image-pull   `);
 
 Caches at the end:
 TARGET   NAME                      RESOURCE     STATE     LAG     MISSED   WHY
-kcm      kube-controller-manager   jobs.batch   lagging   2m-3m   1
+kcm      kube-controller-manager   jobs.batch   lagging   2m-3m   1        the lag exceeds --lag-budget
 `);
     expect((await replay(withTarget(110))).out).toMatch(/ unknown +0s-3m +0 /);
   });

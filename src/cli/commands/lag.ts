@@ -1,12 +1,6 @@
-import { formatDuration, messageOf, pause, resolveEnv, systemClock, version } from "../../runtime/base/index.ts";
+import { formatDuration, messageOf, resolveEnv, version } from "../../runtime/base/index.ts";
 import { stopOnSignals } from "../../runtime/controller/index.ts";
-import {
-  type CachesAnswer,
-  type CacheView,
-  type ControllerSources,
-  isWatchCache,
-  lateRequeuesViews,
-} from "../../runtime/status/index.ts";
+import { type CachesAnswer, type CacheView, isWatchCache, lateRequeuesViews } from "../../runtime/status/index.ts";
 import { KubeClient } from "../../runtime/kube/index.ts";
 import {
   leaderOf,
@@ -25,11 +19,12 @@ import { prometheusFlags, type PrometheusSettings } from "../flags/prometheus.ts
 import { runFlags, type RunSettings } from "../flags/run.ts";
 import { openTargets, targetFlags, type TargetSettings } from "../flags/targets.ts";
 import { type Measurement, notesAbout, summaryOf, type Outcome, outcomeOf } from "../lag-summary.ts";
+import { DEFAULT_WATCH_MS, LONGEST_WATCH_MS, watchLag } from "../lag-watch.ts";
 import { renderLag, renderLagBriefly, withControllerNames } from "../tables/lag.ts";
 import { openCluster } from "../open-cluster.ts";
 import { outputFlags, type OutputSettings, print } from "../output.ts";
 import { NotServedError, querySidecar } from "../clients/sidecar.ts";
-import { note, showProgress, type Terminal, warn } from "../terminal.ts";
+import { note, type Terminal, warn } from "../terminal.ts";
 
 /** Flags that would have no effect with `--sidecar`. */
 type MonitorSettings = ScopeSettings &
@@ -38,7 +33,7 @@ type MonitorSettings = ScopeSettings &
   Pick<
     RunSettings,
     "kubeconfig" | "context" | "config" | "watchResources" | "probeIntervalMs" | "lagBudgetMs" | "qps" | "burst"
-  > & { readonly forMs: number };
+  > & { readonly forMs?: number };
 
 type LagSettings = MonitorSettings &
   ConnectionSettings &
@@ -49,7 +44,9 @@ type LagSettings = MonitorSettings &
 const INTERVAL_MS = 5_000;
 
 const monitorFlags: Flags<MonitorSettings> = {
-  forMs: flag("--for DURATION", "how long to watch", duration, { default: 30_000 }),
+  forMs: flag("--for DURATION", "how long to watch", duration, {
+    defaultHelp: `${formatDuration(DEFAULT_WATCH_MS)}, and on a terminal up to ${formatDuration(LONGEST_WATCH_MS)} while a cache may be stale`,
+  }),
   ...scopeFlags,
   watchResources: runFlags.watchResources,
   ...targetFlags,
@@ -183,12 +180,20 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
   const monitor = new ClusterMonitor(options, env, "lag");
   const { source, caches: sources } = monitor;
   return await monitor.runDuring(async () => {
-    await wait(sources, settings.forMs, terminal, stop);
+    const awaitsBound = (cache: CacheView): boolean => awaitsUpperBound(cache, settings);
+    const watchedMs = await watchLag({
+      caches: () => sources.caches(),
+      forMs: settings.forMs,
+      awaitsBound,
+      terminal,
+      clock: env.clock,
+      signal: stop,
+    });
     const outage = source.outage();
     for (const [type, problem] of outage ? [] : source.watchedResources.problems())
       warn(terminal, `cannot cache ${type}: ${problem}`);
     const caches = sources.caches();
-    if (!outage && wouldWaitingHelp(caches, settings)) {
+    if (!outage && watchedMs < CONFIRMED_AFTER_MS && caches.some(awaitsBound)) {
       warn(terminal, "some caches have no upper bound of their lag yet: if they are idle, --for 90s finds one");
     }
     const answer = {
@@ -203,27 +208,7 @@ async function measure(settings: MonitorSettings, { terminal, signal }: Context)
 }
 
 /** Without probes there is never an upper bound, and a cache that is known to miss a change is not idle. */
-function wouldWaitingHelp(caches: readonly CacheView[], { forMs, probeIntervalMs }: MonitorSettings): boolean {
-  if (forMs >= CONFIRMED_AFTER_MS || probeIntervalMs === 0) return false;
-  return caches
-    .filter(isOfController)
-    .some(
-      (cache) => cache.state === "unknown" && cache.lagLowerBoundSeconds === 0 && cache.lagUpperBoundSeconds === null,
-    );
-}
-
-const PROGRESS_INTERVAL_MS = 500;
-
-/** Waits until the time is up or the user interrupts the command. */
-async function wait(sources: ControllerSources, forMs: number, terminal: Terminal, signal: AbortSignal): Promise<void> {
-  const end = systemClock.monotonic() + forMs;
-  if (!terminal.interactive) terminal.err(`Measuring for ${formatDuration(forMs)}\n`);
-  for (let leftMs = forMs; leftMs > 0; leftMs = end - systemClock.monotonic()) {
-    const caches = sources.caches();
-    const known = caches.filter(({ state }) => state !== "unknown" && state !== "never_synced").length;
-    const left = formatDuration(Math.ceil(leftMs / 1_000) * 1_000);
-    showProgress(terminal, `Measuring for ${left}: ${known} of ${caches.length} caches known`);
-    if (!(await pause(systemClock, Math.min(leftMs, PROGRESS_INTERVAL_MS), signal))) break;
-  }
-  showProgress(terminal, "");
+function awaitsUpperBound(cache: CacheView, { probeIntervalMs }: MonitorSettings): boolean {
+  const isUnbounded = cache.lagLowerBoundSeconds === 0 && cache.lagUpperBoundSeconds === null;
+  return probeIntervalMs !== 0 && isOfController(cache) && cache.state === "unknown" && isUnbounded;
 }

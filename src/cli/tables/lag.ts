@@ -19,6 +19,18 @@ const COLORS: Readonly<Record<string, Style>> = {
   unknown: "yellow",
 };
 
+/** For a cache without a message of its own. */
+const WHY: Readonly<Record<CacheView["state"], string>> = {
+  stalled: "it receives no changes, so its watch is dead",
+  lagging: "the lag exceeds --lag-budget",
+  rewind: "it may contain changes that a restore of etcd has removed",
+  never_synced: "it has not completed its first list",
+  unknown: "its lag has not been measured yet",
+  stopped: "its informer has stopped, or its process is a standby",
+  following: "no recent read proves that it is fresh",
+  fresh: "",
+};
+
 const DELAYS: Readonly<Record<DelayView["delay"], string>> = {
   cronjob_schedule: "CronJob due -> Job created",
   job_start: "Job created -> started",
@@ -131,7 +143,9 @@ function rowOf(group: Group): readonly string[] {
   const lag =
     state === "stalled" && min === 0 && max !== null ? `<=${seconds(rounded(max, Math.ceil))}` : rangeOf(min, max);
   const resource = group.length > 1 ? `${group.length} types` : pluralOf(first);
-  return [target, name, resource, state, lag, String(missed ?? UNKNOWN), (isHealthy(first) ? null : message) ?? ""];
+  // A newer sidecar may know more states.
+  const why = (isHealthy(first) ? null : message) ?? (Object.hasOwn(WHY, state) ? WHY[state] : "");
+  return [target, name, resource, state, lag, String(missed ?? UNKNOWN), why];
 }
 
 /** Unknown if any of the values is. */
