@@ -422,6 +422,12 @@ web (web-operator):
       expect((await controllers([sidecar, flag])).out.match(/^row-/gm)).toHaveLength(1 + ok + idle);
   });
 
+  it("numbers several steps below one title", async () => {
+    const next = [{ text: "Read its log.", command: "kubectl logs web" }, { text: "Restart it." }];
+    const { out } = await controllers([(await sidecarWith(answerOf(silent("web", { next })))).sidecar]);
+    expect(out).toContain("\n  Next:\n    1. Read its log.\n       kubectl logs web\n    2. Restart it.\n\n");
+  });
+
   it("prints the next steps of a stopped program once", async () => {
     const stopped = { ...silent("web"), waiting: 0, waitingObjects: [], loops: [] };
     const { out } = await controllers([(await sidecarWith(answerOf(stopped, { ...stopped, name: "db" }))).sidecar]);

@@ -1,5 +1,5 @@
-import { logSentence } from "../../monitor/findings/index.ts";
-import { aligned } from "./job.ts";
+import { logSentence, type NextStep } from "../../monitor/findings/index.ts";
+import { aligned, stepLines } from "./job.ts";
 import { renderLog } from "./log.ts";
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import {
@@ -108,11 +108,7 @@ function renderDetails(controllers: readonly ShownController[]): readonly string
   const bodies = controllers.flatMap((controller) => {
     const { name, program, finding, loops } = controller;
     if (finding === null && loops.length === 0) return [];
-    const steps = (finding?.next ?? []).flatMap(({ text, command }) => [
-      `Next: ${oneLine(text)}`,
-      ...(command === undefined ? [] : [`  ${oneLine(command)}`]),
-    ]);
-    const lines = [...objectLines(controller, SHOWN), ...remarksOf(controller), ...steps];
+    const lines = [...objectLines(controller, SHOWN), ...remarksOf(controller), ...nextLines(finding?.next ?? [])];
     return lines.length > 0
       ? { name, program, body: lines.map((line) => `  ${line}\n`).join("") + logOf(controller) }
       : [];
@@ -126,6 +122,15 @@ function renderDetails(controllers: readonly ShownController[]): readonly string
       },
     ),
   );
+}
+
+/** Only several steps get numbers. */
+function nextLines(steps: readonly NextStep[]): readonly string[] {
+  if (steps.length > 1) return ["Next:", ...stepLines(steps).map((line) => `  ${oneLine(line)}`)];
+  return steps.flatMap(({ text, command }) => [
+    `Next: ${oneLine(text)}`,
+    ...(command === undefined ? [] : [`  ${oneLine(command)}`]),
+  ]);
 }
 
 export function logOf({ workload, log }: ShownController): string {
