@@ -86,6 +86,13 @@ describe("the lateness of a requeue", () => {
   });
 });
 
+test("a controller without intervals exports requeues_total from its start", async () => {
+  await using rig = await Rig.make();
+  await rig.run(new Controller("runner", { for: runs, async reconcile() {} }));
+  expect(ended(rig, "LagRequeue")).toEqual({ fired: 0, superseded: 0, dropped: 0 });
+  expect(ended(rig, "GateRequeue")).toEqual({});
+});
+
 describe("a requeue", () => {
   test("fires when it is due", async () => {
     await using rig = await requeueing();

@@ -8,7 +8,7 @@ import {
   requeuesTotal,
 } from "../metrics.ts";
 import type { DelayedAdd } from "../queue/triggers.ts";
-import { builtInIntervals, type Interval, type Requeue } from "./intervals.ts";
+import { builtInIntervals, type Interval, LagRequeue, type Requeue } from "./intervals.ts";
 
 /** Number of requeues of one interval. Those that have not ended yet are `requested - fired - superseded - dropped`. */
 export interface IntervalAccount {
@@ -48,7 +48,8 @@ interface Account {
  * `RunningController` calls it: it reports every delayed add of its queue, and this class ignores those without an interval, which are
  * retries.
  *
- * The series of a built-in interval start with its first requeue, because most controllers use few of them. All others start at 0.
+ * The series of a built-in interval start with its first requeue, because most controllers use few of them. All others start at 0,
+ * and so does the counter of `LagRequeue`, so that every controller exports `requeues_total`.
  */
 export class RequeueTracker {
   readonly #controller: string;
@@ -64,6 +65,7 @@ export class RequeueTracker {
       return [interval.name, { interval, counts, totalLatenessMs: 0, maxLatenessMs: 0, series }];
     });
     this.#accounts = new Map(accounts);
+    this.#createCounters(LagRequeue.name);
   }
 
   accounts(): readonly IntervalAccount[] {
@@ -107,14 +109,18 @@ export class RequeueTracker {
 
   #createSeries({ name, ms }: Interval): Series {
     const labels = { controller: this.#controller, interval: name };
-    const requeues = this.#meter.counter(requeuesTotal);
     const configured = this.#meter.gauge(requeueIntervalSeconds).labels(labels);
     configured.set(ms / 1_000);
     return {
       delaySeconds: this.#meter.histogram(requeueDelaySeconds).labels(labels),
       latenessSeconds: this.#meter.histogram(requeueLatenessSeconds).labels(labels),
-      outcomes: recordOf(requeueOutcomes, (outcome) => requeues.labels({ ...labels, outcome })),
+      outcomes: this.#createCounters(name),
     };
+  }
+
+  #createCounters(interval: string): Series["outcomes"] {
+    const requeues = this.#meter.counter(requeuesTotal);
+    return recordOf(requeueOutcomes, (outcome) => requeues.labels({ controller: this.#controller, interval, outcome }));
   }
 
   #ended({ trigger }: DelayedAdd, outcome: RequeueOutcome): Account | undefined {
