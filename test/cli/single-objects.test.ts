@@ -1,5 +1,5 @@
 // What `stalewatch jobs` says about objects in a dump that have no Job.
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { memoryTerminal } from "./memory-terminal.ts";
 import { runCommand } from "./run-command.ts";
 
@@ -56,6 +56,86 @@ it("tells the story of a pod that has failed, and does not list it", async () =>
   expect(out).toMatch(/ start [^]* exit [^]*Pod task has failed[^]*with a limit of 32Mi[^]*where the pod comes from/);
   expect(code).toBe(10);
   expect((await ask([pod(137, "OOMKilled")], "jobs", "--exit-code")).code).toBe(0);
+});
+
+const DURING = "2026-01-02T03:00:30Z";
+const AFTER = "2026-01-02T03:01:10Z";
+
+/** A pod of the Job or other owner whose name is `owner`. */
+function owned(name: string, owner: string, body: object, createdAt = CREATED, kind = "Job"): object {
+  const ownerReferences = [{ apiVersion: "batch/v1", kind, name: owner, uid: `uid-of-${owner}`, controller: true }];
+  return { ...body, metadata: { ...metadata(name), creationTimestamp: createdAt, ownerReferences } };
+}
+
+describe("a failed pod whose Job was not read", () => {
+  const failed = pod(1, "Error");
+  const succeeded = pod(0, "Completed");
+  const running = { ...failed, status: { phase: "Running" } };
+  const first = owned("a-bbbbb", "a", failed);
+  const ofIndex = owned("a-0-bbbbb", "a", failed);
+  const ofRun = owned("b-29455380-bbbbb", "b-29455380", failed);
+  const run = (job: string, body: object): object => owned(`${job}-ccccc`, job, body, AFTER);
+
+  it.each<[string, readonly object[], readonly string[]]>([
+    ["alone", [first], ["a-bbbbb"]],
+    ["with a retry that has succeeded", [first, owned("a-ccccc", "a", succeeded, AFTER)], []],
+    ["with a retry that runs", [first, owned("a-ccccc", "a", running, AFTER)], []],
+    ["with a retry that has failed", [first, owned("a-ccccc", "a", failed, AFTER)], ["a-ccccc"]],
+    ["with a parallel pod that has succeeded", [first, owned("a-ccccc", "a", succeeded, DURING)], ["a-bbbbb"]],
+    ["with a success of its index", [ofIndex, owned("a-0-ccccc", "a", succeeded, AFTER)], []],
+    ["with a success of another index", [ofIndex, owned("a-1-ccccc", "a", succeeded, AFTER)], ["a-0-bbbbb"]],
+    ["with a later run that has succeeded", [ofRun, run("b-29455381", succeeded)], []],
+    ["with a later run in progress", [ofRun, run("b-29455381", running)], ["b-29455380-bbbbb"]],
+    ["with an earlier run that has succeeded", [ofRun, run("b-29455379", succeeded)], ["b-29455380-bbbbb"]],
+    ["with a success of another CronJob", [ofRun, run("c-29455381", succeeded)], ["b-29455380-bbbbb"]],
+  ])("%s", async (_, pods, names) => {
+    const { code, out } = await ask(pods, "jobs", "--exit-code");
+    expect(out.match(/(?<=Pod\/)\S+(?= +warning .* job-failed )/g) ?? []).toEqual(names);
+    expect(code).toBe(names.length > 0 ? 10 : 1);
+  });
+
+  it("leaves no doubt about a named pod", async () => {
+    expect((await ask([owned("a-bbbbb", "a", succeeded)], "jobs", "pod/a-bbbbb", "--exit-code")).code).toBe(0);
+  });
+});
+
+describe.each([
+  ["TaskRun", false],
+  ["Job", true],
+])("the finding of a pod of a %s names a Job: %s", (kind, namesJob) => {
+  const started = { running: { startedAt: CREATED } };
+  const ended = { terminated: { exitCode: 0, reason: "Completed", startedAt: CREATED, finishedAt: CREATED } };
+  const containers = [{ name: "main" }, { name: "istio-proxy" }];
+  const withSidecar = [
+    { name: "main", state: ended },
+    { name: "istio-proxy", state: started },
+  ];
+
+  it.each<[string, object]>([
+    ["an OOM kill", {}],
+    ["an eviction", { status: { phase: "Failed", reason: "Evicted" } }],
+    ["a shutdown of its node", { status: { phase: "Failed", reason: "NodeShutdown" } }],
+    [
+      "a sidecar",
+      { spec: { restartPolicy: "Never", containers }, status: { phase: "Running", containerStatuses: withSidecar } },
+    ],
+    [
+      "an init container",
+      {
+        spec: { initContainers: [{ name: "init" }], containers },
+        status: { phase: "Pending", startTime: CREATED, initContainerStatuses: [{ name: "init", state: started }] },
+      },
+    ],
+  ])("after %s", async (_, body) => {
+    const { out } = await ask(
+      [owned("task", "a", { ...pod(137, "OOMKilled"), ...body }, CREATED, kind)],
+      "jobs",
+      "pod/task",
+    );
+    const finding = out.slice(out.search(/^\w+: (?:Pod|Job) /m));
+    expect(finding).toContain("Next:");
+    expect(/Job|podFailurePolicy/.test(finding), finding).toBe(namesJob);
+  });
 });
 
 it("finds no problem in a pod that has succeeded", async () => {

@@ -78,9 +78,9 @@ async function readProgramLogs(
   await logs.read(answers.wantedLogs(query), { ...logOptions, now: Date.parse(answer.at) });
 }
 
-function requireJobs(feature: Feature, dump: Dump, { paths, onProblem }: FilesOptions): void {
+function requireJobs(feature: Feature, dump: Dump, { paths, onProblem, pod }: FilesOptions): void {
   const names = paths.map(dumpName).join(", ");
-  if (dump.kept > 0) return (feature === "jobs" ? noteMissingForJobs : noteMissingForCronJobs)(dump, names);
+  if (dump.kept > 0) return (feature === "jobs" ? noteMissingForJobs : noteMissingForCronJobs)(dump, names, pod);
   if (dump.others > 0)
     dump.note(names, undefined, `contains ${pluralize(dump.others, "object")}, but no Jobs or related objects`);
   const notes = dump.notes().map(describeNote);

@@ -77,8 +77,8 @@ export class UnreadParts {
   }
 
   /** The dump does not contain a type. */
-  addAbsent(type: Type, message: string): void {
-    this.add({ what: pluralOf(type), namespace: null, required: false, message });
+  addAbsent(type: Type, message: string, required: boolean = false): void {
+    this.add({ what: pluralOf(type), namespace: null, required, message });
   }
 
   /** The cluster does not serve a type. That matters only if no Job can be evaluated without it. */

@@ -1,4 +1,5 @@
-import { dirname } from "node:path";
+import { writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Daemon, eventually, packedProduct, Sidecar, stalewatch } from "../harness/index.ts";
 import { type RealNode, useNode } from "../harness/node/index.ts";
@@ -170,6 +171,27 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
     expect(await jobs(namespace, `--kubeconfig=${cluster.kubeconfig()}`)).toBe(
       "No stuck Jobs found: 1 of 1 Job healthy.\n",
     );
+  });
+
+  test("kubectl cluster-info dump shows a failed pod, unless its retry has succeeded", async () => {
+    const namespace = await NodeNamespace.create(cluster, "cluster-info");
+    await namespace.createJob("retried", { script: AWAITS_EXIT, spec: { backoffLimit: 1 } });
+    const first = await namespace.podIn("Running");
+    await namespace.exit(first, 1);
+    await namespace.exit(await namespace.podIn("Running", { except: first }), 0);
+    await namespace.createJob("invoices", { script: "echo ERROR: bucket pdfs not found; exit 1", spec: NO_RETRY });
+    await eventually("both have finished", async () => (await namespace.jobs()).every(endOf), PATIENCE);
+    const file = join(cluster.directory, "cluster-info.txt");
+    const directory = join(cluster.directory, "cluster-info");
+    const dump = ["cluster-info", "dump", `--namespaces=${namespace.name}`];
+    await writeFile(file, await namespace.kubectl(...dump));
+    await namespace.kubectl(...dump, `--output-directory=${directory}`);
+    for (const path of [file, directory]) {
+      const { code, stdout } = await stalewatch("jobs", "-f", path, "--logs", "--exit-code");
+      expect(stdout).toMatch(/Pod\/invoices-\w+ +warning .* job-failed .*bucket pdfs not found/);
+      expect(stdout).not.toContain("retried");
+      expect(code).toBe(10);
+    }
   });
 
   test("a pod without a Job has a story", async () => {

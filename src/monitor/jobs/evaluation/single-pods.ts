@@ -23,9 +23,11 @@ import {
 import { nameOf, type RawFinding, readEvents } from "../../findings/index.ts";
 import {
   type ClusterView,
+  createdMs,
   describePodFailure,
   endOf,
   failureOf,
+  indexOfPod,
   isDeleting,
   isTracked,
   type Snapshot,
@@ -34,11 +36,13 @@ import type { EvaluatedType } from "./evaluated-types.ts";
 
 /** A dump may contain pods without their Jobs. Their problems are then reported for the pods. */
 export function podsWithoutJob(snapshot: Snapshot): EvaluatedType<Pod> {
+  const unrepeated = unrepeatedFailures(snapshot.listDecodable(resources.pods).filter(isOfJob));
   return {
     resource: resources.pods,
     order: [
       { stage: "being deleted", applies: isDeleting, checks: podOrder.flatMap(({ checks }) => checks), final: true },
       { stage: "not finished", applies: (pod) => !isFinishedPod(pod), checks: jobChecks.map(forPod), final: true },
+      { stage: "failed", applies: (pod) => unrepeated.has(pod.metadata.uid), checks: [podFailed], final: true },
     ],
     reads: [],
     select(pod) {
@@ -51,6 +55,34 @@ export function podsWithoutJob(snapshot: Snapshot): EvaluatedType<Pod> {
       );
     },
   };
+}
+
+/** Returns the UIDs of the failed pods that have no retry, and whose CronJob has no later pod that has succeeded. */
+function unrepeatedFailures(pods: readonly DeepReadonly<Pod>[]): ReadonlySet<string> {
+  const oldestFirst = pods.toSorted((a, b) => createdMs(a) - createdMs(b));
+  const lastTries = new Map(oldestFirst.map((pod) => [taskOf(pod), createdMs(pod)]));
+  const succeeded = oldestFirst.filter(({ status }) => status.phase === "Succeeded");
+  const lastSuccesses = new Map(succeeded.map((pod) => [runOf(pod).series, runOf(pod).minute]));
+  const unrepeated = pods.filter((pod) => {
+    if (pod.status.phase !== "Failed") return false;
+    const lastTryMs = lastTries.get(taskOf(pod)) ?? 0;
+    // A pod that was created before the failure ran in parallel.
+    const isRetried = lastTryMs > createdMs(pod) && lastTryMs >= (endOf(pod)?.sinceMs ?? 0);
+    const { series, minute } = runOf(pod);
+    return !isRetried && (lastSuccesses.get(series) ?? 0) <= minute;
+  });
+  return new Set(unrepeated.map(({ metadata }) => metadata.uid));
+}
+
+/** A retry has the same Job and the same index. */
+function taskOf(pod: DeepReadonly<Pod>): string {
+  return `${controllerOf(pod)?.uid} ${indexOfPod(pod)}`;
+}
+
+/** A CronJob ends the name of each Job with its scheduled time, in minutes since 1970. Any other Job is a series of its own. */
+function runOf(pod: DeepReadonly<Pod>): { readonly series: string; readonly minute: number } {
+  const [, name, minute = 0] = /^(.*?)(?:(?<=-)([23]\d{7}))?$/.exec(controllerOf(pod)?.name ?? "") ?? [];
+  return { series: `${pod.metadata.namespace}/${name}`, minute: Number(minute) };
 }
 
 /** The pods with this name, with or without a Job. */
@@ -94,13 +126,30 @@ const podFailed: Check<Pod> = {
   },
 };
 
-/** The steps of the checks speak of a Job. */
+/** The texts of the checks are about a Job. These rules remove the clauses that need one, and rename it in the others. */
+const REWORDINGS: readonly (readonly [RegExp, string])[] = [
+  [/, with a podFailurePolicy [^,]*, or|, (?:or let a podFailurePolicy|and the Job repeats) [^,.]*/g, ""],
+  [/(?<=\b(?:[Tt]he|this|for) )Job(?=s?\b)/g, "pod"],
+  [/^Job\b/, "Pod"],
+];
+
+function aboutPod(text: string): string {
+  return REWORDINGS.reduce((reworded, [pattern, words]) => reworded.replace(pattern, words), text);
+}
+
+/** Rewords the finding of a pod that belongs to no Job, such as one of Tekton or Airflow. */
 function withoutJob(pod: DeepReadonly<Pod>, finding: RawFinding | undefined): RawFinding | undefined {
-  if (!finding || controllerOf(pod)?.kind === resources.jobs.kind) return finding;
+  if (!finding || isOfJob(pod)) return finding;
   return {
     ...finding,
-    next: finding.next.map((step) => ({ ...step, text: step.text.replaceAll("the Job", "the pod") })),
+    message: aboutPod(finding.message),
+    ...(finding.headline && { headline: aboutPod(finding.headline) }),
+    next: finding.next.map((step) => ({ ...step, text: aboutPod(step.text) })),
   };
+}
+
+function isOfJob(pod: DeepReadonly<Pod>): boolean {
+  return controllerOf(pod)?.kind === resources.jobs.kind;
 }
 
 /** Checks that need only the pods of a Job. */
@@ -126,7 +175,7 @@ function forPod(check: Check<Job>): Check<Pod> {
 
 /** Returns what the pod shows of its Job. */
 function jobOf(pod: DeepReadonly<Pod>): DeepReadonly<Job> {
-  const { name, uid } = controllerOf(pod) ?? pod.metadata;
+  const { name, uid } = (isOfJob(pod) && controllerOf(pod)) || pod.metadata;
   return { metadata: { ...pod.metadata, name, uid }, spec: {}, status: {} };
 }
 

@@ -1,14 +1,18 @@
 // Says which types a dump lacks. A List of kubectl does not show whether a type was asked for, so its absence proves nothing.
-import { type Resource, resources } from "../../../runtime/kube/index.ts";
+import { controllerOf, type Resource, resources } from "../../../runtime/kube/index.ts";
 import { countsPods } from "../unread.ts";
 import type { Dump } from "./dump.ts";
 
-/** Notes what the checks of Jobs lack. `name` refers to all files. */
-export function noteMissingForJobs(dump: Dump, name: string): void {
+/** Notes what the checks of Jobs lack. `name` refers to all files, and `pod` is the one that the user has named. */
+export function noteMissingForJobs(dump: Dump, name: string, pod?: string): void {
   const { snapshot } = dump;
   if (!dump.covers(resources.jobs)) {
     const effect = snapshot.knows(resources.pods) ? "only problems of pods are reported" : "none was checked";
-    noteAbsent(dump, name, resources.jobs, `there are no Jobs, so ${effect}`);
+    // A pod of a Job proves that Jobs were left out. They may have failed without leaving a pod.
+    const hasJobs = snapshot
+      .listDecodable(resources.pods)
+      .some((one) => controllerOf(one)?.kind === resources.jobs.kind);
+    noteAbsent(dump, name, resources.jobs, `there are no Jobs, so ${effect}`, hasJobs && pod === undefined);
   } else if (!dump.covers(resources.pods) && [...snapshot.list(resources.jobs)].length > 0) {
     const message = "there are no pods, so problems of pods are not found: add pods to the dump";
     // Jobs that have finished or wait need not have pods.
@@ -27,7 +31,7 @@ export function noteMissingForCronJobs(dump: Dump, name: string): void {
   }
 }
 
-function noteAbsent(dump: Dump, name: string, type: Resource, message: string): void {
+function noteAbsent(dump: Dump, name: string, type: Resource, message: string, required: boolean = false): void {
   dump.note(name, undefined, message);
-  dump.unread.addAbsent(type, message);
+  dump.unread.addAbsent(type, message, required);
 }
