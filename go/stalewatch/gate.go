@@ -67,6 +67,8 @@ func (g *Gate[request]) Start(ctx context.Context, queue workqueue.TypedRateLimi
 	if cluster := clusterFrom(ctx); cluster != nil {
 		syncPeriod.WithLabelValues(g.name).Set(cluster.syncPeriod.Seconds())
 	}
+	// A controller that has not requeued yet exports the counter too.
+	g.intervals.createCounters(rangeOf(time.Minute))
 	context.AfterFunc(ctx, g.dropRequeues)
 	return nil
 }

@@ -99,6 +99,12 @@ func TestASkipKeepsTheRequeue(t *testing.T) {
 	o.expectNothingKept()
 }
 
+func TestRequeuesAreCountedFromTheStart(t *testing.T) {
+	o := start(t, setup{})
+	o.eventually("the counter exists", func() bool { return o.metric("requeues_total") == 0 })
+	o.expectMetric(-1, "requeue_delay_seconds")
+}
+
 func TestRequeuesHaveABoundedNumberOfSeries(t *testing.T) {
 	o := start(t, setup{})
 	for number := range maxNamedIntervals + 2 {

@@ -61,13 +61,17 @@ func (i *intervals) start(name string, after time.Duration) *requeue {
 	} else {
 		name = rangeOf(after)
 	}
-	// A rate misses the first increase of a series that did not exist before.
-	for _, outcome := range []string{"fired", "superseded", "dropped"} {
-		requeues.WithLabelValues(i.controller, name, outcome)
-	}
+	i.createCounters(name)
 	requeueLateness.WithLabelValues(i.controller, name)
 	requeueDelay.WithLabelValues(i.controller, name).Observe(after.Seconds())
 	return &requeue{interval: name, due: time.Now().Add(after)}
+}
+
+// createCounters lets the counters of an interval start at 0, because a rate misses the first increase of a new series.
+func (i *intervals) createCounters(name string) {
+	for _, outcome := range []string{"fired", "superseded", "dropped"} {
+		requeues.WithLabelValues(i.controller, name, outcome)
+	}
 }
 
 func (i *intervals) allows(name string) bool {
