@@ -161,4 +161,4 @@ export { hasWaitedForRoom, movingLine } from "./job/waiting-line.ts";
 export { type EndedRun, failedRunIn, mainContainerOf, runningLogIn, stoppedRunIn, unfinishedLog } from "./pod/logs.ts";
 export { isMissingReference } from "./causes/references.ts";
 export { parseQuantity } from "./pod/quantity.ts";
-export { missingObjectIn } from "./causes/references.ts";
+export { LACKS_OBJECT, missingObjectIn } from "./causes/references.ts";

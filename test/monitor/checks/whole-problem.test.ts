@@ -108,12 +108,22 @@ describe("an object that does not exist", () => {
   });
 
   it.each([
-    ["ResourceClaim not created yet", /^The pod needs an object that does not exist: .*"gpus" not found/],
-    ["1 Insufficient cpu", /^No node fits/],
-  ])("explains the scheduler's %s", (said, expected) => {
-    const message = 'resourceclaimtemplate.resource.k8s.io "gpus" not found';
+    [
+      'resourceclaimtemplate.resource.k8s.io "gpus" not found',
+      /^The pod needs an object that does not exist/,
+      undefined,
+    ],
+    ["the request has timed out", /^Scheduler default-scheduler has not/, "scheduler default-scheduler"],
+  ])("keeps the scheduler from trying: %s", (message, expected, cause) => {
+    const pod = podOf({ spec: { nodeName: "" }, status: { phase: "Pending" } });
     const events = [eventAbout("export-1-x", "FailedResourceClaimCreation", { message })];
-    expect(findingAt({ job: job(), pods: [unplaced(0, said)], events }, 1_000)?.message).toMatch(expected);
+    const finding = findingAt({ job: job(), pods: [pod], events }, 1_000);
+    expect([finding?.message, finding?.cause]).toEqual([expect.stringMatching(expected), cause]);
+  });
+
+  it("is named by the scheduler", () => {
+    const pod = unplaced(0, 'podgroup.scheduling.x-k8s.io "train" not found');
+    expect(findingAt({ job: job(), pods: [pod], events: [] }, 1_000)?.message).toMatch(/^The pod needs an object/);
   });
 });
 

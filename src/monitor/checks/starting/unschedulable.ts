@@ -4,6 +4,7 @@ import {
   announcedNode,
   autoscalerRefusal,
   claimProblem,
+  LACKS_OBJECT,
   missingObjectIn,
   movingLine,
   NO_VICTIMS,
@@ -44,11 +45,7 @@ export const unschedulable: Check<Job> = {
     const [first] = pods;
     if (!first) return undefined;
     const events = cluster.eventsAbout(first.pod) ?? [];
-    const said = withTaints(first.condition.message?.replace(NO_VICTIMS, "") ?? "", cluster);
-    // The scheduler knows only that a claim is missing, and another controller says why.
-    const ofClaim =
-      /not created yet/.test(said) && events.find(({ reason }) => reason === "FailedResourceClaimCreation");
-    const message = ofClaim ? (ofClaim.message ?? said) : said;
+    const message = withTaints(first.condition.message?.replace(NO_VICTIMS, "") ?? "", cluster);
     const why = quoted(message);
     const obstacle = ONE_OBSTACLE.exec(why)?.[1];
     const refusal = autoscalerRefusal(events, { pod: first.pod });
@@ -57,7 +54,7 @@ export const unschedulable: Check<Job> = {
       ...sinceIn(first),
       ...movingLine(job, first, cluster, announcedNode(events, now)),
       pods: pods.map(({ pod }) => pod),
-      message: `${missingObjectIn(message) ? "The pod needs an object that does not exist" : "No node fits the pod"}: ${why}`,
+      message: `${missingObjectIn(message) ? LACKS_OBJECT : "No node fits the pod"}: ${why}`,
       ...(obstacle && { cause: `all nodes: ${obstacle}` }),
       evidence: firstLines(
         pods.map(({ pod, condition }) => `${nameOf("Pod", pod)}: PodScheduled=False, ${quoted(condition.message)}`),

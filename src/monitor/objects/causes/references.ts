@@ -36,6 +36,8 @@ export interface MissingObject {
   readonly name: string;
 }
 
+export const LACKS_OBJECT = "The pod needs an object that does not exist";
+
 const NOT_FOUND = /\b([a-z][a-z\d.-]{2,200}) \\?"([a-z\d][a-z\d.-]{0,252})\\?" not found/i;
 /** No pod chooses these. The last words name no type. */
 const NOT_OF_POD =

@@ -14,6 +14,7 @@ import {
 } from "../../findings/index.ts";
 import { memoryClause, uselessMemoryLimit } from "../causes/containers.ts";
 import { namesOwnFault } from "../causes/own-faults.ts";
+import { LACKS_OBJECT, missingObjectIn, stepForMissing } from "../causes/references.ts";
 import { printSpec } from "../causes/rule.ts";
 import { type Said, stepsForCause } from "../causes/steps.ts";
 import type { StoryEntry } from "./entries.ts";
@@ -74,10 +75,16 @@ function schedulerName({ spec }: DeepReadonly<Pod>): string {
 
 function plainText(waiting: PodStep, last: StoryEntry | undefined): StepText {
   const { pod, step, container } = waiting;
+  const words = step === "ungated" ? "" : gistOf(wordsInStatus(waiting) || last?.message || last?.reason);
+  // The scheduler does not even try a pod whose claim cannot be created.
+  const missing = step === "scheduled" ? missingObjectIn(words) : undefined;
+  if (missing) {
+    const next = [stepForMissing(missing, { pod }), readEvents("Pod", pod)];
+    return { reason: "PodNotScheduled", message: `${LACKS_OBJECT}: ${words}`, next };
+  }
   const text = hasSchedulerAnswered(waiting, last)
     ? schedulerErrorText(pod)
     : TEXTS[step](pod, quoted(container?.name));
-  const words = step === "ungated" ? "" : gistOf(wordsInStatus(waiting) || last?.message || last?.reason);
   return words ? { ...text, message: `${text.message}: ${words}` } : text;
 }
 
