@@ -5,6 +5,7 @@ import { type Digest, domainOf, isOfKubernetes, type ProfiledType } from "../pro
 import { pluralOf } from "../sources/index.ts";
 import type { ControllerView } from "./answer.ts";
 import { PENDING_AFTER_MS } from "./causes/gather.ts";
+import type { KeptCauses } from "./causes/kept-causes.ts";
 import { type Examined, investigate, withStartOfLoop } from "./investigate.ts";
 import { assess, findingAt, severityOfLoop } from "./followed/assess.ts";
 import { conventionOf, followsConvention, isUndated } from "./coverage.ts";
@@ -22,6 +23,7 @@ import { calmStatus, durationsView, loopView, responseView, timeOrNull, waitingO
 
 interface ViewContext extends QueryContext {
   readonly times: ResponseTimes;
+  readonly keptCauses: KeptCauses;
   /** Returns the stopped controller on which an object depends. */
   readonly stoppedDependencyOf: (type: ProfiledType, object: Digest) => Row | undefined;
 }
@@ -32,14 +34,14 @@ type Calm = Pick<ControllerView, "status" | "why">;
 export function controllerViews(
   rows: readonly Row[],
   query: QueryContext,
-  times: ResponseTimes,
+  history: Pick<ViewContext, "times" | "keptCauses">,
 ): readonly ControllerView[] {
   const stopped = rows.filter(({ process }) => process.stoppedAt !== undefined);
   const stoppedDependencyOf = ({ group }: ProfiledType, { refersTo }: Digest): Row | undefined =>
     stopped.find(({ byType }) =>
       byType.some(({ waits: { type } }) => type.kind === refersTo && domainOf(type.group) === domainOf(group)),
     );
-  const context = { ...query, times, stoppedDependencyOf };
+  const context = { ...query, ...history, stoppedDependencyOf };
   return rows.flatMap((row) => {
     const view = controllerView(row, context);
     if (row.isWithoutObjects) return view.finding ? view : [];
@@ -62,7 +64,7 @@ function controllerView(given: Row, context: ViewContext): ControllerView {
   const row = withStartOfLoop(given, context);
   const { name, program, byType, process, unreadable = [], unchecked } = row;
   const examined = byType.map((objects) => examine(objects, row, context));
-  const { problem, pending, facts, ...log } = investigate(row, examined, context);
+  const { problem, pending, facts, ...log } = investigate(row, examined, context, context.keptCauses);
   const worst = worstOf([problem, ...unreadable.map((one) => conversionProblem(one, row, context))]);
   const waiting = examined
     .flatMap(({ objects, waits }) => waits.map((wait) => ({ kind: objects.waits.type.kind, wait })))
@@ -150,7 +152,7 @@ function statusWithoutFinding(
   lastAnswerAt: number,
   context: ViewContext,
 ): Calm {
-  const { process, byType } = row;
+  const { process } = row;
   const { now } = context;
   const waits = examined.flatMap((one) => one.waits).filter(({ isRemark }) => !isRemark);
   const isUnknown = waits.some((wait) => isUndated(wait, context));
@@ -163,18 +165,20 @@ function statusWithoutFinding(
     waits.some(({ sinceMs, graceMs }) => now - sinceMs - graceMs >= PENDING_AFTER_MS);
   const calm = calmStatus({ problem, isPending, lastAnswerAt, now });
   if (calm.status !== "idle") return calm;
-  const [unread] = row.unchecked ?? [];
-  if (unread)
-    return { ...calm, why: `Only its process is checked, and no object of ${unread.type}: ${unread.message}` };
   if (waits.length > 0) return calmStatus({ problem, isPending: true, lastAnswerAt, now });
-  const types = byType.map(({ waits: all }) => all);
+  return { ...calm, why: whyIdle(row) ?? calm.why };
+}
+
+/** Undefined if the usual sentence says enough. */
+function whyIdle({ byType, unchecked: [unread] = [] }: Row): string | undefined {
+  if (unread) return `Only its process is checked, and no object of ${unread.type}: ${unread.message}`;
+  const types = byType.map(({ waits }) => waits);
   const unproven = types.find(({ type, hasReconciled, size }) => type.isAssumed && !hasReconciled && size > 0);
-  if (unproven && unproven.type.policy.isRequested)
-    return { ...calm, why: `Nothing is known: ${missingAcknowledgement(unproven.type)}` };
+  if (unproven?.type.policy.isRequested) return `Nothing is known: ${missingAcknowledgement(unproven.type)}`;
   // The name of a program does not say what was checked.
   const [only, other] = types.map(({ type }) => type);
   const isUnnamed = only?.policy.isRequested === false && only.profile.controller === undefined && !other;
-  return isUnnamed ? { ...calm, why: `No answer was seen in the last hour, and no ${only.kind} waits` } : calm;
+  return isUnnamed ? `No answer was seen in the last hour, and no ${only.kind} waits` : undefined;
 }
 
 function whyUnread({ byType, unreadable = [] }: Row, { coverageOf }: ViewContext): string | undefined {

@@ -96,7 +96,8 @@ export class Controllers {
     const unreadable = this.#source.digests
       .unreadable()
       .map((one) => ({ ...one, former: this.followed.formerRows.get(linkKey(one.type)) }));
-    const views = controllerViews(rowsOf(shown, unreadable, context), context, this.followed.times);
+    const history = { times: this.followed.times, keptCauses: this.#keptCauses };
+    const views = controllerViews(rowsOf(shown, unreadable, context), context, history);
     if (views.some(mayLackPermission)) this.#source.digests.doubtLinks?.();
     return views;
   }
@@ -185,7 +186,6 @@ export class Controllers {
       links,
       details: source.digests.details,
       unchecked: source.digests.unchecked(),
-      keptCauses: this.#keptCauses,
       inspection: this.#inspection,
       logs: this.#logs,
       thresholds: this.#thresholds,

@@ -6,6 +6,7 @@ import { explanationOf, isSameRefusal } from "./causes/cause.ts";
 import { whyLogIsUnread } from "./causes/checks.ts";
 import { causesOf, type Evidence, type EvidenceKind, ranked, troubleOf } from "./causes/evidence.ts";
 import { gather, type TypeState } from "./causes/gather.ts";
+import type { KeptCauses } from "./causes/kept-causes.ts";
 import { factsInMetrics } from "./causes/metrics.ts";
 import { otherNamespace } from "./causes/other-namespace.ts";
 import { podsOf } from "./causes/pods.ts";
@@ -38,30 +39,52 @@ interface Investigated extends Pick<ControllerView, "log" | "noLog"> {
   readonly facts: readonly string[];
 }
 
-export function investigate(row: Row, examined: readonly Examined[], context: QueryContext): Investigated {
+export function investigate(
+  row: Row,
+  examined: readonly Examined[],
+  context: QueryContext,
+  keptCauses: KeptCauses,
+): Investigated {
   const { process } = row;
+  const { now } = context;
   const { program, evidence } = gather(row, examined, context);
   const seen = worstOf([...examined.flatMap(({ problems }) => problems), stopProblem(process, context)]);
   const raised = problemsOfEvidence(evidence, process, context);
-  const { keptCauses, now } = context;
   const ofSeen = seen && explained(seen, keptCauses.add(row.name, evidence, program, now), program, context);
   const candidates = [ofSeen, lostTypeProblem(row, evidence, context), ...raised].filter((one) => one !== undefined);
   const problem = worstOf(candidates.map((one) => one.problem));
   const worst = candidates.find((one) => one.problem === problem);
   keptCauses.keep(row.name, worst?.cause);
-  const early = problem ? undefined : earlyError(evidence, now);
-  const known = problem ? undefined : causeSoFar(evidence, program, now);
+  const { pending, line, facts } = worst
+    ? { pending: undefined, line: worst.line, facts: otherProblem(raised, worst) }
+    : beforeFinding(evidence, program, now);
   const whyUnread = whyLogIsUnread(program) ?? whyNoContainer(program, context);
   return {
     problem,
-    pending: early && `Not yet a finding, but ${explanationOf(early, [], process).text}`,
-    ...shownLog(program, worst?.line ?? early?.line ?? known?.line),
+    pending,
+    ...shownLog(program, line),
     facts: [
-      ...(known && known !== early ? [oneLine(`Known so far: ${explanationOf(known, [], process).text}`)] : []),
-      ...otherProblem(raised, worst),
+      ...facts,
       ...(program.metrics ? factsInMetrics(program.metrics) : []),
       ...(whyUnread === undefined || problem?.notChecked ? [] : [`Its log was not checked: ${whyUnread}`]),
     ],
+  };
+}
+
+/** What is known about a row that has no finding yet: a recent error, and what would explain its waits. */
+function beforeFinding(
+  evidence: readonly Evidence[],
+  program: Program,
+  now: number,
+): Pick<Investigated, "pending" | "facts"> & { readonly line: LogLine | undefined } {
+  const { waits, byType, process } = program;
+  const early = earlyError(evidence, now);
+  const all = [...evidence, ...otherNamespace(waits, program, now)];
+  const [known] = waits.length > 0 ? causesOf(troubleOf(now, waits, byType), all) : [];
+  return {
+    pending: early && `Not yet a finding, but ${explanationOf(early, [], process).text}`,
+    line: early?.line ?? known?.line,
+    facts: known && known !== early ? [oneLine(`Known so far: ${explanationOf(known, [], process).text}`)] : [],
   };
 }
 
@@ -90,16 +113,8 @@ function earlyError(evidence: readonly Evidence[], now: number): Evidence | unde
   );
 }
 
-/** What would explain the waits that have not reached their threshold. */
-function causeSoFar(evidence: readonly Evidence[], program: Program, now: number): Evidence | undefined {
-  const { waits } = program;
-  if (waits.length === 0) return undefined;
-  return causesOf(troubleOf(now, waits, program), [...evidence, ...otherNamespace(waits, program, now)])[0];
-}
-
 /** A row has one finding, which must not hide another fault. */
-function otherProblem(raised: readonly Explained[], worst: Explained | undefined): readonly string[] {
-  const shown = worst?.cause;
+function otherProblem(raised: readonly Explained[], { cause: shown }: Explained): readonly string[] {
   const isShown = ({ cause }: Explained): boolean =>
     cause !== undefined && shown !== undefined && (cause.kind === shown.kind || isSameRefusal(cause, shown));
   const other = raised.find((one) => !isShown(one));

@@ -3,7 +3,6 @@ import type { ControllerLogs, LogWish } from "../logs/index.ts";
 import type { Digest, ProfiledType } from "../profiles/index.ts";
 import type { Coverage, Details, Links, ScrapedProcess, Unchecked, UnreadableType } from "../sources/index.ts";
 import type { Inspection } from "./causes/inspection.ts";
-import type { KeptCauses } from "./causes/kept-causes.ts";
 import type { Process, Processes } from "./process/processes.ts";
 import type { Workloads } from "./process/workloads.ts";
 import type { Waits } from "./followed/waits.ts";
@@ -69,7 +68,6 @@ export interface QueryContext {
   readonly details: Details;
   /** The types whose objects the source does not deliver. */
   readonly unchecked: readonly Unchecked[];
-  readonly keptCauses: KeptCauses;
   /** Only for a command. */
   readonly inspection: Inspection | undefined;
   /** Undefined unless the command or the sidecar reads logs. */

@@ -53,9 +53,8 @@ export function jobViewOf(
   return {
     ...known,
     failure: [failure?.reason, masked(failure?.message ?? "")].filter(Boolean).join(": ") || null,
-    ...(isOpen && (isSuspended(job) ? { suspended: true } : { wantedPods: wantedPods(job) })),
+    ...(isOpen && openFieldsOf(job)),
     ...(failedIndexes && { failedIndexes }),
-    ...(isOpen && hasLostLeader(job) && { hasLostLeader: true }),
     ...(failures.length > 0 && { failures }),
     ...logOf(job, pods),
     pods: { active, succeeded, failed },
@@ -63,8 +62,12 @@ export function jobViewOf(
   };
 }
 
-function hasLostLeader({ spec, status: { completedIndexes, active = 0 } }: DeepReadonly<Job>): boolean {
-  return completedIndexes === "0" && active > 0 && active + 1 === spec.completions && !spec.successPolicy;
+function openFieldsOf(job: DeepReadonly<Job>): Pick<JobView, "suspended" | "wantedPods" | "hasLostLeader"> {
+  if (isSuspended(job)) return { suspended: true };
+  const { completedIndexes, active = 0 } = job.status;
+  const { completions, successPolicy } = job.spec;
+  const hasLostLeader = completedIndexes === "0" && active > 0 && active + 1 === completions && !successPolicy;
+  return { wantedPods: wantedPods(job), ...(hasLostLeader && { hasLostLeader }) };
 }
 
 function logOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Pick<JobView, "log"> {

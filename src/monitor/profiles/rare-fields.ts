@@ -15,16 +15,14 @@ type RareFields = Pick<
 
 /** The fields of a digest that most objects lack, and that take no memory then. `isAssumed`: the conventions describe the type. */
 export function rareFieldsIn(json: Json, digest: Digest, { group }: Profile, isAssumed: boolean): RareFields {
-  const { state, handled, isReconciled, wanted, statusWrite } = digest;
-  // Without the subresource, `status.observedGeneration` is always behind.
-  const mayCatchUp = statusWrite === undefined || statusWrite.isToStatus === true;
+  const { state, handled, isReconciled, wanted } = digest;
   const isActive = state === "active";
   const copies = isActive && isAssumed && handled === undefined ? copiesIn(json) : undefined;
   if (isOfKubernetes(group)) return omitUndefined({ copies, counts: digest.workload?.owner && countsIn(json) });
   return omitUndefined({
     copies,
     refusal: isActive || state === "failing" ? refusalOfConditions(json) : undefined,
-    isUnfinished: (isActive && mayCatchUp && isUnfinishedIn(json, handled)) || undefined,
+    isUnfinished: (isActive && isUnfinishedIn(json, digest)) || undefined,
     mayBeResumed: (!isReconciled && wanted !== 1 && hasInactivePauseSwitch(json)) || undefined,
     ...(isAssumed && assumedFieldsIn(json, digest)),
   });
@@ -59,7 +57,9 @@ function refusalOfConditions(json: Json): DatedRefusal | undefined {
 }
 
 /** Many controllers set `status.observedGeneration` only at the end of a reconcile without an error. `handled` is that of the conditions. */
-function isUnfinishedIn(json: Json, handled: unknown): boolean {
+function isUnfinishedIn(json: Json, { handled, statusWrite }: Digest): boolean {
+  // Without the subresource, `status.observedGeneration` is always behind.
+  if (statusWrite && !statusWrite.isToStatus) return false;
   const { generation } = mapIn(json, "metadata");
   const { observedGeneration } = mapIn(json, "status");
   if (typeof observedGeneration !== "number" || typeof generation !== "number") return false;

@@ -23,18 +23,18 @@ describeFaults("faults of Jobs that take minutes on a real node", node, [...slow
   everyMs: 15_000,
 });
 
-describe("by name", () => {
-  async function described(namespace: NodeNamespace): Promise<string> {
-    const { stdout, stderr } = await stalewatch(
-      "jobs",
-      "work",
-      "-n",
-      namespace.name,
-      `--kubeconfig=${node().kubeconfig()}`,
-    );
-    return stdout + stderr;
-  }
+async function described(namespace: NodeNamespace): Promise<string> {
+  const { stdout, stderr } = await stalewatch(
+    "jobs",
+    "work",
+    "-n",
+    namespace.name,
+    `--kubeconfig=${node().kubeconfig()}`,
+  );
+  return stdout + stderr;
+}
 
+describe("by name", () => {
   test.for([
     ["deleted-running", WORKS, "Running", /was stopped while it ran/],
     ["ok-deleted-complete", "true", "Succeeded", /it has succeeded/],

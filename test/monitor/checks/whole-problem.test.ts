@@ -115,7 +115,7 @@ describe("an object that does not exist", () => {
     ],
     ["the request has timed out", /^Scheduler default-scheduler has not/, "scheduler default-scheduler"],
   ])("keeps the scheduler from trying: %s", (message, expected, cause) => {
-    const pod = podOf({ spec: { nodeName: "" }, status: { phase: "Pending" } });
+    const pod = { ...podOf(), spec: { containers: [{ name: "main" }] }, status: { phase: "Pending" } };
     const events = [eventAbout("export-1-x", "FailedResourceClaimCreation", { message })];
     const finding = findingAt({ job: job(), pods: [pod], events }, 1_000);
     expect([finding?.message, finding?.cause]).toEqual([expect.stringMatching(expected), cause]);

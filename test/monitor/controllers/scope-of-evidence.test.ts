@@ -63,14 +63,14 @@ describe("the cause of a wait", () => {
   });
 });
 
-describe("a setting with namespaces", () => {
-  async function whyWith(name: string, value: string, written = "72h"): Promise<string> {
-    const workload = structuredClone(deployment("widget-operator")) as { spec: { template: { spec: object } } };
-    Object.assign(workload.spec.template.spec, { containers: [{ name: "manager", env: [{ name, value }] }] });
-    const items = [...WAITING, widget("c", { written }), workload, ...grant("widget-operator", "widgets/status")];
-    return (await inspected([...items, pod(running("1h"))], { log: "" })).why;
-  }
+async function whyWith(name: string, value: string, written = "72h"): Promise<string> {
+  const workload = structuredClone(deployment("widget-operator")) as { spec: { template: { spec: object } } };
+  Object.assign(workload.spec.template.spec, { containers: [{ name: "manager", env: [{ name, value }] }] });
+  const items = [...WAITING, widget("c", { written }), workload, ...grant("widget-operator", "widgets/status")];
+  return (await inspected([...items, pod(running("1h"))], { log: "" })).why;
+}
 
+describe("a setting with namespaces", () => {
   it.each([
     ["OPERATOR_SCOPE_NAMESPACE", "ops", "72h", /probably watches only namespace ops, because of OPERATOR_SCOPE/],
     ["OPERATOR_SCOPE_NAMESPACE", "ops", "30m", /has probably stopped/],

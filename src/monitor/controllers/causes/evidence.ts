@@ -3,8 +3,8 @@ import { type DeepReadonly, keyOf, type KubeObject } from "../../../runtime/kube
 import type { LogLine } from "../../findings/index.ts";
 import { countedFrom, type Wait } from "../../profiles/index.ts";
 import type { ControllerFinding } from "../answer.ts";
+import type { ControllerObjects } from "../row.ts";
 import type { Explanation } from "./explanation.ts";
-import type { Program } from "./program.ts";
 import type { Report } from "./report.ts";
 
 /** The first that fits is the cause. What stops a whole program comes before what stops one object, and a suspicion comes last. */
@@ -42,7 +42,7 @@ export type EvidenceKind = (typeof ORDER)[number];
 export type Evidence = Occurrence & Statement;
 
 /** The sentence about a refusal depends on all reports of it, so it is built later. */
-export type Statement =
+type Statement =
   | { readonly explanation: Explanation; readonly report?: undefined }
   | { readonly report: Report; readonly explanation?: undefined };
 
@@ -92,7 +92,7 @@ export function holdsNow(kind: EvidenceKind, explanation: Explanation, now: numb
 }
 
 /** `due` are the waits of a problem that has begun at `since`. */
-export function troubleOf(since: number, due: readonly Wait[], { byType }: Program): Trouble {
+export function troubleOf(since: number, due: readonly Wait[], byType: readonly ControllerObjects[]): Trouble {
   const ofType = byType.find(({ waits }) => waits.get(due[0]?.object.metadata.uid ?? ""));
   return {
     since: due.reduce((first, wait) => Math.min(first, countedFrom(wait)), since),

@@ -14,7 +14,7 @@ export class KeptCauses {
     const kept = this.#causes.get(row);
     if (!kept) return current;
     const { startedAt = 0, failure, log } = program.pods;
-    // Of a pod that is down, only the log of its last run counts, as soon as that was read.
+    // While the pod is down, only the log of its last run counts, as soon as that was read.
     const isDownOtherwise = failure !== undefined && (log === undefined || program.log !== undefined);
     const hasAnswered = typeof kept.about === "string" && program.lastAnswerAt > kept.lastAt;
     const isOfOldRun = startedAt > kept.lastAt;
@@ -24,7 +24,7 @@ export class KeptCauses {
     return current;
   }
 
-  /** A state is read anew each time, so only a line is kept. It raises no finding any more. */
+  /** A state is read again each time, so only a line is kept. It no longer raises a finding. */
   keep(row: string, cause: Evidence | undefined): void {
     if (cause?.line && cause.kind !== "frozen-watch") this.#causes.set(row, { ...cause, alone: undefined });
   }

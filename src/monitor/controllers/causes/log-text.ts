@@ -22,11 +22,11 @@ const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, Advice>> 
   },
   "invalid-status": {
     why: ", because the API server rejects its status as invalid",
-    step: "Read which field is rejected. Its CRD is probably older than the program: apply that of its release.",
+    step: "Its CRD is probably older than the program: apply that of its release.",
   },
   invalid: {
-    why: ", because the API server rejects it as invalid",
-    step: "Read which field is rejected. If it comes from the object that waits, correct that. Otherwise a CRD may be outdated.",
+    why: ", because the API server rejects a write as invalid",
+    step: "If the rejected field comes from the object that waits, correct that. Otherwise a CRD may be outdated.",
   },
   undecodable: {
     why: ", because it cannot decode one of them",
@@ -55,6 +55,18 @@ const UNKNOWN: Advice = {
   step: "If the API server does not answer, check the network policies of its namespace.",
 };
 
+/** Only a new token needs the restart, which is the second step. */
+function describeRequest(obstacle: ClientError["obstacle"], steps: Explanation["next"]): Explanation {
+  if (obstacle === "unauthorized")
+    return { cause: "unauthorized", text: "the API server does not accept its token", next: steps };
+  const next = steps.slice(0, 1);
+  if (obstacle === "overloaded")
+    return { cause: "throttled", text: "the API server answers its requests with 429", next };
+  const { why } = obstacle ? OBSTACLES[obstacle] : UNKNOWN;
+  const isRejected = obstacle === "invalid" || obstacle === "invalid-status";
+  return { cause: isRejected ? "write-rejected" : "api-errors", text: `its requests fail${why}`, next };
+}
+
 export function describeError(error: ClientError, workload: Workload, pods: ProgramPods): Explanation {
   const { activity, obstacle, isLasting, isClaim } = error;
   const read = (text: string): Explanation["next"][number] => logStep(workload, pods, text);
@@ -72,10 +84,6 @@ export function describeError(error: ClientError, workload: Workload, pods: Prog
     return { cause: "reconcile-errors", text, next: [read("Read the error of that reconcile.")] };
   }
   if (activity === "other") return { text: "its log keeps repeating an error", next: [read("Read that error.")] };
-  if (activity === "request" && (obstacle === "invalid" || obstacle === "invalid-status")) {
-    const text = `its log says that the API server rejects ${obstacle === "invalid" ? "a write" : "its status"} as invalid`;
-    return { cause: "write-rejected", text, next: [read(OBSTACLES[obstacle].step)] };
-  }
   if (obstacle === "unauthorized" && isClaim) {
     const text = "its log says Unauthorized, which may come from the API server or from another service";
     return {
@@ -89,11 +97,7 @@ export function describeError(error: ClientError, workload: Workload, pods: Prog
   // The kubelet restarts a program that has ended.
   const restart = pods.failure ? [] : [changes.restartWorkload(workload.object, typeOf(workload), when)];
   const next = [read(`Read why its requests fail. ${step}`), ...restart];
-  if (activity === "request" && obstacle === "overloaded")
-    return { cause: "throttled", text: "the API server answers its requests with 429", next: next.slice(0, 1) };
-  if (activity === "request" && obstacle !== "unauthorized")
-    return { cause: "api-errors", text: `its requests fail${why}`, next: next.slice(0, 1) };
-  if (activity === "request") return { cause: "unauthorized", text: "the API server does not accept its token", next };
+  if (activity === "request") return describeRequest(obstacle, next);
   if (activity === "lease") return { cause: "lease-failed", text: `it cannot get or renew its Lease${why}`, next };
   const text = isLasting ? "it has stopped watching its objects" : "it cannot list or watch its objects";
   return { cause: "watch-failed", text: `${text}${why}`, next };

@@ -73,21 +73,24 @@ function ofFailedRun(error: ClientError, failure: Explanation, logged: Logged, {
   return { ...common, kind: "fatal-error", explanation };
 }
 
-function mayExplain(error: ClientError, logged: Logged, { now, lastOutageAt }: QueryContext): boolean {
-  const { activity, refusal, obstacle, at, isLasting } = error;
-  const { log, waits, process } = logged;
+function mayExplain(error: ClientError, logged: Logged, context: QueryContext): boolean {
+  const { activity, refusal, at, isLasting } = error;
+  const { log, waits } = logged;
   if (isLasting) return true;
-  if (at < now - longestRetryOf(error)) return false;
-  if (activity === "other" && !isStartKnown(error, log, now)) return false;
-  if (aboutOf(error) === "unknown" && error.attempts < 2) return false;
+  if (at < context.now - longestRetryOf(error) || (aboutOf(error) === "unknown" && error.attempts < 2)) return false;
   // An object may name a type that does not exist.
   if (refusal) return activity !== "request" || refusal.cause !== "type-not-served";
   if (activity === "throttled") return (hasBacklog(logged) && isCurrent(error, log)) || repeats(error, log);
   if (isOfOneObject(error)) return error.subjects.length === 0 || hasBegunWithWait(error, waits);
+  return outlastsMoment(error, logged, context);
+}
+
+/** One failure is normal when an API server restarts, and an error in unknown words may always have been there. */
+function outlastsMoment(error: ClientError, { log, process }: Logged, { now, lastOutageAt }: QueryContext): boolean {
+  const { activity, obstacle, attempts, at } = error;
   if (activity === "panic" || obstacle === "unauthorized" || obstacle === "invalid-status") return true;
-  // One failure is normal when an API server restarts.
-  const isEnough = error.attempts > 1 || process.stoppedAt !== undefined;
-  return isEnough && at > lastOutageAt + RECONNECT_MS;
+  if (activity === "other" && !isStartKnown(error, log, now)) return false;
+  return (attempts > 1 || process.stoppedAt !== undefined) && at > lastOutageAt + RECONNECT_MS;
 }
 
 /** An object that failed before its change also fails in a cache that lacks that change. */
@@ -131,13 +134,18 @@ function kindOf({ activity, refusal, obstacle, isClaim }: ClientError): Evidence
   return activity === "reconcile" ? "failed-reconcile" : activity;
 }
 
+function onlyExplains(error: ClientError): boolean {
+  const { activity, obstacle, isClaim } = error;
+  // A watch of a type that is gone misses nothing. Many programs watch the types that objects name.
+  if (isClaim || isOfOneObject(error) || activity === "other" || obstacle === "not-found") return true;
+  // A program may also talk to other clusters.
+  return activity === "request" && (obstacle === "unreachable" || obstacle === "untrusted");
+}
+
 function isStrong(error: ClientError, logged: Logged): boolean {
   const { log, lastAnswerAt, process } = logged;
-  const { activity, obstacle, isClaim, isLasting, at } = error;
-  // A watch of a type that is gone misses nothing. Many programs watch the types that objects name.
-  if (isClaim || isOfOneObject(error) || activity === "other" || obstacle === "not-found") return false;
-  // A program may also talk to other clusters.
-  if (activity === "request" && (obstacle === "unreachable" || obstacle === "untrusted")) return false;
+  const { activity, isLasting, at } = error;
+  if (onlyExplains(error)) return false;
   // A program that answers may have replaced the watch.
   if (isLasting) return at > lastAnswerAt;
   if (activity === "throttled" && !hasBacklog(logged)) return false;

@@ -24,7 +24,11 @@ export function needsCause({ check, severity, cause, dependsOnOther }: Problem):
 }
 
 export function withCause(problem: Problem, all: readonly Evidence[], program: Program): Explained {
-  const trouble = troubleOf(Date.parse(problem.since ?? "") || 0, problem.waiting?.assessment.due ?? [], program);
+  const trouble = troubleOf(
+    Date.parse(problem.since ?? "") || 0,
+    problem.waiting?.assessment.due ?? [],
+    program.byType,
+  );
   const fitting = causesOf(trouble, all);
   const [cause] = fitting;
   if (!cause) return { problem: withLogStep(problem, program) };

@@ -95,7 +95,7 @@ function entriesIn(lines: readonly TimedLine[]): readonly LogEntry[] {
   return entries;
 }
 
-/** Returns the row that decides a line, or undefined if it is no error. */
+/** Returns the row that decides a line, or undefined if it is not an error. */
 export function signatureOf(line: string): Signature | undefined {
   const [entry] = entriesIn([{ at: 0, text: line }]);
   return entry && decidingRow(entry, wordsOf(entry));
@@ -124,38 +124,52 @@ function refusalAmong(parts: readonly string[]): Refusal | undefined {
 }
 
 function errorIn(entry: LogEntry): ClientError | undefined {
-  const { at, subject, line } = entry;
+  const { at, subject } = entry;
   const parts = wordsOf(entry);
   const row = decidingRow(entry, parts);
   if (!row) return undefined;
   const { isLasting = false, isRecovery = false, isUnrelated = false } = row;
   const activity = row.activity === "other" && subject !== undefined ? "reconcile" : row.activity;
-  const words = parts.join(": ");
   const isOfCache = activity === "watch" || activity === "lease";
-  const isRequest = isOfCache || activity === "request";
-  // The line of a client has no values but its own.
-  const ownRefusal = isRequest ? refusalAmong(isOfCache ? [...parts, line] : parts) : undefined;
-  const refusal = ownRefusal ?? (row.needs === "refusal" ? refusalAmong(entry.values) : undefined);
-  const obstacle = isRequest && !refusal ? OBSTACLES.find(([, pattern]) => pattern.test(words))?.[0] : undefined;
-  const isRepeatedText = isOfCache
-    ? FAILED_RECONCILES.some(({ pattern }) => pattern.test(words))
-    : isRequest && (refusal !== ownRefusal || isQuoted(words));
-  if (isRepeatedText && isRecovery) return undefined;
+  const { isQuotation, ...failure } = isOfCache || activity === "request" ? failureIn(entry, parts, row) : NO_FAILURE;
+  if (isQuotation && isRecovery) return undefined;
   return {
+    text: quoteOf(entry),
+    ...failure,
     activity,
-    refusal,
-    obstacle,
-    isLasting: isLasting && !isRepeatedText,
+    isLasting: isLasting && !isQuotation,
     isRecovery,
     isUnrelated,
-    isClaim: isRepeatedText || (obstacle === "unauthorized" && mayBeOfOtherService(words, activity)),
     at,
-    text: quoteOf(refusal === ownRefusal ? entry : { ...entry, exceptions: [...entry.values] }),
     subjects: subject === undefined || isOfCache ? [] : [subject],
     firstAt: at,
     attempts: 1,
     longestPauseMs: 0,
   };
+}
+
+/** Why a request, a watch or an election has failed. `text` is set if that is in another field than the message. */
+interface Failure extends Pick<ClientError, "refusal" | "obstacle" | "isClaim"> {
+  readonly text?: string;
+  /** The words may be those of an object. */
+  readonly isQuotation: boolean;
+}
+
+const NO_FAILURE: Failure = { refusal: undefined, obstacle: undefined, isClaim: false, isQuotation: false };
+
+function failureIn(entry: LogEntry, parts: readonly string[], { activity, needs }: Signature): Failure {
+  const words = parts.join(": ");
+  const isRequest = activity === "request";
+  // The line of a client has no values but its own.
+  const refusal = refusalAmong(isRequest ? parts : [...parts, entry.line]);
+  if (!refusal && needs === "refusal") {
+    const text = quoteOf({ ...entry, exceptions: [...entry.values] });
+    return { refusal: refusalAmong(entry.values), obstacle: undefined, isClaim: true, isQuotation: true, text };
+  }
+  const obstacle = refusal ? undefined : OBSTACLES.find(([, pattern]) => pattern.test(words))?.[0];
+  const isQuotation = isRequest ? isQuoted(words) : FAILED_RECONCILES.some(({ pattern }) => pattern.test(words));
+  const isClaim = isQuotation || (obstacle === "unauthorized" && mayBeOfOtherService(words, activity));
+  return { refusal, obstacle, isClaim, isQuotation };
 }
 
 /** The message, and the exception with a refusal or else the last one. */

@@ -118,10 +118,7 @@ type Terminated = NonNullable<NonNullable<DeepReadonly<ContainerStatus>["state"]
 export function exitOf(pod: DeepReadonly<Pod>, container: string, ended: Terminated): ContainerExit {
   const { exitCode = 0, reason = "", startedAt = "", message } = ended;
   const spec = containerOf(pod, container);
-  const statuses = [...(pod.status.initContainerStatuses ?? []), ...(pod.status.containerStatuses ?? [])];
-  // After a resize, the spec has what was asked for, and the status what is in force.
-  const resources = statuses.find(({ name }) => name === container)?.resources ?? spec?.resources;
-  const memory = resources?.limits?.["memory"];
+  const memory = memoryLimitOf(pod, container);
   const startedMs = Date.parse(startedAt);
   return {
     exitCode,
@@ -131,6 +128,13 @@ export function exitOf(pod: DeepReadonly<Pod>, container: string, ended: Termina
     ...(spec && hasFatalCheck(spec) && { isProbed: true }),
     ...(hasNeverRun({ reason }) && { startError: gistOf(message) }),
   };
+}
+
+/** After a resize, the spec has what was asked for, and the status what is in force. */
+function memoryLimitOf(pod: DeepReadonly<Pod>, container: string): string | undefined {
+  const { initContainerStatuses = [], containerStatuses = [] } = pod.status;
+  const status = [...initContainerStatuses, ...containerStatuses].find(({ name }) => name === container);
+  return (status?.resources ?? containerOf(pod, container)?.resources)?.limits?.["memory"];
 }
 
 function hasFatalCheck({ livenessProbe, startupProbe, lifecycle }: DeepReadonly<PodContainer>): boolean {

@@ -93,7 +93,7 @@ export interface Siblings {
   readonly workloadsOf: (object: Digest) => readonly Digest[];
   /** The latest one of its API group. */
   readonly report: ErrorReport | undefined;
-  /** The objects were read only once, so nobody has seen their earlier changes. */
+  /** The objects were read only once, so Stalewatch has not seen their earlier changes. */
   readonly isOnce: boolean;
   /** Nothing is left that could run the controller. */
   readonly isUninstalled: boolean;

@@ -122,8 +122,7 @@ export class WatchedDigests implements DigestSource {
     const observer = this.#observer;
     if (!observer) return;
     const { profiles = [], others, thresholds = [], selector = "" } = this.#options;
-    const readsOthers = this.#options.discovered !== undefined && !this.#options.isOnlyControlPlane;
-    const withStatus = readsOthers ? await this.#schemas.typesWithStatus(served, signal) : undefined;
+    const withStatus = await this.#typesWithStatus(served, signal);
     const wanted = { ...this.#options, profiles, others: others?.() ?? [], withStatus };
     const { types, unread, candidates, unchecked } = findProfiledTypes(served, wanted);
     const names = new Set(types.map(({ type }) => resourceName(type)));
@@ -149,6 +148,12 @@ export class WatchedDigests implements DigestSource {
     for (const type of candidates) this.#removed.delete(pluralOf(type));
     this.#options.discovered?.update(candidates, { observer, keptLabels });
     for (const cache of this.#caches.values()) await cache.open(signal);
+  }
+
+  /** Reads no definition unless the types without a profile are checked. */
+  async #typesWithStatus(served: ServedTypes, signal: AbortSignal): Promise<WantedTypes["withStatus"]> {
+    const { discovered, isOnlyControlPlane } = this.#options;
+    return discovered && !isOnlyControlPlane ? await this.#schemas.typesWithStatus(served, signal) : undefined;
   }
 
   /** `run` has tried to discover the types, and has started their caches. */
