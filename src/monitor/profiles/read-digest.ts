@@ -130,9 +130,8 @@ type Acknowledgement = Pick<Digest, "wanted" | "handled" | "isReconciled">;
 function withStatusAsAnswer(read: Acknowledgement, { specWrite, statusWrite }: LatestWrites): Acknowledgement {
   if (typeof read.handled !== "number" || statusWrite?.at === undefined || statusWrite.isToStatus) return read;
   const changedAt = specWrite ? (specWrite.at ?? Number.POSITIVE_INFINITY) : 0;
-  // A controller that fills in defaults writes both. So does a user who applies an object together with an old status.
-  const isOfController = statusWrite.managers !== specWrite?.managers || read.wanted === read.handled + 1;
-  const isAnswer = statusWrite.at >= changedAt && isOfController;
+  // A user who applies an object together with its status has not answered it.
+  const isAnswer = statusWrite.at >= changedAt && statusWrite.managers !== specWrite?.managers;
   return isAnswer ? { ...read, handled: read.wanted } : read;
 }
 

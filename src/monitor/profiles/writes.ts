@@ -24,7 +24,10 @@ export function latestWrites(managedFields: unknown): LatestWrites {
   const otherWrite = latestWrite(entries.filter((entry) => !ownsSpec(entry)));
   const ofStatus = latestWrite(entries.filter(ownsStatus));
   const isSame = ofStatus?.at === otherWrite?.at && ofStatus?.managers === otherWrite?.managers;
-  const specWrite = latestSpecWrite(entries.filter(ownsSpec), otherWrite);
+  const ofSpec = entries.filter(ownsSpec);
+  // Without the subresource, a controller that fills in defaults has one entry for these and for the status.
+  const ofUsers = ofSpec.filter((entry) => !ownsStatus(entry));
+  const specWrite = latestSpecWrite(ofUsers.length > 0 ? ofUsers : ofSpec, otherWrite);
   return { specWrite, otherWrite, statusWrite: isSame ? otherWrite : ofStatus };
 }
 

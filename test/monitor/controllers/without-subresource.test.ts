@@ -64,12 +64,12 @@ it.each([
 });
 
 it.each([
-  [2, "quiet"],
-  [1, "warning ChangeNotAcknowledged"],
-])("one write of both the spec and the status of generation 3, with %i observed", async (observed, verdict) => {
+  ["after a user's", [{ manager: "kubectl", time: ago("21m"), fieldsV1: { "f:spec": {} } }], "quiet"],
+  ["alone", [], "warning ChangeNotAcknowledged"],
+])("one write of both the spec and the status, %s", async (_, earlier, verdict) => {
   const fieldsV1 = { "f:spec": {}, "f:status": { "f:observedGeneration": {} } };
-  const metadata = { managedFields: [{ manager: "alpha", time: ago("20m"), fieldsV1 }] };
-  const object = widget("a", { generation: 3, status: { observedGeneration: observed }, metadata });
+  const metadata = { managedFields: [...earlier, { manager: "alpha", time: ago("20m"), fieldsV1 }] };
+  const object = widget("a", { generation: 3, status: { observedGeneration: 2 }, metadata });
   const other = widget("b", { generation: 2, status: { observedGeneration: 2 } });
   expect(verdictIn(await answerOf([object, other, deployment("alpha")]))).toBe(verdict);
 });
