@@ -221,3 +221,28 @@ describe("a name that no longer exists", () => {
     }
   });
 });
+
+it.each([
+  ["Killing", true],
+  ["Started", false],
+])("a deleted Job whose pod has the Event %s was stopped while it ran: %s", async (reason, wasStopped) => {
+  const events = [
+    event("Job", "hook", 0, "SuccessfulCreate", "Created pod: hook-abcde"),
+    event("Pod", "hook-abcde", 1, reason, "container main"),
+  ].map((one) => ({ apiVersion: "v1", kind: "Event", ...one, metadata: { ...one.metadata, uid: one.metadata.name } }));
+  const { err } = await stalewatch("jobs", "hook", "-f", fileOf(jsonList(events)), `--at=${AT}`);
+  expect(err).toContain("Created pod: hook-abcde");
+  expect(err.includes("Pod hook-abcde was stopped while it ran")).toBe(wasStopped);
+});
+
+it.each([
+  ["0", true],
+  ["1", false],
+])("a running Job whose index %s has succeeded is advised a successPolicy: %s", async (completedIndexes, isAdvised) => {
+  const [job, pod] = runWith("export-1", WORKING);
+  const spec = { completionMode: "Indexed", completions: 2, parallelism: 2 };
+  const indexed = { ...job, spec, status: { ...job.status, succeeded: 1, completedIndexes } };
+  const { out } = await stalewatch("jobs", "export-1", ...bundle([cronJob(), indexed, pod]));
+  expect(out).toContain("still runs");
+  expect(out.includes("successPolicy")).toBe(isAdvised);
+});

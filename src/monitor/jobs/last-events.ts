@@ -28,12 +28,8 @@ export function lastEventsOf(source: Source, query: JobsQuery): readonly LastEve
   const ofPod = events.filter(({ metadata, involvedObject: about }) => {
     return about?.kind === "Pod" && about.name === pod && metadata.namespace === latest.metadata.namespace;
   });
-  const shown = new Set([
-    ofPod.find(isWarning),
-    ofPod.find(({ reason }) => reason === "Killing"),
-    own.find(isWarning),
-    latest,
-  ]);
+  const stop = ofPod.find(({ reason }) => reason === "Killing");
+  const shown = new Set([ofPod.find(isWarning), stop, own.find(isWarning), latest]);
   return [...shown]
     .flatMap((event) => (event ? lastEventOf(event) : []))
     .sort((a, b) => compareText(a.at ?? "", b.at ?? ""));

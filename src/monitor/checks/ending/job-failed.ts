@@ -72,7 +72,7 @@ export const jobFailed: Check<Job> = {
         .filter((run) => !isFinishedJob(run) && createdMs(run) > createdMs(job))
         .flatMap((run) => cluster.podsOf(run.metadata.uid));
     const described = describeFailure({ job, condition, failure, pod, words, laterPods });
-    const streak = cronJob ? failureStreak(job, presentFacts(cronJob, cluster, now)) : streakOfSeries(job, cluster);
+    const streak = cronJob ? failureStreak(job, presentFacts(cronJob, cluster, now)) : ownerFailureStreak(job, cluster);
     const awaitsSuccess = isRunOfCronJob(job) && cronJob?.spec.suspend !== true;
     return {
       ...described,
@@ -93,10 +93,6 @@ export const jobFailed: Check<Job> = {
     };
   },
 };
-
-function streakOfSeries(job: DeepReadonly<Job>, cluster: ClusterView): ReturnType<typeof ownerFailureStreak> {
-  return hasOnlyRandomName(job) ? undefined : ownerFailureStreak(job, historyAround(job, cluster));
-}
 
 /** Whether a later run of the same series has finished. */
 function hasLaterRun(job: DeepReadonly<Job>, failedMs: number, cluster: ClusterView): boolean {

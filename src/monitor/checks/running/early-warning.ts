@@ -29,10 +29,8 @@ export function warnOfRestarts(
 export function warnOfFailedPods(job: DeepReadonly<Job>, retries: Retries, message: string): EarlyWarning {
   if (retries.areIgnored) return {};
   // The failures of all indexes count toward `backoffLimit`.
-  const counted = Math.min(
-    retries.index === undefined ? retries.failed : Number.POSITIVE_INFINITY,
-    job.status.failed ?? 0,
-  );
+  const { failed = 0 } = job.status;
+  const counted = retries.index === undefined ? Math.min(retries.failed, failed) : failed;
   const reason = "PodsFailing";
   if (isNearLimit(job, counted)) {
     return { earlyWarning: { reason, message: `${message}; backoffLimit is ${job.spec.backoffLimit}` } };

@@ -2,7 +2,9 @@ import type { Job, DeepReadonly } from "../../../runtime/kube/index.ts";
 import { type Since, sinceOf } from "../../findings/index.ts";
 import { CONTROLLER_GRACE_MS, type CronJobFacts, isUnchanged } from "./cronjob.ts";
 import { type CronJobRun, latestMs, runOf, scheduledMs } from "./cronjob-run.ts";
-import { historyOf, type RunHistory } from "../job/run-history.ts";
+import type { ClusterView } from "../cluster/cluster-view.ts";
+import { historyAround, historyOf } from "../job/run-history.ts";
+import { hasOnlyRandomName } from "../job/series.ts";
 
 /** Two or more runs without a success. */
 export interface FailureStreak {
@@ -44,10 +46,9 @@ export function failureStreak(job: DeepReadonly<Job>, facts: CronJobFacts): Fail
 }
 
 /** The same for any other owner, which has no schedule. Jobs that have run side by side are parts of one run. */
-export function ownerFailureStreak(
-  job: DeepReadonly<Job>,
-  { failures, lastSuccessMs }: RunHistory,
-): FailureStreak | undefined {
+export function ownerFailureStreak(job: DeepReadonly<Job>, cluster: ClusterView): FailureStreak | undefined {
+  if (hasOnlyRandomName(job)) return undefined;
+  const { failures, lastSuccessMs } = historyAround(job, cluster);
   let first = runOf(job);
   let count = 1;
   for (const run of failures.toReversed()) {

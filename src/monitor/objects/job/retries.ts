@@ -1,7 +1,7 @@
 import { type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../../runtime/kube/index.ts";
 import type { PodFailure } from "../cluster/cluster-view.ts";
 import { failureOf, lastFailureIn } from "../pod/failure.ts";
-import { endOf, isTracked, podStart } from "../pod/pod.ts";
+import { byName, endOf, isTracked, podStart } from "../pod/pod.ts";
 import { recoveredAt } from "../pod/restarts.ts";
 import { hasIndexIn, indexOfPod } from "./indexes.ts";
 import { conditionOf, isDeleting, MAX_BACKOFF_MS } from "./job.ts";
@@ -38,7 +38,7 @@ export function retriesOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Po
   if (index === undefined) return retriesAmong(job, pods, all);
   const own = pods.filter((pod) => indexOfPod(pod) === index);
   const ofIndex = retriesAmong(job, own, all);
-  return ofIndex ? { ...ofIndex, index } : retriesAmong(job, pods, all);
+  return ofIndex && { ...ofIndex, index };
 }
 
 type Pods = readonly DeepReadonly<Pod>[];
@@ -48,10 +48,8 @@ function worstIndexOf({ spec, status }: DeepReadonly<Job>, failed: Pods): string
   if (spec.completionMode !== "Indexed" || failed.length <= MAX_FAILURES) return undefined;
   const { completedIndexes = "", failedIndexes = "" } = status;
   const open = failed.filter((pod) => !hasIndexIn(pod, completedIndexes) && !hasIndexIn(pod, failedIndexes));
-  const [worst] = [...Map.groupBy(open, indexOfPod)].toSorted(
-    ([a, x], [b, y]) => y.length - x.length || Number(a) - Number(b),
-  );
-  return worst && worst[0] !== "" && worst[1].length > MAX_FAILURES ? worst[0] : undefined;
+  const [worst] = [...Map.groupBy(open.toSorted(byName), indexOfPod)].toSorted(([, a], [, b]) => b.length - a.length);
+  return worst && worst[1].length > MAX_FAILURES ? worst[0] || undefined : undefined;
 }
 
 /** `all` are the failed pods of the whole Job. */

@@ -32,16 +32,7 @@ const EXIT_CODES: Readonly<Record<number, string>> = {
   143: "stopped by SIGTERM",
 };
 
-/** The kubelet makes up the exit code for the first three, and containerd for `lost-by-runtime`. */
-type ExitKind =
-  | "not-started"
-  | "removed-by-rule"
-  | "lost-by-kubelet"
-  | "lost-by-runtime"
-  | "out-of-memory"
-  | "failed-check"
-  | "signaled"
-  | "exited";
+type ExitKind = keyof typeof ENDS;
 
 /** `words` is what an event says about the end, or empty. */
 interface End {
@@ -52,7 +43,8 @@ interface End {
   readonly log: "explains" | "unfinished" | NoLog;
 }
 
-const ENDS: Readonly<Record<ExitKind, End>> = {
+/** The kubelet makes up the exit code for the first three, and containerd for `lost-by-runtime`. */
+const ENDS = {
   "not-started": {
     describe({ exitCode = 0, startError = "" }, words) {
       const error = words || startError;
@@ -83,12 +75,13 @@ const ENDS: Readonly<Record<ExitKind, End>> = {
   },
   "failed-check": {
     describe: (_, words) => `was killed because it failed its ${fatalCheckIn(words)}`,
-    steps: (run, words) => [stepAfterKill(run.pod, run.pod.metadata.name, words) ?? [], readLogOf(run)].flat(),
+    steps: (run, words): NextStep[] =>
+      [stepAfterKill(run.pod, run.pod.metadata.name, words) ?? [], readLogOf(run)].flat(),
     log: "unfinished",
   },
   signaled: { describe: describeCode, steps: stepsAfterProcess, log: "unfinished" },
   exited: { describe: describeCode, steps: stepsAfterProcess, log: "explains" },
-};
+} satisfies Record<string, End>;
 
 const FIND_RESTART_RULE =
   "Find the container whose restartPolicyRules have the action RestartAllContainers: its exit is the cause.";
