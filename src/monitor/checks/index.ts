@@ -9,7 +9,7 @@ export { type Check, type CheckInfo, renderCheckInfo, type Stage } from "./defin
 export { renamedCheck } from "./deprecated.ts";
 export { imagePull } from "./starting/image-pull.ts";
 export { initContainer } from "./starting/init-container.ts";
-export { jobFailed } from "./ending/job-failed.ts";
+export { INFO_AFTER_MS, jobFailed } from "./ending/job-failed.ts";
 export { noProgress } from "./no-progress.ts";
 export * from "./order.ts";
 export { sidecarNotExiting } from "./running/sidecar-not-exiting.ts";

@@ -54,7 +54,7 @@ function suspectedCause({ node, suspect }: Finding): string | undefined {
 
 /** The message of a finding quotes Kubernetes after its first colon. Names, addresses and IDs differ even if the fault is the same. */
 function comparableSymptom({ check, reason, message, object }: Finding): string {
-  const quote = /: (.*)/.exec(message)?.[1] ?? "";
+  const quote = /: (.*?)(?:\. Also: |$)/.exec(message)?.[1] ?? "";
   const general = quote.replaceAll(/[a-z\d]+(?:[.-][a-z\d]+)*/gi, (word) => (differsByPod(word, object) ? "*" : word));
   return `${check} ${reason} ${general.slice(-COMPARED_LENGTH)}`;
 }

@@ -18,7 +18,7 @@ export {
   type Workload,
 } from "./cluster/cluster-view.ts";
 export { countIndexes, hasIndexIn, indexOfPod, needsFailedIndex, wantedPods } from "./job/indexes.ts";
-export { MAX_FAILURES, type Retries, retriesOf } from "./job/retries.ts";
+export { type Retries, retriesByIndex, retriesOf } from "./job/retries.ts";
 export {
   describeExit,
   type ExitExplanation,

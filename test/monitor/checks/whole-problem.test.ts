@@ -20,6 +20,13 @@ describe("a Job with two problems", () => {
 
   it.each([
     ["its cause first, before that reaches its threshold", DENIED, 0, 400, /^No node fits.*tpu\. Also: Only 1 of 3/],
+    [
+      "its cause first while it is pending, on which `wait` can end",
+      DENIED,
+      0,
+      70,
+      /^No node fits.*tpu\. Also: Only 1 of 3/,
+    ],
     ["only the rejection if the other is young and later", DENIED, 300, 400, /^Only 1 of 3[^]*no leader$/],
     ["both once they are old", FAILED, 0, 1_000, /^Only 1 of 3 .*EOF\. Also: No node fits/],
   ])("has %s", (_, message, since, now, expected) => {
@@ -45,17 +52,28 @@ describe("a Job with two problems", () => {
     const pods = [waitingPod("CreateContainerConfigError", named("other")), unplaced(0)];
     const scene = { job: job({ spec: INDEXED, status: { startTime: CREATED, active: 3 } }), pods, events: [] };
     expect(findingAt(scene, 2_000)?.message).toMatch(/\. Also: No node fits/);
+    const starting = [waitingPod("ImagePullBackOff"), ...pods.slice(0, 1)];
+    expect(findingAt({ ...scene, pods: starting }, 2_000)?.message).toMatch(/^Image .*\. Also: Container /);
   });
 });
 
 it.each([
   ["one index", [1, 1, 1, 1, 1, 1], "stuck", /^6 pods have failed for index 1/],
+  [
+    "each of three indexes",
+    [0, 1, 2].flatMap((index) => Array<number>(6).fill(index)),
+    "stuck",
+    /^18 pods have failed: /,
+  ],
   ["two indexes", [1, 1, 1, 1, 1, 2], "pending", /^6 pods have failed: /],
 ])("six failures of %s", (_, indexes, state, message) => {
   const pods = indexes.map((index, run) =>
-    endedPod(1_800 + run, { phase: "Failed", ...named(`export-1-${index}-bbbb${run}`) }),
+    endedPod(1_800 + run, { phase: "Failed", ...named(`export-1-${index}-bbb${10 + run}`) }),
   );
-  const object = job({ spec: { ...INDEXED, backoffLimit: 20 }, status: { startTime: CREATED, failed: 6 } });
+  const object = job({
+    spec: { ...INDEXED, backoffLimit: 20 },
+    status: { startTime: CREATED, failed: indexes.length },
+  });
   expect(findingAt({ job: object, pods }, 1_900)).toMatchObject({ state, message: expect.stringMatching(message) });
 });
 
@@ -101,6 +119,7 @@ it.each([
 describe("an object that does not exist", () => {
   it.each([
     ["gadgets.example.com", /^If the pod names gadgets.example.com fast, create it/],
+    ["volumeattachments.storage.k8s.io", /^Read the kubelet's whole message/],
     ["nodes", /^Read the kubelet's whole message/],
   ])("of the type %s", (type, text) => {
     const said = { reason: "FailedCreatePodSandBox", message: `failed: ${type} "fast" not found` };

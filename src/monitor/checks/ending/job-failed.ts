@@ -24,7 +24,7 @@ import {
 } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
-const INFO_AFTER_MS = 24 * 60 * 60_000;
+export const INFO_AFTER_MS: number = 24 * 60 * 60_000;
 
 export const jobFailed: Check<Job> = {
   id: "job-failed",

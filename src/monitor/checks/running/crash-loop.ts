@@ -15,18 +15,21 @@ import {
   type ClusterView,
   describePodFailure,
   explainExit,
-  MAX_FAILURES,
   podStart,
   removedLast,
   type RestartingContainer,
   restartingContainers,
   type Retries,
+  retriesByIndex,
   retriesOf,
   startedSince,
   wordsAboutExit,
 } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 import { warnOfFailedPods, warnOfRestarts } from "./early-warning.ts";
+
+/** A few failures are normal. */
+const MAX_FAILURES = 5;
 
 /** A `backoffLimit` from here on is never reached. */
 const UNREACHABLE_LIMIT = 1_000_000;
@@ -133,9 +136,22 @@ function restartLine({ pod, container, restarts, exit }: RestartingContainer): s
   return `${nameOf("Pod", pod)}: container ${oneLine(container)}, ${restarts} restarts, last exit code ${exit.exitCode} ${exit.reason}`;
 }
 
+/** One index counts by itself only if the failures of the whole Job look normal. */
 function failingPods(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
+  const pods = cluster.podsOf(job.metadata.uid);
+  const ofJob = retryFinding(job, retriesOf(job, pods), cluster, now);
+  if (ofJob && (ofJob.reason !== RETRYING.reason || ofJob.earlyWarning)) return ofJob;
+  const ofIndex = retriesByIndex(job, pods, MAX_FAILURES).find(({ untilMs }) => now < untilMs);
+  return ofIndex ? retryFinding(job, ofIndex, cluster, now) : ofJob;
+}
+
+function retryFinding(
+  job: DeepReadonly<Job>,
+  retries: Retries | undefined,
+  cluster: ClusterView,
+  now: number,
+): RawFinding | undefined {
   const { failed = 0, succeeded = 0 } = job.status;
-  const retries = retriesOf(job, cluster.podsOf(job.metadata.uid));
   const endless = endlessFailures(job);
   const failure = retries && now < retries.untilMs ? describePodFailure(retries.pod, job, cluster) : undefined;
   if (!retries || !failure) return endless;

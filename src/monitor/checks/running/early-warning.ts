@@ -28,9 +28,7 @@ export function warnOfRestarts(
 /** The Job's status leaves out the failures that a `podFailurePolicy` ignores. */
 export function warnOfFailedPods(job: DeepReadonly<Job>, retries: Retries, message: string): EarlyWarning {
   if (retries.areIgnored) return {};
-  // The failures of all indexes count toward `backoffLimit`.
-  const { failed = 0 } = job.status;
-  const counted = retries.index === undefined ? Math.min(retries.failed, failed) : failed;
+  const counted = Math.min(retries.failed, job.status.failed ?? 0);
   const reason = "PodsFailing";
   if (isNearLimit(job, counted)) {
     return { earlyWarning: { reason, message: `${message}; backoffLimit is ${job.spec.backoffLimit}` } };

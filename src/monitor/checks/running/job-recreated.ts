@@ -66,11 +66,8 @@ export const jobRecreated: Check<Job> = {
   },
 };
 
-/** An earlier Job with the same name, and when it has started. */
-interface Predecessor extends Since {
-  /** The reason of its condition Failed. */
-  readonly failure: string | undefined;
-}
+/** The start of an earlier Job with the same name, and the reason of its condition Failed. */
+type Predecessor = Since & { readonly failure: string | undefined };
 
 /** The Job controller repeats these reasons of the condition Failed in an event. */
 const FAILED = /^(?:BackoffLimitExceeded|DeadlineExceeded|PodFailurePolicy|FailedIndexes|MaxFailedIndexesExceeded)$/;

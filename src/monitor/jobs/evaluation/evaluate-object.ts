@@ -77,11 +77,11 @@ export function evaluateObject<T extends KubeObject>(
     if (!judged) continue;
     const { finding, raw, check } = judged;
     if (isFinal(judged, silence)) {
-      const whole = stage.partial ? withSecondProblem(judged, subject, stage, pass) : finding;
+      const whole = bothProblems(judged, subject, stage, pass);
       return { finding: whole, dueAt: nextAfter(now, times), isWhole: isWhole && isLastToObserve(check, stage, order) };
     }
     if (finding.state !== "pending" && raw.isSilence) silence ??= judged;
-    pending ??= finding;
+    pending ??= raw.mayFollowFromPods ? bothProblems(judged, subject, stage, pass) : finding;
     if (!raw.isSilence) young.push(raw);
     isWhole &&= check === stage.checks.at(-1);
   }
@@ -129,14 +129,9 @@ function firstFinding<T extends KubeObject>(subject: Subject<T>, stage: Stage<T>
   return undefined;
 }
 
-function withSecondProblem<T extends KubeObject>(
-  first: Judged,
-  subject: Subject<T>,
-  after: Stage<T>,
-  pass: Pass,
-): Finding {
+function bothProblems<T extends KubeObject>(first: Judged, subject: Subject<T>, after: Stage<T>, pass: Pass): Finding {
   const { object, order } = subject;
-  for (const stage of order.slice(order.indexOf(after) + 1)) {
+  for (const stage of after.partial ? order.slice(order.indexOf(after) + 1) : []) {
     const other = stage.partial && stage.applies(object, pass.cluster) ? firstFinding(subject, stage, pass) : undefined;
     if (other && isSecondProblem(first, other)) return joinProblems(first, other);
   }

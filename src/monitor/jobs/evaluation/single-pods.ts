@@ -12,6 +12,7 @@ import {
   crashLoop,
   imagePull,
   initContainer,
+  INFO_AFTER_MS,
   jobFailed,
   noProgress,
   podNotTerminating,
@@ -120,6 +121,7 @@ const podFailed: Check<Pod> = {
       ...failure,
       ...since,
       state: "failed",
+      ...(isOfJob(pod) && runOf(pod).minute === 0 && { infoFromMs: since.sinceMs + INFO_AFTER_MS }),
       evidence: [`${nameOf("Pod", pod)}: phase Failed`],
       ...(terminationMessage && { terminationMessage }),
     });

@@ -7,16 +7,19 @@ interface JobProblem {
   readonly finding: Finding;
 }
 
-/** Whether `other`, which a later check has found, is about other pods, and is old enough or may be the cause. */
+/** Whether `other`, which a later check has found, is about other pods and has other words, and is old enough or may be the cause. */
 export function isSecondProblem(first: JobProblem, other: JobProblem): boolean {
   const { raw, finding } = other;
   if (finding.silencedUntil !== undefined || raw.pods?.some((pod) => first.raw.pods?.includes(pod))) return false;
+  if (first.raw.message.endsWith(raw.message.slice(raw.message.indexOf(": ") + 1))) return false;
   return finding.state === "stuck" || (mayCause(other, first) && raw.pendingUntilMs === undefined);
 }
 
-/** A pod that has been stuck from the start. Times have whole seconds, and the scheduler needs a moment. */
-function mayCause({ raw: cause }: JobProblem, { raw: effect }: JobProblem): boolean {
-  return effect.mayFollowFromPods === true && cause.pods !== undefined && cause.sinceMs <= effect.sinceMs + 10_000;
+/** A pod that has had no node from the start. Times have whole seconds, and the scheduler needs a moment. */
+function mayCause({ raw, finding }: JobProblem, { raw: effect }: JobProblem): boolean {
+  return (
+    effect.mayFollowFromPods === true && finding.check === "unschedulable" && raw.sinceMs <= effect.sinceMs + 10_000
+  );
 }
 
 /** The more severe problem gives the finding its check and its age. The cause comes first in the message and the steps. */
@@ -30,7 +33,7 @@ export function joinProblems(first: JobProblem, second: JobProblem): Finding {
   return {
     ...finding,
     ...omitUndefined({ cause: leading.cause, suspect: leading.suspect }),
-    headline: leading.headline.replace(" may be stuck: ", " is stuck: "),
+    headline: finding.state === "stuck" ? leading.headline.replace(" may be stuck: ", " is stuck: ") : leading.headline,
     message: `${leading.message.replace(/\.$/, "")}. Also: ${following.message}`,
     evidence: [...leading.evidence, ...following.evidence],
     next: [...leading.next, ...following.next],

@@ -30,28 +30,25 @@ export function isMissingReference(message: string): boolean {
   return REFERENCES.some(([pattern]) => pattern.test(message));
 }
 
-/** An object that does not exist. `type` is spelled as in the message, such as `podgroups.scheduling.x-k8s.io`. */
-export interface MissingObject {
-  readonly type: string;
-  readonly name: string;
-}
+/** `type` is spelled as in the message, such as `podgroups.scheduling.x-k8s.io`. */
+type MissingObject = Readonly<Record<"type" | "name", string>>;
 
 export const LACKS_OBJECT = "The pod needs an object that does not exist";
 
 const NOT_FOUND = /\b([a-z][a-z\d.-]{2,200}) \\?"([a-z\d][a-z\d.-]{0,252})\\?" not found/i;
-/** No pod chooses these. The last words name no type. */
+/** No pod chooses these. The last words name no type, and a node's agents read their own settings from a `default`. */
 const NOT_OF_POD =
-  /^(?:(?:csi|cilium)?nodes?|pods?|namespaces?|leases?|services?|container|sandbox|file|image|key)(?:\.|$)/i;
+  /^(?:\w*nodes?|pods?|namespaces?|leases?|services?|volumeattachments?|container|sandbox|file|image|key|link)(?:\.\S+)? \\?"|"default\\?"/i;
 
 /** Reads the API server's words for an object of any type. */
 export function missingObjectIn(message: string): MissingObject | undefined {
-  const [, type, name = ""] = NOT_FOUND.exec(message) ?? [];
-  return type === undefined || NOT_OF_POD.test(type) ? undefined : { type, name };
+  const [words = "", type, name = ""] = NOT_FOUND.exec(message) ?? [];
+  return type === undefined || NOT_OF_POD.test(words) ? undefined : { type, name };
 }
 
 export function stepForMissing({ type, name }: MissingObject, subject: Subject): NextStep {
   const text = `If the pod names ${quoted(type)} ${quoted(name)}, create it, or correct the name where the Job comes from.`;
-  return { text, command: inNamespace(subject)`get ${type}` };
+  return { text, command: inNamespace(subject)`get ${type.toLowerCase()}` };
 }
 
 function create(subject: Subject, kind: "Secret" | "ConfigMap", name: string): NextStep {

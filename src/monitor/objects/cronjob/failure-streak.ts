@@ -3,6 +3,7 @@ import { type Since, sinceOf } from "../../findings/index.ts";
 import { CONTROLLER_GRACE_MS, type CronJobFacts, isUnchanged } from "./cronjob.ts";
 import { type CronJobRun, latestMs, runOf, scheduledMs } from "./cronjob-run.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
+import { ListMemo } from "../job/list-memo.ts";
 import { historyAround, historyOf } from "../job/run-history.ts";
 import { hasOnlyRandomName } from "../job/series.ts";
 
@@ -45,19 +46,24 @@ export function failureStreak(job: DeepReadonly<Job>, facts: CronJobFacts): Fail
   return { since, runs: `${more && hasDeletedRuns ? `over ${times.length}` : count} runs`, lastSuccessMs };
 }
 
+/** Each of many Jobs that have failed side by side asks about the same list. */
+const ends: ListMemo<CronJobRun, readonly (readonly [CronJobRun, number])[]> = new ListMemo();
+const withEnd = (run: CronJobRun): readonly [CronJobRun, number] => [run, latestMs([run.finishedAt])];
+
 /** The same for any other owner, which has no schedule. Jobs that have run side by side are parts of one run. */
 export function ownerFailureStreak(job: DeepReadonly<Job>, cluster: ClusterView): FailureStreak | undefined {
-  if (hasOnlyRandomName(job)) return undefined;
   const { failures, lastSuccessMs } = historyAround(job, cluster);
   let first = runOf(job);
+  let createdMs = latestMs([first.createdAt]);
   let count = 1;
-  for (const run of failures.toReversed()) {
-    if (run.job === first.job || latestMs([run.finishedAt]) > latestMs([first.createdAt])) continue;
+  for (const [run, endMs] of ends.get(failures, () => failures.map(withEnd).toReversed())) {
+    if (endMs > createdMs || run.job === first.job) continue;
     first = run;
+    createdMs = latestMs([run.createdAt]);
     count += 1;
   }
   const since = sinceOf(first.finishedAt ?? undefined, "condition Failed of the first failed run");
-  return since && count > 1 ? { since, runs: `${count} runs`, lastSuccessMs } : undefined;
+  return since && count > 1 && !hasOnlyRandomName(job) ? { since, runs: `${count} runs`, lastSuccessMs } : undefined;
 }
 
 /** After a suspension, the controller starts the last missed run immediately. The runs before it were never due. */

@@ -1,14 +1,14 @@
 import { type DeepReadonly, isFinishedPod, type Job, type Pod } from "../../../runtime/kube/index.ts";
 import type { PodFailure } from "../cluster/cluster-view.ts";
 import { failureOf, lastFailureIn } from "../pod/failure.ts";
-import { byName, endOf, isTracked, podStart } from "../pod/pod.ts";
+import { endOf, isTracked, podStart } from "../pod/pod.ts";
 import { recoveredAt } from "../pod/restarts.ts";
 import { hasIndexIn, indexOfPod } from "./indexes.ts";
 import { conditionOf, isDeleting, MAX_BACKOFF_MS } from "./job.ts";
 
 /** The pods of an unfinished Job that have failed since one last succeeded. */
 export interface Retries {
-  /** Set if they are those of one index, which keeps failing whatever the others do. */
+  /** Set if they are only those of this index. */
   readonly index?: string;
   readonly failed: number;
   /** How many of them ran out of memory. */
@@ -22,9 +22,6 @@ export interface Retries {
   readonly untilMs: number;
 }
 
-/** A few failures of one pod or index are normal. */
-export const MAX_FAILURES = 5;
-
 /** The Job controller has replaced a pod by then, or else it is at fault itself. */
 const REPLACED_AFTER_MS = MAX_BACKOFF_MS + 60_000;
 
@@ -34,32 +31,9 @@ export function retriesOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Po
     (pod) => pod.status.phase === "Failed" && !isDeleting(pod) && !conditionOf(pod, "DisruptionTarget"),
   );
   if (all.length === 0) return undefined;
-  const index = worstIndexOf(job, all);
-  if (index === undefined) return retriesAmong(job, pods, all);
-  const own = pods.filter((pod) => indexOfPod(pod) === index);
-  const ofIndex = retriesAmong(job, own, all);
-  return ofIndex && { ...ofIndex, index };
-}
-
-type Pods = readonly DeepReadonly<Pod>[];
-
-/** The open index with the most failed pods, if these are more than normal. */
-function worstIndexOf({ spec, status }: DeepReadonly<Job>, failed: Pods): string | undefined {
-  if (spec.completionMode !== "Indexed" || failed.length <= MAX_FAILURES) return undefined;
-  const { completedIndexes = "", failedIndexes = "" } = status;
-  const open = failed.filter((pod) => !hasIndexIn(pod, completedIndexes) && !hasIndexIn(pod, failedIndexes));
-  const [worst] = [...Map.groupBy(open.toSorted(byName), indexOfPod)].toSorted(([, a], [, b]) => b.length - a.length);
-  return worst && worst[1].length > MAX_FAILURES ? worst[0] || undefined : undefined;
-}
-
-/** `all` are the failed pods of the whole Job. */
-function retriesAmong(job: DeepReadonly<Job>, pods: Pods, all: Pods): Retries | undefined {
-  const among = new Set(pods);
   const successMs = latestEndOf(pods.filter(({ status }) => status.phase === "Succeeded"));
   const { failedIndexes = "" } = job.status;
-  const failed = all.filter(
-    (pod) => among.has(pod) && latestEndOf([pod]) >= successMs && !hasIndexIn(pod, failedIndexes),
-  );
+  const failed = all.filter((pod) => latestEndOf([pod]) >= successMs && !hasIndexIn(pod, failedIndexes));
   const failure = lastFailureIn(failed);
   const pod = failed.find(({ metadata }) => metadata.name === failure?.pod);
   if (!failure || !pod) return undefined;
@@ -74,6 +48,17 @@ function retriesAmong(job: DeepReadonly<Job>, pods: Pods, all: Pods): Retries | 
       counted > (job.status.failed ?? 0) + (job.status.uncountedTerminatedPods?.failed?.length ?? 0),
     untilMs: untilOf(pods, failure, latestEndOf(failed)),
   };
+}
+
+/** The retries of each open index that has more than `count` failures, whatever the other indexes do. The most failures first. */
+export function retriesByIndex(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[], count: number): Retries[] {
+  const { completedIndexes = "" } = job.status;
+  if (job.spec.completionMode !== "Indexed" || pods.length <= count) return [];
+  const all = Array.from(Map.groupBy(pods, indexOfPod), ([index, own]) => {
+    const retries = own.length > count && index !== "" ? retriesOf(job, own) : undefined;
+    return retries && retries.failed > count && !hasIndexIn(retries.pod, completedIndexes) ? { ...retries, index } : [];
+  });
+  return all.flat().toSorted((a, b) => b.failed - a.failed || Number(a.index) - Number(b.index));
 }
 
 function latestEndOf(pods: readonly DeepReadonly<Pod>[]): number {
