@@ -52,7 +52,12 @@ describe("a Job with two problems", () => {
     const pods = [waitingPod("CreateContainerConfigError", named("other")), unplaced(0)];
     const scene = { job: job({ spec: INDEXED, status: { startTime: CREATED, active: 3 } }), pods, events: [] };
     expect(findingAt(scene, 2_000)?.message).toMatch(/\. Also: No node fits/);
-    const starting = [waitingPod("ImagePullBackOff"), ...pods.slice(0, 1)];
+    const waiting = { reason: "CreateContainerConfigError", message: "no such key" };
+    const status = { containerStatuses: [{ name: "main", state: { waiting } }] };
+    const starting = [
+      waitingPod("InvalidImageName"),
+      waitingPod("CreateContainerConfigError", { ...named("other"), status }),
+    ];
     expect(findingAt({ ...scene, pods: starting }, 2_000)?.message).toMatch(/^Image .*\. Also: Container /);
   });
 });

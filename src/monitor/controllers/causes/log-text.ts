@@ -25,7 +25,7 @@ const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, Advice>> 
     step: "Its CRD is probably older than the program: apply that of its release.",
   },
   invalid: {
-    why: ", because the API server rejects a write as invalid",
+    why: ", because the API server rejects an object as invalid",
     step: "If the rejected field comes from the object that waits, correct that. Otherwise a CRD may be outdated.",
   },
   undecodable: {
@@ -63,8 +63,9 @@ function describeRequest(obstacle: ClientError["obstacle"], steps: Explanation["
   if (obstacle === "overloaded")
     return { cause: "throttled", text: "the API server answers its requests with 429", next };
   const { why } = obstacle ? OBSTACLES[obstacle] : UNKNOWN;
-  const isRejected = obstacle === "invalid" || obstacle === "invalid-status";
-  return { cause: isRejected ? "write-rejected" : "api-errors", text: `its requests fail${why}`, next };
+  if (obstacle === "invalid" || obstacle === "invalid-status")
+    return { cause: "write-rejected", text: `it cannot write${why}`, next };
+  return { cause: "api-errors", text: `its requests fail${why}`, next };
 }
 
 export function describeError(error: ClientError, workload: Workload, pods: ProgramPods): Explanation {

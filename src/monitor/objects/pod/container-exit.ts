@@ -219,8 +219,8 @@ export interface ExitExplanation extends Pick<RawFinding, "next" | "log" | "noLo
 
 /** Says why a run has failed, and what to do about it. */
 export function explainExit(run: FailedRun, words: string = ""): ExitExplanation {
-  const { describe, steps } = ENDS[kindOf(run.exit, words)];
-  return { what: describe(run.exit, words), next: steps(run, words), ...logOfRun(run, words) };
+  const end: End = ENDS[kindOf(run.exit, words)];
+  return { what: end.describe(run.exit, words), next: end.steps(run, words), ...logOfRun(run, words) };
 }
 
 export function logOfRun(run: FailedRun, words: string = ""): Pick<RawFinding, "log" | "noLog"> {
