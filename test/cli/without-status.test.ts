@@ -56,7 +56,9 @@ it.each([
   const { code, out } = await ask(items, "jobs", "-o", "json", "--exit-code");
   const { findings, unread, healthy } = JSON.parse(out) as JobsAnswer;
   expect(findings.map(({ check }) => check)).toEqual(checks);
-  expect(unread.filter(({ required }) => required)).toMatchObject([{ message: expect.stringContaining("no status") }]);
+  // A dump with a pod of a Job, but without Jobs, lacks these too.
+  const cut = unread.filter(({ required, message }) => required && !message.startsWith("there are no Jobs"));
+  expect(cut).toMatchObject([{ message: expect.stringContaining("no status") }]);
   expect([code, healthy]).toEqual([checks.length > 0 ? 10 : 1, 0]);
 });
 

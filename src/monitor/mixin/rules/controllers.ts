@@ -113,7 +113,7 @@ and
       threshold: { value: 300, unit: "seconds" },
       for: "5m",
       when: "a controller of the library waits longer than the threshold for its own writes, or its watches keep falling silent",
-      summary: `{{ $labels.job }} has a stalled watch of {{ if gt $value 0.0 }}${worstCache(`${LONGEST_WAIT}{${ALERTED}}`)}{{ else }}${worstCache(silentWatches(ALERTED))}{{ end }}`,
+      summary: `{{ $labels.job }} has a stalled watch of {{ if gt $value 0.0 }}${worstCache(`${LONGEST_WAIT}{${ALERTED}} > 0`)}{{ else }}${worstCache(silentWatches(ALERTED))}{{ end }}`,
       description:
         "{{ if gt $value 0.0 }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. Objects that wait for it are not reconciled.{{ else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ end }}",
       dashboard: "controllers",
