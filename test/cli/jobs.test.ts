@@ -169,6 +169,14 @@ describe("stalewatch jobs -f", () => {
     expect(out).toMatch(/^shop +Pod\/a-x +warning +\S+ +image-pull /m);
   });
 
+  it("counts a Job that cannot be decoded once, although the dump has its pod", async () => {
+    const job = wireJob("a");
+    const nameless = { ...job, metadata: { ...job.metadata, name: undefined } };
+    const { out } = await jobs(jsonList([nameless, wirePod("a-x", job, "ImagePullBackOff")]), "--at", AT, "-o", "json");
+    expect(out).toContain("cannot be decoded");
+    expect(out).not.toContain("and 1 more");
+  });
+
   it("prints that an age is unknown", async () => {
     const other = { ...wirePod("b", wireJob("b"), ""), metadata: { name: "b", namespace: "shop", uid: "b" } };
     expect((await jobs(jsonList([wireJob("a"), other]), "--at", AT)).out).toMatch(

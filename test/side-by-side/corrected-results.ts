@@ -15,4 +15,15 @@ export const CORRECTED_RESULTS: readonly CorrectedResult[] = [
     line: /^wait .* -- /,
     difference: /^new warning: \S+ has ended, and there is no Job \S+ to wait for$/,
   },
+  {
+    reason: "an owner whose runs all fail was only as old as its newest failure",
+    line: /^jobs -f test\/field\/reports\/velero-oom-pile\/dump\.yaml /,
+    difference:
+      /^changed \S+: ("2026-09-15T11:45:50Z" became "2026-09-15T10:00:50Z"|850 became 7150|"14m10s" became "1h59m")$/,
+  },
+  {
+    reason: "a failed pod did not count if its Job was not read",
+    line: /^jobs -f Job-without-status\/test\/field\/reports\/gpu-lost\/dump\.yaml\.json /,
+    difference: /^exit code 1 became 10$/,
+  },
 ];

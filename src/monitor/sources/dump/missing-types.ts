@@ -1,6 +1,6 @@
 // Says which types a dump lacks. A List of kubectl does not show whether a type was asked for, so its absence proves nothing.
 import { controllerOf, type Resource, resources } from "../../../runtime/kube/index.ts";
-import { countsPods } from "../unread.ts";
+import { countsPods, pluralOf } from "../unread.ts";
 import type { Dump } from "./dump.ts";
 
 /** Notes what the checks of Jobs lack. `name` refers to all files, and `pod` is the one that the user has named. */
@@ -12,7 +12,10 @@ export function noteMissingForJobs(dump: Dump, name: string, pod?: string): void
     const hasJobs = snapshot
       .listDecodable(resources.pods)
       .some((one) => controllerOf(one)?.kind === resources.jobs.kind);
-    noteAbsent(dump, name, resources.jobs, `there are no Jobs, so ${effect}`, hasJobs && pod === undefined);
+    // Jobs that cannot be decoded were not left out, and are reported already.
+    const isReported = dump.unread.list().some(({ what }) => what === pluralOf(resources.jobs));
+    const areLeftOut = hasJobs && !isReported && pod === undefined;
+    noteAbsent(dump, name, resources.jobs, `there are no Jobs, so ${effect}`, areLeftOut);
   } else if (!dump.covers(resources.pods) && [...snapshot.list(resources.jobs)].length > 0) {
     const message = "there are no pods, so problems of pods are not found: add pods to the dump";
     // Jobs that have finished or wait need not have pods.
