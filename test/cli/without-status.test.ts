@@ -41,24 +41,24 @@ const conditions = [{ type: "Complete", status: "True", lastTransitionTime: CREA
 const finished = { ...job(), status: { conditions } };
 const running = { ...job(), status: { active: 1, startTime: CREATED } };
 
-it.each([
-  ["a pod that its Job finalizer keeps", [pod(deleted(TRACKING))], ["tracking-finalizer"]],
+it.each<[name: string, items: object[], checks: string[], lacksJobs?: boolean]>([
+  ["a pod that its Job finalizer keeps", [pod(deleted(TRACKING))], ["tracking-finalizer"], true],
   ["such a pod of a finished Job", [finished, pod(deleted(TRACKING))], ["tracking-finalizer"]],
   ["such a pod of a running Job", [running, pod(deleted(TRACKING))], []],
   ["a pod that is not deleted", [pod({ finalizers: [TRACKING] })], []],
-  ["a pod that outlasts its grace period", [pod(deleted())], ["pod-not-terminating"]],
+  ["a pod that outlasts its grace period", [pod(deleted())], ["pod-not-terminating"], true],
   ["a pod that may have ended", [pod(deleted("example.com/keep"))], []],
   ["a Job that a finalizer keeps", [job(deleted("example.com/keep"))], ["job-deletion-blocked"]],
   ["a Job that the garbage collector keeps", [job(deleted("orphan"))], ["orphan-finalizer"]],
   ["a Job that is not deleted", [job({ finalizers: ["example.com/keep"] })], []],
   ["a CronJob", [cronJob], []],
-])("%s has the findings that its metadata proves, and no all-clear", async (_, items, checks) => {
+])("%s has the findings that its metadata proves, and no all-clear", async (_, items, checks, lacksJobs = false) => {
   const { code, out } = await ask(items, "jobs", "-o", "json", "--exit-code");
   const { findings, unread, healthy } = JSON.parse(out) as JobsAnswer;
   expect(findings.map(({ check }) => check)).toEqual(checks);
-  // A dump with a pod of a Job, but without Jobs, lacks these too.
-  const cut = unread.filter(({ required, message }) => required && !message.startsWith("there are no Jobs"));
-  expect(cut).toMatchObject([{ message: expect.stringContaining("no status") }]);
+  const messages = unread.filter(({ required }) => required).map(({ message }) => message);
+  const ofJobs = lacksJobs ? [expect.stringContaining("there are no Jobs")] : [];
+  expect(messages).toEqual([expect.stringContaining("no status"), ...ofJobs]);
   expect([code, healthy]).toEqual([checks.length > 0 ? 10 : 1, 0]);
 });
 

@@ -91,7 +91,7 @@ function neededExcerpt(log: Finding["log"]): readonly string[] {
 }
 
 const LOST_LEADER =
-  'Index 0 has succeeded. If the other indexes only work for it, they wait forever: a successPolicy with succeededIndexes "0" ends such a Job.';
+  'Index 0 has succeeded. If the other indexes only work for it, they wait forever. Only then, give the next Job a successPolicy with succeededIndexes "0": it stops them, finished or not.';
 
 /** A status cannot show whether a running container makes progress. */
 export function stillRuns({ name, namespace, log, noLog, timeline, hasLostLeader }: JobView, at: string): string {

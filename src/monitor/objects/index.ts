@@ -159,6 +159,5 @@ export { ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "./cronjob/unsucc
 export { type WaitingContainer, waitingContainers, waitingLine } from "./pod/waiting-containers.ts";
 export { hasWaitedForRoom, movingLine } from "./job/waiting-line.ts";
 export { type EndedRun, failedRunIn, mainContainerOf, runningLogIn, stoppedRunIn, unfinishedLog } from "./pod/logs.ts";
-export { isMissingReference } from "./causes/references.ts";
+export { isMissingReference, LACKS_OBJECT, missingObjectIn } from "./causes/references.ts";
 export { parseQuantity } from "./pod/quantity.ts";
-export { LACKS_OBJECT, missingObjectIn } from "./causes/references.ts";

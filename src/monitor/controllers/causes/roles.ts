@@ -29,7 +29,7 @@ function lostSubresource({ waits }: ControllerObjects, { links, now }: QueryCont
   const latest = [...waits.objects()].find(({ statusWrite }) => statusWrite?.at === waits.lastStatusAt);
   if (!latest?.statusWrite?.isToStatus) return [];
   const name = pluralOf(waits.type);
-  const text = `the CRD of ${name} no longer has the status subresource, to which it writes`;
+  const text = `it writes to the status subresource, which the CRD of ${name} no longer has`;
   const next = [
     { text: "Check that the subresources are missing.", command: shell`kubectl get crd ${name} -o yaml` },
     { text: "Apply the CRD from the release that the program comes from." },

@@ -7,7 +7,10 @@ interface JobProblem {
   readonly finding: Finding;
 }
 
-/** Whether `other`, which a later check has found, is about other pods and has other words, and is old enough or may be the cause. */
+/** Times have whole seconds, and the scheduler needs a moment to answer. */
+const SCHEDULER_SLACK_MS = 10_000;
+
+/** A second problem concerns other pods and has another message. It must have reached its threshold, unless it may cause the first. */
 export function isSecondProblem(first: JobProblem, other: JobProblem): boolean {
   const { raw, finding } = other;
   if (finding.silencedUntil !== undefined || raw.pods?.some((pod) => first.raw.pods?.includes(pod))) return false;
@@ -15,10 +18,12 @@ export function isSecondProblem(first: JobProblem, other: JobProblem): boolean {
   return finding.state === "stuck" || (mayCause(other, first) && raw.pendingUntilMs === undefined);
 }
 
-/** A pod that has had no node from the start. Times have whole seconds, and the scheduler needs a moment. */
+/** Whether a pod was already unschedulable when the other pods of its Job were rejected. */
 function mayCause({ raw, finding }: JobProblem, { raw: effect }: JobProblem): boolean {
   return (
-    effect.mayFollowFromPods === true && finding.check === "unschedulable" && raw.sinceMs <= effect.sinceMs + 10_000
+    effect.mayFollowFromPods === true &&
+    finding.check === "unschedulable" &&
+    raw.sinceMs <= effect.sinceMs + SCHEDULER_SLACK_MS
   );
 }
 

@@ -186,7 +186,8 @@ export function wordsAboutExit(
 
 /** The kubelet also makes up such a code for a container that it has lost. */
 export function isSignaled({ exitCode, reason = "" }: ContainerExit): boolean {
-  return (exitCode === 137 || exitCode === 143) && (KINDS.get(reason) ?? "lost-by-kubelet") === "lost-by-kubelet";
+  const kind = KINDS.get(reason);
+  return (exitCode === 137 || exitCode === 143) && (kind === undefined || kind === "lost-by-kubelet");
 }
 
 export function isRemovedByRule(exit: ContainerExit): boolean {
