@@ -36,7 +36,7 @@ const REQUEST_MS = 60_000;
 const ATTEMPTS = 300;
 const PAUSE_MS = 200;
 
-/** Sends the trial's own requests, in JSON. */
+/** A small untyped JSON client for the requests that the trial itself sends to the API server. Caches the types that it has discovered. */
 export class Api {
   readonly transport: Transport;
   readonly #clock: Clock;
@@ -49,7 +49,7 @@ export class Api {
     this.#signal = signal;
   }
 
-  /** Resolves for every status. A patch is a merge patch. */
+  /** Sends a request, and resolves whatever the status. Retries a 429 for about a minute. A patch is a merge patch. */
   async send(method: ExchangeRequest["method"], path: string, body?: object): Promise<Answer> {
     for (let attempt = 0; ; attempt++) {
       const answer = await this.#sendOnce(method, path, body);
@@ -71,14 +71,14 @@ export class Api {
     });
   }
 
-  /** Rejects with `RACE_CLUSTER` unless the request succeeds, or has one of the `tolerated` statuses. */
+  /** Sends a request and returns the body. Rejects with `RACE_CLUSTER` unless it succeeds, or has one of the `tolerated` statuses. */
   async require(method: ExchangeRequest["method"], path: string, body?: object, ...tolerated: number[]): Promise<Json> {
     const answer = await this.send(method, path, body);
     if (isSuccess(answer) || tolerated.includes(answer.status)) return answer.body;
     throw requestFailed(`${method} ${path}`, problemOf(answer));
   }
 
-  /** Returns undefined if the API server does not serve it. */
+  /** Returns the first resource type of an API version that `fits`, or undefined if the API server serves none. */
   async findType(group: string, version: string, fits: (type: ServedType) => boolean): Promise<ServedType | undefined> {
     const path = versionPathOf(group, version);
     const known = this.#types.get(path)?.find(fits);
@@ -101,7 +101,7 @@ export class Api {
       if (attempt === ATTEMPTS) throw requestFailed(`discover ${type.resource}.${type.group}`, "not served");
       await sleep(this.#clock, PAUSE_MS, this.#signal);
     }
-    // The first list fills the cache of the API server, and a program may not survive its refusal.
+    // The first list fills the API server's cache, and may be rejected meanwhile. A program may not survive that, so the trial sends it.
     await this.send("GET", pathOf(type));
   }
 }
@@ -114,7 +114,7 @@ export function problemOf({ status, body }: Pick<Answer, "status" | "body">): st
   return typeof body["message"] === "string" ? body["message"] : `status ${status}`;
 }
 
-/** Returns an empty object for anything but a JSON object. */
+/** Parses a JSON object. Returns an empty object for anything else. */
 export function jsonIn(bytes: Uint8Array | string): Json {
   const value = parseJson(typeof bytes === "string" ? bytes : Buffer.from(bytes).toString());
   return isRecord(value) ? value : {};

@@ -1,4 +1,5 @@
-// Works out what the recorded runs of a trial show so far. The next run and the result are both read from this.
+// Works out what the recorded runs of a trial show so far, and which run comes next. It keeps no state: all follows from the records.
+// The order is the baseline, then late events for each type, then the other kinds of lateness and the further scenes.
 import { Baseline } from "./compare.ts";
 import { InconclusiveError, noProofError } from "./inconclusive.ts";
 import { type Evaluation, evaluateDelay } from "./evaluation.ts";
@@ -18,7 +19,7 @@ export interface Assessment {
   readonly undelayed: readonly RunRecord[];
   readonly baseline: Baseline;
   readonly types: TypeSelection;
-  /** One for each delay, once the baseline is complete. */
+  /** The result of each delay. Empty until the baseline is complete. */
   readonly evaluations: readonly Evaluation[];
   /** What the scene leaves out to keep the trial short. */
   readonly leftOut: readonly Attempt[];
@@ -33,7 +34,7 @@ export interface TrialAssessment {
   readonly error: InconclusiveError | undefined;
 }
 
-/** A program that has never connected is more likely broken than slow. */
+/** How many starts may fail in a row. A program that has never started is more likely broken than slow. */
 const STARTS = { first: 2, later: 3 };
 
 export function assess(runs: readonly RunRecord[], rules: TrialRules): TrialAssessment {
@@ -50,7 +51,7 @@ export function assess(runs: readonly RunRecord[], rules: TrialRules): TrialAsse
   return { scenes, error: first.error ?? ofLast?.error };
 }
 
-/** If each run waits for a timer, the further runs take place only if the user has narrowed the trial. */
+/** Whether further scenes and kinds of lateness are skipped: runs wait for a timer of the program, and the user has not narrowed them. */
 export function isTooSlowForMore(
   { undelayed }: Assessment,
   { resource, latenesses = LATENESSES }: TrialRules,
@@ -101,7 +102,7 @@ function withFurtherAttempts(
   return scenes;
 }
 
-/** Returns undefined when the trial is over. */
+/** Returns the plan of the next run, or undefined when the trial is finished. */
 export function nextRun(runs: readonly RunRecord[], rules: TrialRules): RunPlan | undefined {
   const { scenes, error } = assess(runs, rules);
   for (const { scene, undelayed, evaluations } of error ? [] : scenes.filter((each) => !each.error)) {
@@ -112,7 +113,7 @@ export function nextRun(runs: readonly RunRecord[], rules: TrialRules): RunPlan 
   return undefined;
 }
 
-/** If the program fails with a raised generation, the competition is played again without that. */
+/** Assesses the scene `competition`, which raises the generation of samples. If the program fails with that, adds the scene without it. */
 function assessCompetitions(
   child: string | undefined,
   runs: readonly RunRecord[],
@@ -162,7 +163,7 @@ function racyTypes({ evaluations }: Assessment): readonly string[] {
   return evaluations.filter(({ state }) => state === "race").map(({ delay }) => delay.resource);
 }
 
-/** If two runs disagree, a third shows which is the usual result. */
+/** Whether the baseline needs another run. It has two, and a third if these disagree, to show which result is the usual one. */
 export function needsBaselineRun(undelayed: readonly RunRecord[]): boolean {
   return undelayed.length < 2 || (undelayed.length === 2 && new Baseline(undelayed).unstable.length > 0);
 }

@@ -2,40 +2,40 @@ import type { FactKind } from "./answer.ts";
 import { hasCountedUp } from "./contents.ts";
 import type { Fact } from "./facts.ts";
 
-/** The facts of a run. One that has crashed or was stopped lacks its later steps. */
+/** The facts of a run. A run that has crashed or was stopped lacks those of its later steps. */
 export interface Outcome {
   readonly facts: readonly Fact[];
-  /** Their positions. */
+  /** The positions of the steps that the run has finished. Only their states are compared. */
   readonly finishedSteps: readonly number[];
 }
 
 /** A fact that a run has more or less often than the runs without a delay, or a field with another value. */
 export interface Deviation {
-  /** The same in all runs, and different for more and for less. */
+  /** Identifies the deviation across runs. Too many and too few of one fact have different keys. */
   readonly key: string;
-  /** The first one too many, if there is one. */
+  /** The first fact too many, or else the first that is missing. */
   readonly fact: Fact;
   readonly expected: number;
   readonly actual: number;
-  /** A run without a delay has it too. */
+  /** Whether the runs without a delay disagree on the count, so that the deviation may be chance. */
   readonly isDisputed: boolean;
   /** What the runs without a delay have instead of the value of the fact. */
   readonly usual?: Fact | undefined;
 }
 
-/** A state may still be corrected, and a write cannot be undone. */
+/** Whether the deviation is in a state, which the program may still correct. Any other is an action, which cannot be undone. */
 export function isState({ fact }: Deviation): boolean {
   return fact.step !== undefined;
 }
 
-/** A busy machine delays watches too, so a bad race also makes the runs without a delay differ a little. */
+/** Creates deviate if they exceed the baseline's maximum by this factor, even if it varies: a busy machine delays its watches too. */
 const BEYOND_NOISE = 2;
 /** Among this many runs without a delay, two exceptions are as rare as one among fewer. */
 const MANY_RUNS = 8;
 
 type FactGroups = ReadonlyMap<string, readonly Fact[]>;
 
-/** Compares runs with those without a delay. */
+/** The facts of the runs without a delay. Finds how another run deviates, and ignores what they disagree on, unless that is rare. */
 export class Baseline {
   /** The fields on whose values the runs without a delay disagree, such as `secrets data.password`. */
   readonly randomFields: ReadonlySet<string>;
@@ -45,15 +45,15 @@ export class Baseline {
   readonly #stableNames: ReadonlySet<string>;
 
   constructor(outcomes: readonly Outcome[]) {
-    // The first two decide, so that a later run changes no key.
+    // A name is stable if the first two runs have it. Later runs do not count, so that they change no key.
     const [first = [], second] = outcomes.map(({ facts }) => new Set(facts.map(objectOf)));
     this.#stableNames = new Set([...first].filter((name) => second?.has(name)));
     this.#runs = outcomes.map(({ facts }) => this.#group(facts));
     this.#examples = new Map(this.#runs.flatMap(examplesIn));
     const random = [...this.#examples].filter(
-      ([key, { kind }]) => kind === "value" && new Set(this.#runs.map((run) => valuesOf(run.get(key)))).size > 1,
+      ([key, { kind }]) => kind === "value" && new Set(this.#runs.map((run) => valuesKey(run.get(key)))).size > 1,
     );
-    this.randomFields = new Set(random.map(([, fact]) => fieldOf(fact)));
+    this.randomFields = new Set(random.map(([, fact]) => typeAndField(fact)));
   }
 
   /** What differs between the runs without a delay, other than their contents. */
@@ -64,7 +64,7 @@ export class Baseline {
     return differing.filter((fact) => fact.field === undefined || (fact.kind === "key" && !isConsequence(fact)));
   }
 
-  /** Whether the runs agree on something that the program has done or said. */
+  /** Whether the runs agree on at least one fact that a write of the program has caused, other than contents. */
   get provesSomething(): boolean {
     return [...this.#examples].some(([key, { write, field }]) => write && field === undefined && this.#isStable(key));
   }
@@ -103,7 +103,7 @@ export class Baseline {
     const usual = usualCount(this.#countsOf(key), actual, example.kind);
     if (!usual || usual.expected === actual) return undefined;
     // Correct programs rewrite a child on their way, but not with a value that is new in each run.
-    if (example.kind === "replaced" && (usual.expected > 0 || !this.randomFields.has(fieldOf(example))))
+    if (example.kind === "replaced" && (usual.expected > 0 || !this.randomFields.has(typeAndField(example))))
       return undefined;
     const others = this.#runs.map((run) => run.get(key) ?? []).find(({ length }) => length === usual.expected) ?? [];
     if (actual > usual.expected)
@@ -120,12 +120,12 @@ export class Baseline {
 
   #valueDeviation(key: string, example: Fact, own: readonly Fact[]): Deviation | undefined {
     const usual = this.#runs[0]?.get(key) ?? [];
-    if (this.randomFields.has(fieldOf(example)) || valuesOf(own) === valuesOf(usual)) return undefined;
+    if (this.randomFields.has(typeAndField(example)) || valuesKey(own) === valuesKey(usual)) return undefined;
     // An object that has the same value in both runs is not the one to name.
     const changed = without(own, usual, objectWithValue);
     const original = without(usual, own, objectWithValue);
-    const [extra] = without(changed, original, valueOf);
-    const [missing] = without(original, changed, valueOf);
+    const [extra] = without(changed, original, valueText);
+    const [missing] = without(original, changed, valueText);
     // A counter of attempts rightly gets further with a delay.
     if (extra && hasCountedUp(extra.course ?? []) && Number(extra.value) > Number(missing?.value ?? 0))
       return undefined;
@@ -143,7 +143,7 @@ export class Baseline {
     return this.#runs.map((run) => run.get(key)?.length ?? 0);
   }
 
-  /** Objects whose names the program makes up are counted together. */
+  /** Groups the facts that are counted together. Names that differ between runs count as one name, `*`. */
   #group(facts: readonly Fact[]): FactGroups {
     const named = facts.map((fact) =>
       this.#stableNames.has(objectOf(fact)) || !fact.name ? fact : { ...fact, name: "*" },
@@ -158,7 +158,7 @@ function examplesIn(groups: FactGroups): readonly (readonly [key: string, fact: 
   return Array.from(groups, ([key, [fact]]) => [key, fact as Fact] as const);
 }
 
-function valueOf({ value }: Fact): string {
+function valueText({ value }: Fact): string {
   return value ?? "";
 }
 
@@ -166,11 +166,11 @@ function objectWithValue({ name, value }: Fact): string {
   return `${name} ${value}`;
 }
 
-function valuesOf(facts: readonly Fact[] = []): string {
-  return JSON.stringify(facts.map(valueOf).toSorted());
+function valuesKey(facts: readonly Fact[] = []): string {
+  return JSON.stringify(facts.map(valueText).toSorted());
 }
 
-function fieldOf({ resource, field }: Fact): string {
+function typeAndField({ resource, field }: Fact): string {
   return `${resource} ${field}`;
 }
 
@@ -178,10 +178,10 @@ function isSameTypeAndStep(first: Fact, second: Fact): boolean {
   return first.resource === second.resource && first.step?.position === second.step?.position;
 }
 
-/** The status has passed the usual value, and has not gone back: without a delay, the program still waits for its next resync. */
+/** Whether a status field has only got further than in the baseline, where the program still waits for its next resync. */
 function isFurtherAlong({ fact, usual }: Deviation): boolean {
   if (!usual || fact.value === undefined) return false;
-  return fact.course?.includes(valueOf(usual)) === true && usual.course?.includes(fact.value) === false;
+  return fact.course?.includes(valueText(usual)) === true && usual.course?.includes(fact.value) === false;
 }
 
 /** Returns the facts that remain when each of the others has removed the first one with its key. */

@@ -1,4 +1,4 @@
-// What runs are compared by. Each row finds one kind of fact, and puts a difference into words.
+// The table of what is compared between runs. Each row finds one kind of fact, and describes a deviation in it for the report.
 import type { FactKind } from "./answer.ts";
 import type { Deviation } from "./compare.ts";
 import * as facts from "./facts.ts";
@@ -6,7 +6,7 @@ import type { Fact, History, Step } from "./facts.ts";
 import { MAX_CREATES, type Problem } from "./limits.ts";
 
 interface Comparison {
-  /** A state is noted at the end of each step, and the program may still correct it. Anything else cannot be undone. */
+  /** Whether the fact is a state, which is noted at the end of each step and may still be corrected. Other facts cannot be undone. */
   readonly isState: boolean;
   readonly find: (history: History) => readonly Omit<Fact, "kind">[];
   readonly describe: (deviation: Deviation, object: string) => string;
@@ -14,17 +14,17 @@ interface Comparison {
 
 const MAX_VALUE_LENGTH = 60;
 
-/** Causes come before their consequences, as in a report. */
+/** The rows are in the order of a report: causes before their consequences. */
 export const COMPARISONS: Readonly<Record<FactKind, Comparison>> = {
   created: {
     isState: false,
     find: facts.findCreated,
-    describe: (deviation, object) => `created ${object}: ${countsOf(deviation)}`,
+    describe: (deviation, object) => `created ${object}: ${countText(deviation)}`,
   },
   deleted: {
     isState: false,
     find: facts.findDeleted,
-    describe: (deviation, object) => `deleted ${object}: ${countsOf(deviation)}`,
+    describe: (deviation, object) => `deleted ${object}: ${countText(deviation)}`,
   },
   replaced: {
     isState: false,
@@ -52,14 +52,14 @@ export const COMPARISONS: Readonly<Record<FactKind, Comparison>> = {
     find: facts.findStatuses,
     describe(deviation, object) {
       const { fact, expected, actual } = deviation;
-      if (Math.max(expected, actual) > 1) return `${object} with ${fact.status}: ${countsOf(deviation)}`;
+      if (Math.max(expected, actual) > 1) return `${object} with ${fact.status}: ${countText(deviation)}`;
       return `${object} ${actual > expected ? "has" : "lacks"} ${fact.status}`;
     },
   },
   remains: {
     isState: true,
     find: facts.findRemaining,
-    describe: (deviation, object) => `remaining ${object}: ${countsOf(deviation)}`,
+    describe: (deviation, object) => `remaining ${object}: ${countText(deviation)}`,
   },
   endless: {
     isState: false,
@@ -86,11 +86,11 @@ export function findFacts(history: History, step?: Step): readonly Fact[] {
   );
 }
 
-function countsOf({ actual, expected }: Deviation): string {
+function countText({ actual, expected }: Deviation): string {
   return `${actual} instead of ${expected}`;
 }
 
-/** Shows no part of a long value, because masking may not recognize a part of a credential. */
+/** Quotes a value. Shows no part of a long one, because masking may not recognize a part of a credential. */
 function quoted(value: string | undefined): string {
   if (value === undefined) return "nothing";
   return value.length > MAX_VALUE_LENGTH ? `a text of ${value.length} characters` : JSON.stringify(value);

@@ -1,4 +1,4 @@
-// Describes what is in an object, without what rightly differs between two runs of a correct program.
+// Flattens objects into fields and values that can be compared between runs, without those that differ even for a correct program.
 import { isRecord } from "../../runtime/base/index.ts";
 import type { WholeObject } from "./api.ts";
 
@@ -8,16 +8,16 @@ export interface Leaf {
   readonly value: string;
 }
 
-/** Fields that tell the way and not the result: times, versions, hashes of these, and counters of attempts. */
-const WAY_WORDS =
+/** Fields that record how a result was reached, and not the result: times, versions, hashes of these, and counters of attempts. */
+const INCIDENTAL =
   /conditions|message|reason|error|history|events$|time|duration|elapsed|since|^last|generation|revision|resourceversion|uid$|hash|checksum|attempt|retr[yi]|reconcil|nodename|stalewatch/i;
 const TIME_FIELD = /[a-z](?:At|_at)$/;
 const DURATION = /^(?:\d+(?:\.\d+)?[mµn]?[hms])+$/;
-const KEY_OF_WAY = /^stalewatch\.dev\/|attempt|retr[yi]|error/i;
+const INCIDENTAL_KEY = /^stalewatch\.dev\/|attempt|retr[yi]|error/i;
 /** A generated suffix, a hash or a long number in a key. */
 const GENERATED = /(?<=-)[bcdfghjklmnpqrstvwxz2-9]{5,10}\b|\b(?=[a-f]*\d)[\da-f]{5,}\b/g;
 
-/** An empty value, `false` and 0 mean the same as none. */
+/** Returns the values below the top-level fields `parts`, such as `spec`. An empty value, `false` and 0 count as unset. */
 export function leavesOf(object: WholeObject, parts: readonly string[]): readonly Leaf[] {
   return parts.flatMap((part) => leavesAt(part, object[part]));
 }
@@ -25,7 +25,7 @@ export function leavesOf(object: WholeObject, parts: readonly string[]): readonl
 function leavesAt(field: string, value: unknown): readonly Leaf[] {
   if (Array.isArray(value)) return value.flatMap((item) => leavesAt(`${field}[]`, item));
   if (isRecord(value)) {
-    const entries = Object.entries(value).filter(([key]) => !WAY_WORDS.test(key) && !TIME_FIELD.test(key));
+    const entries = Object.entries(value).filter(([key]) => !INCIDENTAL.test(key) && !TIME_FIELD.test(key));
     return entries.flatMap(([key, item]) => leavesAt(`${field}.${key.replace(GENERATED, "*")}`, item));
   }
   const text = typeof value === "string" ? value : JSON.stringify(value);
@@ -35,7 +35,7 @@ function leavesAt(field: string, value: unknown): readonly Leaf[] {
 /** Returns the keys of its labels and annotations, such as `annotation example.com/ready`. */
 export function metadataKeysOf({ metadata }: WholeObject): readonly string[] {
   return Object.entries({ label: metadata.labels, annotation: metadata.annotations }).flatMap(([what, entries]) => {
-    const keys = Object.keys(entries ?? {}).filter((key) => !KEY_OF_WAY.test(key));
+    const keys = Object.keys(entries ?? {}).filter((key) => !INCIDENTAL_KEY.test(key));
     return keys.map((key) => `${what} ${key.replace(GENERATED, "*")}`);
   });
 }
@@ -55,7 +55,7 @@ export function regeneratedFields(before: WholeObject, after: WholeObject): read
   );
 }
 
-/** Two values of one generator are about as long, and share little. An edited file shares most of its start and its end. */
+/** Whether two values look randomly generated: about as long, with little in common. An edited file keeps most of its start and its end. */
 function isUnrelated(first: string, second: string): boolean {
   const length = Math.min(first.length, second.length);
   let start = 0;

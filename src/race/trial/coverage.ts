@@ -1,4 +1,4 @@
-// Says what a trial has exercised, and what it has left out.
+// Builds the parts of the result that say how much a trial proves: what the program has written, and what was not tried, and why.
 import { messageOf, messageWithoutRemedy } from "../../runtime/base/index.ts";
 import type { Exercised, NotTried, Race, RaceResult } from "./answer.ts";
 import {
@@ -20,7 +20,7 @@ const SKIPPED_FOR_TIMER: NotTried = {
   reason: "each run waits for a timer, and --resource TYPE tries them",
 };
 
-/** Counts objects, not writes. Of the runs, the highest number counts. */
+/** Returns how many objects of each type the program has created, changed and deleted: the highest count of any baseline run. */
 export function exercisedIn(scene: Assessment): readonly Exercised[] {
   const runs = baselineRuns(scene).map(workOf);
   const types = new Set(runs.flat().map(({ resource }) => resource));
@@ -40,7 +40,7 @@ export function unstableIn(scenes: readonly Assessment[], races: readonly Race[]
   return [...titles].filter((title) => !ofRaces.has(title));
 }
 
-/** `stop` is what has ended the trial early. */
+/** Returns all that the trial has skipped or not compared, each with its reason. `stop` is the error that has ended it early, if any. */
 export function notTriedIn(
   scenes: TrialAssessment["scenes"],
   rules: TrialRules,
@@ -76,7 +76,7 @@ export function notTriedIfAny(action: string, subjects: readonly string[], reaso
   return subjects.length > 0 ? [{ what: `${action} ${subjects.join(", ")}`, reason }] : [];
 }
 
-/** What the runs could not play, and what the program would have done after a request that each of them has refused. */
+/** Returns what the runs could not play, and the work that may be hidden behind a request that has failed in each of them. */
 function stepsNotTried(baseline: readonly RunRecord[]): readonly NotTried[] {
   const isInEach = ({ subject }: Refusal): boolean =>
     baseline.every(({ refusals }) => refusals.some((other) => other.subject === subject));
@@ -88,7 +88,7 @@ function stepsNotTried(baseline: readonly RunRecord[]): readonly NotTried[] {
   return [...baseline.flatMap(({ notTried }) => notTried), ...afterRefusals];
 }
 
-/** A missing object or optional type is an ordinary answer. */
+/** Whether a failed request may have kept the program from further work. A 404 for an object or an optional type is ordinary. */
 function mayHideWork({ status, isCreate, isUnserved, isForType }: Refusal): boolean {
   return status !== 404 || isCreate || (isUnserved && !isForType);
 }

@@ -1,4 +1,4 @@
-// Chooses the cures that fit the program and its race.
+// Chooses the advice that the report gives on how to fix a race (its cures), by the program's framework and by the kind of race.
 import type { Deviation } from "./compare.ts";
 import type { RunRecord } from "./run-record.ts";
 import type { GoLibrary } from "./setup.ts";
@@ -24,7 +24,7 @@ const GO_CURES: Readonly<Record<GoLibrary, readonly string[]>> = {
   ],
 };
 
-/** By the User-Agent. */
+/** The advice for other frameworks, by their User-Agent. */
 const FRAMEWORK_CURES: readonly (readonly [agent: RegExp, cure: string])[] = [
   [
     /^stalewatch(?:\/|$)/,
@@ -42,7 +42,7 @@ const AGENT_OF_CLIENT_GO = / \(\w+\/\w+\) kubernetes\//;
 /** Many programs in Go choose their own User-Agent, but keep what client-go accepts. */
 const ACCEPT_OF_CLIENT_GO = /^application\/(?:json|vnd\.kubernetes\.protobuf), \*\/\*$/;
 
-/** `headers` are those of a request of the program. */
+/** Returns the advice for the program's framework, which `goLibrary` or else the `headers` of one of its requests reveal. */
 export function curesOfFramework(headers: RunRecord["headers"], goLibrary: GoLibrary | undefined): readonly string[] {
   const { "user-agent": agent = "", accept = "" } = headers ?? {};
   if (goLibrary) return GO_CURES[goLibrary];
@@ -50,7 +50,7 @@ export function curesOfFramework(headers: RunRecord["headers"], goLibrary: GoLib
   return FRAMEWORK_CURES.filter(([pattern]) => pattern.test(agent)).map(([, cure]) => cure);
 }
 
-/** Waiting for its own writes does not help a program that lacks the change of another. */
+/** Returns all advice for a race. That of the framework, to wait for own writes, is left out if the cache lacked only changes by others. */
 export function curesFor(
   deviations: readonly Deviation[],
   run: RunRecord,

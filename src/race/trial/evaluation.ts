@@ -1,4 +1,5 @@
-// Decides what the runs with one delay prove. One run proves nothing: rules about a single run accuse correct programs.
+// Decides whether one delay causes a race, or which run is needed to know. One run proves nothing, because correct programs vary too:
+// a deviation must repeat in further delayed runs, and hold against a control that lasts longer than these.
 import { type Baseline, type Deviation, isState } from "./compare.ts";
 import { FIRST_PATIENCE_MS, LAST_PATIENCE_MS } from "./limits.ts";
 import type { Delay } from "./perturbations.ts";
@@ -15,20 +16,20 @@ export type Evaluation =
   | { readonly state: "open"; readonly delay: Delay; readonly next: Omit<RunPlan, "scene"> }
   /** `shownIn` has each delayed run with one of the deviations. */
   | ({ readonly state: "race"; readonly shownIn: readonly RunRecord[] } & Finding)
-  /** The deviations were seen, but not confirmed. */
+  /** No race. `deviations` has what was seen but not confirmed. */
   | ({ readonly state: "cleared" } & Finding);
 
 /** How many runs a deviation needs with the delay, and without it. */
 const PROOF = { delayed: 2, controls: 1 };
-/** For a deviation that may be chance: a run without a delay has it too, or it has come and gone with another delay. */
+/** The same for a deviation that may be chance: a run without a delay has it too, or it has come and gone with another delay. */
 const STRICT_PROOF = { delayed: 4, controls: 3 };
-/** Ends a state that comes and goes, so that no run can wait for it. */
+/** Limits the repetitions for a state that comes and goes, which no run could wait out. */
 const MAX_DELAYED_RUNS = 5;
 /** A timer that has fired at the very end of a delayed run must fire in the control too. */
 const MARGIN_MS = 1_000;
 const MARGIN_SHARE = 0.1;
 
-/** `runs` are the delayed runs and the controls of this delay, in their order. `earlier` are the evaluations of other delays. */
+/** Evaluates a delay from its `runs`, the delayed ones and the controls in their order. `earlier` has the results of other delays. */
 export function evaluateDelay(
   delay: Delay,
   runs: readonly RunRecord[],
@@ -59,7 +60,7 @@ export function evaluateDelay(
   const witness = shownIn.at(-1) ?? first;
   const repeated = suspects.filter((suspect) => shows(witness, suspect));
   const mayEndByItself = repeated.every(isState) && !shownIn.some(({ waitedMs }) => waitedMs >= LAST_PATIENCE_MS);
-  // Waiting cannot undo a write too many, so it is worth a minute only if nothing but states is left.
+  // The repetition waits a minute for a correction only if all deviations are states: waiting cannot undo an action.
   if (witness === first || mayEndByItself)
     return delayed.length < MAX_DELAYED_RUNS ? repeat(repeated.every(isState)) : cleared;
 
@@ -76,15 +77,15 @@ export function evaluateDelay(
   return { state: "race", delay, deviations: confirmed, run: witness, shownIn };
 }
 
-/** Some races show in only every second run. A state is explained once a run has caught up. */
+/** Returns how many repetitions may lack a deviation. Some races show in only every second run, but one correction clears a state. */
 function allowedMisses(deviation: Deviation): number {
   return isState(deviation) || deviation.isDisputed ? 0 : 1;
 }
 
-/** States only follow from the writes, if there are any too many. */
+/** Whether a deviation is in no baseline run, and was not `unconfirmed` with another delay. States count only if no action deviates. */
 function isClearCut(deviations: readonly Deviation[], unconfirmed: readonly Deviation[]): boolean {
-  const deeds = deviations.filter((deviation) => !isState(deviation));
-  return (deeds.length > 0 ? deeds : deviations).some(
+  const actions = deviations.filter((deviation) => !isState(deviation));
+  return (actions.length > 0 ? actions : deviations).some(
     ({ key, isDisputed }) => !isDisputed && unconfirmed.every((other) => other.key !== key),
   );
 }
@@ -93,15 +94,15 @@ function lastsAsLong({ plan }: RunRecord, durations: readonly number[]): boolean
   return durations.every((ms, step) => (plan.leastDurations?.[step] ?? 0) >= ms);
 }
 
-/** Leaves out what runs without a delay have too, and the states that follow from a write or that a longer wait has corrected. */
+/** Returns what to report as unconfirmed: not what the baseline has too, nor states that follow from an action or were only late. */
 function unexplained(seen: readonly Deviation[], repetitions: readonly RunRecord[]): readonly Deviation[] {
   const wasOnlyLate = repetitions.some(({ waitedMs }) => waitedMs > FIRST_PATIENCE_MS && waitedMs < LAST_PATIENCE_MS);
   const undisputed = seen.filter(({ isDisputed }) => !isDisputed);
-  const deeds = undisputed.filter((deviation) => !isState(deviation));
-  return deeds.length > 0 || wasOnlyLate ? deeds : undisputed;
+  const actions = undisputed.filter((deviation) => !isState(deviation));
+  return actions.length > 0 || wasOnlyLate ? actions : undisputed;
 }
 
-/** Returns how long a step continues without the delay: after a conflict, a correct program may try again only much later. */
+/** Returns how long a step waits, with the delay lifted, for a state to be corrected: after a conflict, a program may retry much later. */
 export function patienceFor(plan: RunPlan, deviations: readonly Deviation[]): number {
   const suspects = deviations.filter(({ key }) => plan.suspects?.includes(key) ?? true);
   // A write too many cannot be undone by waiting.

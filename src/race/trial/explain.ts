@@ -1,4 +1,4 @@
-// Turns the deviations of a run into words: what differs, how it came about, and what helps.
+// Turns the deviations of a run into the texts of the report: what differs, how it came about, and how to fix it.
 import type { Race, RaceDifference, SceneName } from "./answer.ts";
 import type { Deviation } from "./compare.ts";
 import { COMPARISONS, FACT_KINDS } from "./comparisons.ts";
@@ -12,7 +12,7 @@ import { SCENE_TITLES } from "./scenes.ts";
 import type { GoLibrary } from "./setup.ts";
 import { findBlame, timelineOf } from "./timeline.ts";
 
-/** `usual` are the runs without a delay that do not have the race. */
+/** Builds the report of a confirmed race. `usual` are the runs without a delay that do not have the race. */
 export function raceOf(
   { delay, deviations, run, shownIn }: Extract<Evaluation, { state: "race" }>,
   usual: readonly RunRecord[],
@@ -41,13 +41,13 @@ export function differenceOf(deviation: Deviation): RaceDifference {
   return { kind, title: titleOf(fact), message, resource, name, expected, actual };
 }
 
-/** Such as `created pods/a-*` or `value spec.replicas deployments.apps`. */
+/** Returns the title by which a user can accept a difference, such as `created pods/a-*` or `value spec.replicas deployments.apps`. */
 export function titleOf({ kind, resource, name, status, field }: Fact): string {
   const subject = field === undefined ? resource && `${resource}/${name}` : resource;
   return [kind === "remains" ? "remaining" : kind, status, field, subject].filter(Boolean).join(" ");
 }
 
-/** Such as `pods delayed by 1s, with pods that end`. */
+/** Describes a delay in a scene, such as `pods delayed by 1s, with pods that end`. */
 export function describeAttempt(delay: Delay | undefined, scene: SceneName): string {
   const title = SCENE_TITLES[scene];
   return `${delay ? describeDelay(delay) : "without a delay"}${title && `, with ${title}`}`;

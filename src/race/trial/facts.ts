@@ -1,4 +1,5 @@
-// Describes what a run has done, in words that do not depend on UIDs, times and generated names.
+// Extracts the facts of a run from its writes and its objects, free of UIDs, times and generated names, so that runs can be compared.
+// Each `find…` function returns one kind of fact for the table in comparisons.ts.
 import { recordsIn } from "../../runtime/base/index.ts";
 import type { FactKind } from "./answer.ts";
 import { fieldsAt, type WholeObject } from "./api.ts";
@@ -10,7 +11,7 @@ import type { Write } from "./recorder.ts";
 import { isSimulated } from "./simulation.ts";
 import { isFromSimulation } from "./workload-pods.ts";
 
-/** A part of the scenario. Two samples may have the same name. */
+/** A step of the scenario. `position` identifies it, because two samples may have the same name. */
 export interface Step {
   readonly position: number;
   readonly name: string;
@@ -35,19 +36,19 @@ export interface Fact {
 }
 
 interface WrittenLife {
-  readonly life: Life;
+  readonly entry: Life;
   readonly writes: readonly Write[];
 }
 
 type Found = Omit<Fact, "kind">;
 
-/** Copies of a sample compete, and either may win, so facts do not tell them apart. */
+/** The name endings of the copies of a sample. Copies compete, and either may win, so facts do not tell them apart. */
 export const COPY_SUFFIXES: readonly string[] = ["-copy1", "-copy2"];
 
-/** A copy of a sample that is deleted while the program creates its children. How far the program gets is chance. */
+/** A copy of a sample that is deleted while the program creates its children. How far it gets is chance, so these are not compared. */
 export interface ShortLife {
   readonly owner: string;
-  /** The position in `writes` from which objects count as its children, and the one before which they do. */
+  /** The objects that `writes.slice(from, to)` has created count as the children of the copy, whose UID is `owner`. */
   readonly from: number;
   readonly to: number;
 }
@@ -56,7 +57,7 @@ export interface History {
   readonly mirror: Mirror;
   readonly writes: readonly Write[];
   readonly shortLives: readonly ShortLife[];
-  /** Differs between runs in an existing cluster, and may be part of a name. */
+  /** The namespace of the run. In an existing cluster it differs between runs, and names may contain it. */
   readonly namespace: string;
   /** What has ended the run early. */
   readonly problem?: Problem | undefined;
@@ -69,16 +70,16 @@ const SUFFIX_LENGTH = 5;
 /** What the API server assigns by chance: a UID, or the end of a generated name. */
 const ASSIGNED = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[b-z2-9]{5}\b/g;
 
-/** Describes each object that exists now. */
+/** Returns the facts that `describe` finds in each object that still exists, except the pods of the simulation. */
 function inEachObject(
   history: History,
-  describe: (life: Life) => readonly Found[],
-  lives: readonly WrittenLife[] = livesOf(history),
+  describe: (entry: Life) => readonly Found[],
+  entries: readonly WrittenLife[] = writtenObjects(history),
 ): readonly Found[] {
-  return lives.flatMap(({ life, writes }) => {
-    if (life.removedAt !== undefined || isFromSimulation(life.object)) return [];
+  return entries.flatMap(({ entry, writes }) => {
+    if (entry.removedAt !== undefined || isFromSimulation(entry.object)) return [];
     const write = writes.findLast(({ actor }) => actor === "program");
-    return describe(life).map((found) => ({ ...subjectOf(life, history), ...found, write }));
+    return describe(entry).map((found) => ({ ...subjectOf(entry, history), ...found, write }));
   });
 }
 
@@ -87,13 +88,13 @@ export function findRemaining(history: History): readonly Found[] {
 }
 
 export function findStatuses(history: History): readonly Found[] {
-  return inEachObject(history, (life) => statusesOf(life).map((status) => ({ status })));
+  return inEachObject(history, (entry) => statusesOf(entry).map((status) => ({ status })));
 }
 
 export function findKeys(history: History): readonly Found[] {
   const describe = ({ object }: Life): readonly Found[] =>
-    metadataKeysOf(object).map((key) => ({ field: neutral(key, history) }));
-  return inEachObject(history, describe, createdLives(history));
+    metadataKeysOf(object).map((key) => ({ field: normalize(key, history) }));
+  return inEachObject(history, describe, createdObjects(history));
 }
 
 export function findValues(history: History): readonly Found[] {
@@ -102,49 +103,49 @@ export function findValues(history: History): readonly Found[] {
     all.flatMap((one) => (isGenerated(one) ? [one.uid, one.name.slice(-SUFFIX_LENGTH)] : [one.uid])),
   );
   const withoutAssigned = (text: string): string => text.replace(ASSIGNED, (part) => (assigned.has(part) ? "*" : part));
-  const neutralLeaves = (object: WholeObject, parts: readonly string[]): readonly Leaf[] =>
+  const stableValues = (object: WholeObject, parts: readonly string[]): readonly Leaf[] =>
     leavesOf(object, parts).map(({ field, value }) => ({
-      field: neutral(field, history),
-      value: neutral(withoutAssigned(value), history),
+      field: normalize(field, history),
+      value: normalize(withoutAssigned(value), history),
     }));
   const describe = ({ type, object, versions }: Life): readonly Found[] => {
     const status = isSimulated(typeName(type)) ? [] : ["status"];
     const courses = Map.groupBy(
-      versions.flatMap((version) => neutralLeaves(version, status)),
+      versions.flatMap((version) => stableValues(version, status)),
       ({ field }) => field,
     );
-    return neutralLeaves(object, ["spec", "data", ...status])
+    return stableValues(object, ["spec", "data", ...status])
       .filter(({ field }) => !PHASE_FIELDS.some((name) => field === `status.${name}`))
       .map((leaf) => ({ ...leaf, course: courses.get(leaf.field)?.map(({ value }) => value) ?? [] }));
   };
-  return inEachObject(history, describe, createdLives(history));
+  return inEachObject(history, describe, createdObjects(history));
 }
 
 export function findReplaced(history: History): readonly Found[] {
-  return createdLives(history).flatMap(({ life, writes }) =>
-    life.versions.flatMap((after, index) => {
-      const before = life.versions[index - 1];
+  return createdObjects(history).flatMap(({ entry, writes }) =>
+    entry.versions.flatMap((after, index) => {
+      const before = entry.versions[index - 1];
       const write = writes.find(({ version }) => version === after.metadata.resourceVersion);
       const fields = before && write?.actor === "program" ? regeneratedFields(before, after) : [];
-      return fields.map((field) => ({ ...subjectOf(life, history), field: neutral(field, history), write }));
+      return fields.map((field) => ({ ...subjectOf(entry, history), field: normalize(field, history), write }));
     }),
   );
 }
 
-/** Leaves out what is collected anyway: each controller whose cache still has a deleted owner restores its children. */
+/** Returns the program's creates, except for an owner that is gone: any stale controller restores those, and they are garbage collected. */
 export function findCreated(history: History): readonly Found[] {
-  return findDeeds(history, "created", (owner, life) => isBefore(owner.removedAt, life.createdAt));
+  return findWrites(history, "created", (owner, entry) => isBefore(owner.removedAt, entry.createdAt));
 }
 
 export function findDeleted(history: History): readonly Found[] {
-  return findDeeds(history, "deleted", (owner, life) => isBefore(owner.deletedAt, life.deletedAt));
+  return findWrites(history, "deleted", (owner, entry) => isBefore(owner.deletedAt, entry.deletedAt));
 }
 
-function findDeeds(history: History, verb: Write["verb"], excuses: (owner: Life, life: Life) => boolean): Found[] {
-  return livesOf(history).flatMap(({ life, writes }) => {
+function findWrites(history: History, verb: Write["verb"], excuses: (owner: Life, entry: Life) => boolean): Found[] {
+  return writtenObjects(history).flatMap(({ entry, writes }) => {
     const write = writes.find((each) => each.verb === verb);
-    const isExcused = history.mirror.ancestorsOf(life).some((owner) => excuses(owner, life));
-    return write?.actor === "program" && !isExcused ? { ...subjectOf(life, history), write } : [];
+    const isExcused = history.mirror.ancestorsOf(entry).some((owner) => excuses(owner, entry));
+    return write?.actor === "program" && !isExcused ? { ...subjectOf(entry, history), write } : [];
   });
 }
 
@@ -152,36 +153,37 @@ export function endOfRun(problem: Problem, writes: readonly Write[]): Found {
   return { problem, write: writes.findLast(({ actor }) => actor === "program") };
 }
 
+/** Returns the owners with a finalizer that the program has let go while a child was neither finished nor being deleted. */
 export function findOwnersThatWentFirst(history: History): readonly Found[] {
   const { mirror, writes, shortLives } = history;
-  const lives = [...mirror.lives.values()].filter(({ object }) => !isFromSimulation(object));
-  return lives.flatMap((owner): readonly Found[] => {
+  const entries = [...mirror.lives.values()].filter(({ object }) => !isFromSimulation(object));
+  return entries.flatMap((owner): readonly Found[] => {
     const { uid } = owner.object.metadata;
     const write = writes.findLast((each) => each.uid === uid && each.actor === "program");
     if (!owner.hadFinalizer || owner.removedAt === undefined || !write) return [];
     const shortLife = shortLives.find((each) => each.owner === uid);
     const adopted = createdIn(shortLife ? [shortLife] : [], writes);
-    const isChild = (life: Life): boolean =>
-      adopted.has(life.object.metadata.uid) || mirror.ownersOf(life).includes(owner);
+    const isChild = (entry: Life): boolean =>
+      adopted.has(entry.object.metadata.uid) || mirror.ownersOf(entry).includes(owner);
     const wasAtWork = ({ createdAt, endedAt }: Life): boolean =>
       isBefore(createdAt, owner.removedAt) && !isBefore(endedAt, owner.removedAt);
-    const wentFirst = lives.some((life) => life !== owner && isChild(life) && wasAtWork(life));
+    const wentFirst = entries.some((entry) => entry !== owner && isChild(entry) && wasAtWork(entry));
     return wentFirst ? [{ ...subjectOf(owner, history), write }] : [];
   });
 }
 
-/** Only objects that the program or the scenario has written, in the order of their first write. */
-function livesOf({ mirror, writes, shortLives }: History): readonly WrittenLife[] {
+/** Returns the objects that the program or the scenario has written, in the order of their first write, without short-lived copies. */
+function writtenObjects({ mirror, writes, shortLives }: History): readonly WrittenLife[] {
   const leftOut = createdIn(shortLives, writes);
   return [...Map.groupBy(writes, ({ uid }) => uid)].flatMap(([uid, own]) => {
-    const life = mirror.lives.get(uid);
-    return life && !leftOut.has(uid) ? { life, writes: own } : [];
+    const entry = mirror.lives.get(uid);
+    return entry && !leftOut.has(uid) ? { entry, writes: own } : [];
   });
 }
 
-/** Leaves out objects that were there before, such as those of the installation: when the program first writes to these is chance. */
-function createdLives(history: History): readonly WrittenLife[] {
-  return livesOf(history).filter(({ writes }) => writes.some(({ verb }) => verb === "created"));
+/** Returns the objects that the run has created. When the program first writes to older ones, as of its installation, is chance. */
+function createdObjects(history: History): readonly WrittenLife[] {
+  return writtenObjects(history).filter(({ writes }) => writes.some(({ verb }) => verb === "created"));
 }
 
 function createdIn(shortLives: readonly ShortLife[], writes: readonly Write[]): ReadonlySet<string> {
@@ -195,7 +197,7 @@ function isBefore(first: bigint | undefined, second: bigint | undefined): boolea
 
 function subjectOf({ type, object: { metadata } }: Life, history: History): Pick<Fact, "resource" | "name"> {
   const name = isGenerated(metadata) ? `${metadata.generateName}*` : metadata.name;
-  return { resource: typeName(type), name: neutral(name, history) };
+  return { resource: typeName(type), name: normalize(name, history) };
 }
 
 function isGenerated({ name, generateName }: WholeObject["metadata"]): boolean {
@@ -203,12 +205,12 @@ function isGenerated({ name, generateName }: WholeObject["metadata"]): boolean {
 }
 
 /** Returns the text without the namespace of the run, and without the number of a copy. */
-function neutral(text: string, { namespace }: History): string {
+function normalize(text: string, { namespace }: History): string {
   const ofAnyCopy = COPY_SUFFIXES.reduce((rest, suffix) => rest.replaceAll(suffix, "-copy"), text);
   return namespace === "default" ? ofAnyCopy : ofAnyCopy.replaceAll(namespace, "NAMESPACE");
 }
 
-/** A condition that is false means the same as one that was never set. Reasons often tell the way, and not the result. */
+/** Returns the true conditions and the phase. A false condition equals an unset one, and reasons often depend on the way to the result. */
 function statusesOf({ type, object }: Life): readonly string[] {
   if (isSimulated(typeName(type))) return [];
   const status = fieldsAt(object, "status");

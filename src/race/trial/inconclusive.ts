@@ -1,4 +1,4 @@
-// Decides when a trial proves nothing, and says why.
+// Decides when a trial proves nothing, and says why: without any delay, the program crashes, is blocked, or acts at random.
 import { formatDuration, StalewatchError } from "../../runtime/base/index.ts";
 import { Baseline } from "./compare.ts";
 import { MAX_CREATES, type Problem } from "./limits.ts";
@@ -18,16 +18,16 @@ export class InconclusiveError extends StalewatchError {
   }
 }
 
-/** A real API server would serve the program. */
+/** The program needs a feature that the embedded API server lacks, and a real one has. */
 export class LackError extends InconclusiveError {}
 
 interface SceneSoFar {
   readonly last: RunRecord | undefined;
-  /** The program has sent a request in some run. */
+  /** Whether the program has sent a request in any run. */
   readonly hasConnected: boolean;
   readonly undelayed: readonly RunRecord[];
   readonly mayStartAgain: boolean;
-  /** The baseline has all of its runs. */
+  /** Whether the baseline has all of its runs. */
   readonly isComplete: boolean;
 }
 
@@ -36,7 +36,7 @@ const USE_KUBECONFIG = "let it read the variable KUBECONFIG, or pass {kubeconfig
 /** A program that asks this often for a missing path is not just probing for it. */
 const RETRIES = 3;
 
-/** Returns undefined while the runs of a scene can continue. */
+/** Returns why the runs of a scene cannot prove anything, or undefined while they can continue. */
 export function noProofError(trial: SceneSoFar): InconclusiveError | undefined {
   const { last, hasConnected, undelayed, mayStartAgain, isComplete } = trial;
   if (!last) return undefined;
@@ -54,7 +54,7 @@ function lackError(what: string, { log }: RunRecord): InconclusiveError {
   return new LackError(`the program needs ${what}, which the embedded API server lacks`, GET_ASSETS, log);
 }
 
-/** The surroundings have stopped the program in both runs, so what it has not done was not tried. */
+/** Returns an error if the same missing path or rejected create has blocked the program in both runs, so that its work was not tried. */
 function blockedError(first: RunRecord, second: RunRecord): InconclusiveError | undefined {
   const inBoth = (find: (run: RunRecord) => readonly Refusal[]): Refusal | undefined =>
     find(second).find(({ subject }) => find(first).some((other) => other.subject === subject));
@@ -74,7 +74,7 @@ function missingPaths(run: RunRecord): readonly Refusal[] {
   return missing.filter(({ count }) => count >= RETRIES || !hasCreated(run));
 }
 
-/** A create of a type that is not served is a probe for an optional type, unless the program has nothing else to create. */
+/** Returns the creates that never succeeded. One of an unserved type only probes for it, unless the program creates nothing else. */
 function blockedCreates(run: RunRecord): readonly Refusal[] {
   // Server-side apply does not tell a create from a change until it succeeds.
   const hasSucceeded = ({ subject, request }: Refusal): boolean =>
@@ -95,7 +95,7 @@ function chanceError(baseline: readonly RunRecord[]): InconclusiveError | undefi
   return new InconclusiveError("the runs without a delay agree on nothing that the program has done", remedy, log);
 }
 
-/** For a trial that has ended without a delayed run. */
+/** Returns the error for a trial that has found no type to delay. */
 export function nothingToDelayError({ wanted, changed, unchanged, unwanted }: TypeSelection): InconclusiveError {
   if (changed.length > 0)
     return new InconclusiveError(

@@ -1,7 +1,10 @@
-// trial/: runs a controller with and without delayed watches, and compares what it does. Knows neither processes nor sockets.
-// Start with trial.ts. It plays the runs (run.ts) that assessment.ts asks for, and `verdict` turns their records into the result: both are pure.
-// A fact is what a run has done (facts.ts). A deviation is a fact that differs from the runs without a delay, which are the baseline (compare.ts).
-// A scene is a version of the scenario (scenes.ts), and a lateness a way to make one type slow (perturbations.ts).
+// trial/: finds the races of a controller (the program): bugs that show only while its cache is stale. Knows no processes or sockets.
+// A trial is a series of runs. Each run starts the program in a clean cluster and plays the scenario: it applies, changes and deletes the
+// user's manifests (the samples), one step at a time. A scene is a variant of the scenario. A delay makes one resource type slow for the
+// program, in one of three ways (the lateness). Runs without a delay are the baseline. A control is one that outlasts the delayed runs.
+// A fact is an action of a run (it created a pod) or a state at the end of a step (an object is Ready). A deviation is a fact that differs
+// from the baseline, and a race is a deviation that repeats. The mirror is the trial's own cache of the cluster, which is never delayed.
+// Start with trial.ts: it plays the runs (run.ts) that assessment.ts asks for, and verdict.ts turns their records into the result.
 export { causesOf, isAccepted, unmatchedPatterns } from "./accepted.ts";
 export type {
   Exercised,

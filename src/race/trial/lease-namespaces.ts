@@ -2,7 +2,7 @@ import type { Transport } from "../../runtime/base/index.ts";
 import type { Api } from "./api.ts";
 import { parsePath, typeName } from "./paths.ts";
 
-/** Creates the namespace of a Lease before the Lease. It is the operator's own namespace, which only its installation would create. */
+/** Returns a transport that creates the namespace of a Lease before the Lease. Only the operator's installation would create it. */
 export function withLeaseNamespaces(api: Api): Transport {
   return {
     async exchange(request) {

@@ -1,29 +1,30 @@
-// When a run is given up. A slow machine multiplies the times.
+// The limits at which a run is aborted, and the problems that it then reports. The time limits of the program grow on a slow machine.
 import { formatDuration } from "../../runtime/base/index.ts";
 import type { Started } from "./setup.ts";
 
 export const NO_REQUEST_MS = 30_000;
-/** Until the first watch. */
+/** How long the program may take until its first watch. */
 export const START_MS = 60_000;
-/** Until the writes of a step stop, from the end of its delay. */
+/** How long the program may keep writing in a step, once the delay is lifted. */
 export const STEP_MS = 60_000;
 export const SCENARIO_MS = 600_000;
-/** In one run. */
+/** How many objects the program may create in one run. */
 export const MAX_CREATES = 500;
-/** For a state that differs, after the delay has ended. */
+/** How long a step waits for the program to correct a state that differs from the baseline, once the delay is lifted. */
 export const FIRST_PATIENCE_MS = 5_000;
-/** Many programs try again after a minute, and many timers fire by then. */
+/** The same wait in a run that repeats the difference. Many programs retry after a minute, and many timers fire by then. */
 export const LAST_PATIENCE_MS = 65_000;
 
 /** A program that needs longer until its first watch is taken to be slower at everything. */
 const USUAL_START_MS = 5_000;
 const MAX_SLOWNESS = 4;
 
-/** Returns the factor for the limits and the quiet time. */
+/** Returns the factor for the time limits and for the quiet time that ends a step, from how long the program took to start. */
 export function slownessAfter(startMs: number): number {
   return Math.min(Math.max(1, startMs / USUAL_START_MS), MAX_SLOWNESS);
 }
 
+/** Why a run failed. `prolific`: too many creates, `idle`: no write, `silent`: no request, `unwatched`: no watch, `restless`: no end. */
 export type Problem =
   | { readonly kind: "prolific" }
   | { readonly kind: "idle" }
@@ -32,7 +33,7 @@ export type Problem =
   | { readonly kind: "ended"; readonly text: string }
   | { readonly kind: "scenario"; readonly text: string; readonly log: readonly string[] };
 
-/** Ends a run. Without a delay, the trial then proves nothing. */
+/** Thrown to end a run early. In a run without a delay, the trial then proves nothing. */
 export class ProgramProblem extends Error {
   readonly problem: Problem;
 

@@ -12,7 +12,7 @@ import {
 import { type ApiType, pathOf, typeName } from "./paths.ts";
 import { EventReader } from "./streams.ts";
 
-/** What has become of an object. The resourceVersions of one etcd also order the changes of different types. */
+/** An object and its history. The `…At` fields are resourceVersions, which in one etcd also order the changes of different types. */
 export interface Life {
   readonly type: ServedType;
   object: WholeObject;
@@ -24,38 +24,38 @@ export interface Life {
   /** When it finished, or else when its deletion began. */
   endedAt?: bigint;
   removedAt?: bigint;
-  /** Those of the garbage collector do not count. */
+  /** Whether it ever had a finalizer, other than those of the garbage collector. */
   hadFinalizer: boolean;
 }
 
 const TIMES = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d[\d.]*(?:Z|[+-]\d\d:\d\d)/g;
 const BOOKKEEPING: ReadonlySet<string> = new Set(["resourceVersion", "managedFields"]);
 
-/** Follows the objects of a run without a delay. */
+/** The trial's own cache of the cluster of a run. Lists and watches each type that it is asked to follow, and is never delayed. */
 export class Mirror {
-  /** By UID. Includes the objects that are gone. */
+  /** All objects by UID, including those that are gone. */
   readonly lives: Map<string, Life> = new Map();
-  /** Set once a watch has failed. */
+  /** The first error of a list, a watch or other background work of the run, which then ends with it. */
   failure: unknown;
   readonly #api: Api;
   readonly #namespace: string | undefined;
   readonly #signal: AbortSignal;
   readonly #followed: Map<string, Promise<void>> = new Map();
-  readonly #listeners: ((life: Life) => void)[] = [];
+  readonly #listeners: ((entry: Life) => void)[] = [];
 
-  /** Without a namespace, it follows all. */
+  /** Without a `namespace`, the mirror watches all namespaces. */
   constructor(api: Api, namespace: string | undefined, signal: AbortSignal) {
     this.#api = api;
     this.#namespace = namespace;
     this.#signal = signal;
   }
 
-  /** Leaves out changes of nothing but times, such as a heartbeat. */
-  onChange(listener: (life: Life) => void): void {
+  /** Calls the listener for each change of an object, unless only timestamps have changed, as in a heartbeat. */
+  onChange(listener: (entry: Life) => void): void {
     this.#listeners.push(listener);
   }
 
-  /** Resolves when no later change of the type can be missed. Does nothing for a type that cannot be listed, such as a review. */
+  /** Starts to watch a type, and resolves when no later change can be missed. Ignores a type that cannot be listed, such as a review. */
   follow(type: ApiType): Promise<void> {
     return getOrCreate(this.#followed, typeName(type), () => this.#start(type));
   }
@@ -66,12 +66,11 @@ export class Mirror {
   }
 
   dependentsOf(owner: Life): readonly Life[] {
-    return [...this.lives.values()].filter((life) => this.ownersOf(life).includes(owner));
+    return [...this.lives.values()].filter((entry) => this.ownersOf(entry).includes(owner));
   }
 
-  /** Returns its owners, their owners, and so on. */
-  ancestorsOf(life: Life): readonly Life[] {
-    const ancestors = new Set(this.ownersOf(life));
+  ancestorsOf(entry: Life): readonly Life[] {
+    const ancestors = new Set(this.ownersOf(entry));
     for (const ancestor of ancestors) for (const owner of this.ownersOf(ancestor)) ancestors.add(owner);
     return [...ancestors];
   }
@@ -113,25 +112,25 @@ export class Mirror {
     const { uid, resourceVersion, deletionTimestamp, finalizers = [] } = object.metadata;
     const version = BigInt(resourceVersion);
     const before = this.lives.get(uid)?.object;
-    const life = getOrCreate(this.lives, uid, () => ({
+    const entry = getOrCreate(this.lives, uid, () => ({
       type,
       object,
       versions: [],
       createdAt: version,
       hadFinalizer: false,
     }));
-    life.object = object;
-    life.hadFinalizer ||= !finalizers.every(isOfGarbageCollector);
-    if (isRemoved) life.removedAt = version;
-    if (isRemoved || deletionTimestamp !== undefined) life.deletedAt ??= version;
-    if (life.deletedAt !== undefined || hasFinished(life)) life.endedAt ??= version;
-    if (!isRemoved && before && essenceOf(before) === essenceOf(object)) return;
-    life.versions.push(object);
-    for (const listener of this.#listeners) listener(life);
+    entry.object = object;
+    entry.hadFinalizer ||= !finalizers.every(isOfGarbageCollector);
+    if (isRemoved) entry.removedAt = version;
+    if (isRemoved || deletionTimestamp !== undefined) entry.deletedAt ??= version;
+    if (entry.deletedAt !== undefined || hasFinished(entry)) entry.endedAt ??= version;
+    if (!isRemoved && before && withoutTimes(before) === withoutTimes(object)) return;
+    entry.versions.push(object);
+    for (const listener of this.#listeners) listener(entry);
   }
 }
 
-function essenceOf(object: WholeObject): string {
+function withoutTimes(object: WholeObject): string {
   return JSON.stringify(object, (key, value: unknown) => (BOOKKEEPING.has(key) ? undefined : value)).replace(TIMES, "");
 }
 

@@ -12,17 +12,17 @@ const LIFT_AFTER_MS = 20_000;
 /** The program has started when it has begun no further watch for this long. */
 const WATCHES_MS = 1_000;
 
-/** Does all the waiting of a run. Each wait throws a `ProgramProblem` if the run cannot continue. */
+/** Does all the waiting of a run: for the program to start, and for its writes to stop. Throws a `RunProblemError` to end the run. */
 export class Pace {
   program: Started | undefined;
-  /** From the start of the program to its first watch. */
+  /** The time from the start of the program to its first watch. */
   startMs = 0;
-  /** Multiplies the limits and the quiet time. */
+  /** The factor for the time limits, and for the quiet time: how long nothing must change for a step to end. */
   slowness: number;
   readonly #setup: TrialSetup;
   readonly #mirror: Mirror;
   readonly #recorder: Recorder;
-  /** When the program has seen the last change. */
+  /** The time at which the program sees the latest change, with the delay included. */
   #activeUntil = 0;
 
   /** The signal of `setup` must abort at the end of the run. */
@@ -45,7 +45,7 @@ export class Pace {
     return this.#setup.clock.monotonic();
   }
 
-  /** Each further `attempt` to start the program gets more time. */
+  /** Waits until the program has opened its watches and serves its webhooks. Each further `attempt` to start it gets more time. */
   async awaitStart(attempt: number): Promise<void> {
     const recorder = this.#recorder;
     const startedAt = this.now();
@@ -63,7 +63,7 @@ export class Pace {
     recorder.noteChangesFromNow();
   }
 
-  /** Waits until the writes stop. What is wrong only while events are late ends with the delay, and is not a race. */
+  /** Waits until the writes stop, and lifts the delay if they do not: what is wrong only while events are late is not a race. */
   async settle(notBefore = 0): Promise<void> {
     const { settleMs } = this.#setup;
     if (await this.awaitQuiet(notBefore)) return;
@@ -76,7 +76,7 @@ export class Pace {
     this.#recorder.isDelayLifted = wasLifted;
   }
 
-  /** Returns false if the writes continue for longer than a step usually takes. */
+  /** Waits until nothing has changed for the quiet time. Returns false if the writes continue for longer than a step usually takes. */
   awaitQuiet(notBefore = 0): Promise<boolean> {
     const { delayMs, settleMs } = this.#setup;
     const earliestEnd = Math.max(notBefore, this.now() + POLL_MS);
@@ -85,7 +85,7 @@ export class Pace {
     return this.until(() => this.now() >= earliestEnd && this.#isQuietFor(quietMs), limitMs);
   }
 
-  /** Returns false after `limitMs`. */
+  /** Polls until `isDone`, or returns false after `limitMs`. Throws if the program has ended or has created too many objects. */
   async until(isDone: () => boolean, limitMs: number, everyMs: number = POLL_MS): Promise<boolean> {
     const deadline = this.now() + limitMs;
     for (; ; await sleep(this.#setup.clock, everyMs, this.#setup.signal)) {

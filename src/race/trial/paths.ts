@@ -1,11 +1,11 @@
-/** A resource type, as a path names it. */
+/** A resource type, as the URL path of a Kubernetes API request names it. */
 export interface ApiType {
   readonly group: string;
   readonly version: string;
   readonly resource: string;
 }
 
-/** What a request is about. */
+/** The parsed path and query of a request for objects. */
 export interface ApiPath extends ApiType {
   readonly namespace: string | undefined;
   readonly name: string | undefined;
@@ -15,7 +15,7 @@ export interface ApiPath extends ApiType {
 
 const NAMESPACE_SUBRESOURCES: ReadonlySet<string | undefined> = new Set(["status", "finalize"]);
 
-/** Returns undefined for discovery, health and the like, and for a path that an API server may read in another way. */
+/** Parses the path of a request for objects. Returns undefined for discovery, health and the like, and for an ambiguous path. */
 export function parsePath(pathAndQuery: string): ApiPath | undefined {
   const [path = "", ...search] = pathAndQuery.split("?");
   const [root, ...parts] = path.replace(/\/$/, "").split("/").slice(1);
@@ -30,7 +30,7 @@ export function parsePath(pathAndQuery: string): ApiPath | undefined {
   return { group, version, resource, namespace: hasNamespace ? parts[1] : undefined, name, subresource, query };
 }
 
-/** Names of RBAC objects contain colons, which some clients encode. */
+/** Whether an API server may read the path differently than `parsePath`. Allows an encoded `:` or `@`, as in the names of RBAC objects. */
 export function isAmbiguous(path: string): boolean {
   return !path.startsWith("/") || /\/\/|\/\.\.?(?:\/|$)|[\\#]|%(?!3a|40)/i.test(path);
 }
@@ -49,7 +49,7 @@ export function versionPathOf(group: string, version: string): string {
   return group === "" ? `/api/${version}` : `/apis/${group}/${version}`;
 }
 
-/** Such as `pods` or `jobs.batch`. */
+/** Returns the name of a type as kubectl takes it, such as `pods` or `jobs.batch`. */
 export function typeName({ group, resource }: Pick<ApiType, "group" | "resource">): string {
   return group === "" ? resource : `${resource}.${group}`;
 }

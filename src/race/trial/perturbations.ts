@@ -16,7 +16,7 @@ export interface Delay {
 
 interface Perturbation {
   readonly describe: (resource: string, duration: string) => string;
-  /** Called once for each watch. Its result returns when an event that arrives `now` is delivered. */
+  /** Called once per watch. Returns a function that gives the delivery time of an event that arrives `now`. */
   readonly scheduleEvents?: (ms: number) => (now: number) => number;
   readonly delaysAnswers?: true;
 }

@@ -30,7 +30,7 @@ export interface Write {
   readonly version: string | undefined;
   readonly sentAt: number;
   readonly answeredAt: number;
-  /** When the writer got that answer. */
+  /** When the writer got the response, which is later than `answeredAt` if responses are delayed. */
   readonly deliveredAt: number;
 }
 
@@ -40,9 +40,9 @@ export interface WatchEvent extends Pick<Write, "verb" | "resource" | "name" | "
   readonly deliveredAt: number;
 }
 
-/** Each program writes them in its own rhythm. */
+/** The types whose writes are not recorded, because each program writes them in its own rhythm. */
 const IGNORED: ReadonlySet<string> = new Set(["events", "events.events.k8s.io", "leases.coordination.k8s.io"]);
-/** Others, such as `token` and `eviction`, answer with something else than the object. */
+/** The subresources whose writes are recorded. Others, such as `token` and `eviction`, do not respond with the object. */
 const OWN_SUBRESOURCES: ReadonlySet<string | undefined> = new Set([undefined, "status", "scale"]);
 const EVENT_VERBS: Readonly<Record<string, Write["verb"]>> = {
   ADDED: "created",
@@ -50,19 +50,19 @@ const EVENT_VERBS: Readonly<Record<string, Write["verb"]>> = {
   DELETED: "deleted",
 };
 
-/** Passes the requests of one run to the API server. Notes the writes, and makes one type late for the program. */
+/** Passes the requests of a run to the API server. Records writes, watch events and failures, and delays one type for the program. */
 export class Recorder {
   readonly writes: Write[] = [];
   readonly events: WatchEvent[] = [];
   readonly refusals: Refusals = new Refusals();
   /** The types that the program watches, and whether a watch has sent a change since `noteChangesFromNow`. */
   readonly watched: Map<string, boolean> = new Map();
-  /** Those of the program's first request. */
+  /** The headers of the program's first request. */
   headers: ExchangeRequest["headers"] | undefined;
   /** When the program last began to watch a further type. */
   lastWatchAt = 0;
   writesInProgress = 0;
-  /** While it is set, the late watches catch up. */
+  /** Suspends the delay while it is true, so that the late watches catch up. */
   isDelayLifted = false;
   /** How many objects the program has created. */
   creates = 0;
@@ -81,12 +81,12 @@ export class Recorder {
     this.#signal = signal;
   }
 
-  /** The writer gets its answer after the listener has finished. */
+  /** Calls the listener for each accepted write. The writer gets its response only after the listener has finished. */
   onWrite(listener: (write: Write) => Promise<void> | void): void {
     this.#listeners.push(listener);
   }
 
-  /** The events until now have only filled the program's caches. */
+  /** Resets the flags of `watched`, because the events until now have only synced the program's caches. */
   noteChangesFromNow(): void {
     for (const resource of this.watched.keys()) this.watched.set(resource, false);
   }
@@ -183,7 +183,7 @@ function isCompared(path: ApiPath): boolean {
   return !IGNORED.has(typeName(path)) && OWN_SUBRESOURCES.has(path.subresource) && !path.query.has("dryRun");
 }
 
-/** The answer to a deletion is the object, a list, or a Status. */
+/** Returns the objects that the response to a write names. For a deletion, that is the object, a list, or a Status. */
 function subjectsOf(answer: Json): readonly Pick<Write, "name" | "uid" | "version">[] {
   const { name, uid } = fieldsAt(answer, "details");
   if (answer["kind"] === "Status" && typeof uid === "string") return [{ name: String(name), uid, version: undefined }];
@@ -191,7 +191,7 @@ function subjectsOf(answer: Json): readonly Pick<Write, "name" | "uid" | "versio
   return objects.map(({ metadata }) => ({ name: metadata.name, uid: metadata.uid, version: metadata.resourceVersion }));
 }
 
-/** Clients decode an answer by its Content-Type, whatever they have preferred. The parameters, as for metadata only, stay. */
+/** Makes a request accept only uncompressed JSON, keeping parameters as for metadata only. Clients decode by Content-Type, so they cope. */
 export function inJson(request: ExchangeRequest): ExchangeRequest {
   const accept = request.headers["accept"]?.replaceAll(
     /application\/(?:vnd\.kubernetes\.protobuf|cbor(?:-seq)?)/g,

@@ -2,21 +2,21 @@ import type { ExchangeRequest, Json } from "../../runtime/base/index.ts";
 import { fieldsAt, problemOf } from "./api.ts";
 import { parsePath, typeName } from "./paths.ts";
 
-/** Requests of the program that have failed in the same way. */
+/** The requests of the program that have failed with the same method, subject and status. */
 export interface Refusal {
   /** The method and the path of the last one. */
   readonly request: string;
-  /** The same in each run: the resource type with its subresource, or else the path. */
+  /** What was requested, in the same words in each run: the resource type with its subresource, or else the path. */
   readonly subject: string;
   readonly status: number;
   readonly message: string;
   readonly count: number;
   readonly isCreate: boolean;
-  /** The API server does not know the path, which is not the same as a missing object. */
+  /** Whether the API server does not know the path, which is not the same as a missing object. */
   readonly isUnserved: boolean;
-  /** It asks for the objects of a type, or for its discovery. */
+  /** Whether the request is for the objects of a type, or for its discovery. */
   readonly isForType: boolean;
-  /** The trial itself has refused it. */
+  /** Whether the trial's proxy has rejected it, and not the API server. */
   readonly isOfProxy: boolean;
 }
 
@@ -28,16 +28,16 @@ type RefusedRequest = Pick<ExchangeRequest, "method" | "path" | "headers">;
 /** Conflicts, duplicates, expired watches and throttling are part of a healthy run. */
 const ORDINARY: ReadonlySet<number> = new Set([409, 410, 429]);
 
-/** Keeps the requests of a program that have failed. */
+/** Collects the failed requests of the program in one run. They explain why it is stuck, or which of its work was not tried. */
 export class Refusals {
   readonly #refusals: Map<string, Refusal> = new Map();
 
-  /** The most recent one comes last. */
+  /** All failures, the most recent one last. */
   get all(): readonly Refusal[] {
     return [...this.#refusals.values()];
   }
 
-  /** `answer` is the Status, or empty if that is not in JSON. */
+  /** Records a failure, unless healthy runs have it too. `answer` is the Status, or empty if that is not in JSON. */
   add(request: RefusedRequest, status: number, answer: Json): void {
     const path = parsePath(request.path);
     // A program works on without its Events, and a dry run only asks.

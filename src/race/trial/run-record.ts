@@ -7,10 +7,10 @@ import type { WatchEvent, Write } from "./recorder.ts";
 import type { Refusal } from "./refusals.ts";
 import type { LogLine } from "./setup.ts";
 
-/** A version of the scenario, with a baseline of its own. */
+/** A variant of the scenario, with a baseline of its own. */
 export interface Scene {
   readonly name: SceneName;
-  /** The type of the main child. */
+  /** The resource type of which the scene `competition` deletes an object that the program has created. */
   readonly child?: string | undefined;
   readonly raisesGeneration?: boolean;
 }
@@ -19,13 +19,13 @@ export interface RunPlan {
   readonly scene: Scene;
   /** A baseline shows what the program does without a delay. So does a control, which lasts longer than the runs with its `delay`. */
   readonly purpose: "baseline" | "delayed" | "control";
-  /** Only a delayed run applies it. */
+  /** The delay that the run tests. Only a delayed run applies it. */
   readonly delay?: Delay;
-  /** For each step, so that a program that polls gets as far as in another run. */
+  /** The minimum duration of each step, so that a program that polls gets as far as in another run. */
   readonly leastDurations?: readonly number[];
   /** The keys of the deviations that the run tries to repeat. */
   readonly suspects?: readonly string[];
-  /** The run gives the program over a minute to correct a suspect state. */
+  /** Whether the run gives the program over a minute to correct a suspect state. */
   readonly isPatient?: boolean;
 }
 
@@ -33,28 +33,28 @@ export interface RunRecord extends Outcome {
   readonly plan: RunPlan;
   readonly writes: readonly Write[];
   readonly events: readonly WatchEvent[];
-  /** The most recent one comes last. */
+  /** The failed requests of the program, the most recent one last. */
   readonly refusals: readonly Refusal[];
   /** The types that the program has watched, and whether each had a change to deliver. */
   readonly watched: ReadonlyMap<string, boolean>;
   /** The headers of the program's first request. Undefined if it has sent none. */
   readonly headers: Readonly<Record<string, string>> | undefined;
-  /** From the start of the program to its first watch. */
+  /** The time from the start of the program to its first watch. */
   readonly startMs: number;
   readonly durations: readonly number[];
   /** When each step has ended. */
   readonly stepEnds: readonly number[];
   /** The longest time that a step has waited for the program to correct a state. */
   readonly waitedMs: number;
-  /** Its first create has come only after the step would have ended. */
+  /** Whether the program's first create came only after the step would have ended, as from a timer. */
   readonly hasWaitedForTimer: boolean;
-  /** It had a pod that may be a server or a task, which the simulation leaves running. */
+  /** Whether the run had a pod with `restartPolicy: Never`. It may be a server or a task, so only the scene `ending-pods` ends it. */
   readonly hasEndlessTask: boolean;
   /** The parts of the scenario that the run could not play. */
   readonly notTried: readonly NotTried[];
   /** Why the run has ended early. */
   readonly problem: Problem | undefined;
-  /** The last lines, for an error. */
+  /** The last lines of the program's output, for an error message. */
   readonly log: readonly string[];
   readonly output: readonly LogLine[];
   readonly isEmbedded: boolean;
@@ -62,7 +62,7 @@ export interface RunRecord extends Outcome {
   readonly lacks: string | undefined;
 }
 
-/** The run has ended before the program's first watch or its webhooks, so no delay has had an effect. */
+/** Whether the run has ended before the program's first watch or before its webhooks answered, so that no delay has had an effect. */
 export function isFailedStart({ problem, watched }: RunRecord): boolean {
   return problem !== undefined && (watched.size === 0 || problem.kind === "webhook");
 }
@@ -82,7 +82,6 @@ export function workOf({ writes }: Pick<RunRecord, "writes">): readonly Write[] 
   return writes.filter(({ actor, sentAt }) => actor === "program" && sentAt >= from);
 }
 
-/** Returns the longest duration of each step. */
 export function longestDurations(runs: readonly RunRecord[]): readonly number[] {
   const steps = Math.max(0, ...runs.map(({ durations }) => durations.length));
   return Array.from({ length: steps }, (_, step) => Math.max(...runs.map(({ durations }) => durations[step] ?? 0)));

@@ -18,13 +18,13 @@ import { mayEnd, simulate } from "./simulation.ts";
 export interface RunConditions {
   readonly number: number;
   readonly slowness: number;
-  /** 2 after a run in which the program did not start. */
+  /** Which attempt to start the program this is: 1, plus the failed starts directly before this run. */
   readonly attempt: number;
-  /** The first create may come on a timer. False once a run has waited for it without success. */
+  /** Whether to wait for the program's first create, which may come on a timer. False once a run has waited for it without success. */
   readonly awaitsCreate: boolean;
   /** Returns how long a step waits for the program to correct this outcome. */
   readonly patienceFor: (outcome: Outcome) => number;
-  /** The simulation adds to it. */
+  /** The workload types that the program manages itself, so that they get no simulated pods. The simulation of each run adds to it. */
   readonly managedTypes: Set<string>;
   readonly onWait: (description: string) => void;
 }
@@ -32,7 +32,7 @@ export interface RunConditions {
 /** Some programs take long from their first watch to their first reconcile. */
 const FIRST_WRITE_MS = 15_000;
 
-/** Runs the program and the scenario once, in a new cluster or namespace. */
+/** Starts the program in a clean cluster or namespace, plays the scenario once, and returns the record. A step ends when writes stop. */
 export async function runOnce(setup: TrialSetup, plan: RunPlan, conditions: RunConditions): Promise<RunRecord> {
   await using cluster = await setup.openCluster();
   using run = new Run(setup, plan, conditions, cluster);
@@ -55,7 +55,7 @@ class Run implements Disposable {
   readonly #durations: number[] = [];
   #waitedMs = 0;
   #hasWaitedForTimer = false;
-  /** What has stayed wrong for this long in one step would use up the time of each later one. */
+  /** The longest wait that has not corrected a state. Later steps do not wait that long again. */
   #waitedInVainMs = 0;
 
   constructor(ofTrial: TrialSetup, plan: RunPlan, conditions: RunConditions, cluster: TrialCluster) {
@@ -66,7 +66,8 @@ class Run implements Disposable {
     const api = new Api(cluster.transport, clock, signal);
     const mirror = new Mirror(api, isShared ? namespace : undefined, signal);
     const upstream = isShared ? cluster.transport : withLeaseNamespaces(api);
-    const recorder = new Recorder(upstream, mirror, plan.purpose === "delayed" ? plan.delay : undefined, clock, signal);
+    const delay = plan.purpose === "delayed" ? plan.delay : undefined;
+    const recorder = new Recorder(upstream, mirror, delay, clock, signal);
     const samples = new Samples(new Api(recorder.transportFor("scenario"), clock, signal), cluster, setup.note);
     const pace = new Pace(setup, mirror, recorder, conditions.slowness);
     const endsPods = plan.scene.name === "ending-pods";
@@ -178,7 +179,7 @@ class Run implements Disposable {
     return workOf(this.#recorder).find(({ verb }) => verb === "created")?.sentAt ?? pace.now();
   }
 
-  /** Ends the delay while the state differs from that of the baseline. */
+  /** Lifts the delay while the state differs from that of the baseline, and gives the program time to correct it. */
   async #awaitCorrection(step: Step): Promise<void> {
     const pace = this.#pace;
     const patienceMs = (): number => this.#conditions.patienceFor(this.#outcomeAtEndOf(step));

@@ -19,12 +19,12 @@ const TOUCH_ANNOTATION = "stalewatch.dev/touched";
 /** An optional field next to `spec` that means nothing, which a trial adds to each CustomResourceDefinition. */
 export const GENERATION_FIELD = "stalewatchTouch";
 
-/** Applies, touches and deletes the objects of the samples. */
+/** Applies, copies and deletes the objects of the user's manifests in one run, and touches (patches) them to trigger a reconcile. */
 export class Samples {
   readonly #api: Api;
   readonly #cluster: TrialCluster;
   readonly #note: ((message: string) => void) | undefined;
-  /** By `keyOf`. */
+  /** By `sampleKey`. */
   readonly #applied: Map<string, Applied> = new Map();
   #touches = 0;
 
@@ -38,7 +38,7 @@ export class Samples {
     return [...this.#applied.values()];
   }
 
-  /** An object of an earlier sample is changed, also through another version. Rejects with `RACE_SAMPLE`. */
+  /** Creates the objects of a file, or patches those that an earlier file has created, in any API version. Rejects with `RACE_SAMPLE`. */
   async apply(sample: Sample): Promise<void> {
     for (const object of sample.objects) {
       await this.#applyObject(object, sample.name).catch((error: unknown) => {
@@ -48,12 +48,12 @@ export class Samples {
     }
   }
 
-  /** The objects of custom types. */
+  /** The applied objects that are custom resources. */
   get custom(): readonly Applied[] {
     return this.applied.filter(({ type }) => type.group.includes(".") && !type.group.endsWith(".k8s.io"));
   }
 
-  /** Causes a reconcile of each object. The value differs between runs, so that nothing that follows from it is compared. */
+  /** Changes an annotation of each object. The value differs between runs, so that nothing that follows from it is compared. */
   async touch(run: number): Promise<void> {
     const patch = { metadata: { annotations: { [TOUCH_ANNOTATION]: `${run}.${++this.#touches}` } } };
     const owners = this.applied.filter(({ type }) => type.kind !== "Namespace");
@@ -61,7 +61,7 @@ export class Samples {
     await Promise.all(owners.map(({ path }) => this.#api.send("PATCH", path, patch)));
   }
 
-  /** Causes a reconcile even of a program that ignores changes of metadata. Returns whether the object has kept the field. */
+  /** Triggers a reconcile even in a program that ignores changes of metadata. Returns whether the object has kept the added field. */
   async raiseGeneration({ path }: Applied): Promise<boolean> {
     const { body } = await this.#api.send("PATCH", path, { [GENERATION_FIELD]: ++this.#touches });
     return GENERATION_FIELD in body;
@@ -76,7 +76,7 @@ export class Samples {
     return isObject(answer.body) ? appliedOf(type, copy, answer.body) : { refusal: problemOf(answer) };
   }
 
-  /** Returns why a webhook or a policy has refused that, if one has. */
+  /** Deletes an object. Returns the message of a webhook or a policy that has rejected that, if one has. */
   async delete({ path }: Deletable): Promise<string | undefined> {
     const body = await this.#api.require("DELETE", path, { propagationPolicy: "Background" }, 404, ...REFUSALS);
     return REFUSALS.some((status) => status === body["code"]) ? String(body["message"]) : undefined;
@@ -88,7 +88,7 @@ export class Samples {
     const { name, namespace: written, uid: _, resourceVersion: __, ...others } = fieldsAt(object, "metadata");
     const namespace = type.namespaced ? await this.#namespaceFor(written) : undefined;
     const draft = { ...object, metadata: { ...others, name, namespace } };
-    const before = typeof name === "string" ? this.#applied.get(keyOf(type, namespace, name)) : undefined;
+    const before = typeof name === "string" ? this.#applied.get(sampleKey(type, namespace, name)) : undefined;
     const answer = before
       ? await this.#api.send("PATCH", pathOf(type, namespace, String(name)), mergePatch(before.draft, draft))
       : await this.#api.send("POST", pathOf(type, namespace), draft);
@@ -103,7 +103,7 @@ export class Samples {
     }
     for (const warning of answer.warnings.filter((text) => text.startsWith("unknown field ")))
       this.#note?.(`the API server has dropped the ${warning} of the ${type.kind} in ${file}`);
-    this.#applied.set(keyOf(type, namespace, answer.body.metadata.name), appliedOf(type, draft, answer.body));
+    this.#applied.set(sampleKey(type, namespace, answer.body.metadata.name), appliedOf(type, draft, answer.body));
   }
 
   async #typeOf({ apiVersion, kind }: Json, file: string): Promise<ServedType> {
@@ -122,8 +122,8 @@ export class Samples {
   }
 }
 
-/** All versions of a type have the same objects. */
-function keyOf(type: ServedType, namespace: string | undefined, name: string): string {
+/** Returns a key without the API version, because all versions of a type have the same objects. */
+function sampleKey(type: ServedType, namespace: string | undefined, name: string): string {
   return [typeName(type), namespace, name].join("/");
 }
 
@@ -131,7 +131,7 @@ function appliedOf(type: ServedType, draft: Json, { metadata }: WholeObject): Ap
   return { type, draft, path: pathOf(type, metadata.namespace, metadata.name), uid: metadata.uid };
 }
 
-/** Also removes the fields that only `before` has, as `kubectl apply` does. */
+/** Returns the merge patch from `before` to `after`. It also removes the fields that only `before` has, as `kubectl apply` does. */
 function mergePatch(before: Json, after: Json): Json {
   const keys = new Set([...Object.keys(before), ...Object.keys(after)]);
   const entries = Array.from(keys, (key) => {

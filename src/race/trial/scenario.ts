@@ -1,4 +1,5 @@
-// The changes that a run makes to the cluster, which are the same with and without a delay.
+// Plays the changes that a run makes to the cluster, the same with and without a delay: applies the samples, runs the user's script
+// or disturbs the program, and deletes the samples. To touch a sample is to change an annotation, which triggers another reconcile.
 import { compareText, pause } from "../../runtime/base/index.ts";
 import type { NotTried } from "./answer.ts";
 import { COPY_SUFFIXES, type ShortLife } from "./facts.ts";
@@ -13,10 +14,9 @@ import type { TrialSetup } from "./setup.ts";
 
 /** The parts of a run that its scenario acts on. */
 export interface Stage {
-  /** Its signal aborts at the end of the run. */
+  /** The setup of the trial, with a signal that aborts at the end of the run. */
   readonly setup: TrialSetup;
   readonly scene: Scene;
-  /** The number of the run. */
   readonly number: number;
   readonly namespace: string;
   readonly mirror: Mirror;
@@ -27,11 +27,11 @@ export interface Stage {
   readonly step: (name: string, change: () => Promise<void>, completesSamples?: boolean) => Promise<void>;
 }
 
-/** After a write, a healthy cache has it by then. */
+/** The time from a write to the touch. A cache that is not delayed has the write by then. */
 const TOUCH_MS = 200;
-/** In each step. A program may answer each touch with a new object. */
+/** The limit per step, because a program may answer each touch with a new object. */
 const MAX_TOUCHES = 5;
-/** Long enough for a healthy cache to have the successor of a child, and shorter than the quiet time. */
+/** When the replacement of a deleted child is deleted too: late enough for a healthy cache to have it, and before the step ends. */
 const SUCCESSOR_MS = 1_000;
 
 export class Scenario {
@@ -67,7 +67,7 @@ export class Scenario {
       return await this.#step("two copies", () => this.#addCopies());
     }
     if (startScenario) await this.#step("the scenario", () => this.#runScript(startScenario), true);
-    else await this.#cutLivesShort();
+    else await this.#deleteCopiesEarly();
     const deleted = samples.applied.filter(({ type }) => type.kind !== "Namespace").toReversed();
     if (deleted.length > 0) await this.#step("the deletion", () => this.#delete(deleted));
   }
@@ -79,7 +79,7 @@ export class Scenario {
     this.#finishedSteps++;
   }
 
-  /** Objects with a finalizer go first and one by one, because their cleanup may need the others, such as a Secret. */
+  /** Deletes the objects. Those with a finalizer go first and one by one, because their cleanup may need the others, such as a Secret. */
   async #delete(objects: readonly Applied[]): Promise<void> {
     const { samples, pace } = this.#stage;
     const guarded = objects.filter((applied) => this.#hadFinalizer(applied));
@@ -116,8 +116,8 @@ export class Scenario {
     if (!script.end?.isSuccess) throw new ProgramProblem(scenarioFailed(script));
   }
 
-  /** A finalizer goes too early only if its object is deleted while the cache lacks a child. */
-  async #cutLivesShort(): Promise<void> {
+  /** Copies a sample of each kind with a finalizer, and deletes the copy at its first child: a stale cache lets the finalizer go early. */
+  async #deleteCopiesEarly(): Promise<void> {
     const { recorder, samples, pace } = this.#stage;
     const guarded = samples.applied.filter((applied) => this.#hadFinalizer(applied));
     for (const [kind, [original]] of Map.groupBy(guarded, ({ type }) => type.kind)) {
@@ -137,7 +137,7 @@ export class Scenario {
     }
   }
 
-  /** Chooses by name, because the order of creation differs between runs. */
+  /** Deletes a child, and then its replacement. Chooses it by name, because the order of creation differs between runs. */
   async #deleteChild(): Promise<void> {
     const { setup, scene, mirror, recorder } = this.#stage;
     const isChild = ({ actor, verb, resource }: Write): boolean =>
@@ -161,7 +161,7 @@ export class Scenario {
     await remove(child.object.metadata.name);
   }
 
-  /** The copies come so close together that a stale cache lacks what the first has taken. */
+  /** Creates two copies of a sample of each custom kind, so close together that a stale cache lacks what the first has taken. */
   async #addCopies(): Promise<void> {
     const kinds = Map.groupBy(this.#stage.samples.custom, ({ type }) => type.kind);
     if (kinds.size === 0) this.notTried.push({ what: "copies that compete", reason: "no sample is of a custom type" });
@@ -191,7 +191,7 @@ export class Scenario {
     });
   }
 
-  /** Only once for each sample, so that all runs have the same generations: a correct program may act on each, or skip one. */
+  /** Raises the generation once per sample, so that all runs have the same generations: a correct program may act on each, or skip one. */
   #raiseGenerationSoon(): void {
     if (!this.#mayRaiseGeneration) return;
     const { samples } = this.#stage;
@@ -209,7 +209,7 @@ export class Scenario {
     work().catch((error: unknown) => (this.#stage.mirror.failure ??= error));
   }
 
-  /** Any sooner, a race would show without a delay too, and be set aside. Returns false if the run has ended. */
+  /** Waits until a healthy cache has the last write: any sooner, the baseline would race too. Returns false if the run has ended. */
   #awaitHealthyCache(): Promise<boolean> {
     const { clock, delayMs, signal } = this.#stage.setup;
     return pause(clock, Math.min(this.#stage.pace.slowness * TOUCH_MS, delayMs / 2), signal);

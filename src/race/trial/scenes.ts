@@ -1,4 +1,4 @@
-// A scene is one version of the scenario. It has its own baseline, so that a further scene changes nothing that the first one shows.
+// Chooses what a trial tries after its first delays. Each scene has its own baseline, so a further one cannot change what the first shows.
 import type { SceneName } from "./answer.ts";
 import { COPY_SUFFIXES } from "./facts.ts";
 import { LATENESSES, type Lateness } from "./perturbations.ts";
@@ -9,7 +9,7 @@ import { hasProgramWritten, type TypeSelection } from "./type-selection.ts";
 /** A kind of lateness for a type. */
 export type Attempt = readonly [lateness: Lateness, resource: string];
 
-/** Keeps a trial short. The runs with late events in the first scene do not count. */
+/** The limit of attempts per scene, which keeps a trial short. Those with late events in the first scene do not count. */
 export const MAX_FURTHER_ATTEMPTS = 6;
 
 export const SCENE_TITLES: Readonly<Record<SceneName, string>> = {
@@ -22,7 +22,7 @@ export function isSameScene(first: Scene, second: Scene): boolean {
   return first.name === second.name && first.raisesGeneration === second.raisesGeneration;
 }
 
-/** Of the types that the program creates and watches, prefers one with generated names, then a workload, and then the first by name. */
+/** Returns the type of the main child. Of those that the program creates and watches, prefers generated names, workloads, then A to Z. */
 export function chooseChild({ facts, watched }: RunRecord): string | undefined {
   const remaining = new Set(facts.filter(({ kind }) => kind === "remains").map(({ resource }) => resource));
   const children = facts.filter(({ kind, resource = "" }) => kind === "created" && watched.has(resource));

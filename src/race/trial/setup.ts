@@ -1,4 +1,4 @@
-// The parts of a trial that its caller provides.
+// What the caller of `runTrial` provides: the cluster of each run, a way to start the program, the samples and the options.
 import type { Clock, ExchangeRequest, Json, Transport } from "../../runtime/base/index.ts";
 import type { NotTried } from "./answer.ts";
 import type { Api } from "./api.ts";
@@ -8,9 +8,9 @@ import type { Lateness } from "./perturbations.ts";
 /** The cluster of one run, with the custom resource types installed. */
 export interface TrialCluster extends AsyncDisposable {
   readonly transport: Transport;
-  /** For samples without one. */
+  /** The namespace for samples that name none. */
   readonly namespace: string;
-  /** It has its own controllers and other users, so nothing is simulated, and all samples go into `namespace`. */
+  /** Whether the cluster has its own controllers and other users. Then nothing is simulated, and all samples go into `namespace`. */
   readonly isShared: boolean;
   /** Returns what the program has asked for that a real API server has, and this one lacks. */
   readonly lacks?: (log: readonly string[]) => string | undefined;
@@ -30,7 +30,7 @@ export interface DirectAccess {
   readonly mirror: Mirror;
 }
 
-/** `at` is the monotonic time at which the line was read. */
+/** A line that the program has printed. `at` is the monotonic time at which it was read. */
 export interface LogLine {
   readonly at: number;
   readonly text: string;
@@ -38,11 +38,11 @@ export interface LogLine {
 
 /** The program or the scenario, after it has started. Disposing stops it. */
 export interface Started extends AsyncDisposable {
-  /** Undefined while it runs. */
+  /** How it has ended. Undefined while it runs. */
   readonly end: { readonly isSuccess: boolean; readonly text: string } | undefined;
-  /** The last lines, without credentials. */
+  /** Returns the last lines of its output, without credentials. */
   log(): readonly string[];
-  /** All lines that were kept, without credentials. */
+  /** Returns all lines that were kept, without credentials. */
   output(): readonly LogLine[];
   /** Says which of its webhooks does not answer yet, and why. The samples wait until it returns undefined. */
   readonly silentWebhook?: () => Promise<string | undefined>;
@@ -54,7 +54,7 @@ export interface Started extends AsyncDisposable {
 export interface Sample {
   readonly name: string;
   readonly objects: readonly Json[];
-  /** The kustomization of its folder does not list it, so it may be no sample at all. */
+  /** Whether the kustomization of its folder omits the file, so that it may not be a sample at all. */
   readonly isUnlisted?: boolean;
 }
 
@@ -68,15 +68,15 @@ export interface TrialSetup {
   /** Runs after the samples are applied, instead of the trial's own changes to them. */
   readonly startScenario?: ((access: Access) => Promise<Started>) | undefined;
   readonly delayMs: number;
-  /** Such as `jobs` or `jobs.batch`. Defaults to each type that the program watches. */
+  /** The type to delay, such as `jobs` or `jobs.batch`. Defaults to each type that the program watches. */
   readonly resource?: string | undefined;
-  /** Defaults to all kinds. `late` alone also leaves out the further scenes. */
+  /** The kinds of lateness to try. Defaults to all. `late` alone also leaves out the further scenes. */
   readonly latenesses?: readonly Lateness[] | undefined;
   /** How long nothing must change for a step to end. Defaults to 2 seconds, or more if the program starts slowly. */
   readonly settleMs?: number | undefined;
-  /** What the file of the program shows that it is built with. */
+  /** The Go library that the program's binary contains. It selects the advice for a race. */
   readonly goLibrary?: GoLibrary | undefined;
-  /** Gets each remark once. */
+  /** Called once with each distinct remark for the user. */
   readonly note?: ((message: string) => void) | undefined;
   readonly clock: Clock;
   readonly signal: AbortSignal;

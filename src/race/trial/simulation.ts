@@ -44,12 +44,12 @@ const PLANS: Readonly<Record<string, Plan>> = {
   persistentvolumeclaims: () => [[START_MS, { phase: "Bound" }]],
 };
 
-/** Its status comes from the simulation or from Kubernetes, and not from the program. */
+/** Whether the status of a resource type comes from the simulation or from Kubernetes, and not from the program. */
 export function isSimulated(resource: string): boolean {
   return Object.hasOwn(PLANS, resource);
 }
 
-/** Such a pod may be a task or a server, so it ends only with `endsPods`. */
+/** Whether the object is a pod with `restartPolicy: Never`. It may be a task or a server, so it ends only with `endsPods`. */
 export function mayEnd({ type, object }: Life): boolean {
   return typeName(type) === "pods" && fieldsAt(object, "spec")["restartPolicy"] === "Never";
 }
@@ -62,7 +62,7 @@ export interface SimulationOptions {
   readonly signal: AbortSignal;
 }
 
-/** Workloads get pods, both become ready, Jobs succeed, and objects go with their owners. Runs until the signal aborts. */
+/** Starts the simulation: workloads get pods, both become ready, Jobs succeed, and orphans are deleted. Runs until the signal aborts. */
 export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clock, signal }: SimulationOptions): void {
   const started = new Set<string>();
   const once = (key: string, work: () => Promise<unknown>): void => {
@@ -70,12 +70,12 @@ export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clo
     started.add(key);
     work().catch((error: unknown) => (mirror.failure ??= error));
   };
-  const remove = (life: Life): void => {
-    const { namespace, name, uid } = life.object.metadata;
-    const isAwaited = mirror.ownersOf(life).some((owner) => isLeaving(owner) && owner.removedAt === undefined);
+  const remove = (entry: Life): void => {
+    const { namespace, name, uid } = entry.object.metadata;
+    const isAwaited = mirror.ownersOf(entry).some((owner) => isLeaving(owner) && owner.removedAt === undefined);
     const propagationPolicy = isAwaited ? "Foreground" : "Background";
     const options = { gracePeriodSeconds: 0, propagationPolicy, preconditions: { uid } };
-    const path = pathOf(life.type, namespace, name);
+    const path = pathOf(entry.type, namespace, name);
     // Without the pause, a program that restores the object would do so hundreds of times.
     once(
       `${uid} removal`,
@@ -84,34 +84,35 @@ export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clo
   };
   /** The UIDs of the owners that were deleted without their children. */
   const orphaning = new Set<string>();
-  const release = (life: Life): void => {
-    const { namespace, name, uid, resourceVersion, finalizers: all = [] } = life.object.metadata;
+  const release = (entry: Life): void => {
+    const { namespace, name, uid, resourceVersion, finalizers: all = [] } = entry.object.metadata;
     const finalizers = all.filter((each) => !isOfGarbageCollector(each));
     if (all.includes("orphan")) orphaning.add(uid);
     if (finalizers.length === all.length) return;
     const blocks = ({ object }: Life): boolean =>
       (object.metadata.ownerReferences ?? []).some((owner) => owner.uid === uid && owner.blockOwnerDeletion === true);
-    if (mirror.dependentsOf(life).some((each) => each.removedAt === undefined && isOrphan(each) && blocks(each)))
+    if (mirror.dependentsOf(entry).some((each) => each.removedAt === undefined && isOrphan(each) && blocks(each)))
       return;
+    const path = pathOf(entry.type, namespace, name);
     once(`${uid} ${resourceVersion} release`, () =>
-      api.require("PATCH", pathOf(life.type, namespace, name), { metadata: { resourceVersion, finalizers } }, 404, 409),
+      api.require("PATCH", path, { metadata: { resourceVersion, finalizers } }, 404, 409),
     );
   };
-  const play = async (life: Life, plan: Plan): Promise<void> => {
-    const { namespace, name, generation } = life.object.metadata;
-    for (const [afterMs, status] of plan(life.object, new Date(clock.now()).toISOString().replace(/\.\d+/, ""))) {
+  const play = async (entry: Life, plan: Plan): Promise<void> => {
+    const { namespace, name, generation } = entry.object.metadata;
+    for (const [afterMs, status] of plan(entry.object, new Date(clock.now()).toISOString().replace(/\.\d+/, ""))) {
       if (!(await pause(clock, afterMs, signal))) return;
-      if (life.endedAt !== undefined || life.object.metadata.generation !== generation) return;
+      if (entry.endedAt !== undefined || entry.object.metadata.generation !== generation) return;
       // A program that replaces kube-controller-manager would evict the pods of a node without a kubelet.
-      if (typeName(life.type) === "pods" && managedTypes.size === 0) await bind(api, life);
+      if (typeName(entry.type) === "pods" && managedTypes.size === 0) await bind(api, entry);
       // The program may have deleted the object, or written a status that this one does not fit.
-      await api.require("PATCH", `${pathOf(life.type, namespace, name)}/status`, { status }, 404, 409, 422);
+      await api.require("PATCH", `${pathOf(entry.type, namespace, name)}/status`, { status }, 404, 409, 422);
     }
   };
-  const advance = (life: Life): void => {
-    const { uid, generation } = life.object.metadata;
-    const plan = endsPods && mayEnd(life) ? taskPlan : PLANS[typeName(life.type)];
-    if (plan) once(`${uid} ${generation}`, () => play(life, plan));
+  const advance = (entry: Life): void => {
+    const { uid, generation } = entry.object.metadata;
+    const plan = endsPods && mayEnd(entry) ? taskPlan : PLANS[typeName(entry.type)];
+    if (plan) once(`${uid} ${generation}`, () => play(entry, plan));
   };
   const keepPods = async (workload: Life): Promise<void> => {
     // The program may be the controller of a workload without an owner, and must get there first.
@@ -122,21 +123,21 @@ export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clo
       if (!(await syncPods(api, mirror, workload, count))) advance(workload);
     }
   };
-  const isOrphan = (life: Life): boolean => {
-    const owners = life.object.metadata.ownerReferences ?? [];
+  const isOrphan = (entry: Life): boolean => {
+    const owners = entry.object.metadata.ownerReferences ?? [];
     return owners.length > 0 && owners.every(({ uid }) => isLeaving(mirror.lives.get(uid)) && !orphaning.has(uid));
   };
-  mirror.onChange((life) => {
+  mirror.onChange((entry) => {
     for (const each of mirror.lives.values()) {
       if (each.removedAt !== undefined) continue;
       if (each.deletedAt !== undefined) release(each);
       if (each.deletedAt === undefined ? isOrphan(each) : typeName(each.type) === "pods") remove(each);
     }
-    if (["pods", "replicasets.apps"].includes(typeName(life.type)) && !isFromSimulation(life.object))
-      for (const owner of mirror.ownersOf(life).filter(isWorkload)) managedTypes.add(typeName(owner.type));
-    if (isWorkload(life) && hasForeignStatus(life)) managedTypes.add(typeName(life.type));
-    if (isWorkload(life)) once(`${life.object.metadata.uid} pods`, () => keepPods(life));
-    else if (isSimulated(typeName(life.type))) advance(life);
+    if (["pods", "replicasets.apps"].includes(typeName(entry.type)) && !isFromSimulation(entry.object))
+      for (const owner of mirror.ownersOf(entry).filter(isWorkload)) managedTypes.add(typeName(owner.type));
+    if (isWorkload(entry) && hasForeignStatus(entry)) managedTypes.add(typeName(entry.type));
+    if (isWorkload(entry)) once(`${entry.object.metadata.uid} pods`, () => keepPods(entry));
+    else if (isSimulated(typeName(entry.type))) advance(entry);
   });
 }
 
@@ -149,10 +150,10 @@ function hasForeignStatus({ object }: Life): boolean {
   return writers.some(({ manager, subresource }) => subresource === "status" && manager !== USER_AGENT);
 }
 
-/** It is gone, or waits for its dependents to go. */
-function isLeaving(life: Life | undefined): boolean {
-  const isInForeground = life?.object.metadata.finalizers?.includes("foregroundDeletion") === true;
-  return life?.removedAt !== undefined || (life?.deletedAt !== undefined && isInForeground);
+/** Whether an owner is gone, or waits in foreground deletion for its dependents to go. */
+function isLeaving(entry: Life | undefined): boolean {
+  const isInForeground = entry?.object.metadata.finalizers?.includes("foregroundDeletion") === true;
+  return entry?.removedAt !== undefined || (entry?.deletedAt !== undefined && isInForeground);
 }
 
 /** Creates the only node of the cluster, unless it exists. */
@@ -196,7 +197,7 @@ function runningPod(pod: WholeObject, now: string): Json {
   };
 }
 
-/** The network is reserved for documentation. The pods of a workload get consecutive addresses. */
+/** Returns an IP address in a network that is reserved for documentation. The pods of a workload get consecutive addresses. */
 function podAddress({ metadata: { namespace, name } }: WholeObject): string {
   const [, stem = name, ordinal = 0] = /^(.*)-(\d{1,9})$/.exec(name) ?? [];
   const first = hash("sha256", `${namespace}/${stem}`, "buffer").readUInt32BE();

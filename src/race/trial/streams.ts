@@ -3,7 +3,7 @@ import { jsonIn } from "./api.ts";
 
 export interface DelayOptions {
   readonly clock: Clock;
-  /** Called for each chunk as it arrives. Chunks that already wait keep their time. */
+  /** Returns the delay of a chunk as it arrives, or that of the end for undefined. Chunks that already wait keep their time. */
   readonly delayMs: (chunk: Uint8Array | undefined) => number;
   /** Ends the stream. The caller ends the source. */
   readonly signal: AbortSignal;
@@ -11,7 +11,7 @@ export interface DelayOptions {
 
 type Arrival = { readonly dueAt: number } & ({ readonly chunk: Uint8Array } | { readonly end: () => void });
 
-/** Passes on the same bytes in the same order, and the end or the error after them, but later: all that a slow watch does. */
+/** Delays the body of a response, as a slow watch does: the same bytes in the same order, then the end or the error, only later. */
 export function delayed(source: AsyncIterable<Uint8Array>, options: DelayOptions): AsyncIterable<Uint8Array> {
   const { clock, delayMs, signal } = options;
   const arrivals: Arrival[] = [];
@@ -44,7 +44,7 @@ export function delayed(source: AsyncIterable<Uint8Array>, options: DelayOptions
   })();
 }
 
-/** Finds the events of a watch in JSON, of which each is a line. */
+/** Parses the chunks of a watch in JSON into events, one per line. */
 export class EventReader {
   readonly #decoder: InstanceType<typeof TextDecoder> = new TextDecoder();
   #rest = "";

@@ -1,4 +1,4 @@
-// Finds the write that is most to blame for a race, and shows how it came about.
+// Finds the write of the program that is most to blame for a race, and builds the report's timeline of the events around it.
 import type { RaceMoment } from "./answer.ts";
 import type { Deviation } from "./compare.ts";
 import type { WatchEvent, Write } from "./recorder.ts";
@@ -17,7 +17,7 @@ export interface Blame {
 
 const MAX_UNSEEN = 3;
 
-/** `deviations` are sorted with the causes first. Returns undefined if the program has written nothing. */
+/** Returns the write to blame, if any. Prefers one that was sent with a stale cache. `deviations` has the causes first. */
 export function findBlame(deviations: readonly Deviation[], run: RunRecord): Blame | undefined {
   const blame = (write: Write): Blame => ({ write, unseen: unseenBy(write, run) });
   // A wrong state cannot come from a later step.
@@ -36,7 +36,7 @@ export function findBlame(deviations: readonly Deviation[], run: RunRecord): Bla
   return ofFacts.find(isExplained) ?? fallback ?? lateCreates.map(blame)[0] ?? ofFacts[0];
 }
 
-/** Several watches may send the same change. */
+/** Returns the changes that the delay still withheld when the write was sent, each once, although several watches may send it. */
 function unseenBy(write: Write, { events }: RunRecord): readonly WatchEvent[] {
   const isOwnResult = ({ uid, version, arrivedAt }: WatchEvent): boolean =>
     uid === write.uid && (version === write.version || arrivedAt >= write.sentAt);
@@ -61,7 +61,7 @@ function lateEventOf(write: Write, run: RunRecord): WatchEvent | undefined {
   return run.events.find((event) => isLate(event) && causeOf(event, run) === write);
 }
 
-/** Returns undefined for a change by the cluster. */
+/** Returns the write that has caused a watch event, or undefined for a change by the cluster. */
 export function causeOf(event: WatchEvent, { writes }: RunRecord): Write | undefined {
   const isSame = ({ verb, version }: Write): boolean =>
     version === event.version || (verb === "deleted" && event.verb === "deleted");
@@ -81,7 +81,7 @@ export function timelineOf({ write, unseen: all }: Blame, run: RunRecord): reado
   const moments: Moment[] = [
     ...before,
     ...triggerOf(write, before[0]?.at ?? write.sentAt, run),
-    { at: write.sentAt, text: `${lacking}the program ${describeDeed(write)}` },
+    { at: write.sentAt, text: `${lacking}the program ${describeAction(write)}` },
     ...(late ? [{ at: late.deliveredAt, text: `the watch delivered ${late.resource}/${late.name}` }] : []),
     ...overtakers.map((event) => ({
       at: event.deliveredAt,
@@ -104,9 +104,9 @@ function triggerOf(write: Write, since: number, run: RunRecord): readonly Moment
 
 function describeChange(event: WatchEvent, run: RunRecord): string {
   const cause = causeOf(event, run);
-  return cause ? `the ${cause.actor} ${describeDeed(cause)}` : `the cluster ${describeDeed(event)}`;
+  return cause ? `the ${cause.actor} ${describeAction(cause)}` : `the cluster ${describeAction(event)}`;
 }
 
-function describeDeed({ verb, resource, name }: Pick<Write, "verb" | "resource" | "name">): string {
+function describeAction({ verb, resource, name }: Pick<Write, "verb" | "resource" | "name">): string {
   return `${verb} ${resource}/${name}`;
 }

@@ -1,4 +1,4 @@
-// Plays the runs that `nextRun` asks for, and returns the result.
+// The main loop of a trial: plays the runs that `nextRun` asks for, one at a time, and returns the result.
 import { StalewatchError } from "../../runtime/base/index.ts";
 import type { RaceResult } from "./answer.ts";
 import { assess, failedStartsInRow, nextRun } from "./assessment.ts";
@@ -12,17 +12,17 @@ import type { TrialSetup } from "./setup.ts";
 import { verdict } from "./verdict.ts";
 
 export interface TrialListener {
-  /** A run begins, or begins a long wait. */
+  /** Called when a run begins, or begins a long wait. */
   readonly onProgress?: (description: string) => void;
-  /** A run has ended. `number` starts at 1. */
+  /** Called when a run has ended. `number` starts at 1. */
   readonly onRun?: (run: RunRecord, number: number, description: string) => void;
-  /** A run has confirmed a race. A later run without a delay can still refute it. */
+  /** Called when a run has confirmed a race, once per delayed type. A later run without a delay can still refute it. */
   readonly onRace?: (delayed: string, soFar: RaceResult) => void;
 }
 
 /** Runs the program without a delay, and with each type delayed. Rejects with `RACE_INCONCLUSIVE`, `RACE_SAMPLE` or `RACE_CLUSTER`. */
 export async function runTrial(original: TrialSetup, listener: TrialListener = {}): Promise<RaceResult> {
-  const setup = { ...original, note: withoutRepeats(original.note) };
+  const setup = { ...original, note: oncePerMessage(original.note) };
   const runs: RunRecord[] = [];
   const managedTypes = new Set<string>();
   const announced = new Set<string>();
@@ -73,7 +73,7 @@ function describeRun({ scene, purpose, delay, suspects }: RunPlan, earlier: read
   return purpose === "baseline" && last?.plan.scene.name === scene.name ? `${attempt}, again` : attempt;
 }
 
-function withoutRepeats(note: TrialSetup["note"]): (message: string) => void {
+function oncePerMessage(note: TrialSetup["note"]): (message: string) => void {
   const noted = new Set<string>();
   return (message) => {
     if (!noted.has(message)) note?.(message);

@@ -1,17 +1,17 @@
 import type { RunRecord } from "./run-record.ts";
 
-/** The types that the program watches, by what a trial does with them. */
+/** The resource types that the program watches, grouped by whether the trial delays them. */
 export interface TypeSelection {
   readonly wanted: string | undefined;
-  /** They are delayed. Those that the program creates come first, because most races are about them. */
+  /** The types that had events, and are delayed. Those that the program creates come first, because most races are about them. */
   readonly changed: readonly string[];
-  /** They have no event to delay. */
+  /** The types that had no event to delay. */
   readonly unchanged: readonly string[];
-  /** The user has chosen another type. */
+  /** The types that are left out because the user has chosen another one. */
   readonly unwanted: readonly string[];
 }
 
-/** `wanted` is such as `jobs` or `jobs.batch`. */
+/** Groups the types that the baseline runs have watched. `wanted` is the user's choice, such as `jobs` or `jobs.batch`. */
 export function selectTypes(baseline: readonly RunRecord[], wanted: string | undefined): TypeSelection {
   const watched = [...new Set(baseline.flatMap((run) => [...run.watched.keys()]))].toSorted();
   const isWanted = (type: string): boolean => wanted === undefined || `${type}.`.startsWith(`${wanted.toLowerCase()}.`);

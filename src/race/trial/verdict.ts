@@ -1,4 +1,3 @@
-// Turns the recorded runs of a trial into its result.
 import type { RaceResult, SceneName } from "./answer.ts";
 import { assess, type TrialRules } from "./assessment.ts";
 import { exercisedIn, notTriedIn, unstableIn } from "./coverage.ts";
@@ -9,8 +8,8 @@ import type { RunRecord } from "./run-record.ts";
 import type { TrialSetup } from "./setup.ts";
 
 /**
- * Evaluates each delay against all runs of its scene without one. `failure` is what has ended the trial early, if the runs do not show that. A
- * confirmed race survives either kind of failure: without one, this throws it.
+ * Turns the recorded runs of a trial into its result. `failure` is what has ended the trial early, if the runs do not show that.
+ * After a failure, it returns the confirmed races, and throws the failure if there are none. It also throws if nothing was delayed.
  */
 export function verdict(
   runs: readonly RunRecord[],

@@ -1,4 +1,4 @@
-// Gives workloads their pods. Names depend on neither time nor chance, so they are the same in each run.
+// Simulates the pods of Deployments and other workloads. Their names depend on neither time nor chance, so each run has the same.
 import { hash } from "node:crypto";
 import { type Json, recordsIn } from "../../runtime/base/index.ts";
 import { type Api, fieldsAt, type WholeObject } from "./api.ts";
@@ -7,7 +7,7 @@ import { pathOf } from "./paths.ts";
 
 const PODS = { group: "", version: "v1", resource: "pods" };
 const REVISION = "simulation.stalewatch.dev/revision";
-/** For each workload. Its status still counts all replicas. */
+/** The limit per workload. Its status still counts all replicas. */
 const MAX_PODS = 100;
 
 export function isFromSimulation({ metadata }: WholeObject): boolean {
@@ -18,7 +18,7 @@ export function templateRevision(workload: WholeObject): string {
   return hash("sha256", JSON.stringify(fieldsAt(workload, "spec")["template"])).slice(0, 10);
 }
 
-/** Creates the missing pods, and deletes those that are too many or outdated. Returns whether it waits for one. */
+/** Creates the missing pods of a workload, and deletes surplus or outdated ones. Returns whether a pod is still starting or leaving. */
 export async function syncPods(api: Api, mirror: Mirror, workload: Life, count: number): Promise<boolean> {
   await mirror.follow(PODS);
   const { type, object } = workload;
@@ -41,7 +41,7 @@ export async function syncPods(api: Api, mirror: Mirror, workload: Life, count: 
   return isWaiting;
 }
 
-/** Only a StatefulSet uses a name again. */
+/** Returns the names that the pods of a workload should have. Only a StatefulSet reuses the name of a deleted pod. */
 function podNames({ type, object }: Life, pods: readonly Life[], count: number): readonly string[] {
   const start = Number(fieldsAt(fieldsAt(object, "spec"), "ordinals")["start"] ?? 0);
   const isStateful = type.kind === "StatefulSet";
