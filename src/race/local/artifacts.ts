@@ -7,7 +7,7 @@ import type { RunRecord } from "../trial/index.ts";
 
 const FILE_OF_RUN = /^run-\d+\.(?:log|writes\.jsonl)$/;
 
-/** Removes the runs of an earlier trial, which would look like runs of this one. Throws `RACE_ARTIFACTS`. */
+/** Creates the folder, and removes the files of an earlier trial, which would look like runs of this one. Throws `RACE_ARTIFACTS`. */
 export function prepareArtifacts(folder: string): void {
   writeTo(folder, () => {
     mkdirSync(folder, { recursive: true });
@@ -15,7 +15,7 @@ export function prepareArtifacts(folder: string): void {
   });
 }
 
-/** The times in both files are seconds since the first entry of either. The writes have no content of an object. */
+/** Writes `run-NN.log` and `run-NN.writes.jsonl`. Times are seconds since the first entry of either. No content of an object is saved. */
 export function saveRun(folder: string, run: RunRecord, number: number, description: string): void {
   const startAt = Math.min(run.output[0]?.at ?? Infinity, run.writes[0]?.sentAt ?? Infinity);
   const secondsAt = (at: number): number => Math.round(at - startAt) / 1_000;

@@ -12,7 +12,7 @@ export const ASSET_VARIABLES: readonly string[] = [
   "TEST_ASSET_KUBE_APISERVER",
 ];
 
-/** The variable of a program wins over the folder. Returns undefined unless both programs have a path. */
+/** Returns the paths that the variables name, or undefined unless both have one. `TEST_ASSET_*` wins over the folder. */
 export function namedBinaries(
   variables: Variables,
   folder: string | undefined = variables["KUBEBUILDER_ASSETS"],

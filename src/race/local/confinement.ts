@@ -18,29 +18,29 @@ import {
 } from "../trial/index.ts";
 import { refusal } from "./proxy.ts";
 
-/** Even a new object of these groups decides about the requests of everyone else. */
+/** The API groups that a run may not write, because even a new object of them affects the requests of everyone else. */
 const ACTS_ON_OTHERS: ReadonlySet<string> = new Set([
   "admissionregistration.k8s.io",
   "apiregistration.k8s.io",
   "flowcontrol.apiserver.k8s.io",
 ]);
-/** Reading these runs something, or passes on a request. */
+/** The subresources for which even a GET runs something, or passes on a request. */
 const CONNECTS: ReadonlySet<string | undefined> = new Set(["attach", "exec", "portforward", "proxy"]);
 /** The API server itself gives up after a minute. */
 const WRITE_MS = 70_000;
 
-/** An object without a namespace that a run has created. */
+/** A cluster-scoped object that a run has created. */
 export interface Created {
   readonly type: ApiType;
   readonly name: string;
   readonly uid: string;
 }
 
-/** Keeps a run in an existing cluster to its namespace, and to the objects without a namespace that it has created. */
+/** Confines a run in an existing cluster to its namespace and its own cluster-scoped objects, and records what the cleanup must remove. */
 export class Confinement implements Transport {
-  /** By `TYPE/NAME`. */
+  /** The cluster-scoped objects that the run has created, by `TYPE/NAME`. */
   readonly created: Map<string, Created> = new Map();
-  /** The types without a namespace of which a request has lost its answer, so that `created` may lack an object. */
+  /** The cluster-scoped types of which a write got no response, so that `created` may lack an object. */
   readonly uncertain: Set<string> = new Set();
   /** The types that were written in the namespace. */
   readonly written: Map<string, ApiType> = new Map();
@@ -69,7 +69,7 @@ export class Confinement implements Transport {
     return await writing.finally(() => this.#writes.delete(writing));
   }
 
-  /** Resolves when `created` is complete. */
+  /** Rejects further writes, and resolves when those in progress have ended, so that `created` is complete. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.allSettled(this.#writes);

@@ -1,4 +1,3 @@
-// Starts etcd and kube-apiserver on loopback, as envtest does.
 import { generateKeyPairSync, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { accessSync, constants } from "node:fs";
@@ -37,7 +36,7 @@ const WITHOUT_CONTROLLERS =
 /** Each read then comes from etcd, so no cache can show what an earlier run has left. */
 const WITHOUT_CACHES = "--watch-cache=false";
 
-/** Gives each run the state in which the first one has found the API server. */
+/** Runs etcd and kube-apiserver on loopback, as envtest does. Between runs, resets etcd to the state that the first run has found. */
 export class ControlPlane implements AsyncDisposable {
   readonly #binaries: Binaries;
   readonly #parts: Parts = new Parts();
@@ -57,7 +56,7 @@ export class ControlPlane implements AsyncDisposable {
     }
   }
 
-  /** Starts new servers unless it can prove that the earlier run is undone. */
+  /** Returns the cluster of the next run, with the CRDs `types`. Starts new servers unless the reset has provably undone the last run. */
   async openRun(types: readonly Json[], signal: AbortSignal): Promise<TrialCluster> {
     let servers = (await this.#servers?.reset().catch(() => false)) ? this.#servers : undefined;
     for (let attempt = 1; !servers; attempt++) {

@@ -1,11 +1,11 @@
-// Installs CustomResourceDefinitions.
+// Installs the CustomResourceDefinitions of a trial in the cluster of a run. A definition that the cluster has already stays as it is.
 import { type Json, recordsIn, StalewatchError } from "../../runtime/base/index.ts";
 import type { ResourceDefinition } from "../../testing/index.ts";
 import { type Api, fieldsAt, GENERATION_FIELD, isSuccess, problemOf } from "../trial/index.ts";
 
 export const DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 
-/** Leaves a type as it is if the cluster has it already, and returns the names of those. Rejects with `RACE_SAMPLE`. */
+/** Creates the definitions and waits until they are served. Returns the names of those that existed. Rejects with `RACE_SAMPLE`. */
 export async function installTypes(api: Api, definitions: readonly Json[]): Promise<readonly string[]> {
   const kept: string[] = [];
   await Promise.all(
@@ -26,7 +26,7 @@ export async function installTypes(api: Api, definitions: readonly Json[]): Prom
   return kept.toSorted();
 }
 
-/** A change of any field outside `metadata` and `status` raises the generation. */
+/** Adds a meaningless field next to `spec`. The trial changes it to raise `metadata.generation`, which triggers a reconcile. */
 function withGenerationField(definition: Json): Json {
   const copy = structuredClone(definition);
   for (const version of recordsIn(fieldsAt(copy, "spec")["versions"])) {
@@ -36,7 +36,7 @@ function withGenerationField(definition: Json): Json {
   return copy;
 }
 
-/** The embedded API server serves one version of a type. */
+/** Converts a definition for the embedded API server, which serves one version of a type: the stored one, or else the first served. */
 export function embeddedTypeOf(definition: Json): ResourceDefinition {
   const spec = fieldsAt(definition, "spec");
   const { kind, plural } = fieldsAt(spec, "names");

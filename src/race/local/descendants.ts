@@ -24,13 +24,13 @@ function processes(): readonly Process[] {
   try {
     return readdirSync("/proc")
       .filter((name) => /^\d+$/.test(name))
-      .flatMap((name) => processOf(Number(name)) ?? []);
+      .flatMap((name) => readStat(Number(name)) ?? []);
   } catch {
     return [];
   }
 }
 
-function processOf(pid: number): Process | undefined {
+function readStat(pid: number): Process | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
     // The name before these fields may contain spaces and parentheses.

@@ -1,4 +1,4 @@
-// Undoes a run in etcd, where no finalizer, webhook or owner can keep an object.
+// Resets the local API server between runs by restoring its keys directly in etcd, where no finalizer, webhook or owner can keep an object.
 import { type Json, recordsIn, sleep, systemClock } from "../../runtime/base/index.ts";
 import { jsonIn } from "../trial/index.ts";
 
@@ -16,7 +16,7 @@ export async function takeSnapshot(url: string): Promise<Snapshot> {
   return new Map(recordsIn(kvs).map(({ key, value }) => [key, value]));
 }
 
-/** Resolves with true only if it has read back exactly the snapshot. */
+/** Writes and deletes keys until etcd equals the snapshot. Resolves with true only if it has read back exactly that. */
 export async function restoreSnapshot(url: string, snapshot: Snapshot): Promise<boolean> {
   for (let round = 0; round < ROUNDS; round++) {
     const current = await takeSnapshot(url);

@@ -16,7 +16,7 @@ import { installTypes } from "./custom-types.ts";
 
 const NAMESPACES: ApiType = { group: "", version: "v1", resource: "namespaces" };
 const NAMESPACE_PREFIX = "stalewatch-race-";
-/** They protect volumes and load balancers, and the controllers of Kubernetes remove them, even if a sample has written them. */
+/** The finalizers that the cleanup leaves to Kubernetes, even if a sample has written them: they protect volumes and load balancers. */
 const FINALIZERS_OF_KUBERNETES = /^(?:[\w.-]+\.)?kubernetes\.io\/|^customresourcecleanup\./;
 const REMOVAL_MS = 30_000;
 const POLL_MS = 250;
@@ -85,7 +85,7 @@ export class ExistingCluster implements AsyncDisposable {
     this.#noted.add(message);
   }
 
-  /** The program has stopped, so nothing else removes its own finalizers. */
+  /** Removes the namespace, cluster-scoped objects and finalizers of a run. The program has stopped, so it cannot remove its own. */
   async #removeRun(confinement: Confinement, namespace: Created): Promise<void> {
     await confinement.close();
     for (const type of confinement.uncertain)
@@ -95,7 +95,7 @@ export class ExistingCluster implements AsyncDisposable {
     // Objects go before their types.
     const created = [...confinement.created.values()].toReversed();
     for (const object of [namespace, ...created])
-      await this.#attempt(titleOf(object), () => this.#delete(object, confinement));
+      await this.#attempt(typeAndName(object), () => this.#delete(object, confinement));
     // The next run uses the same names.
     await this.#awaitRemoval(created);
   }
@@ -106,7 +106,7 @@ export class ExistingCluster implements AsyncDisposable {
       await this.#removeOwnFinalizers(type, object, confinement);
   }
 
-  /** Another controller cleans up only while its finalizer is there, such as the one that deletes a load balancer. */
+  /** Removes only the finalizers that the run has added. Another controller needs its own to clean up, as for a load balancer. */
   async #removeOwnFinalizers(type: ApiType, object: WholeObject, confinement: Confinement): Promise<void> {
     const { namespace, name, uid, resourceVersion, finalizers: all = [] } = object.metadata;
     const own = confinement.finalizers.get(uid);
@@ -131,7 +131,7 @@ export class ExistingCluster implements AsyncDisposable {
   async #awaitRemoval(objects: readonly Created[]): Promise<void> {
     const deadline = systemClock.monotonic() + REMOVAL_MS;
     for (const object of objects) {
-      await this.#attempt(titleOf(object), async () => {
+      await this.#attempt(typeAndName(object), async () => {
         for (; ; await sleep(systemClock, POLL_MS)) {
           const left = await this.#api.require("GET", pathOf(object.type, undefined, object.name), undefined, 404);
           if (!isObject(left) || left.metadata.uid !== object.uid) return;
@@ -146,6 +146,6 @@ export class ExistingCluster implements AsyncDisposable {
   }
 }
 
-function titleOf({ type, name }: Created): string {
+function typeAndName({ type, name }: Created): string {
   return `${typeName(type)}/${name}`;
 }

@@ -1,5 +1,8 @@
-// local/: a trial of a program on this machine: its process, its proxy, and the cluster of each run.
-// Start with local-trial.ts.
+// local/: runs `stalewatch race` on this machine. A trial (../trial) runs a controller, the program, several times, with and without
+// delayed watches. Each run applies the user's manifests (the samples), and may run the user's script (the scenario). This folder provides
+// the processes, their proxy to the API server, and a clean cluster for each run: the embedded (in-process) API server, a local etcd and
+// kube-apiserver, or a namespace of an existing cluster. install/ applies the operator's own manifests (the installation, from --install),
+// and runs the program in place of one of their containers (the workload). Start with local-trial.ts.
 export { readInstallation } from "./install/installation.ts";
 export { ASSET_VARIABLES, downloadedBinaries, namedBinaries } from "./binaries.ts";
 export { runLocalTrial, type TrialPlace } from "./local-trial.ts";

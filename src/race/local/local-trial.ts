@@ -20,10 +20,10 @@ export type TrialPlace =
 export interface LocalTrialOptions
   extends Omit<TrialListener, "onRun">, Omit<TrialSetup, "openCluster" | "startProgram" | "startScenario" | "clock"> {
   readonly program: readonly string[];
-  /** CustomResourceDefinitions. */
+  /** The CustomResourceDefinitions to install. */
   readonly types: readonly Json[];
   readonly installation?: Installation | undefined;
-  /** A command for `sh`. */
+  /** The user's script, as a command for `sh`. */
   readonly scenario: string | undefined;
   readonly place: TrialPlace;
   readonly variables: Variables;

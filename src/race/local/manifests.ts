@@ -1,4 +1,4 @@
-// Reads the files of --crd and --apply.
+// Reads the manifests of --crd, --apply and --install from files and folders. Of a kustomization, it heeds only the list of resources.
 import { readdir, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { itemsOfList, parseManifests } from "../../monitor/sources/index.ts";
@@ -60,7 +60,7 @@ export async function readObjects(path: string, note: Note): Promise<readonly Js
 }
 
 async function readPath(path: string, note: Note): Promise<readonly Sample[]> {
-  const entry = await stat(path).catch((error: unknown) => unreadable(path, error));
+  const entry = await stat(path).catch((error: unknown) => failToRead(path, error));
   if (entry.isDirectory()) return await readFolder(path, note);
   if (/^kustomization\./i.test(basename(path)))
     throw badFile(`${path} is not a manifest`, "pass its folder, or the output of kustomize build");
@@ -68,7 +68,7 @@ async function readPath(path: string, note: Note): Promise<readonly Sample[]> {
 }
 
 async function readFolder(folder: string, note: Note): Promise<readonly Sample[]> {
-  const names = await readdir(folder).catch((error: unknown) => unreadable(folder, error));
+  const names = await readdir(folder).catch((error: unknown) => failToRead(folder, error));
   const own = names.toSorted().flatMap((name) => (MANIFEST.test(name) ? join(folder, name) : []));
   // A kustomization that cannot be read counts as none, so that it excuses no file.
   const candidates = await Promise.all(KUSTOMIZATIONS.map((name) => documentsIn(join(folder, name)).catch(() => [])));
@@ -88,7 +88,7 @@ async function readFolder(folder: string, note: Note): Promise<readonly Sample[]
   return found.length > 0 ? found : await readFiles(files, note);
 }
 
-/** `listed` has the resources of the kustomization, if there is one. */
+/** Reads each file. If a kustomization has `listed` its resources, an unlisted file that cannot be read is skipped with a note. */
 async function readFiles(names: readonly string[], note: Note, listed?: readonly string[]): Promise<Sample[]> {
   const samples: Sample[] = [];
   for (const name of names) {
@@ -105,7 +105,7 @@ async function readFiles(names: readonly string[], note: Note, listed?: readonly
 }
 
 async function documentsIn(file: string): Promise<readonly unknown[]> {
-  const text = await readText(file, MAX_BODY_BYTES).catch((error: unknown) => unreadable(file, error));
+  const text = await readText(file, MAX_BODY_BYTES).catch((error: unknown) => failToRead(file, error));
   return parseManifests(text, (problem, remedy) => badFile(`${file} ${problem}`, remedy));
 }
 
@@ -123,7 +123,7 @@ async function objectsIn(file: string): Promise<readonly Json[]> {
   throw badFile(message, "pass whole definitions of apiextensions.k8s.io/v1, not patches");
 }
 
-/** A custom resource may have a field `items` too, or a kind such as `AccessList`. */
+/** Whether a document is a list. Kind and `items` must both fit: a custom resource may have that field, or a kind such as `AccessList`. */
 function isList(value: unknown): value is Json {
   if (!isRecord(value) || !String(value["kind"]).endsWith("List")) return false;
   return Array.isArray(value["items"]) || value["items"] === null;
@@ -133,7 +133,7 @@ export function isType({ kind }: Json): boolean {
   return kind === KIND_OF_TYPES;
 }
 
-/** The embedded API server does not validate it. */
+/** Whether a CustomResourceDefinition has the fields that the embedded API server needs, but does not validate. */
 function isComplete(type: Json): boolean {
   const spec = fieldsAt(type, "spec");
   const { kind, plural } = fieldsAt(spec, "names");
@@ -141,7 +141,7 @@ function isComplete(type: Json): boolean {
   return texts.every((text) => typeof text === "string") && recordsIn(spec["versions"]).length > 0;
 }
 
-function unreadable(path: string, error: unknown): never {
+function failToRead(path: string, error: unknown): never {
   throw badFile(`cannot read ${path}: ${fileProblem(error)}`, "check the path");
 }
 

@@ -2,13 +2,13 @@ import { withoutEscapes } from "../../runtime/base/index.ts";
 import { masked } from "../../monitor/findings/index.ts";
 import type { LogLine } from "../trial/index.ts";
 
-/** Masking keeps the lines of a text of this length. */
+/** How much output is kept. Up to this length, masking keeps the lines of a text. */
 const KEPT_CHARACTERS = 1_500_000;
 const TAIL_CHARACTERS = 64 * 1_024;
 const TAIL_LINES = 20;
 const MAX_LINE_LENGTH = 1_000;
 
-/** Keeps the end of what a process prints in memory, and returns it masked. */
+/** Keeps the end of what a process prints in memory, and returns it with credentials masked. */
 export class Output {
   readonly #secret: string;
   readonly #lines: LogLine[] = [];

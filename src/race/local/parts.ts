@@ -1,4 +1,4 @@
-/** Disposes of what was started, the last first. Node 22 lacks `AsyncDisposableStack`. */
+/** Collects resources, and disposes of them in reverse order. Stands in for `AsyncDisposableStack`, which Node 22 lacks. */
 export class Parts implements AsyncDisposable {
   #parts: (Disposable | AsyncDisposable)[] = [];
 
@@ -7,7 +7,7 @@ export class Parts implements AsyncDisposable {
     return part;
   }
 
-  /** Hands all parts to the caller, once nothing can fail anymore. */
+  /** Moves all resources to a new stack, so that they outlive this one. Called once nothing can fail anymore. */
   move(): AsyncDisposable {
     const moved = new Parts();
     moved.#parts = this.#parts.splice(0);

@@ -1,4 +1,4 @@
-// Learns from the files on a program's command line what it is built with, and which variables it reads.
+// Searches the files on the program's command line for strings that show its Go library, and the environment variables that it may read.
 import { readFileSync, statSync } from "node:fs";
 import type { GoLibrary } from "../trial/index.ts";
 import { harmlessOf, type Variables } from "./variables.ts";
@@ -10,7 +10,7 @@ export interface ProgramTraits {
 }
 
 const MAX_FILE_BYTES = 2 ** 30;
-/** Every runtime has the names of those that a shell or a toolchain sets, and a short name is in any binary. */
+/** The names that prove nothing in a file: every runtime has those of a shell or a toolchain, and any binary has a short name. */
 const OF_ANY_PROGRAM =
   /^(?:.{1,3}|PATH|HOME|USER|LOGNAME|SHELL|SHLVL|OLDPWD|HOSTNAME|TERM|LANG|LANGUAGE|LC_\w+|TMPDIR|EDITOR|PAGER|COLUMNS|LINES|MAIL|DISPLAY|GO[A-Z\d]+|SSL_CERT_\w+)$|^[^A-Z]/;
 

@@ -1,4 +1,3 @@
-// Starts the program or the scenario, with the proxy as its only way into a cluster.
 import { hash, randomBytes } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -24,7 +23,7 @@ export interface ProxyAccess {
   readonly token: string;
 }
 
-/** Its home is an empty folder, because clients fall back to ~/.kube/config. */
+/** Starts the program or the scenario with a proxy as its only cluster. HOME is empty, because clients fall back to ~/.kube/config. */
 export async function startBehindProxy(
   words: readonly string[],
   variables: Variables,

@@ -11,13 +11,13 @@ import { type Access, bodyOf, MAX_BODY_BYTES, PROXY_NAME } from "../trial/index.
 export interface ProxyOptions {
   readonly upstream: Pick<Transport, "exchange">;
   readonly identity: KeyPair;
-  /** Gets the header Authorization. */
+  /** Whether a request with this Authorization header may pass. */
   readonly isAuthorized: (authorization: string | undefined) => boolean;
   readonly onRefusal?: Access["onRefusal"];
 }
 
 const METHODS: readonly ExchangeRequest["method"][] = ["GET", "POST", "PUT", "PATCH", "DELETE"];
-/** Without those for credentials, impersonation and the connection. */
+/** The headers that are passed on: none for credentials, impersonation or the connection. */
 const REQUEST_HEADERS: readonly string[] = ["accept", "accept-encoding", "content-type", "if-none-match", "user-agent"];
 const RESPONSE_HEADERS: readonly string[] = [
   "content-encoding",
@@ -28,7 +28,7 @@ const RESPONSE_HEADERS: readonly string[] = [
   "warning",
 ];
 
-/** Serves a transport with TLS on loopback, to clients in other processes. */
+/** The API server that the program sees: HTTPS on loopback, which passes authorized requests to `upstream`, except upgrades like exec. */
 export class ApiProxy implements AsyncDisposable {
   readonly #server: Server;
 
@@ -63,13 +63,13 @@ export class ApiProxy implements AsyncDisposable {
 async function pass(incoming: IncomingMessage, outgoing: ServerResponse, options: ProxyOptions): Promise<void> {
   const gone = new AbortController();
   outgoing.once("close", () => gone.abort());
-  const { status, headers, body } = await answer(incoming, gone.signal, options);
+  const { status, headers, body } = await respond(incoming, gone.signal, options);
   // A client of a quiet watch waits for the headers.
-  outgoing.writeHead(status, pick(headers, RESPONSE_HEADERS)).flushHeaders();
+  outgoing.writeHead(status, pickHeaders(headers, RESPONSE_HEADERS)).flushHeaders();
   await pipeline(body, outgoing);
 }
 
-async function answer(incoming: IncomingMessage, gone: AbortSignal, options: ProxyOptions): Promise<ExchangeResponse> {
+async function respond(incoming: IncomingMessage, gone: AbortSignal, options: ProxyOptions): Promise<ExchangeResponse> {
   const method = METHODS.find((known) => known === incoming.method);
   const path = incoming.url ?? "/";
   const isForWatch = /[?&]watch=/.test(path);
@@ -86,7 +86,7 @@ async function answer(incoming: IncomingMessage, gone: AbortSignal, options: Pro
   return await options.upstream.exchange({
     method,
     path,
-    headers: pick(incoming.headers, REQUEST_HEADERS),
+    headers: pickHeaders(incoming.headers, REQUEST_HEADERS),
     ...(body.length > 0 && { body }),
     pool: isForWatch ? "watches" : "requests",
     // The API server may accept a write whose client has left, and the run must know of it.
@@ -94,7 +94,7 @@ async function answer(incoming: IncomingMessage, gone: AbortSignal, options: Pro
   });
 }
 
-function pick(headers: Readonly<Record<string, unknown>>, names: readonly string[]): Record<string, string> {
+function pickHeaders(headers: Readonly<Record<string, unknown>>, names: readonly string[]): Record<string, string> {
   return Object.fromEntries(
     names.flatMap((name) => (typeof headers[name] === "string" ? [[name, headers[name]]] : [])),
   );

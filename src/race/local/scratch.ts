@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { REMOVE_FOLDER, startWatchdog } from "./watchdog.ts";
 
-/** A temporary folder that only the user can read. Goes at the latest when this process ends. */
+/** A temporary folder that only the user can read. It is removed on disposal, or when this process ends, even by SIGKILL. */
 export class Scratch implements Disposable {
   readonly path: string = mkdtempSync(join(tmpdir(), "stalewatch-race-"));
   readonly #watchdog: Disposable = startWatchdog(REMOVE_FOLDER, this.path);
@@ -12,7 +12,7 @@ export class Scratch implements Disposable {
     process.on("exit", this.#remove);
   }
 
-  /** Returns the path of the file. */
+  /** Writes a file that only the user can read, and returns its path. */
   write(name: string, content: string): string {
     const path = join(this.path, name);
     writeFileSync(path, content, { mode: 0o600 });

@@ -1,6 +1,6 @@
 // The flags of etcd and kube-apiserver on loopback. The harness of the tests starts its servers with them too.
 
-/** Reserved for documentation, so a program that calls one of its Services reaches nothing in the user's network. */
+/** The range of cluster IPs. It is reserved for documentation, so a program that calls a Service reaches nothing in the user's network. */
 const SERVICE_ADDRESSES = "192.0.2.0/24";
 
 export function etcdArguments(dataFolder: string, port: number, peerPort: number): readonly string[] {
@@ -28,7 +28,7 @@ interface ApiServerPlace {
   readonly tokenIssuer: string;
 }
 
-/** Without a way to authenticate. */
+/** Returns the flags of kube-apiserver. The caller adds a way to authenticate, such as a token file. */
 export function apiServerArguments(place: ApiServerPlace): readonly string[] {
   return [
     `--etcd-servers=${place.etcdUrl}`,

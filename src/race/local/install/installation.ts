@@ -8,15 +8,15 @@ import { hostOf, isConfiguration, localPort, webhooksIn, withLocalWebhooks } fro
 import { chooseWorkload, containerArguments, type Workload } from "./workload.ts";
 
 export interface Installation {
-  /** CustomResourceDefinitions. */
+  /** The CustomResourceDefinitions. */
   readonly types: readonly Json[];
-  /** All others, in the order of their creation. */
+  /** All other objects, in the order of their creation. */
   readonly objects: readonly Json[];
   readonly workload: Workload | undefined;
   readonly notTried: readonly NotTried[];
 }
 
-/** Rejects with `RACE_SAMPLE` or `RACE_INSTALL`. */
+/** Reads the manifests, chooses the container to replace, and redirects its webhooks. Rejects with `RACE_SAMPLE` or `RACE_INSTALL`. */
 export async function readInstallation(
   { installPaths, workload: wanted }: { readonly installPaths: readonly string[]; readonly workload?: string },
   program: readonly string[],
@@ -52,7 +52,7 @@ export async function readInstallation(
   );
   return {
     types: all.filter(isType),
-    objects: objects.toSorted((first, second) => rankOf(first) - rankOf(second)),
+    objects: objects.toSorted((first, second) => createOrder(first) - createOrder(second)),
     workload,
     notTried: [
       ...notTriedIfAny("calling the webhook", foreign, "no Service leads from there to the program"),
@@ -62,8 +62,8 @@ export async function readInstallation(
   };
 }
 
-/** A pod may need a class of the installation. Webhooks come last, because nothing answers them yet. */
-function rankOf(object: Json): number {
+/** Orders the creates. A pod may need a class of the installation. Webhooks come last, because nothing answers them yet. */
+function createOrder(object: Json): number {
   if (object["kind"] === "Namespace") return 0;
   if (isConfiguration(object)) return 3;
   return object["kind"] === "Pod" ? 2 : 1;

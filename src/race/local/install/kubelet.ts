@@ -1,4 +1,3 @@
-// Works out the variables and the files of a container, as the kubelet does.
 import { availableParallelism, totalmem } from "node:os";
 import { posix } from "node:path";
 import { parseQuantity } from "../../../monitor/objects/index.ts";
@@ -9,7 +8,7 @@ import type { Workload } from "./workload.ts";
 
 type Entries = readonly (readonly [name: string, content: Buffer])[];
 
-/** What the pod gets only on a node. The program may listen on its address. */
+/** The values of the downward API that a pod gets only on a node. The program may listen on its address, so that is loopback. */
 const ON_NODE: Readonly<Record<string, string>> = {
   "spec.nodeName": "localhost",
   "spec.serviceAccountName": "default",
@@ -18,12 +17,12 @@ const ON_NODE: Readonly<Record<string, string>> = {
   "status.podIPs": "127.0.0.1",
 };
 
-/** Each method throws `RACE_INSTALL` for an object or a key that is missing, unless that is optional. */
+/** Resolves a container's variables and volume files as the kubelet does. Throws `RACE_INSTALL` if a required object or key is missing. */
 export class Kubelet {
   readonly #workload: Workload;
   readonly #mirror: DirectAccess["mirror"];
 
-  /** The mirror must follow pods, ConfigMaps and Secrets. */
+  /** `mirror` is the trial's cache of the cluster. It must watch pods, ConfigMaps and Secrets. */
   constructor(workload: Workload, mirror: DirectAccess["mirror"]) {
     this.#workload = workload;
     this.#mirror = mirror;

@@ -1,4 +1,4 @@
-// Gives the program the arguments, the variables and the files of its container.
+// Gives the program the arguments, the environment variables and the mounted files of the container that it replaces.
 import { existsSync, mkdirSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { recordsIn, StalewatchError } from "../../../runtime/base/index.ts";
@@ -10,11 +10,11 @@ import { textAt } from "./objects.ts";
 import { PodRoot } from "./pod-root.ts";
 import { containerArguments, type Workload } from "./workload.ts";
 
-/** With these values of the container, the program would not be found, or would look for another cluster. */
+/** The variables that are not taken from the container: the program would not be found, or would look for another cluster. */
 const OF_TRIAL = /^(?:PATH|HOME|KUBECONFIG|KUBERNETES_(?:MASTER|SERVICE_\w+))$/;
 const LEADER_ELECTION = /^(--?(?:leader-elect|enable-leader-election))(?:=true)?$/;
 
-/** Without `unshare`, the files are not at their real paths. */
+/** Returns the command to start. Without `unshare` (a mount namespace), it rewrites the paths of volumes and turns leader election off. */
 export function launchAsContainer(
   workload: Workload,
   mirror: DirectAccess["mirror"],

@@ -1,4 +1,4 @@
-// Names the objects of an installation, in which any field may be missing.
+// Reads names and fields from the manifests of --install, which are not validated, so any field may be missing.
 import { type Json, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
 
@@ -11,7 +11,7 @@ export function namespaceOf(object: Json, fallback: string): string {
   return textAt(fieldsAt(object, "metadata"), "namespace") || fallback;
 }
 
-/** Returns an empty text for a missing field. */
+/** Returns a string or number field as a string, and "" for anything else. */
 export function textAt(object: Json, field: string): string {
   const value = object[field];
   return typeof value === "string" || typeof value === "number" ? String(value) : "";

@@ -65,7 +65,7 @@ export class PodRoot {
   /** Adds the entries of the machine's `folder` that the pod does not replace. Returns their lines for fstab. */
   #addMountPoints(folder: string, volumes: ReadonlySet<string>): readonly string[] {
     const own = new Set(fs.readdirSync(join(this.#folder, folder)));
-    return entriesIn(folder).flatMap((entry) => {
+    return listFolder(folder).flatMap((entry) => {
       const source = join(folder, entry.name);
       const target = join(this.#folder, source);
       if (own.has(entry.name))
@@ -82,7 +82,7 @@ export class PodRoot {
 }
 
 /** The user may not be allowed to list a folder on the way to a volume, such as /root. */
-function entriesIn(folder: string): readonly fs.Dirent[] {
+function listFolder(folder: string): readonly fs.Dirent[] {
   try {
     return fs.readdirSync(folder, { withFileTypes: true });
   } catch {

@@ -20,7 +20,7 @@ import { badInstallation, nameOf, namespaceOf } from "./objects.ts";
 import { findUnshare } from "./pod-root.ts";
 import { firstSilent, webhooksIn } from "./webhooks.ts";
 
-/** The container reads the first three, and the simulation must see the workloads. */
+/** The types that the trial's cache always watches: the container reads the first three, and the simulation must see the workloads. */
 const FOLLOWED: readonly ApiType[] = [
   ...["configmaps", "secrets", "pods"].map((resource) => ({ group: "", version: "v1", resource })),
   ...["deployments", "statefulsets", "daemonsets"].map((resource) => ({ group: "apps", version: "v1", resource })),
@@ -59,7 +59,7 @@ export function startInstalled(
     // A pod runs on a node, so an operator may rely on finding one.
     if (workload) await addNode(direct.api);
     for (const object of objects) {
-      const path = await create(object, namespace, direct.api);
+      const path = await ensureObject(object, namespace, direct.api);
       if (path === undefined) unserved.add(String(object["kind"]));
       else if (hasWebhooks(object)) withWebhooks.push(path);
     }
@@ -86,8 +86,8 @@ function hasWebhooks(object: Json): boolean {
   return webhooksIn(object).length > 0;
 }
 
-/** Returns the path of the object, or undefined if its type is not served. An object that exists stays as it is. */
-async function create(object: Json, fallback: string, api: Api): Promise<string | undefined> {
+/** Creates an object unless it exists. Returns its path, or undefined if its type is not served. */
+async function ensureObject(object: Json, fallback: string, api: Api): Promise<string | undefined> {
   const [version = "", group = ""] = String(object["apiVersion"]).split("/").toReversed();
   const type = await api.findType(group, version, ({ kind }) => kind === object["kind"]);
   if (!type) return undefined;

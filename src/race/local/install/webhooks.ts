@@ -48,7 +48,7 @@ export function localPort(
   return entry && ownPort(entry["targetPort"] ?? port, workload);
 }
 
-/** Another container of the pod may have the port. */
+/** Resolves the `targetPort` of a Service. Returns undefined if another container of the pod has that port. */
 function ownPort(target: unknown, workload: Workload): number | undefined {
   for (const container of recordsIn(fieldsAt(workload.pod, "spec")["containers"])) {
     const declared = recordsIn(container["ports"]).find((port) =>
@@ -64,7 +64,7 @@ function serviceHost(object: Json, { namespace }: Workload): string | undefined 
   return isOwn ? `${nameOf(object)}.${namespace}.svc` : undefined;
 }
 
-/** The API server calls an ExternalName at the port that the webhook names, so each webhook gets that of the program. */
+/** Turns the Services of the program's webhooks into ExternalNames for loopback. These map no ports, so webhooks get the program's port. */
 export function withLocalWebhooks(
   objects: readonly Json[],
   workload: Workload | undefined,
@@ -92,7 +92,7 @@ export function withLocalWebhooks(
   );
 }
 
-/** Many manifests have a placeholder, such as a line break. */
+/** Returns the certificate in `caBundle`, or undefined for a placeholder such as a line break, which many manifests have. */
 function authorityOf(clientConfig: Json): string | undefined {
   const text = Buffer.from(textAt(clientConfig, "caBundle"), "base64").toString();
   return text.includes("BEGIN CERTIFICATE") ? text : undefined;

@@ -5,17 +5,17 @@ import { fieldsAt } from "../../trial/index.ts";
 import { badInstallation, nameOf, namespaceOf, textAt, wordsAt } from "./objects.ts";
 
 export interface Workload {
-  /** As for `--workload`. */
+  /** `DEPLOYMENT/CONTAINER`, as `--workload` takes it. */
   readonly title: string;
   readonly namespace: string;
-  /** Made from the template of the Deployment. */
+  /** A pod from the template of the Deployment. */
   readonly pod: Json;
   readonly container: Json;
 }
 
 const SHELL = /^(?:ba|da|a)?sh$/;
 
-/** Returns undefined if there is no Deployment, and none is `wanted`. */
+/** Returns the container that is `wanted`, or named like the program. Throws unless just one fits, or none exists and none is `wanted`. */
 export function chooseWorkload(
   objects: readonly Json[],
   program: readonly string[],
