@@ -1,8 +1,8 @@
-// An object beyond these limits is undecodable: it is skipped and named, and the others of its type are still checked.
+// Limits the depth and size of JSON. An object beyond them is skipped and reported, and the others of its type are still checked.
 import { parseJson } from "../../runtime/base/index.ts";
 import { DecodeError } from "../../runtime/kube/index.ts";
 
-/** Parsers, hashes and copies recurse. The schemas in CustomResourceDefinitions are the deepest objects, with a few dozen levels. */
+/** Protects recursive parsers, hashes and copies. The deepest real objects, schemas of CRDs, have a few dozen levels. */
 export const MAX_DEPTH = 100;
 /** More than etcd stores by default for a whole object. */
 const MAX_JSON_LENGTH = 2 << 20;

@@ -28,7 +28,7 @@ const METADATA =
 export function parsePath(text: string, onDoubt: OnDoubt = () => {}): Path {
   const trimmed = text.trim();
   if (!WHOLE_PATH.test(trimmed)) {
-    throw invalid(text, "path", "status.observedGeneration or metadata.annotations[a.io/b]");
+    throw badSyntax(text, "path", "status.observedGeneration or metadata.annotations[a.io/b]");
   }
   const bare = trimmed.replace(/^[{$.]+|\}$/g, "").replace(DOTTED_KEY, "$1[$2]");
   const steps = Array.from(bare.matchAll(STEP), ([name, inner]) =>
@@ -38,24 +38,24 @@ export function parsePath(text: string, onDoubt: OnDoubt = () => {}): Path {
   if (root === "metadata" && field !== undefined && !METADATA.test(field)) {
     onDoubt("use a field of metadata, such as labels or annotations");
   }
-  return pathOf(steps, bare);
+  return buildPath(steps, bare);
 }
 
-/** Takes everything between two dots as a key, and never throws. */
+/** Returns a path that takes everything between two dots as a key. Unlike `parsePath`, it never throws. */
 export function literalPath(text: string): Path {
-  return pathOf(text.split(".").map(keyStep), text);
+  return buildPath(text.split(".").map(keyStep), text);
 }
 
 /** Parses PATH (is set, and is neither false nor an empty list), !PATH, PATH=VALUE or PATH!=VALUE. Throws `BAD_PROFILE`. */
 export function parseTest(text: string, onDoubt: OnDoubt = () => {}): Test & { readonly path: Path } {
   const [match, negated, name, operator, wanted = ""] = TEST.exec(text.trim()) ?? [];
-  if (match === undefined) throw invalid(text, "test", "spec.suspend or status.conditions[type=Ready].status=False");
+  if (match === undefined) throw badSyntax(text, "test", "spec.suspend or status.conditions[type=Ready].status=False");
   const path = parsePath(negated ?? name ?? "", onDoubt);
   const passes = operator === undefined ? isSet : comparison(path.steps.at(-1)?.key, operator, wanted, onDoubt);
   return Object.assign((json: unknown) => path(json).some(passes) === (negated === undefined), { path });
 }
 
-/** Returns the dotted path of the field of this object that contains all values of the path. */
+/** Returns the dotted path of the deepest plain field of this object that contains all values of the path. */
 export function fieldOf({ steps }: Path, json: unknown): string {
   const keys: string[] = [];
   let value = json;
@@ -67,13 +67,13 @@ export function fieldOf({ steps }: Path, json: unknown): string {
   return keys.join(".");
 }
 
-function pathOf(steps: readonly Step[], text: string): Path {
+function buildPath(steps: readonly Step[], text: string): Path {
   const valuesIn = (json: unknown): readonly unknown[] =>
     steps.reduce((values, { read }) => values.flatMap((value) => read(opened(value, text))), [json]);
   return Object.assign(valuesIn, { text, steps });
 }
 
-function invalid(text: string, what: string, examples: string): StalewatchError {
+function badSyntax(text: string, what: string, examples: string): StalewatchError {
   return new StalewatchError(
     "BAD_PROFILE",
     `"${text}" is not a ${what}`,

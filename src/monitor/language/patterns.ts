@@ -1,7 +1,7 @@
-/** Receives why a path, test or pattern probably matches nothing, as advice. It is still accepted, because stored files must keep opening. */
+/** Receives advice if a path, test or pattern probably matches nothing. It is still accepted, because stored files must keep opening. */
 export type OnDoubt = (advice: string) => void;
 
-/** Matches a text in which each `*` matches any characters. */
+/** Returns a function that tests a text against the pattern, in which each `*` matches any characters. */
 export function matcherOf(pattern: string): (text: string) => boolean {
   const [start = "", ...middle] = pattern.split("*");
   const end = middle.pop();
@@ -17,12 +17,12 @@ export function matcherOf(pattern: string): (text: string) => boolean {
   };
 }
 
-/** For a pattern of the names of objects or finalizers. */
+/** Warns if a pattern for names of objects or finalizers looks like a regular expression or a list. */
 export function checkPattern(pattern: string, onDoubt: OnDoubt): void {
   if (/[^\w./*-]|(?:^|[/-])\.\*/.test(pattern)) onDoubt("use one name, in which only * is special");
 }
 
-/** For a text that is compared as it is, such as the type of a condition. */
+/** Warns if a name that is compared literally, such as the type of a condition, contains separators or quotes. */
 export function checkName(name: string, onDoubt: OnDoubt): void {
   if (/[,|"'“”‘’]/.test(name)) onDoubt("use one name for each item of the list, such as [One, Two]");
 }

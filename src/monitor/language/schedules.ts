@@ -6,7 +6,7 @@ import { textOf } from "./steps.ts";
 /** Returns the intervals of an object: numbers of seconds, or durations of Go. It has `steps` if it is a path. */
 export type Interval = Path | ((json: unknown) => readonly number[]);
 
-type Values = (json: unknown) => readonly unknown[];
+type ValueReader = (json: unknown) => readonly unknown[];
 
 /** Wall times in milliseconds. */
 export interface NextRun {
@@ -25,8 +25,8 @@ export function parseInterval(text: string, onDoubt: OnDoubt = () => {}): Interv
   return () => [seconds];
 }
 
-/** Returns undefined if the object has no interval above 0, or has never run. The latest run counts. */
-export function nextRun(json: unknown, every: Interval, last: Values): NextRun | "invalid" | undefined {
+/** Returns when an object's periodic work is due: its latest `last` time plus `every`. Undefined without a run or an interval above 0. */
+export function nextRun(json: unknown, every: Interval, last: ValueReader): NextRun | "invalid" | undefined {
   const [value = 0] = every(json);
   const ms = millisecondsOf(value);
   if (Number.isNaN(ms)) return "invalid";
@@ -36,16 +36,16 @@ export function nextRun(json: unknown, every: Interval, last: Values): NextRun |
   return Number.isNaN(new Date(lastAt + ms).getTime()) ? undefined : { dueAt: lastAt + ms, lastAt };
 }
 
-/** Says that `nextRun` has returned "invalid". */
+/** Returns the message for an interval for which `nextRun` has returned "invalid". */
 export function invalidInterval(every: string): string {
   return `${every} is not a duration such as 1h30m`;
 }
 
-export function latestTimeAt(path: Values, json: unknown): number | undefined {
+export function latestTimeAt(path: ValueReader, json: unknown): number | undefined {
   return timesAt(path, json).toSorted((a, b) => b - a)[0];
 }
 
-export function timesAt(path: Values, json: unknown): readonly number[] {
+export function timesAt(path: ValueReader, json: unknown): readonly number[] {
   return path(json).flatMap((value) => timeIn(value) ?? []);
 }
 
@@ -54,7 +54,7 @@ export function timeIn(value: unknown): number | undefined {
   return Number.isNaN(ms) ? undefined : ms;
 }
 
-/** NaN unless it is a number of seconds or a duration of Go. */
+/** Converts a number of seconds or a Go duration to milliseconds. Returns NaN for anything else. */
 export function millisecondsOf(value: unknown): number {
   try {
     return typeof value === "number" ? value * 1_000 : parseGoDuration(textOf(value) ?? "");

@@ -1,9 +1,9 @@
 import { inCurlyQuotes, isRecord } from "../../runtime/base/index.ts";
 import { matcherOf, type OnDoubt } from "./patterns.ts";
 
-/** One part of a path. */
+/** One part of a path, such as `status` or `[type=Ready]`. `read` returns the values that it selects from a value. */
 export interface Step {
-  /** Set if it reads exactly this key of a map. */
+  /** Set if the step reads exactly this key of a map. */
   readonly key?: string;
   readonly read: (value: unknown) => readonly unknown[];
 }
@@ -16,7 +16,7 @@ const KUBECTL_FILTER = /^\?\s*\((.*)\)$/;
 const FILTER = new RegExp(String.raw`^(?:@\.)?([^\s=!<>~&|@()]+)\s*(?:${COMPARISON})?$`);
 const USE_BRACKETS = "in brackets, use one key, one index, *, FIELD=VALUE or FIELD!=VALUE";
 
-/** Parses what is between brackets. */
+/** Parses what is between brackets: a key, an index, or a filter such as `type=Ready` or kubectl's `?(@.type=="Ready")`. */
 export function bracketStep(text: string, onDoubt: OnDoubt): Step {
   const selector = text.trim();
   const quoted = unquoted(selector);
@@ -31,7 +31,7 @@ export function bracketStep(text: string, onDoubt: OnDoubt): Step {
   return keyStep(selector.replaceAll("\\.", "."));
 }
 
-/** Reads the keys of a map that match. Of a list, it reads an index, the texts that match, the items of this `type`, or this key of each item. */
+/** Reads the matching keys of a map. Of a list, reads an index, the matching texts, the items of this `type`, or this key of each item. */
 export function keyStep(key: string): Step {
   const matches = matcherOf(key);
   const isPattern = key.includes("*");
@@ -68,7 +68,7 @@ function filterStep(field: string, passes: (value: unknown) => boolean): Step {
   };
 }
 
-/** Compares the value of the field with this name. A list of texts or numbers equals each of its items. */
+/** Returns the test of `=` or `!=` for a value of the field with this name. A list of texts or numbers equals each of its items. */
 export function comparison(
   field: string | undefined,
   operator: string,
@@ -91,7 +91,7 @@ export function comparison(
   return (value) => (Array.isArray(value) ? value.some(equals) : equals(value)) !== operator.startsWith("!");
 }
 
-/** Returns undefined for a map or a list. */
+/** Returns a string, number or boolean as text, and undefined for anything else. */
 export function textOf(value: unknown): string | undefined {
   const isScalar = typeof value === "string" || typeof value === "number" || typeof value === "boolean";
   return isScalar ? String(value) : undefined;
