@@ -1,93 +1,82 @@
-// Every step that changes something. None is ever the first step, each says what it risks, and a test runs each on a real node.
+// The suggested commands that change the cluster. Stalewatch only prints them, and never as the first step of a finding. Each says what it
+// risks, and a test runs each on a real node.
 import type { DeepReadonly, KubeObject } from "../../runtime/kube/index.ts";
 import type { NextStep } from "./finding.ts";
 import { identifier, jsonWord, kubectl, shell } from "./shell.ts";
 import { WORKLOADS } from "./text.ts";
 
-type Target = DeepReadonly<KubeObject>;
+type ChangeTarget = DeepReadonly<KubeObject>;
 
-export function deleteJob(job: Target, when: string): NextStep {
+export function deleteJob(job: ChangeTarget, when: string): NextStep {
   return {
     text: `${when}, delete the Job. That stops its pods, and loses their work and logs.`,
     command: kubectl(job)`delete job ${job.metadata.name}`,
   };
 }
 
-export function suspendJob(job: Target): NextStep {
+export function suspendJob(job: ChangeTarget): NextStep {
   return patch("job", job, { spec: { suspend: true } }, "Suspend the Job. That stops its pods, and loses their work.");
 }
 
-export function resumeJob(job: Target): NextStep {
-  return patch(
-    "job",
-    job,
-    { spec: { suspend: false } },
-    "Resume it. It then starts, even if it was held back on purpose.",
-  );
+export function resumeJob(job: ChangeTarget): NextStep {
+  const text = "Resume it. It then starts, even if it was held back on purpose.";
+  return patch("job", job, { spec: { suspend: false } }, text);
 }
 
-export function protectPods(job: Target, annotation: string): NextStep {
+export function protectPods(job: ChangeTarget, annotation: string): NextStep {
   return {
     text: "Protect the running pods from the autoscaler, and add the annotation where the Job comes from. Their nodes then stay, and cost money.",
     command: kubectl(job)`annotate pods -l job-name=${job.metadata.name} ${identifier(annotation)}`,
   };
 }
 
-export function forceDeletion(pod: Target): NextStep {
+export function forceDeletion(pod: ChangeTarget): NextStep {
   return {
     text: "Or force the deletion of the pod, but only if none of its processes can still run. Otherwise the work runs twice at once.",
     command: kubectl(pod)`delete pod ${pod.metadata.name} --force --grace-period=0`,
   };
 }
 
-export function removeFinalizers(pod: Target): NextStep {
+export function removeFinalizers(pod: ChangeTarget): NextStep {
   const text =
     "Remove all of them, if there is no other one. The clean-up that another one waits for would be skipped.";
   return patch("pod", pod, { metadata: { finalizers: null } }, text);
 }
 
-export function deleteLeader(lease: Target, pod: string): NextStep {
+export function deleteLeader(lease: ChangeTarget, pod: string): NextStep {
   return {
     text: "If it hangs, delete its pod, so that another one can lead. That loses its log, and interrupts what it is doing.",
     command: kubectl(lease)`delete pod ${pod}`,
   };
 }
 
-export function suspendCronJob(cronJob: Target): NextStep {
-  return patch(
-    "cronjob",
-    cronJob,
-    { spec: { suspend: true } },
-    "Suspend the CronJob. No run starts until you resume it.",
-  );
+export function suspendCronJob(cronJob: ChangeTarget): NextStep {
+  const text = "Suspend the CronJob. No run starts until you resume it.";
+  return patch("cronjob", cronJob, { spec: { suspend: true } }, text);
 }
 
-export function resumeCronJob(cronJob: Target): NextStep {
-  return patch(
-    "cronjob",
-    cronJob,
-    { spec: { suspend: false } },
-    "Resume the CronJob. A missed run may start immediately.",
-  );
+export function resumeCronJob(cronJob: ChangeTarget): NextStep {
+  const text = "Resume the CronJob. A missed run may start immediately.";
+  return patch("cronjob", cronJob, { spec: { suspend: false } }, text);
 }
 
-export function forbidOverlap(cronJob: Target): NextStep {
+export function forbidOverlap(cronJob: ChangeTarget): NextStep {
   const text = "If a run only needs more time, use Forbid. A run that hangs then blocks all later ones.";
   return patch("cronjob", cronJob, { spec: { concurrencyPolicy: "Forbid" } }, text);
 }
 
-export function keepFailedJob(cronJob: Target): NextStep {
+export function keepFailedJob(cronJob: ChangeTarget): NextStep {
   const text = "Keep the next failed Job, so that it shows why. Its pods and their logs then stay in the cluster.";
   return patch("cronjob", cronJob, { spec: { failedJobsHistoryLimit: 1 } }, text);
 }
 
-export function setStartingDeadline(cronJob: Target): NextStep {
+export function setStartingDeadline(cronJob: ChangeTarget): NextStep {
   const text =
     "Set startingDeadlineSeconds, so that old runs no longer count as missed. A run that is ten minutes late is then skipped.";
   return patch("cronjob", cronJob, { spec: { startingDeadlineSeconds: 600 } }, text);
 }
 
-export function runByHand(cronJob: Target, why: string): NextStep {
+export function runByHand(cronJob: ChangeTarget, why: string): NextStep {
   const { name } = cronJob.metadata;
   return {
     text: `${why} It does the real work, even while another run is active.`,
@@ -95,26 +84,26 @@ export function runByHand(cronJob: Target, why: string): NextStep {
   };
 }
 
-export function touchCronJob(cronJob: Target): NextStep {
+export function touchCronJob(cronJob: ChangeTarget): NextStep {
   return {
     text: "Change the CronJob, so that its controller reconciles it. A run that is due may start immediately.",
     command: kubectl(cronJob)`annotate cronjob ${cronJob.metadata.name} reconcile=now --overwrite`,
   };
 }
 
-export function setSucceedWithin(cronJob: Target, annotation: string): NextStep {
+export function setSucceedWithin(cronJob: ChangeTarget, annotation: string): NextStep {
   return {
     text: "Set the longest time without a success. If it is shorter than the schedule's interval, it causes false alerts.",
     command: kubectl(cronJob)`annotate cronjob ${cronJob.metadata.name} --overwrite ${identifier(annotation)}=26h`,
   };
 }
 
-export function activateWorkload(workload: Target): NextStep {
+export function activateWorkload(workload: ChangeTarget): NextStep {
   const text = "Activate the Workload if the Job should run. It may then preempt other Jobs.";
   return patch(WORKLOADS, workload, { spec: { active: true } }, text);
 }
 
-export function deleteWorkload(workload: Target): NextStep {
+export function deleteWorkload(workload: ChangeTarget): NextStep {
   return {
     text: "Delete it to release its quota. If pods of the Job still run, their resources no longer count.",
     command: kubectl(workload)`delete ${WORKLOADS} ${workload.metadata.name}`,
@@ -122,28 +111,27 @@ export function deleteWorkload(workload: Target): NextStep {
 }
 
 /** `type` is that of the workload, such as `deployment`. */
-export function restartWorkload(workload: Target, type: string, when: string): NextStep {
+export function restartWorkload(workload: ChangeTarget, type: string, when: string): NextStep {
   return {
     text: `${when}, restart it. That loses its log, and interrupts what it is doing.`,
     command: kubectl(workload)`rollout restart ${type}/${workload.metadata.name}`,
   };
 }
 
-export function undoRollout(workload: Target, type: string): NextStep {
+export function undoRollout(workload: ChangeTarget, type: string): NextStep {
   return {
     text: "If the revision before had a working image, return to it. That also undoes the other changes of the last revision.",
     command: kubectl(workload)`rollout undo ${type}/${workload.metadata.name}`,
   };
 }
 
-/** A release of Helm. */
-interface Release {
+interface HelmReleaseRef {
   readonly name: string;
   readonly namespace: string;
 }
 
 /** Without a revision, Helm takes the one before the rollback that is pending. */
-export function rollBackWithoutHooks({ name, namespace }: Release, revision: string | undefined): NextStep {
+export function rollBackWithoutHooks({ name, namespace }: HelmReleaseRef, revision: string | undefined): NextStep {
   const goal = revision === undefined ? "return to the revision that ran before this rollback" : "repeat the rollback";
   const target = revision === undefined ? shell`${name}` : shell`${name} ${revision}`;
   return {
@@ -152,14 +140,14 @@ export function rollBackWithoutHooks({ name, namespace }: Release, revision: str
   };
 }
 
-export function uninstallWithoutHooks({ name, namespace }: Release): NextStep {
+export function uninstallWithoutHooks({ name, namespace }: HelmReleaseRef): NextStep {
   return {
     text: "If so, finish without hooks. That deletes the objects of the release, and skips what the hooks should do, such as a backup. To keep the release instead, roll back to its last revision with --no-hooks.",
     command: shell`helm -n ${namespace} uninstall ${name} --no-hooks`,
   };
 }
 
-export function raiseMemoryLimit(workload: Target, type: string, container: string, limit: string): NextStep {
+export function raiseMemoryLimit(workload: ChangeTarget, type: string, container: string, limit: string): NextStep {
   return {
     text: "Raise its memory limit, and do the same where the workload comes from. That replaces its pods, which may then take more of their node.",
     command: kubectl(
@@ -168,7 +156,7 @@ export function raiseMemoryLimit(workload: Target, type: string, container: stri
   };
 }
 
-/** A permission that a ServiceAccount lacks. */
+/** The RBAC permission that a ServiceAccount lacks. */
 export interface Permission {
   readonly verbs: readonly string[];
   /** As kubectl names it, such as `widgets.example.com/status`. */
@@ -177,7 +165,7 @@ export interface Permission {
   readonly namespace: string | undefined;
 }
 
-export function grantPermission(account: Target, { verbs, resource, namespace }: Permission): NextStep {
+export function grantPermission(account: ChangeTarget, { verbs, resource, namespace }: Permission): NextStep {
   const { name, namespace: home = "" } = account.metadata;
   const role = `${home}-${name}-${verbs[0]}-${resource.replace("/", "-")}`;
   const kind = namespace === undefined ? "clusterrole" : "role";
@@ -191,7 +179,7 @@ export function grantPermission(account: Target, { verbs, resource, namespace }:
   };
 }
 
-function patch(resource: string, object: Target, body: object, text: string): NextStep {
+function patch(resource: string, object: ChangeTarget, body: object, text: string): NextStep {
   return {
     text,
     command: kubectl(object)`patch ${resource} ${object.metadata.name} --type=merge -p ${jsonWord(body)}`,

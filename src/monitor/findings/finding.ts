@@ -7,9 +7,9 @@ import type { AgeThresholds, Severity } from "./thresholds.ts";
 
 /** One thing to do about a finding. */
 export interface NextStep {
-  /** Such as "Read the pull error." Also says what a change risks, and what it means if the command prints nothing. */
+  /** The instruction, such as "Read the pull error." Also says what a change risks, and what it means if the command prints nothing. */
   readonly text: string;
-  /** Shows or does it. The values in it are quoted for a POSIX shell. */
+  /** The command for this step. The values in it are quoted for a POSIX shell. */
   readonly command?: string;
 }
 
@@ -20,7 +20,7 @@ export interface RawFinding
   readonly reason: string;
   /** The cause, with names and values. One sentence without a full stop. Contains no ages: it must not change while the objects do not. */
   readonly message: string;
-  /** Replaces the usual headline, which says that the object is stuck, if something else is. */
+  /** Replaces the usual headline, "KIND NAME is stuck: …", where that would be wrong. */
   readonly headline?: string;
   /** The observed facts, one line per object. */
   readonly evidence: readonly string[];
@@ -33,9 +33,9 @@ export interface RawFinding
   readonly thresholds?: AgeThresholds;
   /** Thresholds that an annotation of the object sets. The user's rules do not change them. */
   readonly annotatedThresholds?: AgeThresholds;
-  /** The object is about to fail. The finding is then a warning at any age, with these words, unless a rule sets an age. */
+  /** Set if the object is about to fail. The finding is then a warning at any age, with these words, unless the user sets a threshold. */
   readonly earlyWarning?: Pick<RawFinding, "reason" | "message">;
-  /** Healthy objects are in this state too, so there is no pending finding. */
+  /** Healthy objects pass through this state too, so nothing is reported before the threshold, not even a pending finding. */
   readonly isNormalWhileYoung?: true;
   /** The object whose annotation silences the finding. Defaults to the evaluated one. */
   readonly silencedBy?: DeepReadonly<KubeObject>;
@@ -43,13 +43,13 @@ export interface RawFinding
   readonly pendingUntilMs?: number;
   /** The pods whose state the finding explains. */
   readonly pods?: readonly DeepReadonly<Pod>[];
-  /** Other pods of the Job were admitted, so a problem of those may be why the rest is rejected. */
+  /** Other pods of the Job were admitted, so a problem of those pods may be why the rest is rejected. */
   readonly mayFollowFromPods?: true;
   /** When the finding ends or changes although no object changes, wall time in milliseconds. */
   readonly untilMs?: number;
   /** Identifies a root cause that several objects may share: `webhook deny.example.com`, `node worker-3`. */
   readonly cause?: string;
-  /** A lost node reports nothing. So a problem that was old enough before comes first, and no later one counts. */
+  /** The pod's node is lost, and reports nothing. A problem that was a warning before the loss comes first, and no later one counts. */
   readonly isSilence?: true;
   /** Replaces the object's controller as its owner. */
   readonly owner?: Finding["owner"];
@@ -100,25 +100,25 @@ export interface Finding extends FindingCore {
   readonly cause?: string;
   /** The node on which a pod makes no progress, if nothing about the pod explains that. It is the cause only if other pods agree. */
   readonly node?: string;
-  /** A scheduler or a webhook that has refused the pod, named like a `cause`. It is the cause only if the messages about it agree. */
+  /** A scheduler or webhook that rejected the pod. It becomes the `cause` only if the messages about it agree: see `SharedCauses`. */
   readonly suspect?: string;
   /** Why entries of the object's annotation silence nothing. `evidence` has these lines too. */
   readonly silenceMistakes?: readonly string[];
-  /** The failed Job no longer exists, so only a source that has seen it has this finding. */
+  /** The failed Job no longer exists, so only a process that has seen it before has this finding. */
   readonly deleted?: true;
   /** The last message of a failed container. May contain secrets: never put it into metrics, alerts or logs. */
   readonly terminationMessage?: string;
   /** The log that matters. Its text is read only on request. */
   readonly log?: ContainerLog;
   readonly noLog?: NoLog;
-  /** Tells cases of one `reason` apart, if no retry can end them. */
+  /** Narrows `reason` down to a case that no retry can end. */
   readonly detail?: "NotFound" | "WrongPlatform" | "Unauthorized" | "Invalid" | "NeverFits";
 }
 
 /** The id of the check whose findings of severity `info` are only a reminder. */
 export const CRONJOB_SUSPENDED = "cronjob-suspended";
 
-/** The object is stuck or has failed, and no annotation silences that. */
+/** Whether the object is stuck or has failed, and no annotation silences that. */
 export function needsAttention({ check, severity, state, silencedUntil }: Finding): boolean {
   if (check === CRONJOB_SUSPENDED && severity === "info") return false;
   return (state === "stuck" || state === "failed") && silencedUntil === undefined;
@@ -140,7 +140,7 @@ export function byAge(a: Pick<Finding, "since">, b: Pick<Finding, "since">): num
   return compareText(a.since ?? "unknown", b.since ?? "unknown");
 }
 
-/** Returns 0 if the local clock is behind the API server's. */
+/** Returns the age in whole seconds, or 0 if the local clock is behind the API server's. */
 export function ageSeconds(sinceMs: number, now: number): number {
   return Math.floor(Math.max(0, now - sinceMs) / 1_000);
 }

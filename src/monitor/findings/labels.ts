@@ -1,3 +1,4 @@
+// Turns the texts of findings, and the Kubernetes labels of their owners, into labels of Prometheus metrics and alerts.
 import { oneLine } from "../../runtime/base/index.ts";
 import { shortened } from "./text.ts";
 
@@ -23,7 +24,7 @@ export function ownerLabelName(key: string): string {
   return key.replaceAll(/\W/g, "_").replace(/^\d/, "_$&");
 }
 
-/** Returns its name in metrics. Without the prefix, a label of the scrape target, such as `app`, would pass for one of the owner. */
+/** Returns the name of that label in metrics. Without the prefix, a label of the scrape target, such as `app`, would pass for it. */
 export function exportedLabelName(key: string): string {
   return `label_${ownerLabelName(key)}`;
 }

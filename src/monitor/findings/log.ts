@@ -1,16 +1,16 @@
-// The fields and words of a finding about the log of a container.
+// How a finding refers to the log of a container, quotes it, or says why it cannot.
 
 /** Where a log is, and its end once that has been read. The text may contain secrets: never put it into metrics, alerts, logs or files. */
 export interface ContainerLog {
   readonly pod: string;
   readonly container: string;
-  /** It is that of the run before the last restart. */
+  /** Whether the log is that of the container before its last restart, as with `kubectl logs --previous`. */
   readonly previous: boolean;
   /** The container has not ended by itself: it runs, or was killed. So no line is the cause. */
   readonly isUnfinished?: true;
-  /** At most the last 20. If the cause is not among them, the first two give way to it and to the number of omitted lines. */
+  /** At most the last 20 lines. If the cause is not among them, it and the number of omitted lines replace the first two. */
   readonly lines?: readonly string[];
-  /** Missing if the log is empty. */
+  /** The one line to quote in the message. Missing if the log is empty. */
   readonly line?: LogLine;
   /** At most five lines that are worth reading, in the order of the log. `line` is among them. Missing if the log is empty. */
   readonly excerpt?: readonly string[];
@@ -18,7 +18,7 @@ export interface ContainerLog {
 
 export interface LogLine {
   readonly text: string;
-  /** False if no line stands out, and this is only the last one that is worth reading. */
+  /** Whether the line looks like the cause. False if no line stands out, and this is only the last one that is worth reading. */
   readonly isCause: boolean;
 }
 
@@ -46,14 +46,14 @@ export const WHY_NO_LOG: Readonly<Record<NoLog, string>> = {
   Excluded: "the sidecar reads no logs in its namespace",
 };
 
-interface Said {
+interface FindingTexts {
   readonly message: string;
   readonly terminationMessage?: string;
   readonly log?: ContainerLog;
 }
 
-/** The message of a finding with what its container has said. Not safe to print. */
-export function withWhatItSaid({ message, terminationMessage, log }: Said): string {
+/** Appends the container's termination message and log line to the message of a finding. Not safe to print. */
+export function withWhatItSaid({ message, terminationMessage, log }: FindingTexts): string {
   const line = log?.line;
   if (terminationMessage === undefined) return withLogLine(message, line);
   if (!line?.isCause) return `${message}: ${terminationMessage}`;
@@ -62,7 +62,7 @@ export function withWhatItSaid({ message, terminationMessage, log }: Said): stri
   return withLogLine(said, line);
 }
 
-/** A message may end with a sentence of Kubernetes. */
+/** Appends the log line as a sentence. The message may end with a full stop if it quotes Kubernetes. */
 export function withLogLine(message: string, line: LogLine | undefined): string {
   return line ? `${message.replace(/\.$/, "")}. ${logSentence(line)}` : message;
 }

@@ -38,36 +38,36 @@ type AnyFinding = FindingCore & Partial<Pick<Finding, "state">> & { readonly cau
 
 /**
  * Finds out which findings follow from others: a CronJob is blocked or accumulates Jobs because a run is stuck, a controller, the
- * scheduler or Kueue does nothing because it has no leader or answers nothing at all, and a run whose events have expired waits for the same
+ * scheduler or Kueue does nothing because it has no leader or does not answer, and a run whose events have expired waits for the same
  * volume as another run.
  *
  * A cause may still be pending, so that its effects raise no alert before it does. A finding of severity `info` is never a cause, because
  * nothing would raise an alert. Kueue is the exception: its Jobs do not wait for quota while it is scaled to zero.
  */
 export class RootCauses<F extends AnyFinding = AnyFinding> {
-  /** The oldest finding for each problem that others can follow from. */
+  /** The oldest finding for each fault that others can follow from. The keys are internal, such as "run of NAMESPACE/CRONJOB". */
   readonly #causes: Map<string, F> = new Map();
 
   constructor(findings: Iterable<F>) {
     for (const finding of findings) {
-      for (const problem of problemsShownBy(finding)) {
-        const other = this.#causes.get(problem);
+      for (const fault of faultsShownBy(finding)) {
+        const other = this.#causes.get(fault);
         const isOlder = !other || (byAge(finding, other) || compareText(finding.object.name, other.object.name)) < 0;
-        if (isOlder) this.#causes.set(problem, finding);
+        if (isOlder) this.#causes.set(fault, finding);
       }
     }
   }
 
   /** Returns the finding with its current `causedBy`: the same object if that has not changed. */
   link(finding: Finding): Finding {
-    const cause = problemsThatExplain(finding).find((problem) => this.#causes.has(problem));
+    const cause = faultsThatExplain(finding).find((fault) => this.#causes.has(fault));
     const root = cause === undefined ? undefined : this.#causes.get(cause);
     if (finding.causedBy?.check === root?.check && finding.causedBy?.name === root?.object.name) return finding;
     const { causedBy: _, ...unlinked } = finding;
     return root ? { ...unlinked, causedBy: referenceTo(root) } : unlinked;
   }
 
-  /** The finding that says that this lease has no leader. */
+  /** Returns the finding that says that this Lease has no leader. */
   ofLease(lease: ObjectRef): F | undefined {
     return this.#causes.get(leaderCause(lease));
   }
@@ -82,7 +82,7 @@ export function leaderCause({ namespace = "", name }: ObjectRef): string {
   return `leader of Lease ${namespace}/${name}`;
 }
 
-function problemsShownBy(finding: AnyFinding): readonly string[] {
+function faultsShownBy(finding: AnyFinding): readonly string[] {
   const { check, reason, severity, state, object, owner } = finding;
   if (showsSilentKueue(finding)) return [SILENCE_OF_KUEUE];
   if (severity === "info" || state === "queued") return [];
@@ -102,14 +102,14 @@ function showsSilentKueue({ check, severity, cause, object }: AnyFinding): boole
   return check === "no-answer" && object.name === KUEUE && (severity !== "info" || cause === "scaled-to-zero");
 }
 
-/** One controller speaks for its whole program only if the evidence is enough for a page. */
+/** Returns the faults of a controller that does not answer. Only a critical finding counts for its whole process. */
 function silencesShownBy({ check, severity, object, owner, causedBy, silencedUntil }: AnyFinding): readonly string[] {
   if (check !== "no-answer" || causedBy || silencedUntil !== undefined) return [];
   return [schedulerCause(object.name), ...(severity === "critical" ? [`silence of ${owner.name}`] : [])];
 }
 
-/** The most specific first. */
-function problemsThatExplain(finding: Finding): readonly string[] {
+/** Returns the keys of the faults that the finding may follow from, the most specific first. */
+function faultsThatExplain(finding: Finding): readonly string[] {
   const { check, reason, cause, object, owner } = finding;
   if (waitsForKueue(finding)) return [LEADER_OF_KUEUE, SILENCE_OF_KUEUE];
   if (CONTROLLERS.has(cause)) return [LEADER_OF_MANAGER, `silence of ${MANAGER}`];
@@ -130,7 +130,7 @@ function waitsForKueue({ check, reason, cause }: Finding): boolean {
   return cause === KUEUE_CAUSE || reason === "Queued" || LEFT_BY_KUEUE.includes(check);
 }
 
-/** A queued Job with a root cause waits for Kueue: what Kueue last wrote about its quota may no longer be true. */
+/** Blames Kueue for a queued Job that has a root cause: what Kueue last wrote about its quota may no longer be true. */
 export function explainByKueue(finding: Finding): Finding {
   if (finding.reason !== "Queued" || !finding.causedBy) return finding;
   return {
@@ -162,7 +162,7 @@ export function explainByRuns(findings: readonly Finding[]): readonly Finding[] 
   });
 }
 
-/** A Job that a user has created from the CronJob blocks nothing. */
+/** Returns the stuck Job that blocks a CronJob. It must be in `status.active`: a Job that a user has created blocks nothing. */
 function blockingJobOf({ reason, causedBy, evidence }: Finding): Finding["causedBy"] {
   return reason === "JobAlreadyActive" && causedBy && evidence.includes(activeRunLine(causedBy.name))
     ? causedBy
@@ -177,7 +177,7 @@ function blamesScheduler(cause: string | undefined): cause is string {
   return cause?.startsWith(schedulerCause("")) === true;
 }
 
-/** The finding says that a controller of kube-controller-manager does not act, or that a lease is not renewed. */
+/** Whether the finding says that a controller of kube-controller-manager does not act, or is about a Lease. */
 export function blamesController({ cause, object }: Finding): boolean {
   return CONTROLLERS.has(cause) || object.kind === "Lease";
 }
@@ -191,8 +191,8 @@ export function mayFollowFromControlPlane(finding: Finding): boolean {
 }
 
 /**
- * The finding of the API server's watch cache, if that may be `atMostMs` behind. A change and its answer both pass through it, so it can
- * explain a silence of twice that time, which begins at `since`.
+ * Returns a finding for the API server's watch cache, which may lag by `atMostMs`, or undefined without lag. A change and the controller's
+ * reaction both pass through that cache, so it explains a delay of twice that time, which begins at `since`.
  */
 export function serverFinding(atMostMs: number, now: number): FindingCore | undefined {
   if (atMostMs === 0) return undefined;
@@ -220,7 +220,7 @@ export function explainByServer(finding: Finding, server: FindingCore | undefine
 
 /** What may explain the finding of a controller. */
 export interface ControllerCauses {
-  /** The name of a stopped controller whose objects it needs. */
+  /** The name of a stopped controller whose objects this controller needs. */
   readonly stoppedDependency?: string | undefined;
   /** The finding about its Lease, if its own finding is about its process and not only about some objects. */
   readonly lease?: FindingCore | undefined;
@@ -228,7 +228,7 @@ export interface ControllerCauses {
   readonly object?: FindingCore | undefined;
 }
 
-/** The `causedBy` of the finding of a controller. */
+/** Returns the `causedBy` of the finding of a controller: the first of these causes that is set. */
 export function causeOfController({
   stoppedDependency,
   lease,

@@ -3,7 +3,7 @@ import type { Finding } from "./finding.ts";
 
 const MIN_OWNERS = 2;
 
-/** An error ends with its reason, and a long message has lost its middle. */
+/** Only the end of messages is compared: an error ends with its reason, and a long message has lost its middle. */
 const COMPARED_LENGTH = 60;
 /** The API server cuts a longer `generateName`. */
 const MAX_GENERATE_NAME = 58;
@@ -13,7 +13,7 @@ export function nodeCause(name: string): string {
   return `node ${name}`;
 }
 
-/** One stuck pod does not prove that its node or its scheduler is at fault. Pods of different owners do, if their messages agree. */
+/** Decides if a suspected node, scheduler or webhook is the `cause`: one stuck pod is no proof, but the same error for two owners is. */
 export class SharedCauses {
   /** The owners by suspect and message. */
   readonly #owners: Map<string, Map<string, Set<string>>> = new Map();
@@ -52,14 +52,14 @@ function suspectedCause({ node, suspect }: Finding): string | undefined {
   return node === undefined ? suspect : nodeCause(node);
 }
 
-/** The message of a finding quotes Kubernetes after its first colon. Names, addresses and IDs differ even if the fault is the same. */
+/** Returns what Kubernetes said, which follows the first colon of the message, without the names and IDs that differ by pod. */
 function comparableSymptom({ check, reason, message, object }: Finding): string {
   const quote = /: (.*?)(?:\. Also: |$)/.exec(message)?.[1] ?? "";
   const general = quote.replaceAll(/[a-z\d]+(?:[.-][a-z\d]+)*/gi, (word) => (differsByPod(word, object) ? "*" : word));
   return `${check} ${reason} ${general.slice(-COMPARED_LENGTH)}`;
 }
 
-/** The name of a pod starts with that of its Job. */
+/** Whether a word has a digit, is the namespace, or is the name of a pod, which starts with that of its Job. */
 function differsByPod(word: string, { namespace, name }: Finding["object"]): boolean {
   return /\d/.test(word) || word === namespace || `${word}-`.startsWith(`${name}-`.slice(0, MAX_GENERATE_NAME));
 }

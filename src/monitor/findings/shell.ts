@@ -1,8 +1,8 @@
-// Commands that people paste into bash, zsh or fish. Their values come from dumps and messages, so they may contain anything.
+// Builds commands that users paste into bash, zsh or fish. Values come from files and messages, so they are validated or quoted.
 import { oneLine } from "../../runtime/base/index.ts";
 import type { KubeObject } from "../../runtime/kube/index.ts";
 
-/** A value that is not the name of an object. */
+/** A value that is already safe as one word of a command, so that `shell` does not require it to be the name of an object. */
 export interface Word {
   readonly word: string;
 }

@@ -8,7 +8,7 @@ export interface Since {
   readonly sinceSource: string;
 }
 
-/** Returns undefined if the time is missing or invalid. Only dumps contain invalid times. */
+/** Parses an API timestamp. Returns undefined if it is missing or invalid. Only files from users contain invalid times. */
 export function sinceOf(time: Time | undefined, sinceSource: string): Since | undefined {
   const sinceMs = Date.parse(time ?? "");
   return Number.isNaN(sinceMs) ? undefined : { sinceMs, sinceSource };
@@ -21,7 +21,7 @@ export function observedAt(sinceMs: number): Since {
   return { sinceMs, sinceSource: OBSERVED };
 }
 
-/** Leaves out all other fields, for a finding that is as old as one of its pods, Jobs or events. */
+/** Copies only the two fields of `Since`, for a finding that is as old as one of its pods, Jobs or events. */
 export function sinceIn({ sinceMs, sinceSource }: Since): Since {
   return { sinceMs, sinceSource };
 }
@@ -59,7 +59,6 @@ export function firstSeen({ reason, firstTimestamp, eventTime }: DeepReadonly<Ev
   return sinceOf(firstTimestamp, `event ${reason} firstTimestamp`) ?? sinceOf(eventTime, `event ${reason} eventTime`);
 }
 
-/** When an event was last seen. */
 export function lastSeen(event: DeepReadonly<Event>): Since | undefined {
   const { reason, lastTimestamp, series } = event;
   return (
@@ -78,6 +77,7 @@ export function rfc3339(ms: number): string {
   return `${new Date(Math.min(Math.max(ms, FIRST_MS), LAST_MS)).toISOString().slice(0, 19)}Z`;
 }
 
+/** When a state without an API timestamp was first seen. */
 export interface ObservedState {
   /** Changes when the state ends, so that a later one has its own age. */
   readonly token: string;

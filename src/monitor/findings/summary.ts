@@ -42,7 +42,7 @@ export interface JobCounts {
   readonly counts: Readonly<Record<"running" | "succeeded" | "failed" | "stuck" | "queued" | "unknown", number>>;
 }
 
-/** `findings` includes the pending ones. */
+/** Counts Jobs by their state. `findings` must include the pending ones. */
 export function countJobs(
   jobs: readonly DeepReadonly<Job>[],
   findings: readonly Finding[],
@@ -55,11 +55,11 @@ export function countJobs(
   let healthy = 0;
   for (const job of jobs) {
     const { metadata } = job;
-    // One lookup for most Jobs, because each one misses the caches of the CPU.
+    // Most Jobs need only this one map access. That matters, because each access misses the CPU cache.
     const isNamed = names.has(metadata.name);
     const result = resultOf(job);
-    const ofFinding = isNamed ? states.get(metadata.uid) : undefined;
-    const state = ofFinding ?? (result !== "failed" && isUnread(job) ? "unknown" : result);
+    const findingState = isNamed ? states.get(metadata.uid) : undefined;
+    const state = findingState ?? (result !== "failed" && isUnread(job) ? "unknown" : result);
     counts[state] += 1;
     const isTroubled =
       isNamed && troubled.get(metadata.name)?.some(({ namespace }) => namespace === (metadata.namespace ?? ""));
@@ -68,12 +68,12 @@ export function countJobs(
   return { healthy, counts };
 }
 
-/** No other Job counts differently because of this finding. */
+/** Returns the Jobs that `countJobs` may count differently because of this finding. */
 export function jobsNamedBy(finding: Finding): ReturnType<typeof troubledJobOf> {
   return finding.object.kind === "Job" ? [finding.object] : troubledJobOf(finding);
 }
 
-/** The Job that a finding is about, itself or through a pod. A finding that outlasts its Job says nothing about a new one with that name. */
+/** The Job that a finding is about, itself or through a pod. A finding that outlasts its Job does not count for a new one of its name. */
 function troubledJobOf({ object, owner, state }: Finding): readonly Pick<Finding["object"], "namespace" | "name">[] {
   if (object.kind === "Job") return state === "pending" ? [object] : [];
   return owner.kind === "Job" ? [{ namespace: object.namespace, name: owner.name }] : [];
@@ -125,11 +125,11 @@ export function groupsOf(findings: Iterable<Finding>): readonly FindingGroup[] {
   }
   return [...byCause]
     .filter(([, members]) => members.length >= MIN_MEMBERS)
-    .map(([cause, members]) => groupOf(cause, members))
+    .map(([cause, members]) => describeGroup(cause, members))
     .toSorted((a, b) => b.members - a.members || byAge(a, b) || compareText(a.cause, b.cause));
 }
 
-function groupOf(cause: string, members: readonly Finding[]): FindingGroup {
+function describeGroup(cause: string, members: readonly Finding[]): FindingGroup {
   const oldestFirst = members.toSorted((a, b) => byAge(a, b) || compareText(keyOf(a.object), keyOf(b.object)));
   const [{ check, reason, since }] = oldestFirst as [Finding];
   const objects = oldestFirst.slice(0, MAX_OBJECTS).map(({ object }) => keyOf(object));

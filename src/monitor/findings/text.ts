@@ -1,3 +1,4 @@
+// What the texts of findings share: safe quoting of API values, next steps that only read, and the names of common causes.
 import { oneLine } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, keyOf, type KubeObject } from "../../runtime/kube/index.ts";
 import type { CheckId } from "./check-ids.ts";
@@ -35,7 +36,7 @@ export function readLog({ metadata: { namespace = "", name } }: DeepReadonly<Job
   return { text: "Read the log of the Job.", command: shell`kubectl -n ${namespace} logs job/${name} --tail=50` };
 }
 
-/** For a finding whose log Kubernetes has deleted. */
+/** The step for a finding whose log Kubernetes has deleted. */
 export const KEEP_NEXT_LOG: NextStep = {
   text: "To keep the log of the next run, follow that run with stalewatch wait --logs, or start the sidecar with --keep-logs.",
 };
@@ -62,10 +63,10 @@ export function firstLines(lines: readonly string[]): readonly string[] {
   return [...lines.slice(0, MAX_LINES), `and ${lines.length - MAX_LINES} more`];
 }
 
-/** A registry may answer with a page of HTML. */
+/** The limit of a quoted text. A registry may answer with a whole page of HTML. */
 const MAX_LENGTH = 300;
 
-/** A name stays as it is, even if it starts like a token. */
+/** The name of an object is not masked, even if it starts like a token. */
 const OBJECT_NAME = /^[a-z\d.-]*$/;
 
 /** Makes text from an API object safe to print: masks it, and shortens it to 300 characters. */
@@ -75,7 +76,7 @@ export function quoted(text: string | undefined): string {
   return oneLine(shortened(withoutPadding(whole), MAX_LENGTH));
 }
 
-/** Limits the time of the search. */
+/** Longer texts are not searched for padding, to limit the time. */
 const MAX_SEARCHED = 5_000;
 
 /** What makes a message long without being its cause: who has sent the request, the folders of a path, and the query of a URL. */
@@ -129,7 +130,7 @@ export const controllerSteps: readonly NextStep[] = [
   },
 ];
 
-/** For kubectl, to which a plain `workload` may be the type of scheduling.k8s.io. */
+/** Kueue's Workloads for kubectl, to which a plain `workload` may be the type of scheduling.k8s.io. */
 export const WORKLOADS = "workloads.kueue.x-k8s.io";
 
 /** The name of Kueue's controller, and of its program. */

@@ -12,17 +12,17 @@ export interface AgeThresholds {
   readonly criticalMs: number;
 }
 
-/** For states that may be intended, and never raise an alert. */
+/** Thresholds for states that may be intended. They never raise an alert. */
 export function infoAfter(ms: number): AgeThresholds {
   return { infoMs: ms, warningMs: Number.POSITIVE_INFINITY, criticalMs: Number.POSITIVE_INFINITY };
 }
 
-/** For problems of a workload, which its team can fix. They never become critical, because that would send a second notification. */
+/** Thresholds for problems that the team of a workload can fix. Never critical, because that would send a second notification. */
 export function warningAfter(ms: number): AgeThresholds {
   return { warningMs: ms, criticalMs: Number.POSITIVE_INFINITY };
 }
 
-/** For problems of the cluster or a controller. Also sets the warning age, so that `critical: never` leaves a warning. */
+/** Thresholds for problems of the cluster or a controller. Also sets the warning age, so that `critical: never` leaves a warning. */
 export function criticalAfter(ms: number): AgeThresholds {
   return { warningMs: ms, criticalMs: ms };
 }
@@ -35,7 +35,7 @@ export interface ThresholdRule {
   /** Matches the labels of the object or of its controller, if that is known. */
   readonly labels?: LabelMatcher;
   readonly ages: Partial<AgeThresholds>;
-  /** For all objects: the check gives no early warning. */
+  /** Turns off the check's warning before the threshold (`earlyWarning`), for all objects. */
   readonly isAgeOnly?: true;
 }
 
@@ -99,7 +99,7 @@ export function nextThresholdAt(sinceMs: number, now: number, thresholds: AgeThr
   return nextAfter(now, [sinceMs + infoMs, sinceMs + warningMs, sinceMs + criticalMs]);
 }
 
-/** The most severe first. Undefined means that there is no finding. */
+/** The severities, the most severe first. Undefined means that there is no finding. */
 export const SEVERITIES: readonly (Severity | undefined)[] = ["critical", "warning", "info", undefined];
 
 /** Sorts the most severe first. */

@@ -1,4 +1,4 @@
-// Hides credentials in what a container has written. Mask a text before you cut it: half of a credential has no shape.
+// Hides credentials in what a container has written. Mask a text before you cut it: no pattern recognizes half of a credential.
 import { isRecord } from "../../../runtime/base/index.ts";
 import { withoutPasswordLines } from "./own-line.ts";
 import { withoutKeys } from "./pem.ts";

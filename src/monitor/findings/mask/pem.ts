@@ -1,4 +1,4 @@
-// Finds the lines of a key in PEM format. The kubelet cuts logs and messages anywhere, so BEGIN, END or a part of a line may be missing.
+// Masks the lines of a key in PEM format. The kubelet cuts logs and messages anywhere, so BEGIN, END or a part of a line may be missing.
 import { MASK } from "./shapes.ts";
 
 /** A string of JSON has escaped line breaks. The group keeps them in the result of `split`. */
@@ -6,9 +6,9 @@ const LINE_BREAK = /(\r?\n|(?:\\{1,2}r)?\\{1,2}n)/;
 
 /** Captures the last word of a line, if it may be Base64. A logger may write something before it. */
 const LAST_WORD = /(?<![^\s"'])([A-Za-z\d+/]{1,76}={0,2})$/;
-/** The kubelet's time, or an indentation. */
+/** What may precede a line of a key: the kubelet's timestamp, or an indentation. */
 const MARGIN = /^(?:\d{4}-[\dT:.+Z-]{1,40})?\s*$/;
-/** Of OpenSSL, OpenSSH and MIME. */
+/** The lengths of a full line of Base64 in OpenSSL, OpenSSH and MIME. */
 const WIDTHS: ReadonlySet<number> = new Set([64, 70, 76]);
 const PLAIN_WORD = /^(?:[A-Z]?[a-z]+|[A-Z]+)$/;
 const BEGIN = /-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----$/;
@@ -33,7 +33,7 @@ function maskedLine(line: string, previous: string, next: string): string {
   return isShortLine || isFullLine(line) ? before + MASK : line;
 }
 
-/** After other words, one case alone means a digest or the ID of a container. */
+/** Whether the line ends with a full line of Base64. After other text, a word without both cases is a digest or a container ID. */
 function isFullLine(line: string): boolean {
   const word = lastWordOf(line);
   if (!WIDTHS.has(word.length)) return false;

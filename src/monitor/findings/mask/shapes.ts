@@ -1,5 +1,5 @@
-// The shapes in which programs print credentials. No match contains a line break. To keep the time linear, a repetition that can fail
-// has a limit, or cannot run past the next start of its own pattern.
+// The patterns that find credentials in logs and messages, and replace them with `***`. No match contains a line break. To keep the time
+// linear, a repetition that can fail has a limit, or cannot run past the next start of its own pattern.
 
 export const MASK = "***";
 
@@ -29,9 +29,9 @@ const SECRET = String.raw`secret(?!(?<![\w-]secret)"?[:=] ?"?(?:${OBJECT_NAME})(
 /** The end of a name whose value is a credential, such as `DB_PASSWORD` or `apiKey`. */
 const NAME = String.raw`(?:${PASSWORD}|${KEY}|${SECRET}|token(?<!unexpected token)|credential|signature|_auth|client-key-data)`;
 
-/** That a value is missing is often the cause. */
+/** Values such as `null` stay visible, because a missing value is often the cause of an error. */
 export const NO_VALUE: string = String.raw`(?:true|false|null|none|nil|<nil>|undefined)(?![^\s"',;)}\]])`;
-/** The quote before it has ended a string, and starts none. */
+/** What follows a closing quote. The quote before it therefore starts no value. */
 const AFTER_STRING = String.raw`\s|[,:] ?${QUOTE}|[}\]]{1,9}(?:,|\s|$)`;
 /** What Python and Rust print before the quote. */
 const WRAPPER = String.raw`(?:b|Some\(|Secret\w{0,9}\()?`;
@@ -41,9 +41,9 @@ const CALL = String.raw`[\w.]{1,40}[([]${QUOTE}`;
 const IN_QUOTES = String.raw`(?!${AFTER_STRING})(?:(?!\2)\\?.)+`;
 /** Ends at a separator only if another pair follows, because a password may contain one. */
 const UNQUOTED = String.raw`(?:[^\s"'\\&;,]|[&;,](?![\w .-]{1,40}=|[\s"'\\]|$))+`;
-/** In a sentence such as "invalid token: expired", a word, a path or a URL follows. */
+/** A value that looks like a password. Excludes the word, path or URL in a sentence such as "invalid token: expired". */
 const NO_WORD = String.raw`(?!\w{1,9}:\/\/|\/\w{1,20}\/)(?=[^\s"']{0,256}[\d!@#$%^&+])[^\s"'\\]{6,512}(?<![:,])(?=,?(?:[\s"'\\]|$))`;
-/** A function has a signature too. */
+/** Excludes `signature: ` before a short value, which may be the signature of a function. */
 const NO_FUNCTION = String.raw`(?!(?<=signature: )(?![\w+/=%-]{16}))`;
 
 const NAMED_VALUES = {
@@ -151,7 +151,7 @@ const ADDRESSES = {
 
 const CHANGE_OF_CLASS = /[a-z](?=[A-Z])|[a-zA-Z](?=\d)|\d(?=[a-zA-Z])/g;
 
-/** Digests, UIDs and names of objects have one case. A name of several words rarely changes between letters, capitals and digits. */
+/** Masks a word that often changes between lower case, capitals and digits. Names rarely do, and digests and UIDs have one case. */
 function hideIfRandom(text: string): string {
   const hasBothCases = /[a-z]/.test(text) && /[A-Z][^A-Z]*[A-Z]/.test(text);
   const changes = text.match(CHANGE_OF_CLASS)?.length ?? 0;
@@ -168,7 +168,7 @@ const TOKENS = {
   keyOnOneLine: after(String.raw`(PRIVATE KEY----- ?)[A-Za-z\d+/=]{16,}(?: [A-Za-z\d+/=]+)*`, "g"),
 };
 
-/** In the order in which they apply. */
+/** All rules by name, in the order in which they apply. */
 export const SHAPES: Readonly<Record<string, Rule>> = {
   ...TOKENS,
   ...ADDRESSES,

@@ -19,15 +19,15 @@ export interface PageFindings {
   readonly checks: Readonly<Record<string, { readonly explanation: string; readonly healthyCase: string }>>;
 }
 
-/** A root cause with all its findings. */
+/** One entry of the status page: a root cause with all its findings. */
 export interface Problem {
   /** `cause/CAUSE` or `NAMESPACE/OWNER_KIND/OWNER_NAME/CHECK`. Alerts build it from their labels. */
   readonly id: string;
   readonly list: ProblemList;
-  /** The worst and oldest one. */
+  /** The worst and oldest of its findings. */
   readonly finding: Omit<Finding, "ageSeconds" | "object"> & { readonly object: ObjectName };
   readonly size: number;
-  /** Empty if there is only one finding. Each `id` has the form with the owner. */
+  /** The objects of its findings, each with its `ownerIdOf`. Empty if there is only one finding. */
   readonly members: readonly (ObjectName & { readonly id: string; readonly since: string | null })[];
 }
 
@@ -37,7 +37,7 @@ export function ownerIdOf({ object, owner, check }: Problem["finding"]): string 
   return `${object.namespace}/${owner.kind}/${owner.name}/${check}`;
 }
 
-/** Finds the open problem by its own id, or by that of one of its owners. */
+/** Returns the problem that the user has opened. The view names it by its own id, or by the `ownerIdOf` of one of its findings. */
 export function openProblem({
   state,
   view: { finding: id },
