@@ -24,10 +24,10 @@ import { type CronJobLabels, lastDuration, lastSuccess, missedRuns, results, run
 /** Runs to remember per CronJob. */
 const MAX_RUNS = 10;
 
-/** Takes up to 20 ms if each of them has missed many runs. */
+/** CronJobs to update per call of `advance`. That takes up to 20 ms if each of them has missed many runs. */
 const MAX_UPDATES = 10;
 
-interface Entry {
+interface TrackedCronJob {
   /** Undefined until it is known: its Jobs may be listed first. */
   cronJob: DeepReadonly<CronJob> | undefined;
   /** States without an API timestamp, by name. */
@@ -41,21 +41,21 @@ interface Entry {
 }
 
 /**
- * Remembers the last runs of each CronJob, also after their Jobs were deleted, and publishes the metrics about CronJobs. Pass it all changes
- * of CronJobs and Jobs. All times are wall time in milliseconds.
+ * Remembers the last runs of each CronJob, also after their Jobs were deleted, and publishes the metrics about CronJobs. Pass it all
+ * changes of CronJobs and Jobs. All times are wall time in milliseconds.
  */
 export class CronJobHistory {
   readonly #gauges: Readonly<Record<"success" | "duration" | "missed", Family<CronJobLabels, Gauge>>>;
   readonly #runs: Family<CronJobLabels | "result", Counter>;
   readonly #since: number;
   /** By UID of the CronJob. */
-  readonly #entries: Map<string, Entry> = new Map();
+  readonly #entries: Map<string, TrackedCronJob> = new Map();
   readonly #cronTimeZone: string | undefined;
-  /** Their status lacks changes of their runs. One update follows all changes until the next `advance` or question. */
-  readonly #outdated: Set<Entry> = new Set();
-  /** Time alone has changed their status. */
-  readonly #due: Set<Entry> = new Set();
-  /** Before this, time changes no status. */
+  /** CronJobs whose runs have changed since their last update. The next `advance` or read updates each once. */
+  readonly #outdated: Set<TrackedCronJob> = new Set();
+  /** CronJobs that need an update only because time has passed. */
+  readonly #due: Set<TrackedCronJob> = new Set();
+  /** The earliest `changesAt` of all CronJobs that are not in `#due`. */
   #changesAt = Number.POSITIVE_INFINITY;
   /** Runs whose Job no longer exists. */
   readonly #deleted: WeakSet<CronJobRun> = new WeakSet();
@@ -79,7 +79,7 @@ export class CronJobHistory {
     if (event.type === "update" && event.old.metadata.uid !== uid) this.#delete(event.old);
     const entry = this.#entryOf(uid);
     entry.cronJob = cronJob;
-    for (const result of results) this.#runs.labels({ ...labelsOf(cronJob), result });
+    for (const result of results) this.#runs.labels({ ...metricLabels(cronJob), result });
     this.#update(entry, now);
   }
 
@@ -115,7 +115,7 @@ export class CronJobHistory {
   }
 
   #setRun(
-    entry: Entry,
+    entry: TrackedCronJob,
     uid: string,
     { run, wasFinished }: { readonly run: CronJobRun; readonly wasFinished: boolean },
   ): void {
@@ -124,7 +124,7 @@ export class CronJobHistory {
     if (entry.cronJob) this.#outdated.add(entry);
     const { result, finishedAt } = run;
     if (entry.cronJob && !wasFinished && finishedAt !== null && Date.parse(finishedAt) >= this.#since) {
-      this.#runs.labels({ ...labelsOf(entry.cronJob), result }).inc();
+      this.#runs.labels({ ...metricLabels(entry.cronJob), result }).inc();
     }
   }
 
@@ -152,7 +152,7 @@ export class CronJobHistory {
     for (const entry of this.#outdated) this.#update(entry, now);
   }
 
-  /** Lists the most urgent state first, then by namespace and name. */
+  /** Returns all CronJobs: the most urgent state first, then by namespace and name. */
   list(now: number): readonly CronJobStatus[] {
     this.catchUp(now);
     return [...this.#entries.values()]
@@ -162,7 +162,7 @@ export class CronJobHistory {
       );
   }
 
-  #entryOf(uid: string): Entry {
+  #entryOf(uid: string): TrackedCronJob {
     return getOrCreate(this.#entries, uid, () => ({
       cronJob: undefined,
       states: {},
@@ -172,7 +172,7 @@ export class CronJobHistory {
     }));
   }
 
-  #update(entry: Entry, now: number): void {
+  #update(entry: TrackedCronJob, now: number): void {
     const { cronJob, states } = entry;
     this.#outdated.delete(entry);
     this.#due.delete(entry);
@@ -191,7 +191,7 @@ export class CronJobHistory {
     entry.status = status;
     entry.changesAt = changesAt;
     this.#changesAt = Math.min(this.#changesAt, changesAt);
-    const labels = labelsOf(cronJob);
+    const labels = metricLabels(cronJob);
     const { success, duration, missed } = this.#gauges;
     missed.labels(labels).set(status.missedRuns);
     const last = runs.find(({ result }) => result === "succeeded")?.durationSeconds ?? null;
@@ -204,13 +204,13 @@ export class CronJobHistory {
     const entry = this.#entries.get(cronJob.metadata.uid);
     if (entry) for (const waiting of [this.#outdated, this.#due]) waiting.delete(entry);
     this.#entries.delete(cronJob.metadata.uid);
-    const labels = labelsOf(cronJob);
+    const labels = metricLabels(cronJob);
     for (const family of Object.values(this.#gauges)) family.remove(labels);
     for (const result of results) this.#runs.remove({ ...labels, result });
   }
 }
 
-function labelsOf({ metadata }: DeepReadonly<CronJob>): LabelValues<CronJobLabels> {
+function metricLabels({ metadata }: DeepReadonly<CronJob>): LabelValues<CronJobLabels> {
   return { namespace: metadata.namespace ?? "", name: metadata.name };
 }
 

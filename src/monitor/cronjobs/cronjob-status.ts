@@ -20,8 +20,8 @@ export interface CronJobStatus {
   readonly schedule: string;
   readonly timeZone: string | null;
   /**
-   * invalid: the schedule or time zone is invalid. missed: a run is overdue. failed: no run has succeeded since the last
-   * one that failed, or that was deleted because of the CronJob's settings. waiting: no run has finished yet. The others describe the last run.
+   * invalid: the schedule or time zone is invalid. missed: a run is overdue. failed: no run has succeeded since the last one that
+   * failed, or that was deleted because of the CronJob's settings. waiting: no run has finished yet. The others describe the last run.
    */
   readonly state: (typeof cronJobStates)[number];
   /** Why the state is `invalid`. Null for other states. */
@@ -44,8 +44,8 @@ export interface CronJobStatus {
 }
 
 /**
- * Returns the status and when time alone changes it. Times are wall time in milliseconds. `runs` includes those whose Job was deleted, and
- * must be sorted, the newest first.
+ * Returns the summary of a CronJob, and when time alone changes it. Times are wall time in milliseconds. `runs` includes those whose Job
+ * was deleted, and must be sorted, the newest first.
  */
 export function cronJobStatus(
   facts: CronJobFacts,
@@ -88,13 +88,13 @@ export function cronJobStatus(
 
 interface DueRuns {
   readonly missedRuns: number;
-  /** With the default thresholds, `run-overdue` or `run-blocked` reports the first of them. */
+  /** Whether `run-overdue` or `run-blocked`, with its default thresholds, reports the first missed run. */
   readonly isOverdue: boolean;
   readonly nextMs: number | undefined;
   readonly changesAt: number;
 }
 
-/** A run that was due a moment ago may be starting, so it does not count as missed yet. Neither does one that another zone explains. */
+/** Counts missed runs, except one that was due a moment ago and may be starting, or one that another time zone would explain. */
 function dueRuns(facts: CronJobFacts, now: number): DueRuns {
   const { schedule } = facts;
   const from = missedFrom(facts, now);

@@ -34,13 +34,13 @@ export interface CronJobsOptions {
   readonly env: Env;
 }
 
-/** The types that tell about the runs of CronJobs. */
+/** The resource types that the summaries are built from. */
 export const cronJobTypes: readonly Resource[] = [resources.cronJobs, resources.jobs];
 
 /** Interval at which missed runs are counted. */
 const UPDATE_INTERVAL_MS = 5_000;
 
-/** Follows the CronJobs of a source, and remembers their runs. */
+/** Watches the CronJobs and Jobs of a source, remembers their runs, and answers queries with a summary of each CronJob. */
 export class CronJobs {
   readonly #source: Source;
   readonly #clock: Clock;
@@ -55,7 +55,7 @@ export class CronJobs {
     env.meter.onCollect(() => history.catchUp(this.#knownUntil()));
   }
 
-  /** Runs that began after the CronJobs or the Jobs were read must not look missed. */
+  /** Returns the time to use as "now": when the data was last current. Runs that began after that must not look missed. */
   #knownUntil(cronJob?: DeepReadonly<CronJob>): number {
     return this.#source.knownUntil(cronJobTypes, cronJob);
   }
@@ -72,7 +72,7 @@ export class CronJobs {
     return this.#source.isOnce || this.#history.advance(this.#knownUntil());
   }
 
-  /** Throws `BAD_SELECTOR`. */
+  /** Returns the CronJobs that match the namespaces and the label selector. Throws `BAD_SELECTOR`. */
   answer(query: Query): CronJobsAnswer {
     const { namespaces = [], selector = "" } = query;
     const source = this.#source;

@@ -2,7 +2,7 @@ import { keyOf } from "../../runtime/kube/index.ts";
 import type { Finding } from "../findings/index.ts";
 import { type CronJobStatus, cronJobStates } from "./cronjob-status.ts";
 
-/** Adds `stuckRuns`, and lists such CronJobs first among those with the same state. Expects the worst finding first. */
+/** Adds `stuckRuns` to CronJobs with stuck Jobs, and lists them first within their state. `findings` must have the worst first. */
 export function withStuckRuns(
   cronJobs: readonly CronJobStatus[],
   findings: readonly Finding[],

@@ -30,17 +30,18 @@ export function cronJobsState(cronJobs: readonly CronJobStatus[]): CronJobsState
   return { cronJobs: { total: cronJobs.length, listed: cronJobs.slice(0, MAX_CRONJOBS) } };
 }
 
+/** The table of CronJobs on the status page. Those with a problem come first, and all but the first rows are folded. */
 export const cronJobsSection: Section<CronJobsPage["state"]> = { place: "wide", render: renderCronJobs };
 
 function renderCronJobs(page: CronJobsPage): Content {
   const { total, listed } = page.state.cronJobs;
   const all = listed.filter(({ namespace, name }) => matches(page, `${namespace}/${name}`));
-  const bad = all.filter((cronJob) => problemOf(page, cronJob));
+  const bad = all.filter((cronJob) => problemBadge(page, cronJob));
   const sorted = [...new Set([...bad, ...all])];
   const rest = sorted.splice(Math.max(FIRST_ROWS, bad.length));
   const content = [
-    table(page, sorted),
-    rest.length > 0 && folded("other-cronjobs", pluralize(rest.length, "other CronJob"), table(page, rest)),
+    cronJobTable(page, sorted),
+    rest.length > 0 && folded("other-cronjobs", pluralize(rest.length, "other CronJob"), cronJobTable(page, rest)),
     total > listed.length && html`<p class="after">Run <code>stalewatch cronjobs</code> to list all ${total}.</p>`,
   ];
   return section(
@@ -50,7 +51,7 @@ function renderCronJobs(page: CronJobsPage): Content {
   );
 }
 
-function problemOf(
+function problemBadge(
   { state: { findings } }: CronJobsPage,
   { namespace, name, state }: CronJobStatus,
 ): string | undefined {
@@ -64,7 +65,7 @@ function problemOf(
   return isStuck ? "stuck" : undefined;
 }
 
-function table(page: CronJobsPage, cronJobs: readonly CronJobStatus[]): Html {
+function cronJobTable(page: CronJobsPage, cronJobs: readonly CronJobStatus[]): Html {
   const rows = cronJobs.map((cronJob) => {
     const {
       namespace,
@@ -77,7 +78,7 @@ function table(page: CronJobsPage, cronJobs: readonly CronJobStatus[]): Html {
       nextRunAt,
       stuckRuns,
     } = cronJob;
-    const problem = problemOf(page, cronJob);
+    const problem = problemBadge(page, cronJob);
     return html`<tr><td><b>${name}</b> ${problem && badge("warning", problem)}<span class="under">in ${namespace}, ${schedule}</span>${stuckRuns && html`<span class="under">${pluralize(stuckRuns.count, "stuck run")}: ${stuckRuns.check}</span>`}</td>
       <td data-label="Last 10 runs">${runChart(cronJob)}</td>
       <td class="num" data-label="Last success">${lastSuccessAt ? html`${age(lastSuccessAt, page.now)} ago` : "none"}</td>
@@ -91,7 +92,7 @@ function table(page: CronJobsPage, cronJobs: readonly CronJobStatus[]): Html {
   return html`<table class="table"><thead><tr><th scope="col">CronJob</th><th scope="col">Last 10 runs</th>${columns}</tr></thead><tbody>${rows}</tbody></table>`;
 }
 
-/** The height is the duration. A full bar has succeeded, a hollow one has not finished, and a cross has failed. */
+/** Draws the runs as bars, whose height is the duration. A full bar has succeeded, a hollow one has not finished, a cross has failed. */
 function runChart({ runs }: CronJobStatus): Html {
   if (runs.length === 0) return html`<span class="soft">none</span>`;
   const longest = Math.max(1, ...runs.map(({ durationSeconds }) => durationSeconds ?? 0));
