@@ -1,7 +1,7 @@
 import { criticalAfter, warningAfter } from "../findings/index.ts";
 import type { CheckInfo } from "./definition.ts";
 
-// These checks are about all objects of a controller together, so controllers/ evaluates them.
+// Only the docs and thresholds of two checks. They are about all objects of a controller together, so ../controllers/ evaluates them.
 
 export const noAnswer: CheckInfo = {
   id: "no-answer",

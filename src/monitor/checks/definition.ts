@@ -21,7 +21,7 @@ export interface CheckInfo {
   readonly remedy: readonly string[];
   /** Ages from which a finding matters. Our proposals, unless one of the sources gives them. */
   readonly thresholds: AgeThresholds;
-  /** Says when a finding has which severity. Needed if `thresholds` do not apply to every finding. */
+  /** The text that says when a finding has which severity. Needed if `thresholds` do not apply to every finding. */
   readonly severity?: string;
   /** What each reason says about the object. Completes the headline "Job export-1 is stuck: …". */
   readonly reasons: Readonly<Record<string, string>>;
@@ -35,7 +35,7 @@ export interface CheckInfo {
 export interface Check<T extends KubeObject> extends CheckInfo {
   /**
    * Returns undefined if the check finds nothing, or if it needs an object that is not known yet. Pure: the same objects and the same
-   * `now` (wall time in milliseconds) give the same result. `pending` is what earlier checks have found.
+   * `now` (wall time in milliseconds) give the same result. `pending` has the pending findings of earlier checks.
    */
   evaluate(
     object: DeepReadonly<T>,
@@ -43,25 +43,25 @@ export interface Check<T extends KubeObject> extends CheckInfo {
     now: number,
     pending?: readonly RawFinding[],
   ): RawFinding | undefined;
-  /** Time at which `evaluate` may find something although no object has changed. Undefined if only a change can make a difference. */
+  /** Returns when `evaluate` may find something although no object has changed. Undefined if only a change can make a difference. */
   startsAt?(object: DeepReadonly<T>, cluster: ClusterView, now: number): number | undefined;
-  /** Whether it cannot report this object unless a user has set one of its thresholds. It is not run then. */
+  /** Whether the check can report this object only with a threshold from the user. Without one, it is skipped. */
   needsThreshold?(object: DeepReadonly<T>): boolean;
 }
 
-/** Checks that apply to objects in the same state. */
+/** Checks for objects in one state. Stages run in order, and within a stage, the first check that finds something ends it. */
 export interface Stage<T extends KubeObject> {
   /** The state, as docs/reference/checks.md names it. */
   readonly stage: string;
   applies(object: DeepReadonly<T>, cluster: ClusterView): boolean;
   readonly checks: readonly Check<T>[];
-  /** Skips the later stages, because they cannot explain an object in this state. */
+  /** Whether later stages are skipped if this one applies, because they cannot explain an object in this state. */
   readonly final: boolean;
-  /** Runs after a final stage too, because it needs no explanation to report an object. */
+  /** The stage runs even after a `final` one, because its checks report an object without knowing the cause. */
   readonly general?: true;
-  /** Its findings concern only some pods, so that of another such stage can be a second problem. */
+  /** Its findings concern only some pods, so a finding of another `partial` stage can be added as a second problem. */
   readonly partial?: true;
-  /** Its checks observe no states, so an evaluation that ends before it has seen all that still last. */
+  /** Its checks track no state without a timestamp. So an evaluation that stops before it has still seen every tracked state. */
   readonly stateless?: true;
 }
 

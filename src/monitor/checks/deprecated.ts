@@ -1,4 +1,4 @@
-/** The deprecated number and name of each check, by its id. Output never contains them. */
+/** The former ids of each check, a number and a name, by its current id. Users may still type them, but output never has them. */
 const DEPRECATED_IDS: Readonly<Record<string, readonly [number: string, name: string]>> = {
   "too-many-pods": ["R", "runaway"],
   "job-ignored": ["S01", "controller-has-not-touched-it"],

@@ -47,12 +47,12 @@ const JOB_STEP_MS = 30 * 60_000;
 /** A gate or `spec.managedBy` leaves the step to a controller whose pace is not known. */
 const DELEGATED_STEP_MS = 60 * 60_000;
 
-/** Every Job takes each step, so a younger one is not even pending. */
+/** Every Job waits briefly at each step, so a shorter wait than these is not even a pending finding. */
 const POD_PENDING_MS = 10_000;
 const JOB_PENDING_MS = 30_000;
 
-/** The name under which the age of a step is observed. */
-const STATE = "no progress";
+/** The key under which `cluster.unchangedSince` remembers when a step began. */
+const STATE_NAME = "no progress";
 
 export const noProgress: Check<Job> = {
   id: "no-progress",
@@ -122,7 +122,7 @@ function pendingFrom({ spec, status }: DeepReadonly<Job>, stalled: RawFinding | 
   return stalled.sinceMs + (stalled.reason === "PodNotCreated" && mayBackOff ? MAX_BACKOFF_MS : JOB_PENDING_MS);
 }
 
-/** Leaves the pods of pending findings to their checks, whose thresholds the user may have raised, and queued pods to those of Kueue. */
+/** Reports a pod that waits for a step. Skips pods queued in Kueue, and those of pending findings, whose thresholds may be raised. */
 function stalledPod(
   job: DeepReadonly<Job>,
   cluster: ClusterView,
@@ -149,37 +149,37 @@ function stalledPod(
     ...(first.step === "ungated" && { thresholds: warningAfter(DELEGATED_STEP_MS) }),
     ...(first.step === "scheduled" && events && announcedNode(events, now)),
     ...(mayPull(first) &&
-      (events ? imagePullWork(pullIn(story), events, now) : { pendingUntilMs: since.sinceMs + SLOW_WORK_MS })),
+      (events ? imagePullWork(unfinishedPull(story), events, now) : { pendingUntilMs: since.sinceMs + SLOW_WORK_MS })),
     ...(now < lookupMs && { untilMs: lookupMs }),
   };
 }
 
-function pullIn(story: PodStory | undefined): DeepReadonly<Event> | undefined {
+function unfinishedPull(story: PodStory | undefined): DeepReadonly<Event> | undefined {
   return story?.open.find(({ outcome }) => outcome === "begun")?.event;
 }
 
-/** The status of a pod that pulls an image does not differ from that of one without a sandbox. */
+/** Whether the pod may be pulling an image. Its status then looks the same as that of a pod without a sandbox. */
 function mayPull({ step, container }: PodStep): boolean {
   return step === "sandbox" || (container !== undefined && isUntouched(container));
 }
 
 function sinceOfStep(job: DeepReadonly<Job>, { since, step }: PodStep, cluster: ClusterView, now: number): Since {
-  return since ?? startedSince(job) ?? cluster.unchangedSince(job, STATE, step, now);
+  return since ?? startedSince(job) ?? cluster.unchangedSince(job, STATE_NAME, step, now);
 }
 
 function stalledJob(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
   const pods = cluster.podsOf(job.metadata.uid);
   const isDone = needsNoMorePods(job);
   if ((job.spec.parallelism === 0 && !isDone) || inGraceUntil(pods, now) !== undefined) return undefined;
-  const counts = countsOf(job);
+  const counts = podCounts(job);
   const evidence = [`${nameOf("Job", job)}: ${counts}, ${pods.length} pods`];
-  const observed = (): Since => cluster.unchangedSince(job, STATE, `${job.status.startTime} ${counts}`, now);
+  const observed = (): Since => cluster.unchangedSince(job, STATE_NAME, `${job.status.startTime} ${counts}`, now);
   if (isManagedElsewhere(job))
     return hasRemoteWork(job) ? undefined : { ...stalledManager(job), ...observed(), evidence };
   if (hasUnreadPods(job, cluster))
     return isExplainedByStatus(job) ? undefined : { ...unreadPods(job), ...observed(), evidence };
   if ((job.status.active || job.status.terminating) && !cluster.knowsPodsOf(job.metadata.uid)) return undefined;
-  const since = lastStepOf(job, pods) ?? observed();
+  const since = lastProgress(job, pods) ?? observed();
   return {
     reason: isDone ? "JobNotFinished" : "PodNotCreated",
     ...since,
@@ -197,13 +197,13 @@ function needsNoMorePods(job: DeepReadonly<Job>): boolean {
   return isFinishing(job) || (job.status.succeeded ?? 0) >= (job.spec.completions ?? 1);
 }
 
-function countsOf({ spec: { completions = 1 }, status }: DeepReadonly<Job>): string {
+function podCounts({ spec: { completions = 1 }, status }: DeepReadonly<Job>): string {
   const { active = 0, ready = 0, succeeded = 0, failed = 0 } = status;
   return `active ${active}, ready ${ready}, succeeded ${succeeded} of ${completions}, failed ${failed}`;
 }
 
-/** The API has no time for deleted pods, and none for a resume that the Job controller has not seen. */
-function lastStepOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Since | undefined {
+/** Returns when the Job started or its last pod ended. Undefined if a deleted pod or a resume, which have no time, may be later. */
+function lastProgress(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Since | undefined {
   const { startTime, succeeded = 0, failed = 0 } = job.status;
   // The status does not count failures that a policy ignores.
   const knowsAllPods = pods.length >= succeeded + failed && (needsNoMorePods(job) || !job.spec.podFailurePolicy);
@@ -220,7 +220,7 @@ function unreadPods(job: DeepReadonly<Job>): Omit<RawFinding, keyof Since | "evi
   };
 }
 
-/** The pods may run in another cluster. Not every controller counts ready pods. */
+/** Whether the status counts ready pods, which may run in another cluster. Not every controller sets `ready`. */
 function hasRemoteWork({ status: { active = 0, ready } }: DeepReadonly<Job>): boolean {
   return (ready ?? active) > 0;
 }

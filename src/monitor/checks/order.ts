@@ -89,7 +89,7 @@ const abnormalPods: Pick<Stage<Job>, "stage" | "applies"> = {
   applies: (job, cluster) => !cluster.podsOf(job.metadata.uid).every(isRunningNormally),
 };
 
-/** A TTL does not undo a failure, so this stage also follows "being deleted". */
+/** Reports failed Jobs. A TTL does not undo a failure, so this stage also runs after the stage "being deleted". */
 const result: Stage<Job> = {
   stage: "finished",
   applies: (job) => isFinishedJob(job) && (!isDeleting(job) || isRemovedByTtl(job)),
@@ -98,7 +98,7 @@ const result: Stage<Job> = {
   general: true,
 };
 
-/** The checks for a Job that is gone, and whose failure still counts. */
+/** The checks for a failed Job that has been deleted, and is still remembered. */
 export const removedJobOrder: readonly Stage<Job>[] = [{ ...result, applies: isFinishedJob }];
 
 /**
@@ -227,7 +227,7 @@ function isOrphan(pod: DeepReadonly<Pod>, cluster: ClusterView): boolean {
   return job === null || (job !== undefined && job.metadata.uid !== owner.uid);
 }
 
-/** A stale status or an active run explains why no run starts, so these checks come before `run-overdue`. */
+/** The checks for CronJobs. A stale status or an active run explains why no run starts, so those come before `run-overdue`. */
 export const cronJobOrder: readonly Stage<CronJob>[] = [
   { stage: "being deleted", applies: isDeleting, checks: [], final: true },
   { stage: "any", applies: () => true, checks: [staleActiveJobs], final: false },
@@ -276,7 +276,7 @@ export const checks: readonly CheckInfo[] = [...new Map(all.map((check) => [chec
   (a, b) => compareText(a.id, b.id),
 );
 
-/** Also the checks of controllers. Thresholds and silences can name each of them. */
+/** `checks` and the two checks of controllers. Thresholds and silences can name each of them. */
 export const allChecks: readonly CheckInfo[] = [...checks, noAnswer, writeLoop].toSorted((a, b) =>
   compareText(a.id, b.id),
 );

@@ -8,6 +8,7 @@ const SILENCE_ENTRY = /^([\w-]+)\s*=(.*)$/;
 
 const SILENCE_MISTAKE = `annotation ${annotationNames.silence}: `;
 
+/** What the silence annotation of an object, such as `image-pull=2026-12-31`, means for one check: no alerts until that time. */
 export interface Silence {
   /** Until when the annotation silences the check, wall time in milliseconds. Undefined if it does not. */
   readonly untilMs: number | undefined;
@@ -17,7 +18,7 @@ export interface Silence {
   readonly remarks: readonly string[];
 }
 
-/** A date without a time ends the silence at midnight UTC, when that day begins. Invalid entries silence nothing. */
+/** Parses the annotation. A date without a time ends the silence at midnight UTC, when that day begins. Invalid entries silence nothing. */
 export function silenceOf(object: DeepReadonly<KubeObject>, checkId: string, now: number): Silence {
   const mistakes: string[] = [];
   const remarks: string[] = [];
@@ -40,7 +41,7 @@ export function silenceOf(object: DeepReadonly<KubeObject>, checkId: string, now
   return { untilMs, mistakes, remarks };
 }
 
-/** Adds a mistake if the annotation that would silence the check of a Job is on one of its pods or on its CronJob instead. */
+/** Like `silenceOf`, and adds a mistake if the annotation is on one of the Job's pods or on its CronJob instead of the Job. */
 export function silenceOfJob(job: DeepReadonly<Job>, checkId: string, cluster: ClusterView, now: number): Silence {
   const silence = silenceOf(job, checkId, now);
   if (silence.untilMs !== undefined) return silence;

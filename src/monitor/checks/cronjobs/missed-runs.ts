@@ -14,7 +14,7 @@ import {
 import { type CronJobFacts, eventLine, isBlocked, lastMs, missedFrom, observedFacts } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
-/** Event reasons since Kubernetes 1.21 and before. */
+/** The reasons of the event about too many missed runs: since Kubernetes 1.21, and before. */
 const REASONS: ReadonlySet<string> = new Set(["TooManyMissedTimes", "FailedNeedsStart"]);
 
 export const missedRuns: Check<CronJob> = {
@@ -84,7 +84,7 @@ function countMissed(facts: CronJobFacts, now: number): MissedCount | undefined 
   return tooManyMs === undefined ? undefined : { last, tooManyMs, untilMs: (times[0] ?? now) + deadlineMs };
 }
 
-/** An event is updated each time it happens again, so it may be older than the last run. */
+/** Dates an event, but not before the last run: a repeated event is updated in place, so it may be older than that. */
 function dated(event: DeepReadonly<Event>, last: Since): (Since & { event: DeepReadonly<Event> }) | [] {
   const since = latestOf(firstSeen(event), last);
   return since ? { ...since, event } : [];

@@ -44,7 +44,7 @@ export const noSuccess: Check<CronJob> = {
     const runs = unsuccessfulRuns(observedFacts(cronJob, cluster, now));
     if (!runs || !cluster.knowsJobsOf(cronJob.metadata.uid)) return undefined;
     const { since, count, successMs, deletedBy } = runs;
-    const { why, steps } = explain(cronJob, deletedBy, cluster);
+    const { why, steps } = explainDeletion(cronJob, deletedBy, cluster);
     const { lastScheduleTime, lastSuccessfulTime } = cronJob.status;
     return {
       reason: deletedBy === "replace" ? "RunsReplaced" : "RunsDeleted",
@@ -59,16 +59,11 @@ export const noSuccess: Check<CronJob> = {
   },
 };
 
-interface Explanation {
-  readonly why: string;
-  readonly steps: readonly NextStep[];
-}
-
-function explain(
+function explainDeletion(
   cronJob: DeepReadonly<CronJob>,
   deletedBy: UnsuccessfulRuns["deletedBy"],
   cluster: ClusterView,
-): Explanation {
+): { readonly why: string; readonly steps: readonly NextStep[] } {
   const events = readEvents("CronJob", cronJob);
   if (deletedBy === "replace") {
     const logs = activeRuns(cronJob, cluster).flatMap(({ job }) => (job?.status.ready ? readLog(job) : []));

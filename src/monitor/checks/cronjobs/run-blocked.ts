@@ -79,7 +79,7 @@ export const runBlocked: Check<CronJob> = {
     const job = runs[0]?.job;
     return {
       reason: "JobAlreadyActive",
-      ...timesOf(overdue),
+      ...overdueTimes(overdue),
       message: `Job ${quoted(runs[0]?.entry.name)} is still active, so the run that was due at ${rfc3339(since.sinceMs)} has not started`,
       evidence: [
         `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
@@ -99,7 +99,7 @@ export const runBlocked: Check<CronJob> = {
   },
 };
 
-/** The finding of the CronJob raises the alert, so this one is `info`, and is silenced with it. */
+/** Marks the Job that blocks its CronJob. The CronJob's finding raises the alert, so this one is `info`, and is silenced with it. */
 export const runBlockedJob: Check<Job> = {
   ...info,
   startsAt(job, cluster, now) {
@@ -114,7 +114,7 @@ export const runBlockedJob: Check<Job> = {
     const { cronJob } = facts;
     return {
       reason: "BlocksNextRun",
-      ...timesOf(overdue),
+      ...overdueTimes(overdue),
       infoFromMs: Number.NEGATIVE_INFINITY,
       isNormalWhileYoung: true,
       silencedBy: cronJob,
@@ -136,7 +136,7 @@ function blockedBy(job: DeepReadonly<Job>, cluster: ClusterView, now: number): C
   return cronJob && isActive && isBlocked(cronJob) ? presentFacts(cronJob, cluster, now) : undefined;
 }
 
-function timesOf({
+function overdueTimes({
   since,
   graceMs,
   doubtUntilMs,

@@ -101,7 +101,7 @@ export const runOverdue: Check<CronJob> = {
   },
 };
 
-/** The schedule was valid when the last run started. */
+/** The age of this finding counts from the last run, when the schedule was still valid. */
 function invalidSchedule(cronJob: DeepReadonly<CronJob>, reason: string, why: string): RawFinding | undefined {
   const since = lastRun(cronJob);
   if (!since) return undefined;
@@ -154,9 +154,9 @@ function zoneLines({ schedule, isZoneGuessed, hasOtherRules }: CronJobFacts, isI
   return isZoneGuessed || isInDoubt ? [guessed] : [];
 }
 
-type Explanation = Pick<RawFinding, "reason" | "message" | "next" | "cause">;
+type OverdueText = Pick<RawFinding, "reason" | "message" | "next" | "cause">;
 
-function notCreated(cronJob: DeepReadonly<CronJob>, due: string, { message = "" }: DeepReadonly<Event>): Explanation {
+function notCreated(cronJob: DeepReadonly<CronJob>, due: string, { message = "" }: DeepReadonly<Event>): OverdueText {
   const { namespace = "" } = cronJob.metadata;
   const { by, name } = rejectedBy(message);
   return {
@@ -167,7 +167,7 @@ function notCreated(cronJob: DeepReadonly<CronJob>, due: string, { message = "" 
   };
 }
 
-function notStarted(cronJob: DeepReadonly<CronJob>, due: string, isSkipped: boolean): Explanation {
+function notStarted(cronJob: DeepReadonly<CronJob>, due: string, isSkipped: boolean): OverdueText {
   if (!isSkipped) {
     const next = [...controllerSteps, readEvents("CronJob", cronJob)];
     return { reason: "RunNotStarted", message: `${due} has not started`, next, cause: controllerCause.cronJob };
@@ -196,7 +196,7 @@ function newestRejection(events: readonly DeepReadonly<Event>[], after: number):
     .toSorted((a, b) => lastMs(b) - lastMs(a) || compareText(a.metadata.name, b.metadata.name))[0];
 }
 
-/** For work that an owner's controller repeats, such as drift checks. */
+/** The same check for work that the controller of a custom resource repeats at an interval, such as drift checks. */
 export function runOverdueOwner(rules: OwnerRules): Check<OwnerObject> {
   return {
     ...info,
@@ -222,7 +222,7 @@ export function runOverdueOwner(rules: OwnerRules): Check<OwnerObject> {
   };
 }
 
-/** Without this finding, an owner whose runs cannot be checked would look healthy. */
+/** Reports an interval that cannot be parsed. Otherwise, an owner whose runs cannot be checked would look healthy. */
 function unreadableSchedule(owner: DeepReadonly<OwnerObject>, rules: OwnerRules): RawFinding | undefined {
   for (const schedule of rules.schedules) {
     const { every, last, isOn } = ownerSchedule(schedule);

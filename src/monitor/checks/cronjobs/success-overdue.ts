@@ -51,7 +51,7 @@ export const successOverdue: Check<CronJob> = {
     const annotation = findAnnotation(cronJob, succeedWithin);
     if (!annotation && isTemplate(cronJob)) return undefined;
     const created = sinceOf(metadata.creationTimestamp, "CronJob metadata.creationTimestamp");
-    const limitMs = annotation && limitIn(annotation.text);
+    const limitMs = annotation && parseLimit(annotation.text);
     if (annotation && Number.isNaN(limitMs)) return created && invalidAnnotation(cronJob, annotation, created);
     const { lastSuccessMs } = historyOf(runsOf(cluster.jobsOf(metadata.uid)), cronJob);
     const hasSucceeded = Number.isFinite(lastSuccessMs);
@@ -76,7 +76,7 @@ export const successOverdue: Check<CronJob> = {
 };
 
 /** Returns milliseconds, or NaN unless the text is a positive duration. */
-function limitIn(text: string): number {
+function parseLimit(text: string): number {
   try {
     const ms = parseDuration(bareValue(text));
     return ms > 0 ? ms : Number.NaN;

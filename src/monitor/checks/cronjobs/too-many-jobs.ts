@@ -16,7 +16,7 @@ import type { Check } from "../definition.ts";
 /** Kubernetes' defaults. */
 const DEFAULT_LIMITS = { successful: 3, failed: 1 };
 
-/** Multiple of the history limits. */
+/** A CronJob may have this many times the sum of its history limits. */
 const FACTOR = 3;
 
 export const tooManyJobs: Check<CronJob> = {
@@ -74,7 +74,7 @@ function isNotStarting(job: DeepReadonly<Job>): boolean {
 
 type DatedJob = Since & { readonly job: DeepReadonly<Job> };
 
-/** Returns the oldest first. */
+/** Returns the Jobs that have a time, with that time, the oldest first. */
 function dated(
   jobs: readonly DeepReadonly<Job>[],
   timeOf: (job: DeepReadonly<Job>) => Since | undefined,

@@ -5,7 +5,6 @@ import {
   controllerCause,
   controllerSteps,
   criticalAfter,
-  firstLines,
   nameOf,
   printObject,
   type RawFinding,
@@ -22,15 +21,13 @@ import {
   graceEndOf,
   inGraceUntil,
   isTerminating,
-  lingeringFacts,
   lingeringLine,
   lingeringPods,
   listPods,
   lostNodeOf,
   nextLookAtNodes,
-  nodeClause,
-  nodeOf,
 } from "../../objects/index.ts";
+import { describeOverduePods } from "./pod-not-terminating.ts";
 
 const GRACE_MS = 5 * 60_000;
 
@@ -48,15 +45,15 @@ export const failureNotRecorded: Check<Job> = {
 };
 
 /** The Job controller first adds the interim condition, and the terminal one after all pods have terminated and are counted. */
-interface Ending {
+interface EndConditions {
   readonly interim: "FailureTarget" | "SuccessCriteriaMet";
   readonly terminal: "Failed" | "Complete";
   readonly result: "failed" | "succeeded";
 }
 
-/** What failure-not-recorded and success-not-recorded have in common. */
+/** Builds what failure-not-recorded and success-not-recorded share: the Job has its interim condition, but not the terminal one. */
 export function endingCheck(
-  ending: Ending,
+  ending: EndConditions,
 ): Omit<Check<Job>, "id" | "title" | "description" | "explanation" | "sources"> {
   const { interim, terminal, result } = ending;
   return {
@@ -80,7 +77,7 @@ export function endingCheck(
       const since = decided && sinceOf(decided.lastTransitionTime, `Job condition ${interim}`);
       if (!decided || conditionOf(job, terminal)) return undefined;
       const pods = cluster.podsOf(job.metadata.uid);
-      const uncounted = uncountedOf(job);
+      const uncounted = countUncounted(job);
       const line = statusLine(job, decided);
       const held = heldByPod(pods, cluster, now) ?? (result === "failed" ? inGrace(pods, decided, now) : undefined);
       if (held) {
@@ -108,7 +105,7 @@ export function endingCheck(
   };
 }
 
-/** The pods may still be in their grace period, so nothing blames the Job controller. */
+/** The finding if the pods could not be read. They may still be in their grace period, so it does not blame the Job controller. */
 function withUnreadPods(
   job: DeepReadonly<Job>,
   failure: DeepReadonly<Condition>,
@@ -121,31 +118,24 @@ function withUnreadPods(
   };
 }
 
-function uncountedOf({ status }: DeepReadonly<Job>): number {
+function countUncounted({ status }: DeepReadonly<Job>): number {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
   return succeeded.length + failed.length;
 }
 
 function statusLine(job: DeepReadonly<Job>, { type, reason = "no reason" }: DeepReadonly<Condition>): string {
-  return `${nameOf("Job", job)}: ${type}=True (${oneLine(reason)}), terminating ${job.status.terminating ?? 0}, uncounted ${uncountedOf(job)}`;
+  return `${nameOf("Job", job)}: ${type}=True (${oneLine(reason)}), terminating ${job.status.terminating ?? 0}, uncounted ${countUncounted(job)}`;
 }
 
 function heldByPod(pods: readonly DeepReadonly<Pod>[], cluster: ClusterView, now: number): RawFinding | undefined {
   const lost = lostNodeOf(pods, cluster, now);
   if (lost) return { reason: "PodsTerminating", ...lost };
   const lingering = inGraceUntil(pods, now) === undefined ? lingeringPods(pods, now) : [];
-  const [first] = lingering;
-  if (!first) return undefined;
-  const node = nodeOf(first.pod, cluster, first.sinceMs, now);
-  return {
-    reason: "PodsTerminating",
-    message: `${nameOf("Pod", first.pod)} still runs after its grace period${nodeClause(node)}`,
-    evidence: firstLines(lingering.map(lingeringLine)),
-    ...lingeringFacts(first, node),
-  };
+  const overdue = describeOverduePods(lingering, "still runs after its grace period", cluster, now);
+  return overdue && { reason: "PodsTerminating", ...overdue };
 }
 
-/** A grace period may last hours, and nothing else shows the failure meanwhile. */
+/** Reports a failed Job whose pod is in its grace period. That may last hours, and nothing else shows the failure meanwhile. */
 function inGrace(
   pods: readonly DeepReadonly<Pod>[],
   failure: DeepReadonly<Condition>,
@@ -166,7 +156,7 @@ function inGrace(
   };
 }
 
-function unrecorded(uncounted: number, terminal: Ending["terminal"]): Pick<RawFinding, "reason" | "message"> {
+function unrecorded(uncounted: number, terminal: EndConditions["terminal"]): Pick<RawFinding, "reason" | "message"> {
   return uncounted > 0
     ? { reason: "UncountedPods", message: `The Job controller has not counted ${pluralize(uncounted, "finished pod")}` }
     : { reason: "ConditionNotUpdated", message: `The Job controller has not added the condition ${terminal}` };

@@ -24,6 +24,7 @@ import {
 } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
+/** A failure of this age becomes `info`, unless the Job is a run of a CronJob that is not suspended. */
 export const INFO_AFTER_MS: number = 24 * 60 * 60_000;
 
 export const jobFailed: Check<Job> = {
@@ -88,7 +89,7 @@ export const jobFailed: Check<Job> = {
       state: "failed",
       ...(!awaitsSuccess && { infoFromMs: since.sinceMs + INFO_AFTER_MS }),
       ...(readsEvents && { untilMs: since.sinceMs + EVENTS_SETTLE_MS }),
-      // Alerts go by the owner, which must not change with each run.
+      // Alerts are grouped by owner, so Jobs with generated names use their common prefix as the owner.
       ...(prefix !== undefined && { owner: { kind: "Job", name: `${prefix}*` } }),
     };
   },
@@ -98,7 +99,7 @@ export const jobFailed: Check<Job> = {
 function hasLaterRun(job: DeepReadonly<Job>, failedMs: number, cluster: ClusterView): boolean {
   const series = seriesOf(job);
   if (series === undefined || hasOnlyRandomName(job)) return false;
-  // Only a CronJob creates one Job per run. Otherwise, only those after the failure count.
+  // Only a CronJob creates one Job per run. For other series, only Jobs created after the failure are later runs.
   const created = isRunOfCronJob(job) ? createdMs(job) : Math.max(createdMs(job), failedMs - 1);
   if ((cluster.newestRunOf(series) ?? 0) > created) return true;
   if (!controllerOf(job)) return false;

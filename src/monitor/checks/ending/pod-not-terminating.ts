@@ -4,6 +4,7 @@ import {
   type ClusterView,
   lingeringFacts,
   lingeringLine,
+  type LingeringPod,
   lingeringPods,
   lostNodeOf,
   nextLookAtNodes,
@@ -45,27 +46,40 @@ const info: CheckInfo = {
 export const podNotTerminating: Check<Job> = {
   ...info,
   startsAt: (job, cluster, now) => nextLookAtNodes(cluster.podsOf(job.metadata.uid), now),
-  evaluate: (job, cluster, now) => findingOf(cluster.podsOf(job.metadata.uid), cluster, now),
+  evaluate: (job, cluster, now) => checkTermination(cluster.podsOf(job.metadata.uid), cluster, now),
 };
 
-/** For pods whose Job no longer exists. */
+/** The same check for a pod whose Job no longer exists. */
 export const podNotTerminatingOrphanPod: Check<Pod> = {
   ...info,
   startsAt: (pod, _, now) => nextLookAtNodes([pod], now),
-  evaluate: (pod, cluster, now) => findingOf([pod], cluster, now),
+  evaluate: (pod, cluster, now) => checkTermination([pod], cluster, now),
 };
 
-function findingOf(all: readonly DeepReadonly<Pod>[], cluster: ClusterView, now: number): RawFinding | undefined {
+function checkTermination(
+  all: readonly DeepReadonly<Pod>[],
+  cluster: ClusterView,
+  now: number,
+): RawFinding | undefined {
   const lost = lostNodeOf(all, cluster, now);
   if (lost) return { reason: "NodeLost", ...lost };
   const pods = lingeringPods(all, now);
+  const overdue = describeOverduePods(pods, "has not terminated", cluster, now);
+  return overdue && { reason: "GracePeriodExceeded", pods: pods.map(({ pod }) => pod), ...overdue };
+}
+
+/** Describes pods that have outlasted their grace period, the oldest first. `problem` follows the name of that pod in the message. */
+export function describeOverduePods(
+  pods: readonly LingeringPod[],
+  problem: string,
+  cluster: ClusterView,
+  now: number,
+): Omit<RawFinding, "reason"> | undefined {
   const [first] = pods;
   if (!first) return undefined;
   const node = nodeOf(first.pod, cluster, first.sinceMs, now);
   return {
-    reason: "GracePeriodExceeded",
-    message: `${nameOf("Pod", first.pod)} has not terminated${nodeClause(node)}`,
-    pods: pods.map(({ pod }) => pod),
+    message: `${nameOf("Pod", first.pod)} ${problem}${nodeClause(node)}`,
     evidence: firstLines(pods.map(lingeringLine)),
     ...lingeringFacts(first, node),
   };

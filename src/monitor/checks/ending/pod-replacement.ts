@@ -1,16 +1,8 @@
 import type { Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import {
-  isSuspended,
-  lingeringFacts,
-  lingeringLine,
-  lingeringPods,
-  lostNodeOf,
-  nextGraceEnd,
-  nodeClause,
-  nodeOf,
-} from "../../objects/index.ts";
-import { firstLines, nameOf, warningAfter } from "../../findings/index.ts";
+import { isSuspended, lingeringPods, lostNodeOf, nextGraceEnd } from "../../objects/index.ts";
+import { nameOf, warningAfter } from "../../findings/index.ts";
+import { describeOverduePods } from "./pod-not-terminating.ts";
 
 export const podReplacement: Check<Job> = {
   id: "pod-replacement",
@@ -47,15 +39,7 @@ export const podReplacement: Check<Job> = {
     const line = `${nameOf("Job", job)}: active 0, terminating ${terminating}, podReplacementPolicy ${podReplacementPolicy ?? "not set"}`;
     const lost = lostNodeOf(all, cluster, now);
     if (lost) return { reason: "NodeLost", ...lost, evidence: [line, ...lost.evidence] };
-    const pods = lingeringPods(all, now);
-    const [first] = pods;
-    if (!first) return undefined;
-    const node = nodeOf(first.pod, cluster, first.sinceMs, now);
-    return {
-      reason: "GracePeriodExceeded",
-      message: `${nameOf("Pod", first.pod)} has not terminated${nodeClause(node)}`,
-      evidence: [line, ...firstLines(pods.map(lingeringLine))],
-      ...lingeringFacts(first, node),
-    };
+    const overdue = describeOverduePods(lingeringPods(all, now), "has not terminated", cluster, now);
+    return overdue && { reason: "GracePeriodExceeded", ...overdue, evidence: [line, ...overdue.evidence] };
   },
 };

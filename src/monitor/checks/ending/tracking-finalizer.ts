@@ -70,7 +70,7 @@ export const trackingFinalizer: Check<Job> = {
   },
 };
 
-/** For deleted pods whose Job no longer exists. */
+/** The same check for a deleted pod whose Job no longer exists. */
 export const trackingFinalizerOrphanPod: Check<Pod> = {
   ...info,
   startsAt: (pod, _, now) => inGraceUntil([pod], now),

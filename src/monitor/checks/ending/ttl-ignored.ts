@@ -28,9 +28,9 @@ export const ttlIgnored: Check<Job> = {
   thresholds: criticalAfter(5 * 60_000),
   sources: ["https://github.com/kubeflow/trainer/issues/1533"],
   reasons: { TTLExpired: "it was not deleted after its TTL" },
-  startsAt: (job) => expiryOf(job)?.sinceMs,
+  startsAt: (job) => ttlExpiry(job)?.sinceMs,
   evaluate(job, _, now) {
-    const expiry = expiryOf(job);
+    const expiry = ttlExpiry(job);
     if (!expiry || now < expiry.sinceMs || isDeleting(job)) return undefined;
     const { type = "", lastTransitionTime = "" } = conditionOf(job, "Complete", "Failed") ?? {};
     return {
@@ -46,7 +46,7 @@ export const ttlIgnored: Check<Job> = {
   },
 };
 
-function expiryOf(job: DeepReadonly<Job>): Since | undefined {
+function ttlExpiry(job: DeepReadonly<Job>): Since | undefined {
   const { ttlSecondsAfterFinished } = job.spec;
   if (ttlSecondsAfterFinished === undefined) return undefined;
   return afterSince(finishedSince(job), ttlSecondsAfterFinished * 1_000, "spec.ttlSecondsAfterFinished");

@@ -10,7 +10,7 @@ import {
 } from "../../objects/index.ts";
 import type { Check, CheckInfo } from "../definition.ts";
 
-/** Until then, pod-not-terminating reports the pod. */
+/** Time after the end of the grace period. Until then, pod-not-terminating reports the pod. */
 const UNKILLABLE_AFTER_MS = 24 * 60 * 60_000;
 
 const info: CheckInfo = {
@@ -35,21 +35,21 @@ const info: CheckInfo = {
 export const unkillableProcess: Check<Job> = {
   ...info,
   startsAt: (job, cluster, now) => unkillableFrom(lingeringPods(cluster.podsOf(job.metadata.uid), now)),
-  evaluate: (job, cluster, now) => findingOf(lingeringPods(cluster.podsOf(job.metadata.uid), now), cluster, now),
+  evaluate: (job, cluster, now) => checkPods(lingeringPods(cluster.podsOf(job.metadata.uid), now), cluster, now),
 };
 
-/** For pods whose Job no longer exists. */
+/** The same check for a pod whose Job no longer exists. */
 export const unkillableProcessOrphanPod: Check<Pod> = {
   ...info,
   startsAt: (pod, _, now) => unkillableFrom(lingeringPods([pod], now)),
-  evaluate: (pod, cluster, now) => findingOf(lingeringPods([pod], now), cluster, now),
+  evaluate: (pod, cluster, now) => checkPods(lingeringPods([pod], now), cluster, now),
 };
 
 function unkillableFrom([first]: readonly LingeringPod[]): number | undefined {
   return first && first.sinceMs + UNKILLABLE_AFTER_MS;
 }
 
-function findingOf(pods: readonly LingeringPod[], cluster: ClusterView, now: number): RawFinding | undefined {
+function checkPods(pods: readonly LingeringPod[], cluster: ClusterView, now: number): RawFinding | undefined {
   const [first] = pods;
   if (!first || now - first.sinceMs < UNKILLABLE_AFTER_MS) return undefined;
   const node = nodeOf(first.pod, cluster, first.sinceMs, now);

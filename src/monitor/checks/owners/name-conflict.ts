@@ -18,10 +18,11 @@ import {
   printObject,
   quoted,
   type Since,
+  sinceIn,
   warningAfter,
 } from "../../findings/index.ts";
 
-/** An owner that has just become unready is not worth a lookup. */
+/** Also delays the lookup of events, which an owner that has just become unready is not worth. */
 const WARNING_MS = 5 * 60_000;
 
 export function nameConflict(rules: OwnerRules): Check<OwnerObject> {
@@ -48,45 +49,44 @@ export function nameConflict(rules: OwnerRules): Check<OwnerObject> {
       return phase?.since && phase.phase !== "ready" ? phase.since.sinceMs + WARNING_MS : undefined;
     },
     evaluate(owner, cluster, now) {
-      const rejection = rejectionOf(owner, rules, cluster, now);
+      const conflict = findConflict(owner, rules, cluster, now);
       const { namespace = "" } = owner.metadata;
-      const oldJob = rejection && cluster.find(resources.jobs, { namespace, name: rejection.job });
-      if (!rejection || !oldJob) return undefined;
+      const oldJob = conflict && cluster.find(resources.jobs, { namespace, name: conflict.job });
+      if (!conflict || !oldJob) return undefined;
       const result = conditionOf(oldJob, "Complete", "Failed")?.type ?? "not finished";
       return {
         reason: "JobAlreadyExists",
-        sinceMs: rejection.sinceMs,
-        sinceSource: rejection.sinceSource,
+        ...sinceIn(conflict),
         message: `${nameOf("Job", oldJob)} already exists`,
-        evidence: [quoted(rejection.text), `${nameOf("Job", oldJob)}: ${result}`],
+        evidence: [quoted(conflict.text), `${nameOf("Job", oldJob)}: ${result}`],
         next: [printObject("job", oldJob, "Check whether you still need the old Job."), ownerEvents(owner, rules)],
       };
     },
   };
 }
 
-interface Rejection extends Since {
+interface NameConflict extends Since {
   readonly job: string;
   readonly text: string;
 }
 
 /** Returns the oldest message that a Job already exists, from a condition or else from an event. */
-function rejectionOf(
+function findConflict(
   owner: DeepReadonly<OwnerObject>,
   rules: OwnerRules,
   cluster: ClusterView,
   now: number,
-): Rejection | undefined {
+): NameConflict | undefined {
   const phase = phaseOf(owner, rules);
   if (phase?.phase === "ready") return undefined;
   const inConditions = conditionsOf(owner).flatMap((condition) => {
-    return condition.status === "True" ? [] : rejectionIn(condition.message, conditionSince(condition));
+    return condition.status === "True" ? [] : parseConflict(condition.message, conditionSince(condition));
   });
   const needsEvents =
     inConditions.length === 0 && phase?.since !== undefined && now - phase.since.sinceMs >= WARNING_MS;
   const events = needsEvents ? (cluster.eventsAbout(owner) ?? []) : [];
   const inEvents = events.flatMap((event) => {
-    return event.type === "Warning" ? rejectionIn(event.message, firstSeen(event)) : [];
+    return event.type === "Warning" ? parseConflict(event.message, firstSeen(event)) : [];
   });
   return [...inConditions, ...inEvents].toSorted(bySince)[0];
 }
@@ -94,10 +94,10 @@ function rejectionOf(
 /** Error of the API server: `jobs.batch "network-apply" already exists`. */
 const ALREADY_EXISTS = /\bjobs?\.batch "([a-z0-9.-]{1,253})" already exists/;
 
-/** Limits the time of the search. */
+/** Only this much of a message is searched, to limit the time. */
 const MAX_LENGTH = 2_000;
 
-function rejectionIn(message: string | undefined, since: Since | undefined): Rejection | [] {
+function parseConflict(message: string | undefined, since: Since | undefined): NameConflict | [] {
   const text = masked(message ?? "").slice(0, MAX_LENGTH);
   const job = ALREADY_EXISTS.exec(text)?.[1];
   return job !== undefined && since ? { ...since, job, text } : [];

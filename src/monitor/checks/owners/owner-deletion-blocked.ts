@@ -50,7 +50,7 @@ export function ownerDeletionBlocked(rules: OwnerRules): Check<OwnerObject> {
       const { namespace = "", deletionTimestamp } = owner.metadata;
       const deleted = sinceOf(deletionTimestamp, "metadata.deletionTimestamp");
       const finalizers = owner.metadata.finalizers?.filter((finalizer) => waitsForJob(finalizer, rules)) ?? [];
-      const problem = deleted && finalizers.length > 0 ? problemOf(owner, deleted, rules, cluster) : undefined;
+      const problem = deleted && finalizers.length > 0 ? findBlocker(owner, deleted, rules, cluster) : undefined;
       if (!problem) return undefined;
       const { job, ...finding } = problem;
       return {
@@ -70,18 +70,18 @@ function waitsForJob(finalizer: string, { finalizers }: OwnerRules): boolean {
   return finalizers === undefined || finalizers.some((prefix) => matcherOf(`${prefix}*`)(finalizer));
 }
 
-interface Problem extends Since {
+interface DeletionBlocker extends Since {
   readonly reason: string;
   readonly message: string;
   readonly job?: DeepReadonly<Job>;
 }
 
-function problemOf(
+function findBlocker(
   owner: DeepReadonly<OwnerObject>,
   deleted: Since,
   rules: OwnerRules,
   cluster: ClusterView,
-): Problem | undefined {
+): DeletionBlocker | undefined {
   const jobs = jobsOfOwner(owner, rules, cluster);
   // Unless the rules name the finalizers, an owner without Jobs may wait for something else.
   if (!jobs || (jobs.length === 0 && rules.finalizers === undefined)) return undefined;
@@ -97,7 +97,7 @@ function isDestroyJob(job: DeepReadonly<Job>, deleted: Since, rules: OwnerRules)
   return rules.jobs.opLabel === undefined && Date.parse(job.metadata.creationTimestamp ?? "") >= deleted.sinceMs;
 }
 
-function finishedJob(job: DeepReadonly<Job>, deleted: Since): Problem | undefined {
+function finishedJob(job: DeepReadonly<Job>, deleted: Since): DeletionBlocker | undefined {
   const since = latestOf(finishedSince(job), deleted);
   if (!since) return undefined;
   const name = nameOf("Job", job);
@@ -111,7 +111,7 @@ function noDestroyJob(
   deleted: Since,
   running: DeepReadonly<Job> | undefined,
   cluster: ClusterView,
-): Problem {
+): DeletionBlocker {
   const { namespace } = metadata;
   const found = namespace === undefined ? null : cluster.find(lookupResources.namespaces, { name: namespace });
   const terminating = sinceOf(found?.metadata.deletionTimestamp, "Namespace metadata.deletionTimestamp");

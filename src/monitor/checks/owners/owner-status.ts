@@ -93,7 +93,7 @@ function finishedActiveJob(
   const job = cluster.find(resources.jobs, { namespace: owner.metadata.namespace ?? "", name });
   const finished = job ? finishedSince(job) : undefined;
   if (!job || !finished) return undefined;
-  return { ...finished, reason: "ActiveJobFinished", status: `${rules.activeJob} ${name}`, fact: resultOf(job), job };
+  return { ...finished, reason: "ActiveJobFinished", status: `${rules.activeJob} ${name}`, fact: endText(job), job };
 }
 
 function differsFromJob(
@@ -108,13 +108,13 @@ function differsFromJob(
   const [newest] = jobs;
   if (!newest || jobs.some(isRunning)) return undefined;
   const finished = finishedSince(newest);
-  const reason = finished && reasonOf(phase, newest, finished);
+  const reason = finished && mismatchReason(phase, newest, finished);
   const since = latestOf(finished, phase.since);
   if (reason === undefined || !since) return undefined;
-  return { ...since, reason, status: phase.text, fact: resultOf(newest), job: newest };
+  return { ...since, reason, status: phase.text, fact: endText(newest), job: newest };
 }
 
-function reasonOf({ phase, since }: OwnerPhase, job: DeepReadonly<Job>, finished: Since): string | undefined {
+function mismatchReason({ phase, since }: OwnerPhase, job: DeepReadonly<Job>, finished: Since): string | undefined {
   const hasFailed = conditionOf(job, "Failed") !== undefined;
   if (phase === "ready") return hasFailed ? "ReadyWithFailedJob" : undefined;
   // A status that changed after the Job had finished is about the next step.
@@ -123,7 +123,7 @@ function reasonOf({ phase, since }: OwnerPhase, job: DeepReadonly<Job>, finished
   return hasFailed ? undefined : "FailedWithCompletedJob";
 }
 
-function resultOf(job: DeepReadonly<Job>): string {
+function endText(job: DeepReadonly<Job>): string {
   const { type = "", reason = "" } = conditionOf(job, "Complete", "Failed") ?? {};
   return `${nameOf("Job", job)} is ${type}${reason && ` (${quoted(reason)})`}`;
 }

@@ -93,7 +93,7 @@ export const staleLock: Check<Lease> = {
   },
 };
 
-/** Labels of a lease with the owner whose Job holds it. */
+/** The labels in which a Lease names the custom resource whose Job holds it. */
 const OWNER_LABELS = {
   kind: "captf.infrastructure.cluster.x-k8s.io/owner-kind",
   name: "captf.infrastructure.cluster.x-k8s.io/owner-name",
@@ -120,7 +120,7 @@ function missingHolder(lease: DeepReadonly<Lease>, cluster: ClusterView, now: nu
 }
 
 function expiredLeader(lease: DeepReadonly<Lease>, cluster: ClusterView, now: number): RawFinding | undefined {
-  const expiry = expiryOf(lease);
+  const expiry = leaseExpiry(lease);
   const from = leaderFrom(lease);
   if (!expiry || from === undefined || now < from) return undefined;
   const pod = isAlwaysHeld(lease) ? undefined : runningHolder(lease, cluster);
@@ -170,11 +170,11 @@ function isAlwaysHeld({ metadata }: DeepReadonly<Lease>): boolean {
  */
 function leaderFrom(lease: DeepReadonly<Lease>): number | undefined {
   if (!lease.spec.holderIdentity) return undefined;
-  const expiry = expiryOf(lease)?.sinceMs;
+  const expiry = leaseExpiry(lease)?.sinceMs;
   return expiry === undefined || isAlwaysHeld(lease) ? expiry : expiry + LEADER_THRESHOLDS.warningMs;
 }
 
-/** Returns the name of the holder's pod. */
+/** Returns the name of the holder's pod, unless that is finished, gone or not known. */
 function runningHolder(lease: DeepReadonly<Lease>, cluster: ClusterView): string | undefined {
   const { namespace = "" } = lease.metadata;
   return holderPodNames(lease).find((name) => {
@@ -183,7 +183,7 @@ function runningHolder(lease: DeepReadonly<Lease>, cluster: ClusterView): string
   });
 }
 
-function expiryOf({ spec }: DeepReadonly<Lease>): Since | undefined {
+function leaseExpiry({ spec }: DeepReadonly<Lease>): Since | undefined {
   const renewed = sinceOf(spec.renewTime, "Lease spec.renewTime + leaseDurationSeconds");
   return renewed && { ...renewed, sinceMs: renewed.sinceMs + (spec.leaseDurationSeconds ?? 0) * 1_000 };
 }
@@ -197,7 +197,7 @@ function readLease(lease: DeepReadonly<Lease>): RawFinding["next"][number] {
   return printObject("lease", lease, "Read the lease.");
 }
 
-/** For owners whose conditions report a state lock that their own run cannot acquire. */
+/** The same check for an owner whose conditions report a Terraform state lock that its own run cannot acquire. */
 export function staleLockOwner(rules: OwnerRules): Check<OwnerObject> {
   return {
     ...info,
@@ -220,12 +220,12 @@ export function staleLockOwner(rules: OwnerRules): Check<OwnerObject> {
   };
 }
 
-interface Lock extends Since {
+interface StateLock extends Since {
   readonly pod: string;
   readonly text: string;
 }
 
-/** Limits the time of the search. */
+/** Only this much of a condition is searched, to limit the time. */
 const MAX_LENGTH = 4_000;
 
 const LOCKED = /StateLocked|LockOrphaned|acquiring the state lock/i;
@@ -234,7 +234,7 @@ const LOCKED = /StateLocked|LockOrphaned|acquiring the state lock/i;
 const WHO = /\bWho:\s*\S{0,253}?@([a-z0-9][a-z0-9.-]{0,252})/;
 const CREATED = /\bCreated:\s*(\d{4}-\d{2}-\d{2})[ T](\d{2}:\d{2}:\d{2})(?:\.\d{1,9})?(?: ?\+0000(?: UTC)?|Z)/;
 
-function lockOf(owner: DeepReadonly<OwnerObject>): Lock | undefined {
+function lockOf(owner: DeepReadonly<OwnerObject>): StateLock | undefined {
   for (const condition of conditionsOf(owner)) {
     const { type, reason = "", message = "" } = condition;
     const text = `${type} ${reason} ${message}`.slice(0, MAX_LENGTH);

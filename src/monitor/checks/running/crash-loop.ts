@@ -28,7 +28,7 @@ import {
 import type { Check } from "../definition.ts";
 import { warnOfFailedPods, warnOfRestarts } from "./early-warning.ts";
 
-/** A few failures are normal. */
+/** Up to this many failures or restarts are normal. */
 const MAX_FAILURES = 5;
 
 /** A `backoffLimit` from here on is never reached. */
@@ -74,11 +74,11 @@ export const crashLoop: Check<Job> = {
   },
   kubectlReasons: ["CrashLoopBackOff", "BackOff", "Error", "OOMKilled", "RunContainerError", "StartError", "Evicted"],
   evaluate(job, cluster, now) {
-    const ofContainer = crashingContainer(job, cluster, now);
-    if (ofContainer?.reason === "CrashLoop") return ofContainer;
-    const ofPods = failingPods(job, cluster, now);
-    if (!ofPods || !ofContainer) return ofPods ?? ofContainer;
-    return ofPods.reason !== RETRYING.reason || ofPods.earlyWarning ? ofPods : ofContainer;
+    const containerFinding = crashingContainer(job, cluster, now);
+    if (containerFinding?.reason === "CrashLoop") return containerFinding;
+    const podFinding = failingPods(job, cluster, now);
+    if (!podFinding || !containerFinding) return podFinding ?? containerFinding;
+    return podFinding.reason !== RETRYING.reason || podFinding.earlyWarning ? podFinding : containerFinding;
   },
 };
 
@@ -88,7 +88,7 @@ function crashingContainer(job: DeepReadonly<Job>, cluster: ClusterView, now: nu
     .flatMap(restartingContainers)
     .flatMap((run) => {
       const since = run.restarts + Number(!run.previous) > 1 ? podStart(run.pod) : (run.ended ?? podStart(run.pod));
-      return since && now < untilOf(run) ? { ...run, ...since } : [];
+      return since && now < crashExpiry(run) ? { ...run, ...since } : [];
     })
     .toSorted(
       (a, b) =>
@@ -108,7 +108,7 @@ function crashingContainer(job: DeepReadonly<Job>, cluster: ClusterView, now: nu
   return {
     ...(isLoop(first) ? { reason: "CrashLoop" } : RETRYING),
     ...sinceIn(first),
-    untilMs: crashing.reduce((ms, run) => Math.min(ms, untilOf(run)), Number.POSITIVE_INFINITY),
+    untilMs: crashing.reduce((ms, run) => Math.min(ms, crashExpiry(run)), Number.POSITIVE_INFINITY),
     message,
     ...warnOfRestarts(job, crashing, message),
     pods: crashing.map(({ pod }) => pod),
@@ -121,7 +121,7 @@ function isLoop({ restarts, exit }: RestartingContainer): boolean {
   return restarts > (exit.reason === "OOMKilled" ? MAX_OOM_KILLS : MAX_FAILURES);
 }
 
-function untilOf(run: RestartingContainer): number {
+function crashExpiry(run: RestartingContainer): number {
   if (run.recoveredMs !== undefined) return run.recoveredMs;
   return isLoop(run)
     ? Number.POSITIVE_INFINITY
@@ -136,13 +136,13 @@ function restartLine({ pod, container, restarts, exit }: RestartingContainer): s
   return `${nameOf("Pod", pod)}: container ${oneLine(container)}, ${restarts} restarts, last exit code ${exit.exitCode} ${exit.reason}`;
 }
 
-/** One index counts by itself only if the failures of the whole Job look normal. */
+/** Reports repeated pod failures. Those of one index count by themselves only if the failures of the whole Job look normal. */
 function failingPods(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
   const pods = cluster.podsOf(job.metadata.uid);
-  const ofJob = retryFinding(job, retriesOf(job, pods), cluster, now);
-  if (ofJob && (ofJob.reason !== RETRYING.reason || ofJob.earlyWarning)) return ofJob;
-  const ofIndex = retriesByIndex(job, pods, MAX_FAILURES).find(({ untilMs }) => now < untilMs);
-  return ofIndex ? retryFinding(job, ofIndex, cluster, now) : ofJob;
+  const jobFinding = retryFinding(job, retriesOf(job, pods), cluster, now);
+  if (jobFinding && (jobFinding.reason !== RETRYING.reason || jobFinding.earlyWarning)) return jobFinding;
+  const indexRetries = retriesByIndex(job, pods, MAX_FAILURES).find(({ untilMs }) => now < untilMs);
+  return indexRetries ? retryFinding(job, indexRetries, cluster, now) : jobFinding;
 }
 
 function retryFinding(
@@ -157,12 +157,12 @@ function retryFinding(
   if (!retries || !failure) return endless;
   const { message: why, ...steps } = failure;
   const first = { sinceMs: retries.firstMs, sinceSource: "end of the first failed pod" };
-  const ofIndex = retries.index === undefined ? "" : ` for index ${retries.index}`;
+  const indexClause = retries.index === undefined ? "" : ` for index ${retries.index}`;
   const ignored = retries.areIgnored ? ", which the podFailurePolicy ignores" : "";
-  const message = `${retries.failed === 1 ? "1 pod has" : `${retries.failed} pods have`} failed${ofIndex}${ignored}: ${why}`;
+  const message = `${retries.failed === 1 ? "1 pod has" : `${retries.failed} pods have`} failed${indexClause}${ignored}: ${why}`;
   return {
     ...steps,
-    ...reasonOf(job, retries, endless !== undefined),
+    ...retryReason(job, retries, endless !== undefined),
     ...(succeeded === 0 && retries.failed > 1 ? (startedSince(job) ?? first) : first),
     ...(endless && sinceIn(endless)),
     untilMs: retries.untilMs,
@@ -174,13 +174,13 @@ function retryFinding(
   };
 }
 
-function reasonOf({ spec }: DeepReadonly<Job>, retries: Retries, isEndless: boolean): typeof RETRYING {
+function retryReason({ spec }: DeepReadonly<Job>, retries: Retries, isEndless: boolean): typeof RETRYING {
   const pods = retries.index === undefined ? (spec.parallelism ?? 1) : 1;
   if (!isEndless && retries.failed <= MAX_FAILURES * pods) return RETRYING;
   return { reason: retries.areIgnored ? "FailuresIgnored" : "PodsFailing" };
 }
 
-/** Needs no pods, which may have been deleted. */
+/** Reports a failing Job with an unreachable `backoffLimit`. Reads only its status, because the pods may have been deleted. */
 function endlessFailures(job: DeepReadonly<Job>): RawFinding | undefined {
   const { backoffLimit = 0, backoffLimitPerIndex } = job.spec;
   const { failed = 0, succeeded = 0 } = job.status;

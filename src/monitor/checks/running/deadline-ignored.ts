@@ -58,7 +58,7 @@ export const deadlineIgnored: Check<Job> = {
   },
 };
 
-/** The Job controller sets startTime again when the Job resumes. */
+/** Returns when the deadline expires. Undefined while suspended: the Job controller sets startTime again when the Job resumes. */
 function deadlineOf(job: DeepReadonly<Job>): Since | undefined {
   const { activeDeadlineSeconds } = job.spec;
   if (activeDeadlineSeconds === undefined || isSuspended(job)) return undefined;

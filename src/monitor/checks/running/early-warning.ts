@@ -1,15 +1,15 @@
-// Decides whether a Job that retries is about to fail. Most Jobs fail before the threshold of `crash-loop`, and may take the evidence along.
+// Lets `crash-loop` warn before its threshold if a Job is about to fail. Most Jobs fail sooner than that, and their logs may be deleted.
 import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import type { RawFinding } from "../../findings/index.ts";
 import type { RestartingContainer, Retries } from "../../objects/index.ts";
 
 type EarlyWarning = Pick<RawFinding, "earlyWarning">;
 
-/** Per parallel pod. */
+/** The numbers per parallel pod that cause no early warning. */
 const NORMAL_FAILURES = 2;
 const NORMAL_OOM_KILLS = 1;
 
-/** Only with `restartPolicy: OnFailure` do restarts count toward `backoffLimit`. */
+/** Warns of restarts near `backoffLimit`, or of repeated OOM kills. Restarts count only with `restartPolicy: OnFailure`. */
 export function warnOfRestarts(
   job: DeepReadonly<Job>,
   crashing: readonly RestartingContainer[],
@@ -17,15 +17,15 @@ export function warnOfRestarts(
 ): EarlyWarning {
   const counted = crashing.filter(({ pod }) => pod.spec.restartPolicy === "OnFailure");
   const reason = "CrashLoop";
-  if (isNearLimit(job, failuresOf(counted))) {
+  if (isNearLimit(job, countFailures(counted))) {
     const end = `at ${job.spec.backoffLimit} restarts, the Job fails and its pod is deleted`;
     return { earlyWarning: { reason, message: `${message}; ${end}` } };
   }
-  const outOfMemory = failuresOf(counted.filter(({ exit }) => exit.reason === "OOMKilled"));
+  const outOfMemory = countFailures(counted.filter(({ exit }) => exit.reason === "OOMKilled"));
   return lacksMemory(job, outOfMemory) ? { earlyWarning: { reason, message } } : {};
 }
 
-/** The Job's status leaves out the failures that a `podFailurePolicy` ignores. */
+/** The same for failed pods. Failures that a `podFailurePolicy` ignores do not count, as in the Job's status. */
 export function warnOfFailedPods(job: DeepReadonly<Job>, retries: Retries, message: string): EarlyWarning {
   if (retries.areIgnored) return {};
   const counted = Math.min(retries.failed, job.status.failed ?? 0);
@@ -36,8 +36,8 @@ export function warnOfFailedPods(job: DeepReadonly<Job>, retries: Retries, messa
   return lacksMemory(job, Math.min(retries.outOfMemory, counted)) ? { earlyWarning: { reason, message } } : {};
 }
 
-/** A container that does not run has not been restarted after its last failure. */
-function failuresOf(containers: readonly RestartingContainer[]): number {
+/** Counts the restarts, plus one for each container that has failed and does not run again yet. */
+function countFailures(containers: readonly RestartingContainer[]): number {
   return containers.reduce((sum, { restarts, recoveredMs }) => sum + restarts + Number(recoveredMs === undefined), 0);
 }
 

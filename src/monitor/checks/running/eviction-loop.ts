@@ -62,7 +62,7 @@ export const evictionLoop: Check<Job> = {
   },
 };
 
-/** Karpenter and Cluster Autoscaler spare a running pod as soon as it has their annotation. */
+/** Returns a step against more evictions. Karpenter and Cluster Autoscaler spare a running pod as soon as it has their annotation. */
 function protection(job: DeepReadonly<Job>, { reason, message = "" }: DeepReadonly<Event>): NextStep {
   const annotation =
     reason === "ScaleDown"
@@ -71,7 +71,7 @@ function protection(job: DeepReadonly<Job>, { reason, message = "" }: DeepReadon
   return annotation ? changes.protectPods(job, annotation) : { text: remedyForEviction({ message }) };
 }
 
-/** Returns when a pod was last stopped or replaced, or -Infinity. Other Jobs are not worth a lookup. */
+/** Returns when a pod was last stopped or replaced, or -Infinity. Without a recent one, the events are not worth a lookup. */
 function replacedMs(job: DeepReadonly<Job>, cluster: ClusterView): number {
   const { podFailurePolicy, parallelism = 1, completions = parallelism } = job.spec;
   if (!podFailurePolicy) return Number.NEGATIVE_INFINITY;

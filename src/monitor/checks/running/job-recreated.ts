@@ -14,7 +14,7 @@ import {
 import { createdMs, eventsOfName, hasFixedName, lastCrashIn, lastMs } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
-/** A person may try a few times. */
+/** Fewer earlier Jobs with the same name may be a user who tries again. */
 const MIN_PREDECESSORS = 5;
 
 /** A Job that has lived this long has ended the loop. */
@@ -72,7 +72,7 @@ type Predecessor = Since & { readonly failure: string | undefined };
 /** The Job controller repeats these reasons of the condition Failed in an event. */
 const FAILED = /^(?:BackoffLimitExceeded|DeadlineExceeded|PodFailurePolicy|FailedIndexes|MaxFailedIndexesExceeded)$/;
 
-/** Undefined unless most of them have failed, which is then why they were replaced. */
+/** Describes the failures of the earlier Jobs. Undefined unless most of them have failed, which is then why they were replaced. */
 function whyFailed(
   predecessors: readonly Predecessor[],
   pods: readonly DeepReadonly<Pod>[],

@@ -15,13 +15,13 @@ import type { Check } from "../definition.ts";
 /** The default of successfulJobsHistoryLimit. Fewer runs need the wider margin. */
 const MIN_RUNS = 3;
 
-/** Multiple of the usual duration. */
+/** A Job may run this many times the usual duration. */
 const FACTOR = 3;
 
-/** The duration of short runs varies more. */
+/** The lowest threshold, because the duration of short runs varies more. */
 const MIN_WARNING_MS = 15 * 60_000;
 
-/** For few runs, and for Jobs without an owner, whose work may differ. */
+/** The wider margin: for few earlier runs, and for Jobs without an owner, whose work may differ. */
 const WIDE_FACTOR = 10;
 const MIN_WIDE_WARNING_MS = 60 * 60_000;
 
@@ -48,10 +48,10 @@ export const longRunning: Check<Job> = {
     const since = runningSince(job);
     if (!since) return undefined;
     const byHistory = (): number =>
-      since.sinceMs + (historyOf(job, cluster)?.thresholds.warningMs ?? Number.POSITIVE_INFINITY);
+      since.sinceMs + (usualDuration(job, cluster)?.thresholds.warningMs ?? Number.POSITIVE_INFINITY);
     if (controllerOf(job)) return byHistory();
     if (namePrefixOf(job) === undefined) return undefined;
-    // A tool may start thousands of Jobs at once. A healthy one does not follow their changes, so it looks at them once per hour.
+    // A tool may start thousands of such Jobs. Their changes trigger no evaluation of a healthy one, so compare it once per hour.
     const hours = Math.max(0, Math.floor((now - since.sinceMs) / MIN_WIDE_WARNING_MS));
     const nextMs = since.sinceMs + (hours + 1) * MIN_WIDE_WARNING_MS;
     return hours === 0 ? nextMs : Math.min(nextMs, byHistory());
@@ -59,7 +59,7 @@ export const longRunning: Check<Job> = {
   evaluate(job, cluster, now) {
     const since = runningSince(job);
     if (!since || now - since.sinceMs < (controllerOf(job) ? MIN_WARNING_MS : MIN_WIDE_WARNING_MS)) return undefined;
-    const history = historyOf(job, cluster);
+    const history = usualDuration(job, cluster);
     if (!history || now - since.sinceMs < history.thresholds.warningMs) return undefined;
     const { startTime = "", active, ready } = job.status;
     const owner = controllerOf(job);
@@ -91,14 +91,14 @@ function runningSince({ spec, status }: DeepReadonly<Job>): Since | undefined {
   return sinceOf(startTime, "Job status.startTime");
 }
 
-interface History {
+interface UsualDuration {
   readonly runs: number;
   readonly p95Ms: number;
   readonly thresholds: AgeThresholds;
 }
 
 /** Returns undefined if no run of the Job's series has succeeded. */
-function historyOf(job: DeepReadonly<Job>, cluster: ClusterView): History | undefined {
+function usualDuration(job: DeepReadonly<Job>, cluster: ClusterView): UsualDuration | undefined {
   const durations = comparableDurations(job, cluster);
   if (!durations) return undefined;
   const { runs, p95Ms } = durations;

@@ -26,7 +26,7 @@ import {
 } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
-/** Two explanations fit, so it raises no alert. */
+/** For a pod whose main container still runs. It may hang or do its work, so the finding raises no alert. */
 const MAY_WORK: AgeThresholds = infoAfter(60 * 60_000);
 
 export const sidecarNotExiting: Check<Job> = {
@@ -68,16 +68,16 @@ export const sidecarNotExiting: Check<Job> = {
     const explanation = failed && explainExit(failed, wordsAboutExit(failed, cluster));
     const ended = explanation
       ? `${oneLine(failed.container)} ${explanation.what}`
-      : `${list(first.finished)} has finished`;
+      : `${join(first.finished)} has finished`;
     const readLog = {
       text: `Read the log of ${oneLine(sidecar)}, to see whether it still has work to do.`,
       command: kubectl(job)`logs ${pod.metadata.name} -c ${sidecar} --tail=50`,
     };
     const facts = {
       ...sinceIn(first),
-      message: `Container ${ended}, but ${list(first.running)} still runs`,
+      message: `Container ${ended}, but ${join(first.running)} still runs`,
       evidence: firstLines(
-        pods.map((one) => `${nameOf("Pod", one.pod)}: finished ${list(one.finished)}; running ${list(one.running)}`),
+        pods.map((one) => `${nameOf("Pod", one.pod)}: finished ${join(one.finished)}; running ${join(one.running)}`),
       ),
     };
     if (first.mayWork)
@@ -116,7 +116,7 @@ interface PodWithSidecar extends Since {
   readonly finished: readonly string[];
   readonly running: readonly string[];
   readonly failed: FailedRun | undefined;
-  /** Only a helper has finished, as far as the order and the names of the containers show. */
+  /** Whether the main container still runs and only a helper has finished, judging by the order and names of the containers. */
   readonly mayWork: boolean;
 }
 
@@ -147,6 +147,6 @@ function podWithSidecar(pod: DeepReadonly<Pod>): PodWithSidecar | undefined {
   };
 }
 
-function list(names: readonly string[]): string {
+function join(names: readonly string[]): string {
   return oneLine(names.join(", "));
 }

@@ -21,7 +21,7 @@ import {
   type Since,
 } from "../../findings/index.ts";
 
-/** Pods that are looked up are known only as of a minute ago. */
+/** How long the finding is pending with `spec.manualSelector`: such pods may not be cached, and are listed only once per minute. */
 const LOOKED_UP_PODS_MS = 5 * 60_000;
 
 export const staleStatus: Check<Job> = {
@@ -72,14 +72,14 @@ export const staleStatus: Check<Job> = {
   },
 };
 
-interface Mismatch extends Since {
+interface PodCountMismatch extends Since {
   readonly reason: string;
   readonly message: string;
   /** Lines of evidence. */
   readonly pods?: readonly string[];
 }
 
-function activeMismatch(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Mismatch | undefined {
+function activeMismatch(job: DeepReadonly<Job>, cluster: ClusterView, now: number): PodCountMismatch | undefined {
   const finished = unnoticedPods(job, cluster).toSorted(byName);
   if (finished.length > 0) {
     const since = latestOf(...finished.map(endOf));
@@ -97,7 +97,7 @@ function activeMismatch(job: DeepReadonly<Job>, cluster: ClusterView, now: numbe
   };
 }
 
-function terminatingMismatch(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Mismatch | undefined {
+function terminatingMismatch(job: DeepReadonly<Job>, cluster: ClusterView, now: number): PodCountMismatch | undefined {
   const { terminating = 0 } = job.status;
   if (terminating === 0) return undefined;
   const existing = cluster.podsOf(job.metadata.uid).filter(isTerminating).length;

@@ -3,7 +3,7 @@ import { changes, identifier, kubectl, nameOf, sinceOf, warningAfter } from "../
 import { podSelectorOf } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
-/** Multiple of the number of pods that the spec explains. */
+/** A Job may have this many times the number of pods that its spec explains. */
 const FACTOR = 10;
 
 /** The API server's defaults. Jobs in dumps may lack them. */

@@ -1,7 +1,7 @@
-// A Job keeps the template with which it was created, so a correction of its CronJob does not reach it.
+// For `image-pull`: detects that the image is already corrected in the CronJob. A Job keeps its old template, so it still fails.
 import type { CronJob, DeepReadonly, Pod } from "../../../runtime/kube/index.ts";
 
-/** Returns the image that the CronJob now has in place of this one of the pod. Webhooks may change the registry or add a digest. */
+/** Returns the image that has replaced the pod's `image` in the CronJob, if any. Webhooks may change the registry or add a digest. */
 export function correctedImage(
   cronJob: DeepReadonly<CronJob>,
   pod: DeepReadonly<Pod>,
@@ -13,23 +13,23 @@ export function correctedImage(
   const sameName = images.find((one) => nameAndTag(one)[0] === nameAndTag(image)[0]);
   // A CronJob of the first generation has never been changed.
   if (sameName !== undefined || cronJob.metadata.generation === 1) return sameName;
-  return inPlaceOf(image, pod.spec.containers, containers) ?? inPlaceOf(image, pod.spec.initContainers, initContainers);
+  return sameIndex(image, pod.spec.containers, containers) ?? sameIndex(image, pod.spec.initContainers, initContainers);
 }
 
-type Containers = readonly { readonly image?: string }[];
+type ImageList = readonly { readonly image?: string }[];
 
-/** Positions mean nothing if a webhook has added a container. */
-function inPlaceOf(image: string, ofPod: Containers | undefined, ofTemplate: Containers): string | undefined {
-  if (ofPod?.length !== ofTemplate.length) return undefined;
-  return ofTemplate[ofPod.findIndex((one) => one.image === image)]?.image;
+/** Returns the template's image at the position of `image` in the pod. Positions mean nothing if a webhook has added a container. */
+function sameIndex(image: string, inPod: ImageList | undefined, inTemplate: ImageList): string | undefined {
+  if (inPod?.length !== inTemplate.length) return undefined;
+  return inTemplate[inPod.findIndex((one) => one.image === image)]?.image;
 }
 
-/** A mirror may put the path in front of the name, and a webhook may replace the tag with its digest. */
-function mayBecome(ofTemplate: string, ofPod: string): boolean {
-  const [name, tag] = nameAndTag(ofTemplate);
-  const [podName, podTag] = nameAndTag(ofPod);
-  const digest = ofTemplate.split("@")[1];
-  const podDigest = ofPod.split("@")[1];
+/** Whether both may be the same image: a mirror may put a path before the name, and a webhook may replace the tag with a digest. */
+function mayBecome(inTemplate: string, inPod: string): boolean {
+  const [name, tag] = nameAndTag(inTemplate);
+  const [podName, podTag] = nameAndTag(inPod);
+  const digest = inTemplate.split("@")[1];
+  const podDigest = inPod.split("@")[1];
   if (!podName.endsWith(name)) return false;
   if (digest !== undefined && podDigest !== undefined) return digest === podDigest;
   return tag === podTag || (podDigest !== undefined && podTag === DEFAULT_TAG);

@@ -61,7 +61,7 @@ export const imagePull: Check<Job> = {
     const first = { ...oldest, image: failedImageOf(oldest) };
     const lookupMs = lookupFrom(first.sinceMs, cluster);
     const error = errorInStatus(first) || (now < lookupMs ? "" : errorInEvents(first, cluster));
-    // The name of an image may contain any of the words.
+    // Remove the image from the error, because its name may contain words that would pass for a cause.
     const words = error.replaceAll(first.image || "\0", "");
     const why = pullProblem(words) ?? gistOf(error);
     const { pod, waitingReason: reason } = first;
@@ -95,14 +95,14 @@ function stepsAfterCorrection(job: DeepReadonly<Job>, image: string): readonly N
   ];
 }
 
-/** The error of an image volume becomes the state of the container that mounts it. */
+/** Returns the image whose pull failed. It may be that of an image volume, whose error shows on the container that mounts it. */
 function failedImageOf({ image, message }: WaitingContainer): string {
   const named = /^(?:Back-off pulling|.{0,60}failed to pull and unpack) image "([^"]+)"/.exec(message)?.[1];
   // The container runtime adds the registry and the tag to a short name.
   return named === undefined || nameAndTag(named)[0] === nameAndTag(image)[0] ? image : quoted(named);
 }
 
-/** Before Kubernetes 1.32, the message of a container in backoff only repeats the image. */
+/** Returns the pull error. Empty before Kubernetes 1.32, where the message of a container in backoff only repeats the image. */
 function errorInStatus({ message }: WaitingContainer): string {
   return message.replace(/^Back-off pulling image "[^"]*"(: ErrImagePull: |: )?/, "");
 }

@@ -137,7 +137,7 @@ function blockedPod(pod: DeepReadonly<Pod>): BlockedPod | undefined {
     pod,
     status: current,
     reason: isNativeSidecar(pod, name) ? "SidecarNotStarted" : reason,
-    line: `${nameOf("Pod", pod)}: init container ${oneLine(name)} ${stateOf(current)}, ${restartCount} restarts`,
+    line: `${nameOf("Pod", pod)}: init container ${oneLine(name)} ${describeState(current)}, ${restartCount} restarts`,
     ...since,
   };
 }
@@ -154,7 +154,7 @@ function reachedSince(pod: DeepReadonly<Pod>, earlier: readonly DeepReadonly<Con
   );
 }
 
-function stateOf({ state }: DeepReadonly<ContainerStatus>): string {
+function describeState({ state }: DeepReadonly<ContainerStatus>): string {
   if (state?.running) return "is running";
   if (state?.terminated) return `exited with ${state.terminated.exitCode ?? 0}`;
   return `is waiting, ${oneLine(state?.waiting?.reason ?? "no reason")}`;

@@ -85,7 +85,7 @@ function unboundClaim(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding 
   };
 }
 
-/** The age of an event does not matter: a disk that another node holds is reported only once. */
+/** Reports mount and attach errors from events of any age: a disk that another node holds is reported only once. */
 function failedMount(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
   const starting = startingPods(job, cluster);
   const [oldest] = starting;

@@ -76,13 +76,13 @@ function conditionText({ type, status, reason = "" }: DeepReadonly<Condition>): 
   return quoted(`${type}=${status} ${reason}`.trimEnd());
 }
 
-interface Obstacle extends Pick<RawFinding, "reason" | "message" | "cause"> {
+interface AdmissionBlocker extends Pick<RawFinding, "reason" | "message" | "cause"> {
   /** The condition that reports it. */
   readonly condition: DeepReadonly<Condition> | undefined;
   readonly step: NextStep;
 }
 
-function deactivation(workload: DeepReadonly<Workload>): Obstacle {
+function deactivation(workload: DeepReadonly<Workload>): AdmissionBlocker {
   const condition = conditionOf(workload, "Evicted");
   const why = quoted(condition?.message).replace(/^The workload is deactivated/, "");
   return {
@@ -93,22 +93,22 @@ function deactivation(workload: DeepReadonly<Workload>): Obstacle {
   };
 }
 
-/** The name is empty if the Job has no queue label. */
+/** Kueue's message about a missing or inactive queue. The name in it is empty if the Job has no queue label. */
 const QUEUE_PROBLEM =
   /^(LocalQueue|ClusterQueue) (\S*) (?:(doesn't exist|not found|is terminating or missing)|is inactive|is stopped)/;
 
 const MISCONFIGURED = /doesn't match ClusterQueue selector|resources validation failed|didn't satisfy LimitRange/;
 
 /** Older versions of Kueue have only the reasons Pending and Inadmissible, so the message decides first. */
-function quotaObstacle(workload: DeepReadonly<Workload>): Obstacle | undefined {
+function quotaObstacle(workload: DeepReadonly<Workload>): AdmissionBlocker | undefined {
   const condition = workload.status.conditions?.find(({ type }) => type === "QuotaReserved");
   if (condition?.status !== "False") return undefined;
-  const { reason: kueues = "", message: words = "" } = condition;
-  const message = `Kueue cannot admit the Job: ${quoted(words || kueues)}`;
+  const { reason: reported = "", message: words = "" } = condition;
+  const message = `Kueue cannot admit the Job: ${quoted(words || reported)}`;
   const queue = queueObstacle(words, workload);
   if (queue) return { message, condition, ...queue };
-  const isMisconfigured = kueues === "Misconfigured" || kueues === "Inadmissible" || MISCONFIGURED.test(words);
-  const reason = isMisconfigured ? "Misconfigured" : misfitOf(kueues, words);
+  const isMisconfigured = reported === "Misconfigured" || reported === "Inadmissible" || MISCONFIGURED.test(words);
+  const reason = isMisconfigured ? "Misconfigured" : findMisfit(reported, words);
   if (reason === undefined) return undefined;
   const step = {
     text: "Compare the Job with what its ClusterQueue offers.",
@@ -120,7 +120,7 @@ function quotaObstacle(workload: DeepReadonly<Workload>): Obstacle | undefined {
 function queueObstacle(
   words: string,
   { metadata: { namespace = "" } }: DeepReadonly<Workload>,
-): (Pick<Obstacle, "reason" | "cause" | "step"> & Partial<Obstacle>) | undefined {
+): (Pick<AdmissionBlocker, "reason" | "cause" | "step"> & Partial<AdmissionBlocker>) | undefined {
   const [, kind, queue = "", missing] = QUEUE_PROBLEM.exec(words) ?? [];
   if (kind === undefined) return undefined;
   const isLocal = kind === "LocalQueue";
@@ -140,9 +140,9 @@ function queueStep(namespace: string | undefined, name: string | undefined): Nex
   return { text: "Read why the queue is inactive.", command: `${kubectl} ${shell`describe ${resource} ${name}`}` };
 }
 
-type Misfit = "ExceedsMaxQuota" | "NoMatchingFlavor";
+type FlavorMisfit = "ExceedsMaxQuota" | "NoMatchingFlavor";
 
-function misfitOf(reason: string, message: string): Misfit | undefined {
+function findMisfit(reason: string, message: string): FlavorMisfit | undefined {
   if (reason === "ExceedsMaxQuota" || reason === "NoMatchingFlavor") return reason;
   if (reason === "WaitingForQuota") return undefined;
   return message
@@ -155,8 +155,8 @@ const TOO_LARGE =
   /insufficient quota for \S+ in flavor ([\w.-]+)(?:, [^,]{0,200} > maximum capacity| in ClusterQueue)/g;
 const UNFIT = /flavor ([\w.-]+) doesn't match node affinity|untolerated taint \S[^}]{0,400}\} in flavor ([\w.-]+)/g;
 
-/** The message has reasons for each flavor. One flavor that is only in use is enough to wait for. */
-function misfitOfPodSet(message: string): Misfit | undefined {
+/** Returns why no flavor can ever fit, from Kueue's reasons for each. Undefined if one is only in use, and so worth waiting for. */
+function misfitOfPodSet(message: string): FlavorMisfit | undefined {
   if (/resource \S+ unavailable in ClusterQueue/.test(message)) return "NoMatchingFlavor";
   const flavorsIn = (pattern: RegExp): readonly (string | undefined)[] =>
     [...message.matchAll(pattern)].map(([, first, second]) => first ?? second);

@@ -53,11 +53,11 @@ export const kueueQuotaLeak: Check<Workload> = {
     const since = job
       ? latestOf(sinceOf(reserved.lastTransitionTime, "Workload condition QuotaReserved"), finishedSince(job))
       : jobDeletedSince(workload, `${owner.uid} ${reserved.lastTransitionTime}`, cluster, now);
-    return since && { ...since, ...leakOf(workload, owner, job) };
+    return since && { ...since, ...describeLeak(workload, owner, job) };
   },
 };
 
-function leakOf(
+function describeLeak(
   workload: DeepReadonly<Workload>,
   owner: DeepReadonly<OwnerReference>,
   job: DeepReadonly<Job> | null,

@@ -24,21 +24,20 @@ import {
 } from "../../objects/index.ts";
 import { noAnswer } from "../controller-checks.ts";
 
-// The reasons of `kueue-inadmissible` that show a Kueue that does not answer.
-
-const SILENT_MS = noAnswer.thresholds.warningMs;
+const NO_ANSWER_MS = noAnswer.thresholds.warningMs;
 
 /** Never critical: Kueue may be told to ignore the namespace, or to admit nothing until the pods of another Workload are ready. */
-const SILENCE = { cause: KUEUE_CAUSE, thresholds: warningAfter(SILENT_MS) } as const;
+const NO_ANSWER = { cause: KUEUE_CAUSE, thresholds: warningAfter(NO_ANSWER_MS) } as const;
 
+/** The part of `kueue-inadmissible` that finds an unresponsive Kueue: the Job has no Workload, or that has no status and is next. */
 export function kueueSilence(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
-  const wait = kueueWaitOf(job, cluster, now, SILENT_MS);
+  const wait = kueueWaitOf(job, cluster, now, NO_ANSWER_MS);
   if (!wait) return undefined;
   const { workload, held } = wait;
   if (workload === null && held === "job" && needsOwnWorkload(job)) return missingWorkload(job, wait);
   if (!workload || !lacksStatus(workload)) return undefined;
   const since = untouchedSince(wait);
-  const queues = now < since.sinceMs + SILENT_MS ? undefined : queuesWithoutOthers(workload, cluster);
+  const queues = now < since.sinceMs + NO_ANSWER_MS ? undefined : queuesWithoutOthers(workload, cluster);
   if (!queues) return undefined;
   return {
     reason: "WorkloadIgnored",
@@ -46,14 +45,14 @@ export function kueueSilence(job: DeepReadonly<Job>, cluster: ClusterView, now: 
     message: "Kueue does not answer: it has not tried to admit the Job, although no other Workload is ahead of it",
     evidence: [`${nameOf("Workload", workload)}: status {}`, ...queues],
     next: [...kueueSteps, describeObject(WORKLOADS, workload, "Check the Workload.")],
-    ...SILENCE,
+    ...NO_ANSWER,
   };
 }
 
-/** Returns when `kueueSilence` may find something. */
+/** Returns when `kueueNoAnswer` may find something. */
 export function kueueSilentFrom(job: DeepReadonly<Job>, cluster: ClusterView, now: number): number | undefined {
-  const wait = kueueWaitOf(job, cluster, now, SILENT_MS);
-  return wait && untouchedSince(wait).sinceMs + SILENT_MS;
+  const wait = kueueWaitOf(job, cluster, now, NO_ANSWER_MS);
+  return wait && untouchedSince(wait).sinceMs + NO_ANSWER_MS;
 }
 
 function missingWorkload(job: DeepReadonly<Job>, { sinceMs, sinceSource, queue }: KueueWait): RawFinding {
@@ -64,7 +63,7 @@ function missingWorkload(job: DeepReadonly<Job>, { sinceMs, sinceSource, queue }
     message: "Kueue does not answer: it has not created a Workload for the Job",
     evidence: [`${nameOf("Job", job)}: spec.suspend true, queue ${quoted(queue)}, no Workload`],
     next: [...kueueSteps, readEvents("Job", job)],
-    ...SILENCE,
+    ...NO_ANSWER,
   };
 }
 
@@ -75,8 +74,8 @@ function untouchedSince({ sinceMs, sinceSource, workload }: KueueWait): Since {
 }
 
 /**
- * Kueue tries only the head of a StrictFIFO ClusterQueue, and writes nothing to the Workloads behind it. The head may be in a namespace that
- * cannot be read, so this relies on the counts of the queues. Returns them as evidence, or undefined if another Workload may wait.
+ * Returns the counts of the queues as evidence, or undefined if another Workload may wait. Kueue tries only the head of a StrictFIFO
+ * ClusterQueue, and writes nothing to the Workloads behind it. That head may be in a namespace that cannot be read.
  */
 function queuesWithoutOthers(
   { metadata: { namespace = "" }, spec: { queueName } }: DeepReadonly<Workload>,

@@ -58,7 +58,7 @@ export const multikueueSync: Check<Job> = {
   },
 };
 
-interface Problem extends Since {
+interface SyncProblem extends Since {
   readonly reason: "RemoteStatusNotSynced" | "DispatchPending";
   readonly message: string;
 }
@@ -66,7 +66,7 @@ interface Problem extends Since {
 /** Reason of the condition `Finished` if the copy in the worker cluster does not belong to this Job. */
 const OUT_OF_SYNC = "OutOfSync";
 
-function unsyncedResult(job: DeepReadonly<Job>, workload: DeepReadonly<Workload>): Problem | undefined {
+function unsyncedResult(job: DeepReadonly<Job>, workload: DeepReadonly<Workload>): SyncProblem | undefined {
   const finished = conditionOf(workload, "Finished");
   const since = sinceOf(finished?.lastTransitionTime, "Workload condition Finished");
   const isRemote = job.spec.managedBy === MULTIKUEUE || workload.status.admissionChecks?.some(isMultikueue) === true;
@@ -84,7 +84,7 @@ function isMultikueue({ name, message = "" }: AdmissionCheck): boolean {
 /** Without managedBy, the admission check stays Pending with this message while the Job runs in the worker cluster. */
 const RESERVED_IN_WORKER = /got reservation on/i;
 
-function pendingDispatch(job: DeepReadonly<Job>, workload: DeepReadonly<Workload>): Problem | undefined {
+function pendingDispatch(job: DeepReadonly<Job>, workload: DeepReadonly<Workload>): SyncProblem | undefined {
   const reserved = conditionOf(workload, "QuotaReserved");
   // Other admission checks, such as one that waits for new nodes, may take long.
   const pending = workload.status.admissionChecks?.find((check) => {

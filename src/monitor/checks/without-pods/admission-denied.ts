@@ -61,7 +61,7 @@ export const admissionDenied: Check<Job> = {
   startsAt: attemptsFrom,
   evaluate(job, cluster, now) {
     const rejection = rejectionOf(job, cluster, now);
-    const denial = rejection && denialOf(rejection, job);
+    const denial = rejection && describeDenial(rejection, job);
     if (!denial) return undefined;
     const { message, ...finding } = denial;
     const why = quoted(
@@ -79,10 +79,10 @@ export const admissionDenied: Check<Job> = {
   },
 };
 
-type Denial = Pick<RawFinding, "reason" | "message" | "cause" | "suspect">;
+type DenialText = Pick<RawFinding, "reason" | "message" | "cause" | "suspect">;
 
 /** Returns undefined for rejections that other checks report. */
-function denialOf({ by, name }: Rejection, job: DeepReadonly<Job>): Denial | undefined {
+function describeDenial({ by, name }: Rejection, job: DeepReadonly<Job>): DenialText | undefined {
   const { namespace = "" } = job.metadata;
   const [printed, where] = [oneLine(name), oneLine(namespace)];
   const cause = `webhook ${printed}`;

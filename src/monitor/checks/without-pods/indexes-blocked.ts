@@ -44,7 +44,7 @@ export const indexesBlocked: Check<Job> = {
   },
 };
 
-/** The end of the last pod. Without any pod, the API has no time for it. */
+/** Returns when the last pod ended. Without any pod, the API has no time for that, so the first observation counts. */
 function stoppedSince(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Since {
   const ends = cluster.podsOf(job.metadata.uid).map(endOf);
   const since = ends.length > 0 ? latestOf(startedSince(job), ...ends) : undefined;

@@ -106,7 +106,7 @@ function podDueSince(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
   );
 }
 
-/** The end of a pod changes the status, and so the resourceVersion. */
+/** Returns the latest end of the backoff after a pod that may have failed unseen. The end of a pod changes the Job's resourceVersion. */
 function observedBackoffEnd(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Since {
   const changed = cluster.unchangedSince(job, "no pods", job.metadata.resourceVersion, now);
   return { ...changed, sinceMs: changed.sinceMs + MAX_BACKOFF_MS };

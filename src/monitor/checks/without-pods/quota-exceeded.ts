@@ -55,7 +55,7 @@ export const quotaExceeded: Check<Job> = {
   },
 };
 
-/** Each pod that ends makes room for the next. Only the pods of an Indexed Job can know of each other, and so wait for each other. */
+/** Whether each pod that ends makes room for the next. Only the pods of an Indexed Job can know of, and so wait for, each other. */
 function takesTurns({ spec, status }: DeepReadonly<Job>): boolean {
   const { completionMode, parallelism = 1, completions = 1 } = spec;
   return (status.active ?? 0) > 0 && (completionMode !== "Indexed" || parallelism < completions);
@@ -63,7 +63,7 @@ function takesTurns({ spec, status }: DeepReadonly<Job>): boolean {
 
 const USAGE = /used: (\S+), limited: (\S+)/;
 
-/** Omits the usage, which changes with every other pod of the namespace. */
+/** Describes the quota's limit. Omits the usage, which changes with every other pod of the namespace. */
 function shortage(words: string): string {
   const limited = USAGE.exec(words)?.[2];
   if (limited === undefined) return words;
