@@ -1,8 +1,8 @@
-// Steps for a pod that the API server rejects.
 import { type NextStep, quoted, shell } from "../../findings/index.ts";
 import { readQuota, rejectedBy, requiredResources, violations } from "../job/rejected-pods.ts";
 import { changeTemplate, inNamespace, type Rule, stepsByRules, type Subject } from "./rule.ts";
 
+/** Returns the next steps for a pod that the API server rejects. `message` is that of the Job's `FailedCreate` event. */
 export function admissionSteps(message: string, subject: Subject): readonly NextStep[] {
   const { by, name, words } = rejectedBy(message);
   const { namespace = "" } = (subject.pod ?? subject.job).metadata;
@@ -66,10 +66,10 @@ function quotaStep(subject: Subject, namespace: string, quota: string, words: st
   return { ...readQuota(namespace, quota), ...(words.includes("to match these scopes") && { text: ADD_SCOPE }) };
 }
 
-/** As Pod Security and a quota name them: `containers "a", "b" must set`, and `must specify limits.cpu for: a,b`. */
+/** Finds containers as Pod Security and a quota name them: `containers "a", "b" must set`, and `must specify limits.cpu for: a,b`. */
 const CONTAINERS = /containers? ((?:"[\w-]+"(?:, )?)+)| for: ([\w,-]+)/g;
 
-/** Both see the pod after webhooks have added their containers. */
+/** Names the containers to change. Pod Security and quotas see the pod after webhooks have added containers that its template lacks. */
 function changeContainers(subject: Subject, change: string, words: string): NextStep {
   const names = [
     ...new Set([...words.matchAll(CONTAINERS)].flatMap(([, a, b]) => (a ?? b ?? "").match(/[\w-]+/g) ?? [])),
@@ -119,7 +119,7 @@ const FORBIDDEN: readonly Rule[] = [
   [/^\[?((?:spec|metadata)\.[\w.[\]/-]+): /, (subject, field) => [changeTemplate(subject, `Correct ${quoted(field)}`)]],
 ];
 
-/** Only a ValidatingAdmissionPolicy names its kind. */
+/** Only the message of a ValidatingAdmissionPolicy names its kind. */
 function policyKind(message: string): string {
   return message.includes("ValidatingAdmissionPolicy '") ? "validatingadmissionpolicy" : "mutatingadmissionpolicy";
 }

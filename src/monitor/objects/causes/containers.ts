@@ -1,4 +1,4 @@
-// Steps for a container or a sandbox that the kubelet cannot create.
+// Next steps for a container or a sandbox that the kubelet cannot create, chosen by its message. In each list, the first match counts.
 import type { DeepReadonly, Pod } from "../../../runtime/kube/index.ts";
 import { type NextStep, quoted } from "../../findings/index.ts";
 import { REFERENCES } from "./references.ts";
@@ -9,7 +9,7 @@ function securityContext(subject: Subject, change: string): readonly NextStep[] 
   return [printSpec(subject, text, "securityContext", "containers[*].securityContext")];
 }
 
-/** The sandbox counts toward the pod's memory limit, so this is not the node's fault. */
+/** Matches a start that failed for the pod's memory limit. The sandbox counts toward that limit, so this is not the node's fault. */
 export const MEMORY_TOO_LOW: RegExp =
   /OOM-killed|memory limit too low|[Mm]inimum memory limit|memory limit \d+ too low/;
 
@@ -32,7 +32,7 @@ export function isNodeBusy(message: string): boolean {
   return NODE_IS_BUSY.test(message);
 }
 
-const OF_RUNTIME: readonly Rule[] = [
+const RUNTIME_ERRORS: readonly Rule[] = [
   [MEMORY_TOO_LOW, raiseMemory],
   [/no space left on device|disk quota exceeded/, (subject) => [onNode(subject, "Free disk space on the node.")]],
   [/seccomp|apparmor/i, (subject) => securityContext(subject, "Install the profile on the node, or name another one")],
@@ -92,7 +92,7 @@ export const CONTAINERS: readonly Rule[] = [
       printSpec(subject, "Correct the mountPath or subPath where the Job comes from.", "containers[*].volumeMounts"),
     ],
   ],
-  ...OF_RUNTIME,
+  ...RUNTIME_ERRORS,
 ];
 
 export const SANDBOXES: readonly Rule[] = [
@@ -113,14 +113,14 @@ export const SANDBOXES: readonly Rule[] = [
     /sandbox image/,
     (subject) => [onNode(subject, "Check that the node can pull the sandbox image of its container runtime.")],
   ],
-  ...OF_RUNTIME,
+  ...RUNTIME_ERRORS,
   [
     /\bcni\b|network ?plugin|(?:set ?up|create pod) network|network is not ready/i,
     (subject) => [podsOnNode(subject, "Check that the network plugin runs on the node, and read its log.")],
   ],
 ];
 
-/** Dynamic resource allocation. */
+/** Returns the next steps for a pod whose devices (dynamic resource allocation) cannot be prepared. */
 export function deviceSteps(message: string, subject: Subject): readonly NextStep[] {
   const claims = { text: "Check the pod's ResourceClaims.", command: inNamespace(subject)`get resourceclaims` };
   // The kubelet has not called the driver yet.
@@ -131,7 +131,7 @@ export function deviceSteps(message: string, subject: Subject): readonly NextSte
   ];
 }
 
-/** Follows what has failed in a pod with such a limit. Empty for other pods. */
+/** Returns a clause for a failure message that names the pod's `uselessMemoryLimit`. Empty if it has none. */
 export function memoryClause(pod: DeepReadonly<Pod>): string {
   const limit = uselessMemoryLimit({ pod });
   return limit === undefined ? "" : ` with a memory limit of only ${quoted(limit)}, which is less than a megabyte`;

@@ -4,7 +4,7 @@ import type { NextStep } from "../../findings/index.ts";
 import { annotationNames } from "../cluster/annotations.ts";
 import { isMissingReference } from "./references.ts";
 
-/** Argo CD ignores the annotation of Helm if it finds its own, so it comes first. */
+/** The tools that run Jobs as hooks. Argo CD comes first, because it ignores the annotation of Helm if it finds its own. */
 const TOOLS = [
   { name: "Argo CD", annotation: annotationNames.argoHook, earlyPhases: ["PreSync"], order: "sync-wave" },
   {
@@ -18,7 +18,7 @@ const TOOLS = [
 const MISSING_ACCOUNT = /serviceaccount "[^"]+" not found/;
 const MISSING_CLAIM = /persistentvolumeclaims? "[^"]+" not found/;
 
-/** Adds the order of hooks to the first step, if the Job is such a hook and `message` says that an object or a key is missing. */
+/** Explains in the first step that the hook runs too early, if the Job is such a hook and `message` names a missing object or key. */
 export function withHookOrder(
   job: DeepReadonly<Job>,
   message: string,

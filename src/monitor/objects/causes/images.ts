@@ -1,4 +1,4 @@
-// Steps for an image that cannot be pulled.
+// Classifies the error of a failed image pull, and chooses the next steps for it.
 import { type Finding, type NextStep, quoted } from "../../findings/index.ts";
 import { inNamespace, onNode, printNode, printSpec, type Rule, stepsByRules, type Subject } from "./rule.ts";
 
@@ -18,7 +18,7 @@ function pullSecret(subject: Subject): NextStep {
   };
 }
 
-/** The first match counts. `why` replaces the words of the registry. */
+/** Known pull errors. The first match counts. `why` is shown in place of the registry's message, and `detail` goes into the finding. */
 const PROBLEMS: readonly (readonly [...Rule, why?: string, detail?: Finding["detail"]])[] = [
   [
     /pull QPS exceeded/i,
@@ -101,12 +101,12 @@ const PROBLEMS: readonly (readonly [...Rule, why?: string, detail?: Finding["det
   ],
 ];
 
-/** Says in a few words why a pull fails. Undefined if the error says it best. */
+/** Returns a short reason why a pull fails. Undefined if the error itself should be shown. */
 export function pullProblem(error: string): string | undefined {
   return PROBLEMS.find(([pattern]) => pattern.test(withoutNames(error)))?.[2];
 }
 
-/** The registry has answered the request for the manifest. After that, "not found" is about a layer, or about the node's own store. */
+/** Matches errors about the manifest. Any later "not found" is about a layer or the node's own store, and not a missing image. */
 const BEFORE_LAYERS = /manifest|name unknown|failed to resolve|^: not found$/i;
 
 export function pullDetail(error: string): Finding["detail"] {
@@ -126,7 +126,7 @@ export function checkImage(subject: Subject): NextStep {
   return image(subject, "Check that the image exists, and that the pod may pull it.");
 }
 
-/** The name of an image and the query of a URL may contain any of the words. What a mirror answers does not decide. */
+/** Removes what must not decide the match: image names and URL queries, which may contain any word, and the answers of mirrors. */
 function withoutNames(error: string): string {
   return error
     .replace(/\(Mirrors also failed: \[.*\]\): /s, "")

@@ -1,8 +1,7 @@
-// Tells a fault of what a pod asks for from one of its node or its scheduler.
 import { MEMORY_TOO_LOW } from "./containers.ts";
 import { missingObjectIn } from "./references.ts";
 
-const OF_POD: readonly RegExp[] = [
+const POD_FAULTS: readonly RegExp[] = [
   // An object that the pod refers to. A node's own agents have ServiceAccounts and Secrets too, but not in this form.
   /\b(?:secret|configmap|serviceaccount|persistentvolumeclaim|pvc|volume|runtimeclass)s?(?:\.[\w.]{1,60})? \\?"/i,
   /resource ?claim|device ?class|pod ?group|network-?attachment-?definition/i,
@@ -12,7 +11,7 @@ const OF_POD: readonly RegExp[] = [
   MEMORY_TOO_LOW,
 ];
 
-/** Whether a message of Kubernetes names an object or a setting of the pod's own. */
+/** Whether a message of Kubernetes blames an object or a setting that the pod asks for, so its node or scheduler is not at fault. */
 export function namesOwnFault(message: string): boolean {
-  return missingObjectIn(message) !== undefined || OF_POD.some((pattern) => pattern.test(message));
+  return missingObjectIn(message) !== undefined || POD_FAULTS.some((pattern) => pattern.test(message));
 }

@@ -1,8 +1,8 @@
-// Objects that a pod refers to, such as the Secrets and ConfigMaps of its variables and volumes.
+// Recognizes messages about a missing object or key that a pod refers to, such as a Secret or ConfigMap, and chooses the next steps.
 import { type NextStep, quoted } from "../../findings/index.ts";
 import { inNamespace, printSpec, type Rule, type Subject } from "./rule.ts";
 
-/** `kubectl describe` would print the token of a ServiceAccount's Secret. */
+/** Prints keys without values. `kubectl describe` would print the token of a ServiceAccount's Secret. */
 const ONLY_KEYS = "-o go-template='{{range $key, $_ := .data}}{{println $key}}{{end}}'";
 
 export const REFERENCES: readonly Rule[] = [
@@ -15,8 +15,8 @@ export const REFERENCES: readonly Rule[] = [
       },
     ],
   ],
-  [/\b[Ss]ecrets? "([a-z0-9.-]+)" not found/, (subject, name) => [create(subject, "Secret", name)]],
-  [/\bconfig[Mm]aps? "([a-z0-9.-]+)" not found/, (subject, name) => [create(subject, "ConfigMap", name)]],
+  [/\b[Ss]ecrets? "([a-z0-9.-]+)" not found/, (subject, name) => [createStep(subject, "Secret", name)]],
+  [/\bconfig[Mm]aps? "([a-z0-9.-]+)" not found/, (subject, name) => [createStep(subject, "ConfigMap", name)]],
   [
     /references non-existent (secret|config) key:? ?(\S*)/,
     (subject, kind, key = "") => {
@@ -36,11 +36,11 @@ type MissingObject = Readonly<Record<"type" | "name", string>>;
 export const LACKS_OBJECT = "The pod needs an object that does not exist";
 
 const NOT_FOUND = /\b([a-z][a-z\d.-]{2,200}) \\?"([a-z\d][a-z\d.-]{0,252})\\?" not found/i;
-/** No pod chooses these. The last words name no type, and a node's agents read their own settings from a `default`. */
+/** Objects that no pod chooses. `container` to `link` are not API types, and node agents read their own settings from a `default`. */
 const NOT_OF_POD =
   /^(?:\w*nodes?|pods?|namespaces?|leases?|services?|volumeattachments?|container|sandbox|file|image|key|link)(?:\.\S+)? \\?"|"default\\?"/i;
 
-/** Reads the API server's words for an object of any type. */
+/** Returns the object in the API server's `TYPE "NAME" not found`, for any type that a pod may refer to. */
 export function missingObjectIn(message: string): MissingObject | undefined {
   const [words = "", type, name = ""] = NOT_FOUND.exec(message) ?? [];
   return type === undefined || NOT_OF_POD.test(words) ? undefined : { type, name };
@@ -51,7 +51,7 @@ export function stepForMissing({ type, name }: MissingObject, subject: Subject):
   return { text, command: inNamespace(subject)`get ${type.toLowerCase()}` };
 }
 
-function create(subject: Subject, kind: "Secret" | "ConfigMap", name: string): NextStep {
+function createStep(subject: Subject, kind: "Secret" | "ConfigMap", name: string): NextStep {
   return {
     text: `Create ${kind} ${quoted(name)} in the pod's namespace, or correct its name where the Job comes from.`,
     command: inNamespace(subject)`get ${`${kind.toLowerCase()}s`}`,

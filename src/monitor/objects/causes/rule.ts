@@ -2,15 +2,15 @@ import type { DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
 import { kubectl, type NextStep, printObject, shell, showEvents } from "../../findings/index.ts";
 import { isDeleting } from "../job/job.ts";
 
-/** The subject of a message: a pod that exists, or else its Job. */
+/** What a message of Kubernetes is about: a pod that exists, or else its Job. */
 export type Subject =
   | { readonly pod: DeepReadonly<Pod>; readonly job?: undefined }
   | { readonly job: DeepReadonly<Job>; readonly pod?: undefined };
 
-/** Something that Kubernetes says, and what to do about it. `names` are the groups of the pattern, and not safe to print. */
+/** A pattern for a message of Kubernetes, and the next steps for it. `names` are the groups of the pattern, and not safe to print. */
 export type Rule = readonly [pattern: RegExp, steps: (subject: Subject, ...names: string[]) => readonly NextStep[]];
 
-/** The first rule that matches counts. */
+/** Returns the steps of the first rule that matches the message, or undefined if none does. */
 export function stepsByRules(
   rules: readonly Rule[],
   message: string,
@@ -23,7 +23,7 @@ export function stepsByRules(
   return undefined;
 }
 
-/** `kubectl` in the namespace of the pod. */
+/** Returns a template tag for a `kubectl` command in the namespace of the pod or Job. */
 export function inNamespace({ pod, job }: Subject): typeof shell {
   return kubectl(pod ?? job);
 }
@@ -44,7 +44,7 @@ export function printSpec({ pod, job }: Subject, text: string, ...fields: readon
   };
 }
 
-/** A step for pods that break a rule. The template of an existing Job cannot change. */
+/** A step that asks to change the pod template and recreate the Job, because the template of an existing Job cannot change. */
 export function changeTemplate({ pod, job }: Subject, change: string): NextStep {
   const text = `${change} in the pod template where the Job comes from, and create the Job again.`;
   if (pod) return printObject("pod", pod, text);

@@ -1,4 +1,4 @@
-// Steps for a pod that fits no node. The scheduler counts each node once, for its first obstacle.
+// Next steps for a pod that fits no node, from the scheduler's message. That message counts each node once, for its first obstacle.
 import { compareText } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, Event } from "../../../runtime/kube/index.ts";
 import { type NextStep, quoted } from "../../findings/index.ts";
@@ -7,7 +7,7 @@ import { eventLine, latestFirst } from "../pod/events.ts";
 import { inNamespace, printSpec, type Rule, stepsByRules, type Subject } from "./rule.ts";
 import { CLAIMS, claimSteps } from "./volumes.ts";
 
-/** The scheduler adds why preemption does not help, which would displace the reasons before it. */
+/** Matches the scheduler's note on why preemption does not help. In a shortened message, it would displace the reasons before it. */
 export const NO_VICTIMS: RegExp = / (no new claims to deallocate, )?preemption: .*/s;
 
 const NODES = "kubectl get nodes";
@@ -19,7 +19,7 @@ const VOLUME_AFFINITY =
 const UNKNOWN_TAINTS =
   "Read the taints of the nodes. Repair a node that is not ready or under pressure, and tolerate only a taint that reserves a node.";
 
-function step(text: string, command: string): () => readonly NextStep[] {
+function fixedStep(text: string, command: string): () => readonly NextStep[] {
   return () => [{ text, command }];
 }
 
@@ -92,7 +92,7 @@ const OBSTACLES: readonly Rule[] = [
     (subject) =>
       claimSteps(subject, "Add storage, or let the claim request less.", "kubectl get csistoragecapacities -A"),
   ],
-  [/max volume count/, step("Add nodes: these cannot attach more volumes.", "kubectl get volumeattachments")],
+  [/max volume count/, fixedStep("Add nodes: these cannot attach more volumes.", "kubectl get volumeattachments")],
   [
     /ReadWriteOncePod|no available disk/,
     (subject) => claimSteps(subject, "Stop the other pod that uses the volume, or wait for it."),
@@ -108,7 +108,7 @@ const OBSTACLES: readonly Rule[] = [
   ],
   [
     /Too many pods|Insufficient pods/,
-    step(
+    fixedStep(
       "Add nodes, or raise maxPods: these run as many pods as they may.",
       "kubectl get nodes -o custom-columns=NAME:.metadata.name,PODS:.status.allocatable.pods",
     ),
@@ -119,14 +119,14 @@ const OBSTACLES: readonly Rule[] = [
   ],
   [
     /required features/,
-    step(
+    fixedStep(
       "Upgrade or add a node that has the features which the pod needs.",
       "kubectl get nodes -o custom-columns=NAME:.metadata.name,FEATURES:.status.declaredFeatures",
     ),
   ],
   [
     /node\.cloudprovider\.kubernetes\.io\/uninitialized/,
-    step(
+    fixedStep(
       "Check that the cloud controller manager runs: it has not initialized the nodes.",
       "kubectl -n kube-system get pods",
     ),
@@ -137,16 +137,16 @@ const OBSTACLES: readonly Rule[] = [
   ],
   [
     /node\.kubernetes\.io\/(?:not-ready|unreachable|network-unavailable)|agent-not-ready|were not ready/,
-    step("Repair or replace the nodes that are not ready.", NODES),
+    fixedStep("Repair or replace the nodes that are not ready.", NODES),
   ],
-  [/were unschedulable|node\.kubernetes\.io\/unschedulable/, step("Uncordon a node, or add one.", NODES)],
-  [/no nodes available|^0\/0 nodes/, step("Add a node: the cluster has none.", NODES)],
+  [/were unschedulable|node\.kubernetes\.io\/unschedulable/, fixedStep("Uncordon a node, or add one.", NODES)],
+  [/no nodes available|^0\/0 nodes/, fixedStep("Add a node: the cluster has none.", NODES)],
 ];
 
 const SELECTOR =
   /node affinity\/selector|enforced node affinity|affinity terms conflict|match node selector|satisfy plugin\(s\) \[NodeAffinity|requested (?:node|host) ?name/;
 
-/** Few pods are meant for the control plane, and `OBSTACLES` has the taints that represent the state of a node. */
+/** Taints that a pod should rarely tolerate: those of the control plane, and those for the state of a node, which `OBSTACLES` covers. */
 const OTHER_TAINT =
   /^(?:node-role\.kubernetes\.io\/(?:control-plane|master)$|node\.(?:cloudprovider\.)?kubernetes\.io\/)/;
 
@@ -154,22 +154,22 @@ const OTHER_TAINT =
 const AUTOSCALERS: readonly Rule[] = [
   [
     /max node group size reached|max cluster \S+ limit|exceed limits for (?:nodepool|provisioner)/,
-    step("Raise the autoscaler's limit for the node group, or free nodes: it may add no more.", NODES),
+    fixedStep("Raise the autoscaler's limit for the node group, or free nodes: it may add no more.", NODES),
   ],
   [
     /in backoff after failed scale-up|Node scale up .*failed/,
-    step("Check the quota and the capacity of the cloud: the autoscaler fails to add a node.", NODES),
+    fixedStep("Check the quota and the capacity of the cloud: the autoscaler fails to add a node.", NODES),
   ],
   [
     /no instance type/,
-    step(
+    fixedStep(
       "Let a NodePool offer an instance type that fits the pod, or change what the pod asks for.",
       "kubectl get nodepools -o yaml",
     ),
   ],
 ];
 
-/** Says why no node is added for the pod. Undefined if the autoscaler's last event names no such reason. */
+/** Returns evidence and steps if the autoscaler's last event says why it adds no node for the pod. */
 export function autoscalerRefusal(
   events: readonly DeepReadonly<Event>[],
   subject: Subject,
@@ -186,7 +186,7 @@ function isOfAutoscaler({ reason = "", message = "" }: DeepReadonly<Event>): boo
 /** Newer schedulers do not name the taints. */
 const HIDDEN_TAINTS = "untolerated taint(s)";
 
-/** One page of a list. */
+/** Taints are looked up only if all nodes fit into one page of a list. */
 const MAX_NODES = 500;
 
 /** Adds the taints of the nodes to the scheduler's message, if they may be what keeps the pod off. May need a lookup. */
@@ -218,7 +218,7 @@ export function schedulingSteps(message: string, subject: Subject): readonly Nex
   return steps.length > 0 ? steps : requests(subject, "Compare what the pod asks for with the nodes.");
 }
 
-/** A node with a taint is not tested for its labels, so it may be the one that the selector means. */
+/** Steps for taints and selectors. A node with a taint is not tested for its labels, so it may be the one that the selector means. */
 function placementSteps(why: string, subject: Subject, isExplained: boolean): readonly NextStep[] {
   const all = [...why.matchAll(/taint \{([^:}\s]+)/g)].map(([, key = ""]) => key);
   const own = all.filter((key) => !OTHER_TAINT.test(key));

@@ -1,4 +1,4 @@
-// The cause chooses the next step, whichever check reports it: also after the Job has failed and its pod is gone.
+// Chooses next steps by the reason and message of Kubernetes, so all checks give the same advice, also after the pod is gone.
 import type { NextStep } from "../../findings/index.ts";
 import { admissionSteps } from "./admission.ts";
 import { CONTAINERS, deviceSteps, raiseMemory, SANDBOXES, uselessMemoryLimit } from "./containers.ts";
@@ -8,7 +8,7 @@ import { changeTemplate, onNode, podsOnNode, printNode, printSpec, stepsByRules,
 import { schedulingSteps } from "./scheduling.ts";
 import { checkVolume, VOLUMES } from "./volumes.ts";
 
-/** An event, a condition or the state of a container. Not safe to print. */
+/** The reason and message of an event, a condition or the state of a container. Not safe to print. */
 export interface Said {
   readonly reason?: string | undefined;
   readonly message?: string | undefined;

@@ -1,9 +1,9 @@
-// Steps for a volume that cannot be bound, attached or mounted.
+// Next steps for a volume that cannot be bound, attached or mounted, chosen by the message. In each list, the first match counts.
 import { type NextStep, quoted, shell } from "../../findings/index.ts";
 import { REFERENCES } from "./references.ts";
 import { inNamespace, onNode, podsOnNode, printSpec, type Rule, type Subject } from "./rule.ts";
 
-/** For a message that shows that the pod has claims, and does not name them. */
+/** Returns the steps for a message that is about the pod's claims, but does not name them. */
 export function claimSteps(subject: Subject, text: string, command?: string): readonly NextStep[] {
   return [
     { text, command: command ?? inNamespace(subject)`describe persistentvolumeclaims` },

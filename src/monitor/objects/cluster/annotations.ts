@@ -2,13 +2,13 @@ import type { CronJob, DeepReadonly, KubeObject } from "../../../runtime/kube/in
 
 /** Every annotation that Stalewatch reads. Recordings contain no others, because an annotation may contain a secret. */
 export const annotationNames = {
-  /** `image-pull=2026-12-31`. Separate several entries with commas. */
+  /** Mutes a check until a date: `image-pull=2026-12-31`. Separate several entries with commas. */
   silence: "stalewatch.dev/silence",
-  /** Of a CronJob: the longest time without a success, such as `26h`. */
+  /** Set by users on a CronJob: the longest time without a success, such as `26h`. */
   succeedWithin: "stalewatch.dev/succeed-within",
   /** Due time of a CronJob's run. Written by the CronJob controller since Kubernetes 1.28. */
   scheduledAt: "batch.kubernetes.io/cronjob-scheduled-timestamp",
-  /** Of `kubectl create job --from`: the Job was never due. */
+  /** Set by `kubectl create job --from`, so the Job is not a scheduled run. */
   createdByUser: "cronjob.kubernetes.io/instantiate",
   /** The phases in which Helm runs a Job, separated by commas. */
   helmHook: "helm.sh/hook",
@@ -18,7 +18,7 @@ export const annotationNames = {
   leaseAcquiredAt: "captf.io/lease-acquired-at",
   /** Holder and time of a state lock of Terraform or OpenTofu, as JSON. */
   lockInfo: "app.terraform.io/lock-info",
-  /** The controller of a Cluster API object ignores it. */
+  /** Makes its controller ignore a Cluster API object. */
   paused: "cluster.x-k8s.io/paused",
   /** Kueue's name of the Workload that several pods share. Before Kueue 0.18, only a label. */
   podGroup: "kueue.x-k8s.io/pod-group-name",

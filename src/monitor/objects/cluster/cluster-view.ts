@@ -33,22 +33,18 @@ export interface Workload {
   /** The version that was read. */
   apiVersion?: string;
   metadata: ObjectMeta;
-  spec: WorkloadSpec;
-  status: WorkloadStatus;
-}
-
-interface WorkloadSpec {
-  /** The LocalQueue. */
-  queueName?: string;
-  /** Defaults to true. */
-  active?: boolean;
-}
-
-interface WorkloadStatus {
-  /** QuotaReserved, Admitted, Evicted, Finished. */
-  conditions?: Condition[];
-  admission?: { clusterQueue?: string };
-  admissionChecks?: AdmissionCheckState[];
+  spec: {
+    /** The LocalQueue. */
+    queueName?: string;
+    /** Defaults to true. */
+    active?: boolean;
+  };
+  status: {
+    /** QuotaReserved, Admitted, Evicted, Finished. */
+    conditions?: Condition[];
+    admission?: { clusterQueue?: string };
+    admissionChecks?: AdmissionCheckState[];
+  };
 }
 
 interface AdmissionCheckState {
@@ -60,7 +56,7 @@ interface AdmissionCheckState {
 }
 
 /** A LocalQueue or ClusterQueue of Kueue. */
-interface Queue extends KubeObject {
+interface KueueQueue extends KubeObject {
   /** Only a LocalQueue names a ClusterQueue. */
   spec: { clusterQueue?: string };
   status: { pendingWorkloads?: number };
@@ -85,8 +81,8 @@ export const lookupResources: {
   readonly namespaces: Resource;
   readonly nodes: Resource<Node>;
   readonly workloads: Resource<Workload>;
-  readonly localQueues: Resource<Queue>;
-  readonly clusterQueues: Resource<Queue>;
+  readonly localQueues: Resource<KueueQueue>;
+  readonly clusterQueues: Resource<KueueQueue>;
 } = {
   namespaces: defineResource({
     group: "",
@@ -108,27 +104,27 @@ export const lookupResources: {
       status: fields.required(shape<Node["status"]>({ conditions: fields.list(conditionShape) })),
     }),
   }),
-  workloads: { ...workloadsOf("v1beta2"), fallback: workloadsOf("v1beta1") },
-  localQueues: { ...queuesOf("LocalQueue", "v1beta2"), fallback: queuesOf("LocalQueue", "v1beta1") },
-  clusterQueues: { ...queuesOf("ClusterQueue", "v1beta2"), fallback: queuesOf("ClusterQueue", "v1beta1") },
+  workloads: { ...workloadResource("v1beta2"), fallback: workloadResource("v1beta1") },
+  localQueues: { ...queueResource("LocalQueue", "v1beta2"), fallback: queueResource("LocalQueue", "v1beta1") },
+  clusterQueues: { ...queueResource("ClusterQueue", "v1beta2"), fallback: queueResource("ClusterQueue", "v1beta1") },
 };
 
-function queuesOf(kind: "LocalQueue" | "ClusterQueue", version: string): Resource<Queue> {
+function queueResource(kind: "LocalQueue" | "ClusterQueue", version: string): Resource<KueueQueue> {
   return defineResource({
     group: "kueue.x-k8s.io",
     version,
     kind,
     resource: `${kind.toLowerCase()}s`,
     namespaced: kind === "LocalQueue",
-    shape: shape<Queue>({
+    shape: shape<KueueQueue>({
       metadata: fields.metadata(),
-      spec: fields.required(shape<Queue["spec"]>({ clusterQueue: fields.string() })),
-      status: fields.required(shape<Queue["status"]>({ pendingWorkloads: fields.int() })),
+      spec: fields.required(shape<KueueQueue["spec"]>({ clusterQueue: fields.string() })),
+      status: fields.required(shape<KueueQueue["status"]>({ pendingWorkloads: fields.int() })),
     }),
   });
 }
 
-function workloadsOf(version: string): Resource<Workload> {
+function workloadResource(version: string): Resource<Workload> {
   return defineResource({
     group: "kueue.x-k8s.io",
     version,
@@ -137,9 +133,9 @@ function workloadsOf(version: string): Resource<Workload> {
     shape: shape<Workload>({
       apiVersion: fields.string(),
       metadata: fields.metadata(),
-      spec: fields.required(shape<WorkloadSpec>({ queueName: fields.string(), active: fields.optionalBool() })),
+      spec: fields.required(shape<Workload["spec"]>({ queueName: fields.string(), active: fields.optionalBool() })),
       status: fields.required(
-        shape<WorkloadStatus>({
+        shape<Workload["status"]>({
           conditions: fields.list(conditionShape),
           admission: fields.optional(shape<{ clusterQueue?: string }>({ clusterQueue: fields.string() })),
           admissionChecks: fields.list(
@@ -170,7 +166,7 @@ export interface LabelRef {
 export interface ClusterView {
   /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
   readonly cronTimeZone?: string | undefined;
-  /** The objects are evaluated only once, as those of a list or a dump. */
+  /** Whether the objects are evaluated only once, as by `stalewatch list` or from a dump, and not watched. */
   readonly isOnce?: boolean;
   /** Pods whose controller has this UID, including pods that are being deleted. */
   podsOf(uid: string): readonly DeepReadonly<Pod>[];
@@ -178,7 +174,7 @@ export interface ClusterView {
   knowsPodsOf(uid: string): boolean;
   /** The last failure that this process saw in a pod of the Job with this UID, even if the pod no longer exists. */
   lastFailureOf(uid: string): PodFailure | undefined;
-  /** What events say or have said about the end of a failed Job. In a cluster this is a lookup. */
+  /** The event that explains the end of a failed Job, even if it has expired since. In a cluster this is a lookup. */
   lastWordsAbout(job: DeepReadonly<Job>): LastWords | undefined;
   /**
    * When the newest finished run of a series was created (wall time in milliseconds), even if it no longer exists. Ignores Jobs that have
@@ -189,7 +185,7 @@ export interface ClusterView {
   jobsOf(uid: string): readonly DeepReadonly<Job>[];
   /** False if `jobsOf` lacks a Job of this controller of which only the metadata is known. */
   knowsJobsOf(uid: string): boolean;
-  /** Returns null if the object does not exist. Secrets are always unknown. */
+  /** Returns the object, or null if it does not exist. Secrets are always unknown. */
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef): DeepReadonly<T> | null | undefined;
   byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined;
   /** All nodes. In a cluster this is a lookup. */
@@ -198,13 +194,13 @@ export interface ClusterView {
   mayBeRecreated(job: DeepReadonly<Job>): boolean;
   /** Events about this object, in no order. In a cluster this is a lookup: ask only if the object looks wrong. */
   eventsAbout(object: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined;
-  /** Events about a Job and its pods, also deleted ones, without routine events. Includes those of Jobs with similar names. A lookup too. */
+  /** Events about a Job and its pods, also deleted ones, without routine events. Includes those of Jobs with similar names. A lookup. */
   eventsOfRun(job: DeepReadonly<Job>): readonly DeepReadonly<Event>[] | undefined;
   /** The controller of this object if it is cached. Never causes a lookup. */
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined;
   /**
-   * Since when the evaluated object has had this token; `now` if the token is new. For a dump, the earliest possible time. For states
-   * without an API timestamp. `what` names the state, such as "uncounted pods".
+   * Dates a state that has no API timestamp. `what` names it, such as "uncounted pods", and `token` is its current value. Returns since
+   * when the evaluated object has had this token: `now` if it is new, and for a dump the earliest possible time.
    */
   unchangedSince(object: DeepReadonly<KubeObject>, what: string, token: string, now: number): Since;
   /** Like `unchangedSince`, as wall time in milliseconds. For a dump it returns `now`, not the earliest possible time. */
@@ -229,7 +225,7 @@ export interface ContainerExit {
   /** Wall time in milliseconds. */
   readonly startedMs?: number;
   readonly memoryLimit?: string;
-  /** It has a probe or a hook for which the kubelet may have stopped it. */
+  /** Whether the container has a probe or a hook for which the kubelet may have stopped it. */
   readonly isProbed?: boolean;
   /** What the container runtime said if it could not start the container. */
   readonly startError?: string;
@@ -246,7 +242,7 @@ export interface ContainerFailure extends ContainerExit {
   readonly previous: boolean;
 }
 
-/** What an event says about the end of a Job's pod. Small enough to keep after the event expires. All strings are safe to print. */
+/** The event that explains the end of a failed Job's pod. Small enough to keep after the event expires. All strings are safe to print. */
 export interface LastWords {
   /** `notCreated`: the Job got no pod. `killed`: a container failed a probe or a hook. `deleted`: not by the Job controller. */
   readonly fate: "evicted" | "notStarted" | "notCreated" | "killed" | "deleted";
@@ -256,9 +252,9 @@ export interface LastWords {
   readonly message: string;
 }
 
-/** Why an answer is unknown and may soon be known. */
+/** Why a read returned `undefined` (unknown), although its result may soon be known. */
 export interface Gap {
-  /** A lookup is running. Until this wall time, the last finding stays. */
+  /** A lookup is running. The object keeps its last finding until this wall time. */
   readonly waitUntil?: number;
   /** Why a lookup failed, for the evidence of the finding. */
   readonly note?: string;
@@ -266,7 +262,7 @@ export interface Gap {
 
 /**
  * The objects behind a `ClusterView`. Reads that return `undefined` add the reason to `gaps`, except if the type is unknown altogether.
- * `namespace` is that of the owner.
+ * `namespace` is that of the owner with this `uid`. The methods mean the same as those of `ClusterView`.
  */
 export interface ObjectReader {
   podsOf(uid: string, namespace?: string): readonly DeepReadonly<Pod>[];

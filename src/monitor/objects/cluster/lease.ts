@@ -46,7 +46,7 @@ export function leaseClassOf(lease: DeepReadonly<Lease>): LeaseClass {
   return isRenewed(spec) ? "election" : "lock";
 }
 
-/** Its name, labels or owners show that a Job or a pod of this cluster holds it. Only then does a missing holder mean a stale lock. */
+/** Whether name, labels or owners show that a Job or pod of this cluster holds it. Only then does a missing holder mean a stale lock. */
 function isDeclaredLock({ metadata }: DeepReadonly<Lease>): boolean {
   const { name, labels = {}, ownerReferences = [] } = metadata;
   return (
@@ -73,7 +73,7 @@ export function acquiredSince(lease: DeepReadonly<Lease>): Since | undefined {
   );
 }
 
-/** The holder of a lock may be created after it has acquired the lock. */
+/** For how long the holder of a lock may be missing: its Job or pod may be created after the lock was acquired. */
 export const HOLDER_GRACE_MS = 60_000;
 
 /** A holder that will never release its lock. */
@@ -86,7 +86,7 @@ interface MissingHolder extends Since {
 /** alive: the holder runs. none: there is no holder. Undefined: not known. */
 export type HolderState = "none" | "alive" | MissingHolder | undefined;
 
-/** Returns the state of the lock's holder: a Job, a pod of that Job, or another pod. */
+/** Returns whether the holder of a lock can still release it. The holder is a Job, a pod of that Job, or another pod. */
 export function holderOf(lease: DeepReadonly<Lease>, cluster: ClusterView, now: number): HolderState {
   const { namespace = "" } = lease.metadata;
   const holder = lease.spec.holderIdentity ?? "";

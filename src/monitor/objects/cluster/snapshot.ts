@@ -17,34 +17,33 @@ import { type Gap, type LabelRef, lookupResources, type Node, type ObjectReader 
 import { seriesOf } from "../job/series.ts";
 import { stemOf, stemOfEvent } from "../job/run-events.ts";
 
-type Type = Pick<Resource, "group" | "version" | "resource">;
+type ResourceId = Pick<Resource, "group" | "version" | "resource">;
 
 /**
- * Objects in memory: from a dump, a recording or a test. An object that was not added does not exist, unless its type is unknown: that is
- * so until the first object of the type, or until `declare`.
+ * An indexed store of the objects of a dump, a recording or a test, which checks read in place of a cluster. An object that was not added
+ * does not exist, unless its type is unknown. A type becomes known with its first object, or with `declare`.
  */
 export class Snapshot implements ObjectReader {
   readonly #types: Map<string, Map<string, DeepReadonly<KubeObject>>> = new Map();
   readonly #byUid: Map<string, DeepReadonly<KubeObject>> = new Map();
-  readonly #byOwner: Index = new Index();
-  readonly #eventsAbout: Index = new Index();
-  readonly #eventsByStem: Index = new Index();
+  readonly #byOwner: ObjectIndex = new ObjectIndex();
+  readonly #eventsAbout: ObjectIndex = new ObjectIndex();
+  readonly #eventsByStem: ObjectIndex = new ObjectIndex();
   /** By type, then by label. A label is indexed when it is first asked for. */
-  readonly #byLabel: Map<string, Map<string, Index>> = new Map();
-  /** Saves a search in most lists. */
+  readonly #byLabel: Map<string, Map<string, ObjectIndex>> = new Map();
+  /** Number of objects that could not be parsed. While it is 0, no list is searched for them. */
   #undecodable = 0;
 
-  /** Number of types whose objects are known. */
   get knownTypes(): number {
     return this.#types.size;
   }
 
-  knows(resource: Type): boolean {
+  knows(resource: ResourceId): boolean {
     return this.#types.has(resourceName(resource));
   }
 
   /** Makes the type known without adding an object. */
-  declare(resource: Type): void {
+  declare(resource: ResourceId): void {
     this.#objectsOf(resource);
   }
 
@@ -141,13 +140,13 @@ export class Snapshot implements ObjectReader {
     return this.#undecodable > 0 && objects.some((object) => isUndecodable(object));
   }
 
-  /** Checks need more than metadata. */
+  /** Leaves out undecodable objects, because checks need more than metadata. */
   #decodable(objects: readonly DeepReadonly<KubeObject>[]): readonly DeepReadonly<KubeObject>[] {
     return this.#hasUndecodable(objects) ? objects.filter((object) => !isUndecodable(object)) : objects;
   }
 
   /** Every index that has the object, and the group in which it does. */
-  *#indexesOf(resource: Resource, object: DeepReadonly<KubeObject>): Generator<readonly [Index, string]> {
+  *#indexesOf(resource: Resource, object: DeepReadonly<KubeObject>): Generator<readonly [ObjectIndex, string]> {
     const isJob = resource.kind === resources.jobs.kind && resource.group === resources.jobs.group;
     const owner = isJob ? seriesOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
     if (owner !== undefined) yield [this.#byOwner, ownerGroup(resource, owner)];
@@ -161,10 +160,10 @@ export class Snapshot implements ObjectReader {
     }
   }
 
-  #labelIndex(resource: Resource, label: string): Index {
+  #labelIndex(resource: Resource, label: string): ObjectIndex {
     const indexes = getOrCreate(this.#byLabel, resourceName(resource), () => new Map());
     return getOrCreate(indexes, label, () => {
-      const index = new Index();
+      const index = new ObjectIndex();
       for (const [key, object] of this.#objectsOf(resource)) {
         const group = labelGroup(object, label);
         if (group !== undefined) index.add(group, key, object);
@@ -173,12 +172,12 @@ export class Snapshot implements ObjectReader {
     });
   }
 
-  #objectsOf(resource: Type): Map<string, DeepReadonly<KubeObject>> {
+  #objectsOf(resource: ResourceId): Map<string, DeepReadonly<KubeObject>> {
     return getOrCreate(this.#types, resourceName(resource), () => new Map());
   }
 }
 
-function ownerGroup(resource: Type, uid: string): string {
+function ownerGroup(resource: ResourceId, uid: string): string {
   return `${resourceName(resource)} ${uid}`;
 }
 
@@ -187,14 +186,14 @@ function labelGroup({ metadata }: DeepReadonly<KubeObject>, label: string): stri
   return value === undefined ? undefined : `${metadata.namespace ?? ""} ${value}`;
 }
 
-interface Group {
+interface IndexBucket {
   readonly objects: Map<string, DeepReadonly<KubeObject>>;
   list: readonly DeepReadonly<KubeObject>[] | undefined;
 }
 
-/** Groups of objects. An empty group needs no memory. */
-class Index {
-  readonly #groups: Map<string, Group> = new Map();
+/** Objects by group, such as the UID of their owner. An empty group needs no memory. */
+class ObjectIndex {
+  readonly #groups: Map<string, IndexBucket> = new Map();
 
   add(group: string, key: string, object: DeepReadonly<KubeObject>): void {
     const known = getOrCreate(this.#groups, group, () => ({ objects: new Map(), list: undefined }));

@@ -18,7 +18,7 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS: number = 24 * HOUR_MS;
 
-/** Takes a local time as if it were UTC, in milliseconds. */
+/** Whether the fields match a local time, which is given in milliseconds as if it were UTC. */
 export function matches(fields: CronFields, localMs: number): boolean {
   const at = new Date(localMs);
   return (
@@ -98,7 +98,7 @@ export function parseExpression(text: string): CronExpression {
   return { minutes, hours, days, months, weekdays, needsBothDays };
 }
 
-interface Field {
+interface FieldDef {
   readonly name: string;
   readonly min: number;
   readonly max: number;
@@ -107,7 +107,7 @@ interface Field {
 
 const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 
-const FIELDS: readonly Field[] = [
+const FIELDS: readonly FieldDef[] = [
   { name: "minute", min: 0, max: 59 },
   { name: "hour", min: 0, max: 23 },
   { name: "day of month", min: 1, max: 31 },
@@ -115,7 +115,7 @@ const FIELDS: readonly Field[] = [
   { name: "day of week", min: 0, max: 6, names: ["sun", "mon", "tue", "wed", "thu", "fri", "sat"] },
 ];
 
-function parseField(field: Field, text: string): { values: ReadonlySet<number>; isStar: boolean } {
+function parseField(field: FieldDef, text: string): { values: ReadonlySet<number>; isStar: boolean } {
   const values = new Set<number>();
   let isStar = false;
   for (const part of text.split(",").filter((one) => one !== "")) {
@@ -130,13 +130,7 @@ function parseField(field: Field, text: string): { values: ReadonlySet<number>; 
   return { values, isStar };
 }
 
-interface Range {
-  readonly first: number;
-  readonly last: number;
-  readonly isAll: boolean;
-}
-
-function parseRange(field: Field, text: string, hasStep: boolean): Range {
+function parseRange(field: FieldDef, text: string, hasStep: boolean): { first: number; last: number; isAll: boolean } {
   const { name, min, max } = field;
   const [from = "", to, ...rest] = text.split("-");
   if (from === "*" || from === "?") return { first: min, last: max, isAll: true };
@@ -149,12 +143,12 @@ function parseRange(field: Field, text: string, hasStep: boolean): Range {
   return { first, last, isAll: false };
 }
 
-function parseValue(field: Field, text: string): number {
+function parseValue(field: FieldDef, text: string): number {
   const index = field.names?.indexOf(text.toLowerCase()) ?? -1;
   return index < 0 ? parseNumber(field, text) : index + field.min;
 }
 
-function parseNumber(field: Field, text: string): number {
+function parseNumber(field: FieldDef, text: string): number {
   if (!/^\+?\d{1,9}$/.test(text)) throw new Error(`${field.name} "${text}" is not a number`);
   return Number(text);
 }

@@ -15,7 +15,7 @@ export type ParsedSchedule =
   | { readonly reason: "UnparseableSchedule" | "UnknownTimeZone"; readonly why: string };
 
 /** Start times in an interval. */
-export interface Missed {
+export interface MissedStarts {
   /** The first 100, wall time in milliseconds. */
   readonly times: readonly number[];
   readonly more: boolean;
@@ -60,7 +60,7 @@ export class Schedule {
   }
 
   /**
-   * Never throws. Without a time zone, computes in UTC. The API server rejects a zone in the
+   * Parses `spec.schedule`, and never throws. The time zone defaults to UTC. The API server rejects a zone in the
    * schedule itself (`TZ=`) for new CronJobs, but the controller still supports it for old ones.
    */
   static parse(text: string, timeZone: string | undefined): ParsedSchedule {
@@ -85,7 +85,6 @@ export class Schedule {
     }
   }
 
-  /** Name of the time zone. */
   get zone(): string {
     return this.#zone.name;
   }
@@ -146,7 +145,7 @@ export class Schedule {
   }
 
   /** Returns the start times after `from` and until `to`. */
-  missed(from: number, to: number): Missed {
+  missed(from: number, to: number): MissedStarts {
     const times: number[] = [];
     let at = this.next(from);
     const known = this.#lastTimes;

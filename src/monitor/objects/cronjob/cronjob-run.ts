@@ -19,7 +19,6 @@ export interface CronJobRun {
   readonly durationSeconds: number | null;
 }
 
-/** Describes the run that a Job is. */
 export function runOf(job: DeepReadonly<Job>): CronJobRun {
   const { name, annotations, creationTimestamp } = job.metadata;
   const finished = conditionOf(job, "Complete", "Failed");
@@ -39,7 +38,7 @@ export function runOf(job: DeepReadonly<Job>): CronJobRun {
   };
 }
 
-/** Returns null for an invalid time. Only dumps contain any. */
+/** Returns a time as RFC 3339, or null if it is missing or invalid. Only dumps contain invalid ones. */
 export function timeOf(time: Time | undefined): string | null {
   const ms = Date.parse(time ?? "");
   if (time === undefined || Number.isNaN(ms)) return null;
@@ -47,7 +46,7 @@ export function timeOf(time: Time | undefined): string | null {
   return /^[-\d]{10}T[:\d]{8}Z$/.test(time) ? time : rfc3339(ms);
 }
 
-/** The CronJob controller names a Job after the minute in which it was due. Returns NaN for any other name. */
+/** Returns when a run was due, from the minute that the CronJob controller puts into its Job's name. NaN for any other name. */
 export function scheduledMs(job: string, { metadata: { name } }: DeepReadonly<CronJob>): number {
   const minute = job.startsWith(`${name}-`) ? job.slice(name.length + 1) : "";
   return /^\d{1,9}$/.test(minute) ? Number(minute) * 60_000 : Number.NaN;

@@ -58,7 +58,7 @@ export interface OtherRules {
   readonly dueEverywhere: (fromMs: number) => number;
 }
 
-/** The controller has its own time zone data. Returns undefined unless its last start time shows another offset than that of Node.js. */
+/** Returns the schedule shifted by an hour, if only that fits the last start. The controller's zone data may differ from Node.js's. */
 export function otherRulesOf(given: Schedule, lastMs: number): OtherRules | undefined {
   if (given.zone === UTC || Number.isNaN(lastMs) || given.startsAt(lastMs)) return undefined;
   const dueMs = (shiftMs: number): number => given.shiftedBy(shiftMs).next(lastMs) ?? 0;

@@ -46,9 +46,9 @@ export interface CronJobFacts extends Pick<CronJobSource, "runs"> {
   readonly parsed: ParsedSchedule;
   /** In the zone that is set, or that its runs show. Undefined if the schedule or the time zone is invalid. */
   readonly schedule: Schedule | undefined;
-  /** Its runs show that the controller does not run in UTC, and nothing says in which zone it does. */
+  /** Whether the runs show that the controller does not run in UTC, and nothing says in which zone it does. */
   readonly isZoneGuessed: boolean;
-  /** The zone is set, but the last run shows another offset. `schedule` follows that run. */
+  /** Whether the zone is set, but the last run shows another offset from UTC. `schedule` then follows that run. */
   readonly hasOtherRules: boolean;
   /** Returns when the first run after this time is due in every zone that is possible. Undefined if the zone is known. */
   readonly dueEverywhere: (fromMs: number) => number | undefined;
@@ -60,7 +60,7 @@ export interface CronJobFacts extends Pick<CronJobSource, "runs"> {
   readonly unblockedMs: number | undefined;
 }
 
-/** Call it after each change, also while the CronJob is suspended. */
+/** Returns the facts about a CronJob. Call it after each change, also while it is suspended, because `seenSince` dates the changes. */
 export function cronJobFacts(cronJob: DeepReadonly<CronJob>, source: CronJobSource): CronJobFacts {
   const { runs, seenSince, cronTimeZone } = source;
   const { schedule: text = "", timeZone = cronTimeZone, suspend, startingDeadlineSeconds } = cronJob.spec;
@@ -94,7 +94,7 @@ export function cronJobFacts(cronJob: DeepReadonly<CronJob>, source: CronJobSour
 /** All checks of one evaluation ask for the same facts. */
 let lastObserved: { readonly cluster: ClusterView; readonly now: number; readonly facts: CronJobFacts } | undefined;
 
-/** Like `cronJobFacts`, for checks. */
+/** Returns `cronJobFacts` for a check of the CronJob itself. */
 export function observedFacts(cronJob: DeepReadonly<CronJob>, cluster: ClusterView, now: number): CronJobFacts {
   if (lastObserved?.cluster === cluster && lastObserved.now === now && lastObserved.facts.cronJob === cronJob)
     return lastObserved.facts;
@@ -113,18 +113,18 @@ export function cronJobOf(job: DeepReadonly<Job>, cluster: ClusterView): DeepRea
   return owner && !isUndecodable(owner) ? (owner as DeepReadonly<CronJob>) : undefined;
 }
 
-/** Like `observedFacts`, for checks of its runs. They have not observed its changes. */
+/** Returns `cronJobFacts` for a check of one of its Jobs. Such a check has not seen the CronJob change, so it lacks those times. */
 export function presentFacts(cronJob: DeepReadonly<CronJob>, cluster: ClusterView, now: number): CronJobFacts {
   const runs = (): readonly CronJobRun[] => runsOf(cluster.jobsOf(cronJob.metadata.uid));
   return cronJobFacts(cronJob, { runs, seenSince: () => now, cronTimeZone: cluster.cronTimeZone });
 }
 
-/** It is suspended and has never had a scheduled run, so it exists for runs that users or programs start. */
+/** Whether the CronJob is suspended and was never scheduled, so it exists for runs that users or programs start. */
 export function isTemplate({ spec, status }: DeepReadonly<CronJob>): boolean {
   return spec.suspend === true && status.lastScheduleTime === undefined;
 }
 
-/** The default history limits keep as many. */
+/** The default history limits keep this many Jobs. */
 const MAX_START_TIMES = 4;
 
 /** Returns when the last runs were due, the newest first. */
@@ -138,12 +138,12 @@ function startTimes(cronJob: DeepReadonly<CronJob>, runs: CronJobSource["runs"])
   return [lastMs, ...earlier.toSorted((a, b) => b - a)].slice(0, MAX_START_TIMES);
 }
 
-/** Its spec has not changed since its creation, so it was never resumed. */
+/** Whether the spec has not changed since the creation, so the CronJob was never resumed. */
 export function isUnchanged({ metadata }: DeepReadonly<CronJob>): boolean {
   return metadata.generation === 1;
 }
 
-/** The controller starts no run, because another one is active. */
+/** Whether the controller starts no run, because another one is active and concurrencyPolicy is Forbid. */
 export function isBlocked(cronJob: DeepReadonly<CronJob>): boolean {
   return forbidsOverlap(cronJob) && (cronJob.status.active ?? []).length > 0;
 }
@@ -168,7 +168,7 @@ export function activeRuns(cronJob: DeepReadonly<CronJob>, cluster: ClusterView)
     .map((entry) => ({ entry, job: jobs.get(entry.uid ?? "") ?? (isGone(entry.name) ? null : undefined) }));
 }
 
-/** The Job has finished or no longer exists. */
+/** Whether the Job of this entry of status.active has finished or no longer exists. */
 export function isStaleEntry({ job }: ActiveRun): boolean {
   return job === null || (job !== undefined && isFinishedJob(job));
 }

@@ -7,7 +7,7 @@ import { ListMemo } from "../job/list-memo.ts";
 import { historyAround, historyOf } from "../job/run-history.ts";
 import { hasOnlyRandomName } from "../job/series.ts";
 
-/** Two or more runs without a success. */
+/** Two or more runs in a row without a success. */
 export interface FailureStreak {
   /** When the first one failed or, if its Job no longer exists, was due. */
   readonly since: Since;
@@ -17,7 +17,7 @@ export interface FailureStreak {
   readonly lastSuccessMs: number;
 }
 
-/** Returns the runs without a success that end with this failed Job. Undefined if it is the first. */
+/** Returns the streak of a CronJob that ends with this failed Job, including deleted runs. Undefined if this is the first failure. */
 export function failureStreak(job: DeepReadonly<Job>, facts: CronJobFacts): FailureStreak | undefined {
   const { cronJob, schedule } = facts;
   const { failures: existing, lastSuccessMs } = historyOf(facts.runs(), cronJob);
@@ -46,11 +46,11 @@ export function failureStreak(job: DeepReadonly<Job>, facts: CronJobFacts): Fail
   return { since, runs: `${more && hasDeletedRuns ? `over ${times.length}` : count} runs`, lastSuccessMs };
 }
 
-/** Each of many Jobs that have failed side by side asks about the same list. */
+/** The failed runs with their end times, the newest first. Many Jobs that have failed concurrently need the same list. */
 const ends: ListMemo<CronJobRun, readonly (readonly [CronJobRun, number])[]> = new ListMemo();
 const withEnd = (run: CronJobRun): readonly [CronJobRun, number] => [run, latestMs([run.finishedAt])];
 
-/** The same for any other owner, which has no schedule. Jobs that have run side by side are parts of one run. */
+/** Like `failureStreak`, for a series without a schedule. Jobs that have run concurrently count as one run. */
 export function ownerFailureStreak(job: DeepReadonly<Job>, cluster: ClusterView): FailureStreak | undefined {
   const { failures, lastSuccessMs } = historyAround(job, cluster);
   let first = runOf(job);
@@ -70,6 +70,6 @@ export function ownerFailureStreak(job: DeepReadonly<Job>, cluster: ClusterView)
 function mayFollowSuspension({ job, createdAt, manual }: CronJobRun, { cronJob }: CronJobFacts): boolean {
   if (isUnchanged(cronJob)) return false;
   if (manual) return cronJob.spec.suspend === true;
-  // A name has only the minute.
+  // A Job's name has only the minute in which it was due.
   return latestMs([createdAt]) > scheduledMs(job, cronJob) + 60_000 + CONTROLLER_GRACE_MS;
 }

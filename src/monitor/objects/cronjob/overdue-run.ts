@@ -9,7 +9,7 @@ export const OVERDUE_AFTER_MS: number = 2 * 60_000;
 /** A skipped run needs no attention if the next one follows within this time. */
 const SOON_MS = 60 * 60_000;
 
-/** No excuse for a run that has not started lasts longer. */
+/** The longest that a later run, or doubt about the controller's time zone, can delay a warning. */
 const MAX_GRACE_MS = 24 * 60 * 60_000;
 
 /**
@@ -40,7 +40,7 @@ export function missedFrom(facts: CronJobFacts, now: number): Since | undefined 
   return explained && (resumedUnseen(facts, explained, deadlineMs, now) ?? explained);
 }
 
-/** Runs that were skipped before the CronJob was first seen may have been suspended. If the next run is due soon, it decides. */
+/** Ignores runs skipped before this process saw the CronJob, which may have been suspended then, if the next run is due soon. */
 function resumedUnseen(facts: CronJobFacts, from: Since, deadlineMs: number, now: number): Since | undefined {
   const { cronJob, schedule, firstSeenMs } = facts;
   if (deadlineMs === 0) return undefined; // no run can start
@@ -65,9 +65,9 @@ export interface OverdueRun {
   readonly since: Since;
   /** How late it may be without a warning. */
   readonly graceMs: number;
-  /** Until then it may not be overdue, because the controller may run in a zone in which it is due later. */
+  /** Until this time it may not be overdue, because the controller may run in a zone in which it is due later. */
   readonly doubtUntilMs: number | undefined;
-  /** It is overdue whatever the zone of the controller is, at the latest when the doubt ends. */
+  /** Whether it is overdue in every possible zone of the controller, at the latest at `doubtUntilMs`. */
   readonly isCertain: boolean;
   /** When its starting deadline expires. Undefined if it has none, or if the next run follows soon. */
   readonly skippedMs: number | undefined;
@@ -103,7 +103,7 @@ function graceOf({ cronJob, schedule }: CronJobFacts, dueMs: number): Pick<Overd
 const MIN_MARGIN_MS = 30_000;
 const MARGIN = 0.1;
 
-/** The active run may take a little longer than the longest earlier one. */
+/** Returns how late a run may be that concurrencyPolicy Forbid blocks: the active run may take a bit longer than any before. */
 function blockedGraceMs(facts: CronJobFacts, dueMs: number): number {
   const active = new Set(facts.cronJob.status.active?.map(({ name }) => name));
   const starts = facts

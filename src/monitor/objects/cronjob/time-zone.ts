@@ -13,7 +13,7 @@ const MAX_STEPS = 300;
 
 const zones: Map<string, TimeZone> = new Map();
 
-/** A time zone of the IANA database. */
+/** A time zone of the IANA database, with its offsets from UTC. Accepts only names that a CronJob's `spec.timeZone` may have. */
 export class TimeZone {
   readonly name: string;
   /** Undefined for UTC: most schedules use it, and the first format costs 5 MB. */

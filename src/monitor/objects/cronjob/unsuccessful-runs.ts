@@ -4,7 +4,7 @@ import { CONTROLLER_GRACE_MS, type CronJobFacts, forbidsOverlap, isUnchanged } f
 import { type CronJobRun, finishTimes, latestMs, scheduledMs } from "./cronjob-run.ts";
 import { historyOf } from "../job/run-history.ts";
 
-/** Runs that have started, have not succeeded, and whose Jobs no longer exist. */
+/** Runs of a CronJob that started, did not succeed, and whose Jobs no longer exist. They are inferred from the schedule. */
 export interface UnsuccessfulRuns {
   /** When the first one was due. */
   readonly since: Since;
@@ -64,7 +64,7 @@ export function ttlOf({ spec }: DeepReadonly<CronJob>): number | undefined {
   return spec.jobTemplate?.spec?.ttlSecondsAfterFinished;
 }
 
-/** With `Replace`, a run that is still active is the likelier explanation, and the one that needs more evidence. */
+/** Returns the setting that deletes unsuccessful Jobs. While a run is active, `Replace` is the likeliest, and needs the most evidence. */
 function deletingSetting(cronJob: DeepReadonly<CronJob>): UnsuccessfulRuns["deletedBy"] {
   const { concurrencyPolicy, failedJobsHistoryLimit } = cronJob.spec;
   const replaces = concurrencyPolicy === "Replace";
@@ -74,22 +74,26 @@ function deletingSetting(cronJob: DeepReadonly<CronJob>): UnsuccessfulRuns["dele
   return replaces ? "replace" : undefined;
 }
 
-interface Active {
+interface RunStart {
   readonly dueMs: number;
-  /** Its Job was not created when it was due. */
+  /** Whether its Job was created later than it was due. */
   readonly isLate: boolean;
 }
 
 /** The status and the Jobs are read separately, so a run counts as active if either says so. */
-function oldestActive(cronJob: DeepReadonly<CronJob>, runs: readonly CronJobRun[], lastMs: number): Active | undefined {
+function oldestActive(
+  cronJob: DeepReadonly<CronJob>,
+  runs: readonly CronJobRun[],
+  lastMs: number,
+): RunStart | undefined {
   const created = new Map(cronJob.status.active?.map(({ name = "" }): [string, string | null] => [name, null]));
   for (const { job, result, manual, createdAt } of runs) {
     if (created.has(job) || (result === "running" && !manual)) created.set(job, createdAt);
   }
-  const active = Array.from(created, ([job, createdAt]): Active => {
+  const active = Array.from(created, ([job, createdAt]): RunStart => {
     const createdMs = Date.parse(createdAt ?? "");
     const dueMs = [scheduledMs(job, cronJob), createdMs].find((ms) => ms <= lastMs) ?? lastMs;
-    // A name has only the minute.
+    // A Job's name has only the minute in which it was due.
     return { dueMs, isLate: createdMs > dueMs + 60_000 + CONTROLLER_GRACE_MS };
   });
   return active.toSorted((a, b) => a.dueMs - b.dueMs || Number(b.isLate) - Number(a.isLate))[0];
@@ -99,7 +103,7 @@ function oldestActive(cronJob: DeepReadonly<CronJob>, runs: readonly CronJobRun[
  * Returns since when the runs before an active one are known to have started. After a suspension or an outage, the controller starts the
  * last missed run, unless it has a starting deadline. So without a deadline, a run that started on time follows one that has started too.
  */
-function startedSince(facts: CronJobFacts, { isLate }: Active): number {
+function startedSince(facts: CronJobFacts, { isLate }: RunStart): number {
   const { cronJob, firstSeenMs, resumedMs } = facts;
   if (isLate && !forbidsOverlap(cronJob)) return Number.POSITIVE_INFINITY;
   const isProven = isUnchanged(cronJob) || (!isLate && cronJob.spec.startingDeadlineSeconds === undefined);

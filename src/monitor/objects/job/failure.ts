@@ -41,22 +41,22 @@ export interface JobFailure {
   readonly laterPods: () => readonly DeepReadonly<Pod>[];
 }
 
-type Why = Pick<RawFinding, "reason" | "message">;
-type Explanation = Why & Pick<RawFinding, "next" | "log" | "noLog">;
+type FailureSummary = Pick<RawFinding, "reason" | "message">;
+type FailureText = FailureSummary & Pick<RawFinding, "next" | "log" | "noLog">;
 
-/** Whether the status of the pods leaves the reason open. */
+/** Whether events must be looked up, because the status of the pods does not show why the Job failed. */
 export function needsEvents({ condition, failure }: Pick<JobFailure, "condition" | "failure">): boolean {
   if (!failure || condition.reason === "DeadlineExceeded") return true;
   return !failure.stopped && needsWords(failure.container ?? {});
 }
 
-/** Says why a Job has failed, and what to do about it. */
-export function describeFailure(known: JobFailure): Explanation & Pick<RawFinding, "evidence" | "terminationMessage"> {
+/** Returns the finding of a failed Job. Its deadline explains it first, then the status of its failed pod, and then events. */
+export function describeFailure(known: JobFailure): FailureText & Pick<RawFinding, "evidence" | "terminationMessage"> {
   const { job, condition, failure, pod, words } = known;
   const isLate = condition.reason === "DeadlineExceeded";
   // An earlier attempt does not explain a deadline.
   const terminationMessage = isLate ? undefined : failure?.container?.terminationMessage;
-  const explanation = explain(known);
+  const explanation = explainFailure(known);
   const { failedIndexes } = job.status;
   return {
     ...(explanation.log ? explanation : withoutLog(explanation, known)),
@@ -72,7 +72,7 @@ export function describeFailure(known: JobFailure): Explanation & Pick<RawFindin
   };
 }
 
-function withoutLog(explanation: Explanation, known: JobFailure): Explanation {
+function withoutLog(explanation: FailureText, known: JobFailure): FailureText {
   const noLog = explanation.noLog ?? (hasNeverStarted(known) ? "NotStarted" : "Deleted");
   return { ...explanation, noLog, ...(noLog === "Deleted" && { next: [...explanation.next, KEEP_NEXT_LOG] }) };
 }
@@ -82,7 +82,7 @@ function hasNeverStarted({ failure, words }: JobFailure): boolean {
   return words?.fate === "notStarted" || words?.fate === "notCreated" || isRefused(failure?.stopped);
 }
 
-/** The kubelet has not admitted the pod. */
+/** Whether the kubelet has rejected the pod. */
 function isRefused(stopped: PodFailure["stopped"]): boolean {
   return stopped?.message.startsWith("Pod was rejected") === true;
 }
@@ -92,13 +92,13 @@ function removalOf(job: DeepReadonly<Job>): string {
   return isRemovedByTtl(job) ? " (removed by its TTL)" : " (deleted)";
 }
 
-function explain(known: JobFailure): Explanation {
+function explainFailure(known: JobFailure): FailureText {
   const { condition, failure, words } = known;
   if (condition.reason === "DeadlineExceeded") return afterDeadline(known);
   return failure ? afterPodFailure(failure, known, words?.fate === "deleted" ? "" : words?.message) : withoutPod(known);
 }
 
-function afterDeadline({ job, failure, words }: JobFailure): Explanation {
+function afterDeadline({ job, failure, words }: JobFailure): FailureText {
   const reason = "DeadlineExceeded";
   const { activeDeadlineSeconds: seconds } = job.spec;
   const exceeded = `The Job exceeded its deadline${seconds ? ` of ${formatDuration(seconds * 1_000)}` : ""}`;
@@ -132,7 +132,7 @@ function stepsBeforeStart(job: DeepReadonly<Job>, words: LastWords): readonly Ne
   ]);
 }
 
-/** For a pod that Kubernetes has stopped or refused. */
+/** Returns the steps for a pod that Kubernetes has stopped or rejected. */
 function stepsAfterStop(
   stopped: NonNullable<PodFailure["stopped"]>,
   subject: Subject,
@@ -147,7 +147,7 @@ function afterPodFailure(
   failure: PodFailure,
   { job, pod }: Pick<JobFailure, "job" | "pod">,
   said: string = "",
-): Explanation {
+): FailureText {
   const { stopped, container } = failure;
   const why = whyPodFailed(failure);
   const read = pod ? readEvents("Pod", pod) : readEventsAbout(job, failure.pod);
@@ -163,7 +163,7 @@ function afterPodFailure(
   return { ...why, message: `Container ${container.name} ${describeExit(container, said)}`, next: [next] };
 }
 
-function withoutPod({ job, condition, words, laterPods }: JobFailure): Explanation {
+function withoutPod({ job, condition, words, laterPods }: JobFailure): FailureText {
   if (words?.fate === "evicted") {
     const next = [{ ...readEventsAbout(job, words.about), text: remedyForEviction(words) }];
     return { reason: "Evicted", message: `The pod was evicted: ${words.message}`, next };
@@ -214,12 +214,12 @@ function failedRunOf(pod: DeepReadonly<Pod>, failure: ContainerFailure): FailedR
   return { pod, container: failure.name, exit: failure, previous: failure.previous };
 }
 
-/** Says why this pod has failed. Undefined if it has not. */
+/** Returns why this pod has failed, and what to do about it. Undefined if it has not failed. */
 export function describePodFailure(
   pod: DeepReadonly<Pod>,
   job: DeepReadonly<Job>,
   cluster: ClusterView,
-): Explanation | undefined {
+): FailureText | undefined {
   const failure = failureOf(pod);
   const container = failure?.stopped ? undefined : failure?.container;
   const said = container && wordsAboutExit(failedRunOf(pod, container), cluster);
@@ -238,7 +238,7 @@ const RETRY_DISRUPTED =
 
 const RUN_WITH_NEVER = "Run the Job again with restartPolicy Never, which keeps the failed pod and its log.";
 
-/** Caches lack the pod template. But only restarts can take a Job over its backoff limit with so few failed pods. */
+/** Infers restartPolicy OnFailure, as caches lack the pod template: only restarts exceed the backoff limit with so few failed pods. */
 function hasRestartedInPlace({ spec, status }: DeepReadonly<Job>): boolean {
   const isAtLimit = status.conditions?.some(({ reason }) => reason === "BackoffLimitExceeded") === true;
   return isAtLimit && (status.failed ?? 0) <= (spec.backoffLimit ?? -1);
@@ -259,7 +259,7 @@ export function remedyForEviction({ message }: Pick<LastWords, "message">): stri
   return "Protect the pod from eviction, or let a podFailurePolicy ignore DisruptionTarget.";
 }
 
-/** A Job that its TTL has removed leaves only its events. */
+/** A step that shows the Job. For a deleted Job, as after its TTL, it shows the events, which are all that is left. */
 function readJob(job: DeepReadonly<Job>, verb: "describe" | "get" = "describe"): NextStep {
   const { name } = job.metadata;
   if (isDeleting(job)) return readEventsAbout(job, name);
@@ -267,7 +267,7 @@ function readJob(job: DeepReadonly<Job>, verb: "describe" | "get" = "describe"):
   return verb === "get" ? { ...step, command: kubectl(job)`get job ${name} -o yaml` } : step;
 }
 
-/** Works for a deleted object too. */
+/** A step that lists events by the name of their object, which also works after its deletion. */
 function readEventsAbout(job: DeepReadonly<Job>, name: string): NextStep {
   return {
     text: `Read the events of ${quoted(name)}, which expire after an hour.`,
@@ -279,7 +279,7 @@ export function conditionText({ reason, message }: DeepReadonly<Condition>): str
   return `${quoted(reason) || "no reason"}${message ? `: ${quoted(message)}` : ""}`;
 }
 
-export function whyPodFailed({ stopped, container }: PodFailure): Why {
+export function whyPodFailed({ stopped, container }: PodFailure): FailureSummary {
   if (container && !stopped) {
     const reason = container.reason === "OOMKilled" ? container.reason : "Error";
     return { reason, message: `Container ${container.name} ${describeExit(container)}` };

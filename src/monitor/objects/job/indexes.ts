@@ -1,16 +1,16 @@
-// Lists of indexes such as `1,3-5,7`. Invalid parts are ignored.
+// Reads the index lists of Indexed Jobs, such as `1,3-5,7` in `status.failedIndexes`. Invalid parts are ignored.
 import type { DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
 
-type Range = readonly [from: number, to: number];
+type IndexRange = readonly [from: number, to: number];
 
-function rangesOf(text: string): readonly Range[] {
-  return text.split(",").flatMap((part): Range[] => {
+function rangesOf(text: string): readonly IndexRange[] {
+  return text.split(",").flatMap((part): IndexRange[] => {
     const [, from, to = from] = /^(\d{1,9})(?:-(\d{1,9}))?$/.exec(part) ?? [];
     return from === undefined ? [] : [[Number(from), Number(to)]];
   });
 }
 
-function sizeOf([from, to]: Range): number {
+function sizeOf([from, to]: IndexRange): number {
   return Math.max(0, to - from + 1);
 }
 
@@ -18,7 +18,7 @@ export function countIndexes(text: string): number {
   return rangesOf(text).reduce((sum, range) => sum + sizeOf(range), 0);
 }
 
-/** Expects the ranges of each list in increasing order, as the API server requires. */
+/** Counts the indexes that are in both lists. Expects their ranges in increasing order, as the API server requires. */
 function countShared(a: string, b: string): number {
   const others = rangesOf(b);
   let shared = 0;
@@ -33,7 +33,7 @@ function countShared(a: string, b: string): number {
   return shared;
 }
 
-/** Reads the name that the Job controller has given to the pod. Empty if it has no index. */
+/** Returns the completion index in the name that the Job controller has given to the pod. Empty if it has none. */
 export function indexOfPod({ metadata }: DeepReadonly<Pod>): string {
   return /-(\d+)-[a-z\d]{5}$/.exec(metadata.name)?.[1] ?? "";
 }

@@ -21,28 +21,27 @@ export function isDeleting(object: DeepReadonly<KubeObject>): boolean {
   return object.metadata.deletionTimestamp !== undefined;
 }
 
-/** The Job has succeeded or failed, but becomes Complete or Failed only after all its pods have terminated and are counted. */
+/** Whether the Job's result is decided. It becomes Complete or Failed only after all its pods have terminated and are counted. */
 export function isFinishing(job: DeepReadonly<Job>): boolean {
   return conditionOf(job, "SuccessCriteriaMet", "FailureTarget") !== undefined;
 }
 
-/** A suspended Job has no pods, and its deadline does not run. */
 export function isSuspended(job: DeepReadonly<Job>): boolean {
   return job.spec.suspend === true;
 }
 
-/** The Job controller waits no longer than this after a pod has failed. */
+/** The longest time that the Job controller waits before it replaces a failed pod. */
 export const MAX_BACKOFF_MS: number = 10 * 60_000;
 
 /** Value of spec.managedBy for the built-in Job controller (KEP-4368). */
 const BUILT_IN_CONTROLLER = "kubernetes.io/job-controller";
 
-/** The built-in Job controller ignores the Job. */
+/** Whether `spec.managedBy` names another controller, so the built-in one ignores the Job. */
 export function isManagedElsewhere(job: DeepReadonly<Job>): boolean {
   return job.spec.managedBy !== undefined && job.spec.managedBy !== BUILT_IN_CONTROLLER;
 }
 
-/** No controller has updated the status. The API server creates it empty. */
+/** Whether no controller has updated the status. The API server creates it empty. */
 export function hasEmptyStatus(job: DeepReadonly<Job>): boolean {
   return Object.values(job.status).every((value: unknown) => Array.isArray(value) && value.length === 0);
 }
@@ -53,7 +52,7 @@ export function isRunOfCronJob(job: DeepReadonly<Job>): boolean {
   return owner?.kind === resources.cronJobs.kind && owner.apiVersion.startsWith(`${resources.cronJobs.group}/`);
 }
 
-/** Returns NaN if the time is missing or invalid. */
+/** Returns the creation time in milliseconds, or NaN if it is missing or invalid. */
 export function createdMs({ metadata }: DeepReadonly<KubeObject>): number {
   return Date.parse(metadata.creationTimestamp ?? "");
 }
@@ -71,7 +70,7 @@ export function finishedSince(job: DeepReadonly<Job>): Since | undefined {
 /** The clocks of the API server, the TTL controller and this process may differ by this much. */
 const TTL_SKEW_MS = 5_000;
 
-/** The Job's deletion began after its TTL had expired, so no user has asked for it. */
+/** Whether the Job's deletion began after its TTL had expired, so no user has asked for it. */
 export function isRemovedByTtl(job: DeepReadonly<Job>): boolean {
   const { ttlSecondsAfterFinished: seconds = Number.NaN } = job.spec;
   const expiryMs = (finishedSince(job)?.sinceMs ?? Number.NaN) + seconds * 1_000;
@@ -89,12 +88,12 @@ export function startedSince(job: DeepReadonly<Job>): Since | undefined {
   return sinceOf(job.status.startTime, "Job status.startTime") ?? createdSince(job);
 }
 
-/** The Job has a ready pod, or has finished. */
+/** Whether the Job has a ready pod, or has finished. */
 export function hasStarted(job: DeepReadonly<Job>): boolean {
   return (job.status.ready ?? 0) > 0 || isFinishedJob(job);
 }
 
-/** Its creator may use the same name again. */
+/** Whether the Job's name is not generated, so its creator may use it again. */
 export function hasFixedName(job: DeepReadonly<Job>): boolean {
   return job.metadata.generateName === undefined && !isRunOfCronJob(job);
 }

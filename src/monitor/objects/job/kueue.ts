@@ -11,6 +11,7 @@ import { type ClusterView, lookupResources, type Workload } from "../cluster/clu
 import { bySince, type Since } from "../../findings/index.ts";
 import { conditionOf, isDeleting, isRunOfCronJob, isSuspended, startedSince, suspendedSince } from "./job.ts";
 import { byName, podCreated } from "../pod/pod.ts";
+import { byOldest } from "./series.ts";
 
 /** Label of a Job, its owner or a pod with its Kueue LocalQueue. */
 const QUEUE_LABEL = "kueue.x-k8s.io/queue-name";
@@ -27,7 +28,7 @@ export const MULTIKUEUE = "kueue.x-k8s.io/multikueue";
 /** Kueue starts an admitted Job within seconds, so its Workload is not worth a lookup before. */
 const LOOKUP_AFTER_MS = 5 * 60_000;
 
-/** Kueue may also manage Jobs without the label. Their Workload matters when the Job would be reported as suspended. */
+/** Kueue may also manage Jobs without its queue label. Their Workload is looked up only when the Job would be reported as suspended. */
 const LOOKUP_UNLABELED_AFTER_MS = 24 * 60 * 60_000;
 
 /** A TrainJob owns a JobSet, which owns Jobs. */
@@ -43,7 +44,7 @@ export interface KueueWait extends Since {
   readonly workload: DeepReadonly<Workload> | null | undefined;
 }
 
-/** Returns undefined if the Job is not suspended and has no pod behind Kueue's gate. Its Workload is unknown before `lookupAfterMs`. */
+/** Returns the wait of a Job that is suspended or has a pod behind Kueue's gate. Its Workload is looked up only after `lookupAfterMs`. */
 export function kueueWaitOf(
   job: DeepReadonly<Job>,
   cluster: ClusterView,
@@ -69,10 +70,12 @@ export function workloadFrom(job: DeepReadonly<Job>, cluster: ClusterView): numb
   return waitStart(job, cluster, LOOKUP_AFTER_MS)?.lookupMs;
 }
 
-/** Kueue creates a Workload for this Job itself, not for an owner. */
+/** Whether Kueue should create a Workload for this Job itself, and not for an owner. */
 export function needsOwnWorkload(job: DeepReadonly<Job>): boolean {
   return (
-    queueOf(job) !== undefined && !mayWaitWithOwner(job) && nameIn(job, annotationNames.prebuiltWorkload) === undefined
+    queueOf(job) !== undefined &&
+    !mayWaitWithOwner(job) &&
+    kueueName(job, annotationNames.prebuiltWorkload) === undefined
   );
 }
 
@@ -81,24 +84,24 @@ export function hasAdmissionGate(pod: DeepReadonly<Pod>): boolean {
   return isGated && !isFinishedPod(pod) && !isDeleting(pod);
 }
 
-/** The Workload has not been admitted, as far as that is known. */
+/** Whether the Workload is missing, unknown, or neither admitted nor finished. */
 export function isUnadmitted({ workload }: KueueWait): boolean {
   return !workload || !conditionOf(workload, "Admitted", "Finished");
 }
 
-/** Kueue has written nothing to the status of the Workload, although it is active. */
+/** Whether Kueue has written nothing to the status of the Workload, although it is active. */
 export function lacksStatus({ spec, status }: DeepReadonly<Workload>): boolean {
   return spec.active !== false && !status.conditions?.length && !status.admissionChecks?.length;
 }
 
-interface WaitStart {
+interface KueueWaitStart {
   readonly since: Since;
   /** The oldest gated pod. */
   readonly pod?: DeepReadonly<Pod>;
   readonly lookupMs: number;
 }
 
-function waitStart(job: DeepReadonly<Job>, cluster: ClusterView, lookupAfterMs: number): WaitStart | undefined {
+function waitStart(job: DeepReadonly<Job>, cluster: ClusterView, lookupAfterMs: number): KueueWaitStart | undefined {
   if (isSuspended(job)) {
     const since = suspendedSince(job);
     const mayBeQueued = queueOf(job) !== undefined || job.spec.managedBy === MULTIKUEUE || mayWaitWithOwner(job);
@@ -132,18 +135,18 @@ function ancestorsOf(job: DeepReadonly<Job>, cluster: ClusterView): readonly Dee
 }
 
 /** Kueue reads the annotation first. */
-function nameIn({ metadata }: DeepReadonly<KubeObject>, key: string): string | undefined {
+function kueueName({ metadata }: DeepReadonly<KubeObject>, key: string): string | undefined {
   return metadata.annotations?.[key] || metadata.labels?.[key];
 }
 
 function workloadOf(object: DeepReadonly<KubeObject>, cluster: ClusterView): KueueWait["workload"] {
   const { namespace = "", uid } = object.metadata;
-  const name = nameIn(object, annotationNames.podGroup);
+  const name = kueueName(object, annotationNames.podGroup);
   if (name === undefined) return workloadFor(uid, namespace, cluster);
   return cluster.find(lookupResources.workloads, { namespace, name });
 }
 
-/** A child has no Workload of its own. */
+/** Returns the Workload of the nearest owner that has one. The Jobs of such an owner have none of their own. */
 function workloadOfOwner(job: DeepReadonly<Job>, cluster: ClusterView): DeepReadonly<Workload> | undefined {
   for (const child of mayWaitWithOwner(job) ? [job, ...ancestorsOf(job, cluster)] : []) {
     const owner = controllerOf(child);
@@ -155,11 +158,6 @@ function workloadOfOwner(job: DeepReadonly<Job>, cluster: ClusterView): DeepRead
 
 function workloadFor(uid: string, namespace: string, cluster: ClusterView): KueueWait["workload"] {
   const workloads = cluster.byLabel(lookupResources.workloads, { namespace, label: JOB_UID_LABEL, value: uid });
-  return workloads && (workloads.toSorted(newestFirst)[0] ?? null);
-}
-
-/** After a change of the Job's spec, the Job has two Workloads for a while. */
-function newestFirst({ metadata: a }: DeepReadonly<Workload>, { metadata: b }: DeepReadonly<Workload>): number {
-  const key = ({ creationTimestamp = "", name }: typeof a): string => `${creationTimestamp} ${name}`;
-  return key(a) < key(b) ? 1 : -1;
+  // After a change of its spec, a Job has two Workloads for a while.
+  return workloads && (workloads.toSorted(byOldest).at(-1) ?? null);
 }

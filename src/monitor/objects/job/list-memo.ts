@@ -1,6 +1,6 @@
 import { getOrCreate } from "../../../runtime/base/index.ts";
 
-/** Up to this length, computing a value again costs less than an entry in a WeakMap, whose value survives until a full garbage collection. */
+/** Up to this length, recomputing a value costs less than an entry in a WeakMap, whose value survives until a full garbage collection. */
 const SHORT_LIST = 16;
 
 /** Remembers what was computed from a list that does not change. An entry lives only as long as its list. */

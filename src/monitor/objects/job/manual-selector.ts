@@ -1,4 +1,4 @@
-// The cache holds only pods with the label of a Job's name. With `spec.manualSelector`, the API server does not add it.
+// Finds the pods of a Job with `spec.manualSelector`. The cache holds only pods with the job-name label, which these may lack.
 import { compareText } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, JOB_NAME_LABEL } from "../../../runtime/kube/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
@@ -16,21 +16,20 @@ export function podSelectorOf(job: DeepReadonly<Job>): string {
   return podLabelOf(job)?.join("=") ?? "";
 }
 
-/** The status alone shows that the Job is healthy or waits by design, so its pods are not worth a lookup. */
+/** Whether the status alone shows that the Job is healthy or waits by design, so its pods are not worth a lookup. */
 export function isExplainedByStatus(job: DeepReadonly<Job>): boolean {
   const { active = 0, ready = 0, terminating = 0 } = job.status;
   if (conditionOf(job, "Complete") || isManagedElsewhere(job)) return true;
   return terminating === 0 && !isFinishing(job) && (active === 0 ? isSuspended(job) : ready >= active);
 }
 
-/** The status counts pods that are neither cached nor looked up, so their absence proves nothing. */
+/** Whether the status counts pods that are neither cached nor looked up, so their absence proves nothing. */
 export function hasUnreadPods(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
   if (!job.spec.manualSelector || isSuspended(job) || isManagedElsewhere(job)) return false;
   const { active = 0, terminating = 0 } = job.status;
   return active + terminating > 0 && !cluster.knowsPodsOf(job.metadata.uid);
 }
 
-/** A step that lists the pods of a Job. */
 export function listPods(job: DeepReadonly<Job>, text: string): NextStep {
   return { text, command: kubectl(job)`get pods -l ${identifier(podSelectorOf(job))}` };
 }

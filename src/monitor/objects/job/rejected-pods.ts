@@ -30,7 +30,7 @@ type RejectedBy =
   /** No rule, but a failure such as a timeout. */
   | "other";
 
-/** Why a Job that needs pods gets none. */
+/** Why the API server rejects the pods of a Job, according to the Job's `FailedCreate` events. */
 export interface Rejection extends Since {
   readonly by: RejectedBy;
   /** Name of the quota, webhook, policy, level or ServiceAccount. Empty if the event has none. Not safe to print. */
@@ -53,12 +53,11 @@ export function rejectionFacts(rejection: Rejection): Pick<RawFinding, keyof Sin
   return { ...sinceIn(rejection), evidence: [line, `No event shows an attempt after ${rfc3339(last.sinceMs)}`] };
 }
 
-/** A line of evidence. */
 export function rejectionLine({ text, times }: Rejection): string {
   return `Event FailedCreate (${times} times): ${quoted(text)}`;
 }
 
-/** Returns why the Job's pods are rejected. A rule applies until a pod is created, but a failure only while events repeat it. */
+/** Returns why the Job's pods are rejected. A denial counts until a pod is created, but an error only while new events repeat it. */
 export function rejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Rejection | undefined {
   const rejection = lastRejectionOf(job, cluster, now);
   if (!rejection || rejection.untilMs !== undefined) return rejection;
@@ -67,8 +66,8 @@ export function rejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: n
 }
 
 /**
- * Returns why the last attempt to create a pod failed, however long ago. It counts since its first event after the last pod was created. Returns
- * undefined if the Job has all its pods.
+ * Returns why the last attempt to create a pod failed, however long ago. Its age counts from its first event after the last pod was
+ * created. Returns undefined if the Job has all its pods.
  */
 export function lastRejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Rejection | undefined {
   const attempts = createAttempts(job, cluster, now) ?? [];
@@ -100,7 +99,7 @@ export function lastRejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, no
  */
 const MAX_EVENT_GAP_MS = 15 * 60_000;
 
-/** The text that comes first in the event decides. What follows may be the text of a webhook. */
+/** The pattern that matches earliest in the message decides, because what follows may be any text of a webhook. */
 const PATTERNS: Readonly<Record<Exclude<RejectedBy, "forbidden" | "other">, RegExp>> = {
   quota: /(?:exceeded|failed|status unknown for) quota: ([^\s,:]+)|insufficient quota/,
   webhookFailed: /failed calling webhook "([^"]+)"/,
@@ -132,7 +131,7 @@ export function rejectedBy(text: string): Pick<Rejection, "by" | "name" | "words
   return { by, name, words: isReason ? whole : text.slice(match.index + intro.length).replace(/^[:,\s]+/, "") };
 }
 
-/** `quota` is empty if the event does not name it. */
+/** A step that describes the quota, or all quotas of the namespace if `quota` is empty. */
 export function readQuota(namespace: string, quota: string): NextStep {
   const all = shell`kubectl -n ${namespace} describe resourcequota`;
   return { text: "Compare the quota's limits with its usage.", command: quota ? all + shell` ${quota}` : all };
@@ -142,12 +141,12 @@ export function quotaCause(namespace: string, quota: string): Pick<RawFinding, "
   return quota ? { cause: `quota ${quoted(namespace)}/${quoted(quota)}` } : {};
 }
 
-/** Pod Security explains each violation in parentheses, and most explanations end with what to set. */
+/** Returns the violations in a message of Pod Security, without the explanation that follows each in parentheses. */
 export function violations(words: string): string {
   return words.replaceAll(/ \([^()]*\)/g, "");
 }
 
-/** Reads `must specify limits.cpu for: a,b; requests.cpu for: a`. Older versions name no containers. */
+/** Returns the resources in a quota's `must specify limits.cpu for: a,b; requests.cpu for: a`. Older versions name no containers. */
 export function requiredResources(words: string): string | undefined {
   return /^must specify (.+)/
     .exec(words)?.[1]
@@ -159,7 +158,7 @@ export function requiredResources(words: string): string | undefined {
 /** A healthy Job has pods within a second or two, so its events are not worth a lookup before. */
 const LOOKUP_AFTER_MS = 30_000;
 
-/** Some pods run or may still start, and the Job wants more. */
+/** Whether some pods run or may still start, and the Job wants more. */
 export function lacksSomePods(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
   return missingPods(job) > 0 && (job.status.active ?? 0) > 0 && hasUnfinishedPods(job, cluster);
 }
@@ -180,7 +179,7 @@ export function attemptsFrom(job: DeepReadonly<Job>, cluster: ClusterView): numb
   return started && started.sinceMs + LOOKUP_AFTER_MS;
 }
 
-/** Begins the message of a rejection if the Job has other pods. */
+/** Returns a sentence to put before the message of a rejection. Empty if the Job has no active pod. */
 export function missingPodsClause(job: DeepReadonly<Job>): string {
   return job.status.active ? `Only ${job.status.active} of ${wantedPods(job)} pods exist. ` : "";
 }

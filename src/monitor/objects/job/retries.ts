@@ -13,19 +13,19 @@ export interface Retries {
   readonly failed: number;
   /** How many of them ran out of memory. */
   readonly outOfMemory: number;
-  /** The one that explains the others. */
+  /** The pod whose failure best explains the others. */
   readonly pod: DeepReadonly<Pod>;
   readonly firstMs: number;
-  /** The Job's status does not count all of them. */
+  /** Whether a podFailurePolicy has ignored some of them, so the Job's status does not count them. */
   readonly areIgnored: boolean;
   /** When the failures no longer explain the state of the Job. Wall time in milliseconds. */
   readonly untilMs: number;
 }
 
-/** The Job controller has replaced a pod by then, or else it is at fault itself. */
+/** The Job controller replaces a failed pod within this time. After that, the failure no longer explains why no pod runs. */
 const REPLACED_AFTER_MS = MAX_BACKOFF_MS + 60_000;
 
-/** Leaves out disruptions, which say nothing about the work, and indexes that are not tried again. */
+/** Summarizes a Job's failed pods, if any. Leaves out disruptions, which say nothing about the work, and indexes that are not retried. */
 export function retriesOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Retries | undefined {
   const all = pods.filter(
     (pod) => pod.status.phase === "Failed" && !isDeleting(pod) && !conditionOf(pod, "DisruptionTarget"),
@@ -46,7 +46,7 @@ export function retriesOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Po
     areIgnored:
       job.spec.podFailurePolicy !== undefined &&
       counted > (job.status.failed ?? 0) + (job.status.uncountedTerminatedPods?.failed?.length ?? 0),
-    untilMs: untilOf(pods, failure, latestEndOf(failed)),
+    untilMs: explainsUntil(pods, failure, latestEndOf(failed)),
   };
 }
 
@@ -65,7 +65,7 @@ function latestEndOf(pods: readonly DeepReadonly<Pod>[]): number {
   return pods.reduce((ms, pod) => Math.max(ms, endOf(pod)?.sinceMs ?? 0), 0);
 }
 
-function untilOf(pods: readonly DeepReadonly<Pod>[], failure: PodFailure, lastMs: number): number {
+function explainsUntil(pods: readonly DeepReadonly<Pod>[], failure: PodFailure, lastMs: number): number {
   const starts = pods.filter((pod) => !isFinishedPod(pod)).map((pod) => podStart(pod)?.sinceMs ?? 0);
   const replacedMs = starts.reduce((a, b) => Math.max(a, b), 0);
   return replacedMs < lastMs

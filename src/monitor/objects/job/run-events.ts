@@ -1,3 +1,4 @@
+// Finds the events about a Job and its pods by name, because a deleted pod leaves nothing else, and reads why the Job failed.
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, Event, Job } from "../../../runtime/kube/index.ts";
 import { quoted } from "../../findings/index.ts";
@@ -6,11 +7,9 @@ import type { LastWords } from "../cluster/cluster-view.ts";
 import { isEviction } from "../pod/entries.ts";
 import { storyOf, whyKilled } from "../pod/story.ts";
 import { createdMs, finishedSince } from "./job.ts";
-import { firstMs, gistOf, lastMs, latestFirst } from "../pod/events.ts";
+import { type EventList, firstMs, gistOf, lastMs, latestFirst } from "../pod/events.ts";
 
-type Events = readonly DeepReadonly<Event>[];
-
-/** Events about a finished Job and its pods have arrived by then. */
+/** All events about a Job and its pods arrive within this time after it has finished. */
 export const EVENTS_SETTLE_MS: number = 2 * 60_000;
 
 /** Most events have one of these reasons, which explain no failure. */
@@ -23,12 +22,12 @@ const MAX_PREFIX_LENGTH = 58;
 /** The name of each pod begins with at least this much of its Job's name. */
 const STEM_LENGTH = 48;
 
-/** Returns what the name of a Job shares with those of its pods. Other Jobs may have the same stem. */
+/** Returns the stem: the prefix that a Job's name shares with those of its pods. Other Jobs may have the same stem. */
 export function stemOf(name: string): string {
   return name.slice(0, STEM_LENGTH).replace(/[-\d]+$/, "");
 }
 
-/** Returns the stem of the Job that an event may be about. A deleted pod leaves only its name. */
+/** Returns the stem of the Job that an event may be about. Undefined for routine events and other kinds. */
 export function stemOfEvent({ involvedObject, reason = "" }: DeepReadonly<Event>): string | undefined {
   const { kind, name = "" } = involvedObject ?? {};
   if (ROUTINE_REASONS.includes(reason)) return undefined;
@@ -45,22 +44,23 @@ function indexOf({ metadata: { name }, spec }: DeepReadonly<Job>, pod: string): 
 }
 
 /** Thousands of Jobs may have the same stem, and so read the same list. An entry lives only as long as its list. */
-const groupedEvents: WeakMap<Events, ReadonlyMap<string, Events>> = new WeakMap();
+const groupedEvents: WeakMap<EventList, ReadonlyMap<string, EventList>> = new WeakMap();
 
 /** The longest index has ten digits, and a dash on each side. */
 const INDEX_LENGTHS: readonly number[] = Array.from({ length: 10 }, (_, digits) => digits + 3);
 
-function groupsIn(events: Events): ReadonlyMap<string, Events> {
+function groupEvents(events: EventList): ReadonlyMap<string, EventList> {
   return getOrCreate(groupedEvents, events, () => {
     const groupsOfList = new Map<string, DeepReadonly<Event>[]>();
-    for (const event of events) for (const key of groupsOf(event)) getOrCreate(groupsOfList, key, () => []).push(event);
+    for (const event of events)
+      for (const key of groupKeys(event)) getOrCreate(groupsOfList, key, () => []).push(event);
     return groupsOfList;
   });
 }
 
 /** Returns those of the events that may be about the Job or its pods. */
-function candidatesOf({ metadata: { name, uid }, spec }: DeepReadonly<Job>, events: Events): Events {
-  const groups = groupsIn(events);
+function candidatesOf({ metadata: { name, uid }, spec }: DeepReadonly<Job>, events: EventList): EventList {
+  const groups = groupEvents(events);
   const prefixes =
     spec.completionMode === "Indexed"
       ? new Set(INDEX_LENGTHS.map((length) => `${name.slice(0, MAX_PREFIX_LENGTH - length)}-*-`))
@@ -68,15 +68,15 @@ function candidatesOf({ metadata: { name, uid }, spec }: DeepReadonly<Job>, even
   return [uid, ...prefixes].flatMap((key) => groups.get(key) ?? []);
 }
 
-/** For a pod, the prefix of its name, also with `*` for what may be an index. For a Job, its UID and its name. */
-function groupsOf({ involvedObject: about }: DeepReadonly<Event>): Iterable<string> {
+/** Returns the keys to index an event by: the prefix of a pod's name, also with `*` for what may be an index, or a Job's UID and name. */
+function groupKeys({ involvedObject: about }: DeepReadonly<Event>): Iterable<string> {
   if (about?.kind !== "Pod") return [about?.uid ?? "", `Job ${about?.name}`];
   const prefix = (about.name ?? "").slice(0, -SUFFIX_LENGTH);
   return new Set([prefix, prefix.replace(/-\d+-$/, "-*-")]);
 }
 
 /** Returns the events about the pods of a Job, the latest first. Times tell them from those of another Job with the same name. */
-function podEventsOf(job: DeepReadonly<Job>, events: Events): Events {
+function podEventsOf(job: DeepReadonly<Job>, events: EventList): EventList {
   const untilMs = (finishedSince(job)?.sinceMs ?? Number.POSITIVE_INFINITY) + EVENTS_SETTLE_MS;
   return candidatesOf(job, events)
     .filter(({ involvedObject: about }) => about?.kind === "Pod" && indexOf(job, about.name ?? "") !== undefined)
@@ -89,16 +89,16 @@ function podOf({ involvedObject }: DeepReadonly<Event>): string {
 }
 
 /** Returns the events about Jobs with the name of this one, also earlier Jobs. */
-export function eventsOfName({ metadata: { name } }: DeepReadonly<Job>, events: Events): Events {
-  return groupsIn(events).get(`Job ${name}`) ?? [];
+export function eventsOfName({ metadata: { name } }: DeepReadonly<Job>, events: EventList): EventList {
+  return groupEvents(events).get(`Job ${name}`) ?? [];
 }
 
 /** Returns the last eviction of each pod after `fromMs`, the latest first, by the index of the pod. */
 export function evictionsOf(
   job: DeepReadonly<Job>,
-  events: Events,
+  events: EventList,
   fromMs: number,
-): ReadonlyMap<string | undefined, Events> {
+): ReadonlyMap<string | undefined, EventList> {
   const byPod = Map.groupBy(
     podEventsOf(job, events).filter((event) => isEviction(event) && lastMs(event) > fromMs),
     podOf,
@@ -107,35 +107,37 @@ export function evictionsOf(
   return Map.groupBy(evictions, (event) => indexOf(job, podOf(event)));
 }
 
-/** Returns what the events say about the last pod of a failed Job. */
-export function lastWordsIn(job: DeepReadonly<Job>, events: Events): LastWords | undefined {
+/** Returns the event that explains the end of a failed Job's last pod or, if no event is about a pod, why none was created. */
+export function lastWordsIn(job: DeepReadonly<Job>, events: EventList): LastWords | undefined {
   const ofPods = podEventsOf(job, events);
   const [latest] = ofPods;
   if (!latest) {
     const rejections = candidatesOf(job, events).filter(({ involvedObject, reason }) => {
       return involvedObject?.uid === job.metadata.uid && reason === "FailedCreate";
     });
-    return wordsOf("notCreated", rejections.toSorted(latestFirst)[0]);
+    return toFailureEvent("notCreated", rejections.toSorted(latestFirst)[0]);
   }
   const ofPod = ofPods.filter((event) => podOf(event) === podOf(latest));
-  const story = storyOf(undefined, ofPod);
+  const timeline = storyOf(undefined, ofPod);
   const kill = ofPod.find(({ reason }) => reason === "Killing");
   // The kubelet reports `Killing` only for a container that runs.
-  const obstacle = kill ? undefined : story.open.find(({ step, reason }) => step !== undefined && reason !== "BackOff");
+  const obstacle = kill
+    ? undefined
+    : timeline.open.find(({ step, reason }) => step !== undefined && reason !== "BackOff");
   return (
-    wordsOf("evicted", ofPod.find(isEviction)) ??
-    wordsOf("notStarted", obstacle?.event) ??
-    wordsOf("killed", whyKilled(story, "")?.event) ??
+    toFailureEvent("evicted", ofPod.find(isEviction)) ??
+    toFailureEvent("notStarted", obstacle?.event) ??
+    toFailureEvent("killed", whyKilled(timeline, "")?.event) ??
     unfinishedInit(ofPod) ??
-    wordsOf(
+    toFailureEvent(
       "deleted",
-      ofPod.find((event) => isOfOtherDeletion(event, job, events)),
+      ofPod.find((event) => isDeletionByOthers(event, job, events)),
     )
   );
 }
 
-/** The kubelet has stopped a main container, and the Job controller has not asked for that. */
-function isOfOtherDeletion(event: DeepReadonly<Event>, job: DeepReadonly<Job>, events: Events): boolean {
+/** Whether the kubelet has stopped a main container, although the Job controller has not deleted the pod. */
+function isDeletionByOthers(event: DeepReadonly<Event>, job: DeepReadonly<Job>, events: EventList): boolean {
   if (event.reason !== "Killing" || !event.involvedObject?.fieldPath?.startsWith("spec.containers")) return false;
   return !eventsOfName(job, events).some(
     ({ reason, message }) => reason === "SuccessfulDelete" && message?.includes(podOf(event)),
@@ -143,19 +145,19 @@ function isOfOtherDeletion(event: DeepReadonly<Event>, job: DeepReadonly<Job>, e
 }
 
 /** The kubelet stops what runs. If that is only one init container, the work has never begun. */
-function unfinishedInit(events: Events): LastWords | undefined {
+function unfinishedInit(events: EventList): LastWords | undefined {
   const stopped = events.filter(({ reason }) => reason === "Killing");
   const paths = events.map(({ involvedObject }) => involvedObject?.fieldPath ?? "");
   const [, name] = /^spec\.initContainers\{(.+)\}$/.exec(stopped[0]?.involvedObject?.fieldPath ?? "") ?? [];
   if (name === undefined || stopped.length > 1 || paths.some((path) => path.startsWith("spec.containers")))
     return undefined;
-  return wordsOf("notStarted", {
+  return toFailureEvent("notStarted", {
     ...(stopped[0] as DeepReadonly<Event>),
     message: `init container ${name} had not finished`,
   });
 }
 
-function wordsOf(fate: LastWords["fate"], event: DeepReadonly<Event> | undefined): LastWords | undefined {
+function toFailureEvent(fate: LastWords["fate"], event: DeepReadonly<Event> | undefined): LastWords | undefined {
   return (
     event && {
       fate,

@@ -6,7 +6,7 @@ import { ListMemo } from "./list-memo.ts";
 import { hasOnlyRandomName, seriesOf } from "./series.ts";
 
 /** How long the successful runs took, in milliseconds. */
-interface Durations {
+interface RunDurations {
   readonly runs: number;
   /** The median. */
   readonly usualMs: number;
@@ -14,10 +14,10 @@ interface Durations {
   readonly longestMs: number;
 }
 
-/** What the runs of one series show. Times are wall time in milliseconds, and -Infinity if there is none. */
+/** The results and durations of the runs of one series. Times are wall time in milliseconds, and -Infinity if there is none. */
 export interface RunHistory {
   /** Undefined if no run has succeeded. */
-  readonly durations: Durations | undefined;
+  readonly durations: RunDurations | undefined;
   /** When a run last succeeded. */
   readonly lastSuccessMs: number;
   /** The successful run that was created last. */
@@ -28,7 +28,7 @@ export interface RunHistory {
   readonly failures: readonly CronJobRun[];
 }
 
-/** All runs of a series ask about the same list, as long as the `ClusterView` does not change. */
+/** Each Job of a series is evaluated with the same list of Jobs, as long as the `ClusterView` does not change. */
 const knownRuns: ListMemo<DeepReadonly<Job>, readonly CronJobRun[]> = new ListMemo();
 const histories: ListMemo<CronJobRun | DeepReadonly<Job>, RunHistory> = new ListMemo();
 
@@ -48,11 +48,11 @@ export function historyAround(job: DeepReadonly<Job>, cluster: Pick<ClusterView,
   return histories.get(jobs, () => summarize(jobs.filter(isFinishedJob).map(runOf)));
 }
 
-/** How long the runs took that did the same work. A name that only looks random may say what the Job works on, so the images must match. */
+/** Durations of the runs that did the same work. If only a random-looking name links the Jobs, their images must match too. */
 export function comparableDurations(
   job: DeepReadonly<Job>,
   cluster: Pick<ClusterView, "jobsOf" | "podsOf">,
-): Durations | undefined {
+): RunDurations | undefined {
   if (!hasOnlyRandomName(job)) return historyAround(job, cluster).durations;
   const imagesOf = ({ metadata }: DeepReadonly<Job>): string | undefined =>
     cluster
@@ -64,7 +64,7 @@ export function comparableDurations(
   return summarize(finished.filter((other) => imagesOf(other) === images).map(runOf)).durations;
 }
 
-/** Takes the runs in any order. The status of their CronJob may know of a success whose Job was deleted. */
+/** Summarizes runs in any order. The status of their CronJob may add a success whose Job was deleted. */
 export function historyOf(runs: readonly CronJobRun[], cronJob?: DeepReadonly<CronJob>): RunHistory {
   const history = histories.get(runs, () => summarize(runs));
   const successMs = latestMs([cronJob?.status.lastSuccessfulTime]);
@@ -91,7 +91,7 @@ function summarize(runs: readonly CronJobRun[]): RunHistory {
   };
 }
 
-export function durationsOf(values: readonly number[]): Durations | undefined {
+export function durationsOf(values: readonly number[]): RunDurations | undefined {
   const sorted = values.toSorted((a, b) => a - b);
   const at = (share: number): number => sorted[Math.ceil(sorted.length * share) - 1] ?? 0;
   return sorted.length > 0 ? { runs: sorted.length, usualMs: at(0.5), p95Ms: at(0.95), longestMs: at(1) } : undefined;

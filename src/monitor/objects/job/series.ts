@@ -1,14 +1,14 @@
 import { compareText } from "../../../runtime/base/index.ts";
-import { controllerOf, type DeepReadonly, type Job } from "../../../runtime/kube/index.ts";
+import { controllerOf, type DeepReadonly, type Job, type KubeObject } from "../../../runtime/kube/index.ts";
 import { createdMs } from "./job.ts";
 
 /** Labels that differ between the runs of the same work. A Job without labels gets those of its pod template. */
 const PER_RUN_LABEL = /(?:^|[/-])(?:uid|job-name|chart|version|revision|hash)$/;
 
-/** Seconds or milliseconds since 1970, or a date and a time of day. */
+/** A timestamp at the end of a name: seconds or milliseconds since 1970, or a date and a time of day. */
 const STAMP = /-(?:(\d{10})(?:\d{3})?|(\d{4})-?(\d\d)-?(\d\d)[-t]?\d\d-?\d\d(?:-?\d\d)?)$/;
 
-/** Covers every time zone. */
+/** A timestamp in a name counts as generated if it is this close to the Job's creation: a day, plus any time zone. */
 const MAX_STAMP_ERROR_MS = 38 * 60 * 60_000;
 
 /** Charts end the name of a Job with the revision of the release, or with a hash. */
@@ -19,7 +19,7 @@ const UUID_SUFFIX = /-[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
 const GENERATED = /^[b-df-hj-np-tv-xz24-9]{5}$/;
 const WITHOUT_VOWELS = /sql|http/;
 
-/** A hash, a name that Kubernetes generates, or letters and digits in turns. A number may be a date. */
+/** Whether a word is a hash, a suffix that Kubernetes generates, or alternates letters and digits. A mere number may be a date. */
 function looksRandom(word: string): boolean {
   if (/^\d*$/.test(word)) return false;
   const isHash = /^[\da-f]{7,}$/.test(word) && /\d/.test(word);
@@ -35,7 +35,7 @@ export function namePrefixOf(job: DeepReadonly<Job>): string | undefined {
   return controllerOf(job) ? undefined : (repeatedPrefixOf(job) ?? randomPrefixOf(job));
 }
 
-/** Only its name says that the Job is one of many. The random part may identify its work, so no other Job is known to repeat it. */
+/** Whether only a random-looking suffix puts the Job into a series. The suffix may identify its work, which no other Job then repeats. */
 export function hasOnlyRandomName(job: DeepReadonly<Job>): boolean {
   return !controllerOf(job) && repeatedPrefixOf(job) === undefined && randomPrefixOf(job) !== undefined;
 }
@@ -60,7 +60,7 @@ function repeatedPrefixOf(job: DeepReadonly<Job>): string | undefined {
   return suffix ? name.slice(0, suffix.index + 1) : undefined;
 }
 
-/** Identifies the runs of the same work: Jobs with one owner, or with a generated name and the same labels. Undefined for a single Job. */
+/** Returns the key of the Job's series: its owner's UID, or its namespace, generated prefix and labels. Undefined for a single Job. */
 export function seriesOf(job: DeepReadonly<Job>): string | undefined {
   const prefix = namePrefixOf(job);
   if (prefix === undefined) return controllerOf(job)?.uid;
@@ -69,7 +69,12 @@ export function seriesOf(job: DeepReadonly<Job>): string | undefined {
   return [namespace, prefix, ...lasting.toSorted(compareText)].join(" ");
 }
 
-/** The series is not the UID of an owner. */
+/** Whether this key of `seriesOf` is that of Jobs without an owner. */
 export function isOwnerless(series: string): boolean {
   return series.includes(" ");
+}
+
+/** Sorts the oldest first, and then by name. */
+export function byOldest({ metadata: a }: DeepReadonly<KubeObject>, { metadata: b }: DeepReadonly<KubeObject>): number {
+  return compareText(a.creationTimestamp ?? "", b.creationTimestamp ?? "") || compareText(a.name, b.name);
 }

@@ -10,7 +10,7 @@ import {
 /** A resource type as an owner reference names it. */
 export type OwnerType = Pick<Resource, "group" | "version" | "kind">;
 
-/** Each discovered type needs a cache. */
+/** The most owner types that are discovered from the owner references of Jobs. Each needs a cache. */
 export const MAX_DISCOVERED_TYPES = 20;
 
 /** Names that a CustomResourceDefinition may have. An owner reference may contain anything. */

@@ -35,24 +35,24 @@ export function ownerResource(rules: OwnerRules): Resource<OwnerObject> {
     for (const path of paths) path(json);
     return shallow(project(json, { keep: paths.map((path) => fieldOf(path, json)) }), "it");
   };
-  // Only tells declarations apart, so that those with other paths share no cache.
+  // `read` drops the other fields. `keep` only prevents rules with different paths from sharing a cache.
   const keep = paths.map(({ text }) => text);
   return { ...defineResource<OwnerObject>({ ...rules.resource, keep }), read };
 }
 
-function valueAt(object: DeepReadonly<OwnerObject>, path: string): unknown {
+function ownerValue(object: DeepReadonly<OwnerObject>, path: string): unknown {
   return ownerPath(path)(object)[0];
 }
 
 /** Returns the first value at a path if it is a string that is not empty. */
 export function textAt(object: DeepReadonly<OwnerObject>, path: string | undefined): string | undefined {
-  const value = path === undefined ? undefined : valueAt(object, path);
+  const value = path === undefined ? undefined : ownerValue(object, path);
   return typeof value === "string" && value !== "" ? value : undefined;
 }
 
-/** Skips invalid entries, because any custom resource may have its own schema. */
+/** Returns the valid entries of `status.conditions`. A custom resource may have any schema there. */
 export function conditionsOf(object: DeepReadonly<OwnerObject>): readonly DeepReadonly<Condition>[] {
-  const value = valueAt(object, CONDITIONS);
+  const value = ownerValue(object, CONDITIONS);
   return Array.isArray(value) ? value.filter(isCondition) : [];
 }
 
@@ -72,14 +72,14 @@ export function conditionSince({ type, lastTransitionTime }: DeepReadonly<Condit
   return sinceOf(lastTransitionTime, `condition ${oneLine(type)}`);
 }
 
-/** Its controller has not processed the latest spec, so the status describes an older one. */
+/** Whether `status.observedGeneration` is behind, so the status describes an older spec. */
 export function isBehind(object: DeepReadonly<OwnerObject>): boolean {
-  const observed = valueAt(object, OBSERVED_GENERATION);
+  const observed = ownerValue(object, OBSERVED_GENERATION);
   return typeof observed === "number" && observed < (object.metadata.generation ?? 0);
 }
 
 export function isPaused(object: DeepReadonly<OwnerObject>): boolean {
-  return valueAt(object, PAUSED) === true || object.metadata.annotations?.[annotationNames.paused] !== undefined;
+  return ownerValue(object, PAUSED) === true || object.metadata.annotations?.[annotationNames.paused] !== undefined;
 }
 
 /** The progress that an owner's status reports. */
@@ -108,14 +108,14 @@ function phaseNamed(word: string, { working }: OwnerRules): OwnerPhase["phase"] 
 }
 
 /** Something that the owner waits for by design. */
-export interface Wait {
+export interface OwnerWait {
   readonly reason: string;
   /** Name of the interval after which its controller checks again. */
   readonly interval: string;
   readonly condition: DeepReadonly<Condition>;
 }
 
-export function waitOf(object: DeepReadonly<OwnerObject>, { waits }: OwnerRules): Wait | undefined {
+export function waitOf(object: DeepReadonly<OwnerObject>, { waits }: OwnerRules): OwnerWait | undefined {
   for (const condition of conditionsOf(object)) {
     const { status, reason = "" } = condition;
     const interval = Object.hasOwn(waits, reason) ? waits[reason] : undefined;
@@ -146,17 +146,17 @@ export function jobsOfOwner(
 ): readonly DeepReadonly<Job>[] | undefined {
   if (!cluster.knowsJobsOf(metadata.uid)) return undefined;
   const owned = cluster.jobsOf(metadata.uid);
-  if (nameLabel === undefined || metadata.name.length > MAX_LABEL_LENGTH) return owned.toSorted(newestFirst);
+  if (nameLabel === undefined || metadata.name.length > MAX_LABEL_LENGTH) return owned.toSorted(newestJobFirst);
   const { namespace = "", name } = metadata;
   const labeled = cluster.byLabel(resources.jobs, { namespace, label: nameLabel, value: name });
   if (!labeled) return undefined;
   const ofKind = labeled.filter(({ metadata: { labels } }) => {
     return kindLabel === undefined || labels?.[kindLabel] === resource.kind;
   });
-  return [...new Map([...owned, ...ofKind].map((job) => [job.metadata.uid, job])).values()].toSorted(newestFirst);
+  return [...new Map([...owned, ...ofKind].map((job) => [job.metadata.uid, job])).values()].toSorted(newestJobFirst);
 }
 
-function newestFirst({ metadata: a }: DeepReadonly<Job>, { metadata: b }: DeepReadonly<Job>): number {
+function newestJobFirst({ metadata: a }: DeepReadonly<Job>, { metadata: b }: DeepReadonly<Job>): number {
   const createdMs = ({ creationTimestamp = "" }: typeof a): number => Date.parse(creationTimestamp) || 0;
   return createdMs(b) - createdMs(a) || compareText(b.name, a.name);
 }

@@ -133,7 +133,7 @@ const DRIFT: OwnerSchedule = {
   ops: ["drift"],
 };
 
-/** Types of the Cluster API provider for Terraform. */
+/** Built-in rules for the types of the Cluster API provider for Terraform (CAPTF). */
 export const captfOwners: readonly OwnerRules[] = [
   captf("TerraformCluster", [DRIFT]),
   captf("TerraformMachine", [

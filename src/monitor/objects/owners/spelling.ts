@@ -1,4 +1,4 @@
-// Finds the owners that a user has probably meant.
+// Finds the owner type that a user has probably meant, if a configured kind matches no Job because of its case.
 import { controllerOf, type DeepReadonly, type Job } from "../../../runtime/kube/index.ts";
 import { typeKey, typeOfOwner } from "./owner-type.ts";
 

@@ -1,4 +1,4 @@
-// Says how a container has ended. `kindOf` classifies the end, and `ENDS` has all that follows from the kind.
+// Explains how a container ended. `classifyExit` picks a row of `ENDS`, which has the sentence, the next steps and whether a log helps.
 import type { ContainerStatus, DeepReadonly, KubeObject, Pod, PodContainer } from "../../../runtime/kube/index.ts";
 import { CONTAINERS } from "../causes/containers.ts";
 import { stepsByRules } from "../causes/rule.ts";
@@ -34,8 +34,8 @@ const EXIT_CODES: Readonly<Record<number, string>> = {
 
 type ExitKind = keyof typeof ENDS;
 
-/** `words` is what an event says about the end, or empty. */
-interface End {
+/** How to report one kind of exit. `words` is the message of an event about the exit, or empty. */
+interface ExitHandling {
   /** Completes "Container main …". */
   readonly describe: (exit: ContainerExit, words: string) => string;
   readonly steps: (run: FailedRun, words: string) => readonly NextStep[];
@@ -81,13 +81,13 @@ const ENDS = {
   },
   signaled: { describe: describeCode, steps: stepsAfterProcess, log: "unfinished" },
   exited: { describe: describeCode, steps: stepsAfterProcess, log: "explains" },
-} satisfies Record<string, End>;
+} satisfies Record<string, ExitHandling>;
 
 const FIND_RESTART_RULE =
   "Find the container whose restartPolicyRules have the action RestartAllContainers: its exit is the cause.";
 const RAISE_MEMORY = "Read the container's memory limit, and raise it where the Job comes from.";
 
-/** By the kubelet's reason. A rule with the action `RestartAllContainers` may have matched for another container. */
+/** The kind of exit for a reason of the kubelet. A rule with the action `RestartAllContainers` may have matched for another container. */
 const KINDS: ReadonlyMap<string, ExitKind> = new Map([
   ["StartError", "not-started"],
   ["ContainerCannotRun", "not-started"],
@@ -96,7 +96,7 @@ const KINDS: ReadonlyMap<string, ExitKind> = new Map([
   ["OOMKilled", "out-of-memory"],
 ]);
 
-function kindOf(exit: ContainerExit, words: string = ""): ExitKind {
+function classifyExit(exit: ContainerExit, words: string = ""): ExitKind {
   const { exitCode, reason = "", isProbed } = exit;
   const known = KINDS.get(reason);
   if (known) return known;
@@ -136,7 +136,7 @@ function hasFatalCheck({ livenessProbe, startupProbe, lifecycle }: DeepReadonly<
 
 /** Completes "Container main …", for a run that has failed. `words` is what an event says about its end. */
 export function describeExit(exit: ContainerExit, words = ""): string {
-  return ENDS[kindOf(exit, words)].describe(exit, words);
+  return ENDS[classifyExit(exit, words)].describe(exit, words);
 }
 
 function describeCode({ exitCode = 0 }: ContainerExit): string {
@@ -167,40 +167,40 @@ function startProblem(error: string): string {
 
 /** Whether only an event can say why the container ended: it never ran, or the kubelet may have stopped it. */
 export function needsWords(exit: ContainerExit): boolean {
-  const kind = kindOf(exit);
+  const kind = classifyExit(exit);
   return kind === "not-started" || kind === "signaled" || (kind === "exited" && exit.isProbed === true);
 }
 
-/** Returns the `words` for a container of a pod that still exists. May need a lookup. */
+/** Returns the message of the event that explains the exit, for a pod that still exists. May need a lookup. */
 export function wordsAboutExit(
   { pod, container, exit }: FailedRun,
   cluster: Pick<ClusterView, "eventsAbout">,
 ): string | undefined {
   if (!needsWords(exit)) return undefined;
-  const story = storyOf(pod, cluster.eventsAbout(pod));
-  if (hasNeverRun(exit)) return whyNotStarted(story, container)?.message;
-  const kill = whyKilled(story, container);
+  const timeline = storyOf(pod, cluster.eventsAbout(pod));
+  if (hasNeverRun(exit)) return whyNotStarted(timeline, container)?.message;
+  const kill = whyKilled(timeline, container);
   // Any other code may be the container's own, so the kill must belong to this run.
   return kill && (isSignaled(exit) || kill.atMs >= (exit.startedMs ?? 0)) ? kill.message : undefined;
 }
 
-/** The kubelet also makes up such a code for a container that it has lost. */
+/** Whether the exit code is that of SIGKILL or SIGTERM, and no reason explains it. The kubelet also reports one for a lost container. */
 export function isSignaled({ exitCode, reason = "" }: ContainerExit): boolean {
   const kind = KINDS.get(reason);
   return (exitCode === 137 || exitCode === 143) && (kind === undefined || kind === "lost-by-kubelet");
 }
 
 export function isRemovedByRule(exit: ContainerExit): boolean {
-  return kindOf(exit) === "removed-by-rule";
+  return classifyExit(exit) === "removed-by-rule";
 }
 
 export function hasNeverRun(exit: ContainerExit): boolean {
-  return kindOf(exit) === "not-started";
+  return classifyExit(exit) === "not-started";
 }
 
 /** Whether the exit code and the message are those of a process, and not made up by the kubelet. */
 export function hasProcess(exit: ContainerExit): boolean {
-  const { log } = ENDS[kindOf(exit)];
+  const { log } = ENDS[classifyExit(exit)];
   return log === "explains" || log === "unfinished";
 }
 
@@ -218,20 +218,20 @@ export interface ExitExplanation extends Pick<RawFinding, "next" | "log" | "noLo
   readonly what: string;
 }
 
-/** Says why a run has failed, and what to do about it. */
+/** Returns why a run of a container has failed, what to do about it, and which log to read. */
 export function explainExit(run: FailedRun, words: string = ""): ExitExplanation {
-  const end: End = ENDS[kindOf(run.exit, words)];
+  const end: ExitHandling = ENDS[classifyExit(run.exit, words)];
   return { what: end.describe(run.exit, words), next: end.steps(run, words), ...logOfRun(run, words) };
 }
 
 export function logOfRun(run: FailedRun, words: string = ""): Pick<RawFinding, "log" | "noLog"> {
   const { pod, container, exit, previous } = run;
-  const { log } = ENDS[kindOf(exit, words)];
+  const { log } = ENDS[classifyExit(exit, words)];
   if (log !== "explains" && log !== "unfinished") return { noLog: log };
   return { log: { pod: pod.metadata.name, container, previous, ...(log === "unfinished" && { isUnfinished: true }) } };
 }
 
-/** For a pod of this name, which may be gone. Undefined unless `words` name a probe or a hook. */
+/** The step for a container that was killed for a probe or a hook. Undefined if `words` name neither. The pod may be gone. */
 export function stepAfterKill(
   inNamespaceOf: DeepReadonly<KubeObject>,
   pod: string,

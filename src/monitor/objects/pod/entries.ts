@@ -1,4 +1,4 @@
-// Reads one step of a pod's life from an event or from its status.
+// Converts the events and the status of a pod into the entries of its timeline (timeline.ts).
 import {
   type ContainerStatus,
   type DeepReadonly,
@@ -10,7 +10,7 @@ import { conditionOf } from "../job/job.ts";
 import { lastMs } from "./events.ts";
 import { endOf } from "./pod.ts";
 
-/** In the order in which they happen. `probes` includes hooks, and `stop` says who has stopped the pod or a container. */
+/** The stages of a pod's life, in order. `probes` includes hooks, and `stop` says who has stopped the pod or a container. */
 export const STEPS = ["scheduled", "volumes", "sandbox", "pull", "create", "start", "probes", "stop", "exit"] as const;
 
 export type Step = (typeof STEPS)[number];
@@ -33,9 +33,9 @@ export interface StoryEntry {
   readonly event?: DeepReadonly<Event>;
 }
 
-type Meaning = readonly [Step, StoryEntry["outcome"]];
+type EventMeaning = readonly [Step, StoryEntry["outcome"]];
 
-const MEANINGS: ReadonlyMap<string, Meaning> = new Map<string, Meaning>([
+const MEANINGS: ReadonlyMap<string, EventMeaning> = new Map<string, EventMeaning>([
   ["FailedScheduling", ["scheduled", "failed"]],
   ["Scheduled", ["scheduled", "done"]],
   ["FailedAttachVolume", ["volumes", "failed"]],
@@ -58,21 +58,21 @@ const MEANINGS: ReadonlyMap<string, Meaning> = new Map<string, Meaning>([
 ]);
 
 /** The kubelet uses `Failed` and `BackOff` for several steps. */
-const BY_MESSAGE: readonly (readonly [RegExp, Meaning])[] = [
+const BY_MESSAGE: readonly (readonly [RegExp, EventMeaning])[] = [
   [/^Unable to attach or mount volumes/, ["volumes", "echo"]],
   [/^Error: (?:ErrImagePull|ImagePullBackOff|ErrImageNeverPull|InvalidImageName)$|^Back-off pulling/, ["pull", "echo"]],
   [/^Failed to pull image/, ["pull", "failed"]],
   [/^Error: .{0,200}(?:containerd task|start(?:ing)? container|OCI runtime)/, ["start", "failed"]],
 ];
 
-/** Of the kubelet and Karpenter, Cluster Autoscaler, the scheduler, the taint manager, and the vertical autoscaler. */
+/** Eviction reasons of the kubelet and Karpenter, Cluster Autoscaler, the scheduler, the taint manager, and the vertical autoscaler. */
 const EVICTED = /^(?:Evicted|ScaleDown|Preempted|Preempting|TaintManagerEviction|EvictedByVPA)$/;
 
 export function isEviction({ reason = "", message = "" }: Pick<DeepReadonly<Event>, "reason" | "message">): boolean {
   return EVICTED.test(reason) && !message.startsWith("Cancelling");
 }
 
-function meaningOf(event: DeepReadonly<Event>): Meaning | undefined {
+function meaningOf(event: DeepReadonly<Event>): EventMeaning | undefined {
   const { reason = "", message = "" } = event;
   if (isEviction(event)) return ["stop", "done"];
   const byMessage = BY_MESSAGE.find(([pattern]) => pattern.test(message))?.[1];
@@ -92,7 +92,7 @@ export function entryOfEvent(event: DeepReadonly<Event>): StoryEntry | undefined
   return { step, outcome, container, subject, reason, message, atMs: lastMs(event), event };
 }
 
-/** The status has times only for what is done. */
+/** Returns entries only for what is done, because the status has no other times. */
 export function entriesOfStatus(pod: DeepReadonly<Pod>): readonly StoryEntry[] {
   const { reason, message = "", initContainerStatuses = [], containerStatuses = [] } = pod.status;
   const scheduled = conditionOf(pod, "PodScheduled");

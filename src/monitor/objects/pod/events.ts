@@ -3,11 +3,11 @@ import type { DeepReadonly, Event } from "../../../runtime/kube/index.ts";
 import { firstSeen, lastSeen, quoted, type RawFinding } from "../../findings/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
 
-type Events = readonly DeepReadonly<Event>[];
+export type EventList = readonly DeepReadonly<Event>[];
 
 /** Most pods take a step within this time, so their events are not worth a lookup before. */
 const WATCHED_LOOKUP_MS = 30_000;
-/** A person is waiting for the cause, and the lookup is not repeated. */
+/** The delay for a single evaluation is shorter: a user is waiting for the cause, and the lookup is not repeated. */
 const SINGLE_LOOKUP_MS = 10_000;
 
 /** When to read the events of a pod that has waited since this wall time. */
@@ -15,7 +15,7 @@ export function lookupFrom(sinceMs: number, { isOnce }: Pick<ClusterView, "isOnc
   return sinceMs + (isOnce ? SINGLE_LOOKUP_MS : WATCHED_LOOKUP_MS);
 }
 
-/** A node with GPUs or an image of many gigabytes can take this long. */
+/** Adding a node with GPUs, or pulling an image of many gigabytes, can take this long. */
 export const SLOW_WORK_MS: number = 45 * 60_000;
 
 /** Time to start a container after its image is pulled. */
@@ -24,10 +24,10 @@ const AFTER_PULL_MS = 5 * 60_000;
 /** The clock of a node may be ahead by this much. An event from further in the future proves no progress. */
 const MAX_SKEW_MS = 5 * 60_000;
 
-/** Of Cluster Autoscaler and Karpenter. */
+/** Reasons with which Cluster Autoscaler and Karpenter announce a node. */
 const NODE_ANNOUNCED: ReadonlySet<string | undefined> = new Set(["TriggeredScaleUp", "Nominated"]);
 
-/** Events without a time come last. */
+/** Sorts events, with those without a time last. */
 export function latestFirst(a: DeepReadonly<Event>, b: DeepReadonly<Event>): number {
   return (
     lastMs(b) - lastMs(a) ||
@@ -58,18 +58,18 @@ export function eventLine({ reason, message }: DeepReadonly<Event>): string {
   return `Event ${quoted(reason)}: ${quoted(message)}`;
 }
 
-/** Slow work that events prove, as fields of a finding. Empty if there is none. */
+/** Keeps a finding pending while events show slow but normal work. Empty if they show none. */
 type SlowWork = Pick<RawFinding, "pendingUntilMs" | "untilMs">;
 
-/** An autoscaler is adding a node for the pod. Repeating the announcement does not extend it. */
-export function announcedNode(events: Events, now: number): SlowWork {
+/** Allows time for a node that an autoscaler is adding for the pod. Repeating the announcement does not extend it. */
+export function announcedNode(events: EventList, now: number): SlowWork {
   const announcements = events.filter(({ reason }) => NODE_ANNOUNCED.has(reason));
   const starts = announcements.flatMap((event) => firstSeen(event)?.sinceMs ?? []);
   return starts.length > 0 ? slowWork(Math.min(...starts), SLOW_WORK_MS, now) : {};
 }
 
-/** The kubelet pulls an image, or has just done so. `pull` is the event of a pull that has not ended. */
-export function imagePullWork(pull: DeepReadonly<Event> | undefined, events: Events, now: number): SlowWork {
+/** Allows time for an image that the kubelet pulls, or has just pulled. `pull` is the event of a pull that has not ended. */
+export function imagePullWork(pull: DeepReadonly<Event> | undefined, events: EventList, now: number): SlowWork {
   const pulled = events.filter(({ reason }) => reason === "Pulled");
   const starts = (pull ? [pull] : pulled).flatMap((event) => firstSeen(event)?.sinceMs ?? []);
   return starts.length > 0 ? slowWork(Math.max(...starts), pull ? SLOW_WORK_MS : AFTER_PULL_MS, now) : {};

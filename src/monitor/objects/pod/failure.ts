@@ -7,7 +7,7 @@ import { exitOf, hasNeverRun, hasProcess, isRemovedByRule, isSignaled } from "./
 import { endOf, isNativeSidecar } from "./pod.ts";
 import { quotedTerminationMessage } from "./termination-message.ts";
 
-/** Returns undefined if nothing in the pod has failed, or if its containers only stopped because it was deleted. */
+/** Returns why a pod or a container in it failed. Undefined if none did, or if they only stopped because the pod was deleted. */
 export function failureOf(pod: DeepReadonly<Pod>): PodFailure | undefined {
   const { phase, initContainerStatuses = [], containerStatuses = [] } = pod.status;
   const hasFailed = phase === "Failed" || containerStatuses.some(hasExited) || initContainerStatuses.some(hasExited);
@@ -22,7 +22,7 @@ export function failureOf(pod: DeepReadonly<Pod>): PodFailure | undefined {
   return { pod: quoted(pod.metadata.name), atMs, stopped, container };
 }
 
-/** A container that a restart rule has removed says nothing about the cause. */
+/** Sorts containers that a restart rule has removed last, because they say nothing about the cause. */
 export function removedLast(a: ContainerExit, b: ContainerExit): number {
   return Number(isRemovedByRule(a)) - Number(isRemovedByRule(b));
 }
@@ -30,7 +30,7 @@ export function removedLast(a: ContainerExit, b: ContainerExit): number {
 /** Pods that work together fail within this time after the first of them. */
 const FOLLOWS_WITHIN_MS = 60_000;
 
-/** Returns the later one, unless it may follow from the earlier one. For the same failure of the same pod, returns `b`. */
+/** Returns the later failure, unless the earlier one may have caused it. For the same failure of the same pod, returns `b`. */
 export function decisiveFailure(a: PodFailure | undefined, b: PodFailure | undefined): PodFailure | undefined {
   if (!a || !b) return a ?? b;
   const [earlier, later] = (a.atMs - b.atMs || compareText(a.pod, b.pod)) > 0 ? [b, a] : [a, b];
@@ -73,7 +73,7 @@ function containerFailure(
 
 function endedAfterDeletion(state: DeepReadonly<ContainerStatus>["state"], { metadata }: DeepReadonly<Pod>): boolean {
   const { deletionTimestamp = "", deletionGracePeriodSeconds = 0 } = metadata;
-  // The kubelet's last deletion moves the time.
+  // The kubelet's final deletion, with a grace period of 0, changes deletionTimestamp.
   if (metadata.deletionGracePeriodSeconds === 0 && isSignaled(state?.terminated ?? {})) return true;
   return (
     Date.parse(state?.terminated?.finishedAt ?? "") >=

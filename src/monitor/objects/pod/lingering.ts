@@ -15,12 +15,12 @@ import {
 import { isDeleting } from "../job/job.ts";
 import { checkNode, type NodeState, suspectNode } from "./node.ts";
 
-/** A pod whose grace period is over. */
+/** A deleted pod that has not stopped, although its grace period has ended. */
 export interface LingeringPod extends Since {
   readonly pod: DeepReadonly<Pod>;
 }
 
-/** Returns the oldest first. */
+/** Returns the pods that outlast their grace period, the oldest first. */
 export function lingeringPods(pods: readonly DeepReadonly<Pod>[], now: number): readonly LingeringPod[] {
   return pods
     .flatMap((pod) => {
@@ -51,7 +51,6 @@ export function nextGraceEnd(pods: readonly DeepReadonly<Pod>[], now: number): n
   return nextAfter(now, ends);
 }
 
-/** A line of evidence. */
 export function lingeringLine({ pod }: LingeringPod): string {
   const { deletionTimestamp, finalizers = [] } = pod.metadata;
   const node = pod.spec.nodeName ? ` on node ${oneLine(pod.spec.nodeName)}` : "";
@@ -64,7 +63,7 @@ export function lingeringLine({ pod }: LingeringPod): string {
   ].join(", ");
 }
 
-/** The fields that all findings about a pod share that outlasts its grace period on a node that is not known to be lost. */
+/** The fields that all findings about a lingering pod share, if its node is not known to be lost. */
 export function lingeringFacts(first: LingeringPod, node?: NodeState): Pick<RawFinding, keyof Since | "next" | "node"> {
   const { pod } = first;
   const read = printObject("pod", pod, "Look for finalizers and conditions of the pod.");

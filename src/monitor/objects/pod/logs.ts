@@ -1,4 +1,4 @@
-// Which log of a pod matters.
+// Chooses the container whose log a finding should show. This file reads no log.
 import type { DeepReadonly, Pod } from "../../../runtime/kube/index.ts";
 import type { ContainerLog, RawFinding } from "../../findings/index.ts";
 import type { PodFailure } from "../cluster/cluster-view.ts";
@@ -8,7 +8,7 @@ import { failureOf } from "./failure.ts";
 import { byName, isNativeSidecar } from "./pod.ts";
 import { restartingContainers } from "./restarts.ts";
 
-/** Whole words in the names of containers that are put before the main one. */
+/** Words in the names of sidecars, which may be listed before the main container. */
 const SIDECAR_NAME = /(?:^|-)(?:proxy|sidecar|agent|envoy|daprd)(?:-|$)/;
 
 /** The container that does the work, as far as the order and the names show. */
@@ -49,14 +49,14 @@ export function failedRunIn(pod: DeepReadonly<Pod>): EndedRun | undefined {
   return { ...failure, log: failure.stopped ? { ...log, isUnfinished: true } : log };
 }
 
-/** A native sidecar cannot fail its pod. */
+/** Finds a restarting container, such as a native sidecar, which `failureOf` ignores because it cannot fail its pod. */
 function failedSidecarIn(pod: DeepReadonly<Pod>): EndedRun | undefined {
   const [run] = pod.status.initContainerStatuses ? restartingContainers(pod) : [];
   const log = run && logOfRun(run).log;
   return log && { pod: log.pod, atMs: run.ended?.sinceMs ?? 0, stopped: undefined, container: undefined, log };
 }
 
-/** The work of a pod that is being deleted, such as after a deadline. */
+/** Returns the container that still runs in a pod that is being deleted, such as after a deadline. */
 export function stoppedRunIn(pod: DeepReadonly<Pod>): EndedRun | undefined {
   const log = isDeleting(pod) ? runningLogOf(pod) : undefined;
   if (!log) return undefined;

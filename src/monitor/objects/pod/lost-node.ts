@@ -19,7 +19,7 @@ import { changeOf } from "./waiting.ts";
 
 type LostNode = Pick<RawFinding, keyof Since | "message" | "evidence" | "next" | "cause" | "pods" | "isSilence">;
 
-/** Describes the pods whose node is lost. The age counts from its last heartbeat, whatever has happened to the pods since then. */
+/** Returns the finding for pods whose node is lost. Its age counts from the node's last heartbeat, whatever happened to them since. */
 export function lostNodeOf(
   pods: readonly DeepReadonly<Pod>[],
   cluster: ClusterView,
@@ -64,7 +64,7 @@ function signOfLoss(pod: DeepReadonly<Pod>, now: number): Since | undefined {
   return signs.filter((sign) => sign !== undefined).sort(bySince)[0];
 }
 
-/** A Lease proves that its node is lost only after a minute, and nothing changes then. */
+/** Returns when to evaluate these pods again. No watch event marks the end of a grace period, or a minute without a heartbeat. */
 export function nextLookAtNodes(pods: readonly DeepReadonly<Pod>[], now: number): number | undefined {
   const proofs = pods.map((pod) => (signOfLoss(pod, now)?.sinceMs ?? Number.NEGATIVE_INFINITY) + NODE_SILENT_MS);
   return nextAfter(now, [nextGraceEnd(pods, now), ...proofs]);

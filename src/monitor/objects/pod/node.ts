@@ -1,4 +1,4 @@
-// The state of the node of a pod.
+// Finds out whether the node of a pod is alive: from the Node, or else from its Lease, or else from the pod's own status.
 import { oneLine } from "../../../runtime/base/index.ts";
 import { type Condition, type DeepReadonly, type Pod, resources } from "../../../runtime/kube/index.ts";
 import { type NextStep, type RawFinding, rfc3339, shell, type Since, sinceOf } from "../../findings/index.ts";
@@ -18,7 +18,7 @@ export interface NodeState {
 /** A kubelet renews its Lease every ten seconds, and the node controller gives up on it after less than this. */
 export const NODE_SILENT_MS: number = 60_000;
 
-/** Returns undefined if the pod has no node, or if the node is not known. The pod has looked wrong since `signMs`. Needs a lookup. */
+/** Looks up the state of the pod's node. Undefined if it has none, or if that is unknown. The pod has looked wrong since `signMs`. */
 export function nodeOf(
   pod: DeepReadonly<Pod>,
   cluster: ClusterView,
@@ -61,7 +61,7 @@ function problemInPod(pod: DeepReadonly<Pod>): string | undefined {
     : undefined;
 }
 
-/** The node controller has marked the pod, because its kubelet does not respond. */
+/** Whether the node controller has marked the pod, because its kubelet does not respond. */
 export function hasLostNode({ status }: DeepReadonly<Pod>): boolean {
   return status.phase === "Unknown" || status.reason === "NodeLost";
 }
@@ -71,7 +71,7 @@ export function nodeClause(node: NodeState | undefined): string {
   return node ? `, and node ${node.name} ${node.problem ?? "is ready"}` : "";
 }
 
-/** For a finding that nothing about the pod itself explains. */
+/** Names the pod's node as a possible cause, for a finding that nothing about the pod itself explains. */
 export function suspectNode({ spec }: DeepReadonly<Pod>): Pick<RawFinding, "node"> {
   return spec.nodeName ? { node: oneLine(spec.nodeName) } : {};
 }

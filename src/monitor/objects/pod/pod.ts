@@ -28,7 +28,7 @@ export function hasUnfinishedPods(job: DeepReadonly<Job>, cluster: ClusterView):
   return cluster.podsOf(job.metadata.uid).some((pod) => !isFinishedPod(pod));
 }
 
-/** All containers run and have never restarted, so nothing about the pod can explain a stuck Job. */
+/** Whether all containers run and have never restarted, so nothing about the pod can explain a stuck Job. */
 export function isRunningNormally(pod: DeepReadonly<Pod>): boolean {
   const { phase, reason, containerStatuses, initContainerStatuses } = pod.status;
   if (phase !== "Running" || reason !== undefined || isDeleting(pod) || !containerStatuses) return false;
@@ -39,14 +39,14 @@ export function isRunningNormally(pod: DeepReadonly<Pod>): boolean {
   );
 }
 
-/** The node controller has set Ready to False, because the node is not ready. The kubelet gives a reason, and changes the containers too. */
+/** Whether the node controller has set Ready to False. The kubelet would give a reason, and mark the containers as not ready too. */
 export function isMarkedNotReady({ status: { conditions, containerStatuses } }: DeepReadonly<Pod>): boolean {
   const ready = conditions?.find(({ type }) => type === "Ready");
   if (ready?.status !== "False" || (ready.reason ?? "NodeNotReady") !== "NodeNotReady") return false;
   return Boolean(containerStatuses?.length && containerStatuses.every((container) => container.ready));
 }
 
-/** An init container that runs next to the main containers. */
+/** Whether this init container keeps running next to the main containers. */
 export function isNativeSidecar({ spec }: DeepReadonly<Pod>, name: string): boolean {
   return spec.initContainers?.find((container) => container.name === name)?.restartPolicy === "Always";
 }
@@ -55,7 +55,7 @@ export function containerOf({ spec }: DeepReadonly<Pod>, name: string): DeepRead
   return [...(spec.initContainers ?? []), ...(spec.containers ?? [])].find((container) => container.name === name);
 }
 
-/** The pod is being deleted, which ends its problems. A pod that is evicted from a lost node stays as it is, and so do they. */
+/** Whether a deletion is about to end the pod's problems. Not so after an eviction by a taint: on a lost node, the pod stays as it is. */
 export function isLeaving(pod: DeepReadonly<Pod>): boolean {
   return isDeleting(pod) && !isEvictedByTaint(pod);
 }
@@ -101,19 +101,18 @@ export function unnoticedPods(job: DeepReadonly<Job>, cluster: ClusterView): rea
   return countable.length > succeeded + (mayIgnore ? 0 : failed) ? countable : [];
 }
 
-/** A pod may have failed and been deleted. The Job controller then waits before it creates the next one, and no object says since when. */
+/** Whether a failed pod may have been deleted. The Job controller then waits in a backoff whose start no object shows. */
 export function mayHaveLostFailure(job: DeepReadonly<Job>, cluster: ClusterView): boolean {
   const failed = cluster.podsOf(job.metadata.uid).filter(({ status }) => status.phase === "Failed");
   return job.spec.podFailurePolicy !== undefined || failed.length < (job.status.failed ?? 0);
 }
 
-/** A pod that the scheduler could not assign to a node. */
 interface UnschedulablePod extends Since {
   readonly pod: DeepReadonly<Pod>;
   readonly condition: DeepReadonly<Condition>;
 }
 
-/** Returns the oldest first. */
+/** Returns the Job's pods that fit no node or wait for a volume, the oldest first. */
 export function unschedulablePods(job: DeepReadonly<Job>, cluster: ClusterView): readonly UnschedulablePod[] {
   return cluster
     .podsOf(job.metadata.uid)

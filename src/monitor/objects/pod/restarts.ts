@@ -16,7 +16,7 @@ export interface RestartingContainer extends FailedRun {
 /** The kubelet resets the restart backoff of a container that has run for ten minutes. */
 const RECOVERED_AFTER_MS = 10 * 60_000;
 
-/** Work that fails only after hours has not recovered before it has run much longer than last time. Takes and returns wall times. */
+/** Returns when a run that began at `startedMs` counts as recovered: after ten minutes, and after twice the length of the failed run. */
 export function recoveredAt(
   startedMs: number,
   failed: Pick<ContainerExit, "startedMs">,
@@ -26,7 +26,7 @@ export function recoveredAt(
   return startedMs + Math.max(RECOVERED_AFTER_MS, 2 * lastRunMs);
 }
 
-/** Leaves out the containers that the main ones wait for, and sidecars that are stopped at the end. */
+/** Returns the crashing main containers and native sidecars. Sidecars count only after the main containers start and before they end. */
 export function restartingContainers(pod: DeepReadonly<Pod>): readonly RestartingContainer[] {
   if (isRunningNormally(pod) || isLeaving(pod) || isFinishedPod(pod)) return [];
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status;

@@ -2,25 +2,25 @@ import { compareText } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, Event, Pod } from "../../../runtime/kube/index.ts";
 import { entriesOfStatus, entryOfEvent, STEPS, type StoryEntry } from "./entries.ts";
 
-/** What has happened to a pod. */
+/** What has happened to a pod, according to its events and its status. */
 export interface PodStory {
   /** The oldest first. */
   readonly entries: readonly StoryEntry[];
-  /** What has begun or failed on the way to a running container, and is not over. The most telling first. */
+  /** What still blocks the start: it has begun or failed, and nothing later has ended it. The most specific first, then the latest. */
   readonly open: readonly StoryEntry[];
 }
 
-/** Puts the status and the events of one pod in order. A pod that was deleted has only events. A healthy pod needs no story. */
+/** Puts the status and the events of one pod in order, to find what blocks it. A deleted pod has only events. */
 export function storyOf(pod: DeepReadonly<Pod> | undefined, events: readonly DeepReadonly<Event>[] = []): PodStory {
   const ofEvents = events.flatMap((event) => entryOfEvent(event) ?? []);
   const entries = [...ofEvents, ...(pod ? entriesOfStatus(pod) : [])].sort(inOrder);
   // Only the latest of its kind can end another entry.
-  const progress = [...new Map(entries.filter(isProgress).map((entry) => [kindOf(entry), entry])).values()];
+  const progress = [...new Map(entries.filter(isProgress).map((entry) => [entryKey(entry), entry])).values()];
   const open = entries.filter((entry) => isObstacle(entry) && !progress.some((later) => ends(later, entry)));
   return { entries, open: open.toReversed().sort((a, b) => vaguenessOf(a) - vaguenessOf(b)) };
 }
 
-function rankOf({ step }: Pick<StoryEntry, "step">): number {
+function stage({ step }: Pick<StoryEntry, "step">): number {
   return step === undefined ? -1 : STEPS.indexOf(step);
 }
 
@@ -29,36 +29,36 @@ function inOrder(a: StoryEntry, b: StoryEntry): number {
   const seconds = Math.floor(a.atMs / 1_000) - Math.floor(b.atMs / 1_000);
   const outcomes = Number(a.outcome !== "begun") - Number(b.outcome !== "begun");
   return (
-    seconds || rankOf(a) - rankOf(b) || outcomes || compareText(b.message, a.message) || compareText(b.reason, a.reason)
+    seconds || stage(a) - stage(b) || outcomes || compareText(b.message, a.message) || compareText(b.reason, a.reason)
   );
 }
 
-function kindOf({ step, outcome, container, subject }: StoryEntry): string {
+function entryKey({ step, outcome, container, subject }: StoryEntry): string {
   return `${step} ${outcome} ${container} ${subject}`;
 }
 
 function isBeforeRunning(entry: StoryEntry): boolean {
-  return rankOf(entry) <= rankOf({ step: "start" });
+  return stage(entry) <= stage({ step: "start" });
 }
 
 function isObstacle(entry: StoryEntry): boolean {
   return entry.outcome !== "done" && isBeforeRunning(entry);
 }
 
-/** Even a failure shows that the steps before it are done. That a pod was stopped shows nothing. */
+/** Whether an entry can end others. Even a failure shows that the stages before it are done, but a stop shows nothing. */
 function isProgress(entry: StoryEntry): boolean {
   return entry.step !== undefined && entry.outcome !== "echo" && isBeforeRunning(entry);
 }
 
-/** An entry is over once a later step has happened, or its own step has had another result. */
+/** Whether `later` ends `entry`: a later stage has happened, or the same stage has had another result. */
 function ends(later: StoryEntry, entry: StoryEntry): boolean {
   const seconds = Math.floor(later.atMs / 1_000) - Math.floor(entry.atMs / 1_000);
   if (seconds < 0 || entry.atMs === 0 || differ(later.container, entry.container)) return false;
   if (entry.step === undefined) return later.outcome === "done" && seconds > 0;
   if (later.step === entry.step) return endsOwnStep(later, entry, seconds);
   // The next container may begin in the second in which another one has started.
-  const mayBeOfOther = rankOf(entry) >= rankOf({ step: "pull" }) && later.container === "";
-  return rankOf(later) > rankOf(entry) && (seconds > 0 || !mayBeOfOther);
+  const mayBeOfOther = stage(entry) >= stage({ step: "pull" }) && later.container === "";
+  return stage(later) > stage(entry) && (seconds > 0 || !mayBeOfOther);
 }
 
 function endsOwnStep(later: StoryEntry, entry: StoryEntry, seconds: number): boolean {

@@ -1,7 +1,7 @@
 import { oneLine } from "../../../runtime/base/index.ts";
 import { masked } from "../../findings/index.ts";
 
-/** With `terminationMessagePolicy: FallbackToLogsOnError`, the message is a log, whose last lines matter. */
+/** How much of the end is kept. With `terminationMessagePolicy: FallbackToLogsOnError`, the message is a log, whose last lines matter. */
 const MAX_LENGTH = 250;
 
 /** The kubelet keeps the last 2,048 bytes of a log, and the last 4,096 of a file. */
@@ -11,10 +11,11 @@ const CUT_FROM_BYTES = 2_048;
 const BROKEN_START = /^(?:.{0,256}\n(?=\s*\S)|\S{0,256})/;
 
 /** A logger may put these between a name and its value. */
+/** A logger may put color codes between a name and its value, which would hide a credential from the masking. */
 // oxlint-disable-next-line no-control-regex -- colors start with ESC
 const COLORS = /\u001B\[[\d;]{0,40}m/g;
 
-/** Returns the end of the message, masked and safe to print. */
+/** Returns the end of a container's termination message on one line, with credentials masked. */
 export function quotedTerminationMessage(message: string = ""): string {
   const text = masked(message.replace(COLORS, ""));
   const mayBeCut = Buffer.byteLength(message) >= CUT_FROM_BYTES;

@@ -26,7 +26,6 @@ export function waitingContainers(
     .toSorted((a, b) => bySinceAndPod(a, b) || compareText(a.container, b.container));
 }
 
-/** A line of evidence. */
 export function waitingLine({ pod, container, waitingReason, message }: WaitingContainer): string {
   return `${nameOf("Pod", pod)}: container ${container} is waiting, ${waitingReason}${message && `: ${quoted(message)}`}`;
 }

@@ -26,13 +26,16 @@ import { isUntouched, podCondition, type PodStep, type StepName } from "./waitin
 
 type StepText = Pick<RawFinding, "reason" | "message" | "next" | "cause" | "node" | "suspect">;
 
-/** Names the step that a pod waits for, who must take it, and what Kubernetes last said about it. `story` is undefined if its events are not known. */
-export function describeStep(waiting: PodStep, story: PodStory | undefined): StepText & Pick<RawFinding, "evidence"> {
+/** Describes the step that a pod waits for, who must take it, and the last message. `timeline` is undefined if events are unknown. */
+export function describeStep(
+  waiting: PodStep,
+  timeline: PodStory | undefined,
+): StepText & Pick<RawFinding, "evidence"> {
   const { pod, step } = waiting;
-  const open = (story?.open ?? []).filter((entry) => isAbout(waiting, entry));
+  const open = (timeline?.open ?? []).filter((entry) => isAboutStep(waiting, entry));
   const [last] = open;
   const { node, suspect, ...text } =
-    (STARTING.has(step) ? startingText(waiting, story, last) : undefined) ?? plainText(waiting, last);
+    (STARTING.has(step) ? startingText(waiting, timeline, last) : undefined) ?? plainText(waiting, last);
   const warnings = open.flatMap(({ outcome, event }) => (event && outcome !== "begun" ? eventLine(event) : []));
   return {
     ...text,
@@ -44,7 +47,7 @@ export function describeStep(waiting: PodStep, story: PodStory | undefined): Ste
   };
 }
 
-/** What the pod asks for or runs is at fault, and not its node or its scheduler. */
+/** Whether what the pod asks for or runs is at fault, and not its node or its scheduler. */
 function isOwnFault(waiting: PodStep, last: StoryEntry | undefined): boolean {
   const { pod, step, container } = waiting;
   if (step === "sandbox" && uselessMemoryLimit({ pod }) !== undefined) return true;
@@ -88,11 +91,11 @@ function plainText(waiting: PodStep, last: StoryEntry | undefined): StepText {
   return words ? { ...text, message: `${text.message}: ${words}` } : text;
 }
 
-/** At the other steps, a warning is from an earlier step, or its sender has stopped. */
+/** The steps that the kubelet's events explain. At the others, a warning is from an earlier step, or its sender has stopped. */
 const STARTING: ReadonlySet<StepName> = new Set(["sandbox", "initialized", "started"]);
 
-/** Older warnings are about steps that the status shows to be done. The times of events are not exact. */
-function isAbout({ step, since }: PodStep, entry: StoryEntry): boolean {
+/** Whether an entry is about the awaited step. Older warnings are about steps that are done. The times of events are not exact. */
+function isAboutStep({ step, since }: PodStep, entry: StoryEntry): boolean {
   if (step !== "scheduled" && entry.step === "scheduled") return false;
   return entry.outcome === "begun" || entry.atMs === 0 || entry.atMs >= (since?.sinceMs ?? 0) - 1_000;
 }
@@ -100,15 +103,15 @@ function isAbout({ step, since }: PodStep, entry: StoryEntry): boolean {
 /** The kubelet updates the status only after it has tried to start all containers, so only events show how far it is. */
 function startingText(
   waiting: PodStep,
-  story: PodStory | undefined,
+  timeline: PodStory | undefined,
   last: StoryEntry | undefined,
 ): StepText | undefined {
   const { pod, step, container } = waiting;
   const inStatus = wordsInStatus(waiting) ? container?.state?.waiting : undefined;
   if (inStatus) return failureText(waiting, inStatus, undefined);
-  const hook = story && last?.step === undefined ? hangingHookOf(pod, story) : undefined;
+  const hook = timeline && last?.step === undefined ? hangingHookOf(pod, timeline) : undefined;
   if (hook) return hook;
-  if (!last) return step === "sandbox" ? unexplainedText(pod, story) : undefined;
+  if (!last) return step === "sandbox" ? unexplainedText(pod, timeline) : undefined;
   return last.outcome === "begun" ? pullText(pod, last.subject) : failureText(waiting, last, last);
 }
 
@@ -152,13 +155,13 @@ function hangingHookOf(pod: DeepReadonly<Pod>, { entries }: PodStory): StepText 
   };
 }
 
-function unexplainedText(pod: DeepReadonly<Pod>, story: PodStory | undefined): StepText {
-  const why = story ? "no event says why" : "its events have not been read";
+function unexplainedText(pod: DeepReadonly<Pod>, timeline: PodStory | undefined): StepText {
+  const why = timeline ? "no event says why" : "its events have not been read";
   return {
     reason: "SandboxNotReady",
     message: `The pod's containers have not started, and the cause is not known: ${why}`,
     next: [readEvents("Pod", pod), ...checkNode(pod, "Check that the node is ready.")],
-    ...(story && suspectNode(pod)),
+    ...(timeline && suspectNode(pod)),
   };
 }
 

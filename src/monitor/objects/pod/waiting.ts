@@ -27,15 +27,15 @@ export interface PodStep {
 export function waitingPods(pods: readonly DeepReadonly<Pod>[]): readonly PodStep[] {
   const sinceMs = ({ since }: PodStep): number => since?.sinceMs ?? 0;
   return pods
-    .flatMap((pod) => stepOf(pod) ?? [])
+    .flatMap((pod) => nextPodStep(pod) ?? [])
     .sort((a, b) => sinceMs(a) - sinceMs(b) || compareText(a.pod.metadata.name, b.pod.metadata.name));
 }
 
 /**
- * Returns undefined if the pod has finished, is being deleted, or runs its main containers. Reads only the structure of the status, and no
- * reason or message that a later version of Kubernetes could add.
+ * Returns the step that a pod waits for. Undefined if it has finished, is being deleted, or runs its main containers. Reads only the
+ * structure of the status, and no reason or message that a later version of Kubernetes could add.
  */
-function stepOf(pod: DeepReadonly<Pod>): PodStep | undefined {
+function nextPodStep(pod: DeepReadonly<Pod>): PodStep | undefined {
   if (isFinishedPod(pod) || isLeaving(pod)) return undefined;
   return isScheduled(pod) ? stepOnNode(pod) : unscheduledStep(pod);
 }
@@ -93,12 +93,12 @@ export function currentInitContainer(pod: DeepReadonly<Pod>): DeepReadonly<Conta
   });
 }
 
-/** The kubelet has yet to start the container, or to start it again. */
+/** Whether the kubelet has yet to start the container, or to start it again. */
 function isDue(pod: DeepReadonly<Pod>, status: DeepReadonly<ContainerStatus>): boolean {
   return !status.state?.running && !hasEnded(pod, status);
 }
 
-/** The container has exited, and the kubelet does not start it again. */
+/** Whether the container has exited, and the kubelet does not start it again. */
 export function hasEnded({ spec }: DeepReadonly<Pod>, { name, state }: DeepReadonly<ContainerStatus>): boolean {
   if (!state?.terminated) return false;
   const policy = spec.containers?.find((container) => container.name === name)?.restartPolicy ?? spec.restartPolicy;
@@ -111,7 +111,7 @@ function isScheduled(pod: DeepReadonly<Pod>): boolean {
   return isReported || Boolean(pod.spec.nodeName) || podCondition(pod, "PodScheduled")?.status === "True";
 }
 
-/** The kubelet gives all containers one of these reasons until it tries to start them. */
+/** Whether the kubelet has not yet tried to start the container. Until then, it gives one of these two reasons. */
 export function isUntouched({ state, lastState }: DeepReadonly<ContainerStatus>): boolean {
   const reason = state?.waiting?.reason ?? "ContainerCreating";
   const hasRun = Boolean(state?.running ?? state?.terminated ?? lastState?.terminated);
