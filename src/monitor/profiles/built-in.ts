@@ -1,7 +1,7 @@
 import { domainOf, isOfKubernetes } from "./conventions.ts";
 import type { Profile } from "./profile.ts";
 
-type Conventions = Omit<Profile, "group" | "resource">;
+type ProfileFields = Omit<Profile, "group" | "resource">;
 
 const OBSERVED_GENERATION = ["status.observedGeneration", "status.conditions[*].observedGeneration"];
 const NOT_READY = "status.conditions[type=Ready].status=False";
@@ -14,7 +14,7 @@ export const KOPF_SPEC = "metadata.annotations[kopf.zalando.org/last-handled-con
 export const KOPF_RETRY = "metadata.annotations[kopf.zalando.org/*].delayed";
 
 /** Frameworks without fixed types. A profile takes their fields with `like`. */
-export const frameworks: Readonly<Record<"kopf" | "crossplane", Conventions>> = {
+export const frameworks: Readonly<Record<"kopf" | "crossplane", ProfileFields>> = {
   kopf: {
     handledSpec: KOPF_SPEC,
     retryAt: KOPF_RETRY,
@@ -59,7 +59,7 @@ const workloads: readonly Profile[] = [
   progress: ROLLOUT,
 }));
 
-/** Reads only fields that `resources.pods` keeps, because it also runs on the cached pods of Jobs. */
+/** The profile of kube-scheduler. Reads only fields that `resources.pods` keeps, because it also runs on the cached pods of Jobs. */
 export const scheduler: Profile = {
   controller: "default-scheduler",
   program: "kube-scheduler",
@@ -87,7 +87,7 @@ export const scheduler: Profile = {
 
 const FLUX_SOURCES = "source.toolkit.fluxcd.io";
 
-function ofFlux(controller: string): Conventions {
+function fluxFields(controller: string): ProfileFields {
   return {
     controller,
     acknowledges: OBSERVED_GENERATION,
@@ -139,7 +139,7 @@ const flux: readonly Profile[] = [
     timeout: ["spec.timeout"],
     tested: true,
   })),
-].map((type) => ({ ...type, ...ofFlux(type.controller) }));
+].map((type) => ({ ...type, ...fluxFields(type.controller) }));
 
 const certManager: Profile = {
   controller: "cert-manager",
@@ -235,7 +235,7 @@ const kueue: readonly Profile[] = ["ClusterQueue", "LocalQueue"].map((kind) => (
   tested: true,
 }));
 
-/** The Job and CronJob controllers need none: the checks already know what waits for them (job-controllers.ts). */
+/** The profiles that come with Stalewatch. The Job and CronJob controllers need none: see controllers/job-controllers.ts. */
 export const builtInProfiles: readonly Profile[] = [
   ...workloads,
   scheduler,
@@ -254,7 +254,7 @@ export const controlPlaneProfiles: readonly Profile[] = [...workloads, scheduler
 const { program, lease } = CONTROLLER_MANAGER;
 const ofManager = { program, lease };
 
-/** What the conventions cannot tell about some types that need no profile, and no permission either. */
+/** Additions to the conventions for some types without a profile. Unlike a profile, a hint asks for no permission to read its type. */
 const hints: readonly Profile[] = [
   { ...ofManager, controller: "replicaset", group: "apps", resource: "replicasets", acknowledges: OBSERVED_GENERATION },
   {
@@ -273,7 +273,11 @@ const hints: readonly Profile[] = [
     // The annotation asks a provisioner for a volume. Until then, a claim may wait for its first pod.
     reconciled: ["status.phase!=Pending", "!metadata.annotations[volume.kubernetes.io/storage-provisioner]"],
   },
-  ...["helmcharts", "buckets"].map((resource) => ({ ...ofFlux("source-controller"), group: FLUX_SOURCES, resource })),
+  ...["helmcharts", "buckets"].map((resource) => ({
+    ...fluxFields("source-controller"),
+    group: FLUX_SOURCES,
+    resource,
+  })),
 ];
 
 /** The profile of a type that has none. Its controller's finalizers usually have the domain of its group. */

@@ -4,10 +4,10 @@ import { textOf, timeIn } from "../language/index.ts";
 import type { Digest, ReportedError } from "./digest.ts";
 import { isErrorType, isPauseKey, isReconcileKey, mentionsError, saysDone, saysPaused } from "./meanings.ts";
 
-// The conventions that the objects of most operators follow. Each function takes the JSON of one object.
+// Reads the JSON of one object by the conventions of most operators: whether it is answered, paused, failing or in progress.
 
 const GENERATION = /^(?:last)?(?:observed|reconciled|handled|synced|applied|processed)Generation$/i;
-/** Below `status`, as in `parents[].conditions[].observedGeneration`. */
+/** How many levels below `status` are searched, as for `parents[].conditions[].observedGeneration`. */
 const MAX_GENERATION_DEPTH = 5;
 
 /** The latest generation that the controller has seen. Undefined if the status has none, or has a hash or a text in its place. */
@@ -31,7 +31,7 @@ function generationsIn(value: unknown, depth: number): readonly number[] {
 
 const DEFAULT_TEXT = /^(?:|0|-1|false|new|pending|unknown)$/i;
 
-/** Whether the status has more than a definition can set as its default. */
+/** Whether the status has more than the defaults that a CustomResourceDefinition can set. */
 export function hasWrittenStatus(json: Json): boolean {
   return isWritten(json["status"], MAX_GENERATION_DEPTH);
 }
@@ -73,7 +73,7 @@ function hasPauseMark(json: Json, domain: string): boolean {
 }
 
 /** Crossplane, for example, sets `Synced=False` with the reason `ReconcilePaused`. */
-function isPauseCondition(condition: Condition): boolean {
+function isPauseCondition(condition: ParsedCondition): boolean {
   return isUnhealthy(condition)
     ? saysPaused(condition.reason)
     : condition.status === "True" && saysPaused(condition.type);
@@ -83,19 +83,19 @@ const HEALTH = /^(?:Ready|Synced|Available|Reconciled|Healthy|Accepted|Succeeded
 const AT_WORK =
   /^(?:in.?progress|pending|(?:apply|creat|delet|deploy|initiali[sz]|install|issu|process|progress|provision|reconcil|restor|start|sync|terminat|updat|upgrad)ing)$/i;
 
-/** The controller has said that it cannot bring the object into the wanted state. */
+/** Whether the controller reports that it cannot bring the object into the desired state. */
 export function isFailing(json: Json): boolean {
   const conditions = conditionsIn(json);
   if (mentionsError(phaseIn(json)) || conditions.some(isError)) return true;
   return conditions.some(isUnhealthy) && workIn(json) === undefined;
 }
 
-function isError(condition: Condition): boolean {
+function isError(condition: ParsedCondition): boolean {
   if (isUnhealthy(condition)) return mentionsError(condition.reason);
   return condition.status === "True" && isErrorType(condition.type);
 }
 
-function isUnhealthy({ type, status }: Condition): boolean {
+function isUnhealthy({ type, status }: ParsedCondition): boolean {
   return status === "False" && HEALTH.test(type);
 }
 
@@ -114,7 +114,7 @@ export function workIn(json: Json): Omit<NonNullable<Digest["work"]>, "timeoutMs
   return isAtWork ? { name: `phase ${phase}`, at: undefined, isPhase: true } : undefined;
 }
 
-/** The condition that best explains why an object does not get on, such as `Ready=False (NotFound)`. */
+/** The condition that best explains why an object is stuck, such as `Ready=False (NotFound)`. */
 export function obstacleIn(json: Json): string | undefined {
   const conditions = conditionsIn(json);
   const found =
@@ -124,7 +124,7 @@ export function obstacleIn(json: Json): string | undefined {
   return found && nameOfCondition(found);
 }
 
-function nameOfCondition({ type, status, reason }: Condition): string {
+function nameOfCondition({ type, status, reason }: ParsedCondition): string {
   return shortened(`${type}=${status}${reason && ` (${reason})`}`, MAX_NAME_LENGTH);
 }
 
@@ -139,7 +139,7 @@ export function reportedErrorIn(json: Json): ReportedError | undefined {
   return structuredClone({ condition: nameOfCondition(found), message, at: found.at });
 }
 
-function hasErrorReason({ type, status, reason }: Condition): boolean {
+function hasErrorReason({ type, status, reason }: ParsedCondition): boolean {
   return status === "False" && !isErrorType(type) && isErrorType(reason);
 }
 
@@ -199,10 +199,10 @@ export function domainOf(group: string): string {
   return labels.slice(["k8s", "x-k8s"].includes(labels.at(-2) ?? "") ? -3 : -2).join(".");
 }
 
-/** Texts of an object end up in messages, and take memory. */
+/** Names from an object are cut to this length, because they end up in messages and take memory. */
 export const MAX_NAME_LENGTH = 120;
 
-interface Condition {
+interface ParsedCondition {
   readonly type: string;
   readonly status: string;
   readonly reason: string;
@@ -210,7 +210,7 @@ interface Condition {
   readonly at: number | undefined;
 }
 
-function conditionsIn(json: Json): readonly Condition[] {
+function conditionsIn(json: Json): readonly ParsedCondition[] {
   return recordsIn(mapIn(json, "status")["conditions"]).map(
     ({ type, status, reason, message, lastTransitionTime }) => ({
       type: textOf(type)?.slice(0, MAX_NAME_LENGTH) ?? "",

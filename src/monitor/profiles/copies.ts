@@ -5,7 +5,7 @@ import type { Copies } from "./digest.ts";
 const MAX_FIELDS = 4;
 const MAX_DEPTH = 3;
 
-/** Compares the fields that have the same name in the spec and in the status. Counts and switches differ for other reasons. */
+/** Finds the fields in which the status repeats the spec, or fails to. Ignores numbers and booleans, which differ for other reasons. */
 export function copiesIn(json: Json): Copies | undefined {
   const spec = mapIn(json, "spec");
   const status = mapIn(json, "status");

@@ -2,20 +2,23 @@ import type { KubeObject } from "../../runtime/kube/index.ts";
 import type { DatedRefusal } from "./refusal.ts";
 import type { LatestWrites } from "./writes.ts";
 
-/** All that Stalewatch keeps of an object for its controller. It contains nothing of the spec but a hash, counts, durations, a kind, the names of fields, and the ServiceAccount, selector and watched namespaces of a workload. Times are wall time in milliseconds. */
+/**
+ * All that Stalewatch keeps of an object to check its controller. Of the spec, it has only a hash, counts, durations, a kind, the names
+ * of fields, and the ServiceAccount, selector and watched namespaces of a workload. Times are wall time in milliseconds.
+ */
 export interface Digest extends KubeObject, LatestWrites {
   /** The controller that the object names, if its profile has `controllerFrom`, or the garbage collector. */
   readonly controller: string | undefined;
   readonly state: "active" | "failing" | "paused" | "foreign";
   readonly createdAt: number | undefined;
   readonly deletedAt: number | undefined;
-  /** It has a finalizer of the controller. */
+  /** Whether the object has a finalizer of the controller. */
   readonly hasFinalizer: boolean;
   /** The generation, or a hash of the spec. Undefined if the controller acknowledges no changes. */
   readonly wanted: number | string | undefined;
   /** The last `wanted` that the controller has acknowledged. */
   readonly handled: number | string | undefined;
-  /** The controller has reconciled it at least once. */
+  /** Whether the controller has reconciled the object at least once. */
   readonly isReconciled: boolean;
   readonly run: Run | undefined;
   /** A hash of the profile's `progress`. */
@@ -24,25 +27,25 @@ export interface Digest extends KubeObject, LatestWrites {
   /** Why a field of the profile cannot be read. */
   readonly problem: string | undefined;
   // Recordings of earlier releases lack the other fields.
-  readonly work?: Work | undefined;
-  /** Someone has asked for a reconcile, by this time if it is known. */
+  readonly work?: WorkInProgress | undefined;
+  /** An unhandled request for a reconcile, such as an annotation. It was made by `at`, if that is known. */
   readonly request?: { readonly at: number | undefined } | undefined;
   /** What its deletion waits for, and the condition that says why. */
   readonly finalizer?: string | undefined;
   readonly obstacle?: string | undefined;
-  /** The kind of an object that it needs. */
+  /** The kind of an object that its spec refers to, as in `sourceRef`. */
   readonly refersTo?: string | undefined;
   /** Since when a workload has had no ready pod. */
   readonly downSince?: number | undefined;
-  /** Only for the types that run controllers. */
+  /** Set only for a Deployment, StatefulSet or DaemonSet, which may run a controller. */
   readonly workload?: WorkloadFacts | undefined;
   /** The API server has refused a request of its controller, as a condition says. */
   readonly refusal?: DatedRefusal;
   readonly lastRun?: LastRun;
   readonly copies?: Copies;
-  /** Its conditions have its generation, but `status.observedGeneration` is behind. */
+  /** Whether its conditions have its generation, but `status.observedGeneration` is behind. */
   readonly isUnfinished?: boolean;
-  /** It has never been reconciled, and may have been paused until its last change. */
+  /** Whether it has never been reconciled, and may have been paused until its last change. */
   readonly mayBeResumed?: boolean;
   /** The controller that its spec asks for, if only the conventions describe its type. */
   readonly namedController?: string;
@@ -67,7 +70,7 @@ export interface ReportedError {
   readonly at: number;
 }
 
-/** The facts that link a Deployment, StatefulSet or DaemonSet to the types that it answers. */
+/** The facts that link a Deployment, StatefulSet or DaemonSet to the types whose controller it runs. */
 export interface WorkloadFacts {
   /** The name of the ServiceAccount of its pods. */
   readonly account: string;
@@ -114,14 +117,14 @@ export interface Run {
 }
 
 /** What the controller says that it is doing. */
-interface Work {
+interface WorkInProgress {
   /** Such as `Reconciling=True`. */
   readonly name: string;
   /** The name is that of a phase, and not of a condition. */
   readonly isPhase?: boolean | undefined;
   /** When the status last changed. Undefined if the object does not show that. */
   readonly at: number | undefined;
-  /** After which the controller gives up, if the object or its profile says so. */
+  /** The time after which the controller gives up, if the object or its profile says so. */
   readonly timeoutMs: number | undefined;
 }
 

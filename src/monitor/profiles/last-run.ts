@@ -12,7 +12,7 @@ const LIFETIME_WORDS = wordSet("duration ttl");
 /** A larger number is a Unix time in seconds. */
 const MIN_UNIX_SECONDS = 1e9;
 
-/** The latest time in the status that names a repeated run, if the object also says how often that is due. */
+/** Finds the latest time of repeated work in a status, such as `lastPollTime`, if the object also has its interval or lifetime. */
 export function lastRunIn(json: Json): LastRun | undefined {
   const status = mapIn(json, "status");
   const runs = Object.entries(status).flatMap(([key, value]) => {
@@ -39,7 +39,7 @@ function lifetimeIn(status: Json): number | undefined {
   return parts.map((part) => durationIn(part, LIFETIME_WORDS, "number")).find(Boolean);
 }
 
-/** Of several durations, the longest is the safe one. */
+/** Returns the longest duration whose key ends with one of `lastWords`. The longest is the least likely to cause a false alarm. */
 function durationIn(map: Json, lastWords: ReadonlySet<string>, type: "string" | "number"): number | undefined {
   const durations = Object.entries(map)
     .filter(([key, value]) => typeof value === type && lastWords.has(wordsIn(key).at(-1) ?? ""))

@@ -1,13 +1,13 @@
 import { wordSet, wordsIn } from "../language/index.ts";
 
-// The meaning of the names of keys, conditions and phases. Only whole words count.
+// Guesses what the keys, conditions and phases of an unknown operator mean from their names. Only whole words count.
 
 const PAUSE = wordSet("pause paused suspend suspended unmanaged");
 const RECONCILE = wordSet("reconcile reconciles reconciling reconciliation reconciler");
 const OFF = wordSet("skip disable disabled");
 const FILLERS = wordSet("is loop operator controller");
 
-/** A key that stops the controller if it is true, such as `suspend` or `skip-reconcile`. */
+/** Whether a key stops the controller if it is true, such as `suspend` or `skip-reconcile`. */
 export function isPauseKey(key: string): boolean {
   const words = wordsIn(key).filter((word) => !FILLERS.has(word));
   const rest = words.filter((word) => !RECONCILE.has(word));
@@ -15,7 +15,7 @@ export function isPauseKey(key: string): boolean {
   return other === undefined && (PAUSE.has(verb) || (OFF.has(verb) && rest.length < words.length));
 }
 
-/** A key that stops the controller if it is false, such as `managed` or `reconciliationLoop`. */
+/** Whether a key stops the controller if it is false, such as `managed` or `reconciliationLoop`. */
 export function isReconcileKey(key: string): boolean {
   const [word = "", other] = wordsIn(key).filter((one) => !FILLERS.has(one));
   return other === undefined && (RECONCILE.has(word) || word === "managed");
@@ -23,7 +23,7 @@ export function isReconcileKey(key: string): boolean {
 
 const NEGATIONS = wordSet("no not un");
 
-/** The type or reason of a condition, such as `Paused` or `ReconcilePaused`. */
+/** Whether the type or reason of a condition means paused, such as `Paused` or `ReconcilePaused`. */
 export function saysPaused(name: string): boolean {
   const words = wordsIn(name);
   const last = words.at(-1);
@@ -39,12 +39,12 @@ function errorWordsIn(name: string): readonly string[] {
   return wordsIn(name.replaceAll(/not[ _-]?found/gi, " notfound "));
 }
 
-/** The reason of a condition, or a phase. */
+/** Whether the reason of a condition, or a phase, has a word for an error. */
 export function mentionsError(text: string): boolean {
   return errorWordsIn(text).some((word) => ERRORS.has(word));
 }
 
-/** The type of a condition that is bad if it is true, such as `ReconcileError` or `FailedCreate`. */
+/** Whether a condition of this type is bad if it is true, such as `ReconcileError` or `FailedCreate`. */
 export function isErrorType(type: string): boolean {
   const words = errorWordsIn(type);
   if (words.some((word) => NEGATIONS.has(word))) return false;
@@ -53,7 +53,7 @@ export function isErrorType(type: string): boolean {
 
 const DONE = wordSet("available complete completed success successful successfully succeeded ready done expected");
 
-/** The reason of a condition such as `Progressing`, which stays true after a rollout. */
+/** Whether a condition's reason says that the work is done. `Progressing`, for example, stays true after a rollout. */
 export function saysDone(reason: string): boolean {
   const words = wordsIn(reason);
   return words.some((word, index) => DONE.has(word) && words[index - 1] !== "not");
@@ -61,12 +61,12 @@ export function saysDone(reason: string): boolean {
 
 const WORKER_RUNS = /^(?:phase )?(?:in.?progress|(?:apply|process|reconcil|restor)ing)(?:=True)?$/i;
 
-/** The name of work that a worker does itself, such as `Reconciling=True`. */
+/** Whether work with this name occupies a worker of the controller, such as `Reconciling=True`. */
 export function saysWorkerRuns(work: string): boolean {
   return WORKER_RUNS.test(work);
 }
 
-/** Such a finalizer stays for as long as something uses the object. */
+/** Whether a finalizer stays for as long as something uses the object, such as `kubernetes.io/pvc-protection`. */
 export function protectsFromDeletion(finalizer: string): boolean {
   return / (?:protection|in use) /.test(` ${wordsIn(finalizer).join(" ")} `);
 }

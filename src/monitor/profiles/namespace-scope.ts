@@ -1,11 +1,11 @@
-// Finds the setting that limits a program to some namespaces. Keeps its name and the namespaces, and no other value.
+// Finds the flag or variable that limits a controller to some namespaces. Keeps its name and the namespaces, and no other value.
 import { type Json, recordsIn } from "../../runtime/base/index.ts";
 import { textOf, wordSet, wordsIn } from "../language/index.ts";
 import { mapIn } from "./conventions.ts";
 import type { NamespaceScope } from "./digest.ts";
 
 /** A flag or a variable. The value is undefined if the workload does not show it. */
-interface Setting {
+interface FlagOrVariable {
   readonly name: string;
   readonly value: string | undefined;
 }
@@ -26,7 +26,7 @@ const ALL_SWITCH = /^--?(?:watch-)?all-namespaces$/;
 const NAMESPACE = /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/;
 const MAX_NAMESPACES = 200;
 
-/** `own` is the namespace of the workload. Undefined if a setting means all namespaces, or if its value is not known. */
+/** Returns the limit in a pod template. `own` is its namespace. Undefined without one, for all namespaces, or for an unknown value. */
 export function namespaceScopeIn(template: Json, own: string): NamespaceScope | undefined {
   const containers = recordsIn(mapIn(template, "spec")["containers"]).filter(mayHaveScope);
   const limits = containers.flatMap((container) => limitsOf(container, template, own));
@@ -35,7 +35,7 @@ export function namespaceScopeIn(template: Json, own: string): NamespaceScope | 
   return scopeOf(first.name, limits);
 }
 
-function scopeOf(setting: string, limits: readonly Setting[]): NamespaceScope | undefined {
+function scopeOf(setting: string, limits: readonly FlagOrVariable[]): NamespaceScope | undefined {
   const namespaces = [...new Set(limits.flatMap(({ value = "" }) => value.trim().split(/\s*,\s*/)))];
   const isKnown = namespaces.every((name) => NAMESPACE.test(name) && name !== "all");
   // The copy does not keep the arguments in memory.
@@ -49,7 +49,7 @@ export function namesSelection(setting: string): boolean {
 
 function possibleLimitOf(container: Json, template: Json, own: string): NamespaceScope | undefined {
   const variables = variablesOf(container, template, own);
-  const flags = flagsIn(argumentsOf(container).flatMap((text) => wordsOf(expand(text, variables))));
+  const flags = flagsIn(argumentsOf(container).flatMap((text) => splitArgument(expand(text, variables))));
   // Most programs are given their own namespace in a variable.
   const others = Array.from(variables, ([name, value]) => ({ name, value })).filter(
     ({ name, value }) => value !== own || namesSelection(name),
@@ -63,7 +63,7 @@ function possibleLimitOf(container: Json, template: Json, own: string): Namespac
   return scope && { ...scope, isAmbiguous: true };
 }
 
-/** Saves parsing the settings of most workloads. */
+/** A cheap test that saves parsing the settings of most workloads. */
 function mayHaveScope(container: Json): boolean {
   return (
     argumentsOf(container).some((text) => /namespace|kopf/i.test(text)) ||
@@ -71,14 +71,14 @@ function mayHaveScope(container: Json): boolean {
   );
 }
 
-/** The value of each is a list of namespaces. */
-function limitsOf(container: Json, template: Json, own: string): readonly Setting[] {
+/** Returns the settings that are known to be limits. The value of each is a list of namespaces. */
+function limitsOf(container: Json, template: Json, own: string): readonly FlagOrVariable[] {
   const variables = variablesOf(container, template, own);
-  const words = argumentsOf(container).flatMap((text) => wordsOf(expand(text, variables)));
+  const words = argumentsOf(container).flatMap((text) => splitArgument(expand(text, variables)));
   const flags = flagsIn(words);
   const isKopf = words.some((word) => /(?:^|\/)kopf$/.test(word));
   const switches = flags.flatMap((flag) => limitOfSwitch(flag, own) ?? []);
-  const isList = ({ name, value }: Setting): boolean => {
+  const isList = ({ name, value }: FlagOrVariable): boolean => {
     if (AMBIGUOUS_FLAG.test(name)) return isKopf || value !== own;
     return LIST_FLAG.test(name) || (isKopf && name === "-n");
   };
@@ -92,7 +92,7 @@ function limitsOf(container: Json, template: Json, own: string): readonly Settin
   return lists.length > 0 ? [...lists, ...switches.filter(({ value }) => value !== own)] : switches;
 }
 
-function limitOfSwitch({ name, value = "" }: Setting, own: string): Setting | undefined {
+function limitOfSwitch({ name, value = "" }: FlagOrVariable, own: string): FlagOrVariable | undefined {
   const isOff = /^(?:false|f|0)$/i.test(value);
   if (ALL_SWITCH.test(name)) return isOff ? { name: `${name}=false`, value: own } : { name, value: "*" };
   if (!OWN_SWITCH.test(name)) return undefined;
@@ -104,12 +104,12 @@ function argumentsOf({ command, args }: Json): readonly string[] {
 }
 
 /** One argument can be a script for a shell. */
-function wordsOf(text: string): readonly string[] {
+function splitArgument(text: string): readonly string[] {
   const words = text.startsWith("-") ? [text] : text.trim().split(/(?<!,)\s+/);
   return words.map((word) => word.replaceAll(/["']/g, ""));
 }
 
-function flagsIn(words: readonly string[]): readonly Setting[] {
+function flagsIn(words: readonly string[]): readonly FlagOrVariable[] {
   return words.flatMap((word, index) => {
     if (!word.startsWith("-")) return [];
     const equals = word.indexOf("=");
@@ -142,7 +142,7 @@ function fieldValueOf(source: Json, template: Json, own: string): string | undef
 /** Variables can refer to each other, so their length could double with each one. */
 const MAX_VALUE_LENGTH = 4_000;
 
-/** Leaves an unknown reference as it is, like the kubelet. */
+/** Expands `$(NAME)`. Leaves an unknown reference as it is, like the kubelet. */
 function expand(text: string, variables: ReadonlyMap<string, string | undefined>): string {
   if (text.length > MAX_VALUE_LENGTH) return text;
   return text.replaceAll(/\$\(([\w.-]+)\)/g, (reference, name: string) => {

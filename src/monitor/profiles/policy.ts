@@ -6,15 +6,15 @@ export type TypeOrigin = "built-in" | "user" | "named" | "discovered";
 
 /** How far Stalewatch trusts what it knows about a type. */
 export interface Policy {
-  /** Someone has asked for the type. It is watched, has a row without objects, and counts as unread if it cannot be read. */
+  /** Whether a profile or a flag names the type. It is then watched, listed even without objects, and reported if it cannot be read. */
   readonly isRequested: boolean;
-  /** Someone has described the type, so its fields mean what the profile says. */
+  /** Whether a profile describes the type, so the meaning of its fields is not a guess. */
   readonly hasProfile: boolean;
-  /** The controller acknowledges each change of each object at once. Otherwise it may take its time, or leave objects alone. */
+  /** Whether the controller acknowledges every change immediately. Otherwise it may take its time, or leave objects alone. */
   readonly answersAtOnce: boolean;
-  /** The profile comes with Stalewatch, so it is not wrong, and silence can be critical without `tested`. */
+  /** Whether the profile comes with Stalewatch. It is trusted, so a missing answer can be critical even without `Profile.tested`. */
   readonly isBuiltIn: boolean;
-  /** Fields that only a convention names are evidence against the controller. A user's profile names all that it relies on. */
+  /** Whether fields that only a convention names are evidence against the controller. A user's profile names all that it relies on. */
   readonly trustsConventions: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
  * Says how the objects of a resource type show that their controller has answered. An entry of `--controllers` has the same fields
- * and docs/reference/profiles.md prints their comments. Paths and tests are those of objects/language/. A list of tests is true if one of them is.
+ * and docs/reference/profiles.md prints their comments. Paths and tests are those of language/. A list of tests is true if one is.
  */
 export interface Profile {
   /** The name of the controller. Several types can have the same one. Defaults to the lower-case kind. */

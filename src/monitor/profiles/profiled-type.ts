@@ -16,13 +16,13 @@ export interface ProfiledType extends ServedType {
   readonly origin: TypeOrigin;
   readonly policy: Policy;
   readonly controller: string;
-  /** Its profile does not say how it acknowledges, so its objects must show which conventions it follows. */
+  /** Whether no profile says how its controller answers, so the conventions apply. */
   readonly isAssumed: boolean;
   readonly deletionMs: number;
   readonly digestOf: DigestReader;
 }
 
-/** The user's profiles come first, so they replace built-in ones. */
+/** Returns the user's profiles and then the built-in ones, so that the user's take precedence. */
 export function allProfiles(own: readonly Profile[] = []): readonly Profile[] {
   return [...own, ...builtInProfiles];
 }
@@ -51,7 +51,7 @@ const PLURAL_ENDINGS = [
   [/z$/, "zzes"],
 ] as const;
 
-/** For a dump, which does not have the plural. */
+/** Guesses the plural of a kind, which a dump does not have. */
 export function usualPluralOf(kind: string): string {
   const singular = kind.toLowerCase();
   if (/[^aeiou]y$/.test(singular)) return `${singular.slice(0, -1)}ies`;
@@ -63,29 +63,24 @@ function isPluralOf(kind: string, resource: string): boolean {
   return PLURAL_ENDINGS.some(([ending, plural]) => kind.toLowerCase().replace(ending, plural) === resource);
 }
 
-/** Without a profile, the type follows the conventions. Throws like `checkProfile`. */
+/** Compiles the profile of a type, or the conventions if `own` is undefined. Throws like `checkProfile`. */
 export function profiledType(
   type: ServedType,
   own?: Profile,
   origin: TypeOrigin = own ? (builtInProfiles.includes(own) ? "built-in" : "user") : "named",
 ): ProfiledType {
   const profile = own ?? profileByConventions(type);
-  const { group, version, kind, resource, namespaced } = type;
-  const controller = profile.controller ?? kind.toLowerCase();
+  const controller = profile.controller ?? type.kind.toLowerCase();
   const deletionMs = parseDuration(profile.deletionTakes ?? "0");
   return {
-    group,
-    version,
-    kind,
-    resource,
-    namespaced,
+    ...servedFields(type),
     profile,
     origin,
     policy: POLICIES[origin],
     controller,
     isAssumed: isAssumed(profile),
     deletionMs,
-    digestOf: digestReader(profile, group),
+    digestOf: digestReader(profile, type.group),
   };
 }
 
@@ -101,16 +96,11 @@ export function checkProfile(profile: Profile): void {
   profiledType(type, profile);
 }
 
-/** Returns the declaration whose lists and watches deliver digests. */
+/** Returns a `Resource` whose lists and watches deliver digests in place of whole objects. */
 export function digestResource(type: ProfiledType, labels: KeptLabels): Resource<Digest> {
-  const { group, version, kind, resource, namespaced } = type;
-  return {
-    group,
-    version,
-    kind,
-    resource,
-    namespaced,
-    protobuf: false,
-    read: (json) => type.digestOf(json, labels),
-  };
+  return { ...servedFields(type), protobuf: false, read: (json) => type.digestOf(json, labels) };
+}
+
+function servedFields({ group, version, kind, resource, namespaced }: ServedType): ServedType {
+  return { group, version, kind, resource, namespaced };
 }

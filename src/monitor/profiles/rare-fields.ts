@@ -13,7 +13,7 @@ type RareFields = Pick<
   "refusal" | "lastRun" | "copies" | "isUnfinished" | "mayBeResumed" | "namedController" | "counts" | "error"
 >;
 
-/** The fields of a digest that most objects lack, and that take no memory then. `isAssumed`: the conventions describe the type. */
+/** Reads the fields of a digest that most objects lack, and omits the unset ones to save memory. `isAssumed`: the conventions apply. */
 export function rareFieldsIn(json: Json, digest: Digest, { group }: Profile, isAssumed: boolean): RareFields {
   const { state, handled, isReconciled, wanted } = digest;
   const isActive = state === "active";
@@ -28,7 +28,7 @@ export function rareFieldsIn(json: Json, digest: Digest, { group }: Profile, isA
   });
 }
 
-/** A profile would name these itself. */
+/** Reads the fields that are guessed only for a type that follows the conventions. A profile would name its own. */
 function assumedFieldsIn(json: Json, { state, run }: Digest): RareFields {
   return omitUndefined({
     lastRun: state === "active" && run === undefined ? lastRunIn(json) : undefined,
@@ -56,7 +56,7 @@ function refusalOfConditions(json: Json): DatedRefusal | undefined {
   return undefined;
 }
 
-/** Many controllers set `status.observedGeneration` only at the end of a reconcile without an error. `handled` is that of the conditions. */
+/** Many controllers set `status.observedGeneration` only at the end of a successful reconcile. `handled` is that of the conditions. */
 function isUnfinishedIn(json: Json, { handled, statusWrite }: Digest): boolean {
   // Without the subresource, `status.observedGeneration` is always behind.
   if (statusWrite && !statusWrite.isToStatus) return false;

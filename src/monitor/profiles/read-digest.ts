@@ -41,10 +41,10 @@ import { latestRequestAt, type LatestWrites, latestWrites } from "./writes.ts";
 /** The keys of the labels that a digest keeps. Labels take memory, and only thresholds and selectors read them. */
 export type KeptLabels = readonly string[] | "all";
 
-/** The JSON must have `metadata`. Throws `DecodeError` if a field of the profile is nested too deeply. */
+/** Reduces an object, which must have `metadata`, to its digest. Throws `DecodeError` if a field of the profile is nested too deeply. */
 export type DigestReader = (json: Json, labels: KeptLabels) => Digest;
 
-/** The conventions decide what a profile leaves open. `group` is that of the type, and no pattern. Throws `BAD_PROFILE` or `BAD_DURATION`. */
+/** Compiles a profile, with the conventions for what it leaves open. `group` is not a pattern. Throws `BAD_PROFILE` or `BAD_DURATION`. */
 export function digestReader(profile: Profile, group: string): DigestReader {
   const controller = pathOrNothing(profile.controllerFrom);
   const replicas = pathOrNothing(profile.replicas);
@@ -101,7 +101,7 @@ export function digestReader(profile: Profile, group: string): DigestReader {
   };
 }
 
-/** The profile does not say how objects show an answer. */
+/** Whether the profile does not say how objects show an answer, so the conventions apply. */
 export function isAssumed({ acknowledges, handledSpec, reconciled }: Profile): boolean {
   return (acknowledges ?? handledSpec ?? reconciled) === undefined;
 }
@@ -126,7 +126,7 @@ function stateReader(profile: Profile, group: string): StateReader {
 
 type Acknowledgement = Pick<Digest, "wanted" | "handled" | "isReconciled">;
 
-/** Without the subresource, each write of the status raises the generation, so the observed one never catches up. */
+/** Takes a status write as the answer if a type lacks the subresource: each write raises the generation, so the observed one lags. */
 function withStatusAsAnswer(read: Acknowledgement, { specWrite, statusWrite }: LatestWrites): Acknowledgement {
   if (typeof read.handled !== "number" || statusWrite?.at === undefined || statusWrite.isToStatus) return read;
   const changedAt = specWrite ? (specWrite.at ?? Number.POSITIVE_INFINITY) : 0;
@@ -193,23 +193,23 @@ function deletionReader({ finalizers = [], fieldSelector }: Profile): (json: Jso
   const patterns = finalizers.map(matcherOf);
   return ({ metadata, spec }) => {
     const { deletionTimestamp, finalizers: all } = metadata as Json;
-    const names = listOf(all).map((name) => textOf(name) ?? "");
+    const names = asArray(all).map((name) => textOf(name) ?? "");
     const own = names.find((name) => patterns.some((matches) => matches(name)));
     const deletion = { deletedAt: timeIn(deletionTimestamp), hasFinalizer: own !== undefined };
-    // A selection shows only a part of the life of an object.
+    // With a field selector, an object may leave the watch before its deletion ends.
     if (deletion.deletedAt === undefined || fieldSelector !== undefined) return deletion;
     const others = names.filter((name) => name !== "foregroundDeletion" && name !== "orphan");
     // A namespace has its own in the spec.
-    const finalizer = own ?? others[0] ?? names[0] ?? textOf(listOf(isRecord(spec) && spec["finalizers"])[0]);
+    const finalizer = own ?? others[0] ?? names[0] ?? textOf(asArray(isRecord(spec) && spec["finalizers"])[0]);
     const isGarbage = names.length > 0 && others.length === 0 && own === undefined;
     return { ...deletion, finalizer: finalizer?.slice(0, MAX_NAME_LENGTH), isGarbage };
   };
 }
 
-type Activity = Pick<Digest, "work" | "request" | "refersTo">;
+type DigestActivity = Pick<Digest, "work" | "request" | "refersTo">;
 
-/** Kubernetes' own types use the same words for states that last, such as a claim that is Pending. */
-function activityReader(profile: Profile): (json: Json, writes: LatestWrites) => Activity {
+/** Reads work and requests. Skips Kubernetes' own types, which use the same words for lasting states, such as a Pending claim. */
+function activityReader(profile: Profile): (json: Json, writes: LatestWrites) => DigestActivity {
   if (isOfKubernetes(profile.group)) return () => ({});
   const [isWorking, isRequested] = [anyOf(profile.working), anyOf(profile.requested)];
   const timeouts = (profile.timeout ?? ["spec.timeout"]).map((text) => parseInterval(text));
@@ -229,14 +229,14 @@ function activityReader(profile: Profile): (json: Json, writes: LatestWrites) =>
   };
 }
 
-/** A time that the controller has left in the past when it wrote the status is not a promise. */
+/** Reads a time such as `status.nextRunTime`. Ignores one that had already passed when the controller wrote the status. */
 function promisedRun(json: Json, { statusWrite }: LatestWrites): Run | undefined {
   const [field, dueAt] = nextTimeIn(json) ?? [];
   if (field === undefined || dueAt === undefined || dueAt < (statusWrite?.at ?? 0)) return undefined;
   return { name: "run", dueAt, lastAt: undefined, field };
 }
 
-/** The reader returns a text if the interval is invalid. */
+/** Compiles a schedule. The reader returns the next run, or an error message if the object's interval is invalid. */
 function runReader({ name, every, last, due, unless }: ProfileSchedule): (json: Json) => Run | string | undefined {
   if ((due === undefined) === (every === undefined || last === undefined)) {
     throw new StalewatchError(
@@ -290,6 +290,6 @@ function anyOf(texts: readonly string[] = []): Test {
   return (json) => tests.some((test) => test(json));
 }
 
-function listOf(value: unknown): readonly unknown[] {
+function asArray(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }

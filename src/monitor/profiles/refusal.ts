@@ -1,8 +1,6 @@
 import { omitUndefined } from "../../runtime/base/index.ts";
 
-// Reads the API server's own words in a condition, an Event or a line of a log. Keeps only names that are valid, and none of the text.
-
-/** Why the API server has refused a request. */
+/** Why the API server has rejected a request of a controller: RBAC, admission, a broken webhook, or a type that it does not serve. */
 export type Refusal = Forbidden | Denied | FailedWebhook | NotServed;
 
 export interface Forbidden {
@@ -68,6 +66,7 @@ const OF_LIBRARY = new RegExp(
 );
 const NO_KIND = new RegExp(`no matches for kind "(\\w{1,63})" in (?:version|group) "(${NAME})[/"]`);
 
+/** Finds an error of the API server in a condition, an Event or a line of a log. Keeps only valid names, and none of the text. */
 export function refusalIn(message: string): Refusal | undefined {
   // Loggers escape quotes, some of them twice.
   const text = message.slice(0, MAX_SEARCHED).replaceAll(/\\+(?:"|u0022)/g, '"');

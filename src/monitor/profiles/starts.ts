@@ -1,9 +1,9 @@
 import type { Digest } from "./digest.ts";
 
-/** How an object became known. */
+/** When and how this process received an object. */
 export interface Observation {
   readonly at: number;
-  /** A watch delivered it, so it was written just before. An object of a list can have any age. */
+  /** Whether a watch delivered it, so it was written just before. An object of a list can have any age. */
   readonly isLive: boolean;
 }
 
@@ -15,10 +15,10 @@ export interface Start {
   readonly source: string;
 }
 
-/** The object waited already when it was listed, and does not show since when. */
+/** The `source` of a wait that had begun before the object was listed, and that no field dates. */
 export const FIRST_SEEN = "first seen";
 
-/** The time is that of a write of a workload that the object owns. */
+/** The `source` of a wait that is dated by a write of a workload that the object owns. */
 export const OF_WORKLOAD = "its workload";
 
 /** API timestamps have whole seconds. */
@@ -41,15 +41,15 @@ export function covers(handled: Digest["handled"], wanted: Digest["wanted"]): bo
   return typeof handled === "number" && typeof wanted === "number" ? handled >= wanted : handled === wanted;
 }
 
-interface Known {
+interface PriorKnowledge {
   /** The object was seen before. */
   readonly isKnown: boolean;
   /** The controller may write the status without acknowledging a change. */
   readonly mayWriteFirst: boolean;
 }
 
-/** The arrival of an event dates it even if clocks differ. */
-export function startOf(object: Digest, need: Need, { at, isLive }: Observation, known: Known): Start {
+/** Dates the start of a wait: by the arrival of its watch event, which holds even if clocks differ, or else by a timestamp. */
+export function startOf(object: Digest, need: Need, { at, isLive }: Observation, known: PriorKnowledge): Start {
   const [stampMs, source] = stampOf(object, need, known, isLive);
   if (isLive)
     return { sinceMs: at, earliestMs: stampMs === undefined ? undefined : Math.min(stampMs, at), source: "watch" };
@@ -62,7 +62,7 @@ export function startOf(object: Digest, need: Need, { at, isLive }: Observation,
 function stampOf(
   object: Digest,
   need: Need,
-  { isKnown, mayWriteFirst }: Known,
+  { isKnown, mayWriteFirst }: PriorKnowledge,
   isLive: boolean,
 ): readonly [number | undefined, string] {
   const { createdAt, deletedAt, specWrite, otherWrite, wanted } = object;
@@ -97,7 +97,7 @@ export function answeredChangeAt(object: Digest, isKnownProgram: boolean): numbe
   return isAnswered ? specWrite.at : createdAt;
 }
 
-/** A controller that has added its finalizer to a new object has seen it. The author of an object can add the finalizer too. */
+/** Whether the controller has added its finalizer to a new object, and so has seen it. A finalizer from the author does not count. */
 export function isSeen({ hasFinalizer, isReconciled, specWrite, otherWrite }: Digest): boolean {
   return hasFinalizer && !isReconciled && (otherWrite !== undefined || specWrite === undefined);
 }

@@ -5,6 +5,7 @@ import { mapIn } from "./conventions.ts";
 import type { WorkloadFacts } from "./digest.ts";
 import { namespaceScopeIn } from "./namespace-scope.ts";
 
+/** Reads what links a workload to the controller that it may run: its ServiceAccount, owner, releases and watched namespaces. */
 export function workloadFactsIn(json: Json): WorkloadFacts {
   const metadata = mapIn(json, "metadata");
   const spec = mapIn(json, "spec");

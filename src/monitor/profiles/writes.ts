@@ -1,12 +1,10 @@
 import { isRecord, type Json, recordsIn } from "../../runtime/base/index.ts";
 import { textOf, timeIn } from "../language/index.ts";
 
-// What `metadata.managedFields` says about who wrote an object, and when.
-
 export interface Write {
-  /** Those with the same second, separated by newlines. */
+  /** The field managers that wrote in this second, separated by newlines. */
   readonly managers: string;
-  /** Whole seconds. Undefined if a manager has no time, as after `kubectl scale`. */
+  /** Wall time in milliseconds, exact to a second. Undefined if a manager has no time, as after `kubectl scale`. */
   readonly at: number | undefined;
   /** The write went to the subresource `status`. */
   readonly isToStatus?: true;
@@ -19,6 +17,7 @@ export interface LatestWrites {
   readonly statusWrite?: Write | undefined;
 }
 
+/** Reads from `metadata.managedFields` who last wrote the spec and the status of an object, and when. */
 export function latestWrites(managedFields: unknown): LatestWrites {
   const entries = withoutAdmission(recordsIn(managedFields));
   const otherWrite = latestWrite(entries.filter((entry) => !ownsSpec(entry)));
@@ -39,7 +38,7 @@ function withoutAdmission(entries: readonly Json[]): readonly Json[] {
   return others.some(ownsStatus) ? others : entries;
 }
 
-/** An entry without a time may be the change that waits, unless a dated one is newer than the controller's last write. */
+/** An entry without a time may be the unanswered change, unless a dated one is newer than the controller's last write. */
 function latestSpecWrite(entries: readonly Json[], otherWrite: Write | undefined): Write | undefined {
   const latest = latestWrite(entries);
   if (latest?.at !== undefined) return latest;

@@ -8,12 +8,12 @@ const MAX_IGNORED_PART = 1 / 3;
 /** So many unanswered objects are a backlog. */
 const MANY = 5;
 
-/** False for nearly all objects of a healthy cluster. */
+/** Whether any rule may apply to the object. A cheap test that is false for nearly all objects of a healthy cluster. */
 export function mayWait(history: ObjectHistory): boolean {
   return history.object.state !== "foreign" && rules.some((rule) => rule.mayApply(history));
 }
 
-/** Returns the oldest wait of each of these objects. The type has `total` objects. */
+/** Applies all rules to these objects of one type, which has `total` objects. Returns the wait with the earliest deadline of each. */
 export function waitsAmong(
   histories: readonly ObjectHistory[],
   total: number,
@@ -32,7 +32,7 @@ export function waitsAmong(
   return handlesOnlySome ? waits.filter(({ reason }) => reason !== "NeverReconciled") : waits;
 }
 
-/** The objects that it has passed over excuse only as many new ones. */
+/** Whether the controller seems to handle only some objects, having skipped many. Not if even more new ones wait in a backlog. */
 function leavesManyAlone(waits: readonly Wait[], total: number): boolean {
   const untouched = waits.filter(({ reason }) => reason === "NeverReconciled");
   const ignored = untouched.filter(({ isOvertaken }) => isOvertaken).length;
@@ -40,7 +40,7 @@ function leavesManyAlone(waits: readonly Wait[], total: number): boolean {
   return ignored > MAX_IGNORED_PART * total && (newer < MANY || newer <= ignored);
 }
 
-/** A controller that has reported an error since a change is not silent because it works, and not because its watch has stopped. */
+/** Adds an error that the controller has reported since the change. That explains the wait, and not a busy worker or a stopped watch. */
 function withReport(wait: Wait, { report }: Siblings): Wait {
   const isChange = wait.reason === "NeverReconciled" || wait.reason === "ChangeNotAcknowledged";
   if (!report || !isChange || wait.isOvertaken || report.error.at + 2 * PRECISION_MS < wait.sinceMs) return wait;

@@ -1,4 +1,4 @@
-// The excuses of a controller whose worker is busy. Each function returns the wall time at which its excuse ends.
+// Extends the grace period of a wait while the controller's worker may be busy. Each export returns until when, as wall time.
 import { saysWorkerRuns } from "../meanings.ts";
 import { PRECISION_MS, type Start } from "../starts.ts";
 import { workUntil } from "./overdue-work.ts";
@@ -8,14 +8,14 @@ import { EXCUSE_MS, type ObjectHistory, type RuleContext, type Siblings, startAt
 const SEEN_BUSY_MS = 8 * 60_000;
 const NEVER = Number.NEGATIVE_INFINITY;
 
-/** One object has one worker, so a change waits for the work on its object. */
+/** Returns until when work on the same object may delay a change, because only one worker reconciles an object at a time. */
 export function ownWorkUntil(history: ObjectHistory, siblings: Siblings): number {
   const until = workUntil(history, siblings);
   if (siblings.type.policy.hasProfile || holdsWorker(history)) return until;
   return Math.min(until, lastSeenAt(history) + SEEN_BUSY_MS);
 }
 
-/** A controller with one worker starts an object only after the one that it works on. Many waiting objects need better proof. */
+/** Returns until when work on another object may occupy the only worker. If many objects wait, this needs recent, clear evidence. */
 export function otherWorkUntil(histories: readonly ObjectHistory[], siblings: Siblings, areMany: boolean): number {
   if (siblings.type.policy.answersAtOnce) return NEVER;
   const untilOf = (history: ObjectHistory): number => {
@@ -29,14 +29,14 @@ export function otherWorkUntil(histories: readonly ObjectHistory[], siblings: Si
   return histories.reduce((until, history) => Math.max(until, untilOf(history)), NEVER);
 }
 
-/** A few objects may be in a queue, for as long as the controller answers those before them in its usual time. */
+/** Returns until when one of a few waiting objects may be queued: while the controller answers older ones in its usual time. */
 export function queueUntil({ sinceMs }: Start, context: RuleContext): number {
   const { type, areMany, answeredUpTo, lastAnswerAt, graceMs } = context;
   if (type.policy.answersAtOnce || areMany || answeredUpTo > sinceMs) return NEVER;
   return Math.min(lastAnswerAt + graceMs, sinceMs + EXCUSE_MS);
 }
 
-/** Other work, such as `Progressing` or `Pending`, usually waits for something else, and may do so for good after a user's mistake. */
+/** Whether the work occupies a worker. `Progressing` or `Pending` usually waits for something else, forever after a user's mistake. */
 function holdsWorker({ object: { work } }: ObjectHistory): boolean {
   return work !== undefined && (work.timeoutMs !== undefined || saysWorkerRuns(work.name));
 }

@@ -26,7 +26,7 @@ export const unansweredDeletion: Rule = {
       isRemark: !policy.answersAtOnce && protectsFromDeletion(object.finalizer ?? ""),
     };
   },
-  describe,
+  describe: describeDeletion,
 };
 
 export const blockedDeletion: Rule = {
@@ -44,14 +44,14 @@ export const blockedDeletion: Rule = {
     const wait = overdue(object, "DeletionWaiting", start, graceMs, context);
     return wait && { ...wait, detail: finalizerOf(object), isHeld: true, isRemark: protectsFromDeletion(finalizer) };
   },
-  describe,
+  describe: describeDeletion,
 };
 
 function finalizerOf({ finalizer, obstacle }: Digest): string | undefined {
   return finalizer && `finalizer ${finalizer}${obstacle === undefined ? "" : `, with ${obstacle}`}`;
 }
 
-function describe({ detail }: Wait, objects: string, since: string): string {
+function describeDeletion({ detail }: Wait, objects: string, since: string): string {
   if (!detail) return `No answer to the deletion of ${objects} since ${since}`;
   return `The deletion of ${objects} has waited since ${since} for the ${detail}`;
 }

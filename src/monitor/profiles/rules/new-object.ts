@@ -35,7 +35,7 @@ export const newObject: Rule = {
   describe: (_, objects, since) => `No answer to the creation of ${objects} since ${since}`,
 };
 
-/** The controller still works through the objects that were created with this one, so it has not passed over it. */
+/** Whether the controller still works through the objects that were created with this one, so it has not skipped it. */
 function isInBacklog({ sinceMs }: Start, { areMany, answeredUpTo, lastAnswerAt, graceMs, now }: RuleContext): boolean {
   return areMany && answeredUpTo < sinceMs + BURST_MS && now - lastAnswerAt < graceMs;
 }

@@ -12,7 +12,7 @@ import { unansweredChange } from "./unanswered-change.ts";
 import { unfinishedReconcile } from "./unfinished-reconcile.ts";
 import { unhandledRequest } from "./unhandled-request.ts";
 
-/** The wait with the earliest deadline counts, and of equal ones the first. */
+/** All rules. If several apply to an object, the wait with the earliest deadline counts, and of equal ones the first in this list. */
 export const rules: readonly Rule[] = [
   unansweredChange,
   newObject,

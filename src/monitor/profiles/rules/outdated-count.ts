@@ -3,7 +3,7 @@ import { overdue, type Rule, startAt } from "./rule.ts";
 
 const GRACE_MS = 5 * 60_000;
 
-/** A controller whose cache of workloads is stale still answers each change of its own objects. */
+/** Finds a controller whose cache of workloads is stale. Such a controller still answers each change of its own objects. */
 export const outdatedCount: Rule = {
   name: "outdated-count",
   evidence: "its only workload has `spec.replicas` ready pods, but its `status.replicas` has another number",

@@ -17,7 +17,7 @@ export const overdueRun: Rule = {
     // Work in progress is the run, and has its own deadline.
     if (!run || (work && state === "active") || (deletedAt !== undefined && !hasFinalizer)) return undefined;
     const sinceMs = Math.max(run.dueAt + skewMs, activeSinceMs) + PRECISION_MS;
-    const start = { sinceMs, earliestMs: run.dueAt, source: run.field ?? fieldOf(run, profile) };
+    const start = { sinceMs, earliestMs: run.dueAt, source: run.field ?? dueTimeSource(run, profile) };
     const graceMs = context.graceMs + JITTER * (run.dueAt - (run.lastAt ?? run.dueAt));
     const wait = overdue(object, "RunOverdue", start, graceMs, context);
     const isByConvention = run.field !== undefined;
@@ -26,7 +26,7 @@ export const overdueRun: Rule = {
   describe: ({ object }, objects, since) => `No ${object.run?.name} of ${objects} since ${since}`,
 };
 
-function fieldOf({ name }: Run, { schedule, retryAt = KOPF_RETRY }: Profile): string {
+function dueTimeSource({ name }: Run, { schedule, retryAt = KOPF_RETRY }: Profile): string {
   if (name !== schedule?.name) return retryAt;
   return schedule.due ?? `${[schedule.last].flat()[0]} + ${schedule.every}`;
 }

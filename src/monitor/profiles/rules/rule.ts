@@ -2,9 +2,7 @@ import type { Digest, ReportedError } from "../digest.ts";
 import type { ProfiledType } from "../profiled-type.ts";
 import { FIRST_SEEN, isSeen, type Need, PRECISION_MS, type Start } from "../starts.ts";
 
-// The input and the result of a rule. Times are wall time in milliseconds.
-
-/** One way in which an object can wait for its controller. */
+/** Finds one way in which an object can wait for its controller. All times in this file are wall time in milliseconds. */
 export interface Rule {
   readonly name: string;
   /** What an object shows when the rule applies. The manual prints this and the next two. */
@@ -27,15 +25,15 @@ export interface Wait extends Start {
   readonly rule: Rule;
   readonly object: Digest;
   readonly reason: Need | "RunOverdue" | "RequestNotHandled" | "WorkOverdue" | "StatusOutdated";
-  /** What it waits in or for. */
+  /** What it waits in or for, such as a phase or a finalizer. */
   readonly detail?: string | undefined;
   /** This much of its age is normal. Negative if the threshold counts from `earliestMs`. */
   readonly graceMs: number;
-  /** The controller has handled something newer, so it has forgotten or ignores this one. */
+  /** Whether the controller has handled something newer, so it has forgotten or ignores this one. */
   readonly isOvertaken: boolean;
-  /** Something else may block it, or the controller has shown a sign of life. Then it is not evidence against the controller. */
+  /** Whether something else may block it, or the controller has reacted in some way. Then it is not evidence of a stopped controller. */
   readonly isHeld: boolean;
-  /** It is probably left alone on purpose. */
+  /** Whether the object is probably left alone on purpose, so the wait is only information. */
   readonly isRemark: boolean;
   /** Since when the controller has not answered anything like it. */
   readonly silentSinceMs: number;
@@ -91,7 +89,7 @@ export interface Siblings {
   };
   /** The Deployments, StatefulSets and DaemonSets that an object owns. */
   readonly workloadsOf: (object: Digest) => readonly Digest[];
-  /** The latest one of its API group. */
+  /** The latest error that a controller of this API group has reported about itself. */
   readonly report: ErrorReport | undefined;
   /** The objects were read only once, so Stalewatch has not seen their earlier changes. */
   readonly isOnce: boolean;
@@ -104,7 +102,7 @@ export interface Siblings {
   readonly lastRunAt: number;
   /** The time of the newest change that has an answer. */
   readonly answeredUpTo: number;
-  /** The time of the newest change with a sign of life. */
+  /** The time of the newest change that the controller has reacted to with only a finalizer or a failure. */
   readonly sawUpTo: number;
   /** The due time of the newest run. */
   readonly ranUpTo: number;
@@ -133,7 +131,7 @@ export function countedFrom({ sinceMs, earliestMs = sinceMs, unansweredChanges }
   return unansweredChanges === undefined ? sinceMs : earliestMs;
 }
 
-/** A wait that the controller ends when it receives the event. */
+/** Returns a wait that the controller should end as soon as it receives the watch event. */
 export function answerable(object: Digest, reason: Wait["reason"], start: Start, context: RuleContext): RuleWait {
   const sinceMs = start.source === "watch" ? start.sinceMs : start.sinceMs - 1;
   return {
@@ -148,7 +146,7 @@ export function answerable(object: Digest, reason: Wait["reason"], start: Start,
   };
 }
 
-/** A wait that the controller ends by its own clock. Undefined until its deadline. */
+/** Returns a wait that the controller should end by its own timer. Undefined until `graceMs` after `start`. */
 export function overdue(
   object: Digest,
   reason: Wait["reason"],

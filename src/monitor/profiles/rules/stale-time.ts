@@ -3,7 +3,7 @@ import { type ObjectHistory, overdue, type Rule } from "./rule.ts";
 /** A time is far behind after so many intervals. */
 const INTERVALS = 5;
 const MIN_BEHIND_MS = 15 * 60_000;
-/** Of the objects with such a time. If fewer are fresh, the controller may write it only when something has changed. */
+/** This part of the objects must have a fresh time. If fewer do, the controller may write it only when something has changed. */
 const MIN_FRESH_PART = 1 / 3;
 
 export const staleTime: Rule = {

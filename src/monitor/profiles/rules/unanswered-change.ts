@@ -28,13 +28,13 @@ export const unansweredChange: Rule = {
       : `No answer to ${unansweredChanges} changes of ${objects}, counted from its last answer at ${since}`,
 };
 
-/** An operator that fills in defaults makes two changes of one. */
+/** Two generations may be only one change, if an operator fills in defaults. */
 const MIN_REPEATED_CHANGES = 3;
 /** A burst of changes may still be on its way to the controller. An old answer says less about when the first came. */
 const MIN_LAST_WAIT_MS = { afterRecentAnswer: 20_000, otherwise: 90_000 };
 const RECENT_ANSWER_MS = 3_600_000;
 
-/** People change an object again when nothing happens, and managedFields date only the last change. The first came after the last answer. */
+/** Dates several unanswered changes by the last answer. Users retry when nothing happens, and managedFields date only the last change. */
 function boundOfFirstChange(
   { sinceMs, source }: Start,
   { object: { wanted, handled, statusWrite } }: ObjectHistory,
@@ -55,7 +55,7 @@ export function isWrittenAfter({ sinceMs }: Start, { object }: ObjectHistory, { 
   return !type.policy.answersAtOnce && (object.statusWrite?.at ?? 0) >= sinceMs - PRECISION_MS;
 }
 
-/** The writer of the status has changed a workload of the object since, so its watch has delivered the change. */
+/** Whether the writer of the status has since changed a workload of the object, so its watch has delivered the change. */
 function hasChangedWorkload({ sinceMs, source }: Start, { object }: ObjectHistory, context: RuleContext): boolean {
   const { managers, at: answeredAt = Number.POSITIVE_INFINITY } = object.statusWrite ?? {};
   // A change without a time is only known to be later than the last answer.
