@@ -1,9 +1,9 @@
 import type { ContainerLog, FindingCore, NoLog } from "../findings/index.ts";
+import type { ObjectName } from "../findings/page/index.ts";
 import type { Wait } from "../profiles/index.ts";
 import type { AnswerBase, Unchecked } from "../sources/index.ts";
 
-// The JSON of `/api/v1/controllers` and `stalewatch controllers -o json`. Times are RFC 3339 in UTC, and unknown values are null.
-
+/** The JSON of `/api/v1/controllers` and `stalewatch controllers -o json`. Times are RFC 3339 in UTC, and unknown values are null. */
 export interface ControllersAnswer extends AnswerBase {
   /** Worst first. */
   readonly controllers: readonly ControllerView[];
@@ -18,8 +18,6 @@ export interface ControllersAnswer extends AnswerBase {
  * for less than the threshold. `ok`: it has answered within the last hour. `idle`: it had nothing to answer, so nothing is known.
  */
 export const CONTROLLER_STATUSES = ["critical", "warning", "unknown", "info", "pending", "ok", "idle"] as const;
-
-type ControllerStatus = (typeof CONTROLLER_STATUSES)[number];
 
 type WaitReason = Wait["reason"];
 
@@ -57,12 +55,12 @@ export interface ControllerView {
   readonly aliases: readonly string[];
   /** The Deployment, StatefulSet or DaemonSet that runs it. Null if that is not known. */
   readonly workload: (ObjectName & { readonly isGuess: boolean }) | null;
-  readonly status: ControllerStatus;
+  readonly status: (typeof CONTROLLER_STATUSES)[number];
   /** One sentence without a full stop and without ages. Empty if it is `ok` and nothing has waited for ten seconds. */
   readonly why: string;
-  /** Its profile was tested against the real program. */
+  /** Whether its profile was tested against the real program. */
   readonly tested: boolean;
-  /** Such as `deployments.apps`. */
+  /** The types that it reconciles, such as `deployments.apps`. */
   readonly resources: readonly string[];
   /** Only if its process is checked, but none of its objects: its types, which `unchecked` explains. */
   readonly uncheckedTypes?: readonly string[];
@@ -75,32 +73,28 @@ export interface ControllerView {
   readonly loops: readonly LoopView[];
   /** When it last answered or ran. */
   readonly lastAnswerAt: string | null;
-  /** From a change until its answer. Null before the first one was watched. */
+  /** The time from a change until its answer. Null until a watch has delivered one. */
   readonly response: (DurationsView & { readonly usuallySeconds: number }) | null;
-  /** From when a run was due until it happened. */
+  /** The time from when a periodic run was due until it happened. */
   readonly lateness: readonly (DurationsView & { readonly interval: string })[];
   readonly finding: ControllerFinding | null;
-  /** Without a finding: when it gets one, unless it answers before. */
+  /** Set only without a finding: when the controller gets one, unless it answers before. */
   readonly findingAt?: string;
   /** Only if the command has read the log of its program. It has a `line` only if that says why. */
   readonly log?: ContainerLog;
-  /** Why that has failed. */
+  /** Why its log could not be read. */
   readonly noLog?: NoLog;
   /** What is known about its process, and how each of its types shows an answer. One line per fact, without ages. */
   readonly evidence: readonly string[];
 }
 
-export interface ObjectName {
-  readonly kind: string;
-  readonly namespace: string;
-  readonly name: string;
-}
+export type StatusAndWhy = Pick<ControllerView, "status" | "why">;
 
 export interface WaitingObject extends ObjectName {
   readonly reason: WaitReason;
   /** What it waits in or for, such as a finalizer or a condition. */
   readonly detail?: string;
-  /** The wait had begun by then. */
+  /** The latest time at which the wait can have begun. */
   readonly since: string | null;
   /** The field that `since` comes from, `watch` if Stalewatch saw the change, or `first seen` if the object waited before. */
   readonly sinceSource: string;
@@ -125,7 +119,7 @@ export interface DurationsView {
   >;
 }
 
-/** Its check is `no-answer` or `write-loop`. */
+/** The finding of a controller. Its check is `no-answer` or `write-loop`. */
 export interface ControllerFinding extends FindingCore {
   readonly reason:
     | WaitReason
@@ -146,7 +140,7 @@ export interface ControllerFinding extends FindingCore {
   readonly notChecked?: readonly string[];
 }
 
-/** The controller has a finding that should raise an alert, by itself or through its cause. */
+/** Whether the controller has a finding that should raise an alert, by itself or through its cause. */
 export function hasProblem({ status, finding }: Pick<ControllerView, "status" | "finding">): boolean {
   return (status === "critical" || status === "warning") && finding?.silencedUntil === undefined;
 }

@@ -3,7 +3,7 @@ import { writeLoop } from "../checks/index.ts";
 import { rfc3339 } from "../findings/index.ts";
 import { type Digest, domainOf, isOfKubernetes, type ProfiledType } from "../profiles/index.ts";
 import { pluralOf } from "../sources/index.ts";
-import type { ControllerView } from "./answer.ts";
+import type { ControllerView, StatusAndWhy } from "./answer.ts";
 import { PENDING_AFTER_MS } from "./causes/gather.ts";
 import type { KeptCauses } from "./causes/kept-causes.ts";
 import { type Examined, investigate, withStartOfLoop } from "./investigate.ts";
@@ -28,9 +28,7 @@ interface ViewContext extends QueryContext {
   readonly stoppedDependencyOf: (type: ProfiledType, object: Digest) => Row | undefined;
 }
 
-type Calm = Pick<ControllerView, "status" | "why">;
-
-/** Leaves out the rows that say nothing: those without a profile, a convention, a process and a finding. */
+/** Builds the JSON of each row, with its status and worst finding. Omits rows without a profile, a convention, a process and a finding. */
 export function controllerViews(
   rows: readonly Row[],
   query: QueryContext,
@@ -53,7 +51,7 @@ export function controllerViews(
   });
 }
 
-/** The field manager of a custom type names its program. */
+/** Whether the field manager of a custom type's status has a name that identifies a program. */
 function hasNamedWriter({ waits: { type, stats } }: ControllerObjects): boolean {
   return !isOfKubernetes(type.group) && tellingWords(stats.manager ?? "").length > 0;
 }
@@ -71,7 +69,7 @@ function controllerView(given: Row, context: ViewContext): ControllerView {
     .toSorted((a, b) => Number(a.wait.isRemark) - Number(b.wait.isRemark) || a.wait.sinceMs - b.wait.sinceMs);
   const lastAnswerAt = Math.max(...byType.map(({ waits }) => waits.lastTraceAt));
   const calm = withEarlyError(statusWithoutFinding(row, examined, lastAnswerAt, context), pending);
-  // An unknown status matters more than a remark.
+  // The status `unknown` matters more than a finding of severity info.
   const isShown = worst && (worst.severity !== "info" || calm.status !== "unknown");
   const profiled = byType.filter(({ waits }) => waits.type.policy.isRequested);
   return {
@@ -107,7 +105,7 @@ function controllerView(given: Row, context: ViewContext): ControllerView {
   };
 }
 
-function withEarlyError(calm: Calm, why: string | undefined): Calm {
+function withEarlyError(calm: StatusAndWhy, why: string | undefined): StatusAndWhy {
   return why === undefined || calm.status === "unknown" ? calm : { status: "pending", why };
 }
 
@@ -151,7 +149,7 @@ function statusWithoutFinding(
   examined: readonly Examined[],
   lastAnswerAt: number,
   context: ViewContext,
-): Calm {
+): StatusAndWhy {
   const { process } = row;
   const { now } = context;
   const waits = examined.flatMap((one) => one.waits).filter(({ isRemark }) => !isRemark);
@@ -169,7 +167,7 @@ function statusWithoutFinding(
   return { ...calm, why: whyIdle(row) ?? calm.why };
 }
 
-/** Undefined if the usual sentence says enough. */
+/** Returns a more exact reason for the status `idle`. Undefined if the usual sentence says enough. */
 function whyIdle({ byType, unchecked: [unread] = [] }: Row): string | undefined {
   if (unread) return `Only its process is checked, and no object of ${unread.type}: ${unread.message}`;
   const types = byType.map(({ waits }) => waits);
@@ -177,6 +175,7 @@ function whyIdle({ byType, unchecked: [unread] = [] }: Row): string | undefined 
   if (unproven?.type.policy.isRequested) return `Nothing is known: ${missingAcknowledgement(unproven.type)}`;
   // The name of a program does not say what was checked.
   const [only, other] = types.map(({ type }) => type);
+  /** Such a row is named after its program, so the sentence must name the type. */
   const isUnnamed = only?.policy.isRequested === false && only.profile.controller === undefined && !other;
   return isUnnamed ? `No answer was seen in the last hour, and no ${only.kind} waits` : undefined;
 }
@@ -188,13 +187,13 @@ function whyUnread({ byType, unreadable = [] }: Row, { coverageOf }: ViewContext
   ].find(Boolean);
 }
 
-/** Says when the waits or the stop become a finding. */
+/** Adds the time at which the waits, or the stop of the process, become a finding. */
 function withDeadline(
-  calm: Calm,
+  calm: StatusAndWhy,
   { process }: Row,
   examined: readonly Examined[],
   context: ViewContext,
-): Calm & Pick<ControllerView, "findingAt"> {
+): StatusAndWhy & Pick<ControllerView, "findingAt"> {
   const { now, thresholds } = context;
   const waits = examined
     .flatMap((one) => one.waits)

@@ -33,7 +33,7 @@ export interface ControllersOptions {
   readonly thresholds?: ThresholdRules | undefined;
   /** Also measures the delays of objects that existed before the start, if they are younger than this. Defaults to 0. */
   readonly delayHistoryMs?: number;
-  /** Only a command has one. */
+  /** Extra inputs of a command. The sidecar has none. */
   readonly inspection?: Inspection | undefined;
   readonly logs?: ControllerLogs | undefined;
   readonly env: Env;
@@ -72,12 +72,12 @@ export class Controllers {
     source.digests.follow(this.followed);
   }
 
-  /** Without the controllers of Jobs and CronJobs. `findings` are those of objects that blame a controller or a lease. */
+  /** Returns all controllers but those of Jobs and CronJobs. `findings` are those of objects that blame a controller or a Lease. */
   views(query: ControllersQuery, findings: readonly Finding[]): readonly ControllerView[] {
     return this.#views(this.#contextOf(query, findings));
   }
 
-  /** The logs that `views` would use, once for each row. */
+  /** Returns the logs that `views` would use, so that the caller can read them first. */
   wantedLogs(query: ControllersQuery, findings: readonly Finding[]): readonly LogWish[] {
     const wanted: LogWish[] = [];
     this.#views({ ...this.#contextOf(query, findings), onWantedLog: (wish) => void wanted.push(wish) });
@@ -102,7 +102,7 @@ export class Controllers {
     return views;
   }
 
-  /** Takes the same findings as `views`. Throws `BAD_SELECTOR`. */
+  /** Returns the whole JSON, worst controller first. Takes the same findings as `views`. Throws `BAD_SELECTOR`. */
   answer(query: ControllersQuery, findings: readonly Finding[]): ControllersAnswer {
     const { namespaces = [], selector } = query;
     const source = this.#source;
@@ -194,7 +194,7 @@ export class Controllers {
   }
 }
 
-/** Roles matter only for the workloads of custom types. */
+/** Whether RBAC should be read again for this controller. Roles matter only for the workloads of custom types. */
 function mayLackPermission({ workload, resources: types, status, findingAt }: ControllerView): boolean {
   const isTroubled = status === "critical" || status === "warning" || findingAt !== undefined;
   return isTroubled && workload !== null && types.some((type) => !isOfKubernetes(splitType(type).group));
@@ -204,7 +204,7 @@ function rank({ status }: ControllerView): number {
   return CONTROLLER_STATUSES.indexOf(status);
 }
 
-/** A stopped controller whose lease is missing can look uninstalled, which is only a remark. */
+/** Reports that Leases cannot be read. That is serious if a controller looks uninstalled, because it may have stopped instead. */
 function unreadLeases({ problem }: Leases, views: readonly ControllerView[]): readonly Unread[] {
   if (problem === undefined) return [];
   const required = views.some(({ finding }) => finding?.cause === "not-installed");

@@ -4,14 +4,14 @@ import { pluralOf, sortedByType, type Unchecked, type Unread, whyNotInNamespaces
 import type { ControllersAnswer } from "./answer.ts";
 import type { QueryContext, ControllerObjects } from "./row.ts";
 
-/** Whether a stopped controller would show in a type without a profile at its next change. */
+/** Whether a stopped controller would be noticed at the next change: the type has a profile, or its status shows answers in a usual way. */
 export function followsConvention({ waits: { type, stats, size } }: ControllerObjects): boolean {
   const hasProfile = type.policy.hasProfile || !type.isAssumed;
   // A built-in hint that names the controller also says what its objects wait for.
   return hasProfile || size === 0 || stats.acknowledges || stats.hasRuns || type.profile.controller !== undefined;
 }
 
-/** Which types an answer covers. `others` are those that the source does not deliver, and `unread` those that it should. */
+/** Lists the checked types, and why the rest are not. The source does not deliver `others`, and has failed to deliver `unread`. */
 export function coverageOf(
   byType: readonly ControllerObjects[],
   others: readonly Unchecked[],
@@ -34,7 +34,7 @@ export function coverageOf(
   };
 }
 
-/** A source that has all namespaces answers like one that has read only those of the query. */
+/** Returns why the query's namespaces exclude a type, so that a source with all namespaces answers like one that has read only those. */
 export function whyUnselected(
   { waits: { type } }: ControllerObjects,
   { namespaces }: QueryContext,
@@ -67,12 +67,12 @@ function lacksTimes({ waits }: ControllerObjects, context: QueryContext): boolea
   );
 }
 
-/** A source that saw the object once does not know since when it waits. */
+/** Whether the start of a wait is unknown, because the object has no time for it and was read only once. */
 export function isUndated({ source, object, isRemark }: Wait, { isOnce, isSelected }: QueryContext): boolean {
   return isOnce && source === FIRST_SEEN && !isRemark && isSelected(object);
 }
 
-/** How the objects of a type show an answer. */
+/** Returns a sentence on the fields in which the objects of a type show an answer. */
 export function conventionOf({ waits: { type, stats, size } }: ControllerObjects): string {
   const { acknowledges, handledSpec, reconciled } = type.profile;
   const ofProfile = acknowledges ?? (handledSpec === undefined ? reconciled : [handledSpec]);

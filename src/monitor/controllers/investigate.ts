@@ -1,4 +1,4 @@
-// Picks the worst problem of a row: one that its objects or its process show, with its cause, or one that strong evidence raises.
+// Picks the worst problem of one controller and explains it: waiting objects, a stopped process, or what evidence raises by itself.
 import { omitUndefined, oneLine } from "../../runtime/base/index.ts";
 import type { LogLine } from "../findings/index.ts";
 import type { ControllerView } from "./answer.ts";
@@ -22,7 +22,7 @@ import type { QueryContext, Row } from "./row.ts";
 /** An error that is not yet a finding keeps its row pending for this long. */
 const EARLY_MS = 90_000;
 
-/** Healthy programs log these too. */
+/** Kinds of errors that healthy programs log too, so they do not make a row pending. */
 const COMMON: ReadonlySet<EvidenceKind> = new Set(["failed-reconcile", "unclear-401", "repeated-error"]);
 
 /** The state of one type of a row, with its problems. */
@@ -35,7 +35,7 @@ interface Investigated extends Pick<ControllerView, "log" | "noLog"> {
   readonly problem: Problem | undefined;
   /** Without a problem: an error that its log has not repeated for long enough. A sentence without a full stop. */
   readonly pending: string | undefined;
-  /** Lines of evidence. */
+  /** Lines for the `evidence` of the JSON. */
   readonly facts: readonly string[];
 }
 
@@ -50,7 +50,7 @@ export function investigate(
   const { program, evidence } = gather(row, examined, context);
   const seen = worstOf([...examined.flatMap(({ problems }) => problems), stopProblem(process, context)]);
   const raised = problemsOfEvidence(evidence, process, context);
-  const ofSeen = seen && explained(seen, keptCauses.add(row.name, evidence, program, now), program, context);
+  const ofSeen = seen && explainProblem(seen, keptCauses.add(row.name, evidence, program, now), program, context);
   const candidates = [ofSeen, lostTypeProblem(row, evidence, context), ...raised].filter((one) => one !== undefined);
   const problem = worstOf(candidates.map((one) => one.problem));
   const worst = candidates.find((one) => one.problem === problem);
@@ -88,7 +88,7 @@ function beforeFinding(
   };
 }
 
-function explained(
+function explainProblem(
   problem: Problem,
   evidence: readonly Evidence[],
   program: Program,
@@ -113,7 +113,7 @@ function earlyError(evidence: readonly Evidence[], now: number): Evidence | unde
   );
 }
 
-/** A row has one finding, which must not hide another fault. */
+/** Returns a line about a second fault, which the row's one finding must not hide. */
 function otherProblem(raised: readonly Explained[], { cause: shown }: Explained): readonly string[] {
   const isShown = ({ cause }: Explained): boolean =>
     cause !== undefined && shown !== undefined && (cause.kind === shown.kind || isSameRefusal(cause, shown));
@@ -121,7 +121,7 @@ function otherProblem(raised: readonly Explained[], { cause: shown }: Explained)
   return other ? [`Another problem: ${other.problem.message}`] : [];
 }
 
-/** The last line of a program that runs says nothing. */
+/** Returns the log for the JSON, quoting the cause. Without one, it quotes a last line only if the container has ended. */
 function shownLog({ log: read }: Program, cause: LogLine | undefined): Pick<ControllerView, "log" | "noLog"> {
   if (read === undefined) return {};
   if (typeof read === "string") return { noLog: read };
@@ -129,7 +129,7 @@ function shownLog({ log: read }: Program, cause: LogLine | undefined): Pick<Cont
   return { log: { ...log, ...omitUndefined({ line: cause ?? (log.isUnfinished ? undefined : line) }) } };
 }
 
-/** A program that crashes again and again has been down since the first crash, and not only since it was last ready. */
+/** Dates the stop of a program in a crash loop from its first crash, and not from when it was last ready. */
 export function withStartOfLoop(row: Row, { details, now }: QueryContext): Row {
   const { process } = row;
   if (process.stoppedAt === undefined) return row;

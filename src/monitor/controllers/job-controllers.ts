@@ -43,7 +43,7 @@ interface JobSources {
 
 const CAUSES: Readonly<Record<JobController, string>> = { job: controllerCause.job, cronjob: controllerCause.cronJob };
 
-/** The checks already know which objects wait for these two controllers, and their findings raise the alert. */
+/** Builds the rows of the Job and CronJob controllers from the findings of Jobs and CronJobs that blame them. Those raise the alert. */
 export function jobControllerViews(sources: JobSources, options: QueryContext): readonly ControllerView[] {
   const process = options.processes.of({ lease: CONTROLLER_MANAGER.lease, lastSeenAt: Number.NEGATIVE_INFINITY });
   return (["job", "cronjob"] as const).flatMap((name) => {
@@ -78,7 +78,7 @@ export function jobControllerViews(sources: JobSources, options: QueryContext): 
       evidence: [...evidenceOf(process), `stalewatch jobs checks ${name}s.batch`],
     };
     const problem = worstOf([
-      problemOf({ name, process, waiting, lastAnswerAt }, options),
+      waitingJobsProblem({ name, process, waiting, lastAnswerAt }, options),
       stopProblem(process, options),
     ]);
     if (!problem)
@@ -94,7 +94,10 @@ interface JobCase {
   readonly lastAnswerAt: number;
 }
 
-function problemOf({ name, process, waiting, lastAnswerAt }: JobCase, { targets }: QueryContext): Problem | undefined {
+function waitingJobsProblem(
+  { name, process, waiting, lastAnswerAt }: JobCase,
+  { targets }: QueryContext,
+): Problem | undefined {
   const stuck = waiting.filter(({ state, severity }) => state === "stuck" && severity !== "info");
   const first = stuck.find(needsAttention) ?? stuck[0];
   if (!first) return undefined;
@@ -105,7 +108,7 @@ function problemOf({ name, process, waiting, lastAnswerAt }: JobCase, { targets 
   const { since, silencedUntil } = first;
   return {
     check: noAnswer.id,
-    reason: reasonOf(first),
+    reason: waitReason(first),
     severity,
     since,
     message: `${first.message}${program.remark}`,
@@ -116,7 +119,7 @@ function problemOf({ name, process, waiting, lastAnswerAt }: JobCase, { targets 
   };
 }
 
-function reasonOf({ check }: Finding): WaitingObject["reason"] {
+function waitReason({ check }: Finding): WaitingObject["reason"] {
   if (check === "job-ignored") return "NeverReconciled";
   return check === "run-overdue" ? "RunOverdue" : "ChangeNotAcknowledged";
 }
@@ -133,5 +136,5 @@ function waitingObject(finding: Finding): WaitingObject {
   const bounds = isStamped
     ? { ageSeconds: Math.max(0, ageSeconds - 1), ageUpperBoundSeconds: ageSeconds + 1 }
     : { ageSeconds, ageUpperBoundSeconds: null };
-  return { kind, namespace, name, reason: reasonOf(finding), since, sinceSource, ...bounds };
+  return { kind, namespace, name, reason: waitReason(finding), since, sinceSource, ...bounds };
 }

@@ -1,3 +1,4 @@
+// Defines the Prometheus metrics about controllers. publish.ts sets the gauges, and delays/ fills the histograms.
 import type { MetricDefinition } from "../../runtime/base/index.ts";
 import { noAnswer, writeLoop } from "../checks/index.ts";
 import { CONTROLLER_CAUSES, CONTROLLER_STATUSES } from "./answer.ts";

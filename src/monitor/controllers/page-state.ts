@@ -8,7 +8,7 @@ import { type TypeCoverage, typeCoverage } from "./type-coverage.ts";
 /** The length of each list of objects on the page. */
 export const MAX_CONTROLLER_OBJECTS = 10;
 
-/** What the page knows about controllers. */
+/** The part of the status page's state that is about controllers: their JSON without the values that change all the time. */
 export interface ControllersState {
   readonly controllers: {
     /** Worst first. */
@@ -57,7 +57,7 @@ export function controllersState(answer: ControllersAnswer, serverLag: ServerLag
   };
 }
 
-/** Leaves out what the user has chosen, and what ends with the next list of pods. */
+/** Returns notes on logs that could not be read, except by the user's choice or for a reason that ends with the next list of pods. */
 function unreadLogs(controllers: readonly ControllerView[]): readonly string[] {
   return (["Forbidden", "Unavailable", "Skipped"] as const).flatMap((why) => {
     const [first, ...others] = controllers.filter(({ noLog }) => noLog === why);
@@ -66,7 +66,7 @@ function unreadLogs(controllers: readonly ControllerView[]): readonly string[] {
   });
 }
 
-/** Ages and rates would change the state all the time. */
+/** Drops ages and rates, which would change the state all the time. */
 function pageController(view: ControllerView): PageController {
   const { name, program, status, why, resources, waiting, finding, evidence, log, noLog } = withShownName(view);
   return {

@@ -10,7 +10,7 @@ import type { WriteLoops } from "./followed/write-loops.ts";
 
 /** The objects of one type that one controller is responsible for. */
 export interface ControllerObjects {
-  /** From the profile, the kind, or the objects. */
+  /** The name of the controller: from the profile, the kind, or the objects. */
   readonly controller: string;
   readonly waits: Waits;
   readonly loops: WriteLoops;
@@ -30,11 +30,11 @@ export interface FormerRow {
   readonly manager: string | undefined;
 }
 
-/** One row of the answer. */
+/** One controller in the output, with its objects and its process, before it is evaluated. */
 export interface Row {
   readonly name: string;
   readonly program: string;
-  /** The types with a profile first. Empty for a process whose types are not known. */
+  /** Its objects by type, the types with a profile first. Empty for a process whose types are not known. */
   readonly byType: readonly ControllerObjects[];
   readonly process: Process;
   /** The types that only a guess has put into this row. */
@@ -45,11 +45,11 @@ export interface Row {
   readonly unreadable?: readonly UnreadableType[];
   /** Only its role shows that it is a controller, because its types have no objects. The answer has the row only with a finding. */
   readonly isWithoutObjects?: boolean;
-  /** Only its process and its log are checked, because the objects of none of its types are read. */
+  /** Its types, if the objects of none of them are read. Then only its process and its log are checked. */
   readonly unchecked?: readonly Unchecked[];
 }
 
-/** What a query and its source decide. */
+/** All that is needed to evaluate the rows for one query: its filters, and the state of the cluster at one moment. */
 export interface QueryContext {
   /** Wall time in milliseconds. */
   readonly now: number;
@@ -68,7 +68,7 @@ export interface QueryContext {
   readonly details: Details;
   /** The types whose objects the source does not deliver. */
   readonly unchecked: readonly Unchecked[];
-  /** Only for a command. */
+  /** Extra inputs of a command. The sidecar has none. */
   readonly inspection: Inspection | undefined;
   /** Undefined unless the command or the sidecar reads logs. */
   readonly logs: ControllerLogs | undefined;

@@ -14,7 +14,10 @@ interface Linked {
   readonly process: Process;
 }
 
-/** Groups the objects into rows, and finds the process of each. Adds a row for each process without objects that has stopped, has lost its types, or has a role for some. */
+/**
+ * Groups the objects into one row per controller, and finds its process. Types without a named controller share the row of their program.
+ * Adds a row for each process without objects that has stopped, has lost its types, or has a role for some.
+ */
 export function rowsOf(
   all: readonly ControllerObjects[],
   unreadable: readonly UnreadableObjects[],
@@ -23,13 +26,13 @@ export function rowsOf(
   const rows = new Map<string, Row>();
   for (const [name, own] of Map.groupBy(all.filter(hasName).toSorted(requestedFirst), ({ controller }) => controller)) {
     const byType = own as [ControllerObjects];
-    rows.set(name, { name, program: programOf(byType[0]), byType, process: processOf(byType, context) });
+    rows.set(name, { name, program: programName(byType[0]), byType, process: findProcess(byType, context) });
   }
   const named = [...rows.values()].flatMap(({ byType, process }) => byType.map((objects) => ({ objects, process })));
   const unnamed = all
     .filter((objects) => !hasName(objects))
     .toSorted((a, b) => compareText(pluralOf(a.waits.type), pluralOf(b.waits.type)))
-    .map((objects) => ({ objects, process: processOf([objects], context) }));
+    .map((objects) => ({ objects, process: findProcess([objects], context) }));
   const byGroup = Map.groupBy([...named.filter(isOfItsType), ...unnamed], ({ objects }) => objects.waits.type.group);
   for (const linked of unnamed) {
     const siblings = byGroup.get(linked.objects.waits.type.group) ?? [];
@@ -40,7 +43,7 @@ export function rowsOf(
   return [...rows.values()];
 }
 
-/** A type stays in its row, or gets that of its workload. */
+/** Adds a type whose list fails to the row that has its objects, or else to that of its workload. */
 function addUnreadable(rows: Map<string, Row>, { former, ...failure }: UnreadableObjects, context: QueryContext): void {
   const row =
     rows.values().find(({ byType }) => byType.some(({ waits }) => pluralOf(waits.type) === pluralOf(failure.type))) ??
@@ -84,7 +87,7 @@ function addWithoutObjects(rows: Map<string, Row>, context: QueryContext): void 
   }
 }
 
-/** The garbage collector, or a controller that objects name, says nothing about the program of the type. */
+/** False for the garbage collector and for a controller that objects name: these say nothing about the program of the type. */
 function isOfItsType({ objects: { controller, waits } }: Linked): boolean {
   return controller === waits.type.controller;
 }
@@ -100,7 +103,7 @@ function addType(rows: Map<string, Row>, objects: ControllerObjects, process: Pr
   rows.set(name, { ...row, guessed, byType: [...row.byType, objects], process: isBetter ? process : row.process });
 }
 
-/** Workloads in several namespaces may be called `controller-manager`. */
+/** Returns NAMESPACE/NAME if the name is taken. Workloads in several namespaces may be called `controller-manager`. */
 function freeName(name: string, { workload }: Process, rows: ReadonlyMap<string, Row>): string {
   return workload && rows.get(name)?.process.workload ? keyOf(workload.object.metadata) : name;
 }
@@ -136,20 +139,23 @@ function requestedFirst(a: ControllerObjects, b: ControllerObjects): number {
   return Number(b.waits.type.policy.isRequested) - Number(a.waits.type.policy.isRequested);
 }
 
-/** An object can name another controller than that of the profile, such as a second scheduler. */
-function namesOf({ controller, waits: { type } }: ControllerObjects): Pick<Profile, "program" | "lease" | "workload"> {
+/** Returns the names under which to look for the process. Objects can name another controller than the profile, such as a scheduler. */
+function processNames({
+  controller,
+  waits: { type },
+}: ControllerObjects): Pick<Profile, "program" | "lease" | "workload"> {
   if (controller === type.controller) return type.profile;
   return controller === GARBAGE_COLLECTOR ? CONTROLLER_MANAGER : { lease: controller, workload: controller };
 }
 
-function programOf(objects: ControllerObjects): string {
-  return namesOf(objects).program ?? objects.controller;
+function programName(objects: ControllerObjects): string {
+  return processNames(objects).program ?? objects.controller;
 }
 
-function processOf(byType: readonly [ControllerObjects, ...ControllerObjects[]], context: QueryContext): Process {
+function findProcess(byType: readonly [ControllerObjects, ...ControllerObjects[]], context: QueryContext): Process {
   const { controller, waits } = byType.find((objects) => objects.waits.stats.manager !== undefined) ?? byType[0];
   const { type, stats } = waits;
-  const { program, ...names } = namesOf(byType[0]);
+  const { program, ...names } = processNames(byType[0]);
   // The kubelet writes the status of a pod, and a controller of Kubernetes has no other Lease than that of its program.
   const hasClues = controller === type.controller && !(isOfKubernetes(type.group) && program !== undefined);
   // A list of Events is expensive, so only a type with a problem gets one.

@@ -6,7 +6,7 @@ interface Named {
   readonly workload?: { readonly namespace: string; readonly name: string } | null;
 }
 
-/** For people: a workload that is only called `controller` or `operator` gets its namespace. JSON and metrics keep the bare name. */
+/** Prefixes the namespace to a generic name such as `controller` or `operator`, for display. JSON and metrics keep the bare name. */
 export function withShownName<T extends Named>(controller: T): T {
   const { name, program, workload } = controller;
   if (workload?.name !== name || parseName(name).stem.length > 0) return controller;

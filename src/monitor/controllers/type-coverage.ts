@@ -3,7 +3,7 @@ import { isOfKubernetes } from "../profiles/index.ts";
 import type { Unchecked } from "../sources/index.ts";
 import type { ControllersAnswer, ControllerView } from "./answer.ts";
 
-/** Which types an answer covers, in the words that the command and the page share. */
+/** The text on which resource types were checked and why others were not, which the command and the status page share. */
 export interface TypeCoverage {
   /** Such as `41 types checked, 3 forbidden, 12 without a convention`. */
   readonly summary: string;

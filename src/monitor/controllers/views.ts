@@ -1,12 +1,14 @@
+// Converts waits, write loops, workloads and delays into their JSON form in answer.ts.
 import { oneLine } from "../../runtime/base/index.ts";
 import { ageSeconds, rfc3339 } from "../findings/index.ts";
+import type { ObjectName } from "../findings/page/index.ts";
 import { type Digest, FIRST_SEEN, type Wait } from "../profiles/index.ts";
-import type { ControllerView, DurationsView, LoopView, ObjectName, WaitingObject } from "./answer.ts";
+import type { ControllerView, DurationsView, LoopView, StatusAndWhy, WaitingObject } from "./answer.ts";
 import type { DelayAccount, DelayBounds } from "./delays/delay-account.ts";
 import type { Loop } from "./followed/write-loops.ts";
 import type { Process } from "./process/processes.ts";
 
-/** An older answer says nothing about now. */
+/** A controller is `ok` for this long after its last answer, and then `idle`. */
 const OK_FOR_MS = 3_600_000;
 
 interface Calm {
@@ -18,7 +20,7 @@ interface Calm {
 }
 
 /** The status of a controller without a finding. */
-export function calmStatus({ problem, isPending, lastAnswerAt, now }: Calm): Pick<ControllerView, "status" | "why"> {
+export function calmStatus({ problem, isPending, lastAnswerAt, now }: Calm): StatusAndWhy {
   if (problem !== undefined) return { status: "unknown", why: `${problem.charAt(0).toUpperCase()}${problem.slice(1)}` };
   if (isPending) return { status: "pending", why: "Objects wait, but not yet for as long as the threshold" };
   if (now - lastAnswerAt <= OK_FOR_MS) return { status: "ok", why: "" };

@@ -1,4 +1,3 @@
-// Builds the sentence about a piece of evidence.
 import type { LogLine } from "../../findings/index.ts";
 import type { Process } from "../process/processes.ts";
 import type { Evidence } from "./evidence.ts";
@@ -13,7 +12,7 @@ const WITHOUT_NAMES: Readonly<Record<Report["refusal"]["cause"], string>> = {
   "type-not-served": "its log says that it needs a type that the API server does not serve",
 };
 
-/** The others may confirm a refusal. */
+/** Returns the text, next steps and log line for the evidence that was picked as the cause. `others` may confirm its refusal. */
 export function explanationOf(
   cause: Evidence,
   others: readonly Evidence[],

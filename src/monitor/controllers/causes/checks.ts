@@ -1,4 +1,3 @@
-// Says which sources were read behind a suspicion, and which were not.
 import { formatDuration, oneLine } from "../../../runtime/base/index.ts";
 import { WHY_NO_LOG } from "../../findings/index.ts";
 import { LONGEST_RETRY_MS } from "../../logs/index.ts";
@@ -12,6 +11,7 @@ import type { Program } from "./program.ts";
 const MINUTE_MS = 60_000;
 const HOW_TO_READ = "stalewatch controllers --logs reads it from a cluster or a bundle";
 
+/** For the suspicion that a watch has stopped: lists the other causes that were ruled out, and the sources that were not read, and why. */
 export function checksBehind(
   waiting: Waiting,
   program: Program,
@@ -21,7 +21,7 @@ export function checksBehind(
   const whyNoMetrics = typeof inspection?.metrics === "string" ? "Prometheus was not read" : "add --prometheus";
   const from = coveredFrom(program);
   const covered = from === undefined ? "" : coveredText(from, program, now);
-  const whyNotAll = from !== undefined && from > startOf(waiting, program) ? `only ${covered} was read` : undefined;
+  const whyNotAll = from !== undefined && from > logStart(waiting, program) ? `only ${covered} was read` : undefined;
   const checks: readonly (readonly [ruledOut: string, source: string, whyNot: string | undefined])[] = [
     ["a crash of its pod", "its pods", pods.problem],
     ["a refusal in a condition or an Event", "Events", details.events(waiting.type).problem],
@@ -42,13 +42,13 @@ export function checksBehind(
   };
 }
 
-/** Whether the lines that were read would show each error that a client repeats. */
+/** Whether the log was read far enough back to show any error that a client keeps retrying. */
 export function coversRetries(waiting: Waiting, program: Program, now: number): boolean {
   const from = coveredFrom(program);
-  return from !== undefined && from <= Math.max(startOf(waiting, program), now - LONGEST_RETRY_MS + MINUTE_MS);
+  return from !== undefined && from <= Math.max(logStart(waiting, program), now - LONGEST_RETRY_MS + MINUTE_MS);
 }
 
-/** Undefined if it was read, or if logs are off. */
+/** Returns why the program's log is unusable. Undefined if it was read, or if logs are off. */
 export function whyLogIsUnread({ log }: Program): string | undefined {
   if (typeof log === "string") return WHY_NO_LOG[log];
   return log && log.coveredFrom === undefined ? "its lines have no times" : undefined;
@@ -58,8 +58,8 @@ function coveredFrom({ log }: Program): number | undefined {
   return typeof log === "object" ? log.coveredFrom : undefined;
 }
 
-/** The log of a container has nothing from before its start. */
-function startOf({ assessment }: Waiting, { pods }: Program): number {
+/** Returns the time from which the log is needed: the start of the oldest wait, or of the container if that is later. */
+function logStart({ assessment }: Waiting, { pods }: Program): number {
   return Math.max(assessment.due[0]?.sinceMs ?? 0, pods.startedAt ?? 0) + SLACK_MS;
 }
 

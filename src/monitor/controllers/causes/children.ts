@@ -1,4 +1,3 @@
-// Finds the Warning Events on the workloads of an object that blame the webhook or the account of its own controller.
 import { keyOf } from "../../../runtime/kube/index.ts";
 import { LONGEST_RETRY_MS } from "../../logs/index.ts";
 import { firstMs, lastMs } from "../../objects/index.ts";
@@ -9,7 +8,7 @@ import { accountOf } from "../process/proof.ts";
 import type { Workload } from "../process/workloads.ts";
 import type { QueryContext } from "../row.ts";
 
-/** Times are wall time in milliseconds. */
+/** A refusal in an Event about a child workload. Times are wall time in milliseconds. */
 export interface RefusalOfChild {
   readonly refusal: Refusal;
   readonly firstAt: number;
@@ -19,6 +18,7 @@ export interface RefusalOfChild {
 /** Kubernetes' controllers retry with a backoff, which an Event shows as a span of at least this length. */
 const MIN_SPAN_MS = 60_000;
 
+/** Finds the repeated Warning Events on the workloads that `object` owns which blame the webhook or ServiceAccount of its controller. */
 export function refusalsOfChildren(object: Digest, process: Process, context: QueryContext): readonly RefusalOfChild[] {
   const { details, workloads, now } = context;
   return workloads.ownedBy(object.metadata.uid).flatMap((child) => {
@@ -38,7 +38,7 @@ export function refusalsOfChildren(object: Digest, process: Process, context: Qu
   });
 }
 
-/** The status of a workload changes when a pod was created. */
+/** Whether the workload's status was written after `sinceMs`, as happens when a pod is created. */
 function hasProgressed({ object }: Workload, sinceMs: number): boolean {
   return (object.statusWrite?.at ?? 0) > sinceMs + 1_000;
 }

@@ -1,4 +1,4 @@
-// The one shape of all that can explain a problem, whether it belongs to that problem, and which of several is the cause.
+// Defines evidence, a fact that may explain a controller's problem, and decides which evidence fits a problem and which is the cause.
 import { type DeepReadonly, keyOf, type KubeObject } from "../../../runtime/kube/index.ts";
 import type { LogLine } from "../../findings/index.ts";
 import { countedFrom, type Wait } from "../../profiles/index.ts";
@@ -41,7 +41,7 @@ export type EvidenceKind = (typeof ORDER)[number];
 
 export type Evidence = Occurrence & Statement;
 
-/** The sentence about a refusal depends on all reports of it, so it is built later. */
+/** Evidence has a finished text or a reported refusal. The text of a refusal depends on all reports of it, so it is built later. */
 type Statement =
   | { readonly explanation: Explanation; readonly report?: undefined }
   | { readonly report: Report; readonly explanation?: undefined };
@@ -49,49 +49,49 @@ type Statement =
 /** Times are wall time in milliseconds. */
 interface Occurrence {
   readonly kind: EvidenceKind;
-  /** The whole program, some objects as NAMESPACE/NAME or NAME, or something that is not known. */
+  /** What it affects: the whole program, some objects as NAMESPACE/NAME or NAME, or something that is not known. */
   readonly about: "program" | "unknown" | readonly string[];
-  /** When it was first seen. Undefined for a state. */
+  /** When it was first seen. Undefined for a current state, such as a pod that is down. */
   readonly firstAt: number | undefined;
   /** It may have begun before the part of the log that was read. */
   readonly mayBeOlder?: boolean;
   /** When it last happened. Now, for a state that still holds. */
   readonly lastAt: number;
-  /** Only strong evidence has this. Other evidence explains a finding, but raises none. */
+  /** The finding that it raises by itself, which makes it "strong". Other evidence only explains a finding. */
   readonly alone?: Alone | undefined;
   readonly line?: LogLine;
 }
 
-/** The finding that strong evidence is by itself. */
+/** The finding that strong evidence raises even if no object waits. */
 export interface Alone {
   readonly reason: ControllerFinding["reason"];
   /** The start of the message, before the cause. */
   readonly message: string;
   readonly since: number;
-  /** Its thresholds and silences count before those of the workload. */
+  /** The affected object. Its thresholds and silences take precedence over those of the workload. */
   readonly object?: DeepReadonly<KubeObject>;
-  /** Follows the steps of the cause. */
+  /** Steps to append to those of the cause. */
   readonly next?: Explanation["next"];
 }
 
 interface Trouble {
   /** When the problem began. */
   readonly since: number;
-  /** The objects that suffer from it, named like those of evidence. */
+  /** The affected objects, as NAMESPACE/NAME or NAME. */
   readonly objects: ReadonlySet<string>;
   /** The last answer to an object of their type. */
   readonly lastAnswerAt: number;
 }
 
-/** The times of objects have whole seconds, and clocks differ. */
+/** The tolerance for comparing times: those of objects have whole seconds, and clocks differ. */
 export const SLACK_MS = 2_000;
 
-/** A state of the whole program. */
+/** Returns evidence for a current state of the whole program. */
 export function holdsNow(kind: EvidenceKind, explanation: Explanation, now: number): Evidence {
   return { kind, about: "program", firstAt: undefined, lastAt: now, explanation };
 }
 
-/** `due` are the waits of a problem that has begun at `since`. */
+/** Returns the start and the objects of a problem that has begun at `since` and has the waits `due`. */
 export function troubleOf(since: number, due: readonly Wait[], byType: readonly ControllerObjects[]): Trouble {
   const ofType = byType.find(({ waits }) => waits.get(due[0]?.object.metadata.uid ?? ""));
   return {
@@ -101,11 +101,11 @@ export function troubleOf(since: number, due: readonly Wait[], byType: readonly 
   };
 }
 
-/** Returns the evidence that may explain the trouble, the best first. */
+/** Returns the evidence that may explain the problem, the best first. */
 export function causesOf(trouble: Trouble, all: readonly Evidence[]): readonly Evidence[] {
   const fitting = ranked(all.filter((evidence) => belongsTo(trouble, evidence)));
   if (!fitting.some((evidence) => evidence.line && namesObjectOf(trouble, evidence))) return fitting;
-  // A line that is a finding by itself also explains why the reconciles of these objects fail.
+  // If a log line names an affected object, lines about other things go last, unless they are strong: those explain its failure too.
   const isOutranked = (one: Evidence): boolean =>
     one.line !== undefined && one.firstAt !== undefined && !one.alone && !namesObjectOf(trouble, one);
   return [...fitting.filter((one) => !isOutranked(one)), ...fitting.filter(isOutranked)];
@@ -119,13 +119,13 @@ function belongsTo(trouble: Trouble, evidence: Evidence): boolean {
   const { about, firstAt = Number.POSITIVE_INFINITY, mayBeOlder, lastAt, report } = evidence;
   if (lastAt < trouble.since - SLACK_MS) return false;
   if (namesObjectOf(trouble, evidence)) return true;
-  // The program has answered in spite of it.
+  // A refusal or an unclear error is not the cause if the program has answered since it began.
   if ((report || about === "unknown") && trouble.lastAnswerAt > firstAt + SLACK_MS) return false;
-  // One fault may have hit all objects, but only if it is as new as the problem.
+  // Evidence about other objects counts only if it is as new as the problem: then one fault may have hit them all.
   return typeof about === "string" || (!mayBeOlder && firstAt >= trouble.since - SLACK_MS);
 }
 
-/** The best first. Of one kind, the strong evidence, and then the given order. */
+/** Sorts evidence by `ORDER`. Within a kind, strong evidence comes first, and the rest keeps its order. */
 export function ranked(all: readonly Evidence[]): readonly Evidence[] {
   const isWeak = ({ alone }: Evidence): number => Number(alone === undefined);
   return all.toSorted((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) || isWeak(a) - isWeak(b));

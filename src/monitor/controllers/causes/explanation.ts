@@ -1,7 +1,7 @@
 import type { NextStep } from "../../findings/index.ts";
 import type { ControllerCause, ControllerFinding } from "../answer.ts";
 
-/** Why a program does not work, and what cures it. */
+/** The part of a finding that says why a program does not work, and how to fix it. */
 export interface Explanation extends Pick<ControllerFinding, "ruledOut" | "notChecked"> {
   /** Undefined if it only adds to a known cause, such as `not-running`, or is only a suspicion. */
   readonly cause?: ControllerCause;
@@ -9,8 +9,8 @@ export interface Explanation extends Pick<ControllerFinding, "ruledOut" | "notCh
   readonly text: string;
   /** Only if `text` has names from a log: the same without them. */
   readonly textWithoutLog?: string;
-  /** The controller works, and the fault is that of the objects. */
+  /** The controller works and the objects are at fault, so the finding gets severity info. */
   readonly isRemark?: true;
-  /** The first one changes nothing. */
+  /** The next steps. The first one is read-only. */
   readonly next: readonly NextStep[];
 }

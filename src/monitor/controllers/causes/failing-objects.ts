@@ -7,7 +7,7 @@ import type { Program } from "./program.ts";
 
 const MIN_OBJECTS = 3;
 
-/** Makes a missing permission in the log strong if it names several of the objects that have all failed since the last success. */
+/** Lets a missing permission in the log raise a finding if it names at least three objects that have all failed since the last success. */
 export function withFailingObjects(all: readonly Evidence[], { byType }: Program): readonly Evidence[] {
   return all.map((evidence) => {
     const { about, alone, line, report } = evidence;

@@ -1,4 +1,4 @@
-// Reads what a row needs, and collects the evidence that holds whatever its problem is. Events are listed only for a row in trouble.
+// Reads the pods, log, metrics, conditions and RBAC of one controller, and collects the evidence in them. Lists Events only on trouble.
 import type { Severity } from "../../findings/index.ts";
 import type { LogWish } from "../../logs/index.ts";
 import type { Wait } from "../../profiles/index.ts";
@@ -13,14 +13,14 @@ import type { Program } from "./program.ts";
 import { evidenceInObjects } from "./refusals.ts";
 import { evidenceInRoles } from "./roles.ts";
 
-/** Younger waits are the normal time of an answer. */
+/** A wait counts from this age. A younger one is the normal time of an answer. */
 export const PENDING_AFTER_MS = 10_000;
 /** A workload whose status has changed within this time may have a container that crashes. */
 const RECENT_STATUS_MS = 10 * 60_000;
 /** The log is searched for the names of so many waiting objects. */
 const MAX_SEARCHED_NAMES = 20;
 
-/** The state of one type of a row. */
+/** The objects of one resource type of a controller, with their current waits and problems. */
 export interface TypeState {
   readonly objects: ControllerObjects;
   readonly waits: readonly Wait[];
@@ -41,12 +41,12 @@ export function gather(row: Row, examined: readonly TypeState[], context: QueryC
     .toSorted((a, b) => a.sinceMs - b.sinceMs);
   // A sidecar lists pods before the threshold, so that a finding has its cause from the start.
   const isUrgent = inspection?.named.has(row.name) === true || waits.length > 0 || isTroubled(row, examined);
-  const listed = listedPods(row, isUrgent, context);
+  const listed = podsIfNeeded(row, isUrgent, context);
   const inObjects = examined.flatMap((one) =>
     evidenceInObjects(one.objects, one.waits, { process, startedAt: listed?.startedAt }, context),
   );
   const pods = listed ?? (inObjects.length > 0 ? podsOf(process, details, now) : {});
-  const wish = wishOf({ process, pods, waits }, isUrgent || inObjects.length > 0);
+  const wish = logToRead({ process, pods, waits }, isUrgent || inObjects.length > 0);
   if (wish) context.onWantedLog?.(wish);
   const program: Program = {
     process,
@@ -79,7 +79,7 @@ function isTroubled({ process, lostType }: Row, examined: readonly TypeState[]):
   return process.stoppedAt !== undefined || lostType !== undefined || examined.some(hasTrouble);
 }
 
-function listedPods(
+function podsIfNeeded(
   { process }: Row,
   isUrgent: boolean,
   { details, logs, now }: QueryContext,
@@ -89,7 +89,7 @@ function listedPods(
   return logs && podsOf(process, details, now, true);
 }
 
-function wishOf(
+function logToRead(
   { process, pods: { log, startedAt }, waits }: Pick<Program, "process" | "pods" | "waits">,
   isInTrouble: boolean,
 ): LogWish | undefined {

@@ -1,4 +1,5 @@
-// Decides whether and how a grant is printed. A tenant can write Events, and often the text that a condition or a log repeats.
+// Decides whether the next steps for a missing RBAC permission may include a command that grants it. The report of it may be forged: a
+// tenant can write Events, and often the text that a condition or a log repeats.
 import { changes, type NextStep } from "../../findings/index.ts";
 import type { Forbidden } from "../../profiles/index.ts";
 import type { Process } from "../process/processes.ts";
@@ -8,12 +9,12 @@ import { type Report, SOURCES } from "./report.ts";
 
 export interface Advice {
   readonly report: Report<Forbidden>;
-  /** The steps give this much. */
+  /** What the steps offer: a kubectl command, only the RBAC rule, or nothing because the ServiceAccount is in doubt. */
   readonly gives: "command" | "rule" | "nothing";
   readonly steps: readonly NextStep[];
 }
 
-/** The reports are about one permission. The first of those that prove the most decides. */
+/** Returns the steps for one missing permission. Of its reports, the first that justifies the most decides. */
 export function adviseGrant(reports: readonly [Report<Forbidden>, ...Report<Forbidden>[]], process: Process): Advice {
   const all = reports.map((report) => adviceFor(report, process)) as [Advice, ...Advice[]];
   return all.find(({ gives }) => gives === "command") ?? all.find(({ gives }) => gives === "rule") ?? all[0];
@@ -21,12 +22,12 @@ export function adviseGrant(reports: readonly [Report<Forbidden>, ...Report<Forb
 
 function adviceFor(report: Report<Forbidden>, process: Process): Advice {
   const { refusal, source } = report;
-  // The role that would prove the account is the one that is lost.
+  // A report from RBAC needs no proof of the account: the role that would prove it is the one that is lost.
   const doubt = source === "roles" ? undefined : doubtAboutAccount(report, process);
   if (doubt !== undefined) return { report, gives: "nothing", steps: [{ text: `Grant nothing yet: ${doubt}.` }] };
   const { group, resource, namespace } = refusal;
   const verbs = source === "roles" ? WRITE_VERBS : neededVerbs(refusal);
-  const rule = `{apiGroups: ${listOf([group])}, resources: ${listOf([resource])}, verbs: ${listOf(verbs)}}`;
+  const rule = `{apiGroups: ${yamlList([group])}, resources: ${yamlList([resource])}, verbs: ${yamlList(verbs)}}`;
   const objection = dangerOf(refusal) ?? doubtAboutScope(report);
   if (objection !== undefined) {
     const text = `No command is printed, because ${objection}. Only if the program's own manifests have this rule, restore it: ${rule}.`;
@@ -67,11 +68,11 @@ function doubtAboutScope({ refusal, source, namespace, isOfClient }: Report<Forb
 }
 
 const CACHE_VERBS: readonly string[] = ["list", "watch"];
-/** Roles do not show with which of these a program writes. */
+/** Both are advised, because roles do not show which one a program uses. */
 const WRITE_VERBS: readonly string[] = ["update", "patch"];
 const ELECTION_VERBS: readonly string[] = ["get", "create", "update"];
 
-/** A refusal names only the first request that has failed. */
+/** Returns all verbs that an informer or an election needs, because a refusal names only the first request that has failed. */
 function neededVerbs(refusal: Forbidden): readonly string[] {
   if (isOfCache(refusal)) return CACHE_VERBS;
   return isOfElection(refusal) ? ELECTION_VERBS : [refusal.verb];
@@ -86,6 +87,6 @@ export function isOfElection({ verb, resource, group, namespace }: Forbidden): b
   return isLease && namespace !== undefined && ELECTION_VERBS.includes(verb);
 }
 
-function listOf(texts: readonly string[]): string {
+function yamlList(texts: readonly string[]): string {
   return `[${texts.map((text) => JSON.stringify(text)).join(", ")}]`;
 }

@@ -1,9 +1,9 @@
 import type { ProgramMetrics } from "./program-metrics.ts";
 
-/** What only a command adds to an answer. */
+/** The inputs that `stalewatch controllers` has and the sidecar lacks. */
 export class Inspection {
-  /** The rows that the user has named. */
+  /** The controllers that the user has named. Their pods are read even if they look healthy. */
   named: ReadonlySet<string> = new Set();
-  /** A text says why they were not read. */
+  /** The metrics from `--prometheus`, or why they could not be read. */
   metrics: ProgramMetrics | string | undefined;
 }

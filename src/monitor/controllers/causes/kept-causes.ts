@@ -1,15 +1,15 @@
 import type { Evidence } from "./evidence.ts";
 import type { Program } from "./program.ts";
 
-/** A new run that has the same fault logs it within this time. */
+/** A restarted container that has the same fault logs it within this time. */
 const NEW_RUN_MS = 3 * 60_000;
 
-/** Keeps the line that has explained the problem of each row, because a restart loses the log, and a client may stop repeating its error. */
+/** Remembers the log line that explained each controller's problem: a restart loses the log, and a client may stop repeating its error. */
 export class KeptCauses {
   /** By the name of the row. */
   readonly #causes: Map<string, Evidence> = new Map();
 
-  /** Adds the kept cause, unless an answer, a new run or the current lines of the log contradict it. */
+  /** Returns `current` plus the kept cause. Forgets that instead if an answer, a restart or the current log contradicts it. */
   add(row: string, current: readonly Evidence[], program: Program, now: number): readonly Evidence[] {
     const kept = this.#causes.get(row);
     if (!kept) return current;
@@ -24,7 +24,7 @@ export class KeptCauses {
     return current;
   }
 
-  /** A state is read again each time, so only a line is kept. It no longer raises a finding. */
+  /** Remembers a cause that has a log line; others are read again each time. A kept cause explains a finding, but raises none. */
   keep(row: string, cause: Evidence | undefined): void {
     if (cause?.line && cause.kind !== "frozen-watch") this.#causes.set(row, { ...cause, alone: undefined });
   }

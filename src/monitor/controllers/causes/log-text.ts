@@ -1,7 +1,6 @@
-// Says what an error in the log means for a program, and what cures it. Refusals have their own texts.
-import { changes } from "../../findings/index.ts";
+// Turns an error in a controller's log into the text and next steps of a finding. Refusals are described in refusal-text.ts.
 import type { ClientError } from "../../logs/index.ts";
-import { typeOf, type Workload } from "../process/workloads.ts";
+import { restartStep, type Workload } from "../process/workloads.ts";
 import type { Explanation } from "./explanation.ts";
 import { logStep, type ProgramPods } from "./pods.ts";
 
@@ -55,7 +54,7 @@ const UNKNOWN: Advice = {
   step: "If the API server does not answer, check the network policies of its namespace.",
 };
 
-/** Only a new token needs the restart, which is the second step. */
+/** `steps` are to read the log and to restart. The restart is kept only for a rejected token, because a new pod gets a new one. */
 function describeRequest(obstacle: ClientError["obstacle"], steps: Explanation["next"]): Explanation {
   if (obstacle === "unauthorized")
     return { cause: "unauthorized", text: "the API server does not accept its token", next: steps };
@@ -96,7 +95,7 @@ export function describeError(error: ClientError, workload: Workload, pods: Prog
   const { why, step } = obstacle ? OBSTACLES[obstacle] : UNKNOWN;
   const when = isLasting ? "After the repair" : "If it does not recover after the repair";
   // The kubelet restarts a program that has ended.
-  const restart = pods.failure ? [] : [changes.restartWorkload(workload.object, typeOf(workload), when)];
+  const restart = pods.failure ? [] : [restartStep(workload, when)];
   const next = [read(`Read why its requests fail. ${step}`), ...restart];
   if (activity === "request") return describeRequest(obstacle, next);
   if (activity === "lease") return { cause: "lease-failed", text: `it cannot get or renew its Lease${why}`, next };

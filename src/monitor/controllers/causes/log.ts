@@ -1,4 +1,4 @@
-// Turns the errors in the log of a program into evidence.
+// Decides which errors in a controller's log may explain its problem, and which are "strong": they raise a finding by themselves.
 import { keyOf } from "../../../runtime/kube/index.ts";
 import { type ClientError, isOfOneObject, longestRetryOf, patienceWith, type ProgramLog } from "../../logs/index.ts";
 import { countedFrom } from "../../profiles/index.ts";
@@ -28,7 +28,7 @@ interface Logged extends Program {
   readonly workload: Workload;
 }
 
-/** Those that say why come first, and then the latest. */
+/** Returns errors with a specific reason first, and then the latest. If the pod is down, only those that may have ended it count. */
 export function evidenceInLog(program: Program, context: QueryContext): readonly Evidence[] {
   const { log, process, pods } = program;
   const { workload } = process;
@@ -38,8 +38,10 @@ export function evidenceInLog(program: Program, context: QueryContext): readonly
   const errors = [...latestFirst.filter((error) => !isVague(error)), ...latestFirst.filter(isVague)];
   const { failure } = pods;
   if (failure)
-    return errors.filter((error) => isFatal(error, log)).map((one) => ofFailedRun(one, failure, logged, context));
-  return errors.filter((error) => mayExplain(error, logged, context)).map((error) => ofRun(error, logged, context));
+    return errors.filter((error) => isFatal(error, log)).map((one) => fatalEvidence(one, failure, logged, context));
+  return errors
+    .filter((error) => mayExplain(error, logged, context))
+    .map((error) => runEvidence(error, logged, context));
 }
 
 function isVague({ refusal, obstacle }: ClientError): boolean {
@@ -51,7 +53,7 @@ function isAboutProgram({ refusal, isRecovery }: ClientError, { process }: Progr
   return !refusal || isOwn(refusal, process);
 }
 
-/** A program survives a refused request, unless that is the last thing that it says. */
+/** Whether the error may have ended the container. A program survives a refused request, unless that is the last thing that it logs. */
 function isFatal(error: ClientError, { endsAt, log }: ProgramLog): boolean {
   const { activity, obstacle, at, isLasting, isUnrelated, text } = error;
   if (activity === "throttled" || isUnrelated || (isOfOneObject(error) && error.subjects.length > 0)) return false;
@@ -60,7 +62,7 @@ function isFatal(error: ClientError, { endsAt, log }: ProgramLog): boolean {
   return !log.isUnfinished && endsAt > 0 && at >= endsAt - SLACK_MS;
 }
 
-function ofFailedRun(error: ClientError, failure: Explanation, logged: Logged, { now }: QueryContext): Evidence {
+function fatalEvidence(error: ClientError, failure: Explanation, logged: Logged, { now }: QueryContext): Evidence {
   const line = { text: error.text, isCause: true };
   const common = { about: "program", firstAt: undefined, lastAt: now, line } as const;
   // A program that ends at a refusal has usually not begun to reconcile.
@@ -77,56 +79,56 @@ function mayExplain(error: ClientError, logged: Logged, context: QueryContext): 
   const { activity, refusal, at, isLasting } = error;
   const { log, waits } = logged;
   if (isLasting) return true;
-  if (at < context.now - longestRetryOf(error) || (aboutOf(error) === "unknown" && error.attempts < 2)) return false;
+  if (at < context.now - longestRetryOf(error) || (affectedBy(error) === "unknown" && error.attempts < 2)) return false;
   // An object may name a type that does not exist.
   if (refusal) return activity !== "request" || refusal.cause !== "type-not-served";
   if (activity === "throttled") return (hasBacklog(logged) && isCurrent(error, log)) || repeats(error, log);
   if (isOfOneObject(error)) return error.subjects.length === 0 || hasBegunWithWait(error, waits);
-  return outlastsMoment(error, logged, context);
+  return isPersistent(error, logged, context);
 }
 
-/** One failure is normal when an API server restarts, and an error in unknown words may always have been there. */
-function outlastsMoment(error: ClientError, { log, process }: Logged, { now, lastOutageAt }: QueryContext): boolean {
+/** Whether the error is more than a blip. One failure is normal when an API server restarts, and an unrecognized error may be old. */
+function isPersistent(error: ClientError, { log, process }: Logged, { now, lastOutageAt }: QueryContext): boolean {
   const { activity, obstacle, attempts, at } = error;
   if (activity === "panic" || obstacle === "unauthorized" || obstacle === "invalid-status") return true;
   if (activity === "other" && !isStartKnown(error, log, now)) return false;
   return (attempts > 1 || process.stoppedAt !== undefined) && at > lastOutageAt + RECONNECT_MS;
 }
 
-/** An object that failed before its change also fails in a cache that lacks that change. */
+/** Whether the error began after its object changed. One that failed before would also fail in a cache that lacks the change. */
 function hasBegunWithWait({ subjects, firstAt }: ClientError, waits: Program["waits"]): boolean {
   return waits.some(
     (wait) => subjects.includes(keyOf(wait.object.metadata)) && firstAt >= countedFrom(wait) - SLACK_MS,
   );
 }
 
-function aboutOf(error: ClientError): Evidence["about"] {
+function affectedBy(error: ClientError): Evidence["about"] {
   if (error.subjects.length > 0) return error.subjects;
   return error.isUnrelated || isOfOneObject(error) ? "unknown" : "program";
 }
 
-function ofRun(error: ClientError, logged: Logged, { now }: QueryContext): Evidence {
+function runEvidence(error: ClientError, logged: Logged, { now }: QueryContext): Evidence {
   const { log, workload, pods, waits } = logged;
   const report = reportOf(error, waits[0]?.object.metadata.namespace);
   return {
-    kind: kindOf(error),
+    kind: evidenceKind(error),
     // No request gets through, whichever object it was for.
-    about: error.obstacle === "unreachable" ? "program" : aboutOf(error),
+    about: error.obstacle === "unreachable" ? "program" : affectedBy(error),
     firstAt: error.firstAt,
     mayBeOlder: !isStartKnown(error, log, now),
     lastAt: error.isLasting ? now : error.at,
-    alone: isStrong(error, logged) ? aloneOf(error, logged) : undefined,
+    alone: isStrong(error, logged) ? raisedFinding(error, logged) : undefined,
     ...(report ? { report } : { explanation: describeError(error, workload, pods) }),
     line: { text: error.text, isCause: true },
   };
 }
 
-/** An error in the first lines that were read may be much older. */
+/** Whether the log reaches back to before the error began. An error in the first lines that were read may be much older. */
 function isStartKnown(error: ClientError, { coveredFrom }: ProgramLog, now: number): boolean {
   return (coveredFrom ?? now) < error.firstAt - patienceWith(error);
 }
 
-function kindOf({ activity, refusal, obstacle, isClaim }: ClientError): EvidenceKind {
+function evidenceKind({ activity, refusal, obstacle, isClaim }: ClientError): EvidenceKind {
   if (obstacle === "unauthorized" && isClaim && activity !== "panic") return "unclear-401";
   if (activity === "watch" || activity === "lease") return refusal ? "refused-client" : "failing-client";
   if (activity === "request") return "refused-request";
@@ -154,20 +156,20 @@ function isStrong(error: ClientError, logged: Logged): boolean {
   return repeats(error, log) || (failsAgain(error, logged) && isCurrent(error, log));
 }
 
-/** A paused object that it has never touched does not wait, but a worker still has to look at it. */
+/** Whether many objects wait. Paused objects that were never reconciled count too, because a worker still has to process them. */
 function hasBacklog({ waits, byType }: Program): boolean {
   const objects = byType.flatMap((one) => [...one.waits.objects()]);
   const unseen = objects.filter(({ state, isReconciled }) => state === "paused" && !isReconciled);
   return waits.length + unseen.length >= BACKLOG;
 }
 
-/** A program whose cache does not fill ends after two minutes, so no single run repeats its error for longer. */
+/** Whether a watch fails from the start after a crash. A program whose cache never syncs exits in two minutes, too soon for `repeats`. */
 function failsAgain({ activity, attempts, firstAt }: ClientError, { pods }: Program): boolean {
   const isFromStart = firstAt - (pods.startedAt ?? 0) <= FATAL_MS;
   return activity === "watch" && pods.failedRunFrom !== undefined && isFromStart && attempts >= STRONG.attempts;
 }
 
-/** For minutes, and until now. */
+/** Whether the error has repeated for minutes, and still does. */
 function repeats(error: ClientError, log: ProgramLog): boolean {
   const { attempts, firstAt, at } = error;
   return attempts >= STRONG.attempts && at - firstAt >= STRONG.spanMs && isCurrent(error, log);
@@ -177,7 +179,7 @@ function isCurrent(error: ClientError, { readAt }: ProgramLog): boolean {
   return readAt - error.at <= patienceWith(error);
 }
 
-function aloneOf(error: ClientError, logged: Logged): Alone {
+function raisedFinding(error: ClientError, logged: Logged): Alone {
   const { activity, isLasting, firstAt } = error;
   const since = failsAgain(error, logged) ? (logged.pods.failedRunFrom ?? firstAt) : firstAt;
   if (activity === "request") return { reason: "RequestRefused", message: "Its requests keep failing", since };

@@ -1,8 +1,8 @@
-// Says what the metrics of a program show about its trouble.
+// Finds evidence in the Prometheus metrics of a controller's pods: a hung worker, a deep queue, and failing requests or reconciles.
 import { oneLine } from "../../../runtime/base/index.ts";
-import { changes, identifier, shell } from "../../findings/index.ts";
+import { identifier, shell } from "../../findings/index.ts";
 import { DEEP_QUEUE, HUNG_SECONDS } from "../process/inside.ts";
-import { typeOf, type Workload } from "../process/workloads.ts";
+import { restartStep, type Workload } from "../process/workloads.ts";
 import { type Evidence, type EvidenceKind, holdsNow } from "./evidence.ts";
 import type { Explanation } from "./explanation.ts";
 import { logStep, type ProgramPods, saveLogStep } from "./pods.ts";
@@ -11,7 +11,7 @@ import { missingMetrics, type ProgramMetrics, type Sample, WINDOW_MINUTES } from
 
 /** Fewer failures happen in a healthy program. */
 const MIN_FAILURES = 3;
-/** Nothing waits for this worker, and some reconciles take many minutes. */
+/** The limit for a worker when no object waits. It is high, because some reconciles take many minutes. */
 const HUNG_WITHOUT_WAITS_SECONDS = 3_600;
 
 interface Measured {
@@ -20,9 +20,9 @@ interface Measured {
   readonly pods: ProgramPods;
 }
 
-/** `queue` is the name that the queue of the waiting objects probably has. If none has it, all queues count. */
+/** Returns what may explain waiting objects. `queue` is the probable name of their work queue. If no queue has it, all count. */
 export function evidenceInMetrics(measured: Measured, queue: string, now: number): readonly Evidence[] {
-  const hung = highest(ofQueue(measured.metrics.longestSeconds, queue));
+  const hung = highest(samplesForQueue(measured.metrics.longestSeconds, queue));
   const found: readonly (readonly [EvidenceKind, Explanation | undefined])[] = [
     ["hung-worker", hung && hung.value >= HUNG_SECONDS ? hungWorker(hung, measured) : undefined],
     ["failing-requests", failingRequests(measured)],
@@ -31,7 +31,7 @@ export function evidenceInMetrics(measured: Measured, queue: string, now: number
   return found.flatMap(([kind, explanation]) => (explanation ? holdsNow(kind, explanation, now) : []));
 }
 
-/** Strong evidence, because no queue of a healthy program has such a worker. */
+/** Returns evidence that raises a finding by itself if a reconcile has run for an hour, which no healthy program does. */
 export function longHungWorker({ metrics, process: { workload }, pods }: Program, now: number): readonly Evidence[] {
   const longest = metrics && highest(metrics.longestSeconds);
   if (!metrics || !workload || !longest || longest.value < HUNG_WITHOUT_WAITS_SECONDS) return [];
@@ -51,14 +51,14 @@ function failingRequests({ metrics, workload, pods }: Measured): Explanation | u
 }
 
 function deepQueue({ metrics }: Measured, queue: string): Explanation | undefined {
-  const deep = highest(ofQueue(metrics.depth, queue));
+  const deep = highest(samplesForQueue(metrics.depth, queue));
   if (!deep || deep.value < DEEP_QUEUE) return undefined;
   const command = shell`stalewatch tune ${identifier(deep.labels["name"] ?? "")} --prometheus URL`;
-  const text = `its work queue ${nameOf(deep)} ${isGrowing(deep, metrics) ? "grows" : "is deep"}`;
+  const text = `its work queue ${queueName(deep)} ${isGrowing(deep, metrics) ? "grows" : "is deep"}`;
   return { cause: "deep-queue", text, next: [{ text: "Find out what limits its workers.", command }] };
 }
 
-/** A bad object fails in each retry too, so this is the cause only for objects that the controller has seen. */
+/** Explains that most reconciles fail. One bad object fails in each retry too, so this is the cause only for objects that were seen. */
 export function failingReconciles({ metrics, workload, pods }: Measured, queue: string): Explanation | undefined {
   const own = metrics.reconciles.filter(({ labels }) => labels["controller"] === queue);
   const errors = sumOf(own.filter(({ labels }) => labels["result"] === "error"));
@@ -71,15 +71,15 @@ export function failingReconciles({ metrics, workload, pods }: Measured, queue: 
 }
 
 function hungWorker(sample: Sample, { workload, pods }: Measured): Explanation {
-  const restart = changes.restartWorkload(workload.object, typeOf(workload), "If no work of it takes that long");
+  const restart = restartStep(workload, "If no work of it takes that long");
   return {
     cause: "hung-worker",
-    text: `a worker of its queue ${nameOf(sample)} hangs`,
+    text: `a worker of its queue ${queueName(sample)} hangs`,
     next: [saveLogStep(workload, pods), restart],
   };
 }
 
-/** One line per fact. */
+/** Summarizes the metrics for the user, one line per fact. */
 export function factsInMetrics(metrics: ProgramMetrics): readonly string[] {
   const longest = highest(metrics.longestSeconds);
   const deepest = highest(metrics.depth);
@@ -91,11 +91,11 @@ export function factsInMetrics(metrics: ProgramMetrics): readonly string[] {
     longest &&
       (longest.value < 1
         ? "No reconcile has run for a second"
-        : `A worker of queue ${nameOf(longest)} has been busy for ${Math.round(longest.value)}s`),
+        : `A worker of queue ${queueName(longest)} has been busy for ${Math.round(longest.value)}s`),
     deepest &&
       (deepest.value < 1
         ? "Its work queues are empty"
-        : `Its deepest work queue is ${nameOf(deepest)}, with ${deepest.value}${isGrowing(deepest, metrics) ? ", and grows" : ""}`),
+        : `Its deepest work queue is ${queueName(deepest)}, with ${deepest.value}${isGrowing(deepest, metrics) ? ", and grows" : ""}`),
     metrics.reconciles.length > 0 && `${recently}, ${errors} of ${sumOf(metrics.reconciles)} reconciles failed`,
     metrics.requests.length > 0 &&
       `${recently}, ${forbidden} of ${sumOf(metrics.requests)} requests were answered with 403, and ${failed} with 5xx or not at all`,
@@ -119,7 +119,7 @@ function isGrowing({ labels: { pod, name }, value }: Sample, { earlierDepth }: P
   );
 }
 
-function ofQueue(samples: readonly Sample[], queue: string): readonly Sample[] {
+function samplesForQueue(samples: readonly Sample[], queue: string): readonly Sample[] {
   const own = samples.filter(({ labels }) => labels["name"] === queue);
   return own.length > 0 ? own : samples;
 }
@@ -128,6 +128,6 @@ function sumOf(samples: readonly Sample[]): number {
   return Math.round(samples.reduce((sum, { value }) => sum + value, 0));
 }
 
-function nameOf({ labels }: Sample): string {
+function queueName({ labels }: Sample): string {
   return oneLine(labels["name"] ?? "");
 }

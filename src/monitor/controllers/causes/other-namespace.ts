@@ -1,4 +1,3 @@
-// Finds the setting that keeps a program from seeing the objects that wait.
 import { kubectl } from "../../findings/index.ts";
 import { namesSelection, type NamespaceScope, type Wait } from "../../profiles/index.ts";
 import { settingThatExcludes } from "../process/scope.ts";
@@ -6,6 +5,7 @@ import { typeOf } from "../process/workloads.ts";
 import { type Evidence, holdsNow } from "./evidence.ts";
 import type { Program } from "./program.ts";
 
+/** Returns evidence if a setting of the program limits it to namespaces that contain none of the waiting objects. */
 export function otherNamespace(waits: readonly Wait[], program: Program, now: number): readonly Evidence[] {
   const { process } = program;
   const { workload } = process;

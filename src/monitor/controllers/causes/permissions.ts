@@ -1,4 +1,4 @@
-// Knows the permissions that no printed command may grant.
+// Lists the RBAC permissions that are too dangerous for Stalewatch to print a command that grants them.
 import type { Forbidden } from "../../profiles/index.ts";
 
 const READS: ReadonlySet<string> = new Set(["get", "list", "watch"]);
@@ -7,7 +7,7 @@ const WRITES: ReadonlySet<string> = new Set(["create", "update", "patch", "delet
 /** Others, such as exec, attach, token, proxy and ephemeralcontainers, run programs or return credentials. */
 const PLAIN_SUBRESOURCES: ReadonlySet<string> = new Set(["status", "finalizers", "scale"]);
 
-/** kubectl searches all groups for a name without a group, and accepts singular and short names. */
+/** Only these exact names are safe: kubectl searches all groups for a name without a group, and accepts singular and short names. */
 const CORE_TYPES: ReadonlySet<string> = new Set([
   "configmaps",
   "endpoints",
@@ -19,7 +19,7 @@ const CORE_TYPES: ReadonlySet<string> = new Set([
   "serviceaccounts",
   "services",
 ]);
-/** These hold the limits of a tenant. A Role for `namespaces` covers its own namespace, with the labels for pod security. */
+/** Safe only to read, because they hold a tenant's limits. A Role for `namespaces` covers its own one, with the pod security labels. */
 const CORE_TYPES_TO_READ: ReadonlySet<string> = new Set([
   "limitranges",
   "namespaces",
@@ -44,7 +44,7 @@ const LABEL = "[a-z0-9](?:[a-z0-9-]*[a-z0-9])?";
 const RESOURCE = new RegExp(`^${LABEL}(?:/${LABEL})?$`);
 const GROUP = new RegExp(`^(?:${LABEL}(?:\\.${LABEL})*)?$`);
 
-/** Continues "because". Undefined for an ordinary permission. */
+/** Returns why granting the permission is dangerous, as a clause after "because". Undefined for an ordinary permission. */
 export function dangerOf({ verb, resource, group }: Forbidden): string | undefined {
   if (!RESOURCE.test(resource) || !GROUP.test(group)) return "this is not the name of exactly one resource type";
   const [plural = "", subresource] = resource.split("/");
@@ -64,7 +64,7 @@ function dangerInCore(verb: string, plural: string): string | undefined {
   return READS.has(verb) ? undefined : "this permission can lift the limits of a namespace or a node";
 }
 
-/** Such as `widgets.example.com/status`. */
+/** Returns the resource as kubectl spells it, such as `widgets.example.com/status`. */
 export function kubectlNameOf({ resource, group }: Forbidden): string {
   const [plural = "", ...subresource] = resource.split("/");
   return [group === "" ? plural : `${plural}.${group}`, ...subresource].join("/");

@@ -1,4 +1,4 @@
-// Finds the pod that matters for a program, and why it is down.
+// Picks the pod that represents a controller (the leader, a working one, or the newest), and says why it is down and which log to read.
 import { compareText } from "../../../runtime/base/index.ts";
 import {
   type DeepReadonly,
@@ -36,14 +36,14 @@ import type { Explanation } from "./explanation.ts";
 export interface ProgramPods {
   /** Why its pods are not known. */
   readonly problem?: string;
-  /** The log that matters: that of the run that has failed, or else that of the leader. */
+  /** The log to read: that of the container's failed run, or else that of the running container. */
   readonly log?: ContainerLog | undefined;
   /** Its workload has no other pod. */
   readonly isOnlyPod?: boolean;
-  /** Undefined if the pod runs. */
+  /** Why the pod is down. Undefined if it runs. */
   readonly failure?: Explanation;
   readonly isOutOfMemory?: boolean;
-  /** The container has failed again and again since then, or longer. */
+  /** The latest time at which the container's crash loop can have begun. */
   readonly loopsSince?: number | undefined;
   /** The start of the run before this one, if that has failed within ten minutes. */
   readonly failedRunFrom?: number | undefined;
@@ -66,13 +66,13 @@ export function podsOf(process: Process, details: Details, now: number, isRoutin
     selector,
     isRoutine,
   );
-  const all = items.filter((pod) => !isLeaving(pod) && !isFinishedPod(pod)).toSorted(newestFirst);
+  const all = items.filter((pod) => !isLeaving(pod) && !isFinishedPod(pod)).toSorted(newestPodFirst);
   const eventsAbout: Place["eventsAbout"] = ({ metadata: { namespace, name } }) =>
     details.events({ group: "", kind: "Pod", namespace, name }).items;
   const place = { workload, eventsAbout, isOnlyPod: all.length === 1 };
   const pod = podThatMatters(all, process, now);
   if (!pod) return { problem };
-  return { isOnlyPod: place.isOnlyPod, ...(crashOf(pod, place, now) ?? waitOf(pod, place) ?? runOf(pod)) };
+  return { isOnlyPod: place.isOnlyPod, ...(crashedPod(pod, place, now) ?? pendingPod(pod, place) ?? runningPod(pod)) };
 }
 
 function podThatMatters(
@@ -83,11 +83,11 @@ function podThatMatters(
   const holders = lease && state === "leading" ? holderPodNames(lease) : [];
   const leader = all.find(({ metadata }) => holders.includes(metadata.name));
   // During a rollout, an old pod may still work while the new one fails.
-  const working = all.find((pod) => !currentRestart(pod, now) && startOf(pod) !== undefined);
+  const working = all.find((pod) => !currentRestart(pod, now) && runningSince(pod) !== undefined);
   return leader ?? (workload?.object.downSince === undefined ? working : undefined) ?? all[0];
 }
 
-/** A pod that is ready between its crashes leaves its workload available, so the loop is a finding by itself. */
+/** Returns evidence if the pod is down. A crash loop raises a finding by itself, because the workload may look available in between. */
 export function evidenceInPods({ failure, isOutOfMemory, loopsSince }: ProgramPods, now: number): readonly Evidence[] {
   if (!failure) return [];
   const evidence = holdsNow(isOutOfMemory ? "out-of-memory" : "pod-down", failure, now);
@@ -95,7 +95,7 @@ export function evidenceInPods({ failure, isOutOfMemory, loopsSince }: ProgramPo
   return [{ ...evidence, alone: { reason: "CrashLoop", message: "Its pod crashes", since: loopsSince } }];
 }
 
-function newestFirst({ metadata: a }: DeepReadonly<Pod>, { metadata: b }: DeepReadonly<Pod>): number {
+function newestPodFirst({ metadata: a }: DeepReadonly<Pod>, { metadata: b }: DeepReadonly<Pod>): number {
   return compareText(b.creationTimestamp ?? "", a.creationTimestamp ?? "") || compareText(a.name, b.name);
 }
 
@@ -103,21 +103,21 @@ function newestFirst({ metadata: a }: DeepReadonly<Pod>, { metadata: b }: DeepRe
 const LONG_RUN_MS = 10 * 60_000;
 const MIN_PROOF_MS = 30_000;
 
-/** A container that runs again is down only in a loop of short runs, until it has lasted twice as long as before. */
+/** Returns the container that is down. One that runs again still counts in a loop of short runs, until it has lasted twice as long. */
 function currentRestart(pod: DeepReadonly<Pod>, now: number): RestartingContainer | undefined {
   return restartingContainers(pod).find((run) => {
-    const startedAt = startOf(pod, run.container);
+    const startedAt = runningSince(pod, run.container);
     if (startedAt === undefined) return true;
-    const lastRunMs = lengthOf(run);
+    const lastRunMs = runLengthMs(run);
     return run.restarts > 1 && lastRunMs < LONG_RUN_MS && now - startedAt < Math.max(MIN_PROOF_MS, 2 * lastRunMs);
   });
 }
 
-function lengthOf({ ended, exit }: RestartingContainer): number {
+function runLengthMs({ ended, exit }: RestartingContainer): number {
   return (ended?.sinceMs ?? 0) - (exit.startedMs ?? 0);
 }
 
-function crashOf(pod: DeepReadonly<Pod>, place: Place, now: number): ProgramPods | undefined {
+function crashedPod(pod: DeepReadonly<Pod>, place: Place, now: number): ProgramPods | undefined {
   const run = currentRestart(pod, now);
   if (!run) return undefined;
   const words = wordsAboutExit(run, place);
@@ -128,13 +128,8 @@ function crashOf(pod: DeepReadonly<Pod>, place: Place, now: number): ProgramPods
     ? [logStep(place.workload, { log, isOnlyPod: place.isOnlyPod }, "Read the log of the run that has failed.")]
     : [];
   const events = readEvents("Pod", pod);
-  const next =
-    run.exit.reason === "OOMKilled"
-      ? stepsForMemory(run, place.workload)
-      : words
-        ? [events, ...read]
-        : [...read, events];
   const isOutOfMemory = run.exit.reason === "OOMKilled";
+  const next = isOutOfMemory ? stepsForMemory(run, place.workload) : words ? [events, ...read] : [...read, events];
   return { log, failure: { text, next }, isOutOfMemory, loopsSince: loopStartOf(run) };
 }
 
@@ -156,7 +151,7 @@ function stepsForMemory({ pod, container, exit }: RestartingContainer, workload:
 const FIRST_BACKOFF_MS = 10_000;
 const MAX_BACKOFF_MS = 5 * 60_000;
 
-/** A program may be ready for a moment in each run, so the condition of its workload shows only the last failure. */
+/** Estimates the start of a crash loop from its backoff. The workload's condition shows only the last failure if the pod gets ready. */
 function loopStartOf(run: RestartingContainer): number | undefined {
   const backoffMs = backoffOf(run);
   if (backoffMs === undefined || !run.ended) return undefined;
@@ -166,16 +161,16 @@ function loopStartOf(run: RestartingContainer): number | undefined {
   return (hasFailedBefore ? (run.exit.startedMs ?? run.ended.sinceMs) : run.ended.sinceMs) - earlierMs;
 }
 
-/** The kubelet names it while the container waits. After that, it is the time between the two runs. */
+/** Returns the kubelet's backoff: from its message while the container waits, and then from the time between the two runs. */
 function backoffOf({ pod, container, ended }: RestartingContainer): number | undefined {
-  const startedAt = startOf(pod, container);
+  const startedAt = runningSince(pod, container);
   if (startedAt !== undefined) return ended && Math.min(MAX_BACKOFF_MS, startedAt - ended.sinceMs);
   const message = pod.status.containerStatuses?.find(({ name }) => name === container)?.state?.waiting?.message ?? "";
   const [, minutes = "0", seconds] = /^back-off (?:(\d)m)?(\d\d?)s /.exec(message) ?? [];
   return seconds === undefined ? undefined : (Number(minutes) * 60 + Number(seconds)) * 1_000;
 }
 
-function waitOf(pod: DeepReadonly<Pod>, { workload, eventsAbout }: Place): ProgramPods | undefined {
+function pendingPod(pod: DeepReadonly<Pod>, { workload, eventsAbout }: Place): ProgramPods | undefined {
   const [pull] = waitingContainers([pod], PULL_REASONS);
   if (pull) {
     // The name of an image may contain any of the words.
@@ -190,10 +185,10 @@ function waitOf(pod: DeepReadonly<Pod>, { workload, eventsAbout }: Place): Progr
   return { failure: { text: message.charAt(0).toLowerCase() + message.slice(1), next: [readEvents("Pod", pod)] } };
 }
 
-function runOf(pod: DeepReadonly<Pod>): ProgramPods {
+function runningPod(pod: DeepReadonly<Pod>): ProgramPods {
   const container = containerOfProgram(pod);
-  const startedAt = startOf(pod);
-  const failed = restartingContainers(pod).find((run) => run.container === container && lengthOf(run) < LONG_RUN_MS);
+  const startedAt = runningSince(pod);
+  const failed = restartingContainers(pod).find((run) => run.container === container && runLengthMs(run) < LONG_RUN_MS);
   return container === undefined || startedAt === undefined
     ? { problem: "none runs" }
     : { log: unfinishedLog(pod, container), startedAt, failedRunFrom: failed?.exit.startedMs };
@@ -205,7 +200,10 @@ function containerOfProgram(pod: DeepReadonly<Pod>): string | undefined {
   return names.find((name) => name === preferred) ?? mainContainerOf(pod) ?? names[0];
 }
 
-function startOf(pod: DeepReadonly<Pod>, container: string | undefined = containerOfProgram(pod)): number | undefined {
+function runningSince(
+  pod: DeepReadonly<Pod>,
+  container: string | undefined = containerOfProgram(pod),
+): number | undefined {
   const running = pod.status.containerStatuses?.find(({ name }) => name === container)?.state?.running;
   return running && (Date.parse(running.startedAt ?? "") || 0);
 }

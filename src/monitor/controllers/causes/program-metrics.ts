@@ -26,7 +26,7 @@ export interface Sample {
 /** The samples of all pods, or of those of one workload. */
 export type ProgramMetrics = Readonly<Record<Name, readonly Sample[]>>;
 
-/** `selector` has matchers without braces. Rejects like `query`. */
+/** Queries the metrics of all pods. `selector` has label matchers without braces. Rejects if `query` does. */
 export async function readProgramMetrics(
   query: (promql: string) => Promise<readonly Series[]>,
   selector: string = "",

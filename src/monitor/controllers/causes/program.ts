@@ -6,16 +6,16 @@ import type { ControllerObjects } from "../row.ts";
 import type { ProgramPods } from "./pods.ts";
 import type { ProgramMetrics } from "./program-metrics.ts";
 
-/** All that was read about the program of one row. */
+/** All that was read about the program of one controller. The files of this folder search it for evidence. */
 export interface Program {
   readonly process: Process;
   readonly byType: readonly ControllerObjects[];
   readonly pods: ProgramPods;
-  /** Undefined if logs are off, or if it was not read yet. */
+  /** Its log, or why there is none. Undefined if logs are off, or if it was not read yet. */
   readonly log: ProgramLog | NoLog | undefined;
   /** Undefined without `--prometheus`, or if that has failed. */
   readonly metrics: ProgramMetrics | undefined;
-  /** Those of all its types that are later than a normal answer, oldest first. */
+  /** The waits of all its types that are at least ten seconds old, without remarks. Oldest first. */
   readonly waits: readonly Wait[];
   /** When it last answered a change. */
   readonly lastAnswerAt: number;

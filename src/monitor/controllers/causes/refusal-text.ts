@@ -1,14 +1,14 @@
-// Says what a refusal of the API server means for a program, and what cures it.
-import { changes, identifier, type NextStep, shell } from "../../findings/index.ts";
+// Writes the text and next steps of a finding for a missing permission, a failing webhook, or a type that the API server does not serve.
+import { identifier, type NextStep, shell } from "../../findings/index.ts";
 import type { Denied, FailedWebhook, Forbidden, NotServed, Refusal } from "../../profiles/index.ts";
 import type { Process } from "../process/processes.ts";
-import { typeOf } from "../process/workloads.ts";
+import { restartStep } from "../process/workloads.ts";
 import type { Explanation } from "./explanation.ts";
 import { adviseGrant } from "./grant.ts";
 import { kubectlNameOf } from "./permissions.ts";
 import { type Report, SOURCES } from "./report.ts";
 
-/** Explains the first. Another report of the same missing permission may prove more. */
+/** Explains the first report. Another report of the same missing permission may justify more advice. */
 export function explainReports(reports: readonly [Report, ...Report[]], process: Process): Explanation {
   const [{ refusal, source }] = reports;
   if (refusal.cause === "forbidden") {
@@ -17,7 +17,7 @@ export function explainReports(reports: readonly [Report, ...Report[]], process:
   }
   const explanation = describeOther(refusal);
   const said = { ...explanation, text: `${SOURCES[source]} says that ${explanation.text}` };
-  // Kubernetes' own controller is refused, and a restart of this one does not make it try again.
+  // For a child workload, the refused client is a controller of Kubernetes, so restarting this program does not help.
   return source === "child" ? said : withRestart(said, process);
 }
 
@@ -48,19 +48,11 @@ export function explainMissingType(type: NotServed, process: Process): Explanati
 
 function withRestart(explanation: Explanation, process: Process): Explanation {
   const { workload } = process;
-  const restart = workload
-    ? [
-        changes.restartWorkload(
-          workload.object,
-          typeOf(workload),
-          "If it has not tried again a few minutes after the repair",
-        ),
-      ]
-    : [];
+  const restart = workload ? [restartStep(workload, "If it has not tried again a few minutes after the repair")] : [];
   return { ...explanation, next: [...explanation.next, ...restart] };
 }
 
-/** In any namespace. */
+/** Whether both refusals are about the same permission, whatever their namespaces. */
 function isSamePermission(other: Refusal, { account, verb, resource, group }: Forbidden): boolean {
   if (other.cause !== "forbidden") return false;
   return other.account === account && other.verb === verb && other.resource === resource && other.group === group;

@@ -25,7 +25,7 @@ const RECENT_CHANGE_MS = 3_600_000;
 /** A controller writes the Event and the status of one failure within this time. */
 const SAME_RECONCILE_MS = 5_000;
 
-/** Oldest first. `startedAt` is when the process has started: earlier Events are those of another one. */
+/** Returns the refusals as evidence, oldest first. Events from before `startedAt`, the start of the process, are ignored. */
 export function evidenceInObjects(
   objects: ControllerObjects,
   waits: readonly Wait[],
@@ -49,7 +49,7 @@ export function evidenceInObjects(
       since,
     })),
   );
-  const all = [...inConditions, ...inEvents(objects, troubled, startedAt, context), ...ofChildren];
+  const all = [...inConditions, ...refusalsInEvents(objects, troubled, startedAt, context), ...ofChildren];
   const lackingType = new Set(
     all.filter(({ refusal }) => refusal.cause === "type-not-served").map(({ object }) => object),
   );
@@ -75,7 +75,7 @@ export function evidenceInObjects(
   });
 }
 
-function inEvents(
+function refusalsInEvents(
   objects: ControllerObjects,
   troubled: ReadonlyMap<string, Troubled>,
   startedAt: number,
@@ -98,11 +98,11 @@ function inEvents(
 
 interface Troubled {
   readonly object: Digest;
-  /** An earlier Event is about something that is over. */
+  /** Events from before this time are about an earlier problem. */
   readonly from: number;
 }
 
-/** By NAMESPACE/NAME. */
+/** Returns the custom objects whose Events are worth reading, by NAMESPACE/NAME: those that wait, or are unready after a recent change. */
 function troubledObjects(
   { waits: all }: ControllerObjects,
   waits: readonly Wait[],
@@ -129,7 +129,7 @@ export function keyOfSubject({ involvedObject }: DeepReadonly<Event>): string {
   return namespace ? `${namespace}/${name}` : name;
 }
 
-/** A program may act as the ServiceAccount of a tenant. If its own is not known, one in the object's namespace is treated as a tenant's. */
+/** Whether the refused account is the program's, and not a tenant's that it acts as. In doubt, one in the object's namespace is not. */
 export function isOwn(refusal: Refusal, process: Process, object?: Digest): boolean {
   const account = "account" in refusal ? refusal.account : undefined;
   if (account === undefined || account === accountOf(process.workload)) return true;

@@ -1,14 +1,14 @@
 import type { Refusal } from "../../profiles/index.ts";
 
-/** A text says that the API server has refused a request. That may be false. */
+/** A claim in a condition, an Event or a log, or a conclusion from RBAC, that the API server rejects a request. It may be false. */
 export interface Report<R extends Refusal = Refusal> {
   readonly refusal: R;
   readonly source: keyof typeof SOURCES;
-  /** That of the object which the text is about. Undefined if that has none, or is not known. */
+  /** The namespace of the object that the text is about. Undefined if that has none, or is not known. */
   readonly namespace: string | undefined;
-  /** The cache or the election of the program has logged it. These repeat no text of an object. */
+  /** The program's informer or leader election has logged it. Their lines repeat no text that a user can put into an object. */
   readonly isOfClient?: boolean;
-  /** What has happened to the pod. The sentence about the refusal continues this. */
+  /** How the pod has failed, if it has. The sentence about the refusal continues this text. */
   readonly after?: string;
 }
 

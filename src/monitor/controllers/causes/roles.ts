@@ -1,4 +1,4 @@
-// Finds what keeps a program from writing a status that it has written: its role, or the definition of the type.
+// Finds evidence that a controller can no longer write a status: RBAC has lost the rule, or the CRD has lost the status subresource.
 import { shell } from "../../findings/index.ts";
 import { linkKey, pluralOf } from "../../sources/index.ts";
 import { lostStatusRight } from "../process/lost-right.ts";

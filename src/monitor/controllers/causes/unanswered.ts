@@ -1,13 +1,12 @@
-// The evidence about a program that runs and does not answer. A watch that has stopped leaves nothing in a log or in the usual metrics, so
-// it is the suspect that remains.
+// Collects evidence about a controller that runs but leaves objects waiting. A watch that has stopped leaves no trace in a log or in the
+// usual metrics, so it is suspected last: when the objects look unseen, and no Event or log line shows a reaction to their changes.
 import { type DeepReadonly, type Event, keyOf } from "../../../runtime/kube/index.ts";
-import { changes } from "../../findings/index.ts";
 import { firstMs, lastMs } from "../../objects/index.ts";
 import type { Wait } from "../../profiles/index.ts";
 import { pluralOf } from "../../sources/index.ts";
 import type { Waiting } from "../followed/assess.ts";
 import { tellingWords } from "../process/names.ts";
-import { typeOf, type Workload } from "../process/workloads.ts";
+import { restartStep, type Workload } from "../process/workloads.ts";
 import type { QueryContext } from "../row.ts";
 import { checksBehind, coversRetries } from "./checks.ts";
 import { type Evidence, holdsNow, SLACK_MS } from "./evidence.ts";
@@ -18,7 +17,7 @@ import { logStep, saveLogStep } from "./pods.ts";
 import type { Program } from "./program.ts";
 import { keyOfSubject } from "./refusals.ts";
 
-/** A controller learns of these only from its watch. */
+/** The waits for changes that a controller learns of only from its watch. */
 const FROM_WATCH: ReadonlySet<Wait["reason"]> = new Set([
   "ChangeNotAcknowledged",
   "NeverReconciled",
@@ -53,7 +52,7 @@ export function evidenceOfSilence(waiting: Waiting, program: Program, context: Q
     return [...known, ...(failing ? [holdsNow("failing-reconciles", failing, now)] : []), ...reaction];
   // The reconciles of the waiting objects may fail before they write. Or a single bad object fails, and the watch has stopped.
   const either = failing && { text: `${failing.text}, but its watch may also have stopped`, next: failing.next };
-  return [...known, ...(either ? [holdsNow("failing-reconciles", either, now)] : []), ...suspicion(silent, context)];
+  return [...known, ...(either ? [holdsNow("failing-reconciles", either, now)] : []), ...suspectWatch(silent, context)];
 }
 
 /** Whether the objects wait as they do for a controller that receives no events. */
@@ -64,7 +63,7 @@ function looksUnseen({ assessment: { pattern, due } }: Waiting): boolean {
   return pattern === "silent" && isEnough && !due.some(({ reason }) => reason === "WorkOverdue");
 }
 
-/** Some controllers answer an invalid object only with an Event. Many such objects are unlikely to be their users' mistakes. */
+/** Blames the objects if each has a Warning Event, the only answer of some controllers to an invalid one. Not if they are `MANY`. */
 function reportedErrors(silent: Silent, context: QueryContext): readonly Evidence[] {
   const { type, assessment } = silent.waiting;
   const isAll = assessment.due.length < MANY && unreported(silent, context).length === 0;
@@ -88,9 +87,9 @@ function unreported(silent: Silent, { details }: QueryContext): readonly Wait[] 
 function reactionTo(silent: Silent, context: QueryContext): readonly Evidence[] {
   const { workload, pods, log, waiting } = silent;
   const { details, now } = context;
-  // A user's mistake that it has reported says nothing about the later changes.
+  // An Event about a user's mistake does not show that the program has seen later changes of other objects.
   const open = unreported(silent, context);
-  // The object at which it hangs shows a sign of life, so it may not be among those behind the finding.
+  // The object whose reconcile hangs shows some activity (`isHeld`), so it may not be among the due waits.
   const sinceAnswer = silent.waits.filter(({ isHeld, sinceMs }) => isHeld && sinceMs > silent.lastAnswerAt);
   const all = [...(open.length > 0 ? open : waiting.assessment.due), ...sinceAnswer];
   const due = all.filter(({ reason }) => FROM_WATCH.has(reason));
@@ -103,11 +102,11 @@ function reactionTo(silent: Silent, context: QueryContext): readonly Evidence[] 
   const isLogged = typeof log === "object" && due.some(({ object }) => log.mentioned.includes(object.metadata.name));
   if (!hasEvent && !isLogged) return [];
   const text = `${hasEvent ? "an Event" : "its log"} shows that it has seen the change, so its reconcile hangs or fails`;
-  const restart = changes.restartWorkload(workload.object, typeOf(workload), "If that reconcile has never ended");
+  const restart = restartStep(workload, "If that reconcile has never ended");
   return [holdsNow("reaction", { text, next: [saveLogStep(workload, pods), restart] }, now)];
 }
 
-/** Policy engines and other programs also write Events about an object that has changed. */
+/** Whether this program may have written the Event. Policy engines and others also write Events about an object that has changed. */
 function isOfProgram(event: DeepReadonly<Event>, { workload, waiting: { type, assessment } }: Silent): boolean {
   // The API server accepts an Event about an object of another namespace.
   const namespace = event.involvedObject?.namespace;
@@ -119,12 +118,12 @@ function isOfProgram(event: DeepReadonly<Event>, { workload, waiting: { type, as
   return words.length === 0 || words.some((word) => names.includes(word));
 }
 
-/** Without the log, a watch that fails looks the same, so the cause is not known. Without the metrics, so do workers that hang. */
-function suspicion(silent: Silent, context: QueryContext): readonly Evidence[] {
+/** Suspects a stopped watch. Names it as the cause only if the log rules out a failing watch. Only metrics rule out hung workers. */
+function suspectWatch(silent: Silent, context: QueryContext): readonly Evidence[] {
   const { workload, pods, metrics, waiting, log } = silent;
   const { now } = context;
   if (workload.object.downSince !== undefined) return [];
-  // A new process lists all objects.
+  // A restarted process has listed all objects, so a stopped watch cannot explain older waits.
   if (waiting.assessment.due.every(({ sinceMs }) => sinceMs < (pods.startedAt ?? 0))) {
     const text = "it has restarted since then, so another restart will probably not help";
     return [holdsNow("restart", { text, next: [logStep(workload, pods, "Read its log.")] }, now)];
@@ -132,8 +131,8 @@ function suspicion(silent: Silent, context: QueryContext): readonly Evidence[] {
   const hasMetrics = (metrics?.longestSeconds.length ?? 0) > 0;
   const text = `its watch of ${pluralOf(waiting.type)} has probably stopped${hasMetrics ? "" : ", or its workers hang"}`;
   const checks = checksBehind(waiting, silent, context);
-  const restart = changes.restartWorkload(workload.object, typeOf(workload), "If the log shows no other cause");
-  // The first of repeated changes may be much younger than its bound.
+  const restart = restartStep(workload, "If the log shows no other cause");
+  // A wait with several unanswered changes counts from the last answer, and its first change may be much younger.
   const isDated = waiting.assessment.due.some(({ unansweredChanges }) => unansweredChanges === undefined);
   const advice: Omit<Explanation, "text"> =
     isDated && coversRetries(waiting, silent, now)

@@ -1,7 +1,7 @@
 import { isComparableVersion, type KubeObject } from "../../../runtime/kube/index.ts";
 import { countBefore, type HeadWatch } from "../../lag/index.ts";
 
-/** A change was committed after one time, and by the other. Monotonic milliseconds. */
+/** The period in which the API server has committed a change, in monotonic milliseconds. */
 export interface CommitBounds {
   readonly after: number;
   readonly by: number;
@@ -10,8 +10,8 @@ export interface CommitBounds {
 }
 
 /**
- * The change was committed after the last read without it was sent, and before it arrived or a read with it was answered. Returns
- * undefined if there is no read without it, or if it is older than the table.
+ * Bounds the commit of an object's version with `table`, the log of reads of its type's latest resourceVersion: after the last read without
+ * it was sent, and before it arrived or a read with it returned. Undefined if no read lacks it, or if it is older than the table.
  */
 export function commitBoundsOf(
   { table, doubt }: Pick<HeadWatch, "table" | "doubt">,

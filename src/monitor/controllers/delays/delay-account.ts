@@ -20,7 +20,7 @@ export interface DelayPercentiles {
 /** Number of recent delays from which percentiles are computed. */
 const WINDOW = 1_000;
 
-/** Records one delay in a histogram, and computes percentiles of its recent values. */
+/** Records the measurements of one kind of delay in a histogram, and computes percentiles of the recent ones. */
 export class DelayAccount {
   readonly #histogram: Histogram;
   readonly #recent: DelayBounds[] = [];
@@ -36,7 +36,7 @@ export class DelayAccount {
     this.#count += 1;
   }
 
-  /** The median of the best estimates. */
+  /** Returns the median of the recent delays, each by its best estimate. */
   usualMs(): number {
     const estimates = this.#sorted(
       ({ lowerBoundMs, upperBoundMs, observedMs }) => observedMs ?? (lowerBoundMs + upperBoundMs) / 2,

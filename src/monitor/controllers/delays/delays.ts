@@ -62,7 +62,7 @@ export class Delays {
     if (!source.isOnce) source.follow(resources.pods, (event) => delays.onPod(event));
   }
 
-  /** Omits delays without a value. */
+  /** Returns the percentiles of each delay that has been measured. */
   views(): readonly DelayView[] {
     const jobs = Object.entries(this.accounts).map(([delay, account]) => {
       return { delay: delay as JobDelay, resource: resources.jobs, account };

@@ -79,7 +79,7 @@ export class JobDelays {
   }
 }
 
-/** Most updates only count pods. */
+/** Whether an update can be skipped. Most updates only count pods. */
 function hasSameTimes({ spec, status }: DeepReadonly<Job>, old: DeepReadonly<Job>): boolean {
   const { startTime, conditions } = old.status;
   return status.startTime === startTime && status.conditions === conditions && spec.suspend === old.spec.suspend;

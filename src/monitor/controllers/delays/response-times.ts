@@ -7,19 +7,19 @@ import { type CommitBounds, commitBoundsOf } from "./commit-bounds.ts";
 import { DelayAccount, type DelayBounds } from "./delay-account.ts";
 
 export interface ResponseTimesOptions {
-  /** The head of an object's type and scope, if one is watched anyway. Its bounds hold even if Stalewatch's own watch is late. */
+  /** Returns the tracker of the type's latest resourceVersion, if there is one. It bounds a commit even if Stalewatch's watch lags. */
   readonly headOf?: (type: ProfiledType, object: Digest) => Pick<HeadWatch, "table" | "doubt"> | undefined;
   /** Receives the delay of each acknowledged generation, and returns its exemplar. */
   readonly onGeneration?: (type: ProfiledType, object: Digest, measured: DelayBounds) => SpanContext | undefined;
   readonly env: Pick<Env, "meter" | "clock">;
 }
 
-/** How long each controller takes to answer, and how late its runs are. */
+/** Measures how long each controller takes to answer a change, and how late its periodic runs are, each with a lower and an upper bound. */
 export class ResponseTimes {
   readonly #options: ResponseTimesOptions;
   readonly #responses: Map<string, DelayAccount> = new Map();
   readonly #lateness: Map<string, Map<string, DelayAccount>> = new Map();
-  /** Null if the type has no head. Changes that cannot be measured have no entry. */
+  /** When each change was committed. Null if `headOf` has no tracker for it. Changes that cannot be measured have no entry. */
   readonly #committed: WeakMap<Change, CommitBounds | null> = new WeakMap();
 
   constructor(options: ResponseTimesOptions) {
@@ -30,12 +30,12 @@ export class ResponseTimes {
     return this.#responses.get(controller);
   }
 
-  /** By the name of the interval. */
+  /** Returns the lateness of the controller's runs, by the name of their interval. */
   latenessOf(controller: string): ReadonlyMap<string, DelayAccount> {
     return this.#lateness.get(controller) ?? new Map();
   }
 
-  /** `counts` is false while the type has never acknowledged anything. */
+  /** Returns the listener that measures one type. `counts` is false while the type has never acknowledged anything. */
   listenerFor(type: ProfiledType, nameOf: () => string, counts: () => boolean): WaitsListener {
     const { headOf, onGeneration, env } = this.#options;
     return {

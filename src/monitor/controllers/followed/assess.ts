@@ -16,7 +16,10 @@ import type { Loop } from "./write-loops.ts";
 export interface Assessment {
   /** Undefined while all waits are younger than their thresholds. */
   readonly severity: Severity | undefined;
-  /** silent: it has answered none since. slow: it answers older ones. forgotten: it has answered newer ones. ignored: and never touched these. held: see `Wait.isHeld`. */
+  /**
+   * How the controller treats the due objects. silent: it has answered nothing since. slow: it answers older ones. forgotten: it has
+   * answered newer ones. ignored: it has answered newer ones, and never touched these. held: something else may block them.
+   */
   readonly pattern: "silent" | "slow" | "forgotten" | "ignored" | "held";
   /** The waits behind the severity, oldest first. */
   readonly due: readonly Wait[];
@@ -28,14 +31,14 @@ export interface Assessment {
 export interface Waiting {
   readonly type: ProfiledType;
   readonly assessment: Assessment;
-  /** The fault may be that of these objects. */
+  /** Whether these objects may be at fault, and not the controller. */
   readonly isAboutObjects: boolean;
 }
 
 /** A second object counts towards a critical finding after this share of the threshold. */
 const SECOND_OBJECT = 0.25;
 
-/** `now` is the wall time until which the objects are known to have had no answer. */
+/** Rates the waits of one type by age at `now`, until which no answer is known. Silenced objects count only if no other is due. */
 export function assess(waits: readonly Wait[], rules: ThresholdRules, now: number): Assessment {
   const silences = new Map(waits.map((wait) => [wait, silenceOf(wait.object, noAnswer.id, now).untilMs]));
   const heard = assessAll(
@@ -72,6 +75,7 @@ function assessAll(waits: readonly Wait[], rules: ThresholdRules, now: number): 
       isSilent: silentMs >= SECOND_OBJECT * thresholds.criticalMs,
     };
   });
+  // Critical needs several objects during whose wait the controller has answered nothing.
   const silent = rated.filter(({ isSilent }) => isSilent);
   if (silent.length > 1 && silent.some(({ silence }) => silence === "critical")) {
     return { severity: "critical", pattern: "silent", due: oldestFirst(silent) };
@@ -92,7 +96,7 @@ function oldestFirst(rated: readonly { readonly wait: Wait }[]): readonly Wait[]
   return rated.map(({ wait }) => wait).toSorted((a, b) => a.sinceMs - b.sinceMs);
 }
 
-/** A loop harms the API server, but nothing waits for it, so it is never critical. */
+/** Rates a write loop by its age. It harms the API server, but nothing waits for it, so it is never critical. */
 export function severityOfLoop({ object, sinceMs }: Loop, rules: ThresholdRules, now: number): Severity | undefined {
   return atMost("warning", severityAt(now - sinceMs, thresholdsOf(object, writeLoop, rules)));
 }
@@ -105,7 +109,7 @@ export function thresholdsOf(
   return thresholdsFor(object, check, { ownerOf: () => undefined }, rules);
 }
 
-/** The wall time at which something that began at `sinceMs` raises an alert. */
+/** Returns the wall time at which something that began at `sinceMs` raises an alert. */
 export function findingAt(object: DeepReadonly<KubeObject>, sinceMs: number, rules: ThresholdRules): number {
   const { warningMs, criticalMs } = thresholdsOf(object, noAnswer, rules);
   return sinceMs + Math.min(warningMs, criticalMs);

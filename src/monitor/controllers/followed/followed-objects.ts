@@ -22,20 +22,20 @@ interface FollowedOptions extends ResponseTimesOptions {
   readonly isOnce?: boolean;
 }
 
-/** Objects choose the name of their controller, and names become labels of metrics. */
+/** The limit of controllers per type. Objects can name theirs, as a pod names its scheduler, and names become labels of metrics. */
 const MAX_NAMES = 20;
 const OTHER_NAMES = "others";
 
-/** Follows the objects of all checked types, each with the controller that should answer it. */
+/** Receives the objects of all checked types, groups them by the controller that should answer them, and tracks waits and write loops. */
 export class FollowedObjects implements DigestObserver {
   readonly times: ResponseTimes;
   readonly workloads: Workloads = new Workloads();
   readonly #options: FollowedOptions;
   /** By type, then by the name of the controller. */
   readonly #byType: Map<ProfiledType, Map<string, ControllerObjects>> = new Map();
-  /** By API group, then by UID. */
+  /** The errors that controllers report about themselves in objects, by API group, then by UID. */
   readonly #reports: Map<string, Map<string, ErrorReport>> = new Map();
-  /** Of the types that are no longer delivered, by `linkKey`. */
+  /** The rows of the types that the source no longer delivers, by `linkKey`. */
   readonly formerRows: Map<string, FormerRow> = new Map();
   #lastWriteAt: number = Number.NEGATIVE_INFINITY;
 
@@ -44,7 +44,7 @@ export class FollowedObjects implements DigestObserver {
     this.times = new ResponseTimes(options);
   }
 
-  /** Lists its controller even without objects. */
+  /** Starts to follow a type. Its controller is known from then on, even without objects. */
   addType(type: ProfiledType): void {
     this.#objectsOf(type, type.controller);
     this.formerRows.delete(linkKey(type));
@@ -67,7 +67,7 @@ export class FollowedObjects implements DigestObserver {
     const { uid } = object.metadata;
     const { waits, loops } = this.#objectsOf(type, object.controller ?? type.controller);
     const old = waits.get(uid);
-    // An object passes to the garbage collector and back.
+    // An object can change its controller, such as to the garbage collector and back.
     if (!old)
       for (const other of this.#byType.get(type)?.values() ?? []) other.waits.remove(uid, undefined, observation);
     if (old && observation.isLive) loops.onWrite(object, old, observation.at);
@@ -93,7 +93,7 @@ export class FollowedObjects implements DigestObserver {
     if (type.profile.replicas !== undefined) this.workloads.remove(object);
   }
 
-  /** For each controller whose finding would appear, grow or stay open, the object that began to wait last. */
+  /** Returns the object that began to wait last, for each controller whose finding would appear, grow or stay open. */
   suspects(type: ProfiledType, now: number, knownUntil: number): readonly Suspect[] {
     const { thresholds = [] } = this.#options;
     return [...(this.#byType.get(type)?.values() ?? [])].flatMap((objects) => {
@@ -128,7 +128,7 @@ export class FollowedObjects implements DigestObserver {
     return this.shown().flatMap(({ waits }) => noteOn(waits, isSelected));
   }
 
-  /** Those that belong in a row. A name that objects have chosen is forgotten with them, unless that controller has answered. */
+  /** Returns the groups that belong in a row. A controller that only objects have named goes with them, unless it has answered. */
   shown(): readonly ControllerObjects[] {
     return this.all().filter(({ controller, waits: { type, size, hasReconciled } }) => {
       if (size > 0 || controller === GARBAGE_COLLECTOR || !type.policy.isRequested) return size > 0;

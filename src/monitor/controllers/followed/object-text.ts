@@ -1,4 +1,4 @@
-// Names an object that a controller answers, in a sentence and in a command.
+// Names an object that waits for a controller: in a sentence, and in the kubectl command of a next step.
 import { oneLine } from "../../../runtime/base/index.ts";
 import { type NextStep, shell } from "../../findings/index.ts";
 import type { Digest, ProfiledType } from "../../profiles/index.ts";

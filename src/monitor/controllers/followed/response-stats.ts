@@ -6,7 +6,7 @@ const MAX_FIELDS = 20;
 const MAX_CONTROLLERS = 100;
 /** A later write of the status is a new event, and not the answer to the last change. */
 const MAX_ANSWER_MS = 3_600_000;
-/** For a type that only the conventions describe: while its usual time is unknown, at least, and at most. */
+/** The grace period of a type without a profile: while its usual time is unknown, at least, and at most. */
 const GRACE_MS = { unknown: 8 * 60_000, min: MIN_GRACE_MS, max: 30 * 60_000 };
 /** An answer may take this many times as long as usual. */
 const MARGIN = 3;
@@ -25,7 +25,7 @@ interface Listed {
   readonly tookMs: number;
 }
 
-/** What the objects of one type show about their controller: which conventions it follows, and how long it usually takes. */
+/** Learns from the objects of one type how their controller shows an answer and how long it usually takes, which sets its grace period. */
 export class ResponseStats {
   /** Some object has an observed generation or a handled spec. */
   acknowledges = false;
@@ -54,7 +54,7 @@ export class ResponseStats {
     this.#type = type;
   }
 
-  /** `isListed`: this is all that is known about its past. */
+  /** Learns from one state of an object. `isListed`: it comes from a list, so nothing else is known about its past. */
   observe(object: Digest, isListed: boolean): void {
     const { wanted, handled, run, statusWrite } = object;
     this.acknowledges ||= handled !== undefined;
@@ -89,8 +89,8 @@ export class ResponseStats {
   }
 
   /**
-   * An answer that ends a finding is not a habit: one outage would delay the report of the next. Neither is the time in a queue, or a
-   * backlog would extend its own grace period. `wasQueued`: other changes of that time were answered while it waited.
+   * Records the time of an answer. Ignores one that ends a finding, or one outage would delay the report of the next. Also ignores a slow
+   * one that `wasQueued` (other changes of that time were answered while it waited), or a backlog would extend its own grace period.
    */
   addAnswer(tookMs: number, wasQueued = false): void {
     if (wasQueued && tookMs > PROMPT_MS) return;
@@ -99,7 +99,7 @@ export class ResponseStats {
     if (isFirstWork || tookMs <= this.graceMs + noAnswer.thresholds.warningMs) this.#addSample(tookMs);
   }
 
-  /** The controller has released an object this long after its deletion. */
+  /** Records that the controller has removed its finalizer this long after the deletion. */
   addDeletion(tookMs: number): void {
     this.#longestDeletionMs = Math.max(this.#longestDeletionMs ?? 0, tookMs);
   }
@@ -109,13 +109,13 @@ export class ResponseStats {
     if (this.#samples.push(tookMs) > MAX_SAMPLES) this.#samples.shift();
   }
 
-  /** The lower median. For a controller that writes only after its work, the shortest, so that one slow handler excuses no others. Undefined before the first answer. */
+  /** The usual time of an answer, if any: the lower median, or with `#answersLast` the shortest, so one slow handler excuses no others. */
   get usualMs(): number | undefined {
     const samples = [...this.#provenByList(), ...this.#samples].slice(-MAX_SAMPLES);
     return this.#answersLast && samples.length > 0 ? Math.min(...samples) : lowerMedian(samples);
   }
 
-  /** A long time is a habit only if most objects show it, after changes on separate occasions. */
+  /** Returns the samples from listed objects. A long time counts only if most show it, after changes on separate occasions. */
   #provenByList(): readonly number[] {
     const median = lowerMedian(this.#listed.map(({ tookMs }) => tookMs)) ?? 0;
     const alike = this.#listed.filter(({ tookMs }) => tookMs <= ALIKE * median && median <= ALIKE * tookMs);
@@ -133,7 +133,7 @@ export class ResponseStats {
     return Math.min(deletionMs, Math.max(MIN_DELETION_MS, MARGIN * this.#longestDeletionMs));
   }
 
-  /** It writes nothing until it has finished. */
+  /** Whether the controller writes nothing until it has finished its work. */
   get #answersLast(): boolean {
     return this.#type.profile.handledSpec !== undefined;
   }
@@ -153,7 +153,7 @@ export class ResponseStats {
   }
 }
 
-/** NaN without managedFields. A handled spec is in the metadata. */
+/** Returns the time from the last write of the spec to the answer, or NaN without managedFields. A handled spec is in the metadata. */
 function timeOfAnswer({ handled, specWrite, otherWrite, statusWrite }: Digest): number {
   const answer = typeof handled === "string" ? otherWrite : statusWrite;
   return (answer?.at ?? Number.NaN) - (specWrite?.at ?? Number.NaN);

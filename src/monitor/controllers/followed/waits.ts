@@ -34,7 +34,7 @@ export interface WaitsListener {
   onRun(run: Run, lateMs: number): void;
 }
 
-/** What the objects of other types show. */
+/** What `Waits` needs to know beyond the objects of its own type. */
 export interface Surroundings {
   readonly isOnce: boolean;
   workloadsOf(this: void, object: Digest): readonly Digest[];
@@ -72,7 +72,7 @@ export class Waits {
   hasReconciled = false;
   /** The latest write of any status. */
   lastStatusAt: number = NEVER;
-  /** Nothing is left that could run the controller, as the latest answer has found. */
+  /** Whether nothing is left that could run the controller. Set each time that its row is built. */
   isUninstalled = false;
   readonly stats: ResponseStats;
   /** The objects whose conditions quote a refusal of the API server, by UID. */
@@ -128,7 +128,7 @@ export class Waits {
     this.#usesFinalizer ||= object.hasFinalizer;
     const need = this.isPaused(object) ? undefined : needOf(object);
     if (old) this.#compare(entry, old, need, observation);
-    if (!observation.isLive) this.#readTraces(object, need);
+    if (!observation.isLive) this.#inferPastAnswers(object, need);
     this.hasReconciled ||= object.isReconciled;
     this.lastStatusAt = Math.max(this.lastStatusAt, object.statusWrite?.at ?? NEVER);
     this.#sawUpTo = Math.max(this.#sawUpTo, seenChangeAt(object) ?? NEVER);
@@ -137,7 +137,7 @@ export class Waits {
     else entry.changes = NONE;
   }
 
-  /** Without `last`, the final state is unknown. */
+  /** Forgets an object, which may count as an answer. Without `last`, its final state is unknown. */
   remove(uid: string, last: Digest | undefined, observation: Observation): void {
     const entry = this.#entries.get(uid);
     this.#entries.delete(uid);
@@ -189,7 +189,7 @@ export class Waits {
     // A change that has no answer yet must not make an overdue run younger.
     if ((changes.length > 0 && hasAnswered) || object.state !== old.state) entry.activeSinceMs = observation.at;
     if (observation.isLive && object.run?.dueAt !== old.run?.dueAt)
-      this.#ran(entry, old, changes.length === 0, observation.at);
+      this.#noteRun(entry, old, changes.length === 0, observation.at);
   }
 
   #compareActivity(entry: Entry, old: Digest, at: number): void {
@@ -217,7 +217,7 @@ export class Waits {
     this.lastTraceAt = this.lastAnswerAt;
   }
 
-  #ran(entry: Entry, { run: before, wanted }: Digest, isScheduled: boolean, at: number): void {
+  #noteRun(entry: Entry, { run: before, wanted }: Digest, isScheduled: boolean, at: number): void {
     const { run, wanted: wantedNow } = entry.object;
     // Only a user has changed the interval.
     if (wanted !== wantedNow || (run?.lastAt !== undefined && run.lastAt === before?.lastAt)) return;
@@ -230,8 +230,8 @@ export class Waits {
     if (isScheduled) this.#listener.onRun(before, Math.max(0, (run.lastAt ?? at) - before.dueAt));
   }
 
-  /** What happened before the list. A run of a controller with a dead watch may be the last of its object, and proves nothing. */
-  #readTraces(object: Digest, need: Need | undefined): void {
+  /** Infers past answers from a listed object. A periodic run proves no watch: with a dead one, it may be the last of its object. */
+  #inferPastAnswers(object: Digest, need: Need | undefined): void {
     const changedAt =
       need || object.state !== "active" ? NEVER : (answeredChangeAt(object, this.#isKnownProgram) ?? NEVER);
     const ranAt = object.run?.lastAt ?? NEVER;
@@ -266,7 +266,7 @@ function isAnswer(object: Digest, old: Digest): boolean {
   );
 }
 
-/** A run that a watch delivers has just happened, whatever time its controller has written. */
+/** Returns how far the controller's time of a run is behind. A run that a watch delivers has just happened, whatever that time says. */
 function skewOf(run: Run | undefined, at: number): number {
   const behindMs = at - (run?.lastAt ?? at);
   return behindMs > 2 * PRECISION_MS ? behindMs : 0;

@@ -14,9 +14,9 @@ export interface Loop {
   readonly isFight: boolean;
 }
 
-/** A loop shows after this time. */
+/** Writes are counted in windows of this length, so a loop shows after this time. */
 export const LOOP_WINDOW_MS = 10_000;
-/** Retries, timers and leases write every few seconds at most. A write per second may miss the end of a window. */
+/** The writes per window that make a loop. Retries, timers and Leases write less often. One per second may miss the end of a window. */
 const MIN_WRITES = 9;
 /** A manager that wrote in fewer seconds of a window is a bystander. */
 const MIN_SECONDS = 3;
@@ -37,7 +37,7 @@ export class WriteLoops {
   /** By UID, in the order of their starts. */
   readonly #windows: Map<string, Window> = new Map();
 
-  /** Call it for each update that a watch delivers. `at` is wall time in milliseconds. */
+  /** Counts an update that a watch has delivered, unless it shows progress. `at` is wall time in milliseconds. */
   onWrite(object: Digest, old: Digest, at: number): void {
     const { uid } = object.metadata;
     for (const [other, { startedAt }] of this.#windows) {
@@ -79,13 +79,13 @@ function addWrite(seconds: Map<string, Set<number>>, write: Write | undefined): 
 function loopOf({ object, startedAt, writes, spec, other, loop }: Window): Loop | undefined {
   if (writes < MIN_WRITES) return undefined;
   // A controller that answers a loop of the spec is not part of it.
-  const ofSpec = activeIn(spec);
-  const managers = ofSpec.length > 0 ? ofSpec : activeIn(other);
+  const ofSpec = frequentWriters(spec);
+  const managers = ofSpec.length > 0 ? ofSpec : frequentWriters(other);
   const writesPerSecond = writes / (LOOP_WINDOW_MS / 1_000);
   const isFight = new Set(managers.map(programOfManager)).size > 1;
   return { object, sinceMs: loop?.sinceMs ?? startedAt, writesPerSecond, managers, isFight };
 }
 
-function activeIn(seconds: Map<string, Set<number>>): readonly string[] {
+function frequentWriters(seconds: Map<string, Set<number>>): readonly string[] {
   return [...seconds].flatMap(([manager, { size }]) => (size >= MIN_SECONDS ? manager : [])).toSorted(compareText);
 }

@@ -28,6 +28,7 @@ const CAUSES: Readonly<Record<ControllerCause, string>> = {
 
 type Row = Pick<PageController, "name" | "program" | "finding" | "waiting">;
 
+/** Returns the status page's headline for a controller with a finding. It names only the program if all of that is affected. */
 export function headlineOf({ name, program, finding, waiting }: Row): string {
   const isWholeProgram = name === program || isStopped({ finding }) || finding?.causedBy?.kind === "Lease";
   const subject = isWholeProgram ? program : `Controller ${name} of ${program}`;

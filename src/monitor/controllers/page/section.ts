@@ -30,11 +30,12 @@ const SHOWN_TYPES = 3;
 /** More controllers that are ok would push the other sections off the screen. While there is a problem, all are folded. */
 const SHOWN_OK = 8;
 
+/** The section "Controllers" of the status page: a headline for each problem, a counter, and a table that folds the healthy ones. */
 export const controllersSection: Section<ControllersPage["state"]> = {
   place: "wide",
   render: renderControllers,
   lists: (page) => ({ [ID]: () => renderControllers(page) }),
-  answers: ({ controllers }) => answersFor(controllers.listed.filter(({ hasProblem }) => hasProblem)),
+  answers: ({ controllers }) => problemSummaries(controllers.listed.filter(({ hasProblem }) => hasProblem)),
   counters({ controllers: { listed } }) {
     const stopped = listed.filter(({ hasProblem, finding }) => hasProblem && finding?.check !== "write-loop");
     const unknown = listed.filter(({ status }) => status === "unknown").length;
@@ -61,13 +62,13 @@ function toneOf({ status, hasProblem }: PageController): Tone {
 }
 
 /** A program that has stopped is one problem, however many controllers it runs. */
-function answersFor(problems: readonly PageController[]): readonly Answer[] {
+function problemSummaries(problems: readonly PageController[]): readonly Answer[] {
   const isRepeated = (one: PageController): boolean =>
     isStopped(one) && problems.find((other) => isStopped(other) && other.program === one.program) !== one;
-  return problems.filter((one) => !isRepeated(one)).map(answerFor);
+  return problems.filter((one) => !isRepeated(one)).map(problemSummary);
 }
 
-function answerFor(controller: PageController): Answer {
+function problemSummary(controller: PageController): Answer {
   const { name, why, finding, resources, waiting } = controller;
   const link = waiting > 0 || controller.loops.length > 0 ? "Objects and next steps" : "Evidence and next steps";
   return {
@@ -89,7 +90,7 @@ function typesOf(resources: readonly string[]): string {
 
 function renderControllers(page: ControllersPage, answer?: Answer): Content {
   const all = page.state.controllers.listed.filter(({ name, program, status, why, resources, ...lists }) => {
-    const objects = [...lists.waitingObjects, ...lists.loops].map(nameOf);
+    const objects = [...lists.waitingObjects, ...lists.loops].map(objectLabel);
     return matches(page, name, program, status, why, ...resources, ...objects);
   });
   const foldable = page.view.show || page.view.q ? [] : all;
@@ -103,10 +104,10 @@ function renderControllers(page: ControllersPage, answer?: Answer): Content {
     page,
     { id: ID, title: "Controllers", note: "Whether they answer changes, worst first", empty: "None is known yet." },
     (all.length > 0 || coverage) && [
-      others.length > 0 && table(page, others),
+      others.length > 0 && controllerTable(page, others),
       ok.length > 0 &&
-        folded("ok-controllers", `${pluralize(ok.length, "controller")} known to answer`, table(page, ok)),
-      idle.length > 0 && folded("idle-controllers", summary, table(page, idle)),
+        folded("ok-controllers", `${pluralize(ok.length, "controller")} known to answer`, controllerTable(page, ok)),
+      idle.length > 0 && folded("idle-controllers", summary, controllerTable(page, idle)),
       coverage,
     ],
   );
@@ -125,7 +126,7 @@ function renderCoverage(page: ControllersPage): Content {
   return shown.length > 0 && (page.view.q ? shown : folded("checked-types", summary, shown));
 }
 
-function table(page: ControllersPage, controllers: readonly PageController[]): Html {
+function controllerTable(page: ControllersPage, controllers: readonly PageController[]): Html {
   const rows = controllers.map((controller) => {
     const { name, status, why, resources, waiting, waitingObjects, usuallySeconds: usual, finding } = controller;
     const [oldest] = waitingObjects;
@@ -155,11 +156,11 @@ function details({ now, view }: ControllersPage, controller: PageController): Co
   const items = [
     ...waitingObjects.map(
       (object) =>
-        html`<li>${nameOf(object)}: ${REASONS[object.reason]} for ${age(object.since, now)} (${sourceOf(object)})${object.detail && `: ${object.detail}`}</li>`,
+        html`<li>${objectLabel(object)}: ${REASONS[object.reason]} for ${age(object.since, now)} (${sinceSourceText(object)})${object.detail && `: ${object.detail}`}</li>`,
     ),
     ...loops.map(
       (loop) =>
-        html`<li>${nameOf(loop)}: rewritten by ${loop.managers.join(" and ") || UNKNOWN} for ${age(loop.since, now)}</li>`,
+        html`<li>${objectLabel(loop)}: rewritten by ${loop.managers.join(" and ") || UNKNOWN} for ${age(loop.since, now)}</li>`,
     ),
   ];
   if (items.length === 0 && !finding) return false;
@@ -175,11 +176,11 @@ function details({ now, view }: ControllersPage, controller: PageController): Co
   return folded(id, finding ? `${what} and next steps` : what, content);
 }
 
-function nameOf({ kind, namespace, name }: Pick<WaitingObject, "kind" | "namespace" | "name">): string {
+function objectLabel({ kind, namespace, name }: Pick<WaitingObject, "kind" | "namespace" | "name">): string {
   return `${kind} ${namespace && `${namespace}/`}${name}`;
 }
 
-function sourceOf({ sinceSource }: WaitingObject): string {
+function sinceSourceText({ sinceSource }: WaitingObject): string {
   if (sinceSource === "watch") return "seen by Stalewatch";
   const isLowerBound = sinceSource === "first seen" || sinceSource === "observed";
   return isLowerBound ? "at least: since Stalewatch first saw it" : `from ${sinceSource}`;

@@ -10,7 +10,7 @@ export function isStopped({ finding }: Pick<Row, "finding">): boolean {
   return finding?.reason === "NoLeader" || finding?.reason === "NotRunning";
 }
 
-/** Joins the controllers of which there is nothing to say but that their program has stopped. */
+/** Merges the rows of one stopped program into one, for display. A row with waiting objects or write loops stays separate. */
 export function joinStopped<R extends Row>(rows: readonly R[]): readonly R[] {
   const groups = new Map<unknown, [R, ...R[]]>();
   for (const row of rows) {
@@ -26,7 +26,7 @@ export function joinStopped<R extends Row>(rows: readonly R[]): readonly R[] {
   });
 }
 
-/** The sentences about the other causes, if the finding only suggests one. */
+/** Returns the lines "Ruled out" and "Not checked" of a finding that only suspects its cause. */
 export function checksOf(finding: Row["finding"]): readonly string[] {
   const lists = { "Ruled out": finding?.ruledOut ?? [], "Not checked": finding?.notChecked ?? [] };
   return Object.entries(lists).flatMap(([title, items]) => (items.length > 0 ? `${title}: ${items.join("; ")}.` : []));

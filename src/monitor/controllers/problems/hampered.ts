@@ -1,6 +1,5 @@
-// The problems of a program that runs, whether or not anything waits for it.
+// The problems of a controller that runs but fails, even if no object waits: a crash loop, a lasting error, or a type that is not served.
 import { omitUndefined } from "../../../runtime/base/index.ts";
-import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import { atMost, rfc3339, type Severity, severityAt } from "../../findings/index.ts";
 import { explanationOf } from "../causes/cause.ts";
@@ -16,7 +15,7 @@ import { type Explained, messagesOf } from "./with-cause.ts";
 
 const RUNS: ReadonlySet<Process["state"]> = new Set(["leading", "running", "unknown"]);
 
-/** A problem for the best strong evidence of each kind that has reached its threshold, the best first. */
+/** Returns a problem for each kind of evidence that raises a finding by itself (`alone`) and has reached its threshold, best first. */
 export function problemsOfEvidence(
   all: readonly Evidence[],
   process: Process,
@@ -25,23 +24,23 @@ export function problemsOfEvidence(
   if (!RUNS.has(process.state)) return [];
   const evidence = ranked(all);
   const due = evidence.flatMap((strong) => {
-    const facts = factsOf(strong, process, context);
+    const facts = basisIfDue(strong, process, context);
     return strong.alone && facts ? { strong, alone: strong.alone, facts } : [];
   });
   // A silence on one object does not cover the others.
-  const groups = Map.groupBy(due, ({ strong, facts }) => `${strong.kind} ${untilOf(facts, context) === undefined}`);
+  const groups = Map.groupBy(due, ({ strong, facts }) => `${strong.kind} ${facts.silencedUntil === undefined}`);
   return Array.from(groups.values(), (same): Explained => {
     const { strong, alone, facts } = same[0] as (typeof due)[number];
     const { reason, message, next = [] } = alone;
     const cause = mostExact(strong, evidence);
     const { line, ...explanation } = explanationOf(cause, evidence, process);
-    const problem = problemOf(explanation, message, facts, context);
+    const problem = buildProblem(explanation, message, facts);
     const name = problem.cause ?? (reason === "CrashLoop" ? "not-running" : null);
     return { problem: { ...problem, reason, cause: name, next: [...problem.next, ...next] }, cause, line };
   });
 }
 
-/** The log of a run that has failed says more than its exit code, and a quoted refusal has the verb that a role lacks. */
+/** Picks what explains `strong` best: a crash's log says more than its exit code, and a quoted refusal has the missing verb. */
 function mostExact(strong: Evidence, evidence: readonly Evidence[]): Evidence {
   if (strong.alone?.reason === "CrashLoop") return evidence[0] ?? strong;
   if (strong.kind !== "lost-right") return strong;
@@ -52,14 +51,14 @@ function resourceOf({ report }: Evidence): string | undefined {
   return report?.refusal.cause === "forbidden" ? report.refusal.resource : undefined;
 }
 
-function factsOf({ alone }: Evidence, process: Process, { now, thresholds }: QueryContext): Facts | undefined {
+function basisIfDue({ alone }: Evidence, process: Process, { now, thresholds }: QueryContext): Facts | undefined {
   const objects = [alone?.object ?? [], objectsOf(process).toReversed()].flat();
   if (!alone || !objects[0]) return undefined;
   const severity = atMost("warning", severityAt(now - alone.since, thresholdsOf(objects[0], noAnswer, thresholds)));
-  return severity && { severity, since: alone.since, objects };
+  return severity && { severity, since: alone.since, silencedUntil: silencedUntil(objects, noAnswer.id, now) };
 }
 
-/** Its role is all that is left of its types. Only its log shows whether it needs them. */
+/** Reports a program whose role names only types that are not served. It is a remark, unless evidence shows that it needs them. */
 export function lostTypeProblem(
   { lostType, process }: Row,
   evidence: readonly Evidence[],
@@ -71,11 +70,11 @@ export function lostTypeProblem(
   const confirming = evidence.find(
     (one) => one.report?.refusal.cause === "type-not-served" || one.explanation?.cause === "watch-failed",
   );
-  const problem = problemOf(
+  const until = silencedUntil(objectsOf(process), noAnswer.id, context.now);
+  const problem = buildProblem(
     { ...explanation, text: `the API server does not serve ${lostType}, whose status it may write` },
     "It has nothing to reconcile",
-    { severity: confirming ? "warning" : "info", since: confirming?.alone?.since, objects: objectsOf(process) },
-    context,
+    { severity: confirming ? "warning" : "info", since: confirming?.alone?.since, silencedUntil: until },
   );
   return {
     problem: { ...problem, reason: "TypeNotServed" },
@@ -83,26 +82,15 @@ export function lostTypeProblem(
   };
 }
 
-function untilOf({ objects }: Facts, { now }: QueryContext): number | undefined {
-  return silencedUntil(objects, noAnswer.id, now);
-}
-
 interface Facts {
   readonly severity: Severity;
   readonly since: number | undefined;
-  /** Annotations on these can silence it. */
-  readonly objects: readonly DeepReadonly<KubeObject>[];
+  readonly silencedUntil: string | undefined;
 }
 
-function problemOf(
-  explanation: Explanation,
-  start: string,
-  facts: Facts,
-  context: QueryContext,
-): Omit<Problem, "reason"> {
+function buildProblem(explanation: Explanation, start: string, facts: Facts): Omit<Problem, "reason"> {
   const { cause, next } = explanation;
   const { severity, since } = facts;
-  const untilMs = untilOf(facts, context);
   return {
     check: noAnswer.id,
     severity,
@@ -110,6 +98,6 @@ function problemOf(
     ...messagesOf(start, explanation),
     cause: cause ?? null,
     next,
-    ...omitUndefined({ silencedUntil: untilMs === undefined ? undefined : rfc3339(untilMs) }),
+    ...omitUndefined({ silencedUntil: facts.silencedUntil }),
   };
 }

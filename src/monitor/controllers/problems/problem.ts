@@ -7,10 +7,10 @@ import type { ControllerFinding } from "../answer.ts";
 import type { Waiting } from "../followed/assess.ts";
 import { nameOf, stepFor } from "../followed/object-text.ts";
 
-/** A finding, before it is known whose it is. */
+/** A candidate for a controller's finding. `worstOf` picks one, and `controllerFinding` adds the controller's name and the last steps. */
 export interface Problem extends Omit<ControllerFinding, "object" | "owner"> {
   readonly waiting?: Waiting;
-  /** Another controller has stopped, which explains it. */
+  /** Whether a stopped controller that it depends on explains the problem. */
   readonly dependsOnOther?: boolean;
 }
 
@@ -37,7 +37,7 @@ function reportSteps(report: ErrorReport | undefined): readonly NextStep[] {
   return [stepFor(type, object, oneLine(`Read ${nameOf(type.kind, object)}${claim}`), "describe")];
 }
 
-/** Of equally severe ones, the first. */
+/** Returns the most severe problem, preferring those that are not silenced. Of equal ones, it returns the first. */
 export function worstOf(problems: readonly (Problem | undefined)[]): Problem | undefined {
   const isSilenced = ({ silencedUntil: until }: Problem): number => Number(until !== undefined);
   return problems
@@ -49,11 +49,12 @@ export function silencedUntil(
   objects: readonly DeepReadonly<KubeObject>[],
   check: string,
   now: number,
-): number | undefined {
-  return objects.map((object) => silenceOf(object, check, now).untilMs).find((ms) => ms !== undefined);
+): string | undefined {
+  const untilMs = objects.map((object) => silenceOf(object, check, now).untilMs).find((ms) => ms !== undefined);
+  return untilMs === undefined ? undefined : rfc3339(untilMs);
 }
 
-/** With the date only if it is another day. */
+/** Formats a time for a message, with the date only if that is not today. */
 export function timeText(ms: number, now: number): string {
   const time = rfc3339(ms);
   return time.startsWith(rfc3339(now).slice(0, 10)) ? `${time.slice(11, 19)} UTC` : time;

@@ -1,7 +1,7 @@
 import { noAnswer } from "../../checks/index.ts";
-import { atMost, type Severity, severityAt, thresholdsFor } from "../../findings/index.ts";
+import { atMost, type Severity, severityAt } from "../../findings/index.ts";
 import { isOfKubernetes, MIN_GRACE_MS, type ProfiledType } from "../../profiles/index.ts";
-import type { Assessment } from "../followed/assess.ts";
+import { type Assessment, thresholdsOf } from "../followed/assess.ts";
 import { diagnose, type Diagnosis } from "../process/diagnosis.ts";
 import { causeInside } from "../process/inside.ts";
 import type { Process } from "../process/processes.ts";
@@ -9,12 +9,12 @@ import type { QueryContext, Row, ControllerObjects } from "../row.ts";
 import { withShownName } from "../shown-name.ts";
 import { workloadView } from "../views.ts";
 
-/** The waits of one type, and whose they are. */
+/** The waits of one type, with the controller that should answer them. */
 export interface Case {
   readonly objects: ControllerObjects;
   readonly row: Row;
   readonly assessment: Assessment;
-  /** A stopped controller whose objects they need. */
+  /** A stopped controller whose objects the waiting ones need. */
   readonly dependency: Row | undefined;
 }
 
@@ -29,7 +29,7 @@ export function isTested({ controller, waits: { type } }: ControllerObjects): bo
   return type.profile.tested === true && controller === type.controller;
 }
 
-/** Its workload was deleted, or all that is left is a Lease that has long expired. The control plane has no workload. */
+/** Whether the workload was deleted, or only a long-expired Lease is left. The latter does not apply to the control plane. */
 export function isUninstalled({ state, workload, lease }: Process, { group }: ProfiledType, now: number): boolean {
   if (state !== "no-leader" || workload || isOfKubernetes(group)) return state === "uninstalled";
   return now - Date.parse(lease?.spec.renewTime ?? "") > MIN_GRACE_MS;
@@ -37,20 +37,20 @@ export function isUninstalled({ state, workload, lease }: Process, { group }: Pr
 
 const ABOUT_OBJECTS = { cause: null, remark: "", isOwnFault: false } as const;
 
-/** A page needs a dead process with work to do, or silence about several objects of a type whose answers are known. */
+/** Rates overdue waits. Critical needs a dead process with work to do, or several unanswered objects of a type whose answers are known. */
 export function judge(given: Case, context: QueryContext): Judgement {
   const { objects, row, assessment } = given;
   const { type } = objects.waits;
   const names = { ...type, program: row.program, queue: type.profile.queue ?? type.kind.toLowerCase() };
   const diagnosis = diagnose(row.process, causeInside(names, context.targets));
-  const { limit, ...rest } = byProcess(given, context) ?? byObjects(given, diagnosis, context);
+  const { limit, ...rest } = rateByProcess(given, context) ?? rateByObjects(given, diagnosis, context);
   return { ...diagnosis, severity: atMost(limit, assessment.severity), isOwnFault: true, ...rest };
 }
 
 type Limited = Partial<Judgement> & { readonly limit: Severity };
 
-/** Undefined unless a process decides: its own, or one that it depends on. */
-function byProcess({ row: { process }, assessment, dependency }: Case, context: QueryContext): Limited | undefined {
+/** Rates by the state of the controller's process, or of one that it depends on. Undefined if neither decides. */
+function rateByProcess({ row: { process }, assessment, dependency }: Case, context: QueryContext): Limited | undefined {
   // Nothing will ever remove the finalizers of an uninstalled controller.
   const blocksDeletion = assessment.due.some(({ reason }) => reason === "DeletionWaiting");
   if (process.state === "uninstalled" && blocksDeletion) return { limit: "warning" };
@@ -65,7 +65,7 @@ function byProcess({ row: { process }, assessment, dependency }: Case, context: 
   return pages ? { limit: "critical", severity: "critical" } : undefined;
 }
 
-function byObjects(given: Case, { remark }: Diagnosis, context: QueryContext): Limited {
+function rateByObjects(given: Case, { remark }: Diagnosis, context: QueryContext): Limited {
   const { objects, row, assessment } = given;
   const { pattern, due } = assessment;
   const { answersAtOnce, isRequested } = objects.waits.type.policy;
@@ -80,7 +80,7 @@ function byObjects(given: Case, { remark }: Diagnosis, context: QueryContext): L
     : isDeletion || due.some(({ sinceMs }) => sinceMs >= context.recentFrom);
   if (presence === "none" && !matters) return { ...notInstalled(objects), limit: "info" };
   if (isAboutObjects) return { ...ABOUT_OBJECTS, limit: "warning" };
-  if (presence === "certain") return { limit: mayPage(given, context) ? "critical" : "warning" };
+  if (presence === "certain") return { limit: mayBeCritical(given, context) ? "critical" : "warning" };
   return { limit: "warning", remark: remark || ", and no lease or Deployment shows whether it should run" };
 }
 
@@ -97,8 +97,8 @@ function presenceOf(
   return isPermanent || Math.max(lastTraceAt, lastListedWriteAt) >= recentFrom ? "likely" : "none";
 }
 
-/** Whether silence alone is enough. */
-function mayPage({ objects, row: { process }, assessment }: Case, { now, recentFrom }: QueryContext): boolean {
+/** Whether missing answers alone justify a critical finding. */
+function mayBeCritical({ objects, row: { process }, assessment }: Case, { now, recentFrom }: QueryContext): boolean {
   const { type, stats, lastAnswerAt, lastRunAt } = objects.waits;
   if (
     process.state !== "no-leader" &&
@@ -121,12 +121,11 @@ export function missingAcknowledgement({ kind, profile }: ProfiledType): string 
   return `no ${kind} has ${(acknowledges ?? (handledSpec === undefined ? reconciled : [handledSpec])).join(" or ")}`;
 }
 
-/** Of a process that has stopped, whether or not anything waits. Undefined until its threshold. */
+/** Returns the severity of a stopped process, whether or not anything waits. Undefined until its threshold. */
 export function severityOfStop(process: Process, { now, thresholds }: QueryContext): Severity | undefined {
   const { stoppedAt, leaseFinding, workload, lease } = process;
   if (leaseFinding) return leaseFinding.state === "stuck" ? leaseFinding.severity : undefined;
   const object = workload?.object ?? lease;
   if (stoppedAt === undefined || !object) return undefined;
-  const ages = thresholdsFor(object, noAnswer, { ownerOf: () => undefined }, thresholds);
-  return atMost("warning", severityAt(now - stoppedAt, ages));
+  return atMost("warning", severityAt(now - stoppedAt, thresholdsOf(object, noAnswer, thresholds)));
 }

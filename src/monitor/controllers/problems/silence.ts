@@ -9,6 +9,7 @@ import { type Problem, silencedUntil, timeText } from "./problem.ts";
 import { type Case, judge } from "./severity.ts";
 import type { QueryContext } from "../row.ts";
 
+/** Returns the problem of a controller that leaves objects of one type waiting past their threshold, with a message on the oldest. */
 export function silenceProblem(given: Case, context: QueryContext): Problem | undefined {
   const { objects, row, assessment, dependency } = given;
   const { type } = objects.waits;
@@ -19,7 +20,8 @@ export function silenceProblem(given: Case, context: QueryContext): Problem | un
   if (severity === undefined) return undefined;
   const { leaseFinding, stoppedAt } = row.process;
   const ofDependency = stoppedAt === undefined ? dependency : undefined;
-  const silencedUntilMs = assessment.silencedUntilMs ?? silencedUntil(objectsOf(row.process), noAnswer.id, now);
+  const { silencedUntilMs: untilMs } = assessment;
+  const until = untilMs === undefined ? silencedUntil(objectsOf(row.process), noAnswer.id, now) : rfc3339(untilMs);
   return {
     check: noAnswer.id,
     reason: oldest.reason,
@@ -31,7 +33,7 @@ export function silenceProblem(given: Case, context: QueryContext): Problem | un
     waiting: { type, assessment, isAboutObjects: !isOwnFault && !ofDependency },
     dependsOnOther: ofDependency !== undefined,
     ...causeOfController({ stoppedDependency: ofDependency?.name, lease: isOwnFault ? leaseFinding : undefined }),
-    ...omitUndefined({ silencedUntil: silencedUntilMs === undefined ? undefined : rfc3339(silencedUntilMs) }),
+    ...omitUndefined({ silencedUntil: until }),
   };
 }
 

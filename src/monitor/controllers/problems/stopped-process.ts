@@ -7,13 +7,13 @@ import { type Problem, silencedUntil } from "./problem.ts";
 import { severityOfStop } from "./severity.ts";
 import type { QueryContext } from "../row.ts";
 
-/** A process that has stopped answers nothing, even if nothing waits for it yet. */
+/** Returns the problem of a controller without a leader or a ready pod, once that has reached its threshold, even if nothing waits. */
 export function stopProblem(process: Process, context: QueryContext): Problem | undefined {
   const severity = severityOfStop(process, context);
   const { stoppedAt, leaseFinding, state } = process;
   if (severity === undefined || stoppedAt === undefined) return undefined;
   const { cause, next } = diagnose(process, undefined);
-  const untilMs = silencedUntil(objectsOf(process), noAnswer.id, context.now);
+  const until = silencedUntil(objectsOf(process), noAnswer.id, context.now);
   return {
     check: noAnswer.id,
     reason: state === "not-running" ? "NotRunning" : "NoLeader",
@@ -23,6 +23,6 @@ export function stopProblem(process: Process, context: QueryContext): Problem | 
     cause,
     next,
     ...causeOfController({ lease: leaseFinding }),
-    ...omitUndefined({ silencedUntil: untilMs === undefined ? leaseFinding?.silencedUntil : rfc3339(untilMs) }),
+    ...omitUndefined({ silencedUntil: until ?? leaseFinding?.silencedUntil }),
   };
 }

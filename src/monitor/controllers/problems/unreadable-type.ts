@@ -14,7 +14,7 @@ export function failedWebhookOf({ message }: UnreadableType): FailedWebhook | un
   return refusal?.cause === "webhook-failed" ? refusal : undefined;
 }
 
-/** A conversion webhook that fails Stalewatch's lists fails those of the controller too. Other errors may concern only Stalewatch. */
+/** Reports a conversion webhook that fails Stalewatch's lists, and so the controller's too. Other errors may concern only Stalewatch. */
 export function conversionProblem(
   unreadable: UnreadableType,
   { process }: Row,
@@ -29,7 +29,6 @@ export function conversionProblem(
   const severity = atMost("warning", severityAt(now - since, ages));
   if (severity === undefined) return undefined;
   const { text, next } = describeWebhook(refusal);
-  const untilMs = silencedUntil(objectsOf(process), noAnswer.id, now);
   return {
     check: noAnswer.id,
     reason: "RequestRefused",
@@ -38,6 +37,6 @@ export function conversionProblem(
     message: oneLine(`${pluralOf(type)} cannot be listed: ${text}`),
     cause: refusal.cause,
     next,
-    ...omitUndefined({ silencedUntil: untilMs === undefined ? undefined : rfc3339(untilMs) }),
+    ...omitUndefined({ silencedUntil: silencedUntil(objectsOf(process), noAnswer.id, now) }),
   };
 }

@@ -1,13 +1,13 @@
-// Picks the cause of a problem among the evidence.
+// Picks the best evidence for a controller's problem, and adds its text to the message. Its steps replace those of the problem.
 import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
 import { noAnswer } from "../../checks/index.ts";
-import { changes, type LogLine } from "../../findings/index.ts";
+import type { LogLine } from "../../findings/index.ts";
 import { explanationOf } from "../causes/cause.ts";
 import { causesOf, type Evidence, troubleOf } from "../causes/evidence.ts";
 import type { Explanation } from "../causes/explanation.ts";
 import { logStep } from "../causes/pods.ts";
 import type { Program } from "../causes/program.ts";
-import { typeOf } from "../process/workloads.ts";
+import { restartStep } from "../process/workloads.ts";
 import type { Problem } from "./problem.ts";
 
 /** A problem with the evidence of its cause. */
@@ -58,5 +58,5 @@ function withLogStep(problem: Problem, { process: { workload, stoppedAt }, pods 
   if (!workload || !pods.log) return problem;
   const read = logStep(workload, pods, "Read its log.");
   if (stoppedAt === undefined) return problem.next.length === 0 ? { ...problem, next: [read] } : problem;
-  return { ...problem, next: [read, changes.restartWorkload(workload.object, typeOf(workload), "If it does nothing")] };
+  return { ...problem, next: [read, restartStep(workload, "If it does nothing")] };
 }

@@ -6,12 +6,8 @@ import type { Loop } from "../followed/write-loops.ts";
 import { nameOf, stepFor } from "../followed/object-text.ts";
 import type { Problem } from "./problem.ts";
 
-export function loopProblem(
-  type: ProfiledType,
-  loop: Loop,
-  severity: Severity,
-  silencedUntilMs: number | undefined,
-): Problem {
+/** Returns the problem for an object that is rewritten in a loop, by one program or by several that fight over it. */
+export function loopProblem(type: ProfiledType, loop: Loop, severity: Severity, until: string | undefined): Problem {
   const { object, managers, isFight, sinceMs } = loop;
   const names = oneLine(managers.join(" and "));
   const which = nameOf(type.kind, object);
@@ -26,6 +22,6 @@ export function loopProblem(
     message,
     cause: null,
     next: [stepFor(type, object, "Find the field that changes.", "get")],
-    ...omitUndefined({ silencedUntil: silencedUntilMs === undefined ? undefined : rfc3339(silencedUntilMs) }),
+    ...omitUndefined({ silencedUntil: until }),
   };
 }

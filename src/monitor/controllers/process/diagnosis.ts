@@ -1,19 +1,19 @@
 import { compareText, oneLine, pluralize } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, keyOf, type KubeObject } from "../../../runtime/kube/index.ts";
-import { changes, type NextStep, rfc3339, shell } from "../../findings/index.ts";
+import { type NextStep, rfc3339, shell } from "../../findings/index.ts";
 import type { ControllerCause } from "../answer.ts";
 import type { Process } from "./processes.ts";
-import { nameOfWorkload, typeOf, type Workload } from "./workloads.ts";
+import { nameOfWorkload, restartStep, typeOf, type Workload } from "./workloads.ts";
 
 /** Why a process does not answer, as far as that is known. */
 export interface Diagnosis {
   readonly cause: ControllerCause | null;
-  /** Continues the sentence about its silence. */
+  /** A clause to append to the message about the waiting objects. May be empty. */
   readonly remark: string;
   readonly next: readonly NextStep[];
 }
 
-/** `inside` is what its metrics show, if it is a target. */
+/** Returns the cause and next steps that follow from the Lease and the workload. `inside` is what the process's own metrics show. */
 export function diagnose(process: Process, inside: Diagnosis | undefined): Diagnosis {
   const { state, lease, workload } = process;
   const steps = workload && workload.object.replicas !== 0 ? workloadSteps(workload) : [];
@@ -33,7 +33,7 @@ export function diagnose(process: Process, inside: Diagnosis | undefined): Diagn
   return { cause: null, remark, ...inside, next: [...(inside?.next ?? []), ...steps] };
 }
 
-/** A sentence without a full stop. */
+/** Says that the Lease has no leader or the workload no ready pod, in a sentence without a full stop. */
 export function describeStop({ lease, workload, link }: Process): string {
   const noPod = workload?.object.downSince === undefined ? [] : `${nameOfWorkload(workload)} has no ready pod`;
   const facts = [lease ? `Lease ${keyOf(lease.metadata)} has no leader` : [], noPod].flat().join(", and ");
@@ -44,7 +44,7 @@ function guessRemark(link: Process["link"]): string {
   return link?.isGuess ? " (the program is guessed from its name)" : "";
 }
 
-/** One line per fact. */
+/** Describes the Lease and the workload, and how they were found. One line per fact. */
 export function evidenceOf({ state, lease, workload, link }: Process): readonly string[] {
   const lines = [];
   if (lease) {
@@ -61,20 +61,21 @@ export function evidenceOf({ state, lease, workload, link }: Process): readonly 
   if (link && link.reasons.length > 0) {
     const reasons = `it ${link.reasons.join(", and ")}`;
     lines.push(link.isGuess ? `The program is a guess: ${reasons}` : `This is its program: ${reasons}`);
-  } else if (link && link.candidates.length > 0) lines.push(`Program not known: it may be ${listOf(link.candidates)}`);
+  } else if (link && link.candidates.length > 0)
+    lines.push(`Program not known: it may be ${candidateNames(link.candidates)}`);
   if (lines.length > 0) return lines.map(oneLine);
   return [link ? "Program not known: no Lease or workload fits" : "No Lease or workload was found for it"];
 }
 
 const SHOWN_CANDIDATES = 5;
 
-function listOf(workloads: readonly Workload[]): string {
+function candidateNames(workloads: readonly Workload[]): string {
   const names = workloads.map(nameOfWorkload).toSorted(compareText);
   const more = names.length - SHOWN_CANDIDATES;
   return [...names.slice(0, SHOWN_CANDIDATES), ...(more > 0 ? [`${more} more`] : [])].join(" or ");
 }
 
-/** Annotations on these objects can silence the controller. */
+/** Returns the Lease and the workload. Annotations on these can silence the controller. */
 export function objectsOf({ lease, workload }: Process): readonly DeepReadonly<KubeObject>[] {
   return [lease ?? [], workload?.object ?? []].flat();
 }
@@ -91,8 +92,5 @@ function workloadSteps(workload: Workload): readonly NextStep[] {
       { text: "If there is no pod, find out why.", command: describe },
     ];
   }
-  return [
-    { text: "Read its log.", command: log },
-    changes.restartWorkload(workload.object, type, "If it runs but does nothing"),
-  ];
+  return [{ text: "Read its log.", command: log }, restartStep(workload, "If it runs but does nothing")];
 }

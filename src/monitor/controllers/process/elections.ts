@@ -6,18 +6,19 @@ import { MAX_NAME_START, type Workload, type Workloads } from "./workloads.ts";
 /** A Lease for leader election. */
 export interface Election {
   readonly lease: DeepReadonly<Lease>;
-  /** The one whose pod holds it, or held it. */
+  /** The workload whose pod holds it, or held it. */
   readonly workload: Workload | undefined;
 }
 
+/** Returns the Leases for leader election, each with its workload: found by the holder's pod name, or else by the Lease's name. */
 export function electionsAmong(leases: readonly DeepReadonly<Lease>[], workloads: Workloads): readonly Election[] {
   return leases
     .filter((lease) => leaseClassOf(lease) === "election")
-    .map((lease) => ({ lease, workload: byHolder(lease, workloads) ?? byName(lease, workloads) }));
+    .map((lease) => ({ lease, workload: workloadByHolder(lease, workloads) ?? workloadByLeaseName(lease, workloads) }));
 }
 
 /** The holder begins with the name of a pod, and that with the name of its workload. The longest name comes first. */
-function byHolder({ metadata, spec }: DeepReadonly<Lease>, workloads: Workloads): Workload | undefined {
+function workloadByHolder({ metadata, spec }: DeepReadonly<Lease>, workloads: Workloads): Workload | undefined {
   const holder = spec.holderIdentity ?? "";
   const dashes = Array.from(holder.slice(0, MAX_NAME_START).matchAll(/-/g), ({ index }) => index);
   for (const length of [MAX_NAME_START, ...dashes.toReversed()]) {
@@ -34,7 +35,7 @@ const POD_ENDINGS: Readonly<Record<string, RegExp>> = {
   DaemonSet: /^[a-z\d]{5}(?![a-z\d])/,
   StatefulSet: /^\d+(?![a-z\d])/,
 };
-/** The same after a cut, which may have removed the end of the hash and the last dash. */
+/** The ending of a pod name that Kubernetes has truncated, which may have removed the end of the hash and the last dash. */
 const CUT_ENDING = /^[a-z\d]{5}(?![a-z\d])/;
 
 export function isPodOf({ kind, object }: Workload, holder: string): boolean {
@@ -45,9 +46,9 @@ export function isPodOf({ kind, object }: Workload, holder: string): boolean {
   return kind !== "StatefulSet" && /^[\da-f]{0,10}$/.test(hash) && CUT_ENDING.test(holder.slice(MAX_NAME_START));
 }
 
-/** A released Lease has no holder, and a pod that uses the network of its node has the node's name as its identity. */
-function byName({ metadata, spec }: DeepReadonly<Lease>, workloads: Workloads): Workload | undefined {
-  // The workload of this pod is gone.
+/** The fallback for a released Lease, which has no holder, and for a pod on the host network, whose identity is the node's name. */
+function workloadByLeaseName({ metadata, spec }: DeepReadonly<Lease>, workloads: Workloads): Workload | undefined {
+  // The holder is a pod of a Deployment, and no workload has matched it, so that is gone.
   if (/-[\da-f]{8,10}-[a-z\d]{5}(?![a-z\d])/.test(spec.holderIdentity?.split("_")[0] ?? "")) return undefined;
   const letters = parseLeaseName(metadata.name).words.join("");
   const test = { endings: [letters], fits: ({ words }: Name) => endsWithWords(words, letters) };

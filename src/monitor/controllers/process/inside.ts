@@ -3,8 +3,6 @@ import type { Profile } from "../../profiles/index.ts";
 import type { ScrapedProcess } from "../../sources/index.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 
-// Finds in the metrics of a target why its controller does not answer.
-
 interface QueueNames extends Pick<Profile, "group" | "resource"> {
   readonly program: string;
   readonly queue: string;
@@ -13,6 +11,7 @@ interface QueueNames extends Pick<Profile, "group" | "resource"> {
 export const HUNG_SECONDS = 60;
 export const DEEP_QUEUE = 10;
 
+/** Finds in the scraped `/metrics` of a program why its controller does not answer: a stale cache, a hung worker, a deep or empty queue. */
 export function causeInside(
   { program, queue: queueName, group, resource }: QueueNames,
   processes: readonly ScrapedProcess[],

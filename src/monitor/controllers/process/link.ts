@@ -1,3 +1,5 @@
+// Finds the workload that runs the controller of a resource type, from RBAC, Leases, field managers, Events and names. The rules apply from
+// the strongest to the weakest, and each narrows the candidates that are left, until all have one name.
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, type Lease } from "../../../runtime/kube/index.ts";
 import { domainOf, isOfKubernetes, type ServedType } from "../../profiles/index.ts";
@@ -6,8 +8,6 @@ import type { Election } from "./elections.ts";
 import { hasPart, namedAfter, type NameTest, parseLeaseName, spellsGroup, spellsKind, tellingWords } from "./names.ts";
 import { accountOf } from "./proof.ts";
 import type { Workload, Workloads } from "./workloads.ts";
-
-// Finds the workload that answers a type. Each kind of evidence narrows the candidates that the stronger ones have left.
 
 /** What the objects of a type show of their controller. */
 export interface Clues {
@@ -21,14 +21,14 @@ export interface Clues {
 }
 
 export interface Link {
-  /** Several are instances of one program. Empty if nothing decides. */
+  /** The workloads that were found. Several are instances of one program. Empty if nothing decides. */
   readonly workloads: readonly Workload[];
-  /** Each continues "it". */
+  /** Why they were chosen, each as a clause after "it". */
   readonly reasons: readonly string[];
   readonly isGuess: boolean;
   /** Roles have left only one ServiceAccount, so that no Event or Lease has chosen it. */
   readonly isByRole: boolean;
-  /** Among which nothing decides. */
+  /** The workloads that remain if nothing decides. */
   readonly candidates: readonly Workload[];
 }
 
@@ -46,7 +46,7 @@ interface Evidence {
   readonly reasonIfRevoked?: string;
   readonly isGuess?: boolean;
   readonly isRole?: boolean;
-  /** `candidates` is empty before the first evidence. */
+  /** Returns the workloads that fit. `candidates` is empty until a rule has matched. */
   readonly workloads?: (candidates: readonly Workload[]) => readonly Workload[];
   /** The holders of these Leases fit too. */
   readonly isLease?: (name: string) => boolean;
@@ -60,7 +60,7 @@ export function linkOf(clues: Clues, sources: LinkSources): Link {
   let candidates: readonly Workload[] = [];
   let isByRole = false;
   const used: Evidence[] = [];
-  for (const evidence of evidenceFor(clues, sources)) {
+  for (const evidence of rulesFor(clues, sources)) {
     const fits = fitting(evidence, candidates, clues.type, sources);
     if (fits.length === 0 || fits.length === candidates.length) continue;
     candidates = fits;
@@ -76,13 +76,13 @@ export function linkOf(clues: Clues, sources: LinkSources): Link {
   return { workloads: [], reasons: [], isGuess: false, isByRole: false, candidates };
 }
 
-/** For a program whose workload is not known, or whose Lease has no holder. */
+/** Returns the Leases whose names fit the type, for a program whose workload is not known, or whose Lease has no holder. */
 export function leasesOf(
   clues: Clues,
   sources: LinkSources,
   among: readonly DeepReadonly<Lease>[],
 ): readonly DeepReadonly<Lease>[] {
-  for (const { isLease } of among.length > 0 ? evidenceFor(clues, sources) : []) {
+  for (const { isLease } of among.length > 0 ? rulesFor(clues, sources) : []) {
     const fits = isLease ? among.filter(({ metadata }) => isLease(metadata.name)) : [];
     if (fits.length > 0) return fits;
   }
@@ -106,13 +106,13 @@ function fitting(
   return existing.length > 0 ? existing : fits;
 }
 
-/** A workload that an object of the type owns is the work of its controller. */
+/** Whether a workload can be the type's controller: it is not Stalewatch, and no object of the type owns it. */
 export function mayAnswer({ object }: Workload, type: ServedType): boolean {
   return !object.workload?.isStalewatch && object.workload?.owner?.type !== linkKey(type);
 }
 
-/** The strongest first. */
-function evidenceFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
+/** Returns the rules, the strongest first. */
+function rulesFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
   const { type, controller = "", manager = "", reporters } = clues;
   const { workloads, elections, links } = sources;
   const { byName = [], byGroup = [], releases = [], lacksSubresource } = links.types[linkKey(type)] ?? {};
@@ -144,7 +144,7 @@ function evidenceFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
     {
       reason: `${ofManager}, and holds a Lease`,
       workloads: (left) =>
-        left.length > 0 ? [] : deprivedAmong(withAccounts([...byName, ...byGroup]), clues, sources),
+        left.length > 0 ? [] : formerWriters(withAccounts([...byName, ...byGroup]), clues, sources),
     },
     {
       ...mayWrite(`${lacksSubresource ? "" : "the status of "}${pluralOf(type)}`),
@@ -189,7 +189,7 @@ function evidenceFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
 }
 
 /** The programs that have written the status and have lost the permission, while `writers` in their namespace still have it. */
-function deprivedAmong(
+function formerWriters(
   writers: readonly Workload[],
   { type, manager = "" }: Clues,
   { workloads, elections, links }: LinkSources,

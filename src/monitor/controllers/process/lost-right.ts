@@ -19,7 +19,7 @@ interface Signs {
   readonly isAlone: boolean;
 }
 
-/** The request that the roles of a program reject. Undefined in any doubt. */
+/** Returns the status update that RBAC no longer allows the program. Undefined in any doubt. */
 export function lostStatusRight(process: Process, { waits }: ControllerObjects, links: Links): Forbidden | undefined {
   const { workload, link, state } = process;
   const { type } = waits;
@@ -35,7 +35,7 @@ export function lostStatusRight(process: Process, { waits }: ControllerObjects, 
   return { cause: "forbidden", account, verb: "update", resource: `${resource}/status`, group: type.group };
 }
 
-/** A new version may have dropped the type, and a workload that never had a role may only have a similar name. */
+/** Whether the program still needs the type. A new version may have dropped it, and a workload without a role may only be named alike. */
 function needsType({ lease }: Process, { mayWatch, lacksAll, isRevoked }: Signs): boolean {
   return mayWatch || (lacksAll && (isRevoked || lease !== undefined));
 }
@@ -52,7 +52,7 @@ function signsOf(account: string, type: ServedType, links: Links): Signs {
   };
 }
 
-/** A field manager is usually the name of a binary, which several workloads can share. */
+/** Whether the field manager is this workload's. It is usually the name of a binary, which several workloads can share. */
 function isManagerOf({ object }: Workload, manager: string, signs: Signs): boolean {
   const { isAlone, isRevoked, mayFinalize, lacksAll } = signs;
   const name = parseName(object.metadata.name);
@@ -61,7 +61,7 @@ function isManagerOf({ object }: Workload, manager: string, signs: Signs): boole
   return isRevoked || hasPart(manager).fits(name) || (mayFinalize && tellingWords(manager).length === 0);
 }
 
-/** Only writes through the subresource count. */
+/** Returns when a field manager of the program last wrote through the status subresource. */
 function lastWriteOf(
   objects: ReturnType<ControllerObjects["waits"]["objects"]>,
   isOwn: (manager: string) => boolean,

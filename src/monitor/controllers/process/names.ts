@@ -1,9 +1,8 @@
+// Compares the names of workloads, Leases, field managers and types in whole words, to find out which belong to one program.
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 import { matcherOf, wordSet, wordsIn } from "../../language/index.ts";
 
-// Compares the names of workloads, Leases, field managers and types, in whole words.
-
-/** Matches NAME or NAMESPACE/NAME. */
+/** Returns a test for objects that match a pattern of the form NAME or NAMESPACE/NAME. */
 export function isNamed(pattern: string | undefined): (object: DeepReadonly<KubeObject>) => boolean {
   if (pattern === undefined) return () => false;
   const matches = matcherOf(pattern);
@@ -23,12 +22,12 @@ export function tellingWords(name: string): readonly string[] {
   return wordsIn(name).filter((word) => !COMMON.has(word) && !GENERATED.test(word));
 }
 
-/** A program may name its field managers after its parts, as in cert-manager-certificates-trigger. */
+/** Returns the first distinctive word of a field manager. A program may have several, such as cert-manager-certificates-trigger. */
 export function programOfManager(manager: string): string {
   return tellingWords(manager)[0] ?? manager;
 }
 
-/** The longest first. */
+/** The "roles" with which the name of a controller ends, the longest first. */
 const ROLE_ENDINGS = [
   ["operator", "controller", "manager"],
   ["controller", "manager"],
@@ -73,7 +72,7 @@ export interface NameTest {
   fits(name: Name): boolean;
 }
 
-/** The name is that of a field manager or of the source of an Event, apart from a release before it and a role after it. */
+/** Matches names that equal `writer`, a field manager or the source of an Event, apart from a release before it and a role after it. */
 export function namedAfter(writer: string): NameTest {
   const words = wordsIn(writer);
   if (tellingWords(writer).length === 0) return { endings: [], fits: () => false };
@@ -84,7 +83,7 @@ export function namedAfter(writer: string): NameTest {
   };
 }
 
-/** A field manager is a part of the program with this name, as `capi-machineset` is of `capi-controller-manager`. */
+/** Matches the program of which a field manager is a part, as `capi-machineset` is of `capi-controller-manager`. */
 export function hasPart(manager: string): NameTest {
   const words = wordsIn(manager);
   const starts = words
@@ -98,7 +97,7 @@ export function hasPart(manager: string): NameTest {
   };
 }
 
-/** A kind also names what a controller manages, such as a database. So the name must end in a role, or be the plural. */
+/** Matches names made of a kind and a role, or of its plural. The bare kind may name what the controller manages, such as a database. */
 export function spellsKind(kind: string, plural: string): NameTest {
   const { words, stem } = parseName(kind);
   // A kind such as Operator is only a role.
@@ -112,7 +111,7 @@ export function spellsKind(kind: string, plural: string): NameTest {
   };
 }
 
-/** `domain` is that of the group. The first label of a group is often a common word, so no release may precede it. */
+/** Matches names made of the first label of `domain` or `group`. That of a group is often a common word, so no release may precede it. */
 export function spellsGroup(group: string, domain: string): NameTest {
   const project = parseName(domain.split(".")[0] ?? "");
   const area = parseName(group.split(".")[0] ?? "");

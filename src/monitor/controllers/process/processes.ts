@@ -13,11 +13,13 @@ import type { Workload, Workloads } from "./workloads.ts";
 /** What Leases and workloads say about the process of a controller. */
 export type Process = State & Origin;
 
+type WorkloadProcess = Process & { readonly workload: Workload };
+
 /** How a process was found. */
 interface Origin {
   /** The profile names its Lease or workload. */
   readonly isNamed: boolean;
-  /** How the evidence has led to it, or why it has not. Undefined if no evidence was needed. */
+  /** How its workload was inferred, or why that has failed. Undefined if no inference was needed. */
   readonly link?: Link | undefined;
   /** What links the ServiceAccount of its workload to its type. Undefined if it has no type. */
   readonly proof?: Proof;
@@ -34,7 +36,7 @@ export interface Wanted extends Pick<Profile, "lease" | "workload"> {
 }
 
 interface ProcessWithRole {
-  readonly process: Process & { readonly workload: Workload };
+  readonly process: WorkloadProcess;
   /** Such as `widgets.example.com`. */
   readonly types: readonly string[];
 }
@@ -43,7 +45,7 @@ interface Evidence {
   readonly leases: readonly DeepReadonly<Lease>[];
   readonly workloads: Workloads;
   readonly links: Links;
-  /** All that are checked. */
+  /** All types that are checked. */
   readonly types: readonly ServedType[];
   readonly causes: RootCauses<Finding>;
   readonly now: number;
@@ -51,12 +53,13 @@ interface Evidence {
   readonly recentFrom: number;
 }
 
+const NEVER_SEEN: Wanted = { lastSeenAt: Number.NEGATIVE_INFINITY };
 /** Clocks differ, and a standby needs some seconds to take over. */
 const LEASE_SLACK_MS = 15_000;
-/** An uninstalled controller leaves its Lease behind. */
+/** A Lease or an answer that is older may be the leftover of an uninstalled controller. */
 export const UNINSTALLED_AFTER_MS: number = 24 * 3_600_000;
 
-/** The processes of the controllers, as of one moment. */
+/** Finds the Lease and the workload of each controller, and from them whether it runs, as of one moment. */
 export class Processes {
   readonly #evidence: Evidence;
   readonly #elections: readonly Election[];
@@ -71,6 +74,7 @@ export class Processes {
     this.#sources = { workloads, links, elections: this.#elections, isSharedDomain: sharedDomainsOf(types, workloads) };
   }
 
+  /** Returns the process of one controller, and claims its Leases, so that `others` leaves them out. */
   of(wanted: Wanted): Process {
     const { clues } = wanted;
     const named = this.#evidence.leases.filter(isNamed(wanted.lease));
@@ -98,35 +102,27 @@ export class Processes {
   }
 
   /** The stopped processes that no earlier call of `of` has returned, such as an operator whose types may not be read. */
-  others(): readonly (Process & { readonly workload: Workload })[] {
+  others(): readonly WorkloadProcess[] {
     const held = this.#elections.filter((election) => election.lease.spec.holderIdentity || isAbandoned(election));
     return [...Map.groupBy(held, ({ workload }) => workload?.object.metadata.uid).values()].flatMap((elections) => {
       const leases = elections.map(({ lease }) => lease);
       const workload = elections[0]?.workload;
       if (!workload || leases.some((lease) => this.#claimed.has(lease))) return [];
       const lost = workload.kind === "Deployment" ? lostByRunningPod(leases, this.#evidence.now) : [];
-      const process = this.#stateOf(lost.length > 0 ? lost : leases, [workload], {
-        lastSeenAt: Number.NEGATIVE_INFINITY,
-      });
+      const process = this.#stateOf(lost.length > 0 ? lost : leases, [workload], NEVER_SEEN);
       return process.stoppedAt === undefined ? [] : { ...process, workload, isNamed: false };
     });
   }
 
   /** The workloads that want pods, although the API server serves none of the types whose status they may write. */
-  withoutTypes(): readonly {
-    readonly process: Process & { readonly workload: Workload };
-    readonly lostType: string;
-  }[] {
+  withoutTypes(): readonly { readonly process: WorkloadProcess; readonly lostType: string }[] {
     const { links, workloads } = this.#evidence;
     return Object.entries(links.lostTypes ?? {}).flatMap(([account, lostType]) => {
       const [workload, other] = workloads
         .withAccount(account)
         .filter(({ isDeleted, object }) => !isDeleted && object.replicas !== 0);
       if (!workload || other) return [];
-      return {
-        lostType,
-        process: { ...stateOfWorkload(workload, { lastSeenAt: Number.NEGATIVE_INFINITY }), workload, isNamed: false },
-      };
+      return { lostType, process: { ...stateOfWorkload(workload, NEVER_SEEN), workload, isNamed: false } };
     });
   }
 
@@ -145,7 +141,7 @@ export class Processes {
         const lease = this.#elections.find((one) => one.workload === workload && isHeld(one.lease, now))?.lease;
         const state: Leading | Running | NotRunning = lease
           ? { state: "leading", lease, workload }
-          : stateOfWorkload(workload, { lastSeenAt: Number.NEGATIVE_INFINITY });
+          : stateOfWorkload(workload, NEVER_SEEN);
         const isClusterWide = type.clusterWide.includes(accountOf(workload) ?? "");
         const reasons = [
           `may write ${type.lacksSubresource ? "" : "the status of "}each ${key.slice(key.indexOf("/") + 1)}`,
@@ -202,16 +198,16 @@ export class Processes {
   #withoutLeader(lease: DeepReadonly<Lease>, workload: Workload | undefined, wanted: Wanted): State | undefined {
     const leaseFinding = this.#evidence.causes.ofLease(lease.metadata);
     if (!leaseFinding && this.#isLeftOver(lease, workload, wanted)) return undefined;
-    const stoppedAt = (leaseFinding ?? workload) && Math.min(this.#evidence.now, expiryOf(lease));
+    const stoppedAt = (leaseFinding ?? workload) && Math.min(this.#evidence.now, leaseExpiresAt(lease));
     return { state: "no-leader", lease, workload, leaseFinding, stoppedAt };
   }
 
-  /** Its program was removed, has turned its election off, or uses another Lease now. */
+  /** Whether an expired Lease means nothing: its program was removed, has turned its election off, or uses another Lease. */
   #isLeftOver(lease: DeepReadonly<Lease>, workload: Workload | undefined, wanted: Wanted): boolean {
     const isOld = renewedAt(lease) < this.#evidence.recentFrom;
     // A program without a workload, such as kube-scheduler, has nothing else to show that it should run.
     if (!workload) return isOld && (wanted.lease === undefined || wanted.workload !== undefined);
-    if (wanted.lastSeenAt > expiryOf(lease) + LEASE_SLACK_MS) return true;
+    if (wanted.lastSeenAt > leaseExpiresAt(lease) + LEASE_SLACK_MS) return true;
     const { downSince, specWrite } = workload.object;
     return isOld && downSince === undefined && (specWrite?.at ?? Number.POSITIVE_INFINITY) > renewedAt(lease);
   }
@@ -222,9 +218,11 @@ export function instancesOf({ workload, link }: Process): readonly Workload[] {
   return [...new Set([workload ?? [], link?.workloads ?? []].flat())].filter(({ isDeleted }) => !isDeleted);
 }
 
-/** False if no process that has been looked for can have stopped. */
+/** A cheap test that is false only if no process that has been looked for can have stopped. */
 export function mayHaveStopped(leases: Evidence["leases"], workloads: Workloads, now: number): boolean {
-  return workloads.hasDown() || leases.some((lease) => leaseClassOf(lease) === "election" && expiryOf(lease) < now);
+  return (
+    workloads.hasDown() || leases.some((lease) => leaseClassOf(lease) === "election" && leaseExpiresAt(lease) < now)
+  );
 }
 
 /** A Lease that was held for a shorter time may be a lock for one task. */
@@ -242,7 +240,7 @@ function lostByRunningPod(leases: readonly DeepReadonly<Lease>[], now: number): 
 /** A rollout may have turned the election off. */
 const ROLLOUT_MS = 15 * 60_000;
 
-/** client-go has released the Lease, which leaves a duration of one second, and the workload has not changed since. */
+/** Whether client-go has released the Lease, which leaves a duration of one second, and no rollout explains that. */
 function isAbandoned({ lease, workload }: Election): boolean {
   const changedAt = workload?.object.specWrite?.at ?? Number.POSITIVE_INFINITY;
   return lease.spec.leaseDurationSeconds === 1 && changedAt < renewedAt(lease) - ROLLOUT_MS;
@@ -256,13 +254,13 @@ function stateOfWorkload(workload: Workload, { lastSeenAt }: Wanted): Running | 
 }
 
 function isHeld(lease: DeepReadonly<Lease>, now: number): boolean {
-  return Boolean(lease.spec.holderIdentity) && now <= expiryOf(lease) + LEASE_SLACK_MS;
+  return Boolean(lease.spec.holderIdentity) && now <= leaseExpiresAt(lease) + LEASE_SLACK_MS;
 }
 
 function renewedAt({ spec }: DeepReadonly<Lease>): number {
   return Date.parse(spec.renewTime ?? "") || 0;
 }
 
-function expiryOf(lease: DeepReadonly<Lease>): number {
+function leaseExpiresAt(lease: DeepReadonly<Lease>): number {
   return renewedAt(lease) + (lease.spec.leaseDurationSeconds ?? 0) * 1_000;
 }

@@ -1,4 +1,5 @@
-// Finds what links a ServiceAccount to a type. Anyone can give a workload, a Lease or the source of an Event any name.
+// Rates how certain it is that a ServiceAccount belongs to the controller of a type, which decides whether a grant for it is advised. Names
+// prove nothing: anyone can give a workload, a Lease or the source of an Event any name.
 import type { ServedType } from "../../profiles/index.ts";
 import { linkKey, type Links } from "../../sources/index.ts";
 import type { Workload } from "./workloads.ts";
@@ -36,7 +37,7 @@ export function hasNamespace(pattern: string | undefined): boolean {
   return /^[a-z\d-]+\//.test(pattern ?? "");
 }
 
-/** As NAMESPACE/NAME. */
+/** Returns the workload's ServiceAccount as NAMESPACE/NAME. */
 export function accountOf(workload: Workload | undefined): string | undefined {
   const account = workload?.object.workload?.account;
   return account && `${workload?.object.metadata.namespace}/${account}`;

@@ -1,7 +1,7 @@
 import type { NamespaceScope } from "../../profiles/index.ts";
 import { instancesOf, type Process } from "./processes.ts";
 
-/** The setting that keeps a program from watching a namespace. Undefined if any instance of the program may watch it. */
+/** Returns the setting in the pod template that keeps a program from watching a namespace. Undefined if any instance may watch it. */
 export function settingThatExcludes(process: Process, namespace: string): NamespaceScope | undefined {
   const { workload } = process;
   if (!workload || namespace === "") return undefined;

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { keyOf } from "../../../runtime/kube/index.ts";
+import { changes, type NextStep } from "../../findings/index.ts";
 import type { Digest } from "../../profiles/index.ts";
 import { isNamed, type NameTest, parseName } from "./names.ts";
 
@@ -21,7 +22,7 @@ export const MAX_NAME_START = 58;
 const INDEXED_LETTERS = 2;
 const MAX_DELETED = 200;
 
-/** The workloads that may run controllers, with an index, because a cluster can have very many. */
+/** An index of the workloads that may run controllers, by name, ServiceAccount, owner and release. A cluster can have very many. */
 export class Workloads {
   /** By UID. */
   readonly #entries: Map<string, Entry> = new Map();
@@ -53,14 +54,14 @@ export class Workloads {
     if (oldest) this.#unlist(oldest);
   }
 
-  /** For a workload that is no longer read, and may still exist. */
+  /** Removes a workload that is no longer read. It may still exist, so it does not count as uninstalled. */
   forget(object: Digest): void {
     const entry = this.#entries.get(object.metadata.uid);
     if (entry) this.#followed.delete(entry);
     this.remove(object);
   }
 
-  /** From now on, its deletion is noticed. */
+  /** Marks a workload as running a controller, so that it is remembered after its deletion. */
   follow(workload: Workload): void {
     if (!workload.isDeleted) this.#followed.add(workload);
   }
@@ -70,7 +71,7 @@ export class Workloads {
     return this.#followed.values().some(({ object }) => object.downSince !== undefined);
   }
 
-  /** `pattern` is NAME or NAMESPACE/NAME. Follows those that match, also later ones. */
+  /** Returns the workloads that match NAME or NAMESPACE/NAME, and follows them, including later ones. */
   named(pattern: string | undefined): readonly Workload[] {
     if (pattern === undefined) return [];
     if (!this.#patterns.has(pattern)) {
@@ -81,7 +82,7 @@ export class Workloads {
     return this.#at(`pattern ${pattern}`);
   }
 
-  /** Those whose name is this one, as far as the names of their pods show. */
+  /** Returns the workloads with this name, comparing only the part that fits into the name of a pod. */
   called(name: string): readonly Workload[] {
     return this.#at(`name ${name.slice(0, MAX_NAME_START)}`);
   }
@@ -91,16 +92,15 @@ export class Workloads {
     return this.#at(`account ${account}`);
   }
 
-  /** Takes the UID of the owner. */
-  ownedBy(uid: string): readonly Workload[] {
-    return this.#at(`owner ${uid}`);
+  ownedBy(ownerUid: string): readonly Workload[] {
+    return this.#at(`owner ${ownerUid}`);
   }
 
   inRelease(release: string): readonly Workload[] {
     return this.#at(`release ${release}`);
   }
 
-  /** Those whose name, or whose namespace, fits. */
+  /** Returns the workloads whose name, or whose namespace, passes the test. */
   fitting(test: NameTest, field: "name" | "namespace" = "name"): readonly Workload[] {
     const listed = new Set(test.endings.flatMap((letters) => this.#at(endingKey(field, letters))));
     return [...listed].filter(({ object }) => test.fits(parseName(object.metadata[field] ?? "")));
@@ -154,7 +154,11 @@ export function nameOfWorkload({ kind, object }: Workload): string {
   return `${kind} ${keyOf(object.metadata)}`;
 }
 
-/** As kubectl names it. */
+/** Returns the next step that restarts the workload. `when` is the condition, such as "If it does nothing". */
+export function restartStep(workload: Workload, when: string): NextStep {
+  return changes.restartWorkload(workload.object, typeOf(workload), when);
+}
+
 export function typeOf({ kind }: Workload): string {
   return kind.toLowerCase();
 }
