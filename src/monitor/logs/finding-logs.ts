@@ -10,7 +10,7 @@ export interface LogSubject extends Partial<Pick<Finding, "check" | "log" | "noL
   readonly object: Pick<Finding["object"], "namespace">;
 }
 
-/** Checks of a container that has not been created. */
+/** The checks about a container that has not been created, and so has no log. */
 const BEFORE_START: ReadonlySet<CheckId | undefined> = new Set<CheckId>([
   "admission-denied",
   "container-config",
@@ -21,7 +21,7 @@ const BEFORE_START: ReadonlySet<CheckId | undefined> = new Set<CheckId>([
   "volume-mount",
 ]);
 
-/** Adds to each subject the text of its log, or why there is none. `timeoutMs` is for all of them together. */
+/** Reads the log that each finding names, and adds its text or why there is none. `timeoutMs` is for all of them together. */
 export async function withLogs<T extends LogSubject>(
   subjects: readonly T[],
   options: LogOptions,
@@ -48,7 +48,7 @@ export function withResult<T extends LogSubject>(subject: T, result: ContainerLo
   return { ...others, log: result } as T;
 }
 
-/** Keeps only the excerpt, and the line that says why. */
+/** Drops the last lines of a finding's log, and keeps only the excerpt and the quoted line. */
 export function withoutLogLines(finding: Finding): Finding {
   if (!finding.log?.lines) return finding;
   const { lines: _, ...log } = finding.log;

@@ -20,13 +20,13 @@ type Ending = "failed" | "stopped";
 interface Slot {
   readonly namespace: string;
   run: EndedRun;
-  /** That of `run`, or of an earlier run with the same end while `run` could not be read. */
+  /** The log of `run`, or of an earlier run with the same end while `run` could not be read. */
   result: ContainerLog | NoLog | undefined;
   isDue: boolean;
   isReading: boolean;
 }
 
-/** Reads the end of a log when its container fails or is stopped, because Kubernetes may soon delete it with the pod. */
+/** Saves the end of a log in memory when a Job's container fails or is stopped, because Kubernetes may soon delete it with the pod. */
 export class KeptLogs {
   readonly #transport: Transport;
   readonly #clock: Clock;
@@ -41,7 +41,7 @@ export class KeptLogs {
     this.#clock = clock;
   }
 
-  /** Takes each state of a pod that exists. */
+  /** Queues a read if a container of the pod has ended. Call it with each state of a pod that exists. */
   observe(pod: DeepReadonly<Pod>): void {
     this.#note(pod, "failed", failedRunIn(pod));
     this.#note(pod, "stopped", stoppedRunIn(pod));
@@ -50,7 +50,7 @@ export class KeptLogs {
   #note(pod: DeepReadonly<Pod>, ending: Ending, run: EndedRun | undefined): void {
     const job = run && controllerOf(pod);
     if (!job) return;
-    const key = keyOf(job.uid, ending);
+    const key = slotKey(job.uid, ending);
     const slot = this.#slots.get(key);
     if (!slot) {
       const { namespace = "" } = pod.metadata;
@@ -63,7 +63,7 @@ export class KeptLogs {
     this.#wake();
   }
 
-  /** No log is being read, or waits for that. */
+  /** Whether no log is being read or queued. */
   get isIdle(): boolean {
     return this.#reads.size === 0 && this.#next() === undefined;
   }
@@ -118,7 +118,7 @@ export class KeptLogs {
     if (!log && noLog !== "Deleted") return finding;
     const wasStopped = log ? log.isUnfinished === true : STOPPED.has(finding.reason);
     const endings: readonly Ending[] = wasStopped ? ["stopped", "failed"] : ["failed"];
-    const slots = endings.flatMap((ending) => this.#slots.peek(keyOf(object.uid, ending)) ?? []);
+    const slots = endings.flatMap((ending) => this.#slots.peek(slotKey(object.uid, ending)) ?? []);
     const own = slots.filter(({ run }) => !log || isSameKind(run.log, log));
     const slot = own.find(hasText) ?? own[0];
     if (!slot) return noLog ? finding : withResult(finding, "NotKept");
@@ -139,13 +139,13 @@ const READ_KEPT_LOG: NextStep = {
 /** Reasons of a failed Job whose container did not end by itself. */
 const STOPPED: ReadonlySet<string> = new Set(["DeadlineExceeded", "Evicted", "PodFailed", "BackoffLimitExceeded"]);
 
-/** An error of an earlier attempt does not explain a deadline, and one after SIGTERM does not explain a failed probe. */
+/** Marks no line as the cause: an error of an earlier attempt does not explain a deadline, nor one after SIGTERM a failed probe. */
 function withoutCause(log: ContainerLog): ContainerLog {
   if (log.isUnfinished) return log;
   return withText({ ...log, isUnfinished: true }, log.lines ?? []);
 }
 
-function keyOf(uid: string, ending: Ending): string {
+function slotKey(uid: string, ending: Ending): string {
   return `${uid} ${ending}`;
 }
 

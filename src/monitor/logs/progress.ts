@@ -1,4 +1,4 @@
-// Tells a container that works from one that waits, for findings that rest only on how long it has run.
+// Uses the log to tell a container that works from one that is stuck, for findings that rest only on how long it has run.
 import { oneLine } from "../../runtime/base/index.ts";
 import { bySeverity, type ContainerLog, type Finding } from "../findings/index.ts";
 import { inTurns } from "./reading/in-turns.ts";
@@ -30,8 +30,9 @@ export function repeatsItself(log: ContainerLog | undefined): boolean {
 }
 
 /**
- * Adds what the log says about progress, and lists a container that may work after the others. `findings` come from `withLogs`, and `now` is their wall time. Only a recent line lowers the
- * severity, because a process that hangs also leaves lines that differ. The state stays, so that logs change no exit code.
+ * Adds what the log says about progress, and lists a container that may work after the others. `findings` come from `withLogs`, and `now`
+ * is their wall time. Only a recent line lowers the severity, because a process that hangs also leaves lines that differ. The state stays,
+ * so that logs change no exit code.
  */
 export async function withProgress(
   findings: readonly Finding[],
@@ -42,7 +43,7 @@ export async function withProgress(
   const deadline = clock.monotonic() + timeoutMs;
   const judged = new Map<Finding, Finding>();
   await inTurns(findings.filter(restsOnAge), CONCURRENT_READS, async (finding) => {
-    judged.set(finding, await judge(finding, now, { ...options, timeoutMs: deadline - clock.monotonic() }));
+    judged.set(finding, await addProgress(finding, now, { ...options, timeoutMs: deadline - clock.monotonic() }));
   });
   if (judged.size === 0) return findings;
   const mayWork = (finding: Finding): number => Number(restsOnAge(finding) && !repeatsItself(finding.log));
@@ -55,7 +56,7 @@ function restsOnAge({ reason, state, log }: Finding): boolean {
   return BY_AGE.has(reason) && state === "stuck" && log?.isUnfinished === true && !log.previous;
 }
 
-async function judge(finding: Finding, now: number, options: LogOptions): Promise<Finding> {
+async function addProgress(finding: Finding, now: number, options: LogOptions): Promise<Finding> {
   const { object, message, log } = finding;
   if (!log?.lines || log.lines.length < MIN_LINES) return finding;
   if (repeatsItself(log)) {
@@ -70,7 +71,7 @@ async function judge(finding: Finding, now: number, options: LogOptions): Promis
   return { ...finding, severity: "info", message: `${message}, but its log continues` };
 }
 
-/** NaN if unknown. */
+/** Returns the kubelet's time of the last line, or NaN if that is unknown. */
 async function lastLineMs(namespace: string, log: ContainerLog, options: LogOptions): Promise<number> {
   const { transport } = options;
   if (options.timeoutMs <= 0) return Number.NaN;

@@ -25,7 +25,7 @@ export interface LogOptions<Source extends LogSource = LogSource> {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Returns the log with its masked `lines`, `excerpt` and `line`, or why that is impossible. Never rejects. */
+/** Reads the end of a log from a cluster or a dump. Returns its masked `lines`, `excerpt` and `line`, or why it cannot. Never rejects. */
 export async function readLog(
   namespace: string,
   log: ContainerLog,
@@ -60,7 +60,7 @@ interface Received {
 /** An error of the kubelet or the API server is shorter. */
 const MAX_ERROR_BYTES = 4_096;
 
-/** Passes the log in a dump on, and resolves with why the sink has not got it. Never rejects. */
+/** Copies a log from a dump into `sink`. Resolves with undefined, or with why the log is missing. Never rejects. */
 export async function copyLog(
   { namespace, log }: Pick<LogRequest, "namespace" | "log">,
   sink: LogSink,
@@ -88,7 +88,7 @@ export async function requestLog(
 ): Promise<Received> {
   let bytes = 0;
   const receive = async (limited: AbortSignal): Promise<NoLog | undefined> => {
-    const path = pathOf(request);
+    const path = logPath(request);
     const response = await transport.exchange({ method: "GET", path, headers: {}, pool: "requests", signal: limited });
     let start = "";
     for await (const whole of response.body) {
@@ -100,20 +100,17 @@ export async function requestLog(
     }
     return whyMissing(response.status, start);
   };
+  const timeoutError = (): Error => new Error("the log has not arrived in time");
   const noLog = await withTimeout({ clock, ms, signal, timeoutError }, receive).catch((): NoLog => "Unavailable");
   return { bytes, noLog };
 }
 
-function timeoutError(): Error {
-  return new Error("the log has not arrived in time");
-}
-
-function pathOf({ namespace, log: { pod, container, previous }, query }: LogRequest): string {
+function logPath({ namespace, log: { pod, container, previous }, query }: LogRequest): string {
   const parameters = new URLSearchParams({ container, previous: `${previous}`, ...query });
   return `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(pod)}/log?${parameters.toString()}`;
 }
 
-/** The kubelet has sent status 200 when it finds that the container or its file is gone. */
+/** The kubelet sends these errors as the log, with status 200, if the container or its file is gone. */
 const REMOVED = /^(?:unable to retrieve container logs for |failed to try resolving symlinks in path ).*\n*$/;
 /** The same for a file that it cannot read. A program may have a log file of its own, but not one with the kubelet's name. */
 const UNREADABLE =

@@ -1,4 +1,4 @@
-// Finds the lines in which a controller says that it cannot work, and counts how they repeat.
+// Finds the errors of Kubernetes clients in a controller's log, such as a failing watch, and merges the repetitions of each.
 import { type Refusal, refusalIn } from "../../profiles/index.ts";
 import { isFrame, shapeOf } from "../excerpt/folding.ts";
 import { type OwnWords, ownWordsOf } from "./own-words.ts";
@@ -27,9 +27,9 @@ export interface ClientError extends TimedLine {
   readonly obstacle: Obstacle | undefined;
   /** The client writes this once, and does not try again. */
   readonly isLasting: boolean;
-  /** No error: the earlier ones of this activity are over. */
+  /** The line reports a recovery: the earlier errors of this activity are over. */
   readonly isRecovery: boolean;
-  /** The line may only repeat the text of an object, or the answer of another service. */
+  /** The line is unreliable: it may only repeat the text of an object, or the answer of another service. */
   readonly isClaim: boolean;
   /** Unless it names an object, the line may have nothing to do with the controllers of the program. */
   readonly isUnrelated: boolean;
@@ -62,9 +62,9 @@ const MAX_KEPT = 40;
 const REPEATED_STATUS = / Received status: Status\(.*|, \{'kind': 'Status'.*| \((?:Status|ErrorResponse) \{ status: .*/;
 const QUOTATION = /"(?:[^"\\]|\\.)*"|(?<!\w)'[^']*'/g;
 
-/** client-go names a type here. A program that watches a bucket or a key names that. */
+/** Matches a watch of something else than Kubernetes, such as a bucket or a key. client-go names a Go type here. */
 const OTHER_WATCH = /Failed to watch [A-Za-z]+[ :]/;
-/** A client says these in its own words, so a quotation cannot match. */
+/** For these activities, quoted text is not searched, because a client reports them in its own words. */
 const OF_CLIENT: ReadonlySet<Activity> = new Set(["watch", "lease", "panic", "throttled"]);
 
 /** A line, with the exceptions of its stack trace. */
@@ -74,12 +74,12 @@ interface LogEntry extends OwnWords {
   readonly exceptions: string[];
 }
 
-/** The text of the result is not masked. */
+/** Returns the errors in the lines, oldest first. Their text is not masked. */
 export function clientErrorsIn(lines: readonly TimedLine[]): readonly ClientError[] {
-  return keptErrors(entriesIn(lines).flatMap((entry) => errorIn(entry) ?? []));
+  return keptErrors(logEntries(lines).flatMap((entry) => errorIn(entry) ?? []));
 }
 
-function entriesIn(lines: readonly TimedLine[]): readonly LogEntry[] {
+function logEntries(lines: readonly TimedLine[]): readonly LogEntry[] {
   const entries: LogEntry[] = [];
   let head: LogEntry | undefined;
   for (const { at, text: line } of lines) {
@@ -95,17 +95,17 @@ function entriesIn(lines: readonly TimedLine[]): readonly LogEntry[] {
   return entries;
 }
 
-/** Returns the row that decides a line, or undefined if it is not an error. */
+/** Returns the signature that classifies a line, or undefined if it is not an error. */
 export function signatureOf(line: string): Signature | undefined {
-  const [entry] = entriesIn([{ at: 0, text: line }]);
-  return entry && decidingRow(entry, wordsOf(entry));
+  const [entry] = logEntries([{ at: 0, text: line }]);
+  return entry && matchSignature(entry, searchedTexts(entry));
 }
 
-function wordsOf({ text, exceptions }: LogEntry): readonly string[] {
+function searchedTexts({ text, exceptions }: LogEntry): readonly string[] {
   return [text, ...exceptions].map((part) => part.slice(0, MAX_SEARCHED));
 }
 
-function decidingRow({ subject, level, line, values }: LogEntry, parts: readonly string[]): Signature | undefined {
+function matchSignature({ subject, level, line, values }: LogEntry, parts: readonly string[]): Signature | undefined {
   const words = parts.join(": ");
   const unquoted = parts.map((part) => part.replaceAll(QUOTATION, "")).join(": ");
   // A refusal in another field may be part of a printed object, so it counts only for the object that the line names.
@@ -125,8 +125,8 @@ function refusalAmong(parts: readonly string[]): Refusal | undefined {
 
 function errorIn(entry: LogEntry): ClientError | undefined {
   const { at, subject } = entry;
-  const parts = wordsOf(entry);
-  const row = decidingRow(entry, parts);
+  const parts = searchedTexts(entry);
+  const row = matchSignature(entry, parts);
   if (!row) return undefined;
   const { isLasting = false, isRecovery = false, isUnrelated = false } = row;
   const activity = row.activity === "other" && subject !== undefined ? "reconcile" : row.activity;
@@ -184,7 +184,7 @@ function mayBeOfOtherService(words: string, activity: Activity): boolean {
   return !isOfClient && !TOKEN_REJECTED.some(({ pattern }) => pattern.test(words));
 }
 
-/** The API server's own quotes are escaped only in a quotation, or in the JSON of its Status. */
+/** Whether an error is only quoted. The API server's own quotes are escaped only in a quotation, or in the JSON of its Status. */
 function isQuoted(words: string): boolean {
   const isEscaped = /(?:[Uu]ser|webhook|kind) \\+"/.test(words);
   return isEscaped && !/\bStatus\b|ErrorResponse/.test(words);
@@ -195,10 +195,10 @@ export function keptErrors(errors: readonly ClientError[]): readonly ClientError
   const kept = new Map<string, ClientError>();
   for (const error of errors) {
     if (error.isRecovery) for (const [key, { activity }] of kept) if (activity === error.activity) kept.delete(key);
-    const key = keyOf(error);
+    const key = errorKey(error);
     const earlier = kept.get(key);
     kept.delete(key);
-    kept.set(key, earlier && isRepetition(error, earlier) ? joined(earlier, error) : error);
+    kept.set(key, earlier && isRepetition(error, earlier) ? mergeRepetition(earlier, error) : error);
   }
   const all = [...kept.values()];
   const byKind = Map.groupBy(all, (error) => (error.activity === "other" ? "other" : isOfOneObject(error)));
@@ -207,12 +207,12 @@ export function keptErrors(errors: readonly ClientError[]): readonly ClientError
   return structuredClone(all.filter((error) => latest.has(error)));
 }
 
-/** The mistake of a user may be the cause. */
+/** Whether the error concerns a single object, so that a user's mistake may be the cause. */
 export function isOfOneObject({ activity, obstacle }: ClientError): boolean {
   return activity === "reconcile" || obstacle === "invalid";
 }
 
-function keyOf(error: ClientError): string {
+function errorKey(error: ClientError): string {
   const { activity, refusal, obstacle, isLasting, isRecovery, isClaim, isUnrelated, subjects, text } = error;
   const subject = isOfOneObject(error) ? subjects[0] : undefined;
   // Only its start, because the text of a kept error is shortened.
@@ -230,7 +230,7 @@ function isAboutPermission({ refusal, obstacle }: ClientError): boolean {
   return refusal?.cause === "forbidden" || refusal?.cause === "denied" || obstacle === "unauthorized";
 }
 
-function joined(earlier: ClientError, error: ClientError): ClientError {
+function mergeRepetition(earlier: ClientError, error: ClientError): ClientError {
   const pauseMs = error.firstAt - earlier.at;
   // A flood of lines has no pauses.
   const isNewAttempt = Math.floor(error.firstAt / SAME_ATTEMPT_MS) > Math.floor(earlier.at / SAME_ATTEMPT_MS);
@@ -248,7 +248,7 @@ export function longestRetryOf({ activity }: ClientError): number {
   return activity === "watch" || activity === "lease" ? LONGEST_CLIENT_RETRY_MS : LONGEST_RETRY_MS;
 }
 
-/** The time after which this client would have repeated the error, given its pauses so far. */
+/** Returns the time within which the client would repeat the error if it still failed, given its pauses so far. */
 export function patienceWith(error: ClientError): number {
   return Math.min(longestRetryOf(error), Math.max(MIN_PATIENCE_MS, BACKOFF_FACTOR * error.longestPauseMs));
 }

@@ -35,7 +35,7 @@ interface Read {
   readonly lineBytes?: number;
 }
 
-/** The logs of controllers that a command reads once. */
+/** Reads the logs of controllers once, for a command, from a cluster or a dump. Troubled programs come first and get more bytes. */
 export class CommandLogs implements ControllerLogs {
   readonly #logs: Map<string, ProgramLog | NoLog> = new Map();
   #hasRead = false;
@@ -44,7 +44,7 @@ export class CommandLogs implements ControllerLogs {
     return this.#hasRead ? (this.#logs.get(keyOfRun(wish)) ?? "Skipped") : undefined;
   }
 
-  /** `timeoutMs` is for all logs together. Never rejects. */
+  /** Reads the logs for `logOf`. `timeoutMs` is for all of them together. Never rejects. */
   async read(wanted: readonly LogWish[], options: ReadOptions): Promise<void> {
     const all = [...wishesByRun(wanted).values()];
     const troubled = all.filter(({ isTroubled }) => isTroubled);
@@ -84,7 +84,7 @@ export class CommandLogs implements ControllerLogs {
   }
 }
 
-/** The line that explains a trouble may be of any age. */
+/** Whether to read further back. For a troubled program always, because the line that explains it may be of any age. */
 function needsMore({ isTroubled }: LogWish, result: ProgramLog | NoLog, now: number): boolean {
   return isTroubled || typeof result === "string" || (result.coveredFrom ?? 0) > now - LOOK_BACK_MS;
 }

@@ -1,10 +1,9 @@
-// The interface between an answer and the logs of controllers.
+// The interface through which controllers/ gets the errors in a log. CommandLogs implements it for commands, FollowedLogs for the sidecar.
 import type { ContainerLog, NoLog } from "../../findings/index.ts";
 import type { ClientError } from "./client-errors.ts";
 
-/** The logs of the programs that run controllers. */
 export interface ControllerLogs {
-  /** Undefined if the log has not been read yet. */
+  /** Returns what was read of the log, or why it is missing. Undefined if it has not been read yet. */
   logOf(wish: LogWish): ProgramLog | NoLog | undefined;
 }
 
@@ -35,18 +34,18 @@ export interface ProgramLog {
   readonly readAt: number;
   /** No line was skipped since then. 0 if the whole log was read, and undefined if the lines have no times. */
   readonly coveredFrom: number | undefined;
-  /** The names of those `changes` that a line has as a whole word within ten seconds after the change, but not in the two minutes before. */
+  /** Names of the `changes` that a line has as a whole word in the ten seconds after the change, but not in the 2 minutes before. */
   readonly mentioned: readonly string[];
 }
 
-/** A reconcile that fails is tried again within this time. */
+/** How far back a log is needed. A reconcile that fails is retried within this time. */
 export const LOOK_BACK_MS: number = 20 * 60_000;
 
 export function keyOfRun({ namespace, log, startedAt }: LogWish): string {
   return JSON.stringify([namespace, log.pod, log.container, log.previous, startedAt]);
 }
 
-/** Returns one wish for each `keyOfRun`, because one program may run the controllers of several rows. */
+/** Merges the entries with the same `keyOfRun`, because one program may run several controllers. */
 export function wishesByRun(wishes: readonly LogWish[]): ReadonlyMap<string, LogWish> {
   const byRun = new Map<string, LogWish>();
   for (const wish of wishes) {

@@ -7,12 +7,12 @@ import { HABIT_MS } from "./mentions.ts";
 import { type LogOptions, requestLog } from "../read-log.ts";
 import { MAX_LINES } from "../excerpt/tail.ts";
 
-/** Until a line was seen. The kubelet's time and a line of JSON fit. */
+/** The assumed length of a line until one was seen. The kubelet's time and a line of JSON fit. */
 const USUAL_LINE_BYTES = 400;
-/** A single request that fails must not end a finding. */
+/** What was read stays valid for this long while the log is unavailable, so that one failed request does not end a finding. */
 const OUTDATED_MS = 150_000;
 
-/** What the sidecar knows of the log of one run of a container, and where to read on. Of its lines, it keeps only errors. */
+/** Reads the log of one run of a container incrementally, for the sidecar. It keeps only the errors and its position. */
 export class FollowedLog {
   wish: LogWish;
   /** The size of the last response. */
@@ -31,12 +31,12 @@ export class FollowedLog {
     this.wish = wish;
   }
 
-  /** Undefined before the first response. */
+  /** What is known of the log, or why it is missing. Undefined before the first response. */
   get result(): ProgramLog | NoLog | undefined {
     return this.#noLog ?? this.#known;
   }
 
-  /** Sends one request for what is new. Never rejects. */
+  /** Sends one request for the new lines, of at most `share` bytes. Never rejects. */
   async read(share: number, options: LogOptions<Transport>): Promise<void> {
     const { wish } = this;
     const now = options.clock.now();
@@ -59,14 +59,14 @@ export class FollowedLog {
     else this.#known = withOnlyCause(scan.result(isWhole));
   }
 
-  /** Goes back for the lines around a change that has become known only after they were read. */
+  /** Returns the time to read from. It goes back for the lines around a change that became known only after they were read. */
   #since(now: number): number | undefined {
     const from = Math.max(now - LOOK_BACK_MS, this.#known?.coveredFrom ?? 0);
-    const unseen = this.wish.changes.filter((change) => change.at >= from && !this.#mentions.has(keyOf(change)));
+    const unseen = this.wish.changes.filter((change) => change.at >= from && !this.#mentions.has(changeKey(change)));
     return this.#position && unseen.reduce((since, { at }) => Math.min(since, at - HABIT_MS), this.#position.at);
   }
 
-  /** Each request includes the last line that was read. If that is missing, the log has outrun its share, or is another file. */
+  /** Whether lines were skipped. Each request includes the last known line, unless the log has outrun its share or is another file. */
   #hasGapBefore(scan: LogScan): boolean {
     return this.#position !== undefined && scan.startsAt > this.#position.at;
   }
@@ -79,8 +79,8 @@ export class FollowedLog {
   #append(scan: LogScan, { log, changes }: LogWish, isWhole: boolean, readAt: number): void {
     const before = this.#position && this.#known;
     const laterCoverage = this.#hasGapBefore(scan) ? scan.startsAt : before?.coveredFrom;
-    const mentioned = new Set(changes.filter((one) => this.#mentions.get(keyOf(one)) ?? scan.mentioned.has(one)));
-    this.#mentions = new Map(changes.map((change) => [keyOf(change), mentioned.has(change)]));
+    const mentioned = new Set(changes.filter((one) => this.#mentions.get(changeKey(one)) ?? scan.mentioned.has(one)));
+    this.#mentions = new Map(changes.map((change) => [changeKey(change), mentioned.has(change)]));
     if (scan.position.at > 0 && scan.position.at >= (this.#position?.at ?? 0)) this.#position = scan.position;
     this.#known = {
       log,
@@ -93,7 +93,7 @@ export class FollowedLog {
   }
 }
 
-function keyOf({ name, at }: Change): string {
+function changeKey({ name, at }: Change): string {
   return `${name} ${at}`;
 }
 

@@ -15,7 +15,7 @@ const MAX_LOGS = 500;
 
 /** The number of rounds from one request for a log to the next. */
 const ROUNDS = { troubled: 1, healthy: 2, forbidden: 20 } as const;
-/** A row may be without its pod for a moment. */
+/** A log that is no longer wanted is kept for this long, because a controller may be without its pod for a moment. */
 const FORGET_AFTER_ROUNDS = 6;
 /** A troubled program gets this many times the bytes of a healthy one. */
 const TROUBLED_WEIGHT = 4;
@@ -25,7 +25,7 @@ interface FollowedLogsOptions {
   readonly clock: Clock;
   /** Logs are read only there. Empty means all. */
   readonly namespaces: readonly string[];
-  /** Returns the logs that an answer needs now. */
+  /** Returns the logs that the evaluation of controllers needs now. */
   readonly wantedLogs: () => readonly LogWish[];
   /** Called when what is known about a pod is probably outdated. */
   readonly onOutdatedPod: (namespace: string, name: string) => void;
@@ -33,12 +33,12 @@ interface FollowedLogsOptions {
 
 interface Slot {
   readonly log: FollowedLog;
-  /** The last round in which an answer has needed it. */
+  /** The last round in which `wantedLogs` has returned it. */
   wantedIn: number;
   readIn: number;
 }
 
-/** Reads what is new in the logs of controllers, in rounds with a fixed budget. */
+/** Polls the logs of controllers for the sidecar, in rounds with a fixed budget. Troubled programs get more requests and bytes. */
 export class FollowedLogs implements ControllerLogs {
   readonly #options: FollowedLogsOptions;
   readonly #slots: Map<string, Slot> = new Map();
@@ -87,7 +87,7 @@ export class FollowedLogs implements ControllerLogs {
     }
   }
 
-  /** The most overdue first, so that none starves. Half of the healthy logs take each round, which uses the bytes of both. */
+  /** Returns this round's logs, most overdue first so that none starves. Healthy logs alternate, which uses the bytes of both rounds. */
   #due(): readonly Slot[] {
     const wanted = [...this.#slots.values()].filter(({ wantedIn }) => wantedIn === this.#round);
     const allowed = wanted.filter((slot) => slot.log.result !== "Forbidden" || dueIn(slot) <= this.#round);

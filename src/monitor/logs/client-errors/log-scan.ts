@@ -20,7 +20,7 @@ const FIRST_LINE_MS = 60_000;
 /** Lines may be a little longer than those before. */
 const LENGTH_MARGIN = 1.2;
 
-/** Searches one response or file for what an answer needs. Masks only the lines that it keeps. */
+/** Searches one response or file of a controller's log for errors, and for the names of changed objects. Masks only what it keeps. */
 export class LogScan implements LogSink {
   lineCount = 0;
   /** The time of the first line that has one, or 0. */
@@ -31,11 +31,10 @@ export class LogScan implements LogSink {
   readonly #now: number;
   readonly #lines: Lines = new Lines();
   readonly #tail: Tail = new Tail();
-  /** Undefined once a line after it has come. */
+  /** The end of what an earlier scan has searched. Undefined once a line after it has come. */
   #known: Position | undefined;
   #errors: readonly ClientError[] = [];
 
-  /** The lines up to `known` were searched for errors before. */
   constructor(wish: LogWish, now: number, known?: Position) {
     this.#wish = wish;
     this.mentioned = new Mentions(wish.changes);
@@ -52,12 +51,12 @@ export class LogScan implements LogSink {
     this.#search(this.#lines.end());
   }
 
-  /** Masked, and copied, because a part of a string keeps the whole one in memory. */
+  /** Returns the errors, masked. They are copied, because a part of a string keeps the whole one in memory. */
   errors(): readonly ClientError[] {
     return structuredClone(this.#errors.map((error) => ({ ...error, text: asQuote(error.text) })));
   }
 
-  /** `isWhole`: no line before the first one was left out on request. */
+  /** Returns `ProgramLog.coveredFrom`. `isWhole`: the request has left out no line before the first one. */
   coveredFrom(isWhole: boolean): number | undefined {
     if (this.lineCount === 0) return 0;
     if (this.startsAt === 0) return undefined;

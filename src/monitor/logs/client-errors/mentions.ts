@@ -9,10 +9,10 @@ const EARLY_MS = 1_000;
 export const HABIT_MS: number = 2 * 60_000;
 /** Dots and hyphens within a name belong to it. */
 const WORD = /\w+(?:[.-]+\w+)*/g;
-/** The API server calls a webhook for each change, whatever the watches of its program do. */
+/** Lines of a webhook do not count: the API server calls it for each change, even if the program's watches are dead. */
 const OF_WEBHOOK = /admission|webhook|-resource\b|\b(?:defaulting|validating|validate)\b/i;
 
-/** Finds the changes whose object a log begins to name right after the change. */
+/** Finds the changes that a controller has seen: its log names the object right after the change, and not in the two minutes before. */
 export class Mentions {
   readonly #changes: readonly Change[];
   readonly #before: Set<Change> = new Set();

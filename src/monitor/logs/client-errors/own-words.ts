@@ -1,6 +1,6 @@
-// Separates what a program says in a line from the objects and other values that it prints next to it.
+// Separates the message and error of a log line from the objects that it prints, whose text users choose and could imitate an error.
 import { isRecord, parseJson } from "../../../runtime/base/index.ts";
-import { type LogRecord, recordOf, traceIn } from "../reading/log-record.ts";
+import { type Fields, type LogRecord, recordOf, traceIn } from "../reading/log-record.ts";
 
 export interface OwnWords {
   /** The message and its error. For a line without fields, all of it. */
@@ -15,7 +15,6 @@ export interface OwnWords {
 }
 
 type Said = Pick<OwnWords, "text" | "subject">;
-type Fields = Readonly<Record<string, unknown>>;
 
 /** The console format of zap ends with the fields as JSON. */
 const ZAP_CONSOLE = /(?<![^\t])([^\t]*)\t(\{".*)$/;
@@ -28,26 +27,26 @@ const JAVA_OBJECT = /ResourceID\{name='([a-z\d.-]{1,253})', namespace='([a-z\d-]
 const KUBE_RS_OBJECT =
   /\b[A-Z]\w{0,62}\.v\d\w{0,20}\.[a-z\d.-]{0,253}\/([a-z\d.-]{1,253}?)(?:\.([a-z\d-]{1,63}))?(?![\w.-])/;
 const MAX_DEPTH = 4;
-/** The users of an object choose these. */
+/** Fields that are skipped, because the users of an object choose their content. */
 const OF_OBJECT = /^(?:spec|metadata|data|object)$/i;
 const KEY = /^(?:[a-z\d-]{1,63}\/)?[a-z\d][a-z\d.-]{0,252}$/;
 
 export function ownWordsOf(line: string): OwnWords {
   const { text, level } = recordOf(line);
-  if (!line.startsWith("{")) return { ...saidInText(text), level, trace: [], values: [] };
+  if (!line.startsWith("{")) return { ...parseTextLine(text), level, trace: [], values: [] };
   const record = parseJson(line);
-  const values = level === "info" ? [] : textsIn(record, MAX_DEPTH);
-  return { ...saidInJson(text, record), level, trace: traceIn(line).split("\n"), values };
+  const values = level === "info" ? [] : stringValues(record, MAX_DEPTH);
+  return { ...parseJsonLine(text, record), level, trace: traceIn(line).split("\n"), values };
 }
 
-function textsIn(value: unknown, depth: number): readonly string[] {
+function stringValues(value: unknown, depth: number): readonly string[] {
   if (typeof value === "string") return value.split("\n");
   if (depth === 0 || typeof value !== "object" || value === null) return [];
-  return Object.entries(value).flatMap(([key, part]) => (OF_OBJECT.test(key) ? [] : textsIn(part, depth - 1)));
+  return Object.entries(value).flatMap(([key, part]) => (OF_OBJECT.test(key) ? [] : stringValues(part, depth - 1)));
 }
 
 /** Kopf names the object in `object`, Java's loggers in `mdc`, and Rust's tracing has `span` and `fields`. */
-function saidInJson(message: string, record: unknown): Said {
+function parseJsonLine(message: string, record: unknown): Said {
   if (!isRecord(record)) return { text: message, subject: undefined };
   const { object, mdc, span, fields } = record;
   const text =
@@ -56,7 +55,7 @@ function saidInJson(message: string, record: unknown): Said {
   return { text, subject: subjectIn(record) ?? subjectIn(object) ?? subjectIn(mdc) ?? subjectInText(reference) };
 }
 
-function saidInText(text: string): Said {
+function parseTextLine(text: string): Said {
   const [, ofZap, json = ""] = ZAP_CONSOLE.exec(text) ?? [];
   const fields = parseJson(json);
   if (ofZap !== undefined && isRecord(fields)) return fromFields(ofZap, fields);

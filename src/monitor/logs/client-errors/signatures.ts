@@ -1,4 +1,4 @@
-// The words with which Kubernetes clients say that they cannot work. This table alone decides which lines count.
+// The patterns with which Kubernetes clients log that they cannot work. This table alone decides which lines of a log count as errors.
 import { COLLECTION_NOT_FOUND } from "../../profiles/index.ts";
 
 /**
@@ -128,7 +128,7 @@ const PROCESS: readonly Signature[] = [
   ]),
 ];
 
-/** For a log, it is the kubelet that rejects the API server. */
+/** A rejected token. For pods/log, the same words mean that the kubelet rejects the API server. */
 const NO_TOKEN = /asked for the client to provide credentials(?! \( pods\/log)|Ran out of valid credentials/;
 const TOO_MANY_REQUESTS = /the server has received too many requests|Too many requests, please try again later/;
 const INVALID = / is invalid: (?<=\b[A-Z][\w.-]{1,300} \\*"[^"]{1,253}" is invalid: )|: field not declared in schema/;
@@ -180,7 +180,7 @@ export const FAILED_RECONCILES: readonly Signature[] = rows({ activity: "reconci
   [/(?<![\w./-])[Rr]econcil\w+ (?:for object \S+ )?(?:failed|error)|(?:[Ff]ailed|[Uu]nable) to reconcile/, "reconciler for object Widget.v1.example.com/a.shop failed: no such size"],
 ]);
 
-/** The first that matches counts. */
+/** All signatures. The first that matches a line counts. */
 export const SIGNATURES: readonly Signature[] = [
   ...LEASES,
   ...WATCHES,
@@ -195,6 +195,7 @@ export const SIGNATURES: readonly Signature[] = [
 
 /** The first that matches counts. */
 // prettier-ignore
+/** The patterns for why a request has failed. The first that matches counts. */
 export const OBSTACLES: readonly (readonly [Obstacle, pattern: RegExp, example: string])[] = [
   ["unauthorized", /Unauthorized/, "Unauthorized"],
   ["unauthorized", NO_TOKEN, "Ran out of valid credentials"],

@@ -1,4 +1,4 @@
-// Picks the few lines of a log that are worth reading.
+// Picks up to five lines of a container's log for a finding. Errors score by their kind, and lose by distance from the end and repetition.
 import type { LogLine } from "../../findings/index.ts";
 import { fold, framesIn, MAX_EXAMINED, recordsOf, shapeOf } from "./folding.ts";
 import { complaintInWords, kindOf, type LineKind, ONLY_EXCEPTION } from "./line-kinds.ts";
@@ -17,7 +17,7 @@ const STRENGTHS: Readonly<Partial<Record<LineKind, number>>> = {
 };
 /** A complaint that is indented, retried or only a warning has this much less. */
 const ASIDE_LOSS = 1.5;
-/** Too common to name a cause, but many programs complain in no other words. */
+/** Words that are too common to name a cause, but many programs complain in no others. */
 const NEGATION = /\b(?:no|not|bad|un(?:defined|known|expected))\b|n't\b/;
 const NEGATION_STRENGTH = 3;
 /** The lines after a complaint often continue it, and have its strength less this. */
@@ -27,17 +27,17 @@ const DISTANCE_LOSS = 0.75;
 /** For a line that a later one repeats with other numbers. */
 const SIMILARITY_LOSS = 5;
 
-/** The texts are not masked after decoding, and not shortened. */
+/** The chosen lines. Their texts are not masked after decoding, and not shortened. */
 export interface Excerpt {
   /** In the order of the log. */
   readonly lines: readonly string[];
-  /** One of `lines`. */
+  /** The one of `lines` to quote: the cause, or else the last. */
   readonly line: LogLine;
   /** The index of `line` in the log. */
   readonly position: number;
 }
 
-/** `hasFailed`: the container has ended by itself. Otherwise it gets its last lines, and no cause. Undefined for an empty log. */
+/** Returns the excerpt, or undefined for an empty log. Unless the container `hasFailed` by itself, it has the last lines and no cause. */
 export function excerptOf(log: readonly string[], hasFailed: boolean): Excerpt | undefined {
   const whole = recordsOf(log);
   const records = whole.map(({ text, level }): LogRecord => ({ text: text.slice(0, MAX_EXAMINED), level }));

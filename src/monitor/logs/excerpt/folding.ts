@@ -1,4 +1,4 @@
-// Turns the lines of a log into records, and finds those that a reader skips.
+// Turns the lines of a log into records, and "folds" away those that a reader skips: stack frames, progress meters, help and repetitions.
 import { masked } from "../../findings/index.ts";
 import { type LogRecord, recordOf, traceIn } from "../reading/log-record.ts";
 
@@ -26,7 +26,7 @@ export const PYTHON_FRAME: RegExp = /^(.{0,100}?) {2}File "[^"]{1,300}", line \d
 const GO_LOCATION = /^\s+\S{1,300}\.(?:go|s):\d+(?: \+0x.*)?$/;
 
 const WITHOUT_WORDS = /^[^\p{L}\d]*$/u;
-/** Of curl and wget. */
+/** The progress meters of curl and wget. */
 const METER = /^[\s\d.,:%=kKMGms-]{50,}$|^\s+(?:% Total +% Received|Dload +Upload)/;
 /** curl does not end the line of its meter before an error. */
 const METER_BEFORE_ERROR = /^[ \d.:kMG-]{50,100}(?=curl: )/;
@@ -70,7 +70,7 @@ export function framesIn(records: readonly LogRecord[]): readonly boolean[] {
   });
 }
 
-/** The indexes of the records that are worth reading. Of those that repeat, it is the last. Empty only without any text. */
+/** Returns the indexes of the records that are worth reading, of repeated ones the last. Empty only for a log without any text. */
 export function fold(records: readonly LogRecord[], frames: readonly boolean[]): readonly number[] {
   const lastOf = new Map<string, number>();
   for (const [index, { text }] of records.entries()) {
@@ -84,7 +84,7 @@ export function fold(records: readonly LogRecord[], frames: readonly boolean[]):
   return last < 0 ? [] : [last];
 }
 
-/** Equal for lines that differ only in numbers and bars. */
+/** Returns only the words of a line, so that lines which differ only in numbers and bars compare equal. */
 export function shapeOf(text: string): string {
   return text.replaceAll(/\P{L}+/gu, " ").trim();
 }

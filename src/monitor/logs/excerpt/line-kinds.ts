@@ -1,4 +1,4 @@
-// Says what one line of a log is, from its words and from the lines next to it.
+// Classifies one line of a failed container's log by its words and the lines next to it. A "complaint" is any line that reports a failure.
 import { PYTHON_FRAME } from "./folding.ts";
 import type { LogRecord } from "../reading/log-record.ts";
 
@@ -89,7 +89,7 @@ export function kindOf(records: readonly LogRecord[], index: number, isFrame: bo
   if (isCrash(records, index)) return /^panic: exit status \d+$/.test(text) ? "vague" : "crash";
   if (isFrame) return "detail";
   if (NPM_PREFIX.test(text)) return complaintInWords(text) ?? "detail";
-  const complaint = complaintIn(record);
+  const complaint = complaintInRecord(record);
   if (complaint) return complaint;
   if (DETAIL.test(text)) return "detail";
   // A program that has begun to shut down makes no more progress.
@@ -99,7 +99,7 @@ export function kindOf(records: readonly LogRecord[], index: number, isFrame: bo
   return level === "info" ? "progress" : "other";
 }
 
-function complaintIn({ text, level }: LogRecord): LineKind | undefined {
+function complaintInRecord({ text, level }: LogRecord): LineKind | undefined {
   if (level === "info" || level === "warning") return undefined;
   if (SURVIVED.test(text) && level !== "fatal" && !ENDS_PROGRAM.test(text)) return undefined;
   if (level === undefined && (/^\s/.test(text) || (MARGIN.test(text) && !isMarked(text)))) return undefined;

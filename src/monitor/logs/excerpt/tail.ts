@@ -11,7 +11,7 @@ const MAX_SHOWN_LENGTH = 1_000;
 /** A quoted line must fit into a finding. */
 const MAX_QUOTE_LENGTH = 300;
 
-/** Keeps the end of a stream of text in bounded memory. */
+/** Keeps the last lines of a log in bounded memory. */
 export class Tail {
   readonly #stream: Lines = new Lines();
   readonly #lines: string[] = [];
@@ -42,7 +42,7 @@ export class Tail {
   }
 }
 
-/** Adds the last lines, the excerpt, and the line that says why. `all` come from a `Tail`. */
+/** Adds the last lines, the excerpt, and the line that says why the container has failed. `all` comes from `Tail.end`. */
 export function withText(log: ContainerLog, all: readonly string[]): ContainerLog {
   const excerpt = excerptOf(all, log.isUnfinished !== true);
   const shown = shownLines(all, excerpt?.line.isCause ? excerpt.position : undefined);
@@ -70,7 +70,7 @@ function shownLines(all: readonly string[], cause: number | undefined): readonly
   return [all[cause] ?? "", `... ${all.length - end.length - cause - 1} lines omitted`, ...end];
 }
 
-/** Decoding JSON or joining two lines can reveal a credential that the masked lines did not show as one. */
+/** Shortens a text and masks it again: decoding JSON or joining two lines can reveal a credential that the masked lines did not show. */
 export function asQuote(text: string): string {
   return shortened(masked(text), MAX_QUOTE_LENGTH);
 }

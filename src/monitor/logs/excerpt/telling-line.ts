@@ -1,4 +1,4 @@
-// Picks the line that a person would quote: the strongest complaint after the last sign that the program went on.
+// Picks the line that says why a container has failed: the strongest error after the last sign that the program went on.
 import { COMPLAINTS, type LineKind } from "./line-kinds.ts";
 import type { LogRecord } from "../reading/log-record.ts";
 
@@ -6,7 +6,7 @@ import type { LogRecord } from "../reading/log-record.ts";
 const MAX_LINES_AFTER = 5;
 const MAX_LINES_AFTER_CRASH = 15;
 
-/** Undefined if no line stands out. */
+/** Searches backwards from the end of the log. Returns undefined if no line stands out. */
 export function indexOfCause(records: readonly LogRecord[], kinds: readonly LineKind[]): number | undefined {
   let cause: number | undefined;
   let best = strengthOf("vague");

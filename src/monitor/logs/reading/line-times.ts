@@ -21,12 +21,12 @@ export function withoutKubeletTime(line: string): string {
   return line.replace(KUBELET, "");
 }
 
-/** Takes the part of a line that `withoutKubeletTime` has removed. NaN if that is empty. */
+/** Parses the prefix that `withoutKubeletTime` has removed from a line. NaN if that is empty. */
 export function kubeletTime(prefix: string): number {
   return Date.parse(prefix.trimEnd());
 }
 
-/** NaN if the line has no time. A time without a zone counts as UTC, which is the zone of most containers. */
+/** Returns the time that the logger has written, or NaN. A time without a zone counts as UTC, the zone of most containers. */
 export function loggerTime(text: string, now: number): number {
   const klog = KLOG.exec(text);
   if (klog) return timeWithoutYear(`${klog[1]}-${klog[2]}T${klog[3]}Z`, now);
@@ -39,7 +39,7 @@ export function loggerTime(text: string, now: number): number {
   return Math.round(epoch < MIN_EPOCH_MS ? epoch * 1_000 : epoch);
 }
 
-/** In other lines, a field with a time belongs to an object that the program prints. */
+/** Whether the line is JSON or logfmt. In other lines, a field with a time belongs to an object that the program prints. */
 function hasFields(text: string): boolean {
   return /^(?:\{|\w{1,20}=)/.test(text);
 }

@@ -48,7 +48,7 @@ function levelOf(word: string = ""): Level | undefined {
   return LEVELS.find(([pattern]) => pattern.test(word))?.[1];
 }
 
-type Fields = Readonly<Record<string, unknown>>;
+export type Fields = Readonly<Record<string, unknown>>;
 
 function jsonFields(text: string): Fields | undefined {
   const value = text.startsWith("{") ? parseJson(text) : undefined;
@@ -84,7 +84,7 @@ export function traceIn(line: string): string {
 
 const JSON_PAIR = /"([\w.@]{1,40})": ?("(?:[^"\\]|\\.)*"|\d+)/g;
 
-/** Also reads a line that has lost its middle. Not masked. Undefined if the line itself says more. */
+/** Parses a line of JSON, even one that has lost its middle. Not masked. Undefined if the raw line says more than the result would. */
 export function jsonRecordOf(line: string): (LogRecord & { readonly fields: Fields }) | undefined {
   const whole = jsonFields(line);
   // If a key repeats, the first is more likely the outer one.
