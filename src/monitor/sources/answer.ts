@@ -2,9 +2,9 @@ import { omitUndefined } from "../../runtime/base/index.ts";
 import type { Source, SourceInfo } from "./source.ts";
 import { type Unread, unreadIn } from "./unread.ts";
 
-/** What every answer says about its source. Times are RFC 3339 in UTC, and unknown values are null. */
+/** The fields that the JSON result of every command has about its source. Times are RFC 3339 in UTC, and unknown values are null. */
 export interface AnswerBase extends SourceInfo {
-  /** As of when the objects were evaluated. */
+  /** The time as of which the objects were evaluated. */
   readonly at: string;
   /** What Stalewatch could not read, and how to fix it. */
   readonly notes: readonly string[];
@@ -14,15 +14,14 @@ export interface AnswerBase extends SourceInfo {
   readonly selector?: string;
 }
 
-/** The objects that an answer is about. All others are evaluated too, because a check compares an object with them. */
+/** Selects the objects of a result. All others are evaluated too, because a check compares an object with them. */
 export interface Query {
-  /** Defaults to all. */
   readonly namespaces?: readonly string[];
-  /** A label selector. */
+  /** A label selector, such as `app=shop`. */
   readonly selector?: string | undefined;
 }
 
-/** Adds what the source says about itself, and keeps only the unread parts that concern the query. */
+/** Completes the result of a command: adds the time and scope of the source, and drops the unread parts of other namespaces. */
 export function answerFrom<A extends Pick<AnswerBase, "notes" | "unread">>(
   source: Source,
   { namespaces = [], selector }: Query,

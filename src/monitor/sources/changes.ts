@@ -1,7 +1,7 @@
 import type { InformerHandler } from "../../runtime/cache/index.ts";
 import { isUndecodable, type KubeObject } from "../../runtime/kube/index.ts";
 
-/** Keeps the undecodable states of Jobs, CronJobs or pods from a handler, except in deletions. */
+/** Wraps an informer handler so that it gets no undecodable object, except in a deletion. The new state replaces an undecodable `old`. */
 export function skipUndecodable<T extends KubeObject>(handler: InformerHandler<T>): InformerHandler<T> {
   return (event) => {
     if (event.type !== "delete" && isUndecodable(event.object)) return;

@@ -4,18 +4,18 @@ import { lookupResources, type OwnerOptions, ownerResource, type OwnerRules } fr
 const { jobs, pods, cronJobs, leases, events } = resources;
 const { workloads, nodes, namespaces } = lookupResources;
 
-/** Types that are always evaluated. */
+/** The resource types that the checks of Jobs always evaluate. */
 export const requiredTypes: readonly Resource[] = [jobs, pods, cronJobs, leases];
 
-/** Types that are evaluated if they are installed. */
+/** Returns the types that are evaluated if they are installed: Kueue's Workloads, and the custom resources that control Jobs. */
 export function optionalTypes(ownerRules: readonly OwnerRules[] = []): readonly Resource[] {
   return [workloads, ...ownerRules.map(ownerResource)];
 }
 
-/** Types that are read only if an object looks wrong. */
+/** The types that are not cached, but read on demand when an object looks wrong. */
 export const lookupTypes: readonly Resource[] = [events, nodes, namespaces];
 
-/** Types that a dump or recording must contain for the same findings as in the cluster. */
+/** Returns the types that a dump or recording must contain for the same findings as in the cluster. */
 export function recordedTypes({
   ownerRules = [],
   discoverOwners = false,

@@ -1,5 +1,13 @@
-// sources/: where objects come from: a list of a cluster, its watches, a dump or a recording.
-// Start with source.ts, which is all that a feature can read.
+// sources/: reads Kubernetes objects for the checks. Start with source.ts, the one interface of four sources: listed/ (lists a cluster
+// once), watched/ (informers), dump/ (files such as `kubectl get -o yaml` output) and recording/ (watch events from `stalewatch record`).
+// discovered/ limits which discovered types are read, links/ finds controllers by RBAC, and details/ reads their Events and pods.
+// Jobs are checked from whole objects. Other controllers are checked from digests: the few fields that show whether an object still waits
+// for its controller to react ("answer"). A profile names those fields for a type, and conventions such as observedGeneration replace a
+// missing one. A requested type has a profile, or the user named it; if it cannot be read, it is "unread" and the result is incomplete.
+// A discovered type is any other with a status; if it cannot be read, it is excluded and merely "unchecked".
+// An answer is also the result of a command, and a note is a line in it about the input. An owner controls Jobs. A program is the process
+// of a controller, and a target is one whose /metrics are scraped. The sidecar is `stalewatch run`.
+// An empty list of namespaces means all, and times are wall time in milliseconds unless they are called monotonic.
 export { type AnswerBase, answerFrom, type Query } from "./answer.ts";
 export { lookupTypes, optionalTypes, recordedTypes, requiredTypes } from "./checked-types.ts";
 export type { Details } from "./details/details.ts";

@@ -11,7 +11,7 @@ const OLD_SCALARS = [
   { tag: "!yes", default: true, test: /^(?:[Yy]|[Yy]es|YES|[Oo]n|ON)$/, resolve: (): unknown => true },
   { tag: "!no", default: true, test: /^(?:[Nn]|[Nn]o|NO|[Oo]ff|OFF)$/, resolve: (): unknown => false },
 ];
-type Scalars = typeof OLD_SCALARS;
+type ScalarTags = typeof OLD_SCALARS;
 
 const BLOCK_VALUE = String.raw`^( *)\S.*: +[|>][-+\d]*\n(?:\1 .*\n|\n)*`;
 const QUOTED_VALUE = String.raw`^([ -]*[\w./-]+: +)('(?:[^']|'')*'|"(?:[^"\\]|\\[^])*")`;
@@ -32,7 +32,7 @@ export function parseManifests(text: string, errorFor: ErrorFor, keepsWords: boo
   }
 }
 
-/** The API server lists built-in objects without their type, so they get it from the list. */
+/** Returns the items of a List. The API server omits the type of built-in items, so they get it from the list. */
 export function itemsOfList({ apiVersion, kind, items }: Json): readonly unknown[] {
   const type = typeof kind === "string" && kind !== "List" ? { apiVersion, kind: kind.replace(/List$/, "") } : {};
   const all: readonly unknown[] = Array.isArray(items) ? items : [];
@@ -40,7 +40,7 @@ export function itemsOfList({ apiVersion, kind, items }: Json): readonly unknown
 }
 
 /** This parser is several times faster, but refuses some indentation that kubectl accepts, and cannot limit what aliases expand to. */
-function parseStrictly(text: string, scalars: Scalars): readonly unknown[] | undefined {
+function parseStrictly(text: string, scalars: ScalarTags): readonly unknown[] | undefined {
   const tags = scalars.map(({ tag, test, resolve }) => {
     const resolveMatch = (word: string): unknown => (test.test(word) ? resolve(word) : NOT_RESOLVED);
     return defineScalarTag(tag, { implicit: true, resolve: resolveMatch, identify: () => false });
@@ -52,11 +52,11 @@ function parseStrictly(text: string, scalars: Scalars): readonly unknown[] | und
   }
 }
 
-function parseLeniently(text: string, scalars: Scalars): readonly unknown[] {
+function parseLeniently(text: string, scalars: ScalarTags): readonly unknown[] {
   const parse = (yaml: string): readonly Document[] =>
     parseAllDocuments(yaml, { merge: true, uniqueKeys: false, customTags: (tags) => [...scalars, ...tags] });
   const documents = parse(text);
-  return (documents.some(({ errors }) => errors.length > 0) ? parse(asValidYaml(text)) : documents).map(valueOf);
+  return (documents.some(({ errors }) => errors.length > 0) ? parse(asValidYaml(text)) : documents).map(documentJson);
 }
 
 /** kubectl accepts JSON objects one after the other, and a quoted value whose further lines are not indented, as in some published CRDs. */
@@ -67,7 +67,7 @@ function asValidYaml(text: string): string {
   );
 }
 
-function valueOf(document: Document): unknown {
+function documentJson(document: Document): unknown {
   const [error] = document.errors;
   if (error) throw error;
   visit(document, {

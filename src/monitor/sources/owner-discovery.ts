@@ -23,7 +23,7 @@ import {
 export interface OwnerDiscoveryOptions {
   readonly client: Pick<KubeClient, "review">;
   readonly discovery: Discovery;
-  /** Namespace of the observed Jobs. Undefined means all. */
+  /** The namespace of the observed Jobs. Undefined means all. */
   readonly namespace: string | undefined;
   /** Types that are evaluated anyway. */
   readonly known: readonly OwnerRules[];
@@ -32,7 +32,7 @@ export interface OwnerDiscoveryOptions {
   readonly env: { readonly clock: Clock; readonly log: Log };
 }
 
-/** A permission may be granted at any time, but each look costs requests. */
+/** The time until an unusable type is tried again: a permission may be granted at any time, but each access review costs requests. */
 const REVIEW_AGAIN_MS = 9 * 60_000;
 const MAX_WANTED = 100;
 
@@ -42,13 +42,12 @@ const MAX_WANTED = 100;
  */
 export class OwnerDiscovery {
   readonly #options: OwnerDiscoveryOptions;
-  /** Evaluated types, by `typeKey`. */
   readonly #evaluated: Set<string>;
   readonly #wanted: Map<string, OwnerType> = new Map();
   readonly #problems: Map<string, string> = new Map();
-  /** When a served type was last found unusable. */
-  readonly #refusedAt: Map<string, number> = new Map();
-  /** Wanted types that have not been looked for. */
+  /** When a served type was last found unusable, on the monotonic clock. */
+  readonly #unusableAt: Map<string, number> = new Map();
+  /** The keys in `#wanted` that `discover` has not tried yet. */
   readonly #new: Set<string> = new Set();
   #discovered = 0;
   #isDiscovering = false;
@@ -74,12 +73,12 @@ export class OwnerDiscovery {
     this.#wake();
   }
 
-  /** Why some types are not evaluated: one line each. */
+  /** Returns one line for each type that is not evaluated, with the reason. */
   notes(): readonly string[] {
     return [...this.#problems.values()];
   }
 
-  /** Resolves after the abort. */
+  /** Calls `discover` whenever a Job names a new type or API discovery has run again. Resolves after the abort. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     const { discovery } = this.#options;
     for (let served = await discovery.next(signal); served; served = await discovery.next(signal)) {
@@ -91,7 +90,7 @@ export class OwnerDiscovery {
     }
   }
 
-  /** Until a Job names a new type, or the next discovery. */
+  /** Waits until a Job names a new type, or for the next API discovery. */
   async #wait(served: ServedTypes, signal: AbortSignal): Promise<void> {
     const woken = new AbortController();
     this.#wake = () => woken.abort();
@@ -99,23 +98,23 @@ export class OwnerDiscovery {
     this.#wake = () => {};
   }
 
-  /** Looks for the types of all observed Jobs. Never rejects. */
+  /** Calls `onFound` for each new owner type that is served and may be listed and watched. Never rejects. */
   async discover(served: ServedTypes, signal: AbortSignal): Promise<void> {
     const kinds = [...this.#wanted];
     this.#isDiscovering = true;
     this.#new.clear();
     for (const [key, kind] of kinds) {
       if (signal.aborted) break;
-      await this.#settle(key, kind, served, signal).catch((error: unknown) => {
+      await this.#tryType(key, kind, served, signal).catch((error: unknown) => {
         if (!signal.aborted) this.#skip(key, `discovery failed: ${messageOf(error)}`);
       });
     }
     this.#isDiscovering = false;
   }
 
-  async #settle(key: string, kind: OwnerType, served: ServedTypes, signal: AbortSignal): Promise<void> {
+  async #tryType(key: string, kind: OwnerType, served: ServedTypes, signal: AbortSignal): Promise<void> {
     const now = this.#options.env.clock.monotonic();
-    if (now - (this.#refusedAt.get(key) ?? Number.NEGATIVE_INFINITY) < REVIEW_AGAIN_MS) return;
+    if (now - (this.#unusableAt.get(key) ?? Number.NEGATIVE_INFINITY) < REVIEW_AGAIN_MS) return;
     const versions = served.types.filter((other) => typeKey(other) === key && isWatchable(other));
     // The API server may no longer serve the version that the Job names.
     const resource = versions.find(({ version }) => version === kind.version) ?? versions[0];
@@ -124,10 +123,10 @@ export class OwnerDiscovery {
       const why = error === undefined ? "the API server does not serve it" : `discovery failed: ${messageOf(error)}`;
       return this.#skip(key, why);
     }
-    const problem = await this.#problemOf(resource, signal);
+    const problem = await this.#whyUnusable(resource, signal);
     if (signal.aborted) return;
     if (problem !== undefined) {
-      this.#refusedAt.set(key, now);
+      this.#unusableAt.set(key, now);
       return this.#skip(key, problem);
     }
     this.#wanted.delete(key);
@@ -139,7 +138,7 @@ export class OwnerDiscovery {
     this.#options.onFound(genericOwner({ group, version, kind: name, resource: plural, namespaced }));
   }
 
-  async #problemOf(found: DiscoveredResource, signal: AbortSignal): Promise<string | undefined> {
+  async #whyUnusable(found: DiscoveredResource, signal: AbortSignal): Promise<string | undefined> {
     const { client, namespace } = this.#options;
     if (this.#discovered >= MAX_DISCOVERED_TYPES) {
       return `${MAX_DISCOVERED_TYPES} other types are already evaluated: name the types that matter in a file for --owners`;

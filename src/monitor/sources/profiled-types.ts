@@ -23,13 +23,13 @@ const MAX_TYPES = 100;
 export interface WantedTypes {
   /** The user's profiles. */
   readonly profiles: readonly Profile[];
-  /** Types that follow the conventions unless they have a profile. */
+  /** Further types to check, as from `--watch-resource`. The conventions apply to those without a profile. */
   readonly others: readonly Pick<Resource, "group" | "version" | "resource">[];
-  /** If there are any, built-in profiles of cluster-scoped types are left out: a Role cannot grant them. */
+  /** With namespaces, the built-in profiles of cluster-scoped types are left out: a Role cannot grant them. */
   readonly namespaces: readonly string[];
-  /** Wants only the types whose controllers Jobs depend on. */
+  /** Whether to check only the types whose controllers Jobs depend on. */
   readonly isOnlyControlPlane?: boolean;
-  /** From `StatusSchemas`. Without it, only a type with the subresource has a status. */
+  /** The types with a status, from `StatusSchemas`. Without it, only a type with the subresource has a status. */
   readonly withStatus?: ReadonlySet<string> | undefined;
 }
 
@@ -42,17 +42,17 @@ interface ProfileProblem {
 
 export interface TypesToCheck {
   readonly types: readonly { readonly type: ServedType; readonly profile: Profile | undefined }[];
-  /** The user's profiles without a type, and the types beyond the limit. */
+  /** The user's profiles that match no served type, and the types beyond the limit. */
   readonly problems: readonly ProfileProblem[];
   /** These problems, and what discovery could not read. */
   readonly unread: readonly Unread[];
-  /** The other types to which the conventions apply. They get the origin `discovered` if they can be read. */
+  /** The discovered types: the others to which the conventions apply. They are checked if they can be read. */
   readonly candidates: readonly DiscoveredResource[];
   /** All remaining types that have objects to list, except Jobs and CronJobs. */
   readonly unchecked: readonly Unchecked[];
 }
 
-/** Returns one version of each served type that has a profile or is wanted. */
+/** Sorts the served types: requested ones to watch (one version each, at most 100), discovered candidates, and unchecked ones. */
 export function findProfiledTypes(discovered: ServedTypes, wanted: WantedTypes): TypesToCheck {
   const { profiles: own, others, namespaces, isOnlyControlPlane = false } = wanted;
   const { types: served, failure } = discovered;
@@ -84,10 +84,10 @@ export function findProfiledTypes(discovered: ServedTypes, wanted: WantedTypes):
   const hiding = discovered.unread.filter((version) => mayHideProfiledTypes(version, wanted));
   const harmless = discovered.unread.filter((version) => !hiding.includes(version));
   const missing = own.filter(
-    (profile) => !found.some(({ type }) => profileFor([profile], type)) && !hiding.some((one) => isIn(one, profile)),
+    (profile) => !found.some(({ type }) => profileFor([profile], type)) && !hiding.some((one) => inGroup(one, profile)),
   );
   const problems = [...missing.map((profile) => notServed(profile, served)), ...tooMany(excess)];
-  const unread = [...problems.map(asUnread), ...undiscovered(hiding, true), ...undiscovered(harmless, false)];
+  const unread = [...problems.map(asUnread), ...discoveryProblems(hiding, true), ...discoveryProblems(harmless, false)];
   const taken = new Set(found.map(({ type }) => pluralOf(type)));
   const rest = isOnlyControlPlane ? [] : served.filter((type) => !taken.has(pluralOf(type)));
   return { types, problems, unread, ...withoutProfile(rest, wanted) };
@@ -119,19 +119,19 @@ function whySkipped(type: DiscoveredResource, namespaces: readonly string[]): Un
   return whyNotInNamespaces(type, namespaces);
 }
 
-/** The types of a known version stay, and their caches report a failure themselves. */
+/** Whether a failed discovery may hide a wanted type. A version that was read before keeps its types, whose caches report failures. */
 export function mayHideProfiledTypes(
   version: UnreadVersion,
   { profiles, others }: Omit<WantedTypes, "namespaces">,
 ): boolean {
-  return !version.isKnown && [...allProfiles(profiles), ...others].some((wanted) => isIn(version, wanted));
+  return !version.isKnown && [...allProfiles(profiles), ...others].some((wanted) => inGroup(version, wanted));
 }
 
-function isIn({ apiVersion }: UnreadVersion, { group }: Pick<Profile, "group">): boolean {
+function inGroup({ apiVersion }: UnreadVersion, { group }: Pick<Profile, "group">): boolean {
   return matcherOf(group)(groupVersionOf(apiVersion).group);
 }
 
-function undiscovered([first, ...more]: readonly UnreadVersion[], required: boolean): readonly Unread[] {
+function discoveryProblems([first, ...more]: readonly UnreadVersion[], required: boolean): readonly Unread[] {
   if (!first) return [];
   const problem = required ? describeDiscoveryError(first.error) : messageOf(first.error);
   const message = problem + (more.length > 0 ? ` (and ${more.length} more)` : "");

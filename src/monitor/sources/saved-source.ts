@@ -8,13 +8,12 @@ import { isInNamespaces } from "./scopes.ts";
 import type { DigestSource, Leases, ScrapedProcess, ServerLag, Source, SourceInfo } from "./source.ts";
 import type { UnreadParts } from "./unread.ts";
 
-/** A source that holds its objects in a `Snapshot`: a list, a dump or a recording. */
+/** The base class of the sources that keep all their objects in memory, in a `Snapshot`: a list, a dump or a recording. */
 export abstract class SavedSource implements Source {
   abstract readonly namespaces: readonly string[];
   abstract readonly isOnce: boolean;
   abstract readonly startedAt: number;
   abstract readonly digests: DigestSource;
-  /** The custom resources that control Jobs. */
   abstract readonly ownerRules: readonly OwnerRules[];
   readonly snapshot: Snapshot;
   readonly #unread: UnreadParts;
@@ -57,7 +56,7 @@ export abstract class SavedSource implements Source {
     getOrCreate(this.#handlers, type, () => []).push(skipUndecodable(handler) as InformerHandler<KubeObject>);
   }
 
-  /** Call this after the snapshot has changed. */
+  /** Notifies the handlers of `follow`. Call it after the snapshot has changed. */
   protected announce(type: Resource, event: InformerEvent<KubeObject>): void {
     for (const handler of this.#handlers.get(type) ?? []) handler(event);
   }

@@ -1,11 +1,17 @@
-import { omitUndefined } from "../../runtime/base/index.ts";
-import { JOB_NAME_LABEL, type Resource, resources, type Scope } from "../../runtime/kube/index.ts";
+import { type Env, omitUndefined } from "../../runtime/base/index.ts";
+import { JOB_NAME_LABEL, type KubeClient, type Resource, resources, type Scope } from "../../runtime/kube/index.ts";
 import { NODE_LEASES } from "../objects/index.ts";
 import type { ProfiledType } from "../profiles/index.ts";
 
-// An empty list of namespaces means all.
+// Decides which namespaces and selectors the lists and watches of a type use. An empty list of namespaces means all.
 
-/** The namespaces that need a list or watch of their own. Undefined represents the whole cluster. */
+export interface QuietListOptions {
+  readonly client: Pick<KubeClient, "quiet">;
+  readonly namespaces: readonly string[];
+  readonly env: Pick<Env, "clock">;
+}
+
+/** Returns the namespaces that need a list or watch of their own. Undefined represents the whole cluster. */
 export function eachNamespace(
   namespaces: readonly string[],
   { namespaced }: Pick<Resource, "namespaced"> = { namespaced: true },
@@ -17,7 +23,7 @@ export function isInNamespaces(namespaces: readonly string[], namespace: string 
   return namespaces.length === 0 || namespaces.includes(namespace);
 }
 
-/** The part of a type that the checks need. Without a namespace, that of all namespaces. */
+/** Returns the scope that the checks of Jobs need: only the pods of Jobs and, for all namespaces, not the Leases of nodes. */
 export function cachedScope(resource: Resource, namespace: string | undefined): Scope {
   const scope = namespace === undefined || !resource.namespaced ? {} : { namespace };
   // The API server adds the label to the pod template (Kubernetes 1.27 and later), unless the Job has a manual selector.
@@ -27,13 +33,13 @@ export function cachedScope(resource: Resource, namespace: string | undefined): 
   return scope;
 }
 
-/** The parts of a type that its profile needs. */
+/** Returns one scope per namespace, each with the field selector of the type's profile. */
 export function scopesOf(type: ProfiledType, namespaces: readonly string[]): readonly Scope[] {
   const { fieldSelector } = type.profile;
   return eachNamespace(namespaces, type).map((namespace) => omitUndefined({ fieldSelector, namespace }));
 }
 
-/** The `name` label of the caches of a namespace. Several namespaces need several names, because their caches have the same types. */
+/** Returns the `name` label for the metrics of a cache. With several namespaces it includes the namespace, because their types repeat. */
 export function cacheName(
   namespaces: readonly string[],
   namespace: string | undefined,

@@ -8,10 +8,7 @@ import type { Links } from "./links/links.ts";
 import type { Unread, UnreadParts } from "./unread.ts";
 import type { Unchecked, UnreadableType } from "./unchecked.ts";
 
-/**
- * Where objects come from: a list of a cluster, its watches, a dump or a recording. A feature that reads only this interface
- * answers in the same way for all four. Times are wall time in milliseconds, and an empty list of namespaces means all.
- */
+/** The objects of a cluster, from a list, watches, a dump or a recording. Code that reads only this interface works alike for all four. */
 export interface Source {
   /** The namespaces that the source has read. */
   readonly namespaces: readonly string[];
@@ -25,14 +22,14 @@ export interface Source {
   readonly ownerRules: readonly OwnerRules[];
 
   now(): number;
-  /** Until when the source would have seen a change of these types. With `object`, also of that object, and only in its namespace. */
+  /** Returns the time until which the source knows all changes of these types. With `object`: in its namespace, and of that object too. */
   knownUntil(types: readonly Resource[], object?: DeepReadonly<KubeObject>): number;
 
   /** The types whose objects the checks can read. The source may add types later. */
   types(): readonly Resource[];
-  /** An object that cannot be decoded has only its metadata. */
+  /** Returns all objects of a type. One that cannot be decoded has only its metadata. */
   list<T extends KubeObject>(type: Resource<T>): readonly DeepReadonly<T>[];
-  /** The number of objects. Undefined if the source does not know the type. */
+  /** Returns the number of objects, or undefined if the source does not know the type. */
   count(type: Resource, namespaces: readonly string[]): number | undefined;
   podsOf(uid: string, namespace?: string): readonly DeepReadonly<Pod>[];
   /** Calls the handler for each object, and then for each change. Skips states that cannot be decoded. */
@@ -40,7 +37,7 @@ export interface Source {
 
   /** The Leases of all namespaces that the source may read, because a controller usually runs in another namespace than its objects. */
   leases(): Leases;
-  /** The targets that respond, without those on standby. */
+  /** Returns the targets that respond to scrapes, except standby replicas. */
   processes(): readonly ScrapedProcess[];
   serverLag(): ServerLag;
 
@@ -50,15 +47,15 @@ export interface Source {
   describe(): SourceInfo;
 }
 
-/** What answers say about their source. */
+/** What the result of a command says about its source. */
 export interface SourceInfo {
-  /** As of when objects in the oldest file were evaluated. Only for dumps. */
+  /** The time as of which the objects in the oldest file were evaluated. Only for dumps. */
   readonly oldestAt?: string;
   /** The notes that change no exit code. Only for dumps. */
   readonly remarks?: readonly string[];
-  /** What `at` comes from. Only for files. */
+  /** Where the time of the evaluation comes from. Only for files. */
   readonly atSource?: string;
-  /** Only during an outage of the API server, which explains what is unread. */
+  /** The current outage of the API server, which explains what is unread. */
   readonly outage?: Outage | undefined;
   /** The namespaces that were read. Only set for watches or a recording of some namespaces, and if a command may read only its own. */
   readonly namespaces?: readonly string[];
@@ -95,7 +92,7 @@ export interface ServerLag {
 
 /** Delivers the objects of profiled types, each reduced to what its profile reads. */
 export interface DigestSource {
-  /** A source reads these types only if it has an observer, and has at most one. */
+  /** Sets the only observer. Without one, a source does not read these types. */
   follow(observer: DigestObserver): void;
   coverageOf(type: ProfiledType, namespaces: readonly string[]): Coverage;
   unread(): readonly Unread[];
@@ -105,21 +102,21 @@ export interface DigestSource {
   unreadable(): readonly UnreadableType[];
   notes(): readonly string[];
   links(): Links;
-  /** Makes a source that watches list the roles again soon. */
+  /** Makes a source that watches list the RBAC roles again soon, because a controller may lack a permission. */
   doubtLinks?(): void;
   readonly details: Details;
-  /** The head of an object's type and scope, if one is watched anyway. Its bounds hold even if Stalewatch's own watch is late. */
+  /** Returns the tracker of the latest resourceVersion of the object's type, if one runs anyway. Its bounds hold even if our watch lags. */
   headOf?(type: ProfiledType, object: Digest): Pick<HeadWatch, "table" | "doubt"> | undefined;
 }
 
 export interface DigestObserver {
   addType(type: ProfiledType): void;
   removeType(type: ProfiledType): void;
-  /** For each new or updated object, in the order of the changes. */
+  /** Called for each new or updated object, in the order of the changes. */
   set(type: ProfiledType, object: Digest, observation: Observation): void;
   /** `object` is the final state if a watch delivered it, and otherwise the last known one. */
   remove(type: ProfiledType, object: Digest, observation: Observation): void;
-  /** The objects that a cluster should be asked about, because a finding depends on them. */
+  /** Returns the waiting objects on which a finding depends, so that the source can confirm them with a live read. */
   suspects(type: ProfiledType, now: number, knownUntil: number): readonly Suspect[];
 }
 
@@ -129,9 +126,9 @@ export interface Suspect {
   readonly isNew: boolean;
 }
 
-/** How well the objects of a type are known. */
+/** How current and complete the digests of a type are. */
 export interface Coverage {
-  /** Until when a missing answer is certain. */
+  /** The time until which the source would have seen any reaction of the controller. */
   readonly knownUntil: number;
   /** Why the objects may be missing or old. */
   readonly problem?: string | undefined;

@@ -1,10 +1,9 @@
 // Finds the custom types that have a status, but not the subresource. Discovery shows only the subresource.
-import { Deadline, type Env, type Json, recordsIn } from "../../runtime/base/index.ts";
+import { Deadline, type Json, recordsIn } from "../../runtime/base/index.ts";
 import {
   type DiscoveredResource,
   isForbidden,
   isWatchable,
-  type KubeClient,
   type KubeObject,
   type Resource,
   type ServedTypes,
@@ -12,6 +11,7 @@ import {
 import { isOfKubernetes, mapIn, type ServedType } from "../profiles/index.ts";
 import { noResponse } from "./discovered/refusals.ts";
 import { severalAtOnce } from "./discovered/several.ts";
+import type { QuietListOptions } from "./scopes.ts";
 import { pluralOf } from "./unread.ts";
 
 export const DEFINITION_TYPE: ServedType = {
@@ -22,36 +22,31 @@ export const DEFINITION_TYPE: ServedType = {
   namespaced: false,
 };
 
-interface Definition extends KubeObject {
+interface CrdSummary extends KubeObject {
   readonly hasStatusField: boolean;
 }
 
-/** A schema can be large, so only the answer is kept. */
-const DEFINITIONS: Resource<Definition> = {
+/** Decodes a CRD. Its schema can be large, so only whether it allows a status is kept. */
+const DEFINITIONS: Resource<CrdSummary> = {
   ...DEFINITION_TYPE,
   protobuf: false,
-  read(json: Json): Definition {
+  read(json: Json): CrdSummary {
     const { name, uid, resourceVersion } = json["metadata"] as KubeObject["metadata"];
     return { metadata: { name, uid, resourceVersion }, hasStatusField: servedVersionsIn(json).some(allowsStatus) };
   },
 };
 
-/** For all definitions together. */
+/** The timeout for reading all CRDs together. */
 const TIMEOUT_MS = 10_000;
 
-interface StatusSchemasOptions {
-  readonly client: Pick<KubeClient, "quiet">;
-  readonly env: Pick<Env, "clock">;
-}
-
-/** Reads the definition of each custom type without the `status` subresource once. */
+/** Reads the CRD of each custom type without the `status` subresource once, to learn whether its schema allows a status. */
 export class StatusSchemas {
-  readonly #options: StatusSchemasOptions;
+  readonly #options: Omit<QuietListOptions, "namespaces">;
   /** Whether a type has a status, by `pluralOf`. A type that loses the subresource keeps its status. */
   readonly #hasStatus: Map<string, boolean> = new Map();
   #isForbidden = false;
 
-  constructor(options: StatusSchemasOptions) {
+  constructor(options: Omit<QuietListOptions, "namespaces">) {
     this.#options = options;
   }
 
@@ -75,7 +70,7 @@ export class StatusSchemas {
     const client = this.#options.client.quiet();
     try {
       for await (const { items } of client.list(DEFINITIONS, { fieldSelector: `metadata.name=${name}`, signal })) {
-        const definition = items.find(({ metadata }) => metadata.name === name) as Definition | undefined;
+        const definition = items.find(({ metadata }) => metadata.name === name) as CrdSummary | undefined;
         this.#hasStatus.set(name, definition?.hasStatusField ?? false);
       }
     } catch (error) {
@@ -92,7 +87,7 @@ export function typesWithoutSubresource({ types }: ServedTypes): readonly Discov
   );
 }
 
-/** Takes a CustomResourceDefinition. One that lists no version does not show it. */
+/** Whether no served version of a CRD has the `status` subresource. False if it lists no served version. */
 export function lacksSubresource(definition: Json): boolean {
   const versions = servedVersionsIn(definition);
   return versions.length > 0 && !versions.some((version) => "status" in mapIn(version, "subresources"));

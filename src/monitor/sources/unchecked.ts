@@ -21,20 +21,20 @@ export const UNCHECKED_REASONS = [
   "skipped",
 ] as const;
 
-/** A type without a profile that an answer does not cover. Unlike `Unread`, it changes no exit code. */
+/** A type without a profile whose controller is not checked, and why. Unlike `Unread`, it changes no exit code. */
 export interface Unchecked {
-  /** Such as `widgets.example.com`. */
+  /** The resource type, such as `widgets.example.com`. */
   readonly type: string;
   readonly reason: (typeof UNCHECKED_REASONS)[number];
   /** One sentence without a full stop, with what to do if something can be done. */
   readonly message: string;
 }
 
-/** A type whose objects Stalewatch may read, but cannot. */
+/** A type whose list or watch fails, or has objects that cannot be decoded. */
 export interface UnreadableType {
   readonly type: ServedType;
   readonly message: string;
-  /** Wall time in milliseconds. Undefined if the source has tried only once. */
+  /** When the failures began. Undefined if the source has tried only once. */
   readonly since?: number | undefined;
 }
 
@@ -43,14 +43,14 @@ export function sortedByType(...lists: readonly (readonly Unchecked[])[]): reado
   return lists.flat().toSorted((a, b) => compareText(a.type, b.type));
 }
 
-/** Their objects are many or large, and Jobs' checks or no controller at all look after them. */
+/** The types that are never checked by the conventions, with the reason. Their objects are many or large. */
 const SKIPPED: Readonly<Record<string, string>> = {
   nodes: "kubelets write the status of nodes",
   "customresourcedefinitions.apiextensions.k8s.io": "the API server writes the status of definitions",
   "workloads.kueue.x-k8s.io": "stalewatch jobs checks them",
 };
 
-/** The rows `job` and `cronjob` cover them. */
+/** Whether the type is Job or CronJob, whose controllers have checks of their own. */
 export function hasOwnChecks(type: Pick<Resource, "group" | "resource">): boolean {
   return [resources.jobs, resources.cronJobs].some((other) => pluralOf(other) === pluralOf(type));
 }
@@ -65,7 +65,7 @@ export function whyNotByConventions(
   return type.hasStatus ? undefined : { type: name, reason: "no-status", message: "it has no status" };
 }
 
-/** An empty list of namespaces means all. */
+/** Returns why a cluster-scoped type is skipped if only some namespaces are selected, and otherwise undefined. */
 export function whyNotInNamespaces(
   type: Pick<Resource, "group" | "resource" | "namespaced">,
   namespaces: readonly string[],

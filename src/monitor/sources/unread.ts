@@ -16,7 +16,7 @@ import { isInNamespaces } from "./scopes.ts";
 
 /** A part of the input that could not be read. */
 export interface Unread {
-  /** A resource type, such as `pods` or `jobs.batch`. Or `files` of a dump or recording, the `time` of a dump, or `owners` that `--owners generic` skipped. */
+  /** A resource type, such as `jobs.batch`. Or the `files` or the `time` of a dump or recording, or `owners` of Jobs that were skipped. */
   readonly what: string;
   /** Null if it is not limited to one namespace. */
   readonly namespace: string | null;
@@ -24,14 +24,14 @@ export interface Unread {
   readonly required: boolean;
   /** The first problem, and how many more there are. */
   readonly message: string;
-  /** Only if there are more: the first problem alone. */
+  /** The first problem alone. Only set if there are more. */
   readonly firstProblem?: string;
 }
 
-type Type = Pick<Resource, "group" | "resource">;
+type GroupResource = Pick<Resource, "group" | "resource">;
 
-/** `events`, `workloads.kueue.x-k8s.io`. */
-export function pluralOf({ group, resource }: Type): string {
+/** Returns RESOURCE.GROUP, such as `workloads.kueue.x-k8s.io`, or only `events` in the core group. */
+export function pluralOf({ group, resource }: GroupResource): string {
   return group === "" ? resource : `${resource}.${group}`;
 }
 
@@ -57,39 +57,39 @@ export class UnreadParts {
     this.#required = new Set([FILES, JOBS, PODS, ...[resources.cronJobs, ...owners].map(pluralOf)]);
   }
 
-  /** The objects of a type are missing or out of date. */
-  addType(type: Type, namespace: string | undefined, message: string): void {
+  /** Records that the objects of a type are missing or out of date. */
+  addType(type: GroupResource, namespace: string | undefined, message: string): void {
     const what = pluralOf(type);
     if (what === JOBS || what === PODS) this.#namespaces.add(namespace);
     this.add({ what, namespace: namespace ?? null, required: this.#required.has(what), message });
   }
 
-  /** Details about an object that already looks wrong are missing. */
-  addLookup(type: Type, namespace: string | undefined, message: string): void {
+  /** Records that details about an object that already looks wrong, such as its Events, are missing. */
+  addLookup(type: GroupResource, namespace: string | undefined, message: string): void {
     this.add({ what: pluralOf(type), namespace: namespace ?? null, required: false, message });
   }
 
-  /** The evaluation of a Job waits for a lookup. */
+  /** Records that the evaluation of a Job still waits for an uncached read. */
   addHeldBack({ metadata }: DeepReadonly<KubeObject>): void {
     this.#jobs.add(metadata.uid);
     const message = oneLine(`Job ${keyOf(metadata)} is still being evaluated: try again in a few seconds`);
     this.add({ what: JOBS, namespace: metadata.namespace ?? null, required: true, message });
   }
 
-  /** The dump does not contain a type. */
-  addAbsent(type: Type, message: string, required: boolean = false): void {
+  /** Records that a dump does not contain a type. */
+  addAbsent(type: GroupResource, message: string, required: boolean = false): void {
     this.add({ what: pluralOf(type), namespace: null, required, message });
   }
 
-  /** The cluster does not serve a type. That matters only if no Job can be evaluated without it. */
-  addNotServed(type: Type, message: string): void {
+  /** Records that the API server does not serve Jobs or pods. Ignores other types, because Jobs can be evaluated without them. */
+  addNotServed(type: GroupResource, message: string): void {
     if (![JOBS, PODS].includes(pluralOf(type))) return;
     this.#namespaces.add(undefined);
     this.addAbsent(type, message);
   }
 
   addObject(
-    type: Type & Pick<Resource, "kind">,
+    type: GroupResource & Pick<Resource, "kind">,
     undecodable: UndecodableObject,
     message: string = describeUndecodable(type, undecodable),
   ): void {
@@ -101,18 +101,18 @@ export class UnreadParts {
     this.add({ what, namespace: object?.metadata.namespace ?? null, required: this.#required.has(what), message });
   }
 
-  /** A file or a part of it may have contained any object. */
+  /** Records that a file or a part of it was skipped. It may have contained any object. */
   addFile(message: string): void {
     this.#mayLackPods = true;
     this.add({ what: FILES, namespace: null, required: true, message });
   }
 
-  /** A recording has a gap or a skipped line that does not make its findings wrong. */
+  /** Records a gap or a skipped line in a recording that does not make its findings wrong. */
   addRemark(message: string): void {
     this.add({ what: FILES, namespace: null, required: false, message });
   }
 
-  /** A type that controls Jobs was discovered, but is not evaluated. */
+  /** Records that a type that controls Jobs was discovered, but is not evaluated. */
   addOwners(message: string): void {
     this.add({ what: "owners", namespace: null, required: false, message });
   }
@@ -158,12 +158,12 @@ export function countsPods(job: DeepReadonly<Job>): boolean {
   return !isUndecodable(job) && Boolean(job.status.active || job.status.terminating) && !isFinishedJob(job);
 }
 
-/** The parts that concern these namespaces. Empty means all. */
+/** Returns the parts that concern these namespaces. */
 export function unreadIn(parts: readonly Unread[], namespaces: readonly string[]): readonly Unread[] {
   return parts.filter(({ namespace }) => namespace === null || isInNamespaces(namespaces, namespace));
 }
 
-/** The parts that a list of CronJobs and their runs depends on. */
+/** Returns the parts that a list of CronJobs and their runs depends on. */
 export function unreadOfCronJobs(parts: readonly Unread[]): readonly Unread[] {
   return parts.filter(({ what }) => [FILES, JOBS, pluralOf(resources.cronJobs)].includes(what));
 }

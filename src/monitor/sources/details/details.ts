@@ -9,14 +9,14 @@ import {
 } from "../../../runtime/kube/index.ts";
 import type { Snapshot } from "../../objects/index.ts";
 
-/** The objects that only a problem of a controller needs. A cluster lists them after the first question, and answers later ones. */
+/** Reads the Events and pods that explain a controller's problem. In a cluster, a first call only requests the list that later ones get. */
 export interface Details {
   events(subject: EventSubject): Detail<Event>;
-  /** `isRoutine`: the program is healthy, and only its log is needed. The list may then be old, and delays no other. */
+  /** Returns a controller's pods. `isRoutine`: it is healthy, and only its log is needed, so the list may be old and delays no other. */
   pods(namespace: string, selector: string, isRoutine?: boolean): Detail<Pod>;
 }
 
-/** Without a name, all objects of the type. */
+/** The object that Events are about. Without a name, all objects of the type. */
 export interface EventSubject {
   readonly group: string;
   readonly kind: string;
@@ -26,7 +26,7 @@ export interface EventSubject {
 
 export interface Detail<T> {
   readonly items: readonly DeepReadonly<T>[];
-  /** Why there are none. */
+  /** Why `items` is empty, if it could not be read. */
   readonly problem?: string;
 }
 
@@ -39,7 +39,7 @@ export function isAbout(
   return name === undefined || (involvedObject.name === name && involvedObject.namespace === namespace);
 }
 
-/** The details in a dump. */
+/** Returns a reader for the Events and pods in a dump. */
 export function detailsIn(snapshot: Snapshot): Details {
   let eventsByKind: ReadonlyMap<string | undefined, readonly DeepReadonly<Event>[]> | undefined;
   return {

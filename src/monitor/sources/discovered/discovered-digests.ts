@@ -2,16 +2,17 @@ import type { KeptLabels, ProfiledType, ServedType } from "../../profiles/index.
 import type { Coverage, DigestObserver } from "../source.ts";
 import type { Unchecked, UnreadableType } from "../unchecked.ts";
 
-/** Reads the types that only the conventions apply to. The observer gets a type whole or not at all, and `unchecked` names the others. */
+/** Reads the discovered types, by lists or by watches. The observer gets all objects of a type or none; `unchecked` names the latter. */
 export interface DiscoveredDigests {
-  /** Called after each discovery. */
+  /** Sets the types to read. Called after each API discovery. */
   update(candidates: readonly ServedType[], delivery: Delivery): void;
-  /** Never has a problem, because a type with one is unchecked. */
+  /** Returns how current the digests of a type are. It never has a `problem`, because a type with one is unchecked. */
   coverageOf(type: ProfiledType): Coverage;
   unchecked(): readonly Unchecked[];
   unreadable(): readonly UnreadableType[];
 }
 
+/** The receiver of the digests, and the labels that they keep. */
 export interface Delivery {
   readonly observer: DigestObserver;
   readonly keptLabels: KeptLabels;

@@ -21,30 +21,30 @@ import {
   undecodableIn,
 } from "./refusals.ts";
 
-/** A restart of the API server takes less, and should not cost a list of each type. */
+/** How long requests may fail until the type is excluded. A restart of the API server takes less, and should not relist each type. */
 export const MAX_FAILING_MS = 60_000;
 
 interface GuardOptions extends ObjectLimit {
   readonly client: ListerWatcher;
   readonly type: ServedType;
   readonly clock: Clock;
-  /** Must abort the requests. */
-  readonly onRefusal: (refusal: Refusal) => void;
+  /** Called when the type is to be excluded. It must abort the requests. */
+  readonly onRefusal: (exclusion: Refusal) => void;
 }
 
-/** The client of the lists and watches of one discovered type. It ends them before they deliver too many objects, or one that is undecodable. */
+/** Wraps the lists and watches of one discovered type. Excludes it if it has too many objects or an undecodable one, or keeps failing. */
 export class GuardedClient implements ListerWatcher {
   readonly #options: GuardOptions;
-  /** By namespace. */
+  /** The number of objects, by namespace. */
   readonly #counts: Map<string | undefined, number> = new Map();
-  /** By namespace, on the monotonic clock. */
+  /** When the requests began to fail, by namespace and on the monotonic clock. */
   readonly #failingSince: Map<string | undefined, number> = new Map();
 
   constructor(options: GuardOptions) {
     this.#options = options;
   }
 
-  /** Undefined before the first response. */
+  /** The number of objects in all namespaces. Undefined before the first response. */
   get objects(): number | undefined {
     return this.#counts.size === 0 ? undefined : this.#counts.values().reduce((sum, count) => sum + count, 0);
   }
@@ -60,7 +60,7 @@ export class GuardedClient implements ListerWatcher {
       for await (const page of client.list(resource, options)) {
         if (isWhole) {
           this.#received(namespace, listed);
-          this.#refuse(refusalOfPage(type, page, this.objects ?? 0, this.#options), signal);
+          this.#exclude(refusalOfPage(type, page, this.objects ?? 0, this.#options), signal);
           this.#received(namespace, (listed += page.items.length));
         }
         yield page;
@@ -81,11 +81,11 @@ export class GuardedClient implements ListerWatcher {
     try {
       for await (const events of client.watch(resource, options)) {
         for (const event of events) {
-          if (event.type === "UNDECODABLE") this.#refuse(undecodableIn(type, event), signal);
+          if (event.type === "UNDECODABLE") this.#exclude(undecodableIn(type, event), signal);
           count += Number(event.type === "ADDED") - Number(event.type === "DELETED");
         }
         if (events.length > 0) this.#received(namespace, count);
-        this.#refuse(refusalOfCount(this.objects ?? 0, this.#options), signal);
+        this.#exclude(refusalOfCount(this.objects ?? 0, this.#options), signal);
         yield events;
       }
     } catch (error) {
@@ -99,9 +99,9 @@ export class GuardedClient implements ListerWatcher {
     this.#failingSince.delete(namespace);
   }
 
-  #refuse(refusal: Refusal | undefined, signal: AbortSignal | undefined): void {
-    if (!refusal) return;
-    this.#options.onRefusal(refusal);
+  #exclude(exclusion: Refusal | undefined, signal: AbortSignal | undefined): void {
+    if (!exclusion) return;
+    this.#options.onRefusal(exclusion);
     signal?.throwIfAborted();
   }
 

@@ -10,16 +10,16 @@ import type { ServedType } from "../../profiles/index.ts";
 import type { Unchecked } from "../unchecked.ts";
 import { describeUndecodable } from "../unread.ts";
 
-/** Why a discovered type is not read. */
+/** Why a discovered type is left unchecked: it is forbidden, unreadable or too large, or there are too many types. */
 export type Refusal = Omit<Unchecked, "type">;
 
 export interface ObjectLimit {
-  /** Of one discovered type, in all namespaces together. Defaults to 50,000. */
+  /** The most objects that one discovered type may have, in all namespaces together. Defaults to 50,000. */
   readonly maxObjects?: number | undefined;
 }
 
 const MAX_OBJECTS = 50_000;
-/** Each costs the API server a watch per namespace. */
+/** Each type costs the API server a watch per namespace. */
 export const MAX_WATCHED_TYPES = 200;
 
 const ADD_PROFILE = "name it in --controllers to check it anyway";
@@ -55,7 +55,7 @@ export function refusalOfCount(objects: number, { maxObjects = MAX_OBJECTS }: Ob
   return { reason: "too-many-objects", message: `it has more than ${maxObjects} objects: ${ADD_PROFILE}` };
 }
 
-/** `before` counts the objects of earlier pages and of other namespaces. */
+/** Returns why a page of a list excludes its type, if it does. `before` counts the objects of earlier pages and of other namespaces. */
 export function refusalOfPage(
   type: ServedType,
   page: ListPage<KubeObject>,

@@ -1,9 +1,9 @@
 import { type Clock, endsWithin } from "../../../runtime/base/index.ts";
 
-const AT_ONCE = 8;
-/** A task that takes longer lets the next one start. */
+const WORKERS = 8;
+/** A task that takes longer than this lets the next one start. */
 const SLOW_MS = 1_000;
-/** Including the slow ones. It leaves some of the client's 32 connections to other requests. */
+/** The limit including slow tasks. It leaves some of the client's 32 connections to other requests. */
 const MAX_RUNNING = 24;
 
 /** Runs a task for each item, several at a time, so that slow ones do not block the others. A task must not reject. */
@@ -22,6 +22,6 @@ export async function severalAtOnce<T>(
       await endsWithin(done, SLOW_MS, clock);
     }
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, work));
+  await Promise.all(Array.from({ length: WORKERS }, work));
   await Promise.all(running);
 }

@@ -1,6 +1,5 @@
 import { Deadline, type Env, pauseUntilTick } from "../../../runtime/base/index.ts";
 import {
-  type KubeClient,
   type KubeObject,
   type ListerWatcher,
   type ListPage,
@@ -8,7 +7,7 @@ import {
   resourceName,
 } from "../../../runtime/kube/index.ts";
 import { profiledType, type ProfiledType, refusalIn, type ServedType } from "../../profiles/index.ts";
-import { eachNamespace } from "../scopes.ts";
+import { eachNamespace, type QuietListOptions } from "../scopes.ts";
 import type { Unchecked, UnreadableType } from "../unchecked.ts";
 import { pluralOf } from "../unread.ts";
 import { GuardedClient, MAX_FAILING_MS } from "./guarded-client.ts";
@@ -24,7 +23,7 @@ import {
 } from "./refusals.ts";
 import { severalAtOnce } from "./several.ts";
 
-/** The mean time until a refused type is asked about again. */
+/** The mean time until a type without a slot is counted again. */
 const ASK_AGAIN_MS = 3_600_000;
 /** The same for an unreadable type. It doubles with each failure that has cost a whole list, unless a webhook is the cause. */
 const FIRST_RETRY_MS = 35_000;
@@ -35,43 +34,43 @@ const INTERVAL_MS = 5_000;
 /** While requests are in progress, so that a slow one does not block other types for longer. */
 const BUSY_INTERVAL_MS = 1_000;
 
-export interface WatchSlotsOptions extends ObjectLimit {
-  readonly client: Pick<KubeClient, "quiet">;
-  /** Empty means all. */
-  readonly namespaces: readonly string[];
+export interface WatchSlotsOptions extends QuietListOptions, ObjectLimit {
   readonly env: Pick<Env, "clock" | "random">;
 }
 
-/** The permission to watch a discovered type. */
+/** The admission of one discovered type to the limited number of watches. */
 export interface WatchSlot {
   readonly type: ProfiledType;
-  /** For all its requests. */
+  /** The client for all requests of this type. */
   readonly client: GuardedClient;
-  /** Aborts when the permission ends. */
+  /** Aborts when the type loses its slot. */
   readonly signal: AbortSignal;
-  refuse(refusal: Refusal): void;
+  refuse(exclusion: Refusal): void;
 }
 
-/** Times are monotonic. */
-interface Candidate {
+/** A discovered type, with or without a slot. Times are monotonic. */
+interface SlotCandidate {
   readonly type: ServedType;
   /** Why it has no slot. */
-  refusal: Refusal;
+  exclusion: Refusal;
   askAt: number;
-  /** Set if its last list allows a watch. */
+  /** The number of its objects. Only set if its last list allows a watch. */
   objects: number | undefined;
   retryMs: number;
-  /** Lasts through its retries. `since` is wall time. */
+  /** Why it is unreadable. Retries do not clear it. `since` is wall time. */
   failure?: { readonly message: string; readonly since: number } | undefined;
   watch: { readonly slot: WatchSlot; readonly stop: AbortController; readonly since: number } | undefined;
 }
 
-/** Decides which discovered types a sidecar or a recorder watches. It asks about each with a list of one object, and later only seldom. */
+/**
+ * Decides which discovered types are watched: at most 200, those with objects first. It counts the objects of each type with a list of
+ * limit 1. A type that is forbidden, too large or beyond the limit is tried again about hourly, and an unreadable one sooner.
+ */
 export class WatchSlots {
   readonly #options: WatchSlotsOptions;
   /** By `resourceName`. */
-  readonly #candidates: Map<string, Candidate> = new Map();
-  readonly #asking: Set<Candidate> = new Set();
+  readonly #candidates: Map<string, SlotCandidate> = new Map();
+  readonly #asking: Set<SlotCandidate> = new Set();
   #quiet: ListerWatcher | undefined;
   #wake: AbortController = new AbortController();
   #lastSent: Promise<void> | undefined;
@@ -81,7 +80,7 @@ export class WatchSlots {
     this.#options = options;
   }
 
-  /** Ends the slots of all other types at once. */
+  /** Sets the discovered types, and immediately ends the slots of all others. */
   setCandidates(types: readonly ServedType[]): void {
     const names = new Set(types.map(resourceName));
     for (const [name, { watch }] of this.#candidates) {
@@ -90,7 +89,7 @@ export class WatchSlots {
       watch?.stop.abort();
     }
     for (const type of types.filter((other) => !this.#candidates.has(resourceName(other)))) {
-      const unknown = { refusal: NOT_LISTED_YET, objects: undefined, watch: undefined };
+      const unknown = { exclusion: NOT_LISTED_YET, objects: undefined, watch: undefined };
       this.#candidates.set(resourceName(type), { type, askAt: -Infinity, retryMs: FIRST_RETRY_MS, ...unknown });
       this.#isSettled = false;
     }
@@ -113,7 +112,9 @@ export class WatchSlots {
         this.#wake.abort();
       });
       this.#admit();
-      this.#isSettled ||= this.#all().every(({ refusal, watch }) => watch !== undefined || refusal !== NOT_LISTED_YET);
+      this.#isSettled ||= this.#all().every(
+        ({ exclusion, watch }) => watch !== undefined || exclusion !== NOT_LISTED_YET,
+      );
       await apply();
       await pauseUntilTick(clock, round ? BUSY_INTERVAL_MS : INTERVAL_MS, AbortSignal.any([signal, this.#wake.signal]));
     }
@@ -121,7 +122,7 @@ export class WatchSlots {
     await round;
   }
 
-  /** Each candidate was admitted or refused. */
+  /** Whether each type has a slot, or a reason why not. */
   get isSettled(): boolean {
     return this.#isSettled;
   }
@@ -131,7 +132,7 @@ export class WatchSlots {
   }
 
   unchecked(): readonly Unchecked[] {
-    return this.#all().flatMap(({ type, refusal, watch }) => (watch ? [] : { type: pluralOf(type), ...refusal }));
+    return this.#all().flatMap(({ type, exclusion, watch }) => (watch ? [] : { type: pluralOf(type), ...exclusion }));
   }
 
   unreadable(): readonly UnreadableType[] {
@@ -140,7 +141,7 @@ export class WatchSlots {
     );
   }
 
-  #all(): readonly Candidate[] {
+  #all(): readonly SlotCandidate[] {
     return [...this.#candidates.values()];
   }
 
@@ -159,7 +160,7 @@ export class WatchSlots {
     return severalAtOnce(due, clock, async (candidate) => {
       const result = await this.#count(candidate.type, signal);
       this.#asking.delete(candidate);
-      if (typeof result !== "number") return this.#refuse(candidate, result);
+      if (typeof result !== "number") return this.#exclude(candidate, result);
       candidate.objects = result;
       candidate.askAt = this.#after(ASK_AGAIN_MS);
       return undefined;
@@ -171,8 +172,8 @@ export class WatchSlots {
     for (const namespace of eachNamespace(this.#options.namespaces, type)) {
       try {
         const page = await this.#firstPage(type, namespace, signal);
-        const refusal = page && refusalOfPage(type, page, count, this.#options);
-        if (refusal) return refusal;
+        const exclusion = page && refusalOfPage(type, page, count, this.#options);
+        if (exclusion) return exclusion;
         count += (page?.items.length ?? 0) + (page?.remainingItemCount ?? 0);
       } catch (error) {
         return failedRequest(error, "list", namespace);
@@ -218,7 +219,7 @@ export class WatchSlots {
     for (const candidate of waiting.toSorted((a, b) => Number(a.objects === 0) - Number(b.objects === 0))) {
       const displaced = room === 0 && candidate.objects !== 0 ? empty.pop() : undefined;
       if (displaced) {
-        this.#refuse(displaced, TOO_MANY_TYPES);
+        this.#exclude(displaced, TOO_MANY_TYPES);
         displaced.objects = 0;
         room += 1;
       }
@@ -228,48 +229,48 @@ export class WatchSlots {
         this.#start(candidate);
         room -= 1;
       } else if (room === 0) {
-        candidate.refusal = TOO_MANY_TYPES;
+        candidate.exclusion = TOO_MANY_TYPES;
         candidate.failure = undefined;
       }
     }
   }
 
-  #start(candidate: Candidate): void {
+  #start(candidate: SlotCandidate): void {
     const { clock } = this.#options.env;
     const stop = new AbortController();
-    const refuse = (refusal: Refusal): void => {
+    const endSlot = (exclusion: Refusal): void => {
       if (stop.signal.aborted) return;
-      this.#refuse(candidate, refusal);
+      this.#exclude(candidate, exclusion);
       this.#wake.abort();
     };
     const type = profiledType(candidate.type, undefined, "discovered");
     const { maxObjects } = this.#options;
-    const client = new GuardedClient({ client: this.#client(), type, maxObjects, clock, onRefusal: refuse });
-    candidate.watch = { slot: { type, client, signal: stop.signal, refuse }, stop, since: clock.monotonic() };
+    const client = new GuardedClient({ client: this.#client(), type, maxObjects, clock, onRefusal: endSlot });
+    candidate.watch = { slot: { type, client, signal: stop.signal, refuse: endSlot }, stop, since: clock.monotonic() };
   }
 
-  #refuse(candidate: Candidate, refusal: Refusal): void {
+  #exclude(candidate: SlotCandidate, exclusion: Refusal): void {
     const { clock } = this.#options.env;
     const { watch } = candidate;
     const watchedMs = watch?.slot.client.objects === undefined ? 0 : clock.monotonic() - watch.since;
     if (watchedMs > ASK_AGAIN_MS) candidate.retryMs = FIRST_RETRY_MS;
-    const isUnreadable = refusal.reason === "unreadable";
+    const isUnreadable = exclusion.reason === "unreadable";
     const since = watchedMs < MAX_FAILING_MS ? candidate.failure?.since : undefined;
-    candidate.failure = isUnreadable ? { message: refusal.message, since: since ?? clock.now() } : undefined;
-    candidate.askAt = this.#after(isUnreadable ? this.#nextRetryMs(candidate, refusal) : ASK_AGAIN_MS);
-    candidate.refusal = refusal;
+    candidate.failure = isUnreadable ? { message: exclusion.message, since: since ?? clock.now() } : undefined;
+    candidate.askAt = this.#after(isUnreadable ? this.#nextRetryMs(candidate, exclusion) : ASK_AGAIN_MS);
+    candidate.exclusion = exclusion;
     candidate.objects = candidate.watch = undefined;
     watch?.stop.abort();
   }
 
-  #nextRetryMs(candidate: Candidate, { message }: Refusal): number {
+  #nextRetryMs(candidate: SlotCandidate, { message }: Refusal): number {
     const { watch, retryMs } = candidate;
     const isCostly = watch !== undefined && refusalIn(message)?.cause !== "webhook-failed";
     if (isCostly) candidate.retryMs = Math.min(2 * retryMs, ASK_AGAIN_MS);
     return Math.max(isCostly ? retryMs : FIRST_RETRY_MS, RETRY_GAP_MS * this.unreadable().length);
   }
 
-  /** Spreads the requests of types that were refused together. */
+  /** Returns a due time with jitter, which spreads the requests of types that were excluded together. */
   #after(meanMs: number): number {
     const { clock, random } = this.#options.env;
     return clock.monotonic() + meanMs * (0.5 + random());

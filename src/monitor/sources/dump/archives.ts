@@ -5,9 +5,9 @@ import type { Bytes } from "./bytes.ts";
 
 /** A regular file or a symbolic link in an archive. It can be read until the next one is requested. Nothing is written to disk. */
 export interface ArchivedFile {
-  /** Untrusted: it may be absolute, or contain "..". */
+  /** The path in the archive. It is untrusted: it may be absolute, or contain "..". */
   readonly path: string;
-  /** Wall time in milliseconds. Undefined if it is invalid or was left out. */
+  /** The modification time. Undefined if it is invalid or was left out. */
   readonly modifiedMs: number | undefined;
   /** The target of a symbolic link, which is untrusted too. */
   readonly link?: string;
@@ -23,7 +23,7 @@ export function archiveFormat(start: string): "tar" | "zip" | undefined {
 /** Two blocks of zeros end a tar archive. Some programs write only one. */
 const TAR_END: Buffer = Buffer.alloc(512);
 
-/** Throws where the archive is damaged, after the files before that. */
+/** Yields the files of a tar archive. Throws where it is damaged, after the files before that. */
 export async function* tarFiles(bytes: Bytes): AsyncGenerator<ArchivedFile, void, void> {
   const { extract } = await import("tar-stream");
   const entries = extract();
@@ -73,7 +73,7 @@ async function wholeZip(bytes: Bytes): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-/** `source` is the path of the archive, or its bytes. */
+/** Yields the files of a zip archive, given its path or its bytes. Reading a file throws if its checksum is wrong. */
 export async function* zipFiles(source: string | Bytes): AsyncGenerator<ArchivedFile, void, void> {
   const { fromBufferPromise, openPromise } = await import("yauzl");
   // With decoded names, one path outside the root would end the whole archive.

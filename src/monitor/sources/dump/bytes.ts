@@ -8,20 +8,20 @@ const START_BYTES = 512;
 /** Skipping a large file in an archive takes several times as long with the default of 16 KiB. */
 export const CHUNK_BYTES: number = 128 * 1_024;
 
-interface Peeked {
+interface PeekedBytes {
   /** The first 512 bytes, one character each. */
   readonly start: string;
   /** All bytes, including those. */
   readonly bytes: Bytes;
   /** Releases the source. Call it even if you have read nothing. */
   readonly close: () => Promise<void>;
-  /** The decoder of xz reads one stream at a time, so it is busy until `close`. */
+  /** Whether it holds the xz decoder, which reads one stream at a time, and so is busy until `close`. */
   readonly usesXz?: boolean;
   readonly isCompressed?: boolean;
 }
 
 /** Decompresses gzip and xz, whatever the file is named. Of a truncated file, it yields all that is there, and then throws. */
-export async function decompressed(source: Bytes, { xz = true }: { readonly xz?: boolean } = {}): Promise<Peeked> {
+export async function decompressed(source: Bytes, { xz = true }: { readonly xz?: boolean } = {}): Promise<PeekedBytes> {
   const file = await peek(source);
   if (file.start.startsWith("\u001f\u008b")) return { ...(await peek(fromGzip(file.bytes))), isCompressed: true };
   return xz && isXz(file.start) ? { ...(await peek(fromXz(file.bytes))), isCompressed: true, usesXz: true } : file;
@@ -71,7 +71,7 @@ async function* fromXz(bytes: Bytes): Bytes {
   }
 }
 
-async function peek(source: Bytes): Promise<Peeked> {
+async function peek(source: Bytes): Promise<PeekedBytes> {
   const chunks = source[Symbol.asyncIterator]();
   const close = async (): Promise<void> => void (await chunks.return?.());
   let first = Buffer.alloc(0);

@@ -15,12 +15,12 @@ import { isDeleting, isTracked } from "../../objects/index.ts";
 import { type Digest, mapIn } from "../../profiles/index.ts";
 import type { ItemType } from "./item-types.ts";
 
-/** A placeholder has the same digits in each group. */
+/** Matches a UUID, except a placeholder, which has the same digits in each group. */
 const REAL_UID = /^[\da-f]{8}-([\da-f]{4})-(?!\1-\1-)[\da-f]{4}-[\da-f]{4}-[\da-f]{12}$/;
 
-/** Gives an object whose UID was removed or redacted one from its kind, namespace and name. So do the references to it. */
+/** Replaces a removed or redacted UID with one made of the kind, namespace and name, in the object and in all references to it. */
 export class Identities {
-  /** The usable UID of each object, by `keyOf`. */
+  /** The usable UID of each object, by `nameKey`. */
   readonly #uids: Map<string, string> = new Map();
   /** The objects that have got their key as their UID. */
   readonly #lost: Set<string> = new Set();
@@ -28,21 +28,21 @@ export class Identities {
   readonly #holders: Map<string, ObjectName> = new Map();
   readonly #shared: Set<string> = new Set();
 
-  /** Changes the JSON. Returns true if the object's own UID was not usable. */
+  /** Repairs the UIDs in the JSON in place. Returns true if the object's own UID was not usable. */
   repair(kind: string, json: Json): boolean {
     const { metadata, involvedObject } = json;
     if (!isRecord(metadata) || typeof metadata["name"] !== "string" || isManifest(json)) return false;
-    const own = { ...nameIn(metadata, ""), kind };
+    const own = { ...objectNameIn(metadata, ""), kind };
     const isLost = this.#repairObject(metadata, own);
     const runs = kind === "CronJob" ? recordsIn(mapIn(json, "status")["active"]) : [];
     for (const reference of [...recordsIn(metadata["ownerReferences"]), ...runs])
-      this.#repairReference(reference, nameIn(reference, own.namespace));
-    if (isRecord(involvedObject)) this.#repairReference(involvedObject, nameIn(involvedObject, ""));
+      this.#repairReference(reference, objectNameIn(reference, own.namespace));
+    if (isRecord(involvedObject)) this.#repairReference(involvedObject, objectNameIn(involvedObject, ""));
     return isLost;
   }
 
   #repairObject(metadata: Json, name: ObjectName): boolean {
-    const key = keyOf(name);
+    const key = nameKey(name);
     const usable = this.#usable(metadata, name);
     // Nothing refers to an Event.
     if (usable !== undefined && name.kind !== "Event") this.#uids.set(structuredClone(key), structuredClone(usable));
@@ -54,7 +54,7 @@ export class Identities {
   }
 
   #repairReference(reference: Json, name: ObjectName): void {
-    const key = keyOf(name);
+    const key = nameKey(name);
     const usable = this.#lost.has(key) ? undefined : this.#usable(reference, name);
     if (usable === undefined) Object.assign(reference, { uid: this.#uids.get(key) ?? key });
     else if (!this.#uids.has(key)) this.#uids.set(structuredClone(key), structuredClone(usable));
@@ -65,7 +65,7 @@ export class Identities {
     if (REAL_UID.test(uid)) return uid;
     const holder = this.#holders.get(uid);
     if (!holder) this.#holders.set(structuredClone(uid), structuredClone(name));
-    if (!holder || keyOf(holder) === keyOf(name)) return uid;
+    if (!holder || nameKey(holder) === nameKey(name)) return uid;
     // The reference to an owner does not say whether that has a namespace.
     if (!this.#shared.has(uid) && holder.kind === name.kind && holder.name === name.name && holder.namespace === "")
       return uid;
@@ -74,15 +74,15 @@ export class Identities {
   }
 }
 
-function nameIn({ kind, namespace, name }: Json, defaultNamespace: string): ObjectName {
+function objectNameIn({ kind, namespace, name }: Json, defaultNamespace: string): ObjectName {
   return { kind: textOf(kind) ?? "", namespace: textOf(namespace) ?? defaultNamespace, name: textOf(name) ?? "" };
 }
 
-function keyOf({ kind, namespace, name }: ObjectName): string {
+function nameKey({ kind, namespace, name }: ObjectName): string {
   return `${kind}/${namespace}/${name}`;
 }
 
-/** It was never in a cluster. */
+/** Whether the object was never in a cluster. */
 function isManifest(json: Json): boolean {
   const { uid, creationTimestamp, resourceVersion } = mapIn(json, "metadata");
   return !uid && !creationTimestamp && !resourceVersion && Object.keys(mapIn(json, "status")).length === 0;
@@ -114,20 +114,20 @@ export function lacksStatus({ apiVersion, kind }: ItemType, json: Json): boolean
   );
 }
 
-/** What the checks may see of an object that lacks its status: its metadata, and the rest only if they will not miss the status. */
+/** Returns what the checks may see of an object that has lost its status: only its metadata, unless they will not miss the status. */
 export function usablePart<T extends KubeObject>(resource: Resource, object: DeepReadonly<T>): DeepReadonly<T> {
   const { metadata } = object as DeepReadonly<KubeObject>;
   return isEvaluatedByDeletion(resource, object) ? object : (asUndecodable({ metadata }) as DeepReadonly<T>);
 }
 
-/** The checks of a deletion need only metadata. CronJobs have none. */
+/** Whether only the checks of a deletion apply, which need only metadata. CronJobs have no such checks. */
 function isEvaluatedByDeletion(resource: Resource, object: DeepReadonly<KubeObject>): boolean {
   if (!isDeleting(object) || resource === resources.cronJobs) return false;
   // With another finalizer, only the status tells a pod that has ended from one that does not terminate.
   return resource !== resources.pods || isTracked(object as DeepReadonly<Pod>) || !object.metadata.finalizers?.length;
 }
 
-/** Like `usablePart`, for controllers: a deletion that a finalizer blocks. Only the status would show whether the controller has answered. */
+/** Like `usablePart`, for a digest. Keeps only a deletion that a finalizer blocks: anything else needs the status to show a reaction. */
 export function usableDigest(digest: Digest): Digest | undefined {
   const { metadata, controller, state, createdAt, deletedAt, finalizer, specWrite, otherWrite, statusWrite } = digest;
   if (finalizer === undefined) return undefined;
@@ -153,9 +153,9 @@ export function usableDigest(digest: Digest): Digest | undefined {
   };
 }
 
-type Decoded<T extends KubeObject> = { readonly object: DeepReadonly<T> } | UndecodableObject;
+export type Decoded<T> = { readonly object: DeepReadonly<T> } | UndecodableObject;
 
-/** A damaged object counts as one that cannot be decoded. */
+/** Turns a decoded object into an undecodable one if it has a `damage`. */
 export function withDamage<T extends KubeObject>(decoded: Decoded<T>, damage: string | undefined): Decoded<T> {
   return damage === undefined || "why" in decoded ? decoded : { object: decoded.object, why: damage };
 }

@@ -13,7 +13,10 @@ import type { Gap, LabelRef, Node, ObjectReader } from "../../objects/index.ts";
 import { type Bound, MAX_PAUSE_MS } from "./dump-times.ts";
 import type { Dump } from "./dump.ts";
 
-/** The objects of a dump. Evaluates each as of the oldest file that its checks read, so that a newer file does not make it look old. */
+/**
+ * Reads the objects of a dump for the checks. Its files may be hours apart, so each object is evaluated as of the oldest file that its
+ * checks read. Otherwise a newer file would make it look stuck for longer.
+ */
 export class DatedObjects implements ObjectReader {
   readonly lacksPods: boolean;
   readonly #dump: Pick<Dump, "snapshot" | "times">;
@@ -61,11 +64,11 @@ export class DatedObjects implements ObjectReader {
   }
 
   podsOf(uid: string, namespace?: string): readonly DeepReadonly<Pod>[] {
-    return this.#from(resources.pods, namespace).podsOf(uid);
+    return this.#snapshotFor(resources.pods, namespace).podsOf(uid);
   }
 
   jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[] {
-    return this.#from(resources.jobs, namespace).jobsOf(uid);
+    return this.#snapshotFor(resources.jobs, namespace).jobsOf(uid);
   }
 
   hasUndecodableJobs(uid: string): boolean {
@@ -73,11 +76,11 @@ export class DatedObjects implements ObjectReader {
   }
 
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, gaps?: Gap[]): DeepReadonly<T> | null | undefined {
-    return this.#from(resource, ref.namespace).find(resource, ref, gaps);
+    return this.#snapshotFor(resource, ref.namespace).find(resource, ref, gaps);
   }
 
   byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined {
-    return this.#from(resource, ref.namespace).byLabel(resource, ref);
+    return this.#snapshotFor(resource, ref.namespace).byLabel(resource, ref);
   }
 
   nodes(): readonly DeepReadonly<Node>[] | undefined {
@@ -85,18 +88,18 @@ export class DatedObjects implements ObjectReader {
   }
 
   eventsAbout(object: DeepReadonly<KubeObject>): readonly DeepReadonly<Event>[] | undefined {
-    return this.#from(resources.events, object.metadata.namespace).eventsAbout(object);
+    return this.#snapshotFor(resources.events, object.metadata.namespace).eventsAbout(object);
   }
 
   eventsOfRun(job: DeepReadonly<Job>): readonly DeepReadonly<Event>[] | undefined {
-    return this.#from(resources.events, job.metadata.namespace).eventsOfRun(job);
+    return this.#snapshotFor(resources.events, job.metadata.namespace).eventsOfRun(job);
   }
 
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined {
     return this.#dump.snapshot.ownerOf(object);
   }
 
-  #from(resource: Resource, namespace: string | undefined): Dump["snapshot"] {
+  #snapshotFor(resource: Resource, namespace: string | undefined): Dump["snapshot"] {
     const { snapshot, times } = this.#dump;
     this.#oldestMs = Math.min(this.#oldestMs, times.ofType(resource, namespace, this.#bound));
     return snapshot;

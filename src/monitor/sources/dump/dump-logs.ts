@@ -13,18 +13,17 @@ import { textPieces } from "./text.ts";
 /** Yields the files of an archive, from its start. */
 export type ArchiveReader = () => AsyncIterable<ArchivedFile>;
 
-/** By the key of a log. */
-type Sinks = Map<string, readonly LogSink[]>;
+type LogSinks = Map<string, readonly LogSink[]>;
 
 /** Reads a file with many logs once. Resolves with the keys of those that it has copied to their end. */
-type Copier = (sinks: Sinks) => Promise<ReadonlySet<string>>;
+type LogCopier = (sinks: LogSinks) => Promise<ReadonlySet<string>>;
 
-interface Reading {
-  readonly sinks: Sinks;
+interface PendingCopy {
+  readonly sinks: LogSinks;
   readonly copied: Promise<ReadonlySet<string>>;
 }
 
-/** Of a support bundle, and of a must-gather. */
+/** The paths of container logs in a support bundle, and in a must-gather. */
 const PATHS: readonly RegExp[] = [
   /(?:^|\/)pods\/logs\/(?<namespace>[^/]+)\/(?<pod>[^/]+)\/(?<container>[^/]+?)(?<previous>-previous)?\.log$/,
   /(?:^|\/)namespaces\/(?<namespace>[^/]+)\/pods\/(?<pod>[^/]+)\/(?<container>[^/]+)\/[^/]+\/logs\/(?:current|(?<previous>previous))\.log$/,
@@ -36,15 +35,15 @@ const POD_PATH = /(?:^|[\\/])(?<namespace>[^\\/]+)[\\/](?<pod>[^\\/]+)[\\/]logs\
 /** A cluster has at most 300,000 containers. */
 const MAX_MARKED_LOGS = 500_000;
 
-/** Remembers where the logs of containers are, and reads one only when it is asked for. */
+/** Remembers where the logs of containers are in a dump, and reads one only when `copyLog` asks for it. */
 export class DumpLogs implements LogFiles {
   readonly #snapshot: Snapshot;
   readonly #files: Map<string, () => Bytes> = new Map();
   /** By the key of a log or a pod. */
-  readonly #copiers: Map<string, Copier> = new Map();
-  readonly #ofArchives: Map<ArchiveReader, Copier> = new Map();
-  /** A file is read once for all who wait. */
-  readonly #readings: Map<Copier, Reading> = new Map();
+  readonly #copiers: Map<string, LogCopier> = new Map();
+  readonly #ofArchives: Map<ArchiveReader, LogCopier> = new Map();
+  /** The reads that have not begun. The requests of one turn of the event loop share one read of a file. */
+  readonly #pending: Map<LogCopier, PendingCopy> = new Map();
   readonly #ends: LogEnds = new LogEnds();
 
   constructor(snapshot: Snapshot) {
@@ -55,7 +54,7 @@ export class DumpLogs implements LogFiles {
     return this.#files.size + this.#copiers.size + this.#ends.size === 0;
   }
 
-  /** Ignores a file that is not the log of a container. */
+  /** Remembers a file if its path is that of a container's log. */
   addFile(path: string, open: () => Bytes): void {
     const key = keyOfPath(path);
     if (key !== undefined) this.#files.set(key, open);
@@ -66,15 +65,15 @@ export class DumpLogs implements LogFiles {
   addArchived(path: string, archive: ArchiveReader): void {
     const key = keyOfPath(path) ?? podOfPath(path);
     if (key === undefined) return;
-    const copier = getOrCreate(this.#ofArchives, archive, () => (sinks: Sinks) => copyFrom(archive, sinks));
+    const copier = getOrCreate(this.#ofArchives, archive, () => (sinks: LogSinks) => copyFrom(archive, sinks));
     this.#copiers.set(key, copier);
   }
 
   /** Returns what receives the logs between the objects of one file. Without `reopen`, their ends stay in memory. */
   within(reopen: (() => Bytes) | undefined): OpenLog {
-    const copier = reopen && ((sinks: Sinks) => copyMarked(reopen(), sinks));
+    const copier = reopen && ((sinks: LogSinks) => copyMarked(reopen(), sinks));
     return ({ namespace, pod, container }) => {
-      const key = keyOf(namespace, pod, container, false);
+      const key = logKey(namespace, pod, container, false);
       if (!copier) return this.#ends.open(key);
       if (this.#copiers.size < MAX_MARKED_LOGS) this.#copiers.set(key, copier);
       return undefined;
@@ -87,33 +86,33 @@ export class DumpLogs implements LogFiles {
     if (open) return await copy(open(), [sink]);
     const copier = this.#copiers.get(key) ?? this.#copiers.get(keyOfPod(namespace, log.pod));
     if (!copier) return this.#ends.copy(key, sink);
-    const { sinks, copied } = this.#readings.get(copier) ?? this.#planReading(copier);
+    const { sinks, copied } = this.#pending.get(copier) ?? this.#planCopy(copier);
     sinks.set(key, [...(sinks.get(key) ?? []), sink]);
     return (await copied).has(key);
   }
 
-  /** While a container waits for its restart, the kubelet returns the run that has ended as the current log too. */
+  /** Returns the key of a log. While a container waits for its restart, the kubelet returns the previous run as the current log too. */
   #keyOfRun(namespace: string, { pod, container, previous }: ContainerLog): string {
-    const key = keyOf(namespace, pod, container, previous);
+    const key = logKey(namespace, pod, container, previous);
     if (!previous || this.#files.has(key) || this.#copiers.has(key)) return key;
     const { containerStatuses = [], initContainerStatuses = [] } =
       this.#snapshot.find(resources.pods, { namespace, name: pod })?.status ?? {};
     const status = [...containerStatuses, ...initContainerStatuses].find(({ name }) => name === container);
-    return status?.state?.waiting ? keyOf(namespace, pod, container, false) : key;
+    return status?.state?.waiting ? logKey(namespace, pod, container, false) : key;
   }
 
-  #planReading(copier: Copier): Reading {
-    const sinks: Sinks = new Map();
+  #planCopy(copier: LogCopier): PendingCopy {
+    const sinks: LogSinks = new Map();
     const copied = setImmediate().then(() => {
-      this.#readings.delete(copier);
+      this.#pending.delete(copier);
       return copier(sinks);
     });
-    this.#readings.set(copier, { sinks, copied });
+    this.#pending.set(copier, { sinks, copied });
     return { sinks, copied };
   }
 }
 
-async function copyFrom(archive: ArchiveReader, sinks: Sinks): Promise<ReadonlySet<string>> {
+async function copyFrom(archive: ArchiveReader, sinks: LogSinks): Promise<ReadonlySet<string>> {
   const copied = new Set<string>();
   try {
     for await (const file of archive()) {
@@ -132,9 +131,13 @@ async function copyFrom(archive: ArchiveReader, sinks: Sinks): Promise<ReadonlyS
 }
 
 /** Adds the keys of the logs that it has copied to `copied`, and returns that. */
-async function copyMarked(bytes: Bytes, sinks: Sinks, copied: Set<string> = new Set()): Promise<ReadonlySet<string>> {
+async function copyMarked(
+  bytes: Bytes,
+  sinks: LogSinks,
+  copied: Set<string> = new Set(),
+): Promise<ReadonlySet<string>> {
   const logs = new MarkedLogs(({ namespace, pod, container }) => {
-    const key = keyOf(namespace, pod, container, false);
+    const key = logKey(namespace, pod, container, false);
     const waiting = sinks.get(key);
     if (!waiting || copied.has(key)) return undefined;
     return {
@@ -168,7 +171,7 @@ function keyOfPath(path: string): string | undefined {
     ? PATHS.map((pattern) => pattern.exec(path.replaceAll("\\", "/"))).find(Boolean)
     : undefined;
   const { namespace, pod = "", container = "", previous } = found?.groups ?? {};
-  return namespace === undefined ? undefined : keyOf(namespace, pod, container, previous !== undefined);
+  return namespace === undefined ? undefined : logKey(namespace, pod, container, previous !== undefined);
 }
 
 function podOfPath(path: string): string | undefined {
@@ -180,7 +183,7 @@ function keyOfPod(namespace: string, pod: string): string {
   return JSON.stringify([namespace, pod]);
 }
 
-/** Starts with the key of the pod. */
-function keyOf(namespace: string, pod: string, container: string, previous: boolean): string {
+/** Returns the key of a log, which starts with the key of its pod. */
+function logKey(namespace: string, pod: string, container: string, previous: boolean): string {
   return keyOfPod(namespace, pod) + JSON.stringify([container, previous]);
 }

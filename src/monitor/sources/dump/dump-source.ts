@@ -11,14 +11,14 @@ import type { Dump } from "./dump.ts";
 import type { DumpedDigests, DumpedType } from "./dumped-digests.ts";
 import { describeNote } from "./notes.ts";
 
-/** A dump, as of the earliest or the latest time at which its files may have been made. */
+/** The source for a dump. When its files were made is often uncertain, so `bound` selects the earliest or the latest possible time. */
 export class DumpSource extends SavedSource {
   readonly namespaces: readonly string[] = [];
   readonly isOnce = true;
   readonly startedAt: number;
   readonly digests: DigestSource;
   readonly ownerRules: readonly OwnerRules[];
-  /** For the checks, which evaluate each object as of its own files. */
+  /** The reader for the checks, which evaluates each object as of its own files. */
   readonly objects: DatedObjects;
   readonly #dump: Dump;
   readonly #bound: Bound;
@@ -64,7 +64,7 @@ export class DumpSource extends SavedSource {
     return Math.min(times.ofObject(object, this.#bound), ...ofTypes);
   }
 
-  /** Moves each renewal by the age of its file, so that a newer file does not make the lease look expired. */
+  /** Returns the Leases with each `renewTime` moved by the age of its file, so that a newer file does not make a Lease look expired. */
   override leases(): Leases {
     const items = super.leases().items.map((lease) => {
       const ageMs = this.now() - this.#dump.times.ofObject(lease, this.#bound);
@@ -100,7 +100,7 @@ function deliver(
   observer: DigestObserver,
   timeOf: (file: string) => number,
 ): void {
-  // Watch events have deleted all its objects.
+  // Watch events in the dump have deleted all objects of the type, so no `set` would announce it.
   if (known.size === 0) observer.addType(type);
   for (const { object, file } of objects.values()) observer.set(type, object, { at: timeOf(file), isLive: false });
   // A bound pod shows only that the scheduler has answered its creation. Its later writes are those of the kubelet.

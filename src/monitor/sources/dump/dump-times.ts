@@ -10,7 +10,6 @@ import { lastSeen, rfc3339, sinceOf } from "../../findings/index.ts";
 import { leaseClassOf, typeKey } from "../../objects/index.ts";
 import type { Unread } from "../unread.ts";
 
-/** Source of the time of a dump. */
 type TimeSource = "timestamp file" | "newest time in the dump";
 
 /** One end of the period in which a file may have been made. Findings are those of the earliest time. */
@@ -21,7 +20,7 @@ interface FileTimes extends Record<Bound, number> {
   readonly modifiedMs: number | undefined;
   /** Newest time in the objects. They were read after it. */
   newestMs: number;
-  /** When the last lease was renewed. */
+  /** When the last Lease in the file was renewed. */
   renewedMs: number;
   hasEvents: boolean;
 }
@@ -43,11 +42,10 @@ export class DumpTimes {
   readonly #now: number;
   readonly #at: number | undefined;
   readonly #files: Map<string, FileTimes> = new Map();
-  /** Files by the UID of the objects in them. */
   readonly #byUid: Map<string, FileTimes> = new Map();
   /** Files by the types in them, and by type and namespace. */
   readonly #byType: Map<string, Set<FileTimes>> = new Map();
-  /** Newest times of these files. */
+  /** The time of the newest file for each key of `#byType`. */
   readonly #readMs: Map<string, Readonly<Record<Bound, number>>> = new Map();
   #startedMs: number | undefined;
 
@@ -57,7 +55,7 @@ export class DumpTimes {
     this.#at = at;
   }
 
-  /** Undefined if the caller has set the time. */
+  /** What the time of the dump is derived from. Undefined if the caller has set the time. */
   get source(): TimeSource | undefined {
     if (this.#at !== undefined) return undefined;
     return this.#startedMs === undefined ? "newest time in the dump" : "timestamp file";
@@ -68,7 +66,7 @@ export class DumpTimes {
     return this.#files.values().every(({ earliest, latest }) => earliest === latest);
   }
 
-  /** The oldest and the newest time of a file with objects. */
+  /** Returns the times of the oldest and the newest file with objects. */
   range(bound: Bound = "earliest"): readonly [oldest: number, newest: number] {
     const times = [...new Set(this.#byUid.values())].map((file) => file[bound]).toSorted((a, b) => a - b);
     return [times[0] ?? this.#now, times.at(-1) ?? this.#now];
@@ -84,7 +82,6 @@ export class DumpTimes {
     if (!Number.isNaN(ms)) this.#startedMs = Math.max(ms, this.#startedMs ?? ms);
   }
 
-  /** Adds a time in an object of this file. */
   addTime(name: string, ms: number): void {
     const file = this.#files.get(name);
     if (file) file.newestMs = Math.max(file.newestMs, ms);
@@ -109,14 +106,14 @@ export class DumpTimes {
     }
   }
 
-  /** Call this after the last object. */
+  /** Computes the bounds of each file. Call it after the last object. */
   end(): void {
     const files = [...this.#files.values()];
     const clocks = files.filter((file) => file.newestMs > NEVER && (file.hasEvents || hasCurrentLease(file)));
     const updatedMs = clocks.length > 0 ? clocks.reduce((ms, file) => Math.max(ms, file.newestMs), NEVER) : this.#now;
     const isDated = this.#startedMs !== undefined || (clocks.length > 0 && clocks.every(hasOriginalTime));
     for (const file of files) {
-      file.latest = this.#at ?? latestOf(file, this.#startedMs ?? updatedMs);
+      file.latest = this.#at ?? latestTimeOf(file, this.#startedMs ?? updatedMs);
       file.earliest = this.#at !== undefined || isDated || file.newestMs === NEVER ? file.latest : file.newestMs;
     }
     for (const [type, ofType] of this.#byType) {
@@ -139,7 +136,7 @@ export class DumpTimes {
     return read?.[bound] ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Says that the answer for these objects depends on the time, if there are any. `problem` continues a sentence about them. */
+  /** Returns an unread part saying that the result for these objects, if any, depends on the time. `problem` follows their names. */
   doubtAbout(names: readonly string[], problem: string, required: boolean = true): readonly Unread[] {
     const [first] = names;
     if (first === undefined) return [];
@@ -155,8 +152,8 @@ function keyIn(resource: Resource, namespace = ""): string {
   return `${typeKey(resource)} ${namespace}`;
 }
 
-/** `madeMs` is the time of the whole dump. */
-function latestOf(file: FileTimes, madeMs: number): number {
+/** Returns the latest time at which a file may have been made. `madeMs` is the time of the whole dump. */
+function latestTimeOf(file: FileTimes, madeMs: number): number {
   if (hasCurrentLease(file)) return file.newestMs;
   const { newestMs, modifiedMs = madeMs } = file;
   // Some archivers set all modification times to a fixed date.
@@ -180,7 +177,7 @@ function renewedMs(lease: DeepReadonly<Lease>): number {
   return (isRenewed ? sinceOf(lease.spec.renewTime, "")?.sinceMs : undefined) ?? NEVER;
 }
 
-/** Other times in an object of an unknown type may be plans, such as the expiry of a certificate. */
+/** Returns the times at which any object was written. Its other times may be plans, such as the expiry of a certificate. */
 function writesOf({ metadata, status }: Json): readonly number[] {
   if (!isRecord(metadata)) return [];
   const { creationTimestamp, deletionTimestamp, deletionGracePeriodSeconds: grace, managedFields } = metadata;

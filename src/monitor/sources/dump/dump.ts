@@ -7,7 +7,6 @@ import {
   type KubeObject,
   type Resource,
   resources,
-  type UndecodableObject,
 } from "../../../runtime/kube/index.ts";
 import {
   lookupResources,
@@ -20,7 +19,7 @@ import {
 } from "../../objects/index.ts";
 import { recordedTypes } from "../checked-types.ts";
 import { UnreadParts } from "../unread.ts";
-import { Identities, lacksStatus, NO_STATUS, usablePart, withDamage } from "./damage.ts";
+import { type Decoded, Identities, lacksStatus, NO_STATUS, usablePart, withDamage } from "./damage.ts";
 import { DumpLogs } from "./dump-logs.ts";
 import { DumpTimes } from "./dump-times.ts";
 import { compareWithKnown, MANIFEST, type ObjectProblem } from "./duplicates.ts";
@@ -41,12 +40,12 @@ export interface DumpSettings extends Partial<OwnerOptions> {
   readonly remedy?: string;
 }
 
-/** Where an object was found. */
+/** The file in which an object was found, and what the dump says about its state. */
 export interface Origin {
   readonly file: string;
   /** This or an earlier watch event has deleted it. */
   readonly isDeleted: boolean;
-  /** Why its state is unknown. */
+  /** Why the state of the object is unknown, such as a status that was cut. */
   readonly damage?: string | undefined;
 }
 
@@ -56,7 +55,7 @@ export interface DumpFile {
   readonly name: string;
   /** When the file was last written, wall time in milliseconds. Undefined for standard input. */
   readonly modifiedMs: number | undefined;
-  /** The user named it. Directories and archives also have files that were never meant to contain objects. */
+  /** Whether the user named it. Directories and archives also have files that were never meant to contain objects. */
   readonly isNamed?: boolean;
 }
 
@@ -69,40 +68,40 @@ const MAX_UNTYPED_BYTES = 512 << 20;
 const MIN_ITEM_BYTES = 1_024;
 /** A file can have another problem in each of its objects. */
 const MAX_NOTES = 100;
-const MAX_SERIOUS = 10 * MAX_NOTES;
+const MAX_INCOMPLETE = 10 * MAX_NOTES;
 
 const NO_UID = "has no UID of its own, so it is matched with its pods, owners and Events by name";
 const API_ERROR =
   "is an error of the API server, so objects may be missing: remove its cause, and create the dump again";
 
-interface Position {
+interface DumpPosition {
   readonly file: string;
   readonly line: number;
   /** The object is in a DELETED event. */
   readonly isDeletion?: boolean;
 }
 
-interface Decoded<T> {
-  readonly position: Position;
+interface DecodedItem<T> {
+  readonly position: DumpPosition;
   readonly name: string;
-  readonly result: { readonly object: DeepReadonly<T> } | UndecodableObject;
+  readonly result: Decoded<T>;
 }
 
-/** The objects of a dump, decoded as a cache does. Problems become notes, and affect no other object. */
+/** Collects the parsed objects of a dump's files into a snapshot, decoded as in a cache. A problem becomes a note, and affects no other. */
 export class Dump {
   readonly snapshot: Snapshot = new Snapshot();
-  /** Complete after `end`. */
+  /** When each file was made. Complete after `end`. */
   readonly times: DumpTimes;
   readonly logs: DumpLogs = new DumpLogs(this.snapshot);
   /** The problems that may have cost an object. */
   readonly unread: UnreadParts;
-  /** For a file that is not a dump. */
+  /** How to create a dump, for the note about a file that is not one. */
   readonly remedy: string;
   readonly #types: TypeIndex;
   readonly #now: number;
   readonly #digests: DumpSettings["digests"];
   readonly #objects: JsonObjects = new JsonObjects();
-  /** The most important first. Each has its own limit, so that many notes about objects cannot hide a truncated file. */
+  /** The notes, the most important first. Each group has a limit, so that many notes about objects cannot hide a truncated file. */
   readonly #notes: Readonly<Record<"files" | "syntax" | "objects", Notes>> = {
     files: new Notes(Number.POSITIVE_INFINITY),
     syntax: new Notes(MAX_NOTES),
@@ -112,14 +111,14 @@ export class Dump {
   #untyped: (Omit<FileObject, "json"> & { readonly bytes: Buffer })[] = [];
   #untypedBytes = 0;
 
-  readonly #candidates: OwnerCandidates<Decoded<OwnerObject>> | undefined;
+  readonly #candidates: OwnerCandidates<DecodedItem<OwnerObject>> | undefined;
   /** UIDs in DELETED events. They are never used again, so the order of the files does not matter. */
   readonly #deleted: Set<unknown> = new Set();
   readonly #listed: Set<Resource | undefined> = new Set();
   readonly #identities: Identities = new Identities();
   /** The messages of the notes that make the answer incomplete. */
-  readonly #serious: Set<string> = new Set();
-  /** They matter only if no file has an object. */
+  readonly #incomplete: Set<string> = new Set();
+  /** The notes about content that is not an object. They are shown only if no file has an object. */
   readonly #asides: Notes = new Notes(MAX_NOTES);
   readonly #withRemedy: Set<string> = new Set();
   #ownerRules: readonly OwnerRules[];
@@ -128,7 +127,7 @@ export class Dump {
   #hasObjects = false;
   #isInNamedFile = false;
 
-  /** `now` and `at` are wall times in milliseconds. Later times in a dump are noted. `at` replaces the times of all files. */
+  /** Times in the dump after `at` or else `now` get a note. `at` also replaces the times of all files. */
   constructor(
     now: number,
     { at, ownerRules = [], discoverOwners = false, digests, remedy = CREATE_DUMP }: DumpSettings = {},
@@ -145,12 +144,12 @@ export class Dump {
     this.#candidates = discoverOwners ? new OwnerCandidates(types) : undefined;
   }
 
-  /** Number of objects that are relevant for Jobs. */
+  /** The number of objects that are relevant for Jobs. */
   get kept(): number {
     return this.#kept;
   }
 
-  /** Number of the other objects. */
+  /** The number of objects that are not relevant for Jobs. */
   get others(): number {
     return this.#others;
   }
@@ -170,9 +169,9 @@ export class Dump {
     return all.flatMap((notes) => notes.list());
   }
 
-  /** The notes that change no exit code. */
+  /** Returns the notes that change no exit code. */
   remarks(): readonly Note[] {
-    return this.notes().filter(({ message }) => !this.#serious.has(message));
+    return this.notes().filter(({ message }) => !this.#incomplete.has(message));
   }
 
   /** Notes something in a folder or an archive that is not an object. */
@@ -201,7 +200,7 @@ export class Dump {
   }
 
   #addUnread(file: string, line: number | undefined, message: string): void {
-    if (this.#serious.size < MAX_SERIOUS) this.#serious.add(message);
+    if (this.#incomplete.size < MAX_INCOMPLETE) this.#incomplete.add(message);
     this.unread.addFile(`${file}${line === undefined ? "" : ` line ${line}`}: ${message}`);
   }
 
@@ -230,7 +229,7 @@ export class Dump {
     }
   }
 
-  /** Returns false if the object's type is already known, or will never be. */
+  /** Keeps an item without a kind until the end of its file. Returns false if its type is already known, or will never be. */
   #defer({ json, line, list }: FileObject): boolean {
     const isUntyped = isRecord(json) && !json["kind"] && isRecord(list) && list["kind"] === undefined;
     if (!isUntyped || this.#untypedBytes > MAX_UNTYPED_BYTES) return false;
@@ -251,7 +250,7 @@ export class Dump {
     }
   }
 
-  /** Call this after the last file. */
+  /** Adds the discovered owners, and dates the files. Call it after the last file. */
   end(): void {
     this.#addOwners();
     this.times.end();
@@ -277,7 +276,7 @@ export class Dump {
     this.#ownerRules = [...this.#ownerRules, ...found.map(({ rules }) => rules)];
   }
 
-  #add(position: Position, value: unknown, list: unknown, depth: number): void {
+  #add(position: DumpPosition, value: unknown, list: unknown, depth: number): void {
     if (!isRecord(value)) return this.#noteUnknown(position, value, isEllipsis(value) ? SHORTENED : "is not an object");
     const json = withApiKeys(value);
     const items = depth < MAX_LIST_DEPTH ? itemsOf(json) : undefined;
@@ -295,7 +294,7 @@ export class Dump {
     return this.#addObject(position, type, json);
   }
 
-  #addItems(position: Position, items: readonly unknown[], list: Json, depth: number): void {
+  #addItems(position: DumpPosition, items: readonly unknown[], list: Json, depth: number): void {
     const { apiVersion = "", kind = "" } = itemTypeOf(list) ?? {};
     const resource = this.#types.find(apiVersion, kind)?.resource;
     this.#listed.add(resource);
@@ -304,10 +303,10 @@ export class Dump {
     for (const item of items) this.#add(position, item, list, depth + 1);
   }
 
-  #addObject(position: Position, itemType: ItemType, json: Json): void {
+  #addObject(position: DumpPosition, itemType: ItemType, json: Json): void {
     const { apiVersion, kind } = itemType;
     const { file, line } = position;
-    const name = nameIn(json);
+    const name = safeName(json);
     this.#hasObjects = true;
     this.times.addWrites(file, json);
     const type = this.#types.find(apiVersion, kind);
@@ -328,22 +327,22 @@ export class Dump {
     return damage === undefined ? undefined : this.#keepUsablePart(resource, { position, name, result });
   }
 
-  /** An object without its status does not replace a whole copy. */
-  #keepUsablePart(resource: Resource, { position, name, result }: Decoded<KubeObject>): void {
+  /** Keeps what is usable of an object that has lost its status, unless the dump has a whole copy. */
+  #keepUsablePart(resource: Resource, { position, name, result }: DecodedItem<KubeObject>): void {
     if ("why" in result || this.snapshot.find(resource, result.object.metadata)) return;
     this.#keep(resource, { position, name, result: { object: usablePart(resource, result.object) } });
   }
 
   /** Keeps a custom resource until it is known whether its type controls Jobs. */
-  #addCandidate(position: Position, kind: OwnerType, json: Json): void {
+  #addCandidate(position: DumpPosition, kind: OwnerType, json: Json): void {
     const isNamespaced = isRecord(json["metadata"]) && json["metadata"]["namespace"] !== undefined;
     const resource = this.#candidates?.resourceOf(kind, isNamespaced);
     if (!resource) this.#others += 1;
-    else this.#candidates?.add(kind, { position, name: nameIn(json), result: this.#objects.read(resource, json) });
+    else this.#candidates?.add(kind, { position, name: safeName(json), result: this.#objects.read(resource, json) });
   }
 
   /** Adds a line of `kubectl get --watch --output-watch-events`. */
-  #addWatchEvent(position: Position, json: Json, depth: number): void {
+  #addWatchEvent(position: DumpPosition, json: Json, depth: number): void {
     if (json["at"] !== undefined)
       return this.noteUnread(position.file, position.line, "is a line of a recording: use stalewatch replay");
     const { type, object } = json;
@@ -351,16 +350,16 @@ export class Dump {
     return this.#add({ ...position, isDeletion: type === "DELETED" }, object, undefined, depth + 1);
   }
 
-  #keep<T extends KubeObject>(resource: Resource<T>, { position, name, result }: Decoded<T>): void {
+  #keep<T extends KubeObject>(resource: Resource<T>, { position, name, result }: DecodedItem<T>): void {
     if ("why" in result) {
       const message = `${resource.kind} ${name} cannot be decoded: ${result.why}`;
       this.unread.addObject(resource, result, message);
-      if (this.#serious.size < MAX_SERIOUS) this.#serious.add(message);
+      if (this.#incomplete.size < MAX_INCOMPLETE) this.#incomplete.add(message);
       return this.#noteAt(position, message);
     }
     const { object } = result;
     if (!object.metadata.uid) {
-      return this.#noteObject(position, MANIFEST, describe(resource, object));
+      return this.#noteObject(position, MANIFEST, describeObject(resource, object));
     }
     this.#kept += 1;
     const known = this.snapshot.find(resource, object.metadata);
@@ -370,13 +369,13 @@ export class Dump {
       return;
     }
     const { isOlder, problem } = compareWithKnown(object.metadata, known?.metadata);
-    if (problem) this.#noteObject(position, problem, describe(resource, object));
+    if (problem) this.#noteObject(position, problem, describeObject(resource, object));
     if (isOlder) return;
     this.snapshot.set(resource, object);
     this.times.addObject(position.file, resource, object);
   }
 
-  #keptFields(position: Position, resource: Resource, json: Json): unknown {
+  #keptFields(position: DumpPosition, resource: Resource, json: Json): unknown {
     if (!resource.shape) return json;
     return keptFields(resource.shape, json, {
       onEllipsis: () => this.noteUnread(position.file, position.line, SHORTENED),
@@ -388,36 +387,36 @@ export class Dump {
     });
   }
 
-  #observeTime(position: Position, field: string, ms: number): void {
+  #observeTime(position: DumpPosition, field: string, ms: number): void {
     // The deletionTimestamp of a pod is the end of its grace period.
     if (field === "deletionTimestamp") return;
     if (ms <= this.#now) this.times.addTime(position.file, ms);
     else if (ms > this.#now + MAX_SKEW_MS) this.#noteAt(position, `${field} is in the future, and counts as age 0`);
   }
 
-  #noteUnknown({ file, line }: Position, json: unknown, message: string): void {
+  #noteUnknown({ file, line }: DumpPosition, json: unknown, message: string): void {
     const mayBeObject = isRecord(json) && "metadata" in json && !isOtherTypeInBundle(file);
     if (this.#isInNamedFile || mayBeObject) this.noteUnread(file, line, message);
     else this.noteAside(file, line, message);
   }
 
-  #noteObject({ file, line }: Position, { message, hidesObject }: ObjectProblem, object: string): void {
+  #noteObject({ file, line }: DumpPosition, { message, hidesObject }: ObjectProblem, object: string): void {
     this.note(file, line, message, object);
     if (!hidesObject) return;
-    this.#serious.add(message);
+    this.#incomplete.add(message);
     this.unread.addFile(describeNote({ file, line, object, message, times: 1, files: 1 }));
   }
 
-  #noteAt({ file, line }: Position, message: string): void {
+  #noteAt({ file, line }: DumpPosition, message: string): void {
     this.note(file, line, message);
   }
 }
 
 /** Returns for example `Job shop/export-1`. */
-function describe<T extends KubeObject>({ kind }: Resource<T>, { metadata }: DeepReadonly<T>): string {
+function describeObject<T extends KubeObject>({ kind }: Resource<T>, { metadata }: DeepReadonly<T>): string {
   return oneLine(`${kind} ${metadata.namespace ? `${metadata.namespace}/` : ""}${metadata.name}`);
 }
 
-function nameIn({ metadata }: Json): string {
+function safeName({ metadata }: Json): string {
   return oneLine(String(isRecord(metadata) ? metadata["name"] : ""));
 }

@@ -30,13 +30,13 @@ interface DumpedDigest {
 export interface DumpedType {
   readonly type: ProfiledType;
   readonly resource: Resource<Digest>;
-  /** By namespace and name. */
+  /** The digests, by namespace and name. */
   readonly objects: Map<string, DumpedDigest>;
-  /** By namespace and name, including the objects that have left the profile's `fieldSelector`. */
+  /** The UID and version of each object, including those outside the profile's `fieldSelector`. */
   readonly known: Map<string, Identity>;
-  /** Of the objects that have left the profile's `fieldSelector`, the newest one of each controller. */
+  /** The newest object per controller that has left the profile's `fieldSelector`, such as a bound pod. It proves a reaction. */
   readonly answered: Map<string | undefined, DumpedDigest>;
-  /** Those of all its objects. "" represents none. */
+  /** The namespaces of all its objects. "" represents none. */
   readonly namespaces: Set<string>;
   hasStatus: boolean;
 }
@@ -49,7 +49,7 @@ interface DumpedTypes {
   readonly links: Links;
 }
 
-/** Keeps a digest of each object of a dump whose type has a profile, or with `findsOthers` may have a status. */
+/** Keeps a digest of each object in a dump whose type has a profile. With `findsOthers`, also of the other types that may have a status. */
 export class DumpedDigests {
   readonly #profiles: readonly Profile[];
   readonly #findsOthers: boolean;
@@ -60,7 +60,7 @@ export class DumpedDigests {
   readonly #types: Map<string, DumpedType> = new Map();
   readonly #unread: Map<DumpedType, Unread> = new Map();
   readonly #undecodable: Set<DumpedType> = new Set();
-  /** By group and kind. Some of their objects would seem to own no workload. */
+  /** The types, by group and kind, that own a workload whose status was cut. Some of their objects would seem to own no workload. */
   readonly #ownersOfCutWorkloads: Set<string | undefined> = new Set();
   readonly #roles: Roles = new Roles();
   #hasCutRoles = false;
@@ -105,7 +105,8 @@ export class DumpedDigests {
     const result = this.#decoder.read(dumped.resource, json);
     const why = "why" in result ? result.why : damage;
     if (why !== undefined) {
-      const message = `${described(type.kind, result.object)} in ${file} cannot be decoded: ${why}`;
+      const name = result.object ? nameOf(type.kind, result.object) : `a ${type.kind}`;
+      const message = `${name} in ${file} cannot be decoded: ${why}`;
       this.#unread.set(dumped, { what: pluralOf(type), namespace: null, required: true, message });
     }
     if ("why" in result) return void this.#undecodable.add(dumped);
@@ -114,14 +115,17 @@ export class DumpedDigests {
     return damage === undefined ? whole : this.#usablePart(dumped, whole);
   }
 
-  /** An object without its status does not replace a whole copy. */
+  /** Returns what is usable of an object that has lost its status, unless the dump has a whole copy. */
   #usablePart({ known }: DumpedType, object: Digest): Digest | undefined {
     if (known.has(keyOf(object.metadata))) return undefined;
     this.#ownersOfCutWorkloads.add(object.workload?.owner?.type);
     return usableDigest(object);
   }
 
-  /** A wildcard also matches types that no controller answers. Only discovery can tell them from those that it has never answered. */
+  /**
+   * Returns the types to check, and why the others are not. A type that only a wildcard profile matches needs an object with a status:
+   * without API discovery, a type that has no controller looks like one whose controller has never reacted.
+   */
   list(): DumpedTypes {
     const all = [...this.#types.values()].filter((dumped) => dumped.namespaces.size > 0 || this.#unread.has(dumped));
     const unread: Unread[] = [];
@@ -154,7 +158,7 @@ export class DumpedDigests {
     return { types, unread, unchecked, unreadable, links: { ...links, ...(statusRights && { statusRights }) } };
   }
 
-  /** Includes the types of which the dump has only the definition. */
+  /** Returns the types of these objects, and those of which the dump has only the CRD. */
   #servedAmong(all: readonly DumpedType[]): readonly LinkedType[] {
     const served = new Map(this.#defined);
     for (const { type } of all)
@@ -163,11 +167,11 @@ export class DumpedDigests {
   }
 
   #addDefinition(json: Json): void {
-    const group = valueAt(json, ["spec", "group"]);
-    const kind = valueAt(json, ["spec", "names", "kind"]);
-    const plural = valueAt(json, ["spec", "names", "plural"]);
+    const group = jsonAt(json, ["spec", "group"]);
+    const kind = jsonAt(json, ["spec", "names", "kind"]);
+    const plural = jsonAt(json, ["spec", "names", "plural"]);
     if (typeof group !== "string" || typeof kind !== "string" || typeof plural !== "string") return;
-    const namespaced = valueAt(json, ["spec", "scope"]) !== "Cluster";
+    const namespaced = jsonAt(json, ["spec", "scope"]) !== "Cluster";
     const hasStatus = !lacksSubresource(json);
     this.#defined.set(linkKey({ group, kind }), { group, version: "", kind, resource: plural, namespaced, hasStatus });
   }
@@ -208,7 +212,7 @@ export class DumpedDigests {
   }
 }
 
-/** The objects of these types show an answer even without a status. */
+/** Returns the types that own workloads. Their workloads show a reaction of the controller even without a status. */
 function ownersOfWorkloads(
   types: readonly DumpedType[],
   except: ReadonlySet<string | undefined>,
@@ -218,10 +222,6 @@ function ownersOfWorkloads(
     [...objects.values()].map(({ object }) => object.workload?.owner?.type),
   );
   return new Set(owners.filter((owner) => !except.has(owner)));
-}
-
-function described(kind: string, object: Parameters<typeof nameOf>[1] | undefined): string {
-  return object ? nameOf(kind, object) : `a ${kind}`;
 }
 
 function keep({ type, objects, known, answered }: DumpedType, digest: DumpedDigest, json: Json): void {
@@ -236,20 +236,20 @@ function keep({ type, objects, known, answered }: DumpedType, digest: DumpedDige
 
 function isSelected({ profile: { fieldSelector = "" } }: ProfiledType, json: Json): boolean {
   return parseFieldSelector(fieldSelector).every(({ path, op, value }) => {
-    const found = valueAt(json, path.split(".")) ?? "";
+    const found = jsonAt(json, path.split(".")) ?? "";
     return ((typeof found === "string" ? found : JSON.stringify(found)) === value) === (op === "=");
   });
 }
 
 /** No scheduler has bound the mirror of a static pod, or a pod whose author has named a node. */
 function wasCreatedOnNode(json: Json): boolean {
-  const writes = valueAt(json, ["metadata", "managedFields"]);
+  const writes = jsonAt(json, ["metadata", "managedFields"]);
   return (
-    valueAt(json, ["metadata", "annotations", "kubernetes.io/config.mirror"]) !== undefined ||
-    (Array.isArray(writes) && writes.some((write) => valueAt(write, ["fieldsV1", "f:spec", "f:nodeName"])))
+    jsonAt(json, ["metadata", "annotations", "kubernetes.io/config.mirror"]) !== undefined ||
+    (Array.isArray(writes) && writes.some((write) => jsonAt(write, ["fieldsV1", "f:spec", "f:nodeName"])))
   );
 }
 
-function valueAt(json: unknown, path: readonly string[]): unknown {
+function jsonAt(json: unknown, path: readonly string[]): unknown {
   return path.reduce((value, name) => (isRecord(value) ? value[name] : undefined), json);
 }

@@ -6,10 +6,10 @@ export interface Identity {
   readonly resourceVersion: string;
 }
 
-/** Continues a sentence that starts with the name of an object. */
+/** A problem of one object in a dump. `message` continues a sentence that starts with the name of the object. */
 export interface ObjectProblem {
   readonly message: string;
-  /** The answer is incomplete. */
+  /** Whether an object is lost, so that the answer is incomplete. */
   readonly hidesObject?: boolean;
 }
 
@@ -19,7 +19,7 @@ const SAME_NAME: ObjectProblem = {
   hidesObject: true,
 };
 
-/** Compares an object with the known one of its name. Bundles and backups have several copies of an object, of which the newest counts. */
+/** Compares an object in a dump with an earlier one of its name. Bundles and backups have several copies, of which the newest counts. */
 export function compareWithKnown(
   object: Identity,
   known: Identity | undefined,

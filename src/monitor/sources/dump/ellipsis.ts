@@ -1,4 +1,4 @@
-// Recognizes where a person has shortened a paste.
+// Recognizes where a person has shortened pasted YAML or JSON with an ellipsis, so that the rest can be parsed and the gap reported.
 import { isRecord } from "../../../runtime/base/index.ts";
 
 const DOTS = String.raw`(?:\.{3,}|…|snip(?:ped)?)`;

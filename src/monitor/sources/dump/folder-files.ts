@@ -7,7 +7,7 @@ const DUMP = /\.(?:k?ya?ml|json|jsonl|ndjson)(?:\.[gx]z)?$/i;
 const ARCHIVE = /\.(?:zip|tgz|txz|tar(?:\.gz|\.xz)?)$/i;
 /** A must-gather writes into this file when it starts and ends. */
 export const TIMESTAMP: RegExp = /(?:^|[\\/])timestamp$/;
-/** These are zip archives too. */
+/** Documents, which are zip archives too, but never contain objects. */
 const DOCUMENT = /\.(?:docx|xlsx|pptx|od[tsp]|jar)$/i;
 /** macOS adds such a file for the attributes of each file in an archive. */
 const ATTRIBUTES = /(?:^|[\\/])\._/;
@@ -16,7 +16,7 @@ const NEVER_A_DUMP = /(?:\.log|logs\.txt)(?:\.[\d-]+)?(?:\.(?:[gx]z|bz2|zst))?$|
 const OBJECT = /^[\s-]*apiVersion: \S|"apiVersion": *"/m;
 const MAX_NAMED = 5;
 
-/** Chooses the files of one directory or archive by their names, and notes the others. Paths are relative to it. */
+/** Chooses by name which files of one directory or archive to read, and notes those that it skips. Paths are relative to the folder. */
 export class FolderFiles {
   readonly #name: string;
   readonly #dump: Dump;
@@ -47,7 +47,7 @@ export class FolderFiles {
     this.#hasDumps = true;
   }
 
-  /** Notes a link, a pipe or a device. `isCovered`: it is a link to a file that has its own turn. */
+  /** Notes that a link, a pipe or a device is skipped. `isCovered`: it is a link to a file that is read anyway. */
   skipSpecial(path: string, name: string, isCovered: boolean): void {
     if (isCovered || NEVER_A_DUMP.test(path)) return;
     const problem =
@@ -60,7 +60,7 @@ export class FolderFiles {
     if (this.#named.length < MAX_NAMED) this.#named.push(oneLine(path));
   }
 
-  /** Call this after the last file. `isNamed`: the user expects objects in it. */
+  /** Notes the skipped files, or that there was no dump. `isNamed`: the user named the folder, and so expects objects in it. */
   end(isNamed: boolean): void {
     const more = this.#skipped - this.#named.length;
     const names = `${this.#named.join(", ")}${more > 0 ? ` and ${pluralize(more, "other file")}` : ""}`;
@@ -72,7 +72,7 @@ export class FolderFiles {
   }
 }
 
-/** Returns undefined if the file does not seem to contain objects. */
+/** Returns a note for a skipped file that seems to contain objects or cannot be read, and otherwise undefined. */
 async function problemOfSkipping(bytes: Bytes): Promise<string | undefined> {
   try {
     // The decoder of xz must read each stream to its end.

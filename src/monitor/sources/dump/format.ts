@@ -3,10 +3,10 @@ import { apiVersionOf, groupVersionOf, type Resource, withFallbacks } from "../.
 import { MAX_DEPTH } from "../../language/index.ts";
 import type { Bytes } from "./bytes.ts";
 
-/** An object in a file, as parsed JSON or YAML. */
+/** An object in a file of a dump, as parsed JSON or YAML. */
 export interface FileObject {
   readonly json: unknown;
-  /** First line, from 1. */
+  /** The number of its first line, from 1. */
   readonly line: number;
   /** Fields of the List that contains the object. Those after `items` are added when the parser gets to them. */
   readonly list?: unknown;
@@ -21,9 +21,9 @@ interface ParseProblem {
 
 export type Parsed = FileObject | ParseProblem;
 
-/** Maximum length in characters. The API server accepts at most 3 MiB. */
+/** The maximum length of an object in characters. The API server accepts at most 3 MiB. */
 export const MAX_OBJECT_LENGTH: number = 16 << 20;
-/** A short value, such as `{}`, needs twenty times more memory than its text. */
+/** The maximum number of values in an object. A short value, such as `{}`, needs twenty times more memory than its text. */
 export const MAX_VALUES = 1_000_000;
 
 export const TOO_LONG: string = `contains an object larger than ${MAX_OBJECT_LENGTH >> 20} MiB, which is skipped`;
@@ -35,14 +35,14 @@ export const CREATE_DUMP = "create a dump with kubectl get jobs,pods,cronjobs,ev
 
 /** A recording on disk, in an archive or on standard input. */
 export interface Recording {
-  /** How messages refer to it. */
+  /** The name of the file in messages. */
   readonly name: string;
   readonly bytes: Bytes;
-  /** Only a file on disk can be read again. */
+  /** Opens the file again. Only a file on disk has it. */
   readonly reopen?: (() => Bytes) | undefined;
 }
 
-/** `start` has the first bytes of a file, one character each. */
+/** Whether a file is a recording, and not a dump. `start` has its first bytes, one character each. */
 export function isRecording(start: string): boolean {
   return /^\s*\{[ \t]*"at"\s*:/.test(withoutPaste(decodeText(Buffer.from(start, "latin1"))));
 }
@@ -64,7 +64,7 @@ export class TypeIndex {
     this.#types = new Map(types.map((resource) => [`${resource.group}/${resource.kind}`, resource]));
   }
 
-  /** Also finds other versions of a type: the fields that the checks read are the same in all versions. */
+  /** Returns the type, even for another version of it: the fields that the checks read are the same in all versions. */
   find(apiVersion: string, kind: string): { resource: Resource; isOtherVersion: boolean } | undefined {
     const resource = this.#types.get(`${groupVersionOf(apiVersion).group}/${kind}`);
     if (!resource) return undefined;
@@ -72,7 +72,7 @@ export class TypeIndex {
   }
 }
 
-/** Type of the items in a typed list, such as a JobList. Undefined for a List, whose items name their own types. */
+/** Returns the type of the items in a typed list, such as a JobList. Undefined for a List, whose items name their own types. */
 export function itemTypeOf(list: unknown): { apiVersion: string; kind: string } | undefined {
   if (!isRecord(list)) return undefined;
   const { apiVersion = list["api_version"], kind } = list;

@@ -25,7 +25,7 @@ const TYPES: ReadonlyMap<string, ItemType> = new Map(
   ),
 );
 
-/** Undefined if neither the object, nor its list, nor its shape, nor the path of its file shows it. */
+/** Returns the type of an object from its own fields, its list, its shape or the path of its file. Undefined if none shows it. */
 export function typeOf(json: Json, list: unknown, file: string): ItemType | undefined {
   const ofList = itemTypeOf(list);
   const apiVersion = textOf(json["apiVersion"]) || ofList?.apiVersion;
@@ -55,12 +55,12 @@ export function isOtherTypeInBundle(file: string): boolean {
   return IN_BUNDLE.test(file) && typeByPath(file) === undefined;
 }
 
-/** The kind that the collector of a support bundle could not list, if the file has its errors. */
+/** Returns the kind that the collector of a support bundle could not list, if the file has its errors. */
 export function uncollectedKindOf(file: string): string | undefined {
   return IN_BUNDLE.exec(file)?.[2] === undefined ? undefined : typeByPath(file)?.kind;
 }
 
-/** The items of a List, or of another wrapper, such as a collection of Rancher. Undefined for anything else. */
+/** Returns the items of a List, or of another wrapper, such as a collection of Rancher. Undefined for anything else. */
 export function itemsOf(json: Json): readonly unknown[] | undefined {
   const { items, kind, metadata } = json;
   if (Array.isArray(items)) return items;

@@ -106,7 +106,7 @@ function fillerBetween(before: string, after: string): string {
   return ",[{".includes(last) || ",]}".includes(next) ? "" : ",";
 }
 
-/** The tokenizer joins a string at each escape, which needs as much memory as a value. */
+/** Counts the backslash escapes. The tokenizer joins a string at each, which needs as much memory as a value. */
 function escapesIn(piece: string): number {
   let count = 0;
   for (let at = piece.indexOf("\\"); at >= 0; at = piece.indexOf("\\", at + 2)) count += 1;
@@ -127,7 +127,7 @@ class ObjectAssembler {
   #itemDepth = Number.POSITIVE_INFINITY;
   #key = "";
   /** The value at the top level, unless it is a list, or the current item. */
-  #value: Value | undefined;
+  #value: LimitedValue | undefined;
   /** Fields of the list so far. */
   #list: Record<string, unknown> = {};
 
@@ -158,11 +158,10 @@ class ObjectAssembler {
     this.#onParsed(this.depth === 0 ? parsed : { ...parsed, list: this.#list });
   }
 
-  /** Starts a key or a value. */
   #start(token: Token): void {
     const { name } = token;
     if (this.depth === 0) [this.#list, this.#key] = [{}, ""];
-    if (this.depth === 0 || this.depth === this.#itemDepth) this.#value = new Value(this.line, this.depth);
+    if (this.depth === 0 || this.depth === this.#itemDepth) this.#value = new LimitedValue(this.line, this.depth);
     if (this.depth === 1) this.#addListField(token);
     if (name === "startArray" && (this.depth === 0 || (this.depth === 1 && ITEM_KEYS.has(this.#key)))) {
       this.#value = undefined;
@@ -179,11 +178,11 @@ class ObjectAssembler {
 }
 
 /** One value, which is dropped as soon as it exceeds a limit. */
-class Value {
+class LimitedValue {
   /** Number of brackets around it. */
   readonly depth: number;
   readonly #line: number;
-  /** Or the limit that the value exceeds. */
+  /** The assembler, or the problem if the value exceeds a limit. */
   #assembler: Assembler | string = new Assembler();
   #length = 0;
   #tokens = 0;

@@ -5,15 +5,15 @@ import { isTypoOf, lettersOf } from "./spelling.ts";
 
 /** Receives the timestamps of an object, and what is dropped from it. */
 export interface FieldListener {
-  /** An ellipsis has replaced a value. */
+  /** Called if an ellipsis has replaced a value. */
   onEllipsis(): void;
-  /** The key is dropped, and the field is missing. */
+  /** Called for a key that looks like a typo of a missing field. The key is dropped. */
   onTypo(key: string, field: string): void;
-  /** `ms` is wall time in milliseconds. */
+  /** Called for each valid timestamp. */
   onTime(field: string, ms: number): void;
-  /** The time is read as UTC. */
+  /** Called for a timestamp without a zone, which is read as UTC. */
   onMissingZone(field: string): void;
-  /** The field is dropped. */
+  /** Called for an invalid timestamp, which is dropped. */
   onInvalidTime(field: string): void;
 }
 
@@ -22,15 +22,15 @@ const FIELDS_BY_LETTERS: Map<readonly Field[], ReadonlyMap<string, Field>> = new
 const API_TIME = /^[\d-]{10}T[\d:]{8}(?:\.\d+)?Z$/;
 
 /**
- * Copies the fields of a shape from parsed JSON, and writes times as the API does. The copy does not keep the text of the file in memory.
- * Ignores the case of a key, and its dashes and underscores. Leaves other mistakes to the decoder.
+ * Copies from an object in a dump the fields that its decoder reads (`shape`), and writes times as the API does. The copy does not keep the
+ * text of the file in memory. Ignores the case of a key, and its dashes and underscores. Leaves other mistakes to the decoder.
  */
 export function keptFields(shape: Shape<unknown>, json: unknown, listener: FieldListener): unknown {
-  const kept = pick(shape, json, listener);
+  const kept = pickFields(shape, json, listener);
   return kept === undefined ? undefined : (JSON.parse(JSON.stringify(kept)) as unknown);
 }
 
-function pick({ fields }: Shape<unknown>, json: unknown, listener: FieldListener): unknown {
+function pickFields({ fields }: Shape<unknown>, json: unknown, listener: FieldListener): unknown {
   if (!isRecord(json)) return json;
   const kept: Record<string, unknown> = {};
   const byLetters = getOrCreate(
@@ -74,8 +74,8 @@ function pickField(field: Field, value: unknown, listener: FieldListener): unkno
   const { shape } = field;
   if (field.type === "time" || field.type === "microTime") return pickTime(field.name, value, listener);
   if (!shape) return value;
-  if (!field.repeated) return pick(shape, value, listener);
-  return Array.isArray(value) ? value.map((item: unknown) => pick(shape, item, listener)) : value;
+  if (!field.repeated) return pickFields(shape, value, listener);
+  return Array.isArray(value) ? value.map((item: unknown) => pickFields(shape, item, listener)) : value;
 }
 
 function pickTime(field: string, value: unknown, listener: FieldListener): string | undefined {

@@ -1,4 +1,4 @@
-// Reads the logs that `kubectl cluster-info dump` prints between marks: after its Lists, or in a file for each pod.
+// Reads the container logs that `kubectl cluster-info dump` prints between START and END marks: after its Lists, or in a file per pod.
 import type { LogSink } from "../../logs/index.ts";
 
 const START = "==== START logs for container ";
@@ -16,11 +16,11 @@ interface LogName {
 /** Takes the text of one log. */
 export interface LogWriter {
   add(text: string): void;
-  /** Not called for a log that is cut, or that kubectl could not get. */
+  /** Called at the END mark. Not called for a log that is cut, or that kubectl could not get. */
   end(): void;
 }
 
-/** Returns undefined for a log that is not needed. */
+/** Returns the writer for a log, or undefined if the log is not needed. */
 export type OpenLog = (name: LogName) => LogWriter | undefined;
 
 export class MarkedLogs {
@@ -74,7 +74,7 @@ interface LogEnd {
   readonly isWhole: boolean;
 }
 
-/** Keeps the ends of logs that cannot be read again. When they exceed `maxBytes` together, the longest lose their first lines. */
+/** Keeps the ends of logs that cannot be read again, as from a pipe. Above `maxBytes` in total, the longest lose their first lines. */
 export class LogEnds {
   readonly #maxBytes: number;
   readonly #ends: Map<string, LogEnd> = new Map();
@@ -110,7 +110,7 @@ export class LogEnds {
     };
   }
 
-  /** Returns false if nothing is left of the log. */
+  /** Copies what was kept of a log to the sink. Returns false if nothing is left of it. */
   copy(key: string, sink: LogSink): boolean {
     const end = this.#ends.get(key);
     if (!end) return false;

@@ -1,6 +1,6 @@
 import { omitUndefined } from "../../../runtime/base/index.ts";
 
-/** A problem in a file, such as an object that cannot be decoded or a time without a zone. */
+/** A problem in a file of a dump, such as an object that cannot be decoded or a time without a zone. */
 export interface Note {
   /** First affected file. */
   readonly file: string;
@@ -14,14 +14,13 @@ export interface Note {
   readonly files: number;
 }
 
-/** Returns one line. */
 export function describeNote({ file, line, object, message, times, files }: Note): string {
   const where = line === undefined ? file : `${file} line ${line}`;
   const what = object === undefined ? where : `${where}, ${object}`;
   return `${what}: ${message}${times > 1 ? ` (${times} times${files > 1 ? ` in ${files} files` : ""})` : ""}`;
 }
 
-/** Counts equal messages as one note, across files: a must-gather has hundreds of them. */
+/** Collects up to `max` different notes. Equal messages count as one, even across files: a must-gather has hundreds of them. */
 export class Notes {
   readonly #max: number;
   readonly #notes: Map<

@@ -11,16 +11,16 @@ import {
   typeKey,
 } from "../../objects/index.ts";
 
-interface Candidate<O> {
+interface OwnerCandidate<O> {
   readonly rules: OwnerRules;
   readonly resource: Resource<OwnerObject>;
   readonly objects: O[];
 }
 
-/** Custom resources in a file, until its last Job shows which of them control Jobs. */
+/** Finds the custom types in a dump or recording that control Jobs. It keeps all custom resources until the last Job was observed. */
 export class OwnerCandidates<O> {
   readonly #known: ReadonlySet<string>;
-  readonly #candidates: Map<string, Candidate<O>> = new Map();
+  readonly #candidates: Map<string, OwnerCandidate<O>> = new Map();
   readonly #owners: Set<string> = new Set();
 
   /** `known` types are evaluated anyway. */
@@ -35,13 +35,13 @@ export class OwnerCandidates<O> {
     const known = this.#candidates.get(key)?.resource;
     if (known) return known;
     const { group, version, kind: name } = kind;
-    const rules = genericOwner({ group, version, kind: name, resource: pluralOf(name), namespaced });
+    const rules = genericOwner({ group, version, kind: name, resource: guessPlural(name), namespaced });
     const resource = ownerResource(rules);
     this.#candidates.set(key, { rules, resource, objects: [] });
     return resource;
   }
 
-  /** Requires `resourceOf` for the same type first. */
+  /** Keeps an object. Call `resourceOf` for its type first. */
   add(kind: OwnerType, object: O): void {
     this.#candidates.get(typeKey(kind))?.objects.push(object);
   }
@@ -51,15 +51,15 @@ export class OwnerCandidates<O> {
     if (kind) this.#owners.add(typeKey(kind));
   }
 
-  /** Types that control an observed Job, in the order of the file. `excess` are those beyond the limit for a live cluster. */
-  owners(): { readonly found: readonly Candidate<O>[]; readonly excess: readonly Candidate<O>[] } {
+  /** Returns the types that control an observed Job, in the order of the file. `excess` are those beyond the limit for a live cluster. */
+  owners(): { readonly found: readonly OwnerCandidate<O>[]; readonly excess: readonly OwnerCandidate<O>[] } {
     const owners = [...this.#candidates].flatMap(([key, candidate]) => (this.#owners.has(key) ? [candidate] : []));
     return { found: owners.slice(0, MAX_DISCOVERED_TYPES), excess: owners.slice(MAX_DISCOVERED_TYPES) };
   }
 }
 
 /** Guesses the plural as kubectl does for regular names. Objects do not contain it. */
-function pluralOf(kind: string): string {
+function guessPlural(kind: string): string {
   const singular = kind.toLowerCase();
   if (/(?:s|x|ch|sh)$/.test(singular)) return `${singular}es`;
   return /[^aeiou]y$/.test(singular) ? `${singular.slice(0, -1)}ies` : `${singular}s`;

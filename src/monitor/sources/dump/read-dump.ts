@@ -16,14 +16,13 @@ export interface DumpOptions extends DumpSettings {
   /** Files, directories and archives. "-" is standard input. */
   readonly paths: readonly string[];
   readonly stdin: AsyncIterable<Uint8Array>;
-  /** Wall time in milliseconds. */
   readonly now: number;
   /** Called after each chunk. */
   readonly onProgress?: (progress: DumpProgress) => void;
   readonly signal?: AbortSignal;
   /** Receives the files that are recordings. Each can be read until the call resolves. */
   readonly onRecording?: (recording: Recording, isNamed: boolean) => Promise<void>;
-  /** Each file in `paths` is a recording or an archive, however it starts. */
+  /** Whether each file in `paths` is a recording or an archive, however it starts. */
   readonly expectsRecording?: boolean;
 }
 
@@ -31,14 +30,13 @@ export interface DumpProgress {
   readonly file: string;
   /** Bytes read from this file. */
   readonly read: number;
-  /** Undefined for standard input. */
+  /** The size of the file in bytes. Undefined for standard input. */
   readonly size: number | undefined;
   /** Objects kept from all files so far. */
   readonly objects: number;
 }
 
-/** A file on disk or in an archive, or standard input. */
-interface Input extends DumpFile {
+interface DumpInput extends DumpFile {
   readonly path?: string;
   readonly size?: number;
   open(): Bytes;
@@ -62,7 +60,7 @@ export async function readDump(options: DumpOptions): Promise<Dump> {
   return dump;
 }
 
-/** How messages refer to a path. */
+/** Returns the name of a path in messages. */
 export function dumpName(path: string): string {
   return path === "-" ? "standard input" : oneLine(path);
 }
@@ -70,7 +68,7 @@ export function dumpName(path: string): string {
 const OUTSIDE_ROOT = /^[\\/]|^[a-z]:[\\/]|(?:^|[\\/])\.\.[\\/]/i;
 
 /** Searches directories recursively, without following links. */
-async function filesIn(path: string, dump: Dump, { stdin, paths }: DumpOptions): Promise<readonly Input[]> {
+async function filesIn(path: string, dump: Dump, { stdin, paths }: DumpOptions): Promise<readonly DumpInput[]> {
   if (path === "-") return [{ name: dumpName(path), modifiedMs: undefined, isNamed: true, open: () => stdin }];
   try {
     const stats = await stat(path);
@@ -104,7 +102,7 @@ async function leadsInto(link: string, paths: readonly string[]): Promise<boolea
   return roots.some((root) => root !== undefined && !OUTSIDE_ROOT.test(`${relative(root, target)}/`));
 }
 
-function fileAt(path: string, { size, mtimeMs }: Stats): Input {
+function fileAt(path: string, { size, mtimeMs }: Stats): DumpInput {
   // Whole chunks for thousands of small files would cause many garbage collections. A pipe has no size.
   const highWaterMark = size > 0 && size < CHUNK_BYTES ? size : undefined;
   return {
@@ -117,7 +115,7 @@ function fileAt(path: string, { size, mtimeMs }: Stats): Input {
 }
 
 /** The state of reading one file on disk, including the archives in it. */
-interface Reading {
+interface ReadState {
   readonly dump: Dump;
   readonly signal: AbortSignal | undefined;
   readonly onRecording: DumpOptions["onRecording"];
@@ -132,11 +130,11 @@ interface Reading {
 const MAGIC_BYTES = 6;
 const PACKED = /\.(?:t?[gx]z|zip|tar)$/i;
 
-function isCutArchive({ name }: Input, start: string): boolean {
+function isCutArchive({ name }: DumpInput, start: string): boolean {
   return start.length < MAGIC_BYTES && PACKED.test(name);
 }
 
-async function readInput(file: Input, reading: Reading): Promise<void> {
+async function readInput(file: DumpInput, reading: ReadState): Promise<void> {
   const { dump, signal, archives, isInXz } = reading;
   try {
     const { start, bytes, close, usesXz = false, isCompressed } = await decompressed(file.open(), { xz: !isInXz });
@@ -161,7 +159,7 @@ async function readInput(file: Input, reading: Reading): Promise<void> {
   }
 }
 
-async function readContent(file: Input, start: string, bytes: Bytes, reading: Reading): Promise<void> {
+async function readContent(file: DumpInput, start: string, bytes: Bytes, reading: ReadState): Promise<void> {
   const { dump, onRecording, expectsRecording } = reading;
   const { name, path, size, isNamed = false } = file;
   // A tar archive without files consists of zeros.
@@ -175,7 +173,7 @@ async function readContent(file: Input, start: string, bytes: Bytes, reading: Re
   return await onRecording({ name, bytes, reopen }, isNamed);
 }
 
-async function readArchive(archive: Input, files: AsyncIterable<ArchivedFile>, reading: Reading): Promise<void> {
+async function readArchive(archive: DumpInput, files: AsyncIterable<ArchivedFile>, reading: ReadState): Promise<void> {
   const { dump, signal, seen } = reading;
   const folder = new FolderFiles(archive.name, dump);
   const reread = archive.path !== undefined && archive.size ? readerOf(archive.path) : undefined;
@@ -268,11 +266,7 @@ function parseGoTime(text: string): number {
   return typeof time === "object" && !time.lacks ? time.ms : Number.NaN;
 }
 
-async function* withProgress(
-  file: Input,
-  dump: Dump,
-  { onProgress, signal }: DumpOptions,
-): AsyncGenerator<Uint8Array, void, void> {
+async function* withProgress(file: DumpInput, dump: Dump, { onProgress, signal }: DumpOptions): Bytes {
   let read = 0;
   for await (const chunk of file.open()) {
     signal?.throwIfAborted();
@@ -282,13 +276,13 @@ async function* withProgress(
   }
 }
 
-type Batches = AsyncGenerator<readonly string[], void, void>;
+type TextBatches = AsyncGenerator<readonly string[], void, void>;
 
-/** A file can consist of whitespace. */
+/** The most batches that `peek` reads, because a file can consist of whitespace. */
 const MAX_PEEKED = 16;
 
 /** Returns the first lines that are not whitespace, and all pieces including them. */
-async function peek(batches: Batches): Promise<{ readonly start: string; readonly pieces: Batches }> {
+async function peek(batches: TextBatches): Promise<{ readonly start: string; readonly pieces: TextBatches }> {
   const read: (readonly string[])[] = [];
   let start = "";
   while (start === "" && read.length < MAX_PEEKED) {
@@ -300,7 +294,7 @@ async function peek(batches: Batches): Promise<{ readonly start: string; readonl
   return { start, pieces: chained(read, batches) };
 }
 
-async function* chained(read: readonly (readonly string[])[], rest: Batches): Batches {
+async function* chained(read: readonly (readonly string[])[], rest: TextBatches): TextBatches {
   yield* read;
   yield* rest;
 }

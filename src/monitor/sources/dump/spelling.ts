@@ -1,4 +1,4 @@
-// Reads keys that are not spelled as in the API.
+// Recognizes keys in a dump that are not spelled as in the API: snake case, another case, or a typo.
 import { isRecord, type Json } from "../../../runtime/base/index.ts";
 
 /** Maps whose keys are data. */
@@ -16,7 +16,7 @@ const FREE_KEYS: ReadonlySet<string> = new Set([
 ]);
 const PYTHON_TIME = /^(\d{4}-\d\d-\d\d) (?=\d\d:\d\d:\d\d(?:\.\d+)?[+-]\d\d:\d\d$)/;
 
-/** Converts an object from `to_dict()` of the Python client, which has snake case, and null for each unset field. Returns others as they are. */
+/** Converts an object from `to_dict()` of the Python client, which has snake case, and null for unset fields. Returns others unchanged. */
 export function withApiKeys(json: Json): Json {
   const metadata = isRecord(json["metadata"]) ? json["metadata"] : {};
   const isSnakeCase = "api_version" in json || "resource_version" in metadata || "creation_timestamp" in metadata;
@@ -39,7 +39,7 @@ function camelCase(key: string): string {
   return key.replaceAll(/(?<=.)_(.)/g, (_, letter: string) => letter.toUpperCase());
 }
 
-/** The same for `podIP`, `PodIP`, `pod_ip` and `pod-ip`. */
+/** Returns the same text for `podIP`, `PodIP`, `pod_ip` and `pod-ip`. */
 export function lettersOf(key: string): string {
   return key.replaceAll(/[_-]/g, "").toLowerCase();
 }

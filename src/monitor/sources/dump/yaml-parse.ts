@@ -47,10 +47,10 @@ const MAX_ALIASES = 10;
 /** `json` accepts duplicate keys. */
 const OPTIONS: LoadOptions = { schema: SCHEMA, json: true, maxAliases: MAX_ALIASES, maxDepth: MAX_DEPTH };
 
-/** At the start of a value, such as `***HIDDEN***` looks like an alias. */
+/** Matches a redaction such as `***HIDDEN***`, which looks like an alias at the start of a value. */
 const REDACTION = /(?<![^\s[{,])\*{3,}(?:\w+\*+)?/g;
 
-/** Parses text that starts in this line of its file. */
+/** Parses one YAML document of a dump as kubectl would. `line` is where it starts in its file. Invalid YAML is returned as a problem. */
 export function parseYaml(text: string, line: number): Parsed {
   try {
     return { line, json: load(text, OPTIONS) };
@@ -81,7 +81,7 @@ export class ItemParser {
   /** How much text aliases may still add. */
   #credit: number = MAX_SHARING_LENGTH;
 
-  /** `text` has a space in place of the item's dash, which was in `column`. */
+  /** Parses the next item. `text` has a space in place of the item's dash, which was in `column`. */
   parse(text: string, line: number, column: number): Parsed {
     this.#credit += MAX_GROWTH * text.length;
     const hasNames = (text.includes("&") || text.includes("*")) && MAY_HAVE_NAMES.test(text);
@@ -122,15 +122,15 @@ export class ItemParser {
 /** Memory for an entry of a map. */
 const ANCHOR_OVERHEAD = 100;
 
-interface Names {
+interface AnchorNames {
   readonly anchors: readonly string[];
-  /** Those whose anchor is not in the text. */
+  /** The aliases whose anchor is not in the text. */
   readonly aliases: readonly string[];
 }
 
-const NO_NAMES: Names = { anchors: [], aliases: [] };
+const NO_NAMES: AnchorNames = { anchors: [], aliases: [] };
 
-function namesIn(text: string): Names {
+function namesIn(text: string): AnchorNames {
   const [anchors, aliases] = [new Set<string>(), new Set<string>()];
   try {
     for (const event of parseEvents(text, { maxDepth: MAX_DEPTH })) {

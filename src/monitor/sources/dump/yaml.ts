@@ -33,8 +33,8 @@ export class YamlParser implements ObjectParser {
   #line: number;
   #incomplete = "";
   /** The current document without its items. */
-  #document: Part;
-  #item: Part | undefined;
+  #document: YamlChunk;
+  #item: YamlChunk | undefined;
   #items: ItemParser = new ItemParser();
   /** Column of the items' dashes. Undefined outside of `items:`, "first" before the first item. */
   #dashColumn: number | "first" | undefined;
@@ -50,10 +50,10 @@ export class YamlParser implements ObjectParser {
   constructor(firstLine: number, onParsed: (parsed: Parsed) => void) {
     this.#onParsed = onParsed;
     this.#line = firstLine - 1;
-    this.#document = this.#partAt(firstLine);
+    this.#document = this.#chunkAt(firstLine);
   }
 
-  /** Other text follows, or JSON, unless the brace starts a document in flow style, as `kubectl get -o kyaml` writes it. */
+  /** Whether the line starts prose or JSON. A brace may instead start a document in flow style, as `kubectl get -o kyaml` writes it. */
   endsBefore(line: string): boolean {
     if (this.#document.hasKind() && PROSE.test(line)) return true;
     return line.startsWith("{") && (this.#isArray || this.#document.isBlock);
@@ -133,7 +133,7 @@ export class YamlParser implements ObjectParser {
   /** An item is parsed as an array, which has several items if they are separated in another way. */
   #startFlowItem(): void {
     this.#isInFlowItems = true;
-    this.#item = this.#partAt(this.#line);
+    this.#item = this.#chunkAt(this.#line);
     this.#item.add("[{\n");
   }
 
@@ -161,7 +161,7 @@ export class YamlParser implements ObjectParser {
     if (this.#dashColumn === undefined) return false;
     if (column === this.#dashColumn) {
       this.#endItem();
-      this.#item = this.#partAt(this.#line);
+      this.#item = this.#chunkAt(this.#line);
       this.#item.add(`${line.slice(0, column)} ${line.slice(column + 1)}`);
       return true;
     }
@@ -191,7 +191,7 @@ export class YamlParser implements ObjectParser {
     if (this.#isList) Object.assign(this.#list, typeIn(document));
     // The rest of a List is not an object.
     if (!this.#isList || (document && "problem" in document)) this.#push(document);
-    this.#document = this.#partAt(nextLine);
+    this.#document = this.#chunkAt(nextLine);
     this.#dashColumn = undefined;
     this.#isInFlowItems = false;
     this.#isList = false;
@@ -199,8 +199,8 @@ export class YamlParser implements ObjectParser {
     this.#items = new ItemParser();
   }
 
-  #partAt(firstLine: number): Part {
-    return new Part(firstLine, (line) => this.#onParsed({ line, problem: SHORTENED }));
+  #chunkAt(firstLine: number): YamlChunk {
+    return new YamlChunk(firstLine, (line) => this.#onParsed({ line, problem: SHORTENED }));
   }
 
   #push(parsed: Parsed | undefined): void {
@@ -213,8 +213,8 @@ function typeIn(parsed: Parsed | undefined): object {
   return isRecord(json) ? { apiVersion: json["apiVersion"] ?? json["api_version"], kind: json["kind"] } : {};
 }
 
-/** Lines that are parsed together. */
-class Part {
+/** The lines of one document or one item of a list, which are parsed together. */
+class YamlChunk {
   readonly #firstLine: number;
   readonly #onShortened: (line: number) => void;
   #text = "";

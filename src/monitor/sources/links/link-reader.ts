@@ -1,10 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
-import { Deadline, type Env, type Json } from "../../../runtime/base/index.ts";
+import { Deadline, type Json } from "../../../runtime/base/index.ts";
 import {
   discoveryErrorOf,
   isForbidden,
   isNotFound,
-  type KubeClient,
   type KubeObject,
   type ListerWatcher,
   metadataOf,
@@ -15,7 +14,7 @@ import {
 } from "../../../runtime/kube/index.ts";
 import { isOfKubernetes, type ServedType } from "../../profiles/index.ts";
 import { noResponse } from "../discovered/refusals.ts";
-import { eachNamespace } from "../scopes.ts";
+import { eachNamespace, type QuietListOptions } from "../scopes.ts";
 import { DEFINITION_TYPE, typesWithoutSubresource } from "../status-schemas.ts";
 import { type LinkedType, linkKey, type Links, noLinks, type StatusRights } from "./links.ts";
 import { RBAC_GROUP, Roles } from "./roles.ts";
@@ -37,23 +36,20 @@ const ROLE_TYPES: readonly ServedType[] = ["ClusterRoleBinding", "ClusterRole", 
 
 const DEFINITIONS: Resource = metadataOf(DEFINITION_TYPE);
 
-/** The types that it lists. */
+/** The types that `LinkReader` lists. */
 export const linkTypes: readonly Pick<Resource, "group" | "resource" | "namespaced">[] = [...ROLE_TYPES, DEFINITIONS];
 
-interface LinkReaderOptions {
-  readonly client: Pick<KubeClient, "quiet">;
-  /** Empty means all. */
-  readonly namespaces: readonly string[];
-  readonly env: Pick<Env, "clock">;
-}
-
-/** Lists the roles of a cluster when its custom types or its workloads have changed, at most every ten minutes, and more often while a program is in trouble. Keeps only the links. */
+/**
+ * Lists RBAC roles, bindings and CRDs, and keeps only the links: which ServiceAccounts may write the status of each custom type. It lists
+ * again after the custom types or the workloads have changed, at most every ten minutes, or every 90 seconds while a controller is in
+ * trouble.
+ */
 export class LinkReader {
-  readonly #options: LinkReaderOptions;
+  readonly #options: QuietListOptions;
   #client: ListerWatcher | undefined;
   #types: readonly LinkedType[] = [];
   #links: Links = noLinks("they have not been listed yet");
-  /** Undefined until the types are known. */
+  /** Whether an API group may be served. Undefined until the types are known. */
   #isServed: ((group: string) => boolean) | undefined;
   #isOutdated = false;
   /** On the monotonic clock. */
@@ -62,7 +58,7 @@ export class LinkReader {
   /** On the monotonic clock. */
   #readAt: number = Number.NEGATIVE_INFINITY;
 
-  constructor(options: LinkReaderOptions) {
+  constructor(options: QuietListOptions) {
     this.#options = options;
   }
 
@@ -70,13 +66,13 @@ export class LinkReader {
     return this.#links;
   }
 
-  /** `types` are the checked ones among `served`. The types without the subresource are linked even if they are not checked. */
+  /** Sets the types to link: `types`, which are checked, and all served custom types without the `status` subresource. */
   setTypes(types: readonly ServedType[], served: ServedTypes): void {
-    const known = namesOf(this.#types);
+    const known = fingerprint(this.#types);
     const custom = [...types.filter(({ group }) => !isOfKubernetes(group)), ...typesWithoutSubresource(served)];
     this.#types = [...new Map(custom.map((type) => [linkKey(type), type])).values()];
-    this.#isOutdated ||= namesOf(this.#types) !== known;
-    // A list without types has linked nothing.
+    this.#isOutdated ||= fingerprint(this.#types) !== known;
+    // The previous list had no types to link, so the next one need not wait.
     if (known === "" && this.#types.length > 0) this.#readAt = Number.NEGATIVE_INFINITY;
     const groups = new Set(served.types.map(({ group }) => group));
     const isServed = (group: string): boolean =>
@@ -87,12 +83,12 @@ export class LinkReader {
     if (stillLost.length < lost.length) this.#links = { ...this.#links, lostTypes: Object.fromEntries(stillLost) };
   }
 
-  /** Call it for a workload that is new, or has another ServiceAccount. */
+  /** Marks the links as outdated. Call it for a workload that is new, or has another ServiceAccount. */
   noteWorkload(): void {
     this.#isOutdated = true;
   }
 
-  /** Call it while a program of a custom type is in trouble, which a change of its roles may have caused or may end. */
+  /** Shortens the interval. Call it while the controller of a custom type is in trouble, which a change of its roles may cause or end. */
   noteTrouble(): void {
     // A list that was forbidden would be forbidden again.
     if (this.#links.problem === undefined) this.#troubleAt = this.#options.env.clock.monotonic();
@@ -118,12 +114,12 @@ export class LinkReader {
     const errors: unknown[] = [];
     const problems: string[] = [];
     for (const type of ROLE_TYPES) {
-      await this.#list(collecting(type, roles), deadline.signal, () => {}).catch((error: unknown) => {
+      await this.#list(feedingResource(type, roles), deadline.signal, () => {}).catch((error: unknown) => {
         errors.push(error);
         problems.push(whyUnlisted(type, error));
       });
     }
-    // Definitions only add the weakest evidence.
+    // CRDs only add the weakest evidence, so a failed list is ignored.
     await this.#list(DEFINITIONS, deadline.signal, (object) => roles.add(DEFINITIONS, { ...object })).catch(() => {});
     this.#isOutdated ||= errors.length > 0;
     // An outage must not change which program a type has.
@@ -134,12 +130,12 @@ export class LinkReader {
     const links = {
       ...roles.linksOf(this.#types, problems[0]),
       ...(Object.keys(lostTypes).length > 0 && { lostTypes }),
-      ...(errors.length === 0 && { statusRights: this.#dated(roles.statusRightsOf(this.#types)) }),
+      ...(errors.length === 0 && { statusRights: this.#withSince(roles.statusRightsOf(this.#types)) }),
     };
     this.#links = withRevoked(links, this.#links, this.#types);
   }
 
-  #dated(rights: StatusRights): StatusRights {
+  #withSince(rights: StatusRights): StatusRights {
     const old = this.#links.statusRights;
     const since = isDeepStrictEqual(old?.grants, rights.grants) ? old?.since : undefined;
     return { ...rights, since: since ?? this.#options.env.clock.now() };
@@ -158,7 +154,7 @@ export class LinkReader {
   }
 }
 
-function namesOf(types: readonly LinkedType[]): string {
+function fingerprint(types: readonly LinkedType[]): string {
   return types.map((type) => `${resourceName(type)} ${type.hasStatus}`).join();
 }
 
@@ -167,8 +163,8 @@ function whyUnlisted({ resource }: ServedType, error: unknown): string {
   return isForbidden(error) ? `${resource} may not be listed` : `the list of ${resource} fails: ${whyFailed(error)}`;
 }
 
-/** Each object goes to `roles` as it is decoded, so that no page is kept. */
-function collecting(type: ServedType, roles: Roles): Resource {
+/** Returns a resource whose decoder passes each object to `roles`, so that no page is kept. */
+function feedingResource(type: ServedType, roles: Roles): Resource {
   const read = (json: Json): KubeObject => {
     roles.add(type, json);
     const { name, uid, resourceVersion } = json["metadata"] as KubeObject["metadata"];

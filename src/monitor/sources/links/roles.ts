@@ -8,34 +8,34 @@ import { accountOf, groupOf, type Permissions, permissionsIn } from "./rules.ts"
 
 export const RBAC_GROUP = "rbac.authorization.k8s.io";
 
-/** People and their tools have these. Operators add their types to them, which says nothing about the holder. */
+/** The ClusterRoles of people and their tools. Operators add their types to them, which says nothing about the holder. */
 const USER_ROLES: ReadonlySet<string> = new Set(["/admin", "/edit"]);
 /** Each cluster has a ClusterRoleBinding with this name, and RoleBindings in this namespace. A dump that lacks one has only some roles. */
 const ALWAYS_BOUND = { name: "cluster-admin", namespace: "kube-system" };
 const KINDS: readonly string[] = ["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"];
 
-interface Role extends Permissions {
-  /** Only for a ClusterRole, which others may aggregate. */
+interface ParsedRole extends Permissions {
+  /** The labels of a ClusterRole, by which others may aggregate it. */
   readonly labels: Readonly<Record<string, string>> | undefined;
   /** The label selectors of the roles that it aggregates. */
   readonly aggregates: readonly string[];
 }
 
-interface Binding {
+interface ParsedBinding {
   /** NAMESPACE/NAME, with an empty namespace for a ClusterRole. */
   readonly role: string;
   readonly accounts: readonly string[];
-  /** A group has many accounts, so it points to no workload. */
+  /** The groups among the subjects. A group has many accounts, so it points to no workload. */
   readonly groups: readonly string[];
   readonly isNamespaced: boolean;
 }
 
-/** Collects roles, bindings and definitions in any order, and finds who may write the status of each type. */
+/** Collects RBAC roles, bindings and CRDs in any order. An account that may write the status of a type probably runs its controller. */
 export class Roles {
-  /** Only those with one of the permissions, or that aggregate others. */
-  readonly #roles: Map<string, Role> = new Map();
-  readonly #bindings: Binding[] = [];
-  /** By the name of the definition. */
+  /** The roles that have a relevant permission or aggregate others, by NAMESPACE/NAME. */
+  readonly #roles: Map<string, ParsedRole> = new Map();
+  readonly #bindings: ParsedBinding[] = [];
+  /** The Helm releases and OLM operators of each CRD, by its name. */
   readonly #releases: Map<string, readonly string[]> = new Map();
   readonly #roleNames: Set<string> = new Set();
   readonly #kinds: Set<string> = new Set();
@@ -46,7 +46,7 @@ export class Roles {
     return this.#kinds.has("RoleBinding") || this.#kinds.has("ClusterRoleBinding");
   }
 
-  /** Ignores other types, and what is malformed. */
+  /** Adds a role, a binding or a CRD. Ignores other types, and what is malformed. */
   add({ group, kind }: Pick<ServedType, "group" | "kind">, json: Json): void {
     if (kind === "CustomResourceDefinition" && group === "apiextensions.k8s.io") {
       const metadata = mapIn(json, "metadata");
@@ -58,7 +58,7 @@ export class Roles {
     if (kind === "RoleBinding" || kind === "ClusterRoleBinding") this.#addBinding(json, kind === "RoleBinding");
   }
 
-  /** The controllers of Kubernetes' own types have no workload, and others may write parts of their status. */
+  /** Returns the likely controllers of the custom types. Those of built-in types have no workload, and others may write their status. */
   linksOf(types: readonly LinkedType[], problem: string | undefined): Links {
     const ofStatus = this.#scopesOf("statuses");
     const ofType = this.#scopesOf("updates");
@@ -67,13 +67,13 @@ export class Roles {
       if (isOfKubernetes(type.group)) return [];
       const scope = type.namespaced ? "somewhere" : "everywhere";
       const lacksSubresource = type.hasStatus === false;
-      const isByType = lacksSubresource && naming(type, ofStatus[scope]).length === 0;
+      const isByType = lacksSubresource && accountsFor(type, ofStatus[scope]).length === 0;
       const writers = isByType ? ofType : ofStatus;
       // The tools of people may write a type too, but only a controller has to watch it.
-      const isController = (account: string): boolean => !isByType || naming(type, watchers).includes(account);
-      const byName = naming(type, writers[scope]).filter(isController);
+      const isController = (account: string): boolean => !isByType || accountsFor(type, watchers).includes(account);
+      const byName = accountsFor(type, writers[scope]).filter(isController);
       const byGroup = [...(ofStatus[scope].get(`${type.group}/*`) ?? [])].toSorted();
-      const inCluster = naming(type, writers.everywhere).filter(isController);
+      const inCluster = accountsFor(type, writers.everywhere).filter(isController);
       const clusterWide = [
         ...new Set([...inCluster, ...(ofStatus.everywhere.get(`${type.group}/*`) ?? [])]),
       ].toSorted();
@@ -91,19 +91,19 @@ export class Roles {
     });
   }
 
-  /** For roles that were listed completely. */
+  /** Returns all permissions to write a custom status. Requires complete lists of the roles and bindings. */
   statusRightsOf(types: readonly LinkedType[]): StatusRights {
     return this.#statusRights(types, [], () => ({}));
   }
 
-  /** A dump may have only some roles, and does not have the plural of each type. */
+  /** Like `statusRightsOf`, for a dump, which may lack roles and the plural of a type. Undefined unless it has all four RBAC kinds. */
   statusRightsInDump(types: readonly LinkedType[]): StatusRights | undefined {
     if (!KINDS.every((kind) => this.#kinds.has(kind))) return undefined;
     const named = new Set(this.#roles.values().flatMap(({ watches, updates }) => [...watches, ...updates]));
     const known = types.filter((type) => this.#releases.has(pluralOf(type)) || named.has(keyOfRule(type)));
     const isWhole = this.#hasAllClusterBindings && this.#hasAllNamespaces;
     const updaters = this.#accountsBy("updates", "cluster");
-    return this.#statusRights(known, ["*/*"], (type) => (isWhole ? {} : { provenFor: naming(type, updaters) }));
+    return this.#statusRights(known, ["*/*"], (type) => (isWhole ? {} : { provenFor: accountsFor(type, updaters) }));
   }
 
   #statusRights(
@@ -121,13 +121,13 @@ export class Roles {
     const entries = types
       .filter(({ group, hasStatus }) => !isOfKubernetes(group) && hasStatus !== false)
       .map((type): readonly [string, TypeRights] => {
-        const accounts = { watchers: naming(type, watchers), finalizers: naming(type, finalizers) };
+        const accounts = { watchers: accountsFor(type, watchers), finalizers: accountsFor(type, finalizers) };
         return [linkKey(type), { resource: type.resource, ...accounts, ...limitOf(type) }];
       });
     return structuredClone({ grants, types: Object.fromEntries(entries) });
   }
 
-  /** For `Links.lostTypes`. */
+  /** Returns the accounts that may write only the status of types that are not served, each with one such type. */
   lostTypes(isServed: (group: string) => boolean): Readonly<Record<string, string>> {
     const lost = new Map<string, string>();
     const working = new Set<string>();
@@ -149,7 +149,7 @@ export class Roles {
     const aggregates = recordsIn(mapIn(json, "aggregationRule")["clusterRoleSelectors"]).map(selectorText);
     this.#roleNames.add(key);
     if (Object.values(permissions).flat().length + aggregates.length === 0) return;
-    const own = !isNamespaced && isRecord(labels) ? (labels as Role["labels"]) : undefined;
+    const own = !isNamespaced && isRecord(labels) ? (labels as ParsedRole["labels"]) : undefined;
     this.#roles.set(key, { ...permissions, labels: own, aggregates });
   }
 
@@ -184,7 +184,7 @@ export class Roles {
     return byType;
   }
 
-  /** A controller copies the rules into a role that aggregates them, but a manifest lacks them. */
+  /** Returns the types for which a role has a permission. Follows aggregation itself, because a manifest lacks the aggregated rules. */
   #allowedBy(name: string, permission: keyof Permissions): ReadonlySet<string> {
     const role = this.#roles.get(name);
     const reached = new Set(role ? [role] : []);
@@ -202,8 +202,8 @@ function keyOfRule({ group, resource }: ServedType): string {
   return `${group}/${resource}`;
 }
 
-/** The accounts with a rule that names the resource, in its group or in all groups. */
-function naming(type: ServedType, accounts: AccountsByType): readonly string[] {
+/** Returns the accounts with a rule that names the resource, in its group or in all groups. */
+function accountsFor(type: ServedType, accounts: AccountsByType): readonly string[] {
   const keys = [keyOfRule(type), `*/${type.resource}`];
   return [...new Set(keys.flatMap((key) => [...(accounts.get(key) ?? [])]))].toSorted();
 }

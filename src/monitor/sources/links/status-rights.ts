@@ -4,10 +4,10 @@ import { linkKey, type Links, type StatusRights, type TypeLinks } from "./links.
 /** The subject that represents all ServiceAccounts. */
 export const ALL_ACCOUNTS = "*/*";
 
-type Type = Pick<ServedType, "group" | "kind">;
+type LinkedKind = Pick<ServedType, "group" | "kind">;
 
 /** Whether the roles prove that no binding, in any namespace, lets the account write the status of any object of the type. */
-export function lacksStatusRight(account: string, type: Type, { statusRights: rights }: Links): boolean {
+export function lacksStatusRight(account: string, type: LinkedKind, { statusRights: rights }: Links): boolean {
   const { resource, provenFor } = rights?.types[linkKey(type)] ?? {};
   if (!rights || resource === undefined || provenFor?.includes(account) === false) return false;
   const covering = new Set([type.group, "*"].flatMap((group) => [`${group}/${resource}`, `${group}/*`]));
@@ -26,8 +26,8 @@ function statusesOf(account: string, { grants }: StatusRights): readonly string[
 
 const NO_ACCOUNTS: TypeLinks = { byName: [], byGroup: [], clusterWide: [], releases: [] };
 
-/** Keeps the accounts linked that have lost their permission since `old`, until another account gets it. */
-export function withRevoked(links: Links, old: Links, types: readonly Type[]): Links {
+/** Returns `links` plus, as `revoked`, the accounts that have lost their permission since `old`, until another account gets it. */
+export function withRevoked(links: Links, old: Links, types: readonly LinkedKind[]): Links {
   const entries = types.flatMap((type): readonly (readonly [string, TypeLinks])[] => {
     const before = old.types[linkKey(type)] ?? NO_ACCOUNTS;
     const now = links.types[linkKey(type)] ?? NO_ACCOUNTS;

@@ -1,5 +1,5 @@
 import { type Clock, Deadline } from "../../../runtime/base/index.ts";
-import type { KubeClient, KubeObject, ListerWatcher, ListPage, Resource, Scope } from "../../../runtime/kube/index.ts";
+import type { KubeObject, ListerWatcher, ListPage, Resource, Scope } from "../../../runtime/kube/index.ts";
 import {
   type Digest,
   digestResource,
@@ -19,7 +19,7 @@ import {
   unreadable,
 } from "../discovered/refusals.ts";
 import { severalAtOnce } from "../discovered/several.ts";
-import { scopesOf } from "../scopes.ts";
+import { type QuietListOptions, scopesOf } from "../scopes.ts";
 import type { Coverage } from "../source.ts";
 import type { Unchecked, UnreadableType } from "../unchecked.ts";
 import { pluralOf } from "../unread.ts";
@@ -34,10 +34,7 @@ export interface TypesProgress {
   readonly objects: number;
 }
 
-interface ListedDiscoveredOptions extends ObjectLimit {
-  readonly client: Pick<KubeClient, "quiet">;
-  /** Empty means all. */
-  readonly namespaces: readonly string[];
+interface ListedDiscoveredOptions extends Omit<QuietListOptions, "env">, ObjectLimit {
   /** If the API server does not answer any list for this long, the remaining types are not tried. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
@@ -45,21 +42,21 @@ interface ListedDiscoveredOptions extends ObjectLimit {
   readonly clock: Clock;
 }
 
-interface Listed {
+interface DigestList {
   /** When the list was sent. */
   readonly at: number;
   readonly objects: readonly Digest[];
 }
 
-/** Lists each discovered type once, without a watch. */
+/** Lists each discovered type once, without a watch. A type whose list fails or is too large is left unchecked, and affects no other. */
 export class ListedDiscovered implements DiscoveredDigests {
   readonly #options: ListedDiscoveredOptions;
   readonly #client: ListerWatcher;
   #types: readonly ProfiledType[] = [];
   #delivery: Delivery | undefined;
-  readonly #results: Map<ProfiledType, Listed | Refusal> = new Map();
+  readonly #results: Map<ProfiledType, DigestList | Refusal> = new Map();
   #objects = 0;
-  /** On the monotonic clock. */
+  /** When the API server last responded to a list, on the monotonic clock. */
   #answeredAt = 0;
 
   constructor(options: ListedDiscoveredOptions) {
@@ -72,7 +69,7 @@ export class ListedDiscovered implements DiscoveredDigests {
     this.#delivery = delivery;
   }
 
-  /** Rejects only after an abort. */
+  /** Lists all types, and then passes the complete ones to the observer. Rejects only after an abort. */
   async read(): Promise<void> {
     if (!this.#delivery) return;
     const { observer, keptLabels } = this.#delivery;
@@ -111,7 +108,7 @@ export class ListedDiscovered implements DiscoveredDigests {
     });
   }
 
-  async #list(type: ProfiledType, keptLabels: KeptLabels): Promise<Listed | Refusal> {
+  async #list(type: ProfiledType, keptLabels: KeptLabels): Promise<DigestList | Refusal> {
     const { namespaces, timeoutMs, clock } = this.#options;
     if (clock.monotonic() - this.#answeredAt >= timeoutMs)
       return unreadable("the API server has stopped answering lists: try again, or increase --request-timeout");
@@ -121,8 +118,8 @@ export class ListedDiscovered implements DiscoveredDigests {
     for (const scope of scopesOf(type, namespaces)) {
       try {
         for await (const page of this.#pages(resource, scope)) {
-          const refusal = refusalOfPage(type, page, objects.length, this.#options);
-          if (refusal) return refusal;
+          const exclusion = refusalOfPage(type, page, objects.length, this.#options);
+          if (exclusion) return exclusion;
           // An aggregated API may ignore the limit, so a page can be too long for the arguments of one call.
           for (const object of page.items) objects.push(object as Digest);
           this.#objects += page.items.length;

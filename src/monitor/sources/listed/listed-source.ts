@@ -35,19 +35,18 @@ import { ListedDiscovered, type TypesProgress } from "./listed-discovered.ts";
 export interface ListedOptions extends Partial<OwnerOptions>, DigestChoice {
   readonly cluster: Pick<Cluster, "server" | "transport">;
   readonly userAgent: string;
-  /** Empty means all. */
   readonly namespaces: readonly string[];
-  /** The limit for each step that reads. */
+  /** The timeout of each step that reads from the API server. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
   readonly env?: Partial<Env>;
   /** Called for each page of a list. */
   readonly onPage?: (resource: Resource, page: Pick<ListPage<KubeObject>, "items" | "last">) => void;
-  /** Called instead for the types without a profile. */
+  /** Called with the progress of the discovered types, for which `onPage` is not called. */
   readonly onTypes?: (progress: TypesProgress) => void;
 }
 
-/** A cluster that is read once. It lists only what it is asked to, and watches the profiled types until it is closed. */
+/** The source of a command that reads a cluster once. Each `read` method lists more types. Requested types are watched until disposal. */
 export class ListedSource extends SavedSource implements AsyncDisposable {
   readonly namespaces: readonly string[];
   readonly isOnce = true;
@@ -97,13 +96,13 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     return this.#leases ?? super.leases();
   }
 
-  /** Rejects with `EVALUATION_TIMEOUT` when the time is over. */
+  /** Runs a task, and rejects with `EVALUATION_TIMEOUT` after `timeoutMs`. */
   async withinTimeout<T>(task: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { cluster, timeoutMs: ms, signal } = this.#options;
     return await withTimeout({ clock: this.env.clock, ms, signal, timeoutError: () => timeoutError(cluster) }, task);
   }
 
-  /** Unlike `withinTimeout`, it lets the task end with what it has. */
+  /** Runs a task until `timeoutMs`. Unlike `withinTimeout`, it then lets the task end with what it has. */
   async #inTime(task: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const { cluster, signal, timeoutMs } = this.#options;
     using deadline = new Deadline(this.env.clock, signal).set(timeoutMs, () => timeoutError(cluster));
@@ -111,7 +110,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     signal?.throwIfAborted();
   }
 
-  /** Adds nothing if a list fails: checks must not take objects in a forbidden namespace for deleted ones. */
+  /** Lists a type into the snapshot. Adds nothing if a list fails: objects in a forbidden namespace must not look deleted. */
   async read(type: Resource, signal: AbortSignal, fieldSelector?: string): Promise<void> {
     const pages = await this.#pagesOf(type, this.namespaces, signal, fieldSelector);
     this.snapshot.declare(type);
@@ -180,7 +179,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     }
   }
 
-  /** Few pods control Jobs, so a user who may read only pods still gets an answer. */
+  /** Whether a pod of this name controls a Job. Few do, so a failed list counts as no: a user who may read only pods gets an answer. */
   async #hasJobOfPod(name: string, signal: AbortSignal): Promise<boolean> {
     try {
       const pages = await this.#pagesOf(metadataOf(resources.jobs), this.namespaces, signal);
@@ -236,7 +235,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     await Promise.all([this.#discovered.read(), this.#inTime((signal) => this.digests.readLinks(signal))]);
   }
 
-  /** Lists the details that `ask` needs, and then those that these lead to. Rejects only after an abort. */
+  /** Lists the Events and pods that `ask` requests, and calls it again until it requests no new ones. Rejects only after an abort. */
   async readDetails(ask: () => void): Promise<void> {
     const { details } = this.digests;
     await this.#inTime(async (signal) => {
@@ -248,7 +247,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     });
   }
 
-  /** Reads the leases and the objects that wait. Call it last, because an old copy of a lease looks expired. */
+  /** Lists the Leases, and confirms waiting objects with live reads. Call it last, because an old copy of a Lease looks expired. */
   async confirm(): Promise<void> {
     this.#leases = await this.#readLeases();
     await this.#inTime(async (signal) => {
@@ -257,7 +256,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
       await this.digests.confirm(signal);
     });
     const { cluster } = this.#options;
-    // While etcd hangs, the API server still tells its version.
+    // While etcd hangs, the API server still reports its version, so that is no proof that it answers.
     if (!outageOf(cluster, this.env.clock) && !Availability.of(cluster.transport).hasAnswered)
       throw timeoutError(cluster);
   }

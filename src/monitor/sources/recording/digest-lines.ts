@@ -13,18 +13,17 @@ import { type Unchecked, UNCHECKED_REASONS, type UnreadableType } from "../unche
 import type { Unread } from "../unread.ts";
 
 /**
- * A line about the profiled types (docs/reference/files.md). Earlier releases skip these lines, because they do not know their types.
+ * A line of a recording about digests (docs/reference/files.md). Earlier releases skip these lines, because they do not know their types.
  *
- * In the file, each of the `types` of PROFILES has its `origin` and `profile`, so that a replay needs no `--controllers`. DIGESTS is a complete list in
- * `object.items`. DIGEST has a digest in `object`, and a `change` of ADDED, MODIFIED or DELETED. An `undecodable` object has only its UID, and
- * makes its controller `unknown`. The `problem` of DIGEST_WATCH lasts until the next line about its resource.
- * A digest has a refusal with the cause `denied` in the field `denial`.
+ * PROFILES lists the `types`, each with its `origin` and `profile`, so that a replay needs no `--controllers`. DIGESTS is a complete list
+ * in `object.items`. DIGEST has a digest in `object`, and a `change` of ADDED, MODIFIED or DELETED. An `undecodable` object has only its
+ * UID, and makes its controller `unknown`. The `problem` of DIGEST_WATCH lasts until the next line about its resource. In the file, a
+ * digest has a `refusal` with the cause `denied` in the field `denial`.
  */
 export type DigestLine =
   | {
       readonly type: "PROFILES";
       readonly types: readonly ProfiledType[];
-      /** Empty means all. */
       readonly namespaces: readonly string[];
       readonly unread: readonly Unread[];
       readonly unchecked: readonly Unchecked[];
@@ -35,12 +34,12 @@ export type DigestLine =
       (
         | { readonly type: "DIGESTS"; readonly items: readonly Digest[]; readonly undecodable: number }
         | { readonly type: "DIGEST"; readonly isDeleted: boolean; readonly uid: string; readonly digest?: Digest }
-        /** Without a problem, the watch works. */
+        /** The state of a watch. Without a problem, it works. */
         | { readonly type: "DIGEST_WATCH"; readonly problem: string | undefined }
       ));
 
 interface DigestScope {
-  /** Such as `deployments.v1.apps`. */
+  /** The resource type, such as `deployments.v1.apps`. */
   readonly resource: string;
   readonly namespace: string | undefined;
 }
@@ -55,7 +54,7 @@ export function parseDigestLine(json: Json): DigestLine | undefined {
   if (type === "DIGEST_WATCH") return { type, resource, namespace, problem };
   check(object, '"object"', {});
   if (type === "DIGESTS") {
-    const all = listIn(object, "items");
+    const all = requireList(object, "items");
     const items = all.flatMap((item) => validDigest(item) ?? []);
     const skipped = (Array.isArray(undecodable) ? undecodable.length : 0) + all.length - items.length;
     return { type, resource, namespace, items, undecodable: skipped };
@@ -74,19 +73,19 @@ export function parseDigestLine(json: Json): DigestLine | undefined {
 }
 
 function parseProfiles(json: Json): DigestLine {
-  const unread = listIn(json, "unread").map((part) => {
+  const unread = requireList(json, "unread").map((part) => {
     check(part, "an unread part", { what: "string", required: "boolean", message: "string" });
     return { namespace: null, ...part } as unknown as Unread;
   });
-  const namespaces = textsIn(json, "namespaces");
-  const unchecked = json["unchecked"] === undefined ? [] : listIn(json, "unchecked").map(uncheckedIn);
+  const namespaces = requireTexts(json, "namespaces");
+  const unchecked = json["unchecked"] === undefined ? [] : requireList(json, "unchecked").map(uncheckedIn);
   return {
     type: "PROFILES",
-    types: listIn(json, "types").map(typeIn),
+    types: requireList(json, "types").map(typeIn),
     namespaces,
     unread,
     unchecked,
-    unreadable: json["unreadable"] === undefined ? [] : listIn(json, "unreadable").map(unreadableIn),
+    unreadable: json["unreadable"] === undefined ? [] : requireList(json, "unreadable").map(unreadableIn),
     links: linksIn(json),
   };
 }
@@ -98,23 +97,23 @@ function linksIn({ links }: Json): Links {
   check(types, "the types of the links", {});
   const entries = Object.entries(types).map(([key, type]) => {
     check(type, "a link", { name: "string?", lacksSubresource: "boolean?" });
-    const clusterWide = type["clusterWide"] === undefined ? [] : textsIn(type, "clusterWide");
+    const clusterWide = type["clusterWide"] === undefined ? [] : requireTexts(type, "clusterWide");
     return [
       key,
       {
         ...(typeof type["name"] === "string" && { name: type["name"] }),
         ...(type["lacksSubresource"] === true && { lacksSubresource: true as const }),
-        byName: textsIn(type, "byName"),
-        byGroup: textsIn(type, "byGroup"),
+        byName: requireTexts(type, "byName"),
+        byGroup: requireTexts(type, "byGroup"),
         clusterWide,
-        releases: textsIn(type, "releases"),
-        ...(type["revoked"] !== undefined && { revoked: textsIn(type, "revoked") }),
+        releases: requireTexts(type, "releases"),
+        ...(type["revoked"] !== undefined && { revoked: requireTexts(type, "revoked") }),
       },
     ] as const;
   });
   return {
     types: Object.fromEntries(entries),
-    admins: textsIn(links, "admins"),
+    admins: requireTexts(links, "admins"),
     ...(lostTypes !== undefined && { lostTypes: lostTypesIn(lostTypes) }),
     ...(statusRights !== undefined && { statusRights: statusRightsIn(statusRights) }),
     problem: problem as string | undefined,
@@ -123,14 +122,14 @@ function linksIn({ links }: Json): Links {
 
 function statusRightsIn(json: unknown): StatusRights {
   check(json, "the permissions", { since: "time?" });
-  for (const grant of listIn(json, "grants")) {
+  for (const grant of requireList(json, "grants")) {
     check(grant, "a grant", {});
-    for (const key of ["statuses", "subjects"]) listIn(grant, key);
+    for (const key of ["statuses", "subjects"]) requireList(grant, key);
   }
   check(json["types"], "the types of the permissions", {});
   for (const type of Object.values(json["types"])) {
     check(type, "the permissions for a type", { resource: "string" });
-    for (const key of ["watchers", "finalizers"]) listIn(type, key);
+    for (const key of ["watchers", "finalizers"]) requireList(type, key);
   }
   return json as unknown as StatusRights;
 }
@@ -140,8 +139,8 @@ function lostTypesIn(value: unknown): Readonly<Record<string, string>> {
   return Object.fromEntries(Object.entries(value).map(([account, type]) => [account, String(type)]));
 }
 
-function textsIn(json: Json, key: string): readonly string[] {
-  return listIn(json, key).map(String);
+function requireTexts(json: Json, key: string): readonly string[] {
+  return requireList(json, key).map(String);
 }
 
 /** A later release may know more reasons. */
@@ -165,8 +164,8 @@ export const RECORDED_ORIGINS: Readonly<Record<TypeOrigin, string>> = {
   discovered: "found",
 };
 
-/** Earlier releases did not write it. */
-function originOf(origin: unknown, profile: Profile | undefined): ProfiledType["origin"] {
+/** Returns the origin of a recorded type. Earlier releases did not write it, so it is then derived from the profile. */
+function parseTypeOrigin(origin: unknown, profile: Profile | undefined): ProfiledType["origin"] {
   const written = (Object.keys(RECORDED_ORIGINS) as TypeOrigin[]).find((known) => RECORDED_ORIGINS[known] === origin);
   if (written || !profile) return written ?? "named";
   const isBuiltIn = allProfiles().some(
@@ -185,7 +184,7 @@ function typeIn(json: unknown): ProfiledType {
   }
   try {
     const own = profile as Profile | undefined;
-    return profiledType(json as unknown as ProfiledType, own, originOf(json["origin"], own));
+    return profiledType(json as unknown as ProfiledType, own, parseTypeOrigin(json["origin"], own));
   } catch (cause) {
     throw new Error(`the profile of ${String(json["resource"])} is invalid: ${messageOf(cause)}`, { cause });
   }
@@ -198,7 +197,7 @@ export function storedDigest(digest: Digest): object {
   return { ...others, denial };
 }
 
-/** 0.4.0 wrote a denial into `refusal`. */
+/** Reverses `storedDigest`. Release 0.4.0 wrote a denial into `refusal`, which needs no change. */
 function withDenialAsRefusal(json: unknown): unknown {
   if (!isRecord(json) || json["denial"] === undefined) return json;
   const { denial: refusal, ...others } = json;
@@ -240,7 +239,7 @@ function digestIn(json: unknown): Digest {
   return json as unknown as Digest;
 }
 
-/** A new cause needs a field of its own, as in `storedDigest`. */
+/** The fields of each cause for which the API server rejects a controller. A new cause needs a field of its own, as in `storedDigest`. */
 const REFUSALS: Readonly<Record<Refusal["cause"], Readonly<Record<string, string>>>> = {
   forbidden: { account: "string", verb: "string", resource: "string", group: "string", namespace: "string?" },
   denied: { rule: "string", account: "string?" },
@@ -254,7 +253,7 @@ function checkRareFields({ refusal, lastRun, copies, counts, error }: Json): voi
   if (lastRun !== undefined) check(lastRun, "the last run", { field: "string", at: "time", intervalMs: "time" });
   if (copies !== undefined) {
     check(copies, "the copies", {});
-    for (const key of Object.keys(copies)) listIn(copies, key);
+    for (const key of Object.keys(copies)) requireList(copies, key);
   }
   if (refusal === undefined) return;
   check(refusal, "a refusal", { cause: "string", at: "time?" });
@@ -266,13 +265,13 @@ function checkRareFields({ refusal, lastRun, copies, counts, error }: Json): voi
 function checkWorkload(json: unknown): void {
   check(json, "a workload", { account: "string", selector: "string?" });
   if (json["owner"] !== undefined) check(json["owner"], "an owner", { type: "string", uid: "string" });
-  if (json["releases"] !== undefined) listIn(json, "releases");
+  if (json["releases"] !== undefined) requireList(json, "releases");
   if (json["scope"] === undefined) return;
   check(json["scope"], "a scope", { setting: "string" });
-  listIn(json["scope"], "namespaces");
+  requireList(json["scope"], "namespaces");
 }
 
-/** Each type is that of `typeof`, or `time` for milliseconds. It ends with `?` if the field is optional. */
+/** Throws unless the fields have these types: a result of `typeof`, or `time` for milliseconds, with `?` if the field is optional. */
 function check(json: unknown, what: string, types: Readonly<Record<string, string>>): asserts json is Json {
   if (!isRecord(json)) throw new Error(`${what} is not an object`);
   for (const [key, type] of Object.entries(types)) {
@@ -284,7 +283,7 @@ function check(json: unknown, what: string, types: Readonly<Record<string, strin
   }
 }
 
-function listIn(json: Json, key: string): readonly unknown[] {
+function requireList(json: Json, key: string): readonly unknown[] {
   const list = json[key];
   if (!Array.isArray(list)) throw new Error(`"${key}" is not a list`);
   return list;

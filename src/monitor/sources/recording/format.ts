@@ -20,17 +20,17 @@ import { type DigestLine, parseDigestLine } from "./digest-lines.ts";
 import { isEarlyEnd, type Line, linesOf } from "./lines.ts";
 
 /**
- * Increases only if an earlier Stalewatch would misread the recording: new fields and types do not need it. Version 1 has `unreadable` for
- * `undecodable`. A recording without `formatVersion` has version 1 or 2.
+ * Increases only if an earlier Stalewatch would misread the recording: new fields and types do not need it. Version 1 has
+ * `unreadable` for `undecodable`. A recording without `formatVersion` has version 1 or 2.
  */
 const FORMAT_VERSION = 2;
 
-/** Leaves a busy process time to have each line in the file after five seconds. A flush costs about 50 bytes. */
+/** The delay of a gzip flush. Even a busy process then has each line in the file within five seconds. A flush costs about 50 bytes. */
 const FLUSH_AFTER_MS = 2_000;
 
 /**
- * A line of a recording (docs/reference/files.md). Times are wall time in milliseconds here, and RFC 3339 with milliseconds in the file. `sentAt` is the
- * time of the request of a list or scrape. Without it, lag has no upper bound. digest-lines.ts has the lines about profiled types.
+ * A line of a recording (docs/reference/files.md). Times are milliseconds here, and RFC 3339 with milliseconds in the file.
+ * `sentAt` is when a list or scrape was requested; without it, lag has no upper bound. digest-lines.ts has the lines about digests.
  */
 export type RecordedLine = { readonly at: number; readonly line: number; readonly sentAt: number | undefined } & (
   | {
@@ -84,7 +84,7 @@ export class RecordingFile {
     this.#closed.catch(() => {}); // thrown by the next call
   }
 
-  /** Rejects with `FILE_UNWRITABLE`, as all methods do. Does not overwrite a file. */
+  /** Creates the file, and never overwrites one. Rejects with `FILE_UNWRITABLE`, as all methods do. */
   static async create(path: string, clock: Clock): Promise<RecordingFile> {
     const file = await open(path, "wx").catch((error: unknown) => {
       throw unwritable(path, error);
@@ -92,7 +92,7 @@ export class RecordingFile {
     return new RecordingFile(path, clock, file.createWriteStream());
   }
 
-  /** Resolves when the file accepts more lines. */
+  /** Writes one line. Resolves when the file accepts more. */
   async write(type: RecordedLine["type"], fields: object = {}): Promise<void> {
     await this.#write([this.#line(type, fields), "\n"]);
   }
@@ -110,7 +110,7 @@ export class RecordingFile {
     await this.#write([line.slice(0, -tail.length), ...items, tail, "\n"]);
   }
 
-  /** Resolves when the file is complete. */
+  /** Writes the END line, and resolves when the file is complete. */
   async close(): Promise<void> {
     try {
       await this.write("END");
@@ -121,7 +121,7 @@ export class RecordingFile {
     await this.#checked(this.#closed);
   }
 
-  /** Times never decrease, even if the clock is set back. */
+  /** Serializes a line. Its time is never before that of the previous one, even if the clock is set back. */
   #line(type: RecordedLine["type"], fields: object): string {
     this.#lastAt = Math.max(this.#lastAt, this.#clock.now());
     const version = this.#isEmpty ? { formatVersion: FORMAT_VERSION } : {};
@@ -168,9 +168,9 @@ function unwritable(path: string, error: unknown): StalewatchError {
 }
 
 /** Receives what a recording lacks, as `UnreadParts` does. */
-type Gaps = Pick<UnreadParts, "addFile" | "addRemark">;
+type RecordingGaps = Pick<UnreadParts, "addFile" | "addRemark">;
 
-const IGNORED: Gaps = { addFile: () => {}, addRemark: () => {} };
+const IGNORED: RecordingGaps = { addFile: () => {}, addRemark: () => {} };
 
 /**
  * Yields the lines of a recording in order of time. Skips what is beyond a limit, and the types of lines that later versions may write.
@@ -179,10 +179,10 @@ const IGNORED: Gaps = { addFile: () => {}, addRemark: () => {} };
  */
 export async function* readRecording(
   { name, bytes }: Recording,
-  gaps: Gaps = IGNORED,
+  gaps: RecordingGaps = IGNORED,
 ): AsyncGenerator<RecordedLine, void, void> {
   let line = 0;
-  /** The error comes from the next line. */
+  /** Whether an error would come from reading the next line, and not from parsing this one. */
   let isReading = true;
   let lastAt = Number.NEGATIVE_INFINITY;
   let lastType: string | undefined;
@@ -201,21 +201,21 @@ export async function* readRecording(
         cut = next.text;
         continue;
       }
-      const json = jsonOf(next, `${name} line ${line}`, skip);
+      const json = parseLineJson(next, `${name} line ${line}`, skip);
       if (json) {
         checkVersion(json, name);
-        const at = timeIn(json, lastAt);
+        const at = requireTime(json, lastAt);
         const read = parseLine(json, at, line);
         lastAt = at;
         lastType = read?.type ?? lastType;
         if (read) yield read;
-        else gaps.addRemark(describeUnknown(textIn(json, "type")));
+        else gaps.addRemark(describeUnknown(requireText(json, "type")));
       }
       isReading = true;
     }
   } catch (error) {
     if (lastType === undefined || !isEarlyEnd(error)) {
-      throw unreadable(error, { name, line, isReading, lastAt });
+      throw badRecordingError(error, { name, line, isReading, lastAt });
     }
     cut ??= "";
   }
@@ -223,7 +223,7 @@ export async function* readRecording(
   else if (skipped !== undefined) throw new StalewatchError("BAD_RECORDING", skipped);
 }
 
-interface Ending {
+interface RecordingEnd {
   readonly name: string;
   readonly lastType: string;
   readonly lastAt: number;
@@ -232,7 +232,7 @@ interface Ending {
 
 const LIST_START = /^\{"at":"[^"]*","type":"(?:LISTED|DIGESTS)"/;
 
-function reportEnd({ name, lastType, lastAt, cut }: Ending, gaps: Gaps): void {
+function reportEnd({ name, lastType, lastAt, cut }: RecordingEnd, gaps: RecordingGaps): void {
   // The recording may have no other list of this type.
   if (LIST_START.test(cut ?? "")) gaps.addFile(`${name} ends within a list, whose objects are skipped`);
   if (lastType !== "END") gaps.addRemark(describeOpenEnd(name, lastAt));
@@ -243,12 +243,12 @@ function isCutLine({ text, isOpen }: Line): boolean {
   return isOpen === true && text.startsWith("{") && parseJson(text) === undefined;
 }
 
-interface Progress extends Pick<Ending, "name" | "lastAt"> {
+interface ReadPosition extends Pick<RecordingEnd, "name" | "lastAt"> {
   readonly line: number;
   readonly isReading: boolean;
 }
 
-function unreadable(cause: unknown, { name, line, isReading, lastAt }: Progress): StalewatchError {
+function badRecordingError(cause: unknown, { name, line, isReading, lastAt }: ReadPosition): StalewatchError {
   if (cause instanceof StalewatchError) return cause;
   const where = `${name} line ${isReading ? line + 1 : line}`;
   const mayBeDump = lastAt === Number.NEGATIVE_INFINITY && !isReading;
@@ -266,8 +266,8 @@ function describeOpenEnd(name: string, lastAt: number): string {
   return `${name} has no END line, so it is truncated or still being written: it shows nothing after ${at}`;
 }
 
-/** Returns undefined for a line that is empty or skipped. A list loses only its items that are beyond a limit, which count as undecodable. */
-function jsonOf({ text, excess }: Line, where: string, skip: (message: string) => void): Json | undefined {
+/** Returns undefined for an empty or skipped line. A list loses only its items that are beyond a limit, which count as undecodable. */
+function parseLineJson({ text, excess }: Line, where: string, skip: (message: string) => void): Json | undefined {
   const json = text.trim() === "" ? undefined : (JSON.parse(text) as unknown);
   if (json !== undefined && !isRecord(json)) throw new Error("it is not a JSON object");
   if (excess === undefined) return json;
@@ -276,7 +276,7 @@ function jsonOf({ text, excess }: Line, where: string, skip: (message: string) =
     return undefined;
   }
   skip(`a part of ${where} is skipped: it has ${excess}`);
-  const object = objectIn(json);
+  const object = requireObject(json);
   const items = Array.isArray(object["items"]) ? object["items"].filter((item) => item !== null) : [];
   const undecodable = [...undecodableIn(json).map((each) => ({ object: each })), {}];
   return { ...json, object: { ...object, items }, undecodable };
@@ -296,26 +296,26 @@ function checkVersion({ formatVersion: version = FORMAT_VERSION }: Json, name: s
 function parseLine(json: Json, at: number, line: number): RecordedLine | undefined {
   const sentAt = typeof json["sentAt"] === "string" ? Date.parse(json["sentAt"]) : Number.NaN;
   const position = { at, line, sentAt: Number.isNaN(sentAt) ? undefined : sentAt };
-  const type = textIn(json, "type");
+  const type = requireText(json, "type");
   switch (type) {
     case "LISTED": {
       const { namespace } = json;
       const scope = typeof namespace === "string" ? { namespace } : {};
-      return { ...position, type, object: objectIn(json), undecodable: undecodableIn(json), ...scope };
+      return { ...position, type, object: requireObject(json), undecodable: undecodableIn(json), ...scope };
     }
     case "ADDED":
     case "MODIFIED":
     case "DELETED":
     case "BOOKMARK": {
       const isUndecodable = json[undecodableKeyOf(json)] !== undefined;
-      return { ...position, type, object: objectIn(json), isUndecodable };
+      return { ...position, type, object: requireObject(json), isUndecodable };
     }
     case "WATCH_ENDED": {
-      const [apiVersion, kind] = [textIn(json, "apiVersion"), textIn(json, "kind")];
-      return { ...position, type, apiVersion, kind, reason: textIn(json, "reason") };
+      const [apiVersion, kind] = [requireText(json, "apiVersion"), requireText(json, "kind")];
+      return { ...position, type, apiVersion, kind, reason: requireText(json, "reason") };
     }
     case "TARGET":
-      return { ...position, type, target: textIn(json, "target"), samples: samplesIn(json) };
+      return { ...position, type, target: requireText(json, "target"), samples: samplesIn(json) };
     case "END":
       return { ...position, type };
     default: {
@@ -325,20 +325,20 @@ function parseLine(json: Json, at: number, line: number): RecordedLine | undefin
   }
 }
 
-function textIn(json: Json, key: string): string {
+function requireText(json: Json, key: string): string {
   const text = json[key];
   if (typeof text !== "string") throw new Error(`"${key}" is missing`);
   return text;
 }
 
-function timeIn(json: Json, lastAt: number): number {
-  const at = Date.parse(textIn(json, "at"));
+function requireTime(json: Json, lastAt: number): number {
+  const at = Date.parse(requireText(json, "at"));
   if (Number.isNaN(at)) throw new Error('"at" is not a time');
   if (at < lastAt) throw new Error("it is older than the previous line");
   return at;
 }
 
-function objectIn({ object }: Json): Json {
+function requireObject({ object }: Json): Json {
   if (!isRecord(object)) throw new Error('"object" is missing');
   return object;
 }

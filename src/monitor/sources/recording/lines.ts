@@ -13,11 +13,11 @@ const MIN_VALUE_LENGTH = 8;
 const TOO_MANY = "more than a million values";
 
 export interface Line {
-  /** Has `null` in place of each item that is beyond a limit. Empty if the line as a whole is. */
+  /** The JSON of the line, with `null` in place of each item that is beyond a limit. Empty if the line as a whole is. */
   readonly text: string;
   /** What is beyond a limit. Continues "it has". */
   readonly excess?: string | undefined;
-  /** The file ends before its "\n". */
+  /** Whether the file ends before the "\n" of this line. */
   readonly isOpen?: boolean;
 }
 
@@ -26,7 +26,7 @@ export function isEarlyEnd(error: unknown): boolean {
   return error instanceof Error && "code" in error && error.code === "Z_BUF_ERROR";
 }
 
-/** Yields the lines of a recording. What surrounds a paste becomes empty lines. Throws at an early end, after the last part of a line. */
+/** Yields the lines of a recording, within size limits. Blanks terminal text around a paste. Truncated gzip throws after its last line. */
 export async function* linesOf(bytes: Bytes): AsyncGenerator<Line, void, void> {
   const paste = new PasteFilter();
   /** The start of a long line. As bytes it is outside of the heap, so that a small heap suffices to refuse it. */
@@ -60,17 +60,17 @@ export async function* linesOf(bytes: Bytes): AsyncGenerator<Line, void, void> {
   if (size > 0) yield { ...lineWith(""), isOpen: true };
 }
 
-interface Size {
+interface JsonSize {
   values: number;
   length: number;
 }
 
 /**
- * `JSON.parse` has no limits, and needs up to fifty times the memory of the text. Those of an object apply to each item of a list, and to
- * the rest of the line.
+ * Cuts what is too large or too deep out of a line, because `JSON.parse` has no limits, and needs up to fifty times the memory of the text.
+ * The limits of an object apply to each item of a list, and to the rest of the line.
  */
 function withinLimits(json: string): Line {
-  const rest: Size = { values: 0, length: 0 };
+  const rest: JsonSize = { values: 0, length: 0 };
   const item = { values: 0, length: 0, start: 0 };
   const kept: string[] = [];
   let keptUntil = 0;
@@ -103,7 +103,7 @@ function withinLimits(json: string): Line {
   return { text, excess: first };
 }
 
-function excessOf({ values, length }: Size, depth: number): string | undefined {
+function excessOf({ values, length }: JsonSize, depth: number): string | undefined {
   if (depth > ITEM_DEPTH + MAX_DEPTH) return `an object nested deeper than ${MAX_DEPTH} levels`;
   if (values > MAX_VALUES) return TOO_MANY;
   return length > MAX_OBJECT_LENGTH ? `an object larger than ${MAX_OBJECT_LENGTH >> 20} MiB` : undefined;

@@ -23,7 +23,6 @@ import { recordType, type TypeLines, type TypeOptions } from "./record-type.ts";
 export interface DigestOptions extends Pick<TypeOptions, "env">, ObjectLimit {
   readonly client: ListerWatcher & Pick<KubeClient, "quiet">;
   readonly discovery: Discovery;
-  /** Empty means all. */
   readonly namespaces: readonly string[];
   /** The user's profiles. */
   readonly profiles?: readonly Profile[] | undefined;
@@ -31,15 +30,15 @@ export interface DigestOptions extends Pick<TypeOptions, "env">, ObjectLimit {
   readonly onNote?: (note: string) => void;
 }
 
-interface Shared {
+interface RecordingRun {
   readonly file: RecordingFile;
   readonly parts: Supervisor;
   /** The types that control Jobs. More may appear later. */
   readonly owners: readonly Resource[];
 }
 
-/** Records the digests of the types that a sidecar would watch, also of those that are installed later. Rejects only with errors of the file. */
-export async function recordDigests(options: DigestOptions, shared: Shared, signal: AbortSignal): Promise<void> {
+/** Records the digests of the types that a sidecar would watch, even if they are installed later. Rejects only with errors of the file. */
+export async function recordDigests(options: DigestOptions, shared: RecordingRun, signal: AbortSignal): Promise<void> {
   const { discovery, namespaces, profiles = [], onNote = () => {} } = options;
   const slots = new WatchSlots(options);
   const linkReader = new LinkReader(options);
@@ -94,32 +93,32 @@ export async function recordDigests(options: DigestOptions, shared: Shared, sign
       if (recorders.has(name)) continue;
       const recorder = new AbortController();
       recorders.set(name, recorder);
-      start(
+      startRecorder(
         { ...options, type: profiledType(type, profile), onProblem: onNote, signal: recorder.signal, linkReader },
         shared,
       );
     }
     for (const slot of admitted.filter((other) => !started.has(other))) {
       started.add(slot);
-      start({ ...options, ...slot, onProblem: () => {}, linkReader }, shared);
+      startRecorder({ ...options, ...slot, onProblem: () => {}, linkReader }, shared);
     }
   });
 }
 
-/** `profile` is as it was given, without the conventions. */
+/** Returns the entry of a type in a PROFILES line. `profile` is as it was given, without the conventions. */
 function typeFields({ group, version, kind, resource, namespaced, origin }: ProfiledType, profile?: Profile): object {
   return { group, version, kind, resource, namespaced, origin: RECORDED_ORIGINS[origin], profile };
 }
 
-interface Recorder extends Pick<DigestOptions, "namespaces">, Pick<TypeOptions, "client" | "onProblem" | "env"> {
+interface TypeRecorder extends Pick<DigestOptions, "namespaces">, Pick<TypeOptions, "client" | "onProblem" | "env"> {
   readonly type: ProfiledType;
   readonly signal: AbortSignal;
   readonly linkReader: LinkReader;
 }
 
-function start(
-  { type, client, namespaces, onProblem, signal, linkReader, env }: Recorder,
-  { file, parts }: Shared,
+function startRecorder(
+  { type, client, namespaces, onProblem, signal, linkReader, env }: TypeRecorder,
+  { file, parts }: RecordingRun,
 ): void {
   // The thresholds of a replay may select by labels.
   const resource = digestResource(type, "all");

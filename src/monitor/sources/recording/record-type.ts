@@ -20,11 +20,11 @@ const RETRY_MS = 10 * 60_000;
 export interface TypeLines {
   /** Returns the part of an object that the file may contain. */
   recorded(object: DeepReadonly<KubeObject>): object;
-  /** Each of `pages` is a JSON array of items, and not empty. */
+  /** Writes a complete list. Each of `pages` is a JSON array of items, and not empty. */
   list(list: ListFields, pages: readonly string[]): Promise<void>;
   event(type: "ADDED" | "MODIFIED" | "DELETED", fields: object): Promise<void>;
   bookmark(resourceVersion: string): Promise<void>;
-  /** Without a problem, the watch has ended as watches do. */
+  /** Writes that a watch has ended. `problem` is undefined if it has ended normally. */
   end(reason: string, problem: string | undefined): Promise<void>;
 }
 
@@ -45,7 +45,7 @@ export interface TypeOptions {
   readonly env: Pick<Env, "clock" | "random">;
 }
 
-/** Writes what a reflector reads of one type. Rejects with errors of the file, and with any other that is not the API server's. */
+/** Lists and watches one type into a recording. Rejects with errors of the file, and with any other that is not the API server's. */
 export async function recordType(options: TypeOptions, signal: AbortSignal): Promise<void> {
   const { client, resource, scope, lines, onProblem, env } = options;
   const tasks = new Supervisor(signal);

@@ -106,7 +106,7 @@ function discoveryFor(
 function objectLines(file: RecordingFile, resource: Resource, scope: Scope, owners: OwnerOptions): TypeLines {
   const [apiVersion, kind] = [apiVersionOf(resource), resource.kind];
   return {
-    recorded: (object) => ({ apiVersion, kind, ...withMaskedMessages(readable(resource, object, owners)) }),
+    recorded: (object) => ({ apiVersion, kind, ...withMaskedMessages(recordedPart(resource, object, owners)) }),
     list({ sentAt, resourceVersion, undecodable }, pages) {
       const object = { apiVersion, kind: `${kind}List`, metadata: { resourceVersion } };
       return file.writeList("LISTED", { sentAt, ...scope, undecodable, object }, pages);
@@ -118,11 +118,8 @@ function objectLines(file: RecordingFile, resource: Resource, scope: Scope, owne
   };
 }
 
-/**
- * Returns the part of an object that a check can read. Of an object that none reads, the lag of a target's cache still needs each
- * version.
- */
-function readable(resource: Resource, object: DeepReadonly<KubeObject>, owners: OwnerOptions): object {
+/** Returns the part of an object that a check can read. If none reads it, its resourceVersion still counts for the lag of targets. */
+function recordedPart(resource: Resource, object: DeepReadonly<KubeObject>, owners: OwnerOptions): object {
   const { name, namespace, uid, resourceVersion } = object.metadata;
   const identity = { metadata: { name, namespace, uid, resourceVersion } };
   if (isUndecodable(object)) return withReadAnnotations(object);
@@ -135,10 +132,11 @@ function readable(resource: Resource, object: DeepReadonly<KubeObject>, owners: 
   if (resource !== resources.pods) return withReadAnnotations(object);
   const pod = object as DeepReadonly<Pod>;
   if (isOfJob(pod)) return withoutTerminationMessages(withReadAnnotations(pod) as Pod);
-  return { metadata: { ...identity.metadata, creationTimestamp: pod.metadata.creationTimestamp }, status: lifeOf(pod) };
+  const { creationTimestamp } = pod.metadata;
+  return { metadata: { ...identity.metadata, creationTimestamp }, status: startAndEndOf(pod) };
 }
 
-/** An Event does not show whether its pod belongs to a Job, nor whether its custom resource will control one. */
+/** Whether an Event may be about a checked object. It does not show if its pod belongs to a Job, or its custom resource will own one. */
 function isAboutEvaluated(
   { involvedObject }: DeepReadonly<Event>,
   { ownerRules, discoverOwners }: OwnerOptions,
@@ -148,14 +146,14 @@ function isAboutEvaluated(
   return types.some((type) => type.kind === kind) || (discoverOwners && !isBuiltIn(groupVersionOf(apiVersion).group));
 }
 
-/** The pod of a Job with a manual selector lacks the label, and an orphan lacks the owner. */
+/** Whether a pod belongs to a Job. With a manual selector it lacks the label, and as an orphan the owner. */
 function isOfJob(pod: DeepReadonly<Pod>): boolean {
   const hasLabel = pod.metadata.labels?.[JOB_NAME_LABEL] !== undefined;
   return hasLabel || controllerOf(pod)?.kind === resources.jobs.kind || isTracked(pod);
 }
 
-/** Any other pod may hold a lease. The checks of leases read when it has started, and whether and when it has ended. */
-function lifeOf(pod: DeepReadonly<Pod>): object {
+/** Returns the status to record of a pod without a Job. It may hold a Lease, whose checks read when it has started and ended. */
+function startAndEndOf(pod: DeepReadonly<Pod>): object {
   const { phase, startTime, conditions, containerStatuses, initContainerStatuses } = pod.status;
   if (!isFinishedPod(pod)) return { phase, startTime };
   return {
@@ -179,7 +177,7 @@ function withReadAnnotations(object: DeepReadonly<KubeObject>): KubeObject {
   return copy;
 }
 
-/** Changes the CronJob. */
+/** Removes all metadata from the CronJob's templates, except the annotations that checks read. */
 function withReadTemplates(cronJob: CronJob): CronJob {
   const { jobTemplate } = cronJob.spec;
   for (const template of [jobTemplate, jobTemplate?.spec?.template]) {
@@ -191,7 +189,7 @@ function withReadTemplates(cronJob: CronJob): CronJob {
   return cronJob;
 }
 
-/** Changes the pod. A container may write a secret when it terminates. */
+/** Removes the termination messages from the pod, because a container may write a secret into them. */
 function withoutTerminationMessages(pod: Pod): Pod {
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status;
   for (const { state, lastState } of [...containerStatuses, ...initContainerStatuses]) {

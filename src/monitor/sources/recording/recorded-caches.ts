@@ -6,24 +6,25 @@ import { itemTypeOf } from "../dump/format.ts";
 import type { ScrapedProcess } from "../source.ts";
 import type { RecordedLine } from "./format.ts";
 
-interface Head {
+/** The history of the latest resourceVersion of one type, from the recorded lists and watch events. */
+interface TypeHead {
   readonly group: string;
   readonly version: string;
   readonly kind: string;
   readonly table: HeadTable;
-  /** Changes in other namespaces are unknown. */
+  /** Whether only some namespaces were recorded, so that changes in the others are unknown. */
   isPartial: boolean;
 }
 
 const EMPTY = new HeadTable();
 
-interface Cache {
+interface RecordedCache {
   readonly lag: CacheLag;
   readonly labels: Omit<RemoteCacheStatus, "lag" | "storeVersion">;
   storeVersion: string;
 }
 
-interface Scrape extends Pick<ScrapedProcess, "queues"> {
+interface RecordedScrape extends Pick<ScrapedProcess, "queues"> {
   readonly at: number;
   /** A failed scrape leaves no line. Without another one by this time, the target no longer responds. */
   readonly validUntil: number;
@@ -35,25 +36,24 @@ interface Scrape extends Pick<ScrapedProcess, "queues"> {
 const FIRST_INTERVAL_MS = 30_000;
 
 /**
- * Lag of the targets' caches at their last recorded scrape, compared with the recorded lists and watches. A list without `sentAt` gives no
- * upper bound.
+ * Computes the lag of the targets' caches in a replay: it compares the resourceVersions in their recorded metrics with the recorded lists
+ * and watch events. A list without `sentAt` gives no upper bound.
  *
- * Unlike a live sidecar, does not recognize standby replicas, restarts, several processes behind one address, or irregular plurals.
+ * Unlike a live sidecar, it does not recognize standby replicas, restarts, several processes behind one address, or irregular plurals.
  */
 export class RecordedCaches {
-  readonly #heads: Map<string, Head> = new Map();
-  readonly #caches: Map<string, Cache> = new Map();
-  /** The last one of each target. */
-  readonly #scrapes: Map<string, Scrape> = new Map();
+  readonly #heads: Map<string, TypeHead> = new Map();
+  readonly #caches: Map<string, RecordedCache> = new Map();
+  readonly #scrapes: Map<string, RecordedScrape> = new Map();
   #now = 0;
 
   apply(line: RecordedLine): void {
     this.#now = line.at;
     if (line.type === "LISTED") this.#addList(line.object, line);
     if (line.type === "ADDED" || line.type === "MODIFIED" || line.type === "DELETED") {
-      this.#headOf(line.object)?.table.event(versionOf(line.object), line.at);
+      this.#headOf(line.object)?.table.event(resourceVersionIn(line.object), line.at);
     }
-    if (line.type === "BOOKMARK") this.#headOf(line.object)?.table.bookmark(versionOf(line.object));
+    if (line.type === "BOOKMARK") this.#headOf(line.object)?.table.bookmark(resourceVersionIn(line.object));
     if (line.type === "TARGET") this.#addScrape(line.target, line.samples, line.sentAt ?? line.at);
   }
 
@@ -65,7 +65,6 @@ export class RecordedCaches {
     }));
   }
 
-  /** The targets that respond, without those on standby. */
   processes(now: number): readonly ScrapedProcess[] {
     return [...this.#scrapes].flatMap(([name, { validUntil, isLeader, queues, throttling }]) => {
       if (now > validUntil || isLeader === false) return [];
@@ -87,15 +86,15 @@ export class RecordedCaches {
     if (!head) return;
     const { table } = head;
     if (namespace !== undefined) head.isPartial = true;
-    const [version, answeredAt] = [versionOf(list), this.#now];
+    const [version, answeredAt] = [resourceVersionIn(list), this.#now];
     const outcome = table.read({ version, sentAt, answeredAt, source: "list", newestBefore: table.newest });
     // Events between the end of the watch and this list are unknown.
     if (outcome === "kept") table.skipTo(version, answeredAt);
   }
 
-  #headOf({ apiVersion, kind }: Json): Head | undefined {
+  #headOf({ apiVersion, kind }: Json): TypeHead | undefined {
     if (typeof apiVersion !== "string" || typeof kind !== "string") return undefined;
-    const create = (): Head => ({ ...groupVersionOf(apiVersion), kind, table: new HeadTable(), isPartial: false });
+    const create = (): TypeHead => ({ ...groupVersionOf(apiVersion), kind, table: new HeadTable(), isPartial: false });
     return getOrCreate(this.#heads, `${apiVersion} ${kind}`, create);
   }
 
@@ -121,9 +120,9 @@ export class RecordedCaches {
     }
   }
 
-  #lagOf(labels: Cache["labels"]): CacheLag {
+  #lagOf(labels: RecordedCache["labels"]): CacheLag {
     const now = (): number => this.#now;
-    const head = (): Head | undefined => this.#headNamed(labels);
+    const head = (): TypeHead | undefined => this.#headNamed(labels);
     const known = knownScope(labels.name, labels);
     return new CacheLag({
       head: {
@@ -145,15 +144,15 @@ export class RecordedCaches {
     });
   }
 
-  /** client-go uses the kind in lower case plus "s". */
-  #headNamed({ group, version, resource }: { group: string; version: string; resource: string }): Head | undefined {
+  /** Finds the head by the labels of a metric. For `resource`, client-go uses the kind in lower case plus "s". */
+  #headNamed({ group, version, resource }: RecordedCache["labels"]): TypeHead | undefined {
     return [...this.#heads.values()].find((head) => {
       return head.group === group && head.version === version && `${head.kind.toLowerCase()}s` === resource;
     });
   }
 }
 
-function versionOf({ metadata }: Json): string {
+function resourceVersionIn({ metadata }: Json): string {
   const version = isRecord(metadata) ? metadata["resourceVersion"] : undefined;
   return typeof version === "string" ? version : "";
 }

@@ -12,10 +12,10 @@ import { pluralOf, type Unread, unreadIn } from "../unread.ts";
 import type { DigestLine } from "./digest-lines.ts";
 
 /** What one list and its watch have delivered. */
-interface Watched {
+interface RecordedScope {
   /** By UID. */
   readonly objects: Map<string, Digest>;
-  /** UIDs. "" represents those of the list. */
+  /** The UIDs of the undecodable objects. "" represents those of the list. */
   readonly undecodable: Set<string>;
   /** Since when, and why, its changes are missing. */
   failure: { readonly at: number; readonly problem: string } | undefined;
@@ -25,14 +25,14 @@ interface Watched {
 interface RecordedType {
   readonly type: ProfiledType;
   /** By namespace. */
-  readonly scopes: Map<string | undefined, Watched>;
-  /** The observer has the type. It has a discovered one only while all its objects are known. */
+  readonly scopes: Map<string | undefined, RecordedScope>;
+  /** Whether the observer has the type. It has a discovered one only while all its objects are known. */
   isDelivered: boolean;
 }
 
-/** Passes the digests of a recording to an observer, as the caches of a sidecar do, and knows which are missing. */
+/** Replays the digest lines of a recording to an observer, as the caches of a sidecar would, and tracks which digests are missing. */
 export class RecordedDigests implements DigestSource {
-  /** Those that the recorder has watched. Empty means all. */
+  /** The namespaces that the recorder has watched. */
   namespaces: readonly string[] = [];
   readonly details: Details = noDetails("a recording has none");
   #links: Links = noLinks("the recording has no links");
@@ -40,7 +40,7 @@ export class RecordedDigests implements DigestSource {
   #observer: DigestObserver | undefined;
   /** By `resourceName`. */
   readonly #types: Map<string, RecordedType> = new Map();
-  /** By `resourceName`. The value is false if the API server may still serve the type. */
+  /** The types that are no longer recorded, by `resourceName`. The value is false if the API server may still serve the type. */
   readonly #removed: Map<string, boolean> = new Map();
   #unchecked: readonly Unchecked[] = [];
   #unreadable: readonly UnreadableType[] = [];
@@ -65,7 +65,7 @@ export class RecordedDigests implements DigestSource {
     return this.#types.size === 0;
   }
 
-  /** Throws an error that says in a few words why the line cannot be used. */
+  /** Applies the next line. Throws an error that says in a few words why the line cannot be used. */
   apply(line: DigestLine, at: number): void {
     if (line.type === "PROFILES") return this.#setTypes(line, at);
     const recorded = this.#types.get(line.resource);
@@ -83,7 +83,7 @@ export class RecordedDigests implements DigestSource {
     return undefined;
   }
 
-  /** An answer that the recorder has missed would look like silence. */
+  /** Returns until when the recorder's watches worked. After that, a missed reaction would make the controller look stuck. */
   coverageOf(type: ProfiledType, namespaces: readonly string[]): Coverage {
     const recorded = this.#types.get(resourceName(type));
     const failures = [...(recorded?.scopes.values() ?? [])].flatMap(({ failure, objects }) =>
@@ -98,11 +98,11 @@ export class RecordedDigests implements DigestSource {
   }
 
   unchecked(): readonly Unchecked[] {
-    const refused = [...this.#types.values()].flatMap((recorded) => {
-      const refusal = refusalOf(recorded);
-      return refusal ? { type: pluralOf(recorded.type), ...refusal } : [];
+    const excluded = [...this.#types.values()].flatMap((recorded) => {
+      const exclusion = exclusionOf(recorded);
+      return exclusion ? { type: pluralOf(recorded.type), ...exclusion } : [];
     });
-    return sortedByType(this.#unchecked, refused);
+    return sortedByType(this.#unchecked, excluded);
   }
 
   unreadable(): readonly UnreadableType[] {
@@ -151,7 +151,7 @@ export class RecordedDigests implements DigestSource {
 
   #deliver(recorded: RecordedType, at: number): void {
     const { type, scopes, isDelivered: was } = recorded;
-    recorded.isDelivered = refusalOf(recorded) === undefined;
+    recorded.isDelivered = exclusionOf(recorded) === undefined;
     if (was && !recorded.isDelivered) this.#observer?.removeType(type);
     if (was || !recorded.isDelivered) return;
     this.#observer?.addType(type);
@@ -161,7 +161,7 @@ export class RecordedDigests implements DigestSource {
 
   #replace(
     { type, isDelivered }: RecordedType,
-    watched: Watched,
+    watched: RecordedScope,
     line: DigestLine & { type: "DIGESTS" },
     at: number,
   ): void {
@@ -185,7 +185,7 @@ export class RecordedDigests implements DigestSource {
 
   #change(
     { type, isDelivered }: RecordedType,
-    watched: Watched,
+    watched: RecordedScope,
     line: DigestLine & { type: "DIGEST" },
     at: number,
   ): void {
@@ -205,7 +205,7 @@ export class RecordedDigests implements DigestSource {
   }
 }
 
-function unlisted(at: number): Watched {
+function unlisted(at: number): RecordedScope {
   return {
     objects: new Map(),
     undecodable: new Set(),
@@ -214,8 +214,8 @@ function unlisted(at: number): Watched {
   };
 }
 
-/** A watch that fails leaves the type checked until then: the recorder gives it up if that lasts. */
-function refusalOf({ type, scopes }: RecordedType): Refusal | undefined {
+/** Returns why a discovered type is unchecked. A failed watch is no reason: the recorder drops the type if the failure lasts. */
+function exclusionOf({ type, scopes }: RecordedType): Refusal | undefined {
   if (type.policy.isRequested) return undefined;
   for (const { isListed, undecodable } of scopes.values()) {
     if (!isListed) return NOT_LISTED_YET;

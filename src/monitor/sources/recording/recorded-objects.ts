@@ -17,7 +17,7 @@ import { OwnerCandidates } from "../dump/owner-candidates.ts";
 import type { UnreadParts } from "../unread.ts";
 import { type RecordedLine, readRecording } from "./format.ts";
 
-/** After other failures, a watch resumes without a gap. */
+/** The failures that leave a gap in the recording. After others, a watch resumes without one. */
 const DENIED: ReadonlySet<string | undefined> = new Set(["Forbidden", "Unauthorized"]);
 
 const ONLY_METADATA = "the recording has only its metadata";
@@ -25,7 +25,7 @@ const ONLY_METADATA = "the recording has only its metadata";
 /** An object that was added, updated or deleted. For an update, there is one for the old state and one for the new. */
 export type Change = readonly [Resource, DeepReadonly<KubeObject>];
 
-type Listener = (type: Resource, event: InformerEvent<KubeObject>) => void;
+type RecordedEventHandler = (type: Resource, event: InformerEvent<KubeObject>) => void;
 
 /** Applies the lines of a recording to a snapshot, as an informer applies lists and watch events to its cache. */
 export class RecordedObjects {
@@ -35,12 +35,12 @@ export class RecordedObjects {
   /** Why the watch of a type has last ended. */
   readonly #failures: Map<Resource, string> = new Map();
   readonly #objects: JsonObjects = new JsonObjects();
-  readonly #onChange: Listener;
+  readonly #onChange: RecordedEventHandler;
   readonly #notServed: Set<Resource> = new Set();
   #cause: "list" | "watch" = "list";
 
   /** Ignores objects of other types. */
-  constructor(snapshot: Snapshot, types: readonly Resource[], unread: UnreadParts, onChange: Listener) {
+  constructor(snapshot: Snapshot, types: readonly Resource[], unread: UnreadParts, onChange: RecordedEventHandler) {
     this.#onChange = onChange;
     this.#unread = unread;
     this.#snapshot = snapshot;
@@ -75,7 +75,7 @@ export class RecordedObjects {
     return !this.#notServed.values().some((other) => resourceName(other) === resourceName(type));
   }
 
-  /** Call this after the last line. */
+  /** Reports the types that could not be recorded as unread. Call it after the last line. */
   end(): void {
     for (const [resource, reason] of this.#failures) {
       if (!DENIED.has(reason) && this.#snapshot.knows(resource)) continue;
@@ -93,7 +93,7 @@ export class RecordedObjects {
     } else if (!DENIED.has(this.#failures.get(resource))) this.#failures.set(resource, reason);
   }
 
-  /** Deletes objects that the list lacks, unless it contains objects without a name. */
+  /** Applies a list. Deletes the objects that it lacks, unless it has undecodable ones without a name. */
   #replace({ object: list, namespace, undecodable }: RecordedLine & { type: "LISTED" }): readonly Change[] {
     const itemType = itemTypeOf(list);
     const items = Array.isArray(list["items"]) ? (list["items"] as unknown[]) : [];
@@ -161,7 +161,7 @@ export class RecordedObjects {
   }
 }
 
-/** Custom resources in a recording that control Jobs, except `known` ones. Reads the file up to its first invalid line. */
+/** Returns the custom types in a recording that control Jobs, except `known` ones. Reads the file up to its first invalid line. */
 export async function recordedOwners(
   recording: Recording,
   known: readonly OwnerRules[],

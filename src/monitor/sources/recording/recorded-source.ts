@@ -11,17 +11,16 @@ import { RecordedCaches } from "./recorded-caches.ts";
 import { RecordedDigests } from "./recorded-digests.ts";
 import { type Change, RecordedObjects } from "./recorded-objects.ts";
 
-/** One recording, as of the last line that was applied. */
+/** The source that replays a recording. The caller applies it line by line, and the source shows the cluster as of the last one. */
 export class RecordedSource extends SavedSource {
   readonly isOnce = false;
   readonly startedAt: number;
   readonly digests: RecordedDigests;
   readonly ownerRules: readonly OwnerRules[];
-  /** The caches of the targets. */
   readonly caches: RecordedCaches = new RecordedCaches();
   readonly #objects: RecordedObjects;
   #now: number;
-  /** The recording lacks the answers of controllers after this time, so they would all look silent. */
+  /** When the recording ends. It lacks the reactions of controllers after that, so they would all look stuck. */
   #endedAt: number = Number.POSITIVE_INFINITY;
 
   /** Several recordings in one file share `unread`. */
@@ -43,7 +42,7 @@ export class RecordedSource extends SavedSource {
     return this.#now;
   }
 
-  /** Time passes only when the caller says so. */
+  /** Sets the time of the replay, which does not advance by itself. */
   setTime(now: number): void {
     this.#now = now;
   }
@@ -58,7 +57,7 @@ export class RecordedSource extends SavedSource {
     return this.#objects.apply(line);
   }
 
-  /** Call this after the last line. `isCut`: the recording continues, without a change until the time of the answer. */
+  /** Ends the replay. `isCut`: the recording continues, but has no change until the time of the answer. */
   end(isCut: boolean): void {
     this.#objects.end();
     if (!isCut) this.#endedAt = this.#now;
@@ -69,7 +68,7 @@ export class RecordedSource extends SavedSource {
     return this.#objects.isUnlisted(type);
   }
 
-  /** Which of these types and namespaces it does not have, unless `unread` says so already. */
+  /** Returns those of these types and namespaces that the recording does not have, unless `unread` names them already. */
   lacks(types: readonly Resource[], namespaces: readonly string[]): readonly Unread[] {
     const known = new Set(
       this.unread()

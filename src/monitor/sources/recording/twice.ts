@@ -4,13 +4,13 @@ import type { Recording } from "../dump/format.ts";
 
 const MAX_HELD_BYTES = 128 << 20;
 
-/** Returns the recording for a first and a second reading. One that is not a file on disk is held in memory. */
+/** Returns two readers of one recording, for `--owners generic`. One that is not a file on disk is held in memory, up to 128 MiB. */
 export async function twice(recording: Recording): Promise<readonly [Recording, Recording]> {
   const { name, reopen } = recording;
   if (reopen) return [recording, { name, bytes: { [Symbol.asyncIterator]: () => reopen()[Symbol.asyncIterator]() } }];
   const chunks: Uint8Array[] = [];
   let size = 0;
-  /** Each reading throws it after the bytes before it. */
+  /** A read error, which each reader throws after the bytes before it. */
   let failure: Error | undefined;
   try {
     for await (const chunk of recording.bytes) {

@@ -4,6 +4,7 @@ import { resourceName } from "../../../runtime/kube/index.ts";
 import type { LagStatus } from "../../lag/index.ts";
 import type { UnreadParts } from "../unread.ts";
 
+/** Whether one of Stalewatch's own informer caches can be trusted: it has synced, its watch works, and it does not lag. */
 export interface CacheHealth {
   readonly synced: boolean;
   /** Why its resource type cannot be listed or watched now. Its watch may still be open. */
@@ -13,7 +14,7 @@ export interface CacheHealth {
   readonly silence: string | undefined;
 }
 
-/** Adds what a cache lacks: its first list, recent changes, or objects that cannot be decoded. */
+/** Adds to `unread` what a cache lacks: its first list, recent changes, or objects that cannot be decoded. */
 export function addUnread(unread: UnreadParts, informer: Informer, { failure, lag, silence }: CacheHealth): void {
   const { resource, scope, lister } = informer;
   const { synced, lastError } = informer.status();
@@ -26,7 +27,7 @@ export function addUnread(unread: UnreadParts, informer: Informer, { failure, la
   for (const object of lister.listUndecodable?.() ?? []) unread.addObject(resource, object);
 }
 
-/** Why a cache has never been filled. */
+/** Returns why the first list of a cache fails. Undefined if it has synced, or has had no error. */
 export function listProblem(informer: Pick<Informer, "status" | "resource">): string | undefined {
   const { synced, lastError } = informer.status();
   return !synced && lastError !== undefined
@@ -36,7 +37,7 @@ export function listProblem(informer: Pick<Informer, "status" | "resource">): st
 
 const STALE: ReadonlySet<string> = new Set(["lagging", "stalled", "rewind"]);
 
-/** Undefined unless the cache is known to be stale. */
+/** Describes the lag of a cache, such as "stalled for at least 2m". Undefined unless the cache is known to be stale. */
 export function staleness({ state, lowerBoundMs }: LagStatus): string | undefined {
   if (!STALE.has(state)) return undefined;
   return lowerBoundMs === undefined ? state : `${state} for at least ${formatDuration(lowerBoundMs)}`;

@@ -21,17 +21,17 @@ import {
   typeOfOwner,
 } from "../../objects/index.ts";
 
-/** Nodes and events are never cached. */
+/** The reads of the checks that caches can serve. Nodes and Events are never cached. */
 export type CacheReader = Omit<ObjectReader, "nodes" | "eventsAbout" | "eventsOfRun">;
 
 const OWNERLESS_SERIES: Index<Job> = defineIndex<Job>("ownerless series", (job) =>
   controllerOf(job) ? undefined : seriesOf(job),
 );
 
-/** Objects in the caches of a live cluster. Unknown is what no cache holds. */
+/** Reads objects for the checks from the informers that have synced. An object that no cache covers is unknown, and not absent. */
 export class CachedObjects implements CacheReader {
   readonly #informers: () => Iterable<Informer>;
-  /** By resource or, for owners, by type key. From their first complete list. */
+  /** The informers that have synced, by resource or, for owners, by type key. */
   readonly #synced: Map<Resource | string, Informer> = new Map();
   #lastJobs: readonly DeepReadonly<Job>[] = [];
 
@@ -48,7 +48,7 @@ export class CachedObjects implements CacheReader {
     return lister !== undefined && hasUndecodable(lister, lister.ownedBy({ metadata }));
   }
 
-  /** The Jobs of a series are evaluated in a row. They get the same array until it changes, so that its history is computed once. */
+  /** Returns the Jobs of an owner or series. Calls in a row get the same array until it changes, so that its history is computed once. */
   jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[] {
     const [jobs, last] = [this.#readJobs(uid, namespace), this.#lastJobs];
     if (jobs.length !== last.length || jobs.some((job, index) => job !== last[index])) this.#lastJobs = jobs;
@@ -71,6 +71,7 @@ export class CachedObjects implements CacheReader {
     return decodable(lister, lister?.ownedBy({ metadata: { uid, namespace } }));
   }
 
+  /** Returns null if the object does not exist, and undefined if that is unknown or it cannot be decoded. The latter adds to `gaps`. */
   find<T extends KubeObject>(
     resource: Resource<T>,
     ref: ObjectRef,
@@ -107,8 +108,8 @@ export class CachedObjects implements CacheReader {
   }
 
   /**
-   * Returns a clock that stops while one of these caches has no contact to the API server: objects of a stale cache must not look older than
-   * they were at the last contact. It goes back only with the wall clock, so that findings stay.
+   * Returns a clock that stops while one of these caches has no contact to the API server: objects of a stale cache must not look older
+   * than they were at the last contact. It goes back only with the wall clock, so that findings stay.
    */
   seenUntil(types: readonly Resource[], clock: Clock): () => number {
     let until = 0;
@@ -142,7 +143,7 @@ export class CachedObjects implements CacheReader {
   }
 }
 
-/** Checks need more than the metadata of an undecodable object. */
+/** Drops the undecodable objects, because checks need more than their metadata. */
 function decodable<T extends DeepReadonly<KubeObject>>(
   lister: Pick<Informer["lister"], "undecodable"> | undefined,
   objects: readonly T[] = [],

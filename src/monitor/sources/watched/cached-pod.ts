@@ -9,31 +9,31 @@ import {
 } from "../../../runtime/kube/index.ts";
 import { conditionOf, hasWaitedForRoom, isDeleting } from "../../objects/index.ts";
 
-type Transform<T> = (object: DeepReadonly<T>) => DeepReadonly<T>;
+type CacheTransform<T> = (object: DeepReadonly<T>) => DeepReadonly<T>;
 
-type CachedPod = DeepReadonly<Pod>;
+export type CachedPod = DeepReadonly<Pod>;
 
-/** Returns what the caches of the checks do to an object of this type before they keep it. */
-export function cacheTransformOf<T extends KubeObject>(resource: Resource<T>): Transform<T> | undefined {
+/** Returns the informer transform of a type. Only pods have one: to save memory, it shrinks those that have simply succeeded. */
+export function cacheTransformOf<T extends KubeObject>(resource: Resource<T>): CacheTransform<T> | undefined {
   // The objects of this type are pods.
-  return (resource as Resource) === resources.pods ? (summaryOf as unknown as Transform<T>) : undefined;
+  return (resource as Resource) === resources.pods ? (summarizePod as unknown as CacheTransform<T>) : undefined;
 }
 
-/** Summaries share their specs by the images, and their statuses by the end. */
+/** Summaries with the same images share one spec, and those with the same finish time share one status. */
 const specs: Map<string, CachedPod["spec"]> = new Map();
 const statuses: Map<string, CachedPod["status"]> = new Map();
 const MAX_SHARED = 4_000;
 
 /**
- * Most cached pods have succeeded and were counted. Checks and answers then read only their metadata, their images, their end, and a long
- * wait for a node. Returns any other pod as it is.
+ * Most cached pods have succeeded, and their Job has counted them. Checks and answers then read only their metadata, their images, their
+ * finish time, and a long wait for a node. Returns any other pod as it is.
  */
-function summaryOf(pod: CachedPod): CachedPod {
-  const finishedAt = plainEndOf(pod);
+function summarizePod(pod: CachedPod): CachedPod {
+  const finishedAt = successTime(pod);
   if (finishedAt === undefined) return pod;
   const { name, namespace, uid, resourceVersion, creationTimestamp, labels, annotations, ownerReferences } =
     pod.metadata;
-  // A literal has no spare capacity, unlike a copy without some fields.
+  // An object literal needs less memory than a copy without some fields.
   const metadata = { name, namespace, uid, resourceVersion, creationTimestamp, labels, annotations, ownerReferences };
   const images = pod.spec.containers?.map(({ image = "" }) => image) ?? [];
   const spec = shared(specs, images.join(" "), () => ({ containers: images.map((image) => ({ name: "", image })) }));
@@ -42,22 +42,22 @@ function summaryOf(pod: CachedPod): CachedPod {
     containerStatuses: [{ name: "", state: { terminated: { finishedAt } } }],
   }));
   const conditions = hasWaitedForRoom(pod) && [conditionOf(pod, "PodScheduled")];
-  // Readers do not tell a field that is undefined from a missing one.
+  // Readers treat a field that is undefined like a missing one.
   return { metadata, spec, status: conditions ? { ...status, conditions } : status } as CachedPod;
 }
 
-/** When the last container ended. Undefined unless the pod has succeeded, and nothing else is worth telling about it. */
-function plainEndOf(pod: CachedPod): string | undefined {
+/** Returns when the last container finished. Undefined unless the pod has succeeded, and has nothing else to report. */
+function successTime(pod: CachedPod): string | undefined {
   const { phase, reason, initContainerStatuses = [], containerStatuses = [] } = pod.status;
   if (phase !== "Succeeded" || reason || pod.metadata.finalizers?.length || isDeleting(pod)) return undefined;
   if (!pod.spec.nodeName || !conditionOf(pod, "PodScheduled") || conditionOf(pod, "DisruptionTarget")) return undefined;
-  const ends = [...initContainerStatuses, ...containerStatuses].map(plainEndOfContainer);
+  const ends = [...initContainerStatuses, ...containerStatuses].map(containerSuccessTime);
   // The API server formats all times alike, so their order is that of their texts.
   return ends.includes("") || containerStatuses.some(({ ready }) => ready) ? undefined : ends.sort().at(-1);
 }
 
-/** Empty unless the container has run once, and with success. */
-function plainEndOfContainer({ state, lastState, restartCount }: DeepReadonly<ContainerStatus>): string {
+/** Returns when the container finished. Empty unless it has run exactly once, and with success. */
+function containerSuccessTime({ state, lastState, restartCount }: DeepReadonly<ContainerStatus>): string {
   const { exitCode, reason = "Completed", finishedAt = "" } = state?.terminated ?? {};
   const hasOtherRun = restartCount || lastState?.terminated || state?.running || state?.waiting;
   return exitCode || reason !== "Completed" || hasOtherRun ? "" : finishedAt;

@@ -4,7 +4,7 @@ import { type KubeObject, type Resource, resourceName } from "../../../runtime/k
 import { requiredTypes } from "../checked-types.ts";
 import { CachedObjects } from "./cached-objects.ts";
 
-/** The caches of the types that the checks read. No object is in two of them, and there may be more later. */
+/** The set of informers that the checks of Jobs read. No object is in two of them, and more may be added later. */
 export class CheckedCaches {
   readonly #clock: Clock;
   readonly #informers: Set<Informer> = new Set();
@@ -16,7 +16,7 @@ export class CheckedCaches {
     this.#clock = clock;
   }
 
-  /** Ignores a cache that it has already. */
+  /** Adds an informer, and registers the handlers of `follow` with it. Ignores one that it has already. */
   add(informer: Informer): void {
     if (this.#informers.has(informer)) return;
     this.#informers.add(informer);
@@ -27,7 +27,7 @@ export class CheckedCaches {
     return [...this.#informers];
   }
 
-  /** Without those of types that are not installed. */
+  /** Returns the informers that have started, which those of types that are not installed do not. */
   started(): readonly Informer[] {
     return this.all().filter((informer) => informer.status().state !== "starting");
   }
@@ -45,12 +45,12 @@ export class CheckedCaches {
     for (const informer of this.#informers) follow(informer);
   }
 
-  /** Whether the followers have the objects of each cache that has synced. */
+  /** Whether the handlers of `follow` have received the objects of each cache that has synced. */
   get haveDelivered(): boolean {
     return this.#registrations.every(([informer, registration]) => !informer.hasSynced() || registration.hasSynced());
   }
 
-  /** As `CachedObjects.seenUntil`, for callers that always pass the same array. */
+  /** Returns until when the caches of these types had contact to the API server. Always pass the same array: it is the key of a map. */
   seenUntil(types: readonly Resource[]): number {
     return getOrCreate(this.#clocks, types, () =>
       new CachedObjects(() => this.started()).seenUntil(types, this.#clock),
@@ -58,7 +58,7 @@ export class CheckedCaches {
   }
 }
 
-/** The cache of an optional type starts when the API server serves it. */
+/** Whether a cache should have objects by now. That of an optional type starts only when the API server serves the type. */
 export function isExpected(informer: Informer): boolean {
   return requiredTypes.includes(informer.resource) || informer.status().state !== "starting";
 }

@@ -17,11 +17,14 @@ interface ConfirmationsOptions {
   readonly clock: Clock;
 }
 
-/** An answer that a watch misses would look like silence, so a wait counts only until a consistent read has confirmed it. */
+/**
+ * Compares waiting objects of one type with a live read. If our own watch missed a controller's reaction, the controller would look stuck,
+ * so a wait counts only up to `confirmedAt`. Relists the cache if it keeps differing.
+ */
 export class Confirmations {
   readonly #options: ConfirmationsOptions;
   #confirmedAt: number = Number.NEGATIVE_INFINITY;
-  #doubt: { readonly problem: string; readonly times: number } | undefined;
+  #failure: { readonly problem: string; readonly times: number } | undefined;
 
   constructor(options: ConfirmationsOptions) {
     this.#options = options;
@@ -31,12 +34,12 @@ export class Confirmations {
     return this.#confirmedAt;
   }
 
-  /** Why the last confirmation has failed, if at least this many have in a row. */
+  /** Returns why the last confirmation has failed, if at least this many have failed in a row. */
   problemAfter(failures: number): string | undefined {
-    return this.#doubt && this.#doubt.times >= failures ? this.#doubt.problem : undefined;
+    return this.#failure && this.#failure.times >= failures ? this.#failure.problem : undefined;
   }
 
-  /** Reads an object from the API server if a finding depends on it. Never rejects. */
+  /** Reads the objects on which a finding depends, and advances `confirmedAt` if all match the cache. Never rejects. */
   async confirm(signal: AbortSignal): Promise<void> {
     const { type, observer, relist, clock } = this.#options;
     const now = clock.now();
@@ -44,18 +47,18 @@ export class Confirmations {
       .suspects(type, now, this.#confirmedAt)
       .filter(({ isNew }) => isNew || now - this.#confirmedAt >= CONFIRM_AGAIN_MS);
     for (const { object } of suspects) {
-      const problem = await this.#contradiction(object, signal).catch(messageOf);
+      const problem = await this.#findMissedChange(object, signal).catch(messageOf);
       if (problem === undefined) continue;
-      this.#doubt = { problem, times: (this.#doubt?.times ?? 0) + 1 };
-      // The first difference may be an answer that is on its way.
-      if (this.#doubt.times % 6 === 2) relist(object);
+      this.#failure = { problem, times: (this.#failure?.times ?? 0) + 1 };
+      // The first difference may be a watch event that is still on its way, so relist at the second, and then at every sixth.
+      if (this.#failure.times % 6 === 2) relist(object);
       return;
     }
-    this.#doubt = undefined;
+    this.#failure = undefined;
     if (suspects.length > 0) this.#confirmedAt = now;
   }
 
-  async #contradiction(cached: Digest, signal: AbortSignal): Promise<string | undefined> {
+  async #findMissedChange(cached: Digest, signal: AbortSignal): Promise<string | undefined> {
     const { type, client, resource } = this.#options;
     const { name, namespace } = cached.metadata;
     const fieldSelector = [`metadata.name=${name}`, type.profile.fieldSelector].filter(Boolean).join(",");
@@ -69,11 +72,11 @@ const BUSY_STATUS_MS = 2_000;
 
 function waitsAlike(live: Digest, cached: Digest): boolean {
   const missedMs = (live.statusWrite?.at ?? 0) - (cached.statusWrite?.at ?? 0);
-  return missedMs <= BUSY_STATUS_MS && isDeepStrictEqual(answersIn(live), answersIn(cached));
+  return missedMs <= BUSY_STATUS_MS && isDeepStrictEqual(reactionFields(live), reactionFields(cached));
 }
 
-/** Leaves out only what cannot end a wait, such as a new change. So a field that is added later counts. */
-function answersIn(digest: Digest): object {
+/** Blanks the fields that cannot end a wait, such as a new change of the spec. A field that is added to `Digest` later thus counts. */
+function reactionFields(digest: Digest): object {
   const { metadata, otherWrite } = digest;
   const others = { wanted: 0, specWrite: 0, statusWrite: 0, progress: 0, replicas: 0, downSince: 0 };
   return { ...digest, ...others, metadata: metadata.uid, otherWrite: otherWrite !== undefined };

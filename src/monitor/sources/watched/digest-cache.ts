@@ -34,10 +34,9 @@ import type { JobPods } from "./job-pods.ts";
 export interface DigestCacheOptions {
   readonly client: ListerWatcher;
   readonly observer: DigestObserver;
-  /** Empty for all. */
   readonly namespaces: readonly string[];
   readonly keptLabels: KeptLabels;
-  /** With it, the watches of the built-in profile of the scheduler leave out the pods of Jobs. */
+  /** If set, the scheduler's built-in profile gets the pods of Jobs from here, and its own watches leave them out. */
   readonly jobPods?: JobPods;
   /**
    * Set for a discovered type. Its cache has no metrics and logs, and the observer has all its objects or none. A problem ends the slot,
@@ -52,7 +51,7 @@ export interface DigestCacheOptions {
 /** The caches of one scope. No object belongs in both. */
 interface ScopeCaches {
   readonly own: Informer<Digest>;
-  /** The checks of Jobs run this one. */
+  /** The pod cache that the checks of Jobs run, and our handler on it. */
   readonly borrowed: { readonly cache: Informer<Pod>; readonly handler: HandlerRegistration } | undefined;
 }
 
@@ -61,15 +60,14 @@ const CACHE_NAME = "stalewatch-profiles";
 
 const RETRY_MS = 45_000;
 const CONFIRM_TIMEOUT_MS = 10_000;
-/** About a minute, with two relists. */
+/** The failures in a row after which a discovered type loses its slot: about a minute, with two relists. */
 const MAX_FAILED_CONFIRMATIONS = 12;
 
-/** Watches one type with one watch per scope, and passes its digests to the observer. */
+/** Runs the informers of one type, one per namespace or one for all, and passes the digests of its objects to the observer. */
 export class DigestCache {
   readonly type: ProfiledType;
   readonly #options: DigestCacheOptions;
   readonly #resource: Resource<Digest>;
-  /** By namespace. */
   readonly #caches: Map<string | undefined, ScopeCaches> = new Map();
   /** Why a scope has no cache, by its namespace. */
   readonly #denied: Map<string | undefined, string> = new Map();
@@ -77,11 +75,11 @@ export class DigestCache {
   readonly #tasks: Supervisor;
   readonly #confirmations: Confirmations;
   #confirming: Promise<void> | undefined;
-  /** The observer has the type. */
+  /** Whether the observer has received the type. */
   #isDelivered = false;
   /** When to repeat a first list that has failed, on the monotonic clock. */
   #retryAt: number = Number.POSITIVE_INFINITY;
-  /** Wall time. */
+  /** Since when the type is unread, in wall time. */
   #failingSince: number | undefined;
 
   constructor(type: ProfiledType, options: DigestCacheOptions) {
@@ -93,7 +91,7 @@ export class DigestCache {
       ...options,
       type,
       resource: this.#resource,
-      relist: (object) => this.#holderOf(object)?.relist("verification"),
+      relist: (object) => this.#cacheWith(object)?.relist("verification"),
       clock: options.env.clock,
     });
     if (!options.slot) this.#deliver();
@@ -103,7 +101,7 @@ export class DigestCache {
     return this.#isDelivered;
   }
 
-  /** For a cache with a slot, instead of `open` and `close`. Resolves when the slot has ended. */
+  /** Runs the informers of a discovered type, instead of `open` and `close`. Resolves when the slot has ended. */
   async runInSlot({ signal }: WatchSlot): Promise<void> {
     for (const scope of scopesOf(this.type, this.#options.namespaces))
       this.#caches.set(scope.namespace, this.#start(scope));
@@ -115,7 +113,7 @@ export class DigestCache {
     await this.#confirming;
   }
 
-  /** In one step, so that no answer has a part of the type. */
+  /** Passes the type and all its objects to the observer in one step, so that no answer has only some of them. */
   #deliver(): void {
     this.#options.observer.addType(this.type);
     this.#isDelivered = true;
@@ -123,7 +121,7 @@ export class DigestCache {
       for (const object of own.lister.list()) this.#set(object as Digest, false);
   }
 
-  /** Starts the caches that may be listed. A cache would retry a forbidden list forever, and raise an alert. */
+  /** Starts the informer of each scope whose trial list succeeds. An informer would retry a forbidden list forever, and raise an alert. */
   async open(signal: AbortSignal): Promise<void> {
     const { client, namespaces, env } = this.#options;
     this.#retryAt = Number.POSITIVE_INFINITY;
@@ -131,7 +129,7 @@ export class DigestCache {
       const { namespace } = scope;
       if (this.#caches.has(namespace)) continue;
       try {
-        await firstOf(client, this.#resource, { ...testOf(scope), signal });
+        await firstOf(client, this.#resource, { ...trialListOptions(scope), signal });
         signal.throwIfAborted();
       } catch (error) {
         if (signal.aborted) return;
@@ -172,7 +170,7 @@ export class DigestCache {
     return { own, borrowed };
   }
 
-  /** Another profile for pods may read fields that the cached pods lack. */
+  /** Follows the cached pods of Jobs. Only for the scheduler's profile, because another may read fields that these pods lack. */
   #borrow(namespace: string | undefined): ScopeCaches["borrowed"] {
     const { jobPods, keptLabels } = this.#options;
     const cache = this.type.profile === scheduler ? jobPods?.cacheOf(namespace) : undefined;
@@ -193,11 +191,11 @@ export class DigestCache {
     await this.#tasks.ended();
   }
 
-  /** Each cache has its first list, or has failed. */
+  /** Whether each informer has synced or failed. */
   get isSettled(): boolean {
     return [...this.#caches.values()].every(
       ({ own, borrowed }) =>
-        (own.hasSynced() || hasFailed(own)) && (!borrowed || borrowed.handler.hasSynced() || hasFailed(borrowed.cache)),
+        (own.hasSynced() || hasError(own)) && (!borrowed || borrowed.handler.hasSynced() || hasError(borrowed.cache)),
     );
   }
 
@@ -214,12 +212,12 @@ export class DigestCache {
     const problems = new Map(this.#denied);
     for (const [namespace, { own, borrowed }] of this.#caches) {
       const problem =
-        problemOf(own, own.hasSynced()) ?? (borrowed && problemOf(borrowed.cache, borrowed.handler.hasSynced()));
+        whyUnread(own, own.hasSynced()) ?? (borrowed && whyUnread(borrowed.cache, borrowed.handler.hasSynced()));
       if (problem !== undefined) problems.set(namespace, `${cache} ${problem}`);
     }
     if (problems.size + this.#caches.size === 0) problems.set(undefined, `${cache} has not started yet`);
-    const doubt = this.#confirmations.problemAfter(2);
-    if (problems.size === 0 && doubt !== undefined) problems.set(undefined, `${cache} is not up to date: ${doubt}`);
+    const failure = this.#confirmations.problemAfter(2);
+    if (problems.size === 0 && failure !== undefined) problems.set(undefined, `${cache} is not up to date: ${failure}`);
     return Array.from(problems, ([namespace = null, message]) => ({
       what: pluralOf(this.type),
       namespace,
@@ -228,7 +226,7 @@ export class DigestCache {
     }));
   }
 
-  /** Reads an object from the API server if a finding depends on it. Never rejects. */
+  /** Compares the objects on which a finding depends with a live read, in case the watch has missed a change. Never rejects. */
   async confirm(signal: AbortSignal): Promise<void> {
     const { slot } = this.#options;
     if (!slot) return await this.#confirmations.confirm(signal);
@@ -244,8 +242,8 @@ export class DigestCache {
     if (problem !== undefined) slot.refuse(unreadable(`its cache is not up to date: ${problem}`));
   }
 
-  /** The cache that has this object now. */
-  #holderOf({ metadata }: Digest): Pick<Informer, "relist"> | undefined {
+  /** Returns the cache that has this object now. */
+  #cacheWith({ metadata }: Digest): Pick<Informer, "relist"> | undefined {
     const { own, borrowed } = this.#caches.get(metadata.namespace) ?? this.#caches.get(undefined) ?? {};
     const [digest, pod] = [own?.lister.get(metadata), borrowed?.cache.lister.get(metadata)];
     if (digest?.metadata.uid === metadata.uid && !isUndecodable(digest)) return own;
@@ -276,19 +274,19 @@ export class DigestCache {
 
   #remove(object: Digest, isLive: boolean, at: number = this.#options.env.clock.now()): void {
     // A pod whose label has changed moves between two caches, and the other may have received it first.
-    if (!this.#isOpen() || this.#holderOf(object)) return;
+    if (!this.#isOpen() || this.#cacheWith(object)) return;
     this.#options.observer.remove(this.type, object, { at, isLive });
   }
 }
 
-type Cache = Informer<Digest> | Informer<Pod>;
+type ScopeInformer = Informer<Digest> | Informer<Pod>;
 
-function hasFailed(cache: Cache): boolean {
+function hasError(cache: ScopeInformer): boolean {
   return cache.status().lastError !== undefined;
 }
 
 /** Continues "the cache of TYPE". */
-function problemOf(cache: Cache, hasSynced: boolean): string | undefined {
+function whyUnread(cache: ScopeInformer, hasSynced: boolean): string | undefined {
   const { lastError } = cache.status();
   if (lastError !== undefined) return `is not up to date: ${lastError}`;
   if (!hasSynced) return "has not synced yet";
@@ -296,8 +294,8 @@ function problemOf(cache: Cache, hasSynced: boolean): string | undefined {
   return undecodable && `cannot decode ${undecodable.object.metadata.name}: ${undecodable.why}`;
 }
 
-/** A list that fails if that of the cache would. Before Kubernetes 1.31, a consistent read with a selector scans the type in etcd. */
-function testOf(scope: Scope): ListOptions {
+/** Returns a cheap list that fails if the informer's would. Before Kubernetes 1.31, a consistent read with a selector scans etcd. */
+function trialListOptions(scope: Scope): ListOptions {
   if (!scope.fieldSelector) return scope;
   return { ...scope, fieldSelector: `${NO_OBJECTS},${scope.fieldSelector}`, resourceVersion: "0" };
 }

@@ -1,22 +1,21 @@
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import type { HandlerRegistration, Informer } from "../../../runtime/cache/index.ts";
-import { type DeepReadonly, type KubeClient, type Pod, resources } from "../../../runtime/kube/index.ts";
+import { type KubeClient, type Pod, resources } from "../../../runtime/kube/index.ts";
 import { type Digest, type LatestWrites, latestWrites } from "../../profiles/index.ts";
+import type { CachedPod } from "./cached-pod.ts";
 import { asCacheOf } from "./checked-caches.ts";
 
-type CachedPod = DeepReadonly<Pod>;
-
-/** Receives the pods without a node. `isLive` as in `Observation`. */
+/** Receives the digests of the pods without a node. `isLive`: a watch has just delivered the change. */
 export interface UnscheduledListener {
   digestOf(pod: CachedPod): Digest;
   set(object: Digest, isLive: boolean): void;
   remove(object: Digest, isLive: boolean): void;
 }
 
-/** Shows the scheduler's profile the pods that the checks of Jobs cache anyway, so that no second watch has to carry them. */
+/** Feeds the check of the scheduler with the unscheduled pods that the checks of Jobs cache anyway, which saves a second watch of them. */
 export class JobPods {
   readonly #informers: () => readonly Informer[];
-  /** What a cached pod lacks for its digest. Pods with a node have no entry. */
+  /** The last writes from `managedFields`, which a digest needs and a cached pod lacks. Pods with a node have no entry. */
   readonly #writes: WeakMap<CachedPod, LatestWrites> = new WeakMap();
 
   /** Create it before the caches start. They must use this client. */
@@ -27,18 +26,18 @@ export class JobPods {
     });
   }
 
-  /** The cache of all pods with the label of a Job, in one namespace or in all. */
+  /** Returns the cache of all pods with the label of a Job, in one namespace or in all. */
   cacheOf(namespace: string | undefined): Informer<Pod> | undefined {
     const caches = this.#informers().flatMap((informer) => asCacheOf(informer, resources.pods) ?? []);
     return caches.find(({ scope }) => scope.namespace === namespace);
   }
 
-  /** False for a pod that cannot be decoded. */
+  /** Whether a cached pod has no node. False for a pod that cannot be decoded. */
   isUnscheduled(pod: CachedPod): boolean {
     return this.#writes.has(pod);
   }
 
-  /** Reports what a watch with `spec.nodeName=` would. */
+  /** Passes to the listener what a watch with the field selector `spec.nodeName=` would deliver. */
   follow(cache: Informer<Pod>, listener: UnscheduledListener): HandlerRegistration {
     const digests: WeakMap<CachedPod, Digest> = new WeakMap();
     const digestOf = (pod: CachedPod): Digest =>
@@ -55,7 +54,7 @@ export class JobPods {
         }
       }
       if (!this.isUnscheduled(object)) return;
-      // A pod that leaves this cache was deleted or has lost its label. Neither is an answer.
+      // A pod that leaves this cache was deleted or has lost its label. Neither is a reaction of the scheduler.
       if (event.type === "delete") listener.remove(digestOf(object), false);
       else listener.set(digestOf(object), isLive);
     });

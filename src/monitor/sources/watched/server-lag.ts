@@ -3,8 +3,8 @@ import type { LagStatus, RemoteCacheStatus } from "../../lag/index.ts";
 import type { ServerLag } from "../source.ts";
 
 /**
- * Takes the worst of these watch caches, because a controller reads several types. `now` is wall time in milliseconds. Lags that have just
- * ended still explain a missing answer.
+ * Returns how far the API server's watch cache is behind etcd: the worst of these types, because a controller reads several. `endedLags`
+ * have only just ended, and still explain why a controller has not reacted.
  */
 export function serverLagOf(
   watchCaches: readonly RemoteCacheStatus[],

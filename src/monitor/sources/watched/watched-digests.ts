@@ -23,7 +23,7 @@ import { DigestCache, type DigestCacheOptions } from "./digest-cache.ts";
 
 /** Which objects to read for controllers. */
 export interface DigestChoice extends Partial<Pick<WantedTypes, "profiles" | "isOnlyControlPlane">>, ObjectLimit {
-  /** Digests keep the labels that these select by. */
+  /** The user's thresholds. Digests keep the labels that these and `selector` select by. */
   readonly thresholds?: ThresholdRules | undefined;
   readonly selector?: string | undefined;
 }
@@ -32,16 +32,16 @@ interface WatchedDigestsOptions
   extends DigestChoice, Pick<DigestCacheOptions, "namespaces" | "jobPods" | "env">, Pick<DigestSource, "headOf"> {
   readonly client: KubeClient;
   readonly discovery: Discovery;
-  /** Reads the types without a profile. The caller runs it. */
+  /** The reader of the discovered types. The caller runs it. */
   readonly discovered: DiscoveredDigests | undefined;
-  /** Called repeatedly, because there may be more. */
+  /** Returns the requested types that may lack a profile. Called repeatedly, because there may be more later. */
   readonly others?: () => WantedTypes["others"];
 }
 
 const CONFIRM_INTERVAL_MS = 5_000;
 const SYNC_POLL_MS = 10;
 
-/** Watches all types with a profile that a cluster serves. A type that cannot be read affects no other. */
+/** Runs a `DigestCache` for each requested type that the cluster serves, and follows API discovery. A type that fails affects no other. */
 export class WatchedDigests implements DigestSource {
   readonly details: ListedDetails;
   readonly #options: WatchedDigestsOptions;
@@ -69,7 +69,7 @@ export class WatchedDigests implements DigestSource {
     this.#observer = observer;
   }
 
-  /** Resolves after the abort. The state of the cluster never makes it reject. */
+  /** Keeps the caches in line with API discovery, and confirms waits every five seconds. The state of the cluster never makes it reject. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     const { discovery, env } = this.#options;
     let applied: ServedTypes | undefined;
@@ -95,7 +95,7 @@ export class WatchedDigests implements DigestSource {
     await reading;
   }
 
-  /** Slow lists of roles and details must not delay a confirmation. */
+  /** Refreshes the roles, Events and pods in a loop of its own, because their slow lists must not delay a confirmation. */
   async #keepReading(signal: AbortSignal): Promise<void> {
     while (await pauseUntilTick(this.#options.env.clock, CONFIRM_INTERVAL_MS, signal))
       await Promise.all([this.readLinks(signal), this.details.refresh(signal)]);
@@ -156,7 +156,7 @@ export class WatchedDigests implements DigestSource {
     return discovered && !isOnlyControlPlane ? await this.#schemas.typesWithStatus(served, signal) : undefined;
   }
 
-  /** `run` has tried to discover the types, and has started their caches. */
+  /** Whether `run` has tried to discover the types, and has started their caches. */
   get hasStarted(): boolean {
     return this.#hasStarted;
   }
@@ -166,12 +166,12 @@ export class WatchedDigests implements DigestSource {
     while (!this.isSettled && !signal.aborted) await pause(this.#options.env.clock, SYNC_POLL_MS, signal);
   }
 
-  /** Each cache has its first list, or has failed. */
+  /** Whether each cache has synced or failed. */
   get isSettled(): boolean {
     return [...this.#caches.values()].every((cache) => cache.isSettled);
   }
 
-  /** No finding appears before this has confirmed it. */
+  /** Compares the waiting objects with a live read. A finding appears only after that, because the watch may have missed a change. */
   async confirm(signal: AbortSignal): Promise<void> {
     await Promise.all(Array.from(this.#caches.values(), (cache) => cache.confirm(signal)));
   }

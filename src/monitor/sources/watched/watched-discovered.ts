@@ -12,7 +12,7 @@ interface WatchedDiscoveredOptions extends WatchSlotsOptions {
   readonly env: Env;
 }
 
-/** Watches the discovered types that are admitted. Nothing else waits for it. */
+/** Runs a `DigestCache` for each discovered type that `WatchSlots` admits, in the background, so that a slow type delays nothing else. */
 export class WatchedDiscovered implements DiscoveredDigests {
   readonly #options: WatchedDiscoveredOptions;
   readonly #slots: WatchSlots;
@@ -29,7 +29,7 @@ export class WatchedDiscovered implements DiscoveredDigests {
     this.#slots.setCandidates(candidates);
   }
 
-  /** Resolves after the abort. The state of the cluster never makes it reject. */
+  /** Starts the caches of admitted types, and confirms their waits, until the abort. The state of the cluster never makes it reject. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     const tasks = new Supervisor(signal);
     const apply = (): void => {
@@ -46,12 +46,12 @@ export class WatchedDiscovered implements DiscoveredDigests {
     await tasks.ended();
   }
 
-  /** Each type is delivered, or has failed. */
+  /** Whether each type has reached the observer, or is excluded. */
   get isSettled(): boolean {
     return this.#slots.isSettled && this.#unlisted().length === 0;
   }
 
-  /** No finding appears before this has confirmed it. */
+  /** Compares the waiting objects with a live read. A finding appears only after that, because the watch may have missed a change. */
   async confirm(): Promise<void> {
     await Promise.all(
       this.#slots.admitted().flatMap(({ type, signal }) => this.#caches.get(type)?.confirm(signal) ?? []),

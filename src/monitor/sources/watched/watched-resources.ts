@@ -26,10 +26,10 @@ import { cacheName, eachNamespace } from "../scopes.ts";
 
 /** A resource type as it appears in API paths. */
 export interface WatchedResource {
-  /** "" is the core group. */
+  /** The API group. "" is the core group. */
   readonly group: string;
   readonly version: string;
-  /** Plural, such as `deployments`. */
+  /** The plural name, such as `deployments`. */
   readonly resource: string;
 }
 
@@ -69,7 +69,6 @@ export class WatchedResources {
     for (const name of this.#missing.keys()) this.#problems.set(name, "not discovered yet");
   }
 
-  /** Resolves after the abort. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     await Promise.all([this.#informers.run({ signal }), this.#discover(signal)]);
   }
@@ -78,7 +77,7 @@ export class WatchedResources {
     return this.#informers;
   }
 
-  /** Why a type has no cache, by `resourceName`. */
+  /** Returns why each type has no cache, by `resourceName`. */
   problems(): ReadonlyMap<string, string> {
     return this.#problems;
   }
@@ -111,7 +110,7 @@ export class WatchedResources {
     this.#problems.delete(name);
   }
 
-  /** The checks may have another cache of this type, which needs another name. */
+  /** Whether the checks may have another cache of this type, so that this one needs another name. */
   #isEvaluated(found: DiscoveredResource): boolean {
     const { ownerRules = [], discoverOwners = false } = this.#options;
     if (PARTLY_EVALUATED.has(resourceName(found)) || (discoverOwners && !isBuiltIn(found.group))) return true;

@@ -32,11 +32,9 @@ import { type DigestChoice, WatchedDigests } from "./watched-digests.ts";
 import { WatchedDiscovered } from "./watched-discovered.ts";
 import { type WatchedResource, WatchedResources } from "./watched-resources.ts";
 
-/** What to watch in a cluster, and how. */
 export interface WatchedOptions extends Partial<OwnerOptions>, DigestChoice {
   /** The caller closes its connections after `run` has returned. */
   readonly cluster: Pick<Cluster, "server" | "transport">;
-  /** Defaults to all namespaces. */
   readonly namespaces?: readonly string[];
   /** With `namespaces`, also tries to watch the leases of all others. A Role cannot grant that. */
   readonly triesAllLeases?: boolean;
@@ -58,12 +56,12 @@ export interface WatchedOptions extends Partial<OwnerOptions>, DigestChoice {
   readonly version: string;
 }
 
-/** Events cost less together than alone. Findings appear up to this much later. */
+/** The interval at which watch events are read, because a batch costs less. Findings appear up to this much later. */
 const WATCH_INTERVAL_MS = 250;
-/** Its Workloads are cached for the checks, and own no Jobs. */
+/** Kueue's API group. Its Workloads are cached for the checks, and own no Jobs. */
 const KUEUE = lookupResources.workloads.group;
 
-/** A cluster that is watched: by the sidecar permanently, by `stalewatch lag` and `--watch` for a while. Never writes to the cluster. */
+/** The source that watches a cluster: permanently in the sidecar, for a while in `stalewatch lag` and `--watch`. It never writes. */
 export class WatchedSource implements Source {
   readonly namespaces: readonly string[];
   readonly isOnce = false;
@@ -74,7 +72,6 @@ export class WatchedSource implements Source {
   readonly discovery: Discovery;
   readonly heads: HeadSet;
   readonly targets: Targets;
-  /** The caches of the types that the checks read. */
   readonly caches: CheckedCaches;
   /** The caches of `--watch-resource`. */
   readonly watchedResources: WatchedResources;
@@ -122,14 +119,14 @@ export class WatchedSource implements Source {
     this.#allLeasesSeenUntil = ofLeases.seenUntil([resources.leases], env.clock);
   }
 
-  /** What must run, each until the signal aborts. */
+  /** Returns the loops that the caller must run, each until the signal aborts. */
   tasks(): readonly Task[] {
     const { discovery, targets, watchedResources, digests, heads } = this;
     const optional = [this.#allLeases ?? [], this.#discovered ?? []].flat();
     return [discovery, targets, watchedResources, digests, heads, this.#localCaches, ...optional];
   }
 
-  /** Whether the followers have each first list that can be read. If so, it confirms the waits now, instead of seconds later. */
+  /** Returns whether every first list that can be read was delivered. If so, it confirms the waits now, instead of seconds later. */
   async settle(signal: AbortSignal): Promise<boolean> {
     const hasLeases = !this.#allLeases || this.#allLeases.hasSynced() || listProblem(this.#allLeases) !== undefined;
     const hasDigests = this.digests.hasStarted && this.digests.isSettled && (this.#discovered?.isSettled ?? true);
@@ -225,7 +222,7 @@ export class WatchedSource implements Source {
     return { outage: this.outage(), ...(namespaces.length > 0 && { namespaces }) };
   }
 
-  /** Set while the API server is unavailable, and until the caches have recovered. */
+  /** Returns the outage while the API server is unavailable, and until the caches have recovered. */
   outage(): Outage | undefined {
     const outage = outageOf(this.#options.cluster, this.#env.clock);
     return outage && (outage.until === null || this.heads.log.hasFailuresSince(Date.parse(outage.since)))
@@ -233,7 +230,7 @@ export class WatchedSource implements Source {
       : undefined;
   }
 
-  /** The caches whose lag is measured. */
+  /** Returns the caches whose lag is measured. */
   informers(): readonly Informer[] {
     return [...this.caches.started(), ...this.watchedResources.informers()];
   }
@@ -261,7 +258,7 @@ export class WatchedSource implements Source {
     );
   }
 
-  /** Only a head that measures another cache already, so that a profile adds no second watch. Probes on demand are too far apart. */
+  /** Returns a tracker only if another cache needs it anyway, so that a profile adds no second watch. Probes on demand are too rare. */
   #headOf(type: WatchedResource, namespace: string | undefined): HeadWatch | undefined {
     if (this.heads.probeIntervalMs === undefined) return undefined;
     const informer = [...this.watchedResources.informers(), ...this.#owners()].find(({ resource, scope }) => {
@@ -273,7 +270,6 @@ export class WatchedSource implements Source {
   }
 }
 
-/** Runs until the signal aborts. */
 export interface Task {
   run(options: { readonly signal: AbortSignal }): Promise<void>;
 }
