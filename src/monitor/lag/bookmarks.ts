@@ -4,8 +4,8 @@ import { countBefore, type HeadView } from "./head-table.ts";
 export const MISSED_BOOKMARKS_MS = 120_000;
 
 /**
- * Knows whether the versions that one program exports follow bookmarks. If they do, even a filtered cache moves when its type changes. One
- * cache proves it for all, because the bookmarks of a busy type have the versions of events.
+ * Detects whether bookmarks advance the cache versions that one program exports. If they do, even a cache with selectors advances when its
+ * type changes. One cache proves it for all, which is needed because the bookmarks of a busy type have the versions of events.
  */
 export class BookmarkEvidence {
   #areFollowed = false;
@@ -14,7 +14,7 @@ export class BookmarkEvidence {
     return this.#areFollowed;
   }
 
-  /** Call it with a version to which a cache was seen to move. */
+  /** Takes a version to which a cache was seen to move. If the head watch has seen no event with it, it came from a bookmark. */
   note({ start, position, points }: HeadView, version: bigint): void {
     if (version <= start || version > position) return;
     const next = points[countBefore(points, ({ last }) => last < version)];

@@ -14,7 +14,7 @@ export interface CacheObservation {
 /** The true lag is between the bounds. Milliseconds, never negative. */
 export interface LagBounds {
   readonly lowerBoundMs: number;
-  /** Undefined if there is none. */
+  /** Undefined if no read proves one. */
   readonly upperBoundMs: number | undefined;
   /** Maximum number of events that the cache is missing. Undefined if they cannot be counted. */
   readonly eventsBehind: number | undefined;

@@ -3,9 +3,9 @@ import type { ObservedWatch, WatchObserver } from "../../runtime/cache/index.ts"
 import { isComparableVersion, type KubeObject, type WatchEvent } from "../../runtime/kube/index.ts";
 import { countBefore, type HeadTable } from "./head-table.ts";
 
-/** A cache takes over after this many punctual events. For fewer, a second watch costs less than reopening it. */
+/** A cache takes over from the head watch's own "second watch" after this many punctual events. For fewer, reopening that costs more. */
 const BUSY_EVENTS = 8;
-/** At such a rate, the table merges the events of one read within a minute anyway. Until then they would only burden the garbage collector. */
+/** So many events that arrive together become one point. The table would merge them within a minute anyway, so this saves garbage. */
 const BURST_EVENTS = 16;
 /** A cache is punctual if it receives an event at most this long after the second watch. */
 const PUNCTUAL_MS = 500;
@@ -58,12 +58,12 @@ export class CacheFeed implements WatchObserver {
     return this.#state.name === "cache";
   }
 
-  /** The version at which a cache last stopped feeding. The next event may have arrived up to `SILENCE_MS` late. */
+  /** The version at which a cache last stopped feeding the table. The next event may have arrived up to `SILENCE_MS` late. */
   get silentAt(): bigint | undefined {
     return this.#silentAt;
   }
 
-  /** Call it when a second watch opens. The signal aborts when a cache takes over. */
+  /** Lets a cache take over. Call it when the second watch opens, and close that watch when the returned signal aborts. */
   offer(): AbortSignal {
     const stop = new AbortController();
     const counts = this.#state.name === "second watch" ? this.#state.counts : new Map<ObservedWatch, number>();
@@ -71,7 +71,7 @@ export class CacheFeed implements WatchObserver {
     return stop.signal;
   }
 
-  /** No cache feeds the table until the next `offer`. */
+  /** Stops the feed. No cache fills the table until the next `offer`. */
   stop(): void {
     const state = this.#state;
     this.#state = NOTHING;
@@ -159,7 +159,7 @@ export class CacheFeed implements WatchObserver {
   }
 }
 
-/** Returns "" if the event has no version. */
+/** Returns the resourceVersion of an event, or "" if it has none. */
 export function versionOf(event: WatchEvent<KubeObject>): string {
   return event.type === "BOOKMARK" ? event.resourceVersion : (event.object?.metadata.resourceVersion ?? "");
 }

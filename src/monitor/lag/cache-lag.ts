@@ -18,7 +18,7 @@ import { LateArrivals } from "./late-arrivals.ts";
 import { type UnprovenLag, unprovenState } from "./unproven-lag.ts";
 import { step, trustIn, type VersionState } from "./version-state.ts";
 
-/** A cache that was at `version` at some time between `sentAt` and `receivedAt` (monotonic milliseconds). */
+/** The version that a cache reported at some time between `sentAt` and `receivedAt` (monotonic milliseconds). */
 export interface VersionObservation {
   /** "" or "0" before the first list. */
   readonly version: string;
@@ -31,7 +31,7 @@ export interface VersionObservation {
 const NO_RESPONSE = "the API server has not responded yet";
 
 export interface CacheLagOptions {
-  /** Watches the resource type of the cache. */
+  /** The head watch of the cache's resource type. */
   readonly head: UnprovenLag["head"] &
     Pick<HeadWatch, "doubt" | "probe" | "cover"> &
     Partial<Pick<HeadWatch, "watchCache" | "feed">>;
@@ -42,9 +42,7 @@ export interface CacheLagOptions {
   readonly isTruncated?: boolean;
   /** Whether the caller relists a cache in state "rewind". Every restore then causes a relist, although some caches may not need it. */
   readonly isRelistable?: boolean;
-  /**
-   * Whether "lagging" holds until a change arrives in time. Not for a cache whose state decides whether its objects can be used now.
-   */
+  /** Whether "lagging" lasts until a change arrives in time. Not for a cache whose state decides whether its objects can be used now. */
   readonly holdsLagging?: boolean;
   readonly lagBudgetMs?: number | undefined;
   /** How long a change may stay unnoticed. A cache is "stalled" if it misses a change for 90 s, minus this time. */
@@ -52,13 +50,13 @@ export interface CacheLagOptions {
   readonly clock: Clock;
 }
 
-/** Determines the lag of one cache from repeated observations of its version. */
+/** Determines the lag and the state of one cache, by comparing repeated observations of its version with a head watch. */
 export class CacheLag {
   readonly #options: CacheLagOptions;
   readonly #arrivals: LateArrivals;
   #observation: VersionObservation = { version: "", sentAt: 0, receivedAt: 0 };
   #state: VersionState;
-  /** Its version has changed since it was first observed, so that it is not the version of its first list. */
+  /** Whether the version has changed since it was first observed, so that it is not the version of the first list. */
   #hasMoved = false;
 
   constructor(options: CacheLagOptions) {
@@ -88,18 +86,15 @@ export class CacheLag {
 
   /** Notes that a read of its program has waited this long for the event that the cache has just received. */
   waited(ms: number): void {
-    // With a known scope, the head watch shows more.
+    // With a known scope, the head watch already shows the lag.
     if (this.#options.scope === "unknown") this.#arrivals.waited(Math.min(ms, this.#ageOfLastArrival()));
   }
 
-  /**
-   * Returns the lag at the last observation. Later reads of the API server make its bounds tighter. `writes` must be from the same
-   * observation.
-   */
+  /** Returns the lag at the last observation, to which `writes` must belong. Later reads of the API server tighten its bounds. */
   status(writes?: WriteEvidence): LagStatus {
     const { head, lagBudgetMs } = this.#options;
     const status = this.#statusByHead();
-    // The state that the program exports outlasts the lag of the API server, for which the program is not to blame.
+    // The program still exports late writes for a while after the API server has lagged, for which it is not to blame.
     const isExcused = head.watchCache?.wasBehindSince(this.#observation.sentAt - LAGGING_HOLDS_MS) ?? false;
     return isExcused ? status : withWrites(status, writes, lagBudgetMs);
   }
@@ -184,7 +179,7 @@ export class CacheLag {
   #stalledAfterMs(version: bigint, isServerBehind: boolean): number {
     const { head, noticeDelayMs = 0 } = this.#options;
     // With a fixed interval, reads show when a change was committed even while the head watch is dead.
-    if (head.probeIntervalMs === undefined && !isServerBehind && head.life?.wasDeadAfter(version))
+    if (head.probeIntervalMs === undefined && !isServerBehind && head.liveness?.wasDeadAfter(version))
       return STALLED_AFTER_MS / 2;
     const unnoticedMs = noticeDelayMs + (head.feed?.silentAt === version ? SILENCE_MS : 0);
     return Math.max(STALLED_AFTER_MS - unnoticedMs, STALLED_AFTER_MS / 2);
@@ -209,7 +204,7 @@ export class CacheLag {
   }
 }
 
-/** Adds what the program's own writes prove. They need no head watch, and no scope. */
+/** Adds what follows from writes of a program that have not reached its own cache. That needs no head watch, and no known scope. */
 export function withWrites(
   status: LagStatus,
   writes: WriteEvidence | undefined,
@@ -218,7 +213,7 @@ export function withWrites(
   if (!writes || status.state === "rewind" || status.state === "never_synced") return status;
   const stale = stateOfWrites(writes, lagBudgetMs);
   if (!stale && status.lowerBoundMs === undefined) return status;
-  // The clock of another process must not turn the range around.
+  // Another process has timed the writes, and its clock must not raise the lower bound above the upper one.
   const missingMs = Math.min(writes.missingMs, status.upperBoundMs ?? Infinity);
   const lowerBoundMs = Math.max(status.lowerBoundMs ?? 0, missingMs);
   return { ...status, lowerBoundMs, ...(status.state !== "stalled" && stale) };

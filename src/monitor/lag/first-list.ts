@@ -15,8 +15,8 @@ import type { LagStatus } from "./lag-status.ts";
 const FIRST_LIST_TIMEOUT_MS = 120_000;
 
 /**
- * Returns the state of a cache without a first list. A large list takes time, so the state is "never_synced" only if a problem is known, or after
- * two minutes if the progress of the cache cannot be observed.
+ * Returns the state of a cache without a first list. A large list takes time, so the state is "never_synced" only if a problem is known, or
+ * after two minutes if the progress of the cache cannot be observed.
  */
 export function unsyncedStatus(
   unsyncedMs: number,
@@ -80,8 +80,8 @@ const TEST_TIMEOUT_MS = 10_000;
 const MAX_OBJECTS = 10;
 
 /**
- * Starts a watch as informers do since client-go 1.35 (WatchList), and returns whether the initial events end within 10 s. If not, informers
- * wait forever. The watch selects no objects. Rejects if the API server rejects the watch: informers then list instead.
+ * Starts a watch as informers do since client-go 1.35 (WatchList), and returns whether the initial events end within 10 s. If not,
+ * informers wait forever. The watch selects no objects. Rejects if the API server rejects the watch: informers then list instead.
  */
 export async function endsInitialEvents(
   client: Pick<ListerWatcher, "watch">,
@@ -120,7 +120,7 @@ interface TestedType {
   problem: string | undefined;
 }
 
-/** Tests why caches do not sync: does the API end the initial events of a watch? */
+/** Finds out why informers do not sync: tests in the background whether the API of their type ends the initial events of a watch. */
 export class InitialEventTests {
   readonly #client: ListerWatcher;
   readonly #clock: Clock;
@@ -141,8 +141,8 @@ export class InitialEventTests {
   }
 
   /**
-   * Returns why informers of this type never sync. Returns undefined if the API is correct, cannot be tested or has not been tested yet. The
-   * first call starts a test, and later calls repeat it every five minutes.
+   * Returns why informers of this type never sync. Returns undefined if the API is correct, cannot be tested or has not been tested yet.
+   * The first call starts a test, and later calls repeat it every five minutes.
    */
   problemOf(resource: Resource): string | undefined {
     const name = resourceName(resource);

@@ -19,7 +19,7 @@ const UNCONFIRMED_MS = 8_000;
 /** The first minor version that answers consistent reads from the watch cache. */
 const READS_FROM_CACHE_MINOR = 31;
 
-/** Without `serverVersion`, the API server counts as a recent one. */
+/** The client of a head watch. Without `serverVersion`, the API server is assumed to be 1.31 or newer. */
 export type HeadClient = ListerWatcher & Partial<Pick<KubeClient, "serverVersion">>;
 
 interface HeadReaderOptions {
@@ -41,9 +41,9 @@ export interface ReadResult {
   readonly sentAt: number;
   /** The version before a resourceVersion regression, if this read shows one. */
   readonly rewoundFrom: bigint | undefined;
-  /** The API server has answered without a timeout on its watch cache. */
+  /** Whether the API server has answered without timing out on its watch cache. */
   readonly isPrompt: boolean;
-  /** The version of the watch cache, if the API server has named it instead of answering. */
+  /** The version of the watch cache, if the API server has rejected the read because that cache is stale. */
   readonly cached?: string;
 }
 
@@ -59,7 +59,7 @@ export class HeadReader {
     this.#options = options;
   }
 
-  /** The bookmarks after a read do not reach its version, so that a type that does not change has no upper bound. */
+  /** Whether bookmarks keep failing to reach the version of a read. The lag of a type that does not change then has no upper bound. */
   get isUnconfirmed(): boolean {
     return this.#isUnconfirmed;
   }
@@ -92,18 +92,18 @@ export class HeadReader {
     const cached = read.cached ?? (await this.#listVersion({ resourceVersion: "0", connection, signal }));
     const receivedAt = clock.monotonic();
     const isBehind = isComparableVersion(cached) && BigInt(cached) < read.version;
-    // A refusal names the version at some time during the read.
+    // The version in a rejection is from some time during the read.
     const observation = { sentAt: read.cached === undefined ? sentAt : read.sentAt, receivedAt };
     this.watchCache.observe(isBehind ? { ...observation, version: BigInt(cached) } : undefined, receivedAt, connection);
   }
 
-  /** An older API server answers from etcd. A slow read then says nothing about its watch cache, which is behind almost every read. */
+  /** An older API server reads from etcd. Its watch cache is behind almost every read, so a slow read proves nothing about it. */
   async #readsFromCache(signal: AbortSignal): Promise<boolean> {
     const { gitVersion = "" } = (await this.#options.client.serverVersion?.(signal)) ?? {};
     return !(minorOf(gitVersion) < READS_FROM_CACHE_MINOR);
   }
 
-  /** Call it when the API server has ended a watch on the connection of this read, at its timeout. */
+  /** Notes whether a bookmark has confirmed this read. Call it when a watch on the same connection has ended at its timeout. */
   watchEnded({ version, sentAt, isPrompt }: ReadResult): void {
     const { table, clock } = this.#options;
     if (table.position >= version) this.#unconfirmedSince = undefined;

@@ -20,6 +20,8 @@ export interface RemoteCacheStatus extends LagLabels {
   readonly lag: LagStatus;
 }
 
+type TypeLabels = Pick<LagLabels, "group" | "version" | "resource">;
+
 interface SharedWatch {
   readonly watch: HeadWatch;
   readonly stop: AbortController;
@@ -32,8 +34,8 @@ interface SharedWatch {
 export const LINGER_MS = 600_000;
 
 /**
- * Shares head watches: callers with the same resource type and scope get the same one. Exports the latest versions, and the lag of
- * the API server. Also tests the resource types of caches that do not sync.
+ * Runs the head watches of this process: callers with the same resource type and scope share one. Exports as metrics the head of each type,
+ * and the lag of the API server's watch caches. `initialEvents` tests the types of caches that do not sync.
  */
 export class HeadSet {
   readonly probeIntervalMs: ProbeInterval;
@@ -43,7 +45,7 @@ export class HeadSet {
   readonly #shared: Map<string, SharedWatch> = new Map();
   readonly #runs: Set<Promise<void>> = new Set();
   #signal: AbortSignal | undefined;
-  /** The watch caches that have series. */
+  /** Labels of the watch caches whose lag is exported at the moment. */
   #published: readonly LagLabels[] = [];
 
   constructor(options: HeadSetOptions) {
@@ -91,7 +93,7 @@ export class HeadSet {
     ];
   }
 
-  /** Returns the lags of watch caches that have just caught up. */
+  /** Returns the last lags of watch caches that exceeded the budget and have just caught up. Controllers may still have a backlog. */
   endedLags(): readonly LagStatus[] {
     const { lagBudgetMs = LAG_BUDGET_MS, env } = this.#options;
     return this.#watches().flatMap(({ watchCache }) => watchCache.endedLag(lagBudgetMs, env.clock) ?? []);
@@ -121,7 +123,7 @@ export class HeadSet {
     if (isLast) this.#options.env.meter.gauge(headResourceVersion).remove(labelsOf(resource));
   }
 
-  /** If several watches have the same type, the latest event counts. */
+  /** Sets the gauges. If several watches have the same type, the latest event counts. */
   #publish(): void {
     const gauge = this.#options.env.meter.gauge(headResourceVersion);
     for (const { resource, table } of this.#watches().toSorted((a, b) => arrivedAt(a) - arrivedAt(b))) {
@@ -149,10 +151,6 @@ function arrivedAt({ table }: HeadWatch): number {
   return table.lastEvent?.arrivedAt ?? 0;
 }
 
-function labelsOf({
-  group,
-  version,
-  resource,
-}: Pick<Resource, "group" | "version" | "resource">): Record<"group" | "version" | "resource", string> {
+function labelsOf({ group, version, resource }: TypeLabels): TypeLabels {
   return { group, version, resource };
 }

@@ -11,7 +11,7 @@ export interface HeadRead {
   readonly source: ReadSource;
 }
 
-/** One event, several merged events, or a gap in which events may have been missed. Monotonic milliseconds. */
+/** An entry of the head table: one event, several merged events, or a gap in which events may be missing. Monotonic milliseconds. */
 export interface HeadPoint {
   /** Version of the first event. In a gap, the first unknown version. */
   readonly first: bigint;
@@ -24,7 +24,7 @@ export interface HeadPoint {
   readonly events: number;
 }
 
-/** Everything that is known about the changes with versions in (start, position]. Valid until the next change of the table. */
+/** The contents of a head table: all that is known about the versions in (start, position]. Valid until the table changes. */
 export interface HeadView {
   /** When the first read was answered. Earlier observations may belong to a history that a restore has replaced. */
   readonly beganAt: number;
@@ -82,7 +82,7 @@ export class HeadTable {
     this.#limit = limit;
   }
 
-  /** Returns undefined before the first read. */
+  /** Returns the contents, or undefined before the first read. */
   view(): HeadView | undefined {
     if (this.#start === 0n) return undefined;
     return {
@@ -124,12 +124,12 @@ export class HeadTable {
     return this.#hasBookmarks;
   }
 
-  /** Returns false if the event was known or has an invalid version. */
+  /** Records a watch event. Returns false if the event was known or has an invalid version. */
   event(version: string, arrivedAt: number): boolean {
     return this.burst({ first: version, last: version, events: 1 }, arrivedAt);
   }
 
-  /** Records events that have arrived together as one point. Returns false, and records none, if the first was known or a version is invalid. */
+  /** Records simultaneous events as one point. Returns false, and records none, if the first was known or a version is invalid. */
   burst({ events, ...versions }: Burst, arrivedAt: number): boolean {
     const [first, last] = [parse(versions.first), parse(versions.last)];
     if (first === undefined || last === undefined || first <= this.#position || last < first) return false;

@@ -64,7 +64,7 @@ export class HeadWatch {
   readonly table: HeadTable;
   readonly probeIntervalMs: ProbeInterval;
   readonly watchCache: WatchCache;
-  readonly life: WatchLife;
+  readonly liveness: WatchLife;
   /** Pass it to `observeWatches` of the caches with this type and scope. */
   readonly feed: CacheFeed;
   readonly #options: HeadWatchOptions;
@@ -96,7 +96,7 @@ export class HeadWatch {
     this.scope = scope;
     this.table = new HeadTable({ keepsReads: probeIntervalMs !== 0 });
     this.probeIntervalMs = probeIntervalMs;
-    this.life = new WatchLife(clock);
+    this.liveness = new WatchLife(clock);
     this.feed = new CacheFeed(this.table, clock, (thrown) => this.#feedFailed(thrown));
     this.#options = options;
     this.#reader = new HeadReader({ client, resource: this.resource, scope, table: this.table, clock });
@@ -115,7 +115,7 @@ export class HeadWatch {
     this.#log = WatchLog.of(client, env);
   }
 
-  /** Why the table must not be used now, for example after a broken connection. Undefined if it can be used. */
+  /** Why the table must not be used now, for example after a broken connection, which may hide a restore. Undefined if it can be used. */
   get doubt(): string | undefined {
     return this.#doubt;
   }
@@ -125,12 +125,12 @@ export class HeadWatch {
     return this.#readFailure;
   }
 
-  /** The bookmarks after a read do not reach its version, so that a type that does not change has no upper bound. */
+  /** Whether bookmarks keep failing to reach the version of a read. The lag of a type that does not change then has no upper bound. */
   get isUnconfirmed(): boolean {
     return this.#reader.isUnconfirmed;
   }
 
-  /** Resolves after the abort. */
+  /** Reads and watches, and retries after every failure. Resolves after the abort. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     const stop = (): void => this.#abort(signal.reason);
     signal.addEventListener("abort", stop, { once: true });
@@ -164,7 +164,7 @@ export class HeadWatch {
    */
   cover(cacheVersion: (newest: bigint) => bigint): void {
     this.#uncovered.push(cacheVersion);
-    // In doubt, the table may contain a history that a restore has removed. The next read decides.
+    // While `doubt` is set, the table may contain a history that a restore has removed. The next read decides.
     if (this.#doubt === undefined && this.#extend()) this.#abort();
   }
 
@@ -174,17 +174,17 @@ export class HeadWatch {
     const versions = this.#uncovered.map((cacheVersion) => cacheVersion(newest));
     this.#uncovered = [];
     const isExtended = versions.filter((version) => this.table.extendTo(version)).length > 0;
-    if (isExtended) this.life.extended();
+    if (isExtended) this.liveness.extended();
     // A version from another cluster would otherwise look healthy until the next round.
     else if (this.probeIntervalMs === undefined && versions.some((version) => version > newest)) this.probe();
     return isExtended;
   }
 
-  /** The events of a busy type confirm its reads, whichever API server answers them. */
+  /** Only probes while a cache feeds the table. The events of a busy type confirm its reads, whichever API server answers them. */
   async #followCache(): Promise<number> {
     const { clock } = this.#options.env;
     const intervalMs = this.probeIntervalMs ?? BUSY_INTERVAL_MS;
-    this.life.completed();
+    this.liveness.completed();
     await this.feed.whileFeeding(
       () => {
         if (clock.monotonic() >= this.#readAt + intervalMs) this.probe();
@@ -200,7 +200,7 @@ export class HeadWatch {
     const { clock, random } = this.#options.env;
     const read = await (this.#doubt === undefined ? this.#readBeforeWatch(attempt) : this.#begin(attempt));
     const startedAt = read?.sentAt ?? clock.monotonic();
-    const isFirst = !this.life.isAlive;
+    const isFirst = !this.liveness.isAlive;
     const intervalMs = this.probeIntervalMs ?? (this.#needsAttention() ? BUSY_INTERVAL_MS : 0);
     if (intervalMs > 0 || isFirst) {
       const delayMs = await this.#watch(CONFIRMING_SECONDS, read, attempt);
@@ -212,7 +212,7 @@ export class HeadWatch {
     return (timeoutSeconds > 0 ? await this.#watch(timeoutSeconds, read, attempt) : undefined) ?? 0;
   }
 
-  /** Only the next read shows that the problem has ended. */
+  /** Whether the last read has shown a problem. Only another read can show that it has ended. */
   #needsAttention(): boolean {
     return this.watchCache.isBehind || this.#readFailure !== undefined;
   }
@@ -223,7 +223,7 @@ export class HeadWatch {
     this.#retries.succeeded();
     if (this.#hasGap && read.version > this.table.position) {
       this.table.skipTo(String(read.version), this.#options.env.clock.monotonic());
-      this.life.skippedTo(read.version);
+      this.liveness.skippedTo(read.version);
     }
     this.#hasGap = false;
     this.#doubt = undefined;
@@ -258,7 +258,7 @@ export class HeadWatch {
     if (signal.aborted) return 0;
     const durationMs = clock.monotonic() - startedAt;
     if (durationMs < Math.min(SHORT_WATCH_MS, timeoutSeconds * 500)) return this.#endedImmediately(durationMs);
-    this.life.completed();
+    this.liveness.completed();
     // An API server that shuts down ends its watches early, without a bookmark.
     if (read && durationMs >= timeoutSeconds * 1_000 - SHORT_WATCH_MS) this.#reader.watchEnded(read);
     return undefined;
@@ -273,13 +273,13 @@ export class HeadWatch {
       ...(!this.#reading.has(this.#connection) && { connection: this.#connection }),
       signal,
     };
-    this.life.opened(timeoutSeconds);
+    this.liveness.opened(timeoutSeconds);
     this.#probes.start();
     try {
       for await (const events of this.#options.client.watch(this.resource, options)) {
         if (signal.aborted) return;
         for (const event of events) this.#record(event);
-        this.life.received();
+        this.liveness.received();
         this.#probes.update();
       }
     } finally {
@@ -300,7 +300,7 @@ export class HeadWatch {
   #endedImmediately(durationMs: number): number {
     const { position } = this.table;
     this.#hasGap ||= this.#stuckVersion.failed(String(position), durationMs);
-    this.life.failed(position);
+    this.liveness.failed(position);
     this.feed.stop();
     // The next read ends the gap.
     if (this.#hasGap) this.#doubt = `watches from version ${position} end immediately`;
@@ -333,7 +333,7 @@ export class HeadWatch {
     if (read.rewoundFrom !== undefined) {
       const versions = { from: String(read.rewoundFrom), to: String(read.version) };
       this.#log.note("warn", "resourceVersion regression", this.resource, versions);
-      this.life.rewound();
+      this.liveness.rewound();
       // The API server silently accepts a watch from a version that no longer exists.
       if (request.source === "list") this.#counters.restarts.rewind.inc();
       else this.#restart("rewind");
@@ -358,7 +358,7 @@ export class HeadWatch {
   /** The API server may have been restored, which the next read decides. The cache counts and logs its own failure. */
   #feedFailed(thrown: unknown): void {
     this.#doubt = messageOf(thrown);
-    this.life.failed(this.table.position);
+    this.liveness.failed(this.table.position);
     this.#abort();
   }
 
@@ -372,7 +372,7 @@ export class HeadWatch {
     const reason = restartReasonOf(thrown);
     // Reads that were sent before the failure may return versions from before a restore.
     this.#restart(reason);
-    this.life.failed(this.table.position);
+    this.liveness.failed(this.table.position);
     this.#hasGap ||= reason !== "unreachable";
     this.#doubt = messageOf(thrown);
   }

@@ -4,7 +4,7 @@ import type { ReadSource } from "./head-table.ts";
 export const LAG_STATES = [
   /** The lag is at most the budget. */
   "fresh",
-  /** Its lag is not known to exceed the budget, and the head watch is alive. No read proves that it is within the budget. */
+  /** Probably healthy: the lag is not known to exceed the budget, and the head watch is alive. But no read proves that it is fresh. */
   "following",
   /** The lag exceeds the budget, or it did and nothing has arrived in time since. */
   "lagging",

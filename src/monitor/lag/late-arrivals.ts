@@ -2,18 +2,15 @@ import { HeldLag } from "../../runtime/controller/index.ts";
 import { type CacheObservation, lagBounds } from "./bounds.ts";
 import { countBefore, type HeadView } from "./head-table.ts";
 
-/** Feeds the held lag of a cache of another process with what the head watch shows. */
+/** Keeps a target's cache "lagging" while changes keep reaching it late, although its lag falls with each one that arrives. */
 export class LateArrivals {
   readonly #budgetMs: number;
   readonly #held: HeldLag;
   #previous: CacheObservation | undefined;
   #last: CacheObservation | undefined;
-  /** At the last observation, the lag exceeded the budget and the cache had not moved. */
+  /** Whether the lag exceeded the budget at the last observation, and the version of the cache had not changed. */
   #wasStuck = false;
-  /**
-   * The cache was stuck, and has then skipped its backlog. A list does that even if the watch is dead, and versions look the same with a
-   * watch that has recovered. Only the next move shows the difference.
-   */
+  /** Whether the stuck cache has skipped its backlog. Only its next move tells a relist with a dead watch from a recovered watch. */
   #mayBeListed = false;
 
   constructor(budgetMs: number) {
@@ -38,7 +35,7 @@ export class LateArrivals {
     if (!this.#mayBeListed && lowerBoundMs === 0) this.#held.caughtUp();
   }
 
-  /** Call it if the versions cannot be compared, or if the cache is not to blame for its lag. */
+  /** Drops the history. Call it if the versions cannot be compared, or if the cache is not to blame for its lag. */
   forget(): void {
     this.#held.progressed();
     this.#previous = undefined;
@@ -59,7 +56,7 @@ export class LateArrivals {
     return point.lastArrival < previous.sentAt ? last.sentAt - point.lastArrival : undefined;
   }
 
-  /** Notes a finished wait of the program for a write in this cache. */
+  /** Notes that the target has waited this long for one of its own writes to reach this cache. */
   waited(ms: number): void {
     if (!this.#last) return;
     this.#held.lagged(ms, this.#last.sentAt);

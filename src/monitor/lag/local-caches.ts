@@ -14,9 +14,9 @@ const EVALUATION_INTERVAL_MS = 5_000;
 const TOLERATED_SILENCE_MS = 30_000;
 
 export interface LocalCachesOptions {
-  /** Run by the caller. */
+  /** The head watches, which the caller runs. */
   readonly heads: HeadSet;
-  /** Caches of this process. Called repeatedly, because there may be new ones. */
+  /** Returns the informers of this process. Called repeatedly, because there may be new ones. */
   readonly informers: () => Iterable<Informer>;
   readonly lagBudgetMs?: number | undefined;
   readonly env: Env;
@@ -30,8 +30,8 @@ interface LocalCache {
 }
 
 /**
- * Determines the lag of the caches of this process (target "self"). Relists a stalled cache, because its watch must be dead, and a cache that
- * may contain changes that a restore has removed.
+ * Determines the lag of the caches of this process (target "self"). Relists a stalled cache, because its watch must be dead, and a cache
+ * that may contain changes that a restore has removed.
  */
 export class LocalCaches {
   readonly #options: LocalCachesOptions;
@@ -41,7 +41,7 @@ export class LocalCaches {
     this.#options = options;
   }
 
-  /** Resolves after the abort. */
+  /** Exports the lags, and looks for caches to relist every 5 s. Resolves after the abort. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     const { env, informers } = this.#options;
     const unpublish = env.meter.onCollect(() => {
@@ -55,7 +55,6 @@ export class LocalCaches {
     for (const informer of this.#caches.keys()) retractLag(env.meter, labelsOf(informer));
   }
 
-  /** Returns the current lag. */
   status(informer: Informer): LagStatus {
     const { heads, env } = this.#options;
     const { lag, observedSince } = this.#cacheOf(informer);
@@ -70,15 +69,12 @@ export class LocalCaches {
     return { ...status, ...unsyncedStatus(now - observedSince, { problem, showsProgress: true }) };
   }
 
-  /**
-   * Returns why changes may not reach this cache at all, or undefined. Findings have thresholds of minutes, so they need no upper bound of
-   * the lag: a living watch is enough.
-   */
+  /** Returns why changes may not reach this cache at all. That is all that findings need, because their thresholds are minutes. */
   silenceOf(informer: Informer, { state, message }: LagStatus): string | undefined {
-    const { life, watchCache } = this.#cacheOf(informer).head;
+    const { liveness, watchCache } = this.#cacheOf(informer).head;
     if (state !== "unknown") return undefined;
     if (watchCache.isBehind) return message;
-    return life.overdueMs > TOLERATED_SILENCE_MS ? "its watches receive nothing from the API server" : undefined;
+    return liveness.overdueMs > TOLERATED_SILENCE_MS ? "its watches receive nothing from the API server" : undefined;
   }
 
   #relistIfNecessary(informer: Informer): void {

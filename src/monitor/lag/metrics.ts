@@ -48,7 +48,7 @@ const cacheState: MetricDefinition<CacheLabel | "state"> = {
 
 export const lagMetrics: readonly MetricDefinition[] = [lowerBound, upperBound, cacheState, unsynced];
 
-/** Sets the gauges of one cache. Unknown values have no series. */
+/** Exports the lag and the state of one cache as Prometheus gauges. Unknown values have no series. */
 export function publishLag(meter: Meter, labels: LagLabels, status: LagStatus): void {
   const setSeconds = (definition: MetricDefinition<CacheLabel>, ms: number | undefined): void => {
     const gauge = meter.gauge(definition);

@@ -8,17 +8,17 @@ export const BUSY_INTERVAL_MS = 15_000;
  */
 const QUIET_SECONDS = 90;
 const QUIET_SPREAD_SECONDS = 10;
-/** The API server sends a bookmark about 2 s before the timeout of a watch, and none if it is shorter (k8s.io/apiserver, storage/cacher). */
+/** Shortest watch that gets a bookmark: the API server sends one about 2 s before the timeout (k8s.io/apiserver, storage/cacher). */
 export const CONFIRMING_SECONDS = 3;
 /** Timeouts are whole seconds, so a punctual watch can end this long after the next read is due. */
 const OVERRUN_MS = 1_000;
 
-/** A positive number is a fixed interval. 0 means no probes, and undefined probes on demand. */
+/** Milliseconds between probes. 0 means no probes, and undefined means probes on demand. */
 export type ProbeInterval = number | undefined;
 
 /**
- * Returns the timeout of a watch that ends when the next read is due, or 0 if that is now. `elapsedMs` counts from the last read. Without an
- * interval, the timeout is long and random, so that the reads of many types spread.
+ * Returns the timeout of a watch that ends when the next read is due, or 0 if that is now. `elapsedMs` counts from the last read. Without
+ * an interval, the timeout is long and random, so that the reads of many types spread.
  */
 export function watchSeconds(intervalMs: number, elapsedMs: number, random: Random): number {
   if (intervalMs === 0) return QUIET_SECONDS + Math.floor(random() * (QUIET_SPREAD_SECONDS + 1));
@@ -32,14 +32,15 @@ interface WatchProbesOptions {
   readonly readAt: () => number;
   /** When the last change arrived. */
   readonly changedAt: () => number;
-  /** The last read has shown a problem. */
+  /** Whether the last read has failed, or has found the API server's watch cache stale. */
   readonly needsAttention: () => boolean;
   readonly probe: () => void;
 }
 
 /**
  * Sends the reads that become due while a watch is open. With a fixed interval, that happens only if the watch is late. On demand, it
- * happens during a problem, while the type changes, and once more afterwards, because changes also stop if the API server's watch cache does.
+ * happens during a problem, while the type changes, and once more afterwards, because changes also stop if the API server's watch cache
+ * does.
  */
 export class WatchProbes {
   readonly #options: WatchProbesOptions;
@@ -55,7 +56,7 @@ export class WatchProbes {
     this.update();
   }
 
-  /** Call it after new events, and after a read. */
+  /** Schedules the next probe if one is needed. Call it after new events, and after a read. */
   update(): void {
     const { interval, clock, readAt, changedAt, needsAttention, probe } = this.#options;
     if (!this.#isOpen || this.#timer || interval === 0) return;

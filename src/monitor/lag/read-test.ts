@@ -7,14 +7,14 @@ import {
   versionsOf,
 } from "../../runtime/kube/index.ts";
 
-/** The same for all types, so that commands print it once. */
+/** The message for a cluster in which bookmarks do not confirm reads. It names no type, so that commands print it once. */
 export const UNCONFIRMED: string =
   "lag has no upper bound while a type does not change, because watches do not follow consistent reads: that needs Kubernetes 1.31 or newer, " +
   "and no HTTP proxy between Stalewatch and several API servers. Findings are not affected";
 
 /**
- * Returns whether a consistent read moves the watch cache that serves the next request on its connection. Only then does a bookmark confirm
- * the read. A cache that is up to date for another reason passes too, so test several types. Rejects like a list.
+ * Tests whether a consistent read brings the API server's watch cache up to date, as seen on the same connection. Only then does a bookmark
+ * confirm the read. A watch cache that is up to date for another reason passes too, so test several types. Rejects like a list.
  */
 export async function followsReads(
   client: Pick<ListerWatcher, "list">,

@@ -6,15 +6,15 @@ import type { LagStatus } from "./lag-status.ts";
 import { UNCONFIRMED } from "./read-test.ts";
 import { END_GRACE_MS } from "./watch-life.ts";
 
-/** What is known about a cache whose bounds are neither below nor above the budget. Milliseconds. */
+/** What is known about a cache whose bounds prove neither that it is fresh nor that it is lagging. Milliseconds. */
 export interface UnprovenLag extends Pick<LagBounds, "lowerBoundMs" | "upperBoundMs"> {
   readonly head: Pick<HeadWatch, "table"> &
-    Partial<Pick<HeadWatch, "probeIntervalMs" | "readFailure" | "isUnconfirmed" | "life">>;
+    Partial<Pick<HeadWatch, "probeIntervalMs" | "readFailure" | "isUnconfirmed" | "liveness">>;
   readonly lagBudgetMs: number;
   readonly version: bigint;
   /** When the observation of the cache began, monotonic. */
   readonly at: number;
-  /** The API server's watch cache was behind. */
+  /** Whether the API server's watch cache was behind etcd. */
   readonly isServerBehind: boolean;
   /** For a cache of unknown scope: for how long it has lacked an event of its type, and for how much of that time it has not moved. */
   readonly unselected: { readonly lacksMs: number; readonly stillMs: number } | undefined;
@@ -25,14 +25,14 @@ const CONFIRMATION_MS = 3_000;
 /** Probes on demand are further apart only if the API server does not answer them. */
 const LONGEST_PAUSE_MS = 150_000;
 
-/** Returns "following" if only the proof is missing, and otherwise "unknown" with the reason. */
+/** Returns "following" (probably healthy) if nothing suggests a lag and only the proof is missing, or else "unknown" with the reason. */
 export function unprovenState(lag: UnprovenLag): Pick<LagStatus, "state" | "message"> {
   const message = doubtAbout(lag);
   if (message !== undefined) return { state: "unknown", message };
   return { state: "following", message: lag.head.isUnconfirmed ? UNCONFIRMED : undefined };
 }
 
-/** Gives advice only if following it changes the state. */
+/** Returns why the cache may be stale, or undefined. The text gives advice only if following it changes the state. */
 function doubtAbout(lag: UnprovenLag): string | undefined {
   const { head, lowerBoundMs, upperBoundMs, unselected, lagBudgetMs } = lag;
   if (lag.isServerBehind) return "the API server's watch cache is behind etcd, which delays all watches";
@@ -60,21 +60,21 @@ function doubtAbout(lag: UnprovenLag): string | undefined {
 }
 
 /** Whether every change that the cache lacks would be in the table, with a time. */
-function wouldSeeChanges({ head: { table, life }, version, at, upperBoundMs }: UnprovenLag): boolean {
+function wouldSeeChanges({ head: { table, liveness }, version, at, upperBoundMs }: UnprovenLag): boolean {
   const view = table.view();
-  if (!view || !life || at < view.beganAt || version < view.start) return false;
+  if (!view || !liveness || at < view.beganAt || version < view.start) return false;
   const lacksOldChange =
     upperBoundMs === undefined && view.points.some(({ last, events }) => events > 0 && last > version);
-  return life.covers(version) && !lacksOldChange;
+  return liveness.covers(version) && !lacksOldChange;
 }
 
 function problemOfProbes({ head, lagBudgetMs, at }: UnprovenLag): string | undefined {
-  const { table, probeIntervalMs, readFailure, life } = head;
+  const { table, probeIntervalMs, readFailure, liveness } = head;
   if (readFailure !== undefined) return `consistent reads fail: ${readFailure}`;
   if (lagBudgetMs <= CONFIRMATION_MS) return "set --lag-budget at least 3s above --probe-interval";
   if ((probeIntervalMs ?? 0) + CONFIRMATION_MS > lagBudgetMs)
     return "set --probe-interval at least 3s below --lag-budget";
-  if ((life?.overdueMs ?? 0) > END_GRACE_MS) return "Stalewatch's own watch is late";
+  if ((liveness?.overdueMs ?? 0) > END_GRACE_MS) return "Stalewatch's own watch is late";
   const pauseMs = probeIntervalMs === undefined ? LONGEST_PAUSE_MS : lagBudgetMs;
   return at - table.lastReadAt > pauseMs ? "the API server answers consistent reads too slowly" : undefined;
 }

@@ -3,7 +3,10 @@ import type { HeadWatch } from "./head-watch.ts";
 
 type Head = Pick<HeadWatch, "table" | "doubt" | "probe">;
 
-/** What the versions of a cache have shown so far. `rewinds` counts the regressions of the head table that it includes. */
+/**
+ * Tracks whether the version of a cache belongs to the API server's current history. It may not after a restore of etcd, or if the cache is
+ * of another cluster. `rewinds` is how many rewinds of the head table the state has processed.
+ */
 export type VersionState =
   /** The cache has no version yet. */
   | { readonly name: "unlisted"; readonly rewinds: number }
@@ -17,17 +20,17 @@ interface Followed {
   readonly version: bigint;
   readonly changedAt: number;
   readonly lists?: number | undefined;
-  /** The cache may contain changes that a restore has removed. Ends with a list, or when the version decreases. */
+  /** Whether the cache may contain changes that a restore has removed. Ends with a list, or when the version decreases. */
   readonly isRewound: boolean;
   readonly restore: Restore;
   /** The first version above everything that the API server is known to have. */
   readonly excess?: Observed | undefined;
 }
 
-/** A restore that the cache may have followed before the head table. The regression of the table then does not affect the cache. */
+/** Whether the cache has noticed a restore before the head table did. The later rewind of the table then does not affect the cache. */
 type Restore =
   | { readonly name: "none" }
-  /** The head table may still find one, because it is in doubt. */
+  /** The head table may still find a restore, because its watch was interrupted. */
   | { readonly name: "possible" }
   /** The version decreased. The first read that is sent after `at` shows whether the API server was restored. */
   | { readonly name: "suspected"; readonly at: number }
@@ -43,7 +46,7 @@ interface Observed {
 const NONE: Restore = { name: "none" };
 const POSSIBLE: Restore = { name: "possible" };
 
-/** Returns the next state. It is an equal one if neither the cache nor the head table has changed. */
+/** Returns the state after an observation of the cache. It is an equal one if neither the cache nor the head table has changed. */
 export function step(state: VersionState, observed: Observed, head: Head, isRelistable: boolean): VersionState {
   const { version, lists, receivedAt } = observed;
   if (head.table.newest === 0n) return state.name === "unlisted" ? { ...state, name: "waiting" } : state;

@@ -7,7 +7,7 @@ import { countBefore, type HeadTable } from "./head-table.ts";
 /** A consistent read waits this long for the watch cache, before it asks etcd or fails (blockTimeout in k8s.io/apiserver). */
 export const WATCH_CACHE_WAIT_MS = 3_000;
 
-/** Another connection may lead to another API server. Its reads count only if the late one has not been read again in this time. */
+/** Another connection may lead to another API server. Its reads count only if the stale one has not been read for this long. */
 const OTHER_SERVER_MS = 20_000;
 
 /** When a watch cache catches up, all late changes arrive at once. Controllers get this long to answer them. */
@@ -16,8 +16,8 @@ const BACKLOG_MS = 30_000;
 type Observation = Omit<CacheObservation, "scope">;
 
 /**
- * Returns the versions of etcd and of the watch cache if the API server has rejected a consistent read because that cache is behind. It does
- * so with the feature gate ConsistentListFromCacheSkipTimeoutFallback.
+ * Returns the versions of etcd and of the watch cache if the API server has rejected a consistent read because that cache is behind. It
+ * does so with the feature gate ConsistentListFromCacheSkipTimeoutFallback.
  */
 export function versionsInRefusal(thrown: unknown): { readonly etcd: string; readonly cached: string } | undefined {
   const match = isTooManyRequests(thrown) && /Too large resource version: (\d+), current: (\d+)/.exec(thrown.message);
@@ -25,16 +25,16 @@ export function versionsInRefusal(thrown: unknown): { readonly etcd: string; rea
 }
 
 /**
- * The API server's own cache of one resource type, which feeds every watch. Its lag is the time since etcd committed the first revision that
- * it has not reached. A consistent read asks it to reach the current one, so the changes of all types count.
+ * Tracks the lag of the API server's own cache of one resource type, which feeds every watch. That lag is the time since etcd committed the
+ * first revision that it has not reached. A consistent read asks it to reach the current one, so the changes of all types count.
  */
 export class WatchCache {
   readonly #table: HeadTable;
-  /** Set while it is behind the last consistent read. */
+  /** Set while the watch cache is behind the last consistent read. */
   #behind: Observation | undefined;
   /** The last observation before it caught up. */
   #lastBehind: Observation | undefined;
-  /** On which it was last observed. */
+  /** The connection of the last observation. */
   #connection = "";
   #caughtUpAt: number = Number.NEGATIVE_INFINITY;
 
@@ -52,12 +52,12 @@ export class WatchCache {
     this.#connection = connection;
   }
 
-  /** Whether it was behind at the last consistent read. */
+  /** Whether the watch cache was behind etcd at the last consistent read. */
   get isBehind(): boolean {
     return this.#behind !== undefined;
   }
 
-  /** Whether it is behind, or was at some time after `at` (monotonic milliseconds). */
+  /** Whether the watch cache is behind etcd, or was at some time after `at` (monotonic milliseconds). */
   wasBehindSince(at: number): boolean {
     return this.#behind !== undefined || this.#caughtUpAt >= at;
   }

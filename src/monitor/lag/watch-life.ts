@@ -4,12 +4,12 @@ import type { Clock } from "../../runtime/base/index.ts";
 export const END_GRACE_MS = 10_000;
 /** A gap is harmless if the watch was interrupted for at most this long, as by a restart of one of several API servers. */
 const SHORT_INTERRUPTION_MS = 30_000;
-/** By then, a progress notification of etcd (at most 22 min after an event) and a bookmark have moved every living cache beyond a gap. */
+/** By then, a progress notification of etcd (at most 22 min after an event) and a bookmark have moved every live cache past a gap. */
 const PASSES_GAP_MS = 1_500_000;
 
 /**
- * Knows whether a head watch would have seen a change. The API server may send no bookmarks for many minutes, but it ends every watch at
- * its timeout. So a watch is alive as long as data or its end arrive when they are due.
+ * Tracks whether a head watch is alive, and so would have seen a change. The API server may send no bookmarks for many minutes, but it ends
+ * every watch at its timeout. So a watch is alive as long as data or its end arrive when they are due.
  */
 export class WatchLife {
   readonly #clock: Clock;
@@ -19,17 +19,18 @@ export class WatchLife {
   /** Until when the watch is known or presumed to have delivered all changes. */
   #watchedUntil = Number.NEGATIVE_INFINITY;
   #isAlive = false;
-  /** A watch has worked since the table got its start. */
+  /** Whether a watch has worked since the head table last got an older start. */
   #hasWatched = false;
   /** The position of the last watch that was overdue when it failed. */
   #diedAt = -1n;
+  /** Ranges of versions that no watch has delivered. `covers` ignores each until `excusedUntil`. */
   #gaps: { readonly last: bigint; readonly excusedUntil: number }[] = [];
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** For how long the API server has owed data or the end of a watch. */
+  /** For how long data or the end of a watch has been overdue. 0 if nothing is. */
   get overdueMs(): number {
     return Math.max(0, this.#clock.monotonic() - this.#dueAt);
   }
@@ -60,13 +61,13 @@ export class WatchLife {
     this.#dueAt = Math.max(this.#endsAt, this.#clock.monotonic());
   }
 
-  /** The API server has ended the watch in the regular way, or the watch of a busy cache replaces it. */
+  /** Notes that the API server has ended the watch in the regular way, or that the watch of a busy cache replaces it. */
   completed(): void {
     this.#isAlive = this.#hasWatched = true;
     this.#dueAt = Number.POSITIVE_INFINITY;
   }
 
-  /** A watch that fails before it is overdue has worked until then. */
+  /** Notes that the watch has failed at this version. Unless it was overdue, it counts as having worked until now. */
   failed(position: bigint): void {
     if (!this.#isAlive) return;
     if (this.overdueMs > 0) this.#diedAt = position;
@@ -74,13 +75,13 @@ export class WatchLife {
     this.#isAlive = false;
   }
 
-  /** The next watch starts at an older version, whose changes it has not seen. */
+  /** Notes that the next watch starts at an older version, whose changes have not been seen. */
   extended(): void {
     this.#watchedUntil = Number.NEGATIVE_INFINITY;
     this.#isAlive = this.#hasWatched = false;
   }
 
-  /** The changes up to this version are no longer available. */
+  /** Notes a gap: the changes up to this version are no longer available. After a short interruption, it is ignored for 25 minutes. */
   skippedTo(last: bigint): void {
     const now = this.#clock.monotonic();
     const isShort = now - this.#watchedUntil <= SHORT_INTERRUPTION_MS;
@@ -90,7 +91,7 @@ export class WatchLife {
     this.#gaps = gaps.slice(Math.max(0, oldest));
   }
 
-  /** A restore has replaced the history. */
+  /** Notes that a restore of etcd has replaced the history. */
   rewound(): void {
     this.#gaps = [];
     this.#diedAt = -1n;
