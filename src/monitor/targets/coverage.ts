@@ -1,7 +1,7 @@
-// Decides for the status page, `lag` and the metrics whether a target allows an all-clear. Also works in a browser.
+// Decides whether a stale cache of a target would be noticed, for the status page, `stalewatch lag` and the metrics. Works in a browser.
 import type { CacheView } from "../../runtime/status/index.ts";
 
-/** The fields of `TargetView` that the rule reads. */
+/** The fields of `TargetView` that this file needs. `leader` is null without leader election. */
 export interface Replica {
   readonly name: string;
   readonly up: boolean | null;
@@ -9,14 +9,17 @@ export interface Replica {
   readonly leases?: readonly string[];
 }
 
-/** Returns the target that does the work of a standby. Without the names of leases, any leader may be that one. */
+/** Returns the target that leads for this standby: it shares a lease with it. If the standby names no leases, any leader matches. */
 export function leaderOf<T extends Replica>({ leases = [] }: Replica, targets: readonly T[]): T | undefined {
   return targets.find(
     (other) => other.leader === true && (leases.length === 0 || leases.some((lease) => other.leases?.includes(lease))),
   );
 }
 
-/** Whether a stale cache of this target would show. `measurable` has the caches of all targets, except those of `isUnmeasurable`. */
+/**
+ * Whether the target is up, has caches, and none is "unknown". A standby needs no caches, but its leader must be a target. `measurable` has
+ * the caches of all targets, except those of Secrets, which Stalewatch never reads.
+ */
 export function isMeasured(
   target: Replica,
   targets: readonly Replica[],

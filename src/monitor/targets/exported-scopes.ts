@@ -13,7 +13,7 @@ export const SCOPE_INFO = "stalewatch_cache_scope_info";
 const NAMESPACE = /^[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?$/;
 /** Selectors are part of a URL, which proxies limit to 8 kB. */
 const MAX_SELECTOR_LENGTH = 1_024;
-/** Each costs the API server a watch and probes. */
+/** Limit per target, because each scope with a namespace or a selector costs the API server a watch and periodic reads. */
 const MAX_FILTERED_SCOPES = 50;
 
 /** Returns the scope that a series of `SCOPE_INFO` names, or undefined if it is invalid. Prometheus drops empty labels. */
@@ -53,7 +53,7 @@ export class ExportedScopes {
     return [`ignored the scope of ${pluralize(this.#refused, "cache")}: at most ${MAX_FILTERED_SCOPES} are watched`];
   }
 
-  /** Call it before the caches of a scrape. */
+  /** Forgets the scopes whose head watches have ended. Call it once per scrape, before `admit`. */
   begin(): void {
     this.#refused = 0;
     const now = this.#clock.monotonic();

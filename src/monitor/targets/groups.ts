@@ -12,7 +12,7 @@ export interface TargetGroup extends Pick<Target, "name" | "address"> {
 /** Each process adds several series per cache. */
 const MAX_MEMBERS = 20;
 
-/** Throws if a selector is too wide. */
+/** Throws if a group has more than 20 processes, because its selector is then too wide. */
 export function limitMembers(count: number, address: string, remedy: string): void {
   if (count <= MAX_MEMBERS) return;
   throw new ScrapeError("selection", `${address} selects ${count} processes, more than ${MAX_MEMBERS}`, remedy);

@@ -17,7 +17,7 @@ type Credentials = Readonly<Partial<Record<"token" | "ca" | "cert" | "key", stri
 /** A bundle of all public CAs has a quarter of a MiB. */
 const MAX_FILE_BYTES = 16 << 20;
 
-/** Rejects with the result of `errorOf`. */
+/** Reads the files. Rejects with the result of `errorOf` if one is unreadable, or if the token is malformed. */
 export async function readCredentials(
   { tokenFile, caFile, certFile, keyFile }: CredentialFiles,
   errorOf: (what: string, remedy?: string, cause?: unknown) => Error,
@@ -74,7 +74,7 @@ export class HttpClient implements AsyncDisposable {
     this.#connect = connect;
   }
 
-  /** Drops what `read` leaves of the body. Rejects with the error of Node, undici or `read`, or with the signal's reason. */
+  /** Sends a GET, and drops what `read` leaves of the body. Rejects with the error of Node, undici or `read`, or the signal's reason. */
   async get<T>(options: HttpRequest, read: (response: HttpResponse) => Promise<T>): Promise<T> {
     const { url, signal, credentials: { token, ...certificates } = {} } = options;
     const { statusCode, headers, body } = await request(url, {

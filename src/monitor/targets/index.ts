@@ -1,5 +1,9 @@
-// targets/: scrapes other processes, and evaluates their caches.
-// Start with targets.ts.
+// targets/: scrapes the /metrics of other processes ("targets"), such as kube-controller-manager, for the resourceVersions of their
+// informer caches, and determines how long each cache has been missing a change (its "lag", see ../lag/). Start with targets.ts.
+// scrape/ fetches and parses one response, and page/ is the section of the status page.
+// - A "head watch" is Stalewatch's own watch of a type, with which caches are compared. A cache's "scope" is its namespace and selectors.
+// - A "standby" is a replica that is not the leader. A "remedy" tells the user how to fix an error. "Notes" say what was ignored.
+// - "The library" is Stalewatch's own controller library, whose programs export more metrics than client-go.
 export { isMeasured, leaderOf } from "./coverage.ts";
 export { currentTargets, type TargetGroup } from "./groups.ts";
 export { HttpClient, type HttpRequest, readCredentials } from "./http-client.ts";

@@ -7,7 +7,7 @@ import type { MetricsSource } from "./scrape/parser.ts";
 import { limitMembers, type TargetGroup } from "./groups.ts";
 import type { Target } from "./scraped-metrics.ts";
 
-/** Pods of one namespace, so that the users of other namespaces cannot add any. */
+/** Selects pods by a Service or by labels. It covers one namespace, so that the users of other namespaces cannot add any. */
 export interface PodSelection {
   readonly by: "service" | "pods";
   readonly namespace: string;
@@ -40,7 +40,7 @@ const pods = defineResource<KubeObject & { status?: { phase?: string; podIP?: st
   keep: ["status.phase", "status.podIP"],
 });
 
-/** Selects running pods. Includes those that are not ready, because a cache that never syncs has this effect. */
+/** Returns a group with one target per running pod. Pods need not be ready, because a cache that never syncs keeps them unready. */
 export function podTargets(options: PodTargetsOptions): TargetGroup {
   const { name, scope, selection, endpoint, client } = options;
   const { by, namespace, match } = selection;

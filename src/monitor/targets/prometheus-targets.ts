@@ -13,7 +13,7 @@ export interface Series {
   readonly samples: readonly (readonly [number, number])[];
 }
 
-/** One connection, so that the clock and the samples come from the same replica behind a Service. */
+/** One connection to Prometheus, so that the clock and the samples come from the same replica behind a Service. */
 export interface PrometheusConnection extends AsyncDisposable {
   /** Evaluates PromQL at a Unix time, which defaults to the server's now. */
   query(promql: string, atSeconds?: number): Promise<readonly Series[]>;
@@ -39,7 +39,7 @@ const CLUSTER_LABELS = ["cluster", "cluster_id", "cluster_name", "k8s_cluster_na
 const OTHER_CLOCK =
   "cannot read the clock of the Prometheus that scrapes it: set --prometheus to that server, not to Thanos, Mimir or another store";
 
-/** Selects the processes whose cache versions a Prometheus has scraped. */
+/** Returns a group of targets that are read from Prometheus instead of scraped: all processes for which it has cache versions. */
 export function prometheusTargets(options: PrometheusTargetsOptions): TargetGroup {
   const { address, selector, connect } = options;
   return {
@@ -62,7 +62,7 @@ export function prometheusTargets(options: PrometheusTargetsOptions): TargetGrou
   };
 }
 
-/** Returns their target labels. */
+/** Returns the target labels of each process. Throws if there are none or too many, or if they may be of several clusters. */
 async function findProcesses(
   prometheus: PrometheusConnection,
   { address, selector }: PrometheusTargetsOptions,
@@ -113,7 +113,7 @@ async function readClock(prometheus: PrometheusConnection, clock: Clock): Promis
   });
 }
 
-/** Starts with a range selector, because only that returns the timestamps of samples instead of the time of the query. */
+/** Rebuilds the last scrape of a process. Only a range selector returns its timestamp instead of the time of the query. */
 async function lastScrape(
   prometheus: PrometheusConnection,
   target: Labels,

@@ -27,8 +27,8 @@ export function readWaitsOf(samples: readonly Sample[]): ReadWaits {
 }
 
 /**
- * Returns a lower bound of the longest wait that has ended between two scrapes, or 0 if all were within the buckets, which end at 10 s.
- * The mean would hide it, because most reads do not wait.
+ * Returns a lower bound of the longest wait that has ended between two scrapes, or 0 if all were within the buckets, which end at 10 s. The
+ * mean would hide it, because most reads do not wait.
  */
 export function longestReadWaitMs(before: ReadWaits, after: ReadWaits): number {
   let restSeconds = after.seconds - before.seconds;

@@ -29,10 +29,7 @@ export function findExportedType(type: ExportedType, served: ServedTypes | undef
   return { problem: `the API server does not serve ${oneLine(resourceName(type))}` };
 }
 
-/**
- * client-go derives the label `resource` from the kind: lower case with an "s", such as "networkpolicys". Only the API server knows the
- * real plural.
- */
+/** Finds the type by its plural, or by the label that client-go derives from the kind: lower case with an "s", as in "networkpolicys". */
 function match(
   { group, version, resource }: ExportedType,
   types: ServedTypes["types"],

@@ -30,7 +30,7 @@ export interface ExportedCache {
   readonly storeVersion: string;
   /** Missing unless the target exports a valid one. */
   readonly scope?: Scope;
-  /** Missing unless the target uses the library, and has written an object of this cache. */
+  /** How late the target's own writes reach this cache. Missing unless it uses the library, and has written an object of this cache. */
   readonly writes?: Omit<WriteEvidence, "unchangedMs">;
 }
 
@@ -55,7 +55,6 @@ interface TargetQueue {
   readonly workDuration: TargetDuration;
 }
 
-/** The number of measurements and their sum. */
 interface TargetDuration {
   readonly count: number;
   readonly seconds: number;
@@ -84,7 +83,6 @@ export interface TargetMetrics {
   readonly reconciles: readonly TargetReconciles[];
   /** How long all requests have waited for the client's rate limiter. 0 if not exported. */
   readonly rateLimiterSeconds: number;
-  /** Describes what was ignored. */
   readonly notes: readonly string[];
 }
 
@@ -93,10 +91,7 @@ export const WHO_EXPORTS_VERSIONS =
 
 export const MAX_SCRAPE_MS = 10_000;
 
-/**
- * Scrapes a target, but keeps only samples that Stalewatch uses. Takes at most 10 s, or `intervalMs` if that is less. Rejects with a
- * `ScrapeError` or the signal's reason.
- */
+/** Scrapes the samples that Stalewatch uses, within 10 s or a shorter interval. Rejects with a `ScrapeError` or the signal's reason. */
 export async function scrapeTarget(
   { address, source }: Pick<Target, "address" | "source">,
   clock: Clock,
@@ -122,12 +117,12 @@ const MAX_OTHERS = 500;
 const MAX_LABEL_LENGTH = 253;
 const MAX_TYPE_NOTES = 10;
 
-/** The first name is client-go's, the second one that of Stalewatch's library. */
+/** The metrics with the resourceVersion of a cache: client-go's, and that of Stalewatch's library. */
 export const STORE_VERSIONS: ReadonlySet<string> = new Set([
   "informer_store_resource_version",
   "store_resource_version",
 ]);
-/** With a `controller` label, or with the controller in the name: `job_controller_stale_sync_skips_total`. */
+/** Counters of skipped reconciles. The controller is in a label or in the name: `job_controller_stale_sync_skips_total`. */
 const SKIPS = /^(?:(\w+?)(?:_controller)?_)?stale_sync_skips_total$/;
 const START_TIME = "process_start_time_seconds";
 const LEADER = "leader_election_master_status";
@@ -172,7 +167,7 @@ export const SKIPPING_CONTROLLERS: Readonly<Record<string, string>> = {
   statefulset: "statefulset_controller_stale_sync_skips_total",
 };
 
-/** `isWanted` for PromQL, in which not every engine accepts a pattern for names. */
+/** The metrics that `isWanted` accepts, as a list for PromQL, in which not every engine accepts a pattern for names. */
 export const WANTED_NAMES: readonly string[] = [
   ...NAMES,
   "stale_sync_skips_total",
@@ -183,7 +178,7 @@ function isWanted(name: string): boolean {
   return NAMES.has(name) || (name.endsWith("stale_sync_skips_total") && SKIPS.test(name));
 }
 
-/** Never throws: ignores what it cannot use, and notes it. */
+/** Extracts caches, queues and leadership from the samples of a scrape. Never throws: ignores what it cannot use, and notes it. */
 export function parseTargetMetrics(scrape: Scrape): TargetMetrics {
   const notes = [...notesOf(scrape)];
   const named = (isNamed: (name: string) => boolean): readonly Sample[] =>

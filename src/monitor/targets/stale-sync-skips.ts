@@ -24,7 +24,7 @@ const UPSTREAM: readonly SkipLabels[] = [
   { controller: "statefulset", group: "", resource: "pods" },
 ];
 
-/** Exports the skipped reconciles of a target as one metric family, whatever the target calls them and however often it restarts. */
+/** Exports the reconciles that a target has skipped because of a stale cache as one metric, across its restarts and metric names. */
 export class StaleSyncSkipsCounter {
   readonly #target: string;
   readonly #meter: Meter;
@@ -38,12 +38,11 @@ export class StaleSyncSkipsCounter {
     this.#meter = meter;
   }
 
-  /** Includes what the first scraped process had counted before. */
+  /** The total of each series, including what the first scraped process had counted before. */
   get totals(): readonly StaleSyncSkips[] {
     return [...this.#totals.values()];
   }
 
-  /** Describes what was ignored. */
   get notes(): readonly string[] {
     return this.#isFull ? [`ignored all but the first ${MAX_SERIES} counters of stale sync skips`] : [];
   }
@@ -60,7 +59,6 @@ export class StaleSyncSkipsCounter {
     }
   }
 
-  /** Removes all series. */
   retract(): void {
     const family = this.#meter.counter(targetStaleSyncSkipsTotal);
     for (const { total: _, ...labels } of this.totals) family.remove({ target: this.#target, ...labels });

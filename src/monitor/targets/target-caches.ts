@@ -26,7 +26,7 @@ export interface TargetCachesOptions {
   readonly target: string;
   /** Defaults to the scope that a cache exports, or that its name implies. */
   readonly scope: CacheScope | undefined;
-  /** Run by the caller. */
+  /** The head watches, which the caller runs. */
   readonly heads: HeadSet;
   readonly discovery: Discovery;
   readonly lagBudgetMs?: number | undefined;
@@ -34,7 +34,7 @@ export interface TargetCachesOptions {
   readonly env: Env;
 }
 
-/** A state that does not depend on the version of the cache. */
+/** A state of a cache that does not follow from its version, for example because scrapes fail or it has not synced. */
 export type TargetState = Pick<LagStatus, "state" | "message" | "unsyncedMs">;
 
 interface TargetCache extends Omit<RemoteCacheStatus, "lag" | keyof LagLabels> {
@@ -65,14 +65,14 @@ interface ScrapeInfo extends ScrapeTimes {
   readonly isStandby: boolean;
 }
 
-/** In one note. */
+/** How many caches one note names. */
 const MAX_NAMES = 10;
 
-/** Determines the lag of the caches that a target exports. */
+/** Determines the lag of each cache that one target exports, by comparing its scraped resourceVersion with a head watch of its type. */
 export class TargetCaches {
   readonly #options: TargetCachesOptions;
   readonly #caches: Map<string, TargetCache> = new Map();
-  /** Outlasts a restart of the process. */
+  /** Whether bookmarks advance the exported versions. Outlasts a restart of the process. */
   readonly #bookmarks: BookmarkEvidence = new BookmarkEvidence();
   readonly #scopes: ExportedScopes;
   #readWaits: ReadWaits | undefined;
@@ -125,7 +125,7 @@ export class TargetCaches {
     this.#readWaits = readWaits;
   }
 
-  /** `common` overrides the state of all caches. */
+  /** Returns the lag of each cache at the last scrape. `common` overrides the state of all caches. */
   status(common?: TargetState): readonly RemoteCacheStatus[] {
     return Array.from(this.#caches.values(), ({ labels, storeVersion, observedAt, tracked, state, writes }) => {
       if (common) return { ...labels, storeVersion, lag: { ...common, observedAt } };
@@ -182,7 +182,7 @@ export class TargetCaches {
     return unsyncedStatus(unsyncedMs, { problem, showsProgress: false });
   }
 
-  /** Returns `before` unless the scope has changed. */
+  /** Starts to compare a cache with the head watch of its scope. Returns `before` unless the scope has changed. */
   #track({ name, scope: exported }: ExportedCache, resource: Resource, before: Tracked | undefined): Tracked {
     const { heads, scope, intervalMs, lagBudgetMs, env } = this.#options;
     const admitted = scope === undefined && exported ? this.#scopes.admit(resource, exported) : undefined;

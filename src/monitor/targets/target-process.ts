@@ -3,9 +3,9 @@ import type { TargetMetrics } from "./scraped-metrics.ts";
 export interface ProcessObservation {
   /** Identifies the process behind a scrape. */
   readonly process: string;
-  /** The process is another one than at the previous scrape. */
+  /** Whether the process is another one than at the previous scrape. */
   readonly isNew: boolean;
-  /** Several processes respond in turn, so that consecutive scrapes are unrelated. */
+  /** Whether several processes respond in turn, so that consecutive scrapes are unrelated. */
   readonly isShared: boolean;
 }
 

@@ -33,7 +33,7 @@ export class Targets {
     this.#loops = targets.map((target) => new ScrapeLoop(target, options));
   }
 
-  /** Resolves after the abort. */
+  /** Scrapes all targets once per interval, and exports their metrics. Resolves after the abort. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     const unpublish = this.#meter.onCollect(() => this.#publishMeasured());
     await Promise.all(this.#loops.map((loop) => loop.run(signal))).finally(unpublish);
@@ -47,7 +47,7 @@ export class Targets {
     return this.#loops.flatMap((loop) => loop.watches).flatMap((watch) => watch.caches());
   }
 
-  /** The result for a standby depends on the other targets. */
+  /** Exports whether each target is measured. That is done here, because the result for a standby depends on the other targets. */
   #publishMeasured(): void {
     const targets = this.#loops.flatMap((loop) => loop.watches).map((watch) => watch.replica());
     const measurable = this.caches()
@@ -124,7 +124,6 @@ export interface TargetStatus {
   readonly metrics: TargetMetrics | undefined;
   /** Whether its workers were last seen waiting for the client's rate limiter. */
   readonly isThrottled: boolean;
-  /** Describes what was ignored in the metrics. */
   readonly notes: readonly string[];
   readonly caches: number;
 }
@@ -183,7 +182,7 @@ class TargetWatch {
     this.#unpublish = meter.onCollect(() => this.#caches.publish(this.#commonState()));
   }
 
-  /** Removes counters too, because every rollout brings pods with new names. */
+  /** Removes all series of the target, even counters, because every rollout brings pods with new names. */
   end(): void {
     const { meter } = this.#options.env;
     const labels = { target: this.#options.target.name };
@@ -217,7 +216,7 @@ class TargetWatch {
     };
   }
 
-  /** Unlike `status`, this does not evaluate the caches. */
+  /** Returns what `isMeasured` needs. Unlike `status`, this does not evaluate the caches. */
   replica(): Replica {
     const { name } = this.#options.target;
     return { name, up: this.#up ?? null, leader: this.#metrics?.isLeader ?? null, leases: this.#metrics?.leases ?? [] };
@@ -228,7 +227,7 @@ class TargetWatch {
     return this.#caches.status(this.#commonState());
   }
 
-  /** A standby is expected to have no lag. */
+  /** Returns why no lag is known although the target is up. That is not a problem for a standby. */
   #whyUnmeasured(): Failure | undefined {
     if (!this.#up || this.#metrics?.isLeader === false) return undefined;
     const lags = this.caches().map(({ lag }) => lag);
@@ -255,7 +254,7 @@ class TargetWatch {
     try {
       const scrape = await scrapeTarget(target, clock, signal, intervalMs);
       const receivedAt = clock.monotonic();
-      // Set before the caches have an observation with a wrong time, and cleared after they have a right one.
+      // The problem is set before the caches get an observation with a wrong time, and cleared after they have a right one.
       this.#timeProblem ??= scrape.timeProblem;
       // Another replica of Prometheus can have an older scrape, which would look like a restore and a reset of the counters.
       const isOlder = scrape.times && this.#times && scrape.times.receivedAt < this.#times.sentAt;

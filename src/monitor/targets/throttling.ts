@@ -1,17 +1,20 @@
 import { THROTTLED_SHARE } from "../../runtime/tuning/index.ts";
 import type { TargetMetrics } from "./scraped-metrics.ts";
 
-/** In less work, one burst of requests would decide. */
+/** The share is computed over at least this much work of the workers. With less, one burst of requests would decide. */
 const MIN_WORK_SECONDS = 10;
 
 const START = { work: 0, waits: 0 };
 
-/** Tells from the scrapes of one process whether it is throttled. A single scrape covers the time since the process started. */
+/**
+ * Detects from its scrapes whether a process is throttled: it waits for the client's rate limiter for at least `THROTTLED_SHARE` of the
+ * time that its workers work. A single scrape covers the time since the process started.
+ */
 export class Throttling {
   #before = START;
   #isThrottled = false;
 
-  /** False also if the process does not export its waits. */
+  /** The last result. It is also false if the process does not export its waits. */
   get isThrottled(): boolean {
     return this.#isThrottled;
   }

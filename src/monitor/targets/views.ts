@@ -3,7 +3,7 @@ import type { LagStatus, RemoteCacheStatus } from "../lag/index.ts";
 import type { TargetMetrics } from "./scraped-metrics.ts";
 import type { TargetStatus } from "./targets.ts";
 
-/** `/api/v1/targets`. */
+/** The JSON of `/api/v1/targets`. This file converts the status of targets and caches to such JSON, with seconds and null. */
 export interface TargetsAnswer {
   readonly at: string;
   readonly targets: readonly TargetView[];
@@ -27,12 +27,12 @@ export interface TargetView {
   /** Names of the leases for which it is a candidate. Missing in the answers of older sidecars. */
   readonly leases?: readonly string[];
   readonly processStartedAt: string | null;
-  /** Number of times that another process responded than before. */
+  /** How often the process behind the address has changed. */
   readonly restarts: number;
   readonly caches: number;
-  /** Totals, including those from before a restart of the target. */
+  /** Reconciles that were skipped because of a stale cache, including those from before a restart of the target. */
   readonly staleSyncSkips: TargetMetrics["skips"];
-  /** Like `reconciles`, since the start of the target. */
+  /** Work queues. Like those of `reconciles`, their counters start with the target's process. */
   readonly queues: TargetMetrics["queues"];
   readonly reconciles: TargetMetrics["reconciles"];
   /** Problems with single metrics of the target. */

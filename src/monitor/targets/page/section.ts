@@ -39,11 +39,12 @@ export function targetsState(targets: readonly TargetView[]): TargetsState {
 
 type State = PageState & TargetsState;
 
+/** The status page's list of targets. It warns about each one that is down, or whose stale caches would go unnoticed. */
 export const targetsSection: Section<State> = {
   place: "narrow",
   render: renderTargets,
   lists: (page) => ({ targets: () => renderTargets(page) }),
-  // The section of the caches has the answer for a stale one.
+  // Answers are the headlines of the page. The section of the caches has the one for a stale cache.
   answers: (state) =>
     unmeasured(state)
       .filter(({ status }) => status !== "stale")
@@ -55,7 +56,7 @@ export const targetsSection: Section<State> = {
   },
 };
 
-/** Worst first. Only a target whose caches are all measured, and not stale, is ok. */
+/** The color of each status, worst first. Only a target whose caches are all measured, and not stale, is ok. */
 const TONES = {
   down: "warning",
   "not measured": "warning",
@@ -72,7 +73,6 @@ interface Row {
   readonly text: string;
 }
 
-/** Worst first. */
 function rowsOf({ targets, caches }: State): readonly Row[] {
   const order = Object.keys(TONES);
   const cachesOf = ({ name }: PageTarget): PageState["caches"] =>

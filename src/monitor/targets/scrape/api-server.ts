@@ -3,12 +3,12 @@ import { readBody } from "../../../runtime/kube/index.ts";
 import { responseError, ScrapeError } from "./errors.ts";
 import { ExpositionParser, type MetricsSource, type Scrape } from "./parser.ts";
 
-/** Excludes the core group, which has Secrets and the proxies to pods and nodes, and every way to encode a path to it. */
+/** Accepts /metrics and /apis/.../metrics. Excludes the core group, with its Secrets and proxies, and every encoding of a path to it. */
 export function isMetricsPath(path: string): boolean {
   return /^(?:\/apis(?:\/(?!proxy\/|secrets\/)[a-z\d][-.a-z\d]*){3,})?\/metrics$/.test(path);
 }
 
-/** Scrapes a path for which `isMetricsPath` is true, with the credentials of the cluster. */
+/** Scrapes metrics through the API server, with the credentials of the cluster. The path must satisfy `isMetricsPath`. */
 export class ApiServerMetrics implements MetricsSource {
   readonly #transport: Transport;
   readonly #path: string;
@@ -45,7 +45,7 @@ export class ApiServerMetrics implements MetricsSource {
     }
   }
 
-  /** The caller owns the transport. */
+  /** Does nothing, because the caller owns the transport. */
   async close(): Promise<void> {}
 }
 

@@ -3,7 +3,7 @@ import { type CredentialFiles, HttpClient, readCredentials } from "../http-clien
 import { responseError, ScrapeError, scrapeFailure } from "./errors.ts";
 import { type ExpositionLimits, ExpositionParser, type Scrape, type MetricsSource } from "./parser.ts";
 
-/** The files are read at every scrape, because they may be rotated. */
+/** The files with credentials are read at every scrape, because they may be rotated. */
 export interface MetricsEndpointOptions extends CredentialFiles {
   /** http or https, without credentials. */
   readonly url: URL;
@@ -17,7 +17,7 @@ const CONNECT_TIMEOUT_MS = 5_000;
 /** Targets are usually close. Compression would cost them more CPU than it saves. */
 const HEADERS = { accept: "text/plain;version=0.0.4", "accept-encoding": "identity" };
 
-/** Scrapes a URL. */
+/** Scrapes a /metrics URL directly, over HTTP or HTTPS. Rejects with a `ScrapeError` that has a remedy, or with the signal's reason. */
 export class MetricsEndpoint implements MetricsSource {
   readonly #options: MetricsEndpointOptions;
   readonly #client: HttpClient;

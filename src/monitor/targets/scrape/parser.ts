@@ -1,7 +1,7 @@
 import { parseSeries, type Sample, TYPE_LINE } from "../../../runtime/base/index.ts";
 import { ScrapeError } from "./errors.ts";
 
-/** The wanted part of a scrape. */
+/** The samples of one scrape that the caller wants. */
 export interface Scrape {
   /** In their original order, without duplicate series. */
   readonly samples: readonly Sample[];
@@ -9,7 +9,7 @@ export interface Scrape {
   readonly types: ReadonlyMap<string, string>;
   /** Number of ignored duplicate series. */
   readonly duplicates: number;
-  /** Number of ignored lines. */
+  /** Number of ignored malformed lines. */
   readonly malformed: number;
   /** Set if Prometheus has scraped the samples earlier. */
   readonly times?: ScrapeTimes;
@@ -17,7 +17,7 @@ export interface Scrape {
   readonly timeProblem?: string;
 }
 
-/** A scrape was true at some time between these (monotonic milliseconds). */
+/** The target produced the samples at some time between these two (monotonic milliseconds). */
 export interface ScrapeTimes {
   readonly sentAt: number;
   readonly receivedAt: number;
@@ -77,7 +77,7 @@ export class ExpositionParser {
     this.#limits = { maxBytes, maxLineBytes, maxSamples };
   }
 
-  /** Throws `SCRAPE_TOO_LARGE` or `SCRAPE_TOO_MANY_SAMPLES`. */
+  /** Parses the next chunk. Throws `SCRAPE_TOO_LARGE` or `SCRAPE_TOO_MANY_SAMPLES`. */
   push(chunk: Uint8Array): void {
     const { maxBytes } = this.#limits;
     this.#bytes += chunk.length;
