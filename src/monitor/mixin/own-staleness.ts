@@ -1,13 +1,13 @@
-// Queries for stale caches of the library that need no sidecar. A resourceVersion that does not change proves nothing, because
-// the cluster may be quiet. Only what must arrive does: the controller's own writes, and bookmarks.
+// PromQL that finds stale caches in programs of the library from their own metrics, without a sidecar. A resourceVersion that does not
+// change proves nothing, because the cluster may be quiet. Only what must arrive does: the controller's own writes, and bookmarks.
 import { CLIENT_NODE_PREFIX } from "../../runtime/cache/index.ts";
 import { cacheLateWrite, cacheMissingWrite, LAG_BUDGET_MS } from "../../runtime/controller/index.ts";
 
 export const BUDGET_SECONDS: number = LAG_BUDGET_MS / 1_000;
 
-/** A lower bound of the lag of one cache. */
+/** Metric: for how long a cache has lacked a write of its own program, which is a lower bound of its lag. */
 export const MISSING_WRITE: string = cacheMissingWrite.name;
-/** Above 0 exactly while the program's own page calls the cache lagging or stalled. */
+/** Metric: the last delay of such a write. Above 0 exactly while the program's own page calls the cache lagging or stalled. */
 export const LATE_WRITE: string = cacheLateWrite.name;
 
 /**
@@ -24,7 +24,7 @@ export function withoutLateWrites(waits: string, matchers: string = ""): string 
   return `((${waits}) ${signs.join(" ")})`;
 }
 
-/** The series of one cache of one controller. The sidecar has none. */
+/** Metric: the longest current wait of a controller for its writes to reach one cache. The sidecar has no such series. */
 export const LONGEST_WAIT = "stalewatch_longest_stale_sync_wait_seconds";
 
 /** Counts the watches of each cache that were replaced in 15 minutes because their bookmarks had stopped. That takes 200 s each time. */

@@ -6,7 +6,7 @@ export interface MixinSettings {
   readonly selector?: string;
   /** Label matchers for the metrics of controllers. */
   readonly controllerSelector?: string;
-  /** Defaults to `cluster`. Series need not have it. */
+  /** The label with the name of the cluster, which series need not have. Defaults to `cluster`. */
   readonly clusterLabel?: string;
   /** The label with the namespace of a Job. Defaults to `namespace`. */
   readonly namespaceLabel?: string;
@@ -18,10 +18,7 @@ export interface MixinSettings {
 export const SIDECAR_METRIC: RegExp =
   /^stalewatch_(?:api_server|stuck|failed|finding|silenced|check|controller|cronjob|job|cache(?!_(?:scope_info|missing_write|late_write))|head|target|series)_/;
 
-/**
- * Adapts PromQL to the settings. Rules and dashboards are written without selectors, with the label `cluster`, and with
- * `object_namespace` for the namespace of a Job.
- */
+/** Adds the selectors of the settings to PromQL, and renames its labels `cluster` and `object_namespace` (the namespace of a Job). */
 export function adaptQuery(query: string, settings: MixinSettings): string {
   let adapted = renameLabels(query, settings);
   // A duration of the same length keeps the positions.

@@ -31,7 +31,7 @@ export const alertmanagerNotes: Readonly<Record<"file" | "operator", readonly st
   ],
 };
 
-/** Returns a whole configuration file of Alertmanager. */
+/** Returns a whole configuration file of Alertmanager, with routes, inhibitions and empty receivers for the alerts of Stalewatch. */
 export function alertmanagerFile({ clusterLabel = "cluster", ownerLabels = [] }: Settings = {}): AlertmanagerFile {
   return {
     route: fileRoute(rootRoute(clusterLabel, ownerLabels)),
@@ -78,7 +78,7 @@ export function operatorAlertmanagerConfig({
   };
 }
 
-/** Alertmanager takes a label that both alerts lack for equal, so the name of the cluster's label must be right. */
+/** Adds the cluster's label. Its name must be right, because Alertmanager treats a label that both alerts lack as equal. */
 function equalLabels({ equal = [] }: Inhibition, clusterLabel: string): string[] {
   return distinct([clusterLabel, ...equal]);
 }

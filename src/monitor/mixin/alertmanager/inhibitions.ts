@@ -1,9 +1,10 @@
 import { type Matcher, named, withSeverity } from "./matchers.ts";
 
+/** An inhibition rule of Alertmanager: while a `source` alert fires, it mutes the `target` alerts that it explains. */
 export interface Inhibition {
   readonly source: readonly Matcher[];
   readonly target: readonly Matcher[];
-  /** The label of the cluster is added to each. A source has no owner, so it inhibits the alerts of all teams. */
+  /** Labels that both alerts must share, besides the cluster. A source has no owner, so it inhibits the alerts of all teams. */
   readonly equal?: readonly string[];
 }
 
@@ -44,10 +45,7 @@ export const inhibitions: readonly Inhibition[] = [
 const FOREIGN: Matcher = ["alertname", "!~", "Stalewatch.+"];
 const INFO_INHIBITOR: Matcher = ["alertname", "=", "InfoInhibitor"];
 
-/**
- * Replaces the defaults of kube-prometheus-stack, which take two alerts with the same name and namespace for one problem. With Stalewatch,
- * they are about two programs or two Jobs.
- */
+/** Replaces kube-prometheus-stack's defaults, which would mistake alerts about two Jobs or programs of a namespace for one problem. */
 export const stackInhibitions: readonly Inhibition[] = [
   {
     source: [withSeverity("critical")],

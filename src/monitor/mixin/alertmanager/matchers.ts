@@ -1,7 +1,7 @@
-/** Alertmanager anchors a regular expression at both ends. */
+/** A label matcher of a route or an inhibition. Alertmanager anchors a regular expression at both ends. */
 export type Matcher = readonly [label: string, operator: "=" | "=~" | "!~", value: string];
 
-/** `pattern` continues the prefix that all alerts of Stalewatch have. */
+/** Matches the alerts whose name is "Stalewatch" and `pattern`, which is a word or a regular expression. */
 export function named(pattern: string): Matcher {
   return ["alertname", /^\w+$/.test(pattern) ? "=" : "=~", `Stalewatch${pattern}`];
 }

@@ -1,7 +1,7 @@
 import { KUEUE_CAUSE, ownerLabelName } from "../../findings/index.ts";
 import { type Matcher, named, withSeverity } from "./matchers.ts";
 
-/** A route inherits what it does not set. The first child that matches takes the alert. */
+/** A route of Alertmanager. It inherits what it does not set, and the first child that matches takes the alert. */
 export interface Route {
   readonly matchers?: readonly Matcher[];
   readonly receiver?: string;
@@ -15,14 +15,14 @@ export interface Route {
 /** The labels that tell two causes apart. The Jobs of one namespace and team that have the same problem share a notification. */
 const CAUSE = ["namespace", "alertname", "check", "cause", "program", "target", "job", "controller"];
 
-/** Examples, which users replace. */
+/** Example teams, which users replace. */
 const TEAMS = ["shop", "data"];
 
 export function receiversOf(teams: readonly string[] = TEAMS): readonly string[] {
   return ["on-call", "platform", ...teams.map((team) => `team-${team}`), "nobody"];
 }
 
-/** Teams are known by the first of `ownerLabels`, or else by their namespaces. */
+/** Routes critical alerts to on-call, and warnings to a team or else to platform. The first owner label or the namespace names the team. */
 export function rootRoute(
   clusterLabel: string,
   ownerLabels: readonly string[],

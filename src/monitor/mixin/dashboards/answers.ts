@@ -28,7 +28,7 @@ function lateness(quantile: number): Query {
 const responses = quantileInRange(0.5, "stalewatch_controller_response_seconds", ROW);
 const jobStarts = quantileInRange(0.5, "stalewatch_job_start_delay_seconds", "cluster");
 
-/** What the objects show about their controllers. */
+/** A table of the controllers: how many objects wait for each one's reaction, since when, and how fast it usually reacts. */
 export const answers: PanelSpec = {
   type: "table",
   title: "Do the controllers answer?",
@@ -50,6 +50,7 @@ export const answers: PanelSpec = {
   ],
 };
 
+/** A table of how late controllers start periodic work, such as the runs of a CronJob. */
 export const latenessOfRuns: PanelSpec = {
   type: "table",
   title: "Lateness per interval",

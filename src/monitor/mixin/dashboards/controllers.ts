@@ -21,7 +21,7 @@ import { skippedReconciles } from "./skips.ts";
 import { lag, staleCacheCount, staleCaches, waitForCache } from "./stale-caches.ts";
 
 const BY = "job, controller";
-/** Of the replica that is furthest behind. A cache that has not synced has the version 0. */
+/** The resourceVersion of each cache, in the replica that is furthest behind. A cache that has not synced has the version 0. */
 const CACHE_VERSION = `min by (cluster, job, group, resource) ((store_resource_version{${PROCESS}} or informer_store_resource_version{${PROCESS}}) > 0)`;
 const HEAD = `max by (cluster, group, resource) (stalewatch_head_resource_version{${CLUSTER}})`;
 
@@ -31,7 +31,7 @@ function growthOf(version: string): string {
   return `deriv(${version}{${PROCESS}}[$__rate_interval])`;
 }
 
-/** Their mean is exact. A quantile interpolates within a bucket, and would show a fixed delay of 5 s as 3 s. */
+/** For the mean of requeue delays, which is exact. A quantile interpolates within a bucket, and would show a fixed 5 s as 3 s. */
 function requestedDelays(part: "sum" | "count"): string {
   return rateOf(`requeue_delay_seconds_${part}`, CONTROLLER, `${BY}, interval`, ofPrograms);
 }

@@ -13,7 +13,7 @@ import { syncPeriodDashboard } from "./sync-period.ts";
 /** The data source that the user selects. */
 const DATASOURCE = { type: "prometheus", uid: "${datasource}" };
 
-/** `kubectl apply` keeps the ConfigMap with all dashboards in an annotation of at most 256 KiB. */
+/** Small, because `kubectl apply` keeps the ConfigMap with all dashboards in an annotation of at most 256 KiB. */
 const INDENT = 1;
 
 /** A quantile is NaN if nothing was observed in the time range. */
@@ -118,7 +118,7 @@ function variableOf({ name, title, series, label }: Variable, settings: MixinSet
     .allValue(".*");
 }
 
-/** `label_values` takes one selector, and Google's managed Prometheus rejects a selector that matches several metrics. */
+/** Several metrics need `query_result`: `label_values` takes one selector, which in Google's managed Prometheus must match one metric. */
 function valuesOf(
   series: Variable["series"],
   label: string,
@@ -144,7 +144,7 @@ function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder | TableB
       .legendFormat(legend.join(" ").trim())
       .exemplar(query.exemplars ?? false);
   });
-  const builderOf = { stat, table, graph }[spec.type];
+  const builderOf = { stat: statPanel, table: tablePanel, graph: graphPanel }[spec.type];
   return builderOf(spec, settings)
     .title(spec.title)
     .description(spec.description)
@@ -153,7 +153,7 @@ function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder | TableB
     .targets(targets);
 }
 
-function stat({ width = 4, redFrom = 1, noValue = "unknown", unit }: PanelSpec): StatBuilder {
+function statPanel({ width = 4, redFrom = 1, noValue = "unknown", unit }: PanelSpec): StatBuilder {
   const steps = [
     { value: null, color: "text" },
     { value: redFrom, color: "red" },
@@ -167,7 +167,7 @@ function stat({ width = 4, redFrom = 1, noValue = "unknown", unit }: PanelSpec):
     .thresholds(new grafana.ThresholdsConfigBuilder().mode(grafana.ThresholdsMode.Absolute).steps(steps));
 }
 
-function table({ width = 24, queries, unit }: PanelSpec, settings: MixinSettings): TableBuilder {
+function tablePanel({ width = 24, queries, unit }: PanelSpec, settings: MixinSettings): TableBuilder {
   const [first] = queries as readonly [Query];
   // Grafana adds the id of the query only if several queries return data.
   const values = queries.map(({ name }, index) => [`Value #${refIdOf(index)}`, name]);
@@ -201,7 +201,7 @@ function table({ width = 24, queries, unit }: PanelSpec, settings: MixinSettings
   return builder;
 }
 
-function graph({ width = 8, unit }: PanelSpec): TimeseriesBuilder {
+function graphPanel({ width = 8, unit }: PanelSpec): TimeseriesBuilder {
   return new TimeseriesBuilder()
     .span(width)
     .height(8)

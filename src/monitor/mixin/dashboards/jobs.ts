@@ -12,7 +12,7 @@ const FAILED = `stalewatch_failed_since_timestamp_seconds{${OBJECTS}, severity!=
 const MISSED = `max by (${CRONJOB}) (stalewatch_cronjob_missed_runs{${OBJECTS}})`;
 const DURATION = `max by (${CRONJOB}) (stalewatch_cronjob_last_duration_seconds{${OBJECTS}})`;
 
-/** Ages by owner, with the message if there is one. */
+/** Returns the age of the oldest finding of each owner and check, with its message if there is one. */
 function withMessages(findings: string): string {
   const messages = `topk by (${OBJECT}) (1, stalewatch_finding_info{${OBJECTS}})`;
   const joined = `${findings} * on (${OBJECT}) group_left (message) ${messages} or (${findings} unless on (${OBJECT}) ${messages})`;

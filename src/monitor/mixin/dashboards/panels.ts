@@ -50,7 +50,7 @@ export interface Query {
 
 export const CLUSTER = 'cluster=~"$cluster"';
 
-/** Select the series of the selected processes and controllers. */
+/** Matchers for the processes and controllers that the user has selected in the dashboard's variables. */
 export const PROCESS: string = `${CLUSTER}, job=~"$job"`;
 export const CONTROLLER: string = `${PROCESS}, controller=~"$controller"`;
 
@@ -59,20 +59,19 @@ export const controllerVariables: readonly Variable[] = [
   { name: "controller", title: "Controller", series: `workqueue_adds_total{${PROCESS}}`, label: "name" },
 ];
 
-/** One series per sidecar. */
+/** Selects one series per sidecar. */
 export const SIDECAR: string = `stalewatch_check_threshold_seconds{${CLUSTER}, check="job-failed"}`;
 
 /** Keeps some of the series of an expression, before they are aggregated. */
 export type Filter = (series: string) => string;
 
-/** A rate outlasts its process, and a scrape job may cover the sidecar and other programs. */
+/** Matches series to the sidecar by instance, as a scrape job may cover other programs too. The range is for rates, which outlast it. */
 const OF_SIDECAR = `on (cluster, job, instance) last_over_time(${SIDECAR}[$__rate_interval])`;
 
-/** Separate the controllers with which the sidecar evaluates objects from those of the user. */
+/** Filters that separate the user's controllers from those with which the sidecar itself evaluates objects. */
 export const ofPrograms: Filter = (series) => `(${series} unless ${OF_SIDECAR})`;
 export const ofSidecar: Filter = (series) => `(${series} and ${OF_SIDECAR})`;
 
-/** The increase of counters per second. */
 export function rateOf(counter: string, selector: string, by: string, filter?: Filter): string {
   const rate = `rate(${counter}{${selector}}[$__rate_interval])`;
   return `sum by (cluster, ${by}) (${filter?.(rate) ?? rate})`;
@@ -88,10 +87,7 @@ export function quantileOf(quantile: number, histogram: string, selector: string
   return { expr, name: `p${quantile * 100}` };
 }
 
-/**
- * A graph of the 99th percentile and the median of a duration. Grafana asks for exemplars only with the first query that reads a
- * histogram.
- */
+/** A graph of the 99th percentile and the median of a duration. Grafana asks for exemplars only with the first query of a histogram. */
 export function durations(
   histogram: string,
   selector: string,
@@ -108,7 +104,7 @@ export function durations(
   };
 }
 
-/** A number of problems. It is 0 only while one of the observers, by default a sidecar, is scraped: without data, nothing is known. */
+/** A stat that counts `series`. It is 0 only while one of the observers, by default a sidecar, is scraped, and otherwise unknown. */
 export function problems(
   series: string,
   observers: string = `stalewatch_check_threshold_seconds{${CLUSTER}}`,
@@ -131,7 +127,7 @@ export const silentClusters: PanelSpec = fromSidecar({
   ),
 });
 
-/** The last row of a dashboard, with panels that `ofSidecar` filters. */
+/** The last row of a dashboard, with panels that `onlySidecar` filters. */
 export function sidecarRow(panels: readonly PanelSpec[]): DashboardSpec["rows"] {
   return {
     "Does the sidecar keep up?": panels.map((panel) => fromSidecar({ ...panel, title: `${panel.title} (sidecar)` })),

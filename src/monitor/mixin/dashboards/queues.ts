@@ -22,7 +22,7 @@ export function queuedObjects(depths: string): PanelSpec {
   };
 }
 
-/** The work queues and reconciles of some processes. */
+/** Returns the panels about the work queues and reconciles of the processes that `filter` keeps. */
 export function queuePanels(filter: Filter): readonly PanelSpec[] {
   const waits = durations("workqueue_queue_duration_seconds", QUEUE, BY, (series) => ofQueues(filter(series)));
   return [

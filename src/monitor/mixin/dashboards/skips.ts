@@ -18,10 +18,10 @@ function scrapedSkips(selector: string): string {
   ].join(" or ");
 }
 
-/** No matcher can select a label that a query has added, so this finds the other controllers by their queues. */
+/** The controllers that the user has not selected, found by their queues, because no matcher can select a label that a query adds. */
 const NOT_SELECTED = ofQueues(`workqueue_adds_total{${PROCESS}, name!~"$controller"}`);
 
-/** The sidecar takes the name of a controller from its metric, which differs from that of the queue for the autoscaler. */
+/** The skips that the sidecar has scraped. It names a controller after its metric, which differs from the queue for the autoscaler. */
 const RELAYED = `label_replace(${rate("stalewatch_target_stale_sync_skips_total", CLUSTER)}, "controller", "horizontalpodautoscaler", "controller", "horizontal_pod_autoscaler")`;
 
 export const skippedReconciles: PanelSpec = {

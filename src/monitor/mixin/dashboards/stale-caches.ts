@@ -1,4 +1,4 @@
-// The state of each cache comes from the sidecar. Where it has none, it comes from the writes of the program that the cache lacks.
+// Panels about stale caches. The state of a cache comes from the sidecar, or else from how late its program's own writes reach it.
 import { LAGGING_HOLDS_MS, STALLED_AFTER_MS } from "../../../runtime/controller/index.ts";
 import {
   BUDGET_SECONDS,
@@ -18,7 +18,7 @@ const HOLD = `${LAGGING_HOLDS_MS / 60_000}m`;
 const CACHE = "cluster, target, group, resource";
 const STALE = `stalewatch_cache_state{${CLUSTER}, state=~"lagging|stalled|rewind|never_synced"} == 1`;
 const LOWER_BOUND = `stalewatch_cache_lag_lower_bound_seconds{${CLUSTER}}`;
-/** The upper bound of a following cache is only the age of the last probe. */
+/** Omits caches in the state `following` (probably healthy), whose upper bound is only the age of the sidecar's last read. */
 const UPPER_BOUND = `stalewatch_cache_lag_upper_bound_seconds{${CLUSTER}} unless ignoring (state) stalewatch_cache_state{${CLUSTER}, state="following"} == 1`;
 
 const WAITS = `${LONGEST_WAIT}{${PROCESS}}`;
@@ -81,7 +81,7 @@ const OWN_STALE = [
   `(${asTarget(withLabel("state", "lagging", `${slowReads(HOLD)} > ${BUDGET_SECONDS}`))} unless on (cluster, target) ${MEASURED} unless on (cluster) ${STALE})`,
 ].join(" or ");
 
-/** If a sidecar has stopped, programs cannot give the all-clear for the caches that it has watched. */
+/** Who can show that no cache is stale: a sidecar, or the programs themselves unless a sidecar has stopped within the last day. */
 const OBSERVERS = `${SIDECAR} or ((${WAITS} or ${READS}_count{${PROCESS}}) unless on (cluster) last_over_time(${SIDECAR}[1d]))`;
 
 export const staleCacheCount: PanelSpec = {
@@ -90,7 +90,7 @@ export const staleCacheCount: PanelSpec = {
   ...problems(`group by (${CACHE}) (${STALE} or ${OWN_STALE})`, OBSERVERS),
 };
 
-/** A cache in the state `rewind` has no lag. */
+/** The lag of each stale cache, or 0 if it has none, as after a restore of etcd (state `rewind`). */
 const LAG_OF_STALE = `(${STALE}) * ignoring (state) group_left () (${LOWER_BOUND} or stalewatch_cache_unsynced_seconds{${CLUSTER}}) or 0 * (${STALE})`;
 
 export const staleCaches: PanelSpec = {

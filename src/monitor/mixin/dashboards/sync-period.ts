@@ -43,7 +43,7 @@ function queued(filter: Filter): string {
   return `sum by (${BY}) (${depths(filter)})`;
 }
 
-/** Seconds of work per second are a number of workers. */
+/** Returns the average number of busy workers, which is the seconds of work per second. */
 function working(filter: Filter): string {
   return `${queueRate("workqueue_work_duration_seconds_sum", filter)} or ${active(filter)}`;
 }

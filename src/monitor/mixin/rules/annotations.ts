@@ -1,10 +1,10 @@
+import type { MixinSettings } from "../settings.ts";
 import { type AlertRule, lookUp } from "./definition.ts";
 
-/** Addresses without a final slash. Without one, its links are absent. */
-interface Addresses {
+/** The addresses to which alerts link, without a final slash. A link is absent if its address is. */
+export interface AlertLinks extends Pick<MixinSettings, "statusUrl"> {
   readonly grafanaUrl?: string;
   readonly runbookUrl?: string;
-  readonly statusUrl?: string;
 }
 
 /** The labels that tell the alerts of one rule apart. Those that an alert lacks match as empty. */
@@ -13,16 +13,13 @@ const IDENTITY = "cluster namespace owner_kind owner_name check cause program ta
 /** Turns the result of a query into a text such as 2030-01-31 09:05. */
 const MINUTE = '{{ . | first | value | humanizeTimestamp | reReplaceAll ":[^:]*$" "" }}';
 
-/**
- * Prometheus renders the texts only while the expression is true. An alert that `keep_firing_for` holds after the repair keeps its last
- * texts, so each says when it was true.
- */
+/** Dates each text, because an alert that `keep_firing_for` holds keeps the texts from when its expression was last true. */
 const NOW = '{{ with query "vector(time())" }}';
 
-/** Returns the templates of an alert's annotations. */
+/** Returns the annotations of an alert as Prometheus templates: its texts, when it was seen, the command to run next, and links. */
 export function annotationsOf(
   rule: AlertRule,
-  { grafanaUrl, runbookUrl, statusUrl }: Addresses,
+  { grafanaUrl, runbookUrl, statusUrl }: AlertLinks,
 ): Readonly<Record<string, string>> {
   const { name, summary, description, dashboard, next = `stalewatch explain ${name}` } = rule;
   const variables = ["cluster", dashboard === "jobs" ? "namespace" : "controller"].map((label) => {

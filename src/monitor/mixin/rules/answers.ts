@@ -6,17 +6,17 @@ const SINCE = "program:stalewatch_no_answer_since:min";
 const OTHERS = "program:stalewatch_other_alerts:group";
 const UNANSWERED = "controller:stalewatch_no_answer_since:min";
 
-/** A name that a shell would not take as one plain word is left out, and the command then lists all controllers. */
+/** The command to run next. It omits a name that a shell would not take as one plain word, and then lists all controllers. */
 const SHOW_PROGRAM =
   'stalewatch controllers{{ if match "^[0-9A-Za-z][-./:_0-9A-Za-z]*$" $labels.program }} {{ $labels.program }}{{ end }}';
 
-/** Users may drop the metric with the messages. */
+/** Returns a template that lists the messages of a program's findings. It is empty if users drop the metric with the messages. */
 function messagesOf(check: string): string {
   const query = `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="${check}"})`;
   return `{{ if ${lookUp(query)} }}${listOf(query, "controller", "{{ $s.Labels.controller }}: {{ $s.Labels.message }}")}. {{ end }}`;
 }
 
-/** Controllers in any language, as their objects show them. Alerts are per program, which may run several controllers. */
+/** Alerts for controllers in any language that do not react to their objects, or rewrite them in a loop. There is one per program. */
 export const answerRules: RuleGroup = {
   name: "stalewatch.answers",
   records: {

@@ -14,12 +14,12 @@ const CHECKS = "apiserver_storage_consistency_checks_total";
 const FAILED = `${CHECKS}{status="failure"}`;
 const LAG = `max(stalewatch_cache_lag_lower_bound_seconds{cluster=%q, name="${WATCH_CACHE.name}"})`;
 
-/** One replica can be stale while the others answer most reads. */
+/** Counts reads per replica of the API server, because one can be stale while the others answer most reads. */
 function readsOf(selector: string): string {
   return `sum by (cluster, instance, resource) (increase(${selector}[2m]))`;
 }
 
-/** The API server and its watch cache, which feeds all other caches. */
+/** Alerts for an API server that is unreachable, or whose watch cache, which feeds all other caches, is stale. */
 export const apiServerRules: RuleGroup = {
   name: "stalewatch.apiserver",
   records: {

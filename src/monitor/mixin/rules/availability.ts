@@ -11,12 +11,12 @@ import {
   PROGRAM_ALERTS,
 } from "./programs.ts";
 
-/** The sidecar has controllers too, but StalewatchDown reports it. */
+/** The controllers that Prometheus scrapes, except those of the sidecar, which StalewatchDown reports. */
 const SCRAPED = `(controller_runtime_max_concurrent_reconciles unless on (cluster, job, instance) stalewatch_check_threshold_seconds)`;
 
 const LEADER = "leader_election_master_status";
 
-/** Also a warning counts: the sidecar knows the cause, and this alert would add nothing. */
+/** The controllers that another alert covers. A warning counts too: the sidecar knows the cause, and this alert would add nothing. */
 const REPORTED = `${ofController(KNOWN_CONTROLLERS)}
   and on (cluster, program) (${firing(NOT_ANSWERING, "critical")} or ${firing(NOT_ANSWERING, "warning")} or ${PROGRAM_ALERTS}{severity!="info"})
   or
@@ -24,7 +24,7 @@ const REPORTED = `${ofController(KNOWN_CONTROLLERS)}
   or
   ${KNOWN_CONTROLLERS} and on (cluster) ${firing(API_SERVER_UNREACHABLE, "critical")}`;
 
-/** Programs with this library or controller-runtime that do not run. Prometheus has no target for one that is uninstalled or has no pods. */
+/** Alerts if a program of the library or controller-runtime is down or has no leader, unless it is uninstalled or has no pods. */
 export const availabilityRules: RuleGroup = {
   name: "stalewatch.availability",
   records: {

@@ -1,5 +1,5 @@
-// Controllers that wait for their caches. Each alert reads two ranges. The short one finds a lag that lasts, within minutes, and forgets
-// a burst before `for` has passed. The long one finds a controller that waits now and then, but again and again.
+// Alerts for controllers that skip reconciles or delay reads until their cache contains their own writes. Each alert reads two ranges.
+// The short one finds a lasting lag within minutes, and forgets a burst before `for` has passed. The long one finds recurring waits.
 import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
 import { BUDGET_SECONDS, LATE_WRITE, LONGEST_WAIT, withoutLateWrites } from "../own-staleness.ts";
 import { withLabel } from "../promql.ts";
@@ -17,9 +17,9 @@ import {
   WATCH_STALLED,
 } from "./programs.ts";
 
-/** Has at least two samples at Prometheus' default interval of a minute. */
+/** The short range. It has at least two samples at Prometheus' default interval of a minute. */
 const SHORT = "3m";
-/** Longer than the short range and a burst of 2 minutes. A scrape, an evaluation and `group_wait` still fit into 10 minutes. */
+/** The alerts' `for`: longer than the short range plus a burst of 2 minutes. With scrape, evaluation and `group_wait`, under 10 minutes. */
 const FOR = "6m";
 
 const SKIPS = "controller:stale_sync_skips:total";
@@ -57,14 +57,14 @@ const FRESH_BY_PROGRAM = ["target", "name"].map((label) => {
   return `label_replace(max_over_time(stalewatch_cache_state{state="fresh"}[5m]), "program", "$1", "${label}", "(.+)")`;
 });
 
-/** Scrapes miss the end of a wait, and the mean includes short waits. */
+/** Returns the higher of the longest scraped wait and the mean: scrapes miss the end of a wait, and the mean includes short waits. */
 function longestWait(): string {
   const ended = (part: string): string => `increase(${SKIP_WAITS}_${part}[${SHORT}])`;
   const longest = `max_over_time(${LONGEST_WAIT}[${SHORT}])`;
   return `${ended("sum")} / (${ended("count")} > 0) > ${longest} or ${longest}`;
 }
 
-/** Returns how late writes reach each cache for which a controller of the library skips. The skips keep a held state from prolonging a burst. */
+/** Returns how late writes reach each cache for which the library skips. It needs skips, because `LATE_WRITE` outlasts a burst. */
 function lateWrites(): string {
   const cache = `${PROCESS}, instance, group, resource`;
   const skips = `increase(stale_sync_skips_total[${SHORT}]) > 0`;
@@ -87,8 +87,8 @@ function pending(alert: AlertRule["name"]): string {
 }
 
 /**
- * Joins the two ranges. `recent` yields to the alerts that are about to name the cause, because they start later and would be a second
- * notification. Like the inhibition, that does not depend on the name of a target.
+ * Joins the expressions of the two ranges. `recent` is dropped while an alert that names the cause is pending, because that one starts
+ * later and would be a second notification. Like the inhibition, this does not depend on the name of a target.
  */
 function eitherRange(recent: string, lasting: string): string {
   return `round(

@@ -11,21 +11,21 @@ function cachesThatAre(states: string): string {
   return `group by (resource) (stalewatch_cache_state{cluster=%q, target=%q, state=~"${states}"} == 1)`;
 }
 
-/** With a `--lag-budget` above the threshold of the alert, the cache that has raised it is in none of the states. */
+/** The stalled types for the summary, or the one with the highest lag: with a high `--lag-budget`, it may be in none of the states. */
 const STALLED = `${cachesThatAre("lagging|stalled|rewind")} or group by (resource) (topk(1, stalewatch_cache_lag_lower_bound_seconds{cluster=%q, target=%q} > ${LAG_BUDGET_MS / 1_000}))`;
 
 const LAGGING = `stalewatch_cache_state{name!="${WATCH_CACHE.name}", state="lagging"}`;
 const HAS_LAG = "target:stalewatch_cache_lagging:max";
-/** The lower bound falls with each change that arrives, however late it is. */
+/** The highest lag of 5 minutes, because the lower bound falls with each change that arrives, however late it is. */
 const RECENT_LAG = "floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m]))";
-/** A cache that flaps may be fresh at the moment. */
+/** Lists the types that were stale in the last 5 minutes, because a cache that flaps may be fresh at the moment. */
 const RECENTLY_STALE = listOf(
   'group by (resource) (max_over_time(stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled"}[5m]) == 1)',
   "resource",
 );
 const IS_REWOUND = lookUp('stalewatch_cache_state{cluster=%q, target=%q, state="rewind"} == 1');
 
-/** Stale caches. One alert covers all caches of a process, because they share their connection. */
+/** Alerts for stale caches and failing watches. One alert covers all caches of a process, because they share their connection. */
 export const cacheRules: RuleGroup = {
   name: "stalewatch.caches",
   records: { [HAS_LAG]: `max by (cluster, target) (${LAGGING})` },
@@ -33,7 +33,7 @@ export const cacheRules: RuleGroup = {
     {
       name: "StalewatchCacheLagging",
       severity: "warning",
-      // Once a lag has returned twice, pauses of up to 5 minutes do not restart `for`. When the alert fires, `keep_firing_for` bridges them.
+      // After a lag has returned twice, pauses of up to 5 minutes do not restart `for`. Once it fires, `keep_firing_for` bridges them.
       expr: unlessNotAnswering(
         "StalewatchCacheLagging",
         "warning",

@@ -17,7 +17,7 @@ import {
   WATCH_STALLED,
 } from "./programs.ts";
 
-/** A program often has the name of its only controller. */
+/** Names the controller in a summary. It omits the program if that has the same name, as is usual with only one controller. */
 const NAME =
   'Controller {{ $labels.controller }}{{ if ne (or $labels.job "") (or $labels.controller "") }} of {{ $labels.job }}{{ end }}';
 
@@ -27,7 +27,7 @@ const CONFLICTS = "job:rest_client_conflicts:increase15m";
 const ERRORS = "controller:reconcile_errors:increase15m";
 const WORK = "workqueue_work_duration_seconds";
 
-/** Of a native histogram, it counts the objects that workers have taken, if they have finished any. A quantile of nothing is NaN. */
+/** Finished reconciles per queue. With a native histogram: the objects that workers have taken, or 0 if none is finished (NaN). */
 const FINISHED_COUNT = orNative(
   orNative(
     `${WORK}_count`,
@@ -40,7 +40,7 @@ function ofAlertedProcess(counter: string): string {
   return `sum(increase(${counter}{${ALERTED}}[2h]))`;
 }
 
-/** The waits of a rate limiter have no label for the controller, so this is the share of all workers of the program. */
+/** The share of time that the workers of a whole program wait for the rate limiter, whose metric has no label for the controller. */
 const THROTTLED = `clamp_max(${ofAlertedProcess("rest_client_rate_limiter_duration_seconds_sum")} / (${ofAlertedProcess(`${WORK}_sum`)} > 0), 1)`;
 
 const WHY_DEEP = [
@@ -51,8 +51,8 @@ const WHY_DEEP = [
 ].join("");
 
 /**
- * Controllers that use this library, controller-runtime or the work queues of client-go. A rule that reads a histogram reads both of its
- * forms, because a Prometheus may store only the classic or only the native one.
+ * Alerts for stopped, hung, overloaded or failing controllers, from the metrics of the library, controller-runtime or client-go's work
+ * queues. A rule that reads a histogram reads both forms, because a Prometheus may store only the classic or only the native one.
  */
 export const controllerRules: RuleGroup = {
   name: "stalewatch.controllers",

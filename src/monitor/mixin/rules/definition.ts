@@ -3,14 +3,14 @@ import type { Severity } from "../../findings/index.ts";
 /** Part of each dashboard's URL, so a name must never change. */
 export type DashboardName = "jobs" | "controllers" | "sync-period";
 
-/** An alert. Its name is part of the contract and also that of its runbook. */
+/** The definition of a Prometheus alert. Its name must not change, and is also that of its runbook. */
 export interface AlertRule {
   readonly name: `Stalewatch${string}`;
   /** Defaults to the severity of the finding, which `expr` keeps as a label. */
   readonly severity?: Severity;
-  /** It reads a metric of the sidecar only to leave something out, so the rules for a controller alone have it too. */
+  /** Keeps the alert in the rules for users without a sidecar, because it reads the sidecar's metrics only to leave something out. */
   readonly needsNoSidecar?: true;
-  /** Drops the labels of instances, so that a new pod or a second replica raises no second alert. */
+  /** PromQL. It drops the labels of instances, so that a new pod or a second replica raises no second alert. */
   readonly expr: string;
   /** Replaces `$threshold` in `expr`. */
   readonly threshold?: { readonly value: number; readonly unit: "seconds" | "count" | "share" };

@@ -1,6 +1,6 @@
 /**
- * Adds what a Prometheus that stores only native histograms can tell instead. `native` begins with `histogram_quantile`, and must
- * not call `histogram_count` or `histogram_sum`: an engine that lacks them rejects the whole file.
+ * Returns PromQL that falls back to `native` in a Prometheus that stores only native histograms. `native` begins with `histogram_quantile`,
+ * and must not call `histogram_count` or `histogram_sum`: an engine that lacks them rejects the whole file.
  */
 export function orNative(classic: string, native: string): string {
   return `${classic} or (${native})`;

@@ -2,7 +2,7 @@ import { DEFAULT_SCHEDULER, KUEUE, LEFT_BY_KUEUE, schedulerCause } from "../../f
 import { type AlertRule, listOf, lookUp, type RuleGroup } from "./definition.ts";
 import { unlessNotAnswering } from "./programs.ts";
 
-/** Alerts are per owner, not per Job: the next run of a CronJob raises no new one. */
+/** The labels that identify an alert. Alerts are per owner, not per Job: the next run of a CronJob raises no new one. */
 export const OWNER = "cluster, namespace, owner_kind, owner_name, check";
 const SCRAPED_OWNER = OWNER.replace("namespace", "object_namespace");
 
@@ -10,7 +10,7 @@ const OWNER_NAME = "{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}
 const LISTED_OWNER = "{{ $s.Labels.owner_kind }} {{ $s.Labels.namespace }}/{{ $s.Labels.owner_name }}";
 const LIST_JOBS = "stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}";
 
-/** Users may drop the metric with the messages. */
+/** Returns a template for the message of the first matching finding, or `otherwise` if users drop the metric with the messages. */
 function messageOf(matchers: string, otherwise: string): string {
   const findings = lookUp(`stalewatch_finding_info{cluster=%q, ${matchers}}`);
   return `{{ with ${findings} }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}${otherwise}{{ end }}`;
@@ -54,7 +54,7 @@ const EFFECTS =
 const WITHOUT_LEADER =
   'count(group by (object_namespace, resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q, caused_by="stale-lock"}))';
 
-/** Stuck and failed Jobs, and their owners. The sidecar decides the severity, because thresholds depend on the object. */
+/** Alerts for stuck and failed Jobs, and their owners. The sidecar decides the severity, because thresholds depend on the object. */
 export const jobRules: RuleGroup = {
   name: "stalewatch.jobs",
   records: {
@@ -70,7 +70,7 @@ export const jobRules: RuleGroup = {
 )
 and on (cluster)
 last_over_time(stalewatch_check_threshold_seconds[3m])`,
-    // Root causes only. An effect may outlast its cause for a while, and a stale cache of kube-controller-manager or a silent Kueue has its own alert.
+    // Root causes only. An effect may briefly outlast its cause. A stale kube-controller-manager or a silent Kueue has its own alert.
     "owner:stalewatch_finding_since:min": `min by (${OWNER}, resource, reason, severity, cause) (
   label_replace(
     (stalewatch_stuck_since_timestamp_seconds{severity!="info"} or stalewatch_failed_since_timestamp_seconds{severity!="info"})

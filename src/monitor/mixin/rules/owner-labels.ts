@@ -1,5 +1,5 @@
-// Joins the labels of `--owner-labels` to the alerts about Jobs and their owners. The right side of each join has exactly one series for
-// each alert, so a join neither fails nor loses an alert.
+// Copies the Kubernetes labels that `--owner-labels` names, such as a team, to the alerts about Jobs and their owners, for routing. The
+// right side of each PromQL join has exactly one series for each alert, so a join neither fails nor loses an alert.
 import { exportedLabelName, ownerLabelName } from "../../findings/index.ts";
 import type { AlertRule } from "./definition.ts";
 import { CLUSTER_WIDE, OWNER, PER_NAMESPACE } from "./jobs.ts";
@@ -8,12 +8,12 @@ const OF_OWNERS = "owner:stalewatch_labels:timestamp";
 const OF_CAUSES = "cause:stalewatch_labels:group";
 const CAUSE = "cluster, namespace, cause";
 
-/** An owner that comes and goes must not change the labels of its cause each time: the alert would stay pending. */
+/** Selects the findings of 5 minutes. Otherwise an owner that comes and goes would keep changing the labels of a pending alert. */
 function recentFindings(matchers: string): string {
   return `last_over_time(owner:stalewatch_new_finding_since:min{${matchers}}[5m])`;
 }
 
-/** Without staleness markers, the series from before a change stays visible for some minutes. */
+/** The newest labels of each owner. Without staleness markers, the series from before a change stays visible for some minutes. */
 const NEWEST = `topk by (${OWNER}) (1, ${OF_OWNERS})`;
 
 /** Returns the recording rules that follow those of `jobRules`. */
@@ -50,7 +50,7 @@ interface Join {
   /** The labels that identify an alert at any severity. */
   readonly identity: string;
   readonly on: string;
-  /** Has a series for each alert. */
+  /** The recording rule that has a series for each alert. */
   readonly record: string;
   /** Returns at most one series for each alert, with this label. */
   valuesOf(label: string): string;

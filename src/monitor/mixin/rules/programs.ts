@@ -10,8 +10,8 @@ import { withLabel } from "../promql.ts";
 import { API_SERVER_STALE } from "./api-server.ts";
 import type { AlertRule } from "./definition.ts";
 
-// Several alerts can report the same broken program. The first that fires keeps the others from firing, unless they are more severe.
-// An alert yields only to one that fires, and never once it fires itself, so two alerts cannot suppress each other.
+// PromQL that keeps several alerts from reporting the same broken program. The first that fires suppresses the others, unless they are
+// more severe. An alert is never suppressed by a pending one, nor once it fires itself, so two alerts cannot suppress each other.
 
 export const NOT_ANSWERING = "StalewatchControllerNotAnswering";
 export const WATCH_STALLED = "StalewatchWatchStalled";
@@ -59,7 +59,7 @@ export function increaseOf(selector: string, range: string = "15m"): string {
   return `sum by (${CONTROLLER}) (increase(${selector}[${range}]))`;
 }
 
-/** A work queue has the name of its controller. The queues of client-go have no other label. */
+/** Copies the label `name` of work queues to `controller`. A queue has the name of its controller, and in client-go no other label. */
 export function ofQueues(expr: string): string {
   return `label_replace(${expr}, "controller", "$1", "name", "(.+)")`;
 }
@@ -71,13 +71,13 @@ export const REPORTED = "controller:stalewatch_reported:group";
 /** Recorded series: the controllers of each process, and the `name` of its leases, also while it is down. */
 export const KNOWN_CONTROLLERS = "controller:stalewatch_known:group";
 
-/** `alerts` is one name, or several with `|` between them. */
+/** Selects the series of firing alerts. `alerts` is one name, or several with `|` between them. */
 export function firing(alerts: AlertRule["name"], severity?: Severity): string {
   const operator = alerts.includes("|") ? "=~" : "=";
   return `ALERTS{alertname${operator}"${alerts}", alertstate="firing"${severity ? `, severity="${severity}"` : ""}}`;
 }
 
-/** A program has the name of the scrape job or of the controller. */
+/** Adds the label `program`, once from the scrape job and once from the controller, because a program may have either name. */
 export function ofController(expr: string): string {
   return `(${ofJob(expr)} or ${link("controller", "(.+)")(expr)})`;
 }

@@ -1,6 +1,6 @@
 import type { Severity } from "../../findings/index.ts";
 import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
-import { annotationsOf } from "./annotations.ts";
+import { type AlertLinks, annotationsOf } from "./annotations.ts";
 import { answerRules } from "./answers.ts";
 import { apiServerRules } from "./api-server.ts";
 import { availabilityRules } from "./availability.ts";
@@ -26,18 +26,15 @@ const groups: readonly RuleGroup[] = [
 /** All alerts, in the order of the generated files. */
 export const alerts: readonly AlertRule[] = groups.flatMap((group) => group.alerts);
 
-/** Later entries override earlier ones. */
+/** Values by name. Later entries override earlier ones. */
 type Entries<T> = readonly (readonly [name: string, value: T])[];
 
-export interface RuleSettings extends MixinSettings {
-  /** Addresses without a final slash. Without one, its annotation is absent. */
-  readonly grafanaUrl?: string;
-  readonly runbookUrl?: string;
+export interface RuleSettings extends MixinSettings, AlertLinks {
   /** Added to every alert. */
   readonly labels?: Entries<string>;
   /** Keys of the labels that the sidecar exports with `--owner-labels`. */
   readonly ownerLabels?: readonly string[];
-  /** By alert. */
+  /** Overrides by the name of the alert, like `thresholds` and `durations` (its `for`). "off" omits the alert. */
   readonly severities?: Entries<Severity | "off">;
   readonly thresholds?: Entries<number>;
   readonly durations?: Entries<string>;

@@ -1,6 +1,6 @@
 import type { RuleGroup } from "./definition.ts";
 
-/** Problems of Stalewatch itself that keep other alerts from firing. */
+/** Alerts for problems of Stalewatch itself that keep other alerts from firing. */
 export const selfRules: RuleGroup = {
   name: "stalewatch.self",
   alerts: [

@@ -5,7 +5,7 @@ const COMMENT = String.raw`(?:-\s)?/\*(?:(?!\*/)[^])*\*/`;
 /** `{{`, with the rest of its action if that is closed. In an action, only strings and comments contain braces and slashes. */
 const ACTION = new RegExp(String.raw`\{\{(?<rest>(?:${COMMENT})?(?:${QUOTED}|[^"'\x60{}/])*\}\})?`, "g");
 
-/** Returns what is wrong with the braces of a template. Functions and syntax depend on the version of Prometheus, so promtool checks them. */
+/** Returns what is wrong with the braces of a template. Functions and syntax vary by version of Prometheus, so promtool checks them. */
 export function templateProblem(template: string): string | undefined {
   for (const { groups } of template.matchAll(ACTION)) if (groups?.["rest"] === undefined) return "{{ has no }}";
   return undefined;
