@@ -2,6 +2,9 @@ import { type ApiItem, apiModel, type EntryPoint, entryPoints } from "./api-mode
 
 const GENERATED = "Generated from the doc comments: `npm run generate`.";
 
+/** The exports that every program needs. They begin the page of `stalewatch`, in this order. */
+const FIRST = ["Controller", "Manager"];
+
 /** Returns the pages of docs/reference/ by file name. */
 export function referencePages(): Readonly<Record<string, () => string>> {
   const pages = entryPoints.map((entry) => [fileOf(entry), () => entryPage(entry)]);
@@ -22,7 +25,13 @@ ${tables.join("\n\n")}
 }
 
 function entryPage(entry: EntryPoint): string {
-  return `# ${entry}\n\n${GENERATED}\n\n${apiModel(entry).items.map(section).join("\n\n")}\n`;
+  return `# ${entry}\n\n${GENERATED}\n\n${inReadingOrder(apiModel(entry).items).map(section).join("\n\n")}\n`;
+}
+
+/** Moves `Controller` and `Manager` to the front, and keeps the order of the other exports. */
+export function inReadingOrder(items: readonly ApiItem[]): readonly ApiItem[] {
+  const first = FIRST.flatMap((name) => items.filter((item) => item.name === name));
+  return [...first, ...items.filter((item) => !first.includes(item))];
 }
 
 /** `patterns.md` for `stalewatch/patterns`. */
