@@ -3,15 +3,15 @@ import type { Step } from "../objects/index.ts";
 import type { AnswerBase, Query } from "../sources/index.ts";
 import type { OwnerName } from "./named-owner.ts";
 
-/** `/api/v1/jobs` and `stalewatch jobs -o json`. */
+/** The report about Jobs: the JSON of `/api/v1/jobs` and of `stalewatch jobs -o json`. */
 export interface JobsAnswer extends AnswerBase, JobCounts {
   /** Number of evaluated objects by resource. */
   readonly objects: Readonly<Record<string, number>>;
-  /** By severity, then by age. Includes pending findings with `?all`. */
+  /** The findings, by severity and then by age. Includes pending ones with `?all`. */
   readonly findings: readonly Finding[];
   /** Number of pending findings by check, with or without `?all`. Missing if there is none. */
   readonly young?: Readonly<Record<string, number>>;
-  /** The oldest 20 of them, with or without `?all`. Missing if there is none. */
+  /** The oldest 20 pending findings, with or without `?all`. Missing if there is none. */
   readonly youngProblems?: readonly YoungProblem[];
   /** Causes that several findings share, the most frequent first. */
   readonly groups: readonly FindingGroup[];
@@ -25,7 +25,7 @@ export interface JobsAnswer extends AnswerBase, JobCounts {
   readonly lastEvents?: readonly LastEvent[];
   /** The pods with the name in the request, if it had one. */
   readonly pods?: readonly PodView[];
-  /** The request has asked a sidecar for logs, and it keeps them. */
+  /** Set if the request has asked a sidecar for logs, and the sidecar keeps them. */
   readonly keepsLogs?: true;
 }
 
@@ -59,7 +59,7 @@ export interface PodView {
   readonly phase: string | null;
   /** False if its events were not read. */
   readonly hasEvents: boolean;
-  /** As in `JobView`. */
+  /** How its containers have failed, one line each. */
   readonly failures: readonly string[];
   /** What has happened to it, the oldest first. `step` is null for a warning whose reason is not known. */
   readonly story: readonly { readonly at: string | null; readonly step: Step | null; readonly text: string }[];
@@ -70,17 +70,17 @@ export interface JobView {
   readonly namespace: string;
   readonly name: string;
   readonly owner: Finding["owner"] | null;
-  /** Where it counts in `counts`. */
+  /** The entry of the answer's `counts` that includes this Job. */
   readonly state: keyof JobCounts["counts"];
   /** The reason and message of its condition Failed, or else of FailureTarget. */
   readonly failure: string | null;
-  /** Only if it is. It counts as running unless a queue holds it. */
+  /** Set if the Job is suspended. It counts as running unless a queue holds it. */
   readonly suspended?: true;
   /** How many pods should run now. Only if the Job runs. */
   readonly wantedPods?: number;
-  /** Only if there are any. */
+  /** `status.failedIndexes`, if there are any. */
   readonly failedIndexes?: string;
-  /** Only if index 0 has succeeded while all other indexes still run, and no `successPolicy` ends the Job. */
+  /** Set if index 0 has succeeded while all other indexes still run, and no `successPolicy` ends the Job. */
   readonly hasLostLeader?: true;
   /** How its containers have failed, one line each. Only if there are any. */
   readonly failures?: readonly string[];
@@ -97,7 +97,7 @@ export interface JobsQuery extends Query {
   readonly name?: string | undefined;
   /** `NAME` or `KIND/NAME` of a CronJob, of another owner of Jobs, or of any object with a finding. */
   readonly owner?: string | undefined;
-  /** The name of a pod. A list or a dump that has evaluated it answers with the pod and its Jobs. Other sources use `owner`. */
+  /** The name of a pod. A source that was read once answers with the pod and its Jobs. Other sources use `owner`. */
   readonly pod?: string | undefined;
   /** Include pending findings. */
   readonly all?: boolean;

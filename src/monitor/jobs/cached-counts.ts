@@ -8,7 +8,7 @@ interface JobCaches {
   readonly haveDelivered: boolean;
 }
 
-/** Counts the cached Jobs while they change, so that an answer visits only those that its findings name. */
+/** Counts running and failed Jobs from informer events, so that an answer need only visit the Jobs that have findings. */
 export class CachedCounts {
   readonly #caches: JobCaches;
   /** UIDs. Most Jobs have succeeded, and an entry for each would only cost memory. */
@@ -20,7 +20,7 @@ export class CachedCounts {
     caches.follow(resources.jobs, (event) => this.#onEvent(event));
   }
 
-  /** Like `countJobs` for all Jobs, if none is unread. Undefined while a list is being delivered. */
+  /** Returns what `countJobs` would for all Jobs, provided that none is unread. Undefined while an informer delivers a list. */
   count(findings: readonly Finding[]): JobCounts | undefined {
     const caches = this.#caches.of(resources.jobs);
     if (!this.#caches.haveDelivered || caches.some((cache) => cache.isDelivering())) return undefined;

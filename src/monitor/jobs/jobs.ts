@@ -10,7 +10,7 @@ import { pageFindings } from "./page-state.ts";
 import type { JobsState } from "./page/state.ts";
 import { countObjects, select } from "./selection.ts";
 
-/** Reports the Jobs that are stuck or have failed. */
+/** Builds the report about stuck and failed Jobs from the findings of an evaluation, and adds what could not be read. */
 export class Jobs {
   readonly #source: Source;
   readonly #evaluation: JobsEvaluation;
@@ -20,7 +20,7 @@ export class Jobs {
     this.#evaluation = evaluation;
   }
 
-  /** Worst first. Without `areAged`, unchanged findings are the same objects as in the last call. */
+  /** Returns the findings, worst first. Without `areAged`, ages are not updated, so unchanged findings keep their identity. */
   findings({ all = false, areAged = true }: { all?: boolean; areAged?: boolean }): readonly Finding[] {
     return this.#evaluation.findings.list(areAged ? this.#now() : undefined, { all });
   }
@@ -30,14 +30,14 @@ export class Jobs {
     return this.#evaluation.findings.filter(blamesController, this.#now());
   }
 
-  /** An object that was seen once has the age that it had then. */
+  /** Returns undefined for a source that was read once, whose findings keep the age that they had then. */
   #now(): number | undefined {
     return this.#source.isOnce ? undefined : this.#source.now();
   }
 
   /**
-   * `findings` are those of `findings({ all: true })`, with the causes that other features know. `cached` counts all Jobs of the source, and
-   * spares a visit to each. Throws `BAD_SELECTOR`.
+   * Returns the report for the objects that `query` selects. `findings` include pending ones, and the causes that other features know. With
+   * `cached`, the counts need no visit to each Job. Throws `BAD_SELECTOR`.
    */
   answer(query: JobsQuery, findings: readonly Finding[], cached?: CachedCounts): JobsAnswer {
     const source = this.#source;
@@ -66,7 +66,7 @@ export class Jobs {
     });
   }
 
-  /** Visits no healthy Job. */
+  /** Returns what the status page shows about Jobs. Visits no healthy Job. */
   pageState(findings: readonly Finding[]): JobsState {
     const unread = this.#source.unread().list();
     return {
@@ -89,7 +89,7 @@ export class Jobs {
     return unread;
   }
 
-  /** The API server lists a type by its plural, but Jobs name their owner by its kind. */
+  /** Reports owner types whose kind has the wrong case. Their list succeeds by its plural, but Jobs name their owner by its kind. */
   #misspelledOwners(): readonly Unread[] {
     const { ownerRules } = this.#source;
     const owners = ownerRules.length > 0 ? ownerTypesOf(this.#source.list(resources.jobs)) : [];

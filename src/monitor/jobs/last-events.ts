@@ -1,4 +1,4 @@
-// What Events say about a name that no object has. They outlast their object by an hour, unless the API server is set otherwise.
+// Explains what became of a deleted object that the user has named. By default, Events outlast their object by an hour.
 import { compareText } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Event, resources } from "../../runtime/kube/index.ts";
 import { quoted, rfc3339 } from "../findings/index.ts";
@@ -7,9 +7,7 @@ import { isInNamespaces, type Source } from "../sources/index.ts";
 import type { JobsQuery, LastEvent } from "./answer.ts";
 import { ownerMatcher } from "./named-owner.ts";
 
-type Events = readonly DeepReadonly<Event>[];
-
-/** Returns the success of the last object with the name. Without one, its last Event, its last warning, and the last warning and the end of its last pod. */
+/** Returns the object's `Completed` Event, or else its last Event and warning, and the last warning and `Killing` of its last pod. */
 export function lastEventsOf(source: Source, query: JobsQuery): readonly LastEvent[] {
   const { namespaces = [] } = query;
   if (source.count(resources.events, []) === undefined) return [];
@@ -36,7 +34,7 @@ export function lastEventsOf(source: Source, query: JobsQuery): readonly LastEve
 }
 
 /** Returns the name of the pod that the Job controller has created last. */
-export function lastPodIn(events: Events): string | undefined {
+export function lastPodIn(events: readonly DeepReadonly<Event>[]): string | undefined {
   const names = events
     .toSorted(latestFirst)
     .flatMap(({ message = "" }) => /Created pod: (\S+)$/.exec(message)?.[1] ?? []);

@@ -60,7 +60,7 @@ export const failedDeleted: MetricDefinition<"namespace" | "owner_kind" | "owner
   perObject: true,
 };
 
-/** Not in `jobsMetrics`: the user chooses its last labels, and without them it does not exist. */
+/** Returns the metric for `--owner-labels`. It is not in `jobsMetrics`, because it exists only with the labels that the user chooses. */
 export function findingLabelsWith(names: readonly string[]): MetricDefinition {
   return {
     name: "stalewatch_finding_labels_info",

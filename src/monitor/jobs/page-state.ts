@@ -12,18 +12,18 @@ import {
 const MAX_PROBLEMS: Readonly<Record<ProblemList, number>> = { stuck: 500, failed: 100, queued: 50, muted: 50 };
 const MAX_MEMBERS = 50;
 
-/** Groups findings by root cause. Expects the worst first, then the oldest. */
+/** Groups findings by root cause into the rows (problems) of the status page. Expects the worst first, then the oldest. */
 export function pageFindings(findings: readonly Finding[]): PageFindings {
   const names = new Set(findings.map(({ causedBy }) => causedBy?.name));
   const byObject = new Map(
-    findings.filter(({ object }) => names.has(object.name)).map((one) => [nameOf(one.object), one]),
+    findings.filter(({ object }) => names.has(object.name)).map((one) => [objectKey(one.object), one]),
   );
   const rootOf = (finding: Finding): Finding => {
-    const cause = finding.causedBy && byObject.get(nameOf(finding.causedBy));
+    const cause = finding.causedBy && byObject.get(objectKey(finding.causedBy));
     return cause ? rootOf(cause) : finding;
   };
   const groups = Array.from(
-    Map.groupBy(findings, (finding) => idOf(rootOf(finding))),
+    Map.groupBy(findings, (finding) => groupId(rootOf(finding))),
     ([id, members]) => {
       return { id, members, root: rootOf(members[0] as Finding) };
     },
@@ -37,10 +37,10 @@ export function pageFindings(findings: readonly Finding[]): PageFindings {
   const room = { ...MAX_PROBLEMS };
   const problems: Problem[] = [];
   for (const { id, root, members } of groups) {
-    const list = listOf(root);
+    const list = listFor(root);
     totals[list] += members.length;
     if (list === "stuck" && root.severity === "critical") totals.critical += members.length;
-    if (room[list]-- > 0) problems.push(problemOf(id, root, members));
+    if (room[list]-- > 0) problems.push(buildProblem(id, root, members));
   }
   const used = checks.filter(({ id }) => problems.some(({ finding }) => finding.check === id));
   return {
@@ -51,7 +51,7 @@ export function pageFindings(findings: readonly Finding[]): PageFindings {
   };
 }
 
-function problemOf(id: string, root: Finding, all: readonly Finding[]): Problem {
+function buildProblem(id: string, root: Finding, all: readonly Finding[]): Problem {
   // Ages would change the state all the time, and UIDs cannot be compressed.
   const { ageSeconds: _, cause, ...others } = root;
   // The page names only a cause that several findings share.
@@ -59,21 +59,21 @@ function problemOf(id: string, root: Finding, all: readonly Finding[]): Problem 
   const members = (all.length > 1 ? all : []).slice(0, MAX_MEMBERS).map((member) => {
     return { ...objectName(member), id: ownerIdOf(member), since: member.since };
   });
-  return { id, list: listOf(root), finding: { ...finding, object: objectName(root) }, size: all.length, members };
+  return { id, list: listFor(root), finding: { ...finding, object: objectName(root) }, size: all.length, members };
 }
 
-function listOf({ state, severity, silencedUntil }: Finding): ProblemList {
+function listFor({ state, severity, silencedUntil }: Finding): ProblemList {
   if (state === "queued") return state;
   if (severity === "info" || silencedUntil !== undefined) return "muted";
   return state === "failed" ? state : "stuck";
 }
 
-/** Most findings are the same objects in the next update. */
+/** Caches the group of each finding. Most findings are the same objects in the next update. */
 const ids: WeakMap<Finding, string> = new WeakMap();
 
-function idOf(finding: Finding): string {
+function groupId(finding: Finding): string {
   return getOrCreate(ids, finding, () => {
-    const list = listOf(finding);
+    const list = listFor(finding);
     const name = finding.cause === undefined ? ownerIdOf(finding) : `cause/${causeLabel(finding.cause)}`;
     return list === "muted" || list === "queued" ? `${name}/${list}` : name;
   });
@@ -83,6 +83,6 @@ function objectName({ object: { kind, namespace, name } }: Finding): ObjectName 
   return { kind, namespace, name };
 }
 
-function nameOf({ kind, namespace, name }: ObjectName): string {
+function objectKey({ kind, namespace, name }: ObjectName): string {
   return `${kind} ${namespace}/${name}`;
 }

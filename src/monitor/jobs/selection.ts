@@ -22,22 +22,22 @@ type Selected = Omit<JobsAnswer, keyof AnswerBase>;
 type Selection = Omit<Selected, "young" | "youngProblems" | "groups">;
 
 interface Evaluated {
-  /** Includes the pending ones. */
+  /** All findings, including pending ones. */
   readonly findings: readonly Finding[];
   readonly isUnread: (job: DeepReadonly<Job>) => boolean;
   readonly keptJobs: JobsEvaluation["keptJobs"];
-  /** Only if the source has caches, and no Job is unread. */
+  /** The counts of all Jobs. Set only if the source has caches, and no Job is unread. */
   readonly cached: CachedCounts | undefined;
 }
 
 const MAX_YOUNG = 20;
 
-/** Whether it selects by more than namespaces. */
+/** Whether the query selects by more than namespaces. */
 export function isNarrow({ selector, name, owner }: JobsQuery): boolean {
   return selector !== undefined || name !== undefined || owner !== undefined;
 }
 
-/** Returns the findings and counts of the selected objects. Throws `BAD_SELECTOR`. */
+/** Returns the findings and counts of the objects that a query selects by pod, owner, name, labels or namespace. Throws `BAD_SELECTOR`. */
 export function select(source: Source, evaluated: Evaluated, query: JobsQuery): Selected {
   const { findings, ...selected } = selectAll(source, evaluated, query);
   const listed = query.all ? findings : findings.filter(({ state }) => state !== "pending");
@@ -57,7 +57,7 @@ export function select(source: Source, evaluated: Evaluated, query: JobsQuery): 
   };
 }
 
-/** The request has a name, and nothing has that name. */
+/** Whether the query had a name, and nothing has that name. */
 export function isMissing(answer: Pick<JobsAnswer, "jobs" | "owners" | "pods" | "findings">): boolean {
   const { jobs, owners = [], pods = [], findings } = answer;
   return jobs !== undefined && jobs.length + owners.length + pods.length + findings.length === 0;
@@ -77,7 +77,7 @@ function selectAll(source: Source, evaluated: Evaluated, query: JobsQuery): Sele
   return { objects, ...countJobs(jobs, findings, isUnread), findings };
 }
 
-/** Types that only explain others are left out if they have no objects. */
+/** Counts the objects of each type. Types that only explain others are left out if they have no objects. */
 export function countObjects(source: Source, namespaces: readonly string[]): JobsAnswer["objects"] {
   const counts = new ObjectCounts();
   for (const type of source.types()) {
@@ -87,7 +87,7 @@ export function countObjects(source: Source, namespaces: readonly string[]): Job
   return counts.byPlural();
 }
 
-/** What a Job controls, such as its pods, is selected with it. */
+/** Selects by labels or by the name of a Job. What a Job controls, such as its pods, is selected with it. */
 function selectObjects(
   source: Source,
   evaluated: Evaluated,

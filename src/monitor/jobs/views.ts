@@ -1,4 +1,4 @@
-// A Job, a CronJob or a pod that the user has named.
+// Builds the JSON summary (view) of a Job, a CronJob or a pod that the user has named, whether or not it has a finding.
 import { compareText } from "../../runtime/base/index.ts";
 import {
   controllerOf,
@@ -43,7 +43,7 @@ export function jobViewOf(
 ): JobView {
   const { counts } = countJobs([job], findings, isUnread);
   const [state] = Object.entries(counts).find(([, count]) => count > 0) as [JobView["state"], number];
-  const known = { ...identityOf(job), state };
+  const known = { ...nameAndOwner(job), state };
   if (isUndecodable(job)) return { ...known, failure: null, pods: null, timeline: [] };
   const pods = source.podsOf(job.metadata.uid, known.namespace);
   const failure = conditionOf(job, "Failed") ?? conditionOf(job, "FailureTarget");
@@ -56,7 +56,7 @@ export function jobViewOf(
     ...(isOpen && openFieldsOf(job)),
     ...(failedIndexes && { failedIndexes }),
     ...(failures.length > 0 && { failures }),
-    ...logOf(job, pods),
+    ...logField(job, pods),
     pods: { active, succeeded, failed },
     timeline: timelineOf(resources.jobs, job, { podsOf: () => pods }),
   };
@@ -70,7 +70,7 @@ function openFieldsOf(job: DeepReadonly<Job>): Pick<JobView, "suspended" | "want
   return { wantedPods: wantedPods(job), ...(hasLostLeader && { hasLostLeader }) };
 }
 
-function logOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Pick<JobView, "log"> {
+function logField(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Pick<JobView, "log"> {
   if (!conditionOf(job, "Failed", "FailureTarget")) return isFinishedJob(job) ? {} : runningLogIn(pods);
   const [last] = pods.flatMap((pod) => failedRunIn(pod) ?? []).toSorted((a, b) => b.atMs - a.atMs);
   return last ? { log: last.log } : {};
@@ -94,7 +94,7 @@ export function cronJobViewOf(cronJob: DeepReadonly<CronJob>, jobs: readonly Dee
 
 export function podViewOf(pod: DeepReadonly<Pod>, source: Source): PodView {
   const hasEvents = source.count(resources.events, []) !== undefined;
-  if (isUndecodable(pod)) return { ...identityOf(pod), phase: null, hasEvents, failures: [], story: [] };
+  if (isUndecodable(pod)) return { ...nameAndOwner(pod), phase: null, hasEvents, failures: [], story: [] };
   const events = hasEvents
     ? source.list(resources.events).filter(({ involvedObject }) => involvedObject?.uid === pod.metadata.uid)
     : [];
@@ -107,23 +107,23 @@ export function podViewOf(pod: DeepReadonly<Pod>, source: Source): PodView {
     .map((entry) => ({
       at: entry.atMs > 0 ? rfc3339(entry.atMs) : null,
       step: entry.step ?? null,
-      text: textOf(entry),
+      text: entryText(entry),
     }));
-  return { ...identityOf(pod), phase: pod.status.phase ?? "Pending", hasEvents, failures: failuresIn([pod]), story };
+  return { ...nameAndOwner(pod), phase: pod.status.phase ?? "Pending", hasEvents, failures: failuresIn([pod]), story };
 }
 
 function keyOfEntry({ reason, container }: StoryEntry): string {
   return `${reason} ${container}`;
 }
 
-function textOf({ step, outcome, container, reason, message, event }: StoryEntry): string {
+function entryText({ step, outcome, container, reason, message, event }: StoryEntry): string {
   const count = event?.series?.count ?? event?.count ?? 1;
   const isNamed = container === "" || message.split(/[ ,]/).includes(container);
   const needsReason = outcome === "failed" || (step === "stop" && reason !== "Killing");
   return `${needsReason && reason ? `${quoted(reason)}: ` : ""}${gistOf(message)}${isNamed ? "" : ` (container ${quoted(container)})`}${count > 1 ? `, ${count} times` : ""}`;
 }
 
-function identityOf(object: DeepReadonly<KubeObject>): Pick<JobView, "namespace" | "name" | "owner"> {
+function nameAndOwner(object: DeepReadonly<KubeObject>): Pick<JobView, "namespace" | "name" | "owner"> {
   const { namespace = "", name } = object.metadata;
   const owner = controllerOf(object);
   return { namespace, name, owner: owner ? { kind: owner.kind, name: owner.name } : null };

@@ -15,8 +15,8 @@ import {
 import { hasStarted, type LabelRef, lookupResources, seriesOf, stemOfEvent, typeKey } from "../../objects/index.ts";
 
 /**
- * Something that a finding can depend on: the objects of one type with this name, owner or label, or the events about one object.
- * Equal text means the same objects, wherever they were read.
+ * A key for other objects that a check has read: those of one type with a name, an owner or a label, or the Events about one object. Equal
+ * keys mean the same objects, whether they came from a cache or a lookup.
  */
 export type Dependency = string;
 
@@ -51,7 +51,7 @@ export function eventsByStem(namespace: string, stem: string): Dependency {
 
 const PODS = `${typeKey(resources.pods)} `;
 
-/** Events and pods are looked up only for objects that look wrong, and may change before those have a finding. */
+/** Whether only an object that looks wrong has this dependency. Events and pods may change before that object has a finding. */
 export function isAboutSuspect(dependency: Dependency): boolean {
   return dependency.startsWith(EVENTS_ABOUT) || dependency.startsWith(PODS);
 }
@@ -78,10 +78,10 @@ function dependenciesOn(resource: Resource, object: DeepReadonly<KubeObject>, wi
   return all;
 }
 
-/** Each change asks several times, and a new string must be hashed first. */
+/** Caches `typeKey`: each change needs it several times, and a new string must be hashed first. */
 const typeKeys: WeakMap<Resource, string> = new WeakMap();
 
-/** Index from dependencies to the evaluated objects whose findings have them. */
+/** Records which other objects each evaluation has read, so that a change of those triggers the evaluation again. */
 export class Dependencies {
   readonly #dependents: Map<Dependency, Set<string>> = new Map();
   readonly #dependencies: Map<string, readonly Dependency[]> = new Map();
@@ -104,7 +104,7 @@ export class Dependencies {
     for (const key of this.#dependents.get(dependency) ?? []) yield refOf(key);
   }
 
-  /** What changes with this object, if an evaluated object depends on it. */
+  /** Returns the recorded dependencies that a change of this object affects. */
   changedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly Dependency[] {
     if (this.#types.size === 0 || !this.#types.has(getOrCreate(typeKeys, resource, () => typeKey(resource)))) return [];
     return dependenciesOn(resource, object, this.#labels > 0).filter((dependency) => this.#dependents.has(dependency));

@@ -4,13 +4,11 @@ import type { Evaluator } from "./evaluator.ts";
 
 export interface DirectEvaluationOptions {
   readonly evaluator: Evaluator;
-  /** Returns the cached object. */
   readonly find: (key: string) => DeepReadonly<KubeObject> | undefined;
   /** Evaluates an object as of a wall time, and returns when it is due again. */
   readonly evaluate: (object: DeepReadonly<KubeObject>, now: number) => number | undefined;
-  /** The wall time up to which the caches are known. */
+  /** Returns the wall time up to which the caches are known to be current. */
   readonly seenUntil: () => number;
-  /** Adds a key to the work queue. */
   readonly enqueue: (key: string) => void;
   readonly clock: Clock;
 }
@@ -21,13 +19,13 @@ const MAX_WAITING_TURNS = 8;
 const MAX_DELAY_MS = 3_600_000;
 
 /**
- * Evaluates the objects of one type that have no finding, without the cost of a reconcile: once for all changes that arrive together, and
- * when they are due. It runs the same checks as a reconcile. Whatever looks wrong continues in the work queue, which traces and retries it.
+ * A fast path around the work queue for the objects of one type that have no finding. It runs the same checks as a reconcile, once for all
+ * changes that arrive together and when an object is due. An object that looks wrong goes to the queue, which traces and retries it.
  */
 export class DirectEvaluation {
   readonly #options: DirectEvaluationOptions;
   readonly #changed: Set<string> = new Set();
-  /** By wall time. */
+  /** The keys by the wall time at which they are due. */
   readonly #due: KeyedHeap<string> = new KeyedHeap();
   #timer: { readonly timer: Timer; readonly dueAt: number } | undefined;
   #isScheduled = false;
@@ -101,7 +99,7 @@ export class DirectEvaluation {
     const slice = new TimeSlices(clock);
     for (const key of this.#changed.values().take(this.#changed.size)) {
       if (evaluator.looksWrong(key) || !this.#evaluate(key, now, wallNow)) enqueue(key);
-      // Comes last, because the events that its reads have released need no second evaluation.
+      // Deleted last: the evaluation may release held watch events, which add the key again but need no second evaluation.
       this.#changed.delete(key);
       if (slice.isOver) return;
     }

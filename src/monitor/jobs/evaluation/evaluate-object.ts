@@ -48,7 +48,7 @@ export interface Evaluation {
   readonly finding: Finding | undefined;
   /** When the result may change although no object changes, wall time in milliseconds. */
   readonly dueAt: number | undefined;
-  /** All checks that apply have run. False if a finding made the rest unnecessary. */
+  /** Whether all checks that may observe a state have run. False if a finding made some unnecessary. */
   readonly isWhole: boolean;
 }
 
@@ -69,23 +69,23 @@ export function evaluateObject<T extends KubeObject>(
   const times: (number | undefined)[] = [];
   const young: RawFinding[] = [];
   let pending: Finding | undefined;
-  let silence: Judged | undefined;
+  let lostNode: Judged | undefined;
   let isWhole = true;
-  const pass = { cluster, now, rules, young, times };
+  const context = { subject, cluster, now, rules, young, times };
   for (const stage of stagesOf(order, object, cluster)) {
-    const judged = firstFinding(subject, stage, pass);
-    if (!judged) continue;
-    const { finding, raw, check } = judged;
-    if (isFinal(judged, silence)) {
-      const whole = bothProblems(judged, subject, stage, pass);
+    const match = firstFinding(stage, context);
+    if (!match) continue;
+    const { finding, raw, check } = match;
+    if (isFinal(match, lostNode)) {
+      const whole = bothProblems(match, stage, context);
       return { finding: whole, dueAt: nextAfter(now, times), isWhole: isWhole && isLastToObserve(check, stage, order) };
     }
-    if (finding.state !== "pending" && raw.isSilence) silence ??= judged;
-    pending ??= raw.mayFollowFromPods ? bothProblems(judged, subject, stage, pass) : finding;
+    if (finding.state !== "pending" && raw.isSilence) lostNode ??= match;
+    pending ??= raw.mayFollowFromPods ? bothProblems(match, stage, context) : finding;
     if (!raw.isSilence) young.push(raw);
     isWhole &&= check === stage.checks.at(-1);
   }
-  return { finding: silence?.finding ?? pending, dueAt: nextAfter(now, times), isWhole };
+  return { finding: lostNode?.finding ?? pending, dueAt: nextAfter(now, times), isWhole };
 }
 
 interface Judged {
@@ -95,19 +95,20 @@ interface Judged {
   readonly finding: Finding;
 }
 
-interface Pass {
+interface Pass<T extends KubeObject> {
+  readonly subject: Subject<T>;
   readonly cluster: ClusterView;
   readonly now: number;
   readonly rules: ThresholdRules;
-  /** What earlier checks have found. */
+  /** The pending findings of earlier stages. */
   readonly young: readonly RawFinding[];
   /** Receives the times at which the result may change. */
   readonly times: (number | undefined)[];
 }
 
-function firstFinding<T extends KubeObject>(subject: Subject<T>, stage: Stage<T>, pass: Pass): Judged | undefined {
+function firstFinding<T extends KubeObject>(stage: Stage<T>, context: Pass<T>): Judged | undefined {
+  const { subject, cluster, now, rules, young, times } = context;
   const { object } = subject;
-  const { cluster, now, rules, young, times } = pass;
   for (const check of stage.checks) {
     const found = lacksThreshold(check, object, rules) ? undefined : check.evaluate(object, cluster, now, young);
     const raw = found && withEarlyWarning(found, check, rules);
@@ -124,15 +125,15 @@ function firstFinding<T extends KubeObject>(subject: Subject<T>, stage: Stage<T>
         ? silenceOfJob(object as DeepReadonly<KubeObject> as DeepReadonly<Job>, check.id, cluster, now)
         : silenceOf(raw.silencedBy ?? object, check.id, now);
     times.push(silence.untilMs, raw.untilMs, raw.infoFromMs, raw.pendingUntilMs);
-    return { check, raw, thresholds, finding: findingOf(subject, check, raw, { cluster, now, thresholds, silence }) };
+    return { check, raw, thresholds, finding: toFinding(subject, check, raw, { cluster, now, thresholds, silence }) };
   }
   return undefined;
 }
 
-function bothProblems<T extends KubeObject>(first: Judged, subject: Subject<T>, after: Stage<T>, pass: Pass): Finding {
-  const { object, order } = subject;
+function bothProblems<T extends KubeObject>(first: Judged, after: Stage<T>, context: Pass<T>): Finding {
+  const { object, order } = context.subject;
   for (const stage of after.partial ? order.slice(order.indexOf(after) + 1) : []) {
-    const other = stage.partial && stage.applies(object, pass.cluster) ? firstFinding(subject, stage, pass) : undefined;
+    const other = stage.partial && stage.applies(object, context.cluster) ? firstFinding(stage, context) : undefined;
     if (other && isSecondProblem(first, other)) return joinProblems(first, other);
   }
   return first.finding;
@@ -144,11 +145,11 @@ function withEarlyWarning(raw: RawFinding, { id }: Judged["check"], rules: Thres
   return { ...rest, ...raw.earlyWarning, thresholds: warningAfter(0) };
 }
 
-/** If a node is lost, only what was a warning at its last heartbeat comes first. */
-function isFinal({ raw, thresholds, finding }: Judged, silence: Judged | undefined): boolean {
+/** Whether this finding ends the evaluation. After a lost node, only one that was a warning at its last heartbeat does. */
+function isFinal({ raw, thresholds, finding }: Judged, lostNode: Judged | undefined): boolean {
   if (finding.state === "pending" || raw.isSilence) return false;
-  if (!silence) return true;
-  return finding.severity !== "info" && severityAt(silence.raw.sinceMs - raw.sinceMs, thresholds) !== undefined;
+  if (!lostNode) return true;
+  return finding.severity !== "info" && severityAt(lostNode.raw.sinceMs - raw.sinceMs, thresholds) !== undefined;
 }
 
 function lacksThreshold<T extends KubeObject>(
@@ -204,7 +205,7 @@ const HEADLINES: Readonly<Record<FindingState, string>> = {
   failed: "has failed",
 };
 
-function findingOf<T extends KubeObject>(
+function toFinding<T extends KubeObject>(
   { resource, object }: Subject<T>,
   check: Check<T>,
   raw: RawFinding,
@@ -213,7 +214,7 @@ function findingOf<T extends KubeObject>(
   const { namespace = "", name, uid } = object.metadata;
   const { kind } = resource;
   const severity = now < (raw.pendingUntilMs ?? now) ? undefined : severityAt(now - raw.sinceMs, thresholds);
-  const state = stateOf(raw, severity !== undefined);
+  const state = findingState(raw, severity !== undefined);
   // Comparing all runs of a CronJob takes time, and pending findings raise no alert.
   const success = severity ? laterSuccessOf(resource, object, cluster) : undefined;
   const isOutdated = success !== undefined || now >= (raw.infoFromMs ?? Number.POSITIVE_INFINITY);
@@ -253,7 +254,7 @@ function silenceFields({ untilMs, mistakes }: Silence): Pick<Finding, "silencedU
   };
 }
 
-/** Objects of a type with a fallback keep their apiVersion. */
+/** Returns the apiVersion that was read. Only objects of a type with a fallback version keep the field. */
 function versionRead(resource: Pick<Resource, "group" | "version">, object: DeepReadonly<KubeObject>): string {
   return "apiVersion" in object && typeof object.apiVersion === "string" ? object.apiVersion : apiVersionOf(resource);
 }
@@ -280,7 +281,7 @@ export function timelineOf(
     .sort((a, b) => compareText(a.at, b.at));
 }
 
-function stateOf({ state }: RawFinding, isOldEnough: boolean): FindingState {
+function findingState({ state }: RawFinding, isOldEnough: boolean): FindingState {
   return isOldEnough || state === "queued" ? (state ?? "stuck") : "pending";
 }
 

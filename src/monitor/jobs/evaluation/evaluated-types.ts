@@ -20,11 +20,10 @@ export interface EvaluatedType<T extends KubeObject = KubeObject> {
   readonly order: readonly Stage<T>[];
   /** Types that must be listed before an evaluation makes sense. */
   readonly reads: readonly Resource[];
-  /** Objects that can have findings. Defaults to all. */
+  /** Whether this object can have a finding. Defaults to all objects. */
   select?(object: DeepReadonly<T>): boolean;
 }
 
-/** Types that are always evaluated. */
 const builtInTypes: readonly EvaluatedType[] = [
   { resource: jobs, order: jobOrder, reads: [pods, jobs] },
   // The Job's finding covers its pods until they are deleted.
@@ -42,7 +41,7 @@ export function evaluatedTypes(ownerRules: readonly OwnerRules[]): readonly Eval
   return [...builtInTypes, { resource: workloads, order: workloadOrder, reads: [jobs] }, ...ownerRules.map(ownerType)];
 }
 
-/** Custom resources that control Jobs. */
+/** Returns the type of a custom resource that controls Jobs. */
 export function ownerType(rules: OwnerRules): EvaluatedType {
   return { resource: ownerResource(rules), order: ownerOrder(rules), reads: [jobs] };
 }

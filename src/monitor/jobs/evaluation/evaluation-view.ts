@@ -63,8 +63,8 @@ export class EvaluationView implements ClusterView {
   }
 
   /**
-   * Without the objects that the evaluated one owns: they always affect it. Jobs of the same series change how severe a finding is, but a
-   * healthy Job need not follow them.
+   * Returns what the checks have read, except objects that the evaluated one owns, which always affect it. `withSeries` adds the other Jobs
+   * of its series: they change how severe a finding is, but a healthy Job need not be evaluated when they change.
    */
   dependencies(withSeries: boolean): ReadonlySet<Dependency> {
     return withSeries && this.#siblings.size > 0

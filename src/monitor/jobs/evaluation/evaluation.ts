@@ -2,14 +2,14 @@ import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import type { UnreadParts } from "../../sources/index.ts";
 import type { Findings } from "./open-findings.ts";
 
-/** Runs the checks on the objects of a source: with work queues on watches, or else by the clock of the caller. */
+/** The results of the checks on a source. `LiveEvaluation` implements it for watches, `OfflineEvaluation` for lists and files. */
 export interface JobsEvaluation {
   readonly findings: Pick<Findings, "list" | "filter">;
-  /** The last states of failed Jobs, whose findings may outlast them. */
+  /** Returns the last states of failed Jobs whose findings may outlast their deletion. */
   keptJobs(): readonly DeepReadonly<Job>[];
-  /** Some objects still wait for their first evaluation. */
+  /** Whether some objects still wait for their first evaluation. */
   readonly isStarting?: boolean;
-  /** Adds what the checks have asked for and not received. */
+  /** Adds what the checks needed, and could not read. */
   addUnread?(unread: UnreadParts): void;
   notes?(): readonly string[];
 }

@@ -2,7 +2,7 @@ import { Burst, type Env, type LogFields } from "../../../runtime/base/index.ts"
 import { keyOf } from "../../../runtime/kube/index.ts";
 import type { Finding } from "../../findings/index.ts";
 
-/** So many objects that change at the same time still have a line each: often a Job and its owner. */
+/** Up to this many objects that change together get a line each. Often, they are a Job and its owner. */
 const MAX_LINES = 3;
 
 /**
@@ -27,7 +27,7 @@ export class FindingLog {
     });
   }
 
-  /** Call it after each evaluation. */
+  /** Call it after each evaluation of an object, with its previous and its new finding. */
   evaluated(before: Finding | undefined, after: Finding | undefined): void {
     const was = isAlerting(before) ? before : undefined;
     const is = isAlerting(after) ? after : undefined;

@@ -2,8 +2,8 @@ import { getOrCreate } from "../../../runtime/base/index.ts";
 import type { Resource } from "../../../runtime/kube/index.ts";
 
 /**
- * Objects that a check needs and no cache holds: those with this name or label, the events about the object with this UID, or those
- * of the Jobs and pods whose names have this stem. Or all objects of a type.
+ * A request for objects that a check needs and no cache holds: those with a name or a label, the Events about one UID, the Events of the
+ * Jobs and pods whose names have one stem, or all objects of a type.
  */
 export interface Lookup {
   readonly resource: Resource;
@@ -17,9 +17,9 @@ export interface Lookup {
 /** Lookups that one list answers. They differ only in their values and namespaces. */
 export interface Batch {
   readonly lookups: readonly [Lookup, ...Lookup[]];
-  /** Undefined for all. */
+  /** The namespace to list. Undefined lists all. */
   readonly namespace: string | undefined;
-  /** A longer list needs more requests than it saves. */
+  /** The page limit. A longer list needs more requests than it saves. */
   readonly maxPages: number;
 }
 
@@ -27,10 +27,10 @@ export interface Batch {
 const BATCH_FROM = 9;
 /** From this many lists of namespaces on, one list of the cluster is cheaper. */
 const CLUSTER_FROM = 50;
-/** 10,000 objects. */
+/** A namespace's list may always have this many pages: 10,000 objects. */
 const MIN_PAGES = 20;
 
-/** Waiting lookups of one type. Those of a family differ only in their values. Families take turns. */
+/** Queues the lookups of one type, and merges similar ones into one list. A family differs only in `value`; families take turns. */
 export class LookupQueue {
   readonly #mayListCluster: boolean;
   readonly #families: Map<string, Set<Lookup>> = new Map();
@@ -45,7 +45,7 @@ export class LookupQueue {
     getOrCreate(this.#families, familyOf(lookup), () => new Set()).add(lookup);
   }
 
-  /** The list was too long, so these get shorter ones. */
+  /** Queues a batch again whose list exceeded `maxPages`. Its lookups then get narrower lists. */
   putBack({ lookups, namespace, maxPages }: Batch): void {
     this.#needed.set(familyOf({ ...lookups[0], namespace }), 2 * maxPages);
     for (const lookup of lookups) this.add(lookup);
@@ -72,7 +72,7 @@ export class LookupQueue {
     return { lookups: [first], namespace, maxPages: Number.POSITIVE_INFINITY };
   }
 
-  /** The list for one stem is that for all. */
+  /** Lookups by stem are always merged, because each needs the same list. */
   #isBatch({ by }: Lookup, family: string, size: number): boolean {
     return by === "stem" || size >= (this.#needed.get(family) ?? BATCH_FROM);
   }

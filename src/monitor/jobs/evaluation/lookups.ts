@@ -44,9 +44,9 @@ import { lookupsTotal } from "../metrics.ts";
 import { byLabel, byName, byType, type Dependency, eventsAbout, eventsByStem } from "./dependencies.ts";
 import { type Batch, type Lookup, LookupQueue } from "./lookup-queue.ts";
 
-/** Receives changed answers. */
+/** A consumer of lookups. It is notified when a result arrives or changes. */
 export interface LookupUser {
-  /** Whether to keep this answer current. */
+  /** Whether an object that looks wrong still needs this result. If not, the result is dropped instead of refreshed. */
   hasSuspect(dependency: Dependency): boolean;
   changed(dependency: Dependency): void;
 }
@@ -56,7 +56,7 @@ export interface LookupReaderOptions {
   readonly env: Env;
   /** The namespaces that are evaluated. Only without them may a list cover the cluster. */
   readonly namespaces?: readonly string[];
-  /** A user waits for one evaluation, so there are no pauses between requests. */
+  /** Set by a command that evaluates once. The user waits, so there are no pauses between requests. */
   readonly once?: boolean;
 }
 
@@ -72,8 +72,8 @@ const PAUSE_MS = 200;
 const RETRY_MS = 10 * 60_000;
 
 /**
- * Reads objects for checks that no cache holds, only while an object looks wrong. `read` never waits: it returns what is known, starts the
- * read if necessary, and users are notified when the answer arrives or changes.
+ * Lists objects that checks need and no cache holds, such as Events, only while an object looks wrong. `read` never waits: it returns what
+ * is known and starts the list if necessary. Each `LookupConsumer` is notified when the answer arrives or changes.
  *
  * Each type has at most one read in progress. Equal lookups share an answer, and many similar lookups share a list. Secrets are never read.
  * On average, a type gets at most 300 requests per minute.
@@ -111,7 +111,7 @@ export class LookupReader {
     this.#users.push(user);
   }
 
-  /** Returns undefined and adds the reason to `gaps` if the answer is not known. */
+  /** Returns the objects of a lookup. If they are not known, returns undefined and adds the reason to `gaps`. */
   read<T extends KubeObject>(lookup: Lookup, gaps: Gap[]): readonly DeepReadonly<T>[] | undefined {
     const dependency = dependencyOf(lookup);
     const answer = this.#answers.get(dependency)?.answer ?? this.#unreadableAnswer(lookup);
@@ -141,7 +141,7 @@ export class LookupReader {
     while (this.#reading.size > 0) await Promise.all(this.#reading.values());
   }
 
-  /** No lookup waits for its answer. Until then, the finding that needs it is held back. */
+  /** Whether every lookup has an answer. Until then, a finding that needs one is held back. */
   get isIdle(): boolean {
     return this.#pending.size === 0;
   }
@@ -152,7 +152,7 @@ export class LookupReader {
     for (const { lookup } of this.#pending.values()) this.#answer(lookup, { note: cannotList(lookup.resource, why) });
   }
 
-  /** Lookups wait until this runs. Resolves after the abort. */
+  /** Sends the lookups, which wait until then, and refreshes their answers. Resolves after the abort. */
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     this.#signal = signal;
     for (const type of this.#queues.keys()) this.#start(type);
@@ -266,7 +266,7 @@ export class LookupReader {
     const before = this.#answers.get(dependency)?.answer;
     this.#pending.delete(dependency);
     this.#answers.set(dependency, { lookup, answer });
-    if (before && versionOf(before) === versionOf(answer)) return;
+    if (before && fingerprint(before) === fingerprint(answer)) return;
     for (const user of this.#users) user.changed(dependency);
   }
 }
@@ -275,7 +275,7 @@ function cannotList(resource: Resource, why: string): string {
   return `cannot list ${pluralOf(resource)}: ${why}`;
 }
 
-function versionOf(answer: Answer): string {
+function fingerprint(answer: Answer): string {
   if ("note" in answer) return answer.note;
   return answer.objects.map(({ metadata }) => `${metadata.uid}@${metadata.resourceVersion}`).join(" ");
 }
@@ -346,7 +346,7 @@ function valueIn({ by, label = "" }: Lookup, object: DeepReadonly<KubeObject>): 
   return (object as DeepReadonly<Event>).involvedObject?.uid;
 }
 
-/** Cached objects, and lookups for what no cache holds. */
+/** Gives checks their objects: from a cache if one holds them, and otherwise by a lookup. */
 export class ObjectsWithLookups implements ObjectReader {
   readonly #cached: CacheReader;
   readonly #lookups: LookupReader;

@@ -58,8 +58,8 @@ export function pauseAfter(length: number): number {
 }
 
 /**
- * Evaluates a dump or recording. Does for a snapshot what `EvaluationControllers` do for a live cluster, but immediately and by the clock
- * of the caller. `now` is wall time in milliseconds and must not decrease.
+ * Runs the checks on a snapshot of objects: a dump, a recording or one list of a cluster. Unlike `EvaluationControllers`, it has no queues
+ * or timers: the caller applies changes and advances the time. `now` is wall time in milliseconds and must not decrease.
  */
 export class OfflineEvaluation implements JobsEvaluation {
   readonly findings: Findings;
@@ -80,7 +80,7 @@ export class OfflineEvaluation implements JobsEvaluation {
     }));
   }
 
-  /** When time alone may change a finding. */
+  /** The next time at which a finding may change although no object does. */
   get dueAt(): number | undefined {
     const times = this.#schedules.flatMap(({ due, changed }) =>
       [due, changed].flatMap((heap) => heap.peek()?.order ?? []),

@@ -12,7 +12,7 @@ import { OfflineEvaluation } from "./offline.ts";
 import { ownersInEvents } from "./owners-in-events.ts";
 import { namedPods, podsWithoutJob } from "./single-pods.ts";
 
-// Evaluations of objects that were seen once.
+// Runs the checks on objects that were read once, from a dump or a list. States without an API timestamp then have an unknown age.
 
 export interface OnceOptions extends CheckOptions {
   /** Evaluates the pods with this name, instead of those that have lost their Job. */
@@ -60,7 +60,7 @@ export async function evaluateList(
   const evaluation = new OfflineEvaluation(snapshot, {
     ...checksOf(options),
     types: options.pod === undefined ? types : [...withoutPods(types), namedPods(options.pod)],
-    // A Job that has failed is reported even then.
+    // Even without pods, a Job that has failed is reported.
     hasUnreadPods: () => !snapshot.knows(resources.pods),
     objects: new ObjectsWithLookups(snapshot, lookups),
     once: true,
@@ -85,7 +85,7 @@ export async function evaluateList(
   return evaluation;
 }
 
-/** The findings that leases have without any other object: those of the control plane, which always needs a leader. */
+/** Evaluates Leases without any other object. Only those of the control plane, which always needs a leader, can have findings then. */
 export function evaluateLeases(leases: Leases["items"], checks: CheckOptions, now: number): readonly Finding[] {
   const snapshot = new Snapshot();
   for (const lease of leases) snapshot.set(resources.leases, lease);

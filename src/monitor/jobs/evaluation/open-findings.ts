@@ -37,7 +37,7 @@ type ResourceType = Pick<Resource, "group" | "version" | "resource">;
 
 /** Holds the current finding of each object, and publishes the metrics about stuck objects. Healthy objects have no entry and no series. */
 export class Findings {
-  /** Only a sidecar has them. */
+  /** Undefined except in a sidecar. */
   readonly firstSights: FirstSights | undefined;
   readonly #byType: Map<string, TypeFindings> = new Map();
   readonly #since: Readonly<Record<"stuck" | "failed", Family<keyof typeof stuckSince.labels, Gauge>>>;
@@ -45,7 +45,7 @@ export class Findings {
   readonly #deleted: Family<keyof typeof failedDeleted.labels, Gauge>;
   readonly #stuck: Tally<keyof typeof stuckObjects.labels>;
   readonly #silenced: Tally<keyof typeof silencedObjects.labels>;
-  /** In the order of the last list, which makes the next sort fast. */
+  /** All findings, in the order of the last `list`, which makes the next sort fast. */
   #all: Set<Finding> = new Set();
   #areCausesLinked = true;
 
@@ -127,7 +127,7 @@ export class Findings {
     const { namespace } = finding.object;
     if (finding.silencedUntil !== undefined) return this.#silenced.add({ check, namespace }, by);
     if (state === "stuck") this.#stuck.add({ check, reason, namespace }, by);
-    const labels = labelsOf(resource, finding);
+    const labels = metricLabels(resource, finding);
     if (by === -1) this.#since[state].remove(labels);
     else if (finding.since !== null) {
       this.#since[state]
@@ -149,10 +149,10 @@ function byKey(a: Finding["object"], b: Finding["object"]): number {
   return compareText(a.namespace, b.namespace) || compareText(a.name, b.name) || compareText(a.kind, b.kind);
 }
 
-/** Their cause only groups rows. Each owner may need a fix of its own, so the label stays empty and each has its alert. */
+/** Checks whose metrics have an empty `cause` label. Each owner may need a fix of its own, so each gets its own alert. */
 const ALERTS_PER_OWNER: ReadonlySet<CheckId> = new Set(["image-pull", "unschedulable"]);
 
-function labelsOf(resource: string, finding: Finding): LabelValues<keyof typeof stuckSince.labels> {
+function metricLabels(resource: string, finding: Finding): LabelValues<keyof typeof stuckSince.labels> {
   const { check, reason, severity, owner, object, cause = "" } = finding;
   return {
     check,
@@ -171,7 +171,7 @@ function labelsOf(resource: string, finding: Finding): LabelValues<keyof typeof 
 /** Fields that the metrics depend on. */
 const PUBLISHED = ["state", "check", "reason", "severity", "since", "cause", "causedBy", "message", "deleted"] as const;
 
-/** Compares two findings about the same object. */
+/** Whether two findings about the same object yield the same metrics. */
 function haveSameSeries(a: Finding, b: Finding): boolean {
   const isSameSilence = (a.silencedUntil !== undefined) === (b.silencedUntil !== undefined);
   const isSame = isSameSilence && PUBLISHED.every((field) => a[field] === b[field]);

@@ -1,12 +1,10 @@
-import { type Env, type Family, type Gauge, noopLog } from "../../../runtime/base/index.ts";
+import { type Env, type Family, type Gauge, type LabelValues, noopLog } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 import { exportedLabelName, type Finding, needsAttention, ownerLabelValue } from "../../findings/index.ts";
 import { type Gap, lookupResources } from "../../objects/index.ts";
 import { findingLabelsWith } from "../metrics.ts";
 import { byName, type Dependency } from "./dependencies.ts";
 import { LookupReader, type LookupReaderOptions } from "./lookups.ts";
-
-type Labels = Readonly<Record<string, string>>;
 
 /** A finding, with its object and then the cached owners above that, the nearest first. */
 export type Lineage = readonly [Finding, readonly DeepReadonly<KubeObject>[]];
@@ -17,14 +15,17 @@ export interface OwnerLabelsOptions extends Pick<LookupReaderOptions, "client" |
   readonly env: Env;
 }
 
-/** Publishes the labels of `--owner-labels` for the findings that raise an alert. Reads them at each scrape, so they are never outdated. */
+/**
+ * Exports the labels that `--owner-labels` names, such as a team, for each finding that raises an alert. A value comes from the object, or
+ * else its owners, or else its namespace. Reads them at each scrape, so they are never outdated.
+ */
 export class OwnerLabels {
   readonly #options: OwnerLabelsOptions;
   readonly #family: Family<string, Gauge>;
   /** Not the reader of the checks: a namespace that cannot be read neither holds back a finding nor makes an answer incomplete. */
   readonly #namespaces: LookupReader;
   readonly #wanted: Set<Dependency> = new Set();
-  #published: ReadonlyMap<string, Labels> = new Map();
+  #published: ReadonlyMap<string, LabelValues<string>> = new Map();
 
   constructor(options: OwnerLabelsOptions) {
     const { client, env, keys, namespaces = [] } = options;
@@ -52,7 +53,7 @@ export class OwnerLabels {
   #publish(): void {
     this.#wanted.clear();
     const byOwner = Map.groupBy(this.#options.lineages(raisesAlert), ([finding]) => JSON.stringify(ownerOf(finding)));
-    const series = new Map<string, Labels>();
+    const series = new Map<string, LabelValues<string>>();
     for (const lineages of byOwner.values()) {
       const labels = this.#sharedBy(lineages);
       if (labels) series.set(JSON.stringify(labels), labels);
@@ -63,7 +64,7 @@ export class OwnerLabels {
   }
 
   /** The findings share one alert, so a label in which they differ is empty. Returns undefined while a namespace is being read. */
-  #sharedBy(lineages: readonly Lineage[]): Labels | undefined {
+  #sharedBy(lineages: readonly Lineage[]): LabelValues<string> | undefined {
     const shared: Record<string, string> = {};
     for (const [finding, objects] of lineages) {
       Object.assign(shared, ownerOf(finding));
@@ -97,7 +98,7 @@ function raisesAlert(finding: Finding): boolean {
   return needsAttention(finding) && finding.severity !== "info" && !finding.causedBy;
 }
 
-function ownerOf({ check, object, owner }: Finding): Labels {
+function ownerOf({ check, object, owner }: Finding): LabelValues<string> {
   return { check, namespace: object.namespace, owner_kind: owner.kind, owner_name: owner.name };
 }
 

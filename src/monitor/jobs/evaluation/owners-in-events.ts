@@ -15,7 +15,10 @@ export interface OwnerInEvent {
   readonly object: DeepReadonly<KubeObject>;
 }
 
-/** A dump may lack a custom resource, and contain its event that it cannot create a Job. Leaves out the types of `known`. */
+/**
+ * Returns stand-ins for custom resources that a dump lacks, but whose Events say that they cannot create a Job, so that they get a finding
+ * too. Leaves out built-in types, and the types of `known` that the dump has.
+ */
 export function ownersInEvents(snapshot: Snapshot, known: readonly OwnerRules[]): readonly OwnerInEvent[] {
   const evaluated = new Set(
     known.filter((rules) => snapshot.knows(ownerResource(rules))).map(({ resource }) => typeKey(resource)),

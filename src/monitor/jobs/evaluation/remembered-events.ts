@@ -7,9 +7,9 @@ type Events = readonly DeepReadonly<Event>[];
 export type Warnings = ReadonlyMap<string, Events>;
 
 /**
- * The warnings that one evaluation has read. The API server deletes an event after an hour, and some are sent only once, but that is not
- * progress. So the latest warning of each reason stays for as long as the checks ask about its object. So do the steps of a pod, because
- * they end its warnings.
+ * Carries warning Events from one evaluation of an object to the next. The API server deletes an Event after an hour, and some are sent
+ * only once, but the problem remains. So the latest warning of each reason stays for as long as the checks ask about its object. So do the
+ * Events that show a pod's progress, because they end its warnings.
  */
 export class RememberedEvents {
   readonly #before: Warnings | undefined;
@@ -22,10 +22,10 @@ export class RememberedEvents {
   /** Adds the expired warnings to the current events of an object, which are undefined if they are not known. */
   complete(uid: string, current: Events | undefined): Events | undefined {
     const remembered = this.#before?.get(uid) ?? [];
-    const expired = remembered.filter((old) => !current?.some((event) => kindOf(event) === kindOf(old)));
+    const expired = remembered.filter((old) => !current?.some((event) => eventKey(event) === eventKey(old)));
     const events = [...(current ?? []), ...expired];
     const warnings = events.filter((event) => entryOfEvent(event) !== undefined).sort(latestFirst);
-    const latest = new Map(warnings.toReversed().map((event) => [kindOf(event), event]));
+    const latest = new Map(warnings.toReversed().map((event) => [eventKey(event), event]));
     if (latest.size > 0) (this.#warnings ??= new Map()).set(uid, [...latest.values()]);
     return current && events;
   }
@@ -36,6 +36,6 @@ export class RememberedEvents {
   }
 }
 
-function kindOf({ reason, involvedObject }: DeepReadonly<Event>): string {
+function eventKey({ reason, involvedObject }: DeepReadonly<Event>): string {
   return `${reason} ${involvedObject?.fieldPath}`;
 }

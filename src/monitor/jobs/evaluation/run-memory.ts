@@ -30,7 +30,7 @@ import {
   seriesOf,
 } from "../../objects/index.ts";
 
-/** A few megabytes each. What was used longest ago is forgotten first. */
+/** Limits of the maps, a few megabytes each. What was used longest ago is forgotten first. */
 const MAX_FAILURES = 5_000;
 const MAX_SERIES = 20_000;
 const MAX_KEPT = 2_000;
@@ -52,7 +52,7 @@ export interface KeptFailure {
 
 export interface ReadWords {
   readonly words: LastWords | undefined;
-  /** No later event can change them. */
+  /** Whether no later Event can change `words`, which is what Events say about the end of the Job's pod. */
   readonly isFinal: boolean;
 }
 
@@ -70,7 +70,7 @@ export interface RemovedJob {
   readonly untilMs: number | undefined;
 }
 
-/** What Kubernetes deletes although a finding needs it: failed pods, their events, and finished Jobs with a TTL. */
+/** Remembers what Kubernetes deletes although a finding needs it: failed pods, their Events, and finished Jobs with a TTL. */
 export class RunMemory {
   /** By the UID of the Job. */
   readonly #failures: BoundedMap<string, PodFailure> = new BoundedMap(MAX_FAILURES);
@@ -114,7 +114,7 @@ export class RunMemory {
     if (before?.uid !== uid) this.#names.set(key, { uid, isReplacement: before !== undefined });
   }
 
-  /** Takes the states of a Job in any order. Returns the key of another Job whose failure it has forgotten to make room. */
+  /** Records a state of a Job; states may come in any order. Returns the key of a failed Job that was forgotten to make room. */
   observeJob(job: DeepReadonly<Job>): string | undefined {
     this.#noteName(job);
     if (!isFinishedJob(job)) return undefined;
@@ -144,17 +144,17 @@ export class RunMemory {
     }
   }
 
-  /** See `ClusterView.lastFailureOf`. */
+  /** Returns the failure of a pod that best explains the Job with this UID, even if the pod is deleted. */
   lastFailureOf(uid: string): PodFailure | undefined {
     return this.#failures.get(uid);
   }
 
-  /** See `ClusterView.newestRunOf`. */
+  /** Returns when the newest finished Job of a series was created. Only Jobs with a TTL or without an owner are recorded. */
   newestRunOf(series: string): number | undefined {
     return this.#newestRuns.get(series);
   }
 
-  /** Reads the events of a failed Job until they are complete, and never again. */
+  /** Returns what Events say about the end of a failed Job's pod. Calls `read` until they are complete, and never again. */
   lastWordsAbout(
     job: DeepReadonly<Job>,
     now: number,
@@ -175,7 +175,7 @@ export class RunMemory {
     return this.#kept.get(key)?.job;
   }
 
-  /** Call this for a Job that no longer exists. Returns undefined if a user has deleted it or its owner, or if its time is over. */
+  /** Returns a deleted Job if its failure still counts: not if a user has deleted it or its owner, or if its time is over. */
   removedJob(key: string, cluster: Pick<ClusterView, "find" | "ownerOf">, now: number): RemovedJob | undefined {
     const kept = this.#kept.get(key);
     if (!kept) return undefined;
@@ -190,12 +190,12 @@ export class RunMemory {
     return owner && !isDeleting(owner) ? { job, untilMs: undefined } : undefined;
   }
 
-  /** The failure of the Job with this key has ended. */
+  /** Forgets the failed Job with this key, because its failure has ended. */
   forget(key: string): void {
     this.#kept.delete(key);
   }
 
-  /** What must survive a restart. The TTL of a Job that still exists may expire during it. */
+  /** Yields the failures to save for a restart. Includes Jobs that still exist, because their TTL may expire during it. */
   *kept(): Generator<KeptFailure> {
     for (const { job, sawOwner } of this.#kept.values()) {
       const { uid } = job.metadata;
@@ -203,7 +203,7 @@ export class RunMemory {
     }
   }
 
-  /** Takes what an earlier process has kept. */
+  /** Restores a failure that an earlier process has saved. */
   restore({ job, failure, words, sawOwner }: KeptFailure, now: number): void {
     this.observeJob(job);
     if (failure) this.#failures.set(job.metadata.uid, failure);

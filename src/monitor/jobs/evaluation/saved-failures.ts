@@ -10,7 +10,10 @@ const READ_AFTER_FAILURE: ReadonlySet<string> = new Set([
   annotationNames.argoHook,
 ]);
 
-/** Leaves out what may contain a secret: the termination message, and annotations that no check reads. Masks other messages. */
+/**
+ * Prepares a failed Job for the state file, which lets its finding survive a restart. Leaves out what may contain a secret: the termination
+ * message, and annotations that no check reads. Masks secrets in other messages.
+ */
 export function withoutSecrets({ job, failure, ...others }: KeptFailure): KeptFailure {
   const read = Object.entries(job.metadata.annotations ?? {}).filter(([name]) => READ_AFTER_FAILURE.has(name));
   const annotations = Object.fromEntries(read);
@@ -22,7 +25,7 @@ export function withoutSecrets({ job, failure, ...others }: KeptFailure): KeptFa
   });
 }
 
-/** Reads what `withoutSecrets` has returned from JSON. Throws an error if it has another format. Earlier releases masked nothing. */
+/** Decodes the failed Jobs of the state file, and throws if they are invalid. Masks them again, because earlier releases did not. */
 export function failuresIn(saved: unknown): readonly KeptFailure[] {
   const objects = new JsonObjects();
   return (Array.isArray(saved) ? saved : [saved]).map((entry: unknown) => {

@@ -39,8 +39,9 @@ export interface SavedStatesOptions {
 }
 
 /**
- * Keeps since when states without an API timestamp were observed in a file, so that their ages survive a restart. They consist of
- * UIDs, hashes and times. The file also has the failed Jobs that a TTL removes, without termination messages.
+ * Saves in a file when each state without an API timestamp was first observed, so that its age survives a restart. A state is saved as a
+ * UID, a time, and hashes of its name and its value (token). The file also has the failed Jobs that a TTL removes, without termination
+ * messages.
  *
  * A saved time counts only if the first evaluation after the restart finds the same state of the same object. A state that ended in the
  * meantime has another token when it begins again, and starts at zero. Up to 10 seconds before a crash are lost.
@@ -71,7 +72,7 @@ export class SavedStates {
     this.#earlierFailures = saved?.failures ?? [];
   }
 
-  /** Says what is wrong with the folder. */
+  /** Returns one line for each file that cannot be read or written. */
   notes(): readonly string[] {
     const unsaved =
       this.#problem === undefined
@@ -96,7 +97,6 @@ export class SavedStates {
     return taken;
   }
 
-  /** Adds states to save. */
   addSource(current: () => Iterable<ObservedStates>): void {
     this.#sources.push(current);
   }

@@ -35,7 +35,7 @@ import {
 } from "../../objects/index.ts";
 import type { EvaluatedType } from "./evaluated-types.ts";
 
-/** A dump may contain pods without their Jobs. Their problems are then reported for the pods. */
+/** Returns the checks for pods whose Job a dump lacks. The checks of Jobs run on each such pod as if it were a Job with one pod. */
 export function podsWithoutJob(snapshot: Snapshot): EvaluatedType<Pod> {
   const unrepeated = unrepeatedFailures(snapshot.listDecodable(resources.pods).filter(isOfJob));
   return {
@@ -63,13 +63,13 @@ function unrepeatedFailures(pods: readonly DeepReadonly<Pod>[]): ReadonlySet<str
   const oldestFirst = pods.toSorted((a, b) => createdMs(a) - createdMs(b));
   const lastTries = new Map(oldestFirst.map((pod) => [taskOf(pod), createdMs(pod)]));
   const succeeded = oldestFirst.filter(({ status }) => status.phase === "Succeeded");
-  const lastSuccesses = new Map(succeeded.map((pod) => [runOf(pod).series, runOf(pod).minute]));
+  const lastSuccesses = new Map(succeeded.map((pod) => [cronRunOf(pod).series, cronRunOf(pod).minute]));
   const unrepeated = pods.filter((pod) => {
     if (pod.status.phase !== "Failed") return false;
     const lastTryMs = lastTries.get(taskOf(pod)) ?? 0;
     // A pod that was created before the failure ran in parallel.
     const isRetried = lastTryMs > createdMs(pod) && lastTryMs >= (endOf(pod)?.sinceMs ?? 0);
-    const { series, minute } = runOf(pod);
+    const { series, minute } = cronRunOf(pod);
     return !isRetried && (lastSuccesses.get(series) ?? 0) <= minute;
   });
   return new Set(unrepeated.map(({ metadata }) => metadata.uid));
@@ -81,12 +81,12 @@ function taskOf(pod: DeepReadonly<Pod>): string {
 }
 
 /** A CronJob ends the name of each Job with its scheduled time, in minutes since 1970. Any other Job is a series of its own. */
-function runOf(pod: DeepReadonly<Pod>): { readonly series: string; readonly minute: number } {
+function cronRunOf(pod: DeepReadonly<Pod>): { readonly series: string; readonly minute: number } {
   const [, name, minute = 0] = /^(.*?)(?:(?<=-)([23]\d{7}))?$/.exec(controllerOf(pod)?.name ?? "") ?? [];
   return { series: `${pod.metadata.namespace}/${name}`, minute: Number(minute) };
 }
 
-/** The pods with this name, with or without a Job. */
+/** Returns the checks for the pods with this name, with or without a Job. */
 export function namedPods(name: string): EvaluatedType<Pod> {
   return {
     resource: resources.pods,
@@ -115,13 +115,13 @@ const podFailed: Check<Pod> = {
       message: "The pod has failed, and its status does not say why",
       next: [readEvents("Pod", pod)],
     };
-    const failure = describePodFailure(pod, jobOf(pod), cluster) ?? unknown;
+    const failure = describePodFailure(pod, standInJob(pod), cluster) ?? unknown;
     const terminationMessage = failureOf(pod)?.container?.terminationMessage;
     return withoutJob(pod, {
       ...failure,
       ...since,
       state: "failed",
-      ...(isOfJob(pod) && runOf(pod).minute === 0 && { infoFromMs: since.sinceMs + INFO_AFTER_MS }),
+      ...(isOfJob(pod) && cronRunOf(pod).minute === 0 && { infoFromMs: since.sinceMs + INFO_AFTER_MS }),
       evidence: [`${nameOf("Pod", pod)}: phase Failed`],
       ...(terminationMessage && { terminationMessage }),
     });
@@ -170,18 +170,18 @@ function forPod(check: Check<Job>): Check<Pod> {
   return {
     ...check,
     evaluate: (pod, cluster, now, pending) =>
-      withoutJob(pod, check.evaluate(jobOf(pod), viewOf(pod, cluster), now, pending)),
-    startsAt: (pod, cluster, now) => check.startsAt?.(jobOf(pod), viewOf(pod, cluster), now),
+      withoutJob(pod, check.evaluate(standInJob(pod), viewOf(pod, cluster), now, pending)),
+    startsAt: (pod, cluster, now) => check.startsAt?.(standInJob(pod), viewOf(pod, cluster), now),
   };
 }
 
 /** Returns what the pod shows of its Job. */
-function jobOf(pod: DeepReadonly<Pod>): DeepReadonly<Job> {
+function standInJob(pod: DeepReadonly<Pod>): DeepReadonly<Job> {
   const { name, uid } = (isOfJob(pod) && controllerOf(pod)) || pod.metadata;
   return { metadata: { ...pod.metadata, name, uid }, spec: {}, status: {} };
 }
 
-/** The Job's other pods have findings of their own. */
+/** Returns a view of the cluster in which the Job has only this pod. Its other pods have findings of their own. */
 function viewOf(pod: DeepReadonly<Pod>, cluster: ClusterView): ClusterView {
   return {
     podsOf: () => [pod],

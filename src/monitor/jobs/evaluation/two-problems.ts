@@ -10,7 +10,7 @@ interface JobProblem {
 /** Times have whole seconds, and the scheduler needs a moment to answer. */
 const SCHEDULER_SLACK_MS = 10_000;
 
-/** A second problem concerns other pods and has another message. It must have reached its threshold, unless it may cause the first. */
+/** Whether `other` is reported too: it concerns other pods, has another message, and has reached its threshold or may cause `first`. */
 export function isSecondProblem(first: JobProblem, other: JobProblem): boolean {
   const { raw, finding } = other;
   if (finding.silencedUntil !== undefined || raw.pods?.some((pod) => first.raw.pods?.includes(pod))) return false;

@@ -42,7 +42,7 @@ function countOf({ size, members }: Problem): string {
   return pluralize(size, other ? "object" : kind);
 }
 
-function titleOf(problem: Problem): string {
+function rowTitle(problem: Problem): string {
   return problem.size > 1 ? `${countOf(problem)} with one cause` : problem.finding.object.name;
 }
 
@@ -53,33 +53,33 @@ export function headlineOf(problem: Problem): string {
   return `${countOf(problem)} ${verb}${finding.cause ? ` because of ${finding.cause}` : ` under ${finding.owner.kind} ${finding.owner.name}`}`;
 }
 
-function namespacesOf({ finding, members }: Problem): string {
+function namespacesText({ finding, members }: Problem): string {
   const all = [...new Set([finding.object, ...members].map(({ namespace }) => namespace || "the cluster"))];
   return all.length > 4 ? `${all.slice(0, 3).join(", ")} and others` : all.join(", ");
 }
 
 export function whereOf(problem: Problem): string {
-  return `${problem.size > 1 ? "" : `${problem.finding.object.kind} `}in ${namespacesOf(problem)}`;
+  return `${problem.size > 1 ? "" : `${problem.finding.object.kind} `}in ${namespacesText(problem)}`;
 }
 
-/** Its id lets the focus return to it. */
+/** Renders a link to the details of a problem. Its id lets the focus return to it. */
 export function openLink(view: View, { id }: Problem, text: string, classes = ""): Html {
   return html`<a class="open ${classes}" id="open-${encodeURIComponent(id.toWellFormed())}" href="${linkTo(view, { finding: id })}">${text}</a>`;
 }
 
-function row(page: Page, problem: Problem): Html {
+function problemRow(page: Page, problem: Problem): Html {
   const { check, severity, message, log, since, next, silencedUntil } = problem.finding;
   const first = next[0]?.command;
   return html`<li class="row">${icon(toneOf(problem), toneOf(problem))}
-    <div class="main"><p class="title"><span class="vh">${severity}: </span>${openLink(page.view, problem, titleOf(problem))}
+    <div class="main"><p class="title"><span class="vh">${severity}: </span>${openLink(page.view, problem, rowTitle(problem))}
       <span class="where">${whereOf(problem)}${silencedUntil && ", silenced"}</span>${page.added?.has(problem.id) === true && html` <span class="new">new</span>`}</p>
       <p class="what">${withLogLine(message, log?.line)}</p>${first && html`<div class="command"><code>${first}</code></div>`}</div>
     <a class="check" href="${linkTo(page.view, { q: check })}" title="Only ${check}">${check}</a><span class="age">${age(since, page.now)}</span>
-    ${first && html`<button class="button quiet only-icon copy needs-js" type="button" data-copy="${first}" aria-label="Copy the next command for ${titleOf(problem)}">${icon("copy")}</button>`}</li>`;
+    ${first && html`<button class="button quiet only-icon copy needs-js" type="button" data-copy="${first}" aria-label="Copy the next command for ${rowTitle(problem)}">${icon("copy")}</button>`}</li>`;
 }
 
 function rows(page: Page, problems: readonly Problem[]): Content {
-  return problems.length > 0 && html`<ol class="rows">${problems.map((problem) => row(page, problem))}</ol>`;
+  return problems.length > 0 && html`<ol class="rows">${problems.map((problem) => problemRow(page, problem))}</ol>`;
 }
 
 /** Renders the first problems of a list. The link to the others is a query, which also works without the script. */
@@ -89,7 +89,7 @@ function shortList(page: Page, list: "stuck" | "failed", problems: readonly Prob
   return html`${render(page, problems.slice(0, FIRST_ROWS[list]))}<p class="after"><a href="?show=${list}">Show ${problems.length - FIRST_ROWS[list]} more</a></p>`;
 }
 
-/** `answered` is at the top of the page already. */
+/** Renders the list of stuck problems: groups of findings with one root cause. Omits `answered`, which heads the page already. */
 export function stuckList(page: Page, answered?: Problem): Content {
   const problems = problemsIn(page, "stuck").filter((problem) => problem !== answered);
   if (problems.length === 0 && !page.view.show && !page.view.q) return false;
@@ -140,13 +140,13 @@ function failures(page: Page, problems: readonly Problem[]): Content {
     const { since, message, terminationMessage, log, next } = problem.finding;
     const line = log?.line && logSentence(log.line);
     const said = log?.line?.isCause ? line : (terminationMessage ?? line);
-    return html`<li data-copy="${next[0]?.command}">${icon("failed", "critical")}<b>${openLink(page.view, problem, titleOf(problem))}</b><span class="soft nowrap">${age(since, page.now)} ago</span>
-      <span class="under">${message}, in ${namespacesOf(problem)}</span>${said && html`<code class="said">${said}</code>`}</li>`;
+    return html`<li data-copy="${next[0]?.command}">${icon("failed", "critical")}<b>${openLink(page.view, problem, rowTitle(problem))}</b><span class="soft nowrap">${age(since, page.now)} ago</span>
+      <span class="under">${message}, in ${namespacesText(problem)}</span>${said && html`<code class="said">${said}</code>`}</li>`;
   });
   return items.length > 0 && html`<ul class="notes">${items}</ul>`;
 }
 
-/** One problem, next to the others of its list. */
+/** Renders the details of one problem, next to the others of its list. */
 export function detail(page: Page, problem: Problem): Html {
   const { view, now } = page;
   const filtered = problemsIn(page, problem.list);
@@ -159,7 +159,7 @@ export function detail(page: Page, problem: Problem): Html {
     (
       other,
     ) => html`<li><a href="${linkTo(view, { finding: other.id })}" aria-current="${String(other === problem)}">${icon(toneOf(other), toneOf(other))}
-      <b>${titleOf(other)}</b><span class="soft nowrap">${age(other.finding.since, now)}</span><small>${other.finding.check}<span class="vh">, ${other.finding.severity}</span></small></a></li>`,
+      <b>${rowTitle(other)}</b><span class="soft nowrap">${age(other.finding.since, now)}</span><small>${other.finding.check}<span class="vh">, ${other.finding.severity}</span></small></a></li>`,
   );
   return html`<div class="split" id="detail"><nav class="list" aria-label="Findings"><h2>${pluralize(others.length, "cause")}, worst first</h2><ol>${items}</ol></nav>
     <article class="detail"><p class="nav">${go("", "Back", "Esc")}${go(others[index - 1]?.id, "Previous", "k")}${go(others[index + 1]?.id, "Next", "j")}<span>${index + 1} of ${others.length}</span></p>
@@ -170,7 +170,7 @@ function explanation(page: Page, problem: Problem): Html {
   const { check, owner, message, terminationMessage, log, next, evidence, silencedUntil } = problem.finding;
   const info = page.state.findings.checks[check];
   const facts = {
-    Namespace: namespacesOf(problem),
+    Namespace: namespacesText(problem),
     Owner: `${owner.kind} ${owner.name}`,
     Check: check,
     "Silenced until": silencedUntil,
@@ -182,7 +182,7 @@ function explanation(page: Page, problem: Problem): Html {
   const parts = {
     "Next steps": html`<ol class="steps">${next.map((step) => html`<li><div><p>${step.text}</p>${command(step.command)}</div></li>`)}</ol>`,
     "Termination message": terminationMessage && html`<code>${terminationMessage}</code>`,
-    Log: logOf(problem),
+    Log: logSection(problem),
     Timeline: timeline(page, problem),
     "Objects with this cause":
       members.length > 0 &&
@@ -196,7 +196,7 @@ function explanation(page: Page, problem: Problem): Html {
     ${Object.entries(parts).map(([title, content]) => content && html`<section><h2>${title}</h2>${content}</section>`)}`;
 }
 
-function logOf({ finding: { log, noLog } }: Problem): Content {
+function logSection({ finding: { log, noLog } }: Problem): Content {
   if (noLog) return html`<p>No log: ${WHY_NO_LOG[noLog]}.</p>`;
   if (!log?.lines) return false;
   return html`<p>From container ${log.container} in pod ${log.pod}:</p>${logLines(log.excerpt ?? ["<empty>"])}

@@ -13,10 +13,11 @@ import {
 } from "./lists.ts";
 import type { JobsPage, JobsState } from "./state.ts";
 
+/** The part of the status page that lists failed and stuck objects. `answers` offers its worst problem as the page's headline. */
 export const stuckSection: Section<PageState & JobsState> = {
   place: "top",
   render: (page, answer) => [
-    // The list is short, and would be out of sight after that of stuck Jobs.
+    // The list of failed Jobs is short, and would be out of sight after that of stuck ones.
     answer && failedList(page, answered(page, answer)),
     answer && stuckList(page, answered(page, answer)),
     foldedProblems(page),
@@ -57,7 +58,7 @@ function worstOf({ findings }: JobsState, list: ProblemList): readonly Answer[] 
   if (!problem) return [];
   const { next, since, check, log } = problem.finding;
   const why = withWhatItSaid(problem.finding);
-  // `why` has a single line already.
+  // An excerpt of one line is in `why` already.
   const quote = log?.excerpt && log.excerpt.length > 1 && logLines(log.excerpt);
   const more: Answer["more"] = (view) =>
     html`${openLink(view, problem, "Evidence and next steps", "needs-js")}<span class="soft">${whereOf(problem)}, check ${check}</span>`;
