@@ -5,6 +5,7 @@ import {
   type ControllersOptions,
   type ControllersQuery,
   type ControllerView,
+  type ProgramMetrics,
 } from "../controllers/index.ts";
 import { CronJobs, type CronJobsAnswer, withStuckRuns } from "../cronjobs/index.ts";
 import {
@@ -30,7 +31,7 @@ import {
 import type { LogWish } from "../logs/index.ts";
 import { isInNamespaces, type Query, type Source } from "../sources/index.ts";
 
-/** The questions that a source can be asked. Commands, routes, metrics and the page all use these answers. */
+/** The three reports about a source. Commands, routes, metrics and the page all use these. */
 export interface Answers {
   jobs(query: JobsQuery): JobsAnswer;
   cronJobs(query: Query): CronJobsAnswer;
@@ -38,7 +39,7 @@ export interface Answers {
 }
 
 export interface AnswersWithLogs extends Answers {
-  /** The logs of programs that `controllers` would use. */
+  /** Returns the container logs that could explain the findings of `controllers`. The caller reads them. */
   wantedLogs(query: ControllersQuery): readonly LogWish[];
 }
 
@@ -49,11 +50,21 @@ export interface FeatureOptions extends CheckOptions, Pick<ControllersOptions, "
   readonly terminationMessages?: boolean;
 }
 
+/** What to read, besides API objects, to explain why a controller does not work. */
+export interface InspectOptions {
+  /** The time limit for all logs together. Undefined reads none. */
+  readonly logTimeoutMs: number | undefined;
+  /** Reads the metrics of the controllers' processes. Resolves with the reason if that fails. */
+  readonly readMetrics: (() => Promise<ProgramMetrics | string>) | undefined;
+  /** Returns the names of the controllers whose log is read even without a finding. */
+  readonly named: ((answer: ControllersAnswer) => readonly string[]) | undefined;
+}
+
 export type Inspecting = Pick<ControllersOptions, "inspection" | "logs">;
 
 /**
- * Joins the features of one source: what one of them has found can be the root cause of what another has. A feature starts when it is first
- * used, and misses earlier changes.
+ * Builds the reports about one source, and links their findings: a stopped controller can be the root cause of a stuck Job. Each feature
+ * starts when it is first used (`useJobs` and the like), and misses earlier changes.
  */
 export class Features implements AnswersWithLogs {
   readonly #source: Source;
@@ -86,7 +97,7 @@ export class Features implements AnswersWithLogs {
     return (this.#controllers ??= new Controllers(this.#source, this.#options));
   }
 
-  /** `cached` as in `Jobs.answer`. */
+  /** With `cached`, the counts need no visit to each Job. */
   jobs(query: JobsQuery, cached?: CachedCounts): JobsAnswer {
     return this.useJobs().answer(query, this.findings({ ...query, all: true }), cached);
   }
@@ -100,7 +111,7 @@ export class Features implements AnswersWithLogs {
     return this.useControllers().answer(query, this.#findingsOfControllers());
   }
 
-  /** Without the controllers of Jobs and CronJobs, whose findings follow from those of objects. */
+  /** Returns the controllers that are checked by a profile. Those of Jobs and CronJobs are checked by the findings of their objects. */
   profiledControllers(query: ControllersQuery): readonly ControllerView[] {
     return this.useControllers().views(query, this.#findingsOfControllers());
   }
@@ -110,8 +121,8 @@ export class Features implements AnswersWithLogs {
   }
 
   /**
-   * The findings of objects with all their causes. Metrics have only the causes among objects, because the rules of an earlier release
-   * would otherwise raise no alert at all.
+   * Returns the findings of objects, each linked to its root cause, which may be the API server or a controller. Metrics have only the
+   * causes among objects, because the alert rules of an earlier release would otherwise raise no alert at all.
    */
   findings(query: JobsQuery & { readonly areAged?: boolean }): readonly Finding[] {
     const server = this.#server();

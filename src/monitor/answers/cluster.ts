@@ -16,30 +16,29 @@ import { isRunOfCronJob } from "../objects/index.ts";
 import { CommandLogs } from "../logs/index.ts";
 import { PRECISION_MS } from "../profiles/index.ts";
 import { type ListedOptions, ListedSource } from "../sources/index.ts";
-import { type Answers, type Feature, type FeatureOptions, Features } from "./answers.ts";
-import type { InspectOptions } from "./inspect.ts";
+import { type Answers, type Feature, type FeatureOptions, Features, type InspectOptions } from "./answers.ts";
 
 export interface ClusterOptions extends Omit<ListedOptions, "thresholds">, FeatureOptions, OnceOptions {
   /** Called with the reason when the answer starts to take longer, or has to do without a detail. */
   readonly onWait?: (why: string) => void;
   readonly inspect?: InspectOptions | undefined;
-  /** The ways to look for what the user has named. If none finds it, the Events about its name are read. */
+  /** The queries that may find the object that the user has named. If none does, the Events about that name are read. */
   readonly lookups?: readonly Pick<JobsQuery, "name" | "owner" | "pod">[];
 }
 
 /** Lookups end after this part of the timeout: findings without details are better than none. */
 const LOOKUP_SHARE = 0.8;
-/** An object in a loop was written within this time. */
+/** Only an object that was written within this time can be in a write loop. */
 const RECENT_WRITE_MS = 2_000;
-/** A loop with a later threshold is reported as pending. */
+/** How long to watch a write loop. One that reaches its threshold later is reported as pending. */
 const MAX_WATCH_MS = 120_000;
 const LOOP_POLL_MS = 500;
-/** While the command waits for a slow log, its copies of the Leases would expire. */
+/** The Leases are read again after this time: during a slow read of logs, the copies would seem to have expired. */
 const CONFIRMED_FOR_MS = 3_000;
 
 /**
- * Reads what one feature needs of a cluster, and asks it. Rejects if the API server does not answer, if the feature's own types cannot be
- * listed, and after an abort. Everything else that cannot be read is in `unread`.
+ * Reads what one feature needs from a cluster, once, and returns the result of `ask`. Rejects if the API server does not answer, if the
+ * feature's own types cannot be listed, and after an abort. Everything else that cannot be read is in the answer's `unread`.
  */
 export async function askCluster<A>(
   feature: Feature,
@@ -63,7 +62,7 @@ export async function askCluster<A>(
     if (evaluation.findings.filter(mayFollowFromControlPlane, undefined).length > 0) {
       features.useControllers();
       deadline.set(lookUpUntil - clock.monotonic());
-      // The findings stand without their cause.
+      // If this fails, the findings are reported without their cause.
       await source
         .watchDigests()
         .then(() => source.confirm())
@@ -88,7 +87,7 @@ export async function askCluster<A>(
   return ask(features);
 }
 
-/** Undefined if no run of a CronJob is active, or if that fails: the status of a CronJob stands without its pods. */
+/** Evaluates the Jobs if a CronJob has an active one. Otherwise, or on failure, returns undefined: CronJobs are reported without it. */
 async function evaluateActiveRuns(source: ListedSource, options: ClusterOptions): Promise<JobsEvaluation | undefined> {
   const jobs = source.snapshot.listDecodable(resources.jobs);
   if (!jobs.some((job) => isRunOfCronJob(job) && !isFinishedJob(job))) return undefined;
@@ -105,7 +104,7 @@ async function evaluateActiveRuns(source: ListedSource, options: ClusterOptions)
   }
 }
 
-/** The Events about a named pod have been read with it. */
+/** If no object has the name in the query, reads the Events about it and its last pod. Those of a named pod were read with it. */
 async function readLastEvents(source: ListedSource, features: Features, options: ClusterOptions): Promise<void> {
   const { lookups = [], pod } = options;
   const typed = lookups[0]?.name ?? lookups[0]?.owner;
@@ -135,7 +134,7 @@ async function inspect(
   signal?.throwIfAborted();
 }
 
-/** Monotonic time, for a step that starts now. */
+/** Returns the monotonic deadline for the lookups of an evaluation that starts now. */
 function endOfLookups(clock: Clock, { timeoutMs }: ClusterOptions): number {
   return clock.monotonic() + timeoutMs * LOOKUP_SHARE;
 }
@@ -148,7 +147,7 @@ async function evaluate(source: ListedSource, options: ClusterOptions): Promise<
   });
 }
 
-/** Returns at once unless an object may be in a loop. `timeoutMs` does not limit this. */
+/** If an object was just written, waits to see whether a controller rewrites it in a loop. `timeoutMs` does not limit this. */
 async function watchLoops(followed: FollowedObjects, clock: Clock, { signal, onWait }: ClusterOptions): Promise<void> {
   const startedAt = clock.now();
   if (followed.lastWriteAt < startedAt - RECENT_WRITE_MS - PRECISION_MS) return;

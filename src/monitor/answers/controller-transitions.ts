@@ -10,18 +10,17 @@ export interface ControllerTransition {
   /** RFC 3339 with milliseconds. */
   readonly at: string;
   readonly change: ChangeOfFinding;
-  /** After the change; before it if `cleared`. */
+  /** The controller after the change, or before it if `cleared`. */
   readonly controller: ControllerView;
 }
 
-/** Notes how the findings of controllers change during a replay. Times are wall time in milliseconds. */
+/** Records when findings of controllers are raised, change and clear during a replay. Times are wall time in milliseconds. */
 export class ControllerTransitions {
   readonly transitions: ControllerTransition[] = [];
   readonly #features: Features;
   readonly #query: ControllersQuery;
-  /** The controllers that had a finding at the last look, by name. */
+  /** The controllers that had a finding at the last `update`, by name. */
   #open: ReadonlyMap<string, ControllerView> = new Map();
-  /** No step looks before this time. */
   #pausedUntil: number = Number.NEGATIVE_INFINITY;
 
   constructor(features: Features, query: ControllersQuery) {
@@ -33,12 +32,12 @@ export class ControllerTransitions {
     return this.#open.size > 0;
   }
 
-  /** Like `look`, which reads all waiting objects. So that the cost stays linear, it looks less often the more of them wait. */
+  /** Calls `update`, but less often the more objects wait for a controller: it reads them all, and the cost must stay linear. */
   step(now: number): void {
     if (now >= this.#pausedUntil) this.look(now);
   }
 
-  /** Notes what has changed since the last look. The findings of Jobs, CronJobs and leases have their own transitions. */
+  /** Records what has changed since the last call. The findings of Jobs, CronJobs and Leases have their own transitions. */
   look(now: number): void {
     if (this.#open.size === 0 && this.#features.useControllers().isQuiet()) return;
     const controllers = this.#features.profiledControllers(this.#query);
@@ -53,14 +52,14 @@ export class ControllerTransitions {
       if (!open.has(name)) this.transitions.push({ at, change: "cleared", controller });
     }
     for (const controller of views) {
-      const change = changeOf(this.#open.get(controller.name)?.finding, controller.finding);
+      const change = changeBetween(this.#open.get(controller.name)?.finding, controller.finding);
       if (change) this.transitions.push({ at, change, controller });
     }
     this.#open = open;
   }
 }
 
-function changeOf(
+function changeBetween(
   was: ControllerView["finding"] | undefined,
   is: ControllerView["finding"],
 ): ChangeOfFinding | undefined {

@@ -17,8 +17,8 @@ import {
 import { type Answers, type AnswersWithLogs, type FeatureOptions, Features, type Inspecting } from "./answers.ts";
 
 /**
- * Answers as of the earliest time at which a dump may have been made. What is a problem only if the dump is newer is not healthy, but
- * unknown.
+ * Returns the reports about a dump. A dump may not show when it was made, so it is evaluated at the earliest and at the latest possible
+ * time. The reports are as of the earliest. What is a problem only at the latest is listed in `unread`: it is unknown, not healthy.
  */
 export function answersOfDump(
   dump: Dump,
@@ -50,7 +50,7 @@ interface Bounds extends Record<Bound, Answers> {
   readonly times: DumpTimes;
 }
 
-/** The pending finding of an object that may be stuck is listed without an age. */
+/** An object that is stuck only at the latest time is listed with its pending finding, without an age. */
 function jobsAtEveryTime({ earliest, latest, times }: Bounds, query: JobsQuery): JobsAnswer {
   const possible = byUid(latest.jobs(query).findings.filter(needsAttention));
   const answer = earliest.jobs({ ...query, all: true, doubtful: new Set(possible.keys()) });
@@ -61,7 +61,7 @@ function jobsAtEveryTime({ earliest, latest, times }: Bounds, query: JobsQuery):
   return {
     ...answer,
     findings,
-    unread: [...answer.unread, ...doubtOf([...possible.values()], answer.findings, times)],
+    unread: [...answer.unread, ...describeDoubts([...possible.values()], answer.findings, times)],
   };
 }
 
@@ -83,18 +83,18 @@ function isMuchOlder(a: Finding, b: Finding): boolean {
   return ((a.ageSeconds ?? 0) - (b.ageSeconds ?? 0)) * 1_000 >= MAX_PAUSE_MS;
 }
 
-function doubtOf(latest: readonly Finding[], earliest: readonly Finding[], times: DumpTimes): readonly Unread[] {
+function describeDoubts(latest: readonly Finding[], earliest: readonly Finding[], times: DumpTimes): readonly Unread[] {
   const certain = byUid(earliest.filter(needsAttention));
   const hidden = latest.filter(({ object }) => !certain.has(object.uid));
-  if (hidden.length > 0) return times.doubtAbout(hidden.map(nameIn), "may be stuck");
+  if (hidden.length > 0) return times.doubtAbout(hidden.map(kindAndKey), "may be stuck");
   const older = latest.filter((finding) => {
     const reported = certain.get(finding.object.uid) ?? finding;
     return finding.severity !== reported.severity || isMuchOlder(finding, reported);
   });
-  return times.doubtAbout(older.map(nameIn), "may have had the problem for longer", false);
+  return times.doubtAbout(older.map(kindAndKey), "may have had the problem for longer", false);
 }
 
-function nameIn({ object }: Finding): string {
+function kindAndKey({ object }: Finding): string {
   return `${object.kind} ${keyOf(object)}`;
 }
 
@@ -114,7 +114,7 @@ function controllersAtEveryTime({ earliest, latest, times }: Bounds, query: Cont
   return { ...answer, unread: [...answer.unread, ...times.doubtAbout(names, "may have stopped answering")] };
 }
 
-/** A wait without an age never reaches a threshold, so it may hide a finding. */
+/** Adds to `unread` the types whose objects wait since an unknown time. Such a wait reaches no threshold, and may hide a finding. */
 function withMissingAges(answer: ControllersAnswer, digests: DumpedDigests): ControllersAnswer {
   const missing = digests.list().types.flatMap(({ type, objects }): readonly Unread[] => {
     const what = pluralOf(type);

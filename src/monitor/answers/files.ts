@@ -2,7 +2,6 @@ import { pluralize, StalewatchError, systemClock } from "../../runtime/base/inde
 import { type Resource, resources } from "../../runtime/kube/index.ts";
 import { Inspection } from "../controllers/index.ts";
 import { CommandLogs, type LogFiles } from "../logs/index.ts";
-import type { InspectOptions } from "./inspect.ts";
 import { cronJobTypes } from "../cronjobs/index.ts";
 import type { OnceOptions } from "../jobs/index.ts";
 import { allProfiles, controlPlaneProfiles, type Profile } from "../profiles/index.ts";
@@ -19,7 +18,7 @@ import {
   noteMissingForJobs,
   type Query,
 } from "../sources/index.ts";
-import type { Answers, AnswersWithLogs, Feature, FeatureOptions } from "./answers.ts";
+import type { Answers, AnswersWithLogs, Feature, FeatureOptions, InspectOptions } from "./answers.ts";
 import { answersOfDump } from "./dump.ts";
 import { type NamedReplay, readDumpOrRecording } from "./read-files.ts";
 import { withUnmatched } from "./unmatched.ts";
@@ -27,7 +26,7 @@ import { withUnmatched } from "./unmatched.ts";
 export interface FilesOptions extends DumpOptions, FeatureOptions, OnceOptions, Query {
   /** The user's profiles. A recording contains those that it was made with. */
   readonly profiles?: readonly Profile[];
-  /** Of `controllers`, which a recording answers while it is replayed. */
+  /** The `limit` of the query of `controllers`. A recording needs it in advance, because it answers during its replay. */
   readonly limit?: number;
   readonly inspect?: InspectOptions | undefined;
   /** Receives the problems of files that have nothing to evaluate. */
@@ -35,7 +34,7 @@ export interface FilesOptions extends DumpOptions, FeatureOptions, OnceOptions, 
 }
 
 export interface FileAnswers extends Answers {
-  /** Only if the files have logs of containers. */
+  /** The logs of containers, if the files have any. */
   readonly logs?: LogFiles;
 }
 
@@ -43,8 +42,8 @@ const CREATE_CONTROLLERS_DUMP =
   "create a dump with kubectl get deployments,statefulsets,daemonsets,pods,jobs,cronjobs,leases -A -o yaml --show-managed-fields, and add the types of your controllers";
 
 /**
- * Reads what one feature needs of dumps, or of one recording. Rejects with `NO_OBJECTS` if there is nothing to evaluate, because an empty
- * answer would look like a healthy cluster, and like `readDumpOrRecording`.
+ * Reads dumps or one recording, and returns the reports about them. Rejects like `readDumpOrRecording`, and with `NO_OBJECTS` if there is
+ * nothing for `feature` to evaluate, because an empty answer would look like a healthy cluster.
  */
 export async function answersOfFiles(feature: Feature, options: FilesOptions): Promise<FileAnswers> {
   const profiles = { jobs: controlPlaneProfiles, cronJobs: [], controllers: allProfiles(options.profiles) }[feature];

@@ -35,7 +35,6 @@ export interface ReplayOptions extends Partial<OwnerOptions>, FeatureOptions, Pa
 /** Output of `stalewatch replay -o json`. */
 export interface ReplayAnswer {
   readonly transitions: readonly Transition[];
-  /** Findings at the end. */
   readonly final: readonly Finding[];
   /** Lag of the targets' caches when they were last scraped. */
   readonly caches: readonly RemoteCacheStatus[];
@@ -49,7 +48,7 @@ export interface Replayed {
   readonly answer: ReplayAnswer;
   /** The last recording, as of the end of the replay. */
   readonly source: RecordedSource;
-  /** `controllers` ignores its query, and uses that in the options. */
+  /** The reports at the end. `controllers` ignores its query, and uses that in the options. */
   readonly answers: Answers;
   /** `BAD_RECORDING` or `RECORDING_TOO_NEW` if a line could not be used. The answer then covers the lines before it. */
   readonly failure: StalewatchError | undefined;
@@ -58,8 +57,8 @@ export interface Replayed {
 }
 
 /**
- * Evaluates a recording, or several joined ones in turn. Rejects with `BAD_RECORDING` or `RECORDING_TOO_NEW` if its first line cannot be
- * used.
+ * Runs the checks on a recording of watch events, by its clock, and returns how the findings change. Concatenated recordings are evaluated
+ * in turn. Rejects with `BAD_RECORDING` or `RECORDING_TOO_NEW` if the first line cannot be used.
  */
 export async function replayRecording(given: Recording, options: ReplayOptions): Promise<Replayed> {
   const { ownerRules = [], discoverOwners, until } = options;
@@ -147,7 +146,7 @@ class Replay {
   /** The time of the first line with objects for the checks. */
   #startedAt: number | undefined;
   /** When the controllers are checked next. */
-  #lookAt: number;
+  #checkAt: number;
   /** False until the types are listed that nearly every check reads. */
   #isEvaluating = false;
 
@@ -156,7 +155,7 @@ class Replay {
     const source = (this.#source = new RecordedSource(at, options, unread));
     this.#stepMs = stepMs;
     this.#query = { namespaces, selector, limit };
-    this.#lookAt = at + stepMs;
+    this.#checkAt = at + stepMs;
     this.#evaluation = new OfflineEvaluation(source.snapshot, {
       types: evaluatedTypes(source.ownerRules),
       thresholds: options.thresholds ?? [],
@@ -177,8 +176,8 @@ class Replay {
   apply(line: RecordedLine): void {
     const source = this.#source;
     const { snapshot } = source;
-    this.#lookUntil(line.at);
-    // The steps of the other findings are those of a release that skips the lines with digests.
+    this.#checkUntil(line.at);
+    // Lines with digests do not start the steps, so that findings get the same times as in a release that skips those lines.
     if (!isDigestLine(line)) this.#startedAt ??= line.at;
     this.#advanceTo(line.at);
     const { knownTypes } = snapshot;
@@ -197,7 +196,7 @@ class Replay {
     const [source, features] = [this.#source, this.#features];
     source.end(isCut);
     const atEnd = !isCut && until > source.now() ? this.#endControllers(true) : undefined;
-    if (!atEnd) this.#lookUntil(until);
+    if (!atEnd) this.#checkUntil(until);
     this.#startedAt ??= until;
     this.#advanceTo(until);
     if (!this.#isEvaluating) this.#evaluateAll();
@@ -221,7 +220,7 @@ class Replay {
 
   #endControllers(isBeforeUntil: boolean): ControllersAnswer {
     const now = this.#source.now();
-    this.#lookUntil(now);
+    this.#checkUntil(now);
     this.#controllers.look(now);
     const final = this.#features.controllers(this.#query);
     const message = `the recording ends at ${final.at}, so controllers are evaluated as of then`;
@@ -229,16 +228,16 @@ class Replay {
     return { ...final, unread: [...final.unread, ...remarks] };
   }
 
-  /** Looks at the controllers at each step before `at`. */
-  #lookUntil(at: number): void {
+  /** Checks the controllers at each step before `at`. */
+  #checkUntil(at: number): void {
     const stepMs = this.#stepMs;
     const until = Math.min(at, this.#source.now() + MAX_GAP_MS);
     const isActive = (): boolean => !this.#source.digests.isEmpty || this.#controllers.hasOpenFindings;
-    for (; isActive() && this.#lookAt < until; this.#lookAt += stepMs) {
-      this.#advanceTo(this.#lookAt);
-      this.#controllers.step(this.#lookAt);
+    for (; isActive() && this.#checkAt < until; this.#checkAt += stepMs) {
+      this.#advanceTo(this.#checkAt);
+      this.#controllers.step(this.#checkAt);
     }
-    this.#lookAt += Math.max(0, Math.ceil((at - this.#lookAt) / stepMs)) * stepMs;
+    this.#checkAt += Math.max(0, Math.ceil((at - this.#checkAt) / stepMs)) * stepMs;
   }
 
   /** Evaluates what is due before `at`, at the steps. */

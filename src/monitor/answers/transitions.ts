@@ -2,15 +2,16 @@ import { bySeverity, type Finding, type Severity } from "../findings/index.ts";
 
 export type ChangeOfFinding = "raised" | "escalated" | "changed" | "cleared";
 
-/** A change of a finding that is not pending. */
+/** A change of the finding of one object, as `stalewatch replay` lists it. */
 export interface Transition {
   /** RFC 3339 with milliseconds. */
   readonly at: string;
   readonly change: ChangeOfFinding;
-  /** After the change; before it if `cleared`. */
+  /** The finding after the change, or before it if `cleared`. */
   readonly finding: Finding;
 }
 
+/** Returns the change between two evaluations of an object, if any. A pending finding counts as none. */
 export function transitionOf(
   before: Finding | undefined,
   after: Finding | undefined,
@@ -32,7 +33,7 @@ export function changeOfSeverity(was: Severity, is: Severity): ChangeOfFinding |
   return bySeverity(is, was) < 0 ? "escalated" : "changed";
 }
 
-/** A Job may take the name of one whose failure is still reported. */
+/** Compares UIDs too, because a Job may take the name of one whose failure is still reported. */
 function isSameProblem(a: Finding, b: Finding): boolean {
   return a.object.uid === b.object.uid && a.check === b.check && a.reason === b.reason && a.state === b.state;
 }

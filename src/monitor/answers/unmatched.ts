@@ -1,4 +1,3 @@
-// An API server says that it does not serve a type. A dump may also just have no object of it, so these remarks change no exit code.
 import { oneLine, similarName } from "../../runtime/base/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import { captfOwners, inOtherCase, ownerResource, type OwnerRules, ownerTypesOf, typeKey } from "../objects/index.ts";
@@ -11,7 +10,10 @@ interface Wanted {
   readonly ownerRules?: readonly OwnerRules[];
 }
 
-/** Names the user's profiles and owners for which the dump has no object. */
+/**
+ * Adds a remark for each of the user's profiles and owner types that matches no object in the dump, which may be a typo. The remarks change
+ * no exit code: unlike an API server, a dump cannot show that a type does not exist.
+ */
 export function withUnmatched(answers: Answers, dump: Dump, digests: DumpedDigests, wanted: Wanted): Answers {
   const { profiles = [], ownerRules = [] } = wanted;
   return {
@@ -49,7 +51,7 @@ function unmatchedOwners(ownerRules: readonly OwnerRules[], { snapshot }: Dump):
   const owners = ownerTypesOf(snapshot.list(resources.jobs));
   return missing.flatMap(({ resource }) => {
     const name = typeKey(resource);
-    // The answer names a kind in another case, whatever its source.
+    // `Jobs.answer` already reports a kind that differs only in case.
     if (inOtherCase(name, owners) !== undefined) return [];
     const remedy = suggestion(name, owners) ?? `check its group and kind, or add ${pluralOf(resource)} to the dump`;
     return `the owner ${name} matches no type in the dump: ${remedy}`;
