@@ -10,7 +10,7 @@ import { lagView, targetCacheView } from "../targets/index.ts";
 import { LagHistory } from "./lag-history.ts";
 import { publishOutage } from "./outage-metric.ts";
 
-/** Reports the caches of this process, the API server and the targets, and the queues of this process. */
+/** Supplies the status API with the lag of all caches (own, API server, targets), own work queues, controller delays and outages. */
 export class CacheReport implements ControllerSources {
   readonly tasks: readonly Task[];
   readonly #source: WatchedSource;

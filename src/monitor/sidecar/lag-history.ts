@@ -26,7 +26,7 @@ export class LagHistory {
             lowerBoundSeconds: cache.lagLowerBoundSeconds,
             upperBoundSeconds: cache.lagUpperBoundSeconds,
           };
-          return [keyOf(cache), [...cache.history, sample].slice(-SAMPLES)];
+          return [historyKey(cache), [...cache.history, sample].slice(-SAMPLES)];
         }),
       );
     }
@@ -34,10 +34,10 @@ export class LagHistory {
 
   /** Returns the current caches with their history. */
   caches(): readonly CacheView[] {
-    return this.#current().map((cache) => ({ ...cache, history: this.#samples.get(keyOf(cache)) ?? [] }));
+    return this.#current().map((cache) => ({ ...cache, history: this.#samples.get(historyKey(cache)) ?? [] }));
   }
 }
 
-function keyOf({ target, name, group, version, resource }: CacheView): string {
+function historyKey({ target, name, group, version, resource }: CacheView): string {
   return [target, name, group, version, resource].join(" ");
 }

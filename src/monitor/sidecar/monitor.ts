@@ -21,7 +21,7 @@ import { CacheReport } from "./caches.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
 import { apiServerUnreachable } from "./outage-metric.ts";
 
-/** All metric families. */
+/** All metric families that the sidecar exports. */
 export const catalog: readonly MetricDefinition[] = [
   ...libraryMetrics,
   ...headMetrics,
@@ -35,7 +35,7 @@ export const catalog: readonly MetricDefinition[] = [
 
 const SETTLE_INTERVAL_MS = 25;
 
-/** Runs the features on a watched cluster. The sidecar runs it permanently, `stalewatch lag` and `--watch` for a while. */
+/** Watches a cluster and runs all checks on it. The sidecar runs it permanently, `stalewatch lag` and `--watch` for a while. */
 export class ClusterMonitor {
   readonly options: MonitorOptions & typeof defaults;
   readonly source: WatchedSource;
@@ -70,13 +70,13 @@ export class ClusterMonitor {
     this.#tasks = [...evaluation.tasks, ...source.tasks(), ...optional, ...this.caches.tasks, { run: publish }];
   }
 
-  /** Returns `features` after they have received the routine events that wait. */
+  /** Returns `features`, brought up to date: routine watch events may be held back for some seconds, and this applies them. */
   current(): Features {
     this.#evaluation.catchUp();
     return this.features;
   }
 
-  /** What the caches and the lookups of the checks lack. */
+  /** Returns what the caches and the lookups of the checks could not read. */
   unread(): readonly Unread[] {
     const unread = this.source.unread();
     this.#evaluation.addUnread(unread);
@@ -102,7 +102,7 @@ export class ClusterMonitor {
     return logs;
   }
 
-  /** Waits until the answer is complete, apart from what cannot be read, and `isReady`. Returns false after `limitMs` or an abort. */
+  /** Waits until `isReady`, and until all that can be read is listed and evaluated. Returns false after `limitMs` or an abort. */
   async whenSettled(limitMs: number, signal: AbortSignal, isReady: () => boolean = () => true): Promise<boolean> {
     using deadline = new Deadline(this.#clock, signal).set(limitMs);
     while (await pause(this.#clock, SETTLE_INTERVAL_MS, deadline.signal)) {

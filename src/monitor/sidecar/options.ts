@@ -21,9 +21,9 @@ export interface MonitorOptions
   readonly keepLogs?: boolean;
   /** Reads what is new in the logs of the workloads that run controllers, and keeps their errors in memory. Defaults to false. */
   readonly controllerLogs?: boolean;
-  /** Limits `controllerLogs`. Defaults to all namespaces. */
+  /** The namespaces in which `controllerLogs` reads. Defaults to all. */
   readonly controllerLogsNamespaces?: readonly string[];
-  /** Defaults to all pods of Jobs. */
+  /** Selects the pods for `keepLogs`. Defaults to all pods of Jobs. */
   readonly keepsLogsOf?: (pod: DeepReadonly<Pod>) => boolean;
 }
 

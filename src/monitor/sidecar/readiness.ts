@@ -8,8 +8,8 @@ import type { MonitorOptions } from "./options.ts";
 const SYNC_TIMEOUT_MS = 120_000;
 
 /**
- * The sidecar is ready once its caches have synced, or failed to for two minutes. `/readyz?verbose` reports stale caches but does not
- * fail, unless `strictReadiness`: an unready sidecar takes the controller in the same pod out of service.
+ * Returns the checks of `/readyz`, one per type: its caches have synced, or failed to for two minutes. `?verbose` reports stale caches, but
+ * they fail only with `strictReadiness`: an unready sidecar takes the controller in the same pod out of service.
  */
 export function cacheChecks(source: WatchedSource, options: MonitorOptions, clock: Clock): readonly HealthCheck[] {
   const { watchResources = [], strictReadiness = false } = options;
@@ -31,7 +31,7 @@ function checkCaches(type: string, source: WatchedSource, isStrict: boolean, has
   const watchCaches = source.heads.watchCaches().filter((cache) => resourceName(cache) === type);
   const { problem: ofServer = [] } = serverLagOf(watchCaches, source.now());
   // The caches of several namespaces can have the same problem.
-  const problems = new Set([ofServer, ...caches.map(problemOf)].flat());
+  const problems = new Set([ofServer, ...caches.map(cacheProblems)].flat());
   return { ok: !isStale && (isSynced || hasTimedOut), reason: [...problems].join("; ") || undefined };
 }
 
@@ -41,7 +41,7 @@ const FAILURES: Readonly<Record<string, string>> = {
   not_found: "not served by the API server",
 };
 
-function problemOf({ synced, failure, lag }: CacheHealth): readonly string[] {
+function cacheProblems({ synced, failure, lag }: CacheHealth): readonly string[] {
   if (failure) {
     const since = new Date(failure.sinceMs).toISOString().replace(/\.\d+/, "");
     const problem = `${FAILURES[failure.reason] ?? "degraded"} since ${since}: ${failure.error}`;

@@ -10,7 +10,7 @@ import { targetsState } from "../targets/page/index.ts";
 import type { ClusterMonitor } from "./monitor.ts";
 import { cacheChecks } from "./readiness.ts";
 
-/** What the monitor adds to the API, the page and the health checks. */
+/** Returns what the sidecar serves for each topic: its routes of the JSON API, its state for the status page, and readiness checks. */
 export function partsOf(monitor: ClusterMonitor, clock: Clock): readonly Part[] {
   const { options, source, caches, logs } = monitor;
   const counts = new CachedCounts(source.caches);
@@ -18,7 +18,7 @@ export function partsOf(monitor: ClusterMonitor, clock: Clock): readonly Part[] 
   const withKeptLogs = (findings: readonly Finding[]): readonly Finding[] =>
     logs ? findings.map((finding) => logs.explain(finding)) : findings;
   const jobs = (query: JobsQuery & { readonly logs?: boolean }): JobsAnswer => {
-    // Without a selector or a name, this route has always ignored the namespaces.
+    // Without a selector or a name, this route ignores the namespaces, for compatibility.
     const selected = isNarrow(query) ? query : { all: query.all === true };
     const answer = monitor.current().jobs(selected, counts);
     return logs && query.logs ? { ...answer, findings: withKeptLogs(answer.findings), keepsLogs: true } : answer;

@@ -19,7 +19,7 @@ import {
 
 export type LabelSelector = DeepReadonly<NonNullable<JobSpec["selector"]>>;
 
-/** The start of the names of two selectors. */
+/** The prefix of two fields of a Prometheus, such as `ruleSelector` and `ruleNamespaceSelector`. */
 type Field = "serviceMonitor" | "podMonitor" | "rule";
 
 /** A Prometheus, a PrometheusAgent or a ThanosRuler. */
@@ -123,7 +123,7 @@ interface Selection {
   readonly message: string;
   /** Present if it is certain that no Prometheus selects the object. */
   readonly remedy?: string;
-  /** Nothing shows whether a Prometheus has the object. */
+  /** Set if it is unknown whether a Prometheus selects the object. */
   readonly skipped?: true;
   /** Present if the object was found. */
   readonly found?: SelectedObject;
@@ -139,7 +139,10 @@ export interface SelectedObject {
 
 const SUBJECTS = { scrape: "ServiceMonitor or PodMonitor", rules: "PrometheusRule" } as const;
 
-/** Reports whether a Prometheus selects each monitor of Stalewatch, or its rules. Empty without Prometheus Operator. Never rejects. */
+/**
+ * Reports whether a Prometheus selects each ServiceMonitor and PodMonitor of Stalewatch (`scrape`), or each PrometheusRule (`rules`), and
+ * otherwise which label or selector to change. Empty without Prometheus Operator. Never rejects.
+ */
 export async function examineSelectors(
   client: Lister,
   discovered: ServedTypes,
@@ -184,32 +187,31 @@ export async function examineSelectors(
 }
 
 type List = <T extends KubeObject>(type: Resource<T>, options?: ListOptions) => Promise<readonly DeepReadonly<T>[]>;
-type TitledReader = DeepReadonly<Reader> & { readonly title: string };
-type Namespace = DeepReadonly<KubeObject> | undefined;
+export type TitledReader = DeepReadonly<Reader> & { readonly title: string };
 
 async function examineType(list: List, selected: SelectedType): Promise<readonly Selection[]> {
   const objects = await list(selected.type, { labelSelector: OWN_LABEL });
   if (objects.length === 0) return [];
   const readers: TitledReader[] = [];
   for (const type of selected.readers) {
-    for (const each of await list(type)) readers.push({ ...each, title: titleOf(type, each) });
+    for (const each of await list(type)) readers.push({ ...each, title: objectTitle(type, each) });
   }
   return Promise.all(
     objects.map(async (object) => {
       const [namespace] = await list(namespaces, { fieldSelector: `metadata.name=${object.metadata.namespace}` });
-      return selectionOf(selected, object, namespace, readers);
+      return examineObject(selected, object, namespace, readers);
     }),
   );
 }
 
-function selectionOf(
+function examineObject(
   selected: SelectedType,
   object: DeepReadonly<Selected>,
-  namespace: Namespace,
+  namespace: DeepReadonly<KubeObject> | undefined,
   readers: readonly TitledReader[],
 ): Selection {
   const { check, type } = selected;
-  const title = titleOf(type, object);
+  const title = objectTitle(type, object);
   const found = { title, resource: type.resource, object };
   if (readers.length === 0) {
     const other = check === "rules" ? "program must evaluate" : "collector must read";
@@ -230,7 +232,7 @@ function* neededChanges(
   { type, field }: SelectedType,
   { metadata, spec }: TitledReader,
   object: DeepReadonly<Selected>,
-  namespace: Namespace,
+  namespace: DeepReadonly<KubeObject> | undefined,
 ): Generator<string> {
   const selector = spec?.[`${field}Selector`];
   const namespaceSelector = spec?.[`${field}NamespaceSelector`];
@@ -260,7 +262,7 @@ export function selectorText({ matchLabels = {}, matchExpressions = [] }: LabelS
   return [...Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`), ...expressions].join(",");
 }
 
-function titleOf({ kind }: Pick<Resource, "kind">, { metadata }: DeepReadonly<KubeObject>): string {
+function objectTitle({ kind }: Pick<Resource, "kind">, { metadata }: DeepReadonly<KubeObject>): string {
   return `${kind} ${metadata.namespace}/${metadata.name}`;
 }
 
@@ -277,7 +279,7 @@ export async function listAll<T extends KubeObject>(
 const REFRESH_MS = 60_000;
 const MAX_NOTES = 5;
 
-/** Returns a function with the latest results as sentences. Only its calls refresh them, so a closed page costs no requests. */
+/** Returns a getter for the status page's notes about scraping. Only its calls refresh them, so a closed page costs no requests. */
 export function serviceMonitorNotes(
   client: Lister,
   discovery: Discovery,

@@ -96,7 +96,7 @@ export class Sidecar {
   }
 }
 
-/** `metricsCertDir` is set by `--metrics-cert-dir`. */
+/** Returns the flag of an option, such as `--metrics-cert-dir` for `metricsCertDir`. */
 function flagOf(option: string): string {
   return `--${option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }

@@ -68,7 +68,7 @@ function allClear({
   };
 }
 
-/** The page of the sidecar. */
+/** The status page of the sidecar: its sections in order, and what it says if nothing is stuck or if it cannot tell. */
 export const monitorLayout: Layout<State> = {
   name: "Stalewatch",
   sections: [

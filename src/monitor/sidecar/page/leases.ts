@@ -1,4 +1,4 @@
-// An expired Lease and the controller that it belongs to are one fault. The controller knows the program and the cause, so it reports it.
+// An expired Lease and its stopped controller are one fault. The status page shows it under the controller, which knows the cause.
 import type { Page, PageState, Section } from "../../../runtime/status/page/index.ts";
 import type { ControllersState } from "../../controllers/index.ts";
 import type { Problem } from "../../findings/page/index.ts";
@@ -14,7 +14,7 @@ function isOfController({ list, finding: { object } }: Problem, { controllers }:
   });
 }
 
-/** Does not count those Leases, and lists one only if other objects are stuck because of it. */
+/** Removes the Leases of such controllers from the totals, and from the list unless other objects are stuck because of them. */
 export function withoutControllerLeases(state: State): State {
   const { problems, totals } = state.findings;
   const leases = problems.filter((problem) => isOfController(problem, state));

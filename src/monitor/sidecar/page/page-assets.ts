@@ -1,4 +1,4 @@
-// The build replaces this file with its result.
+// The assets of the status page, bundled from source. The build replaces this file with the finished bundle.
 import { bundlePage } from "../../../runtime/status/bundle-page.ts"; // oxlint-disable-line no-restricted-imports -- not in the package
 import type { PageAssets } from "../../../runtime/status/index.ts";
 
