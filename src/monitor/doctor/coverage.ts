@@ -25,7 +25,7 @@ const rulesReviews: Resource<RulesReview> = defineResource<RulesReview>({
 const NO_NAMESPACE = "all.namespaces";
 const VERBS = ["list", "watch"];
 
-/** The types of Kubernetes without a profile whose objects show an answer to a change, a creation or a deletion. */
+/** Built-in types without a profile whose objects show that their controller has handled a change, a creation or a deletion. */
 const CHECKABLE: ReadonlySet<string> = new Set([
   "horizontalpodautoscalers",
   "namespaces",
@@ -41,8 +41,8 @@ const CHECKABLE: ReadonlySet<string> = new Set([
 type NamedType = Pick<Resource, "group" | "resource"> & { readonly hasStatus?: boolean };
 
 /**
- * Finds those of the types without a profile that may not be read. Sends one review per namespace, however many types there are.
- * Returns the Helm values that add them.
+ * Reports which `candidates`, the types without a profile, may not be listed and watched, so that their controllers go unchecked. Returns
+ * the Helm values that allow it. Sends one SelfSubjectRulesReview per namespace, however many types there are.
  */
 export async function examineCoverage(
   client: KubeClient,

@@ -21,18 +21,18 @@ export interface Diagnosis {
     | "receiver"
     | "inhibitions"
     | "target";
-  /** False if it has failed, or if it was skipped and is a link on the way to a notification. */
+  /** False if the check has failed, or if it was skipped and is one of `DELIVERY_CHECKS`. */
   readonly ok: boolean;
   /** The check could not run. That does not change the exit code. */
   readonly skipped?: true;
   readonly message: string;
-  /** Present if the check failed. */
+  /** How to fix the problem. Present if the check failed. */
   readonly remedy?: string;
-  /** Helm values, as YAML, that would improve it. */
+  /** Suggested Helm values, as YAML. */
   readonly values?: string;
 }
 
-/** The checks on the way to a notification. */
+/** The checks that must all pass for an alert to reach a receiver. */
 export const LINKS: ReadonlySet<Diagnosis["check"]> = new Set(["scrape", "rules", "alerting", "route", "receiver"]);
 
 export function skipped(check: Diagnosis["check"], message: string): Diagnosis {

@@ -61,7 +61,7 @@ export interface DoctorOptions extends Pick<
   | "controllerLogs"
   | "controllerLogsNamespaces"
 > {
-  /** The metrics or the API need tokens. Defaults to false. */
+  /** Whether the sidecar verifies the tokens of its clients, for its metrics or its API. Defaults to false. */
   readonly reviewsTokens?: boolean;
   readonly variables: EnvironmentVariables;
   readonly clock: Clock;
@@ -69,8 +69,8 @@ export interface DoctorOptions extends Pick<
 }
 
 /**
- * Checks everything that `run` needs with the same options. Skips what depends on a failed check. Closes the targets. Problems are
- * results, never exceptions.
+ * Checks everything that `stalewatch run` needs with the same options, and yields each result. Skips what depends on a failed check. Closes
+ * the targets. Problems are results, never exceptions.
  */
 export async function* examine(options: DoctorOptions): AsyncGenerator<Diagnosis> {
   yield* examineOpenTelemetry(options.variables);
@@ -148,7 +148,7 @@ async function* examineTypes(
     ...logPermissions(options),
   ];
   for (const needed of lookups) yield await access(needed);
-  for (const needed of reviewPermissions(options)) yield await access(needed);
+  for (const needed of reviewPermissions(options.reviewsTokens)) yield await access(needed);
   for (const type of watchResources) {
     const found = findServed(served, type);
     if (found) for (const needed of permissionsFor(found, namespaces)) yield await access(needed);
@@ -159,7 +159,7 @@ async function* examineTypes(
   }
 }
 
-/** An API version that fails is a problem only if Stalewatch may need one of its types. */
+/** Reports an API version whose discovery has failed. That is a problem only if Stalewatch may need one of its types. */
 function examineUnread(
   version: UnreadVersion,
   { profiles = [], watchResources = [], ownerRules }: DoctorOptions,
@@ -171,7 +171,7 @@ function examineUnread(
   return { check, ok: true, message: `skipped: ${message}, but no check needs it` };
 }
 
-/** Built-in profiles count only if their types are installed. Those of the user must have a type. */
+/** Checks access to the types with a profile. A built-in profile counts only if its type is installed; a user's must have one. */
 async function* examineProfiles(
   client: KubeClient,
   served: ServedTypes,

@@ -2,7 +2,7 @@ import type { KubeClient } from "../../runtime/kube/index.ts";
 import { followsReads, UNCONFIRMED } from "../lag/index.ts";
 import { requiredTypes } from "../sources/index.ts";
 
-/** Returns what limits the measurement of lag in this cluster, or undefined. Skips types that cannot be listed, which other checks report. */
+/** Returns a remark if this API server limits how well cache lag can be measured. Skips unlistable types, which other checks report. */
 export async function limitOfLag(
   client: KubeClient,
   namespace: string | undefined,

@@ -2,7 +2,7 @@ import { deniedVerbs, type KubeClient } from "../../runtime/kube/index.ts";
 import { linkTypes } from "../sources/index.ts";
 import { lookupPermissions } from "./permissions.ts";
 
-/** Returns a remark if roles may not be listed. That is a choice of the user, and the sidecar works without them. */
+/** Returns a remark if the roles and CRDs that lead to an operator's workload may not be listed. The sidecar works without them. */
 export async function examineLinks(
   client: KubeClient,
   namespaces: readonly string[],

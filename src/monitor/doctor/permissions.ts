@@ -1,10 +1,10 @@
-// The permissions that the sidecar needs.
 import type { Permission, Resource } from "../../runtime/kube/index.ts";
 import { reviewTypes } from "../../runtime/server/index.ts";
 
+/** An RBAC permission that the sidecar needs. The functions of this file list them, and `examine` checks them. */
 export interface NeededPermission {
   readonly permission: Permission;
-  /** For all namespaces, or for a cluster-scoped type. */
+  /** Whether the type is namespaced. If not, a permission without a namespace is for the cluster, not for all namespaces. */
   readonly namespaced: boolean;
   readonly purpose?: string;
 }
@@ -21,7 +21,7 @@ export function permissionsFor(
   return scopes.map((namespace) => ({ permission: { verbs, group, resource, namespace }, namespaced }));
 }
 
-/** Cluster-scoped types are only looked up if all namespaces are watched. */
+/** Returns the permissions for uncached lists of a type. Cluster-scoped types are only read if all namespaces are watched. */
 export function lookupPermissions(
   type: NamespacedType,
   namespaces: readonly string[],
@@ -49,11 +49,7 @@ export function logPermissions(options: LogOptions): readonly NeededPermission[]
   ];
 }
 
-export function reviewPermissions({
-  reviewsTokens,
-}: {
-  readonly reviewsTokens?: boolean;
-}): readonly NeededPermission[] {
+export function reviewPermissions(reviewsTokens: boolean | undefined): readonly NeededPermission[] {
   return (reviewsTokens ? reviewTypes : []).map(({ group, resource }) => {
     const permission = { verbs: ["create"], group, resource, namespace: undefined };
     return { permission, namespaced: false, purpose: "to check the tokens of scrapes" };

@@ -7,14 +7,14 @@ export function summarize(diagnoses: readonly Diagnosis[]): string {
   const skipped = diagnoses.filter((diagnosis) => diagnosis.skipped);
   const notes = diagnoses.filter(({ values }) => values !== undefined);
   const parts = [
-    failed.length > 0 ? `${pluralize(failed.length, "check")} failed ${namesOf(failed)}` : "No check failed",
+    failed.length > 0 ? `${pluralize(failed.length, "check")} failed ${checkNames(failed)}` : "No check failed",
   ];
-  if (skipped.length > 0) parts.push(`${skipped.length} could not run ${namesOf(skipped)}`);
+  if (skipped.length > 0) parts.push(`${skipped.length} could not run ${checkNames(skipped)}`);
   if (notes.length > 0) parts.push(`${pluralize(notes.length, "note")} to read`);
   return `${parts.join(", ")}. ${describeDelivery(diagnoses)}`;
 }
 
-function namesOf(diagnoses: readonly Diagnosis[]): string {
+function checkNames(diagnoses: readonly Diagnosis[]): string {
   return `(${[...new Set(diagnoses.map(({ check }) => check))].join(", ")})`;
 }
 

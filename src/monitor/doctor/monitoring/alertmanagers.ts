@@ -1,4 +1,3 @@
-// Checks that an Alertmanager sends the alerts of Stalewatch to someone, and finds the link that is missing.
 import { parse } from "yaml";
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import {
@@ -64,7 +63,10 @@ interface Found {
   readonly routeNamespace: DeepReadonly<KubeObject> | undefined;
 }
 
-/** `labels` are those that every alert has. */
+/**
+ * Checks that each Alertmanager of `sender` routes sample alerts of Stalewatch to a receiver. If not, says why: usually, it does not select
+ * the AlertmanagerConfig. `labels` are those that every alert has.
+ */
 export async function* examineAlertmanagers(
   sender: Sender,
   labels: Labels,
@@ -210,7 +212,7 @@ function remedyForReceiver(config: Json, { alertmanager, route, routeNamespace }
   return `Prometheus Operator has not loaded AlertmanagerConfig ${namespace}/${name}, so check ${unchecked}that the Secrets of monitoring.receiver are in namespace ${namespace}, and run ${events}; ${TAKES_A_WHILE}`;
 }
 
-/** The alerts still arrive, so this is only a remark. */
+/** Checks whether inhibit rules let one controller's alert hide those of others. Alerts still arrive, so this is only a remark. */
 function examineInhibitions(config: Json, labels: Labels, title: string): Diagnosis {
   const check = "inhibitions";
   const alert = { ...labels, alertname: "StalewatchControllerNotAnswering" };

@@ -1,16 +1,15 @@
-// Finds the Alertmanagers to which a Prometheus sends. Its spec names Services, and those select pods.
 import type { DeepReadonly, KubeClient, KubeObject, ServedTypes } from "../../../runtime/kube/index.ts";
-import { listAll } from "../../sidecar/index.ts";
+import { listAll, type TitledReader } from "../../sidecar/index.ts";
 import { services } from "../../targets/index.ts";
 import type { PodApis } from "./pod-apis.ts";
-import type { Reader } from "./prometheus.ts";
 import type { Labels } from "./routing.ts";
 
 /** Prometheus Operator creates this Service. Its selector matches every Alertmanager of the namespace. */
 const GOVERNING_SERVICE = "alertmanager-operated";
 
+/** A Prometheus that sends alerts. Its spec names Services, and those select the pods of Alertmanagers. */
 export interface Sender {
-  readonly reader: Reader;
+  readonly reader: TitledReader;
   /** The hosts to which Prometheus sends now. Empty if it cannot be asked. */
   readonly hosts: readonly string[];
 }
@@ -23,7 +22,8 @@ export interface Sources {
 }
 
 /**
- * Returns undefined if nothing shows it. The addresses usually suffice, so the role of the sidecar needs no permission for Services.
+ * Returns whether a Prometheus sends to this Alertmanager, or undefined if nothing shows it. Compares the addresses of pods first. That
+ * usually suffices, so the role of the sidecar needs no permission for Services.
  */
 export async function sendsTo(
   { reader, hosts }: Sender,

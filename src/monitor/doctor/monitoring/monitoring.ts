@@ -1,4 +1,3 @@
-// Follows an alert from the scrape to its receiver, in a cluster with Prometheus Operator.
 import type { KubeClient, ServedTypes } from "../../../runtime/kube/index.ts";
 import { examineSelectors, type SelectedObject } from "../../sidecar/index.ts";
 import { type Diagnosis, hasFailed, skipped } from "../diagnosis.ts";
@@ -12,6 +11,7 @@ interface MonitoringOptions extends Omit<PodApisOptions, "client"> {
   readonly namespaces?: readonly string[] | undefined;
 }
 
+/** Checks each step of an alert, from the scrape of the sidecar to a receiver. Yields nothing without Prometheus Operator. */
 export async function* examineMonitoring(
   client: KubeClient,
   served: ServedTypes,

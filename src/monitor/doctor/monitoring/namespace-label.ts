@@ -6,7 +6,7 @@ type Result = Pick<Diagnosis, "message" | "remedy">;
 const EXPORTED = "exported_namespace";
 const SETTING = `set monitoring.config.namespace-label=${EXPORTED} in the chart, or pass --namespace-label=${EXPORTED} to stalewatch rules and stalewatch dashboards`;
 
-/** Reports each Prometheus that replaces the namespace of a Job with that of Stalewatch. Jobs of the same name would be one alert. */
+/** Reports each Prometheus that overwrites a Job's `namespace` label with Stalewatch's own. Jobs of one name would share an alert. */
 export function* examineNamespaceLabel(
   monitors: readonly SelectedObject[],
   rules: readonly SelectedObject[],

@@ -31,7 +31,7 @@ interface AddressedPod extends KubeObject {
   };
 }
 
-/** Cached pods have no address. */
+/** Pods with their IP addresses, which the usual pod type drops. */
 const addressedPods: Resource<AddressedPod> = defineResource<AddressedPod>({
   group: "",
   version: "v1",
@@ -47,7 +47,7 @@ const SHARD_LABEL = "operator.prometheus.io/shard";
 type Program = keyof typeof PORTS;
 type Pod = DeepReadonly<AddressedPod>;
 
-/** Reads the HTTP API of a pod: through the API server if the user may, and otherwise directly, which works inside the cluster. */
+/** Reads the HTTP API of a Prometheus or Alertmanager pod: by the API server's proxy, or else by pod IP, which works in the cluster. */
 export class PodApis {
   readonly #options: PodApisOptions;
 
@@ -99,13 +99,13 @@ export class PodApis {
   async #throughServer(path: string): Promise<Json | string> {
     const request = { method: "GET", path, headers: {}, pool: "requests", signal: this.#limited() } as const;
     const { status, body } = await this.#options.cluster.transport.exchange(request);
-    return jsonOf(status, await text(body));
+    return parseResponse(status, await text(body));
   }
 
   async #directly(url: URL): Promise<Json | string> {
     await using http = new HttpClient();
     return await http.get({ url, signal: this.#limited() }, async ({ statusCode, body }) =>
-      jsonOf(statusCode, await text(body)),
+      parseResponse(statusCode, await text(body)),
     );
   }
 
@@ -119,7 +119,7 @@ function describeNoAnswer(error: unknown): string {
 }
 
 /** Never quotes the body: the status of Alertmanager can contain the URL of a receiver. */
-function jsonOf(status: number, body: string): Json | string {
+function parseResponse(status: number, body: string): Json | string {
   const json = status === 200 ? parseJson(body) : undefined;
   return isRecord(json) ? json : `its API answers with status ${status}, and no JSON`;
 }

@@ -1,11 +1,9 @@
-// Asks a Prometheus whether it does what its objects say.
+// Asks a running Prometheus whether it scrapes the sidecar, and whether it sends its alerts to an Alertmanager.
 import { isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { quoted } from "../../findings/index.ts";
-import type { SelectedObject } from "../../sidecar/index.ts";
+import type { SelectedObject, TitledReader } from "../../sidecar/index.ts";
 import { type Diagnosis, skipped } from "../diagnosis.ts";
 import type { PodApis } from "./pod-apis.ts";
-
-export type Reader = NonNullable<SelectedObject["reader"]>;
 
 export const TAKES_A_WHILE = "a change can take three minutes to arrive";
 
@@ -20,7 +18,7 @@ const REMEDIES: readonly (readonly [error: RegExp, remedy: string])[] = [
 
 export async function examineTarget(
   { title, resource, object: { metadata } }: SelectedObject,
-  reader: Reader,
+  reader: TitledReader,
   apis: PodApis,
 ): Promise<Diagnosis> {
   const check = "scrape";
@@ -30,7 +28,7 @@ export async function examineTarget(
     `api/v1/targets?state=active&scrapePool=${encodeURIComponent(pool)}`,
   );
   const targets = answers
-    .flatMap((answer) => (typeof answer === "string" ? [] : listIn(answer, "activeTargets")))
+    .flatMap((answer) => (typeof answer === "string" ? [] : dataList(answer, "activeTargets")))
     .filter(({ scrapePool }) => scrapePool === pool);
   const gap = whyIncomplete(answers, reader);
   if (targets.length === 0 && gap !== undefined)
@@ -48,8 +46,8 @@ export async function examineTarget(
   return { check, ok: false, message: `${reader.title} cannot scrape the sidecar (${quoted(error)})`, remedy };
 }
 
-/** Each shard has only its own targets, so a missing target needs the answers of all. */
-function whyIncomplete(answers: readonly (Json | string)[], { spec }: Reader): string | undefined {
+/** Returns why some shards have not answered. Each has only its own targets, so a target is missing only if all have. */
+function whyIncomplete(answers: readonly (Json | string)[], { spec }: TitledReader): string | undefined {
   const failure = answers.find((answer) => typeof answer === "string");
   if (failure !== undefined) return failure;
   const shards = spec?.shards ?? 1;
@@ -62,12 +60,12 @@ interface Alerting {
   readonly hosts: readonly string[];
 }
 
-export async function examineAlerting(reader: Reader, apis: PodApis): Promise<Alerting> {
+export async function examineAlerting(reader: TitledReader, apis: PodApis): Promise<Alerting> {
   const check = "alerting";
   const answer = await apis.get("prometheus", reader, "api/v1/alertmanagers");
   if (typeof answer === "string")
     return { diagnosis: skipped(check, `cannot check whether ${reader.title} sends its alerts: ${answer}`), hosts: [] };
-  const active = listIn(answer, "activeAlertmanagers");
+  const active = dataList(answer, "activeAlertmanagers");
   if (active.length > 0) {
     const message = `${reader.title} sends its alerts to an Alertmanager`;
     return { diagnosis: { check, ok: true, message }, hosts: active.flatMap(({ url }) => hostOf(String(url)) ?? []) };
@@ -84,8 +82,8 @@ function hostOf(url: string): string | undefined {
   return URL.parse(url)?.hostname.replaceAll(/[[\]]/g, "");
 }
 
-/** Relabeling can change or drop an alert, and its rules may be in a Secret. */
-export function* examineRelabeling({ title, spec }: Reader): Generator<Diagnosis> {
+/** Yields a skipped check for each kind of alert relabeling: it can change or drop an alert, and its rules may be in a Secret. */
+export function* examineRelabeling({ title, spec }: TitledReader): Generator<Diagnosis> {
   const unchecked = (field: string): Diagnosis =>
     skipped("alerting", `cannot check whether the ${field} of ${title} change or drop the alerts`);
   if (spec?.additionalAlertRelabelConfigs) yield unchecked("additionalAlertRelabelConfigs");
@@ -93,6 +91,6 @@ export function* examineRelabeling({ title, spec }: Reader): Generator<Diagnosis
     yield unchecked("alertRelabelings");
 }
 
-function listIn({ data }: Json, key: string): readonly Json[] {
+function dataList({ data }: Json, key: string): readonly Json[] {
   return isRecord(data) ? recordsIn(data[key]) : [];
 }

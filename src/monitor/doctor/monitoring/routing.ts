@@ -1,9 +1,9 @@
-// Evaluates the configuration that an Alertmanager has loaded, as it does for an alert.
+// Applies the routes and inhibit rules of an Alertmanager's loaded configuration to an alert, as Alertmanager does.
 import { isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
 
 export type Labels = Readonly<Record<string, string>>;
 
-/** The names of the receivers that get the alert, and have an integration. Throws for a pattern that JavaScript cannot read. */
+/** Returns the receivers that get the alert and have an integration. Throws for a pattern that JavaScript cannot read. */
 export function receiversOf(config: Json, alert: Labels): readonly string[] {
   const sending = recordsIn(config["receivers"]).filter((receiver) =>
     Object.keys(receiver).some((key) => key.endsWith("_configs")),
@@ -12,11 +12,11 @@ export function receiversOf(config: Json, alert: Labels): readonly string[] {
   return routed.filter((name) => sending.some((receiver) => receiver["name"] === name));
 }
 
-/** The first child that matches takes the alert, unless it has `continue`. */
+/** Returns the receivers at the end of a route. The first child that matches takes the alert, unless it has `continue`. */
 function follow(route: Json, alert: Labels, inherited: string): readonly string[] {
   const receiver = typeof route["receiver"] === "string" ? route["receiver"] : inherited;
   const found: string[] = [];
-  for (const child of recordsIn(route["routes"]).filter((one) => matches(one, "", alert))) {
+  for (const child of recordsIn(route["routes"]).filter((one) => ruleMatches(one, "", alert))) {
     found.push(...follow(child, alert, receiver));
     if (child["continue"] !== true) break;
   }
@@ -27,8 +27,8 @@ export function isInhibited(config: Json, source: Labels, target: Labels): boole
   return recordsIn(config["inhibit_rules"]).some((rule) => {
     const equal = Array.isArray(rule["equal"]) ? rule["equal"].map(String) : [];
     return (
-      matches(rule, "source_", source) &&
-      matches(rule, "target_", target) &&
+      ruleMatches(rule, "source_", source) &&
+      ruleMatches(rule, "target_", target) &&
       equal.every((label) => source[label] === target[label])
     );
   });
@@ -36,8 +36,8 @@ export function isInhibited(config: Json, source: Labels, target: Labels): boole
 
 const MATCHER = /^\s*"?([^\s"=!~]+)"?\s*(=~|!~|!=|=)\s*(.*?)\s*$/s;
 
-/** Alertmanager prints each matcher as one text, and keeps the two older forms. */
-function matches(rule: Json, prefix: string, alert: Labels): boolean {
+/** Whether all matchers of a rule match. Alertmanager prints each of `matchers` as one string, and keeps `match` and `match_re`. */
+function ruleMatches(rule: Json, prefix: string, alert: Labels): boolean {
   const texts = rule[`${prefix}matchers`];
   const older = (key: string, operator: string): string[][] =>
     Object.entries(isRecord(rule[key]) ? rule[key] : {}).map(([label, value]) => [label, operator, String(value)]);

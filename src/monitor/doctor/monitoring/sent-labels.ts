@@ -1,14 +1,12 @@
-// The labels that every alert of Stalewatch has when it leaves Prometheus. They may decide its route.
 import { parse } from "yaml";
 import { isRecord } from "../../../runtime/base/index.ts";
 import { keyOf } from "../../../runtime/kube/index.ts";
-import type { SelectedObject } from "../../sidecar/index.ts";
+import type { SelectedObject, TitledReader } from "../../sidecar/index.ts";
 import type { PodApis } from "./pod-apis.ts";
-import type { Reader } from "./prometheus.ts";
 import type { Labels } from "./routing.ts";
 
-/** An external label applies only if the alert has no label of that name. */
-export async function sentLabels({ object }: SelectedObject, reader: Reader, apis: PodApis): Promise<Labels> {
+/** Returns the labels that may route Stalewatch's alerts: the external labels of a Prometheus, overridden by those of the rules. */
+export async function sentLabels({ object }: SelectedObject, reader: TitledReader, apis: PodApis): Promise<Labels> {
   const rule = object.spec?.groups?.flatMap(({ rules = [] }) => rules).find(({ labels }) => labels?.["severity"]);
   const declared = declaredLabels(reader);
   const hasVariable = Object.values(declared).some((value) => value.includes("$"));
@@ -18,7 +16,7 @@ export async function sentLabels({ object }: SelectedObject, reader: Reader, api
 }
 
 /** Prometheus Operator adds a label that names the Prometheus, and drops that of the replica from alerts. */
-function declaredLabels({ metadata, spec }: Reader): Labels {
+function declaredLabels({ metadata, spec }: TitledReader): Labels {
   const own = spec?.prometheusExternalLabelName ?? "prometheus";
   const replica = spec?.replicaExternalLabelName ?? "prometheus_replica";
   const labels = { ...spec?.externalLabels, [own]: keyOf(metadata) };
@@ -26,7 +24,7 @@ function declaredLabels({ metadata, spec }: Reader): Labels {
 }
 
 /** Only Prometheus knows the value of a variable such as `$(SHARD)`. Returns no labels if it cannot be asked. */
-async function loadedLabels(reader: Reader, apis: PodApis): Promise<Labels> {
+async function loadedLabels(reader: TitledReader, apis: PodApis): Promise<Labels> {
   const answer = await apis.get("prometheus", reader, "api/v1/status/config");
   if (typeof answer === "string" || !isRecord(answer["data"])) return {};
   try {
