@@ -1,5 +1,5 @@
-// Derives the inputs of the model from what a controller's metrics were at each scrape. PromQL cannot do this well: increase() stretches the
-// jump of a resync, and offsets break at every restart.
+// Derives the inputs of the tuning model (objects, reconcile time, changes per second) from a controller's metrics at each scrape. PromQL
+// cannot do this well: increase() stretches the jump of a resync, and offsets break at every restart.
 import { roundedDuration } from "../../runtime/base/index.ts";
 import {
   type Inputs,
@@ -37,7 +37,7 @@ const WORK = "workqueue_work_duration_seconds";
 /** Another replica takes over within this time. */
 const FAILOVER_SECONDS = 300;
 
-/** `instances` has the scrapes of each replica, oldest first. `known` are values from flags and gauges. */
+/** Returns the inputs and the load, or in `missing` why they are unknown. `instances` has the scrapes of each replica, oldest first. */
 export function measureHistory(instances: readonly (readonly Scrape[])[], known: Partial<Values>): Measurement {
   const scrapes = instances.flat();
   const idleSeconds = endOf(scrapes) - endOf(scrapes.filter(({ adds }) => adds > 0));
@@ -125,7 +125,7 @@ function measureInputs(
   };
 }
 
-/** `other` is what the history lacks besides. */
+/** `other` is what else the history lacks. */
 function tooFewScrapes(scrapes: number, interval: number, other: Omit<Measurement, "inputs">): Measurement {
   const seconds = (MIN_SCRAPES - scrapes) * interval;
   const when = interval > 0 ? `in ${roundedDuration(seconds)}` : "later";
@@ -148,7 +148,7 @@ function restartsBeforeResync(
   return resync !== "spread" && restarts.length > lives.length / 2 && lives.every(isShort);
 }
 
-/** The library exports its objects and the duration of their resyncs, and counts reconciles by trigger. */
+/** Measures a controller of the library. It exports its objects and the duration of their resyncs, and counts reconciles by trigger. */
 function spreadResyncs(steps: readonly Step[], known: Partial<Values>): Measurement {
   const [work, reconciles] = [total(steps, "workSeconds"), total(steps, "reconciles")];
   const changes = Math.min(total(steps, "changes"), reconciles);
@@ -165,7 +165,7 @@ function spreadResyncs(steps: readonly Step[], known: Partial<Values>): Measurem
   return { inputs, missing: [] };
 }
 
-/** Earlier ones may be from when there were fewer objects or workers. */
+/** How many resyncs are measured. Earlier ones may be from when there were fewer objects or workers. */
 const RECENT_BATCHES = 5;
 
 function batchResyncs(lives: readonly Life[], { resyncs, requeues }: Rhythm, known: Partial<Values>): Measurement {
@@ -202,7 +202,7 @@ function addsPerSecond(steps: readonly Step[]): number {
   return (total(steps, "adds") - total(steps, "errors")) / total(steps, "seconds");
 }
 
-/** For a queue that is never empty. Only changes of the objects that are not waiting add a key. */
+/** Estimates the changes per second if the queue is never empty. Only changes of objects that are not waiting add a key. */
 function addsDuring(batches: readonly Batch[], objects: number): number {
   const steps = batches.flatMap((batch) => batch.steps.slice(2));
   return addsPerSecond(steps) / Math.max(0.1, 1 - total(steps, "depth") / steps.length / objects);
@@ -217,7 +217,7 @@ function mean(steps: readonly Step[]): number {
   return total(steps, "workSeconds") / total(steps, "reconciles");
 }
 
-/** The mean of all reconciles misleads: at a long period, nearly all of them are changes. */
+/** Times the reconciles of resyncs and of changes separately. Their mean misleads: at a long period, nearly all are changes. */
 function durations(during: readonly Step[], between: readonly Step[]): Inputs {
   // Changes continue during a resync.
   const share = total(during, "seconds") / total(between, "seconds");
@@ -227,7 +227,7 @@ function durations(during: readonly Step[], between: readonly Step[]): Inputs {
   return inputsFrom(WORK, { reconcileSeconds: alone || mean(during) || mean(between), changeSeconds: mean(between) });
 }
 
-/** The model adds the requeues whose interval is known. */
+/** Subtracts the requeues whose interval is known, because the model adds them itself. */
 function withoutRequeues(
   addsPerSecond: number,
   { objects = 0, requeueAfterSeconds = Infinity }: Partial<Values>,

@@ -1,4 +1,3 @@
-// Measures the recent load of a controller, and splits it by cause.
 import type { Cause, MeasuredLoad, Values } from "../../runtime/tuning/index.ts";
 import type { Rhythm } from "./rhythm.ts";
 import {
@@ -20,7 +19,10 @@ type Part = readonly [count: number, ...causes: Cause[]];
 
 const CAUSES: readonly Cause[] = ["resyncs", "requeues", "retries", "changes"];
 
-/** `processes` are the scrapes of the `lives`, with their first lists. Undefined before the second scrape. */
+/**
+ * Measures the recent load of a controller, and splits it by cause. `processes` are the scrapes behind `lives`, including their first
+ * lists. Returns undefined before the second scrape.
+ */
 export function loadOf(
   lives: readonly Life[],
   processes: readonly (readonly Scrape[])[],
@@ -36,7 +38,7 @@ export function loadOf(
   );
   const all = [...lives, ...listing];
   if (all.every(({ length }) => length === 0)) return undefined;
-  const latest = ofBusiest(recent(all, rhythm.resyncs.syncPeriodSeconds));
+  const latest = busiestSteps(recent(all, rhythm.resyncs.syncPeriodSeconds));
   const stuck = sinceStuck(latest);
   const steps = stuck ?? sinceFailing(isOverloaded ? sinceBacklog(latest) : latest);
   const seconds = total(steps, "seconds");
@@ -52,11 +54,11 @@ export function loadOf(
   return {
     seconds: steps.length * intervalOf(steps),
     endedSecondsAgo: null,
-    reconcilesPerSecond: rounded(reconciles / seconds),
-    busyWorkers: rounded(busyWorkersOf(steps)),
+    reconcilesPerSecond: threeDigits(reconciles / seconds),
+    busyWorkers: threeDigits(busyWorkersOf(steps)),
     hangingWorkers: 0,
     workers: known.workers ?? workersOf(steps) ?? workersOf(all.flat()) ?? null,
-    errorShare: reconciles > 0 ? rounded(Math.min(1, total(steps, "errors") / reconciles)) : null,
+    errorShare: reconciles > 0 ? threeDigits(Math.min(1, total(steps, "errors") / reconciles)) : null,
     isBacklogged: stuck !== undefined || isOverloaded || isAlwaysDeep(steps),
     parts: reconciles > 0 ? sharesOf(parts) : [],
   };
@@ -74,7 +76,7 @@ function recent(lives: readonly Life[], periodSeconds: number | undefined): read
 }
 
 /** One step per scrape, oldest first. The mean of replicas that work at the same time would hide an overloaded one. */
-function ofBusiest(lives: readonly Life[]): readonly Step[] {
+function busiestSteps(lives: readonly Life[]): readonly Step[] {
   const busiestLast = lives.toSorted(
     (a, b) => Number(isAlwaysDeep(a)) - Number(isAlwaysDeep(b)) || busyWorkersOf(a) - busyWorkersOf(b),
   );
@@ -101,22 +103,22 @@ function sinceStuck(steps: readonly Step[]): readonly Step[] | undefined {
   return total(stuck, "seconds") > Math.max(LOOKBACK_SECONDS, STUCK_DURATIONS * usualSeconds) ? stuck : undefined;
 }
 
-/** A reconcile that has not ended is in no histogram. `unfinishedSeconds` is the sum of all that run, so this is the least number. */
+/** Returns at least how many workers hang. Their reconciles are in no histogram; `unfinishedSeconds` is the sum of all that run. */
 export function hangingWorkersOf(load: MeasuredLoad, longestSeconds = 0, unfinishedSeconds = 0): number {
   const usualSeconds = load.busyWorkers / load.reconcilesPerSecond || 0;
   if (longestSeconds <= Math.max(LOOKBACK_SECONDS, STUCK_DURATIONS * usualSeconds)) return 0;
   return Math.max(1, Math.ceil(unfinishedSeconds / longestSeconds - 0.1));
 }
 
-/** The calm time before an overload says nothing about today's load. */
+/** Returns the steps since the queue was last empty. The time before an overload says nothing about the current load. */
 function sinceBacklog(steps: readonly Step[]): readonly Step[] {
   return steps.slice(steps.slice(0, -1).findLastIndex(({ depthBefore }) => depthBefore <= 0) + 1);
 }
 
-/** Fewer say little about the workers. */
+/** Fewer steps say little about the workers. */
 const MIN_STEPS = 10;
 
-/** If most reconciles fail now, the time before says nothing about today's load. */
+/** Returns the steps since most reconciles began to fail, or all. The time before says nothing about the current load. */
 function sinceFailing(steps: readonly Step[]): readonly Step[] {
   let excess = 0;
   let worst = { excess: MIN_BATCH, from: 0 };
@@ -137,7 +139,7 @@ function byTrigger(steps: readonly Step[]): readonly Part[] {
   ];
 }
 
-/** Go controllers do not count why they reconcile. A requested requeue is only an upper limit: a change or a resync can come first. */
+/** Infers causes, which Go controllers do not count. Requested requeues are an upper limit: a change or a resync can come first. */
 function byPattern(
   steps: readonly Step[],
   { resyncs, requeues, isUnclear }: Rhythm,
@@ -183,10 +185,10 @@ function sharesOf(parts: readonly Part[]): MeasuredLoad["parts"] {
   }
   return [...merged.values()]
     .filter(({ count }) => count > 0)
-    .map(({ causes, count }) => ({ causes, share: rounded(count / all) }))
+    .map(({ causes, count }) => ({ causes, share: threeDigits(count / all) }))
     .toSorted((a, b) => b.share - a.share);
 }
 
-function rounded(value: number): number {
+function threeDigits(value: number): number {
   return Number(value.toPrecision(3));
 }

@@ -1,4 +1,3 @@
-// Measures whether a controller is overloaded now, and what its workers spend their time on.
 import type { RecentWaits, Pressure, Values } from "../../runtime/tuning/index.ts";
 import {
   allStepsOf,
@@ -28,7 +27,7 @@ function busiestOf(processes: readonly (readonly Scrape[])[]): Busiest | undefin
     .toSorted((a, b) => total(b.last, "workSeconds") - total(a.last, "workSeconds"))[0];
 }
 
-/** Describes the last scrapes only, because a lag can begin and end at any time. */
+/** Returns how much the workers wait for stale caches. Uses the last scrapes only, because a lag can begin and end at any time. */
 export function cacheWaitsOf(processes: readonly (readonly Scrape[])[]): RecentWaits | undefined {
   const steps = busiestOf(processes)?.last ?? [];
   const workSeconds = total(steps, "workSeconds");
@@ -45,7 +44,7 @@ export function cacheWaitsOf(processes: readonly (readonly Scrape[])[]): RecentW
   };
 }
 
-/** Describes the busiest process. */
+/** Returns the queue and the use of time of the busiest process. It is overloaded if keys keep waiting and the queue is not draining. */
 export function pressureOf(processes: readonly (readonly Scrape[])[], known: Partial<Values>): Pressure | undefined {
   const busiest = busiestOf(processes);
   if (!busiest) return undefined;
@@ -91,7 +90,7 @@ function gapOf([first, second]: readonly Scrape[]): number {
   return first && second ? second.atSeconds - first.atSeconds : 0;
 }
 
-/** With slow reconciles, a few keys are a long queue. */
+/** Whether keys wait in every step. A short queue counts only if all workers are busy, as with slow reconciles. */
 function keysWait(steps: readonly Step[], workers = Infinity): boolean {
   const isSaturated = total(steps, "workSeconds") >= 0.95 * workers * total(steps, "seconds");
   return (
@@ -99,7 +98,7 @@ function keysWait(steps: readonly Step[], workers = Infinity): boolean {
   );
 }
 
-/** A first list or a resync can take long, and still end. */
+/** Whether the queue is on its way to empty. A first list or a resync can take long, and still end. */
 function isDraining(steps: readonly Step[]): boolean {
   const hasFallen = (steps.at(-1)?.depth ?? 0) < 0.8 * (steps[0]?.depthBefore ?? 0);
   return (
@@ -108,7 +107,7 @@ function isDraining(steps: readonly Step[]): boolean {
   );
 }
 
-/** Undefined if the history begins after it. */
+/** Returns the number of keys in the first list, or undefined if the history begins after it. */
 function firstListOf(life: readonly Scrape[]): number | undefined {
   const first = life.find(({ reconciles }) => reconciles > 0);
   return first && first.reconciles < first.adds / 2 ? first.adds : undefined;

@@ -35,9 +35,9 @@ export interface QueryOptions {
 
 export interface Queue {
   readonly name: string;
-  /** What distinguishes it from other controllers of this name. */
+  /** The labels that distinguish it from other controllers of this name. */
   readonly labels: Readonly<Record<string, string>>;
-  /** Matches no other controller of this name. */
+  /** Label matchers that select no other controller of this name. */
   readonly selector: string;
 }
 
@@ -63,7 +63,7 @@ export async function controllerNames(wanted: string, options: QueryOptions): Pr
   return [...new Set([...names, ...earlier.map(({ name }) => name)])].toSorted();
 }
 
-/** What is missing if Prometheus has no queue at all. */
+/** Returns the text for `missing` if Prometheus has no queue at all. */
 export function missingQueues({ selector, historySeconds }: QueryOptions): string {
   const within = `in the last ${roundedDuration(historySeconds)}`;
   return selector === ""
@@ -71,7 +71,10 @@ export function missingQueues({ selector, historySeconds }: QueryOptions): strin
     : `workqueue_adds_total{${oneLine(selector)}}: nothing matches ${within}. Check --prometheus-selector.`;
 }
 
-/** Measures a controller by its metrics. `given` inputs replace measured ones. Every window is a multiple of the scrape interval. */
+/**
+ * Measures one controller from Prometheus. `given` inputs replace measured ones. If it cannot, for example because several controllers have
+ * the name, `missing` says why. Every window is a multiple of the scrape interval.
+ */
 export async function measureWithPrometheus(
   controller: string,
   given: Inputs,
@@ -203,7 +206,7 @@ async function whyNoScrapes(controller: string, options: QueryOptions): Promise<
 
 const CHECK_TARGET = "Check that the controller runs, and that its target is up.";
 
-/** For a controller that is not scraped now. Looks closely at the recent past, and more coarsely at the rest. */
+/** Finds the last scrape of a controller that is not scraped now. Searches the recent past closely, and the rest more coarsely. */
 async function lastScrape(
   timestamps: string,
   { query, historySeconds }: QueryOptions,
@@ -216,7 +219,7 @@ async function lastScrape(
   return undefined;
 }
 
-/** Asks for the times of the scrapes before the last one. Returns whole seconds. */
+/** Returns the scrape interval in whole seconds: the median of up to three gaps before the last scrape. */
 async function scrapeInterval(
   latest: Series | undefined,
   timestampsAt: (atSeconds: number) => Promise<readonly Series[]>,

@@ -5,13 +5,13 @@ export interface RankedController extends Recommendation {
   readonly labels: Queue["labels"];
 }
 
-/** `stalewatch tune --prometheus URL -o json`. */
+/** Output of `stalewatch tune --prometheus URL -o json`. */
 export interface Ranking {
   /** The least headroom first. Those whose headroom today is not known are last. */
   readonly controllers: readonly RankedController[];
   /** Names of the internal queues. `stalewatch tune NAME` still describes them. */
   readonly leftOut: readonly string[];
-  /** Why there are none. */
+  /** Why `controllers` is empty, if it is. */
   readonly missing: readonly string[];
 }
 
@@ -24,7 +24,7 @@ const INTERNAL =
 /** Only the sidecar exports this. Its queues are named after resources, as those of other controllers are. */
 const SIDECAR_METRIC = "stalewatch_check_threshold_seconds";
 
-/** Recommends for every controller that Prometheus knows. `given` inputs apply to all. */
+/** Returns a recommendation for every controller that Prometheus knows, except internal queues. `given` inputs apply to all. */
 export async function rankControllers(given: Inputs, options: QueryOptions): Promise<Ranking> {
   const found = await findQueues(options);
   const own = await findQueues(options, SIDECAR_METRIC);

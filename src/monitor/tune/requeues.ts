@@ -1,9 +1,10 @@
-// Finds the interval of requeues. Objects that were reconciled together come back together, so the adds echo the requests.
+// Finds the interval of `RequeueAfter`, which no metric shows. Objects that were reconciled together are requeued together, so the adds
+// repeat (echo) the requests for a requeue after that interval. A round is one such interval.
 import { intervalOf, type Life, MIN_BATCH, quantile, type Step, total } from "./steps.ts";
 
 export interface Requeues {
   readonly seconds: number;
-  /** Nearly every successful reconcile requests one. */
+  /** Whether nearly every successful reconcile requests a requeue. */
   readonly ofAll: boolean;
   /** Adds in one round, without the steady ones. */
   readonly keys: number;
@@ -11,14 +12,14 @@ export interface Requeues {
   readonly echoes: ReadonlyMap<Step, number>;
 }
 
-/** Limits the work, which grows with the square. */
+/** Limits the work, which is quadratic in the steps. */
 const MAX_STEPS = 2_000;
-/** A shorter interval lies between the scrapes. */
+/** The shortest interval that scrapes can show, in steps. */
 const MIN_LAG = 3;
 const MIN_ROUNDS = 3;
 const MIN_CORRELATION = 0.5;
 
-/** `addsOf` returns the adds of a step that can be requeues. Undefined if they are evenly spread, or have no common interval. */
+/** Returns undefined if the adds are evenly spread or have no common interval. `addsOf` counts those that can be requeues. */
 export function findRequeues(lives: readonly Life[], addsOf: (step: Step) => number): Requeues | undefined {
   const steps = onOneGrid(lives);
   const seen = steps.filter((step) => step !== undefined);

@@ -1,33 +1,33 @@
-// Finds the resyncs of a Go controller. Each adds all keys in one moment.
+// Finds the resyncs of a Go controller. Each adds all keys in one moment, so it shows as a regular jump of workqueue_adds_total.
 import { firstAdds, gapsOf, intervalOf, type Life, MIN_BATCH, quantile, type Step, total } from "./steps.ts";
 
 /** A jump of the adds, and the steps until the queue is empty or the next jump comes. */
 export interface Batch {
   readonly atSeconds: number;
-  /** Also counts the keys that were still waiting, for which the resync added nothing. */
+  /** The keys of the resync, including those that were still waiting, for which it added nothing. */
   readonly keys: number;
-  /** Without those. */
+  /** The keys that the jump added. */
   readonly added: number;
   readonly steps: readonly Step[];
-  /** Infinity if the next one came first. Undefined if the history ends first. */
+  /** The time until the queue was empty. Infinity if the next jump came first, undefined if the history ends first. */
   readonly drainSeconds: number | undefined;
 }
 
 export interface Resyncs {
-  /** Oldest first. Empty if they are too rare to be resyncs. */
+  /** The jumps that are resyncs, oldest first. Empty if they are too rare for that. */
   readonly batches: readonly Batch[];
-  /** Includes those that are not resyncs. */
+  /** All jumps, including those that are not resyncs. */
   readonly jumps: readonly Batch[];
   readonly perPeriod: number;
   readonly syncPeriodSeconds: number | undefined;
 }
 
-/** Earlier ones may be from another period. */
+/** How many gaps between jumps are compared. Earlier ones may be from another sync period. */
 const RECENT_GAPS = 10;
-/** controller-runtime skips the first resync after its start. */
+/** The most periods since the last jump. controller-runtime skips the first resync after its start. */
 const LONGEST_SILENCE = 2.5;
 
-/** Without a `period`, finds today's. With `onlyDeep`, a jump must fill the queue, which a wave of requeues does not. */
+/** Without a `period`, detects the current one. With `onlyDeep`, a jump must fill the queue, which a wave of requeues does not. */
 export function findResyncs(lives: readonly Life[], period: number | undefined, onlyDeep = false): Resyncs {
   const steps = lives.flat();
   const byLife = (period === 0 ? [] : batchesOf(lives, period)).map((all) => (onlyDeep ? all.filter(fillsQueue) : all));
@@ -94,7 +94,7 @@ function batchesOf(lives: readonly Life[], periodSeconds: number | undefined): r
   });
 }
 
-/** Returns undefined unless most gaps are about the same. */
+/** Returns the usual gap in seconds, or undefined unless most gaps are about the same. */
 function regularGap(gaps: readonly number[], intervalSeconds: number): number | undefined {
   const median = quantile(gaps, 0.5);
   const regular = gaps.filter((gap) => Math.abs(gap - median) <= 0.1 * median + intervalSeconds);

@@ -1,21 +1,21 @@
-// Decides what comes back regularly in a queue: resyncs, requeues, or something that can be either.
 import { roundedDuration } from "../../runtime/base/index.ts";
 import type { Values } from "../../runtime/tuning/index.ts";
 import { findRequeues, type Requeues } from "./requeues.ts";
 import { fillsQueue, findResyncs, type Resyncs } from "./resyncs.ts";
 import { allStepsOf, firstAdds, intervalOf, type Life, quantile, type Scrape, type Step, total } from "./steps.ts";
 
+/** What adds keys to a queue at regular intervals: resyncs, requeues, or something that can be either. */
 export interface Rhythm {
-  /** By the configured period, if that is known. */
+  /** The resyncs, by the configured period if that is known. */
   readonly resyncs: Resyncs;
-  /** What the history shows, whatever is configured. */
+  /** The sync period that the history shows, whatever is configured. */
   readonly seenPeriodSeconds: number | undefined;
   readonly requeues: Requeues | undefined;
-  /** What looks like resyncs can also be waves of requeues. */
+  /** Whether the apparent resyncs can also be waves of requeues. */
   readonly isUnclear: boolean;
 }
 
-/** `processes` are the scrapes of the `lives`, with their first lists. */
+/** Tells resyncs from waves of requeues. `processes` are the scrapes behind `lives`, including their first lists. */
 export function findRhythm(
   lives: readonly Life[],
   processes: readonly (readonly Scrape[])[],
@@ -38,7 +38,7 @@ export function findRhythm(
   const deep = any.jumps.filter(fillsQueue);
   const deepAt = new Set(deep.map(({ atSeconds }) => atSeconds));
   const echo = findRequeues(lives, (step) => (deepAt.has(step.atSeconds) ? 0 : firstAdds(step)));
-  const jumpsFit = (seconds: number | undefined): boolean => isAbout(any.syncPeriodSeconds, seconds, interval);
+  const jumpsFit = (seconds: number | undefined): boolean => isCloseTo(any.syncPeriodSeconds, seconds, interval);
   const areResyncs = any.perPeriod > 0 && (jumpsFit(period) || deep.length > any.jumps.length / 2);
   const isEcho = (): boolean =>
     !jumpsFit(echo?.seconds) ||
@@ -61,7 +61,7 @@ export function findRhythm(
   };
 }
 
-/** A resync adds its keys within milliseconds, so a scrape hardly ever falls into it. */
+/** Whether many jumps spread over several scrapes. A resync adds its keys within milliseconds, so it hardly ever does. */
 function comesGradually(steps: readonly Step[], { jumps }: Resyncs): boolean {
   const places = new Map(steps.map((step, at) => [step, at]));
   const usual = quantile(steps.map(firstAdds), 0.25);
@@ -73,7 +73,7 @@ function comesGradually(steps: readonly Step[], { jumps }: Resyncs): boolean {
   return divided.length > jumps.length / 4;
 }
 
-/** The first resync comes two periods after the first list, and the first requeue after one interval. */
+/** Whether a jump came one period after the first list, as requeues do. The first resync comes after two. */
 function followsFirstList(
   processes: readonly (readonly Scrape[])[],
   { jumps, syncPeriodSeconds }: Resyncs,
@@ -82,12 +82,12 @@ function followsFirstList(
   return processes.some((life) => {
     const list = life[0]?.adds === 0 ? allStepsOf(life).find(({ adds }) => adds > 0) : undefined;
     const next = list && jumps.find(({ atSeconds }) => atSeconds > list.atSeconds + 2 * interval);
-    return list && next && isAbout(next.atSeconds - list.atSeconds, syncPeriodSeconds, interval);
+    return list && next && isCloseTo(next.atSeconds - list.atSeconds, syncPeriodSeconds, interval);
   });
 }
 
 /** Informers deviate by a tenth, and scrapes add their own error. */
-function isAbout(seen: number | undefined, expected: number | undefined, interval: number): boolean {
+function isCloseTo(seen: number | undefined, expected: number | undefined, interval: number): boolean {
   return seen !== undefined && expected !== undefined && Math.abs(seen - expected) <= 0.15 * expected + interval;
 }
 
@@ -103,13 +103,13 @@ export function contradictions(
     notes.push(
       `Keys come in waves every ${roundedDuration(seen)}, and the metrics do not show whether those are resyncs or requeues. Set --sync-period or --requeue-after.`,
     );
-  } else if (seen !== undefined && period !== undefined && !isAbout(seen, period, interval)) {
+  } else if (seen !== undefined && period !== undefined && !isCloseTo(seen, period, interval)) {
     const isDoubled = seen > period && seen <= 2 * period;
     notes.push(
       `--sync-period is ${roundedDuration(period)}, but the history shows a resync every ${roundedDuration(seen)}. The advice follows the flag.${isDoubled ? " For kube-controller-manager, up to twice its flag is normal." : ""}`,
     );
   }
-  if (requeues && requeue !== undefined && !isAbout(requeues.seconds, requeue, interval)) {
+  if (requeues && requeue !== undefined && !isCloseTo(requeues.seconds, requeue, interval)) {
     notes.push(
       `--requeue-after is ${roundedDuration(requeue)}, but the history shows requeues after ${roundedDuration(requeues.seconds)}. The advice follows the flag.`,
     );

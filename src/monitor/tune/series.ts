@@ -18,7 +18,7 @@ export type Query = (promql: string, atSeconds?: number) => Promise<readonly Ser
 export const IDENTITY: readonly string[] = ["cluster", "namespace", "job"];
 /** A week at 15 s. */
 export const MAX_SCRAPES = 40_320;
-/** Per series and query. VictoriaMetrics refuses more than 30,000. */
+/** The most points per series and query. VictoriaMetrics rejects more than 30,000. */
 export const MAX_POINTS: number = MAX_SCRAPES / 2;
 /** The labels of the metrics themselves. Series that differ only in others are copies, as from two replicas of Prometheus. */
 const OWN_LABELS = "name, priority, result, trigger, code, method, verb, host, operation, group, resource";
@@ -28,7 +28,7 @@ const TRIGGERS = "stalewatch_reconcile_triggers_total";
 export type History = (promql: string) => Promise<readonly Series[]>;
 export type Gauge = (promql: string) => Promise<number | undefined>;
 
-/** One series per process, with the last `count` points. */
+/** Returns one series per process, with the last `count` points. */
 export async function readHistory(
   query: Query,
   promql: string,
@@ -119,7 +119,7 @@ export async function readProcess(history: History, ofProcess: Selectors["ofProc
   };
 }
 
-/** kube-controller-manager has the controller in the name of its counter, and does not measure the waits. */
+/** Reads the reconciles skipped for a stale cache. kube-controller-manager has one counter per controller, and measures no waits. */
 export async function readSkips(
   history: History,
   controller: string,
@@ -151,7 +151,7 @@ export async function readKubernetesMinor(
 /** Containers that serve the metrics of another one. The label `container` of a target names the one with the scraped port. */
 const METRICS_PROXY = /^proxy$|(^|-)(rbac|o?auth2?|metrics)-proxy(-|$)/;
 
-/** The share of throttled periods of each container that can be the one with this replica. */
+/** Returns PromQL for the share of throttled CPU periods of each container in which this replica may run. */
 function throttlingQuery({ labels }: Series, { seconds, process }: Pressure): string {
   const pod = matchersOf(
     ["cluster", "namespace", "pod"].filter((name) => name in labels),
@@ -167,7 +167,7 @@ function throttlingQuery({ labels }: Series, { seconds, process }: Pressure): st
   return `${share} unless on (container) (sum by (container) (${rate("usage_seconds")}) < ${process.usedCores / 2})`;
 }
 
-/** The kubelet knows the limit of a container. Its series have the pod in common with the controller's. */
+/** Reads the cores of the process and its CPU throttling. The kubelet exports the latter, joined by the label `pod`. */
 export async function readCpu(
   gauge: Gauge,
   ofProcess: Selectors["ofProcess"],

@@ -1,7 +1,7 @@
 // Turns the scrapes of a process into steps, which hold the increases between two of them.
 
 /**
- * Counters of one process. Those that it does not export are 0. Only this library counts `resyncs`, `requeues` and `changes`, which
+ * The counters of one process. Those that it does not export are 0. Only the library counts `resyncs`, `requeues` and `changes`, which
  * include the requeues. `delayedAdds` is for queues of client-go, which count neither errors nor requested requeues.
  */
 const counters = [
@@ -54,7 +54,7 @@ export type Life = readonly Step[];
 export const MIN_SCRAPES = 120;
 /** Enough to call a controller overloaded: ten minutes at 30 s. */
 export const OVERLOAD_SCRAPES = 20;
-/** Fewer keys look like changes. */
+/** The fewest keys that count as a resync or a backlog. Fewer look like ordinary changes. */
 export const MIN_BATCH = 10;
 
 /** Splits the scrapes at each restart, and where scrapes are missing. */
@@ -73,7 +73,7 @@ export function livesOf(scrapes: readonly Scrape[]): readonly (readonly Scrape[]
   return lives;
 }
 
-/** Omits the first list, whose reconciles often do more than later ones, and the time as a standby. */
+/** Returns the steps after the first list, whose reconciles often do more than later ones. Omits the time as a standby. */
 export function stepsOf(life: readonly Scrape[]): Life {
   // A scrape may fall into the middle of the list. By the end of the first reconcile, all of it has been added.
   const firstList = life.find(({ reconciles }) => reconciles > 0)?.adds ?? Infinity;
@@ -102,13 +102,13 @@ export function isAlwaysDeep(steps: readonly Step[]): boolean {
   );
 }
 
-/** While keys wait, all workers are busy. Undefined if keys never waited. */
+/** Estimates the number of workers: while keys wait, all are busy. Undefined if keys never waited. */
 export function workersOf(steps: readonly Step[]): number | undefined {
   const busy = steps.filter(({ depthBefore, depth }) => Math.min(depthBefore, depth) > MIN_BATCH);
   return Math.round(total(busy, "workSeconds") / total(busy, "seconds")) || undefined;
 }
 
-/** -Infinity without scrapes. */
+/** Returns the time of the latest scrape, or -Infinity. */
 export function endOf(scrapes: readonly Scrape[]): number {
   return scrapes.reduce((latest, { atSeconds }) => Math.max(latest, atSeconds), -Infinity);
 }
@@ -117,7 +117,7 @@ export function intervalOf([first]: readonly Step[]): number {
   return first?.seconds ?? 0;
 }
 
-/** Without retries. */
+/** Returns the adds that are not retries. */
 export function firstAdds({ adds, errors }: Step): number {
   return Math.max(0, adds - errors);
 }
@@ -130,7 +130,7 @@ export function total(steps: readonly Step[], name: keyof Step): number {
   return steps.reduce((sum, step) => sum + (step[name] ?? 0), 0);
 }
 
-/** NaN without values. */
+/** Returns NaN without values. */
 export function quantile(values: readonly number[], share: number): number {
   return values.toSorted((a, b) => a - b)[Math.floor(values.length * share)] ?? Number.NaN;
 }
