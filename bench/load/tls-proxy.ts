@@ -6,6 +6,9 @@ import { pipeline } from "node:stream";
 import { parse, stringify } from "yaml";
 import { Authority } from "../../test/real/harness/authority.ts";
 
+/** For this long, kube-apiserver keeps an idle connection open. Node's 5 s would burden only a client that does not use HTTP/2. */
+const IDLE_TIMEOUT_MS = 90_000;
+
 /** HTTP/2 forbids them. */
 const CONNECTION_HEADERS: ReadonlySet<string> = new Set(["connection", "keep-alive", "transfer-encoding"]);
 
@@ -19,7 +22,8 @@ export async function serveOverTls(kubeconfig: string, folder: string): Promise<
   const plainUrl = entry.cluster.server;
   const authority = new Authority(folder);
   const { cert, key } = authority.issue("kube-apiserver");
-  const server = createSecureServer({ cert, key, allowHTTP1: true }, (request, response) => {
+  const settings = { cert, key, allowHTTP1: true, http1Options: { keepAliveTimeout: IDLE_TIMEOUT_MS } };
+  const server = createSecureServer(settings, (request, response) => {
     const options = { method: request.method, headers: forwardable(request.headers) };
     const forwarded = sendRequest(`${plainUrl}${request.url}`, options, (answer) => {
       response.writeHead(answer.statusCode ?? 502, forwardable(answer.headers));
