@@ -3,7 +3,7 @@ import type { ObservedWatch, WatchObserver } from "../../runtime/cache/index.ts"
 import { isComparableVersion, type KubeObject, type WatchEvent } from "../../runtime/kube/index.ts";
 import { countBefore, type HeadTable } from "./head-table.ts";
 
-/** A cache takes over from the head watch's own "second watch" after this many punctual events. For fewer, reopening that costs more. */
+/** A cache takes over from the head watch's own "second watch" after this many punctual events without `SILENCE_MS` between them. */
 const BUSY_EVENTS = 8;
 /** So many events that arrive together become one point. The table would merge them within a minute anyway, so this saves garbage. */
 const BURST_EVENTS = 16;
@@ -20,8 +20,8 @@ type State = { readonly name: "nothing" } | SecondWatch | Feeding;
 interface SecondWatch {
   readonly name: "second watch";
   readonly stop: AbortController;
-  /** Number of punctual events in a row. */
-  readonly counts: Map<ObservedWatch, number>;
+  /** The punctual events in a row that each watch of a cache has received, and the monotonic time of the last one. */
+  readonly streaks: Map<ObservedWatch, { readonly count: number; readonly at: number }>;
 }
 
 interface Feeding {
@@ -66,8 +66,8 @@ export class CacheFeed implements WatchObserver {
   /** Lets a cache take over. Call it when the second watch opens, and close that watch when the returned signal aborts. */
   offer(): AbortSignal {
     const stop = new AbortController();
-    const counts = this.#state.name === "second watch" ? this.#state.counts : new Map<ObservedWatch, number>();
-    this.#state = { name: "second watch", stop, counts };
+    const streaks: SecondWatch["streaks"] = this.#state.name === "second watch" ? this.#state.streaks : new Map();
+    this.#state = { name: "second watch", stop, streaks };
     return stop.signal;
   }
 
@@ -124,7 +124,7 @@ export class CacheFeed implements WatchObserver {
 
   ended(watch: ObservedWatch, thrown?: unknown): void {
     const state = this.#state;
-    if (state.name === "second watch") state.counts.delete(watch);
+    if (state.name === "second watch") state.streaks.delete(watch);
     if (state.name !== "cache" || state.watch !== watch) return;
     this.stop();
     if (thrown !== undefined) this.#onFailure(thrown);
@@ -135,10 +135,14 @@ export class CacheFeed implements WatchObserver {
     const version = last ? versionOf(last) : "";
     const changes = events.filter(({ type }) => type !== "BOOKMARK").length;
     const isPunctual = isComparableVersion(version) && this.#isPunctual(BigInt(version));
-    const count = isPunctual ? (state.counts.get(watch) ?? 0) + changes : 0;
-    state.counts.set(watch, count);
+    const now = this.#clock.monotonic();
+    const streak = state.streaks.get(watch);
+    // A takeover closes the connection of the second watch. With rare events, the next silence would open another.
+    const before = streak && now < streak.at + SILENCE_MS ? streak.count : 0;
+    const count = isPunctual ? before + changes : 0;
+    state.streaks.set(watch, { count, at: now });
     if (count < BUSY_EVENTS || !this.#continuesTable(watch, after)) return;
-    this.#state = { name: "cache", watch, stop: new AbortController(), advancedAt: this.#clock.monotonic() };
+    this.#state = { name: "cache", watch, stop: new AbortController(), advancedAt: now };
     state.stop.abort();
   }
 

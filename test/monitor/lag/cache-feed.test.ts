@@ -114,6 +114,15 @@ describe("a cache that feeds its head table", () => {
     expect(stage.head.table.view()?.points.map(({ first }) => String(first))).toEqual(versions);
   });
 
+  it.each([
+    { everyMs: 2_900, takesOver: true },
+    { everyMs: 3_100, takesOver: false },
+  ])("takes over with an event every $everyMs ms: $takesOver", async ({ everyMs, takesOver }) => {
+    await using stage = await Stage.start();
+    for (let event = 0; event < 20; event += 1) await stage.write(everyMs);
+    expect(stage.repeated < stage.events).toBe(takesOver);
+  });
+
   it.each([10_000, 14_000, 15_500, 17_000, 22_000])(
     "keeps the upper bound below the probe interval and 3 s if the type is idle after %s ms",
     async (busyMs) => {

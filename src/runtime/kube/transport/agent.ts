@@ -2,8 +2,8 @@ import { Agent, buildConnector, type Dispatcher } from "undici";
 import { ProxyRoute } from "./proxy.ts";
 import { secureOptions, type TlsOptions } from "./trust.ts";
 
-/** The API server closes idle connections after 90 s. */
-const KEEP_ALIVE_MS = 60_000;
+/** The API server closes idle connections after 90 s. Discovery uses its connections once a minute. */
+const KEEP_ALIVE_MS = 80_000;
 const CONNECT_TIMEOUT_MS = 10_000;
 /** Also keeps idle watches alive in the tables of NATs and load balancers. Node closes a connection after ten more seconds without an answer. */
 const TCP_KEEP_ALIVE_MS = 15_000;
