@@ -11,7 +11,7 @@ export type {
   VersionedStore,
   WatchObserver,
 } from "./api.ts";
-export type { HoldPolicy, PastChange } from "./held-events.ts";
+export type { HoldPolicy } from "./held-events.ts";
 export { defineIndex, type Index } from "./indexes.ts";
 export { InformerSet, type InformerSetOptions } from "./informer-set.ts";
 export { Informer, type InformerOptions } from "./informer.ts";

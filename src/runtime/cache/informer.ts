@@ -201,20 +201,18 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
     this.#reflector.observers.add(observer);
   }
 
-  /** @internal Lets the routine events wait that the policy accepts. Call it before `run`. */
-  hold(mayHold: HoldPolicy<T>): void {
+  /** @internal Lets the events wait that the policy accepts. Call it before `run`. */
+  hold(policy: HoldPolicy<T>): void {
     const held = new HeldEvents({
-      resource: this.resource,
       store: this.#store,
-      mayHold,
+      policy,
       validate: (event) => this.#reflector.validator.validate(event),
       apply: (event) => this.#deltas.applyEvent(event),
       clock: this.#env.clock,
     });
     this.#store.held = held;
     this.#deltas.held = held;
-    this.#reflector.scansRoutine = true;
-    this.#handlers.add(this.#handlers.register((event) => held.note(event)));
+    this.#reflector.scan = (type, object) => policy.scan(type, object);
   }
 
   /** @internal Set by `hold`. */

@@ -48,7 +48,7 @@ export class ObjectValidator<T extends KubeObject> {
     this.#checkVersion(event.object.metadata.resourceVersion);
     // A client that a user wrote does not mark the object.
     if (event.type === "UNDECODABLE") return { ...event, object: asUndecodable(event.object) };
-    if (!this.#options.transform || event.routine) return event;
+    if (!this.#options.transform || event.undecoded) return event;
     try {
       return { type: event.type, object: transformed(event.object, this.#options.transform) };
     } catch (thrown) {

@@ -8,6 +8,7 @@ import {
   type Resource,
   resourceName,
   type WatchEvent,
+  type WatchOptions,
 } from "../kube/index.ts";
 import type { InformerState, ObservedWatch, RelistRequest, WatchObserver } from "./api.ts";
 import { type CompleteList, listByWatch, listPages, type ListSource, readVersion } from "./list.ts";
@@ -88,8 +89,8 @@ interface Progress {
 export class Reflector<T extends KubeObject> {
   readonly selectorRejected: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   readonly observers: Set<WatchObserver> = new Set();
-  /** The sink takes routine events undecoded, from the next watch on. */
-  scansRoutine = false;
+  /** The sink takes the events that this accepts undecoded, from the next watch on. */
+  scan: WatchOptions["scan"];
   readonly #options: ListSource<T> & { readonly counters: CacheCounters };
   readonly #retries: Retries;
   readonly #restarts: WatchRestarts;
@@ -285,7 +286,7 @@ export class Reflector<T extends KubeObject> {
       sendInitialEvents: resourceVersion === "",
       // Random, so that watches that start together do not end together.
       timeoutSeconds: 300 + Math.floor(env.random() * 300),
-      ...(this.scansRoutine && { scansRoutine: true }),
+      ...(this.scan && { scan: this.scan }),
       onOpen: () => this.#succeeded(),
       signal,
     });

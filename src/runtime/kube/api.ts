@@ -1,7 +1,6 @@
 import type { Env, Transport } from "../base/index.ts";
 import type { DeepReadonly, KubeObject, ObjectMeta, ObjectRef, OtherFields } from "./objects.ts";
 import type { Span } from "./wire/frames.ts";
-import type { Step } from "./wire/routine.ts";
 import type { Resource } from "./resource.ts";
 
 /** Selects objects of one resource type. Selectors have the syntax of kubectl. */
@@ -61,14 +60,17 @@ export interface WatchOptions extends Scope {
   onOpen?: () => void;
   /** See `ListOptions`. */
   connection?: string;
-  /** @internal Leaves the routine events after the initial ones undecoded. */
-  scansRoutine?: boolean;
+  /** @internal Gets each protobuf event after the initial ones. If it returns a result, the event stays undecoded. */
+  scan?: (type: string, object: Span) => ScannedEvent | undefined;
   signal?: AbortSignal;
 }
 
+/** @internal What a scan must find in the bytes of an event. */
+export type ScannedEvent = Required<Pick<ObjectMeta, "name" | "namespace" | "resourceVersion">>;
+
 /** @internal An event that is not decoded yet. */
-export interface Routine<T> {
-  readonly step: Step;
+export interface UndecodedEvent<T> {
+  readonly scanned: ScannedEvent;
   /** Valid until the next events are read. */
   readonly bytes: Span;
   /** Also takes a copy of the bytes. */
@@ -80,7 +82,7 @@ export type WatchEvent<T> =
       readonly type: "ADDED" | "MODIFIED" | "DELETED";
       readonly object: DeepReadonly<T>;
       /** @internal If it is set, `object` has only its name, namespace and resourceVersion. */
-      readonly routine?: Routine<T>;
+      readonly undecoded?: UndecodedEvent<T>;
     }
   | { readonly type: "BOOKMARK"; readonly resourceVersion: string; readonly initialEventsEnd: boolean }
   /** An event with an undecodable object. The watch continues. */

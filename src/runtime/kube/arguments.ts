@@ -81,7 +81,7 @@ const OPTIONS = {
   cache: Record<keyof Scope, true>;
   deleteCollection: Record<keyof DeleteCollectionOptions, true>;
   list: Record<keyof ListOptions, true>;
-  watch: Record<Exclude<keyof WatchOptions, "scansRoutine">, true>;
+  watch: Record<Exclude<keyof WatchOptions, "scan">, true>;
 };
 
 /**

@@ -127,7 +127,7 @@ export class KubeClient implements LiveReader, Writer {
   }
 
   watch<T extends KubeObject>(resource: Resource<T>, options: WatchOptions): AsyncIterable<readonly WatchEvent<T>[]> {
-    const { scansRoutine: _, ...documented } = options;
+    const { scan: _, ...documented } = options;
     requireSelection("watch", resource, documented);
     const readIntervalMs = this.#watchIntervalMs;
     return readServed(resource, (served) =>

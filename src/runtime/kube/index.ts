@@ -103,7 +103,7 @@ export { subresourceOf, type Subresources } from "./subresources.ts";
 export { asUndecodable, isUndecodable } from "./undecodable.ts";
 export { JsonObjects } from "./wire/codec.ts";
 export { DecodeError, type Span } from "./wire/frames.ts";
-export { progressOf, type Step } from "./wire/routine.ts";
+export { absent, type Rule, Scanner } from "./wire/scanner.ts";
 export { project } from "./wire/json-reader.ts";
 export { parseWarnings } from "./warnings.ts";
 export { readBody } from "./responses.ts";

@@ -1,5 +1,5 @@
 import { type ExchangeRequest, type ExchangeResponse, TimeSlices } from "../base/index.ts";
-import type { Routine, WatchEvent, WatchOptions } from "./api.ts";
+import type { UndecodedEvent, WatchEvent, WatchOptions } from "./api.ts";
 import { ApiError, statusError, type Subject } from "./errors.ts";
 import type { DeepReadonly, KubeObject } from "./objects.ts";
 import type { RequestExecutor } from "./request-executor.ts";
@@ -11,7 +11,6 @@ import { DecodeError, LengthFrames, LineFrames, type Span, StreamError, whyUndec
 import { openJsonEvent } from "./wire/json-envelope.ts";
 import type { ObjectDecoder } from "./wire/page-decoder.ts";
 import { openProtobufEvent } from "./wire/protobuf-envelope.ts";
-import { scanStep } from "./wire/routine.ts";
 
 /** A connection that is silent for this long after the API server should have ended the watch is dead. */
 const IDLE_GRACE_MS = 30_000;
@@ -72,17 +71,17 @@ async function* readEvents<T extends KubeObject>(
   decoder: ObjectDecoder<T>,
   response: ExchangeResponse,
   subject: Subject,
-  { scansRoutine = false, sendInitialEvents = false }: WatchOptions,
+  { scan, sendInitialEvents = false }: WatchOptions,
 ): AsyncGenerator<readonly WatchEvent<T>[], void, void> {
   const protobuf = isProtobuf(response);
   if (!protobuf) await requireJson(response, subject);
   const frames = protobuf ? new LengthFrames() : new LineFrames();
   const open: (frame: Span) => RawEvent = protobuf ? openProtobufEvent : openJsonEvent;
-  const decode: Routine<T>["decode"] = (type, object) => decodeEvent(decoder, { type, object }, subject);
+  const decode: UndecodedEvent<T>["decode"] = (type, object) => decodeEvent(decoder, { type, object }, subject);
   let isListing = sendInitialEvents;
   const read = (frame: Span): WatchEvent<T> => {
     const raw = open(frame);
-    const scanned = scansRoutine && protobuf && !isListing ? scanEvent(decoder.resource, raw, decode) : undefined;
+    const scanned = scan && protobuf && !isListing ? scanEvent(scan, raw, decode) : undefined;
     const event = scanned ?? decodeEvent(decoder, raw, subject);
     if (event.type === "BOOKMARK" && event.initialEventsEnd) isListing = false;
     return event;
@@ -100,16 +99,17 @@ async function* readEvents<T extends KubeObject>(
   if (frames.pending > 0) throw new StreamError("BrokenFrame", "stream ended in the middle of an event");
 }
 
-/** Returns undefined unless the protobuf event is routine. */
+/** Returns undefined if the event must be decoded. */
 function scanEvent<T extends KubeObject>(
-  resource: Resource<T>,
+  scan: NonNullable<WatchOptions["scan"]>,
   { type, object }: RawEvent,
-  decode: Routine<T>["decode"],
+  decode: UndecodedEvent<T>["decode"],
 ): WatchEvent<T> | undefined {
   if (!object || !isChange(type)) return undefined;
   const bytes = object as Span;
-  const step = scanStep(resource, type, bytes);
-  return step && { type, object: { metadata: step } as unknown as DeepReadonly<T>, routine: { step, bytes, decode } };
+  const scanned = scan(type, bytes);
+  if (!scanned) return undefined;
+  return { type, object: { metadata: scanned } as unknown as DeepReadonly<T>, undecoded: { scanned, bytes, decode } };
 }
 
 /** Throws `ApiError` for an ERROR event. */

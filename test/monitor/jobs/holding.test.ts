@@ -14,7 +14,14 @@ function warningsOf({ alerts }: LiveEvaluation): readonly Alert[] {
   const last = [...new Map(alerts.map((alert) => [`${alert.at} ${alert.object}`, alert])).values()];
   const known = new Map<string, string | undefined>();
   const changes = last.filter(({ object, finding }) => known.get(object) !== finding && known.set(object, finding));
-  return changes.toSorted((a, b) => a.at - b.at || compareText(a.object, b.object));
+  return changes.toSorted((a, b) => compareText(a.object, b.object) || a.at - b.at);
+}
+
+/** Returns the prompt warning if the other is the same, except that a state without a timestamp was observed up to 10 s later. */
+function withoutDelay(warning: Alert, prompt: Alert | undefined): Alert {
+  if (!prompt?.isObserved || warning.at < prompt.at || warning.at > prompt.at + 10_000) return warning;
+  const withoutSince = ({ object, finding }: Alert): string => `${object} ${finding?.replace(/\S+$/, "")}`;
+  return withoutSince(warning) === withoutSince(prompt) ? prompt : warning;
 }
 
 function versionsOf({ manager }: LiveEvaluation): readonly string[] {
@@ -34,12 +41,13 @@ async function expectSameWarnings(history: readonly Move[]) {
     take(move);
   }
   await cluster.settle({ advance: 35 * 60_000 });
-  expect(warningsOf(holding)).toEqual(warningsOf(prompt));
+  const expected = warningsOf(prompt);
+  expect(warningsOf(holding).map((warning, index) => withoutDelay(warning, expected[index]))).toEqual(expected);
   const checks = prompt.alerts.flatMap(({ finding }) => finding?.split(" ")[0] ?? []);
   return { checks, evaluations: counts.map((count) => count()) };
 }
 
-test("any history gives the same warnings at the same times with and without holding", async () => {
+test("any history gives the same warnings with and without holding", async () => {
   const warned = new Set<string>();
   let saved = 0;
   await assert(
@@ -65,11 +73,30 @@ test.for([
   ["the watches expire", 1_000],
   ["etcd is restored", 1_000],
   ["a pod gets a label", 1_000],
-] as const)("a state without a timestamp counts from its held event if then %s", async ([action, afterMs]) => {
+] as const)("a held event gives its warning on time if then %s", async ([action, afterMs]) => {
   // The Job has uncounted pods after step 12, and step 13 changes only the pods.
   const { checks } = await expectSameWarnings([...steps(13), { afterMs, series: "plain", action }]);
   expect(checks.length).toBeGreaterThan(0);
 });
+
+test.for([0, 1_200, 2_400])(
+  "a state without a timestamp counts from its evaluation, at most 10 s after a held event at %i ms",
+  async (phaseMs) => {
+    await using cluster = await EmbeddedCluster.start();
+    const runs = new Runs(cluster, "export");
+    for (let step = 0; step < 8; step += 1) runs.next();
+    await using prompt = await LiveEvaluation.start(cluster);
+    await using holding = await LiveEvaluation.start(cluster, { holdsRoutine: true });
+    await cluster.settle({ advance: 10_000 + phaseMs });
+    const status = { ready: 1, uncountedTerminatedPods: { succeeded: ["uid-of-a-deleted-pod"] } };
+    cluster.objects.patch(resources.jobs, runs.job, { status });
+    await cluster.settle({ advance: 10 * 60_000 });
+    const warnedAt = ({ alerts }: LiveEvaluation) => alerts.find(({ finding }) => finding?.includes("Uncounted"))?.at;
+    const delayMs = Number(warnedAt(holding)) - Number(warnedAt(prompt));
+    expect(delayMs).toBeGreaterThan(0);
+    expect(delayMs).toBeLessThanOrEqual(10_000);
+  },
+);
 
 async function runOnce(options: Parameters<typeof LiveEvaluation.start>[1]): Promise<number> {
   await using cluster = await EmbeddedCluster.start();

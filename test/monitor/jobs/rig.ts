@@ -4,7 +4,7 @@ import type { Informer } from "../../../src/runtime/cache/index.ts";
 import { Controller, ControllerGroup, type ControllerGroupOptions } from "../../../src/runtime/controller/index.ts";
 import { EvaluationControllers, FindingLog, Findings, LookupReader } from "../../../src/monitor/jobs/index.ts";
 import { optionalTypes } from "../../../src/monitor/sources/index.ts";
-import { type Finding, needsAttention, type ThresholdRules } from "../../../src/monitor/findings/index.ts";
+import { type Finding, needsAttention, OBSERVED, type ThresholdRules } from "../../../src/monitor/findings/index.ts";
 import type { OwnerRules } from "../../../src/monitor/objects/index.ts";
 import { Discovery, keyOf, KubeClient, type Resource, resources, whenServed } from "../../../src/runtime/kube/index.ts";
 import { type EmbeddedCluster, OUTCOME_ANNOTATION } from "../../../src/testing/index.ts";
@@ -37,6 +37,8 @@ export interface Alert {
   readonly at: number;
   readonly object: string;
   readonly finding: string | undefined;
+  /** The age of the finding counts from an observation, not from a timestamp of the API. */
+  readonly isObserved: boolean;
 }
 
 /** The live evaluator on an embedded cluster. Several can run at the same time. */
@@ -163,7 +165,8 @@ export class LiveEvaluation implements AsyncDisposable {
     const [old, current] = [was, is].map((one) => one && [one.object.uid, one.check, one.reason, one.severity].join());
     if (!object || old === current) return;
     const finding = is && [is.check, is.reason, is.severity, is.since].join(" ");
-    this.alerts.push({ at: this.cluster.clock.now(), object: `${object.kind} ${keyOf(object)}`, finding });
+    const isObserved = is?.sinceSource === OBSERVED;
+    this.alerts.push({ at: this.cluster.clock.now(), object: `${object.kind} ${keyOf(object)}`, finding, isObserved });
   }
 }
 

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { KubeClient, loadCluster, progressOf, type Resource, resources } from "../../../src/runtime/kube/index.ts";
+import { scanRoutineEvent, statusDigest } from "../../../src/monitor/checks/index.ts";
+import { KubeClient, loadCluster, type Resource, resources, type Span } from "../../../src/runtime/kube/index.ts";
 import { type ClusterAccess, eventually, lintMetrics, sampleOf, Sidecar } from "../harness/index.ts";
 import { useNode } from "../harness/node/index.ts";
 import { endOf, forEach, jobNames } from "../jobs.ts";
@@ -41,15 +42,16 @@ describe("stalewatch run on a real cluster", () => {
     const resourceVersion = await access.version("/apis/batch/v1/jobs");
     const urgent: { type: string; event: unknown }[] = [];
     const followUntilDeleted = async (resource: Resource): Promise<void> => {
-      const options = { namespace: name, resourceVersion, timeoutSeconds: 120, scansRoutine: true };
+      const scan = (type: string, object: Span) => scanRoutineEvent(resource, type, object);
+      const options = { namespace: name, resourceVersion, timeoutSeconds: 120, scan };
       for await (const events of client.watch(resource, options)) {
         for (const event of events.filter((one) => one.type !== "BOOKMARK")) {
-          const routine = "routine" in event ? event.routine : undefined;
+          const routine = "undecoded" in event ? event.undecoded : undefined;
           const decoded = routine?.decode(event.type, routine.bytes);
           if (routine && decoded && "object" in decoded && decoded.object) {
-            expect(decoded.object.metadata).toMatchObject({ name: routine.step.name, namespace: name });
-            expect(decoded.object.metadata.resourceVersion).toBe(routine.step.resourceVersion);
-            expect(routine.step.progress).toBe(progressOf(resource, decoded.object));
+            expect(decoded.object.metadata).toMatchObject({ name: routine.scanned.name, namespace: name });
+            expect(decoded.object.metadata.resourceVersion).toBe(routine.scanned.resourceVersion);
+            expect(routine.scanned).toHaveProperty("statusDigest", statusDigest(resource, decoded.object));
           } else urgent.push({ type: resource.resource, event });
           if (event.type === "DELETED") return;
         }

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { scanRoutineEvent } from "../../../src/monitor/checks/index.ts";
 import { BytePages } from "../../../src/runtime/cache/byte-pages.ts";
 import { type HoldPolicy, Informer } from "../../../src/runtime/cache/index.ts";
 import { type Job, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
@@ -7,14 +8,14 @@ import { EmbeddedCluster } from "../../../src/testing/index.ts";
 const { jobs } = resources;
 
 /** A cache of Jobs, and the number of ready pods in each event that its handler has received. */
-async function start(cluster: EmbeddedCluster, mayHold: HoldPolicy<Job> | undefined) {
+async function start(cluster: EmbeddedCluster, mayHold: HoldPolicy<Job>["mayHold"] | undefined) {
   const env = { clock: cluster.clock };
   const informer = new Informer({
     client: new KubeClient({ transport: cluster.transport(), env }),
     resource: jobs,
     env,
   });
-  if (mayHold) informer.hold(mayHold);
+  if (mayHold) informer.hold({ scan: (type, object) => scanRoutineEvent(jobs, type, object), mayHold });
   const received: string[] = [];
   informer.addHandler(({ type, object }) => void received.push(`${type} ${object.status.ready ?? "-"}`));
   void informer.run({ signal: new AbortController().signal });
@@ -54,15 +55,17 @@ test.for<[string, (informer: Informer<Job>, cluster: EmbeddedCluster) => unknown
 });
 
 test.for<[string, object]>([
-  ["a failure", { status: { failed: 1, ready: 1 } }],
-  ["a change that leaves the counts alone", { metadata: { labels: { team: "shop" } } }],
-])("%s comes at once, after what has waited", async ([, patch]) => {
+  ["the scan", { failed: 1, ready: 1 }],
+  ["the policy", { ready: 1 }],
+])("an event that %s rejects comes immediately, after what has waited", async ([rejecter, status]) => {
   await using cluster = await EmbeddedCluster.start();
-  await using cache = await start(cluster, () => true);
+  let mayHold = true;
+  await using cache = await start(cluster, () => mayHold);
   await startJob(cluster);
-  const { status } = cluster.objects.patch(jobs, "a", patch);
+  mayHold = rejecter !== "the policy";
+  cluster.objects.patch(jobs, "a", { status });
   await cluster.settle({ advance: 100 });
-  expect(cache.received).toEqual(["add -", "update 2", `update ${status.ready}`]);
+  expect(cache.received).toEqual(["add -", "update 2", "update 1"]);
 });
 
 test("no event is lost if the policy reads the object", async () => {

@@ -1,4 +1,3 @@
-import type { PastChange } from "../../../runtime/cache/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
@@ -42,19 +41,10 @@ export interface EvaluatorOptions extends CheckOptions {
   readonly onEvaluated?: (before: Finding | undefined, after: Finding | undefined) => void;
   /** Returns what an earlier process observed about the object with this UID. Called at each evaluation of an object without known states. */
   readonly earlierStates?: (uid: string) => ObservedStates | undefined;
-  /** The changes of the last seconds to the object with this UID, and to those that it controls. The oldest first. */
-  readonly changesOf?: (uid: string) => readonly PastChange[];
   /** Whether some pods of a Job exist, but could not be read. */
   readonly hasUnreadPods: (job: DeepReadonly<Job>) => boolean;
   /** Nothing is known from before this evaluation, so states without an API timestamp have an unknown age. */
   readonly once?: boolean;
-}
-
-interface Checked {
-  readonly own: Evaluation;
-  readonly view: EvaluationView;
-  readonly events: RememberedEvents;
-  readonly states: StateObservation | undefined;
 }
 
 /**
@@ -89,9 +79,12 @@ export class Evaluator {
   evaluate(object: DeepReadonly<KubeObject>, now: number): number | undefined {
     const key = keyOf(object.metadata);
     const before = this.#observed.get(key) ?? this.#options.earlierStates?.(object.metadata.uid);
-    const first = this.#check(object, before, now);
-    const dated = first.states?.hasNewState ? this.#dateStates(object, first.states) : undefined;
-    const { own, view, events } = dated ? this.#check(object, dated, now) : first;
+    const { resource, order } = this.type;
+    const { objects, thresholds, cronTimeZone, once = false } = this.#options;
+    const events = new RememberedEvents(this.#warnings.get(key));
+    const states = once ? undefined : new StateObservation(object, before);
+    const view = new EvaluationView(object, { objects, runs: this.runs, events, states, now, cronTimeZone });
+    const own = evaluateObject({ resource, object, order }, view, now, thresholds);
     const { finding, dueAt, isWhole } = this.#withPredecessor(object, own, view, now);
     this.#dependencies.set(key, view.dependencies(followsSeries(finding)));
     const observed = view.observed(isWhole);
@@ -105,33 +98,6 @@ export class Evaluator {
     if (view.gaps.some(({ waitUntil }) => waitUntil !== undefined)) this.#heldBack.set(key, object);
     if (finding) this.#options.findings.firstSights?.note(finding, object, now);
     return this.#publish(key, { finding, dueAt }, view.gaps);
-  }
-
-  #check(object: DeepReadonly<KubeObject>, before: ObservedStates | undefined, now: number): Checked {
-    const { resource, order } = this.type;
-    const { objects, thresholds, cronTimeZone, once = false } = this.#options;
-    const events = new RememberedEvents(this.#warnings.get(keyOf(object.metadata)));
-    const states = once ? undefined : new StateObservation(object, before);
-    const view = new EvaluationView(object, { objects, runs: this.runs, events, states, now, cronTimeZone });
-    return { own: evaluateObject({ resource, object, order }, view, now, thresholds), view, events, states };
-  }
-
-  /** A new state may have begun with an event that has waited. Takes the changes back, one time after the other, until it is gone. */
-  #dateStates({ metadata }: DeepReadonly<KubeObject>, states: StateObservation): ObservedStates | undefined {
-    const changes = this.#options.changesOf?.(metadata.uid) ?? [];
-    if (!changes.some(({ hasWaited }) => hasWaited)) return undefined;
-    const redos: (() => void)[] = [];
-    try {
-      for (const [at, together] of Map.groupBy(changes.toReversed(), (change) => change.at)) {
-        const earlier = this.#options.objects.find(this.type.resource, metadata, []);
-        if (earlier?.metadata.uid !== metadata.uid) break;
-        if (!states.extendTo(at, this.#check(earlier, undefined, at).states)) break;
-        for (const change of together) redos.unshift(change.undo());
-      }
-    } finally {
-      for (const redo of redos) redo();
-    }
-    return states.result(false);
   }
 
   /** The failure of a removed Job stays while its successor with the same name runs. */

@@ -1,3 +1,4 @@
+import type { Clock } from "../../../runtime/base/index.ts";
 import type { HoldPolicy, Informer } from "../../../runtime/cache/index.ts";
 import {
   controllerOf,
@@ -9,42 +10,61 @@ import {
   type Pod,
   type Resource,
   resources,
-  type Step,
 } from "../../../runtime/kube/index.ts";
+import { type RoutineEvent, scanRoutineEvent, statusDigest } from "../../checks/index.ts";
 import type { ThresholdRules } from "../../findings/index.ts";
 import { conditionOf, hasFixedName, leaseClassOf } from "../../objects/index.ts";
 
 /** No step of a healthy run starts a shorter default threshold. */
 const MIN_THRESHOLD_MS = 60_000;
+/** An older step has arrived late, or a clock is wrong. This and the ten seconds that an event waits are less than `MIN_THRESHOLD_MS`. */
+const MAX_AGE_MS = 15_000;
 
 export interface HoldingOptions {
   readonly thresholds: ThresholdRules;
   /** Whether an object that a change of this one affects has a finding, or may be about to get one. */
   readonly affectsSuspect: (resource: Resource, object: DeepReadonly<KubeObject>) => boolean;
+  /** Returns the cache of Jobs. */
   readonly jobs: () => Informer | undefined;
+  readonly clock: Clock;
 }
 
-/** Returns which routine events of a type may wait without changing when a warning starts or ends. Undefined if none may. */
-export function holdPolicyOf(resource: Resource, options: HoldingOptions): HoldPolicy<KubeObject> | undefined {
-  const isShort = options.thresholds.some(({ ages }) => Object.values(ages).some((ms) => ms < MIN_THRESHOLD_MS));
-  const continues = isShort ? undefined : continuationOf(resource, options);
-  return (
-    continues &&
-    ((object, step, isFirst) => continues(object, step) && !(isFirst && options.affectsSuspect(resource, object)))
-  );
+/**
+ * Returns the policy that lets routine events of a type (checks/routine-events.ts) wait in its cache, so that a healthy run is evaluated
+ * once instead of at each step. An event waits only if it continues a state in which nothing looks wrong. Undefined if none may wait.
+ */
+export function holdPolicyOf(
+  resource: Resource,
+  options: HoldingOptions,
+): HoldPolicy<KubeObject, RoutineEvent> | undefined {
+  const { thresholds, affectsSuspect, clock } = options;
+  const isShort = thresholds.some(({ ages }) => Object.values(ages).some((ms) => ms < MIN_THRESHOLD_MS));
+  const continues = continuationOf(resource, options);
+  if (isShort || !continues) return undefined;
+  return {
+    scan: (type, object) => scanRoutineEvent(resource, type, object),
+    mayHold(object, event, previous) {
+      if (event.at < clock.now() - MAX_AGE_MS) return false;
+      // An update that leaves the status alone has changed the spec or the metadata.
+      if (event.isUpdate && event.statusDigest === (previous?.statusDigest ?? statusDigest(resource, object)))
+        return false;
+      return continues(object, event) && (previous !== undefined || !affectsSuspect(resource, object));
+    },
+  };
 }
 
-type Continuation = (known: DeepReadonly<KubeObject>, step: Step) => boolean;
+/** Whether an event is a step that a healthy object takes from the state that is known. */
+type Continuation = (known: DeepReadonly<KubeObject>, event: RoutineEvent) => boolean;
 
 function continuationOf(resource: Resource, { jobs }: HoldingOptions): Continuation | undefined {
   // The objects of each type have its fields.
-  if (resource === resources.pods) return (pod, step) => podContinues(pod as DeepReadonly<Pod>, step, jobs);
-  if (resource === resources.jobs) return (job, step) => jobContinues(job as DeepReadonly<Job>, step);
-  if (resource === resources.leases) return (lease, step) => isRenewal(lease as DeepReadonly<Lease>, step);
+  if (resource === resources.pods) return (pod, event) => podContinues(pod as DeepReadonly<Pod>, event, jobs);
+  if (resource === resources.jobs) return (job, event) => jobContinues(job as DeepReadonly<Job>, event);
+  if (resource === resources.leases) return (lease, event) => isRenewal(lease as DeepReadonly<Lease>, event);
   return resource === resources.cronJobs ? () => true : undefined;
 }
 
-function podContinues(pod: DeepReadonly<Pod>, { isDeletion }: Step, jobs: HoldingOptions["jobs"]): boolean {
+function podContinues(pod: DeepReadonly<Pod>, { isDeletion }: RoutineEvent, jobs: HoldingOptions["jobs"]): boolean {
   const owner = controllerOf(pod);
   if (!owner || !isDeletion) return owner !== undefined;
   const cache = jobs();
@@ -55,7 +75,7 @@ function podContinues(pod: DeepReadonly<Pod>, { isDeletion }: Step, jobs: Holdin
   return pod.status.phase === "Succeeded";
 }
 
-function jobContinues(job: DeepReadonly<Job>, { isDeletion, resourceVersion }: Step): boolean {
+function jobContinues(job: DeepReadonly<Job>, { isDeletion, resourceVersion }: RoutineEvent): boolean {
   if (isDeletion) return conditionOf(job, "Complete") !== undefined;
   // Such a Job may be the next of many that were created again.
   if (hasFixedName(job) && resourceVersion === job.metadata.resourceVersion) return false;
@@ -63,6 +83,6 @@ function jobContinues(job: DeepReadonly<Job>, { isDeletion, resourceVersion }: S
   return controllerOf(job) !== undefined;
 }
 
-function isRenewal(lease: DeepReadonly<Lease>, { holder }: Step): boolean {
+function isRenewal(lease: DeepReadonly<Lease>, { holder }: RoutineEvent): boolean {
   return lease.spec.holderIdentity === holder && leaseClassOf(lease) !== "lock";
 }

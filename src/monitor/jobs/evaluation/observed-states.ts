@@ -16,8 +16,6 @@ export class StateObservation {
   readonly #uid: string;
   readonly #before: ObservedStates["states"] | undefined;
   #states: Map<string, ObservedState> | undefined;
-  /** The names of the states that begin with this evaluation, and may have begun earlier. */
-  #new: string[] | undefined;
 
   constructor({ metadata: { uid } }: DeepReadonly<KubeObject>, before: ObservedStates | undefined) {
     this.#uid = uid;
@@ -30,24 +28,9 @@ export class StateObservation {
     const token = hashOf(value);
     const before = this.#states?.get(name) ?? this.#before?.get(name);
     const state = before?.token === token ? before : { token, sinceMs: now };
-    if (state !== before) (this.#new ??= []).push(name);
     this.#states ??= new Map();
     this.#states.set(name, state);
     return state.sinceMs;
-  }
-
-  get hasNewState(): boolean {
-    return this.#new !== undefined && this.#new.length > 0;
-  }
-
-  /** Lets the new states begin at an earlier time if they were observed then. Returns whether any was. Call it with the latest time first. */
-  extendTo(sinceMs: number, earlier: StateObservation | undefined): boolean {
-    this.#new = this.#new?.filter((name) => {
-      const state = this.#states?.get(name);
-      if (!state || !earlier || earlier.#states?.get(name)?.token !== state.token) return false;
-      return this.#states?.set(name, { ...state, sinceMs: Math.min(sinceMs, state.sinceMs) });
-    });
-    return this.hasNewState;
   }
 
   /** States to remember. If some checks did not run or did not know everything, unseen states may continue. */

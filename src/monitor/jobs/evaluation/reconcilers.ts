@@ -1,5 +1,5 @@
 import { type Env, omitUndefined, resolveEnv } from "../../../runtime/base/index.ts";
-import type { Informer, InformerEvent, PastChange } from "../../../runtime/cache/index.ts";
+import type { Informer, InformerEvent } from "../../../runtime/cache/index.ts";
 import {
   Controller,
   defineInterval,
@@ -125,6 +125,7 @@ export class EvaluationControllers {
       thresholds: this.#options.thresholds ?? [],
       affectsSuspect: (resource, object) => this.#affectsSuspect(resource, object),
       jobs: () => this.#caches().find(({ resource }) => resource === resources.jobs),
+      clock: this.#env.clock,
     });
     if (policy && !informer.held) informer.hold(policy);
   }
@@ -137,13 +138,6 @@ export class EvaluationControllers {
 
   #caches(): readonly Informer[] {
     return [...this.#options.informers()];
-  }
-
-  /** None while a list is being delivered, because its store must not change then. */
-  #changesOf(uid: string): readonly PastChange[] {
-    const caches = this.#caches();
-    if (caches.some((cache) => cache.isDelivering())) return [];
-    return caches.flatMap(({ held }) => held?.changesOf(uid) ?? []).toSorted((a, b) => a.at - b.at);
   }
 
   #affectsSuspect(resource: Resource, object: DeepReadonly<KubeObject>): boolean {
@@ -197,7 +191,6 @@ export class EvaluationControllers {
       ...omitUndefined({ onEvaluated }),
       hasUnreadPods: (job) => this.#cached.hasUndecodablePods(job),
       earlierStates: (uid) => savedStates?.take(uid),
-      changesOf: (uid) => this.#changesOf(uid),
     });
     savedStates?.addSource(() => evaluator.observed());
     const seenUntil = this.#cached.seenUntil([type.resource, ...type.reads], clock);

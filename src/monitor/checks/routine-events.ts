@@ -1,23 +1,29 @@
-// Tells the steps of a healthy run, and the renewal of a Lease, from all other events, without decoding them. The field numbers are those
-// of the shapes in built-in/.
-import type { CronJob } from "../built-in/cronjob.ts";
-import type { Job } from "../built-in/job.ts";
-import type { DeepReadonly, KubeObject } from "../objects.ts";
-import type { Resource } from "../resource.ts";
-import type { Span } from "./frames.ts";
-import { absent, type Rule, Scanner } from "./scanner.ts";
+// Which watch events are routine: the steps of a healthy run, and the renewal of a Lease. The sidecar evaluates them up to ten seconds late
+// (jobs/evaluation/holding.ts), so a check that must react to one of these states immediately needs a rule here that rejects it.
+// The rules scan protobuf bytes without decoding them. Their keys are the field numbers of the shapes in runtime/kube/built-in/.
+import {
+  absent,
+  type CronJob,
+  type DeepReadonly,
+  type Job,
+  type KubeObject,
+  type Resource,
+  type Rule,
+  type ScannedEvent,
+  Scanner,
+  type Span,
+} from "../../runtime/kube/index.ts";
 
 /** What a scan finds in a routine event. */
-export interface Step {
-  readonly name: string;
-  readonly namespace: string;
-  readonly resourceVersion: string;
+export interface RoutineEvent extends ScannedEvent {
   /** The time that the object gives for this step, or Infinity if it gives none. Wall time in milliseconds. */
   readonly at: number;
-  /** As `progressOf`. */
-  readonly progress: number;
-  /** Of a Lease. */
+  /** What `statusDigest` returns for the decoded object. */
+  readonly statusDigest: number;
+  /** The holder of a Lease. */
   readonly holder: string | undefined;
+  /** The event has the type MODIFIED. */
+  readonly isUpdate: boolean;
   /** The object is gone, or about to go. */
   readonly isDeletion: boolean;
 }
@@ -26,13 +32,14 @@ const NO_TIME = Number.POSITIVE_INFINITY;
 const scanner = new Scanner();
 
 /** What the rules have found in the current object. */
-class Found implements Step {
+class ScannedFields implements RoutineEvent {
   name = "";
   namespace = "";
   resourceVersion = "";
   at = NO_TIME;
-  progress = 0;
+  statusDigest = 0;
   holder: string | undefined = undefined;
+  isUpdate = false;
   isDeletion = false;
   createdAt = 0;
   hasOwner = false;
@@ -43,7 +50,7 @@ class Found implements Step {
   isUnready = false;
 }
 
-let found = new Found();
+let found = new ScannedFields();
 
 /** Keeps the latest of the times. */
 function noteTime(): boolean {
@@ -109,7 +116,7 @@ const pod = scanner.message({
 });
 
 function isStepOfPod(isAdded: boolean): boolean {
-  found.progress = Number.NaN;
+  found.statusDigest = Number.NaN;
   if (found.phase === "Pending") found.at = found.createdAt;
   if (!found.hasOwner || isAdded === found.hasStarted) return false;
   if (found.phase === "Succeeded") return found.isDeletion ? !found.hasFinalizer : found.at !== NO_TIME;
@@ -117,17 +124,17 @@ function isStepOfPod(isAdded: boolean): boolean {
   return found.hasFinalizer && !found.isDeletion && !(found.isUnready && found.at === NO_TIME);
 }
 
-/** The weights of the counts in `progressOf`. */
+/** The weights of the counts in `statusDigest`. */
 const WEIGHTS = { active: 1, ready: 3, succeeded: 9, conditions: 27 };
 const JOB_CONDITIONS = ["SuccessCriteriaMet", "Complete"];
 
 function counted(weight: number): Rule {
-  return note(() => (found.progress += weight * scanner.value));
+  return note(() => (found.statusDigest += weight * scanner.value));
 }
 
 const jobCondition = scanner.message({
   1: () => {
-    found.progress += WEIGHTS.conditions;
+    found.statusDigest += WEIGHTS.conditions;
     return scanner.oneOf(JOB_CONDITIONS) !== undefined;
   },
   4: noteTime,
@@ -139,7 +146,7 @@ const job = scanner.message({
   3: scanner.message({
     1: jobCondition,
     4: note(() => {
-      found.progress += WEIGHTS.active * scanner.value;
+      found.statusDigest += WEIGHTS.active * scanner.value;
       found.hasStarted ||= scanner.value > 0;
     }),
     5: counted(WEIGHTS.succeeded),
@@ -160,9 +167,9 @@ const cronJob = scanner.message({
   // With a starting deadline, each change of the active runs counts.
   2: scanner.message({ 2: absent, 4: isZero }),
   3: scanner.message({
-    1: note(() => (found.progress += 1)),
+    1: note(() => (found.statusDigest += 1)),
     4: () => {
-      found.progress += scanner.time();
+      found.statusDigest += scanner.time();
       return noteTime();
     },
     5: noteTime,
@@ -179,7 +186,7 @@ function isUpdateWithTime(isAdded: boolean): boolean {
 }
 
 function isRenewal(isAdded: boolean): boolean {
-  found.progress = Number.NaN;
+  found.statusDigest = Number.NaN;
   return isUpdateWithTime(isAdded);
 }
 
@@ -191,12 +198,13 @@ const KINDS: Readonly<Record<string, readonly [Rule, (isAdded: boolean) => boole
   Lease: [lease, isRenewal],
 };
 
-/** Returns undefined for whatever is not known to be routine, also for damaged bytes. */
-export function scanStep({ kind }: Resource, type: string, object: Span): Step | undefined {
+/** Scans the object of a watch event. Returns undefined for whatever is not known to be routine, also for damaged bytes. */
+export function scanRoutineEvent({ kind }: Resource, type: string, object: Span): RoutineEvent | undefined {
   const rules = KINDS[kind];
   if (!rules) return undefined;
   const isAdded = type === "ADDED";
-  found = new Found();
+  found = new ScannedFields();
+  found.isUpdate = type === "MODIFIED";
   found.isDeletion = type === "DELETED";
   if (!scanner.matches(object, rules[0]) || !rules[1](isAdded)) return undefined;
   if (isAdded) found.at = found.createdAt;
@@ -208,7 +216,7 @@ export function scanStep({ kind }: Resource, type: string, object: Span): Step |
  * Returns a number that depends only on the status of a Job or a CronJob, and NaN for other types. If an event changes it, then the event is
  * a write of the status, and has left the spec and the metadata alone.
  */
-export function progressOf({ kind }: Resource, object: DeepReadonly<KubeObject>): number {
+export function statusDigest({ kind }: Resource, object: DeepReadonly<KubeObject>): number {
   if (kind === "CronJob") {
     const { active = [], lastScheduleTime } = (object as DeepReadonly<CronJob>).status;
     return active.length + (lastScheduleTime ? Date.parse(lastScheduleTime) : 0);
