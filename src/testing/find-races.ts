@@ -1,12 +1,12 @@
 import { type Env, type Json, messageOf, seededRandom, VirtualClock } from "../runtime/base/index.ts";
 import type { Cluster } from "../runtime/kube/index.ts";
 import {
-  type Access,
+  type RunAccess,
   DEFAULT_DELAY_MS,
   type Lateness,
   type RaceResult,
   runTrial,
-  type Started,
+  type StartedProgram,
 } from "../race/trial/index.ts";
 import type { ResourceDefinition } from "./storage/served-resource.ts";
 import { embeddedConnection } from "./transport/in-process-transport.ts";
@@ -80,12 +80,12 @@ export async function findRaces(options: FindRacesOptions): Promise<RaceResult> 
 
 function start(
   work: (run: RaceRun) => Promise<unknown>,
-  { transport, namespace }: Access,
+  { transport, namespace }: RunAccess,
   env: RaceRun["env"],
-): Started {
+): StartedProgram {
   const stop = new AbortController();
   const cluster = embeddedConnection(transport, namespace);
-  let end: Started["end"];
+  let end: StartedProgram["end"];
   const running = Promise.resolve()
     .then(() => work({ cluster, env, signal: stop.signal }))
     .then(

@@ -9,7 +9,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { readInstallation, readTrialFiles } from "../../src/race/local/index.ts";
 import { findUnshare } from "../../src/race/local/install/pod-root.ts";
 import { startInstalled } from "../../src/race/local/install/start.ts";
-import { firstSilent, webhooksIn } from "../../src/race/local/install/webhooks.ts";
+import { firstUnreachable, webhooksIn } from "../../src/race/local/install/webhooks.ts";
 import { containerArguments } from "../../src/race/local/install/workload.ts";
 import { Api, runTrial } from "../../src/race/trial/index.ts";
 import { Mirror } from "../../src/race/trial/mirror.ts";
@@ -208,7 +208,7 @@ describe("webhooks", () => {
     await once(server, "listening");
     const { port } = server.address() as AddressInfo;
     const silent = (cert: string) =>
-      firstSilent([
+      firstUnreachable([
         { name: "a", clientConfig: { service: { name: "hooks", namespace: NAMESPACE, port }, caBundle: btoa(cert) } },
       ]);
     expect(await silent(pair.cert)).toBeUndefined();

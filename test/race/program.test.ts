@@ -8,13 +8,13 @@ import { dirname } from "node:path";
 import { describe, expect, it } from "vitest";
 import { startBehindProxy } from "../../src/race/local/program.ts";
 import { accessNotes } from "../../src/race/local/variables.ts";
-import { bodyOf, type Started } from "../../src/race/trial/index.ts";
+import { bodyOf, type StartedProgram } from "../../src/race/trial/index.ts";
 import type { ExchangeRequest } from "../../src/runtime/base/index.ts";
 import { isRunning } from "./processes.ts";
 
 const PATH = process.env["PATH"];
 
-function start(words: readonly string[], variables = {}, received: ExchangeRequest[] = []): Promise<Started> {
+function start(words: readonly string[], variables = {}, received: ExchangeRequest[] = []): Promise<StartedProgram> {
   const transport = {
     exchange(sent: ExchangeRequest) {
       received.push(sent);
@@ -25,7 +25,7 @@ function start(words: readonly string[], variables = {}, received: ExchangeReque
   return startBehindProxy(words, { PATH, ...variables }, { transport, namespace: "default" });
 }
 
-async function logAtEnd(program: Started): Promise<readonly string[]> {
+async function logAtEnd(program: StartedProgram): Promise<readonly string[]> {
   await expect.poll(() => program.end).toBeDefined();
   return program.log();
 }

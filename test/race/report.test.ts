@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { prepareArtifacts, saveRun } from "../../src/race/local/artifacts.ts";
 import { readTraits } from "../../src/race/local/index.ts";
-import { Output } from "../../src/race/local/output.ts";
+import { ProcessOutput } from "../../src/race/local/output.ts";
 import { isAccepted, unmatchedPatterns } from "../../src/race/trial/index.ts";
 import { linesOnlyIn } from "../../src/race/trial/log-evidence.ts";
 import { folderOf } from "../monitor/sources/files.ts";
@@ -33,7 +33,7 @@ describe("the lines of a race", () => {
 
 describe("the output of a process", () => {
   it("keeps the lines of its two streams apart, each with its time", () => {
-    const output = new Output("t0ken");
+    const output = new ProcessOutput("t0ken");
     output.add("out", "got t0", 1);
     output.add("err", "password=hunter2\n", 2);
     output.add("out", "ken\nlast", 3);
@@ -45,7 +45,7 @@ describe("the output of a process", () => {
   });
 
   it("says that it has dropped its start", () => {
-    const output = new Output("t0ken");
+    const output = new ProcessOutput("t0ken");
     output.add("out", `${"a ".repeat(25_000)}\n`.repeat(31), 1);
     expect(output.all()[0].text).toBe("(2 earlier lines were not kept)");
   });

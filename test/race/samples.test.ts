@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import { Api, type Sample } from "../../src/race/trial/index.ts";
+import { Api, type SampleFile } from "../../src/race/trial/index.ts";
 import { Samples } from "../../src/race/trial/samples.ts";
 import { type Transport, VirtualClock } from "../../src/runtime/base/index.ts";
 import { openEmbedded } from "../../src/testing/trial-cluster.ts";
@@ -25,7 +25,7 @@ describe("a sample", () => {
     [{ ...TASK, metadata: {} }, "has refused the Task in old.yaml"],
   ])("with %j is an error, unless its kustomization does not list it", async (object, problem) => {
     const { samples, notes } = await open();
-    const sample: Sample = { name: "old.yaml", objects: [object, TASK] };
+    const sample: SampleFile = { name: "old.yaml", objects: [object, TASK] };
     await expect(samples.apply(sample)).rejects.toThrow(problem);
     await samples.apply({ ...sample, isUnlisted: true });
     const skipping = "skipping an object that the kustomization does not list: the API server";

@@ -4,7 +4,7 @@ import { findFacts } from "../../src/race/trial/comparisons.ts";
 import { findOwnersThatWentFirst } from "../../src/race/trial/facts.ts";
 import { Mirror } from "../../src/race/trial/mirror.ts";
 import { parsePath } from "../../src/race/trial/paths.ts";
-import { Recorder } from "../../src/race/trial/recorder.ts";
+import { RunRecorder } from "../../src/race/trial/recorder.ts";
 import { simulate } from "../../src/race/trial/simulation.ts";
 import { VirtualClock } from "../../src/runtime/base/index.ts";
 import { openEmbedded } from "../../src/testing/index.ts";
@@ -33,7 +33,7 @@ async function start(options = {}) {
   const cluster = await openEmbedded([], clock);
   const api = new Api(cluster.transport, clock, stop.signal);
   const mirror = new Mirror(api, undefined, stop.signal);
-  const recorder = new Recorder(cluster.transport, mirror, undefined, clock, stop.signal);
+  const recorder = new RunRecorder(cluster.transport, mirror, undefined, clock, stop.signal);
   const program = new Api(recorder.transportFor("program"), clock, stop.signal);
   simulate(api, mirror, { clock, signal: stop.signal, endsPods: false, managedTypes: new Set(), ...options });
   onTestFinished(async () => {
@@ -51,7 +51,7 @@ async function start(options = {}) {
   const names = async (path) => (await get(path)).items.map(({ metadata }) => metadata.name);
   const life = (path) => {
     const { resource, name } = parsePath(path);
-    return [...mirror.lives.values()].find((it) => it.type.resource === resource && it.object.metadata.name === name);
+    return [...mirror.entries.values()].find((it) => it.type.resource === resource && it.object.metadata.name === name);
   };
   const history = { mirror, writes: recorder.writes, shortLives: [], namespace: "default" };
   return { send, get, names, life, history };

@@ -6,7 +6,7 @@ import {
   readTrialFiles,
   runLocalTrial,
 } from "../../race/local/index.ts";
-import { InconclusiveError, LackError, type RaceResult } from "../../race/trial/index.ts";
+import { InconclusiveError, MissingFeatureError, type RaceResult } from "../../race/trial/index.ts";
 import { oneLine } from "../../runtime/base/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { errorText, EXIT, UsageError } from "../errors.ts";
@@ -62,7 +62,7 @@ export const command: Command<RaceSettings> = {
       });
     try {
       const result = await trial().catch((error: unknown) => {
-        const better = error instanceof LackError ? downloadedPlace(error.message, terminal) : undefined;
+        const better = error instanceof MissingFeatureError ? downloadedPlace(error.message, terminal) : undefined;
         if (!better) throw error;
         place = better;
         return trial();

@@ -1,7 +1,7 @@
 // Finds etcd and kube-apiserver where envtest and setup-envtest do. Downloads nothing.
 import { existsSync, globSync } from "node:fs";
 import { join, resolve } from "node:path";
-import type { Variables } from "./variables.ts";
+import type { EnvVars } from "./variables.ts";
 
 /** The paths of both programs. */
 export type Binaries = Readonly<Record<"etcd" | "kube-apiserver", string>>;
@@ -14,7 +14,7 @@ export const ASSET_VARIABLES: readonly string[] = [
 
 /** Returns the paths that the variables name, or undefined unless both have one. `TEST_ASSET_*` wins over the folder. */
 export function namedBinaries(
-  variables: Variables,
+  variables: EnvVars,
   folder: string | undefined = variables["KUBEBUILDER_ASSETS"],
 ): Binaries | undefined {
   const etcd = variables["TEST_ASSET_ETCD"] || (folder && resolve(folder, "etcd"));
@@ -23,7 +23,7 @@ export function namedBinaries(
 }
 
 /** Returns the newest version in a Kubebuilder project, or else in the store of setup-envtest. */
-export function downloadedBinaries(variables: Variables): Binaries | undefined {
+export function downloadedBinaries(variables: EnvVars): Binaries | undefined {
   const { HOME: home = "/", XDG_DATA_HOME: data } = variables;
   const store =
     process.platform === "darwin"

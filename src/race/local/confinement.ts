@@ -30,7 +30,7 @@ const CONNECTS: ReadonlySet<string | undefined> = new Set(["attach", "exec", "po
 const WRITE_MS = 70_000;
 
 /** A cluster-scoped object that a run has created. */
-export interface Created {
+export interface CreatedObject {
   readonly type: ApiType;
   readonly name: string;
   readonly uid: string;
@@ -39,7 +39,7 @@ export interface Created {
 /** Confines a run in an existing cluster to its namespace and its own cluster-scoped objects, and records what the cleanup must remove. */
 export class Confinement implements Transport {
   /** The cluster-scoped objects that the run has created, by `TYPE/NAME`. */
-  readonly created: Map<string, Created> = new Map();
+  readonly created: Map<string, CreatedObject> = new Map();
   /** The cluster-scoped types of which a write got no response, so that `created` may lack an object. */
   readonly uncertain: Set<string> = new Set();
   /** The types that were written in the namespace. */

@@ -18,7 +18,7 @@ import { Api, isSuccess, type TrialCluster } from "../trial/index.ts";
 import type { Binaries } from "./binaries.ts";
 import { installTypes } from "./custom-types.ts";
 import { restoreSnapshot, takeSnapshot } from "./etcd-snapshot.ts";
-import { Parts } from "./parts.ts";
+import { DisposalStack } from "./disposal-stack.ts";
 import { Scratch } from "./scratch.ts";
 import { apiServerArguments, etcdArguments } from "./server-arguments.ts";
 import { Subprocess } from "./subprocess.ts";
@@ -39,7 +39,7 @@ const WITHOUT_CACHES = "--watch-cache=false";
 /** Runs etcd and kube-apiserver on loopback, as envtest does. Between runs, resets etcd to the state that the first run has found. */
 export class ControlPlane implements AsyncDisposable {
   readonly #binaries: Binaries;
-  readonly #parts: Parts = new Parts();
+  readonly #parts: DisposalStack = new DisposalStack();
   #servers: Servers | undefined;
 
   /** Throws `RACE_CLUSTER` unless both programs can be run. */
@@ -84,7 +84,7 @@ interface Servers extends Pick<TrialCluster, "transport"> {
 async function startServers(
   binaries: Binaries,
   types: readonly Json[],
-  parts: Parts,
+  parts: DisposalStack,
   signal: AbortSignal,
 ): Promise<Servers> {
   const scratch = parts.use(new Scratch());

@@ -1,7 +1,7 @@
 // Installs the CustomResourceDefinitions of a trial in the cluster of a run. A definition that the cluster has already stays as it is.
 import { type Json, recordsIn, StalewatchError } from "../../runtime/base/index.ts";
 import type { ResourceDefinition } from "../../testing/index.ts";
-import { type Api, fieldsAt, GENERATION_FIELD, isSuccess, problemOf } from "../trial/index.ts";
+import { type Api, fieldsAt, GENERATION_FIELD, isSuccess, statusMessage } from "../trial/index.ts";
 
 export const DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 
@@ -17,7 +17,7 @@ export async function installTypes(api: Api, definitions: readonly Json[]): Prom
       }
       const answer = await api.send("POST", DEFINITIONS, withGenerationField(definition));
       if (!isSuccess(answer)) {
-        const message = `the API server has refused the CustomResourceDefinition ${name}: ${problemOf(answer)}`;
+        const message = `the API server has refused the CustomResourceDefinition ${name}: ${statusMessage(answer)}`;
         throw new StalewatchError("RACE_SAMPLE", message, "correct its file");
       }
       await api.whenServed(embeddedTypeOf(definition));

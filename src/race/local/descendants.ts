@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 
-interface Process {
+interface ProcessStat {
   readonly pid: number;
   readonly parent: number;
   readonly session: number;
@@ -20,7 +20,7 @@ export function descendantsOf(leader: number): readonly number[] {
   return [...found];
 }
 
-function processes(): readonly Process[] {
+function processes(): readonly ProcessStat[] {
   try {
     return readdirSync("/proc")
       .filter((name) => /^\d+$/.test(name))
@@ -30,7 +30,7 @@ function processes(): readonly Process[] {
   }
 }
 
-function readStat(pid: number): Process | undefined {
+function readStat(pid: number): ProcessStat | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
     // The name before these fields may contain spaces and parentheses.

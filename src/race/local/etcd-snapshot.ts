@@ -3,21 +3,21 @@ import { type Json, recordsIn, sleep, systemClock } from "../../runtime/base/ind
 import { jsonIn } from "../trial/index.ts";
 
 /** The keys and values of the API server, in base64. */
-export type Snapshot = ReadonlyMap<unknown, unknown>;
+export type EtcdSnapshot = ReadonlyMap<unknown, unknown>;
 
 /** The API server finishes its requests in this time, and its own controllers see what has changed. */
 const QUIET_MS = 200;
 const REQUEST_MS = 30_000;
 const ROUNDS = 5;
 
-export async function takeSnapshot(url: string): Promise<Snapshot> {
+export async function takeSnapshot(url: string): Promise<EtcdSnapshot> {
   await sleep(systemClock, QUIET_MS);
   const { kvs } = await call(url, "range", { key: btoa("/registry/"), range_end: btoa("/registry0") });
   return new Map(recordsIn(kvs).map(({ key, value }) => [key, value]));
 }
 
 /** Writes and deletes keys until etcd equals the snapshot. Resolves with true only if it has read back exactly that. */
-export async function restoreSnapshot(url: string, snapshot: Snapshot): Promise<boolean> {
+export async function restoreSnapshot(url: string, snapshot: EtcdSnapshot): Promise<boolean> {
   for (let round = 0; round < ROUNDS; round++) {
     const current = await takeSnapshot(url);
     const keys = [...new Set([...current.keys(), ...snapshot.keys()])];

@@ -11,7 +11,7 @@ import {
 } from "../../runtime/base/index.ts";
 import { type Cluster, loadCluster } from "../../runtime/kube/index.ts";
 import { Api, type ApiType, isObject, pathOf, type TrialCluster, typeName, type WholeObject } from "../trial/index.ts";
-import { Confinement, type Created } from "./confinement.ts";
+import { Confinement, type CreatedObject } from "./confinement.ts";
 import { installTypes } from "./custom-types.ts";
 
 const NAMESPACES: ApiType = { group: "", version: "v1", resource: "namespaces" };
@@ -28,7 +28,7 @@ export class ExistingCluster implements AsyncDisposable {
   readonly #api: Api;
   readonly #note: (message: string) => void;
   readonly #noted: Set<string> = new Set();
-  readonly #namespaces: Created[] = [];
+  readonly #namespaces: CreatedObject[] = [];
 
   private constructor(cluster: Cluster, note: (message: string) => void) {
     this.#cluster = cluster;
@@ -86,7 +86,7 @@ export class ExistingCluster implements AsyncDisposable {
   }
 
   /** Removes the namespace, cluster-scoped objects and finalizers of a run. The program has stopped, so it cannot remove its own. */
-  async #removeRun(confinement: Confinement, namespace: Created): Promise<void> {
+  async #removeRun(confinement: Confinement, namespace: CreatedObject): Promise<void> {
     await confinement.close();
     for (const type of confinement.uncertain)
       this.#noteOnce(`a write to ${type} got no answer, so an object of the run may remain: check the newest of them`);
@@ -122,13 +122,13 @@ export class ExistingCluster implements AsyncDisposable {
     if (isObject(changed)) await this.#removeOwnFinalizers(type, changed, confinement);
   }
 
-  async #delete({ type, name, uid }: Created, confinement: Confinement): Promise<void> {
+  async #delete({ type, name, uid }: CreatedObject, confinement: Confinement): Promise<void> {
     const options = { propagationPolicy: "Background", preconditions: { uid } };
     const left = await this.#api.require("DELETE", pathOf(type, undefined, name), options, 404, 409);
     if (isObject(left)) await this.#removeOwnFinalizers(type, left, confinement);
   }
 
-  async #awaitRemoval(objects: readonly Created[]): Promise<void> {
+  async #awaitRemoval(objects: readonly CreatedObject[]): Promise<void> {
     const deadline = systemClock.monotonic() + REMOVAL_MS;
     for (const object of objects) {
       await this.#attempt(typeAndName(object), async () => {
@@ -146,6 +146,6 @@ export class ExistingCluster implements AsyncDisposable {
   }
 }
 
-function typeAndName({ type, name }: Created): string {
+function typeAndName({ type, name }: CreatedObject): string {
   return `${typeName(type)}/${name}`;
 }

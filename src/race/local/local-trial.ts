@@ -9,7 +9,7 @@ import { ExistingCluster } from "./existing-cluster.ts";
 import type { Installation } from "./install/installation.ts";
 import { startInstalled } from "./install/start.ts";
 import { startBehindProxy } from "./program.ts";
-import { accessNotes, type Variables } from "./variables.ts";
+import { accessNotes, type EnvVars } from "./variables.ts";
 
 /** Where the runs take place. */
 export type TrialPlace =
@@ -26,7 +26,7 @@ export interface LocalTrialOptions
   /** The user's script, as a command for `sh`. */
   readonly scenario: string | undefined;
   readonly place: TrialPlace;
-  readonly variables: Variables;
+  readonly variables: EnvVars;
   /** The folder for the log and the writes of each run. */
   readonly artifacts?: string;
   readonly note: (message: string) => void;

@@ -12,9 +12,9 @@ import {
   recordsIn,
   StalewatchError,
 } from "../../runtime/base/index.ts";
-import { fieldsAt, MAX_BODY_BYTES, type Sample } from "../trial/index.ts";
+import { fieldsAt, MAX_BODY_BYTES, type SampleFile } from "../trial/index.ts";
 
-type Note = (message: string) => void;
+type NoteSink = (message: string) => void;
 
 const KIND_OF_TYPES = "CustomResourceDefinition";
 const KUSTOMIZATIONS = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
@@ -24,11 +24,11 @@ const HEEDED_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "kind", "metad
 /** Returns the CustomResourceDefinitions of all paths and the `installed` ones, and a sample for each file of `samplePaths` with other objects. */
 export async function readTrialFiles(
   { typePaths, samplePaths }: { readonly typePaths: readonly string[]; readonly samplePaths: readonly string[] },
-  note: Note,
+  note: NoteSink,
   installed: readonly Json[] = [],
-): Promise<{ readonly types: readonly Json[]; readonly samples: readonly Sample[] }> {
+): Promise<{ readonly types: readonly Json[]; readonly samples: readonly SampleFile[] }> {
   const types: Json[] = [];
-  const applied: Sample[] = [];
+  const applied: SampleFile[] = [];
   for (const path of typePaths) {
     // The whole bundle of an operator works too.
     const found = (await readObjects(path, note)).filter(isType);
@@ -55,11 +55,11 @@ export async function readTrialFiles(
 }
 
 /** Returns all objects of a file or a folder, in their order. Rejects with `RACE_SAMPLE`. */
-export async function readObjects(path: string, note: Note): Promise<readonly Json[]> {
+export async function readObjects(path: string, note: NoteSink): Promise<readonly Json[]> {
   return (await readPath(path, note)).flatMap(({ objects }) => objects);
 }
 
-async function readPath(path: string, note: Note): Promise<readonly Sample[]> {
+async function readPath(path: string, note: NoteSink): Promise<readonly SampleFile[]> {
   const entry = await stat(path).catch((error: unknown) => failToRead(path, error));
   if (entry.isDirectory()) return await readFolder(path, note);
   if (/^kustomization\./i.test(basename(path)))
@@ -67,7 +67,7 @@ async function readPath(path: string, note: Note): Promise<readonly Sample[]> {
   return await readFiles([path], note);
 }
 
-async function readFolder(folder: string, note: Note): Promise<readonly Sample[]> {
+async function readFolder(folder: string, note: NoteSink): Promise<readonly SampleFile[]> {
   const names = await readdir(folder).catch((error: unknown) => failToRead(folder, error));
   const own = names.toSorted().flatMap((name) => (MANIFEST.test(name) ? join(folder, name) : []));
   // A kustomization that cannot be read counts as none, so that it excuses no file.
@@ -89,8 +89,8 @@ async function readFolder(folder: string, note: Note): Promise<readonly Sample[]
 }
 
 /** Reads each file. If a kustomization has `listed` its resources, an unlisted file that cannot be read is skipped with a note. */
-async function readFiles(names: readonly string[], note: Note, listed?: readonly string[]): Promise<Sample[]> {
-  const samples: Sample[] = [];
+async function readFiles(names: readonly string[], note: NoteSink, listed?: readonly string[]): Promise<SampleFile[]> {
+  const samples: SampleFile[] = [];
   for (const name of names) {
     const isUnlisted = listed?.includes(name) === false;
     try {

@@ -1,6 +1,6 @@
 import { withoutEscapes } from "../../runtime/base/index.ts";
 import { masked } from "../../monitor/findings/index.ts";
-import type { LogLine } from "../trial/index.ts";
+import type { OutputLine } from "../trial/index.ts";
 
 /** How much output is kept. Up to this length, masking keeps the lines of a text. */
 const KEPT_CHARACTERS = 1_500_000;
@@ -9,11 +9,11 @@ const TAIL_LINES = 20;
 const MAX_LINE_LENGTH = 1_000;
 
 /** Keeps the end of what a process prints in memory, and returns it with credentials masked. */
-export class Output {
+export class ProcessOutput {
   readonly #secret: string;
-  readonly #lines: LogLine[] = [];
+  readonly #lines: OutputLine[] = [];
   /** The last line of each stream, until its end arrives. */
-  readonly #unfinished: Map<unknown, LogLine> = new Map();
+  readonly #unfinished: Map<unknown, OutputLine> = new Map();
   #length = 0;
   #dropped = 0;
 
@@ -32,7 +32,7 @@ export class Output {
     for (; this.#length > KEPT_CHARACTERS; this.#dropped++) this.#length -= (this.#lines.shift()?.text.length ?? 0) + 1;
   }
 
-  all(): readonly LogLine[] {
+  all(): readonly OutputLine[] {
     const lines = this.#maskedEnd(Infinity);
     const notice = { at: lines[0]?.at ?? 0, text: `(${this.#dropped} earlier lines were not kept)` };
     return this.#dropped > 0 ? [notice, ...lines] : lines;
@@ -47,7 +47,7 @@ export class Output {
   }
 
   /** Masks the lines together, because a private key has several. */
-  #maskedEnd(characters: number): readonly LogLine[] {
+  #maskedEnd(characters: number): readonly OutputLine[] {
     const all = [...this.#lines, ...this.#unfinished.values()];
     let length = 0;
     const lastLeftOut = all.findLastIndex(({ text }) => (length += text.length) > characters);

@@ -1,12 +1,12 @@
 // Searches the files on the program's command line for strings that show its Go library, and the environment variables that it may read.
 import { readFileSync, statSync } from "node:fs";
 import type { GoLibrary } from "../trial/index.ts";
-import { harmlessOf, type Variables } from "./variables.ts";
+import { safeVariables, type EnvVars } from "./variables.ts";
 
 export interface ProgramTraits {
   readonly goLibrary: GoLibrary | undefined;
   /** The user's variables that the program gets, and whose names are in its files. */
-  readonly variables: Variables;
+  readonly variables: EnvVars;
 }
 
 const MAX_FILE_BYTES = 2 ** 30;
@@ -14,10 +14,10 @@ const MAX_FILE_BYTES = 2 ** 30;
 const OF_ANY_PROGRAM =
   /^(?:.{1,3}|PATH|HOME|USER|LOGNAME|SHELL|SHLVL|OLDPWD|HOSTNAME|TERM|LANG|LANGUAGE|LC_\w+|TMPDIR|EDITOR|PAGER|COLUMNS|LINES|MAIL|DISPLAY|GO[A-Z\d]+|SSL_CERT_\w+)$|^[^A-Z]/;
 
-export function readTraits(words: readonly string[], variables: Variables): ProgramTraits {
+export function readTraits(words: readonly string[], variables: EnvVars): ProgramTraits {
   const files = words.flatMap((word) => contentOf(word) ?? []);
   const mentions = (text: string): boolean => files.some((file) => file.includes(text));
-  const candidates = Object.entries(harmlessOf(variables)).filter(([name]) => !OF_ANY_PROGRAM.test(name));
+  const candidates = Object.entries(safeVariables(variables)).filter(([name]) => !OF_ANY_PROGRAM.test(name));
   const hasClientGo = mentions("k8s.io/client-go/rest.");
   const hasManager = mentions("sigs.k8s.io/controller-runtime/pkg/manager.");
   const goLibrary = hasManager ? "controller-runtime" : "client-go";

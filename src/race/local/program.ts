@@ -2,18 +2,18 @@ import { hash, randomBytes } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { selfSignedPair } from "../../runtime/server/index.ts";
-import type { Access, Started } from "../trial/index.ts";
+import type { RunAccess, StartedProgram } from "../trial/index.ts";
 import { ApiProxy } from "./proxy.ts";
-import { Parts } from "./parts.ts";
+import { DisposalStack } from "./disposal-stack.ts";
 import { Scratch } from "./scratch.ts";
 import { Subprocess } from "./subprocess.ts";
-import { harmlessOf, type Variables } from "./variables.ts";
+import { safeVariables, type EnvVars } from "./variables.ts";
 
 export const KUBECONFIG_PLACEHOLDER = "{kubeconfig}";
 
-export interface Launch {
+export interface LaunchSpec {
   readonly words: readonly string[];
-  readonly env: Variables;
+  readonly env: EnvVars;
 }
 
 export interface ProxyAccess {
@@ -26,16 +26,16 @@ export interface ProxyAccess {
 /** Starts the program or the scenario with a proxy as its only cluster. HOME is empty, because clients fall back to ~/.kube/config. */
 export async function startBehindProxy(
   words: readonly string[],
-  variables: Variables,
-  access: Access,
-  adapt: (launch: Launch & ProxyAccess) => Launch = (launch) => launch,
-): Promise<Started> {
+  variables: EnvVars,
+  access: RunAccess,
+  adapt: (launch: LaunchSpec & ProxyAccess) => LaunchSpec = (launch) => launch,
+): Promise<StartedProgram> {
   const token = randomBytes(32).toString("hex");
   const identity = selfSignedPair(Date.now());
   // Comparing hashes takes no time that depends on the token.
   const expected = hash("sha256", `Bearer ${token}`);
   const isAuthorized = (authorization = ""): boolean => hash("sha256", authorization) === expected;
-  await using parts = new Parts();
+  await using parts = new DisposalStack();
   const scratch = parts.use(new Scratch());
   const proxy = parts.use(
     await ApiProxy.start({ upstream: access.transport, identity, isAuthorized, onRefusal: access.onRefusal }),
@@ -43,7 +43,7 @@ export async function startBehindProxy(
   const kubeconfig = scratch.writeKubeconfig(proxy.url, identity.cert, token, access.namespace);
   const home = join(scratch.path, "home");
   mkdirSync(home);
-  const env = { ...harmlessOf(variables), KUBECONFIG: kubeconfig, HOME: home, USERPROFILE: home };
+  const env = { ...safeVariables(variables), KUBECONFIG: kubeconfig, HOME: home, USERPROFILE: home };
   const launch = adapt({ words, env, scratch, url: proxy.url, certificate: identity.cert, token });
   const child = parts.use(
     new Subprocess(

@@ -6,14 +6,14 @@ import { pipeline } from "node:stream/promises";
 import type { ExchangeRequest, ExchangeResponse, Transport } from "../../runtime/base/index.ts";
 import { readBody } from "../../runtime/kube/index.ts";
 import type { KeyPair } from "../../runtime/server/index.ts";
-import { type Access, bodyOf, MAX_BODY_BYTES, PROXY_NAME } from "../trial/index.ts";
+import { type RunAccess, bodyOf, MAX_BODY_BYTES, PROXY_NAME } from "../trial/index.ts";
 
 export interface ProxyOptions {
   readonly upstream: Pick<Transport, "exchange">;
   readonly identity: KeyPair;
   /** Whether a request with this Authorization header may pass. */
   readonly isAuthorized: (authorization: string | undefined) => boolean;
-  readonly onRefusal?: Access["onRefusal"];
+  readonly onRefusal?: RunAccess["onRefusal"];
 }
 
 const METHODS: readonly ExchangeRequest["method"][] = ["GET", "POST", "PUT", "PATCH", "DELETE"];

@@ -1,25 +1,25 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { endsWithin, fileProblem, systemClock } from "../../runtime/base/index.ts";
-import type { LogLine, Started } from "../trial/index.ts";
+import type { OutputLine, StartedProgram } from "../trial/index.ts";
 import { descendantsOf } from "./descendants.ts";
-import { Output } from "./output.ts";
-import type { Variables } from "./variables.ts";
+import { ProcessOutput } from "./output.ts";
+import type { EnvVars } from "./variables.ts";
 import { KILL_SESSION, startWatchdog } from "./watchdog.ts";
 
 /** The pipes close after the exit, unless a process that has left the group holds them. */
 const LAST_OUTPUT_MS = 1_000;
 
 /** A program in a session of its own, which ends with all processes that it has started. Keeps the end of its output in memory. */
-export class Subprocess implements Started {
-  end: Started["end"];
+export class Subprocess implements StartedProgram {
+  end: StartedProgram["end"];
   readonly #child: ChildProcess | undefined;
   readonly #closed: Promise<void> = Promise.resolve();
   readonly #watchdog: Disposable | undefined;
-  readonly #output: Output;
+  readonly #output: ProcessOutput;
 
   /** `secret` never appears in the log. */
-  constructor([program = "", ...args]: readonly string[], env: Variables, secret: string) {
-    this.#output = new Output(secret);
+  constructor([program = "", ...args]: readonly string[], env: EnvVars, secret: string) {
+    this.#output = new ProcessOutput(secret);
     try {
       this.#child = spawn(program, args, { env, stdio: ["ignore", "pipe", "pipe"], detached: true });
     } catch (error) {
@@ -45,7 +45,7 @@ export class Subprocess implements Started {
     return this.#output.tail();
   }
 
-  output(): readonly LogLine[] {
+  output(): readonly OutputLine[] {
     return this.#output.all();
   }
 

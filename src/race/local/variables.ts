@@ -1,7 +1,7 @@
 // Decides which of the user's environment variables the program and the scenario get, and says what access they lose or keep.
 import { existsSync } from "node:fs";
 
-export type Variables = Readonly<Record<string, string | undefined>>;
+export type EnvVars = Readonly<Record<string, string | undefined>>;
 
 /** The variables that select a cluster, a proxy or a folder with settings, or lead to an account. */
 const OF_ACCESS =
@@ -26,12 +26,12 @@ function isHarmless(name: string, value = ""): boolean {
   return takesAccessAway(name, value) || (!OF_ACCESS.test(name) && !OF_CREDENTIAL.test(name));
 }
 
-export function harmlessOf(variables: Variables): Variables {
+export function safeVariables(variables: EnvVars): EnvVars {
   return Object.fromEntries(Object.entries(variables).filter(([name, value]) => isHarmless(name, value)));
 }
 
 /** Returns the names of the variables that are not passed on, except KUBECONFIG, which gets a new value. */
-function withheldNames(variables: Variables): readonly string[] {
+function withheldNames(variables: EnvVars): readonly string[] {
   const names = Object.keys(variables).filter((name) => name !== "KUBECONFIG" && !isHarmless(name, variables[name]));
   return names.toSorted();
 }
@@ -39,7 +39,7 @@ function withheldNames(variables: Variables): readonly string[] {
 export const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 /** Returns what the user must know before the program starts for the first time. */
-export function accessNotes(variables: Variables, tokenFile: string = `${SERVICE_ACCOUNT}/token`): readonly string[] {
+export function accessNotes(variables: EnvVars, tokenFile: string = `${SERVICE_ACCOUNT}/token`): readonly string[] {
   const withheld = withheldNames(variables).join(", ");
   const ofVariables = `these variables are withheld: ${withheld}. To pass one, write -- env NAME=VALUE PROGRAM`;
   const ofToken = `${tokenFile} exists. Unless --install hides it, some clients, such as kopf, prefer it to KUBECONFIG, and would work on the cluster of this pod: see docs/reference/race.md#the-program`;

@@ -1,5 +1,5 @@
 // Matches races against the patterns with which the user accepts known ones, so that these do not fail the command.
-import type { Race, RaceDifference } from "./answer.ts";
+import type { Race, RaceDifference } from "./result.ts";
 import { COMPARISONS } from "./comparisons.ts";
 
 /** Returns the differences that patterns must match to accept a race: its actions, or else its states, which follow and vary more. */

@@ -18,12 +18,12 @@ export interface WholeObject extends Json {
   readonly metadata: ObjectMeta;
 }
 
-export interface ServedType extends ApiType {
+export interface ApiResource extends ApiType {
   readonly kind: string;
   readonly namespaced: boolean;
 }
 
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   readonly body: Json;
   readonly warnings: readonly string[];
@@ -41,7 +41,7 @@ export class Api {
   readonly transport: Transport;
   readonly #clock: Clock;
   readonly #signal: AbortSignal | undefined;
-  readonly #types: Map<string, readonly ServedType[]> = new Map();
+  readonly #types: Map<string, readonly ApiResource[]> = new Map();
 
   constructor(transport: Transport, clock: Clock, signal?: AbortSignal) {
     this.transport = transport;
@@ -50,7 +50,7 @@ export class Api {
   }
 
   /** Sends a request, and resolves whatever the status. Retries a 429 for about a minute. A patch is a merge patch. */
-  async send(method: ExchangeRequest["method"], path: string, body?: object): Promise<Answer> {
+  async send(method: ExchangeRequest["method"], path: string, body?: object): Promise<ApiResponse> {
     for (let attempt = 0; ; attempt++) {
       const answer = await this.#sendOnce(method, path, body);
       // The API server answers so until it has filled its cache of a type.
@@ -59,7 +59,7 @@ export class Api {
     }
   }
 
-  #sendOnce(method: ExchangeRequest["method"], path: string, body: object | undefined): Promise<Answer> {
+  #sendOnce(method: ExchangeRequest["method"], path: string, body: object | undefined): Promise<ApiResponse> {
     const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
     const headers = { accept: "application/json", "content-type": type, "user-agent": USER_AGENT };
     const timeoutError = (): Error => requestFailed(`${method} ${path}`, "no answer");
@@ -75,11 +75,15 @@ export class Api {
   async require(method: ExchangeRequest["method"], path: string, body?: object, ...tolerated: number[]): Promise<Json> {
     const answer = await this.send(method, path, body);
     if (isSuccess(answer) || tolerated.includes(answer.status)) return answer.body;
-    throw requestFailed(`${method} ${path}`, problemOf(answer));
+    throw requestFailed(`${method} ${path}`, statusMessage(answer));
   }
 
   /** Returns the first resource type of an API version that `fits`, or undefined if the API server serves none. */
-  async findType(group: string, version: string, fits: (type: ServedType) => boolean): Promise<ServedType | undefined> {
+  async findType(
+    group: string,
+    version: string,
+    fits: (type: ApiResource) => boolean,
+  ): Promise<ApiResource | undefined> {
     const path = versionPathOf(group, version);
     const known = this.#types.get(path)?.find(fits);
     if (known) return known;
@@ -92,7 +96,7 @@ export class Api {
     return types.find(fits);
   }
 
-  served({ group, version, resource }: ApiType): Promise<ServedType | undefined> {
+  served({ group, version, resource }: ApiType): Promise<ApiResource | undefined> {
     return this.findType(group, version, (type) => type.resource === resource);
   }
 
@@ -106,11 +110,11 @@ export class Api {
   }
 }
 
-export function isSuccess({ status }: Pick<Answer, "status">): boolean {
+export function isSuccess({ status }: Pick<ApiResponse, "status">): boolean {
   return status >= 200 && status < 300;
 }
 
-export function problemOf({ status, body }: Pick<Answer, "status" | "body">): string {
+export function statusMessage({ status, body }: Pick<ApiResponse, "status" | "body">): string {
   return typeof body["message"] === "string" ? body["message"] : `status ${status}`;
 }
 

@@ -2,7 +2,7 @@
 // The order is the baseline, then late events for each type, then the other kinds of lateness and the further scenes.
 import { Baseline } from "./compare.ts";
 import { InconclusiveError, noProofError } from "./inconclusive.ts";
-import { type Evaluation, evaluateDelay } from "./evaluation.ts";
+import { type DelayResult, evaluateDelay } from "./evaluation.ts";
 import { LATENESSES, type Lateness } from "./perturbations.ts";
 import { isFailedStart, longestDurations, type RunPlan, type RunRecord, type Scene } from "./run-record.ts";
 import { type Attempt, chooseChild, hasStalled, isSameScene, MAX_FURTHER_ATTEMPTS, rankAttempts } from "./scenes.ts";
@@ -13,14 +13,14 @@ import { selectTypes, type TypeSelection } from "./type-selection.ts";
 export type TrialRules = Pick<TrialSetup, "delayMs" | "resource" | "latenesses" | "startScenario">;
 
 /** What the runs of one scene show. */
-export interface Assessment {
+export interface SceneStatus {
   readonly scene: Scene;
   /** The complete runs without a delay, the controls too. */
   readonly undelayed: readonly RunRecord[];
   readonly baseline: Baseline;
   readonly types: TypeSelection;
   /** The result of each delay. Empty until the baseline is complete. */
-  readonly evaluations: readonly Evaluation[];
+  readonly evaluations: readonly DelayResult[];
   /** What the scene leaves out to keep the trial short. */
   readonly leftOut: readonly Attempt[];
   /** Why the scene cannot continue. */
@@ -29,7 +29,7 @@ export interface Assessment {
 
 export interface TrialAssessment {
   /** The scene `samples` comes first. */
-  readonly scenes: readonly [Assessment, ...Assessment[]];
+  readonly scenes: readonly [SceneStatus, ...SceneStatus[]];
   /** Why the whole trial cannot continue. */
   readonly error: InconclusiveError | undefined;
 }
@@ -41,7 +41,7 @@ export function assess(runs: readonly RunRecord[], rules: TrialRules): TrialAsse
   const first = assessBaseline({ name: "samples" }, runs, rules);
   if (needsBaselineRun(first.undelayed)) return { scenes: [first], error: first.error };
   const triesLate = (rules.latenesses ?? LATENESSES).includes("late");
-  const evaluations: Evaluation[] = [];
+  const evaluations: DelayResult[] = [];
   for (const type of triesLate ? first.types.changed : [])
     evaluations.push(evaluateAttempt(["late", type], { ...first, evaluations }, runs, rules));
   const scenes = withFurtherAttempts({ ...first, evaluations }, runs, rules);
@@ -53,7 +53,7 @@ export function assess(runs: readonly RunRecord[], rules: TrialRules): TrialAsse
 
 /** Whether further scenes and kinds of lateness are skipped: runs wait for a timer of the program, and the user has not narrowed them. */
 export function isTooSlowForMore(
-  { undelayed }: Assessment,
+  { undelayed }: SceneStatus,
   { resource, latenesses = LATENESSES }: TrialRules,
 ): boolean {
   const isNarrowed = resource !== undefined || latenesses.length < LATENESSES.length;
@@ -62,7 +62,7 @@ export function isTooSlowForMore(
 
 /** Adds the other kinds of lateness and the further scenes. */
 function withFurtherAttempts(
-  main: Assessment,
+  main: SceneStatus,
   runs: readonly RunRecord[],
   rules: TrialRules,
 ): TrialAssessment["scenes"] {
@@ -72,7 +72,7 @@ function withFurtherAttempts(
   if (!example || others.length === 0 || isTooSlowForMore(main, rules)) return [main];
   const child = chooseChild(example);
   const racy = new Set(racyTypes(main));
-  const extend = (scene: Assessment, kinds: readonly Lateness[]): Assessment => {
+  const extend = (scene: SceneStatus, kinds: readonly Lateness[]): SceneStatus => {
     const ranked = rankAttempts(scene.undelayed.slice(0, 2), scene.types, kinds, child);
     const attempts = needsBaselineRun(scene.undelayed) ? [] : ranked;
     const evaluations = [...scene.evaluations];
@@ -87,14 +87,14 @@ function withFurtherAttempts(
     return { ...scene, evaluations, leftOut: attempts.slice(MAX_FURTHER_ATTEMPTS) };
   };
   // A scene can show nothing new if each of its types has a race.
-  const isNeeded = (scene: Assessment, types: readonly string[]): boolean =>
+  const isNeeded = (scene: SceneStatus, types: readonly string[]): boolean =>
     scene.undelayed.length > 0 || types.some((type) => !racy.has(type));
 
   const { changed, unchanged } = main.types;
   const competitions = rules.startScenario ? [] : assessCompetitions(child, runs, rules);
   // The competition includes the samples, so these need no runs of their own with the other kinds of lateness.
   const competes = competitions.some(({ error }) => !error);
-  const scenes: [Assessment, ...Assessment[]] = [extend(main, competes ? [] : others)];
+  const scenes: [SceneStatus, ...SceneStatus[]] = [extend(main, competes ? [] : others)];
   const ending = assessBaseline({ name: "ending-pods" }, runs, rules);
   if (example.hasEndlessTask && isNeeded(ending, [...changed, ...unchanged]))
     scenes.push(extend(ending, latenesses.slice(0, 1)));
@@ -118,7 +118,7 @@ function assessCompetitions(
   child: string | undefined,
   runs: readonly RunRecord[],
   rules: TrialRules,
-): readonly Assessment[] {
+): readonly SceneStatus[] {
   const raising = assessBaseline({ name: "competition", child, raisesGeneration: true }, runs, rules);
   const stalled = new InconclusiveError(
     "the program has done nothing more, so it may not be able to read the added field",
@@ -130,7 +130,7 @@ function assessCompetitions(
   return [{ ...raising, error }, assessBaseline({ name: "competition", child }, runs, rules)];
 }
 
-function assessBaseline(scene: Scene, all: readonly RunRecord[], { resource }: TrialRules): Assessment {
+function assessBaseline(scene: Scene, all: readonly RunRecord[], { resource }: TrialRules): SceneStatus {
   const runs = all.filter(({ plan }) => isSameScene(plan.scene, scene));
   const undelayed = runs.filter(({ plan, problem }) => plan.purpose !== "delayed" && !problem);
   const types = selectTypes(undelayed.slice(0, 2), resource);
@@ -146,10 +146,10 @@ function assessBaseline(scene: Scene, all: readonly RunRecord[], { resource }: T
 
 function evaluateAttempt(
   [lateness, resource]: Attempt,
-  scene: Assessment,
+  scene: SceneStatus,
   runs: readonly RunRecord[],
   rules: TrialRules,
-): Evaluation {
+): DelayResult {
   const delayed = runs.filter(
     (run) => run.plan.purpose === "delayed" && isSameScene(run.plan.scene, scene.scene) && !isFailedStart(run),
   );
@@ -159,7 +159,7 @@ function evaluateAttempt(
   return evaluateDelay({ lateness, resource, ms: rules.delayMs }, own, scene.baseline, scene.evaluations);
 }
 
-function racyTypes({ evaluations }: Assessment): readonly string[] {
+function racyTypes({ evaluations }: SceneStatus): readonly string[] {
   return evaluations.filter(({ state }) => state === "race").map(({ delay }) => delay.resource);
 }
 

@@ -1,9 +1,9 @@
-import type { FactKind } from "./answer.ts";
+import type { FactKind } from "./result.ts";
 import { hasCountedUp } from "./contents.ts";
 import type { Fact } from "./facts.ts";
 
 /** The facts of a run. A run that has crashed or was stopped lacks those of its later steps. */
-export interface Outcome {
+export interface RunFacts {
   readonly facts: readonly Fact[];
   /** The positions of the steps that the run has finished. Only their states are compared. */
   readonly finishedSteps: readonly number[];
@@ -44,7 +44,7 @@ export class Baseline {
   readonly #examples: ReadonlyMap<string, Fact>;
   readonly #stableNames: ReadonlySet<string>;
 
-  constructor(outcomes: readonly Outcome[]) {
+  constructor(outcomes: readonly RunFacts[]) {
     // A name is stable if the first two runs have it. Later runs do not count, so that they change no key.
     const [first = [], second] = outcomes.map(({ facts }) => new Set(facts.map(objectOf)));
     this.#stableNames = new Set([...first].filter((name) => second?.has(name)));
@@ -69,7 +69,7 @@ export class Baseline {
     return [...this.#examples].some(([key, { write, field }]) => write && field === undefined && this.#isStable(key));
   }
 
-  deviationsOf({ facts, finishedSteps }: Outcome): readonly Deviation[] {
+  deviationsOf({ facts, finishedSteps }: RunFacts): readonly Deviation[] {
     const groups = this.#group(facts);
     const examples = [...new Map([...this.#examples, ...examplesIn(groups)])];
     const compared = examples.filter(([, { step }]) => step === undefined || finishedSteps.includes(step.position));
@@ -94,7 +94,7 @@ export class Baseline {
       );
   }
 
-  shows(outcome: Outcome, { key }: Deviation): boolean {
+  shows(outcome: RunFacts, { key }: Deviation): boolean {
     return this.deviationsOf(outcome).some((deviation) => deviation.key === key);
   }
 

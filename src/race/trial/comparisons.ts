@@ -1,14 +1,14 @@
 // The table of what is compared between runs. Each row finds one kind of fact, and describes a deviation in it for the report.
-import type { FactKind } from "./answer.ts";
+import type { FactKind } from "./result.ts";
 import type { Deviation } from "./compare.ts";
 import * as facts from "./facts.ts";
-import type { Fact, History, Step } from "./facts.ts";
-import { MAX_CREATES, type Problem } from "./limits.ts";
+import type { Fact, RunState, RunStep } from "./facts.ts";
+import { MAX_CREATES, type RunProblem } from "./limits.ts";
 
 interface Comparison {
   /** Whether the fact is a state, which is noted at the end of each step and may still be corrected. Other facts cannot be undone. */
   readonly isState: boolean;
-  readonly find: (history: History) => readonly Omit<Fact, "kind">[];
+  readonly find: (history: RunState) => readonly Omit<Fact, "kind">[];
   readonly describe: (deviation: Deviation, object: string) => string;
 }
 
@@ -79,7 +79,7 @@ export const COMPARISONS: Readonly<Record<FactKind, Comparison>> = {
 export const FACT_KINDS: readonly FactKind[] = Object.keys(COMPARISONS) as FactKind[];
 
 /** With a step, returns the states at its end. Without one, returns all other facts. */
-export function findFacts(history: History, step?: Step): readonly Fact[] {
+export function findFacts(history: RunState, step?: RunStep): readonly Fact[] {
   const kinds = FACT_KINDS.filter((kind) => COMPARISONS[kind].isState === (step !== undefined));
   return kinds.flatMap((kind) =>
     COMPARISONS[kind].find(history).map((fact) => ({ ...fact, kind, ...(step && { step }) })),
@@ -96,7 +96,7 @@ function quoted(value: string | undefined): string {
   return value.length > MAX_VALUE_LENGTH ? `a text of ${value.length} characters` : JSON.stringify(value);
 }
 
-function describeEnd(problem: Problem | undefined): string {
+function describeEnd(problem: RunProblem | undefined): string {
   if (problem?.kind === "ended") return `the program ${problem.text}`;
   if (problem?.kind === "scenario") return `the scenario ${problem.text}`;
   return problem?.kind === "prolific" ? `was stopped at the limit of ${MAX_CREATES} created objects` : "never settled";

@@ -3,7 +3,7 @@ import { isRecord } from "../../runtime/base/index.ts";
 import type { WholeObject } from "./api.ts";
 
 /** A value, and its path such as `spec.containers[].image`. The items of a list share a path, so their order does not count. */
-export interface Leaf {
+export interface LeafValue {
   readonly field: string;
   readonly value: string;
 }
@@ -18,11 +18,11 @@ const INCIDENTAL_KEY = /^stalewatch\.dev\/|attempt|retr[yi]|error/i;
 const GENERATED = /(?<=-)[bcdfghjklmnpqrstvwxz2-9]{5,10}\b|\b(?=[a-f]*\d)[\da-f]{5,}\b/g;
 
 /** Returns the values below the top-level fields `parts`, such as `spec`. An empty value, `false` and 0 count as unset. */
-export function leavesOf(object: WholeObject, parts: readonly string[]): readonly Leaf[] {
+export function leavesOf(object: WholeObject, parts: readonly string[]): readonly LeafValue[] {
   return parts.flatMap((part) => leavesAt(part, object[part]));
 }
 
-function leavesAt(field: string, value: unknown): readonly Leaf[] {
+function leavesAt(field: string, value: unknown): readonly LeafValue[] {
   if (Array.isArray(value)) return value.flatMap((item) => leavesAt(`${field}[]`, item));
   if (isRecord(value)) {
     const entries = Object.entries(value).filter(([key]) => !INCIDENTAL.test(key) && !TIME_FIELD.test(key));

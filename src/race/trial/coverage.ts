@@ -1,18 +1,18 @@
 // Builds the parts of the result that say how much a trial proves: what the program has written, and what was not tried, and why.
 import { messageOf, messageWithoutRemedy } from "../../runtime/base/index.ts";
-import type { Exercised, NotTried, Race, RaceResult } from "./answer.ts";
+import type { Exercised, NotTried, Race, RaceResult } from "./result.ts";
 import {
-  type Assessment,
+  type SceneStatus,
   isTooSlowForMore,
   needsBaselineRun,
   type TrialAssessment,
   type TrialRules,
 } from "./assessment.ts";
-import { titleOf } from "./explain.ts";
+import { factTitle } from "./explain.ts";
 import { LATENESSES } from "./perturbations.ts";
-import type { Write } from "./recorder.ts";
-import type { Refusal } from "./refusals.ts";
-import { type RunRecord, workOf } from "./run-record.ts";
+import type { RunWrite } from "./recorder.ts";
+import type { FailedRequest } from "./refusals.ts";
+import { type RunRecord, programWrites } from "./run-record.ts";
 import { SCENE_TITLES } from "./scenes.ts";
 
 const SKIPPED_FOR_TIMER: NotTried = {
@@ -21,11 +21,11 @@ const SKIPPED_FOR_TIMER: NotTried = {
 };
 
 /** Returns how many objects of each type the program has created, changed and deleted: the highest count of any baseline run. */
-export function exercisedIn(scene: Assessment): readonly Exercised[] {
-  const runs = baselineRuns(scene).map(workOf);
+export function countExercised(scene: SceneStatus): readonly Exercised[] {
+  const runs = baselineRuns(scene).map(programWrites);
   const types = new Set(runs.flat().map(({ resource }) => resource));
   return [...types].toSorted().map((resource) => {
-    const count = (verb: Write["verb"]): number => {
+    const count = (verb: RunWrite["verb"]): number => {
       const matching = runs.map((writes) => writes.filter((one) => one.resource === resource && one.verb === verb));
       return Math.max(...matching.map((writes) => new Set(writes.map(({ uid }) => uid)).size));
     };
@@ -34,14 +34,14 @@ export function exercisedIn(scene: Assessment): readonly Exercised[] {
 }
 
 /** Returns the titles of what differs between runs without a delay, unless it is part of a race. */
-export function unstableIn(scenes: readonly Assessment[], races: readonly Race[]): readonly string[] {
+export function unstableTitles(scenes: readonly SceneStatus[], races: readonly Race[]): readonly string[] {
   const ofRaces = new Set(races.flatMap(({ differences }) => differences.map(({ title }) => title)));
-  const titles = new Set(scenes.flatMap(({ baseline }) => baseline.unstable.map(titleOf)));
+  const titles = new Set(scenes.flatMap(({ baseline }) => baseline.unstable.map(factTitle)));
   return [...titles].filter((title) => !ofRaces.has(title));
 }
 
 /** Returns all that the trial has skipped or not compared, each with its reason. `stop` is the error that has ended it early, if any. */
-export function notTriedIn(
+export function listNotTried(
   scenes: TrialAssessment["scenes"],
   rules: TrialRules,
   { races, delayed }: Pick<RaceResult, "races" | "delayed">,
@@ -60,7 +60,7 @@ export function notTriedIn(
     ...played.flatMap((scene) => stepsNotTried(baselineRuns(scene))),
     ...notTriedIfAny(
       "comparing",
-      unstableIn(played, races),
+      unstableTitles(played, races),
       "runs without a delay differ in that, which can be a race too",
     ),
     ...notTriedIfAny("comparing", [...randomFields], "runs without a delay have different values there"),
@@ -78,7 +78,7 @@ export function notTriedIfAny(action: string, subjects: readonly string[], reaso
 
 /** Returns what the runs could not play, and the work that may be hidden behind a request that has failed in each of them. */
 function stepsNotTried(baseline: readonly RunRecord[]): readonly NotTried[] {
-  const isInEach = ({ subject }: Refusal): boolean =>
+  const isInEach = ({ subject }: FailedRequest): boolean =>
     baseline.every(({ refusals }) => refusals.some((other) => other.subject === subject));
   const refused = (baseline[0]?.refusals ?? []).filter((refusal) => mayHideWork(refusal) && isInEach(refusal));
   const afterRefusals = refused.map(({ subject, isCreate, message }) => ({
@@ -89,12 +89,12 @@ function stepsNotTried(baseline: readonly RunRecord[]): readonly NotTried[] {
 }
 
 /** Whether a failed request may have kept the program from further work. A 404 for an object or an optional type is ordinary. */
-function mayHideWork({ status, isCreate, isUnserved, isForType }: Refusal): boolean {
+function mayHideWork({ status, isCreate, isUnserved, isForType }: FailedRequest): boolean {
   return status !== 404 || isCreate || (isUnserved && !isForType);
 }
 
 function attemptsNotTried(
-  { scene, undelayed, evaluations, leftOut, error }: Assessment,
+  { scene, undelayed, evaluations, leftOut, error }: SceneStatus,
   isMain: boolean,
   stop: unknown,
 ): readonly NotTried[] {
@@ -120,6 +120,6 @@ function attemptsNotTried(
   ];
 }
 
-function baselineRuns({ undelayed }: Assessment): readonly RunRecord[] {
+function baselineRuns({ undelayed }: SceneStatus): readonly RunRecord[] {
   return undelayed.filter(({ plan }) => plan.purpose === "baseline");
 }

@@ -2,7 +2,7 @@
 import type { Deviation } from "./compare.ts";
 import type { RunRecord } from "./run-record.ts";
 import type { GoLibrary } from "./setup.ts";
-import { type Blame, causeOf } from "./timeline.ts";
+import { type Blame, writeBehind } from "./timeline.ts";
 
 const LIVE_READ =
   "Before an action that cannot be repeated or undone, read the objects from the API server instead of the cache.";
@@ -58,7 +58,7 @@ export function curesFor(
   goLibrary: GoLibrary | undefined,
 ): readonly string[] {
   const unseen = blame?.unseen ?? [];
-  const isForeign = unseen.length > 0 && unseen.every((event) => causeOf(event, run)?.actor !== "program");
+  const isForeign = unseen.length > 0 && unseen.every((event) => writeBehind(event, run)?.actor !== "program");
   const isDuplicate = deviations.some(
     ({ fact, expected }) => fact.kind === "created" && expected > 0 && fact.name?.endsWith("*"),
   );

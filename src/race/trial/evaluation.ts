@@ -6,18 +6,18 @@ import type { Delay } from "./perturbations.ts";
 import { longestDurations, type RunPlan, type RunRecord } from "./run-record.ts";
 
 /** What one delay has shown in `run`. */
-interface Finding {
+interface DelayEffect {
   readonly delay: Delay;
   readonly deviations: readonly Deviation[];
   readonly run: RunRecord;
 }
 
-export type Evaluation =
+export type DelayResult =
   | { readonly state: "open"; readonly delay: Delay; readonly next: Omit<RunPlan, "scene"> }
   /** `shownIn` has each delayed run with one of the deviations. */
-  | ({ readonly state: "race"; readonly shownIn: readonly RunRecord[] } & Finding)
+  | ({ readonly state: "race"; readonly shownIn: readonly RunRecord[] } & DelayEffect)
   /** No race. `deviations` has what was seen but not confirmed. */
-  | ({ readonly state: "cleared" } & Finding);
+  | ({ readonly state: "cleared" } & DelayEffect);
 
 /** How many runs a deviation needs with the delay, and without it. */
 const PROOF = { delayed: 2, controls: 1 };
@@ -34,9 +34,9 @@ export function evaluateDelay(
   delay: Delay,
   runs: readonly RunRecord[],
   baseline: Baseline,
-  earlier: readonly Evaluation[],
-): Evaluation {
-  const open = (next: Omit<RunPlan, "delay" | "scene">): Evaluation => ({
+  earlier: readonly DelayResult[],
+): DelayResult {
+  const open = (next: Omit<RunPlan, "delay" | "scene">): DelayResult => ({
     state: "open",
     delay,
     next: { ...next, delay },
@@ -51,9 +51,9 @@ export function evaluateDelay(
     deviations.get(run)?.some((deviation) => deviation.key === key) === true;
   const seen = deviations.get(first) ?? [];
   const suspects = seen.filter((one) => repetitions.filter((run) => !shows(run, one)).length <= allowedMisses(one));
-  const repeat = (isPatient: boolean): Evaluation =>
+  const repeat = (isPatient: boolean): DelayResult =>
     open({ purpose: "delayed", suspects: suspects.map(({ key }) => key), isPatient });
-  const cleared: Evaluation = { state: "cleared", delay, deviations: unexplained(seen, repetitions), run: first };
+  const cleared: DelayResult = { state: "cleared", delay, deviations: unexplained(seen, repetitions), run: first };
   if (suspects.length === 0) return cleared;
 
   const shownIn = delayed.filter((run) => suspects.some((suspect) => shows(run, suspect)));

@@ -1,10 +1,10 @@
 // Turns the deviations of a run into the texts of the report: what differs, how it came about, and how to fix it.
-import type { Race, RaceDifference, SceneName } from "./answer.ts";
+import type { Race, RaceDifference, SceneName } from "./result.ts";
 import type { Deviation } from "./compare.ts";
 import { COMPARISONS, FACT_KINDS } from "./comparisons.ts";
 import { curesFor } from "./cures.ts";
 import type { Fact } from "./facts.ts";
-import type { Evaluation } from "./evaluation.ts";
+import type { DelayResult } from "./evaluation.ts";
 import { linesOnlyIn } from "./log-evidence.ts";
 import { type Delay, describeDelay } from "./perturbations.ts";
 import type { RunRecord } from "./run-record.ts";
@@ -13,8 +13,8 @@ import type { GoLibrary } from "./setup.ts";
 import { findBlame, timelineOf } from "./timeline.ts";
 
 /** Builds the report of a confirmed race. `usual` are the runs without a delay that do not have the race. */
-export function raceOf(
-  { delay, deviations, run, shownIn }: Extract<Evaluation, { state: "race" }>,
+export function describeRace(
+  { delay, deviations, run, shownIn }: Extract<DelayResult, { state: "race" }>,
   usual: readonly RunRecord[],
   goLibrary: GoLibrary | undefined,
 ): Race {
@@ -38,11 +38,11 @@ export function differenceOf(deviation: Deviation): RaceDifference {
   const { kind, resource = null, name = null, step } = fact;
   const description = COMPARISONS[kind].describe(deviation, `${resource}/${name}`);
   const message = step ? `after ${step.name}, ${description}` : description;
-  return { kind, title: titleOf(fact), message, resource, name, expected, actual };
+  return { kind, title: factTitle(fact), message, resource, name, expected, actual };
 }
 
 /** Returns the title by which a user can accept a difference, such as `created pods/a-*` or `value spec.replicas deployments.apps`. */
-export function titleOf({ kind, resource, name, status, field }: Fact): string {
+export function factTitle({ kind, resource, name, status, field }: Fact): string {
   const subject = field === undefined ? resource && `${resource}/${name}` : resource;
   return [kind === "remains" ? "remaining" : kind, status, field, subject].filter(Boolean).join(" ");
 }

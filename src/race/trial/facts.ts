@@ -1,18 +1,18 @@
 // Extracts the facts of a run from its writes and its objects, free of UIDs, times and generated names, so that runs can be compared.
 // Each `find…` function returns one kind of fact for the table in comparisons.ts.
 import { recordsIn } from "../../runtime/base/index.ts";
-import type { FactKind } from "./answer.ts";
+import type { FactKind } from "./result.ts";
 import { fieldsAt, type WholeObject } from "./api.ts";
-import { type Leaf, leavesOf, metadataKeysOf, regeneratedFields } from "./contents.ts";
-import type { Problem } from "./limits.ts";
-import type { Life, Mirror } from "./mirror.ts";
+import { type LeafValue, leavesOf, metadataKeysOf, regeneratedFields } from "./contents.ts";
+import type { RunProblem } from "./limits.ts";
+import type { MirrorEntry, Mirror } from "./mirror.ts";
 import { typeName } from "./paths.ts";
-import type { Write } from "./recorder.ts";
+import type { RunWrite } from "./recorder.ts";
 import { isSimulated } from "./simulation.ts";
 import { isFromSimulation } from "./workload-pods.ts";
 
 /** A step of the scenario. `position` identifies it, because two samples may have the same name. */
-export interface Step {
+export interface RunStep {
   readonly position: number;
   readonly name: string;
 }
@@ -29,38 +29,38 @@ export interface Fact {
   readonly value?: string | undefined;
   /** All values that a field of the status has had, the oldest first. */
   readonly course?: readonly string[];
-  readonly problem?: Problem;
-  readonly step?: Step;
+  readonly problem?: RunProblem;
+  readonly step?: RunStep;
   /** The write of the program that is most to blame. Not compared. */
-  readonly write?: Write | undefined;
+  readonly write?: RunWrite | undefined;
 }
 
-interface WrittenLife {
-  readonly entry: Life;
-  readonly writes: readonly Write[];
+interface WrittenObject {
+  readonly entry: MirrorEntry;
+  readonly writes: readonly RunWrite[];
 }
 
-type Found = Omit<Fact, "kind">;
+type FactBody = Omit<Fact, "kind">;
 
 /** The name endings of the copies of a sample. Copies compete, and either may win, so facts do not tell them apart. */
 export const COPY_SUFFIXES: readonly string[] = ["-copy1", "-copy2"];
 
 /** A copy of a sample that is deleted while the program creates its children. How far it gets is chance, so these are not compared. */
-export interface ShortLife {
+export interface ShortLivedCopy {
   readonly owner: string;
   /** The objects that `writes.slice(from, to)` has created count as the children of the copy, whose UID is `owner`. */
   readonly from: number;
   readonly to: number;
 }
 
-export interface History {
+export interface RunState {
   readonly mirror: Mirror;
-  readonly writes: readonly Write[];
-  readonly shortLives: readonly ShortLife[];
+  readonly writes: readonly RunWrite[];
+  readonly shortLives: readonly ShortLivedCopy[];
   /** The namespace of the run. In an existing cluster it differs between runs, and names may contain it. */
   readonly namespace: string;
   /** What has ended the run early. */
-  readonly problem?: Problem | undefined;
+  readonly problem?: RunProblem | undefined;
 }
 
 /** The fields in which programs without conditions say how far an object is. */
@@ -72,10 +72,10 @@ const ASSIGNED = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[b-z2-9]{5}\b/g;
 
 /** Returns the facts that `describe` finds in each object that still exists, except the pods of the simulation. */
 function inEachObject(
-  history: History,
-  describe: (entry: Life) => readonly Found[],
-  entries: readonly WrittenLife[] = writtenObjects(history),
-): readonly Found[] {
+  history: RunState,
+  describe: (entry: MirrorEntry) => readonly FactBody[],
+  entries: readonly WrittenObject[] = writtenObjects(history),
+): readonly FactBody[] {
   return entries.flatMap(({ entry, writes }) => {
     if (entry.removedAt !== undefined || isFromSimulation(entry.object)) return [];
     const write = writes.findLast(({ actor }) => actor === "program");
@@ -83,32 +83,32 @@ function inEachObject(
   });
 }
 
-export function findRemaining(history: History): readonly Found[] {
+export function findRemaining(history: RunState): readonly FactBody[] {
   return inEachObject(history, () => [{}]);
 }
 
-export function findStatuses(history: History): readonly Found[] {
+export function findStatuses(history: RunState): readonly FactBody[] {
   return inEachObject(history, (entry) => statusesOf(entry).map((status) => ({ status })));
 }
 
-export function findKeys(history: History): readonly Found[] {
-  const describe = ({ object }: Life): readonly Found[] =>
+export function findKeys(history: RunState): readonly FactBody[] {
+  const describe = ({ object }: MirrorEntry): readonly FactBody[] =>
     metadataKeysOf(object).map((key) => ({ field: normalize(key, history) }));
   return inEachObject(history, describe, createdObjects(history));
 }
 
-export function findValues(history: History): readonly Found[] {
-  const all = Array.from(history.mirror.lives.values(), ({ object }) => object.metadata);
+export function findValues(history: RunState): readonly FactBody[] {
+  const all = Array.from(history.mirror.entries.values(), ({ object }) => object.metadata);
   const assigned = new Set(
     all.flatMap((one) => (isGenerated(one) ? [one.uid, one.name.slice(-SUFFIX_LENGTH)] : [one.uid])),
   );
   const withoutAssigned = (text: string): string => text.replace(ASSIGNED, (part) => (assigned.has(part) ? "*" : part));
-  const stableValues = (object: WholeObject, parts: readonly string[]): readonly Leaf[] =>
+  const stableValues = (object: WholeObject, parts: readonly string[]): readonly LeafValue[] =>
     leavesOf(object, parts).map(({ field, value }) => ({
       field: normalize(field, history),
       value: normalize(withoutAssigned(value), history),
     }));
-  const describe = ({ type, object, versions }: Life): readonly Found[] => {
+  const describe = ({ type, object, versions }: MirrorEntry): readonly FactBody[] => {
     const status = isSimulated(typeName(type)) ? [] : ["status"];
     const courses = Map.groupBy(
       versions.flatMap((version) => stableValues(version, status)),
@@ -121,7 +121,7 @@ export function findValues(history: History): readonly Found[] {
   return inEachObject(history, describe, createdObjects(history));
 }
 
-export function findReplaced(history: History): readonly Found[] {
+export function findReplaced(history: RunState): readonly FactBody[] {
   return createdObjects(history).flatMap(({ entry, writes }) =>
     entry.versions.flatMap((after, index) => {
       const before = entry.versions[index - 1];
@@ -133,15 +133,19 @@ export function findReplaced(history: History): readonly Found[] {
 }
 
 /** Returns the program's creates, except for an owner that is gone: any stale controller restores those, and they are garbage collected. */
-export function findCreated(history: History): readonly Found[] {
+export function findCreated(history: RunState): readonly FactBody[] {
   return findWrites(history, "created", (owner, entry) => isBefore(owner.removedAt, entry.createdAt));
 }
 
-export function findDeleted(history: History): readonly Found[] {
+export function findDeleted(history: RunState): readonly FactBody[] {
   return findWrites(history, "deleted", (owner, entry) => isBefore(owner.deletedAt, entry.deletedAt));
 }
 
-function findWrites(history: History, verb: Write["verb"], excuses: (owner: Life, entry: Life) => boolean): Found[] {
+function findWrites(
+  history: RunState,
+  verb: RunWrite["verb"],
+  excuses: (owner: MirrorEntry, entry: MirrorEntry) => boolean,
+): FactBody[] {
   return writtenObjects(history).flatMap(({ entry, writes }) => {
     const write = writes.find((each) => each.verb === verb);
     const isExcused = history.mirror.ancestorsOf(entry).some((owner) => excuses(owner, entry));
@@ -149,23 +153,23 @@ function findWrites(history: History, verb: Write["verb"], excuses: (owner: Life
   });
 }
 
-export function endOfRun(problem: Problem, writes: readonly Write[]): Found {
+export function endOfRun(problem: RunProblem, writes: readonly RunWrite[]): FactBody {
   return { problem, write: writes.findLast(({ actor }) => actor === "program") };
 }
 
 /** Returns the owners with a finalizer that the program has let go while a child was neither finished nor being deleted. */
-export function findOwnersThatWentFirst(history: History): readonly Found[] {
+export function findOwnersThatWentFirst(history: RunState): readonly FactBody[] {
   const { mirror, writes, shortLives } = history;
-  const entries = [...mirror.lives.values()].filter(({ object }) => !isFromSimulation(object));
-  return entries.flatMap((owner): readonly Found[] => {
+  const entries = [...mirror.entries.values()].filter(({ object }) => !isFromSimulation(object));
+  return entries.flatMap((owner): readonly FactBody[] => {
     const { uid } = owner.object.metadata;
     const write = writes.findLast((each) => each.uid === uid && each.actor === "program");
     if (!owner.hadFinalizer || owner.removedAt === undefined || !write) return [];
     const shortLife = shortLives.find((each) => each.owner === uid);
     const adopted = createdIn(shortLife ? [shortLife] : [], writes);
-    const isChild = (entry: Life): boolean =>
+    const isChild = (entry: MirrorEntry): boolean =>
       adopted.has(entry.object.metadata.uid) || mirror.ownersOf(entry).includes(owner);
-    const wasAtWork = ({ createdAt, endedAt }: Life): boolean =>
+    const wasAtWork = ({ createdAt, endedAt }: MirrorEntry): boolean =>
       isBefore(createdAt, owner.removedAt) && !isBefore(endedAt, owner.removedAt);
     const wentFirst = entries.some((entry) => entry !== owner && isChild(entry) && wasAtWork(entry));
     return wentFirst ? [{ ...subjectOf(owner, history), write }] : [];
@@ -173,20 +177,20 @@ export function findOwnersThatWentFirst(history: History): readonly Found[] {
 }
 
 /** Returns the objects that the program or the scenario has written, in the order of their first write, without short-lived copies. */
-function writtenObjects({ mirror, writes, shortLives }: History): readonly WrittenLife[] {
+function writtenObjects({ mirror, writes, shortLives }: RunState): readonly WrittenObject[] {
   const leftOut = createdIn(shortLives, writes);
   return [...Map.groupBy(writes, ({ uid }) => uid)].flatMap(([uid, own]) => {
-    const entry = mirror.lives.get(uid);
+    const entry = mirror.entries.get(uid);
     return entry && !leftOut.has(uid) ? { entry, writes: own } : [];
   });
 }
 
 /** Returns the objects that the run has created. When the program first writes to older ones, as of its installation, is chance. */
-function createdObjects(history: History): readonly WrittenLife[] {
+function createdObjects(history: RunState): readonly WrittenObject[] {
   return writtenObjects(history).filter(({ writes }) => writes.some(({ verb }) => verb === "created"));
 }
 
-function createdIn(shortLives: readonly ShortLife[], writes: readonly Write[]): ReadonlySet<string> {
+function createdIn(shortLives: readonly ShortLivedCopy[], writes: readonly RunWrite[]): ReadonlySet<string> {
   const during = shortLives.flatMap(({ from, to }) => writes.slice(from, to));
   return new Set(during.filter(({ verb }) => verb === "created").map(({ uid }) => uid));
 }
@@ -195,7 +199,7 @@ function isBefore(first: bigint | undefined, second: bigint | undefined): boolea
   return first !== undefined && second !== undefined && first < second;
 }
 
-function subjectOf({ type, object: { metadata } }: Life, history: History): Pick<Fact, "resource" | "name"> {
+function subjectOf({ type, object: { metadata } }: MirrorEntry, history: RunState): Pick<Fact, "resource" | "name"> {
   const name = isGenerated(metadata) ? `${metadata.generateName}*` : metadata.name;
   return { resource: typeName(type), name: normalize(name, history) };
 }
@@ -205,13 +209,13 @@ function isGenerated({ name, generateName }: WholeObject["metadata"]): boolean {
 }
 
 /** Returns the text without the namespace of the run, and without the number of a copy. */
-function normalize(text: string, { namespace }: History): string {
+function normalize(text: string, { namespace }: RunState): string {
   const ofAnyCopy = COPY_SUFFIXES.reduce((rest, suffix) => rest.replaceAll(suffix, "-copy"), text);
   return namespace === "default" ? ofAnyCopy : ofAnyCopy.replaceAll(namespace, "NAMESPACE");
 }
 
 /** Returns the true conditions and the phase. A false condition equals an unset one, and reasons often depend on the way to the result. */
-function statusesOf({ type, object }: Life): readonly string[] {
+function statusesOf({ type, object }: MirrorEntry): readonly string[] {
   if (isSimulated(typeName(type))) return [];
   const status = fieldsAt(object, "status");
   const conditions = recordsIn(status["conditions"]).filter((condition) => condition["status"] === "True");

@@ -1,8 +1,8 @@
 // Decides when a trial proves nothing, and says why: without any delay, the program crashes, is blocked, or acts at random.
 import { formatDuration, StalewatchError } from "../../runtime/base/index.ts";
 import { Baseline } from "./compare.ts";
-import { MAX_CREATES, type Problem } from "./limits.ts";
-import type { Refusal } from "./refusals.ts";
+import { MAX_CREATES, type RunProblem } from "./limits.ts";
+import type { FailedRequest } from "./refusals.ts";
 import { hasCreated, isFailedStart, type RunRecord } from "./run-record.ts";
 import type { TypeSelection } from "./type-selection.ts";
 
@@ -19,7 +19,7 @@ export class InconclusiveError extends StalewatchError {
 }
 
 /** The program needs a feature that the embedded API server lacks, and a real one has. */
-export class LackError extends InconclusiveError {}
+export class MissingFeatureError extends InconclusiveError {}
 
 interface SceneSoFar {
   readonly last: RunRecord | undefined;
@@ -51,12 +51,12 @@ export function noProofError(trial: SceneSoFar): InconclusiveError | undefined {
 }
 
 function lackError(what: string, { log }: RunRecord): InconclusiveError {
-  return new LackError(`the program needs ${what}, which the embedded API server lacks`, GET_ASSETS, log);
+  return new MissingFeatureError(`the program needs ${what}, which the embedded API server lacks`, GET_ASSETS, log);
 }
 
 /** Returns an error if the same missing path or rejected create has blocked the program in both runs, so that its work was not tried. */
 function blockedError(first: RunRecord, second: RunRecord): InconclusiveError | undefined {
-  const inBoth = (find: (run: RunRecord) => readonly Refusal[]): Refusal | undefined =>
+  const inBoth = (find: (run: RunRecord) => readonly FailedRequest[]): FailedRequest | undefined =>
     find(second).find(({ subject }) => find(first).some((other) => other.subject === subject));
   const path = inBoth(missingPaths);
   if (path) return lackError(path.request, second);
@@ -69,15 +69,15 @@ function blockedError(first: RunRecord, second: RunRecord): InconclusiveError | 
   return new InconclusiveError(message, remedy, second.log);
 }
 
-function missingPaths(run: RunRecord): readonly Refusal[] {
+function missingPaths(run: RunRecord): readonly FailedRequest[] {
   const missing = run.refusals.filter(({ isUnserved, isForType }) => run.isEmbedded && isUnserved && !isForType);
   return missing.filter(({ count }) => count >= RETRIES || !hasCreated(run));
 }
 
 /** Returns the creates that never succeeded. One of an unserved type only probes for it, unless the program creates nothing else. */
-function blockedCreates(run: RunRecord): readonly Refusal[] {
+function blockedCreates(run: RunRecord): readonly FailedRequest[] {
   // Server-side apply does not tell a create from a change until it succeeds.
-  const hasSucceeded = ({ subject, request }: Refusal): boolean =>
+  const hasSucceeded = ({ subject, request }: FailedRequest): boolean =>
     run.writes
       .filter(({ actor, resource }) => actor === "program" && resource === subject)
       .some(({ verb }) => verb === "created" || (verb === "changed" && request.startsWith("PATCH")));
@@ -109,7 +109,7 @@ export function nothingToDelayError({ wanted, changed, unchanged, unwanted }: Ty
   return new InconclusiveError(`${message}, so there is nothing to delay`, `it watches ${watched}`, []);
 }
 
-function problemError(problem: Problem, run: RunRecord, hasConnected: boolean): InconclusiveError {
+function problemError(problem: RunProblem, run: RunRecord, hasConnected: boolean): InconclusiveError {
   if (problem.kind === "scenario")
     return new InconclusiveError(`the scenario ${problem.text}`, "correct it, so that it exits with 0", problem.log);
   const [message, remedy] = describeProblem(problem, run, hasConnected);
@@ -121,7 +121,7 @@ function problemError(problem: Problem, run: RunRecord, hasConnected: boolean): 
 }
 
 function describeProblem(
-  problem: Exclude<Problem, { kind: "scenario" }>,
+  problem: Exclude<RunProblem, { kind: "scenario" }>,
   run: RunRecord,
   hasConnected: boolean,
 ): readonly [message: string, remedy: string] {

@@ -15,11 +15,11 @@ export type {
   RaceMoment,
   RaceResult,
   SceneName,
-} from "./answer.ts";
-export { Api, fieldsAt, isObject, isSuccess, jsonIn, MAX_BODY_BYTES, problemOf, type WholeObject } from "./api.ts";
+} from "./result.ts";
+export { Api, fieldsAt, isObject, isSuccess, jsonIn, MAX_BODY_BYTES, statusMessage, type WholeObject } from "./api.ts";
 export { notTriedIfAny } from "./coverage.ts";
 export { describeAttempt } from "./explain.ts";
-export { InconclusiveError, LackError } from "./inconclusive.ts";
+export { InconclusiveError, MissingFeatureError } from "./inconclusive.ts";
 export { type ApiPath, type ApiType, isAmbiguous, parsePath, pathOf, typeName } from "./paths.ts";
 export { type Lateness, LATENESSES } from "./perturbations.ts";
 export { GENERATION_FIELD } from "./samples.ts";
@@ -27,13 +27,13 @@ export { inJson } from "./recorder.ts";
 export { PROXY_NAME } from "./refusals.ts";
 export type { RunRecord } from "./run-record.ts";
 export {
-  type Access,
+  type RunAccess,
   DEFAULT_DELAY_MS,
   type DirectAccess,
   type GoLibrary,
-  type LogLine,
-  type Sample,
-  type Started,
+  type OutputLine,
+  type SampleFile,
+  type StartedProgram,
   type TrialCluster,
   type TrialSetup,
 } from "./setup.ts";

@@ -1,6 +1,6 @@
 // The limits at which a run is aborted, and the problems that it then reports. The time limits of the program grow on a slow machine.
 import { formatDuration } from "../../runtime/base/index.ts";
-import type { Started } from "./setup.ts";
+import type { StartedProgram } from "./setup.ts";
 
 export const NO_REQUEST_MS = 30_000;
 /** How long the program may take until its first watch. */
@@ -25,7 +25,7 @@ export function slownessAfter(startMs: number): number {
 }
 
 /** Why a run failed. `prolific`: too many creates, `idle`: no write, `silent`: no request, `unwatched`: no watch, `restless`: no end. */
-export type Problem =
+export type RunProblem =
   | { readonly kind: "prolific" }
   | { readonly kind: "idle" }
   | { readonly kind: "silent" | "unwatched" | "restless"; readonly limitMs: number }
@@ -34,16 +34,16 @@ export type Problem =
   | { readonly kind: "scenario"; readonly text: string; readonly log: readonly string[] };
 
 /** Thrown to end a run early. In a run without a delay, the trial then proves nothing. */
-export class ProgramProblem extends Error {
-  readonly problem: Problem;
+export class RunProblemError extends Error {
+  readonly problem: RunProblem;
 
-  constructor(problem: Problem) {
+  constructor(problem: RunProblem) {
     super(problem.kind);
     this.problem = problem;
   }
 }
 
-export function scenarioFailed(scenario: Started): Problem {
+export function scenarioFailed(scenario: StartedProgram): RunProblem {
   const text = scenario.end?.text ?? `has not ended after ${formatDuration(SCENARIO_MS)}`;
   return { kind: "scenario", text, log: scenario.log() };
 }

@@ -1,5 +1,5 @@
 // Picks the lines of the program's log that only the runs with a race have, as evidence for the report.
-import type { LogLine } from "./setup.ts";
+import type { OutputLine } from "./setup.ts";
 
 const MAX_LINES = 5;
 const MAX_LINE_LENGTH = 500;
@@ -8,8 +8,8 @@ const VARYING = /-[bcdfghjklmnpqrstvwxz2-9]{5,10}\b|\b[\da-f]{4,}\b|\b[a-z]*\d\w
 
 /** Returns the lines that all `racy` logs have and no `usual` one, ignoring IDs and numbers: those of the last racy log nearest to `at`. */
 export function linesOnlyIn(
-  racy: readonly (readonly LogLine[])[],
-  usual: readonly (readonly LogLine[])[],
+  racy: readonly (readonly OutputLine[])[],
+  usual: readonly (readonly OutputLine[])[],
   at: number,
 ): readonly string[] {
   const racyShapes = racy.map((log) => new Set(log.map(wording)));
@@ -22,11 +22,11 @@ export function linesOnlyIn(
   return lines.filter((line) => chosen.has(line)).map(({ text }) => text.slice(0, MAX_LINE_LENGTH));
 }
 
-function wording({ text }: LogLine): string {
+function wording({ text }: OutputLine): string {
   return text.replace(VARYING, "").replace(/\s+/g, " ");
 }
 
 /** Go prints each function on a line without a space, and the other languages indent theirs. */
-function isStackFrame({ text }: LogLine): boolean {
+function isStackFrame({ text }: OutputLine): boolean {
   return /^\s/.test(text) || /^[\w.-]+\/\S+$/.test(text);
 }

@@ -4,17 +4,17 @@ import {
   fieldsAt,
   isObject,
   isSuccess,
-  problemOf,
+  statusMessage,
   requestFailed,
-  type ServedType,
+  type ApiResource,
   type WholeObject,
 } from "./api.ts";
 import { type ApiType, pathOf, typeName } from "./paths.ts";
 import { EventReader } from "./streams.ts";
 
 /** An object and its history. The `…At` fields are resourceVersions, which in one etcd also order the changes of different types. */
-export interface Life {
-  readonly type: ServedType;
+export interface MirrorEntry {
+  readonly type: ApiResource;
   object: WholeObject;
   /** Each version that differs from the one before it in more than times. */
   readonly versions: WholeObject[];
@@ -34,14 +34,14 @@ const BOOKKEEPING: ReadonlySet<string> = new Set(["resourceVersion", "managedFie
 /** The trial's own cache of the cluster of a run. Lists and watches each type that it is asked to follow, and is never delayed. */
 export class Mirror {
   /** All objects by UID, including those that are gone. */
-  readonly lives: Map<string, Life> = new Map();
+  readonly entries: Map<string, MirrorEntry> = new Map();
   /** The first error of a list, a watch or other background work of the run, which then ends with it. */
   failure: unknown;
   readonly #api: Api;
   readonly #namespace: string | undefined;
   readonly #signal: AbortSignal;
   readonly #followed: Map<string, Promise<void>> = new Map();
-  readonly #listeners: ((entry: Life) => void)[] = [];
+  readonly #listeners: ((entry: MirrorEntry) => void)[] = [];
 
   /** Without a `namespace`, the mirror watches all namespaces. */
   constructor(api: Api, namespace: string | undefined, signal: AbortSignal) {
@@ -51,7 +51,7 @@ export class Mirror {
   }
 
   /** Calls the listener for each change of an object, unless only timestamps have changed, as in a heartbeat. */
-  onChange(listener: (entry: Life) => void): void {
+  onChange(listener: (entry: MirrorEntry) => void): void {
     this.#listeners.push(listener);
   }
 
@@ -61,15 +61,15 @@ export class Mirror {
   }
 
   /** Returns the owners that the mirror knows. */
-  ownersOf({ object }: Life): readonly Life[] {
-    return (object.metadata.ownerReferences ?? []).flatMap(({ uid }) => this.lives.get(uid) ?? []);
+  ownersOf({ object }: MirrorEntry): readonly MirrorEntry[] {
+    return (object.metadata.ownerReferences ?? []).flatMap(({ uid }) => this.entries.get(uid) ?? []);
   }
 
-  dependentsOf(owner: Life): readonly Life[] {
-    return [...this.lives.values()].filter((entry) => this.ownersOf(entry).includes(owner));
+  dependentsOf(owner: MirrorEntry): readonly MirrorEntry[] {
+    return [...this.entries.values()].filter((entry) => this.ownersOf(entry).includes(owner));
   }
 
-  ancestorsOf(entry: Life): readonly Life[] {
+  ancestorsOf(entry: MirrorEntry): readonly MirrorEntry[] {
     const ancestors = new Set(this.ownersOf(entry));
     for (const ancestor of ancestors) for (const owner of this.ownersOf(ancestor)) ancestors.add(owner);
     return [...ancestors];
@@ -85,14 +85,14 @@ export class Mirror {
     const path = pathOf(type, type.namespaced ? this.#namespace : undefined);
     const list = await this.#api.send("GET", path);
     if (list.status === 405) return;
-    if (!isSuccess(list)) throw (this.failure ??= requestFailed(`list ${typeName(type)}`, problemOf(list)));
+    if (!isSuccess(list)) throw (this.failure ??= requestFailed(`list ${typeName(type)}`, statusMessage(list)));
     for (const item of recordsIn(list.body["items"])) if (isObject(item)) this.#note(type, item, false);
     this.#watch(type, `${path}?watch=true`, String(fieldsAt(list.body, "metadata")["resourceVersion"])).catch(
       (error: unknown) => (this.failure ??= error),
     );
   }
 
-  async #watch(type: ServedType, path: string, listedAt: string): Promise<void> {
+  async #watch(type: ApiResource, path: string, listedAt: string): Promise<void> {
     const request = { method: "GET", headers: {}, pool: "watches", signal: this.#signal } as const;
     for (let version = listedAt; !this.#signal.aborted;) {
       const response = await this.#api.transport.exchange({ ...request, path: `${path}&resourceVersion=${version}` });
@@ -108,11 +108,11 @@ export class Mirror {
     }
   }
 
-  #note(type: ServedType, object: WholeObject, isRemoved: boolean): void {
+  #note(type: ApiResource, object: WholeObject, isRemoved: boolean): void {
     const { uid, resourceVersion, deletionTimestamp, finalizers = [] } = object.metadata;
     const version = BigInt(resourceVersion);
-    const before = this.lives.get(uid)?.object;
-    const entry = getOrCreate(this.lives, uid, () => ({
+    const before = this.entries.get(uid)?.object;
+    const entry = getOrCreate(this.entries, uid, () => ({
       type,
       object,
       versions: [],
@@ -134,7 +134,7 @@ function withoutTimes(object: WholeObject): string {
   return JSON.stringify(object, (key, value: unknown) => (BOOKKEEPING.has(key) ? undefined : value)).replace(TIMES, "");
 }
 
-function hasFinished({ type, object }: Life): boolean {
+function hasFinished({ type, object }: MirrorEntry): boolean {
   const status = fieldsAt(object, "status");
   if (typeName(type) === "pods") return status["phase"] === "Succeeded" || status["phase"] === "Failed";
   const trueOnes = recordsIn(status["conditions"]).filter((condition) => condition["status"] === "True");

@@ -1,9 +1,9 @@
 import { sleep } from "../../runtime/base/index.ts";
-import { MAX_CREATES, NO_REQUEST_MS, ProgramProblem, slownessAfter, START_MS, STEP_MS } from "./limits.ts";
+import { MAX_CREATES, NO_REQUEST_MS, RunProblemError, slownessAfter, START_MS, STEP_MS } from "./limits.ts";
 import type { Mirror } from "./mirror.ts";
 import { typeName } from "./paths.ts";
-import type { Recorder } from "./recorder.ts";
-import { DEFAULT_SETTLE_MS, type Started, type TrialSetup } from "./setup.ts";
+import type { RunRecorder } from "./recorder.ts";
+import { DEFAULT_SETTLE_MS, type StartedProgram, type TrialSetup } from "./setup.ts";
 import { isFromSimulation } from "./workload-pods.ts";
 
 export const POLL_MS = 200;
@@ -13,20 +13,20 @@ const LIFT_AFTER_MS = 20_000;
 const WATCHES_MS = 1_000;
 
 /** Does all the waiting of a run: for the program to start, and for its writes to stop. Throws a `RunProblemError` to end the run. */
-export class Pace {
-  program: Started | undefined;
+export class RunPacer {
+  program: StartedProgram | undefined;
   /** The time from the start of the program to its first watch. */
   startMs = 0;
   /** The factor for the time limits, and for the quiet time: how long nothing must change for a step to end. */
   slowness: number;
   readonly #setup: TrialSetup;
   readonly #mirror: Mirror;
-  readonly #recorder: Recorder;
+  readonly #recorder: RunRecorder;
   /** The time at which the program sees the latest change, with the delay included. */
   #activeUntil = 0;
 
   /** The signal of `setup` must abort at the end of the run. */
-  constructor(setup: TrialSetup, mirror: Mirror, recorder: Recorder, slowness: number) {
+  constructor(setup: TrialSetup, mirror: Mirror, recorder: RunRecorder, slowness: number) {
     this.#setup = setup;
     this.#mirror = mirror;
     this.#recorder = recorder;
@@ -51,9 +51,9 @@ export class Pace {
     const startedAt = this.now();
     const factor = this.slowness * attempt;
     if (!(await this.until(() => recorder.headers !== undefined, factor * NO_REQUEST_MS)))
-      throw new ProgramProblem({ kind: "silent", limitMs: factor * NO_REQUEST_MS });
+      throw new RunProblemError({ kind: "silent", limitMs: factor * NO_REQUEST_MS });
     if (!(await this.until(() => recorder.watched.size > 0, factor * START_MS)))
-      throw new ProgramProblem({ kind: "unwatched", limitMs: factor * START_MS });
+      throw new RunProblemError({ kind: "unwatched", limitMs: factor * START_MS });
     this.startMs = this.now() - startedAt;
     this.slowness = Math.max(this.slowness, slownessAfter(this.startMs));
     await this.#awaitWebhooks(factor * START_MS);
@@ -72,7 +72,7 @@ export class Pace {
     const limitMs = this.slowness * STEP_MS + (settleMs ?? 0);
     // The longer quiet time of a slow machine must not make a timer look like endless work.
     if (!(await this.until(() => this.#isQuietFor(settleMs ?? DEFAULT_SETTLE_MS), limitMs)))
-      throw new ProgramProblem({ kind: "restless", limitMs });
+      throw new RunProblemError({ kind: "restless", limitMs });
     this.#recorder.isDelayLifted = wasLifted;
   }
 
@@ -91,8 +91,8 @@ export class Pace {
     for (; ; await sleep(this.#setup.clock, everyMs, this.#setup.signal)) {
       const end = this.program?.end;
       if (this.#mirror.failure !== undefined) throw this.#mirror.failure;
-      if (end) throw new ProgramProblem({ kind: "ended", text: end.text });
-      if (this.#recorder.creates >= MAX_CREATES) throw new ProgramProblem({ kind: "prolific" });
+      if (end) throw new RunProblemError({ kind: "ended", text: end.text });
+      if (this.#recorder.creates >= MAX_CREATES) throw new RunProblemError({ kind: "prolific" });
       if (isDone()) return true;
       if (this.now() >= deadline) return false;
     }
@@ -103,7 +103,7 @@ export class Pace {
     for (;;) {
       const text = await this.program?.silentWebhook?.();
       if (text === undefined) return;
-      if (this.now() >= deadline) throw new ProgramProblem({ kind: "webhook", limitMs, text });
+      if (this.now() >= deadline) throw new RunProblemError({ kind: "webhook", limitMs, text });
       await this.until(() => false, POLL_MS);
     }
   }

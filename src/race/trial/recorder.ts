@@ -14,13 +14,13 @@ import { MAX_CREATES } from "./limits.ts";
 import type { Mirror } from "./mirror.ts";
 import { type ApiPath, isWatch, parsePath, typeName } from "./paths.ts";
 import { type Delay, PERTURBATIONS } from "./perturbations.ts";
-import { Refusals } from "./refusals.ts";
+import { FailedRequests } from "./refusals.ts";
 import { bodyOf, delayed, EventReader } from "./streams.ts";
 
 type Actor = "program" | "scenario";
 
 /** A write that the API server has accepted. Times are monotonic. */
-export interface Write {
+export interface RunWrite {
   readonly actor: Actor;
   readonly verb: "created" | "changed" | "deleted";
   readonly resource: string;
@@ -35,7 +35,7 @@ export interface Write {
 }
 
 /** A change that a watch of the program has delivered. */
-export interface WatchEvent extends Pick<Write, "verb" | "resource" | "name" | "uid" | "version"> {
+export interface RunEvent extends Pick<RunWrite, "verb" | "resource" | "name" | "uid" | "version"> {
   readonly arrivedAt: number;
   readonly deliveredAt: number;
 }
@@ -44,17 +44,17 @@ export interface WatchEvent extends Pick<Write, "verb" | "resource" | "name" | "
 const IGNORED: ReadonlySet<string> = new Set(["events", "events.events.k8s.io", "leases.coordination.k8s.io"]);
 /** The subresources whose writes are recorded. Others, such as `token` and `eviction`, do not respond with the object. */
 const OWN_SUBRESOURCES: ReadonlySet<string | undefined> = new Set([undefined, "status", "scale"]);
-const EVENT_VERBS: Readonly<Record<string, Write["verb"]>> = {
+const EVENT_VERBS: Readonly<Record<string, RunWrite["verb"]>> = {
   ADDED: "created",
   MODIFIED: "changed",
   DELETED: "deleted",
 };
 
 /** Passes the requests of a run to the API server. Records writes, watch events and failures, and delays one type for the program. */
-export class Recorder {
-  readonly writes: Write[] = [];
-  readonly events: WatchEvent[] = [];
-  readonly refusals: Refusals = new Refusals();
+export class RunRecorder {
+  readonly writes: RunWrite[] = [];
+  readonly events: RunEvent[] = [];
+  readonly refusals: FailedRequests = new FailedRequests();
   /** The types that the program watches, and whether a watch has sent a change since `noteChangesFromNow`. */
   readonly watched: Map<string, boolean> = new Map();
   /** The headers of the program's first request. */
@@ -71,7 +71,7 @@ export class Recorder {
   readonly #delay: Delay | undefined;
   readonly #clock: Clock;
   readonly #signal: AbortSignal;
-  readonly #listeners: ((write: Write) => Promise<void> | void)[] = [];
+  readonly #listeners: ((write: RunWrite) => Promise<void> | void)[] = [];
 
   constructor(upstream: Transport, mirror: Mirror, delay: Delay | undefined, clock: Clock, signal: AbortSignal) {
     this.#upstream = upstream;
@@ -82,7 +82,7 @@ export class Recorder {
   }
 
   /** Calls the listener for each accepted write. The writer gets its response only after the listener has finished. */
-  onWrite(listener: (write: Write) => Promise<void> | void): void {
+  onWrite(listener: (write: RunWrite) => Promise<void> | void): void {
     this.#listeners.push(listener);
   }
 
@@ -184,7 +184,7 @@ function isCompared(path: ApiPath): boolean {
 }
 
 /** Returns the objects that the response to a write names. For a deletion, that is the object, a list, or a Status. */
-function subjectsOf(answer: Json): readonly Pick<Write, "name" | "uid" | "version">[] {
+function subjectsOf(answer: Json): readonly Pick<RunWrite, "name" | "uid" | "version">[] {
   const { name, uid } = fieldsAt(answer, "details");
   if (answer["kind"] === "Status" && typeof uid === "string") return [{ name: String(name), uid, version: undefined }];
   const objects = [answer, ...recordsIn(answer["items"])].filter(isObject);

@@ -1,9 +1,9 @@
 import type { ExchangeRequest, Json } from "../../runtime/base/index.ts";
-import { fieldsAt, problemOf } from "./api.ts";
+import { fieldsAt, statusMessage } from "./api.ts";
 import { parsePath, typeName } from "./paths.ts";
 
 /** The requests of the program that have failed with the same method, subject and status. */
-export interface Refusal {
+export interface FailedRequest {
   /** The method and the path of the last one. */
   readonly request: string;
   /** What was requested, in the same words in each run: the resource type with its subresource, or else the path. */
@@ -29,11 +29,11 @@ type RefusedRequest = Pick<ExchangeRequest, "method" | "path" | "headers">;
 const ORDINARY: ReadonlySet<number> = new Set([409, 410, 429]);
 
 /** Collects the failed requests of the program in one run. They explain why it is stuck, or which of its work was not tried. */
-export class Refusals {
-  readonly #refusals: Map<string, Refusal> = new Map();
+export class FailedRequests {
+  readonly #refusals: Map<string, FailedRequest> = new Map();
 
   /** All failures, the most recent one last. */
-  get all(): readonly Refusal[] {
+  get all(): readonly FailedRequest[] {
     return [...this.#refusals.values()];
   }
 
@@ -54,13 +54,13 @@ function describeRefusal(
   { method, path: pathAndQuery, headers }: RefusedRequest,
   status: number,
   answer: Json,
-): Omit<Refusal, "count"> {
+): Omit<FailedRequest, "count"> {
   const [plainPath = ""] = pathAndQuery.split("?");
   const path = parsePath(pathAndQuery);
   const isForObjects = path !== undefined && path.subresource === undefined;
   const isApply = headers["content-type"]?.startsWith("application/apply-patch") === true;
   const isMissingObject = fieldsAt(answer, "details")["name"] !== undefined || (isForObjects && method === "GET");
-  const message = problemOf({ status, body: answer });
+  const message = statusMessage({ status, body: answer });
   return {
     request: `${method} ${plainPath}`,
     subject: path ? [typeName(path), path.subresource].filter(Boolean).join("/") : plainPath,

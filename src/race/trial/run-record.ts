@@ -1,11 +1,11 @@
 // The plan of a run, and its record. Both are plain data, from which the trial decides everything.
-import type { NotTried, SceneName } from "./answer.ts";
-import type { Outcome } from "./compare.ts";
-import type { Problem } from "./limits.ts";
+import type { NotTried, SceneName } from "./result.ts";
+import type { RunFacts } from "./compare.ts";
+import type { RunProblem } from "./limits.ts";
 import type { Delay } from "./perturbations.ts";
-import type { WatchEvent, Write } from "./recorder.ts";
-import type { Refusal } from "./refusals.ts";
-import type { LogLine } from "./setup.ts";
+import type { RunEvent, RunWrite } from "./recorder.ts";
+import type { FailedRequest } from "./refusals.ts";
+import type { OutputLine } from "./setup.ts";
 
 /** A variant of the scenario, with a baseline of its own. */
 export interface Scene {
@@ -29,12 +29,12 @@ export interface RunPlan {
   readonly isPatient?: boolean;
 }
 
-export interface RunRecord extends Outcome {
+export interface RunRecord extends RunFacts {
   readonly plan: RunPlan;
-  readonly writes: readonly Write[];
-  readonly events: readonly WatchEvent[];
+  readonly writes: readonly RunWrite[];
+  readonly events: readonly RunEvent[];
   /** The failed requests of the program, the most recent one last. */
-  readonly refusals: readonly Refusal[];
+  readonly refusals: readonly FailedRequest[];
   /** The types that the program has watched, and whether each had a change to deliver. */
   readonly watched: ReadonlyMap<string, boolean>;
   /** The headers of the program's first request. Undefined if it has sent none. */
@@ -53,10 +53,10 @@ export interface RunRecord extends Outcome {
   /** The parts of the scenario that the run could not play. */
   readonly notTried: readonly NotTried[];
   /** Why the run has ended early. */
-  readonly problem: Problem | undefined;
+  readonly problem: RunProblem | undefined;
   /** The last lines of the program's output, for an error message. */
   readonly log: readonly string[];
-  readonly output: readonly LogLine[];
+  readonly output: readonly OutputLine[];
   readonly isEmbedded: boolean;
   /** What the program has asked for that a real API server has, and the embedded one lacks. */
   readonly lacks: string | undefined;
@@ -73,11 +73,11 @@ export function hasTriedToCreate({ writes, refusals }: Pick<RunRecord, "writes" 
 }
 
 export function hasCreated(run: Pick<RunRecord, "writes">): boolean {
-  return workOf(run).some(({ verb }) => verb === "created");
+  return programWrites(run).some(({ verb }) => verb === "created");
 }
 
 /** Returns the writes of the program, without those of its start, such as a certificate. */
-export function workOf({ writes }: Pick<RunRecord, "writes">): readonly Write[] {
+export function programWrites({ writes }: Pick<RunRecord, "writes">): readonly RunWrite[] {
   const from = writes.find(({ actor }) => actor === "scenario")?.sentAt ?? -Infinity;
   return writes.filter(({ actor, sentAt }) => actor === "program" && sentAt >= from);
 }

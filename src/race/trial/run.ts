@@ -1,17 +1,17 @@
 import { formatDuration } from "../../runtime/base/index.ts";
 import { Api } from "./api.ts";
-import type { Outcome } from "./compare.ts";
+import type { RunFacts } from "./compare.ts";
 import { findFacts } from "./comparisons.ts";
-import type { Fact, History, Step } from "./facts.ts";
+import type { Fact, RunState, RunStep } from "./facts.ts";
 import { withLeaseNamespaces } from "./lease-namespaces.ts";
-import { FIRST_PATIENCE_MS, LAST_PATIENCE_MS, type Problem, ProgramProblem } from "./limits.ts";
+import { FIRST_PATIENCE_MS, LAST_PATIENCE_MS, type RunProblem, RunProblemError } from "./limits.ts";
 import { Mirror } from "./mirror.ts";
-import { Pace, POLL_MS } from "./pace.ts";
-import { Recorder } from "./recorder.ts";
-import { hasTriedToCreate, type RunPlan, type RunRecord, workOf } from "./run-record.ts";
+import { RunPacer, POLL_MS } from "./pace.ts";
+import { RunRecorder } from "./recorder.ts";
+import { hasTriedToCreate, type RunPlan, type RunRecord, programWrites } from "./run-record.ts";
 import { Samples } from "./samples.ts";
 import { Scenario } from "./scenario.ts";
-import type { Access, TrialCluster, TrialSetup } from "./setup.ts";
+import type { RunAccess, TrialCluster, TrialSetup } from "./setup.ts";
 import { mayEnd, simulate } from "./simulation.ts";
 
 /** What a run learns from the earlier ones. */
@@ -23,7 +23,7 @@ export interface RunConditions {
   /** Whether to wait for the program's first create, which may come on a timer. False once a run has waited for it without success. */
   readonly awaitsCreate: boolean;
   /** Returns how long a step waits for the program to correct this outcome. */
-  readonly patienceFor: (outcome: Outcome) => number;
+  readonly patienceFor: (outcome: RunFacts) => number;
   /** The workload types that the program manages itself, so that they get no simulated pods. The simulation of each run adds to it. */
   readonly managedTypes: Set<string>;
   readonly onWait: (description: string) => void;
@@ -35,11 +35,11 @@ const FIRST_WRITE_MS = 15_000;
 /** Starts the program in a clean cluster or namespace, plays the scenario once, and returns the record. A step ends when writes stop. */
 export async function runOnce(setup: TrialSetup, plan: RunPlan, conditions: RunConditions): Promise<RunRecord> {
   await using cluster = await setup.openCluster();
-  using run = new Run(setup, plan, conditions, cluster);
+  using run = new TrialRun(setup, plan, conditions, cluster);
   return await run.play();
 }
 
-class Run implements Disposable {
+class TrialRun implements Disposable {
   readonly #setup: TrialSetup;
   readonly #plan: RunPlan;
   readonly #conditions: RunConditions;
@@ -47,8 +47,8 @@ class Run implements Disposable {
   readonly #stop: AbortController = new AbortController();
   readonly #api: Api;
   readonly #mirror: Mirror;
-  readonly #recorder: Recorder;
-  readonly #pace: Pace;
+  readonly #recorder: RunRecorder;
+  readonly #pace: RunPacer;
   readonly #scenario: Scenario;
   readonly #states: Fact[] = [];
   readonly #stepEnds: number[] = [];
@@ -67,9 +67,9 @@ class Run implements Disposable {
     const mirror = new Mirror(api, isShared ? namespace : undefined, signal);
     const upstream = isShared ? cluster.transport : withLeaseNamespaces(api);
     const delay = plan.purpose === "delayed" ? plan.delay : undefined;
-    const recorder = new Recorder(upstream, mirror, delay, clock, signal);
+    const recorder = new RunRecorder(upstream, mirror, delay, clock, signal);
     const samples = new Samples(new Api(recorder.transportFor("scenario"), clock, signal), cluster, setup.note);
-    const pace = new Pace(setup, mirror, recorder, conditions.slowness);
+    const pace = new RunPacer(setup, mirror, recorder, conditions.slowness);
     const endsPods = plan.scene.name === "ending-pods";
     if (!isShared) simulate(api, mirror, { endsPods, managedTypes: conditions.managedTypes, clock, signal });
     this.#setup = setup;
@@ -95,7 +95,7 @@ class Run implements Disposable {
 
   async play(): Promise<RunRecord> {
     const recorder = this.#recorder;
-    const access: Access = {
+    const access: RunAccess = {
       transport: recorder.transportFor("program"),
       namespace: this.#cluster.namespace,
       onRefusal: (request, message) => recorder.refusals.add({ ...request, headers: {} }, 405, { message }),
@@ -120,7 +120,7 @@ class Run implements Disposable {
       durations: this.#durations,
       waitedMs: this.#waitedMs,
       hasWaitedForTimer: this.#hasWaitedForTimer,
-      hasEndlessTask: !this.#cluster.isShared && [...this.#mirror.lives.values()].some(mayEnd),
+      hasEndlessTask: !this.#cluster.isShared && [...this.#mirror.entries.values()].some(mayEnd),
       notTried: [...(program.notTried ?? []), ...this.#scenario.notTried],
       problem,
       log,
@@ -134,12 +134,12 @@ class Run implements Disposable {
     this.#stop.abort();
   }
 
-  async #playToEnd(): Promise<Problem | undefined> {
+  async #playToEnd(): Promise<RunProblem | undefined> {
     try {
       await this.#pace.awaitStart(this.#conditions.attempt);
       await this.#scenario.play();
     } catch (error) {
-      if (error instanceof ProgramProblem) return error.problem;
+      if (error instanceof RunProblemError) return error.problem;
       throw error;
     }
     // With a delay, the states show what the program has failed to do.
@@ -167,7 +167,7 @@ class Run implements Disposable {
     const pace = this.#pace;
     const hasTried = (): boolean =>
       hasTriedToCreate({ writes: this.#recorder.writes, refusals: this.#recorder.refusals.all });
-    await pace.until(() => workOf(this.#recorder).length > 0 || hasTried(), pace.slowness * FIRST_WRITE_MS);
+    await pace.until(() => programWrites(this.#recorder).length > 0 || hasTried(), pace.slowness * FIRST_WRITE_MS);
     if (!this.#conditions.awaitsCreate) return undefined;
     if (!hasTried()) await pace.settle();
     if (!hasTried()) {
@@ -176,11 +176,11 @@ class Run implements Disposable {
       );
       this.#hasWaitedForTimer = await pace.until(hasTried, LAST_PATIENCE_MS);
     }
-    return workOf(this.#recorder).find(({ verb }) => verb === "created")?.sentAt ?? pace.now();
+    return programWrites(this.#recorder).find(({ verb }) => verb === "created")?.sentAt ?? pace.now();
   }
 
   /** Lifts the delay while the state differs from that of the baseline, and gives the program time to correct it. */
-  async #awaitCorrection(step: Step): Promise<void> {
+  async #awaitCorrection(step: RunStep): Promise<void> {
     const pace = this.#pace;
     const patienceMs = (): number => this.#conditions.patienceFor(this.#outcomeAtEndOf(step));
     const limitMs = patienceMs();
@@ -199,12 +199,12 @@ class Run implements Disposable {
   }
 
   /** Returns the outcome if the step ended now, without the states of earlier steps. */
-  #outcomeAtEndOf(step: Step): Outcome {
+  #outcomeAtEndOf(step: RunStep): RunFacts {
     const history = this.#history();
     return { facts: [...findFacts(history), ...findFacts(history, step)], finishedSteps: [step.position] };
   }
 
-  #history(): History {
+  #history(): RunState {
     const { namespace } = this.#cluster;
     return { mirror: this.#mirror, writes: this.#recorder.writes, shortLives: this.#scenario.shortLives, namespace };
   }

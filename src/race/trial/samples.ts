@@ -1,17 +1,17 @@
 import { isRecord, type Json, messageWithoutRemedy, StalewatchError } from "../../runtime/base/index.ts";
-import { type Api, fieldsAt, isObject, isSuccess, problemOf, type ServedType, type WholeObject } from "./api.ts";
+import { type Api, fieldsAt, isObject, isSuccess, statusMessage, type ApiResource, type WholeObject } from "./api.ts";
 import { type ApiType, pathOf, typeName } from "./paths.ts";
-import type { Sample, TrialCluster } from "./setup.ts";
+import type { SampleFile, TrialCluster } from "./setup.ts";
 
 /** An object of a sample, as it was last applied. */
-export interface Applied {
-  readonly type: ServedType;
+export interface AppliedObject {
+  readonly type: ApiResource;
   readonly draft: Json;
   readonly path: string;
   readonly uid: string;
 }
 
-export type Deletable = Pick<Applied, "path"> & { readonly type: ApiType };
+export type Deletable = Pick<AppliedObject, "path"> & { readonly type: ApiType };
 
 /** The statuses with which admission denies a request. */
 const REFUSALS: readonly number[] = [400, 403, 409, 422];
@@ -25,7 +25,7 @@ export class Samples {
   readonly #cluster: TrialCluster;
   readonly #note: ((message: string) => void) | undefined;
   /** By `sampleKey`. */
-  readonly #applied: Map<string, Applied> = new Map();
+  readonly #applied: Map<string, AppliedObject> = new Map();
   #touches = 0;
 
   constructor(api: Api, cluster: TrialCluster, note?: (message: string) => void) {
@@ -34,12 +34,12 @@ export class Samples {
     this.#note = note;
   }
 
-  get applied(): readonly Applied[] {
+  get applied(): readonly AppliedObject[] {
     return [...this.#applied.values()];
   }
 
   /** Creates the objects of a file, or patches those that an earlier file has created, in any API version. Rejects with `RACE_SAMPLE`. */
-  async apply(sample: Sample): Promise<void> {
+  async apply(sample: SampleFile): Promise<void> {
     for (const object of sample.objects) {
       await this.#applyObject(object, sample.name).catch((error: unknown) => {
         if (!sample.isUnlisted || !(error instanceof StalewatchError) || error.code !== "RACE_SAMPLE") throw error;
@@ -49,7 +49,7 @@ export class Samples {
   }
 
   /** The applied objects that are custom resources. */
-  get custom(): readonly Applied[] {
+  get custom(): readonly AppliedObject[] {
     return this.applied.filter(({ type }) => type.group.includes(".") && !type.group.endsWith(".k8s.io"));
   }
 
@@ -62,18 +62,18 @@ export class Samples {
   }
 
   /** Triggers a reconcile even in a program that ignores changes of metadata. Returns whether the object has kept the added field. */
-  async raiseGeneration({ path }: Applied): Promise<boolean> {
+  async raiseGeneration({ path }: AppliedObject): Promise<boolean> {
     const { body } = await this.#api.send("PATCH", path, { [GENERATION_FIELD]: ++this.#touches });
     return GENERATION_FIELD in body;
   }
 
   /** Creates a second object with the suffix after its name. */
-  async copy({ type, draft }: Applied, suffix: string): Promise<Applied | { readonly refusal: string }> {
+  async copy({ type, draft }: AppliedObject, suffix: string): Promise<AppliedObject | { readonly refusal: string }> {
     const metadata = fieldsAt(draft, "metadata");
     const { name, namespace } = metadata as { name?: string; namespace?: string };
     const copy = { ...draft, metadata: { ...metadata, name: name && `${name}${suffix}` } };
     const answer = await this.#api.send("POST", pathOf(type, namespace), copy);
-    return isObject(answer.body) ? appliedOf(type, copy, answer.body) : { refusal: problemOf(answer) };
+    return isObject(answer.body) ? appliedOf(type, copy, answer.body) : { refusal: statusMessage(answer) };
   }
 
   /** Deletes an object. Returns the message of a webhook or a policy that has rejected that, if one has. */
@@ -94,7 +94,7 @@ export class Samples {
       : await this.#api.send("POST", pathOf(type, namespace), draft);
     if (type.kind === "Namespace" && answer.status === 409) return;
     if (!isSuccess(answer) || !isObject(answer.body)) {
-      const message = `the API server has refused the ${type.kind} in ${file}: ${problemOf(answer)}`;
+      const message = `the API server has refused the ${type.kind} in ${file}: ${statusMessage(answer)}`;
       throw new StalewatchError(
         "RACE_SAMPLE",
         message,
@@ -106,7 +106,7 @@ export class Samples {
     this.#applied.set(sampleKey(type, namespace, answer.body.metadata.name), appliedOf(type, draft, answer.body));
   }
 
-  async #typeOf({ apiVersion, kind }: Json, file: string): Promise<ServedType> {
+  async #typeOf({ apiVersion, kind }: Json, file: string): Promise<ApiResource> {
     const [version = "", group = ""] = String(apiVersion).split("/").toReversed();
     const type = await this.#api.findType(group, version, (served) => served.kind === kind);
     if (type) return type;
@@ -123,11 +123,11 @@ export class Samples {
 }
 
 /** Returns a key without the API version, because all versions of a type have the same objects. */
-function sampleKey(type: ServedType, namespace: string | undefined, name: string): string {
+function sampleKey(type: ApiResource, namespace: string | undefined, name: string): string {
   return [typeName(type), namespace, name].join("/");
 }
 
-function appliedOf(type: ServedType, draft: Json, { metadata }: WholeObject): Applied {
+function appliedOf(type: ApiResource, draft: Json, { metadata }: WholeObject): AppliedObject {
   return { type, draft, path: pathOf(type, metadata.namespace, metadata.name), uid: metadata.uid };
 }
 

@@ -1,28 +1,28 @@
 // Plays the changes that a run makes to the cluster, the same with and without a delay: applies the samples, runs the user's script
 // or disturbs the program, and deletes the samples. To touch a sample is to change an annotation, which triggers another reconcile.
 import { compareText, pause } from "../../runtime/base/index.ts";
-import type { NotTried } from "./answer.ts";
-import { COPY_SUFFIXES, type ShortLife } from "./facts.ts";
-import { ProgramProblem, SCENARIO_MS, scenarioFailed } from "./limits.ts";
-import type { Life, Mirror } from "./mirror.ts";
-import type { Pace } from "./pace.ts";
+import type { NotTried } from "./result.ts";
+import { COPY_SUFFIXES, type ShortLivedCopy } from "./facts.ts";
+import { RunProblemError, SCENARIO_MS, scenarioFailed } from "./limits.ts";
+import type { MirrorEntry, Mirror } from "./mirror.ts";
+import type { RunPacer } from "./pace.ts";
 import { pathOf, typeName } from "./paths.ts";
-import type { Recorder, Write } from "./recorder.ts";
-import type { Applied, Deletable, Samples } from "./samples.ts";
+import type { RunRecorder, RunWrite } from "./recorder.ts";
+import type { AppliedObject, Deletable, Samples } from "./samples.ts";
 import type { Scene } from "./run-record.ts";
 import type { TrialSetup } from "./setup.ts";
 
 /** The parts of a run that its scenario acts on. */
-export interface Stage {
+export interface RunParts {
   /** The setup of the trial, with a signal that aborts at the end of the run. */
   readonly setup: TrialSetup;
   readonly scene: Scene;
   readonly number: number;
   readonly namespace: string;
   readonly mirror: Mirror;
-  readonly recorder: Recorder;
+  readonly recorder: RunRecorder;
   readonly samples: Samples;
-  readonly pace: Pace;
+  readonly pace: RunPacer;
   /** Makes the change, waits for its effects, and notes the state. After a change that `completesSamples`, the program must have work. */
   readonly step: (name: string, change: () => Promise<void>, completesSamples?: boolean) => Promise<void>;
 }
@@ -35,15 +35,15 @@ const MAX_TOUCHES = 5;
 const SUCCESSOR_MS = 1_000;
 
 export class Scenario {
-  readonly shortLives: ShortLife[] = [];
+  readonly shortLives: ShortLivedCopy[] = [];
   readonly notTried: NotTried[] = [];
-  readonly #stage: Stage;
+  readonly #stage: RunParts;
   #finishedSteps = 0;
   #touchesLeft = 0;
   #isTouchDue = false;
   #mayRaiseGeneration = false;
 
-  constructor(stage: Stage) {
+  constructor(stage: RunParts) {
     this.#stage = stage;
     stage.recorder.onWrite(({ actor, verb, resource }) => {
       if (actor !== "program") return;
@@ -80,10 +80,10 @@ export class Scenario {
   }
 
   /** Deletes the objects. Those with a finalizer go first and one by one, because their cleanup may need the others, such as a Secret. */
-  async #delete(objects: readonly Applied[]): Promise<void> {
+  async #delete(objects: readonly AppliedObject[]): Promise<void> {
     const { samples, pace } = this.#stage;
     const guarded = objects.filter((applied) => this.#hadFinalizer(applied));
-    const refused: Applied[] = [];
+    const refused: AppliedObject[] = [];
     for (const applied of new Set([...guarded, ...objects])) {
       if (await samples.delete(applied)) refused.push(applied);
       if (guarded.includes(applied)) await pace.settle();
@@ -101,8 +101,8 @@ export class Scenario {
       this.notTried.push({ what: `deleting ${typeName(object.type)}`, reason: `it was refused: ${refusal}` });
   }
 
-  #hadFinalizer({ uid }: Applied): boolean {
-    return this.#stage.mirror.lives.get(uid)?.hadFinalizer === true;
+  #hadFinalizer({ uid }: AppliedObject): boolean {
+    return this.#stage.mirror.entries.get(uid)?.hadFinalizer === true;
   }
 
   async #runScript(start: NonNullable<TrialSetup["startScenario"]>): Promise<void> {
@@ -113,7 +113,7 @@ export class Scenario {
     });
     await using script = await start({ transport: recorder.transportFor("scenario"), namespace });
     await pace.until(() => script.end !== undefined, SCENARIO_MS);
-    if (!script.end?.isSuccess) throw new ProgramProblem(scenarioFailed(script));
+    if (!script.end?.isSuccess) throw new RunProblemError(scenarioFailed(script));
   }
 
   /** Copies a sample of each kind with a finalizer, and deletes the copy at its first child: a stale cache lets the finalizer go early. */
@@ -122,10 +122,10 @@ export class Scenario {
     const guarded = samples.applied.filter((applied) => this.#hadFinalizer(applied));
     for (const [kind, [original]] of Map.groupBy(guarded, ({ type }) => type.kind)) {
       const from = recorder.writes.length;
-      const copying = this.#copy(original as Applied, "-brief", `deleting a ${kind} while it gets its children`);
+      const copying = this.#copy(original as AppliedObject, "-brief", `deleting a ${kind} while it gets its children`);
       let deletion: Promise<void> | undefined;
       const remove = (): Promise<void> => (deletion ??= copying.then((copy) => copy && this.#deleteOrNote(copy)));
-      recorder.onWrite(({ actor, verb }: Write) =>
+      recorder.onWrite(({ actor, verb }: RunWrite) =>
         actor === "program" && verb === "created" && !deletion ? this.#awaitHealthyCache().then(remove) : undefined,
       );
       const copy = await copying;
@@ -140,9 +140,9 @@ export class Scenario {
   /** Deletes a child, and then its replacement. Chooses it by name, because the order of creation differs between runs. */
   async #deleteChild(): Promise<void> {
     const { setup, scene, mirror, recorder } = this.#stage;
-    const isChild = ({ actor, verb, resource }: Write): boolean =>
+    const isChild = ({ actor, verb, resource }: RunWrite): boolean =>
       actor === "program" && verb === "created" && resource === scene.child;
-    const children = recorder.writes.filter(isChild).flatMap(({ uid }) => mirror.lives.get(uid) ?? []);
+    const children = recorder.writes.filter(isChild).flatMap(({ uid }) => mirror.entries.get(uid) ?? []);
     const [child] = children
       .filter(({ deletedAt }) => deletedAt === undefined)
       .toSorted((a, b) => compareText(stableName(a), stableName(b)));
@@ -167,13 +167,13 @@ export class Scenario {
     if (kinds.size === 0) this.notTried.push({ what: "copies that compete", reason: "no sample is of a custom type" });
     for (const suffix of COPY_SUFFIXES) {
       for (const [kind, [original]] of kinds)
-        await this.#copy(original as Applied, suffix, `several objects of the kind ${kind}`);
+        await this.#copy(original as AppliedObject, suffix, `several objects of the kind ${kind}`);
       await this.#awaitHealthyCache();
     }
   }
 
   /** Returns undefined if the API server refuses the copy, and notes that the `purpose` was not tried. */
-  async #copy(original: Applied, suffix: string, purpose: string): Promise<Applied | undefined> {
+  async #copy(original: AppliedObject, suffix: string, purpose: string): Promise<AppliedObject | undefined> {
     const copy = await this.#stage.samples.copy(original, suffix);
     if (!("refusal" in copy)) return copy;
     this.notTried.push({ what: purpose, reason: `the API server has refused a copy of the sample: ${copy.refusal}` });
@@ -216,6 +216,6 @@ export class Scenario {
   }
 }
 
-function stableName({ object: { metadata } }: Life): string {
+function stableName({ object: { metadata } }: MirrorEntry): string {
   return metadata.generateName ?? metadata.name;
 }

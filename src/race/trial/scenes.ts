@@ -1,5 +1,5 @@
 // Chooses what a trial tries after its first delays. Each scene has its own baseline, so a further one cannot change what the first shows.
-import type { SceneName } from "./answer.ts";
+import type { SceneName } from "./result.ts";
 import { COPY_SUFFIXES } from "./facts.ts";
 import { LATENESSES, type Lateness } from "./perturbations.ts";
 import type { RunRecord, Scene } from "./run-record.ts";

@@ -1,6 +1,6 @@
 // What the caller of `runTrial` provides: the cluster of each run, a way to start the program, the samples and the options.
 import type { Clock, ExchangeRequest, Json, Transport } from "../../runtime/base/index.ts";
-import type { NotTried } from "./answer.ts";
+import type { NotTried } from "./result.ts";
 import type { Api } from "./api.ts";
 import type { Mirror } from "./mirror.ts";
 import type { Lateness } from "./perturbations.ts";
@@ -17,7 +17,7 @@ export interface TrialCluster extends AsyncDisposable {
 }
 
 /** How the program or the scenario reaches the cluster of a run. */
-export interface Access {
+export interface RunAccess {
   readonly transport: Transport;
   readonly namespace: string;
   /** Gets each request that cannot be passed to the transport, such as an `exec`. */
@@ -31,19 +31,19 @@ export interface DirectAccess {
 }
 
 /** A line that the program has printed. `at` is the monotonic time at which it was read. */
-export interface LogLine {
+export interface OutputLine {
   readonly at: number;
   readonly text: string;
 }
 
 /** The program or the scenario, after it has started. Disposing stops it. */
-export interface Started extends AsyncDisposable {
+export interface StartedProgram extends AsyncDisposable {
   /** How it has ended. Undefined while it runs. */
   readonly end: { readonly isSuccess: boolean; readonly text: string } | undefined;
   /** Returns the last lines of its output, without credentials. */
   log(): readonly string[];
   /** Returns all lines that were kept, without credentials. */
-  output(): readonly LogLine[];
+  output(): readonly OutputLine[];
   /** Says which of its webhooks does not answer yet, and why. The samples wait until it returns undefined. */
   readonly silentWebhook?: () => Promise<string | undefined>;
   /** The parts of its installation that were left out. */
@@ -51,7 +51,7 @@ export interface Started extends AsyncDisposable {
 }
 
 /** The objects of one file. */
-export interface Sample {
+export interface SampleFile {
   readonly name: string;
   readonly objects: readonly Json[];
   /** Whether the kustomization of its folder omits the file, so that it may not be a sample at all. */
@@ -63,10 +63,10 @@ export type GoLibrary = "controller-runtime" | "client-go";
 
 export interface TrialSetup {
   readonly openCluster: () => Promise<TrialCluster>;
-  readonly startProgram: (access: Access, direct: DirectAccess) => Promise<Started>;
-  readonly samples: readonly Sample[];
+  readonly startProgram: (access: RunAccess, direct: DirectAccess) => Promise<StartedProgram>;
+  readonly samples: readonly SampleFile[];
   /** Runs after the samples are applied, instead of the trial's own changes to them. */
-  readonly startScenario?: ((access: Access) => Promise<Started>) | undefined;
+  readonly startScenario?: ((access: RunAccess) => Promise<StartedProgram>) | undefined;
   readonly delayMs: number;
   /** The type to delay, such as `jobs` or `jobs.batch`. Defaults to each type that the program watches. */
   readonly resource?: string | undefined;

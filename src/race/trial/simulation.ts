@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { type Clock, type Json, pause, recordsIn } from "../../runtime/base/index.ts";
 import { type Api, fieldsAt, USER_AGENT, type WholeObject } from "./api.ts";
-import { isOfGarbageCollector, type Life, type Mirror } from "./mirror.ts";
+import { isOfGarbageCollector, type MirrorEntry, type Mirror } from "./mirror.ts";
 import { pathOf, typeName } from "./paths.ts";
 import { isFromSimulation, syncPods, templateRevision } from "./workload-pods.ts";
 
@@ -19,9 +19,9 @@ const NODE = {
 };
 
 /** Returns the statuses that an object goes through, each with the time before it. `now` is in RFC 3339. */
-type Plan = (object: WholeObject, now: string) => readonly (readonly [afterMs: number, status: Json])[];
+type StatusPlan = (object: WholeObject, now: string) => readonly (readonly [afterMs: number, status: Json])[];
 
-const PLANS: Readonly<Record<string, Plan>> = {
+const PLANS: Readonly<Record<string, StatusPlan>> = {
   pods: (pod, now) => [[START_MS, runningPod(pod, now)]],
   "jobs.batch": jobPlan,
   "deployments.apps": (object, now) => {
@@ -50,11 +50,11 @@ export function isSimulated(resource: string): boolean {
 }
 
 /** Whether the object is a pod with `restartPolicy: Never`. It may be a task or a server, so it ends only with `endsPods`. */
-export function mayEnd({ type, object }: Life): boolean {
+export function mayEnd({ type, object }: MirrorEntry): boolean {
   return typeName(type) === "pods" && fieldsAt(object, "spec")["restartPolicy"] === "Never";
 }
 
-export interface SimulationOptions {
+export interface SimulatorOptions {
   readonly endsPods: boolean;
   /** The types of workloads whose children or status the program writes. All runs add to one set, because a delayed program comes too late. */
   readonly managedTypes: Set<string>;
@@ -63,14 +63,14 @@ export interface SimulationOptions {
 }
 
 /** Starts the simulation: workloads get pods, both become ready, Jobs succeed, and orphans are deleted. Runs until the signal aborts. */
-export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clock, signal }: SimulationOptions): void {
+export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clock, signal }: SimulatorOptions): void {
   const started = new Set<string>();
   const once = (key: string, work: () => Promise<unknown>): void => {
     if (started.has(key)) return;
     started.add(key);
     work().catch((error: unknown) => (mirror.failure ??= error));
   };
-  const remove = (entry: Life): void => {
+  const remove = (entry: MirrorEntry): void => {
     const { namespace, name, uid } = entry.object.metadata;
     const isAwaited = mirror.ownersOf(entry).some((owner) => isLeaving(owner) && owner.removedAt === undefined);
     const propagationPolicy = isAwaited ? "Foreground" : "Background";
@@ -84,12 +84,12 @@ export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clo
   };
   /** The UIDs of the owners that were deleted without their children. */
   const orphaning = new Set<string>();
-  const release = (entry: Life): void => {
+  const release = (entry: MirrorEntry): void => {
     const { namespace, name, uid, resourceVersion, finalizers: all = [] } = entry.object.metadata;
     const finalizers = all.filter((each) => !isOfGarbageCollector(each));
     if (all.includes("orphan")) orphaning.add(uid);
     if (finalizers.length === all.length) return;
-    const blocks = ({ object }: Life): boolean =>
+    const blocks = ({ object }: MirrorEntry): boolean =>
       (object.metadata.ownerReferences ?? []).some((owner) => owner.uid === uid && owner.blockOwnerDeletion === true);
     if (mirror.dependentsOf(entry).some((each) => each.removedAt === undefined && isOrphan(each) && blocks(each)))
       return;
@@ -98,7 +98,7 @@ export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clo
       api.require("PATCH", path, { metadata: { resourceVersion, finalizers } }, 404, 409),
     );
   };
-  const play = async (entry: Life, plan: Plan): Promise<void> => {
+  const play = async (entry: MirrorEntry, plan: StatusPlan): Promise<void> => {
     const { namespace, name, generation } = entry.object.metadata;
     for (const [afterMs, status] of plan(entry.object, new Date(clock.now()).toISOString().replace(/\.\d+/, ""))) {
       if (!(await pause(clock, afterMs, signal))) return;
@@ -109,12 +109,12 @@ export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clo
       await api.require("PATCH", `${pathOf(entry.type, namespace, name)}/status`, { status }, 404, 409, 422);
     }
   };
-  const advance = (entry: Life): void => {
+  const advance = (entry: MirrorEntry): void => {
     const { uid, generation } = entry.object.metadata;
     const plan = endsPods && mayEnd(entry) ? taskPlan : PLANS[typeName(entry.type)];
     if (plan) once(`${uid} ${generation}`, () => play(entry, plan));
   };
-  const keepPods = async (workload: Life): Promise<void> => {
+  const keepPods = async (workload: MirrorEntry): Promise<void> => {
     // The program may be the controller of a workload without an owner, and must get there first.
     if (workload.object.metadata.ownerReferences === undefined) await pause(clock, JOB_MS - START_MS, signal);
     while ((await pause(clock, START_MS, signal)) && workload.deletedAt === undefined) {
@@ -123,12 +123,12 @@ export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clo
       if (!(await syncPods(api, mirror, workload, count))) advance(workload);
     }
   };
-  const isOrphan = (entry: Life): boolean => {
+  const isOrphan = (entry: MirrorEntry): boolean => {
     const owners = entry.object.metadata.ownerReferences ?? [];
-    return owners.length > 0 && owners.every(({ uid }) => isLeaving(mirror.lives.get(uid)) && !orphaning.has(uid));
+    return owners.length > 0 && owners.every(({ uid }) => isLeaving(mirror.entries.get(uid)) && !orphaning.has(uid));
   };
   mirror.onChange((entry) => {
-    for (const each of mirror.lives.values()) {
+    for (const each of mirror.entries.values()) {
       if (each.removedAt !== undefined) continue;
       if (each.deletedAt !== undefined) release(each);
       if (each.deletedAt === undefined ? isOrphan(each) : typeName(each.type) === "pods") remove(each);
@@ -141,17 +141,17 @@ export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clo
   });
 }
 
-function isWorkload({ type }: Life): boolean {
+function isWorkload({ type }: MirrorEntry): boolean {
   return type.group === "apps" && isSimulated(typeName(type));
 }
 
-function hasForeignStatus({ object }: Life): boolean {
+function hasForeignStatus({ object }: MirrorEntry): boolean {
   const writers = recordsIn(fieldsAt(object, "metadata")["managedFields"]);
   return writers.some(({ manager, subresource }) => subresource === "status" && manager !== USER_AGENT);
 }
 
 /** Whether an owner is gone, or waits in foreground deletion for its dependents to go. */
-function isLeaving(entry: Life | undefined): boolean {
+function isLeaving(entry: MirrorEntry | undefined): boolean {
   const isInForeground = entry?.object.metadata.finalizers?.includes("foregroundDeletion") === true;
   return entry?.removedAt !== undefined || (entry?.deletedAt !== undefined && isInForeground);
 }
@@ -161,7 +161,7 @@ export async function addNode(api: Api): Promise<void> {
   await api.send("POST", "/api/v1/nodes", NODE);
 }
 
-async function bind(api: Api, { type, object }: Life): Promise<void> {
+async function bind(api: Api, { type, object }: MirrorEntry): Promise<void> {
   if (fieldsAt(object, "spec")["nodeName"]) return;
   const path = pathOf(type, object.metadata.namespace, object.metadata.name);
   await addNode(api);
@@ -204,7 +204,7 @@ function podAddress({ metadata: { namespace, name } }: WholeObject): string {
   return `198.51.100.${1 + ((first + Number(ordinal)) % 254)}`;
 }
 
-function taskPlan(pod: WholeObject, now: string): ReturnType<Plan> {
+function taskPlan(pod: WholeObject, now: string): ReturnType<StatusPlan> {
   const running = runningPod(pod, now);
   const ended = { ready: false, started: false, state: { terminated: { exitCode: 0, finishedAt: now } } };
   const containerStatuses = recordsIn(running["containerStatuses"]).map((status) => ({ ...status, ...ended }));
@@ -215,7 +215,7 @@ function taskPlan(pod: WholeObject, now: string): ReturnType<Plan> {
   ];
 }
 
-function jobPlan(job: WholeObject, now: string): ReturnType<Plan> {
+function jobPlan(job: WholeObject, now: string): ReturnType<StatusPlan> {
   const { suspend, managedBy, completions = 1 } = fieldsAt(job, "spec");
   if (suspend === true || (managedBy !== undefined && managedBy !== "kubernetes.io/job-controller")) return [];
   const { startTime = now } = fieldsAt(job, "status");

@@ -1,7 +1,7 @@
 // Finds the write of the program that is most to blame for a race, and builds the report's timeline of the events around it.
-import type { RaceMoment } from "./answer.ts";
+import type { RaceMoment } from "./result.ts";
 import type { Deviation } from "./compare.ts";
-import type { WatchEvent, Write } from "./recorder.ts";
+import type { RunEvent, RunWrite } from "./recorder.ts";
 import type { RunRecord } from "./run-record.ts";
 
 interface Moment {
@@ -11,15 +11,15 @@ interface Moment {
 
 /** A write of the program, and the changes that its cache lacked at that time. */
 export interface Blame {
-  readonly write: Write;
-  readonly unseen: readonly WatchEvent[];
+  readonly write: RunWrite;
+  readonly unseen: readonly RunEvent[];
 }
 
 const MAX_UNSEEN = 3;
 
 /** Returns the write to blame, if any. Prefers one that was sent with a stale cache. `deviations` has the causes first. */
 export function findBlame(deviations: readonly Deviation[], run: RunRecord): Blame | undefined {
-  const blame = (write: Write): Blame => ({ write, unseen: unseenBy(write, run) });
+  const blame = (write: RunWrite): Blame => ({ write, unseen: unseenBy(write, run) });
   // A wrong state cannot come from a later step.
   const until = run.stepEnds[deviations[0]?.fact.step?.position ?? -1] ?? Infinity;
   const ofProgram = run.writes.filter(({ actor, sentAt }) => actor === "program" && sentAt < until);
@@ -37,8 +37,8 @@ export function findBlame(deviations: readonly Deviation[], run: RunRecord): Bla
 }
 
 /** Returns the changes that the delay still withheld when the write was sent, each once, although several watches may send it. */
-function unseenBy(write: Write, { events }: RunRecord): readonly WatchEvent[] {
-  const isOwnResult = ({ uid, version, arrivedAt }: WatchEvent): boolean =>
+function unseenBy(write: RunWrite, { events }: RunRecord): readonly RunEvent[] {
+  const isOwnResult = ({ uid, version, arrivedAt }: RunEvent): boolean =>
     uid === write.uid && (version === write.version || arrivedAt >= write.sentAt);
   const unseen = events
     .filter(isLate)
@@ -47,32 +47,32 @@ function unseenBy(write: Write, { events }: RunRecord): readonly WatchEvent[] {
 }
 
 /** Returns the changes of its object that the program has got before the late answer to a write. */
-function overtakersOf(write: Write, { events }: RunRecord): readonly WatchEvent[] {
+function overtakersOf(write: RunWrite, { events }: RunRecord): readonly RunEvent[] {
   const isBetween = (at: number): boolean => at >= write.sentAt && at < write.deliveredAt;
   const all = events.filter(({ uid, deliveredAt }) => uid === write.uid && isBetween(deliveredAt));
   return write.deliveredAt > write.answeredAt ? all : [];
 }
 
-function isLate({ arrivedAt, deliveredAt }: WatchEvent): boolean {
+function isLate({ arrivedAt, deliveredAt }: RunEvent): boolean {
   return deliveredAt > arrivedAt;
 }
 
-function lateEventOf(write: Write, run: RunRecord): WatchEvent | undefined {
-  return run.events.find((event) => isLate(event) && causeOf(event, run) === write);
+function lateEventOf(write: RunWrite, run: RunRecord): RunEvent | undefined {
+  return run.events.find((event) => isLate(event) && writeBehind(event, run) === write);
 }
 
 /** Returns the write that has caused a watch event, or undefined for a change by the cluster. */
-export function causeOf(event: WatchEvent, { writes }: RunRecord): Write | undefined {
-  const isSame = ({ verb, version }: Write): boolean =>
+export function writeBehind(event: RunEvent, { writes }: RunRecord): RunWrite | undefined {
+  const isSame = ({ verb, version }: RunWrite): boolean =>
     version === event.version || (verb === "deleted" && event.verb === "deleted");
   return writes.find((write) => write.uid === event.uid && isSame(write));
 }
 
 export function timelineOf({ write, unseen: all }: Blame, run: RunRecord): readonly RaceMoment[] {
-  const own = all.filter((event) => causeOf(event, run)?.actor === "program");
+  const own = all.filter((event) => writeBehind(event, run)?.actor === "program");
   const unseen = (own.length > 0 ? own : all).slice(0, MAX_UNSEEN);
   const before = unseen.map((event): Moment => {
-    const cause = causeOf(event, run);
+    const cause = writeBehind(event, run);
     return { at: Math.min(cause?.sentAt ?? event.arrivedAt, write.sentAt), text: describeChange(event, run) };
   });
   const lacking = unseen.length > 0 ? `with ${unseen.length > 1 ? "those" : "that"} not yet delivered, ` : "";
@@ -95,18 +95,18 @@ export function timelineOf({ write, unseen: all }: Blame, run: RunRecord): reado
 }
 
 /** The proxy does not see reconciles, so the last event before the write is taken to be what has set this one off. */
-function triggerOf(write: Write, since: number, run: RunRecord): readonly Moment[] {
+function triggerOf(write: RunWrite, since: number, run: RunRecord): readonly Moment[] {
   const between = run.events.filter(({ deliveredAt }) => deliveredAt > since && deliveredAt <= write.sentAt);
-  const others = between.filter((event) => causeOf(event, run) !== write);
+  const others = between.filter((event) => writeBehind(event, run) !== write);
   const last = others.toSorted((a, b) => a.deliveredAt - b.deliveredAt).at(-1);
   return last ? [{ at: last.deliveredAt, text: `an event set off a reconcile: ${describeChange(last, run)}` }] : [];
 }
 
-function describeChange(event: WatchEvent, run: RunRecord): string {
-  const cause = causeOf(event, run);
+function describeChange(event: RunEvent, run: RunRecord): string {
+  const cause = writeBehind(event, run);
   return cause ? `the ${cause.actor} ${describeAction(cause)}` : `the cluster ${describeAction(event)}`;
 }
 
-function describeAction({ verb, resource, name }: Pick<Write, "verb" | "resource" | "name">): string {
+function describeAction({ verb, resource, name }: Pick<RunWrite, "verb" | "resource" | "name">): string {
   return `${verb} ${resource}/${name}`;
 }

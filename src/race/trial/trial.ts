@@ -1,6 +1,6 @@
 // The main loop of a trial: plays the runs that `nextRun` asks for, one at a time, and returns the result.
 import { StalewatchError } from "../../runtime/base/index.ts";
-import type { RaceResult } from "./answer.ts";
+import type { RaceResult } from "./result.ts";
 import { assess, failedStartsInRow, nextRun } from "./assessment.ts";
 import { describeAttempt } from "./explain.ts";
 import { patienceFor } from "./evaluation.ts";

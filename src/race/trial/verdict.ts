@@ -1,8 +1,8 @@
-import type { RaceResult, SceneName } from "./answer.ts";
+import type { RaceResult, SceneName } from "./result.ts";
 import { assess, type TrialRules } from "./assessment.ts";
-import { exercisedIn, notTriedIn, unstableIn } from "./coverage.ts";
-import type { Evaluation } from "./evaluation.ts";
-import { describeAttempt, differenceOf, raceOf } from "./explain.ts";
+import { countExercised, listNotTried, unstableTitles } from "./coverage.ts";
+import type { DelayResult } from "./evaluation.ts";
+import { describeAttempt, differenceOf, describeRace } from "./explain.ts";
 import { nothingToDelayError } from "./inconclusive.ts";
 import type { RunRecord } from "./run-record.ts";
 import type { TrialSetup } from "./setup.ts";
@@ -23,7 +23,7 @@ export function verdict(
       .filter((evaluation) => evaluation.state === "race")
       .map((race) => {
         const usual = undelayed.filter((run) => !race.deviations.some((deviation) => baseline.shows(run, deviation)));
-        return raceOf(race, usual, rules.goLibrary);
+        return describeRace(race, usual, rules.goLibrary);
       }),
   );
   const stop = failure ?? error;
@@ -42,17 +42,17 @@ export function verdict(
       .filter(({ delay, scene }) => delay.lateness !== "late" || scene !== "samples")
       .map(({ delay, scene }) => describeAttempt(delay, scene)),
     unchanged: main.types.unchanged,
-    unstable: unstableIn([main], races),
+    unstable: unstableTitles([main], races),
     unconfirmed: scenes.flatMap(({ scene, evaluations }) =>
       evaluations.flatMap((evaluation) => unconfirmedIn(evaluation, scene.name)),
     ),
     runs: runs.length,
-    exercised: exercisedIn(main),
-    notTried: notTriedIn(scenes, rules, { races, delayed }, stop),
+    exercised: countExercised(main),
+    notTried: listNotTried(scenes, rules, { races, delayed }, stop),
   };
 }
 
-function unconfirmedIn(evaluation: Evaluation, scene: SceneName): readonly string[] {
+function unconfirmedIn(evaluation: DelayResult, scene: SceneName): readonly string[] {
   const seen = evaluation.state === "cleared" ? evaluation.deviations : [];
   return seen.map(
     (deviation) => `with ${describeAttempt(evaluation.delay, scene)}, ${differenceOf(deviation).message}`,

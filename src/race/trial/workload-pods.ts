@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { type Json, recordsIn } from "../../runtime/base/index.ts";
 import { type Api, fieldsAt, type WholeObject } from "./api.ts";
-import type { Life, Mirror } from "./mirror.ts";
+import type { MirrorEntry, Mirror } from "./mirror.ts";
 import { pathOf } from "./paths.ts";
 
 const PODS = { group: "", version: "v1", resource: "pods" };
@@ -19,7 +19,7 @@ export function templateRevision(workload: WholeObject): string {
 }
 
 /** Creates the missing pods of a workload, and deletes surplus or outdated ones. Returns whether a pod is still starting or leaving. */
-export async function syncPods(api: Api, mirror: Mirror, workload: Life, count: number): Promise<boolean> {
+export async function syncPods(api: Api, mirror: Mirror, workload: MirrorEntry, count: number): Promise<boolean> {
   await mirror.follow(PODS);
   const { type, object } = workload;
   const pods = mirror.dependentsOf(workload).filter((pod) => isFromSimulation(pod.object));
@@ -42,7 +42,7 @@ export async function syncPods(api: Api, mirror: Mirror, workload: Life, count: 
 }
 
 /** Returns the names that the pods of a workload should have. Only a StatefulSet reuses the name of a deleted pod. */
-function podNames({ type, object }: Life, pods: readonly Life[], count: number): readonly string[] {
+function podNames({ type, object }: MirrorEntry, pods: readonly MirrorEntry[], count: number): readonly string[] {
   const start = Number(fieldsAt(fieldsAt(object, "spec"), "ordinals")["start"] ?? 0);
   const isStateful = type.kind === "StatefulSet";
   const prefix = isStateful ? object.metadata.name : `${object.metadata.name}-${type.kind.toLowerCase()}`;
@@ -51,7 +51,7 @@ function podNames({ type, object }: Life, pods: readonly Life[], count: number):
   return names.filter((name) => !used.includes(name)).slice(0, count);
 }
 
-function newPod({ type: { kind }, object }: Life, name: string): Json {
+function newPod({ type: { kind }, object }: MirrorEntry, name: string): Json {
   const template = fieldsAt(fieldsAt(object, "spec"), "template");
   const metadata = fieldsAt(template, "metadata");
   const spec = fieldsAt(template, "spec");

@@ -3,16 +3,16 @@ import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { type KeyPair, selfSignedPair } from "../../../runtime/server/index.ts";
 import { fieldsAt, type NotTried, notTriedIfAny } from "../../trial/index.ts";
 import { isType, readObjects } from "../manifests.ts";
-import { badInstallation, nameOf, namespaceOf, textAt } from "./objects.ts";
+import { badInstallation, readName, namespaceOf, textAt } from "./objects.ts";
 import { hostOf, isConfiguration, localPort, webhooksIn, withLocalWebhooks } from "./webhooks.ts";
-import { chooseWorkload, containerArguments, type Workload } from "./workload.ts";
+import { chooseWorkload, containerArguments, type OperatorPod } from "./workload.ts";
 
 export interface Installation {
   /** The CustomResourceDefinitions. */
   readonly types: readonly Json[];
   /** All other objects, in the order of their creation. */
   readonly objects: readonly Json[];
-  readonly workload: Workload | undefined;
+  readonly workload: OperatorPod | undefined;
   readonly notTried: readonly NotTried[];
 }
 
@@ -28,7 +28,7 @@ export async function readInstallation(
     if (found.length === 0)
       throw badInstallation(`--install ${path} has no objects`, "pass the output of kustomize build or helm template");
     for (const object of found)
-      byTitle.set([object["apiVersion"], object["kind"], namespaceOf(object, ""), nameOf(object)].join("/"), object);
+      byTitle.set([object["apiVersion"], object["kind"], namespaceOf(object, ""), readName(object)].join("/"), object);
   }
   const written = [...byTitle.values()];
   const workload = chooseWorkload(written, program, wanted);
@@ -56,7 +56,7 @@ export async function readInstallation(
     workload,
     notTried: [
       ...notTriedIfAny("calling the webhook", foreign, "no Service leads from there to the program"),
-      ...notTriedIfAny("serving the APIService", services.map(nameOf), "the trial has no aggregated APIs"),
+      ...notTriedIfAny("serving the APIService", services.map(readName), "the trial has no aggregated APIs"),
       ...notTriedIfAny("running the init container", initContainers, "only the program runs"),
     ],
   };
@@ -70,14 +70,14 @@ function createOrder(object: Json): number {
 }
 
 /** Returns the missing Secrets that cert-manager would create, and the mounted certificates that a Job or the platform would. */
-function certificateSecrets(objects: readonly Json[], { pod, namespace }: Workload): readonly string[] {
+function certificateSecrets(objects: readonly Json[], { pod, namespace }: OperatorPod): readonly string[] {
   const ofKind = (kind: string): readonly Json[] =>
     objects.filter((object) => object["kind"] === kind && namespaceOf(object, namespace) === namespace);
   const issued = ofKind("Certificate").map((certificate) => textAt(fieldsAt(certificate, "spec"), "secretName"));
   const mounted = recordsIn(fieldsAt(pod, "spec")["volumes"]).map((volume) => fieldsAt(volume, "secret"));
   const required = mounted.filter(({ optional }) => optional !== true).map((secret) => textAt(secret, "secretName"));
   const expected = required.filter((name) => /cert|tls/.test(name));
-  return [...new Set([...issued, ...expected])].filter((name) => !ofKind("Secret").map(nameOf).includes(name));
+  return [...new Set([...issued, ...expected])].filter((name) => !ofKind("Secret").map(readName).includes(name));
 }
 
 function tlsSecret(name: string, { cert, key }: KeyPair): Json {

@@ -4,9 +4,9 @@ import { parseQuantity } from "../../../monitor/objects/index.ts";
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { type DirectAccess, fieldsAt } from "../../trial/index.ts";
 import { badInstallation, textAt } from "./objects.ts";
-import type { Workload } from "./workload.ts";
+import type { OperatorPod } from "./workload.ts";
 
-type Entries = readonly (readonly [name: string, content: Buffer])[];
+type FileEntries = readonly (readonly [name: string, content: Buffer])[];
 
 /** The values of the downward API that a pod gets only on a node. The program may listen on its address, so that is loopback. */
 const ON_NODE: Readonly<Record<string, string>> = {
@@ -19,11 +19,11 @@ const ON_NODE: Readonly<Record<string, string>> = {
 
 /** Resolves a container's variables and volume files as the kubelet does. Throws `RACE_INSTALL` if a required object or key is missing. */
 export class Kubelet {
-  readonly #workload: Workload;
+  readonly #workload: OperatorPod;
   readonly #mirror: DirectAccess["mirror"];
 
   /** `mirror` is the trial's cache of the cluster. It must watch pods, ConfigMaps and Secrets. */
-  constructor(workload: Workload, mirror: DirectAccess["mirror"]) {
+  constructor(workload: OperatorPod, mirror: DirectAccess["mirror"]) {
     this.#workload = workload;
     this.#mirror = mirror;
   }
@@ -48,17 +48,17 @@ export class Kubelet {
   }
 
   /** Returns the files by their path in the container. Any volume but a ConfigMap, a Secret or the downward API is empty. */
-  files(mount: Json): Entries {
+  files(mount: Json): FileEntries {
     const volumes = recordsIn(fieldsAt(this.#workload.pod, "spec")["volumes"]);
     const volume = volumes.find(({ name }) => name === mount["name"]) ?? {};
-    const entries = [volume, ...recordsIn(fieldsAt(volume, "projected")["sources"])].flatMap((source): Entries => [
+    const entries = [volume, ...recordsIn(fieldsAt(volume, "projected")["sources"])].flatMap((source): FileEntries => [
       ...this.#entries("ConfigMap", source["configMap"]),
       ...this.#entries("Secret", source["secret"]),
       ...recordsIn(fieldsAt(source, "downwardAPI")["items"]).map(
         (item) => [textAt(item, "path"), Buffer.from(this.#value(item) ?? "")] as const,
       ),
     ]);
-    return entries.flatMap(([path, content]): Entries => {
+    return entries.flatMap(([path, content]): FileEntries => {
       if (path.split("/").includes(".."))
         throw badInstallation(`the path ${path} leaves the volume ${textAt(mount, "name")}`, "correct it");
       const inMount = posix.relative(`/${textAt(mount, "subPath")}`, `/${path}`);
@@ -96,18 +96,18 @@ export class Kubelet {
   }
 
   /** Returns all keys of the object that a `source` names, or its `items` by their paths. */
-  #entries(kind: string, source: unknown): Entries {
+  #entries(kind: string, source: unknown): FileEntries {
     const [reference] = recordsIn([source]);
     if (!reference) return [];
     const name = textAt(reference, "secretName") || textAt(reference, "name");
-    const missing = (what: string): Entries => {
+    const missing = (what: string): FileEntries => {
       if (reference["optional"] === true) return [];
       const message = `the container ${this.#workload.title} needs ${what} ${kind} ${this.#workload.namespace}/${name}`;
       throw badInstallation(message, "add it to a file of --install");
     };
     const object = this.#find(kind, name);
     if (!object) return missing("the");
-    const decode = (field: string, encoding: BufferEncoding): Entries =>
+    const decode = (field: string, encoding: BufferEncoding): FileEntries =>
       Object.entries(fieldsAt(object, field)).map(([key, value]) => [key, Buffer.from(String(value), encoding)]);
     const data = decode("data", kind === "Secret" ? "base64" : "utf8");
     const contents = new Map([...data, ...decode("binaryData", "base64"), ...decode("stringData", "utf8")]);
@@ -121,7 +121,7 @@ export class Kubelet {
 
   #find(kind: string, name: string): Json | undefined {
     const { namespace } = this.#workload;
-    return [...this.#mirror.lives.values()].find(({ type, object: { metadata }, removedAt }) => {
+    return [...this.#mirror.entries.values()].find(({ type, object: { metadata }, removedAt }) => {
       return (
         type.kind === kind && metadata.namespace === namespace && metadata.name === name && removedAt === undefined
       );

@@ -3,12 +3,12 @@ import { existsSync, mkdirSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { recordsIn, StalewatchError } from "../../../runtime/base/index.ts";
 import type { DirectAccess } from "../../trial/index.ts";
-import type { Launch, ProxyAccess } from "../program.ts";
+import type { LaunchSpec, ProxyAccess } from "../program.ts";
 import { SERVICE_ACCOUNT } from "../variables.ts";
 import { expand, Kubelet } from "./kubelet.ts";
 import { textAt } from "./objects.ts";
 import { PodRoot } from "./pod-root.ts";
-import { containerArguments, type Workload } from "./workload.ts";
+import { containerArguments, type OperatorPod } from "./workload.ts";
 
 /** The variables that are not taken from the container: the program would not be found, or would look for another cluster. */
 const OF_TRIAL = /^(?:PATH|HOME|KUBECONFIG|KUBERNETES_(?:MASTER|SERVICE_\w+))$/;
@@ -16,11 +16,11 @@ const LEADER_ELECTION = /^(--?(?:leader-elect|enable-leader-election))(?:=true)?
 
 /** Returns the command to start. Without `unshare` (a mount namespace), it rewrites the paths of volumes and turns leader election off. */
 export function launchAsContainer(
-  workload: Workload,
+  workload: OperatorPod,
   mirror: DirectAccess["mirror"],
   unshare: readonly string[] | undefined,
-  { words: program, env, scratch, url, certificate, token }: Launch & ProxyAccess,
-): Launch {
+  { words: program, env, scratch, url, certificate, token }: LaunchSpec & ProxyAccess,
+): LaunchSpec {
   const kubelet = new Kubelet(workload, mirror);
   const root = new PodRoot(scratch);
   const variables = kubelet.variables();
@@ -55,7 +55,7 @@ export function launchAsContainer(
 
 /** Writes the files, and again when their object changes. Returns the paths of the mounts. */
 function mountVolumes(
-  { container }: Workload,
+  { container }: OperatorPod,
   kubelet: Kubelet,
   root: PodRoot,
   mirror: DirectAccess["mirror"],

@@ -2,7 +2,7 @@
 import { type Json, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
 
-export function nameOf(object: Json): string {
+export function readName(object: Json): string {
   const metadata = fieldsAt(object, "metadata");
   return textAt(metadata, "name") || textAt(metadata, "generateName");
 }

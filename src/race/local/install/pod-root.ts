@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { fileProblem } from "../../../runtime/base/index.ts";
 import type { Scratch } from "../scratch.ts";
-import type { Variables } from "../variables.ts";
+import type { EnvVars } from "../variables.ts";
 import { badInstallation } from "./objects.ts";
 
 /** Root needs no user namespace, in which it would lose its access to the files of others. */
@@ -17,7 +17,7 @@ const WAYS_TO_UNSHARE: readonly (readonly string[])[] = [
 const ENTER = 'mount --no-mtab --all --fstab "$0" 2>/dev/null; exec unshare "$@"';
 
 /** Returns the words that run a command in a mount namespace of its own, or undefined if the system does not allow that. */
-export function findUnshare(env: Variables): readonly string[] | undefined {
+export function findUnshare(env: EnvVars): readonly string[] | undefined {
   const probe = ["sh", "-c", 'mount --no-mtab --rbind "$0" "$0" && unshare --root=/ --wd=/ true', tmpdir()];
   return WAYS_TO_UNSHARE.find(([name = "", ...flags]) => spawnSync(name, [...flags, ...probe], { env }).status === 0);
 }

@@ -8,17 +8,17 @@ import {
   isSuccess,
   notTriedIfAny,
   pathOf,
-  problemOf,
+  statusMessage,
   type TrialSetup,
 } from "../../trial/index.ts";
 import { DEFINITIONS } from "../custom-types.ts";
 import { startBehindProxy } from "../program.ts";
-import type { Variables } from "../variables.ts";
+import type { EnvVars } from "../variables.ts";
 import type { Installation } from "./installation.ts";
 import { launchAsContainer } from "./launch.ts";
-import { badInstallation, nameOf, namespaceOf } from "./objects.ts";
+import { badInstallation, readName, namespaceOf } from "./objects.ts";
 import { findUnshare } from "./pod-root.ts";
-import { firstSilent, webhooksIn } from "./webhooks.ts";
+import { firstUnreachable, webhooksIn } from "./webhooks.ts";
 
 /** The types that the trial's cache always watches: the container reads the first three, and the simulation must see the workloads. */
 const FOLLOWED: readonly ApiType[] = [
@@ -35,7 +35,7 @@ const WEBHOOKS: ApiType = {
 export function startInstalled(
   installation: Installation,
   program: readonly string[],
-  variables: Variables,
+  variables: EnvVars,
   note: (message: string) => void,
 ): TrialSetup["startProgram"] {
   const { types, objects, workload } = installation;
@@ -54,7 +54,7 @@ export function startInstalled(
     const unserved = new Set<string>();
     const callsWebhooks = (await direct.api.served(WEBHOOKS)) !== undefined;
     const withWebhooks = (callsWebhooks ? converted : []).map(
-      (type) => `${DEFINITIONS}/${encodeURIComponent(nameOf(type))}`,
+      (type) => `${DEFINITIONS}/${encodeURIComponent(readName(type))}`,
     );
     // A pod runs on a node, so an operator may rely on finding one.
     if (workload) await addNode(direct.api);
@@ -76,7 +76,7 @@ export function startInstalled(
       // The program may write the caBundle itself.
       async silentWebhook() {
         const answers = await Promise.all(withWebhooks.map((path) => direct.api.send("GET", path)));
-        return await firstSilent(answers.flatMap(({ body }) => webhooksIn(body)));
+        return await firstUnreachable(answers.flatMap(({ body }) => webhooksIn(body)));
       },
     });
   };
@@ -96,8 +96,8 @@ async function ensureObject(object: Json, fallback: string, api: Api): Promise<s
   const metadata = { ...fieldsAt(object, "metadata"), namespace, resourceVersion: undefined };
   const answer = await api.send("POST", pathOf(type, namespace), { ...object, metadata });
   if (!isSuccess(answer) && answer.status !== 409) {
-    const message = `the API server has refused the ${type.kind} ${nameOf(object)}: ${problemOf(answer)}`;
+    const message = `the API server has refused the ${type.kind} ${readName(object)}: ${statusMessage(answer)}`;
     throw badInstallation(message, "correct the file of --install");
   }
-  return pathOf(type, namespace, nameOf(object));
+  return pathOf(type, namespace, readName(object));
 }

@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { connect } from "node:tls";
 import { type Json, messageOf, recordsIn } from "../../../runtime/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
-import { nameOf, namespaceOf, textAt } from "./objects.ts";
-import type { Workload } from "./workload.ts";
+import { readName, namespaceOf, textAt } from "./objects.ts";
+import type { OperatorPod } from "./workload.ts";
 
 /** A webhook for admission or for conversion. */
 interface Webhook {
@@ -17,7 +17,7 @@ const HANDSHAKE_MS = 5_000;
 
 export function webhooksIn(object: Json): readonly Webhook[] {
   const { webhook } = fieldsAt(fieldsAt(object, "spec"), "conversion");
-  const conversions = recordsIn([webhook]).map((each) => ({ ...each, name: `${nameOf(object)} (conversion)` }));
+  const conversions = recordsIn([webhook]).map((each) => ({ ...each, name: `${readName(object)} (conversion)` }));
   const all = isConfiguration(object) ? recordsIn(object["webhooks"]) : conversions;
   return all.map((each) => ({ name: textAt(each, "name"), clientConfig: fieldsAt(each, "clientConfig") }));
 }
@@ -36,7 +36,7 @@ export function hostOf(clientConfig: Json): string {
 export function localPort(
   clientConfig: Json,
   objects: readonly Json[],
-  workload: Workload | undefined,
+  workload: OperatorPod | undefined,
 ): number | undefined {
   const service = objects.find((object) => workload && serviceHost(object, workload) === hostOf(clientConfig));
   if (!workload || !service || "url" in clientConfig) return undefined;
@@ -49,7 +49,7 @@ export function localPort(
 }
 
 /** Resolves the `targetPort` of a Service. Returns undefined if another container of the pod has that port. */
-function ownPort(target: unknown, workload: Workload): number | undefined {
+function ownPort(target: unknown, workload: OperatorPod): number | undefined {
   for (const container of recordsIn(fieldsAt(workload.pod, "spec")["containers"])) {
     const declared = recordsIn(container["ports"]).find((port) =>
       [port["name"], port["containerPort"]].includes(target),
@@ -59,15 +59,15 @@ function ownPort(target: unknown, workload: Workload): number | undefined {
   return typeof target === "number" ? target : undefined;
 }
 
-function serviceHost(object: Json, { namespace }: Workload): string | undefined {
+function serviceHost(object: Json, { namespace }: OperatorPod): string | undefined {
   const isOwn = object["kind"] === "Service" && namespaceOf(object, namespace) === namespace;
-  return isOwn ? `${nameOf(object)}.${namespace}.svc` : undefined;
+  return isOwn ? `${readName(object)}.${namespace}.svc` : undefined;
 }
 
 /** Turns the Services of the program's webhooks into ExternalNames for loopback. These map no ports, so webhooks get the program's port. */
 export function withLocalWebhooks(
   objects: readonly Json[],
-  workload: Workload | undefined,
+  workload: OperatorPod | undefined,
   certificate: string | undefined,
 ): readonly Json[] {
   const hosts = new Set<string | undefined>();
@@ -99,7 +99,7 @@ function authorityOf(clientConfig: Json): string | undefined {
 }
 
 /** Connects as the API server would. Returns the first webhook that it could not call, with the reason. */
-export async function firstSilent(webhooks: readonly Webhook[]): Promise<string | undefined> {
+export async function firstUnreachable(webhooks: readonly Webhook[]): Promise<string | undefined> {
   for (const { name, clientConfig } of webhooks.filter((webhook) => webhook.clientConfig["service"])) {
     const port = Number(fieldsAt(clientConfig, "service")["port"]);
     const ca = authorityOf(clientConfig);

@@ -2,9 +2,9 @@
 import { basename } from "node:path";
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
-import { badInstallation, nameOf, namespaceOf, textAt, wordsAt } from "./objects.ts";
+import { badInstallation, readName, namespaceOf, textAt, wordsAt } from "./objects.ts";
 
-export interface Workload {
+export interface OperatorPod {
   /** `DEPLOYMENT/CONTAINER`, as `--workload` takes it. */
   readonly title: string;
   readonly namespace: string;
@@ -20,7 +20,7 @@ export function chooseWorkload(
   objects: readonly Json[],
   program: readonly string[],
   wanted: string | undefined,
-): Workload | undefined {
+): OperatorPod | undefined {
   const all = objects.filter(({ kind }) => kind === "Deployment").flatMap(workloadsIn);
   const named = all.filter(({ title }) => wanted === undefined || `${title}/`.startsWith(`${wanted}/`));
   const fitting = named.length > 1 ? named.filter((workload) => fitsProgram(workload, program)) : named;
@@ -33,17 +33,17 @@ export function chooseWorkload(
   );
 }
 
-function workloadsIn(deployment: Json): readonly Workload[] {
+function workloadsIn(deployment: Json): readonly OperatorPod[] {
   const template = fieldsAt(fieldsAt(deployment, "spec"), "template");
   const namespace = namespaceOf(deployment, "default");
-  const metadata = { ...fieldsAt(template, "metadata"), name: `${nameOf(deployment)}-local`, namespace };
+  const metadata = { ...fieldsAt(template, "metadata"), name: `${readName(deployment)}-local`, namespace };
   const pod = { apiVersion: "v1", kind: "Pod", metadata, spec: template["spec"] };
   return recordsIn(fieldsAt(pod, "spec")["containers"]).map((container) => {
-    return { title: `${nameOf(deployment)}/${textAt(container, "name")}`, namespace, pod, container };
+    return { title: `${readName(deployment)}/${textAt(container, "name")}`, namespace, pod, container };
   });
 }
 
-function fitsProgram({ container }: Workload, program: readonly string[]): boolean {
+function fitsProgram({ container }: OperatorPod, program: readonly string[]): boolean {
   const image = basename(textAt(container, "image")).replace(/[:@].*/, "");
   const names = [textAt(container, "name"), image, basename(wordsAt(container, "command")[0] ?? "")];
   return program.some((word) => names.some((name) => `-${name}`.endsWith(`-${basename(word)}`)));

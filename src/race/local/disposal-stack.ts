@@ -1,5 +1,5 @@
 /** Collects resources, and disposes of them in reverse order. Stands in for `AsyncDisposableStack`, which Node 22 lacks. */
-export class Parts implements AsyncDisposable {
+export class DisposalStack implements AsyncDisposable {
   #parts: (Disposable | AsyncDisposable)[] = [];
 
   use<T extends Disposable | AsyncDisposable>(part: T): T {
@@ -9,7 +9,7 @@ export class Parts implements AsyncDisposable {
 
   /** Moves all resources to a new stack, so that they outlive this one. Called once nothing can fail anymore. */
   move(): AsyncDisposable {
-    const moved = new Parts();
+    const moved = new DisposalStack();
     moved.#parts = this.#parts.splice(0);
     return moved;
   }
