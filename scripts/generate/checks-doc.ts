@@ -7,7 +7,7 @@ import {
   ownerOrder,
   podOrder,
   renderCheckInfo,
-  type Stage,
+  type CheckStage,
   workloadOrder,
 } from "../../src/monitor/checks/index.ts";
 
@@ -77,7 +77,7 @@ ${allChecks.map(renderCheckInfo).join("\n")}`;
 
 function orderOf(
   subject: string,
-  stages: readonly Pick<Stage<never>, "stage" | "checks" | "final" | "general">[],
+  stages: readonly Pick<CheckStage<never>, "stage" | "checks" | "final" | "general">[],
 ): string {
   const rows: { stage: string; cells: string[] }[] = [];
   for (const { stage: state, checks: inStage, final, general } of stages) {

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { groupsOf } from "../../src/monitor/findings/index.ts";
+import { groupByCause } from "../../src/monitor/findings/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { replayFile } from "../monitor/sources/replay-file.ts";
 import { fieldCases } from "./field-cases.ts";
@@ -28,7 +28,7 @@ describe("field cases", () => {
     const path = join(folderOf({ "case.ndjson": text }), "case.ndjson");
     const options = { stepMs: 10_000, until: msAt(15 * 60) };
     const { answer } = await replayFile(path, options);
-    expect(groupsOf(answer.final)).toMatchObject([{ cause, members }]);
+    expect(groupByCause(answer.final)).toMatchObject([{ cause, members }]);
   });
 });
 

@@ -1,6 +1,6 @@
 import { omitUndefined } from "../../runtime/base/index.ts";
 import { isNarrow, type JobsAnswer, type JobsQuery } from "../../monitor/jobs/index.ts";
-import { type Finding, groupsOf, needsAttention, withoutTerminationMessage } from "../../monitor/findings/index.ts";
+import { type Finding, groupByCause, needsAttention, withoutTerminationMessage } from "../../monitor/findings/index.ts";
 import { resources } from "../../runtime/kube/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
@@ -184,7 +184,7 @@ async function fromSidecar(settings: Request, { terminal, signal }: Context): Pr
   }
   const findings = answer.findings.filter(({ object }) => namespaces.includes(object.namespace));
   const youngProblems = (answer.youngProblems ?? []).filter(({ object }) => namespaces.includes(object.namespace));
-  return { ...answer, findings, ...(answer.youngProblems && { youngProblems }), groups: groupsOf(findings) };
+  return { ...answer, findings, ...(answer.youngProblems && { youngProblems }), groups: groupByCause(findings) };
 }
 
 function pathOf(request: Request): string {

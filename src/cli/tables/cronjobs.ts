@@ -1,5 +1,5 @@
 import { pluralize } from "../../runtime/base/index.ts";
-import type { CronJobsAnswer, CronJobStatus } from "../../monitor/cronjobs/index.ts";
+import type { CronJobsAnswer, CronJobSummary } from "../../monitor/cronjobs/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import { colored, formatAge, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
@@ -52,15 +52,15 @@ ${unread.length > 0 ? `This list may be wrong or incomplete.${notRead(unread)}\n
 }
 
 /** Empty instead of `<none>`, because the pods may not have been read. */
-function stuckCellOf({ stuckRuns }: CronJobStatus): string {
+function stuckCellOf({ stuckRuns }: CronJobSummary): string {
   return stuckRuns ? `${stuckRuns.count} (${stuckRuns.check})` : "";
 }
 
-function wideCellsOf({ lastScheduleAt, timeZone, schedule }: CronJobStatus, now: number): readonly string[] {
+function wideCellsOf({ lastScheduleAt, timeZone, schedule }: CronJobSummary, now: number): readonly string[] {
   return [lastScheduleAt === null ? NONE : formatAge(now - Date.parse(lastScheduleAt)), timeZone ?? NONE, schedule];
 }
 
-function rowOf(cronJob: CronJobStatus, now: number): readonly string[] {
+function rowOf(cronJob: CronJobSummary, now: number): readonly string[] {
   const { namespace, name, state, missedRuns, lastSuccessAt, usualDurationSeconds, nextRunAt, runs } = cronJob;
   const succeeded = runs.filter(({ result }) => result === "succeeded").length;
   const finished = succeeded + runs.filter(({ result }) => result === "failed").length;

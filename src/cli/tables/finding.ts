@@ -1,5 +1,5 @@
 // The words and colors that a finding has in every view.
-import { type Finding, withWhatItSaid } from "../../monitor/findings/index.ts";
+import { type Finding, withOutput } from "../../monitor/findings/index.ts";
 import { colored, type Paint } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
 
@@ -16,7 +16,7 @@ export function whyOf(finding: Finding): string {
 function causeOf(finding: Finding): string {
   const { message, causedBy } = finding;
   if (causedBy) return `${message} (caused by ${causedBy.check} of ${causedBy.kind}/${causedBy.name})`;
-  return withWhatItSaid(finding);
+  return withOutput(finding);
 }
 
 export function statusOf({ state, severity, silencedUntil }: Finding): string {

@@ -50,7 +50,7 @@ export interface Check<T extends KubeObject> extends CheckInfo {
 }
 
 /** Checks for objects in one state. Stages run in order, and within a stage, the first check that finds something ends it. */
-export interface Stage<T extends KubeObject> {
+export interface CheckStage<T extends KubeObject> {
   /** The state, as docs/reference/checks.md names it. */
   readonly stage: string;
   applies(object: DeepReadonly<T>, cluster: ClusterView): boolean;

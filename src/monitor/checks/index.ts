@@ -7,11 +7,11 @@
 // A "run" is a Job of a CronJob or owner, and a "series" all runs of the same work. A "dump" is `kubectl get` output in a file.
 // Times are wall time in milliseconds. `quoted` masks and shortens text from the cluster. `changes` are suggested commands: none is run.
 export { podNotTerminating } from "./ending/pod-not-terminating.ts";
-export { jobNotCreated, rejectedJobIn } from "./owners/job-not-created.ts";
+export { jobNotCreated, rejectedJobName } from "./owners/job-not-created.ts";
 export { containerConfig } from "./starting/container-config.ts";
 export { noAnswer, writeLoop } from "./controller-checks.ts";
 export { crashLoop } from "./running/crash-loop.ts";
-export { type Check, type CheckInfo, renderCheckInfo, type Stage } from "./definition.ts";
+export { type Check, type CheckInfo, renderCheckInfo, type CheckStage } from "./definition.ts";
 export { renamedCheck } from "./deprecated.ts";
 export { imagePull } from "./starting/image-pull.ts";
 export { initContainer } from "./starting/init-container.ts";

@@ -37,7 +37,7 @@ import { noAnswer, writeLoop } from "./controller-checks.ts";
 import { crashLoop } from "./running/crash-loop.ts";
 import { cronJobSuspended } from "./cronjobs/cronjob-suspended.ts";
 import { deadlineIgnored } from "./running/deadline-ignored.ts";
-import type { CheckInfo, Stage } from "./definition.ts";
+import type { CheckInfo, CheckStage } from "./definition.ts";
 import { evictionLoop } from "./running/eviction-loop.ts";
 import { failureNotRecorded } from "./ending/failure-not-recorded.ts";
 import { imagePull } from "./starting/image-pull.ts";
@@ -84,13 +84,13 @@ import { unkillableProcessOrphanPod, unkillableProcess } from "./ending/unkillab
 import { unschedulable } from "./starting/unschedulable.ts";
 import { volumeMount } from "./starting/volume-mount.ts";
 
-const abnormalPods: Pick<Stage<Job>, "stage" | "applies"> = {
+const abnormalPods: Pick<CheckStage<Job>, "stage" | "applies"> = {
   stage: "has pods that do not run normally",
   applies: (job, cluster) => !cluster.podsOf(job.metadata.uid).every(isRunningNormally),
 };
 
 /** Reports failed Jobs. A TTL does not undo a failure, so this stage also runs after the stage "being deleted". */
-const result: Stage<Job> = {
+const result: CheckStage<Job> = {
   stage: "finished",
   applies: (job) => isFinishedJob(job) && (!isDeleting(job) || isRemovedByTtl(job)),
   checks: [jobFailed],
@@ -99,13 +99,13 @@ const result: Stage<Job> = {
 };
 
 /** The checks for a failed Job that has been deleted, and is still remembered. */
-export const removedJobOrder: readonly Stage<Job>[] = [{ ...result, applies: isFinishedJob }];
+export const removedJobOrder: readonly CheckStage<Job>[] = [{ ...result, applies: isFinishedJob }];
 
 /**
  * The checks for a Job, from the most certain explanation to the least certain one. `evaluateObject` reports the first finding that is
  * old enough, together with a second problem of other pods.
  */
-export const jobOrder: readonly Stage<Job>[] = [
+export const jobOrder: readonly CheckStage<Job>[] = [
   { stage: "being deleted", applies: isDeleting, checks: [orphanFinalizer, jobDeletionBlocked], final: true },
   { stage: "finished", applies: isFinishedJob, checks: [ttlIgnored, trackingFinalizer], final: false },
   result,
@@ -209,7 +209,7 @@ function hasUncountedPods(job: DeepReadonly<Job>): boolean {
 }
 
 /** The checks for pods whose Job no longer exists. Problems of all other pods are reported for their Job. */
-export const podOrder: readonly Stage<Pod>[] = [
+export const podOrder: readonly CheckStage<Pod>[] = [
   {
     stage: "being deleted, and its Job no longer exists",
     applies: (pod, cluster) => isDeleting(pod) && isOrphan(pod, cluster),
@@ -228,7 +228,7 @@ function isOrphan(pod: DeepReadonly<Pod>, cluster: ClusterView): boolean {
 }
 
 /** The checks for CronJobs. A stale status or an active run explains why no run starts, so those come before `run-overdue`. */
-export const cronJobOrder: readonly Stage<CronJob>[] = [
+export const cronJobOrder: readonly CheckStage<CronJob>[] = [
   { stage: "being deleted", applies: isDeleting, checks: [], final: true },
   { stage: "any", applies: () => true, checks: [staleActiveJobs], final: false },
   { stage: "any", applies: () => true, checks: [tooManyJobs], final: false },
@@ -237,13 +237,13 @@ export const cronJobOrder: readonly Stage<CronJob>[] = [
   { stage: "any", applies: () => true, checks: [successOverdue, cronJobSuspended], final: false, stateless: true },
 ];
 
-export const leaseOrder: readonly Stage<Lease>[] = [
+export const leaseOrder: readonly CheckStage<Lease>[] = [
   { stage: "being deleted", applies: isDeleting, checks: [], final: true },
   { stage: "any", applies: () => true, checks: [staleLock], final: false },
 ];
 
 /** The checks for owners of the type that the rules describe. */
-export function ownerOrder(rules: OwnerRules): readonly Stage<OwnerObject>[] {
+export function ownerOrder(rules: OwnerRules): readonly CheckStage<OwnerObject>[] {
   return [
     { stage: "any", applies: () => true, checks: [staleLockOwner(rules)], final: false },
     { stage: "being deleted", applies: isDeleting, checks: [ownerDeletionBlocked(rules)], final: true },
@@ -257,7 +257,7 @@ export function ownerOrder(rules: OwnerRules): readonly Stage<OwnerObject>[] {
 }
 
 /** The checks for Workloads of Kueue. */
-export const workloadOrder: readonly Stage<Workload>[] = [
+export const workloadOrder: readonly CheckStage<Workload>[] = [
   { stage: "any", applies: () => true, checks: [kueueQuotaLeak], final: true },
 ];
 

@@ -1,6 +1,6 @@
 // Picks the worst problem of one controller and explains it: waiting objects, a stopped process, or what evidence raises by itself.
 import { omitUndefined, oneLine } from "../../runtime/base/index.ts";
-import type { LogLine } from "../findings/index.ts";
+import type { QuotedLogLine } from "../findings/index.ts";
 import type { ControllerView } from "./answer.ts";
 import { explanationOf, isSameRefusal } from "./causes/cause.ts";
 import { whyLogIsUnread } from "./causes/checks.ts";
@@ -76,7 +76,7 @@ function beforeFinding(
   evidence: readonly Evidence[],
   program: Program,
   now: number,
-): Pick<Investigated, "pending" | "facts"> & { readonly line: LogLine | undefined } {
+): Pick<Investigated, "pending" | "facts"> & { readonly line: QuotedLogLine | undefined } {
   const { waits, byType, process } = program;
   const early = earlyError(evidence, now);
   const all = [...evidence, ...otherNamespace(waits, program, now)];
@@ -122,7 +122,7 @@ function otherProblem(raised: readonly Explained[], { cause: shown }: Explained)
 }
 
 /** Returns the log for the JSON, quoting the cause. Without one, it quotes a last line only if the container has ended. */
-function shownLog({ log: read }: Program, cause: LogLine | undefined): Pick<ControllerView, "log" | "noLog"> {
+function shownLog({ log: read }: Program, cause: QuotedLogLine | undefined): Pick<ControllerView, "log" | "noLog"> {
   if (read === undefined) return {};
   if (typeof read === "string") return { noLog: read };
   const { line, ...log } = read.log;

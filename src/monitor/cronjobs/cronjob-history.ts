@@ -18,7 +18,7 @@ import {
 } from "../../runtime/kube/index.ts";
 import type { ObservedState } from "../findings/index.ts";
 import { cronJobFacts, type CronJobRun, isRunOfCronJob, runOf } from "../objects/index.ts";
-import { type CronJobStatus, cronJobStates, cronJobStatus } from "./cronjob-status.ts";
+import { type CronJobSummary, cronJobStates, cronJobSummary } from "./cronjob-summary.ts";
 import { type CronJobLabels, lastDuration, lastSuccess, missedRuns, results, runsTotal } from "./metrics.ts";
 
 /** Runs to remember per CronJob. */
@@ -35,7 +35,7 @@ interface TrackedCronJob {
   /** By UID of the Job. */
   readonly runs: Map<string, CronJobRun>;
   /** As of the last change. */
-  status: CronJobStatus | undefined;
+  status: CronJobSummary | undefined;
   /** When time alone changes the status. */
   changesAt: number;
 }
@@ -153,7 +153,7 @@ export class CronJobHistory {
   }
 
   /** Returns all CronJobs: the most urgent state first, then by namespace and name. */
-  list(now: number): readonly CronJobStatus[] {
+  list(now: number): readonly CronJobSummary[] {
     this.catchUp(now);
     return [...this.#entries.values()]
       .flatMap(({ status }) => status ?? [])
@@ -187,7 +187,7 @@ export class CronJobHistory {
       },
       cronTimeZone: this.#cronTimeZone,
     });
-    const { status, changesAt } = cronJobStatus(facts, runs, now);
+    const { status, changesAt } = cronJobSummary(facts, runs, now);
     entry.status = status;
     entry.changesAt = changesAt;
     this.#changesAt = Math.min(this.#changesAt, changesAt);

@@ -18,14 +18,14 @@ import {
   unreadOfCronJobs,
 } from "../sources/index.ts";
 import { CronJobHistory } from "./cronjob-history.ts";
-import type { CronJobStatus } from "./cronjob-status.ts";
+import type { CronJobSummary } from "./cronjob-summary.ts";
 
 /** `/api/v1/cronjobs` and `stalewatch cronjobs -o json`. */
 export interface CronJobsAnswer extends AnswerBase {
   /** All later runs are known. Earlier ones are known only if their Job still existed then. */
   readonly observedSince: string;
   /** The most urgent state first. */
-  readonly cronJobs: readonly CronJobStatus[];
+  readonly cronJobs: readonly CronJobSummary[];
 }
 
 export interface CronJobsOptions {

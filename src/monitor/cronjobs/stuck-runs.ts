@@ -1,17 +1,17 @@
 import { keyOf } from "../../runtime/kube/index.ts";
 import type { Finding } from "../findings/index.ts";
-import { type CronJobStatus, cronJobStates } from "./cronjob-status.ts";
+import { type CronJobSummary, cronJobStates } from "./cronjob-summary.ts";
 
 /** Adds `stuckRuns` to CronJobs with stuck Jobs, and lists them first within their state. `findings` must have the worst first. */
 export function withStuckRuns(
-  cronJobs: readonly CronJobStatus[],
+  cronJobs: readonly CronJobSummary[],
   findings: readonly Finding[],
-): readonly CronJobStatus[] {
+): readonly CronJobSummary[] {
   const byCronJob = Map.groupBy(findings.filter(isOfStuckRun), ({ object, owner }) => {
     return keyOf({ namespace: object.namespace, name: owner.name });
   });
   if (byCronJob.size === 0) return cronJobs;
-  const described = cronJobs.map((cronJob): CronJobStatus => {
+  const described = cronJobs.map((cronJob): CronJobSummary => {
     const own = byCronJob.get(keyOf(cronJob)) ?? [];
     const [worst] = own;
     if (!worst) return cronJob;

@@ -157,7 +157,7 @@ export function raiseMemoryLimit(workload: ChangeTarget, type: string, container
 }
 
 /** The RBAC permission that a ServiceAccount lacks. */
-export interface Permission {
+export interface MissingPermission {
   readonly verbs: readonly string[];
   /** As kubectl names it, such as `widgets.example.com/status`. */
   readonly resource: string;
@@ -165,7 +165,7 @@ export interface Permission {
   readonly namespace: string | undefined;
 }
 
-export function grantPermission(account: ChangeTarget, { verbs, resource, namespace }: Permission): NextStep {
+export function grantPermission(account: ChangeTarget, { verbs, resource, namespace }: MissingPermission): NextStep {
   const { name, namespace: home = "" } = account.metadata;
   const role = `${home}-${name}-${verbs[0]}-${resource.replace("/", "-")}`;
   const kind = namespace === undefined ? "clusterrole" : "role";

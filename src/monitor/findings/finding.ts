@@ -50,7 +50,7 @@ export interface RawFinding
   /** Identifies a root cause that several objects may share: `webhook deny.example.com`, `node worker-3`. */
   readonly cause?: string;
   /** The pod's node is lost, and reports nothing. A problem that was a warning before the loss comes first, and no later one counts. */
-  readonly isSilence?: true;
+  readonly isNodeLost?: true;
   /** Replaces the object's controller as its owner. */
   readonly owner?: Finding["owner"];
 }

@@ -26,10 +26,10 @@ export * from "./since.ts";
 export {
   countJobs,
   jobsNamedBy,
-  resultOf,
-  countYoung,
+  jobResult,
+  countPending,
   type FindingGroup,
-  groupsOf,
+  groupByCause,
   type JobCounts,
   ObjectCounts,
 } from "./summary.ts";

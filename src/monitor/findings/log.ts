@@ -11,12 +11,12 @@ export interface ContainerLog {
   /** At most the last 20 lines. If the cause is not among them, it and the number of omitted lines replace the first two. */
   readonly lines?: readonly string[];
   /** The one line to quote in the message. Missing if the log is empty. */
-  readonly line?: LogLine;
+  readonly line?: QuotedLogLine;
   /** At most five lines that are worth reading, in the order of the log. `line` is among them. Missing if the log is empty. */
   readonly excerpt?: readonly string[];
 }
 
-export interface LogLine {
+export interface QuotedLogLine {
   readonly text: string;
   /** Whether the line looks like the cause. False if no line stands out, and this is only the last one that is worth reading. */
   readonly isCause: boolean;
@@ -53,7 +53,7 @@ interface FindingTexts {
 }
 
 /** Appends the container's termination message and log line to the message of a finding. Not safe to print. */
-export function withWhatItSaid({ message, terminationMessage, log }: FindingTexts): string {
+export function withOutput({ message, terminationMessage, log }: FindingTexts): string {
   const line = log?.line;
   if (terminationMessage === undefined) return withLogLine(message, line);
   if (!line?.isCause) return `${message}: ${terminationMessage}`;
@@ -63,10 +63,10 @@ export function withWhatItSaid({ message, terminationMessage, log }: FindingText
 }
 
 /** Appends the log line as a sentence. The message may end with a full stop if it quotes Kubernetes. */
-export function withLogLine(message: string, line: LogLine | undefined): string {
+export function withLogLine(message: string, line: QuotedLogLine | undefined): string {
   return line ? `${message.replace(/\.$/, "")}. ${logSentence(line)}` : message;
 }
 
-export function logSentence({ text, isCause }: LogLine): string {
+export function logSentence({ text, isCause }: QuotedLogLine): string {
   return isCause ? `Its log says: ${text}` : `Only the last line of its log: ${text}`;
 }

@@ -68,7 +68,7 @@ export class RootCauses<F extends AnyFinding = AnyFinding> {
   }
 
   /** Returns the finding that says that this Lease has no leader. */
-  ofLease(lease: ObjectRef): F | undefined {
+  leaseFinding(lease: ObjectRef): F | undefined {
     return this.#causes.get(leaderCause(lease));
   }
 }

@@ -3,7 +3,7 @@ import { oneLine } from "../../runtime/base/index.ts";
 import type { KubeObject } from "../../runtime/kube/index.ts";
 
 /** A value that is already safe as one word of a command, so that `shell` does not require it to be the name of an object. */
-export interface Word {
+export interface ShellWord {
   readonly word: string;
 }
 
@@ -17,7 +17,7 @@ const NAME = /^(?=.{1,253}$)[a-z0-9](?:[-a-z0-9.]*[a-z0-9])?$/;
 const IDENTIFIER = /^\w[\w./:=-]*$/;
 
 /** Builds a command line. A string is a name, and is replaced unless it is valid. No value becomes a flag or several words. */
-export function shell(template: TemplateStringsArray, ...values: readonly (string | Word)[]): string {
+export function shell(template: TemplateStringsArray, ...values: readonly (string | ShellWord)[]): string {
   return values.reduce<string>((line, value, at) => line + wordOf(value) + template[at + 1], template[0] ?? "");
 }
 
@@ -30,11 +30,11 @@ export function kubectl({
   return (...args) => `kubectl -n ${wordOf(namespace)} ${shell(...args)}`;
 }
 
-export function identifier(text: string): Word {
+export function identifier(text: string): ShellWord {
   return { word: checked(text, IDENTIFIER) };
 }
 
-export function jsonWord(value: object): Word {
+export function jsonWord(value: object): ShellWord {
   return { word: shellQuoted(oneLine(JSON.stringify(value))) };
 }
 
@@ -43,7 +43,7 @@ export function shellQuoted(text: string): string {
   return /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll(/['\\]/g, "'\\$&'")}'`;
 }
 
-function wordOf(value: string | Word): string {
+function wordOf(value: string | ShellWord): string {
   return typeof value === "string" ? checked(value, NAME) : value.word;
 }
 

@@ -22,7 +22,7 @@ export function observedAt(sinceMs: number): Since {
 }
 
 /** Copies only the two fields of `Since`, for a finding that is as old as one of its pods, Jobs or events. */
-export function sinceIn({ sinceMs, sinceSource }: Since): Since {
+export function pickSince({ sinceMs, sinceSource }: Since): Since {
   return { sinceMs, sinceSource };
 }
 

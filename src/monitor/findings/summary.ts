@@ -57,7 +57,7 @@ export function countJobs(
     const { metadata } = job;
     // Most Jobs need only this one map access. That matters, because each access misses the CPU cache.
     const isNamed = names.has(metadata.name);
-    const result = resultOf(job);
+    const result = jobResult(job);
     const findingState = isNamed ? states.get(metadata.uid) : undefined;
     const state = findingState ?? (result !== "failed" && isUnread(job) ? "unknown" : result);
     counts[state] += 1;
@@ -80,7 +80,7 @@ function troubledJobOf({ object, owner, state }: Finding): readonly Pick<Finding
 }
 
 /** Counts the pending findings by their check, the most frequent first. */
-export function countYoung(findings: readonly Finding[]): Readonly<Record<string, number>> {
+export function countPending(findings: readonly Finding[]): Readonly<Record<string, number>> {
   const young = findings.filter(({ state }) => state === "pending");
   const counts = Array.from(
     Map.groupBy(young, ({ check }) => check),
@@ -89,7 +89,7 @@ export function countYoung(findings: readonly Finding[]): Readonly<Record<string
   return Object.fromEntries(counts.toSorted((a, b) => b[1] - a[1] || compareText(a[0], b[0])));
 }
 
-export function resultOf({ status }: DeepReadonly<Job>): "running" | "succeeded" | "failed" {
+export function jobResult({ status }: DeepReadonly<Job>): "running" | "succeeded" | "failed" {
   // An undecodable Job has only metadata.
   for (const condition of status?.conditions ?? []) {
     if (condition.status !== "True") continue;
@@ -117,7 +117,7 @@ const MIN_MEMBERS = 2;
 const MAX_OBJECTS = 20;
 
 /** Groups findings by cause, the largest group first. Ignores pending and silenced findings. */
-export function groupsOf(findings: Iterable<Finding>): readonly FindingGroup[] {
+export function groupByCause(findings: Iterable<Finding>): readonly FindingGroup[] {
   const byCause = new Map<string, Finding[]>();
   for (const finding of findings) {
     if (finding.cause === undefined || finding.state === "pending" || finding.silencedUntil !== undefined) continue;

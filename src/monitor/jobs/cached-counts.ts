@@ -1,6 +1,6 @@
 import type { Informer, InformerEvent, InformerHandler } from "../../runtime/cache/index.ts";
 import { type Job, type Resource, resources } from "../../runtime/kube/index.ts";
-import { countJobs, type Finding, type JobCounts, jobsNamedBy, resultOf } from "../findings/index.ts";
+import { countJobs, type Finding, type JobCounts, jobsNamedBy, jobResult } from "../findings/index.ts";
 
 interface JobCaches {
   of(type: Resource<Job>): readonly Informer<Job>[];
@@ -30,7 +30,7 @@ export class CachedCounts {
     const running = this.#running.size;
     const failed = this.#failed.size;
     const others = { running, failed, succeeded: total - running - failed };
-    for (const job of named) others[resultOf(job)] -= 1;
+    for (const job of named) others[jobResult(job)] -= 1;
     const { healthy, counts } = countJobs(named, findings, () => false);
     return {
       healthy: healthy + others.running + others.succeeded,
@@ -47,7 +47,7 @@ export class CachedCounts {
     const { uid } = (event.type === "update" ? event.old : event.object).metadata;
     this.#running.delete(uid);
     this.#failed.delete(uid);
-    const result = resultOf(event.object);
+    const result = jobResult(event.object);
     if (event.type === "delete" || result === "succeeded") return;
     (result === "running" ? this.#running : this.#failed).add(event.object.metadata.uid);
   }

@@ -5,7 +5,7 @@ import {
   type ObjectName,
   ownerIdOf,
   type PageFindings,
-  type Problem,
+  type PageProblem,
   type ProblemList,
 } from "../findings/page/index.ts";
 
@@ -35,7 +35,7 @@ export function pageFindings(findings: readonly Finding[]): PageFindings {
   );
   const totals = { stuck: 0, failed: 0, queued: 0, muted: 0, critical: 0 };
   const room = { ...MAX_PROBLEMS };
-  const problems: Problem[] = [];
+  const problems: PageProblem[] = [];
   for (const { id, root, members } of groups) {
     const list = listFor(root);
     totals[list] += members.length;
@@ -51,7 +51,7 @@ export function pageFindings(findings: readonly Finding[]): PageFindings {
   };
 }
 
-function buildProblem(id: string, root: Finding, all: readonly Finding[]): Problem {
+function buildProblem(id: string, root: Finding, all: readonly Finding[]): PageProblem {
   // Ages would change the state all the time, and UIDs cannot be compressed.
   const { ageSeconds: _, cause, ...others } = root;
   // The page names only a cause that several findings share.

@@ -8,7 +8,7 @@ import {
   parseLabelSelector,
   resources,
 } from "../../runtime/kube/index.ts";
-import { byAge, countJobs, countYoung, type Finding, groupsOf, ObjectCounts } from "../findings/index.ts";
+import { byAge, countJobs, countPending, type Finding, groupByCause, ObjectCounts } from "../findings/index.ts";
 import { type AnswerBase, isInNamespaces, lookupTypes, type Source } from "../sources/index.ts";
 import type { JobsAnswer, JobsQuery } from "./answer.ts";
 import type { CachedCounts } from "./cached-counts.ts";
@@ -41,7 +41,7 @@ export function isNarrow({ selector, name, owner }: JobsQuery): boolean {
 export function select(source: Source, evaluated: Evaluated, query: JobsQuery): Selected {
   const { findings, ...selected } = selectAll(source, evaluated, query);
   const listed = query.all ? findings : findings.filter(({ state }) => state !== "pending");
-  const young = countYoung(findings);
+  const young = countPending(findings);
   const youngProblems = findings
     .filter(({ state }) => state === "pending")
     .sort(byAge)
@@ -53,7 +53,7 @@ export function select(source: Source, evaluated: Evaluated, query: JobsQuery): 
     ...(lastEvents.length > 0 && { lastEvents }),
     findings: listed,
     ...(youngProblems.length > 0 && { young, youngProblems }),
-    groups: groupsOf(findings),
+    groups: groupByCause(findings),
   };
 }
 

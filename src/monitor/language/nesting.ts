@@ -8,17 +8,17 @@ export const MAX_DEPTH = 100;
 const MAX_JSON_LENGTH = 2 << 20;
 
 /** Returns the value, unless it is nested too deeply. Throws `DecodeError`. */
-export function shallow<T>(value: T, what: string): T {
+export function checkDepth<T>(value: T, what: string): T {
   if (isDeeperThan(MAX_DEPTH, value)) throw new DecodeError(`${what} is nested deeper than ${MAX_DEPTH} levels`);
   return value;
 }
 
 /** Parses a text that contains a JSON map or list, and returns any other value as it is. Throws `DecodeError`. */
-export function opened(value: unknown, path: string): unknown {
+export function parseIfJson(value: unknown, path: string): unknown {
   if (typeof value !== "string" || !/^\s*[[{]/.test(value)) return value;
   const what = `the JSON in ${path}`;
   if (value.length > MAX_JSON_LENGTH) throw new DecodeError(`${what} is larger than ${MAX_JSON_LENGTH >> 20} MiB`);
-  return shallow(parseJson(value), what);
+  return checkDepth(parseJson(value), what);
 }
 
 function isDeeperThan(levels: number, value: unknown): boolean {

@@ -1,17 +1,17 @@
 // The paths and tests of `--controllers` and `--owners` (docs/reference/profiles.md#paths-tests-and-patterns).
 import { isRecord, StalewatchError } from "../../runtime/base/index.ts";
-import { opened } from "./nesting.ts";
+import { parseIfJson } from "./nesting.ts";
 import type { OnDoubt } from "./patterns.ts";
-import { bracketStep, COMPARISON, comparison, isSet, keyStep, type Step } from "./steps.ts";
+import { bracketStep, COMPARISON, comparison, isSet, keyStep, type PathStep } from "./steps.ts";
 
 /** Returns the values at a path of an object. Throws `DecodeError` if it leads into JSON beyond the limits of nesting.ts. */
 export interface Path {
   (json: unknown): readonly unknown[];
   readonly text: string;
-  readonly steps: readonly Step[];
+  readonly steps: readonly PathStep[];
 }
 
-export type Test = (json: unknown) => boolean;
+export type FieldTest = (json: unknown) => boolean;
 
 const NAME = String.raw`(?:\\\.|[\w/*-])+`;
 const BARE_PATH = String.raw`(?:\$?\.)?(?:metadata|spec|status|operation)(?:\.${NAME}|\.?\[[^[\]]+\])*`;
@@ -47,7 +47,7 @@ export function literalPath(text: string): Path {
 }
 
 /** Parses PATH (is set, and is neither false nor an empty list), !PATH, PATH=VALUE or PATH!=VALUE. Throws `BAD_PROFILE`. */
-export function parseTest(text: string, onDoubt: OnDoubt = () => {}): Test & { readonly path: Path } {
+export function parseTest(text: string, onDoubt: OnDoubt = () => {}): FieldTest & { readonly path: Path } {
   const [match, negated, name, operator, wanted = ""] = TEST.exec(text.trim()) ?? [];
   if (match === undefined) throw badSyntax(text, "test", "spec.suspend or status.conditions[type=Ready].status=False");
   const path = parsePath(negated ?? name ?? "", onDoubt);
@@ -56,7 +56,7 @@ export function parseTest(text: string, onDoubt: OnDoubt = () => {}): Test & { r
 }
 
 /** Returns the dotted path of the deepest plain field of this object that contains all values of the path. */
-export function fieldOf({ steps }: Path, json: unknown): string {
+export function enclosingField({ steps }: Path, json: unknown): string {
   const keys: string[] = [];
   let value = json;
   for (const { key } of steps) {
@@ -67,9 +67,9 @@ export function fieldOf({ steps }: Path, json: unknown): string {
   return keys.join(".");
 }
 
-function buildPath(steps: readonly Step[], text: string): Path {
+function buildPath(steps: readonly PathStep[], text: string): Path {
   const valuesIn = (json: unknown): readonly unknown[] =>
-    steps.reduce((values, { read }) => values.flatMap((value) => read(opened(value, text))), [json]);
+    steps.reduce((values, { read }) => values.flatMap((value) => read(parseIfJson(value, text))), [json]);
   return Object.assign(valuesIn, { text, steps });
 }
 

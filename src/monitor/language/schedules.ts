@@ -1,10 +1,10 @@
 import { parseDuration, parseGoDuration } from "../../runtime/base/index.ts";
 import { parsePath, type Path } from "./paths.ts";
 import type { OnDoubt } from "./patterns.ts";
-import { textOf } from "./steps.ts";
+import { scalarText } from "./steps.ts";
 
 /** Returns the intervals of an object: numbers of seconds, or durations of Go. It has `steps` if it is a path. */
-export type Interval = Path | ((json: unknown) => readonly number[]);
+export type IntervalReader = Path | ((json: unknown) => readonly number[]);
 
 type ValueReader = (json: unknown) => readonly unknown[];
 
@@ -18,7 +18,7 @@ export interface NextRun {
 export const JITTER = 0.1;
 
 /** Parses a duration, a number of seconds, or the path of either. Throws `BAD_DURATION` or `BAD_PROFILE`. */
-export function parseInterval(text: string, onDoubt: OnDoubt = () => {}): Interval {
+export function parseInterval(text: string, onDoubt: OnDoubt = () => {}): IntervalReader {
   if (!/^\d/.test(text)) return parsePath(text, onDoubt);
   const seconds = /^\d+$/.test(text) ? Number(text) : parseDuration(text) / 1_000;
   if (seconds === 0) onDoubt("use an interval above 0");
@@ -26,7 +26,7 @@ export function parseInterval(text: string, onDoubt: OnDoubt = () => {}): Interv
 }
 
 /** Returns when an object's periodic work is due: its latest `last` time plus `every`. Undefined without a run or an interval above 0. */
-export function nextRun(json: unknown, every: Interval, last: ValueReader): NextRun | "invalid" | undefined {
+export function nextRun(json: unknown, every: IntervalReader, last: ValueReader): NextRun | "invalid" | undefined {
   const [value = 0] = every(json);
   const ms = millisecondsOf(value);
   if (Number.isNaN(ms)) return "invalid";
@@ -46,10 +46,10 @@ export function latestTimeAt(path: ValueReader, json: unknown): number | undefin
 }
 
 export function timesAt(path: ValueReader, json: unknown): readonly number[] {
-  return path(json).flatMap((value) => timeIn(value) ?? []);
+  return path(json).flatMap((value) => timestampMs(value) ?? []);
 }
 
-export function timeIn(value: unknown): number | undefined {
+export function timestampMs(value: unknown): number | undefined {
   const ms = typeof value === "string" ? Date.parse(value) : Number.NaN;
   return Number.isNaN(ms) ? undefined : ms;
 }
@@ -57,7 +57,7 @@ export function timeIn(value: unknown): number | undefined {
 /** Converts a number of seconds or a Go duration to milliseconds. Returns NaN for anything else. */
 export function millisecondsOf(value: unknown): number {
   try {
-    return typeof value === "number" ? value * 1_000 : parseGoDuration(textOf(value) ?? "");
+    return typeof value === "number" ? value * 1_000 : parseGoDuration(scalarText(value) ?? "");
   } catch {
     return Number.NaN;
   }

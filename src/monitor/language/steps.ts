@@ -2,7 +2,7 @@ import { inCurlyQuotes, isRecord } from "../../runtime/base/index.ts";
 import { matcherOf, type OnDoubt } from "./patterns.ts";
 
 /** One part of a path, such as `status` or `[type=Ready]`. `read` returns the values that it selects from a value. */
-export interface Step {
+export interface PathStep {
   /** Set if the step reads exactly this key of a map. */
   readonly key?: string;
   readonly read: (value: unknown) => readonly unknown[];
@@ -17,7 +17,7 @@ const FILTER = new RegExp(String.raw`^(?:@\.)?([^\s=!<>~&|@()]+)\s*(?:${COMPARIS
 const USE_BRACKETS = "in brackets, use one key, one index, *, FIELD=VALUE or FIELD!=VALUE";
 
 /** Parses what is between brackets: a key, an index, or a filter such as `type=Ready` or kubectl's `?(@.type=="Ready")`. */
-export function bracketStep(text: string, onDoubt: OnDoubt): Step {
+export function bracketStep(text: string, onDoubt: OnDoubt): PathStep {
   const selector = text.trim();
   const quoted = unquoted(selector);
   if (quoted !== undefined) return keyStep(quoted.replaceAll("\\.", "."));
@@ -32,7 +32,7 @@ export function bracketStep(text: string, onDoubt: OnDoubt): Step {
 }
 
 /** Reads the matching keys of a map. Of a list, reads an index, the matching texts, the items of this `type`, or this key of each item. */
-export function keyStep(key: string): Step {
+export function keyStep(key: string): PathStep {
   const matches = matcherOf(key);
   const isPattern = key.includes("*");
   const isIndex = /^-?\d+$/.test(key);
@@ -55,7 +55,7 @@ export function keyStep(key: string): Step {
 }
 
 /** Selects the items of a list whose field matches, or the entry of a map that does. */
-function filterStep(field: string, passes: (value: unknown) => boolean): Step {
+function filterStep(field: string, passes: (value: unknown) => boolean): PathStep {
   const own = keyStep(field);
   const nested = field.split(".").map(keyStep);
   const passing = (item: unknown): readonly unknown[] => {
@@ -83,7 +83,7 @@ export function comparison(
   // Booleans are true, and the status of a condition is True.
   const truth = /^(?:true|false)$/i.test(wanted) ? wanted.toLowerCase() : undefined;
   const equals = (value: unknown): boolean => {
-    const found = textOf(value);
+    const found = scalarText(value);
     if (truth !== undefined && (typeof value === "boolean" || field === "status"))
       return found?.toLowerCase() === truth;
     return found === wanted;
@@ -92,7 +92,7 @@ export function comparison(
 }
 
 /** Returns a string, number or boolean as text, and undefined for anything else. */
-export function textOf(value: unknown): string | undefined {
+export function scalarText(value: unknown): string | undefined {
   const isScalar = typeof value === "string" || typeof value === "number" || typeof value === "boolean";
   return isScalar ? String(value) : undefined;
 }

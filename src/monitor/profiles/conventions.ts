@@ -1,6 +1,6 @@
 import { isRecord, type Json, recordsIn } from "../../runtime/base/index.ts";
 import { masked, shortened } from "../findings/index.ts";
-import { textOf, timeIn } from "../language/index.ts";
+import { scalarText, timestampMs } from "../language/index.ts";
 import type { Digest, ReportedError } from "./digest.ts";
 import { isErrorType, isPauseKey, isReconcileKey, mentionsError, saysDone, saysPaused } from "./meanings.ts";
 
@@ -25,7 +25,7 @@ export function observedGenerationIn(json: Json): number | undefined {
 function generationsIn(value: unknown, depth: number): readonly number[] {
   if (depth === 0 || typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([key, part]: [string, unknown]) =>
-    GENERATION.test(key) ? [Number(textOf(part))] : generationsIn(part, depth - 1),
+    GENERATION.test(key) ? [Number(scalarText(part))] : generationsIn(part, depth - 1),
   );
 }
 
@@ -37,9 +37,9 @@ export function hasWrittenStatus(json: Json): boolean {
 }
 
 function isWritten(value: unknown, depth: number): boolean {
-  if (typeof value !== "object" || value === null) return !DEFAULT_TEXT.test(textOf(value) ?? "");
+  if (typeof value !== "object" || value === null) return !DEFAULT_TEXT.test(scalarText(value) ?? "");
   // A default condition has no real time.
-  if (isRecord(value) && timeIn(value["lastTransitionTime"]) === 0) return false;
+  if (isRecord(value) && timestampMs(value["lastTransitionTime"]) === 0) return false;
   return depth === 0 || Object.values(value).some((part) => isWritten(part, depth - 1));
 }
 
@@ -47,7 +47,7 @@ export function isPaused(json: Json, group: string): boolean {
   const spec = mapIn(json, "spec");
   return (
     [spec, ...Object.values(spec).filter(isRecord)].some(hasPauseSwitch) ||
-    /^(?:Unmanaged|Removed)$/.test(textOf(spec["managementState"]) ?? "") ||
+    /^(?:Unmanaged|Removed)$/.test(scalarText(spec["managementState"]) ?? "") ||
     hasPauseMark(json, domainOf(group)) ||
     conditionsIn(json).some(isPauseCondition)
   );
@@ -148,7 +148,7 @@ const NEXT_TIME = /^next(?:[A-Z]\w*)?(?:Time|Timestamp|At|Run|Schedule|Scheduled
 /** The earliest time at which the status promises a run, and its field. */
 export function nextTimeIn(json: Json): readonly [field: string, ms: number] | undefined {
   const times = Object.entries(mapIn(json, "status")).flatMap(([key, value]) => {
-    const ms = NEXT_TIME.test(key) && /^\d{4}-/.test(String(value)) ? timeIn(value) : undefined;
+    const ms = NEXT_TIME.test(key) && /^\d{4}-/.test(String(value)) ? timestampMs(value) : undefined;
     // Go writes an unset time as the year 1.
     return ms !== undefined && ms > 0 ? [[`status.${key}`, ms] as const] : [];
   });
@@ -159,14 +159,14 @@ export function nextTimeIn(json: Json): readonly [field: string, ms: number] | u
 export function unhandledRequestIn(json: Json): string | undefined {
   const annotations = mapIn(mapIn(json, "metadata"), "annotations");
   const key = Object.keys(annotations).find((name) => /^reconcile\..*\/requestedAt$/.test(name));
-  const requested = key === undefined ? undefined : textOf(annotations[key]);
+  const requested = key === undefined ? undefined : scalarText(annotations[key]);
   return requested === mapIn(json, "status")["lastHandledReconcileAt"] ? undefined : requested;
 }
 
 /** The kind of the object that the spec refers to, as in `sourceRef`. */
 export function referredKindIn(json: Json): string | undefined {
   const refs = Object.entries(mapIn(json, "spec")).filter(([key]) => key.endsWith("Ref"));
-  const kind = refs.map(([, ref]) => (isRecord(ref) ? textOf(ref["kind"]) : undefined)).find(Boolean);
+  const kind = refs.map(([, ref]) => (isRecord(ref) ? scalarText(ref["kind"]) : undefined)).find(Boolean);
   return kind?.slice(0, MAX_NAME_LENGTH);
 }
 
@@ -213,18 +213,18 @@ interface ParsedCondition {
 function conditionsIn(json: Json): readonly ParsedCondition[] {
   return recordsIn(mapIn(json, "status")["conditions"]).map(
     ({ type, status, reason, message, lastTransitionTime }) => ({
-      type: textOf(type)?.slice(0, MAX_NAME_LENGTH) ?? "",
-      status: textOf(status) ?? "",
-      reason: textOf(reason)?.slice(0, MAX_NAME_LENGTH) ?? "",
-      message: textOf(message) ?? "",
-      at: timeIn(lastTransitionTime),
+      type: scalarText(type)?.slice(0, MAX_NAME_LENGTH) ?? "",
+      status: scalarText(status) ?? "",
+      reason: scalarText(reason)?.slice(0, MAX_NAME_LENGTH) ?? "",
+      message: scalarText(message) ?? "",
+      at: timestampMs(lastTransitionTime),
     }),
   );
 }
 
 function phaseIn(json: Json): string {
   const { phase, state, status } = mapIn(json, "status");
-  return (textOf(phase) ?? textOf(state) ?? textOf(status) ?? "").slice(0, MAX_NAME_LENGTH);
+  return (scalarText(phase) ?? scalarText(state) ?? scalarText(status) ?? "").slice(0, MAX_NAME_LENGTH);
 }
 
 export function mapIn(json: Json, key: string): Json {

@@ -1,5 +1,5 @@
 import { isRecord, type Json } from "../../runtime/base/index.ts";
-import { millisecondsOf, timeIn, wordSet, wordsIn } from "../language/index.ts";
+import { millisecondsOf, timestampMs, wordSet, splitWords } from "../language/index.ts";
 import { mapIn, MAX_NAME_LENGTH } from "./conventions.ts";
 import type { LastRun } from "./digest.ts";
 
@@ -17,7 +17,7 @@ export function lastRunIn(json: Json): LastRun | undefined {
   const status = mapIn(json, "status");
   const runs = Object.entries(status).flatMap(([key, value]) => {
     const at = timeOf(value);
-    const words = at === undefined ? [] : wordsIn(key);
+    const words = at === undefined ? [] : splitWords(key);
     const isLifetime = words.some((word) => RENEWALS.has(word));
     if (at === undefined || words.some((word) => NOT_EACH_RUN.has(word))) return [];
     if (isLifetime ? words[0] !== "last" : !words.some((word) => RUNS.has(word))) return [];
@@ -30,7 +30,7 @@ export function lastRunIn(json: Json): LastRun | undefined {
 function timeOf(value: unknown): number | undefined {
   if (typeof value === "number")
     return value > MIN_UNIX_SECONDS && value < 10 * MIN_UNIX_SECONDS ? value * 1_000 : undefined;
-  const ms = typeof value === "string" && /^\d{4}-/.test(value) ? timeIn(value) : undefined;
+  const ms = typeof value === "string" && /^\d{4}-/.test(value) ? timestampMs(value) : undefined;
   return ms !== undefined && ms > 0 ? ms : undefined;
 }
 
@@ -42,7 +42,7 @@ function lifetimeIn(status: Json): number | undefined {
 /** Returns the longest duration whose key ends with one of `lastWords`. The longest is the least likely to cause a false alarm. */
 function durationIn(map: Json, lastWords: ReadonlySet<string>, type: "string" | "number"): number | undefined {
   const durations = Object.entries(map)
-    .filter(([key, value]) => typeof value === type && lastWords.has(wordsIn(key).at(-1) ?? ""))
+    .filter(([key, value]) => typeof value === type && lastWords.has(splitWords(key).at(-1) ?? ""))
     .map(([, value]) => millisecondsOf(value))
     .filter((ms) => ms > 0 && ms < Number.MAX_SAFE_INTEGER / 1_000);
   return durations.length > 0 ? Math.max(...durations) : undefined;

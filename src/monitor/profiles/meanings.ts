@@ -1,4 +1,4 @@
-import { wordSet, wordsIn } from "../language/index.ts";
+import { wordSet, splitWords } from "../language/index.ts";
 
 // Guesses what the keys, conditions and phases of an unknown operator mean from their names. Only whole words count.
 
@@ -9,7 +9,7 @@ const FILLERS = wordSet("is loop operator controller");
 
 /** Whether a key stops the controller if it is true, such as `suspend` or `skip-reconcile`. */
 export function isPauseKey(key: string): boolean {
-  const words = wordsIn(key).filter((word) => !FILLERS.has(word));
+  const words = splitWords(key).filter((word) => !FILLERS.has(word));
   const rest = words.filter((word) => !RECONCILE.has(word));
   const [verb = "", other] = rest;
   return other === undefined && (PAUSE.has(verb) || (OFF.has(verb) && rest.length < words.length));
@@ -17,7 +17,7 @@ export function isPauseKey(key: string): boolean {
 
 /** Whether a key stops the controller if it is false, such as `managed` or `reconciliationLoop`. */
 export function isReconcileKey(key: string): boolean {
-  const [word = "", other] = wordsIn(key).filter((one) => !FILLERS.has(one));
+  const [word = "", other] = splitWords(key).filter((one) => !FILLERS.has(one));
   return other === undefined && (RECONCILE.has(word) || word === "managed");
 }
 
@@ -25,7 +25,7 @@ const NEGATIONS = wordSet("no not un");
 
 /** Whether the type or reason of a condition means paused, such as `Paused` or `ReconcilePaused`. */
 export function saysPaused(name: string): boolean {
-  const words = wordsIn(name);
+  const words = splitWords(name);
   const last = words.at(-1);
   return (last === "paused" || last === "suspended") && !words.some((word) => NEGATIONS.has(word));
 }
@@ -36,7 +36,7 @@ const ERRORS =
 const LEADING_ERRORS = wordSet("failed invalid missing");
 
 function errorWordsIn(name: string): readonly string[] {
-  return wordsIn(name.replaceAll(/not[ _-]?found/gi, " notfound "));
+  return splitWords(name.replaceAll(/not[ _-]?found/gi, " notfound "));
 }
 
 /** Whether the reason of a condition, or a phase, has a word for an error. */
@@ -55,7 +55,7 @@ const DONE = wordSet("available complete completed success successful successful
 
 /** Whether a condition's reason says that the work is done. `Progressing`, for example, stays true after a rollout. */
 export function saysDone(reason: string): boolean {
-  const words = wordsIn(reason);
+  const words = splitWords(reason);
   return words.some((word, index) => DONE.has(word) && words[index - 1] !== "not");
 }
 
@@ -68,5 +68,5 @@ export function saysWorkerRuns(work: string): boolean {
 
 /** Whether a finalizer stays for as long as something uses the object, such as `kubernetes.io/pvc-protection`. */
 export function protectsFromDeletion(finalizer: string): boolean {
-  return / (?:protection|in use) /.test(` ${wordsIn(finalizer).join(" ")} `);
+  return / (?:protection|in use) /.test(` ${splitWords(finalizer).join(" ")} `);
 }

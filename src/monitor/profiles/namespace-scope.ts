@@ -1,6 +1,6 @@
 // Finds the flag or variable that limits a controller to some namespaces. Keeps its name and the namespaces, and no other value.
 import { type Json, recordsIn } from "../../runtime/base/index.ts";
-import { textOf, wordSet, wordsIn } from "../language/index.ts";
+import { scalarText, wordSet, splitWords } from "../language/index.ts";
 import { mapIn } from "./conventions.ts";
 import type { NamespaceScope } from "./digest.ts";
 
@@ -56,7 +56,7 @@ function possibleLimitOf(container: Json, template: Json, own: string): Namespac
   );
   const settings = [...flags, ...others].filter(
     ({ name, value = "" }) =>
-      ANY_SETTING.test(name) && !wordsIn(name).some((word) => OTHER_PURPOSE.has(word)) && !SWITCH_VALUE.test(value),
+      ANY_SETTING.test(name) && !splitWords(name).some((word) => OTHER_PURPOSE.has(word)) && !SWITCH_VALUE.test(value),
   );
   const setting = settings.find(({ name }) => namesSelection(name)) ?? settings[0];
   const scope = setting && scopeOf(setting.name, [setting]);
@@ -67,7 +67,7 @@ function possibleLimitOf(container: Json, template: Json, own: string): Namespac
 function mayHaveScope(container: Json): boolean {
   return (
     argumentsOf(container).some((text) => /namespace|kopf/i.test(text)) ||
-    recordsIn(container["env"]).some(({ name }) => ANY_SETTING.test(textOf(name) ?? ""))
+    recordsIn(container["env"]).some(({ name }) => ANY_SETTING.test(scalarText(name) ?? ""))
   );
 }
 
@@ -124,19 +124,19 @@ function variablesOf(container: Json, template: Json, own: string): ReadonlyMap<
   for (const variable of recordsIn(container["env"])) {
     const value =
       variable["valueFrom"] === undefined
-        ? expand(textOf(variable["value"]) ?? "", variables)
+        ? expand(scalarText(variable["value"]) ?? "", variables)
         : fieldValueOf(mapIn(variable, "valueFrom"), template, own);
-    variables.set(textOf(variable["name"]) ?? "", value);
+    variables.set(scalarText(variable["name"]) ?? "", value);
   }
   return variables;
 }
 
 /** OLM passes the namespaces in an annotation of the pod. */
 function fieldValueOf(source: Json, template: Json, own: string): string | undefined {
-  const path = textOf(mapIn(source, "fieldRef")["fieldPath"]) ?? "";
+  const path = scalarText(mapIn(source, "fieldRef")["fieldPath"]) ?? "";
   if (path === "metadata.namespace") return own;
   const [, field, key = ""] = /^metadata\.(annotations|labels)\['(.+)'\]$/.exec(path) ?? [];
-  return field === undefined ? undefined : textOf(mapIn(mapIn(template, "metadata"), field)[key]);
+  return field === undefined ? undefined : scalarText(mapIn(mapIn(template, "metadata"), field)[key]);
 }
 
 /** Variables can refer to each other, so their length could double with each one. */

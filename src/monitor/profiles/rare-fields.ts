@@ -1,5 +1,5 @@
 import { type Json, omitUndefined, recordsIn } from "../../runtime/base/index.ts";
-import { textOf, timeIn } from "../language/index.ts";
+import { scalarText, timestampMs } from "../language/index.ts";
 import { hasInactivePauseSwitch, isOfKubernetes, mapIn, namedControllerIn, reportedErrorIn } from "./conventions.ts";
 import { copiesIn } from "./copies.ts";
 import type { Counts, Digest } from "./digest.ts";
@@ -48,10 +48,10 @@ function countsIn(json: Json): Counts | undefined {
 /** The refusal that a condition of an object quotes, if that condition is bad. */
 function refusalOfConditions(json: Json): DatedRefusal | undefined {
   for (const { type, status, message, lastTransitionTime } of recordsIn(mapIn(json, "status")["conditions"])) {
-    if (typeof message !== "string" || (status === "True" && !isErrorType(textOf(type) ?? ""))) continue;
+    if (typeof message !== "string" || (status === "True" && !isErrorType(scalarText(type) ?? ""))) continue;
     const refusal = refusalIn(message);
     // The copy does not keep the message in memory.
-    if (refusal) return structuredClone({ ...refusal, at: timeIn(lastTransitionTime) });
+    if (refusal) return structuredClone({ ...refusal, at: timestampMs(lastTransitionTime) });
   }
   return undefined;
 }

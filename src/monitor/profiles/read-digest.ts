@@ -11,10 +11,10 @@ import {
   parsePath,
   parseTest,
   type Path,
-  shallow,
-  type Test,
-  textOf,
-  timeIn,
+  checkDepth,
+  type FieldTest,
+  scalarText,
+  timestampMs,
   timesAt,
 } from "../language/index.ts";
 import { KOPF_RETRY, KOPF_SPEC, scheduler } from "./built-in.ts";
@@ -76,7 +76,7 @@ export function digestReader(profile: Profile, group: string): DigestReader {
       metadata: keptMetadata(metadata, labels),
       controller: isGarbage ? GARBAGE_COLLECTOR : controller(json).find((name) => typeof name === "string"),
       state,
-      createdAt: timeIn(metadata["creationTimestamp"]),
+      createdAt: timestampMs(metadata["creationTimestamp"]),
       deletedAt,
       hasFinalizer,
       wanted,
@@ -176,7 +176,7 @@ function generationReader({ acknowledges = [] }: Profile): WantedAndHandled {
     // Flux has the default -1.
     const seen = paths
       .flatMap((path) => path(json))
-      .map((value) => Number.parseInt(textOf(value) ?? "", 10))
+      .map((value) => Number.parseInt(scalarText(value) ?? "", 10))
       .filter((number) => number > 0);
     return [generationOf(json), seen.length > 0 ? Math.max(...seen) : undefined];
   };
@@ -193,14 +193,14 @@ function deletionReader({ finalizers = [], fieldSelector }: Profile): (json: Jso
   const patterns = finalizers.map(matcherOf);
   return ({ metadata, spec }) => {
     const { deletionTimestamp, finalizers: all } = metadata as Json;
-    const names = asArray(all).map((name) => textOf(name) ?? "");
+    const names = asArray(all).map((name) => scalarText(name) ?? "");
     const own = names.find((name) => patterns.some((matches) => matches(name)));
-    const deletion = { deletedAt: timeIn(deletionTimestamp), hasFinalizer: own !== undefined };
+    const deletion = { deletedAt: timestampMs(deletionTimestamp), hasFinalizer: own !== undefined };
     // With a field selector, an object may leave the watch before its deletion ends.
     if (deletion.deletedAt === undefined || fieldSelector !== undefined) return deletion;
     const others = names.filter((name) => name !== "foregroundDeletion" && name !== "orphan");
     // A namespace has its own in the spec.
-    const finalizer = own ?? others[0] ?? names[0] ?? textOf(asArray(isRecord(spec) && spec["finalizers"])[0]);
+    const finalizer = own ?? others[0] ?? names[0] ?? scalarText(asArray(isRecord(spec) && spec["finalizers"])[0]);
     const isGarbage = names.length > 0 && others.length === 0 && own === undefined;
     return { ...deletion, finalizer: finalizer?.slice(0, MAX_NAME_LENGTH), isGarbage };
   };
@@ -223,7 +223,7 @@ function activityReader(profile: Profile): (json: Json, writes: LatestWrites) =>
     };
     const value = unhandledRequestIn(json);
     const request = (value !== undefined || isRequested(json)) && {
-      at: latestRequestAt((json["metadata"] as Json)["managedFields"]) ?? timeIn(value),
+      at: latestRequestAt((json["metadata"] as Json)["managedFields"]) ?? timestampMs(value),
     };
     return { work, request: request || undefined, refersTo: referredKindIn(json) };
   };
@@ -275,7 +275,7 @@ function pickLabels(labels: ObjectMeta["labels"], keys: readonly string[]): Obje
 
 /** Ignores the order of keys. */
 function hashOf(value: unknown): string {
-  const text = JSON.stringify(shallow(value, "a field of its profile"), (_, part: unknown) =>
+  const text = JSON.stringify(checkDepth(value, "a field of its profile"), (_, part: unknown) =>
     isRecord(part) ? Object.fromEntries(Object.entries(part).toSorted(([a], [b]) => compareText(a, b))) : part,
   );
   return createHash("sha256").update(text).digest("base64").slice(0, 10);
@@ -285,7 +285,7 @@ function pathOrNothing(text: string | undefined): Path {
   return text === undefined ? Object.assign(() => [], { text: "", steps: [] }) : parsePath(text);
 }
 
-function anyOf(texts: readonly string[] = []): Test {
+function anyOf(texts: readonly string[] = []): FieldTest {
   const tests = texts.map((text) => parseTest(text));
   return (json) => tests.some((test) => test(json));
 }

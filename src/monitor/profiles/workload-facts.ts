@@ -1,6 +1,6 @@
 import { type Json, omitUndefined, recordsIn } from "../../runtime/base/index.ts";
 import { groupVersionOf } from "../../runtime/kube/index.ts";
-import { textOf } from "../language/index.ts";
+import { scalarText } from "../language/index.ts";
 import { mapIn } from "./conventions.ts";
 import type { WorkloadFacts } from "./digest.ts";
 import { namespaceScopeIn } from "./namespace-scope.ts";
@@ -12,9 +12,9 @@ export function workloadFactsIn(json: Json): WorkloadFacts {
   const pod = mapIn(mapIn(spec, "template"), "spec");
   const releases = releasesIn(metadata);
   const isStalewatch = [metadata["name"], mapIn(metadata, "labels")["app.kubernetes.io/name"]].includes("stalewatch");
-  const scope = namespaceScopeIn(mapIn(spec, "template"), textOf(metadata["namespace"]) ?? "");
+  const scope = namespaceScopeIn(mapIn(spec, "template"), scalarText(metadata["namespace"]) ?? "");
   return {
-    account: textOf(pod["serviceAccountName"]) || textOf(pod["serviceAccount"]) || "default",
+    account: scalarText(pod["serviceAccountName"]) || scalarText(pod["serviceAccount"]) || "default",
     ...omitUndefined({ selector: selectorText(mapIn(spec, "selector")) || undefined, owner: ownerIn(metadata) }),
     ...(releases.length > 0 && { releases }),
     ...(isStalewatch && { isStalewatch }),
@@ -26,8 +26,8 @@ function ownerIn(metadata: Json): WorkloadFacts["owner"] {
   const owners = recordsIn(metadata["ownerReferences"]);
   const owner = owners.find(({ controller }) => controller === true) ?? owners[0];
   if (!owner) return undefined;
-  const { group } = groupVersionOf(textOf(owner["apiVersion"]) ?? "");
-  return { type: `${group}/${textOf(owner["kind"])}`, uid: textOf(owner["uid"]) ?? "" };
+  const { group } = groupVersionOf(scalarText(owner["apiVersion"]) ?? "");
+  return { type: `${group}/${scalarText(owner["kind"])}`, uid: scalarText(owner["uid"]) ?? "" };
 }
 
 const OLM_LABEL = "operators.coreos.com/";
@@ -35,8 +35,8 @@ const OLM_LABEL = "operators.coreos.com/";
 /** The installations that an object is part of, such as `Helm release ops/backup`. */
 export function releasesIn(metadata: Json): readonly string[] {
   const annotations = mapIn(metadata, "annotations");
-  const name = textOf(annotations["meta.helm.sh/release-name"]);
-  const namespace = textOf(annotations["meta.helm.sh/release-namespace"]);
+  const name = scalarText(annotations["meta.helm.sh/release-name"]);
+  const namespace = scalarText(annotations["meta.helm.sh/release-namespace"]);
   const ofOlm = Object.keys(mapIn(metadata, "labels")).filter((key) => key.startsWith(OLM_LABEL));
   return [
     ...(name && namespace ? [`Helm release ${namespace}/${name}`] : []),
@@ -46,13 +46,13 @@ export function releasesIn(metadata: Json): readonly string[] {
 
 /** Writes a `LabelSelector` as in `kubectl -l`. */
 export function selectorText(selector: Json): string {
-  const labels = Object.entries(mapIn(selector, "matchLabels")).map(([key, value]) => `${key}=${textOf(value)}`);
+  const labels = Object.entries(mapIn(selector, "matchLabels")).map(([key, value]) => `${key}=${scalarText(value)}`);
   return [...labels, ...recordsIn(selector["matchExpressions"]).map(expressionText)].join(",");
 }
 
 function expressionText({ key, operator, values }: Json): string {
-  const name = textOf(key) ?? "";
+  const name = scalarText(key) ?? "";
   if (operator === "Exists") return name;
   if (operator === "DoesNotExist") return `!${name}`;
-  return `${name} ${operator === "In" ? "in" : "notin"} (${Array.isArray(values) ? values.map(textOf).join(",") : ""})`;
+  return `${name} ${operator === "In" ? "in" : "notin"} (${Array.isArray(values) ? values.map(scalarText).join(",") : ""})`;
 }

@@ -1,5 +1,5 @@
 import { isRecord, type Json, recordsIn } from "../../runtime/base/index.ts";
-import { textOf, timeIn } from "../language/index.ts";
+import { scalarText, timestampMs } from "../language/index.ts";
 
 export interface Write {
   /** The field managers that wrote in this second, separated by newlines. */
@@ -42,7 +42,7 @@ function withoutAdmission(entries: readonly Json[]): readonly Json[] {
 function latestSpecWrite(entries: readonly Json[], otherWrite: Write | undefined): Write | undefined {
   const latest = latestWrite(entries);
   if (latest?.at !== undefined) return latest;
-  const dated = latestWrite(entries.filter(({ time }) => timeIn(time) !== undefined));
+  const dated = latestWrite(entries.filter(({ time }) => timestampMs(time) !== undefined));
   return (dated?.at ?? 0) > (otherWrite?.at ?? 0) ? dated : latest;
 }
 
@@ -63,7 +63,7 @@ function ownsStatus({ subresource, fieldsV1, manager }: Json): boolean {
   if (subresource === "status" || fields === undefined) return subresource === "status";
   if (!ownsSpec({ fieldsV1 })) return true;
   return (
-    !/^(?:kubectl|helm$)/.test(textOf(manager) ?? "") &&
+    !/^(?:kubectl|helm$)/.test(scalarText(manager) ?? "") &&
     isRecord(fields) &&
     Object.keys(fields).some((key) => key !== ".")
   );
@@ -71,10 +71,10 @@ function ownsStatus({ subresource, fieldsV1, manager }: Json): boolean {
 
 function latestWrite(entries: readonly Json[]): Write | undefined {
   if (entries.length === 0) return undefined;
-  const times = entries.map(({ time }) => timeIn(time) ?? Number.POSITIVE_INFINITY);
+  const times = entries.map(({ time }) => timestampMs(time) ?? Number.POSITIVE_INFINITY);
   const at = Math.max(...times);
   const latest = entries.filter((_, index) => times[index] === at);
-  const managers = [...new Set(latest.map(({ manager }) => textOf(manager) ?? ""))].join("\n");
+  const managers = [...new Set(latest.map(({ manager }) => scalarText(manager) ?? ""))].join("\n");
   const known = Number.isFinite(at) ? at : undefined;
   const isToStatus = latest.some(({ subresource }) => subresource === "status");
   return isToStatus ? { managers, at: known, isToStatus } : { managers, at: known };

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Finding, groupsOf } from "../../../src/monitor/findings/index.ts";
+import { type Finding, groupByCause } from "../../../src/monitor/findings/index.ts";
 import { at, job, evaluateJob } from "../builders.ts";
 
 const webhook = "webhook deny.example.com";
@@ -19,7 +19,7 @@ describe("groupsOf", () => {
       finding("c", { since: later }),
       finding("d", { cause: "node worker-3" }),
     ];
-    expect(groupsOf(findings)).toEqual([
+    expect(groupByCause(findings)).toEqual([
       {
         cause: webhook,
         check: "job-ignored",
@@ -36,18 +36,18 @@ describe("groupsOf", () => {
     ["is silenced", { silencedUntil: "2026-02-01T00:00:00Z" }],
     ["has another cause", { cause: "node worker-3" }],
   ])("ignores a finding that %s", (_, more) => {
-    expect(groupsOf([finding("a"), finding("b")])).toHaveLength(1);
-    expect(groupsOf([finding("a"), finding("b", more)])).toEqual([]);
+    expect(groupByCause([finding("a"), finding("b")])).toHaveLength(1);
+    expect(groupByCause([finding("a"), finding("b", more)])).toEqual([]);
   });
 
   it("counts all members and names the 20 oldest, in any order", () => {
     const findings = Array.from({ length: 200 }, (_, index) => finding(`a-${index}`));
-    const [expected] = groupsOf(findings);
+    const [expected] = groupByCause(findings);
     expect(expected).toMatchObject({ members: 200 });
     expect(expected?.objects).toHaveLength(20);
     fc.assert(
       fc.property(fc.shuffledSubarray(findings, { minLength: 200 }), (shuffled) => {
-        expect(groupsOf(shuffled)).toEqual([expected]);
+        expect(groupByCause(shuffled)).toEqual([expected]);
       }),
     );
   });

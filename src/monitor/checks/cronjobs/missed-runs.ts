@@ -8,7 +8,7 @@ import {
   quoted,
   readEvents,
   type Since,
-  sinceIn,
+  pickSince,
   warningAfter,
 } from "../../findings/index.ts";
 import { type CronJobFacts, eventLine, isBlocked, lastMs, missedFrom, observedFacts } from "../../objects/index.ts";
@@ -51,7 +51,7 @@ export const missedRuns: Check<CronJob> = {
     const { schedule, startingDeadlineSeconds } = cronJob.spec;
     return {
       reason: "TooManyMissedTimes",
-      ...sinceIn(first),
+      ...pickSince(first),
       untilMs,
       message: `The CronJob has missed more than 100 runs since ${quoted(cronJob.status.lastScheduleTime) || "its creation"}`,
       evidence: [

@@ -14,7 +14,7 @@ import {
   readEvents,
   rfc3339,
   type Since,
-  sinceIn,
+  pickSince,
   warningAfter,
 } from "../../findings/index.ts";
 import {
@@ -43,7 +43,7 @@ import {
   rejectedBy,
   waitOf,
 } from "../../objects/index.ts";
-import { invalidInterval, JITTER, latestTimeAt, nextRun, textOf } from "../../language/index.ts";
+import { invalidInterval, JITTER, latestTimeAt, nextRun, scalarText } from "../../language/index.ts";
 import type { Check, CheckInfo } from "../definition.ts";
 
 const info: CheckInfo = {
@@ -210,7 +210,7 @@ export function runOverdueOwner(rules: OwnerRules): Check<OwnerObject> {
       const { schedule, sinceMs, lastAt } = due;
       return {
         reason: "ScheduleOverdue",
-        ...sinceIn(due),
+        ...pickSince(due),
         message: `The ${schedule.name} that was due at ${rfc3339(sinceMs)} has not run`,
         evidence: [scheduleLine(owner, schedule, lastAt)],
         next: [
@@ -242,7 +242,7 @@ function unreadableSchedule(owner: DeepReadonly<OwnerObject>, rules: OwnerRules)
 
 function scheduleLine(owner: DeepReadonly<OwnerObject>, schedule: OwnerSchedule, lastAt: number): string {
   const { every } = ownerSchedule(schedule);
-  const value = quoted(textOf(every(owner)[0]) ?? "is a map or a list");
+  const value = quoted(scalarText(every(owner)[0]) ?? "is a map or a list");
   const interval = "steps" in every ? `${schedule.every} ${value}` : `every ${schedule.every}`;
   return `${interval}, ${schedule.last} ${rfc3339(lastAt)}`;
 }

@@ -25,7 +25,7 @@ import {
   quoted,
   type RawFinding,
   type Since,
-  sinceIn,
+  pickSince,
 } from "../../findings/index.ts";
 
 export const staleActiveJobs: Check<CronJob> = {
@@ -66,7 +66,7 @@ export const staleActiveJobs: Check<CronJob> = {
     const { entry, job } = first.run;
     return {
       reason: job ? "JobFinished" : "JobNotFound",
-      ...sinceIn(first),
+      ...pickSince(first),
       message: `The status lists Job ${quoted(entry.name)} as active, but it ${job ? "has finished" : "does not exist"}`,
       evidence: firstLines(stale.map(({ run }) => entryLine(run))),
       next: stepsFor(cronJob),
@@ -128,7 +128,7 @@ function missingEntry(cronJob: DeepReadonly<CronJob>, cluster: ClusterView): Raw
   if (!first) return undefined;
   return {
     reason: "JobNotInStatus",
-    ...sinceIn(first),
+    ...pickSince(first),
     message: `The CronJob has started ${nameOf("Job", first.job)}, but its status does not list it`,
     evidence: [
       `${nameOf("CronJob", cronJob)}: lastScheduleTime ${quoted(lastScheduleTime) || "not set"}, ${active.length} active`,

@@ -7,7 +7,7 @@ import {
   firstLines,
   nameOf,
   type Since,
-  sinceIn,
+  pickSince,
   warningAfter,
 } from "../../findings/index.ts";
 import { createdSince, finishedSince, isSuspended } from "../../objects/index.ts";
@@ -57,7 +57,7 @@ export const tooManyJobs: Check<CronJob> = {
     if (!first) return undefined;
     return {
       reason: jobs === waiting ? "JobsNotStarting" : "HistoryLimitExceeded",
-      ...sinceIn(first),
+      ...pickSince(first),
       message:
         jobs === waiting
           ? `${jobs.length} Jobs have no ready pod`

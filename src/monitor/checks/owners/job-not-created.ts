@@ -21,7 +21,7 @@ const REJECTED =
   /\b[Jj]obs?\.batch "([a-z0-9.-]{1,253})" is (?:invalid|forbidden)|\b[Jj]ob "([a-z0-9.-]{1,253})" creation failed/;
 
 /** Returns the name of the Job that an event says could not be created. */
-export function rejectedJobIn({ type, message = "" }: DeepReadonly<Event>): string | undefined {
+export function rejectedJobName({ type, message = "" }: DeepReadonly<Event>): string | undefined {
   const [, name, other] = (type === "Warning" && !message.includes("already exists") && REJECTED.exec(message)) || [];
   return name ?? other;
 }
@@ -49,12 +49,12 @@ export function jobNotCreated(rules: OwnerRules): Check<OwnerObject> {
       const ageMs = now - createdMs(owner);
       if (ageMs < WARNING_MS || ageMs >= MAX_EVENTS_AGE_MS) return undefined;
       if (cluster.jobsOf(owner.metadata.uid).length > 0 || !cluster.knowsJobsOf(owner.metadata.uid)) return undefined;
-      const rejections = (cluster.eventsAbout(owner) ?? []).filter(rejectedJobIn).sort(latestFirst);
+      const rejections = (cluster.eventsAbout(owner) ?? []).filter(rejectedJobName).sort(latestFirst);
       const [latest] = rejections;
       const [since] = rejections.flatMap((event) => firstSeen(event) ?? []).sort(bySince);
       if (!latest || !since) return undefined;
       const { namespace = "", name } = owner.metadata;
-      const job = rejectedJobIn(latest) ?? "";
+      const job = rejectedJobName(latest) ?? "";
       if (cluster.find(resources.jobs, { namespace, name: job })) return undefined;
       return {
         reason: "JobRejected",

@@ -18,7 +18,7 @@ import {
   printObject,
   quoted,
   type Since,
-  sinceIn,
+  pickSince,
   warningAfter,
 } from "../../findings/index.ts";
 
@@ -56,7 +56,7 @@ export function nameConflict(rules: OwnerRules): Check<OwnerObject> {
       const result = conditionOf(oldJob, "Complete", "Failed")?.type ?? "not finished";
       return {
         reason: "JobAlreadyExists",
-        ...sinceIn(conflict),
+        ...pickSince(conflict),
         message: `${nameOf("Job", oldJob)} already exists`,
         evidence: [quoted(conflict.text), `${nameOf("Job", oldJob)}: ${result}`],
         next: [printObject("job", oldJob, "Check whether you still need the old Job."), ownerEvents(owner, rules)],

@@ -11,7 +11,7 @@ import {
   type RawFinding,
   rfc3339,
   type Since,
-  sinceIn,
+  pickSince,
   sinceOf,
   warningAfter,
 } from "../../findings/index.ts";
@@ -209,7 +209,7 @@ export function staleLockOwner(rules: OwnerRules): Check<OwnerObject> {
       if (state === undefined || state === "alive") return undefined;
       const message = `The lock holder, pod ${lock.pod}, does not exist`;
       return {
-        ...(state === "none" ? { reason: "HolderNotFound", ...sinceIn(lock), message } : state),
+        ...(state === "none" ? { reason: "HolderNotFound", ...pickSince(lock), message } : state),
         evidence: [quoted(lock.text)],
         next: [
           ownerEvents(owner, rules),

@@ -8,7 +8,7 @@ import {
   type RawFinding,
   readEvents,
   readLog,
-  sinceIn,
+  pickSince,
   warningAfter,
 } from "../../findings/index.ts";
 import {
@@ -107,7 +107,7 @@ function crashingContainer(job: DeepReadonly<Job>, cluster: ClusterView, now: nu
       : `Container ${name} ${first.exit.exitCode ? what : "has ended"}, and is started again`;
   return {
     ...(isLoop(first) ? { reason: "CrashLoop" } : RETRYING),
-    ...sinceIn(first),
+    ...pickSince(first),
     untilMs: crashing.reduce((ms, run) => Math.min(ms, crashExpiry(run)), Number.POSITIVE_INFINITY),
     message,
     ...warnOfRestarts(job, crashing, message),
@@ -164,7 +164,7 @@ function retryFinding(
     ...steps,
     ...retryReason(job, retries, endless !== undefined),
     ...(succeeded === 0 && retries.failed > 1 ? (startedSince(job) ?? first) : first),
-    ...(endless && sinceIn(endless)),
+    ...(endless && pickSince(endless)),
     untilMs: retries.untilMs,
     message,
     ...warnOfFailedPods(job, retries, message),

@@ -8,7 +8,7 @@ import {
   quoted,
   type RawFinding,
   type Since,
-  sinceIn,
+  pickSince,
   warningAfter,
 } from "../../findings/index.ts";
 import { createdMs, eventsOfName, hasFixedName, lastCrashIn, lastMs } from "../../objects/index.ts";
@@ -47,7 +47,7 @@ export const jobRecreated: Check<Job> = {
     const owner = controllerOf(job);
     return {
       reason: "RecreatedRepeatedly",
-      ...sinceIn(first),
+      ...pickSince(first),
       untilMs,
       ...failure,
       message: failure?.message ?? "The Job is deleted and created again and again, and none has succeeded",

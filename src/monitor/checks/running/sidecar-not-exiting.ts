@@ -9,7 +9,7 @@ import {
   latestOf,
   nameOf,
   type Since,
-  sinceIn,
+  pickSince,
   sinceOf,
   warningAfter,
 } from "../../findings/index.ts";
@@ -74,7 +74,7 @@ export const sidecarNotExiting: Check<Job> = {
       command: kubectl(job)`logs ${pod.metadata.name} -c ${sidecar} --tail=50`,
     };
     const facts = {
-      ...sinceIn(first),
+      ...pickSince(first),
       message: `Container ${ended}, but ${join(first.running)} still runs`,
       evidence: firstLines(
         pods.map((one) => `${nameOf("Pod", one.pod)}: finished ${join(one.finished)}; running ${join(one.running)}`),

@@ -8,7 +8,7 @@ import {
   waitingLine,
   withHookOrder,
 } from "../../objects/index.ts";
-import { firstLines, quoted, readEvents, sinceIn, warningAfter } from "../../findings/index.ts";
+import { firstLines, quoted, readEvents, pickSince, warningAfter } from "../../findings/index.ts";
 
 const REASONS = {
   CreateContainerConfigError: "CreateContainerConfigError",
@@ -44,7 +44,7 @@ export const containerConfig: Check<Job> = {
     if (!first) return undefined;
     return {
       reason: first.reason,
-      ...sinceIn(first),
+      ...pickSince(first),
       ...(first.reason === "CreateContainerConfigError" && !isNodeBusy(first.message) && { detail: "Invalid" }),
       // With containerd, such a container is created, and fails.
       ...(first.reason === "CreateContainerError" && missingExecutableIn(first.message) && { detail: "NotFound" }),

@@ -7,7 +7,7 @@ import {
   kubectl,
   type NextStep,
   quoted,
-  sinceIn,
+  pickSince,
   warningAfter,
 } from "../../findings/index.ts";
 import {
@@ -71,7 +71,7 @@ export const imagePull: Check<Job> = {
     const correction = corrected === undefined ? "" : `; its CronJob already has the image ${quoted(corrected)}`;
     return {
       reason: first.reason,
-      ...sinceIn(first),
+      ...pickSince(first),
       untilMs: lookupMs,
       ...omitUndefined({ detail: pullDetail(words) }),
       message: `Image ${first.image} cannot be pulled${why && `: ${why}`}${correction}`,

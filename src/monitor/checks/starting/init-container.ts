@@ -15,7 +15,7 @@ import {
   nameOf,
   readEvents,
   type Since,
-  sinceIn,
+  pickSince,
   sinceOf,
   warningAfter,
 } from "../../findings/index.ts";
@@ -78,7 +78,7 @@ export const initContainer: Check<Job> = {
     const { what, ...steps } = run ? explainExit(run, wordsAboutExit(run, cluster)) : whileRunning(first, cluster);
     return {
       reason: first.reason,
-      ...sinceIn(first),
+      ...pickSince(first),
       message: `${PROBLEMS[first.reason](oneLine(container))}${what && `: it ${what}`}`,
       ...(first.reason === "InitContainerRunning" && {
         headline: `Job ${oneLine(job.metadata.name)} waits for its init container, which still runs`,

@@ -12,7 +12,7 @@ import {
   unschedulablePods,
   withTaints,
 } from "../../objects/index.ts";
-import { firstLines, nameOf, quoted, readEvents, sinceIn, warningAfter } from "../../findings/index.ts";
+import { firstLines, nameOf, quoted, readEvents, pickSince, warningAfter } from "../../findings/index.ts";
 
 /** Pods with the same message have the same cause only if it does not depend on their selectors or affinities. */
 const ONE_OBSTACLE =
@@ -51,7 +51,7 @@ export const unschedulable: Check<Job> = {
     const refusal = autoscalerRefusal(events, { pod: first.pod });
     return {
       reason: "Unschedulable",
-      ...sinceIn(first),
+      ...pickSince(first),
       ...movingLine(job, first, cluster, announcedNode(events, now)),
       pods: pods.map(({ pod }) => pod),
       message: `${missingObjectIn(message) ? LACKS_OBJECT : "No node fits the pod"}: ${why}`,

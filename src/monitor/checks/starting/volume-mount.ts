@@ -25,7 +25,7 @@ import {
   quoted,
   type RawFinding,
   readEvents,
-  sinceIn,
+  pickSince,
   warningAfter,
 } from "../../findings/index.ts";
 
@@ -74,7 +74,7 @@ function unboundClaim(job: DeepReadonly<Job>, cluster: ClusterView): RawFinding 
   const message = quoted(first.condition.message);
   return {
     reason,
-    ...sinceIn(first),
+    ...pickSince(first),
     message: `The pod waits for a volume claim: ${message}`,
     pods: waiting.map(({ pod }) => pod),
     evidence: [`${nameOf("Pod", first.pod)}: PodScheduled=False, ${message}`],

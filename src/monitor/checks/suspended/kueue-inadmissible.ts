@@ -15,7 +15,7 @@ import {
   warningAfter,
   WORKLOADS,
 } from "../../findings/index.ts";
-import { kueueSilence, kueueSilentFrom } from "./kueue-silence.ts";
+import { kueueNoAnswer, kueueNoAnswerAt } from "./kueue-no-answer.ts";
 
 export const kueueInadmissible: Check<Job> = {
   id: "kueue-inadmissible",
@@ -51,9 +51,9 @@ export const kueueInadmissible: Check<Job> = {
     WorkloadIgnored: "Kueue has not tried to admit it",
   },
   kubectlReasons: ["Inadmissible"],
-  startsAt: (job, cluster, now) => nextAfter(now, [kueueSilentFrom(job, cluster, now), workloadFrom(job, cluster)]),
+  startsAt: (job, cluster, now) => nextAfter(now, [kueueNoAnswerAt(job, cluster, now), workloadFrom(job, cluster)]),
   evaluate(job, cluster, now) {
-    const silence = kueueSilence(job, cluster, now);
+    const silence = kueueNoAnswer(job, cluster, now);
     if (silence) return silence;
     const wait = kueueWaitOf(job, cluster, now);
     if (!wait?.workload || !isUnadmitted(wait)) return undefined;

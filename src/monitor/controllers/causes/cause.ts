@@ -1,4 +1,4 @@
-import type { LogLine } from "../../findings/index.ts";
+import type { QuotedLogLine } from "../../findings/index.ts";
 import type { Process } from "../process/processes.ts";
 import type { Evidence } from "./evidence.ts";
 import type { Explanation } from "./explanation.ts";
@@ -17,7 +17,7 @@ export function explanationOf(
   cause: Evidence,
   others: readonly Evidence[],
   process: Process,
-): Explanation & { readonly line: LogLine | undefined } {
+): Explanation & { readonly line: QuotedLogLine | undefined } {
   const { report, line } = cause;
   if (!report) return { ...cause.explanation, line };
   const reports = others.flatMap((other) => other.report ?? []);

@@ -1,6 +1,6 @@
 // Defines evidence, a fact that may explain a controller's problem, and decides which evidence fits a problem and which is the cause.
 import { type DeepReadonly, keyOf, type KubeObject } from "../../../runtime/kube/index.ts";
-import type { LogLine } from "../../findings/index.ts";
+import type { QuotedLogLine } from "../../findings/index.ts";
 import { countedFrom, type Wait } from "../../profiles/index.ts";
 import type { ControllerFinding } from "../answer.ts";
 import type { ControllerObjects } from "../row.ts";
@@ -59,7 +59,7 @@ interface Occurrence {
   readonly lastAt: number;
   /** The finding that it raises by itself, which makes it "strong". Other evidence only explains a finding. */
   readonly alone?: Alone | undefined;
-  readonly line?: LogLine;
+  readonly line?: QuotedLogLine;
 }
 
 /** The finding that strong evidence raises even if no object waits. */

@@ -1,7 +1,7 @@
 // Picks the best evidence for a controller's problem, and adds its text to the message. Its steps replace those of the problem.
 import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
 import { noAnswer } from "../../checks/index.ts";
-import type { LogLine } from "../../findings/index.ts";
+import type { QuotedLogLine } from "../../findings/index.ts";
 import { explanationOf } from "../causes/cause.ts";
 import { causesOf, type Evidence, troubleOf } from "../causes/evidence.ts";
 import type { Explanation } from "../causes/explanation.ts";
@@ -15,7 +15,7 @@ export interface Explained {
   readonly problem: Problem;
   readonly cause?: Evidence;
   /** The line of the log that shows the cause. */
-  readonly line?: LogLine | undefined;
+  readonly line?: QuotedLogLine | undefined;
 }
 
 export function needsCause({ check, severity, cause, dependsOnOther }: Problem): boolean {

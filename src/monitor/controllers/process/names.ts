@@ -1,6 +1,6 @@
 // Compares the names of workloads, Leases, field managers and types in whole words, to find out which belong to one program.
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
-import { matcherOf, wordSet, wordsIn } from "../../language/index.ts";
+import { matcherOf, wordSet, splitWords } from "../../language/index.ts";
 
 /** Returns a test for objects that match a pattern of the form NAME or NAMESPACE/NAME. */
 export function isNamed(pattern: string | undefined): (object: DeepReadonly<KubeObject>) => boolean {
@@ -19,7 +19,7 @@ const GENERATED = /^(?:v?\d.*|(?=.*\d)[\da-f]{5,})$/;
 
 /** The words of a name that tell one program from another. */
 export function tellingWords(name: string): readonly string[] {
-  return wordsIn(name).filter((word) => !COMMON.has(word) && !GENERATED.test(word));
+  return splitWords(name).filter((word) => !COMMON.has(word) && !GENERATED.test(word));
 }
 
 /** Returns the first distinctive word of a field manager. A program may have several, such as cert-manager-certificates-trigger. */
@@ -49,11 +49,11 @@ export interface Name {
 const REVISION = /-(?=[a-f]*\d)[\da-f]{10,}$/;
 
 export function parseName(text: string): Name {
-  return withStem(wordsIn(text.replace(REVISION, "")));
+  return withStem(splitWords(text.replace(REVISION, "")));
 }
 
 export function parseLeaseName(text: string): Name {
-  return { ...withStem(wordsIn(text).filter((word) => !ELECTION_WORDS.has(word))), isOfController: true };
+  return { ...withStem(splitWords(text).filter((word) => !ELECTION_WORDS.has(word))), isOfController: true };
 }
 
 function withStem(words: readonly string[]): Name {
@@ -74,7 +74,7 @@ export interface NameTest {
 
 /** Matches names that equal `writer`, a field manager or the source of an Event, apart from a release before it and a role after it. */
 export function namedAfter(writer: string): NameTest {
-  const words = wordsIn(writer);
+  const words = splitWords(writer);
   if (tellingWords(writer).length === 0) return { endings: [], fits: () => false };
   const letters = words.join("");
   return {
@@ -85,7 +85,7 @@ export function namedAfter(writer: string): NameTest {
 
 /** Matches the program of which a field manager is a part, as `capi-machineset` is of `capi-controller-manager`. */
 export function hasPart(manager: string): NameTest {
-  const words = wordsIn(manager);
+  const words = splitWords(manager);
   const starts = words
     .map((_, index) => words.slice(0, index + 1))
     .filter((start) => tellingWords(start.join("-")).length > 0);

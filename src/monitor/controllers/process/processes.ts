@@ -196,7 +196,7 @@ export class Processes {
   }
 
   #withoutLeader(lease: DeepReadonly<Lease>, workload: Workload | undefined, wanted: Wanted): State | undefined {
-    const leaseFinding = this.#evidence.causes.ofLease(lease.metadata);
+    const leaseFinding = this.#evidence.causes.leaseFinding(lease.metadata);
     if (!leaseFinding && this.#isLeftOver(lease, workload, wanted)) return undefined;
     const stoppedAt = (leaseFinding ?? workload) && Math.min(this.#evidence.now, leaseExpiresAt(lease));
     return { state: "no-leader", lease, workload, leaseFinding, stoppedAt };

@@ -15,18 +15,18 @@ import {
   UNKNOWN,
 } from "../../../runtime/status/page/index.ts";
 import { type FindingsState, ownerIdOf } from "../../findings/page/index.ts";
-import type { CronJobStatus } from "../cronjob-status.ts";
+import type { CronJobSummary } from "../cronjob-summary.ts";
 
 const MAX_CRONJOBS = 100;
 const FIRST_ROWS = 5;
 
 export interface CronJobsState {
-  readonly cronJobs: { readonly total: number; readonly listed: readonly CronJobStatus[] };
+  readonly cronJobs: { readonly total: number; readonly listed: readonly CronJobSummary[] };
 }
 
 type CronJobsPage = Page<PageState & FindingsState & CronJobsState>;
 
-export function cronJobsState(cronJobs: readonly CronJobStatus[]): CronJobsState {
+export function cronJobsState(cronJobs: readonly CronJobSummary[]): CronJobsState {
   return { cronJobs: { total: cronJobs.length, listed: cronJobs.slice(0, MAX_CRONJOBS) } };
 }
 
@@ -53,7 +53,7 @@ function renderCronJobs(page: CronJobsPage): Content {
 
 function problemBadge(
   { state: { findings } }: CronJobsPage,
-  { namespace, name, state }: CronJobStatus,
+  { namespace, name, state }: CronJobSummary,
 ): string | undefined {
   if (state === "invalid" || state === "missed" || state === "failed") return state;
   const isStuck = findings.problems.some(({ list, finding, members }) => {
@@ -65,7 +65,7 @@ function problemBadge(
   return isStuck ? "stuck" : undefined;
 }
 
-function cronJobTable(page: CronJobsPage, cronJobs: readonly CronJobStatus[]): Html {
+function cronJobTable(page: CronJobsPage, cronJobs: readonly CronJobSummary[]): Html {
   const rows = cronJobs.map((cronJob) => {
     const {
       namespace,
@@ -93,7 +93,7 @@ function cronJobTable(page: CronJobsPage, cronJobs: readonly CronJobStatus[]): H
 }
 
 /** Draws the runs as bars, whose height is the duration. A full bar has succeeded, a hollow one has not finished, a cross has failed. */
-function runChart({ runs }: CronJobStatus): Html {
+function runChart({ runs }: CronJobSummary): Html {
   if (runs.length === 0) return html`<span class="soft">none</span>`;
   const longest = Math.max(1, ...runs.map(({ durationSeconds }) => durationSeconds ?? 0));
   const marks = runs.toReversed().map(({ result, durationSeconds }, index) => {

@@ -3,16 +3,16 @@
 
 export const MASK = "***";
 
-export type Rule = (text: string) => string;
+export type MaskRule = (text: string) => string;
 
 /** Hides what follows the first group of the pattern. */
-function after(source: string, flags: string = "gi"): Rule {
+function after(source: string, flags: string = "gi"): MaskRule {
   const pattern = new RegExp(source, flags);
   return (text) => text.replace(pattern, `$1${MASK}`);
 }
 
 /** Applies the rule only to the matches of the pattern. */
-function within(source: string, rule: Rule, flags: string = "g"): Rule {
+function within(source: string, rule: MaskRule, flags: string = "g"): MaskRule {
   const pattern = new RegExp(source, flags);
   return (text) => text.replace(pattern, rule);
 }
@@ -91,12 +91,12 @@ const NO_ARGUMENT = String.raw`(?:is|was|must|or|and|not|for|to|via|on|flag|opti
 const IN_SENTENCE = String.raw`(?<=\b(?:error:|flag|option|argument|use) --?[\w-]{1,64} )[a-z]{1,12}[,.:]?(?:\s|$)|<[\w-]{1,40}>`;
 
 /** Applies the rule from the name of one of the programs to the end of its command. */
-function inCommand(programs: string, rule: Rule): Rule {
+function inCommand(programs: string, rule: MaskRule): MaskRule {
   return within(String.raw`(?<=^|[\s"'\`([]|bin\/)(?:${programs})(?=[ "'\\])(?:(?! \|\|? | && |; ).)*`, rule);
 }
 
 /** A short flag means a password only to some programs. */
-function shortFlag(programs: string, flag: string): Rule {
+function shortFlag(programs: string, flag: string): MaskRule {
   return inCommand(programs, after(String.raw`([ "']${flag}${GAP}?)(?!${NO_ARGUMENT}|${QUOTE})${ARGUMENT}`, "g"));
 }
 
@@ -169,7 +169,7 @@ const TOKENS = {
 };
 
 /** All rules by name, in the order in which they apply. */
-export const SHAPES: Readonly<Record<string, Rule>> = {
+export const SHAPES: Readonly<Record<string, MaskRule>> = {
   ...TOKENS,
   ...ADDRESSES,
   ...HEADERS,

@@ -1,11 +1,11 @@
 // Exports for the status page. Unlike the folder's own index, they also work in a browser.
-export { logSentence, WHY_NO_LOG, withLogLine, withWhatItSaid } from "../log.ts";
+export { logSentence, WHY_NO_LOG, withLogLine, withOutput } from "../log.ts";
 export {
   type FindingsState,
   type ObjectName,
   openProblem,
   ownerIdOf,
   type PageFindings,
-  type Problem,
+  type PageProblem,
   type ProblemList,
 } from "./problems.ts";

@@ -11,7 +11,7 @@ export type ProblemList = "stuck" | "failed" | "queued" | "muted";
 
 export interface PageFindings {
   /** Worst first: by severity, number of objects and age. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly PageProblem[];
   /** Number of problems that do not fit. */
   readonly omitted: number;
   /** Numbers of objects, including omitted ones. */
@@ -20,7 +20,7 @@ export interface PageFindings {
 }
 
 /** One entry of the status page: a root cause with all its findings. */
-export interface Problem {
+export interface PageProblem {
   /** `cause/CAUSE` or `NAMESPACE/OWNER_KIND/OWNER_NAME/CHECK`. Alerts build it from their labels. */
   readonly id: string;
   readonly list: ProblemList;
@@ -33,7 +33,7 @@ export interface Problem {
 
 export type ObjectName = Pick<Finding["object"], "kind" | "namespace" | "name">;
 
-export function ownerIdOf({ object, owner, check }: Problem["finding"]): string {
+export function ownerIdOf({ object, owner, check }: PageProblem["finding"]): string {
   return `${object.namespace}/${owner.kind}/${owner.name}/${check}`;
 }
 
@@ -41,7 +41,7 @@ export function ownerIdOf({ object, owner, check }: Problem["finding"]): string 
 export function openProblem({
   state,
   view: { finding: id },
-}: Pick<Page<PageState & FindingsState>, "state" | "view">): Problem | undefined {
+}: Pick<Page<PageState & FindingsState>, "state" | "view">): PageProblem | undefined {
   const problems = id === "" ? [] : state.findings.problems;
   return (
     problems.find((problem) => problem.id === id) ??

@@ -9,7 +9,14 @@ import {
   type Resource,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { type Check, type CheckInfo, type Silence, silenceOf, silenceOfJob, type Stage } from "../../checks/index.ts";
+import {
+  type Check,
+  type CheckInfo,
+  type Silence,
+  silenceOf,
+  silenceOfJob,
+  type CheckStage,
+} from "../../checks/index.ts";
 import {
   ageSeconds,
   type AgeThresholds,
@@ -40,7 +47,7 @@ import { isSecondProblem, joinProblems } from "./two-problems.ts";
 export interface Subject<T extends KubeObject> {
   readonly resource: Pick<Resource, "group" | "version" | "kind">;
   readonly object: DeepReadonly<T>;
-  readonly order: readonly Stage<T>[];
+  readonly order: readonly CheckStage<T>[];
 }
 
 export interface Evaluation {
@@ -80,9 +87,9 @@ export function evaluateObject<T extends KubeObject>(
       const whole = bothProblems(match, stage, context);
       return { finding: whole, dueAt: nextAfter(now, times), isWhole: isWhole && isLastToObserve(check, stage, order) };
     }
-    if (finding.state !== "pending" && raw.isSilence) lostNode ??= match;
+    if (finding.state !== "pending" && raw.isNodeLost) lostNode ??= match;
     pending ??= raw.mayFollowFromPods ? bothProblems(match, stage, context) : finding;
-    if (!raw.isSilence) young.push(raw);
+    if (!raw.isNodeLost) young.push(raw);
     isWhole &&= check === stage.checks.at(-1);
   }
   return { finding: lostNode?.finding ?? pending, dueAt: nextAfter(now, times), isWhole };
@@ -106,7 +113,7 @@ interface Pass<T extends KubeObject> {
   readonly times: (number | undefined)[];
 }
 
-function firstFinding<T extends KubeObject>(stage: Stage<T>, context: Pass<T>): Judged | undefined {
+function firstFinding<T extends KubeObject>(stage: CheckStage<T>, context: Pass<T>): Judged | undefined {
   const { subject, cluster, now, rules, young, times } = context;
   const { object } = subject;
   for (const check of stage.checks) {
@@ -130,7 +137,7 @@ function firstFinding<T extends KubeObject>(stage: Stage<T>, context: Pass<T>): 
   return undefined;
 }
 
-function bothProblems<T extends KubeObject>(first: Judged, after: Stage<T>, context: Pass<T>): Finding {
+function bothProblems<T extends KubeObject>(first: Judged, after: CheckStage<T>, context: Pass<T>): Finding {
   const { object, order } = context.subject;
   for (const stage of after.partial ? order.slice(order.indexOf(after) + 1) : []) {
     const other = stage.partial && stage.applies(object, context.cluster) ? firstFinding(stage, context) : undefined;
@@ -147,7 +154,7 @@ function withEarlyWarning(raw: RawFinding, { id }: Judged["check"], rules: Thres
 
 /** Whether this finding ends the evaluation. After a lost node, only one that was a warning at its last heartbeat does. */
 function isFinal({ raw, thresholds, finding }: Judged, lostNode: Judged | undefined): boolean {
-  if (finding.state === "pending" || raw.isSilence) return false;
+  if (finding.state === "pending" || raw.isNodeLost) return false;
   if (!lostNode) return true;
   return finding.severity !== "info" && severityAt(lostNode.raw.sinceMs - raw.sinceMs, thresholds) !== undefined;
 }
@@ -172,17 +179,17 @@ function thresholdsOf<T extends KubeObject>(
 
 function isLastToObserve<T extends KubeObject>(
   check: Judged["check"],
-  stage: Stage<T>,
-  order: readonly Stage<T>[],
+  stage: CheckStage<T>,
+  order: readonly CheckStage<T>[],
 ): boolean {
   return check === stage.checks.at(-1) && order.slice(order.indexOf(stage) + 1).every(({ stateless }) => stateless);
 }
 
 function* stagesOf<T extends KubeObject>(
-  order: readonly Stage<T>[],
+  order: readonly CheckStage<T>[],
   object: DeepReadonly<T>,
   cluster: ClusterView,
-): Generator<Stage<T>> {
+): Generator<CheckStage<T>> {
   let isAfterFinal = false;
   for (const stage of order) {
     if ((isAfterFinal && !stage.general) || !stage.applies(object, cluster)) continue;

@@ -5,7 +5,7 @@ import {
   leaseOrder,
   ownerOrder,
   podOrder,
-  type Stage,
+  type CheckStage,
   workloadOrder,
 } from "../../checks/index.ts";
 import { isDeleting, lookupResources, NODE_LEASES, ownerResource, type OwnerRules } from "../../objects/index.ts";
@@ -17,7 +17,7 @@ const { workloads } = lookupResources;
 export interface EvaluatedType<T extends KubeObject = KubeObject> {
   readonly resource: Resource<T>;
   /** Checks in the order in which they run. */
-  readonly order: readonly Stage<T>[];
+  readonly order: readonly CheckStage<T>[];
   /** Types that must be listed before an evaluation makes sense. */
   readonly reads: readonly Resource[];
   /** Whether this object can have a finding. Defaults to all objects. */

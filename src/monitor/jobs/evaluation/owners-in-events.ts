@@ -1,5 +1,5 @@
 import { type DeepReadonly, groupVersionOf, type KubeObject, resources } from "../../../runtime/kube/index.ts";
-import { jobNotCreated, rejectedJobIn } from "../../checks/index.ts";
+import { jobNotCreated, rejectedJobName } from "../../checks/index.ts";
 import {
   genericOwner,
   isBuiltIn,
@@ -26,7 +26,7 @@ export function ownersInEvents(snapshot: Snapshot, known: readonly OwnerRules[])
   const owners = new Map<string, OwnerInEvent>();
   for (const event of snapshot.listDecodable(resources.events)) {
     const { apiVersion = "", kind = "", namespace = "", name = "", uid } = event.involvedObject ?? {};
-    if (uid === undefined || rejectedJobIn(event) === undefined) continue;
+    if (uid === undefined || rejectedJobName(event) === undefined) continue;
     const { group, version } = groupVersionOf(apiVersion);
     if (isBuiltIn(group) || evaluated.has(typeKey({ group, kind }))) continue;
     const rules = genericOwner({ group, version, kind, resource: `${kind.toLowerCase()}s`, namespaced: true });

@@ -16,14 +16,14 @@ import {
   type Tone,
   type View,
 } from "../../../runtime/status/page/index.ts";
-import { logSentence, type Problem, type ProblemList, WHY_NO_LOG, withLogLine } from "../../findings/page/index.ts";
+import { logSentence, type PageProblem, type ProblemList, WHY_NO_LOG, withLogLine } from "../../findings/page/index.ts";
 import type { JobsPage as Page } from "./state.ts";
 
 /** Rows of a list on the first page. A link leads to all of them. */
 const FIRST_ROWS = { stuck: 20, failed: 5 };
 
 /** Returns the problems of a list that match the filter. */
-function problemsIn(page: Page, list: ProblemList): readonly Problem[] {
+function problemsIn(page: Page, list: ProblemList): readonly PageProblem[] {
   return page.state.findings.problems.filter(({ finding, members, ...problem }) => {
     const names = [finding.object, ...members].map(({ namespace, name }) => `${namespace}/${name}`);
     return (
@@ -33,41 +33,41 @@ function problemsIn(page: Page, list: ProblemList): readonly Problem[] {
   });
 }
 
-export function toneOf({ list, finding: { severity } }: Problem): Tone {
+export function toneOf({ list, finding: { severity } }: PageProblem): Tone {
   return list === "muted" || severity === "info" ? "calm" : severity;
 }
 
-function countOf({ size, members }: Problem): string {
+function countOf({ size, members }: PageProblem): string {
   const [kind = "", other] = new Set(members.map((member) => member.kind));
   return pluralize(size, other ? "object" : kind);
 }
 
-function rowTitle(problem: Problem): string {
+function rowTitle(problem: PageProblem): string {
   return problem.size > 1 ? `${countOf(problem)} with one cause` : problem.finding.object.name;
 }
 
-export function headlineOf(problem: Problem): string {
+export function headlineOf(problem: PageProblem): string {
   const { size, finding } = problem;
   if (size === 1 || finding.object.kind === "Lease") return finding.headline;
   const verb = finding.state === "failed" ? "have failed" : `are ${finding.state}`;
   return `${countOf(problem)} ${verb}${finding.cause ? ` because of ${finding.cause}` : ` under ${finding.owner.kind} ${finding.owner.name}`}`;
 }
 
-function namespacesText({ finding, members }: Problem): string {
+function namespacesText({ finding, members }: PageProblem): string {
   const all = [...new Set([finding.object, ...members].map(({ namespace }) => namespace || "the cluster"))];
   return all.length > 4 ? `${all.slice(0, 3).join(", ")} and others` : all.join(", ");
 }
 
-export function whereOf(problem: Problem): string {
+export function whereOf(problem: PageProblem): string {
   return `${problem.size > 1 ? "" : `${problem.finding.object.kind} `}in ${namespacesText(problem)}`;
 }
 
 /** Renders a link to the details of a problem. Its id lets the focus return to it. */
-export function openLink(view: View, { id }: Problem, text: string, classes = ""): Html {
+export function openLink(view: View, { id }: PageProblem, text: string, classes = ""): Html {
   return html`<a class="open ${classes}" id="open-${encodeURIComponent(id.toWellFormed())}" href="${linkTo(view, { finding: id })}">${text}</a>`;
 }
 
-function problemRow(page: Page, problem: Problem): Html {
+function problemRow(page: Page, problem: PageProblem): Html {
   const { check, severity, message, log, since, next, silencedUntil } = problem.finding;
   const first = next[0]?.command;
   return html`<li class="row">${icon(toneOf(problem), toneOf(problem))}
@@ -78,19 +78,24 @@ function problemRow(page: Page, problem: Problem): Html {
     ${first && html`<button class="button quiet only-icon copy needs-js" type="button" data-copy="${first}" aria-label="Copy the next command for ${rowTitle(problem)}">${icon("copy")}</button>`}</li>`;
 }
 
-function rows(page: Page, problems: readonly Problem[]): Content {
+function rows(page: Page, problems: readonly PageProblem[]): Content {
   return problems.length > 0 && html`<ol class="rows">${problems.map((problem) => problemRow(page, problem))}</ol>`;
 }
 
 /** Renders the first problems of a list. The link to the others is a query, which also works without the script. */
-function shortList(page: Page, list: "stuck" | "failed", problems: readonly Problem[], render: typeof rows): Content {
+function shortList(
+  page: Page,
+  list: "stuck" | "failed",
+  problems: readonly PageProblem[],
+  render: typeof rows,
+): Content {
   const { show, q } = page.view;
   if (show || q || problems.length <= FIRST_ROWS[list]) return render(page, problems);
   return html`${render(page, problems.slice(0, FIRST_ROWS[list]))}<p class="after"><a href="?show=${list}">Show ${problems.length - FIRST_ROWS[list]} more</a></p>`;
 }
 
 /** Renders the list of stuck problems: groups of findings with one root cause. Omits `answered`, which heads the page already. */
-export function stuckList(page: Page, answered?: Problem): Content {
+export function stuckList(page: Page, answered?: PageProblem): Content {
   const problems = problemsIn(page, "stuck").filter((problem) => problem !== answered);
   if (problems.length === 0 && !page.view.show && !page.view.q) return false;
   const title = answered?.list === "stuck" ? "Also stuck" : "Stuck";
@@ -119,7 +124,7 @@ export function foldedProblems(page: Page): Content {
   });
 }
 
-export function failedList(page: Page, answered?: Problem): Content {
+export function failedList(page: Page, answered?: PageProblem): Content {
   const problems = problemsIn(page, "failed").filter((problem) => problem !== answered);
   if (problems.length === 0 && !page.view.show) return false;
   const empty = "No failure needs attention.";
@@ -135,7 +140,7 @@ export function failedList(page: Page, answered?: Problem): Content {
   );
 }
 
-function failures(page: Page, problems: readonly Problem[]): Content {
+function failures(page: Page, problems: readonly PageProblem[]): Content {
   const items = problems.map((problem) => {
     const { since, message, terminationMessage, log, next } = problem.finding;
     const line = log?.line && logSentence(log.line);
@@ -147,7 +152,7 @@ function failures(page: Page, problems: readonly Problem[]): Content {
 }
 
 /** Renders the details of one problem, next to the others of its list. */
-export function detail(page: Page, problem: Problem): Html {
+export function detail(page: Page, problem: PageProblem): Html {
   const { view, now } = page;
   const filtered = problemsIn(page, problem.list);
   const others = filtered.includes(problem) ? filtered : [problem];
@@ -166,7 +171,7 @@ export function detail(page: Page, problem: Problem): Html {
     ${stateLine(page, toneOf(problem), problem.finding.since)}<h1 tabindex="-1">${headlineOf(problem)}</h1>${explanation(page, problem)}</article></div>`;
 }
 
-function explanation(page: Page, problem: Problem): Html {
+function explanation(page: Page, problem: PageProblem): Html {
   const { check, owner, message, terminationMessage, log, next, evidence, silencedUntil } = problem.finding;
   const info = page.state.findings.checks[check];
   const facts = {
@@ -196,7 +201,7 @@ function explanation(page: Page, problem: Problem): Html {
     ${Object.entries(parts).map(([title, content]) => content && html`<section><h2>${title}</h2>${content}</section>`)}`;
 }
 
-function logSection({ finding: { log, noLog } }: Problem): Content {
+function logSection({ finding: { log, noLog } }: PageProblem): Content {
   if (noLog) return html`<p>No log: ${WHY_NO_LOG[noLog]}.</p>`;
   if (!log?.lines) return false;
   return html`<p>From container ${log.container} in pod ${log.pod}:</p>${logLines(log.excerpt ?? ["<empty>"])}
@@ -213,7 +218,7 @@ function withCode(markdown = ""): Content {
 
 const STEPS = { created: "Created", started: "Started", pods: "First pod", finished: "Finished" };
 
-function timeline({ now }: Page, problem: Problem): Html {
+function timeline({ now }: Page, problem: PageProblem): Html {
   const { timeline: steps, state, since } = problem.finding;
   const items = steps.map(({ step, at }, index) => {
     const next = steps[index + 1];

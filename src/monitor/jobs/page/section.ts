@@ -1,5 +1,5 @@
 import { type Answer, html, type PageState, pluralize, type Section } from "../../../runtime/status/page/index.ts";
-import { type Problem, type ProblemList, withWhatItSaid } from "../../findings/page/index.ts";
+import { type PageProblem, type ProblemList, withOutput } from "../../findings/page/index.ts";
 import {
   failedList,
   foldedProblems,
@@ -49,7 +49,7 @@ export const failedSection: Section<PageState & JobsState> = {
   answers: (state) => worstOf(state, "failed"),
 };
 
-function answered({ state }: JobsPage, answer: Answer | undefined): Problem | undefined {
+function answered({ state }: JobsPage, answer: Answer | undefined): PageProblem | undefined {
   return state.findings.problems.find(({ id }) => id === answer?.id);
 }
 
@@ -57,7 +57,7 @@ function worstOf({ findings }: JobsState, list: ProblemList): readonly Answer[] 
   const problem = findings.problems.find((one) => one.list === list);
   if (!problem) return [];
   const { next, since, check, log } = problem.finding;
-  const why = withWhatItSaid(problem.finding);
+  const why = withOutput(problem.finding);
   // An excerpt of one line is in `why` already.
   const quote = log?.excerpt && log.excerpt.length > 1 && logLines(log.excerpt);
   const more: Answer["more"] = (view) =>

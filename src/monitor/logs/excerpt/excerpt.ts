@@ -1,5 +1,5 @@
 // Picks up to five lines of a container's log for a finding. Errors score by their kind, and lose by distance from the end and repetition.
-import type { LogLine } from "../../findings/index.ts";
+import type { QuotedLogLine } from "../../findings/index.ts";
 import { fold, framesIn, MAX_EXAMINED, recordsOf, shapeOf } from "./folding.ts";
 import { complaintInWords, kindOf, type LineKind, ONLY_EXCEPTION } from "./line-kinds.ts";
 import type { LogRecord } from "../reading/log-record.ts";
@@ -32,7 +32,7 @@ export interface Excerpt {
   /** In the order of the log. */
   readonly lines: readonly string[];
   /** The one of `lines` to quote: the cause, or else the last. */
-  readonly line: LogLine;
+  readonly line: QuotedLogLine;
   /** The index of `line` in the log. */
   readonly position: number;
 }

@@ -11,7 +11,7 @@ import {
   rfc3339,
   shell,
   type Since,
-  sinceIn,
+  pickSince,
 } from "../../findings/index.ts";
 import { wantedPods } from "./indexes.ts";
 import { startedSince } from "./job.ts";
@@ -49,8 +49,8 @@ export interface Rejection extends Since {
 export function rejectionFacts(rejection: Rejection): Pick<RawFinding, keyof Since | "untilMs" | "evidence"> {
   const { untilMs, last } = rejection;
   const line = rejectionLine(rejection);
-  if (untilMs !== undefined) return { ...sinceIn(rejection), untilMs, evidence: [line] };
-  return { ...sinceIn(rejection), evidence: [line, `No event shows an attempt after ${rfc3339(last.sinceMs)}`] };
+  if (untilMs !== undefined) return { ...pickSince(rejection), untilMs, evidence: [line] };
+  return { ...pickSince(rejection), evidence: [line, `No event shows an attempt after ${rfc3339(last.sinceMs)}`] };
 }
 
 export function rejectionLine({ text, times }: Rejection): string {

@@ -1,10 +1,17 @@
 // Compiles the field paths of `OwnerRules`. A file of `--owners` may have any text as a path, so an invalid one is read as dotted keys.
 import { getOrCreate } from "../../../runtime/base/index.ts";
-import { type Interval, literalPath, parseInterval, parsePath, parseTest, type Path } from "../../language/index.ts";
+import {
+  type IntervalReader,
+  literalPath,
+  parseInterval,
+  parsePath,
+  parseTest,
+  type Path,
+} from "../../language/index.ts";
 import type { OwnerRules, OwnerSchedule } from "./rules.ts";
 
 export interface CompiledSchedule {
-  readonly every: Interval;
+  readonly every: IntervalReader;
   readonly last: Path;
   readonly isOn: (json: unknown) => boolean;
   readonly paths: readonly Path[];

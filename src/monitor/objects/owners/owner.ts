@@ -13,7 +13,7 @@ import {
 import { annotationNames } from "../cluster/annotations.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
 import { type NextStep, quoted, readEvents, type Since, sinceOf } from "../../findings/index.ts";
-import { fieldOf, shallow } from "../../language/index.ts";
+import { enclosingField, checkDepth } from "../../language/index.ts";
 import { ownerPath, pathsOf } from "./fields.ts";
 import type { OwnerRules } from "./rules.ts";
 
@@ -33,7 +33,7 @@ export function ownerResource(rules: OwnerRules): Resource<OwnerObject> {
   const read = (json: unknown): OwnerObject => {
     // An object on which a path throws is undecodable, so that no path throws in a check.
     for (const path of paths) path(json);
-    return shallow(project(json, { keep: paths.map((path) => fieldOf(path, json)) }), "it");
+    return checkDepth(project(json, { keep: paths.map((path) => enclosingField(path, json)) }), "it");
   };
   // `read` drops the other fields. `keep` only prevents rules with different paths from sharing a cache.
   const keep = paths.map(({ text }) => text);

@@ -9,7 +9,7 @@ import {
   type RawFinding,
   showEvents,
   type Since,
-  sinceIn,
+  pickSince,
   sinceOf,
 } from "../../findings/index.ts";
 import { isDeleting } from "../job/job.ts";
@@ -69,5 +69,5 @@ export function lingeringFacts(first: LingeringPod, node?: NodeState): Pick<RawF
   const read = printObject("pod", pod, "Look for finalizers and conditions of the pod.");
   const text = "Read the kubelet's log on the node: a process or a mount hangs.";
   const steps = node ? [showEvents(pod, pod.metadata.name, text)] : checkNode(pod, "Check that the node is ready.");
-  return { ...sinceIn(first), next: [...steps, read], ...suspectNode(pod) };
+  return { ...pickSince(first), next: [...steps, read], ...suspectNode(pod) };
 }

@@ -9,7 +9,7 @@ import {
   nodeCause,
   type RawFinding,
   type Since,
-  sinceIn,
+  pickSince,
 } from "../../findings/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
 import { graceEndOf, isTerminating, lingeringLine, nextGraceEnd } from "./lingering.ts";
@@ -17,7 +17,7 @@ import { checkNode, hasLostNode, NODE_SILENT_MS, nodeOf } from "./node.ts";
 import { isEvictedByTaint, isMarkedNotReady } from "./pod.ts";
 import { changeOf } from "./waiting.ts";
 
-type LostNode = Pick<RawFinding, keyof Since | "message" | "evidence" | "next" | "cause" | "pods" | "isSilence">;
+type LostNode = Pick<RawFinding, keyof Since | "message" | "evidence" | "next" | "cause" | "pods" | "isNodeLost">;
 
 /** Returns the finding for pods whose node is lost. Its age counts from the node's last heartbeat, whatever happened to them since. */
 export function lostNodeOf(
@@ -42,13 +42,13 @@ export function lostNodeOf(
       ? [{ text: "Check that the node is gone for good.", command: "kubectl get nodes" }]
       : checkNode(pod, repair);
   return {
-    ...sinceIn(first),
+    ...pickSince(first),
     message: `Node ${node.name} ${node.problem}, so ${nameOf("Pod", pod)} cannot finish`,
     evidence: firstLines(lost.map(lingeringLine)),
     next: [...check, changes.forceDeletion(pod)],
     cause: nodeCause(node.name),
     pods: lost.map((one) => one.pod),
-    isSilence: true,
+    isNodeLost: true,
   };
 }
 

@@ -1,12 +1,12 @@
 // An expired Lease and its stopped controller are one fault. The status page shows it under the controller, which knows the cause.
 import type { Page, PageState, Section } from "../../../runtime/status/page/index.ts";
 import type { ControllersState } from "../../controllers/index.ts";
-import type { Problem } from "../../findings/page/index.ts";
+import type { PageProblem } from "../../findings/page/index.ts";
 import { type JobsState, stuckSection } from "../../jobs/page/index.ts";
 
 type State = PageState & JobsState & ControllersState;
 
-function isOfController({ list, finding: { object } }: Problem, { controllers }: State): boolean {
+function isOfController({ list, finding: { object } }: PageProblem, { controllers }: State): boolean {
   if (list !== "stuck" || object.kind !== "Lease") return false;
   return controllers.listed.some(({ hasProblem, finding }) => {
     const cause = finding?.causedBy;

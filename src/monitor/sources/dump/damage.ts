@@ -10,7 +10,7 @@ import {
   type UndecodableObject,
 } from "../../../runtime/kube/index.ts";
 import type { ObjectName } from "../../findings/page/index.ts";
-import { textOf } from "../../language/index.ts";
+import { scalarText } from "../../language/index.ts";
 import { isDeleting, isTracked } from "../../objects/index.ts";
 import { type Digest, mapIn } from "../../profiles/index.ts";
 import type { ItemType } from "./item-types.ts";
@@ -75,7 +75,11 @@ export class Identities {
 }
 
 function objectNameIn({ kind, namespace, name }: Json, defaultNamespace: string): ObjectName {
-  return { kind: textOf(kind) ?? "", namespace: textOf(namespace) ?? defaultNamespace, name: textOf(name) ?? "" };
+  return {
+    kind: scalarText(kind) ?? "",
+    namespace: scalarText(namespace) ?? defaultNamespace,
+    name: scalarText(name) ?? "",
+  };
 }
 
 function nameKey({ kind, namespace, name }: ObjectName): string {

@@ -1,6 +1,6 @@
 // Finds the type of an object that does not name it, as in a support bundle, and the objects in a wrapper.
 import { isRecord, type Json } from "../../../runtime/base/index.ts";
-import { textOf } from "../../language/index.ts";
+import { scalarText } from "../../language/index.ts";
 import { itemTypeOf } from "./format.ts";
 
 export interface ItemType {
@@ -28,8 +28,8 @@ const TYPES: ReadonlyMap<string, ItemType> = new Map(
 /** Returns the type of an object from its own fields, its list, its shape or the path of its file. Undefined if none shows it. */
 export function typeOf(json: Json, list: unknown, file: string): ItemType | undefined {
   const ofList = itemTypeOf(list);
-  const apiVersion = textOf(json["apiVersion"]) || ofList?.apiVersion;
-  const kind = textOf(json["kind"]) || ofList?.kind;
+  const apiVersion = scalarText(json["apiVersion"]) || ofList?.apiVersion;
+  const kind = scalarText(json["kind"]) || ofList?.kind;
   const known = TYPES.get(kind?.toLowerCase() ?? "");
   if (apiVersion && kind) return known?.apiVersion === apiVersion ? known : { apiVersion, kind };
   if (kind || !isRecord(json["metadata"]) || json["metadata"]["name"] === undefined) return undefined;

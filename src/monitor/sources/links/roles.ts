@@ -1,6 +1,6 @@
 import { compareText, getOrCreate, isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { parseLabelSelector } from "../../../runtime/kube/index.ts";
-import { textOf } from "../../language/index.ts";
+import { scalarText } from "../../language/index.ts";
 import { isOfKubernetes, mapIn, releasesIn, selectorText, type ServedType } from "../../profiles/index.ts";
 import { pluralOf } from "../unread.ts";
 import { type LinkedType, linkKey, type Links, type StatusRights, type TypeLinks, type TypeRights } from "./links.ts";
@@ -50,7 +50,7 @@ export class Roles {
   add({ group, kind }: Pick<ServedType, "group" | "kind">, json: Json): void {
     if (kind === "CustomResourceDefinition" && group === "apiextensions.k8s.io") {
       const metadata = mapIn(json, "metadata");
-      this.#releases.set(textOf(metadata["name"]) ?? "", releasesIn(metadata));
+      this.#releases.set(scalarText(metadata["name"]) ?? "", releasesIn(metadata));
     }
     if (group !== RBAC_GROUP) return;
     this.#kinds.add(kind);
@@ -144,7 +144,7 @@ export class Roles {
 
   #addRole(json: Json, isNamespaced: boolean): void {
     const { name, namespace, labels } = mapIn(json, "metadata");
-    const key = `${isNamespaced ? textOf(namespace) : ""}/${textOf(name)}`;
+    const key = `${isNamespaced ? scalarText(namespace) : ""}/${scalarText(name)}`;
     const permissions = permissionsIn(recordsIn(json["rules"]));
     const aggregates = recordsIn(mapIn(json, "aggregationRule")["clusterRoleSelectors"]).map(selectorText);
     this.#roleNames.add(key);
@@ -155,9 +155,9 @@ export class Roles {
 
   #addBinding(json: Json, isNamespaced: boolean): void {
     const metadata = mapIn(json, "metadata");
-    const namespace = textOf(metadata["namespace"]) ?? "";
+    const namespace = scalarText(metadata["namespace"]) ?? "";
     const { kind, name } = mapIn(json, "roleRef");
-    const role = `${kind === "Role" ? namespace : ""}/${textOf(name)}`;
+    const role = `${kind === "Role" ? namespace : ""}/${scalarText(name)}`;
     const subjects = recordsIn(json["subjects"]);
     const accounts = subjects.flatMap((subject) => accountOf(subject, namespace) ?? []);
     const groups = subjects.flatMap((subject) => groupOf(subject) ?? []);

@@ -1,6 +1,6 @@
 // Parses the rules of an RBAC role and the subjects of a binding. A type is GROUP/RESOURCE, either of which may be `*`.
 import type { Json } from "../../../runtime/base/index.ts";
-import { textOf } from "../../language/index.ts";
+import { scalarText } from "../../language/index.ts";
 import { isOfKubernetes } from "../../profiles/index.ts";
 import { ALL_ACCOUNTS } from "./status-rights.ts";
 
@@ -46,8 +46,8 @@ function typesIn(rules: readonly Json[], verbs: ReadonlySet<string>, wanted: str
 
 /** Returns the ServiceAccount of a subject as NAMESPACE/NAME. `ofBinding` is the namespace of its binding. */
 export function accountOf({ kind, name, namespace }: Json, ofBinding: string): string | undefined {
-  if (kind === "ServiceAccount") return `${textOf(namespace) || ofBinding}/${textOf(name)}`;
-  const user = kind === "User" ? /^system:serviceaccount:([^:]+):([^:]+)$/.exec(textOf(name) ?? "") : null;
+  if (kind === "ServiceAccount") return `${scalarText(namespace) || ofBinding}/${scalarText(name)}`;
+  const user = kind === "User" ? /^system:serviceaccount:([^:]+):([^:]+)$/.exec(scalarText(name) ?? "") : null;
   return user ? `${user[1]}/${user[2]}` : undefined;
 }
 
@@ -55,7 +55,7 @@ export function accountOf({ kind, name, namespace }: Json, ofBinding: string): s
 export function groupOf({ kind, name }: Json): string | undefined {
   if (kind !== "Group") return undefined;
   if (name === "system:authenticated" || name === "system:serviceaccounts") return ALL_ACCOUNTS;
-  const [, namespace] = /^system:serviceaccounts:([^:]+)$/.exec(textOf(name) ?? "") ?? [];
+  const [, namespace] = /^system:serviceaccounts:([^:]+)$/.exec(scalarText(name) ?? "") ?? [];
   return namespace === undefined ? undefined : `${namespace}/*`;
 }
 

@@ -30,7 +30,7 @@ const NO_ANSWER_MS = noAnswer.thresholds.warningMs;
 const NO_ANSWER = { cause: KUEUE_CAUSE, thresholds: warningAfter(NO_ANSWER_MS) } as const;
 
 /** The part of `kueue-inadmissible` that finds an unresponsive Kueue: the Job has no Workload, or that has no status and is next. */
-export function kueueSilence(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
+export function kueueNoAnswer(job: DeepReadonly<Job>, cluster: ClusterView, now: number): RawFinding | undefined {
   const wait = kueueWaitOf(job, cluster, now, NO_ANSWER_MS);
   if (!wait) return undefined;
   const { workload, held } = wait;
@@ -50,7 +50,7 @@ export function kueueSilence(job: DeepReadonly<Job>, cluster: ClusterView, now: 
 }
 
 /** Returns when `kueueNoAnswer` may find something. */
-export function kueueSilentFrom(job: DeepReadonly<Job>, cluster: ClusterView, now: number): number | undefined {
+export function kueueNoAnswerAt(job: DeepReadonly<Job>, cluster: ClusterView, now: number): number | undefined {
   const wait = kueueWaitOf(job, cluster, now, NO_ANSWER_MS);
   return wait && untouchedSince(wait).sinceMs + NO_ANSWER_MS;
 }

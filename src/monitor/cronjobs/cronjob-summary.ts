@@ -14,7 +14,7 @@ import {
 export const cronJobStates = ["invalid", "missed", "failed", "running", "waiting", "succeeded", "suspended"] as const;
 
 /** The schedule of a CronJob, and what became of it. An entry of `/api/v1/cronjobs` and `stalewatch cronjobs -o json`. */
-export interface CronJobStatus {
+export interface CronJobSummary {
   readonly namespace: string;
   readonly name: string;
   readonly schedule: string;
@@ -47,11 +47,11 @@ export interface CronJobStatus {
  * Returns the summary of a CronJob, and when time alone changes it. Times are wall time in milliseconds. `runs` includes those whose Job
  * was deleted, and must be sorted, the newest first.
  */
-export function cronJobStatus(
+export function cronJobSummary(
   facts: CronJobFacts,
   runs: readonly CronJobRun[],
   now: number,
-): { readonly status: CronJobStatus; readonly changesAt: number } {
+): { readonly status: CronJobSummary; readonly changesAt: number } {
   const { cronJob, parsed } = facts;
   const { metadata, spec } = cronJob;
   const { schedule: text = "", timeZone = null, suspend = false } = spec;
@@ -61,7 +61,7 @@ export function cronJobStatus(
 
   const { durations, lastSuccessMs, failures } = historyOf(runs, cronJob);
   const lastSuccessAt = Number.isFinite(lastSuccessMs) ? rfc3339(lastSuccessMs) : null;
-  const state = (): CronJobStatus["state"] => {
+  const state = (): CronJobSummary["state"] => {
     if (suspend) return "suspended";
     if (message !== null) return "invalid";
     if (isOverdue) return "missed";
@@ -69,7 +69,7 @@ export function cronJobStatus(
     if (runs.some(({ result }) => result === "running")) return "running";
     return lastSuccessAt === null ? "waiting" : "succeeded";
   };
-  const described: CronJobStatus = {
+  const described: CronJobSummary = {
     namespace: metadata.namespace ?? "",
     name: metadata.name,
     schedule: text,
