@@ -1,11 +1,11 @@
-import { type ClusterView, Snapshot } from "../../src/monitor/objects/index.ts";
-import type { LastWords } from "../../src/monitor/objects/cluster/cluster-view.ts";
-import { lastWordsIn } from "../../src/monitor/objects/job/run-events.ts";
+import { type ClusterView, ClusterSnapshot } from "../../src/monitor/objects/index.ts";
+import type { FailureEvent } from "../../src/monitor/objects/cluster/cluster-view.ts";
+import { findFailureEvent } from "../../src/monitor/objects/job/run-events.ts";
 import type { DeepReadonly, Job, KubeObject } from "../../src/runtime/kube/index.ts";
 import { observedAt, type Since } from "../../src/monitor/findings/index.ts";
 
 /** A snapshot as checks see it. Remembers observed states between evaluations, as an evaluator does. */
-export class TestCluster extends Snapshot implements ClusterView {
+export class TestCluster extends ClusterSnapshot implements ClusterView {
   readonly #states: Map<string, { readonly token: string; readonly sinceMs: number }> = new Map();
 
   knowsJobsOf(uid: string): boolean {
@@ -24,8 +24,8 @@ export class TestCluster extends Snapshot implements ClusterView {
     return undefined;
   }
 
-  lastWordsAbout(job: DeepReadonly<Job>): LastWords | undefined {
-    return lastWordsIn(job, this.eventsOfRun(job) ?? []);
+  failureEventOf(job: DeepReadonly<Job>): FailureEvent | undefined {
+    return findFailureEvent(job, this.eventsOfRun(job) ?? []);
   }
 
   newestRunOf(): undefined {

@@ -2,7 +2,7 @@
 import { Readable } from "node:stream";
 import { stringify } from "yaml";
 import { readDump } from "../../src/monitor/sources/index.ts";
-import { Schedule } from "../../src/monitor/objects/index.ts";
+import { CronSchedule } from "../../src/monitor/objects/index.ts";
 import { ExpositionParser } from "../../src/monitor/targets/index.ts";
 import { parseDuration, parseTime, StalewatchError } from "../../src/runtime/base/index.ts";
 import { KubeClient, resources, type Shape } from "../../src/runtime/kube/index.ts";
@@ -215,7 +215,7 @@ export const parsers: Readonly<Record<string, Parser>> = {
       "constructor",
     ],
     parse(chunks) {
-      const parsed = Schedule.parse(Buffer.concat(chunks).toString(), undefined);
+      const parsed = CronSchedule.parse(Buffer.concat(chunks).toString(), undefined);
       if (!("schedule" in parsed)) return [];
       const next = parsed.schedule.next(NOW);
       if (next !== undefined && !(next > NOW && parsed.schedule.startsAt(next)))

@@ -6,7 +6,7 @@ import {
   finishedSince,
   isDeleting,
   isSuspended,
-  type PodStep,
+  type WaitingPod,
   waitingPods,
 } from "../../monitor/objects/index.ts";
 import { formatAge } from "../output.ts";
@@ -59,7 +59,7 @@ function resultOf(job: DeepReadonly<Job>, outcome: string, startedAt: number): s
 }
 
 /** Names no pod, so that a Job with many pods prints few lines. */
-const POD_STEPS: Readonly<Record<PodStep["step"], string>> = {
+const POD_STEPS: Readonly<Record<WaitingPod["step"], string>> = {
   ungated: "waiting for a scheduling gate",
   scheduled: "waiting for a node",
   reported: "waiting for the kubelet",

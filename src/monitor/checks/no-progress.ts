@@ -19,11 +19,11 @@ import {
   listPods,
   lookupFrom,
   MAX_BACKOFF_MS,
-  type PodStep,
-  type PodStory,
+  type WaitingPod,
+  type PodTimeline,
   SLOW_WORK_MS,
   startedSince,
-  storyOf,
+  podTimeline,
   waitingPods,
 } from "../objects/index.ts";
 import {
@@ -139,7 +139,7 @@ function stalledPod(
   if (!since || now < since.sinceMs + POD_PENDING_MS) return undefined;
   const lookupMs = lookupFrom(since.sinceMs, cluster);
   const events = now < lookupMs || first.step === "ungated" ? undefined : cluster.eventsAbout(first.pod);
-  const story = events && storyOf(first.pod, events);
+  const story = events && podTimeline(first.pod, events);
   const { evidence, ...text } = describeStep(first, story);
   const others = waiting.filter((other) => other !== first && other.step === first.step);
   return {
@@ -154,16 +154,16 @@ function stalledPod(
   };
 }
 
-function unfinishedPull(story: PodStory | undefined): DeepReadonly<Event> | undefined {
+function unfinishedPull(story: PodTimeline | undefined): DeepReadonly<Event> | undefined {
   return story?.open.find(({ outcome }) => outcome === "begun")?.event;
 }
 
 /** Whether the pod may be pulling an image. Its status then looks the same as that of a pod without a sandbox. */
-function mayPull({ step, container }: PodStep): boolean {
+function mayPull({ step, container }: WaitingPod): boolean {
   return step === "sandbox" || (container !== undefined && isUntouched(container));
 }
 
-function sinceOfStep(job: DeepReadonly<Job>, { since, step }: PodStep, cluster: ClusterView, now: number): Since {
+function sinceOfStep(job: DeepReadonly<Job>, { since, step }: WaitingPod, cluster: ClusterView, now: number): Since {
   return since ?? startedSince(job) ?? cluster.unchangedSince(job, STATE_NAME, step, now);
 }
 

@@ -26,7 +26,7 @@ import {
   lacksSomePods,
   type OwnerObject,
   type OwnerRules,
-  type Workload,
+  type KueueWorkload,
 } from "../objects/index.ts";
 import { jobNotCreated } from "./owners/job-not-created.ts";
 import { indexFailed } from "./running/index-failed.ts";
@@ -257,7 +257,7 @@ export function ownerOrder(rules: OwnerRules): readonly CheckStage<OwnerObject>[
 }
 
 /** The checks for Workloads of Kueue. */
-export const workloadOrder: readonly CheckStage<Workload>[] = [
+export const workloadOrder: readonly CheckStage<KueueWorkload>[] = [
   { stage: "any", applies: () => true, checks: [kueueQuotaLeak], final: true },
 ];
 

@@ -17,7 +17,7 @@ import {
   keyOf,
 } from "../../runtime/kube/index.ts";
 import type { ObservedState } from "../findings/index.ts";
-import { cronJobFacts, type CronJobRun, isRunOfCronJob, runOf } from "../objects/index.ts";
+import { cronJobFacts, type CronJobRun, isRunOfCronJob, toRun } from "../objects/index.ts";
 import { type CronJobSummary, cronJobStates, cronJobSummary } from "./cronjob-summary.ts";
 import { type CronJobLabels, lastDuration, lastSuccess, missedRuns, results, runsTotal } from "./metrics.ts";
 
@@ -89,7 +89,7 @@ export class CronJobHistory {
     if (!owner || !isRunOfCronJob(job)) return;
     if (event.type === "delete") return this.#onDeletedJob(job, owner.uid);
     const wasFinished = event.type === "update" && isFinishedJob(event.old);
-    const [entry, run] = [this.#entryOf(owner.uid), runOf(job)];
+    const [entry, run] = [this.#entryOf(owner.uid), toRun(job)];
     const before = entry.runs.get(job.metadata.uid);
     // Most updates only count pods.
     if (before?.result === "running" && run.result === "running" && before.startedAt === run.startedAt) return;
@@ -108,7 +108,7 @@ export class CronJobHistory {
       if (entry.runs.size === 0) this.#entries.delete(ownerUid);
       return;
     }
-    const last = runOf(job);
+    const last = toRun(job);
     const run = last.result === "running" ? { ...last, result: "deleted" as const } : last;
     this.#deleted.add(run);
     this.#setRun(entry, uid, { run, wasFinished: before.finishedAt !== null });

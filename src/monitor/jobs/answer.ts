@@ -1,5 +1,5 @@
 import type { ContainerLog, Finding, FindingGroup, JobCounts, NoLog } from "../findings/index.ts";
-import type { Step } from "../objects/index.ts";
+import type { PodStage } from "../objects/index.ts";
 import type { AnswerBase, Query } from "../sources/index.ts";
 import type { OwnerName } from "./named-owner.ts";
 
@@ -62,7 +62,7 @@ export interface PodView {
   /** How its containers have failed, one line each. */
   readonly failures: readonly string[];
   /** What has happened to it, the oldest first. `step` is null for a warning whose reason is not known. */
-  readonly story: readonly { readonly at: string | null; readonly step: Step | null; readonly text: string }[];
+  readonly story: readonly { readonly at: string | null; readonly step: PodStage | null; readonly text: string }[];
 }
 
 /** A Job that was selected by its name, whether or not it has a finding. */

@@ -13,7 +13,7 @@ import {
 } from "../../runtime/kube/index.ts";
 import { countJobs, type Finding, firstLines, masked, quoted, rfc3339 } from "../findings/index.ts";
 import {
-  byName,
+  byPodName,
   conditionOf,
   describeExit,
   exitOf,
@@ -25,8 +25,8 @@ import {
   isSuspended,
   runningLogIn,
   runsOf,
-  type StoryEntry,
-  storyOf,
+  type TimelineEntry,
+  podTimeline,
   timeOf,
   wantedPods,
   whyPodFailed,
@@ -98,7 +98,7 @@ export function podViewOf(pod: DeepReadonly<Pod>, source: Source): PodView {
   const events = hasEvents
     ? source.list(resources.events).filter(({ involvedObject }) => involvedObject?.uid === pod.metadata.uid)
     : [];
-  const { entries } = storyOf(pod, events);
+  const { entries } = podTimeline(pod, events);
   const told = new Set(entries.filter(({ event }) => event && event.type !== "Warning").map(keyOfEntry));
   const story = entries
     .filter((entry) => entry.event !== undefined || !told.has(keyOfEntry(entry)))
@@ -112,11 +112,11 @@ export function podViewOf(pod: DeepReadonly<Pod>, source: Source): PodView {
   return { ...nameAndOwner(pod), phase: pod.status.phase ?? "Pending", hasEvents, failures: failuresIn([pod]), story };
 }
 
-function keyOfEntry({ reason, container }: StoryEntry): string {
+function keyOfEntry({ reason, container }: TimelineEntry): string {
   return `${reason} ${container}`;
 }
 
-function entryText({ step, outcome, container, reason, message, event }: StoryEntry): string {
+function entryText({ step, outcome, container, reason, message, event }: TimelineEntry): string {
   const count = event?.series?.count ?? event?.count ?? 1;
   const isNamed = container === "" || message.split(/[ ,]/).includes(container);
   const needsReason = outcome === "failed" || (step === "stop" && reason !== "Killing");
@@ -132,7 +132,7 @@ function nameAndOwner(object: DeepReadonly<KubeObject>): Pick<JobView, "namespac
 /** The newest pod first. */
 function failuresIn(pods: readonly DeepReadonly<Pod>[]): readonly string[] {
   const newestFirst = pods.toSorted(
-    (a, b) => compareText(b.metadata.creationTimestamp ?? "", a.metadata.creationTimestamp ?? "") || byName(a, b),
+    (a, b) => compareText(b.metadata.creationTimestamp ?? "", a.metadata.creationTimestamp ?? "") || byPodName(a, b),
   );
   return firstLines(
     newestFirst.flatMap((pod) => failureLinesOf(pod).map((line) => `${quoted(pod.metadata.name)}: ${line}`)),

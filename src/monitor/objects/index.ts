@@ -13,17 +13,17 @@ export { withHookOrder } from "./causes/hooks.ts";
 export { stepsForCause } from "./causes/steps.ts";
 export {
   type ClusterView,
-  type Gap,
+  type ReadGap,
   type LabelRef,
-  type LastWords,
+  type FailureEvent,
   lookupResources,
-  type Node,
+  type NodeSummary,
   type ObjectReader,
   type PodFailure,
-  type Workload,
+  type KueueWorkload,
 } from "./cluster/cluster-view.ts";
 export { countIndexes, hasIndexIn, indexOfPod, needsFailedIndex, wantedPods } from "./job/indexes.ts";
-export { type Retries, retriesByIndex, retriesOf } from "./job/retries.ts";
+export { type PodRetries, retriesByIndex, retriesOf } from "./job/retries.ts";
 export {
   describeExit,
   type ExitExplanation,
@@ -33,10 +33,10 @@ export {
   logOfRun,
   missingExecutableIn,
   stepAfterKill,
-  wordsAboutExit,
+  exitEventMessage,
 } from "./pod/container-exit.ts";
-export { isTimeZone, Schedule } from "./cronjob/cron-schedule.ts";
-export { type CronJobRun, runOf, scheduledMs, timeOf } from "./cronjob/cronjob-run.ts";
+export { isTimeZone, CronSchedule } from "./cronjob/cron-schedule.ts";
+export { type CronJobRun, toRun, scheduledMs, timeOf } from "./cronjob/cronjob-run.ts";
 export {
   type ActiveRun,
   activeRuns,
@@ -72,7 +72,7 @@ export {
   leaseClassOf,
   NODE_LEASES,
 } from "./cluster/lease.ts";
-export { entryOfEvent, type Step, type StoryEntry } from "./pod/entries.ts";
+export { entryOfEvent, type PodStage, type TimelineEntry } from "./pod/timeline-entries.ts";
 export {
   graceEndOf,
   inGraceUntil,
@@ -108,9 +108,9 @@ export {
   type OwnerPhase,
   ownerResource,
   phaseOf,
-  textAt,
+  ownerText,
   waitLines,
-  waitOf,
+  ownerWait,
 } from "./owners/owner.ts";
 export { captfOwners, genericOwner, type OwnerOptions, type OwnerRules, type OwnerSchedule } from "./owners/rules.ts";
 export {
@@ -125,13 +125,13 @@ export {
   SLOW_WORK_MS,
 } from "./pod/events.ts";
 export { decisiveFailure, failureOf, lastFailureIn, removedLast } from "./pod/failure.ts";
-export { lostNodeOf, nextLookAtNodes } from "./pod/lost-node.ts";
+export { lostNodeOf, nextNodeCheck } from "./pod/lost-node.ts";
 export { nodeClause, nodeOf, suspectNode } from "./pod/node.ts";
 export { type RestartingContainer, restartingContainers } from "./pod/restarts.ts";
-export { type PodStory, storyOf } from "./pod/story.ts";
-export { currentInitContainer, hasEnded, isUntouched, type PodStep, waitingPods } from "./pod/waiting.ts";
+export { type PodTimeline, podTimeline } from "./pod/timeline.ts";
+export { currentInitContainer, hasEnded, isUntouched, type WaitingPod, waitingPods } from "./pod/waiting.ts";
 export {
-  byName,
+  byPodName,
   claimProblem,
   containerOf,
   endOf,
@@ -151,18 +151,18 @@ export {
   EVENTS_SETTLE_MS,
   eventsOfName,
   evictionsOf,
-  lastWordsIn,
+  findFailureEvent,
   ROUTINE_REASONS,
   stemOf,
   stemOfEvent,
 } from "./job/run-events.ts";
 export { comparableDurations, historyAround, historyOf, runsOf } from "./job/run-history.ts";
 export { hasOnlyRandomName, isOwnerless, namePrefixOf, seriesOf } from "./job/series.ts";
-export { Snapshot } from "./cluster/snapshot.ts";
+export { ClusterSnapshot } from "./cluster/snapshot.ts";
 export { describeStep } from "./pod/waiting-text.ts";
 export { ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "./cronjob/unsuccessful-runs.ts";
 export { type WaitingContainer, waitingContainers, waitingLine } from "./pod/waiting-containers.ts";
-export { hasWaitedForRoom, movingLine } from "./job/waiting-line.ts";
+export { hasWaitedForRoom, allowForQueue } from "./job/scheduling-wait.ts";
 export { type EndedRun, failedRunIn, mainContainerOf, runningLogIn, stoppedRunIn, unfinishedLog } from "./pod/logs.ts";
 export { isMissingReference, LACKS_OBJECT, missingObjectIn } from "./causes/references.ts";
 export { parseQuantity } from "./pod/quantity.ts";

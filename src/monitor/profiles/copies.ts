@@ -1,12 +1,12 @@
 import { isRecord, type Json } from "../../runtime/base/index.ts";
 import { mapIn, MAX_NAME_LENGTH } from "./conventions.ts";
-import type { Copies } from "./digest.ts";
+import type { CopiedFields } from "./digest.ts";
 
 const MAX_FIELDS = 4;
 const MAX_DEPTH = 3;
 
 /** Finds the fields in which the status repeats the spec, or fails to. Ignores numbers and booleans, which differ for other reasons. */
-export function copiesIn(json: Json): Copies | undefined {
+export function copiesIn(json: Json): CopiedFields | undefined {
   const spec = mapIn(json, "spec");
   const status = mapIn(json, "status");
   const isCopy = (key: string): boolean =>

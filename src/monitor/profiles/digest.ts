@@ -20,7 +20,7 @@ export interface Digest extends KubeObject, LatestWrites {
   readonly handled: number | string | undefined;
   /** Whether the controller has reconciled the object at least once. */
   readonly isReconciled: boolean;
-  readonly run: Run | undefined;
+  readonly run: ScheduledRun | undefined;
   /** A hash of the profile's `progress`. */
   readonly progress: string | undefined;
   readonly replicas: number | undefined;
@@ -42,7 +42,7 @@ export interface Digest extends KubeObject, LatestWrites {
   /** The API server has refused a request of its controller, as a condition says. */
   readonly refusal?: DatedRefusal;
   readonly lastRun?: LastRun;
-  readonly copies?: Copies;
+  readonly copies?: CopiedFields;
   /** Whether its conditions have its generation, but `status.observedGeneration` is behind. */
   readonly isUnfinished?: boolean;
   /** Whether it has never been reconciled, and may have been paused until its last change. */
@@ -50,13 +50,13 @@ export interface Digest extends KubeObject, LatestWrites {
   /** The controller that its spec asks for, if only the conventions describe its type. */
   readonly namedController?: string;
   /** Only for a custom type that the conventions describe, and for a workload with an owner. */
-  readonly counts?: Counts;
+  readonly counts?: ReplicaCounts;
   /** Only for an object without a spec, in which a controller reports on itself. */
   readonly error?: ReportedError;
 }
 
 /** `spec.replicas`, `status.replicas` and `status.readyReplicas`. */
-export interface Counts {
+export interface ReplicaCounts {
   readonly wanted: number;
   readonly current: number;
   readonly ready: number;
@@ -102,13 +102,13 @@ export interface LastRun {
 }
 
 /** The fields that have the same name in the spec and in the status. */
-export interface Copies {
+export interface CopiedFields {
   readonly equal?: readonly string[];
   readonly differing?: readonly string[];
 }
 
 /** The next run of a schedule, or the next retry. */
-export interface Run {
+export interface ScheduledRun {
   readonly name: string;
   readonly dueAt: number;
   readonly lastAt: number | undefined;

@@ -5,11 +5,11 @@
 // A workload is a Deployment, StatefulSet or DaemonSet. A program is the process that runs controllers. A run is work that a controller
 // repeats without a change, such as a refresh. Work is what a status reports as in progress.
 export {
-  type Denied,
+  type AdmissionDenial,
   type FailedWebhook,
-  type Forbidden,
-  type NotServed,
-  type Refusal,
+  type RbacDenial,
+  type UnservedType,
+  type ApiRefusal,
   COLLECTION_NOT_FOUND,
   refusalIn,
 } from "./refusal.ts";
@@ -17,7 +17,7 @@ export { namesSelection } from "./namespace-scope.ts";
 export { rules } from "./rules/order.ts";
 export { builtInProfiles, CONTROLLER_MANAGER, controlPlaneProfiles, frameworks, scheduler } from "./built-in.ts";
 export { domainOf, isOfKubernetes, mapIn } from "./conventions.ts";
-export { type Digest, type NamespaceScope, GARBAGE_COLLECTOR, type Run } from "./digest.ts";
+export { type Digest, type NamespaceScope, GARBAGE_COLLECTOR, type ScheduledRun } from "./digest.ts";
 export type { TypeOrigin } from "./policy.ts";
 export type { Profile } from "./profile.ts";
 export {
@@ -27,7 +27,7 @@ export {
   profiledType,
   type ProfiledType,
   profileFor,
-  type ServedType,
+  type ServedApiType,
   usualPluralOf,
 } from "./profiled-type.ts";
 export type { KeptLabels } from "./read-digest.ts";
@@ -35,15 +35,15 @@ export { mayWait, waitsAmong } from "./rules/apply.ts";
 export { BURST_MS, countedFrom, type ErrorReport, MIN_GRACE_MS, type ObjectHistory, type Wait } from "./rules/rule.ts";
 export {
   answeredChangeAt,
-  covers,
+  isAcknowledged,
   FIRST_SEEN,
-  type Need,
-  needOf,
-  type Observation,
+  type AwaitedAnswer,
+  awaitedAnswer,
+  type ObjectArrival,
   PRECISION_MS,
   seenChangeAt,
-  type Start,
-  startOf,
+  type WaitStart,
+  waitStartOf,
 } from "./starts.ts";
 export { releasesIn, selectorText } from "./workload-facts.ts";
-export { type LatestWrites, latestWrites, type Write } from "./writes.ts";
+export { type LatestWrites, latestWrites, type ManagerWrite } from "./writes.ts";

@@ -5,7 +5,7 @@
 export type TypeOrigin = "built-in" | "user" | "named" | "discovered";
 
 /** How far Stalewatch trusts what it knows about a type. */
-export interface Policy {
+export interface TypePolicy {
   /** Whether a profile or a flag names the type. It is then watched, listed even without objects, and reported if it cannot be read. */
   readonly isRequested: boolean;
   /** Whether a profile describes the type, so the meaning of its fields is not a guess. */
@@ -18,7 +18,7 @@ export interface Policy {
   readonly trustsConventions: boolean;
 }
 
-export const POLICIES: Readonly<Record<TypeOrigin, Policy>> = {
+export const POLICIES: Readonly<Record<TypeOrigin, TypePolicy>> = {
   "built-in": { isRequested: true, hasProfile: true, answersAtOnce: true, isBuiltIn: true, trustsConventions: true },
   user: { isRequested: true, hasProfile: true, answersAtOnce: true, isBuiltIn: false, trustsConventions: false },
   named: { isRequested: true, hasProfile: false, answersAtOnce: true, isBuiltIn: false, trustsConventions: true },

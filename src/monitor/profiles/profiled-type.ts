@@ -3,18 +3,18 @@ import { isSecret, NEVER_READS_SECRETS, parseFieldSelector, type Resource } from
 import { matcherOf } from "../language/index.ts";
 import { builtInProfiles, profileByConventions } from "./built-in.ts";
 import type { Digest } from "./digest.ts";
-import { POLICIES, type Policy, type TypeOrigin } from "./policy.ts";
+import { POLICIES, type TypePolicy, type TypeOrigin } from "./policy.ts";
 import type { Profile } from "./profile.ts";
 import { type DigestReader, digestReader, isAssumed, type KeptLabels } from "./read-digest.ts";
 
 /** A resource type as the API server serves it. A dump does not know the plural. */
-export type ServedType = Pick<Resource, "group" | "version" | "kind" | "resource" | "namespaced">;
+export type ServedApiType = Pick<Resource, "group" | "version" | "kind" | "resource" | "namespaced">;
 
 /** A resource type with its profile. */
-export interface ProfiledType extends ServedType {
+export interface ProfiledType extends ServedApiType {
   readonly profile: Profile;
   readonly origin: TypeOrigin;
-  readonly policy: Policy;
+  readonly policy: TypePolicy;
   readonly controller: string;
   /** Whether no profile says how its controller answers, so the conventions apply. */
   readonly isAssumed: boolean;
@@ -30,7 +30,7 @@ export function allProfiles(own: readonly Profile[] = []): readonly Profile[] {
 /** Returns the first profile for a type. Without a plural, the kind decides. */
 export function profileFor(
   profiles: readonly Profile[],
-  type: Pick<ServedType, "group" | "kind"> & { readonly resource?: string },
+  type: Pick<ServedApiType, "group" | "kind"> & { readonly resource?: string },
 ): Profile | undefined {
   return profiles.find(({ group, kind, resource }) => {
     if (!matcherOf(group)(type.group) || (type.group === "" && type.kind === "Secret")) return false;
@@ -65,7 +65,7 @@ function isPluralOf(kind: string, resource: string): boolean {
 
 /** Compiles the profile of a type, or the conventions if `own` is undefined. Throws like `checkProfile`. */
 export function profiledType(
-  type: ServedType,
+  type: ServedApiType,
   own?: Profile,
   origin: TypeOrigin = own ? (builtInProfiles.includes(own) ? "built-in" : "user") : "named",
 ): ProfiledType {
@@ -101,6 +101,6 @@ export function digestResource(type: ProfiledType, labels: KeptLabels): Resource
   return { ...servedFields(type), protobuf: false, read: (json) => type.digestOf(json, labels) };
 }
 
-function servedFields({ group, version, kind, resource, namespaced }: ServedType): ServedType {
+function servedFields({ group, version, kind, resource, namespaced }: ServedApiType): ServedApiType {
   return { group, version, kind, resource, namespaced };
 }

@@ -2,7 +2,7 @@ import { type Json, omitUndefined, recordsIn } from "../../runtime/base/index.ts
 import { scalarText, timestampMs } from "../language/index.ts";
 import { hasInactivePauseSwitch, isOfKubernetes, mapIn, namedControllerIn, reportedErrorIn } from "./conventions.ts";
 import { copiesIn } from "./copies.ts";
-import type { Counts, Digest } from "./digest.ts";
+import type { ReplicaCounts, Digest } from "./digest.ts";
 import { lastRunIn } from "./last-run.ts";
 import { isErrorType } from "./meanings.ts";
 import type { Profile } from "./profile.ts";
@@ -38,7 +38,7 @@ function assumedFieldsIn(json: Json, { state, run }: Digest): RareFields {
   });
 }
 
-function countsIn(json: Json): Counts | undefined {
+function countsIn(json: Json): ReplicaCounts | undefined {
   const { replicas: wanted } = mapIn(json, "spec");
   const { replicas: current, readyReplicas } = mapIn(json, "status");
   if (typeof wanted !== "number" || typeof current !== "number") return undefined;

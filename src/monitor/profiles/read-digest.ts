@@ -32,7 +32,7 @@ import {
   unhandledRequestIn,
   workIn,
 } from "./conventions.ts";
-import { type Digest, GARBAGE_COLLECTOR, type Run } from "./digest.ts";
+import { type Digest, GARBAGE_COLLECTOR, type ScheduledRun } from "./digest.ts";
 import type { Profile, ProfileSchedule } from "./profile.ts";
 import { rareFieldsIn } from "./rare-fields.ts";
 import { workloadFactsIn } from "./workload-facts.ts";
@@ -230,14 +230,20 @@ function activityReader(profile: Profile): (json: Json, writes: LatestWrites) =>
 }
 
 /** Reads a time such as `status.nextRunTime`. Ignores one that had already passed when the controller wrote the status. */
-function promisedRun(json: Json, { statusWrite }: LatestWrites): Run | undefined {
+function promisedRun(json: Json, { statusWrite }: LatestWrites): ScheduledRun | undefined {
   const [field, dueAt] = nextTimeIn(json) ?? [];
   if (field === undefined || dueAt === undefined || dueAt < (statusWrite?.at ?? 0)) return undefined;
   return { name: "run", dueAt, lastAt: undefined, field };
 }
 
 /** Compiles a schedule. The reader returns the next run, or an error message if the object's interval is invalid. */
-function runReader({ name, every, last, due, unless }: ProfileSchedule): (json: Json) => Run | string | undefined {
+function runReader({
+  name,
+  every,
+  last,
+  due,
+  unless,
+}: ProfileSchedule): (json: Json) => ScheduledRun | string | undefined {
   if ((due === undefined) === (every === undefined || last === undefined)) {
     throw new StalewatchError(
       "BAD_PROFILE",

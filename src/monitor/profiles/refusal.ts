@@ -1,9 +1,9 @@
 import { omitUndefined } from "../../runtime/base/index.ts";
 
 /** Why the API server has rejected a request of a controller: RBAC, admission, a broken webhook, or a type that it does not serve. */
-export type Refusal = Forbidden | Denied | FailedWebhook | NotServed;
+export type ApiRefusal = RbacDenial | AdmissionDenial | FailedWebhook | UnservedType;
 
-export interface Forbidden {
+export interface RbacDenial {
   readonly cause: "forbidden";
   /** A ServiceAccount, as NAMESPACE/NAME. */
   readonly account: string;
@@ -16,7 +16,7 @@ export interface Forbidden {
 }
 
 /** An admission check has refused a write, because of a permission that the message does not name in the usual words. */
-export interface Denied {
+export interface AdmissionDenial {
   readonly cause: "denied";
   /** finalizers: it may not update those of an owner. escalation: a role would grant more than the program has. */
   readonly rule: "finalizers" | "escalation";
@@ -32,7 +32,7 @@ export interface FailedWebhook {
   readonly problem?: "certificate" | "expired" | "unreachable";
 }
 
-export interface NotServed {
+export interface UnservedType {
   readonly cause: "type-not-served";
   /** The plural or the kind. */
   readonly name: string;
@@ -40,7 +40,7 @@ export interface NotServed {
 }
 
 /** `at` is wall time in milliseconds. */
-export type DatedRefusal = Refusal & { readonly at?: number | undefined };
+export type DatedRefusal = ApiRefusal & { readonly at?: number | undefined };
 
 const MAX_SEARCHED = 4_000;
 const NAME = "[a-z0-9][a-z0-9.-]{0,252}";
@@ -67,13 +67,13 @@ const OF_LIBRARY = new RegExp(
 const NO_KIND = new RegExp(`no matches for kind "(\\w{1,63})" in (?:version|group) "(${NAME})[/"]`);
 
 /** Finds an error of the API server in a condition, an Event or a line of a log. Keeps only valid names, and none of the text. */
-export function refusalIn(message: string): Refusal | undefined {
+export function refusalIn(message: string): ApiRefusal | undefined {
   // Loggers escape quotes, some of them twice.
   const text = message.slice(0, MAX_SEARCHED).replaceAll(/\\+(?:"|u0022)/g, '"');
   return forbiddenIn(text) ?? deniedIn(text) ?? failedWebhookIn(text) ?? notServedIn(text);
 }
 
-function forbiddenIn(text: string): Forbidden | undefined {
+function forbiddenIn(text: string): RbacDenial | undefined {
   const [, accountNamespace, account, verb = "", resource, group = "", namespace] = FORBIDDEN.exec(text) ?? [];
   // A controller works without its Events.
   if (resource === undefined || (resource === "events" && verb !== "list" && verb !== "watch")) return undefined;
@@ -81,7 +81,7 @@ function forbiddenIn(text: string): Forbidden | undefined {
   return { cause: "forbidden", account: `${accountNamespace}/${account}`, ...request };
 }
 
-function deniedIn(text: string): Denied | undefined {
+function deniedIn(text: string): AdmissionDenial | undefined {
   if (text.includes("is forbidden: cannot set blockOwnerDeletion")) return { cause: "denied", rule: "finalizers" };
   const [, namespace, name] = ESCALATION.exec(text) ?? [];
   return name === undefined ? undefined : { cause: "denied", rule: "escalation", account: `${namespace}/${name}` };
@@ -103,7 +103,7 @@ function problemOfWebhook(text: string): FailedWebhook["problem"] {
   return UNREACHABLE.test(text) ? "unreachable" : undefined;
 }
 
-function notServedIn(text: string): NotServed | undefined {
+function notServedIn(text: string): UnservedType | undefined {
   const [, first, second] = NO_RESOURCE.exec(text) ?? NO_KIND.exec(text) ?? OF_LIBRARY.exec(text) ?? [];
   const { name = first, group = second } = COLLECTION_NOT_FOUND.exec(text)?.groups ?? {};
   return name === undefined || group === undefined ? undefined : { cause: "type-not-served", name, group };

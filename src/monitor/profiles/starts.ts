@@ -1,14 +1,14 @@
 import type { Digest } from "./digest.ts";
 
 /** When and how this process received an object. */
-export interface Observation {
+export interface ObjectArrival {
   readonly at: number;
   /** Whether a watch delivered it, so it was written just before. An object of a list can have any age. */
   readonly isLive: boolean;
 }
 
 /** When a wait began: after `earliestMs` if that is known, and by `sinceMs`. Wall time in milliseconds. */
-export interface Start {
+export interface WaitStart {
   readonly sinceMs: number;
   readonly earliestMs: number | undefined;
   /** The field that `sinceMs` comes from, `watch`, or `FIRST_SEEN`. */
@@ -24,12 +24,19 @@ export const OF_WORKLOAD = "its workload";
 /** API timestamps have whole seconds. */
 export const PRECISION_MS = 1_000;
 
-export type Need = "NeverReconciled" | "ChangeNotAcknowledged" | "DeletionWaiting";
+export type AwaitedAnswer = "NeverReconciled" | "ChangeNotAcknowledged" | "DeletionWaiting";
 
 /** Returns what the object waits for, apart from its next run. */
-export function needOf({ state, deletedAt, hasFinalizer, isReconciled, wanted, handled }: Digest): Need | undefined {
+export function awaitedAnswer({
+  state,
+  deletedAt,
+  hasFinalizer,
+  isReconciled,
+  wanted,
+  handled,
+}: Digest): AwaitedAnswer | undefined {
   if (state !== "active") return undefined;
-  const isHandled = wanted === undefined || covers(handled, wanted);
+  const isHandled = wanted === undefined || isAcknowledged(handled, wanted);
   // A deletion raises the generation. A controller that has acknowledged it is at work.
   if (deletedAt !== undefined)
     return hasFinalizer && !(typeof wanted === "number" && isHandled) ? "DeletionWaiting" : undefined;
@@ -37,7 +44,7 @@ export function needOf({ state, deletedAt, hasFinalizer, isReconciled, wanted, h
   return isHandled ? undefined : "ChangeNotAcknowledged";
 }
 
-export function covers(handled: Digest["handled"], wanted: Digest["wanted"]): boolean {
+export function isAcknowledged(handled: Digest["handled"], wanted: Digest["wanted"]): boolean {
   return typeof handled === "number" && typeof wanted === "number" ? handled >= wanted : handled === wanted;
 }
 
@@ -49,7 +56,12 @@ interface PriorKnowledge {
 }
 
 /** Dates the start of a wait: by the arrival of its watch event, which holds even if clocks differ, or else by a timestamp. */
-export function startOf(object: Digest, need: Need, { at, isLive }: Observation, known: PriorKnowledge): Start {
+export function waitStartOf(
+  object: Digest,
+  need: AwaitedAnswer,
+  { at, isLive }: ObjectArrival,
+  known: PriorKnowledge,
+): WaitStart {
   const [stampMs, source] = stampOf(object, need, known, isLive);
   if (isLive)
     return { sinceMs: at, earliestMs: stampMs === undefined ? undefined : Math.min(stampMs, at), source: "watch" };
@@ -61,7 +73,7 @@ export function startOf(object: Digest, need: Need, { at, isLive }: Observation,
 
 function stampOf(
   object: Digest,
-  need: Need,
+  need: AwaitedAnswer,
   { isKnown, mayWriteFirst }: PriorKnowledge,
   isLive: boolean,
 ): readonly [number | undefined, string] {
@@ -75,7 +87,7 @@ function stampOf(
 }
 
 /** Dates a change without a time, as after `kubectl scale`: it came before the last write of a workload with a higher resourceVersion. */
-export function datedByWorkloads(start: Start, object: Digest, workloads: readonly Digest[]): Start {
+export function datedByWorkloads(start: WaitStart, object: Digest, workloads: readonly Digest[]): WaitStart {
   if (start.source !== FIRST_SEEN) return start;
   const answeredAt = object.statusWrite?.at ?? Number.POSITIVE_INFINITY;
   const times = workloads

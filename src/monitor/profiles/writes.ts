@@ -1,7 +1,7 @@
 import { isRecord, type Json, recordsIn } from "../../runtime/base/index.ts";
 import { scalarText, timestampMs } from "../language/index.ts";
 
-export interface Write {
+export interface ManagerWrite {
   /** The field managers that wrote in this second, separated by newlines. */
   readonly managers: string;
   /** Wall time in milliseconds, exact to a second. Undefined if a manager has no time, as after `kubectl scale`. */
@@ -12,9 +12,9 @@ export interface Write {
 
 export interface LatestWrites {
   /** The latest write to the spec, to anything else, and to the status. Undefined without managedFields. */
-  readonly specWrite: Write | undefined;
-  readonly otherWrite: Write | undefined;
-  readonly statusWrite?: Write | undefined;
+  readonly specWrite: ManagerWrite | undefined;
+  readonly otherWrite: ManagerWrite | undefined;
+  readonly statusWrite?: ManagerWrite | undefined;
 }
 
 /** Reads from `metadata.managedFields` who last wrote the spec and the status of an object, and when. */
@@ -39,7 +39,7 @@ function withoutAdmission(entries: readonly Json[]): readonly Json[] {
 }
 
 /** An entry without a time may be the unanswered change, unless a dated one is newer than the controller's last write. */
-function latestSpecWrite(entries: readonly Json[], otherWrite: Write | undefined): Write | undefined {
+function latestSpecWrite(entries: readonly Json[], otherWrite: ManagerWrite | undefined): ManagerWrite | undefined {
   const latest = latestWrite(entries);
   if (latest?.at !== undefined) return latest;
   const dated = latestWrite(entries.filter(({ time }) => timestampMs(time) !== undefined));
@@ -69,7 +69,7 @@ function ownsStatus({ subresource, fieldsV1, manager }: Json): boolean {
   );
 }
 
-function latestWrite(entries: readonly Json[]): Write | undefined {
+function latestWrite(entries: readonly Json[]): ManagerWrite | undefined {
   if (entries.length === 0) return undefined;
   const times = entries.map(({ time }) => timestampMs(time) ?? Number.POSITIVE_INFINITY);
   const at = Math.max(...times);

@@ -13,7 +13,7 @@ import {
   type UnreadVersion,
 } from "../../runtime/kube/index.ts";
 import { matcherOf } from "../language/index.ts";
-import { allProfiles, controlPlaneProfiles, type Profile, profileFor, type ServedType } from "../profiles/index.ts";
+import { allProfiles, controlPlaneProfiles, type Profile, profileFor, type ServedApiType } from "../profiles/index.ts";
 import { hasOwnChecks, type Unchecked, whyNotByConventions, whyNotInNamespaces } from "./unchecked.ts";
 import { pluralOf, type Unread } from "./unread.ts";
 
@@ -41,7 +41,7 @@ interface ProfileProblem {
 }
 
 export interface TypesToCheck {
-  readonly types: readonly { readonly type: ServedType; readonly profile: Profile | undefined }[];
+  readonly types: readonly { readonly type: ServedApiType; readonly profile: Profile | undefined }[];
   /** The user's profiles that match no served type, and the types beyond the limit. */
   readonly problems: readonly ProfileProblem[];
   /** These problems, and what discovery could not read. */

@@ -1,7 +1,7 @@
 import { getOrCreate } from "../../runtime/base/index.ts";
 import type { InformerEvent, InformerHandler } from "../../runtime/cache/index.ts";
 import { type DeepReadonly, type KubeObject, type Pod, type Resource, resources } from "../../runtime/kube/index.ts";
-import type { OwnerRules, Snapshot } from "../objects/index.ts";
+import type { OwnerRules, ClusterSnapshot } from "../objects/index.ts";
 import { skipUndecodable } from "./changes.ts";
 import { lookupTypes, optionalTypes, requiredTypes } from "./checked-types.ts";
 import { isInNamespaces } from "./scopes.ts";
@@ -15,11 +15,11 @@ export abstract class SavedSource implements Source {
   abstract readonly startedAt: number;
   abstract readonly digests: DigestSource;
   abstract readonly ownerRules: readonly OwnerRules[];
-  readonly snapshot: Snapshot;
+  readonly snapshot: ClusterSnapshot;
   readonly #unread: UnreadParts;
   readonly #handlers: Map<Resource, InformerHandler<KubeObject>[]> = new Map();
 
-  constructor(snapshot: Snapshot, unread: UnreadParts) {
+  constructor(snapshot: ClusterSnapshot, unread: UnreadParts) {
     this.snapshot = snapshot;
     this.#unread = unread;
   }

@@ -2,7 +2,7 @@ import type { InformerHandler } from "../../runtime/cache/index.ts";
 import type { DeepReadonly, KubeObject, Lease, Outage, Pod, Resource } from "../../runtime/kube/index.ts";
 import type { OwnerRules } from "../objects/index.ts";
 import type { HeadWatch } from "../lag/index.ts";
-import type { Digest, Observation, ProfiledType } from "../profiles/index.ts";
+import type { Digest, ObjectArrival, ProfiledType } from "../profiles/index.ts";
 import type { Details } from "./details/details.ts";
 import type { Links } from "./links/links.ts";
 import type { Unread, UnreadParts } from "./unread.ts";
@@ -113,9 +113,9 @@ export interface DigestObserver {
   addType(type: ProfiledType): void;
   removeType(type: ProfiledType): void;
   /** Called for each new or updated object, in the order of the changes. */
-  set(type: ProfiledType, object: Digest, observation: Observation): void;
+  set(type: ProfiledType, object: Digest, observation: ObjectArrival): void;
   /** `object` is the final state if a watch delivered it, and otherwise the last known one. */
-  remove(type: ProfiledType, object: Digest, observation: Observation): void;
+  remove(type: ProfiledType, object: Digest, observation: ObjectArrival): void;
   /** Returns the waiting objects on which a finding depends, so that the source can confirm them with a live read. */
   suspects(type: ProfiledType, now: number, knownUntil: number): readonly Suspect[];
 }

@@ -8,13 +8,13 @@ import {
   type Resource,
   type ServedTypes,
 } from "../../runtime/kube/index.ts";
-import { isOfKubernetes, mapIn, type ServedType } from "../profiles/index.ts";
+import { isOfKubernetes, mapIn, type ServedApiType } from "../profiles/index.ts";
 import { noResponse } from "./discovered/refusals.ts";
 import { severalAtOnce } from "./discovered/several.ts";
 import type { QuietListOptions } from "./scopes.ts";
 import { pluralOf } from "./unread.ts";
 
-export const DEFINITION_TYPE: ServedType = {
+export const DEFINITION_TYPE: ServedApiType = {
   group: "apiextensions.k8s.io",
   version: "v1",
   kind: "CustomResourceDefinition",

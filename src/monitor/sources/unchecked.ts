@@ -1,6 +1,6 @@
 import { compareText } from "../../runtime/base/index.ts";
 import { type Resource, resources } from "../../runtime/kube/index.ts";
-import type { ServedType } from "../profiles/index.ts";
+import type { ServedApiType } from "../profiles/index.ts";
 import { pluralOf } from "./unread.ts";
 
 /**
@@ -32,7 +32,7 @@ export interface Unchecked {
 
 /** A type whose list or watch fails, or has objects that cannot be decoded. */
 export interface UnreadableType {
-  readonly type: ServedType;
+  readonly type: ServedApiType;
   readonly message: string;
   /** When the failures began. Undefined if the source has tried only once. */
   readonly since?: number | undefined;

@@ -1,4 +1,4 @@
-import type { Workload } from "../../../src/monitor/objects/index.ts";
+import type { KueueWorkload } from "../../../src/monitor/objects/index.ts";
 import { job, meta } from "../builders.ts";
 import type { CheckCase } from "./check-case.ts";
 import { condition, type Scene, time, workloadOf } from "./scene.ts";
@@ -16,7 +16,7 @@ const notReserved = {
   ],
 };
 
-function pendingWith(message: string): Workload["status"] {
+function pendingWith(message: string): KueueWorkload["status"] {
   return { conditions: [condition("QuotaReserved", 600, { status: "False", reason: "Pending", message })] };
 }
 
@@ -26,7 +26,7 @@ const leak: Scene = {
   workloads: [workloadOf({ admission: { clusterQueue: "batch" }, conditions: [condition("QuotaReserved", 10)] })],
 };
 
-function dispatch(message: string): Workload["status"] {
+function dispatch(message: string): KueueWorkload["status"] {
   return {
     conditions: [condition("QuotaReserved", 600)],
     admissionChecks: [{ name: "multikueue", state: "Pending", message, lastTransitionTime: time(600) }],

@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import type { Node, Workload } from "../../../src/monitor/objects/index.ts";
+import type { NodeSummary, KueueWorkload } from "../../../src/monitor/objects/index.ts";
 import type { Condition, ContainerStatus, Event, Job, ObjectMeta, Pod } from "../../../src/runtime/kube/index.ts";
 import { meta } from "../builders.ts";
 import { nodeNamed, podOf, type Scene, time, workloadOf } from "./scene.ts";
@@ -170,14 +170,14 @@ const event: fc.Arbitrary<Omit<Event, "metadata"> & { about: string }> = fc.reco
   { requiredKeys: ["about", "reason"] },
 ) as fc.Arbitrary<Omit<Event, "metadata"> & { about: string }>;
 
-const workload: fc.Arbitrary<Workload> = fc
+const workload: fc.Arbitrary<KueueWorkload> = fc
   .record({ status: conditions("QuotaReserved", "Admitted", "Finished", "Evicted"), metadata })
   .map(({ status, metadata: more }) => {
     const { labels: _, name: __, ...rest } = more;
     return workloadOf({ conditions: status }, rest);
   });
 
-const nodes: fc.Arbitrary<Node[]> = fc
+const nodes: fc.Arbitrary<NodeSummary[]> = fc
   .subarray(["True", "False", "Unknown"], { maxLength: 1 })
   .map((ready) => ready.map((status) => nodeNamed("worker-1", status)));
 

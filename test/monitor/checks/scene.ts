@@ -1,7 +1,7 @@
 import { evaluateObject, type Evaluation } from "../../../src/monitor/jobs/index.ts";
 import type { Finding } from "../../../src/monitor/findings/index.ts";
 import { jobOrder, podOrder, workloadOrder } from "../../../src/monitor/checks/index.ts";
-import { lookupResources, type Node, type Workload } from "../../../src/monitor/objects/index.ts";
+import { lookupResources, type NodeSummary, type KueueWorkload } from "../../../src/monitor/objects/index.ts";
 import {
   type Condition,
   type Event,
@@ -19,8 +19,8 @@ export interface Scene {
   readonly pods?: readonly Pod[];
   readonly jobs?: readonly Job[];
   readonly events?: readonly Event[];
-  readonly nodes?: readonly Node[];
-  readonly workloads?: readonly Workload[];
+  readonly nodes?: readonly NodeSummary[];
+  readonly workloads?: readonly KueueWorkload[];
   /** The counts of the LocalQueue `nightly` and its ClusterQueue. Null if the queue does not exist. */
   readonly pendingWorkloads?: Readonly<Record<"local" | "shared", number | null>>;
   /** The evaluated object. Defaults to the Job. */
@@ -74,7 +74,7 @@ function evaluateAt({ subject, job, pods = [], workloads = [] }: Scene, cluster:
     return evaluateObject({ resource: resources.pods, object: pods[0] as Pod, order: podOrder }, cluster, now);
   }
   if (subject === "workload") {
-    const object = workloads[0] as Workload;
+    const object = workloads[0] as KueueWorkload;
     return evaluateObject({ resource: lookupResources.workloads, object, order: workloadOrder }, cluster, now);
   }
   return evaluateObject({ resource: resources.jobs, object: job as Job, order: jobOrder }, cluster, now);
@@ -149,13 +149,13 @@ export function podEvent(pod: string, reason: string, first: number, message = "
   return { ...event, involvedObject: { ...event.involvedObject, kind: "Pod" } };
 }
 
-export function nodeNamed(name: string, ready: string): Node {
+export function nodeNamed(name: string, ready: string): NodeSummary {
   const { namespace: _, ...metadata } = meta(name);
   return { metadata, status: { conditions: [condition("Ready", 0, { status: ready })] } };
 }
 
 /** Kueue's Workload of `job()`. */
-export function workloadOf(status: Workload["status"], metadata: Partial<ObjectMeta> = {}): Workload {
+export function workloadOf(status: KueueWorkload["status"], metadata: Partial<ObjectMeta> = {}): KueueWorkload {
   return {
     metadata: meta("job-export-1-9a1b2", {
       labels: { "kueue.x-k8s.io/job-uid": "uid-of-export-1" },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type Finding, SharedCauses } from "../../../src/monitor/findings/index.ts";
-import { storyOf } from "../../../src/monitor/objects/index.ts";
+import { podTimeline } from "../../../src/monitor/objects/index.ts";
 import type { Pod } from "../../../src/runtime/kube/index.ts";
 import { CREATED, job } from "../builders.ts";
 import { condition, eventAbout, findingAt, nodeNamed, podOf, type Scene, time } from "./scene.ts";
@@ -18,7 +18,7 @@ function waiting(reason: string, more: Partial<Pod["status"]> = {}): Pod["status
 }
 
 function openIn(...events: ReturnType<typeof about>[]): string[] {
-  return storyOf(undefined, events).open.map(({ reason }) => reason);
+  return podTimeline(undefined, events).open.map(({ reason }) => reason);
 }
 
 describe("the story of a pod", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Workload } from "../../../src/monitor/objects/index.ts";
+import type { KueueWorkload } from "../../../src/monitor/objects/index.ts";
 import type { Pod } from "../../../src/runtime/kube/index.ts";
 import { job, meta } from "../builders.ts";
 import { condition, findingAt, podOf, type Scene, time, evaluationAt, workloadOf } from "./scene.ts";
@@ -66,7 +66,7 @@ describe("queued", () => {
   });
 });
 
-function pending(message: string, reason = "Pending", uid = "uid-of-export-1"): Workload {
+function pending(message: string, reason = "Pending", uid = "uid-of-export-1"): KueueWorkload {
   const conditions = [{ ...reserved, status: "False", reason, message }];
   return workloadOf({ conditions }, { labels: { "kueue.x-k8s.io/job-uid": uid } });
 }

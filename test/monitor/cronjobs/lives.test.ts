@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { cronJobOrder, jobOrder } from "../../../src/monitor/checks/index.ts";
 import { evaluateObject } from "../../../src/monitor/jobs/index.ts";
 import { type Finding, needsAttention } from "../../../src/monitor/findings/index.ts";
-import { Schedule } from "../../../src/monitor/objects/index.ts";
+import { CronSchedule } from "../../../src/monitor/objects/index.ts";
 import { type CronJob, isFinishedJob, type Job, resources } from "../../../src/runtime/kube/index.ts";
 import { trials } from "../../trials.ts";
 import { cronJobsInDump } from "../answers.ts";
@@ -38,7 +38,7 @@ const lives: fc.Arbitrary<Life> = fc
     ),
   })
   .map(({ schedule, zone, isZoneSet, day, spec }) => {
-    const parsed = Schedule.parse(schedule, zone);
+    const parsed = CronSchedule.parse(schedule, zone);
     if (!("schedule" in parsed)) throw new Error(parsed.why);
     const times: number[] = [];
     while (times.length < 4) times.push(parsed.schedule.next(times.at(-1) ?? LAST_MS + day * DAY) as number);

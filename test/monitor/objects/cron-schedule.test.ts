@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Schedule } from "../../../src/monitor/objects/index.ts";
+import { CronSchedule } from "../../../src/monitor/objects/index.ts";
 
 interface Row {
   line: string;
@@ -36,14 +36,14 @@ const lines = fc
   .tuple(numbers(0, 59), numbers(0, 23), numbers(1, 28), fc.constant("*"), numbers(0, 6))
   .map((fields) => fields.join(" "));
 
-function parsed(line: string, zone?: string): Schedule {
-  const result = Schedule.parse(line, zone);
+function parsed(line: string, zone?: string): CronSchedule {
+  const result = CronSchedule.parse(line, zone);
   if (!("schedule" in result)) throw new Error(result.why);
   return result.schedule;
 }
 
 function firesOf({ line, zone, after, fires = [] }: Row): string[] | "bad" {
-  const result = Schedule.parse(line, zone);
+  const result = CronSchedule.parse(line, zone);
   if (!("schedule" in result)) return "bad";
   const times: string[] = [];
   let at: number | undefined = Date.parse(`${after}Z`);
@@ -136,7 +136,7 @@ describe("Schedule", () => {
     ["../etc/passwd"],
     ["Europe/Berlin\u001b[2J"],
   ])("rejects the time zone %j", (zone) => {
-    expect(Schedule.parse("* * * * *", zone)).toMatchObject({ reason: "UnknownTimeZone" });
+    expect(CronSchedule.parse("* * * * *", zone)).toMatchObject({ reason: "UnknownTimeZone" });
   });
 
   it("defaults to UTC, and supports TZ= in the schedule", () => {
@@ -152,8 +152,10 @@ describe("Schedule", () => {
   });
 
   it("reports why a schedule is invalid, and never throws", () => {
-    expect(Schedule.parse(`@every ${"9".repeat(400)}h`, undefined)).toMatchObject({ reason: "UnparseableSchedule" });
-    expect(Schedule.parse("61 * * * *", undefined)).toEqual({
+    expect(CronSchedule.parse(`@every ${"9".repeat(400)}h`, undefined)).toMatchObject({
+      reason: "UnparseableSchedule",
+    });
+    expect(CronSchedule.parse("61 * * * *", undefined)).toEqual({
       reason: "UnparseableSchedule",
       why: 'minute "61" is not a range within 0-59',
     });
@@ -163,7 +165,7 @@ describe("Schedule", () => {
     );
     fc.assert(
       fc.property(strange, fc.option(fc.string(), { nil: undefined }), (line, zone) => {
-        const result = Schedule.parse(line, zone);
+        const result = CronSchedule.parse(line, zone);
         if ("schedule" in result) result.schedule.next(0);
         else expect(result.why).not.toBe("");
       }),
@@ -176,7 +178,7 @@ it.each([
   [1_000, false],
 ])("a schedule with %i list items stays in memory: %s", (count, isKept) => {
   const text = `${"1,".repeat(count)}2 * * * *`;
-  const first = Schedule.parse(text, undefined);
+  const first = CronSchedule.parse(text, undefined);
   expect(first).toHaveProperty("schedule");
-  expect(Schedule.parse(text, undefined) === first).toBe(isKept);
+  expect(CronSchedule.parse(text, undefined) === first).toBe(isKept);
 });

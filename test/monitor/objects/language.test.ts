@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { controllersFlag } from "../../../src/cli/flags/controllers.ts";
 import { ownersFlag } from "../../../src/cli/flags/owners.ts";
 import { profiledType, profileFor } from "../../../src/monitor/profiles/index.ts";
-import { genericOwner, ownerResource, textAt } from "../../../src/monitor/objects/index.ts";
+import { genericOwner, ownerResource, ownerText } from "../../../src/monitor/objects/index.ts";
 import { matcherOf, parseTest } from "../../../src/monitor/language/index.ts";
 import { JsonObjects } from "../../../src/runtime/kube/index.ts";
 import { folderOf } from "../sources/files.ts";
@@ -167,7 +167,7 @@ describe("a cached owner", () => {
     ["status.jobs[?(@.port==81)].ref.name", "j5"],
   ])("keeps what %s reads, and no unused field", (path, name) => {
     const cached = read(path, object).object;
-    expect(cached && textAt(cached, path)).toBe(name);
+    expect(cached && ownerText(cached, path)).toBe(name);
     expect(cached).not.toHaveProperty("spec.unused");
   });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Snapshot } from "../../../src/monitor/objects/index.ts";
+import { ClusterSnapshot } from "../../../src/monitor/objects/index.ts";
 import { type Job, resources } from "../../../src/runtime/kube/index.ts";
 import { at, job, evaluateJob, meta } from "../builders.ts";
 import { TestCluster } from "../test-cluster.ts";
@@ -25,7 +25,7 @@ function watched<T extends object>(object: T, field: keyof T, seen: () => void):
 
 describe("a snapshot", () => {
   it("finds objects by label as they are added, updated and deleted", () => {
-    const cluster = new Snapshot();
+    const cluster = new ClusterSnapshot();
     const find = (value: string): readonly string[] =>
       names(cluster.byLabel(resources.jobs, { namespace: "shop", label: "app", value }));
     expect(cluster.byLabel(resources.jobs, { namespace: "shop", label: "app", value: "x" })).toBeUndefined();
@@ -40,7 +40,7 @@ describe("a snapshot", () => {
   });
 
   it("reads the labels of each object once, not once per search", () => {
-    const cluster = new Snapshot();
+    const cluster = new ClusterSnapshot();
     let looks = 0;
     for (let each = 0; each < MANY; each += 1) {
       const metadata = { ...meta(`a-${each}`), labels: { app: String(each) } };

@@ -41,7 +41,7 @@ import {
   quotaCause,
   readQuota,
   rejectedBy,
-  waitOf,
+  ownerWait,
 } from "../../objects/index.ts";
 import { invalidInterval, JITTER, latestTimeAt, nextRun, scalarText } from "../../language/index.ts";
 import type { Check, CheckInfo } from "../definition.ts";
@@ -202,7 +202,7 @@ export function runOverdueOwner(rules: OwnerRules): Check<OwnerObject> {
     ...info,
     startsAt: (owner) => dueTimes(owner, rules)[0]?.sinceMs,
     evaluate(owner, cluster, now) {
-      if (isPaused(owner) || waitOf(owner, rules)) return undefined;
+      if (isPaused(owner) || ownerWait(owner, rules)) return undefined;
       const due = dueTimes(owner, rules).find(({ sinceMs, schedule }) => {
         return sinceMs <= now && isIdle(owner, schedule, rules, cluster);
       });

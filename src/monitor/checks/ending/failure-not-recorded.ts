@@ -14,7 +14,7 @@ import {
   warningAfter,
 } from "../../findings/index.ts";
 import {
-  byName,
+  byPodName,
   type ClusterView,
   conditionOf,
   conditionText,
@@ -25,7 +25,7 @@ import {
   lingeringPods,
   listPods,
   lostNodeOf,
-  nextLookAtNodes,
+  nextNodeCheck,
 } from "../../objects/index.ts";
 import { describeOverduePods } from "./pod-not-terminating.ts";
 
@@ -71,7 +71,7 @@ export function endingCheck(
       UncountedPods: `it has ${result}, but its finished pods are not counted`,
       ConditionNotUpdated: `it has ${result}, but never gets the condition ${terminal}`,
     },
-    startsAt: (job, cluster, now) => nextLookAtNodes(cluster.podsOf(job.metadata.uid), now),
+    startsAt: (job, cluster, now) => nextNodeCheck(cluster.podsOf(job.metadata.uid), now),
     evaluate(job, cluster, now) {
       const decided = conditionOf(job, interim);
       const since = decided && sinceOf(decided.lastTransitionTime, `Job condition ${interim}`);
@@ -142,7 +142,7 @@ function inGrace(
   now: number,
 ): RawFinding | undefined {
   const untilMs = inGraceUntil(pods, now);
-  const pod = pods.filter((one) => isTerminating(one) && graceEndOf(one)?.sinceMs === untilMs).toSorted(byName)[0];
+  const pod = pods.filter((one) => isTerminating(one) && graceEndOf(one)?.sinceMs === untilMs).toSorted(byPodName)[0];
   const since = sinceOf(failure.lastTransitionTime, "Job condition FailureTarget");
   if (untilMs === undefined || !pod || !since) return undefined;
   const text = "Let the process end at SIGTERM, or shorten the grace period where the Job comes from.";

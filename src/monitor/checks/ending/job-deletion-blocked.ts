@@ -2,7 +2,7 @@ import { oneLine, pluralize } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, type Pod } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
 import { firstLines, latestOf, nameOf, printObject, sinceOf, warningAfter } from "../../findings/index.ts";
-import { byName, graceEndOf, inGraceUntil, isTerminating, listPods, suspectNode } from "../../objects/index.ts";
+import { byPodName, graceEndOf, inGraceUntil, isTerminating, listPods, suspectNode } from "../../objects/index.ts";
 
 /** Keeps an object that was deleted with propagationPolicy Foreground until the garbage collector has deleted its dependents. */
 const FOREGROUND = "foregroundDeletion";
@@ -37,7 +37,7 @@ export const jobDeletionBlocked: Check<Job> = {
   startsAt: (job, cluster, now) => inGraceUntil(cluster.podsOf(job.metadata.uid), now),
   evaluate(job, cluster, now) {
     const { finalizers = [], deletionTimestamp } = job.metadata;
-    const pods = cluster.podsOf(job.metadata.uid).toSorted(byName);
+    const pods = cluster.podsOf(job.metadata.uid).toSorted(byPodName);
     if (finalizers.length === 0 || inGraceUntil(pods, now) !== undefined) return undefined;
     const since = latestOf(
       sinceOf(deletionTimestamp, "Job metadata.deletionTimestamp"),

@@ -65,7 +65,7 @@ export const jobFailed: Check<Job> = {
     const failure = lastFailureIn(pods, cluster.lastFailureOf(job.metadata.uid));
     const pod = pods.find(({ metadata }) => metadata.name === failure?.pod);
     const readsEvents = needsEvents({ condition, failure });
-    const words = readsEvents ? cluster.lastWordsAbout(job) : undefined;
+    const words = readsEvents ? cluster.failureEventOf(job) : undefined;
     const prefix = namePrefixOf(job);
     const cronJob = cronJobOf(job, cluster);
     const laterPods = (): readonly DeepReadonly<Pod>[] =>

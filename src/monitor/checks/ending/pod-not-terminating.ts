@@ -7,7 +7,7 @@ import {
   type LingeringPod,
   lingeringPods,
   lostNodeOf,
-  nextLookAtNodes,
+  nextNodeCheck,
   nodeClause,
   nodeOf,
 } from "../../objects/index.ts";
@@ -45,14 +45,14 @@ const info: CheckInfo = {
 
 export const podNotTerminating: Check<Job> = {
   ...info,
-  startsAt: (job, cluster, now) => nextLookAtNodes(cluster.podsOf(job.metadata.uid), now),
+  startsAt: (job, cluster, now) => nextNodeCheck(cluster.podsOf(job.metadata.uid), now),
   evaluate: (job, cluster, now) => checkTermination(cluster.podsOf(job.metadata.uid), cluster, now),
 };
 
 /** The same check for a pod whose Job no longer exists. */
 export const podNotTerminatingOrphanPod: Check<Pod> = {
   ...info,
-  startsAt: (pod, _, now) => nextLookAtNodes([pod], now),
+  startsAt: (pod, _, now) => nextNodeCheck([pod], now),
   evaluate: (pod, cluster, now) => checkTermination([pod], cluster, now),
 };
 

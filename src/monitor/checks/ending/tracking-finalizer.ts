@@ -13,7 +13,7 @@ import {
   warningAfter,
 } from "../../findings/index.ts";
 import {
-  byName,
+  byPodName,
   endOf,
   finishedSince,
   inGraceUntil,
@@ -56,7 +56,7 @@ export const trackingFinalizer: Check<Job> = {
     const pods = cluster
       .podsOf(job.metadata.uid)
       .filter((pod) => isTracked(pod) && (isFinishedPod(pod) || isDeleting(pod)))
-      .toSorted(byName);
+      .toSorted(byPodName);
     const [first] = pods;
     const since = latestOf(finishedSince(job), ...pods.map(endSince));
     if (!first || !since) return undefined;

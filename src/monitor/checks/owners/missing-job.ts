@@ -1,6 +1,6 @@
 import { keyOf, resources } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { isBehind, isPaused, ownerEvents, type OwnerObject, type OwnerRules, textAt } from "../../objects/index.ts";
+import { isBehind, isPaused, ownerEvents, type OwnerObject, type OwnerRules, ownerText } from "../../objects/index.ts";
 import { kubectl, nameOf, quoted, warningAfter } from "../../findings/index.ts";
 
 export function missingJob(rules: OwnerRules): Check<OwnerObject> {
@@ -26,7 +26,7 @@ export function missingJob(rules: OwnerRules): Check<OwnerObject> {
     ],
     reasons: { ActiveJobNotFound: "it waits for a Job that no longer exists" },
     evaluate(owner, cluster, now) {
-      const active = textAt(owner, rules.activeJob);
+      const active = ownerText(owner, rules.activeJob);
       if (active === undefined || isBehind(owner) || isPaused(owner)) return undefined;
       const { namespace = "", resourceVersion } = owner.metadata;
       if (cluster.find(resources.jobs, { namespace, name: active }) !== null) return undefined;

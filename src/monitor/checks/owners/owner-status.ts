@@ -15,7 +15,7 @@ import {
   type OwnerPhase,
   type OwnerRules,
   phaseOf,
-  textAt,
+  ownerText,
   waitLines,
 } from "../../objects/index.ts";
 import { latestOf, nameOf, quoted, readLog, type Since, warningAfter } from "../../findings/index.ts";
@@ -88,7 +88,7 @@ function finishedActiveJob(
   rules: OwnerRules,
   cluster: ClusterView,
 ): Contradiction | undefined {
-  const name = textAt(owner, rules.activeJob);
+  const name = ownerText(owner, rules.activeJob);
   if (name === undefined) return undefined;
   const job = cluster.find(resources.jobs, { namespace: owner.metadata.namespace ?? "", name });
   const finished = job ? finishedSince(job) : undefined;

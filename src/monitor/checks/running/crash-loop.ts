@@ -19,11 +19,11 @@ import {
   removedLast,
   type RestartingContainer,
   restartingContainers,
-  type Retries,
+  type PodRetries,
   retriesByIndex,
   retriesOf,
   startedSince,
-  wordsAboutExit,
+  exitEventMessage,
 } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 import { warnOfFailedPods, warnOfRestarts } from "./early-warning.ts";
@@ -99,7 +99,7 @@ function crashingContainer(job: DeepReadonly<Job>, cluster: ClusterView, now: nu
     );
   const [first] = crashing;
   if (!first) return undefined;
-  const { what, ...steps } = explainExit(first, wordsAboutExit(first, cluster));
+  const { what, ...steps } = explainExit(first, exitEventMessage(first, cluster));
   const name = oneLine(first.container);
   const message =
     first.restarts > 1
@@ -147,7 +147,7 @@ function failingPods(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
 
 function retryFinding(
   job: DeepReadonly<Job>,
-  retries: Retries | undefined,
+  retries: PodRetries | undefined,
   cluster: ClusterView,
   now: number,
 ): RawFinding | undefined {
@@ -174,7 +174,7 @@ function retryFinding(
   };
 }
 
-function retryReason({ spec }: DeepReadonly<Job>, retries: Retries, isEndless: boolean): typeof RETRYING {
+function retryReason({ spec }: DeepReadonly<Job>, retries: PodRetries, isEndless: boolean): typeof RETRYING {
   const pods = retries.index === undefined ? (spec.parallelism ?? 1) : 1;
   if (!isEndless && retries.failed <= MAX_FAILURES * pods) return RETRYING;
   return { reason: retries.areIgnored ? "FailuresIgnored" : "PodsFailing" };

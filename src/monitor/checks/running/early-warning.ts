@@ -1,7 +1,7 @@
 // Lets `crash-loop` warn before its threshold if a Job is about to fail. Most Jobs fail sooner than that, and their logs may be deleted.
 import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import type { RawFinding } from "../../findings/index.ts";
-import type { RestartingContainer, Retries } from "../../objects/index.ts";
+import type { RestartingContainer, PodRetries } from "../../objects/index.ts";
 
 type EarlyWarning = Pick<RawFinding, "earlyWarning">;
 
@@ -26,7 +26,7 @@ export function warnOfRestarts(
 }
 
 /** The same for failed pods. Failures that a `podFailurePolicy` ignores do not count, as in the Job's status. */
-export function warnOfFailedPods(job: DeepReadonly<Job>, retries: Retries, message: string): EarlyWarning {
+export function warnOfFailedPods(job: DeepReadonly<Job>, retries: PodRetries, message: string): EarlyWarning {
   if (retries.areIgnored) return {};
   const counted = Math.min(retries.failed, job.status.failed ?? 0);
   const reason = "PodsFailing";

@@ -22,7 +22,7 @@ import {
   mainContainerOf,
   unfinishedLog,
   podStart,
-  wordsAboutExit,
+  exitEventMessage,
 } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
@@ -65,7 +65,7 @@ export const sidecarNotExiting: Check<Job> = {
     if (!first) return undefined;
     const { pod, failed } = first;
     const [sidecar = ""] = first.running;
-    const explanation = failed && explainExit(failed, wordsAboutExit(failed, cluster));
+    const explanation = failed && explainExit(failed, exitEventMessage(failed, cluster));
     const ended = explanation
       ? `${oneLine(failed.container)} ${explanation.what}`
       : `${join(first.finished)} has finished`;

@@ -2,7 +2,7 @@ import { oneLine, pluralize } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
 import {
-  byName,
+  byPodName,
   type ClusterView,
   endOf,
   hasUnfinishedPods,
@@ -80,7 +80,7 @@ interface PodCountMismatch extends Since {
 }
 
 function activeMismatch(job: DeepReadonly<Job>, cluster: ClusterView, now: number): PodCountMismatch | undefined {
-  const finished = unnoticedPods(job, cluster).toSorted(byName);
+  const finished = unnoticedPods(job, cluster).toSorted(byPodName);
   if (finished.length > 0) {
     const since = latestOf(...finished.map(endOf));
     const message = `The status does not include ${pluralize(finished.length, "finished pod")}`;

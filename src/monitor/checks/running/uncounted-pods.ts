@@ -1,7 +1,7 @@
 import { oneLine } from "../../../runtime/base/index.ts";
 import type { Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { byName, isTracked } from "../../objects/index.ts";
+import { byPodName, isTracked } from "../../objects/index.ts";
 import { controllerCause, controllerSteps, criticalAfter, firstLines, nameOf } from "../../findings/index.ts";
 
 export const uncountedPods: Check<Job> = {
@@ -30,7 +30,7 @@ export const uncountedPods: Check<Job> = {
     const pods = cluster
       .podsOf(job.metadata.uid)
       .filter(({ metadata }) => listed.has(metadata.uid))
-      .toSorted(byName);
+      .toSorted(byPodName);
     return {
       reason: "UncountedPods",
       ...cluster.unchangedSince(job, "uncounted pods", uids.join(" "), now),

@@ -19,7 +19,7 @@ import {
   pullDetail,
   pullProblem,
   stepsForCause,
-  storyOf,
+  podTimeline,
   type WaitingContainer,
   waitingContainers,
   waitingLine,
@@ -109,6 +109,6 @@ function errorInStatus({ message }: WaitingContainer): string {
 
 function errorInEvents({ pod, image }: WaitingContainer, cluster: ClusterView): string {
   const start = `Failed to pull image "${image}": `;
-  const { entries } = storyOf(pod, cluster.eventsAbout(pod));
+  const { entries } = podTimeline(pod, cluster.eventsAbout(pod));
   return entries.findLast(({ message }) => message.startsWith(start))?.message.slice(start.length) ?? "";
 }

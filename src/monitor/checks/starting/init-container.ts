@@ -30,9 +30,9 @@ import {
   isNativeSidecar,
   podStart,
   stepAfterKill,
-  storyOf,
+  podTimeline,
   unfinishedLog,
-  wordsAboutExit,
+  exitEventMessage,
 } from "../../objects/index.ts";
 
 export const initContainer: Check<Job> = {
@@ -75,7 +75,7 @@ export const initContainer: Check<Job> = {
       exit: exitOf(first.pod, container, ended),
       previous: state?.running !== undefined,
     };
-    const { what, ...steps } = run ? explainExit(run, wordsAboutExit(run, cluster)) : whileRunning(first, cluster);
+    const { what, ...steps } = run ? explainExit(run, exitEventMessage(run, cluster)) : whileRunning(first, cluster);
     return {
       reason: first.reason,
       ...pickSince(first),
@@ -96,7 +96,7 @@ function whileRunning({ pod, status, reason }: BlockedPod, cluster: ClusterView)
   const isProbed = reason === "SidecarNotStarted" && containerOf(pod, status.name)?.startupProbe !== undefined;
   const failure =
     isProbed &&
-    storyOf(pod, cluster.eventsAbout(pod)).entries.findLast(
+    podTimeline(pod, cluster.eventsAbout(pod)).entries.findLast(
       ({ step, container }) => step === "probes" && container === status.name,
     );
   const probe = failure && stepAfterKill(pod, name, failure.message);

@@ -6,7 +6,7 @@ import {
   claimProblem,
   LACKS_OBJECT,
   missingObjectIn,
-  movingLine,
+  allowForQueue,
   NO_VICTIMS,
   stepsForCause,
   unschedulablePods,
@@ -52,7 +52,7 @@ export const unschedulable: Check<Job> = {
     return {
       reason: "Unschedulable",
       ...pickSince(first),
-      ...movingLine(job, first, cluster, announcedNode(events, now)),
+      ...allowForQueue(job, first, cluster, announcedNode(events, now)),
       pods: pods.map(({ pod }) => pod),
       message: `${missingObjectIn(message) ? LACKS_OBJECT : "No node fits the pod"}: ${why}`,
       ...(obstacle && { cause: `all nodes: ${obstacle}` }),

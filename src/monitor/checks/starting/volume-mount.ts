@@ -9,9 +9,9 @@ import {
   lookupFrom,
   memoryClause,
   podStart,
-  type PodStep,
+  type WaitingPod,
   stepsForCause,
-  storyOf,
+  podTimeline,
   unschedulablePods,
   waitingPods,
   withHookOrder,
@@ -90,7 +90,7 @@ function failedMount(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
   const starting = startingPods(job, cluster);
   const [oldest] = starting;
   if (!oldest || now < lookupFrom(oldest.since?.sinceMs ?? 0, cluster)) return undefined;
-  const { open } = storyOf(oldest.pod, cluster.eventsAbout(oldest.pod));
+  const { open } = podTimeline(oldest.pod, cluster.eventsAbout(oldest.pod));
   const events = open.flatMap(({ step, event }) => (step === "volumes" && event ? event : []));
   const [latest] = events;
   const [first] = events.flatMap((event) => firstSeen(event) ?? []).toSorted(bySince);
@@ -114,6 +114,6 @@ function failedMount(job: DeepReadonly<Job>, cluster: ClusterView, now: number):
 }
 
 /** Returns scheduled pods without a sandbox, the oldest first. */
-function startingPods(job: DeepReadonly<Job>, cluster: ClusterView): readonly PodStep[] {
+function startingPods(job: DeepReadonly<Job>, cluster: ClusterView): readonly WaitingPod[] {
   return waitingPods(cluster.podsOf(job.metadata.uid)).filter(({ step }) => step === "sandbox" || step === "reported");
 }

@@ -1,7 +1,7 @@
 import { oneLine } from "../../../runtime/base/index.ts";
 import type { Condition, DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { conditionOf, isUnadmitted, kueueWaitOf, type Workload, workloadFrom } from "../../objects/index.ts";
+import { conditionOf, isUnadmitted, kueueWaitOf, type KueueWorkload, workloadFrom } from "../../objects/index.ts";
 import {
   changes,
   describeObject,
@@ -82,7 +82,7 @@ interface AdmissionBlocker extends Pick<RawFinding, "reason" | "message" | "caus
   readonly step: NextStep;
 }
 
-function deactivation(workload: DeepReadonly<Workload>): AdmissionBlocker {
+function deactivation(workload: DeepReadonly<KueueWorkload>): AdmissionBlocker {
   const condition = conditionOf(workload, "Evicted");
   const why = quoted(condition?.message).replace(/^The workload is deactivated/, "");
   return {
@@ -100,7 +100,7 @@ const QUEUE_PROBLEM =
 const MISCONFIGURED = /doesn't match ClusterQueue selector|resources validation failed|didn't satisfy LimitRange/;
 
 /** Older versions of Kueue have only the reasons Pending and Inadmissible, so the message decides first. */
-function quotaObstacle(workload: DeepReadonly<Workload>): AdmissionBlocker | undefined {
+function quotaObstacle(workload: DeepReadonly<KueueWorkload>): AdmissionBlocker | undefined {
   const condition = workload.status.conditions?.find(({ type }) => type === "QuotaReserved");
   if (condition?.status !== "False") return undefined;
   const { reason: reported = "", message: words = "" } = condition;
@@ -119,7 +119,7 @@ function quotaObstacle(workload: DeepReadonly<Workload>): AdmissionBlocker | und
 
 function queueObstacle(
   words: string,
-  { metadata: { namespace = "" } }: DeepReadonly<Workload>,
+  { metadata: { namespace = "" } }: DeepReadonly<KueueWorkload>,
 ): (Pick<AdmissionBlocker, "reason" | "cause" | "step"> & Partial<AdmissionBlocker>) | undefined {
   const [, kind, queue = "", missing] = QUEUE_PROBLEM.exec(words) ?? [];
   if (kind === undefined) return undefined;

@@ -20,7 +20,7 @@ import {
   lacksStatus,
   lookupResources,
   needsOwnWorkload,
-  type Workload,
+  type KueueWorkload,
 } from "../../objects/index.ts";
 import { noAnswer } from "../controller-checks.ts";
 
@@ -78,7 +78,7 @@ function untouchedSince({ sinceMs, sinceSource, workload }: KueueWait): Since {
  * ClusterQueue, and writes nothing to the Workloads behind it. That head may be in a namespace that cannot be read.
  */
 function queuesWithoutOthers(
-  { metadata: { namespace = "" }, spec: { queueName } }: DeepReadonly<Workload>,
+  { metadata: { namespace = "" }, spec: { queueName } }: DeepReadonly<KueueWorkload>,
   cluster: ClusterView,
 ): readonly string[] | undefined {
   const local = queueName ? cluster.find(lookupResources.localQueues, { namespace, name: queueName }) : undefined;

@@ -9,7 +9,7 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { type ClusterView, conditionOf, finishedSince, type Workload } from "../../objects/index.ts";
+import { type ClusterView, conditionOf, finishedSince, type KueueWorkload } from "../../objects/index.ts";
 import {
   changes,
   describeObject,
@@ -22,7 +22,7 @@ import {
   WORKLOADS,
 } from "../../findings/index.ts";
 
-export const kueueQuotaLeak: Check<Workload> = {
+export const kueueQuotaLeak: Check<KueueWorkload> = {
   id: "kueue-quota-leak",
   title: "Finished Job still holds quota",
   description: "A Kueue Workload holds quota for a Job that has finished or been deleted.",
@@ -58,7 +58,7 @@ export const kueueQuotaLeak: Check<Workload> = {
 };
 
 function describeLeak(
-  workload: DeepReadonly<Workload>,
+  workload: DeepReadonly<KueueWorkload>,
   owner: DeepReadonly<OwnerReference>,
   job: DeepReadonly<Job> | null,
 ): Omit<RawFinding, keyof Since> {
@@ -81,7 +81,7 @@ function describeLeak(
 
 /** Returns null if the Job no longer exists, even if another one has its name. */
 function jobOf(
-  { metadata: { namespace = "" } }: DeepReadonly<Workload>,
+  { metadata: { namespace = "" } }: DeepReadonly<KueueWorkload>,
   { name, uid }: DeepReadonly<OwnerReference>,
   cluster: ClusterView,
 ): DeepReadonly<Job> | null | undefined {
@@ -90,7 +90,12 @@ function jobOf(
 }
 
 /** The garbage collector deletes the Workload of a deleted Job. If it does not, the API has no time for the Job's deletion. */
-function jobDeletedSince(workload: DeepReadonly<Workload>, leak: string, cluster: ClusterView, now: number): Since {
+function jobDeletedSince(
+  workload: DeepReadonly<KueueWorkload>,
+  leak: string,
+  cluster: ClusterView,
+  now: number,
+): Since {
   const deleted = sinceOf(workload.metadata.deletionTimestamp, "Workload metadata.deletionTimestamp");
   return deleted ?? cluster.unchangedSince(workload, "deleted Job", leak, now);
 }

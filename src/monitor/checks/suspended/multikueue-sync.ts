@@ -1,6 +1,6 @@
 import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import { conditionOf, kueueWaitOf, MULTIKUEUE, type Workload, workloadFrom } from "../../objects/index.ts";
+import { conditionOf, kueueWaitOf, MULTIKUEUE, type KueueWorkload, workloadFrom } from "../../objects/index.ts";
 import {
   describeObject,
   latestOf,
@@ -66,7 +66,7 @@ interface SyncProblem extends Since {
 /** Reason of the condition `Finished` if the copy in the worker cluster does not belong to this Job. */
 const OUT_OF_SYNC = "OutOfSync";
 
-function unsyncedResult(job: DeepReadonly<Job>, workload: DeepReadonly<Workload>): SyncProblem | undefined {
+function unsyncedResult(job: DeepReadonly<Job>, workload: DeepReadonly<KueueWorkload>): SyncProblem | undefined {
   const finished = conditionOf(workload, "Finished");
   const since = sinceOf(finished?.lastTransitionTime, "Workload condition Finished");
   const isRemote = job.spec.managedBy === MULTIKUEUE || workload.status.admissionChecks?.some(isMultikueue) === true;
@@ -75,7 +75,7 @@ function unsyncedResult(job: DeepReadonly<Job>, workload: DeepReadonly<Workload>
   return { ...since, reason: "RemoteStatusNotSynced", message };
 }
 
-type AdmissionCheck = NonNullable<DeepReadonly<Workload["status"]>["admissionChecks"]>[number];
+type AdmissionCheck = NonNullable<DeepReadonly<KueueWorkload["status"]>["admissionChecks"]>[number];
 
 function isMultikueue({ name, message = "" }: AdmissionCheck): boolean {
   return /multikueue/i.test(`${name} ${message}`);
@@ -84,7 +84,7 @@ function isMultikueue({ name, message = "" }: AdmissionCheck): boolean {
 /** Without managedBy, the admission check stays Pending with this message while the Job runs in the worker cluster. */
 const RESERVED_IN_WORKER = /got reservation on/i;
 
-function pendingDispatch(job: DeepReadonly<Job>, workload: DeepReadonly<Workload>): SyncProblem | undefined {
+function pendingDispatch(job: DeepReadonly<Job>, workload: DeepReadonly<KueueWorkload>): SyncProblem | undefined {
   const reserved = conditionOf(workload, "QuotaReserved");
   // Other admission checks, such as one that waits for new nodes, may take long.
   const pending = workload.status.admissionChecks?.find((check) => {

@@ -14,8 +14,8 @@ import {
   ownerEvents,
   type OwnerObject,
   type OwnerRules,
-  waitOf,
-  type Workload,
+  ownerWait,
+  type KueueWorkload,
 } from "../../objects/index.ts";
 import { infoAfter, kubectl, nameOf, quoted, WORKLOADS } from "../../findings/index.ts";
 
@@ -75,14 +75,14 @@ function isQueued(job: DeepReadonly<Job>, wait: KueueWait, cluster: ClusterView)
   return cluster.podsOf(job.metadata.uid).every((pod) => isFinishedPod(pod) || hasAdmissionGate(pod));
 }
 
-function missingAdmission(workload: DeepReadonly<Workload>): string {
+function missingAdmission(workload: DeepReadonly<KueueWorkload>): string {
   if (lacksStatus(workload)) return "its turn: Kueue has not tried to admit it yet";
   const reserved = workload.status.conditions?.find(({ type }) => type === "QuotaReserved");
   if (reserved?.status === "True") return "its admission checks";
   return reserved?.message ? `quota: ${quoted(reserved.message)}` : "quota";
 }
 
-function workloadLine(workload: DeepReadonly<Workload>): string {
+function workloadLine(workload: DeepReadonly<KueueWorkload>): string {
   const reserved = workload.status.conditions?.find(({ type }) => type === "QuotaReserved");
   const evicted = conditionOf(workload, "Evicted") ? ", evicted" : "";
   const { status = "not set", reason = "" } = reserved ?? {};
@@ -93,7 +93,7 @@ export function queuedOwner(rules: OwnerRules): Check<OwnerObject> {
   return {
     ...info,
     evaluate(owner) {
-      const wait = waitOf(owner, rules);
+      const wait = ownerWait(owner, rules);
       const since = wait && conditionSince(wait.condition);
       if (!since) return undefined;
       const { type, status, message } = wait.condition;

@@ -12,7 +12,7 @@ import {
 import {
   attemptsFrom,
   missingPodsClause,
-  type Rejection,
+  type PodRejection,
   rejectionFacts,
   rejectionOf,
   stepsForCause,
@@ -82,7 +82,7 @@ export const admissionDenied: Check<Job> = {
 type DenialText = Pick<RawFinding, "reason" | "message" | "cause" | "suspect">;
 
 /** Returns undefined for rejections that other checks report. */
-function describeDenial({ by, name }: Rejection, job: DeepReadonly<Job>): DenialText | undefined {
+function describeDenial({ by, name }: PodRejection, job: DeepReadonly<Job>): DenialText | undefined {
   const { namespace = "" } = job.metadata;
   const [printed, where] = [oneLine(name), oneLine(namespace)];
   const cause = `webhook ${printed}`;

@@ -10,7 +10,7 @@ import {
   lastRejectionOf,
   MAX_BACKOFF_MS,
   mayHaveLostFailure,
-  type Rejection,
+  type PodRejection,
   rejectionLine,
   startedSince,
   stepsForCause,
@@ -81,7 +81,7 @@ export const noPods: Check<Job> = {
 };
 
 /** Events are dropped under load, so their absence after a failed attempt does not prove that the Job controller has stopped. */
-function afterRejection(job: DeepReadonly<Job>, rejection: Rejection): RawFinding {
+function afterRejection(job: DeepReadonly<Job>, rejection: PodRejection): RawFinding {
   return {
     reason: "PodsNotCreated",
     ...rejection.last,

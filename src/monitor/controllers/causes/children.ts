@@ -1,7 +1,7 @@
 import { keyOf } from "../../../runtime/kube/index.ts";
 import { LONGEST_RETRY_MS } from "../../logs/index.ts";
 import { firstMs, lastMs } from "../../objects/index.ts";
-import { type Digest, type Refusal, refusalIn } from "../../profiles/index.ts";
+import { type Digest, type ApiRefusal, refusalIn } from "../../profiles/index.ts";
 import { tellingWords } from "../process/names.ts";
 import type { Process } from "../process/processes.ts";
 import { accountOf } from "../process/proof.ts";
@@ -10,7 +10,7 @@ import type { QueryContext } from "../row.ts";
 
 /** A refusal in an Event about a child workload. Times are wall time in milliseconds. */
 export interface RefusalOfChild {
-  readonly refusal: Refusal;
+  readonly refusal: ApiRefusal;
   readonly firstAt: number;
   readonly lastAt: number;
 }
@@ -43,7 +43,7 @@ function hasProgressed({ object }: Workload, sinceMs: number): boolean {
   return (object.statusWrite?.at ?? 0) > sinceMs + 1_000;
 }
 
-function blames(refusal: Refusal, workload: Workload): boolean {
+function blames(refusal: ApiRefusal, workload: Workload): boolean {
   if (refusal.cause === "forbidden") return refusal.account === accountOf(workload);
   if (refusal.cause !== "webhook-failed") return false;
   const [namespace, service = ""] = refusal.service?.split("/") ?? [];

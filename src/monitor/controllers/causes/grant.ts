@@ -1,26 +1,26 @@
 // Decides whether the next steps for a missing RBAC permission may include a command that grants it. The report of it may be forged: a
 // tenant can write Events, and often the text that a condition or a log repeats.
 import { changes, type NextStep } from "../../findings/index.ts";
-import type { Forbidden } from "../../profiles/index.ts";
+import type { RbacDenial } from "../../profiles/index.ts";
 import type { Process } from "../process/processes.ts";
 import { accountOf } from "../process/proof.ts";
 import { dangerOf, kubectlNameOf } from "./permissions.ts";
 import { type Report, SOURCES } from "./report.ts";
 
 export interface Advice {
-  readonly report: Report<Forbidden>;
+  readonly report: Report<RbacDenial>;
   /** What the steps offer: a kubectl command, only the RBAC rule, or nothing because the ServiceAccount is in doubt. */
   readonly gives: "command" | "rule" | "nothing";
   readonly steps: readonly NextStep[];
 }
 
 /** Returns the steps for one missing permission. Of its reports, the first that justifies the most decides. */
-export function adviseGrant(reports: readonly [Report<Forbidden>, ...Report<Forbidden>[]], process: Process): Advice {
+export function adviseGrant(reports: readonly [Report<RbacDenial>, ...Report<RbacDenial>[]], process: Process): Advice {
   const all = reports.map((report) => adviceFor(report, process)) as [Advice, ...Advice[]];
   return all.find(({ gives }) => gives === "command") ?? all.find(({ gives }) => gives === "rule") ?? all[0];
 }
 
-function adviceFor(report: Report<Forbidden>, process: Process): Advice {
+function adviceFor(report: Report<RbacDenial>, process: Process): Advice {
   const { refusal, source } = report;
   // A report from RBAC needs no proof of the account: the role that would prove it is the one that is lost.
   const doubt = source === "roles" ? undefined : doubtAboutAccount(report, process);
@@ -44,7 +44,7 @@ function adviceFor(report: Report<Forbidden>, process: Process): Advice {
 
 const HOW_TO_PROVE = "set workload to NAMESPACE/NAME in a profile";
 
-function doubtAboutAccount(report: Report<Forbidden>, { workload, proof }: Process): string | undefined {
+function doubtAboutAccount(report: Report<RbacDenial>, { workload, proof }: Process): string | undefined {
   const { refusal, source } = report;
   const { account, namespace } = refusal;
   if (account !== accountOf(workload))
@@ -59,7 +59,7 @@ function doubtAboutAccount(report: Report<Forbidden>, { workload, proof }: Proce
     : `only a name links ServiceAccount ${account} to this controller, and anyone can choose a name. If the account is right, let Stalewatch read the roles, or ${HOW_TO_PROVE}`;
 }
 
-function doubtAboutScope({ refusal, source, namespace, isOfClient }: Report<Forbidden>): string | undefined {
+function doubtAboutScope({ refusal, source, namespace, isOfClient }: Report<RbacDenial>): string | undefined {
   if (source === "roles") return "someone may have removed the rule on purpose";
   if (isOfClient || (namespace !== undefined && refusal.namespace === namespace)) return undefined;
   return source === "log"
@@ -73,16 +73,16 @@ const WRITE_VERBS: readonly string[] = ["update", "patch"];
 const ELECTION_VERBS: readonly string[] = ["get", "create", "update"];
 
 /** Returns all verbs that an informer or an election needs, because a refusal names only the first request that has failed. */
-function neededVerbs(refusal: Forbidden): readonly string[] {
+function neededVerbs(refusal: RbacDenial): readonly string[] {
   if (isOfCache(refusal)) return CACHE_VERBS;
   return isOfElection(refusal) ? ELECTION_VERBS : [refusal.verb];
 }
 
-export function isOfCache({ verb }: Forbidden): boolean {
+export function isOfCache({ verb }: RbacDenial): boolean {
   return CACHE_VERBS.includes(verb);
 }
 
-export function isOfElection({ verb, resource, group, namespace }: Forbidden): boolean {
+export function isOfElection({ verb, resource, group, namespace }: RbacDenial): boolean {
   const isLease = resource === "leases" && group === "coordination.k8s.io";
   return isLease && namespace !== undefined && ELECTION_VERBS.includes(verb);
 }

@@ -1,5 +1,5 @@
 // Lists the RBAC permissions that are too dangerous for Stalewatch to print a command that grants them.
-import type { Forbidden } from "../../profiles/index.ts";
+import type { RbacDenial } from "../../profiles/index.ts";
 
 const READS: ReadonlySet<string> = new Set(["get", "list", "watch"]);
 const WRITES: ReadonlySet<string> = new Set(["create", "update", "patch", "delete", "deletecollection"]);
@@ -45,7 +45,7 @@ const RESOURCE = new RegExp(`^${LABEL}(?:/${LABEL})?$`);
 const GROUP = new RegExp(`^(?:${LABEL}(?:\\.${LABEL})*)?$`);
 
 /** Returns why granting the permission is dangerous, as a clause after "because". Undefined for an ordinary permission. */
-export function dangerOf({ verb, resource, group }: Forbidden): string | undefined {
+export function dangerOf({ verb, resource, group }: RbacDenial): string | undefined {
   if (!RESOURCE.test(resource) || !GROUP.test(group)) return "this is not the name of exactly one resource type";
   const [plural = "", subresource] = resource.split("/");
   if (/^secrets?$/.test(plural)) return "Secrets hold credentials";
@@ -65,7 +65,7 @@ function dangerInCore(verb: string, plural: string): string | undefined {
 }
 
 /** Returns the resource as kubectl spells it, such as `widgets.example.com/status`. */
-export function kubectlNameOf({ resource, group }: Forbidden): string {
+export function kubectlNameOf({ resource, group }: RbacDenial): string {
   const [plural = "", ...subresource] = resource.split("/");
   return [group === "" ? plural : `${plural}.${group}`, ...subresource].join("/");
 }

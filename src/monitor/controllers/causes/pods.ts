@@ -20,11 +20,11 @@ import {
   pullProblem,
   type RestartingContainer,
   restartingContainers,
-  storyOf,
+  podTimeline,
   unfinishedLog,
   waitingContainers,
   waitingPods,
-  wordsAboutExit,
+  exitEventMessage,
 } from "../../objects/index.ts";
 import type { Details } from "../../sources/index.ts";
 import type { Process } from "../process/processes.ts";
@@ -120,7 +120,7 @@ function runLengthMs({ ended, exit }: RestartingContainer): number {
 function crashedPod(pod: DeepReadonly<Pod>, place: Place, now: number): ProgramPods | undefined {
   const run = currentRestart(pod, now);
   if (!run) return undefined;
-  const words = wordsAboutExit(run, place);
+  const words = exitEventMessage(run, place);
   const { log } = logOfRun(run, words);
   const again = run.restarts > 1 ? " keeps restarting, and last" : "";
   const text = `container ${quoted(run.container)}${again} ${describeExit(run.exit, words)}`;
@@ -181,7 +181,7 @@ function pendingPod(pod: DeepReadonly<Pod>, { workload, eventsAbout }: Place): P
   }
   const [step] = waitingPods([pod]);
   if (!step) return undefined;
-  const { message } = describeStep(step, storyOf(pod, eventsAbout(pod)));
+  const { message } = describeStep(step, podTimeline(pod, eventsAbout(pod)));
   return { failure: { text: message.charAt(0).toLowerCase() + message.slice(1), next: [readEvents("Pod", pod)] } };
 }
 

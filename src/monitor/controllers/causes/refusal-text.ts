@@ -1,6 +1,6 @@
 // Writes the text and next steps of a finding for a missing permission, a failing webhook, or a type that the API server does not serve.
 import { identifier, type NextStep, shell } from "../../findings/index.ts";
-import type { Denied, FailedWebhook, Forbidden, NotServed, Refusal } from "../../profiles/index.ts";
+import type { AdmissionDenial, FailedWebhook, RbacDenial, UnservedType, ApiRefusal } from "../../profiles/index.ts";
 import type { Process } from "../process/processes.ts";
 import { restartStep } from "../process/workloads.ts";
 import type { Explanation } from "./explanation.ts";
@@ -13,7 +13,7 @@ export function explainReports(reports: readonly [Report, ...Report[]], process:
   const [{ refusal, source }] = reports;
   if (refusal.cause === "forbidden") {
     const same = reports.filter((report) => isSamePermission(report.refusal, refusal));
-    return withRestart(describePermission(same as [Report<Forbidden>], process), process);
+    return withRestart(describePermission(same as [Report<RbacDenial>], process), process);
   }
   const explanation = describeOther(refusal);
   const said = { ...explanation, text: `${SOURCES[source]} says that ${explanation.text}` };
@@ -21,7 +21,7 @@ export function explainReports(reports: readonly [Report, ...Report[]], process:
   return source === "child" ? said : withRestart(said, process);
 }
 
-function describeOther(refusal: Exclude<Refusal, Forbidden>): Explanation {
+function describeOther(refusal: Exclude<ApiRefusal, RbacDenial>): Explanation {
   if (refusal.cause === "denied") return describeDenial(refusal);
   return refusal.cause === "webhook-failed" ? describeWebhook(refusal) : describeType(refusal);
 }
@@ -37,12 +37,12 @@ const DENIALS = {
   },
 };
 
-function describeDenial({ rule }: Denied): Explanation {
+function describeDenial({ rule }: AdmissionDenial): Explanation {
   const { text, step } = DENIALS[rule];
   return { cause: "forbidden", text, next: [{ text: step }] };
 }
 
-export function explainMissingType(type: NotServed, process: Process): Explanation {
+export function explainMissingType(type: UnservedType, process: Process): Explanation {
   return withRestart(describeType(type), process);
 }
 
@@ -53,13 +53,13 @@ function withRestart(explanation: Explanation, process: Process): Explanation {
 }
 
 /** Whether both refusals are about the same permission, whatever their namespaces. */
-function isSamePermission(other: Refusal, { account, verb, resource, group }: Forbidden): boolean {
+function isSamePermission(other: ApiRefusal, { account, verb, resource, group }: RbacDenial): boolean {
   if (other.cause !== "forbidden") return false;
   return other.account === account && other.verb === verb && other.resource === resource && other.group === group;
 }
 
 function describePermission(
-  reports: readonly [Report<Forbidden>, ...Report<Forbidden>[]],
+  reports: readonly [Report<RbacDenial>, ...Report<RbacDenial>[]],
   process: Process,
 ): Explanation {
   const { report, steps } = adviseGrant(reports, process);
@@ -120,7 +120,7 @@ export function describeWebhook({ webhook, service, problem }: FailedWebhook): E
   };
 }
 
-function describeType({ name, group }: NotServed): Explanation {
+function describeType({ name, group }: UnservedType): Explanation {
   return {
     cause: "type-not-served",
     text: `it needs ${name}.${group}, which the API server does not serve`,

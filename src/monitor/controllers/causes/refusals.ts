@@ -2,7 +2,7 @@
 import { type DeepReadonly, type Event, keyOf } from "../../../runtime/kube/index.ts";
 import { LONGEST_RETRY_MS } from "../../logs/index.ts";
 import { firstMs, lastMs } from "../../objects/index.ts";
-import { type Digest, isOfKubernetes, type Refusal, refusalIn, type Wait } from "../../profiles/index.ts";
+import { type Digest, isOfKubernetes, type ApiRefusal, refusalIn, type Wait } from "../../profiles/index.ts";
 import { nameOf, stepFor } from "../followed/object-text.ts";
 import type { Process } from "../process/processes.ts";
 import { accountOf } from "../process/proof.ts";
@@ -130,7 +130,7 @@ export function keyOfSubject({ involvedObject }: DeepReadonly<Event>): string {
 }
 
 /** Whether the refused account is the program's, and not a tenant's that it acts as. In doubt, one in the object's namespace is not. */
-export function isOwn(refusal: Refusal, process: Process, object?: Digest): boolean {
+export function isOwn(refusal: ApiRefusal, process: Process, object?: Digest): boolean {
   const account = "account" in refusal ? refusal.account : undefined;
   if (account === undefined || account === accountOf(process.workload)) return true;
   const isKnown = accountOf(process.workload) !== undefined && !process.link?.isGuess;

@@ -4,7 +4,7 @@ import {
   type Digest,
   type ErrorReport,
   GARBAGE_COLLECTOR,
-  type Observation,
+  type ObjectArrival,
   type ProfiledType,
 } from "../../profiles/index.ts";
 import { type DigestObserver, linkKey, pluralOf, type Suspect } from "../../sources/index.ts";
@@ -63,7 +63,7 @@ export class FollowedObjects implements DigestObserver {
     for (const [uid, report] of reports ?? []) if (report.type === type) reports?.delete(uid);
   }
 
-  set(type: ProfiledType, object: Digest, observation: Observation): void {
+  set(type: ProfiledType, object: Digest, observation: ObjectArrival): void {
     const { uid } = object.metadata;
     const { waits, loops } = this.#objectsOf(type, object.controller ?? type.controller);
     const old = waits.get(uid);
@@ -82,7 +82,7 @@ export class FollowedObjects implements DigestObserver {
     this.#lastWriteAt = Math.max(this.#lastWriteAt, writtenAt);
   }
 
-  remove(type: ProfiledType, object: Digest, observation: Observation): void {
+  remove(type: ProfiledType, object: Digest, observation: ObjectArrival): void {
     const { uid } = object.metadata;
     this.#reports.get(type.group)?.delete(uid);
     // The final state has no finalizers, which decide whose the object is.

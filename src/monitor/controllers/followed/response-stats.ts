@@ -1,5 +1,5 @@
 import { noAnswer } from "../../checks/index.ts";
-import { BURST_MS, type Digest, MIN_GRACE_MS, needOf, type ProfiledType } from "../../profiles/index.ts";
+import { BURST_MS, type Digest, MIN_GRACE_MS, awaitedAnswer, type ProfiledType } from "../../profiles/index.ts";
 
 const MAX_SAMPLES = 15;
 const MAX_FIELDS = 20;
@@ -66,7 +66,7 @@ export class ResponseStats {
     this.#addController(object);
     if (statusWrite?.at !== undefined && statusWrite.at > this.#managerAt)
       [this.#managerAt, this.manager] = [statusWrite.at, statusWrite.managers.split("\n")[0]];
-    if (isListed && object.isReconciled && needOf(object) === undefined) this.#addListed(object);
+    if (isListed && object.isReconciled && awaitedAnswer(object) === undefined) this.#addListed(object);
   }
 
   #addCopied({ copies }: Digest): void {

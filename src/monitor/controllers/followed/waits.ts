@@ -1,28 +1,28 @@
 import {
   answeredChangeAt,
   BURST_MS,
-  covers,
+  isAcknowledged,
   type Digest,
   type ErrorReport,
   isOfKubernetes,
   mayWait,
-  type Need,
-  needOf,
+  type AwaitedAnswer,
+  awaitedAnswer,
   type ObjectHistory,
-  type Observation,
+  type ObjectArrival,
   PRECISION_MS,
   type ProfiledType,
-  type Run,
+  type ScheduledRun,
   seenChangeAt,
-  type Start,
-  startOf,
+  type WaitStart,
+  waitStartOf,
   type Wait,
   waitsAmong,
 } from "../../profiles/index.ts";
 import { ResponseStats } from "./response-stats.ts";
 
 /** A change that has no answer yet. */
-export interface Change extends Start {
+export interface Change extends WaitStart {
   readonly wanted: Digest["wanted"];
 }
 
@@ -31,7 +31,7 @@ export interface WaitsListener {
   onChange(change: Change, object: Digest): void;
   /** A watch has delivered the answer to it. */
   onAnswer(change: Change, object: Digest, at: number): void;
-  onRun(run: Run, lateMs: number): void;
+  onRun(run: ScheduledRun, lateMs: number): void;
 }
 
 /** What `Waits` needs to know beyond the objects of its own type. */
@@ -117,7 +117,7 @@ export class Waits {
     return state === "paused" || isReleased;
   }
 
-  set(object: Digest, observation: Observation): void {
+  set(object: Digest, observation: ObjectArrival): void {
     const { uid } = object.metadata;
     const known = this.#entries.get(uid);
     const entry = known ?? { object, changes: NONE, skewMs: 0, activeSinceMs: NEVER, changedAt: observation.at };
@@ -126,7 +126,7 @@ export class Waits {
     this.#entries.set(uid, entry);
     this.#noteRefusal(object);
     this.#usesFinalizer ||= object.hasFinalizer;
-    const need = this.isPaused(object) ? undefined : needOf(object);
+    const need = this.isPaused(object) ? undefined : awaitedAnswer(object);
     if (old) this.#compare(entry, old, need, observation);
     if (!observation.isLive) this.#inferPastAnswers(object, need);
     this.hasReconciled ||= object.isReconciled;
@@ -138,7 +138,7 @@ export class Waits {
   }
 
   /** Forgets an object, which may count as an answer. Without `last`, its final state is unknown. */
-  remove(uid: string, last: Digest | undefined, observation: Observation): void {
+  remove(uid: string, last: Digest | undefined, observation: ObjectArrival): void {
     const entry = this.#entries.get(uid);
     this.#entries.delete(uid);
     this.refused.delete(uid);
@@ -146,7 +146,7 @@ export class Waits {
     const { deletedAt, hasFinalizer } = entry.object;
     if (deletedAt !== undefined && hasFinalizer) this.stats.addDeletion(observation.at - deletedAt);
     const hasLeftSelection = this.type.profile.fieldSelector !== undefined && last.deletedAt === undefined;
-    if (hasLeftSelection || needOf(entry.object) === "DeletionWaiting")
+    if (hasLeftSelection || awaitedAnswer(entry.object) === "DeletionWaiting")
       this.#answer(entry, entry.changes.length, observation);
     // A scheduler also answers when it binds a pod that it had found unschedulable.
     if (hasLeftSelection) this.hasReconciled = true;
@@ -176,12 +176,12 @@ export class Waits {
     else this.refused.delete(object.metadata.uid);
   }
 
-  #compare(entry: Entry, old: Digest, need: Need | undefined, observation: Observation): void {
+  #compare(entry: Entry, old: Digest, need: AwaitedAnswer | undefined, observation: ObjectArrival): void {
     const { object, changes } = entry;
     const hasAnswered = isAnswer(object, old);
     if (hasAnswered) {
       const answered = need
-        ? changes.findLastIndex(({ wanted }) => covers(object.handled, wanted)) + 1
+        ? changes.findLastIndex(({ wanted }) => isAcknowledged(object.handled, wanted)) + 1
         : changes.length;
       this.#answer(entry, answered, observation);
     }
@@ -198,7 +198,7 @@ export class Waits {
     if (work?.name !== old.work?.name || Boolean(request) !== Boolean(old.request)) entry.changedAt = at;
   }
 
-  #answer(entry: Entry, count: number, { at, isLive }: Observation): void {
+  #answer(entry: Entry, count: number, { at, isLive }: ObjectArrival): void {
     const answered = entry.changes.slice(0, count);
     const [first] = answered;
     if (!first) return;
@@ -231,7 +231,7 @@ export class Waits {
   }
 
   /** Infers past answers from a listed object. A periodic run proves no watch: with a dead one, it may be the last of its object. */
-  #inferPastAnswers(object: Digest, need: Need | undefined): void {
+  #inferPastAnswers(object: Digest, need: AwaitedAnswer | undefined): void {
     const changedAt =
       need || object.state !== "active" ? NEVER : (answeredChangeAt(object, this.#isKnownProgram) ?? NEVER);
     const ranAt = object.run?.lastAt ?? NEVER;
@@ -244,14 +244,14 @@ export class Waits {
     if (object.isReconciled) this.lastListedWriteAt = Math.max(this.lastListedWriteAt, object.otherWrite?.at ?? NEVER);
   }
 
-  #addChange(entry: Entry, need: Need, old: Digest | undefined, observation: Observation): void {
+  #addChange(entry: Entry, need: AwaitedAnswer, old: Digest | undefined, observation: ObjectArrival): void {
     const { object } = entry;
     if (need === "DeletionWaiting" && old?.deletedAt === undefined) entry.changes = NONE;
     const last = entry.changes.at(-1);
     if (last && (last.wanted === object.wanted || need === "DeletionWaiting" || entry.changes.length >= MAX_CHANGES))
       return;
     const known = { isKnown: old !== undefined, mayWriteFirst: !this.type.policy.answersAtOnce };
-    const change = { ...startOf(object, need, observation, known), wanted: object.wanted };
+    const change = { ...waitStartOf(object, need, observation, known), wanted: object.wanted };
     entry.changes = [...entry.changes, change];
     if (observation.isLive) this.#listener.onChange(change, object);
   }
@@ -267,7 +267,7 @@ function isAnswer(object: Digest, old: Digest): boolean {
 }
 
 /** Returns how far the controller's time of a run is behind. A run that a watch delivers has just happened, whatever that time says. */
-function skewOf(run: Run | undefined, at: number): number {
+function skewOf(run: ScheduledRun | undefined, at: number): number {
   const behindMs = at - (run?.lastAt ?? at);
   return behindMs > 2 * PRECISION_MS ? behindMs : 0;
 }

@@ -1,5 +1,5 @@
 import { compareText, getOrCreate } from "../../../runtime/base/index.ts";
-import type { Digest, Write } from "../../profiles/index.ts";
+import type { Digest, ManagerWrite } from "../../profiles/index.ts";
 import { programOfManager } from "../process/names.ts";
 
 /** An object that is rewritten every second, or more often. */
@@ -71,7 +71,7 @@ export class WriteLoops {
   }
 }
 
-function addWrite(seconds: Map<string, Set<number>>, write: Write | undefined): void {
+function addWrite(seconds: Map<string, Set<number>>, write: ManagerWrite | undefined): void {
   if (write?.at === undefined) return;
   for (const manager of write.managers.split("\n")) getOrCreate(seconds, manager, () => new Set()).add(write.at);
 }

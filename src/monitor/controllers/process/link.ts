@@ -2,7 +2,7 @@
 // the strongest to the weakest, and each narrows the candidates that are left, until all have one name.
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, type Lease } from "../../../runtime/kube/index.ts";
-import { domainOf, isOfKubernetes, type ServedType } from "../../profiles/index.ts";
+import { domainOf, isOfKubernetes, type ServedApiType } from "../../profiles/index.ts";
 import { lacksAllStatusRights, lacksStatusRight, linkKey, type Links, pluralOf } from "../../sources/index.ts";
 import type { Election } from "./elections.ts";
 import { hasPart, namedAfter, type NameTest, parseLeaseName, spellsGroup, spellsKind, tellingWords } from "./names.ts";
@@ -11,7 +11,7 @@ import type { Workload, Workloads } from "./workloads.ts";
 
 /** What the objects of a type show of their controller. */
 export interface Clues {
-  readonly type: ServedType;
+  readonly type: ServedApiType;
   /** The name of the controller, if a profile has one. */
   readonly controller: string | undefined;
   /** The field manager of their status. */
@@ -92,7 +92,7 @@ export function leasesOf(
 function fitting(
   evidence: Evidence,
   candidates: readonly Workload[],
-  type: ServedType,
+  type: ServedApiType,
   { elections }: LinkSources,
 ): readonly Workload[] {
   const { workloads, isLease } = evidence;
@@ -107,7 +107,7 @@ function fitting(
 }
 
 /** Whether a workload can be the type's controller: it is not Stalewatch, and no object of the type owns it. */
-export function mayAnswer({ object }: Workload, type: ServedType): boolean {
+export function mayAnswer({ object }: Workload, type: ServedApiType): boolean {
   return !object.workload?.isStalewatch && object.workload?.owner?.type !== linkKey(type);
 }
 
@@ -211,7 +211,7 @@ function formerWriters(
 }
 
 function guessesFor(
-  { group, kind, resource }: ServedType,
+  { group, kind, resource }: ServedApiType,
   { workloads, isSharedDomain }: LinkSources,
 ): readonly Evidence[] {
   const domain = domainOf(group);
@@ -272,7 +272,7 @@ function shareAccount(workloads: readonly Workload[]): boolean {
 }
 
 /** Returns a test for the domains whose kinds are spelled by several workloads. */
-export function sharedDomainsOf(types: readonly ServedType[], workloads: Workloads): (domain: string) => boolean {
+export function sharedDomainsOf(types: readonly ServedApiType[], workloads: Workloads): (domain: string) => boolean {
   const byDomain = Map.groupBy(types, ({ group }) => domainOf(group));
   const known = new Map<string, boolean>();
   return (domain) =>

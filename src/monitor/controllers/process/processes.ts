@@ -1,7 +1,7 @@
 import type { DeepReadonly, Lease } from "../../../runtime/kube/index.ts";
 import type { Finding, RootCauses } from "../../findings/index.ts";
 import { holderPodNames, leaseClassOf } from "../../objects/index.ts";
-import type { Profile, ServedType } from "../../profiles/index.ts";
+import type { Profile, ServedApiType } from "../../profiles/index.ts";
 import type { Links, TypeLinks } from "../../sources/index.ts";
 import { type Election, electionsAmong } from "./elections.ts";
 import { type Clues, leasesOf, type Link, linkOf, type LinkSources, sharedDomainsOf } from "./link.ts";
@@ -46,7 +46,7 @@ interface Evidence {
   readonly workloads: Workloads;
   readonly links: Links;
   /** All types that are checked. */
-  readonly types: readonly ServedType[];
+  readonly types: readonly ServedApiType[];
   readonly causes: RootCauses<Finding>;
   readonly now: number;
   /** Evidence from before this time may be that of a controller that was uninstalled. */

@@ -1,6 +1,6 @@
 // Rates how certain it is that a ServiceAccount belongs to the controller of a type, which decides whether a grant for it is advised. Names
 // prove nothing: anyone can give a workload, a Lease or the source of an Event any name.
-import type { ServedType } from "../../profiles/index.ts";
+import type { ServedApiType } from "../../profiles/index.ts";
 import { linkKey, type Links } from "../../sources/index.ts";
 import type { Workload } from "./workloads.ts";
 
@@ -11,7 +11,7 @@ import type { Workload } from "./workloads.ts";
 export type Proof = "cluster" | "namespace" | "name";
 
 interface Found {
-  readonly clues: { readonly type: ServedType } | undefined;
+  readonly clues: { readonly type: ServedApiType } | undefined;
   /** Undefined if a profile has named the workload or its Lease. */
   readonly link: { readonly isByRole: boolean; readonly workloads: readonly Workload[] } | undefined;
   /** The workloads that a profile names together with their namespace, or the only one that the user's profile matches. */
@@ -26,7 +26,7 @@ export function proofOf(workload: Workload | undefined, { clues, link, pinned }:
   return proofByRoles(accountOf(workload) ?? "", clues.type, links);
 }
 
-function proofByRoles(account: string, type: ServedType, links: Links): Proof {
+function proofByRoles(account: string, type: ServedApiType, links: Links): Proof {
   const { byName = [], byGroup = [], clusterWide = [] } = links.types[linkKey(type)] ?? {};
   if (clusterWide.length > 0) return clusterWide.includes(account) ? "cluster" : "name";
   return byName.includes(account) || byGroup.includes(account) ? "namespace" : "name";

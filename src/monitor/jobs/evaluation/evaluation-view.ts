@@ -12,12 +12,12 @@ import {
 import { observedAt, type Since } from "../../findings/index.ts";
 import {
   type ClusterView,
-  type Gap,
+  type ReadGap,
   isExplainedByStatus,
   type LabelRef,
-  type LastWords,
+  type FailureEvent,
   lookupResources,
-  type Node,
+  type NodeSummary,
   type ObjectReader,
   type PodFailure,
   podLabelOf,
@@ -42,7 +42,7 @@ interface ViewParts {
 
 /** The cluster as the checks see it during one evaluation. Records what the finding depends on. */
 export class EvaluationView implements ClusterView {
-  readonly gaps: Gap[] = [];
+  readonly gaps: ReadGap[] = [];
   readonly cronTimeZone: string | undefined;
   readonly isOnce: boolean;
   readonly #object: DeepReadonly<KubeObject>;
@@ -111,7 +111,7 @@ export class EvaluationView implements ClusterView {
     return this.#parts.runs.lastFailureOf(uid);
   }
 
-  lastWordsAbout(job: DeepReadonly<Job>): LastWords | undefined {
+  failureEventOf(job: DeepReadonly<Job>): FailureEvent | undefined {
     const { runs, objects, now } = this.#parts;
     const read = runs.lastWordsAbout(job, now, () => objects.eventsOfRun(job, this.gaps));
     // A failed lookup may be a long list, so only the next evaluation tries it again.
@@ -148,7 +148,7 @@ export class EvaluationView implements ClusterView {
     return this.#parts.objects.byLabel(resource, ref, this.gaps);
   }
 
-  nodes(): readonly DeepReadonly<Node>[] | undefined {
+  nodes(): readonly DeepReadonly<NodeSummary>[] | undefined {
     this.#dependencies.add(byType(lookupResources.nodes));
     return this.#parts.objects.nodes(this.gaps);
   }

@@ -14,7 +14,7 @@ import {
 } from "../../../runtime/kube/index.ts";
 import { removedJobOrder } from "../../checks/index.ts";
 import { type Finding, OBSERVED, type ThresholdRules } from "../../findings/index.ts";
-import { type ClusterView, type Gap, type ObjectReader, typeOfOwner, waitingPods } from "../../objects/index.ts";
+import { type ClusterView, type ReadGap, type ObjectReader, typeOfOwner, waitingPods } from "../../objects/index.ts";
 import { Dependencies, type Dependency, isAboutSuspect } from "./dependencies.ts";
 import { evaluateObject, type Evaluation } from "./evaluate-object.ts";
 import type { EvaluatedType } from "./evaluated-types.ts";
@@ -127,7 +127,7 @@ export class Evaluator {
   }
 
   /** While a lookup runs, the last finding stays. Returns when to evaluate the object again. */
-  #publish(key: string, { finding, dueAt }: Omit<Evaluation, "isWhole">, gaps: readonly Gap[]): number | undefined {
+  #publish(key: string, { finding, dueAt }: Omit<Evaluation, "isWhole">, gaps: readonly ReadGap[]): number | undefined {
     const waits = gaps.flatMap(({ waitUntil }) => waitUntil ?? []);
     if (waits.length > 0) return Math.min(...waits);
     const known = this.#options.once && finding?.sinceSource === OBSERVED ? withoutAge(finding) : finding;
@@ -248,7 +248,7 @@ function withoutAge(finding: Finding): Finding {
   return { ...finding, severity: "info", since: null, sinceSource: "unknown", ageSeconds: null };
 }
 
-function withNotes(finding: Finding, gaps: readonly Gap[]): Finding {
+function withNotes(finding: Finding, gaps: readonly ReadGap[]): Finding {
   const notes = new Set(gaps.flatMap(({ note }) => note ?? []));
   return notes.size === 0 ? finding : { ...finding, evidence: [...finding.evidence, ...notes] };
 }

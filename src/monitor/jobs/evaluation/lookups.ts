@@ -28,10 +28,10 @@ import {
   type Scope,
 } from "../../../runtime/kube/index.ts";
 import {
-  type Gap,
+  type ReadGap,
   type LabelRef,
   lookupResources,
-  type Node,
+  type NodeSummary,
   NODE_LEASES,
   type ObjectReader,
   ROUTINE_REASONS,
@@ -112,7 +112,7 @@ export class LookupReader {
   }
 
   /** Returns the objects of a lookup. If they are not known, returns undefined and adds the reason to `gaps`. */
-  read<T extends KubeObject>(lookup: Lookup, gaps: Gap[]): readonly DeepReadonly<T>[] | undefined {
+  read<T extends KubeObject>(lookup: Lookup, gaps: ReadGap[]): readonly DeepReadonly<T>[] | undefined {
     const dependency = dependencyOf(lookup);
     const answer = this.#answers.get(dependency)?.answer ?? this.#unreadableAnswer(lookup);
     // The lookup's resource type is that of T.
@@ -169,7 +169,7 @@ export class LookupReader {
     }
   }
 
-  #request(lookup: Lookup, dependency: Dependency): Gap {
+  #request(lookup: Lookup, dependency: Dependency): ReadGap {
     const now = this.#clock.now();
     const since = this.#pending.get(dependency)?.since;
     if (since !== undefined) return now - since < WAIT_MS ? { waitUntil: since + WAIT_MS } : {};
@@ -360,7 +360,7 @@ export class ObjectsWithLookups implements ObjectReader {
     return this.#cached.podsOf(uid, namespace);
   }
 
-  uncachedPods(ref: LabelRef, gaps: Gap[]): readonly DeepReadonly<Pod>[] | undefined {
+  uncachedPods(ref: LabelRef, gaps: ReadGap[]): readonly DeepReadonly<Pod>[] | undefined {
     return this.#lookups.read<Pod>({ resource: resources.pods, by: "label", ...ref }, gaps);
   }
 
@@ -375,7 +375,7 @@ export class ObjectsWithLookups implements ObjectReader {
   find<T extends KubeObject>(
     resource: Resource<T>,
     ref: ObjectRef,
-    gaps: Gap[] = [],
+    gaps: ReadGap[] = [],
   ): DeepReadonly<T> | null | undefined {
     const before = gaps.length;
     const cached = this.#cached.find(resource, ref, gaps);
@@ -391,25 +391,28 @@ export class ObjectsWithLookups implements ObjectReader {
   byLabel<T extends KubeObject>(
     resource: Resource<T>,
     ref: LabelRef,
-    gaps: Gap[] = [],
+    gaps: ReadGap[] = [],
   ): readonly DeepReadonly<T>[] | undefined {
     return this.#cached.byLabel(resource, ref) ?? this.#lookups.read<T>({ resource, by: "label", ...ref }, gaps);
   }
 
-  nodes(gaps: Gap[] = []): readonly DeepReadonly<Node>[] | undefined {
-    return this.#lookups.read<Node>(
+  nodes(gaps: ReadGap[] = []): readonly DeepReadonly<NodeSummary>[] | undefined {
+    return this.#lookups.read<NodeSummary>(
       { resource: lookupResources.nodes, namespace: undefined, by: "type", value: "" },
       gaps,
     );
   }
 
-  eventsAbout({ metadata }: DeepReadonly<KubeObject>, gaps: Gap[] = []): readonly DeepReadonly<Event>[] | undefined {
+  eventsAbout(
+    { metadata }: DeepReadonly<KubeObject>,
+    gaps: ReadGap[] = [],
+  ): readonly DeepReadonly<Event>[] | undefined {
     // Events about cluster-scoped objects are in "default".
     const { namespace = "default", uid } = metadata;
     return this.#lookups.read({ resource: resources.events, namespace, by: "about", value: uid }, gaps);
   }
 
-  eventsOfRun({ metadata }: DeepReadonly<Job>, gaps: Gap[] = []): readonly DeepReadonly<Event>[] | undefined {
+  eventsOfRun({ metadata }: DeepReadonly<Job>, gaps: ReadGap[] = []): readonly DeepReadonly<Event>[] | undefined {
     const { namespace = "default", name } = metadata;
     return this.#lookups.read({ resource: resources.events, namespace, by: "stem", value: stemOf(name) }, gaps);
   }

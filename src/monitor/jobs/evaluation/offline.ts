@@ -8,7 +8,7 @@ import {
   refOf,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { type ObjectReader, type Snapshot, typeKey } from "../../objects/index.ts";
+import { type ObjectReader, type ClusterSnapshot, typeKey } from "../../objects/index.ts";
 import type { Change } from "../../sources/index.ts";
 import type { Dependency } from "./dependencies.ts";
 import type { EvaluatedType } from "./evaluated-types.ts";
@@ -63,10 +63,10 @@ export function pauseAfter(length: number): number {
  */
 export class OfflineEvaluation implements JobsEvaluation {
   readonly findings: Findings;
-  readonly #snapshot: Snapshot;
+  readonly #snapshot: ClusterSnapshot;
   readonly #schedules: readonly Schedule[];
 
-  constructor(snapshot: Snapshot, { types, objects = snapshot, ...others }: OfflineEvaluationOptions) {
+  constructor(snapshot: ClusterSnapshot, { types, objects = snapshot, ...others }: OfflineEvaluationOptions) {
     this.#snapshot = snapshot;
     this.findings = new Findings({ meter: noopMeter }, others.thresholds);
     const hasUnreadPods = (job: DeepReadonly<Job>): boolean =>

@@ -1,7 +1,7 @@
 import { Deadline } from "../../../runtime/base/index.ts";
 import { resources } from "../../../runtime/kube/index.ts";
 import type { Finding } from "../../findings/index.ts";
-import { isDeleting, Snapshot } from "../../objects/index.ts";
+import { isDeleting, ClusterSnapshot } from "../../objects/index.ts";
 import type { DumpSource, Leases, ListedSource } from "../../sources/index.ts";
 import type { Dependency } from "./dependencies.ts";
 import { type EvaluatedType, evaluatedTypes } from "./evaluated-types.ts";
@@ -87,7 +87,7 @@ export async function evaluateList(
 
 /** Evaluates Leases without any other object. Only those of the control plane, which always needs a leader, can have findings then. */
 export function evaluateLeases(leases: Leases["items"], checks: CheckOptions, now: number): readonly Finding[] {
-  const snapshot = new Snapshot();
+  const snapshot = new ClusterSnapshot();
   for (const lease of leases) snapshot.set(resources.leases, lease);
   const types = evaluatedTypes([]).filter(({ resource }) => resource === resources.leases);
   const evaluation = new OfflineEvaluation(snapshot, { ...checksOf(checks), types, once: true });

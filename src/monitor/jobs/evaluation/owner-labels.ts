@@ -1,7 +1,7 @@
 import { type Env, type Family, type Gauge, type LabelValues, noopLog } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 import { exportedLabelName, type Finding, needsAttention, ownerLabelValue } from "../../findings/index.ts";
-import { type Gap, lookupResources } from "../../objects/index.ts";
+import { type ReadGap, lookupResources } from "../../objects/index.ts";
 import { findingLabelsWith } from "../metrics.ts";
 import { byName, type Dependency } from "./dependencies.ts";
 import { LookupReader, type LookupReaderOptions } from "./lookups.ts";
@@ -88,7 +88,7 @@ export class OwnerLabels {
     if (name === "") return [];
     const resource = lookupResources.namespaces;
     this.#wanted.add(byName(resource, { name }));
-    const gaps: Gap[] = [];
+    const gaps: ReadGap[] = [];
     const found = this.#namespaces.read({ resource, namespace: undefined, by: "name", value: name }, gaps);
     return found ?? (gaps.some(({ waitUntil }) => waitUntil !== undefined) ? undefined : []);
   }

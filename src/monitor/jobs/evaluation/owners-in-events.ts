@@ -5,7 +5,7 @@ import {
   isBuiltIn,
   ownerResource,
   type OwnerRules,
-  type Snapshot,
+  type ClusterSnapshot,
   typeKey,
 } from "../../objects/index.ts";
 import type { EvaluatedType } from "./evaluated-types.ts";
@@ -19,7 +19,7 @@ export interface OwnerInEvent {
  * Returns stand-ins for custom resources that a dump lacks, but whose Events say that they cannot create a Job, so that they get a finding
  * too. Leaves out built-in types, and the types of `known` that the dump has.
  */
-export function ownersInEvents(snapshot: Snapshot, known: readonly OwnerRules[]): readonly OwnerInEvent[] {
+export function ownersInEvents(snapshot: ClusterSnapshot, known: readonly OwnerRules[]): readonly OwnerInEvent[] {
   const evaluated = new Set(
     known.filter((rules) => snapshot.knows(ownerResource(rules))).map(({ resource }) => typeKey(resource)),
   );

@@ -24,8 +24,8 @@ import {
   isDeleting,
   isRemovedByTtl,
   isRunOfCronJob,
-  type LastWords,
-  lastWordsIn,
+  type FailureEvent,
+  findFailureEvent,
   type PodFailure,
   seriesOf,
 } from "../../objects/index.ts";
@@ -45,13 +45,13 @@ const MAX_EVENTS_AGE_MS = 3 * 60 * 60_000;
 export interface KeptFailure {
   readonly job: DeepReadonly<Job>;
   readonly failure: PodFailure | undefined;
-  readonly words: LastWords | undefined;
+  readonly words: FailureEvent | undefined;
   /** The owner was cached, so its absence means that it was deleted. */
   readonly sawOwner: boolean;
 }
 
 export interface ReadWords {
-  readonly words: LastWords | undefined;
+  readonly words: FailureEvent | undefined;
   /** Whether no later Event can change `words`, which is what Events say about the end of the Job's pod. */
   readonly isFinal: boolean;
 }
@@ -166,7 +166,7 @@ export class RunMemory {
     if (known?.isFinal || ageMs >= MAX_EVENTS_AGE_MS) return { words: known?.words, isFinal: true };
     const events = read();
     if (!events) return known;
-    this.#words.set(uid, { words: lastWordsIn(job, events) ?? known?.words, isFinal: ageMs >= EVENTS_SETTLE_MS });
+    this.#words.set(uid, { words: findFailureEvent(job, events) ?? known?.words, isFinal: ageMs >= EVENTS_SETTLE_MS });
     return this.#words.get(uid);
   }
 

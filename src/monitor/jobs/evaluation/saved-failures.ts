@@ -1,7 +1,7 @@
 import { isRecord } from "../../../runtime/base/index.ts";
 import { JsonObjects, resources } from "../../../runtime/kube/index.ts";
 import { withMaskedMessages } from "../../findings/index.ts";
-import { annotationNames, type LastWords, type PodFailure } from "../../objects/index.ts";
+import { annotationNames, type FailureEvent, type PodFailure } from "../../objects/index.ts";
 import type { KeptFailure } from "./run-memory.ts";
 
 const READ_AFTER_FAILURE: ReadonlySet<string> = new Set([
@@ -46,7 +46,7 @@ function isFailure(value: unknown): value is PodFailure {
   );
 }
 
-function isWords(value: unknown): value is LastWords {
+function isWords(value: unknown): value is FailureEvent {
   return hasFields(value, { fate: "string", about: "string", reason: "string", message: "string" });
 }
 

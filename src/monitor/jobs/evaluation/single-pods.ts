@@ -31,12 +31,12 @@ import {
   indexOfPod,
   isDeleting,
   isTracked,
-  type Snapshot,
+  type ClusterSnapshot,
 } from "../../objects/index.ts";
 import type { EvaluatedType } from "./evaluated-types.ts";
 
 /** Returns the checks for pods whose Job a dump lacks. The checks of Jobs run on each such pod as if it were a Job with one pod. */
-export function podsWithoutJob(snapshot: Snapshot): EvaluatedType<Pod> {
+export function podsWithoutJob(snapshot: ClusterSnapshot): EvaluatedType<Pod> {
   const unrepeated = unrepeatedFailures(snapshot.listDecodable(resources.pods).filter(isOfJob));
   return {
     resource: resources.pods,
@@ -190,7 +190,7 @@ function viewOf(pod: DeepReadonly<Pod>, cluster: ClusterView): ClusterView {
     mayBeRecreated: () => false,
     knowsPodsOf: () => true,
     lastFailureOf: () => undefined,
-    lastWordsAbout: () => undefined,
+    failureEventOf: () => undefined,
     newestRunOf: () => undefined,
     eventsOfRun: () => undefined,
     jobsOf: (uid) => cluster.jobsOf(uid),

@@ -1,5 +1,5 @@
 // Finds the errors of Kubernetes clients in a controller's log, such as a failing watch, and merges the repetitions of each.
-import { type Refusal, refusalIn } from "../../profiles/index.ts";
+import { type ApiRefusal, refusalIn } from "../../profiles/index.ts";
 import { isFrame, shapeOf } from "../excerpt/folding.ts";
 import { type OwnWords, ownWordsOf } from "./own-words.ts";
 import {
@@ -23,7 +23,7 @@ export interface TimedLine {
 /** An error with its repetitions. `at` and `text` are those of the last one. */
 export interface ClientError extends TimedLine {
   readonly activity: Activity;
-  readonly refusal: Refusal | undefined;
+  readonly refusal: ApiRefusal | undefined;
   readonly obstacle: Obstacle | undefined;
   /** The client writes this once, and does not try again. */
   readonly isLasting: boolean;
@@ -119,7 +119,7 @@ function matchSignature({ subject, level, line, values }: LogEntry, parts: reado
   return row?.except?.pattern.test(`${line} ${words}`) ? undefined : row;
 }
 
-function refusalAmong(parts: readonly string[]): Refusal | undefined {
+function refusalAmong(parts: readonly string[]): ApiRefusal | undefined {
   return parts.map(refusalIn).find(Boolean);
 }
 

@@ -1,9 +1,9 @@
 import { type NextStep, quoted, shell } from "../../findings/index.ts";
 import { readQuota, rejectedBy, requiredResources, violations } from "../job/rejected-pods.ts";
-import { changeTemplate, inNamespace, type Rule, stepsByRules, type Subject } from "./rule.ts";
+import { changeTemplate, inNamespace, type MessageRule, stepsByRules, type PodOrJob } from "./rule.ts";
 
 /** Returns the next steps for a pod that the API server rejects. `message` is that of the Job's `FailedCreate` event. */
-export function admissionSteps(message: string, subject: Subject): readonly NextStep[] {
+export function admissionSteps(message: string, subject: PodOrJob): readonly NextStep[] {
   const { by, name, words } = rejectedBy(message);
   const { namespace = "" } = (subject.pod ?? subject.job).metadata;
   switch (by) {
@@ -60,7 +60,7 @@ export function admissionSteps(message: string, subject: Subject): readonly Next
   }
 }
 
-function quotaStep(subject: Subject, namespace: string, quota: string, words: string): NextStep {
+function quotaStep(subject: PodOrJob, namespace: string, quota: string, words: string): NextStep {
   const required = requiredResources(words);
   if (required) return changeContainers(subject, `Set ${quoted(required)}`, words);
   return { ...readQuota(namespace, quota), ...(words.includes("to match these scopes") && { text: ADD_SCOPE }) };
@@ -70,7 +70,7 @@ function quotaStep(subject: Subject, namespace: string, quota: string, words: st
 const CONTAINERS = /containers? ((?:"[\w-]+"(?:, )?)+)| for: ([\w,-]+)/g;
 
 /** Names the containers to change. Pod Security and quotas see the pod after webhooks have added containers that its template lacks. */
-function changeContainers(subject: Subject, change: string, words: string): NextStep {
+function changeContainers(subject: PodOrJob, change: string, words: string): NextStep {
   const names = [
     ...new Set([...words.matchAll(CONTAINERS)].flatMap(([, a, b]) => (a ?? b ?? "").match(/[\w-]+/g) ?? [])),
   ];
@@ -90,7 +90,7 @@ function createClass(kind: string, name: string): readonly NextStep[] {
   return [{ text, command: shell`kubectl get ${`${kind.toLowerCase()}es`}` }];
 }
 
-const FORBIDDEN: readonly Rule[] = [
+const FORBIDDEN: readonly MessageRule[] = [
   [/no PriorityClass with name (\S+) was found/, (_, name) => createClass("PriorityClass", name)],
   [/RuntimeClass "([^"]+)" not found/, (_, name) => createClass("RuntimeClass", name)],
   [

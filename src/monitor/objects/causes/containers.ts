@@ -2,9 +2,9 @@
 import type { DeepReadonly, Pod } from "../../../runtime/kube/index.ts";
 import { type NextStep, quoted } from "../../findings/index.ts";
 import { REFERENCES } from "./references.ts";
-import { changeTemplate, inNamespace, onNode, podsOnNode, printSpec, type Rule, type Subject } from "./rule.ts";
+import { changeTemplate, inNamespace, onNode, podsOnNode, printSpec, type MessageRule, type PodOrJob } from "./rule.ts";
 
-function securityContext(subject: Subject, change: string): readonly NextStep[] {
+function securityContext(subject: PodOrJob, change: string): readonly NextStep[] {
   const text = `${change} in the securityContext where the Job comes from, and create the Job again.`;
   return [printSpec(subject, text, "securityContext", "containers[*].securityContext")];
 }
@@ -13,13 +13,13 @@ function securityContext(subject: Subject, change: string): readonly NextStep[] 
 export const MEMORY_TOO_LOW: RegExp =
   /OOM-killed|memory limit too low|[Mm]inimum memory limit|memory limit \d+ too low/;
 
-export function raiseMemory(subject: Subject): readonly NextStep[] {
+export function raiseMemory(subject: PodOrJob): readonly NextStep[] {
   const text = "Raise the pod's memory limit where the Job comes from. Check its unit: 500m is half a byte.";
   return [printSpec(subject, text, "containers[*].resources")];
 }
 
 /** Returns a memory limit with the unit `m`, or of less than a megabyte. No pod starts with it, whichever step reports that. */
-export function uselessMemoryLimit({ pod }: Subject): string | undefined {
+export function uselessMemoryLimit({ pod }: PodOrJob): string | undefined {
   const limits = pod?.spec.containers?.flatMap(({ resources }) => resources?.limits?.["memory"] ?? []);
   return limits?.find((limit) => /^(?:\d{1,9}m|\d{1,6})$/.test(limit) && limit !== "0");
 }
@@ -32,7 +32,7 @@ export function isNodeBusy(message: string): boolean {
   return NODE_IS_BUSY.test(message);
 }
 
-const RUNTIME_ERRORS: readonly Rule[] = [
+const RUNTIME_ERRORS: readonly MessageRule[] = [
   [MEMORY_TOO_LOW, raiseMemory],
   [/no space left on device|disk quota exceeded/, (subject) => [onNode(subject, "Free disk space on the node.")]],
   [/seccomp|apparmor/i, (subject) => securityContext(subject, "Install the profile on the node, or name another one")],
@@ -52,7 +52,7 @@ const RUNTIME_ERRORS: readonly Rule[] = [
   [NODE_IS_BUSY, (subject) => [onNode(subject, "Check the load of the node, its kubelet and its container runtime.")]],
 ];
 
-export const CONTAINERS: readonly Rule[] = [
+export const CONTAINERS: readonly MessageRule[] = [
   ...REFERENCES,
   [/runAsNonRoot and image has non-numeric user/, (subject) => securityContext(subject, "Set a numeric runAsUser")],
   [
@@ -95,7 +95,7 @@ export const CONTAINERS: readonly Rule[] = [
   ...RUNTIME_ERRORS,
 ];
 
-export const SANDBOXES: readonly Rule[] = [
+export const SANDBOXES: readonly MessageRule[] = [
   [
     /failed to assign an IP|no IP addresses available|failed to allocate for range|range is full|No more free (?:IP|address)|no IPs (?:currently )?available|InsufficientFreeAddresses/i,
     (subject) => [onNode(subject, "Free or add IP addresses for pods: the node or its subnet has none left.")],
@@ -121,7 +121,7 @@ export const SANDBOXES: readonly Rule[] = [
 ];
 
 /** Returns the next steps for a pod whose devices (dynamic resource allocation) cannot be prepared. */
-export function deviceSteps(message: string, subject: Subject): readonly NextStep[] {
+export function deviceSteps(message: string, subject: PodOrJob): readonly NextStep[] {
   const claims = { text: "Check the pod's ResourceClaims.", command: inNamespace(subject)`get resourceclaims` };
   // The kubelet has not called the driver yet.
   if (/is not allowed to use ResourceClaim|ResourceClaim not created yet/.test(message)) return [claims];

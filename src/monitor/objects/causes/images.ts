@@ -1,12 +1,12 @@
 // Classifies the error of a failed image pull, and chooses the next steps for it.
 import { type Finding, type NextStep, quoted } from "../../findings/index.ts";
-import { inNamespace, onNode, printNode, printSpec, type Rule, stepsByRules, type Subject } from "./rule.ts";
+import { inNamespace, onNode, printNode, printSpec, type MessageRule, stepsByRules, type PodOrJob } from "./rule.ts";
 
-function image(subject: Subject, text: string): NextStep {
+function image(subject: PodOrJob, text: string): NextStep {
   return printSpec(subject, text, "initContainers[*].image", "containers[*].image");
 }
 
-function pullSecret(subject: Subject): NextStep {
+function pullSecret(subject: PodOrJob): NextStep {
   const names = subject.pod?.spec.imagePullSecrets?.flatMap(({ name }) => name ?? []) ?? [];
   if (names.length === 0) {
     const text = "Give the pod a valid pull secret for this registry, or let its node pull the image.";
@@ -19,7 +19,7 @@ function pullSecret(subject: Subject): NextStep {
 }
 
 /** Known pull errors. The first match counts. `why` is shown in place of the registry's message, and `detail` goes into the finding. */
-const PROBLEMS: readonly (readonly [...Rule, why?: string, detail?: Finding["detail"]])[] = [
+const PROBLEMS: readonly (readonly [...MessageRule, why?: string, detail?: Finding["detail"]])[] = [
   [
     /pull QPS exceeded/i,
     (subject) => [onNode(subject, "Start fewer pods at once, or raise registryPullQPS of the kubelet.")],
@@ -114,7 +114,7 @@ export function pullDetail(error: string): Finding["detail"] {
   return detail === "NotFound" && !BEFORE_LAYERS.test(error) ? undefined : detail;
 }
 
-export function imageSteps(error: string, subject: Subject): readonly NextStep[] | undefined {
+export function imageSteps(error: string, subject: PodOrJob): readonly NextStep[] | undefined {
   return stepsByRules(
     PROBLEMS.map(([pattern, steps]) => [pattern, steps]),
     withoutNames(error),
@@ -122,7 +122,7 @@ export function imageSteps(error: string, subject: Subject): readonly NextStep[]
   );
 }
 
-export function checkImage(subject: Subject): NextStep {
+export function checkImage(subject: PodOrJob): NextStep {
   return image(subject, "Check that the image exists, and that the pod may pull it.");
 }
 

@@ -1,11 +1,11 @@
 // Recognizes messages about a missing object or key that a pod refers to, such as a Secret or ConfigMap, and chooses the next steps.
 import { type NextStep, quoted } from "../../findings/index.ts";
-import { inNamespace, printSpec, type Rule, type Subject } from "./rule.ts";
+import { inNamespace, printSpec, type MessageRule, type PodOrJob } from "./rule.ts";
 
 /** Prints keys without values. `kubectl describe` would print the token of a ServiceAccount's Secret. */
 const ONLY_KEYS = "-o go-template='{{range $key, $_ := .data}}{{println $key}}{{end}}'";
 
-export const REFERENCES: readonly Rule[] = [
+export const REFERENCES: readonly MessageRule[] = [
   [
     /couldn't find key (\S+) in (Secret|ConfigMap) [^\s/]+\/([a-z0-9.-]+)/,
     (subject, key, kind, name) => [
@@ -46,12 +46,12 @@ export function missingObjectIn(message: string): MissingObject | undefined {
   return type === undefined || NOT_OF_POD.test(words) ? undefined : { type, name };
 }
 
-export function stepForMissing({ type, name }: MissingObject, subject: Subject): NextStep {
+export function stepForMissing({ type, name }: MissingObject, subject: PodOrJob): NextStep {
   const text = `If the pod names ${quoted(type)} ${quoted(name)}, create it, or correct the name where the Job comes from.`;
   return { text, command: inNamespace(subject)`get ${type.toLowerCase()}` };
 }
 
-function createStep(subject: Subject, kind: "Secret" | "ConfigMap", name: string): NextStep {
+function createStep(subject: PodOrJob, kind: "Secret" | "ConfigMap", name: string): NextStep {
   return {
     text: `Create ${kind} ${quoted(name)} in the pod's namespace, or correct its name where the Job comes from.`,
     command: inNamespace(subject)`get ${`${kind.toLowerCase()}s`}`,

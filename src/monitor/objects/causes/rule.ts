@@ -3,18 +3,21 @@ import { kubectl, type NextStep, printObject, shell, showEvents } from "../../fi
 import { isDeleting } from "../job/job.ts";
 
 /** What a message of Kubernetes is about: a pod that exists, or else its Job. */
-export type Subject =
+export type PodOrJob =
   | { readonly pod: DeepReadonly<Pod>; readonly job?: undefined }
   | { readonly job: DeepReadonly<Job>; readonly pod?: undefined };
 
 /** A pattern for a message of Kubernetes, and the next steps for it. `names` are the groups of the pattern, and not safe to print. */
-export type Rule = readonly [pattern: RegExp, steps: (subject: Subject, ...names: string[]) => readonly NextStep[]];
+export type MessageRule = readonly [
+  pattern: RegExp,
+  steps: (subject: PodOrJob, ...names: string[]) => readonly NextStep[],
+];
 
 /** Returns the steps of the first rule that matches the message, or undefined if none does. */
 export function stepsByRules(
-  rules: readonly Rule[],
+  rules: readonly MessageRule[],
   message: string,
-  subject: Subject,
+  subject: PodOrJob,
 ): readonly NextStep[] | undefined {
   for (const [pattern, steps] of rules) {
     const match = pattern.exec(message);
@@ -24,7 +27,7 @@ export function stepsByRules(
 }
 
 /** Returns a template tag for a `kubectl` command in the namespace of the pod or Job. */
-export function inNamespace({ pod, job }: Subject): typeof shell {
+export function inNamespace({ pod, job }: PodOrJob): typeof shell {
   return kubectl(pod ?? job);
 }
 
@@ -33,7 +36,7 @@ const ALWAYS_SET =
   /^(?:volumes|securityContext|serviceAccountName|initContainers|topologySpreadConstraints|containers\[\*\]\.(?:image|resources|ports|volumeMounts))$/;
 
 /** A step that prints fields of the pod's spec, or of the template if the pod is gone. A Job that its TTL has removed has neither. */
-export function printSpec({ pod, job }: Subject, text: string, ...fields: readonly string[]): NextStep {
+export function printSpec({ pod, job }: PodOrJob, text: string, ...fields: readonly string[]): NextStep {
   if (job && isDeleting(job)) return { text };
   const paths = fields.map((field) => `{.spec${pod ? "" : ".template.spec"}.${field}}`).join("");
   const get = pod ? kubectl(pod)`get pod ${pod.metadata.name}` : kubectl(job)`get job ${job.metadata.name}`;
@@ -45,27 +48,27 @@ export function printSpec({ pod, job }: Subject, text: string, ...fields: readon
 }
 
 /** A step that asks to change the pod template and recreate the Job, because the template of an existing Job cannot change. */
-export function changeTemplate({ pod, job }: Subject, change: string): NextStep {
+export function changeTemplate({ pod, job }: PodOrJob, change: string): NextStep {
   const text = `${change} in the pod template where the Job comes from, and create the Job again.`;
   if (pod) return printObject("pod", pod, text);
   return isDeleting(job) ? { text } : printObject("job", job, text);
 }
 
 /** A step for what must be done on the pod's node. No object shows that, so its command prints the kubelet's warning. */
-export function onNode({ pod, job }: Subject, text: string): NextStep {
+export function onNode({ pod, job }: PodOrJob, text: string): NextStep {
   if (pod) return showEvents(pod, pod.metadata.name, text);
   return { text, command: kubectl(job)`get events --field-selector type=Warning` };
 }
 
 /** A step that prints a field of the pod's node, or of all nodes if the pod is gone. */
-export function printNode({ pod }: Subject, text: string, field: string): NextStep {
+export function printNode({ pod }: PodOrJob, text: string, field: string): NextStep {
   const node = pod?.spec.nodeName;
   const get = node ? shell`kubectl get node ${node}` : "kubectl get nodes";
   return { text, command: `${get} -o custom-columns=NAME:.metadata.name,VALUE:${field}` };
 }
 
 /** A step that lists the pods of a component, such as a driver, on the pod's node. */
-export function podsOnNode({ pod }: Subject, text: string): NextStep {
+export function podsOnNode({ pod }: PodOrJob, text: string): NextStep {
   const node = pod?.spec.nodeName;
   if (!node) return { text, command: "kubectl get daemonsets -A" };
   return { text, command: shell`kubectl get pods -A --field-selector spec.nodeName=${node}` };

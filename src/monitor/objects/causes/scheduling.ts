@@ -4,7 +4,7 @@ import type { DeepReadonly, Event } from "../../../runtime/kube/index.ts";
 import { type NextStep, quoted } from "../../findings/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
 import { eventLine, latestFirst } from "../pod/events.ts";
-import { inNamespace, printSpec, type Rule, stepsByRules, type Subject } from "./rule.ts";
+import { inNamespace, printSpec, type MessageRule, stepsByRules, type PodOrJob } from "./rule.ts";
 import { CLAIMS, claimSteps } from "./volumes.ts";
 
 /** Matches the scheduler's note on why preemption does not help. In a shortened message, it would displace the reasons before it. */
@@ -23,7 +23,7 @@ function fixedStep(text: string, command: string): () => readonly NextStep[] {
   return () => [{ text, command }];
 }
 
-function requests(subject: Subject, text: string): readonly NextStep[] {
+function requests(subject: PodOrJob, text: string): readonly NextStep[] {
   return [
     printSpec(subject, text, "containers[*].resources"),
     { text: "Compare them with what the nodes have left.", command: "kubectl describe nodes" },
@@ -34,7 +34,7 @@ function requests(subject: Subject, text: string): readonly NextStep[] {
  * The scheduler tests taints and labels first, then resources, volumes and other pods. The nodes that fail last are those that
  * the pod is meant for, so their obstacle comes first.
  */
-const OBSTACLES: readonly Rule[] = [
+const OBSTACLES: readonly MessageRule[] = [
   [
     /cannot allocate all claims|resourceclaim|device ?class/i,
     (subject) => [
@@ -151,7 +151,7 @@ const OTHER_TAINT =
   /^(?:node-role\.kubernetes\.io\/(?:control-plane|master)$|node\.(?:cloudprovider\.)?kubernetes\.io\/)/;
 
 /** Events of Cluster Autoscaler and Karpenter if they would add a node, but cannot. */
-const AUTOSCALERS: readonly Rule[] = [
+const AUTOSCALERS: readonly MessageRule[] = [
   [
     /max node group size reached|max cluster \S+ limit|exceed limits for (?:nodepool|provisioner)/,
     fixedStep("Raise the autoscaler's limit for the node group, or free nodes: it may add no more.", NODES),
@@ -172,7 +172,7 @@ const AUTOSCALERS: readonly Rule[] = [
 /** Returns evidence and steps if the autoscaler's last event says why it adds no node for the pod. */
 export function autoscalerRefusal(
   events: readonly DeepReadonly<Event>[],
-  subject: Subject,
+  subject: PodOrJob,
 ): { readonly line: string; readonly steps: readonly NextStep[] } | undefined {
   const [last] = events.filter(isOfAutoscaler).sort(latestFirst);
   const steps = last && stepsByRules(AUTOSCALERS, last.message ?? "", subject);
@@ -202,7 +202,7 @@ export function withTaints(message: string, cluster: Pick<ClusterView, "nodes">)
   return named === "" ? message : message.replace(HIDDEN_TAINTS, () => `untolerated ${named}`);
 }
 
-export function schedulingSteps(message: string, subject: Subject): readonly NextStep[] {
+export function schedulingSteps(message: string, subject: PodOrJob): readonly NextStep[] {
   const why = message.replace(NO_VICTIMS, "");
   const ofClaim = stepsByRules(CLAIMS, why, subject);
   if (ofClaim) return ofClaim;
@@ -219,7 +219,7 @@ export function schedulingSteps(message: string, subject: Subject): readonly Nex
 }
 
 /** Steps for taints and selectors. A node with a taint is not tested for its labels, so it may be the one that the selector means. */
-function placementSteps(why: string, subject: Subject, isExplained: boolean): readonly NextStep[] {
+function placementSteps(why: string, subject: PodOrJob, isExplained: boolean): readonly NextStep[] {
   const all = [...why.matchAll(/taint \{([^:}\s]+)/g)].map(([, key = ""]) => key);
   const own = all.filter((key) => !OTHER_TAINT.test(key));
   const hasSelector = SELECTOR.test(why);

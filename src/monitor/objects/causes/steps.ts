@@ -4,12 +4,12 @@ import { admissionSteps } from "./admission.ts";
 import { CONTAINERS, deviceSteps, raiseMemory, SANDBOXES, uselessMemoryLimit } from "./containers.ts";
 import { checkImage, imageSteps } from "./images.ts";
 import { missingObjectIn, stepForMissing } from "./references.ts";
-import { changeTemplate, onNode, podsOnNode, printNode, printSpec, stepsByRules, type Subject } from "./rule.ts";
+import { changeTemplate, onNode, podsOnNode, printNode, printSpec, stepsByRules, type PodOrJob } from "./rule.ts";
 import { schedulingSteps } from "./scheduling.ts";
 import { checkVolume, VOLUMES } from "./volumes.ts";
 
 /** The reason and message of an event, a condition or the state of a container. Not safe to print. */
-export interface Said {
+export interface KubeMessage {
   readonly reason?: string | undefined;
   readonly message?: string | undefined;
 }
@@ -18,7 +18,7 @@ export interface Said {
  * Returns what to do about a pod that is not created or does not start, beginning with the object at fault. A step names only what the
  * message or the pod names. Empty if the reason is not known.
  */
-export function stepsForCause({ reason = "", message = "" }: Said, subject: Subject): readonly NextStep[] {
+export function stepsForCause({ reason = "", message = "" }: KubeMessage, subject: PodOrJob): readonly NextStep[] {
   // The kubelet's event `Failed` is about an image or a container.
   const isAboutImage = reason === "Failed" ? IMAGE_EVENT.test(message) : IMAGE_REASON.test(reason);
   if (isAboutImage) return imageSteps(`${reason}: ${message}`, subject) ?? [checkImage(subject)];
@@ -41,7 +41,7 @@ const SYSCTL = "Remove the sysctl where the Job comes from, or allow it in the k
 const REFUSED =
   "Check the node's free resources and labels: its kubelet refused the pod. Leave nodeName to the scheduler.";
 
-const BY_REASON: readonly (readonly [RegExp, (message: string, subject: Subject) => readonly NextStep[]])[] = [
+const BY_REASON: readonly (readonly [RegExp, (message: string, subject: PodOrJob) => readonly NextStep[]])[] = [
   [/^FailedCreate$/, admissionSteps],
   [/^(?:FailedScheduling|Unschedulable)$/, schedulingSteps],
   [

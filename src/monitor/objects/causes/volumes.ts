@@ -1,17 +1,17 @@
 // Next steps for a volume that cannot be bound, attached or mounted, chosen by the message. In each list, the first match counts.
 import { type NextStep, quoted, shell } from "../../findings/index.ts";
 import { REFERENCES } from "./references.ts";
-import { inNamespace, onNode, podsOnNode, printSpec, type Rule, type Subject } from "./rule.ts";
+import { inNamespace, onNode, podsOnNode, printSpec, type MessageRule, type PodOrJob } from "./rule.ts";
 
 /** Returns the steps for a message that is about the pod's claims, but does not name them. */
-export function claimSteps(subject: Subject, text: string, command?: string): readonly NextStep[] {
+export function claimSteps(subject: PodOrJob, text: string, command?: string): readonly NextStep[] {
   return [
     { text, command: command ?? inNamespace(subject)`describe persistentvolumeclaims` },
     printSpec(subject, "List the claims that the pod uses.", "volumes[*].persistentVolumeClaim.claimName"),
   ];
 }
 
-export const CLAIMS: readonly Rule[] = [
+export const CLAIMS: readonly MessageRule[] = [
   [
     /waiting for ephemeral volume controller/,
     (subject) =>
@@ -44,15 +44,15 @@ export const CLAIMS: readonly Rule[] = [
 
 const DENIED = /denied|forbidden|unauthori[sz]ed|not authorized|\b40[13]\b|IAM role|identity not found|AADSTS/i;
 
-function volume(subject: Subject, text: string): NextStep {
+function volume(subject: PodOrJob, text: string): NextStep {
   return printSpec(subject, text, "volumes");
 }
 
-function secretProviders(subject: Subject, text: string): NextStep {
+function secretProviders(subject: PodOrJob, text: string): NextStep {
   return { text, command: inNamespace(subject)`describe secretproviderclasses` };
 }
 
-function grantAccess(subject: Subject, what: string): NextStep {
+function grantAccess(subject: PodOrJob, what: string): NextStep {
   const account = subject.pod?.spec.serviceAccountName;
   const text = `Give the identity of ${account ? `ServiceAccount ${quoted(account)}` : "the pod's ServiceAccount"} permission to read ${what}, but only if everyone who can create pods in its namespace may have it.`;
   return account
@@ -60,7 +60,7 @@ function grantAccess(subject: Subject, what: string): NextStep {
     : printSpec(subject, text, "serviceAccountName");
 }
 
-export const VOLUMES: readonly Rule[] = [
+export const VOLUMES: readonly MessageRule[] = [
   [
     /driver name (\S+) not found|CSINode \S+ does not contain driver (\S+)/,
     (subject, driver) => [
@@ -153,7 +153,7 @@ export const VOLUMES: readonly Rule[] = [
   ],
 ];
 
-export function checkVolume(message: string, subject: Subject): NextStep {
+export function checkVolume(message: string, subject: PodOrJob): NextStep {
   const [, one, several] = /volume "([^"]+)"|unmounted volumes=\[([^\]]+)\]/.exec(message) ?? [];
   const name = quoted(one ?? several);
   return volume(

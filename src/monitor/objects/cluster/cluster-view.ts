@@ -23,13 +23,13 @@ interface Taint {
 }
 
 /** Fields of a Node that show whether its kubelet is alive, and which pods it repels. */
-export interface Node extends KubeObject {
+export interface NodeSummary extends KubeObject {
   spec?: { taints?: Taint[] };
   status: { conditions?: Condition[] };
 }
 
 /** A Kueue Workload: the request of one Job for quota. */
-export interface Workload {
+export interface KueueWorkload {
   /** The version that was read. */
   apiVersion?: string;
   metadata: ObjectMeta;
@@ -79,8 +79,8 @@ const taintShape: Shape<Taint> = shape<Taint>({
 /** Resource types that only some checks read. */
 export const lookupResources: {
   readonly namespaces: Resource;
-  readonly nodes: Resource<Node>;
-  readonly workloads: Resource<Workload>;
+  readonly nodes: Resource<NodeSummary>;
+  readonly workloads: Resource<KueueWorkload>;
   readonly localQueues: Resource<KueueQueue>;
   readonly clusterQueues: Resource<KueueQueue>;
 } = {
@@ -98,10 +98,10 @@ export const lookupResources: {
     kind: "Node",
     resource: "nodes",
     namespaced: false,
-    shape: shape<Node>({
+    shape: shape<NodeSummary>({
       metadata: fields.metadata(),
       spec: fields.struct(shape<{ taints?: Taint[] }>({ taints: fields.list(taintShape) })),
-      status: fields.required(shape<Node["status"]>({ conditions: fields.list(conditionShape) })),
+      status: fields.required(shape<NodeSummary["status"]>({ conditions: fields.list(conditionShape) })),
     }),
   }),
   workloads: { ...workloadResource("v1beta2"), fallback: workloadResource("v1beta1") },
@@ -124,18 +124,20 @@ function queueResource(kind: "LocalQueue" | "ClusterQueue", version: string): Re
   });
 }
 
-function workloadResource(version: string): Resource<Workload> {
+function workloadResource(version: string): Resource<KueueWorkload> {
   return defineResource({
     group: "kueue.x-k8s.io",
     version,
     kind: "Workload",
     resource: "workloads",
-    shape: shape<Workload>({
+    shape: shape<KueueWorkload>({
       apiVersion: fields.string(),
       metadata: fields.metadata(),
-      spec: fields.required(shape<Workload["spec"]>({ queueName: fields.string(), active: fields.optionalBool() })),
+      spec: fields.required(
+        shape<KueueWorkload["spec"]>({ queueName: fields.string(), active: fields.optionalBool() }),
+      ),
       status: fields.required(
-        shape<Workload["status"]>({
+        shape<KueueWorkload["status"]>({
           conditions: fields.list(conditionShape),
           admission: fields.optional(shape<{ clusterQueue?: string }>({ clusterQueue: fields.string() })),
           admissionChecks: fields.list(
@@ -175,7 +177,7 @@ export interface ClusterView {
   /** The last failure that this process saw in a pod of the Job with this UID, even if the pod no longer exists. */
   lastFailureOf(uid: string): PodFailure | undefined;
   /** The event that explains the end of a failed Job, even if it has expired since. In a cluster this is a lookup. */
-  lastWordsAbout(job: DeepReadonly<Job>): LastWords | undefined;
+  failureEventOf(job: DeepReadonly<Job>): FailureEvent | undefined;
   /**
    * When the newest finished run of a series was created (wall time in milliseconds), even if it no longer exists. Ignores Jobs that have
    * an owner and no TTL: see `jobsOf`.
@@ -189,7 +191,7 @@ export interface ClusterView {
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef): DeepReadonly<T> | null | undefined;
   byLabel<T extends KubeObject>(resource: Resource<T>, ref: LabelRef): readonly DeepReadonly<T>[] | undefined;
   /** All nodes. In a cluster this is a lookup. */
-  nodes(): readonly DeepReadonly<Node>[] | undefined;
+  nodes(): readonly DeepReadonly<NodeSummary>[] | undefined;
   /** False if no Job with this name is known to have ended without success. A source without a history cannot rule that out. */
   mayBeRecreated(job: DeepReadonly<Job>): boolean;
   /** Events about this object, in no order. In a cluster this is a lookup: ask only if the object looks wrong. */
@@ -243,7 +245,7 @@ export interface ContainerFailure extends ContainerExit {
 }
 
 /** The event that explains the end of a failed Job's pod. Small enough to keep after the event expires. All strings are safe to print. */
-export interface LastWords {
+export interface FailureEvent {
   /** `notCreated`: the Job got no pod. `killed`: a container failed a probe or a hook. `deleted`: not by the Job controller. */
   readonly fate: "evicted" | "notStarted" | "notCreated" | "killed" | "deleted";
   /** The pod, or the Job for `notCreated`. */
@@ -253,7 +255,7 @@ export interface LastWords {
 }
 
 /** Why a read returned `undefined` (unknown), although its result may soon be known. */
-export interface Gap {
+export interface ReadGap {
   /** A lookup is running. The object keeps its last finding until this wall time. */
   readonly waitUntil?: number;
   /** Why a lookup failed, for the evidence of the finding. */
@@ -269,17 +271,21 @@ export interface ObjectReader {
   /** No pods were read, so an empty result of `podsOf` proves nothing. */
   readonly lacksPods?: boolean;
   /** Looks up pods with this label value. Absent if `podsOf` knows all pods, as in a dump or recording. */
-  uncachedPods?(ref: LabelRef, gaps: Gap[]): readonly DeepReadonly<Pod>[] | undefined;
+  uncachedPods?(ref: LabelRef, gaps: ReadGap[]): readonly DeepReadonly<Pod>[] | undefined;
   jobsOf(uid: string, namespace?: string): readonly DeepReadonly<Job>[];
   hasUndecodableJobs(uid: string, namespace?: string): boolean;
-  find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, gaps?: Gap[]): DeepReadonly<T> | null | undefined;
+  find<T extends KubeObject>(
+    resource: Resource<T>,
+    ref: ObjectRef,
+    gaps?: ReadGap[],
+  ): DeepReadonly<T> | null | undefined;
   byLabel<T extends KubeObject>(
     resource: Resource<T>,
     ref: LabelRef,
-    gaps?: Gap[],
+    gaps?: ReadGap[],
   ): readonly DeepReadonly<T>[] | undefined;
-  nodes(gaps?: Gap[]): readonly DeepReadonly<Node>[] | undefined;
-  eventsAbout(object: DeepReadonly<KubeObject>, gaps?: Gap[]): readonly DeepReadonly<Event>[] | undefined;
-  eventsOfRun(job: DeepReadonly<Job>, gaps?: Gap[]): readonly DeepReadonly<Event>[] | undefined;
+  nodes(gaps?: ReadGap[]): readonly DeepReadonly<NodeSummary>[] | undefined;
+  eventsAbout(object: DeepReadonly<KubeObject>, gaps?: ReadGap[]): readonly DeepReadonly<Event>[] | undefined;
+  eventsOfRun(job: DeepReadonly<Job>, gaps?: ReadGap[]): readonly DeepReadonly<Event>[] | undefined;
   ownerOf(object: DeepReadonly<KubeObject>): DeepReadonly<KubeObject> | undefined;
 }

@@ -13,7 +13,7 @@ import {
   resourceName,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { type Gap, type LabelRef, lookupResources, type Node, type ObjectReader } from "./cluster-view.ts";
+import { type ReadGap, type LabelRef, lookupResources, type NodeSummary, type ObjectReader } from "./cluster-view.ts";
 import { seriesOf } from "../job/series.ts";
 import { stemOf, stemOfEvent } from "../job/run-events.ts";
 
@@ -23,7 +23,7 @@ type ResourceId = Pick<Resource, "group" | "version" | "resource">;
  * An indexed store of the objects of a dump, a recording or a test, which checks read in place of a cluster. An object that was not added
  * does not exist, unless its type is unknown. A type becomes known with its first object, or with `declare`.
  */
-export class Snapshot implements ObjectReader {
+export class ClusterSnapshot implements ObjectReader {
   readonly #types: Map<string, Map<string, DeepReadonly<KubeObject>>> = new Map();
   readonly #byUid: Map<string, DeepReadonly<KubeObject>> = new Map();
   readonly #byOwner: ObjectIndex = new ObjectIndex();
@@ -92,7 +92,11 @@ export class Snapshot implements ObjectReader {
     return this.#undecodable > 0 && this.#hasUndecodable(this.#byOwner.list(ownerGroup(resources.jobs, uid)));
   }
 
-  find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, gaps?: Gap[]): DeepReadonly<T> | null | undefined {
+  find<T extends KubeObject>(
+    resource: Resource<T>,
+    ref: ObjectRef,
+    gaps?: ReadGap[],
+  ): DeepReadonly<T> | null | undefined {
     const objects = this.#types.get(resourceName(resource));
     if (!objects) return undefined;
     const object = objects.get(keyOf(ref)) as DeepReadonly<T> | undefined;
@@ -108,7 +112,7 @@ export class Snapshot implements ObjectReader {
     return this.#hasUndecodable(objects) ? undefined : (objects as readonly DeepReadonly<T>[]);
   }
 
-  nodes(): readonly DeepReadonly<Node>[] | undefined {
+  nodes(): readonly DeepReadonly<NodeSummary>[] | undefined {
     return this.knows(lookupResources.nodes) ? this.listDecodable(lookupResources.nodes) : undefined;
   }
 

@@ -19,7 +19,7 @@ const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS: number = 24 * HOUR_MS;
 
 /** Whether the fields match a local time, which is given in milliseconds as if it were UTC. */
-export function matches(fields: CronFields, localMs: number): boolean {
+export function matchesTime(fields: CronFields, localMs: number): boolean {
   const at = new Date(localMs);
   return (
     fields.minutes.includes(at.getUTCMinutes()) && fields.hours.includes(at.getUTCHours()) && matchesDay(fields, at)

@@ -4,14 +4,14 @@ import {
   DAY_MS,
   EVERY,
   isReachedByDays,
-  matches,
+  matchesTime,
   nextMatch,
   parseExpression,
 } from "./cron-expression.ts";
 import { TimeZone, UTC } from "./time-zone.ts";
 
 export type ParsedSchedule =
-  | { readonly schedule: Schedule }
+  | { readonly schedule: CronSchedule }
   | { readonly reason: "UnparseableSchedule" | "UnknownTimeZone"; readonly why: string };
 
 /** Start times in an interval. */
@@ -41,12 +41,12 @@ const MAX_PARSED_LENGTH = 1_000;
  * When clocks are set back, start times in the repeated hour happen twice. So it searches each period with a constant offset
  * separately.
  */
-export class Schedule {
+export class CronSchedule {
   readonly #expression: CronExpression;
   readonly #zone: TimeZone;
   /** Added to each offset of the zone. */
   readonly #shiftMs: number;
-  readonly #shifted: Map<number, Schedule> = new Map();
+  readonly #shifted: Map<number, CronSchedule> = new Map();
   /** The last call of `next`. An evaluation repeats the same call, and CronJobs with the same schedule have the same last run. */
   #lastAfter: number | undefined;
   #lastResult: number | undefined;
@@ -67,7 +67,7 @@ export class Schedule {
     const key = JSON.stringify([text, timeZone]);
     const known = parsedSchedules.get(key);
     if (known) return known;
-    const parsed = Schedule.#parse(text, timeZone);
+    const parsed = CronSchedule.#parse(text, timeZone);
     if (parsedSchedules.size >= MAX_PARSED) parsedSchedules.clear();
     if (key.length <= MAX_PARSED_LENGTH) parsedSchedules.set(key, parsed);
     return parsed;
@@ -79,7 +79,7 @@ export class Schedule {
     const zone = TimeZone.of(name);
     if (!zone) return { reason: "UnknownTimeZone", why: `there is no time zone "${name}"` };
     try {
-      return { schedule: new Schedule(parseExpression(rest ?? text), zone) };
+      return { schedule: new CronSchedule(parseExpression(rest ?? text), zone) };
     } catch (error) {
       return { reason: "UnparseableSchedule", why: messageOf(error) };
     }
@@ -95,14 +95,14 @@ export class Schedule {
   }
 
   /** Returns the same schedule in another zone, or undefined if there is no such zone. */
-  inZone(name: string): Schedule | undefined {
+  inZone(name: string): CronSchedule | undefined {
     const zone = TimeZone.of(name);
-    return zone && new Schedule(this.#expression, zone);
+    return zone && new CronSchedule(this.#expression, zone);
   }
 
   /** Returns the same schedule for clocks that are ahead of its zone by this much. */
-  shiftedBy(ms: number): Schedule {
-    return getOrCreate(this.#shifted, ms, () => new Schedule(this.#expression, this.#zone, this.#shiftMs + ms));
+  shiftedBy(ms: number): CronSchedule {
+    return getOrCreate(this.#shifted, ms, () => new CronSchedule(this.#expression, this.#zone, this.#shiftMs + ms));
   }
 
   #offsetAt(ms: number): number {
@@ -111,7 +111,7 @@ export class Schedule {
 
   /** Whether this is a start time. With `@every`, any time can be one. */
   startsAt(ms: number): boolean {
-    return "everyMs" in this.#expression || matches(this.#expression, ms + this.#offsetAt(ms));
+    return "everyMs" in this.#expression || matchesTime(this.#expression, ms + this.#offsetAt(ms));
   }
 
   /** Returns the first start time after this one, or undefined if there is none within five years. Wall time in milliseconds. */

@@ -19,7 +19,7 @@ export interface CronJobRun {
   readonly durationSeconds: number | null;
 }
 
-export function runOf(job: DeepReadonly<Job>): CronJobRun {
+export function toRun(job: DeepReadonly<Job>): CronJobRun {
   const { name, annotations, creationTimestamp } = job.metadata;
   const finished = conditionOf(job, "Complete", "Failed");
   const startedAt = timeOf(job.status.startTime);

@@ -1,5 +1,5 @@
 import { BoundedMap, getOrCreate } from "../../../runtime/base/index.ts";
-import type { Schedule } from "./cron-schedule.ts";
+import type { CronSchedule } from "./cron-schedule.ts";
 import { UTC } from "./time-zone.ts";
 
 /** A zone for each offset from UTC and each rule for daylight saving time that a server is likely to have. */
@@ -15,13 +15,13 @@ const ZONES: readonly string[] = Object.entries({
 }).flatMap(([area, cities]) => cities.split(" ").map((city) => `${area}/${city}`));
 
 /** Comparing all zones takes milliseconds, and many CronJobs have the same schedule and the same last runs. */
-const results: WeakMap<Schedule, BoundedMap<string, ZoneGuess>> = new WeakMap();
+const results: WeakMap<CronSchedule, BoundedMap<string, ZoneGuess>> = new WeakMap();
 const MAX_RESULTS = 20;
 
 /** What the runs of a CronJob without a time zone say about the zone of kube-controller-manager. */
 export interface ZoneGuess {
   /** In UTC if that fits the runs as well as any zone. Otherwise, in the fitting zone in which the next run is due last. */
-  readonly schedule: Schedule;
+  readonly schedule: CronSchedule;
   /** When the next run is due in UTC and in every zone that fits, wall time in milliseconds. */
   readonly dueEverywhereMs: number;
 }
@@ -30,12 +30,12 @@ export interface ZoneGuess {
  * Finds the zones in which a schedule has these start times, the newest first, and compares their next run after `fromMs`. A time that no
  * zone explains ends the search, because the schedule has changed since. UTC stays possible for the same reason.
  */
-export function guessZone(inUtc: Schedule, startTimes: readonly number[], fromMs: number): ZoneGuess {
+export function guessZone(inUtc: CronSchedule, startTimes: readonly number[], fromMs: number): ZoneGuess {
   const known = getOrCreate(results, inUtc, () => new BoundedMap(MAX_RESULTS));
   return getOrCreate(known, `${fromMs} ${startTimes.join(" ")}`, () => compareZones(inUtc, startTimes, fromMs));
 }
 
-function compareZones(inUtc: Schedule, startTimes: readonly number[], fromMs: number): ZoneGuess {
+function compareZones(inUtc: CronSchedule, startTimes: readonly number[], fromMs: number): ZoneGuess {
   if (inUtc.next(fromMs) === undefined) return { schedule: inUtc, dueEverywhereMs: 0 };
   let fitting = [inUtc, ...ZONES.flatMap((zone) => inUtc.inZone(zone) ?? [])];
   for (const ms of startTimes) {
@@ -43,7 +43,7 @@ function compareZones(inUtc: Schedule, startTimes: readonly number[], fromMs: nu
     if (rest.length === 0) break;
     fitting = rest;
   }
-  const dueMs = (schedule: Schedule): number => schedule.next(fromMs) ?? 0;
+  const dueMs = (schedule: CronSchedule): number => schedule.next(fromMs) ?? 0;
   const latest = fitting.reduce((a, b) => (dueMs(b) > dueMs(a) ? b : a));
   return { schedule: fitting.includes(inUtc) ? inUtc : latest, dueEverywhereMs: Math.max(dueMs(latest), dueMs(inUtc)) };
 }
@@ -52,14 +52,14 @@ function compareZones(inUtc: Schedule, startTimes: readonly number[], fromMs: nu
 const SHIFTS_MS: readonly number[] = [-3_600_000, 3_600_000];
 
 /** A schedule as a controller with other rules for its zone runs it. */
-export interface OtherRules {
-  readonly schedule: Schedule;
+export interface ShiftedSchedule {
+  readonly schedule: CronSchedule;
   /** Returns when the first run after this time is due with the rules of both sides, which may agree again by then. */
   readonly dueEverywhere: (fromMs: number) => number;
 }
 
 /** Returns the schedule shifted by an hour, if only that fits the last start. The controller's zone data may differ from Node.js's. */
-export function otherRulesOf(given: Schedule, lastMs: number): OtherRules | undefined {
+export function shiftedSchedule(given: CronSchedule, lastMs: number): ShiftedSchedule | undefined {
   if (given.zone === UTC || Number.isNaN(lastMs) || given.startsAt(lastMs)) return undefined;
   const dueMs = (shiftMs: number): number => given.shiftedBy(shiftMs).next(lastMs) ?? 0;
   const fitting = SHIFTS_MS.filter((ms) => given.shiftedBy(ms).startsAt(lastMs));

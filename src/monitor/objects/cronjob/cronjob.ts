@@ -9,12 +9,12 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
-import { dependsOnZone, type ParsedSchedule, Schedule } from "./cron-schedule.ts";
+import { dependsOnZone, type ParsedSchedule, CronSchedule } from "./cron-schedule.ts";
 import { type Since, sinceOf } from "../../findings/index.ts";
 import { type CronJobRun, scheduledMs } from "./cronjob-run.ts";
 import { isRunOfCronJob } from "../job/job.ts";
 import { runsOf } from "../job/run-history.ts";
-import { guessZone, otherRulesOf, type ZoneGuess } from "./cronjob-zone.ts";
+import { guessZone, shiftedSchedule, type ZoneGuess } from "./cronjob-zone.ts";
 
 /** The CronJob controller starts a run within a second of its scheduled time. A delay or an old status of up to ten seconds is normal. */
 export const CONTROLLER_GRACE_MS = 10_000;
@@ -45,7 +45,7 @@ export interface CronJobFacts extends Pick<CronJobSource, "runs"> {
   readonly cronJob: DeepReadonly<CronJob>;
   readonly parsed: ParsedSchedule;
   /** In the zone that is set, or that its runs show. Undefined if the schedule or the time zone is invalid. */
-  readonly schedule: Schedule | undefined;
+  readonly schedule: CronSchedule | undefined;
   /** Whether the runs show that the controller does not run in UTC, and nothing says in which zone it does. */
   readonly isZoneGuessed: boolean;
   /** Whether the zone is set, but the last run shows another offset from UTC. `schedule` then follows that run. */
@@ -70,13 +70,13 @@ export function cronJobFacts(cronJob: DeepReadonly<CronJob>, source: CronJobSour
   const skipsSince = (what: string, token: string): number =>
     startingDeadlineSeconds === undefined ? firstSeenMs : seenSince(what, token);
   const suspendMs = seenSince("spec.suspend", String(suspend === true));
-  const parsed = Schedule.parse(text, timeZone);
+  const parsed = CronSchedule.parse(text, timeZone);
   const given = "schedule" in parsed ? parsed.schedule : undefined;
   const inUtc = timeZone === undefined && dependsOnZone(text) ? given : undefined;
   const times = inUtc ? startTimes(cronJob, runs) : [];
   const guess = (fromMs: number): ZoneGuess | undefined => inUtc && guessZone(inUtc, times, fromMs);
   const inZone = times.every((ms) => inUtc?.startsAt(ms)) ? given : guess(times[0] ?? 0)?.schedule;
-  const otherRules = given && otherRulesOf(given, Date.parse(cronJob.status.lastScheduleTime ?? ""));
+  const otherRules = given && shiftedSchedule(given, Date.parse(cronJob.status.lastScheduleTime ?? ""));
   return {
     cronJob,
     runs,

@@ -1,7 +1,7 @@
 import type { Job, DeepReadonly } from "../../../runtime/kube/index.ts";
 import { type Since, sinceOf } from "../../findings/index.ts";
 import { CONTROLLER_GRACE_MS, type CronJobFacts, isUnchanged } from "./cronjob.ts";
-import { type CronJobRun, latestMs, runOf, scheduledMs } from "./cronjob-run.ts";
+import { type CronJobRun, latestMs, toRun, scheduledMs } from "./cronjob-run.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
 import { ListMemo } from "../job/list-memo.ts";
 import { historyAround, historyOf } from "../job/run-history.ts";
@@ -21,7 +21,7 @@ export interface FailureStreak {
 export function failureStreak(job: DeepReadonly<Job>, facts: CronJobFacts): FailureStreak | undefined {
   const { cronJob, schedule } = facts;
   const { failures: existing, lastSuccessMs } = historyOf(facts.runs(), cronJob);
-  const own = runOf(job);
+  const own = toRun(job);
   // Its TTL may have removed the Job.
   const failures = [...existing.filter((run) => run.job !== own.job), own];
   const [first = own] = failures;
@@ -53,7 +53,7 @@ const withEnd = (run: CronJobRun): readonly [CronJobRun, number] => [run, latest
 /** Like `failureStreak`, for a series without a schedule. Jobs that have run concurrently count as one run. */
 export function ownerFailureStreak(job: DeepReadonly<Job>, cluster: ClusterView): FailureStreak | undefined {
   const { failures, lastSuccessMs } = historyAround(job, cluster);
-  let first = runOf(job);
+  let first = toRun(job);
   let createdMs = latestMs([first.createdAt]);
   let count = 1;
   for (const [run, endMs] of ends.get(failures, () => failures.map(withEnd).toReversed())) {

@@ -11,9 +11,9 @@ import {
   showEvents,
 } from "../../findings/index.ts";
 import { withHookOrder } from "../causes/hooks.ts";
-import type { Subject } from "../causes/rule.ts";
+import type { PodOrJob } from "../causes/rule.ts";
 import { stepsForCause } from "../causes/steps.ts";
-import type { ClusterView, ContainerFailure, LastWords, PodFailure } from "../cluster/cluster-view.ts";
+import type { ClusterView, ContainerFailure, FailureEvent, PodFailure } from "../cluster/cluster-view.ts";
 import {
   describeExit,
   type ExitExplanation,
@@ -21,9 +21,9 @@ import {
   type FailedRun,
   hasNeverRun,
   hasProcess,
-  needsWords,
+  needsExitEvent,
   stepAfterKill,
-  wordsAboutExit,
+  exitEventMessage,
 } from "../pod/container-exit.ts";
 import { isDeleting, isRemovedByTtl } from "./job.ts";
 import { unfinishedLog } from "../pod/logs.ts";
@@ -36,7 +36,7 @@ export interface JobFailure {
   readonly failure: PodFailure | undefined;
   /** The pod of `failure`, if it still exists. */
   readonly pod: DeepReadonly<Pod> | undefined;
-  readonly words: LastWords | undefined;
+  readonly words: FailureEvent | undefined;
   /** The pods of later runs, which may fail in the same way. */
   readonly laterPods: () => readonly DeepReadonly<Pod>[];
 }
@@ -47,7 +47,7 @@ type FailureText = FailureSummary & Pick<RawFinding, "next" | "log" | "noLog">;
 /** Whether events must be looked up, because the status of the pods does not show why the Job failed. */
 export function needsEvents({ condition, failure }: Pick<JobFailure, "condition" | "failure">): boolean {
   if (!failure || condition.reason === "DeadlineExceeded") return true;
-  return !failure.stopped && needsWords(failure.container ?? {});
+  return !failure.stopped && needsExitEvent(failure.container ?? {});
 }
 
 /** Returns the finding of a failed Job. Its deadline explains it first, then the status of its failed pod, and then events. */
@@ -125,7 +125,7 @@ function afterDeadline({ job, failure, words }: JobFailure): FailureText {
   };
 }
 
-function stepsBeforeStart(job: DeepReadonly<Job>, words: LastWords): readonly NextStep[] {
+function stepsBeforeStart(job: DeepReadonly<Job>, words: FailureEvent): readonly NextStep[] {
   return withHookOrder(job, words.message, [
     ...stepsForCause(words, { job }),
     words.fate === "notCreated" ? readJob(job) : readEventsAbout(job, words.about),
@@ -135,7 +135,7 @@ function stepsBeforeStart(job: DeepReadonly<Job>, words: LastWords): readonly Ne
 /** Returns the steps for a pod that Kubernetes has stopped or rejected. */
 function stepsAfterStop(
   stopped: NonNullable<PodFailure["stopped"]>,
-  subject: Subject,
+  subject: PodOrJob,
   read: NextStep,
 ): readonly NextStep[] {
   if (stopped.reason.startsWith("Evict")) return [{ ...read, text: remedyForEviction(stopped) }];
@@ -222,7 +222,7 @@ export function describePodFailure(
 ): FailureText | undefined {
   const failure = failureOf(pod);
   const container = failure?.stopped ? undefined : failure?.container;
-  const said = container && wordsAboutExit(failedRunOf(pod, container), cluster);
+  const said = container && exitEventMessage(failedRunOf(pod, container), cluster);
   return failure && afterPodFailure(failure, { job, pod }, said);
 }
 
@@ -252,7 +252,7 @@ function remedyWithoutLog(job: DeepReadonly<Job>, container: ContainerFailure): 
   return `The log was deleted with the pod. Look in your log store, or run the Job again${ttl}.`;
 }
 
-export function remedyForEviction({ message }: Pick<LastWords, "message">): string {
+export function remedyForEviction({ message }: Pick<FailureEvent, "message">): string {
   const [, resource] = /low on resource: ([\w-]+)/.exec(message) ?? [];
   if (resource) return `Request as much ${resource} as the container uses, or make it use less.`;
   if (/exceed(?:s|ed) .*limit/.test(message)) return "Raise the pod's storage limit, or write to a persistent volume.";

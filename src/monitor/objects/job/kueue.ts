@@ -7,10 +7,10 @@ import {
   type Pod,
 } from "../../../runtime/kube/index.ts";
 import { annotationNames } from "../cluster/annotations.ts";
-import { type ClusterView, lookupResources, type Workload } from "../cluster/cluster-view.ts";
+import { type ClusterView, lookupResources, type KueueWorkload } from "../cluster/cluster-view.ts";
 import { bySince, type Since } from "../../findings/index.ts";
 import { conditionOf, isDeleting, isRunOfCronJob, isSuspended, startedSince, suspendedSince } from "./job.ts";
-import { byName, podCreated } from "../pod/pod.ts";
+import { byPodName, podCreated } from "../pod/pod.ts";
 import { byOldest } from "./series.ts";
 
 /** Label of a Job, its owner or a pod with its Kueue LocalQueue. */
@@ -41,7 +41,7 @@ export interface KueueWait extends Since {
   /** The LocalQueue. Not safe to print. */
   readonly queue: string | undefined;
   /** Null if there is none, undefined if that is not known. */
-  readonly workload: DeepReadonly<Workload> | null | undefined;
+  readonly workload: DeepReadonly<KueueWorkload> | null | undefined;
 }
 
 /** Returns the wait of a Job that is suspended or has a pod behind Kueue's gate. Its Workload is looked up only after `lookupAfterMs`. */
@@ -90,7 +90,7 @@ export function isUnadmitted({ workload }: KueueWait): boolean {
 }
 
 /** Whether Kueue has written nothing to the status of the Workload, although it is active. */
-export function lacksStatus({ spec, status }: DeepReadonly<Workload>): boolean {
+export function lacksStatus({ spec, status }: DeepReadonly<KueueWorkload>): boolean {
   return spec.active !== false && !status.conditions?.length && !status.admissionChecks?.length;
 }
 
@@ -114,7 +114,7 @@ function waitStart(job: DeepReadonly<Job>, cluster: ClusterView, lookupAfterMs: 
       const since = podCreated(pod) ?? startedSince(job);
       return since ? { since, pod, lookupMs: since.sinceMs + lookupAfterMs } : [];
     });
-  return starts.sort((a, b) => bySince(a.since, b.since) || byName(a.pod, b.pod))[0];
+  return starts.sort((a, b) => bySince(a.since, b.since) || byPodName(a.pod, b.pod))[0];
 }
 
 function queueOf({ metadata }: DeepReadonly<KubeObject>): string | undefined {
@@ -147,7 +147,7 @@ function workloadOf(object: DeepReadonly<KubeObject>, cluster: ClusterView): Kue
 }
 
 /** Returns the Workload of the nearest owner that has one. The Jobs of such an owner have none of their own. */
-function workloadOfOwner(job: DeepReadonly<Job>, cluster: ClusterView): DeepReadonly<Workload> | undefined {
+function workloadOfOwner(job: DeepReadonly<Job>, cluster: ClusterView): DeepReadonly<KueueWorkload> | undefined {
   for (const child of mayWaitWithOwner(job) ? [job, ...ancestorsOf(job, cluster)] : []) {
     const owner = controllerOf(child);
     const workload = owner && workloadFor(owner.uid, job.metadata.namespace ?? "", cluster);

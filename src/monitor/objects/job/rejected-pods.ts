@@ -31,7 +31,7 @@ type RejectedBy =
   | "other";
 
 /** Why the API server rejects the pods of a Job, according to the Job's `FailedCreate` events. */
-export interface Rejection extends Since {
+export interface PodRejection extends Since {
   readonly by: RejectedBy;
   /** Name of the quota, webhook, policy, level or ServiceAccount. Empty if the event has none. Not safe to print. */
   readonly name: string;
@@ -46,19 +46,19 @@ export interface Rejection extends Since {
 }
 
 /** The fields that all findings about a rejection share. */
-export function rejectionFacts(rejection: Rejection): Pick<RawFinding, keyof Since | "untilMs" | "evidence"> {
+export function rejectionFacts(rejection: PodRejection): Pick<RawFinding, keyof Since | "untilMs" | "evidence"> {
   const { untilMs, last } = rejection;
   const line = rejectionLine(rejection);
   if (untilMs !== undefined) return { ...pickSince(rejection), untilMs, evidence: [line] };
   return { ...pickSince(rejection), evidence: [line, `No event shows an attempt after ${rfc3339(last.sinceMs)}`] };
 }
 
-export function rejectionLine({ text, times }: Rejection): string {
+export function rejectionLine({ text, times }: PodRejection): string {
   return `Event FailedCreate (${times} times): ${quoted(text)}`;
 }
 
 /** Returns why the Job's pods are rejected. A denial counts until a pod is created, but an error only while new events repeat it. */
-export function rejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Rejection | undefined {
+export function rejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: number): PodRejection | undefined {
   const rejection = lastRejectionOf(job, cluster, now);
   if (!rejection || rejection.untilMs !== undefined) return rejection;
   const isFailure = rejection.by === "webhookFailed" || rejection.by === "other";
@@ -69,7 +69,7 @@ export function rejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: n
  * Returns why the last attempt to create a pod failed, however long ago. Its age counts from its first event after the last pod was
  * created. Returns undefined if the Job has all its pods.
  */
-export function lastRejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: number): Rejection | undefined {
+export function lastRejectionOf(job: DeepReadonly<Job>, cluster: ClusterView, now: number): PodRejection | undefined {
   const attempts = createAttempts(job, cluster, now) ?? [];
   const created = latestOf(
     startedSince(job),
@@ -116,7 +116,7 @@ const PATTERNS: Readonly<Record<Exclude<RejectedBy, "forbidden" | "other">, RegE
 const PREFIX =
   /^(?:\(combined from similar events\): )?(?:Error creating: )?(?:[Pp]ods? (?:"[^"]*" )?is (?:forbidden|invalid): )?/;
 
-export function rejectedBy(text: string): Pick<Rejection, "by" | "name" | "words"> {
+export function rejectedBy(text: string): Pick<PodRejection, "by" | "name" | "words"> {
   const matches = Object.entries(PATTERNS).flatMap(([by, pattern]) => {
     const match = pattern.exec(text);
     return match ? { by: by as RejectedBy, match } : [];

@@ -7,7 +7,7 @@ import { hasIndexIn, indexOfPod } from "./indexes.ts";
 import { conditionOf, isDeleting, MAX_BACKOFF_MS } from "./job.ts";
 
 /** The pods of an unfinished Job that have failed since one last succeeded. */
-export interface Retries {
+export interface PodRetries {
   /** Set if they are only those of this index. */
   readonly index?: string;
   readonly failed: number;
@@ -26,7 +26,7 @@ export interface Retries {
 const REPLACED_AFTER_MS = MAX_BACKOFF_MS + 60_000;
 
 /** Summarizes a Job's failed pods, if any. Leaves out disruptions, which say nothing about the work, and indexes that are not retried. */
-export function retriesOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Retries | undefined {
+export function retriesOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): PodRetries | undefined {
   const all = pods.filter(
     (pod) => pod.status.phase === "Failed" && !isDeleting(pod) && !conditionOf(pod, "DisruptionTarget"),
   );
@@ -51,7 +51,11 @@ export function retriesOf(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Po
 }
 
 /** The retries of each open index that has more than `count` failures, whatever the other indexes do. The most failures first. */
-export function retriesByIndex(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[], count: number): Retries[] {
+export function retriesByIndex(
+  job: DeepReadonly<Job>,
+  pods: readonly DeepReadonly<Pod>[],
+  count: number,
+): PodRetries[] {
   const { completedIndexes = "" } = job.status;
   if (job.spec.completionMode !== "Indexed" || pods.length <= count) return [];
   const all = Array.from(Map.groupBy(pods, indexOfPod), ([index, own]) => {

@@ -3,9 +3,9 @@ import { getOrCreate } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, Event, Job } from "../../../runtime/kube/index.ts";
 import { quoted } from "../../findings/index.ts";
 import { NO_VICTIMS } from "../causes/scheduling.ts";
-import type { LastWords } from "../cluster/cluster-view.ts";
-import { isEviction } from "../pod/entries.ts";
-import { storyOf, whyKilled } from "../pod/story.ts";
+import type { FailureEvent } from "../cluster/cluster-view.ts";
+import { isEviction } from "../pod/timeline-entries.ts";
+import { podTimeline, whyKilled } from "../pod/timeline.ts";
 import { createdMs, finishedSince } from "./job.ts";
 import { type EventList, firstMs, gistOf, lastMs, latestFirst } from "../pod/events.ts";
 
@@ -108,7 +108,7 @@ export function evictionsOf(
 }
 
 /** Returns the event that explains the end of a failed Job's last pod or, if no event is about a pod, why none was created. */
-export function lastWordsIn(job: DeepReadonly<Job>, events: EventList): LastWords | undefined {
+export function findFailureEvent(job: DeepReadonly<Job>, events: EventList): FailureEvent | undefined {
   const ofPods = podEventsOf(job, events);
   const [latest] = ofPods;
   if (!latest) {
@@ -118,7 +118,7 @@ export function lastWordsIn(job: DeepReadonly<Job>, events: EventList): LastWord
     return toFailureEvent("notCreated", rejections.toSorted(latestFirst)[0]);
   }
   const ofPod = ofPods.filter((event) => podOf(event) === podOf(latest));
-  const timeline = storyOf(undefined, ofPod);
+  const timeline = podTimeline(undefined, ofPod);
   const kill = ofPod.find(({ reason }) => reason === "Killing");
   // The kubelet reports `Killing` only for a container that runs.
   const obstacle = kill
@@ -145,7 +145,7 @@ function isDeletionByOthers(event: DeepReadonly<Event>, job: DeepReadonly<Job>, 
 }
 
 /** The kubelet stops what runs. If that is only one init container, the work has never begun. */
-function unfinishedInit(events: EventList): LastWords | undefined {
+function unfinishedInit(events: EventList): FailureEvent | undefined {
   const stopped = events.filter(({ reason }) => reason === "Killing");
   const paths = events.map(({ involvedObject }) => involvedObject?.fieldPath ?? "");
   const [, name] = /^spec\.initContainers\{(.+)\}$/.exec(stopped[0]?.involvedObject?.fieldPath ?? "") ?? [];
@@ -157,7 +157,7 @@ function unfinishedInit(events: EventList): LastWords | undefined {
   });
 }
 
-function toFailureEvent(fate: LastWords["fate"], event: DeepReadonly<Event> | undefined): LastWords | undefined {
+function toFailureEvent(fate: FailureEvent["fate"], event: DeepReadonly<Event> | undefined): FailureEvent | undefined {
   return (
     event && {
       fate,

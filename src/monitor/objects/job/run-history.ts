@@ -1,7 +1,7 @@
 import { compareText } from "../../../runtime/base/index.ts";
 import { type CronJob, type DeepReadonly, isFinishedJob, type Job } from "../../../runtime/kube/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
-import { type CronJobRun, latestMs, runOf } from "../cronjob/cronjob-run.ts";
+import { type CronJobRun, latestMs, toRun } from "../cronjob/cronjob-run.ts";
 import { ListMemo } from "./list-memo.ts";
 import { hasOnlyRandomName, seriesOf } from "./series.ts";
 
@@ -33,7 +33,7 @@ const knownRuns: ListMemo<DeepReadonly<Job>, readonly CronJobRun[]> = new ListMe
 const histories: ListMemo<CronJobRun | DeepReadonly<Job>, RunHistory> = new ListMemo();
 
 export function runsOf(jobs: readonly DeepReadonly<Job>[]): readonly CronJobRun[] {
-  return knownRuns.get(jobs, () => jobs.map(runOf));
+  return knownRuns.get(jobs, () => jobs.map(toRun));
 }
 
 /** The Jobs of the same series, including this one if it exists. Empty for a single Job. */
@@ -45,7 +45,7 @@ export function siblingsOf(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "j
 /** The history of the series that the Job belongs to. */
 export function historyAround(job: DeepReadonly<Job>, cluster: Pick<ClusterView, "jobsOf">): RunHistory {
   const jobs = siblingsOf(job, cluster);
-  return histories.get(jobs, () => summarize(jobs.filter(isFinishedJob).map(runOf)));
+  return histories.get(jobs, () => summarize(jobs.filter(isFinishedJob).map(toRun)));
 }
 
 /** Durations of the runs that did the same work. If only a random-looking name links the Jobs, their images must match too. */
@@ -61,7 +61,7 @@ export function comparableDurations(
       .join(" ");
   const images = imagesOf(job);
   const finished = images === undefined ? [] : siblingsOf(job, cluster).filter(isFinishedJob);
-  return summarize(finished.filter((other) => imagesOf(other) === images).map(runOf)).durations;
+  return summarize(finished.filter((other) => imagesOf(other) === images).map(toRun)).durations;
 }
 
 /** Summarizes runs in any order. The status of their CronJob may add a success whose Job was deleted. */

@@ -45,7 +45,7 @@ function ownerValue(object: DeepReadonly<OwnerObject>, path: string): unknown {
 }
 
 /** Returns the first value at a path if it is a string that is not empty. */
-export function textAt(object: DeepReadonly<OwnerObject>, path: string | undefined): string | undefined {
+export function ownerText(object: DeepReadonly<OwnerObject>, path: string | undefined): string | undefined {
   const value = path === undefined ? undefined : ownerValue(object, path);
   return typeof value === "string" && value !== "" ? value : undefined;
 }
@@ -98,7 +98,7 @@ export function phaseOf(object: DeepReadonly<OwnerObject>, rules: OwnerRules): O
     const text = `${type}=${status}${reason ? ` (${reason})` : ""}`;
     return { phase: status === "True" ? "ready" : phaseNamed(reason, rules), text, since: conditionSince(ready) };
   }
-  const phase = textAt(object, rules.phase);
+  const phase = ownerText(object, rules.phase);
   return phase === undefined ? undefined : { phase: phaseNamed(phase, rules), text: phase, since: undefined };
 }
 
@@ -115,7 +115,7 @@ export interface OwnerWait {
   readonly condition: DeepReadonly<Condition>;
 }
 
-export function waitOf(object: DeepReadonly<OwnerObject>, { waits }: OwnerRules): OwnerWait | undefined {
+export function ownerWait(object: DeepReadonly<OwnerObject>, { waits }: OwnerRules): OwnerWait | undefined {
   for (const condition of conditionsOf(object)) {
     const { status, reason = "" } = condition;
     const interval = Object.hasOwn(waits, reason) ? waits[reason] : undefined;
@@ -126,7 +126,7 @@ export function waitOf(object: DeepReadonly<OwnerObject>, { waits }: OwnerRules)
 
 /** Returns a line of evidence if the owner waits for something. */
 export function waitLines(object: DeepReadonly<OwnerObject>, rules: OwnerRules): readonly string[] {
-  const wait = waitOf(object, rules);
+  const wait = ownerWait(object, rules);
   return wait ? [`waits: ${quoted(wait.reason)}, next check after ${wait.interval}`] : [];
 }
 

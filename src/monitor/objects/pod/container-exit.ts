@@ -16,7 +16,7 @@ import {
 } from "../../findings/index.ts";
 import { gistOf } from "./events.ts";
 import { containerOf } from "./pod.ts";
-import { fatalCheckIn, storyOf, whyKilled, whyNotStarted } from "./story.ts";
+import { fatalCheckIn, podTimeline, whyKilled, whyNotStarted } from "./timeline.ts";
 
 /** Conventions of shells and container runtimes. A process that a signal ends has 128 plus its number. */
 const EXIT_CODES: Readonly<Record<number, string>> = {
@@ -166,18 +166,18 @@ function startProblem(error: string): string {
 }
 
 /** Whether only an event can say why the container ended: it never ran, or the kubelet may have stopped it. */
-export function needsWords(exit: ContainerExit): boolean {
+export function needsExitEvent(exit: ContainerExit): boolean {
   const kind = classifyExit(exit);
   return kind === "not-started" || kind === "signaled" || (kind === "exited" && exit.isProbed === true);
 }
 
 /** Returns the message of the event that explains the exit, for a pod that still exists. May need a lookup. */
-export function wordsAboutExit(
+export function exitEventMessage(
   { pod, container, exit }: FailedRun,
   cluster: Pick<ClusterView, "eventsAbout">,
 ): string | undefined {
-  if (!needsWords(exit)) return undefined;
-  const timeline = storyOf(pod, cluster.eventsAbout(pod));
+  if (!needsExitEvent(exit)) return undefined;
+  const timeline = podTimeline(pod, cluster.eventsAbout(pod));
   if (hasNeverRun(exit)) return whyNotStarted(timeline, container)?.message;
   const kill = whyKilled(timeline, container);
   // Any other code may be the container's own, so the kill must belong to this run.

@@ -5,7 +5,7 @@ import type { PodFailure } from "../cluster/cluster-view.ts";
 import { isDeleting } from "../job/job.ts";
 import { logOfRun } from "./container-exit.ts";
 import { failureOf } from "./failure.ts";
-import { byName, isNativeSidecar } from "./pod.ts";
+import { byPodName, isNativeSidecar } from "./pod.ts";
 import { restartingContainers } from "./restarts.ts";
 
 /** Words in the names of sidecars, which may be listed before the main container. */
@@ -22,7 +22,7 @@ export function unfinishedLog(pod: DeepReadonly<Pod>, container: string): Contai
 
 /** The log of the work that one of these pods is doing. Empty if none runs. */
 export function runningLogIn(pods: readonly DeepReadonly<Pod>[]): Pick<RawFinding, "log"> {
-  const [log] = pods.toSorted(byName).flatMap((pod) => runningLogOf(pod) ?? []);
+  const [log] = pods.toSorted(byPodName).flatMap((pod) => runningLogOf(pod) ?? []);
   return log ? { log } : {};
 }
 

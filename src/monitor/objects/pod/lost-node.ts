@@ -15,7 +15,7 @@ import type { ClusterView } from "../cluster/cluster-view.ts";
 import { graceEndOf, isTerminating, lingeringLine, nextGraceEnd } from "./lingering.ts";
 import { checkNode, hasLostNode, NODE_SILENT_MS, nodeOf } from "./node.ts";
 import { isEvictedByTaint, isMarkedNotReady } from "./pod.ts";
-import { changeOf } from "./waiting.ts";
+import { lastTransition } from "./waiting.ts";
 
 type LostNode = Pick<RawFinding, keyof Since | "message" | "evidence" | "next" | "cause" | "pods" | "isNodeLost">;
 
@@ -57,15 +57,15 @@ function signOfLoss(pod: DeepReadonly<Pod>, now: number): Since | undefined {
   if (isFinishedPod(pod)) return undefined;
   const graceEnd = isTerminating(pod) ? graceEndOf(pod) : undefined;
   const signs = [
-    hasLostNode(pod) || isMarkedNotReady(pod) ? changeOf(pod, "Ready") : undefined,
-    isEvictedByTaint(pod) ? changeOf(pod, "DisruptionTarget") : undefined,
+    hasLostNode(pod) || isMarkedNotReady(pod) ? lastTransition(pod, "Ready") : undefined,
+    isEvictedByTaint(pod) ? lastTransition(pod, "DisruptionTarget") : undefined,
     graceEnd && graceEnd.sinceMs <= now ? graceEnd : undefined,
   ];
   return signs.filter((sign) => sign !== undefined).sort(bySince)[0];
 }
 
 /** Returns when to evaluate these pods again. No watch event marks the end of a grace period, or a minute without a heartbeat. */
-export function nextLookAtNodes(pods: readonly DeepReadonly<Pod>[], now: number): number | undefined {
+export function nextNodeCheck(pods: readonly DeepReadonly<Pod>[], now: number): number | undefined {
   const proofs = pods.map((pod) => (signOfLoss(pod, now)?.sinceMs ?? Number.NEGATIVE_INFINITY) + NODE_SILENT_MS);
   return nextAfter(now, [nextGraceEnd(pods, now), ...proofs]);
 }

@@ -15,7 +15,7 @@ import { conditionOf, isDeleting } from "../job/job.ts";
 export const TRACKING_FINALIZER = "batch.kubernetes.io/job-tracking";
 
 /** Sorts pods by name, because a `ClusterView` returns them in no particular order. */
-export function byName({ metadata: a }: DeepReadonly<Pod>, { metadata: b }: DeepReadonly<Pod>): number {
+export function byPodName({ metadata: a }: DeepReadonly<Pod>, { metadata: b }: DeepReadonly<Pod>): number {
   return compareText(a.name, b.name);
 }
 

@@ -16,20 +16,20 @@ import { memoryClause, uselessMemoryLimit } from "../causes/containers.ts";
 import { namesOwnFault } from "../causes/own-faults.ts";
 import { LACKS_OBJECT, missingObjectIn, stepForMissing } from "../causes/references.ts";
 import { printSpec } from "../causes/rule.ts";
-import { type Said, stepsForCause } from "../causes/steps.ts";
-import type { StoryEntry } from "./entries.ts";
+import { type KubeMessage, stepsForCause } from "../causes/steps.ts";
+import type { TimelineEntry } from "./timeline-entries.ts";
 import { eventLine, gistOf } from "./events.ts";
 import { checkNode, suspectNode } from "./node.ts";
 import { containerOf } from "./pod.ts";
-import type { PodStory } from "./story.ts";
-import { isUntouched, podCondition, type PodStep, type StepName } from "./waiting.ts";
+import type { PodTimeline } from "./timeline.ts";
+import { isUntouched, podCondition, type WaitingPod, type AwaitedStep } from "./waiting.ts";
 
 type StepText = Pick<RawFinding, "reason" | "message" | "next" | "cause" | "node" | "suspect">;
 
 /** Describes the step that a pod waits for, who must take it, and the last message. `timeline` is undefined if events are unknown. */
 export function describeStep(
-  waiting: PodStep,
-  timeline: PodStory | undefined,
+  waiting: WaitingPod,
+  timeline: PodTimeline | undefined,
 ): StepText & Pick<RawFinding, "evidence"> {
   const { pod, step } = waiting;
   const open = (timeline?.open ?? []).filter((entry) => isAboutStep(waiting, entry));
@@ -48,7 +48,7 @@ export function describeStep(
 }
 
 /** Whether what the pod asks for or runs is at fault, and not its node or its scheduler. */
-function isOwnFault(waiting: PodStep, last: StoryEntry | undefined): boolean {
+function isOwnFault(waiting: WaitingPod, last: TimelineEntry | undefined): boolean {
   const { pod, step, container } = waiting;
   if (step === "sandbox" && uselessMemoryLimit({ pod }) !== undefined) return true;
   if (step === "initialized" && container?.state?.running) return true;
@@ -56,7 +56,7 @@ function isOwnFault(waiting: PodStep, last: StoryEntry | undefined): boolean {
 }
 
 /** A scheduler that has written about the pod runs. The API server writes the reason `SchedulingGated`. */
-function hasSchedulerAnswered({ pod, step }: PodStep, last: StoryEntry | undefined): boolean {
+function hasSchedulerAnswered({ pod, step }: WaitingPod, last: TimelineEntry | undefined): boolean {
   const { reason = "SchedulingGated" } = podCondition(pod, "PodScheduled") ?? {};
   return step === "scheduled" && (reason !== "SchedulingGated" || last?.reason === "FailedScheduling");
 }
@@ -76,7 +76,7 @@ function schedulerName({ spec }: DeepReadonly<Pod>): string {
   return quoted(spec.schedulerName) || DEFAULT_SCHEDULER;
 }
 
-function plainText(waiting: PodStep, last: StoryEntry | undefined): StepText {
+function plainText(waiting: WaitingPod, last: TimelineEntry | undefined): StepText {
   const { pod, step, container } = waiting;
   const words = step === "ungated" ? "" : gistOf(wordsInStatus(waiting) || last?.message || last?.reason);
   // The scheduler does not even try a pod whose claim cannot be created.
@@ -92,19 +92,19 @@ function plainText(waiting: PodStep, last: StoryEntry | undefined): StepText {
 }
 
 /** The steps that the kubelet's events explain. At the others, a warning is from an earlier step, or its sender has stopped. */
-const STARTING: ReadonlySet<StepName> = new Set(["sandbox", "initialized", "started"]);
+const STARTING: ReadonlySet<AwaitedStep> = new Set(["sandbox", "initialized", "started"]);
 
 /** Whether an entry is about the awaited step. Older warnings are about steps that are done. The times of events are not exact. */
-function isAboutStep({ step, since }: PodStep, entry: StoryEntry): boolean {
+function isAboutStep({ step, since }: WaitingPod, entry: TimelineEntry): boolean {
   if (step !== "scheduled" && entry.step === "scheduled") return false;
   return entry.outcome === "begun" || entry.atMs === 0 || entry.atMs >= (since?.sinceMs ?? 0) - 1_000;
 }
 
 /** The kubelet updates the status only after it has tried to start all containers, so only events show how far it is. */
 function startingText(
-  waiting: PodStep,
-  timeline: PodStory | undefined,
-  last: StoryEntry | undefined,
+  waiting: WaitingPod,
+  timeline: PodTimeline | undefined,
+  last: TimelineEntry | undefined,
 ): StepText | undefined {
   const { pod, step, container } = waiting;
   const inStatus = wordsInStatus(waiting) ? container?.state?.waiting : undefined;
@@ -115,7 +115,7 @@ function startingText(
   return last.outcome === "begun" ? pullText(pod, last.subject) : failureText(waiting, last, last);
 }
 
-function failureText(waiting: PodStep, said: Said, last: StoryEntry | undefined): StepText {
+function failureText(waiting: WaitingPod, said: KubeMessage, last: TimelineEntry | undefined): StepText {
   const { pod, step } = waiting;
   const next = [...stepsForCause(said, { pod }), readEvents("Pod", pod)];
   if (step !== "sandbox") {
@@ -138,7 +138,7 @@ function pullText(pod: DeepReadonly<Pod>, image: string): StepText {
 }
 
 /** The status of a container changes only after its postStart hook has returned. */
-function hangingHookOf(pod: DeepReadonly<Pod>, { entries }: PodStory): StepText | undefined {
+function hangingHookOf(pod: DeepReadonly<Pod>, { entries }: PodTimeline): StepText | undefined {
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status;
   const hanging = [...initContainerStatuses, ...containerStatuses].find(
     (status) =>
@@ -155,7 +155,7 @@ function hangingHookOf(pod: DeepReadonly<Pod>, { entries }: PodStory): StepText 
   };
 }
 
-function unexplainedText(pod: DeepReadonly<Pod>, timeline: PodStory | undefined): StepText {
+function unexplainedText(pod: DeepReadonly<Pod>, timeline: PodTimeline | undefined): StepText {
   const why = timeline ? "no event says why" : "its events have not been read";
   return {
     reason: "SandboxNotReady",
@@ -165,13 +165,13 @@ function unexplainedText(pod: DeepReadonly<Pod>, timeline: PodStory | undefined)
   };
 }
 
-function wordsInStatus({ pod, step, container }: PodStep): string {
+function wordsInStatus({ pod, step, container }: WaitingPod): string {
   const { reason = "", message = "" } =
     (step === "scheduled" ? podCondition(pod, "PodScheduled") : container?.state?.waiting) ?? pod.status;
   return /^(ContainerCreating|PodInitializing)$/.test(reason) ? message : [reason, message].filter(Boolean).join(": ");
 }
 
-const TEXTS: Readonly<Record<StepName, (pod: DeepReadonly<Pod>, container: string) => StepText>> = {
+const TEXTS: Readonly<Record<AwaitedStep, (pod: DeepReadonly<Pod>, container: string) => StepText>> = {
   ungated(pod) {
     const gates = quoted(pod.spec.schedulingGates?.map((gate) => gate.name).join(", "));
     // Without gates, it is the scheduler's turn.

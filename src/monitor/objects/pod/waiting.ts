@@ -11,12 +11,12 @@ import { hasLostNode } from "./node.ts";
 import { isLeaving, isMarkedNotReady, isNativeSidecar, podCreated, podStart } from "./pod.ts";
 
 /** What must happen next in the life of a pod, in order. `reported`: the kubelet updates the pod's status. */
-export type StepName = "ungated" | "scheduled" | "reported" | "sandbox" | "initialized" | "started" | "finished";
+export type AwaitedStep = "ungated" | "scheduled" | "reported" | "sandbox" | "initialized" | "started" | "finished";
 
 /** A pod that waits for Kubernetes, or for a container before its main ones. */
-export interface PodStep {
+export interface WaitingPod {
   readonly pod: DeepReadonly<Pod>;
-  readonly step: StepName;
+  readonly step: AwaitedStep;
   /** When the step before was done. Undefined if the pod has no valid time at all. */
   readonly since: Since | undefined;
   /** The container that the step is about. */
@@ -24,8 +24,8 @@ export interface PodStep {
 }
 
 /** Returns the pods that wait for a step, the one that has waited longest first. */
-export function waitingPods(pods: readonly DeepReadonly<Pod>[]): readonly PodStep[] {
-  const sinceMs = ({ since }: PodStep): number => since?.sinceMs ?? 0;
+export function waitingPods(pods: readonly DeepReadonly<Pod>[]): readonly WaitingPod[] {
+  const sinceMs = ({ since }: WaitingPod): number => since?.sinceMs ?? 0;
   return pods
     .flatMap((pod) => nextPodStep(pod) ?? [])
     .sort((a, b) => sinceMs(a) - sinceMs(b) || compareText(a.pod.metadata.name, b.pod.metadata.name));
@@ -35,29 +35,29 @@ export function waitingPods(pods: readonly DeepReadonly<Pod>[]): readonly PodSte
  * Returns the step that a pod waits for. Undefined if it has finished, is being deleted, or runs its main containers. Reads only the
  * structure of the status, and no reason or message that a later version of Kubernetes could add.
  */
-function nextPodStep(pod: DeepReadonly<Pod>): PodStep | undefined {
+function nextPodStep(pod: DeepReadonly<Pod>): WaitingPod | undefined {
   if (isFinishedPod(pod) || isLeaving(pod)) return undefined;
   return isScheduled(pod) ? stepOnNode(pod) : unscheduledStep(pod);
 }
 
-function stepOnNode(pod: DeepReadonly<Pod>): PodStep | undefined {
+function stepOnNode(pod: DeepReadonly<Pod>): WaitingPod | undefined {
   const { phase, startTime, initContainerStatuses = [], containerStatuses = [] } = pod.status;
   if (hasLostNode(pod) || isMarkedNotReady(pod)) {
-    return { pod, step: "reported", since: changeOf(pod, "Ready") ?? podStart(pod) };
+    return { pod, step: "reported", since: lastTransition(pod, "Ready") ?? podStart(pod) };
   }
   if (containerStatuses.length === 0 && phase === "Running") return undefined;
-  const since = latestOf(changeOf(pod, "PodScheduled"), podStart(pod));
+  const since = latestOf(lastTransition(pod, "PodScheduled"), podStart(pod));
   if (startTime === undefined && containerStatuses.length === 0) return { pod, step: "reported", since };
   const hasSandbox = podCondition(pod, "PodReadyToStartContainers")?.status === "True";
   if (!hasSandbox && [...initContainerStatuses, ...containerStatuses].every(isUntouched)) {
     return { pod, step: "sandbox", since };
   }
-  return containerStep(pod, latestOf(since, hasSandbox ? changeOf(pod, "PodReadyToStartContainers") : undefined));
+  return containerStep(pod, latestOf(since, hasSandbox ? lastTransition(pod, "PodReadyToStartContainers") : undefined));
 }
 
-function unscheduledStep(pod: DeepReadonly<Pod>): PodStep {
+function unscheduledStep(pod: DeepReadonly<Pod>): WaitingPod {
   const step = pod.spec.schedulingGates?.length || isGated(pod) ? "ungated" : "scheduled";
-  return { pod, step, since: latestOf(changeOf(pod, "PodScheduled"), podCreated(pod)) };
+  return { pod, step, since: latestOf(lastTransition(pod, "PodScheduled"), podCreated(pod)) };
 }
 
 /** The API server sets this reason, and only the scheduler replaces it. */
@@ -65,7 +65,7 @@ function isGated(pod: DeepReadonly<Pod>): boolean {
   return podCondition(pod, "PodScheduled")?.reason === "SchedulingGated";
 }
 
-function containerStep(pod: DeepReadonly<Pod>, ready: Since | undefined): PodStep | undefined {
+function containerStep(pod: DeepReadonly<Pod>, ready: Since | undefined): WaitingPod | undefined {
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status;
   const init = currentInitContainer(pod);
   const container = init ?? containerStatuses.find((status) => isDue(pod, status));
@@ -130,6 +130,6 @@ export function podCondition({ status }: DeepReadonly<Pod>, type: string): DeepR
   return status.conditions?.find((condition) => condition.type === type);
 }
 
-export function changeOf(pod: DeepReadonly<Pod>, type: string): Since | undefined {
+export function lastTransition(pod: DeepReadonly<Pod>, type: string): Since | undefined {
   return sinceOf(podCondition(pod, type)?.lastTransitionTime, `pod condition ${type}`);
 }

@@ -1,7 +1,7 @@
 import { PRECISION_MS } from "../starts.ts";
 import { otherWorkUntil } from "./busy.ts";
 import { rules } from "./order.ts";
-import { BURST_MS, MIN_GRACE_MS, type ObjectHistory, type RuleContext, type Siblings, type Wait } from "./rule.ts";
+import { BURST_MS, MIN_GRACE_MS, type ObjectHistory, type RuleContext, type SiblingFacts, type Wait } from "./rule.ts";
 
 /** If a controller has passed over more than this part of the objects, it handles only some objects of the type. */
 const MAX_IGNORED_PART = 1 / 3;
@@ -17,7 +17,7 @@ export function mayWait(history: ObjectHistory): boolean {
 export function waitsAmong(
   histories: readonly ObjectHistory[],
   total: number,
-  siblings: Siblings,
+  siblings: SiblingFacts,
   now: number,
 ): readonly Wait[] {
   const unanswered = histories.filter(
@@ -41,7 +41,7 @@ function leavesManyAlone(waits: readonly Wait[], total: number): boolean {
 }
 
 /** Adds an error that the controller has reported since the change. That explains the wait, and not a busy worker or a stopped watch. */
-function withReport(wait: Wait, { report }: Siblings): Wait {
+function withReport(wait: Wait, { report }: SiblingFacts): Wait {
   const isChange = wait.reason === "NeverReconciled" || wait.reason === "ChangeNotAcknowledged";
   if (!report || !isChange || wait.isOvertaken || report.error.at + 2 * PRECISION_MS < wait.sinceMs) return wait;
   const { namespace } = report.object.metadata;

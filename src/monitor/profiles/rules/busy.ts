@@ -1,22 +1,22 @@
 // Extends the grace period of a wait while the controller's worker may be busy. Each export returns until when, as wall time.
 import { saysWorkerRuns } from "../meanings.ts";
-import { PRECISION_MS, type Start } from "../starts.ts";
+import { PRECISION_MS, type WaitStart } from "../starts.ts";
 import { workUntil } from "./overdue-work.ts";
-import { EXCUSE_MS, type ObjectHistory, type RuleContext, type Siblings, startAt } from "./rule.ts";
+import { EXCUSE_MS, type ObjectHistory, type RuleContext, type SiblingFacts, startAt } from "./rule.ts";
 
 /** For how long a write of the status shows that a worker is busy. */
 const SEEN_BUSY_MS = 8 * 60_000;
 const NEVER = Number.NEGATIVE_INFINITY;
 
 /** Returns until when work on the same object may delay a change, because only one worker reconciles an object at a time. */
-export function ownWorkUntil(history: ObjectHistory, siblings: Siblings): number {
+export function ownWorkUntil(history: ObjectHistory, siblings: SiblingFacts): number {
   const until = workUntil(history, siblings);
   if (siblings.type.policy.hasProfile || holdsWorker(history)) return until;
   return Math.min(until, lastSeenAt(history) + SEEN_BUSY_MS);
 }
 
 /** Returns until when work on another object may occupy the only worker. If many objects wait, this needs recent, clear evidence. */
-export function otherWorkUntil(histories: readonly ObjectHistory[], siblings: Siblings, areMany: boolean): number {
+export function otherWorkUntil(histories: readonly ObjectHistory[], siblings: SiblingFacts, areMany: boolean): number {
   if (siblings.type.policy.answersAtOnce) return NEVER;
   const untilOf = (history: ObjectHistory): number => {
     const seenAt = lastSeenAt(history);
@@ -30,7 +30,7 @@ export function otherWorkUntil(histories: readonly ObjectHistory[], siblings: Si
 }
 
 /** Returns until when one of a few waiting objects may be queued: while the controller answers older ones in its usual time. */
-export function queueUntil({ sinceMs }: Start, context: RuleContext): number {
+export function queueUntil({ sinceMs }: WaitStart, context: RuleContext): number {
   const { type, areMany, answeredUpTo, lastAnswerAt, graceMs } = context;
   if (type.policy.answersAtOnce || areMany || answeredUpTo > sinceMs) return NEVER;
   return Math.min(lastAnswerAt + graceMs, sinceMs + EXCUSE_MS);

@@ -1,7 +1,7 @@
-import { covers } from "../starts.ts";
-import { EXCUSE_MS, overdue, type Rule, startAt } from "./rule.ts";
+import { isAcknowledged } from "../starts.ts";
+import { EXCUSE_MS, timerWait, type WaitRule, startAt } from "./rule.ts";
 
-export const changeWhileFailing: Rule = {
+export const changeWhileFailing: WaitRule = {
   name: "change-while-failing",
   evidence: "it is failing, and a later change has no answer",
   healthyCase: "the controller fails in the same way again, and so writes nothing",
@@ -9,10 +9,10 @@ export const changeWhileFailing: Rule = {
   mayApply: ({ object }) => object.state === "failing" && object.deletedAt === undefined,
   waitOf({ object }, context) {
     const { wanted, handled, specWrite, statusWrite } = object;
-    if (wanted === undefined || covers(handled, wanted)) return undefined;
+    if (wanted === undefined || isAcknowledged(handled, wanted)) return undefined;
     if (specWrite?.at === undefined || specWrite.at <= (statusWrite?.at ?? Number.POSITIVE_INFINITY)) return undefined;
     const start = startAt(specWrite.at, 0, "metadata.managedFields");
-    const wait = overdue(object, "ChangeNotAcknowledged", start, EXCUSE_MS, context);
+    const wait = timerWait(object, "ChangeNotAcknowledged", start, EXCUSE_MS, context);
     const isAlive = context.answeredUpTo > start.sinceMs || context.ranUpTo > start.sinceMs;
     return wait && { ...wait, detail: "failing", isHeld: true, isRemark: isAlive };
   },

@@ -1,10 +1,10 @@
 import type { Digest } from "../digest.ts";
 import { protectsFromDeletion } from "../meanings.ts";
-import { needOf } from "../starts.ts";
-import { answerable, EXCUSE_MS, overdue, type Rule, startAt, type Wait } from "./rule.ts";
+import { awaitedAnswer } from "../starts.ts";
+import { eventWait, EXCUSE_MS, timerWait, type WaitRule, startAt, type Wait } from "./rule.ts";
 import { isWrittenAfter } from "./unanswered-change.ts";
 
-export const unansweredDeletion: Rule = {
+export const unansweredDeletion: WaitRule = {
   name: "unanswered-deletion",
   evidence: "it is deleted, and has the controller's finalizer",
   healthyCase: "the finalizer protects an object that is in use",
@@ -14,8 +14,8 @@ export const unansweredDeletion: Rule = {
     const { object, changes } = history;
     const { policy, deletionMs } = context.type;
     const [deletion] = changes;
-    if (!deletion || needOf(object) !== "DeletionWaiting") return undefined;
-    const wait = answerable(object, "DeletionWaiting", deletion, context);
+    if (!deletion || awaitedAnswer(object) !== "DeletionWaiting") return undefined;
+    const wait = eventWait(object, "DeletionWaiting", deletion, context);
     const isWritten = isWrittenAfter(deletion, history, context);
     const graceMs = isWritten ? Math.max(deletionMs, EXCUSE_MS) : context.stats.deletionGraceMs;
     return {
@@ -29,7 +29,7 @@ export const unansweredDeletion: Rule = {
   describe: describeDeletion,
 };
 
-export const blockedDeletion: Rule = {
+export const blockedDeletion: WaitRule = {
   name: "blocked-deletion",
   evidence:
     "it is deleted, and remains although the controller has answered, or because of another controller's finalizer",
@@ -38,10 +38,10 @@ export const blockedDeletion: Rule = {
   mayApply: ({ object }) => object.finalizer !== undefined,
   waitOf({ object }, context) {
     const { deletedAt, finalizer } = object;
-    if (finalizer === undefined || needOf(object)) return undefined;
+    if (finalizer === undefined || awaitedAnswer(object)) return undefined;
     const start = startAt(deletedAt, 0, "metadata.deletionTimestamp");
     const graceMs = context.isUninstalled && object.hasFinalizer ? 0 : Math.max(context.type.deletionMs, EXCUSE_MS);
-    const wait = overdue(object, "DeletionWaiting", start, graceMs, context);
+    const wait = timerWait(object, "DeletionWaiting", start, graceMs, context);
     return wait && { ...wait, detail: finalizerOf(object), isHeld: true, isRemark: protectsFromDeletion(finalizer) };
   },
   describe: describeDeletion,

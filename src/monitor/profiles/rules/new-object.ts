@@ -1,9 +1,9 @@
 import { isOfKubernetes } from "../conventions.ts";
-import { isSeen, needOf, type Start } from "../starts.ts";
+import { isSeen, awaitedAnswer, type WaitStart } from "../starts.ts";
 import { ownWorkUntil, queueUntil } from "./busy.ts";
-import { answerable, BURST_MS, EXCUSE_MS, type Rule, type RuleContext } from "./rule.ts";
+import { eventWait, BURST_MS, EXCUSE_MS, type WaitRule, type RuleContext } from "./rule.ts";
 
-export const newObject: Rule = {
+export const newObject: WaitRule = {
   name: "new-object",
   evidence: "it has no status, although other objects of its type have one",
   healthyCase: "the controller leaves it to another instance, and has answered newer objects",
@@ -13,10 +13,10 @@ export const newObject: Rule = {
     const { object, changes } = history;
     const { type, hasReconciled } = context;
     const [creation] = changes;
-    if (!creation || needOf(object) !== "NeverReconciled") return undefined;
+    if (!creation || awaitedAnswer(object) !== "NeverReconciled") return undefined;
     // The type may have no status that a controller writes.
     if (type.isAssumed && !hasReconciled) return undefined;
-    const plain = answerable(object, "NeverReconciled", creation, context);
+    const plain = eventWait(object, "NeverReconciled", creation, context);
     const wait = { ...plain, isOvertaken: plain.isOvertaken && !isInBacklog(creation, context) };
     const busyUntil = Math.max(
       ownWorkUntil(history, context),
@@ -36,6 +36,9 @@ export const newObject: Rule = {
 };
 
 /** Whether the controller still works through the objects that were created with this one, so it has not skipped it. */
-function isInBacklog({ sinceMs }: Start, { areMany, answeredUpTo, lastAnswerAt, graceMs, now }: RuleContext): boolean {
+function isInBacklog(
+  { sinceMs }: WaitStart,
+  { areMany, answeredUpTo, lastAnswerAt, graceMs, now }: RuleContext,
+): boolean {
   return areMany && answeredUpTo < sinceMs + BURST_MS && now - lastAnswerAt < graceMs;
 }

@@ -1,15 +1,15 @@
-import { needOf } from "../starts.ts";
-import { answerable, type Rule } from "./rule.ts";
+import { awaitedAnswer } from "../starts.ts";
+import { eventWait, type WaitRule } from "./rule.ts";
 
 const GRACE_MS = 15 * 60_000;
 const MIN_OWNERS = 2;
 
-export const noChildren: Rule = {
+export const noChildren: WaitRule = {
   name: "no-children",
   evidence: "no object of its type has a status, most own a Deployment, StatefulSet or DaemonSet, and it owns none",
   healthyCase: "a newer object owns one, so this one may need none",
   deadline: "after 15 minutes",
-  mayApply: ({ object, changes }) => changes.length > 0 && needOf(object) === "NeverReconciled",
+  mayApply: ({ object, changes }) => changes.length > 0 && awaitedAnswer(object) === "NeverReconciled",
   suspectsAmong(histories, { hasReconciled, type, workloadsOf }) {
     if (hasReconciled || !type.isAssumed) return [];
     const owners = histories.filter(({ object }) => workloadsOf(object).length > 0);
@@ -20,7 +20,7 @@ export const noChildren: Rule = {
   },
   waitOf({ object, changes: [creation] }, context) {
     if (!creation) return undefined;
-    return { ...answerable(object, "NeverReconciled", creation, context), graceMs: GRACE_MS, detail: "no workload" };
+    return { ...eventWait(object, "NeverReconciled", creation, context), graceMs: GRACE_MS, detail: "no workload" };
   },
   describe: (_, objects, since) => `No workload was created for ${objects} since ${since}, although older ones own one`,
 };

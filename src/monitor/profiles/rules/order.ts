@@ -6,14 +6,14 @@ import { outdatedCopy } from "./outdated-copy.ts";
 import { outdatedCount } from "./outdated-count.ts";
 import { overdueRun } from "./overdue-run.ts";
 import { overdueWork } from "./overdue-work.ts";
-import type { Rule } from "./rule.ts";
+import type { WaitRule } from "./rule.ts";
 import { staleTime } from "./stale-time.ts";
 import { unansweredChange } from "./unanswered-change.ts";
 import { unfinishedReconcile } from "./unfinished-reconcile.ts";
 import { unhandledRequest } from "./unhandled-request.ts";
 
 /** All rules. If several apply to an object, the wait with the earliest deadline counts, and of equal ones the first in this list. */
-export const rules: readonly Rule[] = [
+export const rules: readonly WaitRule[] = [
   unansweredChange,
   newObject,
   unansweredDeletion,

@@ -1,10 +1,10 @@
 import { OF_WORKLOAD } from "../starts.ts";
-import { overdue, type Rule, startAt } from "./rule.ts";
+import { timerWait, type WaitRule, startAt } from "./rule.ts";
 
 const GRACE_MS = 5 * 60_000;
 
 /** Finds a controller whose cache of workloads is stale. Such a controller still answers each change of its own objects. */
-export const outdatedCount: Rule = {
+export const outdatedCount: WaitRule = {
   name: "outdated-count",
   evidence: "its only workload has `spec.replicas` ready pods, but its `status.replicas` has another number",
   healthyCase: "the controller has written the status since, or no object of the type has shown the right number",
@@ -19,7 +19,7 @@ export const outdatedCount: Rule = {
     const completeAt = workload.statusWrite?.at;
     if (completeAt === undefined || completeAt < (object.statusWrite?.at ?? Number.POSITIVE_INFINITY)) return undefined;
     const start = startAt(completeAt, 0, OF_WORKLOAD);
-    const wait = overdue(object, "StatusOutdated", start, GRACE_MS, context);
+    const wait = timerWait(object, "StatusOutdated", start, GRACE_MS, context);
     const detail = `status.replicas is ${object.counts?.current}, but its workload has ${ready} ready`;
     // The controller may still answer changes.
     return wait && { ...wait, detail, isHeld: true };

@@ -1,11 +1,11 @@
 import { JITTER } from "../../language/index.ts";
 import { KOPF_RETRY } from "../built-in.ts";
-import type { Run } from "../digest.ts";
+import type { ScheduledRun } from "../digest.ts";
 import type { Profile } from "../profile.ts";
 import { PRECISION_MS } from "../starts.ts";
-import { overdue, type Rule } from "./rule.ts";
+import { timerWait, type WaitRule } from "./rule.ts";
 
-export const overdueRun: Rule = {
+export const overdueRun: WaitRule = {
   name: "overdue-run",
   evidence: "a time such as `status.nextRunTime`, or a run of its profile, has passed",
   healthyCase: "the run is in progress, or the time had passed when the controller wrote it",
@@ -19,14 +19,14 @@ export const overdueRun: Rule = {
     const sinceMs = Math.max(run.dueAt + skewMs, activeSinceMs) + PRECISION_MS;
     const start = { sinceMs, earliestMs: run.dueAt, source: run.field ?? dueTimeSource(run, profile) };
     const graceMs = context.graceMs + JITTER * (run.dueAt - (run.lastAt ?? run.dueAt));
-    const wait = overdue(object, "RunOverdue", start, graceMs, context);
+    const wait = timerWait(object, "RunOverdue", start, graceMs, context);
     const isByConvention = run.field !== undefined;
     return wait && { ...wait, isHeld: wait.isHeld || (isByConvention && !policy.trustsConventions) };
   },
   describe: ({ object }, objects, since) => `No ${object.run?.name} of ${objects} since ${since}`,
 };
 
-function dueTimeSource({ name }: Run, { schedule, retryAt = KOPF_RETRY }: Profile): string {
+function dueTimeSource({ name }: ScheduledRun, { schedule, retryAt = KOPF_RETRY }: Profile): string {
   if (name !== schedule?.name) return retryAt;
   return schedule.due ?? `${[schedule.last].flat()[0]} + ${schedule.every}`;
 }

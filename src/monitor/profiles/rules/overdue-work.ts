@@ -1,12 +1,12 @@
 import type { Digest } from "../digest.ts";
-import { EXCUSE_MS, type ObjectHistory, overdue, type Rule, type Siblings, startAt } from "./rule.ts";
+import { EXCUSE_MS, type ObjectHistory, timerWait, type WaitRule, type SiblingFacts, startAt } from "./rule.ts";
 
 /** Without a profile, `spec.timeout` may mean something else. */
 const MIN_ASSUMED_WORK_MS = 10 * 60_000;
 /** Work may have several steps between two writes of the status, each with the whole timeout. */
 const STEPS = 2;
 
-export const overdueWork: Rule = {
+export const overdueWork: WaitRule = {
   name: "overdue-work",
   evidence: "it is in progress, such as `Reconciling`, `Issuing` or `Ready=Unknown`",
   healthyCase: "all objects of the type stay in such a phase for good",
@@ -17,7 +17,7 @@ export const overdueWork: Rule = {
     const work = workOf(object, context);
     if (!work) return undefined;
     const start = startAt(work.at, changedAt, "status");
-    const wait = overdue(object, "WorkOverdue", start, workUntil(history, context) - start.sinceMs, context);
+    const wait = timerWait(object, "WorkOverdue", start, workUntil(history, context) - start.sinceMs, context);
     // Only a controller that is known to give up at its timeout would have said something by now.
     return wait && { ...wait, detail: work.name, isHeld: wait.isHeld || !context.type.profile.timeout };
   },
@@ -25,7 +25,7 @@ export const overdueWork: Rule = {
 };
 
 /** The deadline of the work on this object. */
-export function workUntil({ object, changedAt }: ObjectHistory, siblings: Siblings): number {
+export function workUntil({ object, changedAt }: ObjectHistory, siblings: SiblingFacts): number {
   const work = workOf(object, siblings);
   if (!work) return Number.NEGATIVE_INFINITY;
   const ownMs = work.timeoutMs === undefined ? EXCUSE_MS : STEPS * work.timeoutMs;
@@ -33,7 +33,7 @@ export function workUntil({ object, changedAt }: ObjectHistory, siblings: Siblin
   return startAt(work.at, changedAt, "").sinceMs + allowedMs;
 }
 
-function workOf({ work, state }: Digest, { type, stats }: Siblings): Digest["work"] {
+function workOf({ work, state }: Digest, { type, stats }: SiblingFacts): Digest["work"] {
   // Some controllers leave every object in a phase such as Reconciling for good. A user's profile can name its phases in `working`.
   const trustsPhases = stats.finishesWork && (type.policy.trustsConventions || type.isAssumed);
   if (work?.isPhase && !trustsPhases) return undefined;

@@ -1,9 +1,9 @@
 import type { Digest, ReportedError } from "../digest.ts";
 import type { ProfiledType } from "../profiled-type.ts";
-import { FIRST_SEEN, isSeen, type Need, PRECISION_MS, type Start } from "../starts.ts";
+import { FIRST_SEEN, isSeen, type AwaitedAnswer, PRECISION_MS, type WaitStart } from "../starts.ts";
 
 /** Finds one way in which an object can wait for its controller. All times in this file are wall time in milliseconds. */
-export interface Rule {
+export interface WaitRule {
   readonly name: string;
   /** What an object shows when the rule applies. The manual prints this and the next two. */
   readonly evidence: string;
@@ -15,16 +15,16 @@ export interface Rule {
   mayApply(history: ObjectHistory): boolean;
   /** For a rule that compares objects: takes those to which it may apply, and keeps those that `waitOf` should look at. */
   suspectsAmong?(histories: readonly ObjectHistory[], context: RuleContext): readonly ObjectHistory[];
-  waitOf(history: ObjectHistory, context: RuleContext): RuleWait | undefined;
+  waitOf(history: ObjectHistory, context: RuleContext): FoundWait | undefined;
   /** A sentence without a full stop. `objects` names the objects, and `since` is the start of the wait. */
   describe(wait: Wait, objects: string, since: string): string;
 }
 
 /** An object that waits for its controller. */
-export interface Wait extends Start {
-  readonly rule: Rule;
+export interface Wait extends WaitStart {
+  readonly rule: WaitRule;
   readonly object: Digest;
-  readonly reason: Need | "RunOverdue" | "RequestNotHandled" | "WorkOverdue" | "StatusOutdated";
+  readonly reason: AwaitedAnswer | "RunOverdue" | "RequestNotHandled" | "WorkOverdue" | "StatusOutdated";
   /** What it waits in or for, such as a phase or a finalizer. */
   readonly detail?: string | undefined;
   /** This much of its age is normal. Negative if the threshold counts from `earliestMs`. */
@@ -51,13 +51,13 @@ export interface ErrorReport {
 }
 
 /** A wait as its rule returns it. */
-export type RuleWait = Omit<Wait, "rule">;
+export type FoundWait = Omit<Wait, "rule">;
 
 /** What was seen of one object. */
 export interface ObjectHistory {
   readonly object: Digest;
   /** The changes without an answer, oldest first. */
-  readonly changes: readonly Start[];
+  readonly changes: readonly WaitStart[];
   /** How far the controller's clock is behind, as its last run has shown. */
   readonly skewMs: number;
   /** No run was due before the object last got an answer or became active. */
@@ -67,7 +67,7 @@ export interface ObjectHistory {
 }
 
 /** What the other objects of the type show. */
-export interface Siblings {
+export interface SiblingFacts {
   readonly type: ProfiledType;
   readonly stats: {
     /** How long an answer may take before the threshold starts. */
@@ -108,7 +108,7 @@ export interface Siblings {
   readonly ranUpTo: number;
 }
 
-export interface RuleContext extends Siblings {
+export interface RuleContext extends SiblingFacts {
   readonly now: number;
   readonly graceMs: number;
   /** Until when the controller may work on another object. */
@@ -132,7 +132,7 @@ export function countedFrom({ sinceMs, earliestMs = sinceMs, unansweredChanges }
 }
 
 /** Returns a wait that the controller should end as soon as it receives the watch event. */
-export function answerable(object: Digest, reason: Wait["reason"], start: Start, context: RuleContext): RuleWait {
+export function eventWait(object: Digest, reason: Wait["reason"], start: WaitStart, context: RuleContext): FoundWait {
   const sinceMs = start.source === "watch" ? start.sinceMs : start.sinceMs - 1;
   return {
     ...start,
@@ -147,13 +147,13 @@ export function answerable(object: Digest, reason: Wait["reason"], start: Start,
 }
 
 /** Returns a wait that the controller should end by its own timer. Undefined until `graceMs` after `start`. */
-export function overdue(
+export function timerWait(
   object: Digest,
   reason: Wait["reason"],
-  start: Start,
+  start: WaitStart,
   graceMs: number,
   context: RuleContext,
-): RuleWait | undefined {
+): FoundWait | undefined {
   const deadline = start.sinceMs + graceMs;
   if (context.now <= deadline) return undefined;
   return {
@@ -169,7 +169,7 @@ export function overdue(
 }
 
 /** The start of a wait, from a timestamp of the object if it has one. */
-export function startAt(stampMs: number | undefined, seenAt: number, source: string): Start {
+export function startAt(stampMs: number | undefined, seenAt: number, source: string): WaitStart {
   if (stampMs === undefined) return { sinceMs: seenAt, earliestMs: undefined, source: FIRST_SEEN };
   return { sinceMs: stampMs + PRECISION_MS, earliestMs: undefined, source };
 }

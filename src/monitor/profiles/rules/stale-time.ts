@@ -1,4 +1,4 @@
-import { type ObjectHistory, overdue, type Rule } from "./rule.ts";
+import { type ObjectHistory, timerWait, type WaitRule } from "./rule.ts";
 
 /** A time is far behind after so many intervals. */
 const INTERVALS = 5;
@@ -6,7 +6,7 @@ const MIN_BEHIND_MS = 15 * 60_000;
 /** This part of the objects must have a fresh time. If fewer do, the controller may write it only when something has changed. */
 const MIN_FRESH_PART = 1 / 3;
 
-export const staleTime: Rule = {
+export const staleTime: WaitRule = {
   name: "stale-time",
   evidence: "a time such as `status.lastPollTime` is far behind its interval, while other objects have a fresh one",
   healthyCase: "fewer than a third of the objects have a fresh time, because it moves only with a change",
@@ -22,7 +22,7 @@ export const staleTime: Rule = {
     const { field, at, intervalMs, isLifetime } = lastRun;
     const start = { sinceMs: Math.max(at + intervalMs, activeSinceMs), earliestMs: at + intervalMs, source: field };
     const graceMs = isLifetime ? context.graceMs : Math.max(MIN_BEHIND_MS, INTERVALS * intervalMs) - intervalMs;
-    const wait = overdue(object, "RunOverdue", start, graceMs, context);
+    const wait = timerWait(object, "RunOverdue", start, graceMs, context);
     // The fresh ones show that the controller works.
     return wait && { ...wait, isOvertaken: true };
   },

@@ -1,8 +1,8 @@
-import { datedByWorkloads, needOf, OF_WORKLOAD, PRECISION_MS, type Start } from "../starts.ts";
+import { datedByWorkloads, awaitedAnswer, OF_WORKLOAD, PRECISION_MS, type WaitStart } from "../starts.ts";
 import { ownWorkUntil, queueUntil } from "./busy.ts";
-import { answerable, type ObjectHistory, type Rule, type RuleContext } from "./rule.ts";
+import { eventWait, type ObjectHistory, type WaitRule, type RuleContext } from "./rule.ts";
 
-export const unansweredChange: Rule = {
+export const unansweredChange: WaitRule = {
   name: "unanswered-change",
   evidence: "its `observedGeneration`, up to five levels below `status`, is behind",
   healthyCase: "it is paused, or the controller has never acknowledged a change and has written the status since",
@@ -10,12 +10,12 @@ export const unansweredChange: Rule = {
   mayApply: ({ changes }) => changes.length > 0,
   waitOf(history, context) {
     const { object, changes } = history;
-    if (needOf(object) !== "ChangeNotAcknowledged") return undefined;
+    if (awaitedAnswer(object) !== "ChangeNotAcknowledged") return undefined;
     // Many controllers write the status, and acknowledge a generation only now and then.
     const first = changes.find((one) => context.stats.acknowledgesChanges || !isWrittenAfter(one, history, context));
     if (!first) return undefined;
     const change = datedByWorkloads(first, object, context.workloadsOf(object));
-    const wait = answerable(object, "ChangeNotAcknowledged", change, context);
+    const wait = eventWait(object, "ChangeNotAcknowledged", change, context);
     const busyUntil = Math.max(ownWorkUntil(history, context), queueUntil(change, context));
     const hasReacted = isWrittenAfter(change, history, context) || hasChangedWorkload(change, history, context);
     const bound = hasReacted ? undefined : boundOfFirstChange(change, history, context);
@@ -36,7 +36,7 @@ const RECENT_ANSWER_MS = 3_600_000;
 
 /** Dates several unanswered changes by the last answer. Users retry when nothing happens, and managedFields date only the last change. */
 function boundOfFirstChange(
-  { sinceMs, source }: Start,
+  { sinceMs, source }: WaitStart,
   { object: { wanted, handled, statusWrite } }: ObjectHistory,
   { isOnce, now, stats }: RuleContext,
 ): { readonly earliestMs: number; readonly unansweredChanges: number } | undefined {
@@ -51,12 +51,12 @@ function boundOfFirstChange(
 }
 
 /** Whether a controller that need not acknowledge at once has written the status after a change. */
-export function isWrittenAfter({ sinceMs }: Start, { object }: ObjectHistory, { type }: RuleContext): boolean {
+export function isWrittenAfter({ sinceMs }: WaitStart, { object }: ObjectHistory, { type }: RuleContext): boolean {
   return !type.policy.answersAtOnce && (object.statusWrite?.at ?? 0) >= sinceMs - PRECISION_MS;
 }
 
 /** Whether the writer of the status has since changed a workload of the object, so its watch has delivered the change. */
-function hasChangedWorkload({ sinceMs, source }: Start, { object }: ObjectHistory, context: RuleContext): boolean {
+function hasChangedWorkload({ sinceMs, source }: WaitStart, { object }: ObjectHistory, context: RuleContext): boolean {
   const { managers, at: answeredAt = Number.POSITIVE_INFINITY } = object.statusWrite ?? {};
   // A change without a time is only known to be later than the last answer.
   const from = source === OF_WORKLOAD ? answeredAt + PRECISION_MS : sinceMs - PRECISION_MS;

@@ -1,9 +1,9 @@
 import { ownWorkUntil } from "./busy.ts";
-import { answerable, type Rule, startAt } from "./rule.ts";
+import { eventWait, type WaitRule, startAt } from "./rule.ts";
 
 const GRACE_MS = 8 * 60_000;
 
-export const unfinishedReconcile: Rule = {
+export const unfinishedReconcile: WaitRule = {
   name: "unfinished-reconcile",
   evidence: "its conditions have the new generation, but `status.observedGeneration` stays behind",
   healthyCase: "a condition says that it fails or is in progress",
@@ -15,7 +15,7 @@ export const unfinishedReconcile: Rule = {
     const changedAt = object.specWrite?.at ?? object.statusWrite?.at;
     if (changedAt === undefined) return undefined;
     const start = startAt(changedAt, 0, "metadata.managedFields");
-    const wait = answerable(object, "ChangeNotAcknowledged", start, context);
+    const wait = eventWait(object, "ChangeNotAcknowledged", start, context);
     const graceMs = Math.max(GRACE_MS, ownWorkUntil(history, context) - start.sinceMs);
     // The conditions show that the controller runs.
     return { ...wait, graceMs, detail: "status.observedGeneration", isHeld: true };

@@ -1,7 +1,7 @@
 import { ownWorkUntil } from "./busy.ts";
-import { answerable, type Rule, startAt } from "./rule.ts";
+import { eventWait, type WaitRule, startAt } from "./rule.ts";
 
-export const unhandledRequest: Rule = {
+export const unhandledRequest: WaitRule = {
   name: "unhandled-request",
   evidence: "an annotation requests a reconcile that the status does not repeat",
   healthyCase: "earlier work on the object is still in progress",
@@ -11,7 +11,7 @@ export const unhandledRequest: Rule = {
     const { object, changedAt } = history;
     const { profile, policy } = context.type;
     const start = startAt(object.request?.at, changedAt, "metadata.managedFields");
-    const wait = answerable(object, "RequestNotHandled", start, context);
+    const wait = eventWait(object, "RequestNotHandled", start, context);
     const graceMs = Math.max(wait.graceMs, ownWorkUntil(history, context) - start.sinceMs);
     const isByConvention = !profile.requested;
     return { ...wait, graceMs, isHeld: wait.isHeld || (isByConvention && !policy.trustsConventions) };

@@ -7,7 +7,7 @@ import {
   type Pod,
   resources,
 } from "../../../runtime/kube/index.ts";
-import type { Snapshot } from "../../objects/index.ts";
+import type { ClusterSnapshot } from "../../objects/index.ts";
 
 /** Reads the Events and pods that explain a controller's problem. In a cluster, a first call only requests the list that later ones get. */
 export interface Details {
@@ -40,7 +40,7 @@ export function isAbout(
 }
 
 /** Returns a reader for the Events and pods in a dump. */
-export function detailsIn(snapshot: Snapshot): Details {
+export function detailsIn(snapshot: ClusterSnapshot): Details {
   let eventsByKind: ReadonlyMap<string | undefined, readonly DeepReadonly<Event>[]> | undefined;
   return {
     events(subject) {

@@ -1,11 +1,11 @@
-import type { KeptLabels, ProfiledType, ServedType } from "../../profiles/index.ts";
+import type { KeptLabels, ProfiledType, ServedApiType } from "../../profiles/index.ts";
 import type { Coverage, DigestObserver } from "../source.ts";
 import type { Unchecked, UnreadableType } from "../unchecked.ts";
 
 /** Reads the discovered types, by lists or by watches. The observer gets all objects of a type or none; `unchecked` names the latter. */
 export interface DiscoveredDigests {
   /** Sets the types to read. Called after each API discovery. */
-  update(candidates: readonly ServedType[], delivery: Delivery): void;
+  update(candidates: readonly ServedApiType[], delivery: Delivery): void;
   /** Returns how current the digests of a type are. It never has a `problem`, because a type with one is unchecked. */
   coverageOf(type: ProfiledType): Coverage;
   unchecked(): readonly Unchecked[];

@@ -11,7 +11,7 @@ import {
   type WatchEvent,
   type WatchOptions,
 } from "../../../runtime/kube/index.ts";
-import type { ServedType } from "../../profiles/index.ts";
+import type { ServedApiType } from "../../profiles/index.ts";
 import {
   failedRequest,
   type ObjectLimit,
@@ -26,7 +26,7 @@ export const MAX_FAILING_MS = 60_000;
 
 interface GuardOptions extends ObjectLimit {
   readonly client: ListerWatcher;
-  readonly type: ServedType;
+  readonly type: ServedApiType;
   readonly clock: Clock;
   /** Called when the type is to be excluded. It must abort the requests. */
   readonly onRefusal: (exclusion: Refusal) => void;

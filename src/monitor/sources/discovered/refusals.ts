@@ -6,7 +6,7 @@ import {
   type UndecodableObject,
   whyFailed,
 } from "../../../runtime/kube/index.ts";
-import type { ServedType } from "../../profiles/index.ts";
+import type { ServedApiType } from "../../profiles/index.ts";
 import type { Unchecked } from "../unchecked.ts";
 import { describeUndecodable } from "../unread.ts";
 
@@ -46,7 +46,7 @@ export function noResponse(ms: number): Error {
   return new Error(`no response within ${formatDuration(ms)}`);
 }
 
-export function undecodableIn(type: ServedType, object: UndecodableObject): Refusal {
+export function undecodableIn(type: ServedApiType, object: UndecodableObject): Refusal {
   return unreadable(describeUndecodable(type, object));
 }
 
@@ -57,7 +57,7 @@ export function refusalOfCount(objects: number, { maxObjects = MAX_OBJECTS }: Ob
 
 /** Returns why a page of a list excludes its type, if it does. `before` counts the objects of earlier pages and of other namespaces. */
 export function refusalOfPage(
-  type: ServedType,
+  type: ServedApiType,
   page: ListPage<KubeObject>,
   before: number,
   limit: ObjectLimit,

@@ -6,7 +6,7 @@ import {
   metadataOf,
   resourceName,
 } from "../../../runtime/kube/index.ts";
-import { profiledType, type ProfiledType, refusalIn, type ServedType } from "../../profiles/index.ts";
+import { profiledType, type ProfiledType, refusalIn, type ServedApiType } from "../../profiles/index.ts";
 import { eachNamespace, type QuietListOptions } from "../scopes.ts";
 import type { Unchecked, UnreadableType } from "../unchecked.ts";
 import { pluralOf } from "../unread.ts";
@@ -50,7 +50,7 @@ export interface WatchSlot {
 
 /** A discovered type, with or without a slot. Times are monotonic. */
 interface SlotCandidate {
-  readonly type: ServedType;
+  readonly type: ServedApiType;
   /** Why it has no slot. */
   exclusion: Refusal;
   askAt: number;
@@ -81,7 +81,7 @@ export class WatchSlots {
   }
 
   /** Sets the discovered types, and immediately ends the slots of all others. */
-  setCandidates(types: readonly ServedType[]): void {
+  setCandidates(types: readonly ServedApiType[]): void {
     const names = new Set(types.map(resourceName));
     for (const [name, { watch }] of this.#candidates) {
       if (names.has(name)) continue;
@@ -167,7 +167,7 @@ export class WatchSlots {
     });
   }
 
-  async #count(type: ServedType, signal: AbortSignal): Promise<number | Refusal> {
+  async #count(type: ServedApiType, signal: AbortSignal): Promise<number | Refusal> {
     let count = 0;
     for (const namespace of eachNamespace(this.#options.namespaces, type)) {
       try {
@@ -184,7 +184,7 @@ export class WatchSlots {
 
   /** Only one of these requests waits for the rate limit at a time, so that hundreds of them do not delay any other. */
   async #firstPage(
-    type: ServedType,
+    type: ServedApiType,
     namespace: string | undefined,
     stop: AbortSignal,
   ): Promise<ListPage<KubeObject> | undefined> {

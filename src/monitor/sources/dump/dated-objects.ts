@@ -9,7 +9,7 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import { firstSeen, lastSeen } from "../../findings/index.ts";
-import type { Gap, LabelRef, Node, ObjectReader } from "../../objects/index.ts";
+import type { ReadGap, LabelRef, NodeSummary, ObjectReader } from "../../objects/index.ts";
 import { type Bound, MAX_PAUSE_MS } from "./dump-times.ts";
 import type { Dump } from "./dump.ts";
 
@@ -75,7 +75,11 @@ export class DatedObjects implements ObjectReader {
     return this.#dump.snapshot.hasUndecodableJobs(uid);
   }
 
-  find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef, gaps?: Gap[]): DeepReadonly<T> | null | undefined {
+  find<T extends KubeObject>(
+    resource: Resource<T>,
+    ref: ObjectRef,
+    gaps?: ReadGap[],
+  ): DeepReadonly<T> | null | undefined {
     return this.#snapshotFor(resource, ref.namespace).find(resource, ref, gaps);
   }
 
@@ -83,7 +87,7 @@ export class DatedObjects implements ObjectReader {
     return this.#snapshotFor(resource, ref.namespace).byLabel(resource, ref);
   }
 
-  nodes(): readonly DeepReadonly<Node>[] | undefined {
+  nodes(): readonly DeepReadonly<NodeSummary>[] | undefined {
     return this.#dump.snapshot.nodes();
   }
 

@@ -4,7 +4,7 @@ import { getOrCreate, withoutEscapes } from "../../../runtime/base/index.ts";
 import { resources } from "../../../runtime/kube/index.ts";
 import type { ContainerLog } from "../../findings/index.ts";
 import type { LogFiles, LogSink } from "../../logs/index.ts";
-import type { Snapshot } from "../../objects/index.ts";
+import type { ClusterSnapshot } from "../../objects/index.ts";
 import type { ArchivedFile } from "./archives.ts";
 import type { Bytes } from "./bytes.ts";
 import { LogEnds, MarkedLogs, type OpenLog } from "./marked-logs.ts";
@@ -37,7 +37,7 @@ const MAX_MARKED_LOGS = 500_000;
 
 /** Remembers where the logs of containers are in a dump, and reads one only when `copyLog` asks for it. */
 export class DumpLogs implements LogFiles {
-  readonly #snapshot: Snapshot;
+  readonly #snapshot: ClusterSnapshot;
   readonly #files: Map<string, () => Bytes> = new Map();
   /** By the key of a log or a pod. */
   readonly #copiers: Map<string, LogCopier> = new Map();
@@ -46,7 +46,7 @@ export class DumpLogs implements LogFiles {
   readonly #pending: Map<LogCopier, PendingCopy> = new Map();
   readonly #ends: LogEnds = new LogEnds();
 
-  constructor(snapshot: Snapshot) {
+  constructor(snapshot: ClusterSnapshot) {
     this.#snapshot = snapshot;
   }
 

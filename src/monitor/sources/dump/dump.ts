@@ -14,7 +14,7 @@ import {
   type OwnerOptions,
   type OwnerRules,
   type OwnerType,
-  Snapshot,
+  ClusterSnapshot,
   typeKey,
 } from "../../objects/index.ts";
 import { recordedTypes } from "../checked-types.ts";
@@ -89,7 +89,7 @@ interface DecodedItem<T> {
 
 /** Collects the parsed objects of a dump's files into a snapshot, decoded as in a cache. A problem becomes a note, and affects no other. */
 export class Dump {
-  readonly snapshot: Snapshot = new Snapshot();
+  readonly snapshot: ClusterSnapshot = new ClusterSnapshot();
   /** When each file was made. Complete after `end`. */
   readonly times: DumpTimes;
   readonly logs: DumpLogs = new DumpLogs(this.snapshot);

@@ -12,7 +12,7 @@ import {
   type ServedTypes,
   whyFailed,
 } from "../../../runtime/kube/index.ts";
-import { isOfKubernetes, type ServedType } from "../../profiles/index.ts";
+import { isOfKubernetes, type ServedApiType } from "../../profiles/index.ts";
 import { noResponse } from "../discovered/refusals.ts";
 import { eachNamespace, type QuietListOptions } from "../scopes.ts";
 import { DEFINITION_TYPE, typesWithoutSubresource } from "../status-schemas.ts";
@@ -26,13 +26,15 @@ const TIMEOUT_MS = 60_000;
 /** Roles can be large, and a page is in memory as a whole. */
 const PAGE_SIZE = 200;
 
-const ROLE_TYPES: readonly ServedType[] = ["ClusterRoleBinding", "ClusterRole", "RoleBinding", "Role"].map((kind) => ({
-  group: RBAC_GROUP,
-  version: "v1",
-  kind,
-  resource: `${kind.toLowerCase()}s`,
-  namespaced: !kind.startsWith("Cluster"),
-}));
+const ROLE_TYPES: readonly ServedApiType[] = ["ClusterRoleBinding", "ClusterRole", "RoleBinding", "Role"].map(
+  (kind) => ({
+    group: RBAC_GROUP,
+    version: "v1",
+    kind,
+    resource: `${kind.toLowerCase()}s`,
+    namespaced: !kind.startsWith("Cluster"),
+  }),
+);
 
 const DEFINITIONS: Resource = metadataOf(DEFINITION_TYPE);
 
@@ -67,7 +69,7 @@ export class LinkReader {
   }
 
   /** Sets the types to link: `types`, which are checked, and all served custom types without the `status` subresource. */
-  setTypes(types: readonly ServedType[], served: ServedTypes): void {
+  setTypes(types: readonly ServedApiType[], served: ServedTypes): void {
     const known = fingerprint(this.#types);
     const custom = [...types.filter(({ group }) => !isOfKubernetes(group)), ...typesWithoutSubresource(served)];
     this.#types = [...new Map(custom.map((type) => [linkKey(type), type])).values()];
@@ -158,13 +160,13 @@ function fingerprint(types: readonly LinkedType[]): string {
   return types.map((type) => `${resourceName(type)} ${type.hasStatus}`).join();
 }
 
-function whyUnlisted({ resource }: ServedType, error: unknown): string {
+function whyUnlisted({ resource }: ServedApiType, error: unknown): string {
   if (isNotFound(error)) return `the API server does not serve ${resource}`;
   return isForbidden(error) ? `${resource} may not be listed` : `the list of ${resource} fails: ${whyFailed(error)}`;
 }
 
 /** Returns a resource whose decoder passes each object to `roles`, so that no page is kept. */
-function feedingResource(type: ServedType, roles: Roles): Resource {
+function feedingResource(type: ServedApiType, roles: Roles): Resource {
   const read = (json: Json): KubeObject => {
     roles.add(type, json);
     const { name, uid, resourceVersion } = json["metadata"] as KubeObject["metadata"];

@@ -1,4 +1,4 @@
-import type { ServedType } from "../../profiles/index.ts";
+import type { ServedApiType } from "../../profiles/index.ts";
 
 /** What RBAC and CRDs show about the program that controls each custom type. Accounts are ServiceAccounts, as NAMESPACE/NAME. */
 export interface Links {
@@ -15,7 +15,7 @@ export interface Links {
 }
 
 /** A type whose controller is to be found. `hasStatus` is false if it is known to lack the `status` subresource. */
-export type LinkedType = ServedType & { readonly hasStatus?: boolean };
+export type LinkedType = ServedApiType & { readonly hasStatus?: boolean };
 
 export interface TypeLinks {
   /** The resource type, such as `widgets.example.com`. Missing in a recording of an earlier release. */
@@ -52,7 +52,7 @@ export interface TypeRights {
   readonly provenFor?: readonly string[];
 }
 
-export function linkKey({ group, kind }: Pick<ServedType, "group" | "kind">): string {
+export function linkKey({ group, kind }: Pick<ServedApiType, "group" | "kind">): string {
   return `${group}/${kind}`;
 }
 

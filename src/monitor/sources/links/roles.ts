@@ -1,7 +1,7 @@
 import { compareText, getOrCreate, isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { parseLabelSelector } from "../../../runtime/kube/index.ts";
 import { scalarText } from "../../language/index.ts";
-import { isOfKubernetes, mapIn, releasesIn, selectorText, type ServedType } from "../../profiles/index.ts";
+import { isOfKubernetes, mapIn, releasesIn, selectorText, type ServedApiType } from "../../profiles/index.ts";
 import { pluralOf } from "../unread.ts";
 import { type LinkedType, linkKey, type Links, type StatusRights, type TypeLinks, type TypeRights } from "./links.ts";
 import { accountOf, groupOf, type Permissions, permissionsIn } from "./rules.ts";
@@ -47,7 +47,7 @@ export class Roles {
   }
 
   /** Adds a role, a binding or a CRD. Ignores other types, and what is malformed. */
-  add({ group, kind }: Pick<ServedType, "group" | "kind">, json: Json): void {
+  add({ group, kind }: Pick<ServedApiType, "group" | "kind">, json: Json): void {
     if (kind === "CustomResourceDefinition" && group === "apiextensions.k8s.io") {
       const metadata = mapIn(json, "metadata");
       this.#releases.set(scalarText(metadata["name"]) ?? "", releasesIn(metadata));
@@ -109,7 +109,7 @@ export class Roles {
   #statusRights(
     types: readonly LinkedType[],
     ofMissingRole: readonly string[],
-    limitOf: (type: ServedType) => Pick<TypeRights, "provenFor">,
+    limitOf: (type: ServedApiType) => Pick<TypeRights, "provenFor">,
   ): StatusRights {
     const grants = [...Map.groupBy(this.#bindings, ({ role }) => role)].flatMap(([role, bindings]) => {
       const statuses = this.#roleNames.has(role) ? [...this.#allowedBy(role, "someStatuses")] : ofMissingRole;
@@ -198,12 +198,12 @@ export class Roles {
 
 type AccountsByType = ReadonlyMap<string, ReadonlySet<string>>;
 
-function keyOfRule({ group, resource }: ServedType): string {
+function keyOfRule({ group, resource }: ServedApiType): string {
   return `${group}/${resource}`;
 }
 
 /** Returns the accounts with a rule that names the resource, in its group or in all groups. */
-function accountsFor(type: ServedType, accounts: AccountsByType): readonly string[] {
+function accountsFor(type: ServedApiType, accounts: AccountsByType): readonly string[] {
   const keys = [keyOfRule(type), `*/${type.resource}`];
   return [...new Set(keys.flatMap((key) => [...(accounts.get(key) ?? [])]))].toSorted();
 }

@@ -1,10 +1,10 @@
-import type { ServedType } from "../../profiles/index.ts";
+import type { ServedApiType } from "../../profiles/index.ts";
 import { linkKey, type Links, type StatusRights, type TypeLinks } from "./links.ts";
 
 /** The subject that represents all ServiceAccounts. */
 export const ALL_ACCOUNTS = "*/*";
 
-type LinkedKind = Pick<ServedType, "group" | "kind">;
+type LinkedKind = Pick<ServedApiType, "group" | "kind">;
 
 /** Whether the roles prove that no binding, in any namespace, lets the account write the status of any object of the type. */
 export function lacksStatusRight(account: string, type: LinkedKind, { statusRights: rights }: Links): boolean {

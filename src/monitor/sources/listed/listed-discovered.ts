@@ -6,7 +6,7 @@ import {
   type KeptLabels,
   profiledType,
   type ProfiledType,
-  type ServedType,
+  type ServedApiType,
 } from "../../profiles/index.ts";
 import type { Delivery, DiscoveredDigests } from "../discovered/discovered-digests.ts";
 import {
@@ -64,7 +64,7 @@ export class ListedDiscovered implements DiscoveredDigests {
     this.#client = options.client.quiet();
   }
 
-  update(candidates: readonly ServedType[], delivery: Delivery): void {
+  update(candidates: readonly ServedApiType[], delivery: Delivery): void {
     this.#types = candidates.map((type) => profiledType(type, undefined, "discovered"));
     this.#delivery = delivery;
   }

@@ -22,7 +22,7 @@ import {
   resourceName,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { type OwnerOptions, type OwnerRules, Snapshot } from "../../objects/index.ts";
+import { type OwnerOptions, type OwnerRules, ClusterSnapshot } from "../../objects/index.ts";
 import { optionalTypes, requiredTypes } from "../checked-types.ts";
 import { OwnerDiscovery } from "../owner-discovery.ts";
 import { SavedSource } from "../saved-source.ts";
@@ -63,7 +63,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
 
   constructor(options: ListedOptions) {
     const { cluster, userAgent, namespaces, ownerRules = [] } = options;
-    super(new Snapshot(), new UnreadParts(ownerRules));
+    super(new ClusterSnapshot(), new UnreadParts(ownerRules));
     const env = (this.env = resolveEnv(options.env));
     this.#options = options;
     this.namespaces = namespaces;

@@ -5,7 +5,7 @@ import {
   type Profile,
   profiledType,
   type ProfiledType,
-  type Refusal,
+  type ApiRefusal,
   type TypeOrigin,
 } from "../../profiles/index.ts";
 import { type Links, noLinks, type StatusRights } from "../links/links.ts";
@@ -240,7 +240,7 @@ function digestIn(json: unknown): Digest {
 }
 
 /** The fields of each cause for which the API server rejects a controller. A new cause needs a field of its own, as in `storedDigest`. */
-const REFUSALS: Readonly<Record<Refusal["cause"], Readonly<Record<string, string>>>> = {
+const REFUSALS: Readonly<Record<ApiRefusal["cause"], Readonly<Record<string, string>>>> = {
   forbidden: { account: "string", verb: "string", resource: "string", group: "string", namespace: "string?" },
   denied: { rule: "string", account: "string?" },
   "webhook-failed": { webhook: "string", service: "string?", problem: "string?" },

@@ -25,7 +25,7 @@ import {
   isBuiltIn,
   isTracked,
   lookupResources,
-  type Node,
+  type NodeSummary,
   type OwnerOptions,
   ownerResource,
   type OwnerRules,
@@ -124,7 +124,7 @@ function recordedPart(resource: Resource, object: DeepReadonly<KubeObject>, owne
   const identity = { metadata: { name, namespace, uid, resourceVersion } };
   if (isUndecodable(object)) return withReadAnnotations(object);
   if (resource === lookupResources.nodes) {
-    const { spec, status } = object as DeepReadonly<Node>;
+    const { spec, status } = object as DeepReadonly<NodeSummary>;
     return { ...identity, spec, status: { conditions: status.conditions?.filter(({ type }) => type === "Ready") } };
   }
   if (resource === resources.events && !isAboutEvaluated(object, owners)) return identity;

@@ -11,7 +11,7 @@ import {
   resourceName,
   resources,
 } from "../../../runtime/kube/index.ts";
-import type { OwnerRules, Snapshot } from "../../objects/index.ts";
+import type { OwnerRules, ClusterSnapshot } from "../../objects/index.ts";
 import { itemTypeOf, type Recording, TypeIndex } from "../dump/format.ts";
 import { OwnerCandidates } from "../dump/owner-candidates.ts";
 import type { UnreadParts } from "../unread.ts";
@@ -29,7 +29,7 @@ type RecordedEventHandler = (type: Resource, event: InformerEvent<KubeObject>) =
 
 /** Applies the lines of a recording to a snapshot, as an informer applies lists and watch events to its cache. */
 export class RecordedObjects {
-  readonly #snapshot: Snapshot;
+  readonly #snapshot: ClusterSnapshot;
   readonly #types: TypeIndex;
   readonly #unread: UnreadParts;
   /** Why the watch of a type has last ended. */
@@ -40,7 +40,12 @@ export class RecordedObjects {
   #cause: "list" | "watch" = "list";
 
   /** Ignores objects of other types. */
-  constructor(snapshot: Snapshot, types: readonly Resource[], unread: UnreadParts, onChange: RecordedEventHandler) {
+  constructor(
+    snapshot: ClusterSnapshot,
+    types: readonly Resource[],
+    unread: UnreadParts,
+    onChange: RecordedEventHandler,
+  ) {
     this.#onChange = onChange;
     this.#unread = unread;
     this.#snapshot = snapshot;

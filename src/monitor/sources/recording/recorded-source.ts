@@ -1,5 +1,5 @@
 import type { Resource } from "../../../runtime/kube/index.ts";
-import { type OwnerOptions, type OwnerRules, Snapshot } from "../../objects/index.ts";
+import { type OwnerOptions, type OwnerRules, ClusterSnapshot } from "../../objects/index.ts";
 import { recordedTypes } from "../checked-types.ts";
 import { SavedSource } from "../saved-source.ts";
 import { isInNamespaces } from "../scopes.ts";
@@ -25,7 +25,7 @@ export class RecordedSource extends SavedSource {
 
   /** Several recordings in one file share `unread`. */
   constructor(startedAt: number, owners: Partial<OwnerOptions>, unread: UnreadParts) {
-    super(new Snapshot(), unread);
+    super(new ClusterSnapshot(), unread);
     this.startedAt = this.#now = startedAt;
     this.ownerRules = owners.ownerRules ?? [];
     this.digests = new RecordedDigests(() => Math.min(this.#now, this.#endedAt));

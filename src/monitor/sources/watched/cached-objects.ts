@@ -12,7 +12,7 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import {
-  type Gap,
+  type ReadGap,
   isOwnerless,
   type LabelRef,
   type ObjectReader,
@@ -75,7 +75,7 @@ export class CachedObjects implements CacheReader {
   find<T extends KubeObject>(
     resource: Resource<T>,
     ref: ObjectRef,
-    gaps: Gap[] = [],
+    gaps: ReadGap[] = [],
   ): DeepReadonly<T> | null | undefined {
     const cache = this.#cacheOf(resource);
     const cached = cache?.lister.get(ref);

@@ -1,5 +1,5 @@
 import { type Env, Supervisor } from "../../../runtime/base/index.ts";
-import type { ProfiledType, ServedType } from "../../profiles/index.ts";
+import type { ProfiledType, ServedApiType } from "../../profiles/index.ts";
 import { WatchSlots, type WatchSlotsOptions } from "../discovered/watch-slots.ts";
 import type { Delivery, DiscoveredDigests } from "../discovered/discovered-digests.ts";
 import { NOT_LISTED_YET } from "../discovered/refusals.ts";
@@ -24,7 +24,7 @@ export class WatchedDiscovered implements DiscoveredDigests {
     this.#slots = new WatchSlots(options);
   }
 
-  update(candidates: readonly ServedType[], delivery: Delivery): void {
+  update(candidates: readonly ServedApiType[], delivery: Delivery): void {
     this.#delivery = delivery;
     this.#slots.setCandidates(candidates);
   }

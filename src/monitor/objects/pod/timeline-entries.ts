@@ -11,14 +11,24 @@ import { lastMs } from "./events.ts";
 import { endOf } from "./pod.ts";
 
 /** The stages of a pod's life, in order. `probes` includes hooks, and `stop` says who has stopped the pod or a container. */
-export const STEPS = ["scheduled", "volumes", "sandbox", "pull", "create", "start", "probes", "stop", "exit"] as const;
+export const POD_STAGES = [
+  "scheduled",
+  "volumes",
+  "sandbox",
+  "pull",
+  "create",
+  "start",
+  "probes",
+  "stop",
+  "exit",
+] as const;
 
-export type Step = (typeof STEPS)[number];
+export type PodStage = (typeof POD_STAGES)[number];
 
 /** One thing that has happened to a pod. Its texts are not safe to print. */
-export interface StoryEntry {
+export interface TimelineEntry {
   /** Undefined for a warning whose reason is not known. */
-  readonly step: Step | undefined;
+  readonly step: PodStage | undefined;
   /** `echo`: only repeats an earlier failure, or says that it has taken too long. */
   readonly outcome: "begun" | "done" | "failed" | "echo";
   /** Empty if it is about the whole pod. */
@@ -33,7 +43,7 @@ export interface StoryEntry {
   readonly event?: DeepReadonly<Event>;
 }
 
-type EventMeaning = readonly [Step, StoryEntry["outcome"]];
+type EventMeaning = readonly [PodStage, TimelineEntry["outcome"]];
 
 const MEANINGS: ReadonlyMap<string, EventMeaning> = new Map<string, EventMeaning>([
   ["FailedScheduling", ["scheduled", "failed"]],
@@ -79,10 +89,10 @@ function meaningOf(event: DeepReadonly<Event>): EventMeaning | undefined {
   return byMessage ?? (reason === "Failed" ? ["create", "failed"] : MEANINGS.get(reason));
 }
 
-const SUBJECTS: Readonly<Partial<Record<Step, RegExp>>> = { volumes: /volume "([^"]*)"/, pull: /"([^"]*)"/ };
+const SUBJECTS: Readonly<Partial<Record<PodStage, RegExp>>> = { volumes: /volume "([^"]*)"/, pull: /"([^"]*)"/ };
 
 /** Returns undefined for an event that is neither a step nor a warning. */
-export function entryOfEvent(event: DeepReadonly<Event>): StoryEntry | undefined {
+export function entryOfEvent(event: DeepReadonly<Event>): TimelineEntry | undefined {
   const { reason = "", message = "", type, involvedObject } = event;
   const meaning = meaningOf(event);
   if (!meaning && type === "Normal") return undefined;
@@ -93,7 +103,7 @@ export function entryOfEvent(event: DeepReadonly<Event>): StoryEntry | undefined
 }
 
 /** Returns entries only for what is done, because the status has no other times. */
-export function entriesOfStatus(pod: DeepReadonly<Pod>): readonly StoryEntry[] {
+export function entriesOfStatus(pod: DeepReadonly<Pod>): readonly TimelineEntry[] {
   const { reason, message = "", initContainerStatuses = [], containerStatuses = [] } = pod.status;
   const scheduled = conditionOf(pod, "PodScheduled");
   const sandbox = conditionOf(pod, "PodReadyToStartContainers");
@@ -112,13 +122,13 @@ export function entriesOfStatus(pod: DeepReadonly<Pod>): readonly StoryEntry[] {
   return entries;
 }
 
-function entriesOfContainer({ name, state, lastState }: DeepReadonly<ContainerStatus>): StoryEntry[] {
+function entriesOfContainer({ name, state, lastState }: DeepReadonly<ContainerStatus>): TimelineEntry[] {
   const runs = [lastState?.terminated, state?.terminated, state?.running].filter((run) => run !== undefined);
   // A container that could not start has the year 1970 as its start.
   const starts = runs
     .map(({ startedAt }) => done("start", startedAt, "Started", `Started container ${name}`))
     .filter(({ atMs }) => atMs > 0);
-  const exits = [lastState?.terminated, state?.terminated].flatMap((ended): StoryEntry | [] => {
+  const exits = [lastState?.terminated, state?.terminated].flatMap((ended): TimelineEntry | [] => {
     if (!ended) return [];
     const { exitCode = 0, reason = "", finishedAt } = ended;
     const entry = done("exit", finishedAt, reason, `Container ${name} exited with code ${exitCode}`);
@@ -127,6 +137,6 @@ function entriesOfContainer({ name, state, lastState }: DeepReadonly<ContainerSt
   return [...starts, ...exits].map((entry) => ({ ...entry, container: name }));
 }
 
-function done(step: Step, time: string | undefined, reason: string, message: string): StoryEntry {
+function done(step: PodStage, time: string | undefined, reason: string, message: string): TimelineEntry {
   return { step, outcome: "done", container: "", subject: "", reason, message, atMs: Date.parse(time ?? "") || 0 };
 }

@@ -25,7 +25,7 @@ const MAX_STANDSTILL_MS = 60 * 60_000;
  * Keeps the finding of an unschedulable pod pending while it only waits for its turn: earlier Jobs of its series have waited too, and got
  * a node. Later Jobs do not count, because they may forever overtake a pod that fits no node. `other` has the finding's times so far.
  */
-export function movingLine(
+export function allowForQueue(
   job: DeepReadonly<Job>,
   { condition, sinceMs }: { readonly condition: DeepReadonly<Condition>; readonly sinceMs: number },
   cluster: ClusterView,

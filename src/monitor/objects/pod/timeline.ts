@@ -1,17 +1,20 @@
 import { compareText } from "../../../runtime/base/index.ts";
 import type { DeepReadonly, Event, Pod } from "../../../runtime/kube/index.ts";
-import { entriesOfStatus, entryOfEvent, STEPS, type StoryEntry } from "./entries.ts";
+import { entriesOfStatus, entryOfEvent, POD_STAGES, type TimelineEntry } from "./timeline-entries.ts";
 
 /** What has happened to a pod, according to its events and its status. */
-export interface PodStory {
+export interface PodTimeline {
   /** The oldest first. */
-  readonly entries: readonly StoryEntry[];
+  readonly entries: readonly TimelineEntry[];
   /** What still blocks the start: it has begun or failed, and nothing later has ended it. The most specific first, then the latest. */
-  readonly open: readonly StoryEntry[];
+  readonly open: readonly TimelineEntry[];
 }
 
 /** Puts the status and the events of one pod in order, to find what blocks it. A deleted pod has only events. */
-export function storyOf(pod: DeepReadonly<Pod> | undefined, events: readonly DeepReadonly<Event>[] = []): PodStory {
+export function podTimeline(
+  pod: DeepReadonly<Pod> | undefined,
+  events: readonly DeepReadonly<Event>[] = [],
+): PodTimeline {
   const ofEvents = events.flatMap((event) => entryOfEvent(event) ?? []);
   const entries = [...ofEvents, ...(pod ? entriesOfStatus(pod) : [])].sort(inOrder);
   // Only the latest of its kind can end another entry.
@@ -20,11 +23,11 @@ export function storyOf(pod: DeepReadonly<Pod> | undefined, events: readonly Dee
   return { entries, open: open.toReversed().sort((a, b) => vaguenessOf(a) - vaguenessOf(b)) };
 }
 
-function stage({ step }: Pick<StoryEntry, "step">): number {
-  return step === undefined ? -1 : STEPS.indexOf(step);
+function stage({ step }: Pick<TimelineEntry, "step">): number {
+  return step === undefined ? -1 : POD_STAGES.indexOf(step);
 }
 
-function inOrder(a: StoryEntry, b: StoryEntry): number {
+function inOrder(a: TimelineEntry, b: TimelineEntry): number {
   // Some events have microseconds, and others only seconds.
   const seconds = Math.floor(a.atMs / 1_000) - Math.floor(b.atMs / 1_000);
   const outcomes = Number(a.outcome !== "begun") - Number(b.outcome !== "begun");
@@ -33,25 +36,25 @@ function inOrder(a: StoryEntry, b: StoryEntry): number {
   );
 }
 
-function entryKey({ step, outcome, container, subject }: StoryEntry): string {
+function entryKey({ step, outcome, container, subject }: TimelineEntry): string {
   return `${step} ${outcome} ${container} ${subject}`;
 }
 
-function isBeforeRunning(entry: StoryEntry): boolean {
+function isBeforeRunning(entry: TimelineEntry): boolean {
   return stage(entry) <= stage({ step: "start" });
 }
 
-function isObstacle(entry: StoryEntry): boolean {
+function isObstacle(entry: TimelineEntry): boolean {
   return entry.outcome !== "done" && isBeforeRunning(entry);
 }
 
 /** Whether an entry can end others. Even a failure shows that the stages before it are done, but a stop shows nothing. */
-function isProgress(entry: StoryEntry): boolean {
+function isProgress(entry: TimelineEntry): boolean {
   return entry.step !== undefined && entry.outcome !== "echo" && isBeforeRunning(entry);
 }
 
 /** Whether `later` ends `entry`: a later stage has happened, or the same stage has had another result. */
-function ends(later: StoryEntry, entry: StoryEntry): boolean {
+function ends(later: TimelineEntry, entry: TimelineEntry): boolean {
   const seconds = Math.floor(later.atMs / 1_000) - Math.floor(entry.atMs / 1_000);
   if (seconds < 0 || entry.atMs === 0 || differ(later.container, entry.container)) return false;
   if (entry.step === undefined) return later.outcome === "done" && seconds > 0;
@@ -61,7 +64,7 @@ function ends(later: StoryEntry, entry: StoryEntry): boolean {
   return stage(later) > stage(entry) && (seconds > 0 || !mayBeOfOther);
 }
 
-function endsOwnStep(later: StoryEntry, entry: StoryEntry, seconds: number): boolean {
+function endsOwnStep(later: TimelineEntry, entry: TimelineEntry, seconds: number): boolean {
   if (entry.outcome === "begun") return later.outcome !== "begun" && !differ(later.subject, entry.subject);
   // A disk that is attached may still fail to mount.
   if (entry.step === "volumes")
@@ -73,7 +76,7 @@ function differ(a: string, b: string): boolean {
   return a !== "" && b !== "" && a !== b;
 }
 
-function vaguenessOf({ step, outcome }: StoryEntry): number {
+function vaguenessOf({ step, outcome }: TimelineEntry): number {
   if (outcome === "echo") return 2;
   return step === undefined ? 1 : 0;
 }
@@ -88,7 +91,7 @@ export function fatalCheckIn(message: string): string | undefined {
   return probe && `${probe.toLowerCase()} probe`;
 }
 
-function isFatal({ message }: StoryEntry): boolean {
+function isFatal({ message }: TimelineEntry): boolean {
   return fatalCheckIn(message) !== undefined;
 }
 
@@ -96,11 +99,11 @@ function isFatal({ message }: StoryEntry): boolean {
 const KILL_FOLLOWS_MS = 5_000;
 
 /** Returns the failure of a probe or a hook for which the kubelet has killed a container, or any container if `container` is empty. */
-export function whyKilled({ entries }: PodStory, container: string): StoryEntry | undefined {
+export function whyKilled({ entries }: PodTimeline, container: string): TimelineEntry | undefined {
   const own = entries.filter((entry) => !differ(entry.container, container));
   const kills = own.filter(({ reason }) => reason === "Killing");
   // With restartPolicy Never, the event `Killing` gives no reason.
-  const led = (failure: StoryEntry): boolean =>
+  const led = (failure: TimelineEntry): boolean =>
     kills.some(
       (kill) => !differ(kill.container, failure.container) && Math.abs(kill.atMs - failure.atMs) <= KILL_FOLLOWS_MS,
     );
@@ -110,7 +113,7 @@ export function whyKilled({ entries }: PodStory, container: string): StoryEntry 
 }
 
 /** Returns why the container runtime could not start a container. */
-export function whyNotStarted({ entries }: PodStory, container: string): StoryEntry | undefined {
+export function whyNotStarted({ entries }: PodTimeline, container: string): TimelineEntry | undefined {
   return entries.findLast(
     (entry) => entry.reason === "Failed" && entry.step !== "pull" && !differ(entry.container, container),
   );
