@@ -1,5 +1,5 @@
 import { unescape } from "node:querystring";
-import { type HttpRequest, readCredentials } from "../../monitor/targets/index.ts";
+import { type HttpGetRequest, readCredentials } from "../../monitor/targets/index.ts";
 import { fileProblem, oneLine, readText } from "../../runtime/base/index.ts";
 import { UsageError } from "../errors.ts";
 import type { PrometheusSettings } from "../flags/prometheus.ts";
@@ -37,7 +37,7 @@ export function loginOf(address: string, settings: PrometheusSettings): Login {
   return { ...settings, url, username, secret: username === undefined ? token : "password" };
 }
 
-interface Proof extends Required<Pick<HttpRequest, "credentials" | "headers">> {
+interface Proof extends Required<Pick<HttpGetRequest, "credentials" | "headers">> {
   /** Shortens a text of the server, and removes the secrets that it may repeat. */
   readonly quote: (text: string) => string;
 }

@@ -1,4 +1,4 @@
-import { HttpClient, type PrometheusConnection, type Series } from "../../monitor/targets/index.ts";
+import { HttpClient, type PrometheusConnection, type PromSeries } from "../../monitor/targets/index.ts";
 import {
   isRecord,
   type Json,
@@ -71,7 +71,7 @@ function networkRemedy(error: unknown, { protocol }: URL): string {
 }
 
 /** `quote` prepares a text of the server for a message. */
-function resultOf(answer: Answer, quote: (text: string) => string): readonly Series[] {
+function resultOf(answer: Answer, quote: (text: string) => string): readonly PromSeries[] {
   const { url, status, text, isTooLarge } = answer;
   const failure = (what: string, remedy: string): Error =>
     new StalewatchError("PROMETHEUS_RESPONSE", `${url.origin} ${what}`, remedy);
@@ -127,11 +127,11 @@ function accessRemedy({ url, status, headers, text }: Answer): string | undefine
   return "set --prometheus-token-file to a token that may query it, or use --prometheus-username or --prometheus-header";
 }
 
-function labelsOf(labels: unknown): Series["labels"] {
+function labelsOf(labels: unknown): PromSeries["labels"] {
   return Object.fromEntries(Object.entries(isRecord(labels) ? labels : {}).map(([name, text]) => [name, String(text)]));
 }
 
-function seriesOf({ metric, value, values }: Readonly<Record<string, unknown>>): Series {
+function seriesOf({ metric, value, values }: Readonly<Record<string, unknown>>): PromSeries {
   const pairs = (Array.isArray(values) ? values : [value]).filter(Array.isArray);
   return {
     labels: labelsOf(metric),

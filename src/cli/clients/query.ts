@@ -1,4 +1,4 @@
-import type { HttpClient, HttpRequest } from "../../monitor/targets/index.ts";
+import type { HttpClient, HttpGetRequest } from "../../monitor/targets/index.ts";
 import { oneLine } from "../../runtime/base/index.ts";
 import { readBody } from "../../runtime/kube/index.ts";
 import { UsageError } from "../errors.ts";
@@ -16,7 +16,7 @@ export interface Answer {
 }
 
 /** Rejects like `HttpClient.get`. */
-export function getAnswer(client: HttpClient, request: HttpRequest): Promise<Answer> {
+export function getAnswer(client: HttpClient, request: HttpGetRequest): Promise<Answer> {
   return client.get(request, async ({ statusCode: status, headers, body }) => {
     const bytes = await readBody(body, MAX_RESPONSE_BYTES + 1);
     return { url: request.url, status, headers, text: bytes.toString(), isTooLarge: bytes.length > MAX_RESPONSE_BYTES };

@@ -1,6 +1,6 @@
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import type { SyncPeriodAnswer } from "../../runtime/status/index.ts";
-import type { Series } from "../../monitor/targets/index.ts";
+import type { PromSeries } from "../../monitor/targets/index.ts";
 import {
   controllerNames,
   measureWithPrometheus,
@@ -164,7 +164,7 @@ function unknownController(typed: string | undefined, all: readonly string[]): U
     : unknownName("unknown controller", typed, names, choice);
 }
 
-function describe({ labels, samples }: Series): string {
+function describe({ labels, samples }: PromSeries): string {
   const name = Object.entries(labels)
     .map(([label, value]) => `${label}="${value}"`)
     .join(",");

@@ -15,7 +15,7 @@ export const REACH_READ_MS = 1_000;
 export const SILENCE_MS = 3_000;
 
 /** What fills the head table. */
-type State = { readonly name: "nothing" } | SecondWatch | Feeding;
+type FeedState = { readonly name: "nothing" } | SecondWatch | FeedingCache;
 
 interface SecondWatch {
   readonly name: "second watch";
@@ -24,14 +24,14 @@ interface SecondWatch {
   readonly streaks: Map<ObservedWatch, { readonly count: number; readonly at: number }>;
 }
 
-interface Feeding {
+interface FeedingCache {
   readonly name: "cache";
   readonly watch: ObservedWatch;
   readonly stop: AbortController;
   advancedAt: number;
 }
 
-const NOTHING: State = { name: "nothing" };
+const NOTHING: FeedState = { name: "nothing" };
 
 /**
  * Fills a head table from the watch of a cache of this process, so that the API server sends the events of a busy type only once. The cache
@@ -44,7 +44,7 @@ export class CacheFeed implements WatchObserver {
   readonly #table: HeadTable;
   readonly #clock: Clock;
   readonly #onFailure: (thrown: unknown) => void;
-  #state: State = NOTHING;
+  #state: FeedState = NOTHING;
   #silentAt: bigint | undefined;
 
   /** Calls `onFailure` if the watch that feeds the table fails. */
@@ -108,7 +108,7 @@ export class CacheFeed implements WatchObserver {
     const { position } = this.#table;
     const now = this.#clock.monotonic();
     for (const event of this.#recordsAsBurst(events, now) ? [] : events) {
-      const version = versionOf(event);
+      const version = eventVersion(event);
       if (!isComparableVersion(version)) return this.stop();
       if (event.type === "BOOKMARK") this.#table.bookmark(version);
       else this.#table.event(version, now);
@@ -119,7 +119,7 @@ export class CacheFeed implements WatchObserver {
   #recordsAsBurst(events: readonly WatchEvent<KubeObject>[], now: number): boolean {
     const [first, last] = [events[0], events.at(-1)];
     if (!first || !last || events.length < BURST_EVENTS || events.some(({ type }) => type === "BOOKMARK")) return false;
-    return this.#table.burst({ first: versionOf(first), last: versionOf(last), events: events.length }, now);
+    return this.#table.burst({ first: eventVersion(first), last: eventVersion(last), events: events.length }, now);
   }
 
   ended(watch: ObservedWatch, thrown?: unknown): void {
@@ -132,7 +132,7 @@ export class CacheFeed implements WatchObserver {
 
   #consider(state: SecondWatch, watch: ObservedWatch, after: string, events: readonly WatchEvent<KubeObject>[]): void {
     const last = events.at(-1);
-    const version = last ? versionOf(last) : "";
+    const version = last ? eventVersion(last) : "";
     const changes = events.filter(({ type }) => type !== "BOOKMARK").length;
     const isPunctual = isComparableVersion(version) && this.#isPunctual(BigInt(version));
     const now = this.#clock.monotonic();
@@ -164,6 +164,6 @@ export class CacheFeed implements WatchObserver {
 }
 
 /** Returns the resourceVersion of an event, or "" if it has none. */
-export function versionOf(event: WatchEvent<KubeObject>): string {
+export function eventVersion(event: WatchEvent<KubeObject>): string {
   return event.type === "BOOKMARK" ? event.resourceVersion : (event.object?.metadata.resourceVersion ?? "");
 }

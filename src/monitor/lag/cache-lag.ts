@@ -16,7 +16,7 @@ import type { HeadWatch } from "./head-watch.ts";
 import type { LagStatus } from "./lag-status.ts";
 import { LateArrivals } from "./late-arrivals.ts";
 import { type UnprovenLag, unprovenState } from "./unproven-lag.ts";
-import { step, trustIn, type VersionState } from "./version-state.ts";
+import { nextVersionState, versionTrust, type VersionState } from "./version-state.ts";
 
 /** The version that a cache reported at some time between `sentAt` and `receivedAt` (monotonic milliseconds). */
 export interface VersionObservation {
@@ -111,7 +111,7 @@ export class CacheLag {
     const view = head.table.view();
     if (!view || state.name !== "followed" || head.doubt !== undefined) return;
     const isServerBehind = head.watchCache?.wasBehindSince(sentAt) ?? false;
-    if (isServerBehind || trustIn(state, head.table) !== "trusted") this.#arrivals.forget();
+    if (isServerBehind || versionTrust(state, head.table) !== "trusted") this.#arrivals.forget();
     else this.#arrivals.observe(view, { version: state.version, sentAt, receivedAt, scope });
   }
 
@@ -128,7 +128,7 @@ export class CacheLag {
     if (head.doubt !== undefined) return unknown(head.doubt);
     if (this.#state.name !== "followed") return unknown(NO_RESPONSE);
     const { version, changedAt } = this.#state;
-    const trust = trustIn(this.#state, head.table);
+    const trust = versionTrust(this.#state, head.table);
     if (trust === "decreased")
       return unknown("the resourceVersion decreased: etcd may have been restored from a backup");
     if (trust === "impossible") {
@@ -194,7 +194,7 @@ export class CacheLag {
     if (!isComparableVersion(this.#observation.version)) return;
     const { head, bookmarks, isRelistable = false } = this.#options;
     const version = this.#parse(this.#observation.version, head.table.newest);
-    this.#state = step(this.#state, { ...this.#observation, version }, head, isRelistable);
+    this.#state = nextVersionState(this.#state, { ...this.#observation, version }, head, isRelistable);
     const view = head.table.view();
     if (view && this.#hasMoved && head.doubt === undefined) bookmarks?.note(view, version);
   }

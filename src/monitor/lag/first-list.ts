@@ -144,7 +144,7 @@ export class InitialEventTests {
    * Returns why informers of this type never sync. Returns undefined if the API is correct, cannot be tested or has not been tested yet.
    * The first call starts a test, and later calls repeat it every five minutes.
    */
-  problemOf(resource: Resource): string | undefined {
+  syncProblem(resource: Resource): string | undefined {
     const name = resourceName(resource);
     const known = this.#types.get(name);
     const now = this.#clock.monotonic();

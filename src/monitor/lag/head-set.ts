@@ -3,7 +3,7 @@ import { WatchLog } from "../../runtime/cache/index.ts";
 import { LAG_BUDGET_MS } from "../../runtime/controller/index.ts";
 import { type Resource, resourceName, type Scope, versionToMetric } from "../../runtime/kube/index.ts";
 import { WATCH_CACHE } from "../../runtime/status/index.ts";
-import { HeadWatch, type HeadWatchOptions, keyOf } from "./head-watch.ts";
+import { HeadWatch, type HeadWatchOptions, headWatchKey } from "./head-watch.ts";
 import { InitialEventTests } from "./first-list.ts";
 import type { LagStatus } from "./lag-status.ts";
 import { headResourceVersion, type LagLabels, publishLag, retractLag } from "./metrics.ts";
@@ -57,7 +57,7 @@ export class HeadSet {
 
   /** Returns the head watch of this type and scope. Creates it if necessary, and starts it if the set is running. */
   get(resource: Resource, scope: Scope = {}): HeadWatch {
-    const key = keyOf(resource, scope);
+    const key = headWatchKey(resource, scope);
     const known = this.#shared.get(key);
     if (known) {
       known.users += 1;
@@ -85,7 +85,7 @@ export class HeadSet {
     const { lagBudgetMs = LAG_BUDGET_MS, env } = this.#options;
     const behind = this.#watches().flatMap(({ resource, doubt, watchCache }) => {
       const status = doubt === undefined ? watchCache.status(lagBudgetMs, env.clock) : undefined;
-      return status ? [[resourceName(resource), { ...WATCH_CACHE, ...labelsOf(resource), ...status }] as const] : [];
+      return status ? [[resourceName(resource), { ...WATCH_CACHE, ...typeLabels(resource), ...status }] as const] : [];
     });
     // The watches of several scopes observe the same cache. The highest lower bound is true for all.
     return [
@@ -120,14 +120,14 @@ export class HeadSet {
     stop.abort();
     this.#shared.delete(key);
     const isLast = this.#watches().every((other) => resourceName(other.resource) !== resourceName(resource));
-    if (isLast) this.#options.env.meter.gauge(headResourceVersion).remove(labelsOf(resource));
+    if (isLast) this.#options.env.meter.gauge(headResourceVersion).remove(typeLabels(resource));
   }
 
   /** Sets the gauges. If several watches have the same type, the latest event counts. */
   #publish(): void {
     const gauge = this.#options.env.meter.gauge(headResourceVersion);
     for (const { resource, table } of this.#watches().toSorted((a, b) => arrivedAt(a) - arrivedAt(b))) {
-      if (table.lastEvent) gauge.labels(labelsOf(resource)).set(versionToMetric(table.lastEvent.version));
+      if (table.lastEvent) gauge.labels(typeLabels(resource)).set(versionToMetric(table.lastEvent.version));
     }
     this.#publishWatchCaches(this.watchCaches());
   }
@@ -136,7 +136,7 @@ export class HeadSet {
     const { meter } = this.#options.env;
     for (const labels of this.#published) retractLag(meter, labels);
     this.#published = caches.map((cache) => {
-      const labels = { ...WATCH_CACHE, ...labelsOf(cache) };
+      const labels = { ...WATCH_CACHE, ...typeLabels(cache) };
       publishLag(meter, labels, cache.lag);
       return labels;
     });
@@ -151,6 +151,6 @@ function arrivedAt({ table }: HeadWatch): number {
   return table.lastEvent?.arrivedAt ?? 0;
 }
 
-function labelsOf({ group, version, resource }: TypeLabels): TypeLabels {
+function typeLabels({ group, version, resource }: TypeLabels): TypeLabels {
   return { group, version, resource };
 }

@@ -37,7 +37,7 @@ export interface HeadView {
 }
 
 /** The versions of the first and the last of some consecutive events, and their number. */
-interface Burst {
+interface EventBurst {
   readonly first: string;
   readonly last: string;
   readonly events: number;
@@ -130,8 +130,8 @@ export class HeadTable {
   }
 
   /** Records simultaneous events as one point. Returns false, and records none, if the first was known or a version is invalid. */
-  burst({ events, ...versions }: Burst, arrivedAt: number): boolean {
-    const [first, last] = [parse(versions.first), parse(versions.last)];
+  burst({ events, ...versions }: EventBurst, arrivedAt: number): boolean {
+    const [first, last] = [parseVersion(versions.first), parseVersion(versions.last)];
     if (first === undefined || last === undefined || first <= this.#position || last < first) return false;
     const notBefore = this.#notBefore(first);
     this.#points.push({ first, last, notBefore, firstArrival: arrivedAt, lastArrival: arrivedAt, events });
@@ -143,7 +143,7 @@ export class HeadTable {
 
   /** Records that there are no other events up to `version`. Says nothing about the time. */
   bookmark(version: string): void {
-    const bookmark = parse(version);
+    const bookmark = parseVersion(version);
     this.#hasBookmarks = true;
     if (bookmark !== undefined && bookmark > this.#position) this.#advance(bookmark);
   }
@@ -153,7 +153,7 @@ export class HeadTable {
    * all knowledge belongs to a history that no longer exists. Reads that were sent before that are "outdated".
    */
   read(answer: CompletedRead): "kept" | "outdated" | "rewind" | "invalid" {
-    const version = parse(answer.version);
+    const version = parseVersion(answer.version);
     if (version === undefined) return "invalid";
     const { sentAt, answeredAt, source } = answer;
     if (sentAt < this.#beganAt) return "outdated";
@@ -178,7 +178,7 @@ export class HeadTable {
 
   /** Adds a gap between `position` and `version`, where the watch resumes. */
   skipTo(version: string, now: number): void {
-    const end = parse(version);
+    const end = parseVersion(version);
     if (end === undefined || end <= this.#position) return;
     const first = this.#position + 1n;
     const notBefore = this.#notBefore(first);
@@ -237,7 +237,7 @@ export function countBefore<T>(items: readonly T[], isBefore: (item: T) => boole
   return low;
 }
 
-function parse(version: string): bigint | undefined {
+function parseVersion(version: string): bigint | undefined {
   return isComparableVersion(version) ? BigInt(version) : undefined;
 }
 

@@ -18,7 +18,7 @@ import {
   versionsOf,
   type WatchEvent,
 } from "../../runtime/kube/index.ts";
-import { CacheFeed, REACH_READ_MS, SILENCE_MS, versionOf } from "./cache-feed.ts";
+import { CacheFeed, REACH_READ_MS, SILENCE_MS, eventVersion } from "./cache-feed.ts";
 import { type HeadClient, HeadReader, invalidVersion, type ReadRequest, type ReadResult } from "./head-reader.ts";
 import { HeadTable } from "./head-table.ts";
 import {
@@ -29,7 +29,7 @@ import {
   watchSeconds,
 } from "./probe-schedule.ts";
 import { WATCH_CACHE_WAIT_MS, type WatchCache } from "./watch-cache.ts";
-import { END_GRACE_MS, WatchLife } from "./watch-life.ts";
+import { END_GRACE_MS, WatchLiveness } from "./watch-liveness.ts";
 
 /** A watch that ends sooner is not restarted immediately. */
 const SHORT_WATCH_MS = 1_000;
@@ -64,7 +64,7 @@ export class HeadWatch {
   readonly table: HeadTable;
   readonly probeIntervalMs: ProbeInterval;
   readonly watchCache: WatchCache;
-  readonly liveness: WatchLife;
+  readonly liveness: WatchLiveness;
   /** Pass it to `observeWatches` of the caches with this type and scope. */
   readonly feed: CacheFeed;
   readonly #options: HeadWatchOptions;
@@ -96,7 +96,7 @@ export class HeadWatch {
     this.scope = scope;
     this.table = new HeadTable({ keepsReads: probeIntervalMs !== 0 });
     this.probeIntervalMs = probeIntervalMs;
-    this.liveness = new WatchLife(clock);
+    this.liveness = new WatchLiveness(clock);
     this.feed = new CacheFeed(this.table, clock, (thrown) => this.#feedFailed(thrown));
     this.#options = options;
     this.#reader = new HeadReader({ client, resource: this.resource, scope, table: this.table, clock });
@@ -109,7 +109,7 @@ export class HeadWatch {
       needsAttention: () => this.#needsAttention(),
       probe: () => this.probe(),
     });
-    this.#connection = keyOf(resource, scope);
+    this.#connection = headWatchKey(resource, scope);
     this.#counters = headCounters(env.meter, resource);
     this.#retries = new Retries(options);
     this.#log = WatchLog.of(client, env);
@@ -308,7 +308,7 @@ export class HeadWatch {
   }
 
   #record(event: WatchEvent<KubeObject>): void {
-    const version = versionOf(event);
+    const version = eventVersion(event);
     if (!isComparableVersion(version)) throw invalidVersion("event", this.resource, version);
     if (event.type === "BOOKMARK") this.table.bookmark(version);
     else this.table.event(version, this.#options.env.clock.monotonic());
@@ -386,7 +386,10 @@ export class HeadWatch {
 }
 
 /** Identifies the head watch of a type and scope. */
-export function keyOf(resource: Resource, { namespace = "", labelSelector = "", fieldSelector = "" }: Scope): string {
+export function headWatchKey(
+  resource: Resource,
+  { namespace = "", labelSelector = "", fieldSelector = "" }: Scope,
+): string {
   return [resourceName(resource), namespace, labelSelector, fieldSelector].join("\n");
 }
 

@@ -23,4 +23,4 @@ export type { LagStatus } from "./lag-status.ts";
 export { LAG_BUDGET_MS } from "../../runtime/controller/index.ts";
 export { LocalCaches } from "./local-caches.ts";
 export { headMetrics, type LagLabels, lagMetrics, publishLag, retractLag } from "./metrics.ts";
-export { followsReads, UNCONFIRMED } from "./read-test.ts";
+export { followsReads, UNCONFIRMED } from "./follows-reads.ts";

@@ -45,14 +45,15 @@ export class LocalCaches {
   async run({ signal }: { signal: AbortSignal }): Promise<void> {
     const { env, informers } = this.#options;
     const unpublish = env.meter.onCollect(() => {
-      for (const informer of this.#caches.keys()) publishLag(env.meter, labelsOf(informer), this.status(informer));
+      for (const informer of this.#caches.keys())
+        publishLag(env.meter, informerLabels(informer), this.status(informer));
     });
     while (!signal.aborted) {
       for (const informer of informers()) this.#relistIfNecessary(informer);
       await pauseUntilTick(env.clock, EVALUATION_INTERVAL_MS, signal);
     }
     unpublish();
-    for (const informer of this.#caches.keys()) retractLag(env.meter, labelsOf(informer));
+    for (const informer of this.#caches.keys()) retractLag(env.meter, informerLabels(informer));
   }
 
   status(informer: Informer): LagStatus {
@@ -65,12 +66,12 @@ export class LocalCaches {
     if (state === "stopped") return { state, headVersion: status.headVersion, observedAt: status.observedAt };
     if (status.state !== "never_synced") return status;
     const problem =
-      lastError && [lastError, heads.initialEvents.problemOf(informer.resource)].filter(Boolean).join("; ");
+      lastError && [lastError, heads.initialEvents.syncProblem(informer.resource)].filter(Boolean).join("; ");
     return { ...status, ...unsyncedStatus(now - observedSince, { problem, showsProgress: true }) };
   }
 
   /** Returns why changes may not reach this cache at all. That is all that findings need, because their thresholds are minutes. */
-  silenceOf(informer: Informer, { state, message }: LagStatus): string | undefined {
+  watchProblem(informer: Informer, { state, message }: LagStatus): string | undefined {
     const { liveness, watchCache } = this.#cacheOf(informer).head;
     if (state !== "unknown") return undefined;
     if (watchCache.isBehind) return message;
@@ -109,6 +110,6 @@ export class LocalCaches {
   }
 }
 
-function labelsOf({ name, resource: { group, version, resource } }: Informer): LagLabels {
+function informerLabels({ name, resource: { group, version, resource } }: Informer): LagLabels {
   return { target: "self", name, group, version, resource };
 }

@@ -11,9 +11,9 @@ export const headResourceVersion: MetricDefinition<"group" | "version" | "resour
 
 export const headMetrics: readonly MetricDefinition[] = [headResourceVersion];
 
-export type LagLabels = LabelValues<CacheLabel>;
-type CacheLabel = "target" | "name" | "group" | "version" | "resource";
-const cache: Readonly<Record<CacheLabel, "open">> = {
+export type LagLabels = LabelValues<LagLabelName>;
+type LagLabelName = "target" | "name" | "group" | "version" | "resource";
+const cache: Readonly<Record<LagLabelName, "open">> = {
   target: "open",
   name: "open",
   group: "open",
@@ -21,7 +21,7 @@ const cache: Readonly<Record<CacheLabel, "open">> = {
   resource: "open",
 };
 
-function cacheGauge(name: string, help: string): MetricDefinition<CacheLabel> {
+function cacheGauge(name: string, help: string): MetricDefinition<LagLabelName> {
   return { name, type: "gauge", help, labels: cache, stability: "BETA" };
 }
 
@@ -38,7 +38,7 @@ const unsynced = cacheGauge(
   "Time since the cache was first observed without its first list. Absent once it has synced.",
 );
 
-const cacheState: MetricDefinition<CacheLabel | "state"> = {
+const cacheState: MetricDefinition<LagLabelName | "state"> = {
   name: "stalewatch_cache_state",
   type: "gauge",
   help: "1 for the cache's current state, 0 for all other states.",
@@ -50,7 +50,7 @@ export const lagMetrics: readonly MetricDefinition[] = [lowerBound, upperBound, 
 
 /** Exports the lag and the state of one cache as Prometheus gauges. Unknown values have no series. */
 export function publishLag(meter: Meter, labels: LagLabels, status: LagStatus): void {
-  const setSeconds = (definition: MetricDefinition<CacheLabel>, ms: number | undefined): void => {
+  const setSeconds = (definition: MetricDefinition<LagLabelName>, ms: number | undefined): void => {
     const gauge = meter.gauge(definition);
     if (ms === undefined) gauge.remove(labels);
     else gauge.labels(labels).set(ms / 1_000);

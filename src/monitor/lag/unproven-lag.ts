@@ -3,8 +3,8 @@ import { MISSED_BOOKMARKS_MS } from "./bookmarks.ts";
 import type { LagBounds } from "./bounds.ts";
 import type { HeadWatch } from "./head-watch.ts";
 import type { LagStatus } from "./lag-status.ts";
-import { UNCONFIRMED } from "./read-test.ts";
-import { END_GRACE_MS } from "./watch-life.ts";
+import { UNCONFIRMED } from "./follows-reads.ts";
+import { END_GRACE_MS } from "./watch-liveness.ts";
 
 /** What is known about a cache whose bounds prove neither that it is fresh nor that it is lagging. Milliseconds. */
 export interface UnprovenLag extends Pick<LagBounds, "lowerBoundMs" | "upperBoundMs"> {

@@ -1,7 +1,7 @@
 import type { HeadTable } from "./head-table.ts";
 import type { HeadWatch } from "./head-watch.ts";
 
-type Head = Pick<HeadWatch, "table" | "doubt" | "probe">;
+type HeadWatchParts = Pick<HeadWatch, "table" | "doubt" | "probe">;
 
 /**
  * Tracks whether the version of a cache belongs to the API server's current history. It may not after a restore of etcd, or if the cache is
@@ -12,9 +12,9 @@ export type VersionState =
   | { readonly name: "unlisted"; readonly rewinds: number }
   /** The cache has a version, but the head table has none. */
   | { readonly name: "waiting"; readonly rewinds: number }
-  | Followed;
+  | FollowedVersion;
 
-interface Followed {
+interface FollowedVersion {
   readonly name: "followed";
   readonly rewinds: number;
   readonly version: bigint;
@@ -22,13 +22,13 @@ interface Followed {
   readonly lists?: number | undefined;
   /** Whether the cache may contain changes that a restore has removed. Ends with a list, or when the version decreases. */
   readonly isRewound: boolean;
-  readonly restore: Restore;
+  readonly restore: RestoreSuspicion;
   /** The first version above everything that the API server is known to have. */
-  readonly excess?: Observed | undefined;
+  readonly excess?: ObservedVersion | undefined;
 }
 
 /** Whether the cache has noticed a restore before the head table did. The later rewind of the table then does not affect the cache. */
-type Restore =
+type RestoreSuspicion =
   | { readonly name: "none" }
   /** The head table may still find a restore, because its watch was interrupted. */
   | { readonly name: "possible" }
@@ -37,20 +37,25 @@ type Restore =
   /** An earlier read has shown the suspected restore, so that the next regression is another one. */
   | { readonly name: "found"; readonly at: number };
 
-interface Observed {
+interface ObservedVersion {
   readonly version: bigint;
   readonly lists?: number;
   readonly receivedAt: number;
 }
 
-const NONE: Restore = { name: "none" };
-const POSSIBLE: Restore = { name: "possible" };
+const NONE: RestoreSuspicion = { name: "none" };
+const POSSIBLE: RestoreSuspicion = { name: "possible" };
 
 /** Returns the state after an observation of the cache. It is an equal one if neither the cache nor the head table has changed. */
-export function step(state: VersionState, observed: Observed, head: Head, isRelistable: boolean): VersionState {
+export function nextVersionState(
+  state: VersionState,
+  observed: ObservedVersion,
+  head: HeadWatchParts,
+  isRelistable: boolean,
+): VersionState {
   const { version, lists, receivedAt } = observed;
   if (head.table.newest === 0n) return state.name === "unlisted" ? { ...state, name: "waiting" } : state;
-  let next: Followed =
+  let next: FollowedVersion =
     state.name === "followed"
       ? state
       : { ...state, name: "followed", version, changedAt: receivedAt, isRewound: false, restore: NONE };
@@ -64,19 +69,22 @@ export function step(state: VersionState, observed: Observed, head: Head, isReli
 }
 
 /** Returns whether the version of the cache can be compared with the head table, or why not. */
-export function trustIn(state: Followed, table: HeadTable): "trusted" | "decreased" | "rewound" | "impossible" {
+export function versionTrust(
+  state: FollowedVersion,
+  table: HeadTable,
+): "trusted" | "decreased" | "rewound" | "impossible" {
   if ("at" in state.restore) return "decreased";
   if (state.isRewound) return "rewound";
   return isImpossible(state, table) ? "impossible" : "trusted";
 }
 
-function afterRead(state: Followed, sentAt: number): Followed {
+function afterRead(state: FollowedVersion, sentAt: number): FollowedVersion {
   const { restore } = state;
   if (!("at" in restore) || sentAt < restore.at) return state;
   return { ...state, restore: restore.name === "suspected" ? POSSIBLE : NONE };
 }
 
-function afterRegression(state: Followed, table: HeadTable, isRelistable: boolean): Followed {
+function afterRegression(state: FollowedVersion, table: HeadTable, isRelistable: boolean): FollowedVersion {
   const { restore, version } = state;
   const next = { ...state, rewinds: table.rewinds };
   if (restore.name === "possible") return { ...next, restore: NONE };
@@ -87,19 +95,19 @@ function afterRegression(state: Followed, table: HeadTable, isRelistable: boolea
 }
 
 /** A cache goes back only after a restore, or if a target is not a single process. */
-function afterDecrease(state: Followed, at: number, head: Head): Followed {
+function afterDecrease(state: FollowedVersion, at: number, head: HeadWatchParts): FollowedVersion {
   if (state.isRewound) return { ...state, isRewound: false };
   head.probe();
   return { ...state, restore: { name: "suspected", at } };
 }
 
-function afterList(state: Followed, lists: number | undefined, head: Head): Followed {
+function afterList(state: FollowedVersion, lists: number | undefined, head: HeadWatchParts): FollowedVersion {
   const next = { ...state, lists, isRewound: false, excess: undefined };
   if (head.doubt === undefined) return next;
   return { ...next, restore: "at" in state.restore ? { ...state.restore, name: "suspected" } : POSSIBLE };
 }
 
-function afterVersion(state: Followed, observed: Observed, newest: bigint): Followed {
+function afterVersion(state: FollowedVersion, observed: ObservedVersion, newest: bigint): FollowedVersion {
   const { version, receivedAt } = observed;
   const changedAt = version === state.version ? state.changedAt : receivedAt;
   const isStillAbove = state.excess && state.excess.version > newest && version >= state.excess.version;
@@ -108,6 +116,6 @@ function afterVersion(state: Followed, observed: Observed, newest: bigint): Foll
 }
 
 /** Returns true if a read that was sent after the observation returned a lower version. */
-function isImpossible({ excess }: Followed, table: HeadTable): boolean {
+function isImpossible({ excess }: FollowedVersion, table: HeadTable): boolean {
   return excess !== undefined && table.lastReadAt >= excess.receivedAt;
 }

@@ -13,7 +13,7 @@ const OTHER_SERVER_MS = 20_000;
 /** When a watch cache catches up, all late changes arrive at once. Controllers get this long to answer them. */
 const BACKLOG_MS = 30_000;
 
-type Observation = Omit<CacheObservation, "scope">;
+type VersionSample = Omit<CacheObservation, "scope">;
 
 /**
  * Returns the versions of etcd and of the watch cache if the API server has rejected a consistent read because that cache is behind. It
@@ -31,9 +31,9 @@ export function versionsInRefusal(thrown: unknown): { readonly etcd: string; rea
 export class WatchCache {
   readonly #table: HeadTable;
   /** Set while the watch cache is behind the last consistent read. */
-  #behind: Observation | undefined;
+  #behind: VersionSample | undefined;
   /** The last observation before it caught up. */
-  #lastBehind: Observation | undefined;
+  #lastBehind: VersionSample | undefined;
   /** The connection of the last observation. */
   #connection = "";
   #caughtUpAt: number = Number.NEGATIVE_INFINITY;
@@ -43,7 +43,7 @@ export class WatchCache {
   }
 
   /** Call it after each consistent read, with an observation if the watch cache had not reached the version of that read. */
-  observe(behind: Observation | undefined, now: number, connection: string): void {
+  observe(behind: VersionSample | undefined, now: number, connection: string): void {
     if (this.#behind && !behind && connection !== this.#connection && now - this.#behind.receivedAt < OTHER_SERVER_MS)
       return;
     if (this.#behind) this.#caughtUpAt = now;
@@ -75,14 +75,14 @@ export class WatchCache {
     return lag.state === "lagging" ? lag : undefined;
   }
 
-  #lagAt({ version, sentAt, receivedAt }: Observation, lagBudgetMs: number, clock: Clock): LagStatus {
+  #lagAt({ version, sentAt, receivedAt }: VersionSample, lagBudgetMs: number, clock: Clock): LagStatus {
     const reads = this.#table.view()?.reads ?? [];
     const reached = countBefore(reads, (read) => read.version <= version);
     const [before, after] = [reads[reached - 1], reads[reached]];
     const lowerBoundMs = Math.max(0, sentAt - (after?.answeredAt ?? sentAt));
     const upperBoundMs = before && Math.max(0, receivedAt - before.sentAt);
     return {
-      ...stateOf(lowerBoundMs, upperBoundMs, lagBudgetMs),
+      ...lagState(lowerBoundMs, upperBoundMs, lagBudgetMs),
       lowerBoundMs,
       upperBoundMs,
       headVersion: String(this.#table.newest),
@@ -91,7 +91,7 @@ export class WatchCache {
   }
 }
 
-function stateOf(
+function lagState(
   lowerBoundMs: number,
   upperBoundMs: number | undefined,
   lagBudgetMs: number,

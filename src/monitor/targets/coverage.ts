@@ -2,7 +2,7 @@
 import type { CacheView } from "../../runtime/status/index.ts";
 
 /** The fields of `TargetView` that this file needs. `leader` is null without leader election. */
-export interface Replica {
+export interface TargetReplica {
   readonly name: string;
   readonly up: boolean | null;
   readonly leader: boolean | null;
@@ -10,7 +10,10 @@ export interface Replica {
 }
 
 /** Returns the target that leads for this standby: it shares a lease with it. If the standby names no leases, any leader matches. */
-export function leaderOf<T extends Replica>({ leases = [] }: Replica, targets: readonly T[]): T | undefined {
+export function leaderOf<T extends TargetReplica>(
+  { leases = [] }: TargetReplica,
+  targets: readonly T[],
+): T | undefined {
   return targets.find(
     (other) => other.leader === true && (leases.length === 0 || leases.some((lease) => other.leases?.includes(lease))),
   );
@@ -21,8 +24,8 @@ export function leaderOf<T extends Replica>({ leases = [] }: Replica, targets: r
  * the caches of all targets, except those of Secrets, which Stalewatch never reads.
  */
 export function isMeasured(
-  target: Replica,
-  targets: readonly Replica[],
+  target: TargetReplica,
+  targets: readonly TargetReplica[],
   measurable: readonly Pick<CacheView, "target" | "state">[],
 ): boolean {
   const caches = measurable.filter((cache) => cache.target === target.name);

@@ -1,6 +1,6 @@
 import { type Clock, withTimeout } from "../../runtime/base/index.ts";
 import { ScrapeError, splitRemedy } from "./scrape/errors.ts";
-import type { MetricsSource, Scrape } from "./scrape/parser.ts";
+import type { ScrapeSource, ScrapeResult } from "./scrape/parser.ts";
 import { MAX_SCRAPE_MS, type Target } from "./scraped-metrics.ts";
 
 /** Processes that change over time, such as the pods of a Service. Each one is a target, because each has its own caches. */
@@ -38,12 +38,12 @@ export async function currentTargets(
   } catch (thrown) {
     const error = discoveryError(thrown, address);
     const failing = previous.length > 0 && error.reason !== "selection" ? previous : [{ name, address }];
-    return failing.map((target) => ({ ...target, source: sourceOf(error) }));
+    return failing.map((target) => ({ ...target, source: finishedSource(error) }));
   }
 }
 
 /** Returns a source for a scrape that has already finished. */
-export function sourceOf(result: Scrape | ScrapeError): MetricsSource {
+export function finishedSource(result: ScrapeResult | ScrapeError): ScrapeSource {
   return {
     read: () => (result instanceof ScrapeError ? Promise.reject(result) : Promise.resolve(result)),
     close: () => Promise.resolve(),

@@ -12,7 +12,7 @@ export interface CredentialFiles {
   readonly keyFile?: string | undefined;
 }
 
-type Credentials = Readonly<Partial<Record<"token" | "ca" | "cert" | "key", string>>>;
+type HttpCredentials = Readonly<Partial<Record<"token" | "ca" | "cert" | "key", string>>>;
 
 /** A bundle of all public CAs has a quarter of a MiB. */
 const MAX_FILE_BYTES = 16 << 20;
@@ -21,7 +21,7 @@ const MAX_FILE_BYTES = 16 << 20;
 export async function readCredentials(
   { tokenFile, caFile, certFile, keyFile }: CredentialFiles,
   errorOf: (what: string, remedy?: string, cause?: unknown) => Error,
-): Promise<Credentials> {
+): Promise<HttpCredentials> {
   const read = (path: string): Promise<string> =>
     readText(path, MAX_FILE_BYTES).catch((error: unknown) => {
       throw errorOf(`cannot read ${oneLine(path)}: ${fileProblem(error)}`, undefined, error);
@@ -41,18 +41,18 @@ interface ConnectOptions {
   /** Milliseconds for opening a connection. Defaults to 10 s. */
   readonly timeout?: number;
   /** Replaces the direct connection and the other options, such as for a proxy. */
-  readonly createAgent?: ((certificates: Omit<Credentials, "token">) => Dispatcher) | undefined;
+  readonly createAgent?: ((certificates: Omit<HttpCredentials, "token">) => Dispatcher) | undefined;
 }
 
-export interface HttpRequest {
+export interface HttpGetRequest {
   readonly url: URL;
-  readonly credentials?: Credentials;
+  readonly credentials?: HttpCredentials;
   readonly headers?: Readonly<Record<string, string>>;
   /** The only limit on the time of the response. */
   readonly signal: AbortSignal;
 }
 
-interface HttpResponse extends Pick<Dispatcher.ResponseData, "statusCode" | "headers"> {
+interface HttpGetResponse extends Pick<Dispatcher.ResponseData, "statusCode" | "headers"> {
   /** Decompressed, if the server or a proxy has used gzip. */
   readonly body: AsyncIterable<Uint8Array>;
 }
@@ -75,7 +75,7 @@ export class HttpClient implements AsyncDisposable {
   }
 
   /** Sends a GET, and drops what `read` leaves of the body. Rejects with the error of Node, undici or `read`, or the signal's reason. */
-  async get<T>(options: HttpRequest, read: (response: HttpResponse) => Promise<T>): Promise<T> {
+  async get<T>(options: HttpGetRequest, read: (response: HttpGetResponse) => Promise<T>): Promise<T> {
     const { url, signal, credentials: { token, ...certificates } = {} } = options;
     const { statusCode, headers, body } = await request(url, {
       dispatcher: this.#agentFor(certificates),
@@ -97,7 +97,7 @@ export class HttpClient implements AsyncDisposable {
     await this.#agent?.destroy();
   }
 
-  #agentFor(certificates: Omit<Credentials, "token">): Dispatcher {
+  #agentFor(certificates: Omit<HttpCredentials, "token">): Dispatcher {
     if (this.#connect === "global") return getGlobalDispatcher();
     const text = JSON.stringify(certificates);
     if (this.#agent && this.#agentCertificates === text) return this.#agent;

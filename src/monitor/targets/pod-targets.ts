@@ -3,7 +3,7 @@ import { omitUndefined } from "../../runtime/base/index.ts";
 import { defineResource, type KubeClient, type KubeObject, type Resource } from "../../runtime/kube/index.ts";
 import { MetricsEndpoint, type MetricsEndpointOptions } from "./scrape/endpoint.ts";
 import { ScrapeError } from "./scrape/errors.ts";
-import type { MetricsSource } from "./scrape/parser.ts";
+import type { ScrapeSource } from "./scrape/parser.ts";
 import { limitMembers, type TargetGroup } from "./groups.ts";
 import type { Target } from "./scraped-metrics.ts";
 
@@ -22,12 +22,12 @@ interface PodTargetsOptions extends Pick<Target, "name" | "scope"> {
   readonly client: Pick<KubeClient, "get" | "list">;
 }
 
-interface Service extends KubeObject {
+interface ServiceWithSelector extends KubeObject {
   readonly spec?: { readonly selector?: Readonly<Record<string, string>> };
 }
 
 const core = { group: "", version: "v1" };
-export const services: Resource<Service> = defineResource<Service>({
+export const services: Resource<ServiceWithSelector> = defineResource<ServiceWithSelector>({
   ...core,
   kind: "Service",
   resource: "services",
@@ -77,7 +77,7 @@ async function serviceSelector({ client, selection }: PodTargetsOptions, signal:
   throw new ScrapeError("selection", `Service ${namespace}/${name} has no selector`, "use a pod label or a URL");
 }
 
-function singleUse(options: MetricsEndpointOptions): MetricsSource {
+function singleUse(options: MetricsEndpointOptions): ScrapeSource {
   const endpoint = new MetricsEndpoint(options);
   return {
     async read(request) {

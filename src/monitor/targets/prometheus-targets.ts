@@ -1,14 +1,14 @@
 import { type Clock, oneLine, type Sample } from "../../runtime/base/index.ts";
 import { ScrapeError } from "./scrape/errors.ts";
-import type { Scrape, ScrapeTimes } from "./scrape/parser.ts";
-import { limitMembers, sourceOf, type TargetGroup } from "./groups.ts";
+import type { ScrapeResult, ScrapeTimes } from "./scrape/parser.ts";
+import { limitMembers, finishedSource, type TargetGroup } from "./groups.ts";
 import { STORE_VERSIONS, type Target, WANTED_NAMES, WHO_EXPORTS_VERSIONS } from "./scraped-metrics.ts";
 
-type Labels = Readonly<Record<string, string>>;
+type PromLabels = Readonly<Record<string, string>>;
 
 /** A series in the result of a query. */
-export interface Series {
-  readonly labels: Labels;
+export interface PromSeries {
+  readonly labels: PromLabels;
   /** Unix time in seconds and value, oldest first. */
   readonly samples: readonly (readonly [number, number])[];
 }
@@ -16,9 +16,9 @@ export interface Series {
 /** One connection to Prometheus, so that the clock and the samples come from the same replica behind a Service. */
 export interface PrometheusConnection extends AsyncDisposable {
   /** Evaluates PromQL at a Unix time, which defaults to the server's now. */
-  query(promql: string, atSeconds?: number): Promise<readonly Series[]>;
+  query(promql: string, atSeconds?: number): Promise<readonly PromSeries[]>;
   /** Returns the labels of the targets from which this server itself scrapes the metric. */
-  scrapedTargets(metric: string): Promise<readonly Labels[]>;
+  scrapedTargets(metric: string): Promise<readonly PromLabels[]>;
 }
 
 interface PrometheusTargetsOptions {
@@ -49,13 +49,13 @@ export function prometheusTargets(options: PrometheusTargetsOptions): TargetGrou
       await using prometheus = await connect(signal);
       const processes = await findProcesses(prometheus, options);
       const scraped = await Promise.all([...STORE_VERSIONS].map((metric) => prometheus.scrapedTargets(metric)));
-      const local = new Set(scraped.flat().map(nameOf));
+      const local = new Set(scraped.flat().map(targetName));
       const timesOf = await readClock(prometheus, clock);
       const targets: Target[] = [];
       for (const labels of processes) {
-        const name = nameOf(labels);
+        const name = targetName(labels);
         const scrape = await lastScrape(prometheus, labels, selector, local.has(name) ? timesOf : undefined);
-        targets.push({ name, address, source: sourceOf(scrape) });
+        targets.push({ name, address, source: finishedSource(scrape) });
       }
       return targets;
     },
@@ -66,7 +66,7 @@ export function prometheusTargets(options: PrometheusTargetsOptions): TargetGrou
 async function findProcesses(
   prometheus: PrometheusConnection,
   { address, selector }: PrometheusTargetsOptions,
-): Promise<readonly Labels[]> {
+): Promise<readonly PromLabels[]> {
   const versions = [...STORE_VERSIONS].map((metric) => `last_over_time(${metric}{${selector}}[15m])`);
   // `up` remains while scrapes fail, and ends with the pod. The last part excludes this sidecar, whose caches are "self".
   const found = await prometheus.query(
@@ -85,7 +85,7 @@ async function findProcesses(
     const remedy = `set --prometheus-selector to this cluster, such as '${label}="${oneLine(clusters[0] ?? "")}"'`;
     throw new ScrapeError("selection", `${address} has samples of ${clusters.length} clusters`, remedy);
   }
-  if (new Set(processes.map(nameOf)).size < processes.length) {
+  if (new Set(processes.map(targetName)).size < processes.length) {
     const what = `${address} has several processes with the same job and instance`;
     throw new ScrapeError("selection", what, "set --prometheus-selector to one cluster and one replica of Prometheus");
   }
@@ -93,15 +93,15 @@ async function findProcesses(
   return processes;
 }
 
-function nameOf({ job = "", instance = "" }: Labels): string {
+function targetName({ job = "", instance = "" }: PromLabels): string {
   return oneLine(`${job}/${instance}`);
 }
 
 /** Converts a scrape from the clock of Prometheus to the monotonic clock. */
-type TimesOf = (atSeconds: number, durationSeconds: number) => ScrapeTimes;
+type ToScrapeTimes = (atSeconds: number, durationSeconds: number) => ScrapeTimes;
 
 /** Prometheus reads its clock at some time during the query, so the duration of the query widens the bounds. */
-async function readClock(prometheus: PrometheusConnection, clock: Clock): Promise<TimesOf | undefined> {
+async function readClock(prometheus: PrometheusConnection, clock: Clock): Promise<ToScrapeTimes | undefined> {
   const before = clock.monotonic();
   const [time] = await prometheus.query("vector(time())");
   const after = clock.monotonic();
@@ -116,10 +116,10 @@ async function readClock(prometheus: PrometheusConnection, clock: Clock): Promis
 /** Rebuilds the last scrape of a process. Only a range selector returns its timestamp instead of the time of the query. */
 async function lastScrape(
   prometheus: PrometheusConnection,
-  target: Labels,
+  target: PromLabels,
   selector: string,
-  timesOf: TimesOf | undefined,
-): Promise<Scrape | ScrapeError> {
+  timesOf: ToScrapeTimes | undefined,
+): Promise<ScrapeResult | ScrapeError> {
   const { job = "", instance = "" } = target;
   const matchers = `job=${JSON.stringify(job)},instance=${JSON.stringify(instance)},${selector}`;
   const [durations] = await prometheus.query(`scrape_duration_seconds{${matchers}}[${MAX_AGE}]`);
@@ -145,12 +145,12 @@ async function wantedSeries(
   prometheus: PrometheusConnection,
   matchers: string,
   at: number,
-): Promise<readonly Series[]> {
+): Promise<readonly PromSeries[]> {
   // `or` ignores names, so it would drop a metric that has the same labels as another.
   const metrics = WANTED_NAMES.map((name) => {
     return `label_replace(last_over_time(${name}{${matchers}}[1ms]),"${NAME_LABEL}","${name}","","")`;
   });
-  const series: Series[] = [];
+  const series: PromSeries[] = [];
   for (let from = 0; from < metrics.length; from += METRICS_PER_QUERY) {
     series.push(...(await prometheus.query(metrics.slice(from, from + METRICS_PER_QUERY).join(" or "), at)));
   }
@@ -158,7 +158,7 @@ async function wantedSeries(
 }
 
 /** Restores the exported labels. Prometheus drops empty ones, such as the core group, and renames those that the target has too. */
-function sampleOf({ [NAME_LABEL]: name = "", ...stored }: Labels, target: Labels, value: number): Sample {
+function sampleOf({ [NAME_LABEL]: name = "", ...stored }: PromLabels, target: PromLabels, value: number): Sample {
   const labels = new Map([["group", ""]]);
   for (const [label, text] of Object.entries(stored)) {
     if (text !== target[label]) labels.set(label.replace(/^exported_/, ""), text);

@@ -21,7 +21,7 @@ export type FoundType = { readonly resource: Resource } | { readonly problem: st
 /** Returns the resource type that a target names in its metrics, or why it cannot be watched. */
 export function findExportedType(type: ExportedType, served: ServedTypes | undefined): FoundType {
   if (isSecret(type)) return { problem: NEVER_READS_SECRETS };
-  const found = match(type, served?.types ?? []);
+  const found = findServedType(type, served?.types ?? []);
   if (found && isWatchable(found)) return { resource: metadataOf(found) };
   if (found) return { problem: `the API server does not support list and watch for ${resourceName(found)}` };
   const error = served && discoveryErrorOf(served, type.group);
@@ -30,7 +30,7 @@ export function findExportedType(type: ExportedType, served: ServedTypes | undef
 }
 
 /** Finds the type by its plural, or by the label that client-go derives from the kind: lower case with an "s", as in "networkpolicys". */
-function match(
+function findServedType(
   { group, version, resource }: ExportedType,
   types: ServedTypes["types"],
 ): DiscoveredResource | undefined {

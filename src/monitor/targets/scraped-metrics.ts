@@ -5,7 +5,7 @@ import type { CacheScope } from "../lag/index.ts";
 import { parseScope, SCOPE_INFO } from "./exported-scopes.ts";
 import { READ_WAIT_NAMES, type ReadWaits, readWaitsOf } from "./read-waits.ts";
 import { ScrapeError } from "./scrape/errors.ts";
-import type { Scrape, MetricsSource } from "./scrape/parser.ts";
+import type { ScrapeResult, ScrapeSource } from "./scrape/parser.ts";
 
 /** Another process that exports the versions of its caches. */
 export interface Target {
@@ -13,7 +13,7 @@ export interface Target {
   readonly name: string;
   /** URL for messages, without query and credentials. */
   readonly address: string;
-  readonly source: MetricsSource;
+  readonly source: ScrapeSource;
   /** Defaults to the scope that each cache exports, to "all" for kube-controller-manager and kube-scheduler, and else to "unknown". */
   readonly scope?: CacheScope;
 }
@@ -97,7 +97,7 @@ export async function scrapeTarget(
   clock: Clock,
   signal: AbortSignal,
   intervalMs: number = MAX_SCRAPE_MS,
-): Promise<Scrape> {
+): Promise<ScrapeResult> {
   const ms = Math.min(intervalMs, MAX_SCRAPE_MS);
   const timeoutError = (): ScrapeError => {
     const longer = ms < MAX_SCRAPE_MS ? ", or increase --target-interval" : "";
@@ -179,7 +179,7 @@ function isWanted(name: string): boolean {
 }
 
 /** Extracts caches, queues and leadership from the samples of a scrape. Never throws: ignores what it cannot use, and notes it. */
-export function parseTargetMetrics(scrape: Scrape): TargetMetrics {
+export function parseTargetMetrics(scrape: ScrapeResult): TargetMetrics {
   const notes = [...notesOf(scrape)];
   const named = (isNamed: (name: string) => boolean): readonly Sample[] =>
     scrape.samples.filter(({ name }) => isNamed(name));
@@ -188,7 +188,7 @@ export function parseTargetMetrics(scrape: Scrape): TargetMetrics {
     return items.slice(0, max);
   };
   const leaders = named((name) => name === LEADER).map(({ value }) => value === 1);
-  const leases = named((name) => name === LEADER).flatMap(({ labels }) => textOf(labels, "name") ?? []);
+  const leases = named((name) => name === LEADER).flatMap(({ labels }) => shortLabel(labels, "name") ?? []);
   const startedAt = named((name) => name === START_TIME)[0]?.value;
   return {
     startedAt: startedAt !== undefined && Number.isFinite(startedAt) && startedAt > 0 ? startedAt : undefined,
@@ -211,7 +211,7 @@ export function parseTargetMetrics(scrape: Scrape): TargetMetrics {
   };
 }
 
-function* notesOf({ duplicates, malformed, types, timeProblem }: Scrape): Generator<string> {
+function* notesOf({ duplicates, malformed, types, timeProblem }: ScrapeResult): Generator<string> {
   if (timeProblem !== undefined) yield timeProblem;
   if (duplicates > 0) yield `ignored ${duplicates} duplicate series`;
   if (malformed > 0) yield `ignored ${pluralize(malformed, "malformed line")}`;
@@ -232,7 +232,7 @@ function cachesOf(samples: readonly Sample[]): readonly ExportedCache[] {
   const caches = new Map<string, ExportedCache>();
   for (const { labels, value } of samples) {
     const [name, group, version, resource] = ["name", "group", "version", "resource"].map((label) =>
-      textOf(labels, label),
+      shortLabel(labels, label),
     );
     if (name === undefined || group === undefined || version === undefined || resource === undefined) continue;
     const key = [name, group, version, resource].join("\u0000");
@@ -283,9 +283,9 @@ function storeVersionOf(value: number): string {
 function skipsOf(samples: readonly Sample[]): readonly StaleSyncSkips[] {
   const skips = new Map<string, StaleSyncSkips>();
   for (const { name, labels, value } of samples) {
-    const controller = textOf(labels, "controller") || SKIPS.exec(name)?.[1];
-    const group = textOf(labels, "group");
-    const resource = textOf(labels, "resource");
+    const controller = shortLabel(labels, "controller") || SKIPS.exec(name)?.[1];
+    const group = shortLabel(labels, "group");
+    const resource = shortLabel(labels, "resource");
     if (!controller || group === undefined || !resource || !isCount(value)) continue;
     const key = [controller, group, resource].join("\u0000");
     if (!skips.has(key)) skips.set(key, { controller, group, resource, total: value });
@@ -309,8 +309,8 @@ function queuesOf(samples: readonly Sample[]): readonly TargetQueue[] {
 function reconcilesOf(samples: readonly Sample[]): readonly TargetReconciles[] {
   const results = new Map<string, Map<string, number>>();
   for (const { name, labels, value } of samples) {
-    const controller = textOf(labels, "controller");
-    const result = textOf(labels, "result");
+    const controller = shortLabel(labels, "controller");
+    const result = shortLabel(labels, "result");
     if (RECONCILES[name] !== "total" || !controller || !result || !isCount(value)) continue;
     getOrCreate(results, controller, () => new Map()).set(result, value);
   }
@@ -330,7 +330,7 @@ function sumsBy(
   const sums = new Map<string, Map<string, number>>();
   for (const { name, labels, value } of samples) {
     const field = Object.hasOwn(fields, name) ? fields[name] : undefined;
-    const key = textOf(labels, label);
+    const key = shortLabel(labels, label);
     if (field === undefined || !key || !isCount(value)) continue;
     const known = getOrCreate(sums, key, () => new Map());
     known.set(field, (known.get(field) ?? 0) + value);
@@ -339,7 +339,7 @@ function sumsBy(
 }
 
 /** Returns undefined if the label is missing or too long for a name. */
-function textOf(labels: ReadonlyMap<string, string>, label: string): string | undefined {
+function shortLabel(labels: ReadonlyMap<string, string>, label: string): string | undefined {
   const text = labels.get(label);
   return text !== undefined && text.length <= MAX_LABEL_LENGTH ? text : undefined;
 }

@@ -52,7 +52,7 @@ export class StaleSyncSkipsCounter {
     const isUpstream = caches.some(({ name }) => name === "kube-controller-manager");
     if (isUpstream) for (const labels of UPSTREAM) this.#increase(labels, 0);
     for (const skip of skips) {
-      const key = keyOf(skip);
+      const key = skipKey(skip);
       const before = last.get(key) ?? 0;
       const isReset = skip.total < before;
       if (this.#increase(skip, isReset ? skip.total : skip.total - before)) last.set(key, skip.total);
@@ -77,7 +77,7 @@ export class StaleSyncSkipsCounter {
   /** Returns false if there are too many series. */
   #increase({ controller, group, resource }: SkipLabels, by: number): boolean {
     const labels = { controller, group, resource };
-    const key = keyOf(labels);
+    const key = skipKey(labels);
     const known = this.#totals.get(key);
     if (!known && this.#totals.size >= MAX_SERIES) {
       this.#isFull = true;
@@ -92,6 +92,6 @@ export class StaleSyncSkipsCounter {
   }
 }
 
-function keyOf({ controller, group, resource }: SkipLabels): string {
+function skipKey({ controller, group, resource }: SkipLabels): string {
   return [controller, group, resource].join("\u0000");
 }

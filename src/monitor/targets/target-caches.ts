@@ -35,7 +35,7 @@ export interface TargetCachesOptions {
 }
 
 /** A state of a cache that does not follow from its version, for example because scrapes fail or it has not synced. */
-export type TargetState = Pick<LagStatus, "state" | "message" | "unsyncedMs">;
+export type FixedCacheState = Pick<LagStatus, "state" | "message" | "unsyncedMs">;
 
 interface TargetCache extends Omit<RemoteCacheStatus, "lag" | keyof LagLabels> {
   readonly labels: LagLabels;
@@ -43,15 +43,15 @@ interface TargetCache extends Omit<RemoteCacheStatus, "lag" | keyof LagLabels> {
   /** First scrape without the first list (monotonic milliseconds). Undefined once the cache has synced. */
   readonly unsyncedSince: number | undefined;
   /** Undefined before the cache has synced, and if its resource type cannot be watched. */
-  readonly tracked: Tracked | undefined;
+  readonly tracked: TrackedLag | undefined;
   /** First scrape with this version (monotonic milliseconds). */
   readonly changedAt: number;
   readonly writes: WriteEvidence | undefined;
   /** Applies while the cache is not tracked. */
-  readonly state: TargetState;
+  readonly state: FixedCacheState;
 }
 
-interface Tracked {
+interface TrackedLag {
   readonly head: HeadWatch;
   readonly lag: CacheLag;
   /** The exported scope, if it is used. */
@@ -88,7 +88,7 @@ export class TargetCaches {
   }
 
   /** Describes what was ignored, and names the caches that have never synced. */
-  notes(common?: TargetState): readonly string[] {
+  notes(common?: FixedCacheState): readonly string[] {
     const notes = [...this.#scopes.notes];
     if (this.#duplicates > 0)
       notes.push(`ignored ${pluralize(this.#duplicates, "cache")} with another plural of the same type`);
@@ -126,7 +126,7 @@ export class TargetCaches {
   }
 
   /** Returns the lag of each cache at the last scrape. `common` overrides the state of all caches. */
-  status(common?: TargetState): readonly RemoteCacheStatus[] {
+  status(common?: FixedCacheState): readonly RemoteCacheStatus[] {
     return Array.from(this.#caches.values(), ({ labels, storeVersion, observedAt, tracked, state, writes }) => {
       if (common) return { ...labels, storeVersion, lag: { ...common, observedAt } };
       const lag =
@@ -135,7 +135,7 @@ export class TargetCaches {
     });
   }
 
-  publish(common?: TargetState): void {
+  publish(common?: FixedCacheState): void {
     for (const { lag, storeVersion: _, ...labels } of this.status(common)) {
       publishLag(this.#options.env.meter, labels, lag);
     }
@@ -164,7 +164,7 @@ export class TargetCaches {
     const isSynced = storeVersion !== "";
     const unsyncedSince = isSynced || isStandby ? undefined : (known?.unsyncedSince ?? receivedAt);
     let tracked: TargetCache["tracked"];
-    let state: TargetState = { state: "unknown" };
+    let state: FixedCacheState = { state: "unknown" };
     if ("problem" in type) state = { state: "unknown", message: type.problem };
     else if (isSynced) tracked = this.#track(exported, type.resource, known?.tracked);
     else state = this.#unsyncedState(type.resource, receivedAt - (unsyncedSince ?? receivedAt));
@@ -172,18 +172,18 @@ export class TargetCaches {
     tracked?.lag.observe({ version: storeVersion, sentAt, receivedAt });
     const labels = { target, name, group, version, resource };
     const observedAt = env.clock.now() - (env.clock.monotonic() - receivedAt);
-    const { changedAt, writes } = evidenceOf(exported, known, { sentAt, receivedAt });
+    const { changedAt, writes } = writeEvidence(exported, known, { sentAt, receivedAt });
     this.#caches.set(key, { labels, storeVersion, observedAt, unsyncedSince, tracked, state, changedAt, writes });
   }
 
-  #unsyncedState(resource: Resource, unsyncedMs: number): TargetState {
+  #unsyncedState(resource: Resource, unsyncedMs: number): FixedCacheState {
     // Most caches sync before the second scrape.
-    const problem = unsyncedMs > 0 ? this.#options.heads.initialEvents.problemOf(resource) : undefined;
+    const problem = unsyncedMs > 0 ? this.#options.heads.initialEvents.syncProblem(resource) : undefined;
     return unsyncedStatus(unsyncedMs, { problem, showsProgress: false });
   }
 
   /** Starts to compare a cache with the head watch of its scope. Returns `before` unless the scope has changed. */
-  #track({ name, scope: exported }: ExportedCache, resource: Resource, before: Tracked | undefined): Tracked {
+  #track({ name, scope: exported }: ExportedCache, resource: Resource, before: TrackedLag | undefined): TrackedLag {
     const { heads, scope, intervalMs, lagBudgetMs, env } = this.#options;
     const admitted = scope === undefined && exported ? this.#scopes.admit(resource, exported) : undefined;
     if (before && JSON.stringify(before.scope) === JSON.stringify(admitted)) return before;
@@ -213,7 +213,7 @@ export class TargetCaches {
 }
 
 /** A target does not export for how long a version has not changed, so the scrapes have to show it. */
-function evidenceOf(
+function writeEvidence(
   { storeVersion, writes }: ExportedCache,
   known: TargetCache | undefined,
   { sentAt, receivedAt }: ScrapeTimes,

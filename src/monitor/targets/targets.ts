@@ -1,13 +1,13 @@
 import { getOrCreate, messageOf, type Meter, pause, StalewatchError } from "../../runtime/base/index.ts";
 import { isUnmeasurable } from "../../runtime/status/index.ts";
 import type { RemoteCacheStatus } from "../lag/index.ts";
-import { isMeasured, type Replica } from "./coverage.ts";
+import { isMeasured, type TargetReplica } from "./coverage.ts";
 import { targetMeasured, targetRestartsTotal, targetScrapeFailuresTotal, targetUp } from "./metrics.ts";
 import { SCRAPE_REASONS, ScrapeError } from "./scrape/errors.ts";
 import type { ScrapeTimes } from "./scrape/parser.ts";
 import { currentTargets, type TargetGroup } from "./groups.ts";
 import { StaleSyncSkipsCounter } from "./stale-sync-skips.ts";
-import { TargetCaches, type TargetCachesOptions, type TargetState } from "./target-caches.ts";
+import { TargetCaches, type TargetCachesOptions, type FixedCacheState } from "./target-caches.ts";
 import {
   parseTargetMetrics,
   scrapeTarget,
@@ -16,10 +16,10 @@ import {
   type TargetMetrics,
   WHO_EXPORTS_VERSIONS,
 } from "./scraped-metrics.ts";
-import { TargetProcess } from "./target-process.ts";
-import { Throttling } from "./throttling.ts";
+import { RestartDetector } from "./restart-detector.ts";
+import { ThrottlingDetector } from "./throttling.ts";
 
-export interface TargetsOptions extends Omit<TargetWatchOptions, "target"> {
+export interface TargetsOptions extends Omit<TargetMonitorOptions, "target"> {
   readonly targets: readonly (Target | TargetGroup)[];
 }
 
@@ -63,15 +63,15 @@ export class Targets {
 /** Periodically scrapes one target, or the current targets of one group. */
 class ScrapeLoop {
   readonly #configured: Target | TargetGroup;
-  readonly #options: Omit<TargetWatchOptions, "target">;
-  readonly #watches: Map<string, TargetWatch> = new Map();
+  readonly #options: Omit<TargetMonitorOptions, "target">;
+  readonly #watches: Map<string, TargetMonitor> = new Map();
 
-  constructor(configured: Target | TargetGroup, options: Omit<TargetWatchOptions, "target">) {
+  constructor(configured: Target | TargetGroup, options: Omit<TargetMonitorOptions, "target">) {
     this.#configured = configured;
     this.#options = options;
   }
 
-  get watches(): readonly TargetWatch[] {
+  get watches(): readonly TargetMonitor[] {
     return [...this.#watches.values()];
   }
 
@@ -92,8 +92,8 @@ class ScrapeLoop {
     if ("source" in this.#configured) await this.#configured.source.close();
   }
 
-  #watchOf(target: Omit<Target, "source">): TargetWatch {
-    return getOrCreate(this.#watches, target.name, () => new TargetWatch({ ...this.#options, target }));
+  #watchOf(target: Omit<Target, "source">): TargetMonitor {
+    return getOrCreate(this.#watches, target.name, () => new TargetMonitor({ ...this.#options, target }));
   }
 
   #keepOnly(targets: readonly Target[]): void {
@@ -128,11 +128,11 @@ export interface TargetStatus {
   readonly caches: number;
 }
 
-interface TargetWatchOptions extends Omit<TargetCachesOptions, "target" | "scope"> {
+interface TargetMonitorOptions extends Omit<TargetCachesOptions, "target" | "scope"> {
   readonly target: Omit<Target, "source">;
 }
 
-interface Failure {
+interface TargetProblem {
   readonly message: string;
   readonly remedy: string;
 }
@@ -140,19 +140,19 @@ interface Failure {
 /** The caches keep their state during this number of failed scrapes. */
 const TOLERATED_FAILURES = 3;
 
-const SHARED: Failure = {
+const SHARED: TargetProblem = {
   message: "several processes respond at this address, so the lag of their caches is unknown",
   remedy: "add one target per pod",
 };
 
-const NO_VERSIONS: Failure = { message: "it exports no cache versions", remedy: WHO_EXPORTS_VERSIONS };
+const NO_VERSIONS: TargetProblem = { message: "it exports no cache versions", remedy: WHO_EXPORTS_VERSIONS };
 
 /** Evaluates the scrapes of one target. A failure is logged when it changes and is part of the status. */
-class TargetWatch {
+class TargetMonitor {
   readonly address: string;
-  readonly #options: TargetWatchOptions;
-  readonly #process: TargetProcess = new TargetProcess();
-  readonly #throttling: Throttling = new Throttling();
+  readonly #options: TargetMonitorOptions;
+  readonly #process: RestartDetector = new RestartDetector();
+  readonly #throttling: ThrottlingDetector = new ThrottlingDetector();
   readonly #skips: StaleSyncSkipsCounter;
   readonly #caches: TargetCaches;
   readonly #unpublish: () => void;
@@ -161,7 +161,7 @@ class TargetWatch {
   #times: ScrapeTimes | undefined;
   #metrics: TargetMetrics | undefined;
   #up: boolean | undefined;
-  #failure: Failure | undefined;
+  #failure: TargetProblem | undefined;
   /** The message that was logged last, since the last success. */
   #logged: string | undefined;
   #isShared = false;
@@ -171,7 +171,7 @@ class TargetWatch {
   #succeededAt = Number.NEGATIVE_INFINITY;
   #scrapeMs: number | undefined;
 
-  constructor(options: TargetWatchOptions) {
+  constructor(options: TargetMonitorOptions) {
     const { name, address, scope } = options.target;
     const { meter } = options.env;
     this.address = address;
@@ -217,7 +217,7 @@ class TargetWatch {
   }
 
   /** Returns what `isMeasured` needs. Unlike `status`, this does not evaluate the caches. */
-  replica(): Replica {
+  replica(): TargetReplica {
     const { name } = this.#options.target;
     return { name, up: this.#up ?? null, leader: this.#metrics?.isLeader ?? null, leases: this.#metrics?.leases ?? [] };
   }
@@ -228,7 +228,7 @@ class TargetWatch {
   }
 
   /** Returns why no lag is known although the target is up. That is not a problem for a standby. */
-  #whyUnmeasured(): Failure | undefined {
+  #whyUnmeasured(): TargetProblem | undefined {
     if (!this.#up || this.#metrics?.isLeader === false) return undefined;
     const lags = this.caches().map(({ lag }) => lag);
     if (lags.length === 0) return NO_VERSIONS;
@@ -237,7 +237,7 @@ class TargetWatch {
     return { message: `none of its caches can be measured${reason ? `: ${reason}` : ""}`, remedy: "" };
   }
 
-  #commonState(): TargetState | undefined {
+  #commonState(): FixedCacheState | undefined {
     const { intervalMs, env } = this.#options;
     if (this.#isShared) return { state: "unknown", message: `${SHARED.message}: ${SHARED.remedy}` };
     const isOutdated = env.clock.monotonic() - this.#succeededAt > TOLERATED_FAILURES * intervalMs;
@@ -291,7 +291,7 @@ class TargetWatch {
     await this.#caches.observe(metrics, { ...times, isNewProcess, isStandby }, signal);
   }
 
-  #setFailure(failure: Failure | undefined): void {
+  #setFailure(failure: TargetProblem | undefined): void {
     const { target, env } = this.#options;
     const gauge = env.meter.gauge(targetUp).labels({ target: target.name });
     gauge.set(failure ? 0 : 1);

@@ -10,7 +10,7 @@ const START = { work: 0, waits: 0 };
  * Detects from its scrapes whether a process is throttled: it waits for the client's rate limiter for at least `THROTTLED_SHARE` of the
  * time that its workers work. A single scrape covers the time since the process started.
  */
-export class Throttling {
+export class ThrottlingDetector {
   #before = START;
   #isThrottled = false;
 

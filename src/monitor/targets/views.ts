@@ -47,13 +47,13 @@ export function lagView(lag: LagStatus): LagView {
   return {
     headResourceVersion: lag.headVersion ?? null,
     state: lag.state,
-    lagLowerBoundSeconds: seconds(lag.lowerBoundMs),
-    lagUpperBoundSeconds: seconds(lag.upperBoundMs),
-    unsyncedSeconds: seconds(lag.unsyncedMs),
+    lagLowerBoundSeconds: secondsOrNull(lag.lowerBoundMs),
+    lagUpperBoundSeconds: secondsOrNull(lag.upperBoundMs),
+    unsyncedSeconds: secondsOrNull(lag.unsyncedMs),
     eventsBehind: lag.eventsBehind ?? null,
     observedAt: timestamp(lag.observedAt),
     confirmedBy: lag.confirmedBy ?? null,
-    confirmedSecondsAgo: seconds(lag.confirmedAgoMs),
+    confirmedSecondsAgo: secondsOrNull(lag.confirmedAgoMs),
     message: lag.message ?? null,
     history: [],
   };
@@ -69,7 +69,7 @@ export function targetView(status: TargetStatus): TargetView {
     remedy: remedy || null,
     lastScrapeAt: timestamp(status.lastScrapeAt),
     lastSuccessAt: timestamp(status.lastSuccessAt),
-    scrapeSeconds: seconds(status.scrapeMs),
+    scrapeSeconds: secondsOrNull(status.scrapeMs),
     leader: metrics?.isLeader ?? null,
     leases: metrics?.leases ?? [],
     processStartedAt: timestamp(metrics?.startedAt === undefined ? undefined : metrics.startedAt * 1_000),
@@ -82,6 +82,6 @@ export function targetView(status: TargetStatus): TargetView {
   };
 }
 
-function seconds(ms: number | undefined): number | null {
+function secondsOrNull(ms: number | undefined): number | null {
   return ms === undefined ? null : ms / 1_000;
 }

@@ -1,6 +1,6 @@
 import { oneLine, roundedDuration } from "../../runtime/base/index.ts";
 import { type Inputs, type Measurement, valuesOf } from "../../runtime/tuning/index.ts";
-import type { Series } from "../targets/index.ts";
+import type { PromSeries } from "../targets/index.ts";
 import { measureHistory } from "./history.ts";
 import { hangingWorkersOf } from "./load.ts";
 import {
@@ -110,7 +110,7 @@ export async function measureWithPrometheus(
 interface Target {
   readonly controller: string;
   /** One series per replica, from the time of the last scrape. */
-  readonly latest: readonly Series[];
+  readonly latest: readonly PromSeries[];
   readonly interval: number;
   readonly endedSecondsAgo: number | undefined;
 }
@@ -163,7 +163,7 @@ async function measureTarget(
   const cpu = pressure && (await readCpu(gauge, ofProcess, latest, pressure, exported.resync !== undefined));
   // A counter that does not exist has measured nothing.
   const unmeasured = { errorShare: series.errors, recoveredTriggers: series.recoveredTriggers } as Readonly<
-    Record<string, readonly Series[]>
+    Record<string, readonly PromSeries[]>
   >;
   const inputs = Object.entries(measured.inputs).filter(([name]) => unmeasured[name]?.length !== 0);
   return {
@@ -221,8 +221,8 @@ async function lastScrape(
 
 /** Returns the scrape interval in whole seconds: the median of up to three gaps before the last scrape. */
 async function scrapeInterval(
-  latest: Series | undefined,
-  timestampsAt: (atSeconds: number) => Promise<readonly Series[]>,
+  latest: PromSeries | undefined,
+  timestampsAt: (atSeconds: number) => Promise<readonly PromSeries[]>,
 ): Promise<number | undefined> {
   const gaps: number[] = [];
   let at = latest?.samples[0]?.[1];

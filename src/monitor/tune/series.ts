@@ -8,11 +8,11 @@ import {
   resyncReconcileSeconds,
   syncPeriod,
 } from "../../runtime/tuning/index.ts";
-import { type Series, SKIPPING_CONTROLLERS } from "../targets/index.ts";
+import { type PromSeries, SKIPPING_CONTROLLERS } from "../targets/index.ts";
 import type { ProcessCounter, Scrape } from "./steps.ts";
 
 /** Evaluates PromQL at a Unix time, which defaults to now. */
-export type Query = (promql: string, atSeconds?: number) => Promise<readonly Series[]>;
+export type Query = (promql: string, atSeconds?: number) => Promise<readonly PromSeries[]>;
 
 /** Labels that distinguish controllers. Replicas of one controller differ only in `instance`. */
 export const IDENTITY: readonly string[] = ["cluster", "namespace", "job"];
@@ -25,7 +25,7 @@ const OWN_LABELS = "name, priority, result, trigger, code, method, verb, host, o
 
 const TRIGGERS = "stalewatch_reconcile_triggers_total";
 
-export type History = (promql: string) => Promise<readonly Series[]>;
+export type History = (promql: string) => Promise<readonly PromSeries[]>;
 export type Gauge = (promql: string) => Promise<number | undefined>;
 
 /** Returns one series per process, with the last `count` points. */
@@ -35,10 +35,10 @@ export async function readHistory(
   count: number,
   interval: number,
   now: number | undefined,
-): Promise<readonly Series[]> {
+): Promise<readonly PromSeries[]> {
   const process = `${IDENTITY.join(", ")}, instance`;
   const sum = `sum by (${process}) (max by (${process}, ${OWN_LABELS}) (${promql}))`;
-  const joined = new Map<string, Series>();
+  const joined = new Map<string, PromSeries>();
   for (let done = 0; done < count; done += MAX_POINTS) {
     const window = `[${Math.min(MAX_POINTS, count - done) * interval}s:${interval}s]`;
     for (const one of await query(`${sum}${window}`, now && now - done * interval)) {
@@ -93,17 +93,17 @@ export async function readGauges(gauge: Gauge, { ofQueue, ofController }: Select
   };
 }
 
-type Columns = Readonly<Record<Exclude<keyof Scrape, "atSeconds" | ProcessCounter>, readonly Series[]>>;
-type ProcessColumns = Readonly<Partial<Record<ProcessCounter, readonly Series[]>>>;
+type Columns = Readonly<Record<Exclude<keyof Scrape, "atSeconds" | ProcessCounter>, readonly PromSeries[]>>;
+type ProcessColumns = Readonly<Partial<Record<ProcessCounter, readonly PromSeries[]>>>;
 
 /** The `part` of a native histogram. An engine without them would reject the function. */
-async function nativePart(history: History, part: "sum" | "count", metric: string): Promise<readonly Series[]> {
+async function nativePart(history: History, part: "sum" | "count", metric: string): Promise<readonly PromSeries[]> {
   const isStored = (await history(`count without () (${metric})`)).length > 0;
   return isStored ? await history(`histogram_${part}(${metric})`) : [];
 }
 
 export async function readProcess(history: History, ofProcess: Selectors["ofProcess"]): Promise<ProcessColumns> {
-  const seconds = async (metric: string): Promise<readonly Series[]> => {
+  const seconds = async (metric: string): Promise<readonly PromSeries[]> => {
     const classic = await history(ofProcess(`${metric}_sum`));
     return classic.length > 0 ? classic : await nativePart(history, "sum", ofProcess(metric));
   };
@@ -152,7 +152,7 @@ export async function readKubernetesMinor(
 const METRICS_PROXY = /^proxy$|(^|-)(rbac|o?auth2?|metrics)-proxy(-|$)/;
 
 /** Returns PromQL for the share of throttled CPU periods of each container in which this replica may run. */
-function throttlingQuery({ labels }: Series, { seconds, process }: Pressure): string {
+function throttlingQuery({ labels }: PromSeries, { seconds, process }: Pressure): string {
   const pod = matchersOf(
     ["cluster", "namespace", "pod"].filter((name) => name in labels),
     labels,
@@ -171,7 +171,7 @@ function throttlingQuery({ labels }: Series, { seconds, process }: Pressure): st
 export async function readCpu(
   gauge: Gauge,
   ofProcess: Selectors["ofProcess"],
-  replicas: readonly Series[],
+  replicas: readonly PromSeries[],
   pressure: Pressure,
   isLibrary: boolean,
 ): Promise<ProcessUse> {
@@ -196,16 +196,16 @@ export async function readSeries(
   const adds = await history(ofQueue("workqueue_adds_total"));
   const end = lastTimeOf(adds.flatMap(({ samples }) => samples.filter(([, count]) => count > 0)));
   // A metric that was dropped or replaced within the history is absent now, not 0.
-  const current = async (promql: string): Promise<readonly Series[]> => {
+  const current = async (promql: string): Promise<readonly PromSeries[]> => {
     const series = await history(promql);
     return series.some(({ samples }) => lastTimeOf(samples) >= end) ? series : [];
   };
-  const work = async (part: "sum" | "count"): Promise<readonly Series[]> => {
+  const work = async (part: "sum" | "count"): Promise<readonly PromSeries[]> => {
     const classic = await current(ofQueue(`workqueue_work_duration_seconds_${part}`));
     return classic.length > 0 ? classic : await nativePart(current, part, ofQueue("workqueue_work_duration_seconds"));
   };
   const errors = await current(ofController("controller_runtime_reconcile_errors_total"));
-  const triggers = async (matcher: string): Promise<readonly Series[]> =>
+  const triggers = async (matcher: string): Promise<readonly PromSeries[]> =>
     isLibrary ? await history(ofController(TRIGGERS, matcher)) : [];
   return {
     adds,
@@ -227,7 +227,7 @@ export async function readSeries(
   };
 }
 
-function lastTimeOf(samples: Series["samples"]): number {
+function lastTimeOf(samples: PromSeries["samples"]): number {
   return samples.reduce((latest, [atSeconds]) => Math.max(latest, atSeconds), -Infinity);
 }
 
@@ -235,20 +235,20 @@ export function absentMetric({ workSeconds, depth }: Columns): string | false {
   return workSeconds.length === 0 ? "workqueue_work_duration_seconds" : depth.length === 0 && "workqueue_depth";
 }
 
-export function identityOf({ labels }: Series): string {
+export function identityOf({ labels }: PromSeries): string {
   return matchersOf(IDENTITY, labels);
 }
 
-export function matchersOf(names: readonly string[], labels: Series["labels"]): string {
+export function matchersOf(names: readonly string[], labels: PromSeries["labels"]): string {
   return names.map((name) => `${name}=${JSON.stringify(labels[name] ?? "")}`).join(",");
 }
 
-export function sameInstance(series: readonly Series[], other: Series | undefined): Series | undefined {
+export function sameInstance(series: readonly PromSeries[], other: PromSeries | undefined): PromSeries | undefined {
   return series.find(({ labels }) => labels["instance"] === other?.labels["instance"]);
 }
 
 /** Joins the series of one process by time. Omits scrapes that have not measured the work. */
-export function scrapesOf(adds: Series, series: Columns, shared: ProcessColumns): readonly Scrape[] {
+export function scrapesOf(adds: PromSeries, series: Columns, shared: ProcessColumns): readonly Scrape[] {
   const byTime = (all: Columns | ProcessColumns): (readonly [string, ReadonlyMap<number, number>])[] =>
     Object.entries(all).map(([name, column]) => [name, new Map(sameInstance(column, adds)?.samples)]);
   const [columns, optional] = [byTime(series), byTime(shared)];

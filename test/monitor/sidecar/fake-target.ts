@@ -1,5 +1,10 @@
 import { type Clock, sleep } from "../../../src/runtime/base/index.ts";
-import { ExpositionParser, type MetricsSource, type Scrape, type Target } from "../../../src/monitor/targets/index.ts";
+import {
+  ExpositionParser,
+  type ScrapeSource,
+  type ScrapeResult,
+  type Target,
+} from "../../../src/monitor/targets/index.ts";
 import type { CacheScope } from "../../../src/monitor/lag/index.ts";
 
 /** A cache in the metrics of the target. */
@@ -12,7 +17,7 @@ export interface FakeStore {
 }
 
 /** A target without a network connection. Tests set its metrics. */
-export class FakeTarget implements MetricsSource {
+export class FakeTarget implements ScrapeSource {
   readonly clock: Clock;
   readonly stores: FakeStore[] = [];
   /** Unix time in seconds. Undefined if the target does not export it. */
@@ -40,7 +45,7 @@ export class FakeTarget implements MetricsSource {
     return { name, address: `http://${name}.test/metrics`, source: this, ...(scope ? { scope } : {}) };
   }
 
-  async read({ wanted, signal }: Parameters<MetricsSource["read"]>[0]): Promise<Scrape> {
+  async read({ wanted, signal }: Parameters<ScrapeSource["read"]>[0]): Promise<ScrapeResult> {
     this.reads += 1;
     await sleep(this.clock, this.delayMs, signal);
     if (this.failure) throw this.failure;

@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
 import type { Transport } from "../../../src/runtime/base/index.ts";
-import { ApiServerMetrics, type MetricsSource, type TargetGroup } from "../../../src/monitor/targets/index.ts";
+import { ApiServerMetrics, type ScrapeSource, type TargetGroup } from "../../../src/monitor/targets/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { FakeTarget } from "./fake-target.ts";
 import { startSidecar } from "./rig.ts";
@@ -54,7 +54,7 @@ it("ignores an older scrape from another replica of Prometheus", async () => {
   await using cluster = await EmbeddedCluster.start();
   const process = new FakeTarget(cluster.clock);
   let scrape = { skips: 100, at: cluster.clock.monotonic() };
-  const source: MetricsSource = {
+  const source: ScrapeSource = {
     async read(request) {
       const { skips, at } = scrape;
       process.more = `job_controller_stale_sync_skips_total{group="",resource="pods"} ${skips}\n`;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { CacheScope } from "../../../src/monitor/lag/index.ts";
-import { prometheusTargets, type Series } from "../../../src/monitor/targets/prometheus-targets.ts";
+import { prometheusTargets, type PromSeries } from "../../../src/monitor/targets/prometheus-targets.ts";
 import { longestReadWaitMs, type ReadWaits } from "../../../src/monitor/targets/read-waits.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -124,7 +124,7 @@ describe("a target from Prometheus, which drops empty labels", () => {
       { name: "store_resource_version", labels: cache, value: Number(add("pods")) },
       { name: metric, labels: { ...cache, ...more }, value },
     ];
-    const answer = (promql: string): readonly Series[] => {
+    const answer = (promql: string): readonly PromSeries[] => {
       const now = cluster.clock.now() / 1_000;
       if (promql.startsWith("up{")) return [{ labels: PROCESS, samples: [[now, 1]] }];
       if (promql === "vector(time())") return [{ labels: {}, samples: [[now, now]] }];

@@ -3,13 +3,17 @@ import { describe, expect, it } from "vitest";
 import {
   type ExpositionLimits,
   ExpositionParser,
-  type Scrape,
+  type ScrapeResult,
   ScrapeError,
 } from "../../../src/monitor/targets/index.ts";
 
 const all = (): boolean => true;
 
-function parse(text: string | Uint8Array, wanted: (name: string) => boolean = all, limits?: ExpositionLimits): Scrape {
+function parse(
+  text: string | Uint8Array,
+  wanted: (name: string) => boolean = all,
+  limits?: ExpositionLimits,
+): ScrapeResult {
   const parser = new ExpositionParser(wanted, limits);
   parser.push(typeof text === "string" ? Buffer.from(text) : text);
   return parser.end();
@@ -20,7 +24,7 @@ function longLine(at: number): string {
 }
 
 /** Returns each sample as `[name, labels, value]`. */
-function samplesOf({ samples }: Scrape): unknown[] {
+function samplesOf({ samples }: ScrapeResult): unknown[] {
   return samples.map(({ name, labels, value }) => [name, Object.fromEntries(labels), value]);
 }
 

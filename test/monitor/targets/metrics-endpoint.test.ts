@@ -9,7 +9,7 @@ import { describe, expect, it } from "vitest";
 import {
   MetricsEndpoint,
   type MetricsEndpointOptions,
-  type Scrape,
+  type ScrapeResult,
   ScrapeError,
 } from "../../../src/monitor/targets/index.ts";
 import { certificate } from "../../runtime/kube/loopback-server.ts";
@@ -27,11 +27,11 @@ async function expectDisconnected({ loopback }: MetricsServer): Promise<void> {
   await expect.poll(() => loopback.open).toBe(0);
 }
 
-async function read(endpoint: MetricsEndpoint, signal = new AbortController().signal): Promise<Scrape> {
+async function read(endpoint: MetricsEndpoint, signal = new AbortController().signal): Promise<ScrapeResult> {
   return await endpoint.read({ wanted: (name) => name === "up", signal });
 }
 
-async function readOnce(options: MetricsEndpointOptions, signal?: AbortSignal): Promise<Scrape> {
+async function readOnce(options: MetricsEndpointOptions, signal?: AbortSignal): Promise<ScrapeResult> {
   const endpoint = new MetricsEndpoint(options);
   try {
     return await read(endpoint, signal);

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { causeInside } from "../../../src/monitor/controllers/process/inside.ts";
-import { parseTargetMetrics, Throttling } from "../../../src/monitor/targets/index.ts";
+import { parseTargetMetrics, ThrottlingDetector } from "../../../src/monitor/targets/index.ts";
 
 type Totals = readonly [work: number, waits: number];
 
@@ -9,7 +9,7 @@ function sample(name: string, labels: Record<string, string>, value: number) {
 }
 
 function diagnosisAfter(scrapes: readonly Totals[]) {
-  const throttling = new Throttling();
+  const throttling = new ThrottlingDetector();
   for (const [work, waits] of scrapes) {
     const samples = [
       sample("workqueue_work_duration_seconds_sum", { name: "deployment" }, work),

@@ -1,5 +1,5 @@
 // Reads the usual metrics of client-go and controller-runtime from Prometheus.
-import type { Series } from "../../targets/index.ts";
+import type { PromSeries } from "../../targets/index.ts";
 import { isPodOf } from "../process/elections.ts";
 import type { Workload } from "../process/workloads.ts";
 
@@ -19,7 +19,7 @@ const QUERIES: Readonly<Record<Name, readonly [metric: string, template: string]
 const INCREASE = `(SERIES unless last_over_time(SERIES[1h] offset ${WINDOW_MINUTES}m)) or increase(SERIES[${WINDOW_MINUTES}m])`;
 
 export interface Sample {
-  readonly labels: Series["labels"];
+  readonly labels: PromSeries["labels"];
   readonly value: number;
 }
 
@@ -28,7 +28,7 @@ export type ProgramMetrics = Readonly<Record<Name, readonly Sample[]>>;
 
 /** Queries the metrics of all pods. `selector` has label matchers without braces. Rejects if `query` does. */
 export async function readProgramMetrics(
-  query: (promql: string) => Promise<readonly Series[]>,
+  query: (promql: string) => Promise<readonly PromSeries[]>,
   selector: string = "",
 ): Promise<ProgramMetrics> {
   const matchers = ['pod!=""', selector].filter(Boolean).join(",");

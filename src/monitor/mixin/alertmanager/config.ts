@@ -1,9 +1,9 @@
 import type { MixinSettings } from "../settings.ts";
 import { type Inhibition, inhibitions, stackInhibitions } from "./inhibitions.ts";
-import { type Matcher, named } from "./matchers.ts";
+import { type Matcher, alertNamed } from "./matchers.ts";
 import { receiversOf, rootRoute, type Route } from "./routes.ts";
 
-interface Settings extends MixinSettings {
+interface AlertmanagerSettings extends MixinSettings {
   readonly ownerLabels?: readonly string[];
   /** The teams that get a route of their own in an AlertmanagerConfig. Defaults to two examples. */
   readonly teams?: readonly string[];
@@ -32,7 +32,10 @@ export const alertmanagerNotes: Readonly<Record<"file" | "operator", readonly st
 };
 
 /** Returns a whole configuration file of Alertmanager, with routes, inhibitions and empty receivers for the alerts of Stalewatch. */
-export function alertmanagerFile({ clusterLabel = "cluster", ownerLabels = [] }: Settings = {}): AlertmanagerFile {
+export function alertmanagerFile({
+  clusterLabel = "cluster",
+  ownerLabels = [],
+}: AlertmanagerSettings = {}): AlertmanagerFile {
   return {
     route: fileRoute(rootRoute(clusterLabel, ownerLabels)),
     inhibit_rules: [...inhibitions, ...stackInhibitions].map((inhibition) => fileInhibition(inhibition, clusterLabel)),
@@ -61,13 +64,13 @@ export function operatorAlertmanagerConfig({
   clusterLabel = "cluster",
   ownerLabels = [],
   teams,
-}: Settings = {}): object {
+}: AlertmanagerSettings = {}): object {
   return {
     apiVersion: "monitoring.coreos.com/v1alpha1",
     kind: "AlertmanagerConfig",
     metadata: { name: "stalewatch", labels: { "app.kubernetes.io/name": "stalewatch" } },
     spec: {
-      route: operatorRoute({ matchers: [named(".+")], ...rootRoute(clusterLabel, ownerLabels, teams) }),
+      route: operatorRoute({ matchers: [alertNamed(".+")], ...rootRoute(clusterLabel, ownerLabels, teams) }),
       inhibitRules: inhibitions.map((inhibition) => ({
         sourceMatch: inhibition.source.map(matcherObject),
         targetMatch: inhibition.target.map(matcherObject),

@@ -1,4 +1,4 @@
-import { type Matcher, named, withSeverity } from "./matchers.ts";
+import { type Matcher, alertNamed, hasSeverity } from "./matchers.ts";
 
 /** An inhibition rule of Alertmanager: while a `source` alert fires, it mutes the `target` alerts that it explains. */
 export interface Inhibition {
@@ -15,29 +15,36 @@ const FROM_CACHES =
 
 export const inhibitions: readonly Inhibition[] = [
   // Without the sidecar, these alerts end although their problems may not.
-  { source: [named("Down")], target: [named(`(${FROM_SIDECAR}|ApiServerUnreachable)`)] },
+  { source: [alertNamed("Down")], target: [alertNamed(`(${FROM_SIDECAR}|ApiServerUnreachable)`)] },
   // Without the API server, the sidecar sees nothing and every controller fails.
-  { source: [named("ApiServerUnreachable")], target: [named(`(${FROM_SIDECAR})`)] },
-  { source: [named("ApiServerUnreachable")], target: [named(`(${FROM_CACHES})`)] },
+  { source: [alertNamed("ApiServerUnreachable")], target: [alertNamed(`(${FROM_SIDECAR})`)] },
+  { source: [alertNamed("ApiServerUnreachable")], target: [alertNamed(`(${FROM_CACHES})`)] },
   // A stale API server makes every cache stale, including those in which the sidecar reads leases and answers.
-  { source: [named("ApiServerStale")], target: [named(`(${FROM_CACHES})`)] },
-  { source: [named("ApiServerStale")], target: [named("JobsBlocked"), ["cause", "=~", ".+ controller|scheduler .+"]] },
-  { source: [named("CacheStalled")], target: [named("CacheLagging")], equal: ["target"] },
+  { source: [alertNamed("ApiServerStale")], target: [alertNamed(`(${FROM_CACHES})`)] },
+  {
+    source: [alertNamed("ApiServerStale")],
+    target: [alertNamed("JobsBlocked"), ["cause", "=~", ".+ controller|scheduler .+"]],
+  },
+  { source: [alertNamed("CacheStalled")], target: [alertNamed("CacheLagging")], equal: ["target"] },
   // A warning that has become critical must not be sent as resolved.
   {
-    source: [named("ControllerNotAnswering"), withSeverity("critical")],
-    target: [named("ControllerNotAnswering"), withSeverity("warning")],
+    source: [alertNamed("ControllerNotAnswering"), hasSeverity("critical")],
+    target: [alertNamed("ControllerNotAnswering"), hasSeverity("warning")],
     equal: ["program"],
   },
   // A controller skips reconciles or waits while its cache is stale.
-  { source: [named("Cache(Lagging|Stalled)")], target: [named("Stale(Skips|Reads)")] },
+  { source: [alertNamed("Cache(Lagging|Stalled)")], target: [alertNamed("Stale(Skips|Reads)")] },
   // The watch also fails, or the list that repairs the cache finds what it has missed.
-  { source: [named("WatchStalled")], target: [named("(WatchFailing|EventsLost)")], equal: ["namespace", "job"] },
-  // A process that has crashed has neither a leader nor metrics.
-  { source: [named("LeaderMissing")], target: [named("TargetDown")] },
   {
-    source: [named("ControllerStopped")],
-    target: [named("QueueNotDraining")],
+    source: [alertNamed("WatchStalled")],
+    target: [alertNamed("(WatchFailing|EventsLost)")],
+    equal: ["namespace", "job"],
+  },
+  // A process that has crashed has neither a leader nor metrics.
+  { source: [alertNamed("LeaderMissing")], target: [alertNamed("TargetDown")] },
+  {
+    source: [alertNamed("ControllerStopped")],
+    target: [alertNamed("QueueNotDraining")],
     equal: ["namespace", "job", "controller"],
   },
 ];
@@ -48,11 +55,11 @@ const INFO_INHIBITOR: Matcher = ["alertname", "=", "InfoInhibitor"];
 /** Replaces kube-prometheus-stack's defaults, which would mistake alerts about two Jobs or programs of a namespace for one problem. */
 export const stackInhibitions: readonly Inhibition[] = [
   {
-    source: [withSeverity("critical")],
+    source: [hasSeverity("critical")],
     target: [["severity", "=~", "warning|info"], FOREIGN],
     equal: ["namespace", "alertname"],
   },
-  { source: [withSeverity("warning")], target: [withSeverity("info"), FOREIGN], equal: ["namespace", "alertname"] },
-  { source: [INFO_INHIBITOR], target: [withSeverity("info"), FOREIGN], equal: ["namespace"] },
+  { source: [hasSeverity("warning")], target: [hasSeverity("info"), FOREIGN], equal: ["namespace", "alertname"] },
+  { source: [INFO_INHIBITOR], target: [hasSeverity("info"), FOREIGN], equal: ["namespace"] },
   { source: [], target: [INFO_INHIBITOR] },
 ];

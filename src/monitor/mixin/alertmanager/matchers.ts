@@ -2,10 +2,10 @@
 export type Matcher = readonly [label: string, operator: "=" | "=~" | "!~", value: string];
 
 /** Matches the alerts whose name is "Stalewatch" and `pattern`, which is a word or a regular expression. */
-export function named(pattern: string): Matcher {
+export function alertNamed(pattern: string): Matcher {
   return ["alertname", /^\w+$/.test(pattern) ? "=" : "=~", `Stalewatch${pattern}`];
 }
 
-export function withSeverity(severity: string): Matcher {
+export function hasSeverity(severity: string): Matcher {
   return ["severity", "=", severity];
 }

@@ -1,5 +1,5 @@
 import { KUEUE_CAUSE, ownerLabelName } from "../../findings/index.ts";
-import { type Matcher, named, withSeverity } from "./matchers.ts";
+import { type Matcher, alertNamed, hasSeverity } from "./matchers.ts";
 
 /** A route of Alertmanager. It inherits what it does not set, and the first child that matches takes the alert. */
 export interface Route {
@@ -31,14 +31,17 @@ export function rootRoute(
   const names = ownerLabels.map(ownerLabelName);
   const groupBy = [clusterLabel, ...CAUSE, ...names];
   // Only the name of its lease shows which program has no leader.
-  const leases: Route = { matchers: [named("LeaderMissing")], groupBy: [...groupBy, "owner_name"] };
+  const leases: Route = { matchers: [alertNamed("LeaderMissing")], groupBy: [...groupBy, "owner_name"] };
   // Kueue raises an alert in each namespace, but no team can fix it.
   const kueue: Route = {
-    matchers: [named("JobsBlocked"), ["cause", "=", KUEUE_CAUSE]],
+    matchers: [alertNamed("JobsBlocked"), ["cause", "=", KUEUE_CAUSE]],
     groupBy: [clusterLabel, "alertname", "cause"],
   };
   // The controllers of a process share their caches.
-  const skips: Route = { matchers: [named("StaleSkips")], groupBy: groupBy.filter((label) => label !== "controller") };
+  const skips: Route = {
+    matchers: [alertNamed("StaleSkips")],
+    groupBy: groupBy.filter((label) => label !== "controller"),
+  };
   const [teamLabel] = names;
   const ofTeams = teams.map((team): Route => ({
     matchers: [teamLabel === undefined ? ["namespace", "=~", `${team}|${team}-.+`] : [teamLabel, "=", team]],
@@ -52,8 +55,8 @@ export function rootRoute(
     groupInterval: "5m",
     repeatInterval: "24h",
     routes: [
-      { matchers: [withSeverity("info")], receiver: "nobody" },
-      { matchers: [withSeverity("critical")], receiver: "on-call", repeatInterval: "4h", routes: [leases, kueue] },
+      { matchers: [hasSeverity("info")], receiver: "nobody" },
+      { matchers: [hasSeverity("critical")], receiver: "on-call", repeatInterval: "4h", routes: [leases, kueue] },
       kueue,
       ...ofTeams,
       leases,

@@ -1,5 +1,5 @@
 import { withLabel } from "../promql.ts";
-import { CLUSTER, histogramQuantile, type PanelSpec, type Query } from "./panels.ts";
+import { CLUSTER, histogramQuantile, type PanelSpec, type PanelQuery } from "./panels.ts";
 
 const ROW = "cluster, controller";
 const WAITING = `max by (${ROW}) (stalewatch_controller_waiting_objects{${CLUSTER}})`;
@@ -15,7 +15,7 @@ function quantileInRange(quantile: number, histogram: string, by: string): strin
   );
 }
 
-function lateness(quantile: number): Query {
+function lateness(quantile: number): PanelQuery {
   const runs = quantileInRange(quantile, "stalewatch_controller_run_lateness_seconds", `${ROW}, interval`);
   // The Job and CronJob controllers have histograms of their own, without these labels.
   const cronJobs = quantileInRange(quantile, "stalewatch_cronjob_schedule_delay_seconds", "cluster");

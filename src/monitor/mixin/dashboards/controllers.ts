@@ -1,15 +1,15 @@
-import { ofQueues } from "../rules/programs.ts";
+import { queueAsController } from "../rules/programs.ts";
 import { answers, latenessOfRuns } from "./answers.ts";
 import {
   CLUSTER,
   CONTROLLER,
   controllerVariables,
   type DashboardSpec,
-  durations,
-  fromSidecar,
-  ofPrograms,
-  ofSidecar,
-  problems,
+  durationGraph,
+  needsSidecar,
+  exceptSidecar,
+  onlySidecar,
+  problemCount,
   PROCESS,
   quantileOf,
   rateOf,
@@ -33,7 +33,7 @@ function growthOf(version: string): string {
 
 /** For the mean of requeue delays, which is exact. A quantile interpolates within a bucket, and would show a fixed 5 s as 3 s. */
 function requestedDelays(part: "sum" | "count"): string {
-  return rateOf(`requeue_delay_seconds_${part}`, CONTROLLER, `${BY}, interval`, ofPrograms);
+  return rateOf(`requeue_delay_seconds_${part}`, CONTROLLER, `${BY}, interval`, exceptSidecar);
 }
 
 export const controllersDashboard: DashboardSpec = {
@@ -44,13 +44,13 @@ export const controllersDashboard: DashboardSpec = {
   rows: {
     "Is anything wrong?": [
       { ...staleCacheCount, width: 6 },
-      fromSidecar({
+      needsSidecar({
         title: "Targets down",
         description:
           "Processes that the sidecar cannot scrape, or that are up but cannot be measured, so that a stale cache would not show. For their names and the reasons, run: stalewatch lag",
         width: 6,
         // An older sidecar has only the second metric.
-        ...problems(
+        ...problemCount(
           `max by (cluster, target) (stalewatch_target_measurement_status{${CLUSTER}} or stalewatch_target_up{${CLUSTER}}) == 0`,
         ),
       }),
@@ -64,15 +64,15 @@ export const controllersDashboard: DashboardSpec = {
         redFrom: 21,
         queries: [
           {
-            expr: `max(sum by (cluster, ${BY}) (${ofQueues(ofPrograms(LOWEST_DEPTH))}))`,
+            expr: `max(sum by (cluster, ${BY}) (${queueAsController(exceptSidecar(LOWEST_DEPTH))}))`,
           },
         ],
       },
       { ...silentClusters, width: 6 },
       { ...staleCaches, width: 10 },
-      fromSidecar(answers),
+      needsSidecar(answers),
       skippedReconciles,
-      fromSidecar({
+      needsSidecar({
         type: "graph",
         title: "Cache versions behind the head",
         description:
@@ -84,7 +84,7 @@ export const controllersDashboard: DashboardSpec = {
         title: "Lateness of requeues per interval",
         description:
           "Time from when a requeue was due until its reconcile started. The dots link to traces of the reconciles that requested the requeues.",
-        ...durations("requeue_lateness_seconds", CONTROLLER, `${BY}, interval`, ofPrograms),
+        ...durationGraph("requeue_lateness_seconds", CONTROLLER, `${BY}, interval`, exceptSidecar),
       },
     ],
     "Which caches are stale?": [
@@ -132,7 +132,7 @@ export const controllersDashboard: DashboardSpec = {
           "Fired on time, superseded by an earlier event, or dropped at shutdown. If most are superseded, the interval can be longer.",
         unit: "ops",
         width: 12,
-        queries: [{ expr: rateOf("requeues_total", CONTROLLER, `${BY}, interval, outcome`, ofPrograms) }],
+        queries: [{ expr: rateOf("requeues_total", CONTROLLER, `${BY}, interval, outcome`, exceptSidecar) }],
       },
       {
         type: "graph",
@@ -144,16 +144,16 @@ export const controllersDashboard: DashboardSpec = {
           { name: "mean", expr: `${requestedDelays("sum")} / ${requestedDelays("count")}` },
           {
             name: "configured",
-            expr: `max by (cluster, ${BY}, interval) (${ofPrograms(`requeue_interval_seconds{${CONTROLLER}}`)})`,
+            expr: `max by (cluster, ${BY}, interval) (${exceptSidecar(`requeue_interval_seconds{${CONTROLLER}}`)})`,
           },
         ],
       },
     ],
     "Do the controllers run on time?": [
-      fromSidecar({
+      needsSidecar({
         title: "Missing leaders",
         description: "Leases that no replica renews. The dashboard Jobs and CronJobs names them.",
-        ...problems(
+        ...problemCount(
           `group by (cluster, object_namespace, name) (stalewatch_stuck_since_timestamp_seconds{${CLUSTER}, reason="LeaseNotRenewed"})`,
         ),
       }),
@@ -163,11 +163,11 @@ export const controllersDashboard: DashboardSpec = {
         description: "The 99th percentile of the controller whose requeues run latest.",
         unit: "s",
         redFrom: 30,
-        queries: [{ expr: `max(${quantileOf(0.99, "requeue_lateness_seconds", CONTROLLER, BY, ofPrograms).expr})` }],
+        queries: [{ expr: `max(${quantileOf(0.99, "requeue_lateness_seconds", CONTROLLER, BY, exceptSidecar).expr})` }],
       },
-      fromSidecar(latenessOfRuns),
+      needsSidecar(latenessOfRuns),
     ],
-    "Do the queues drain?": queuePanels(ofPrograms),
+    "Do the queues drain?": queuePanels(exceptSidecar),
     "Is the API server or the process slow?": [
       {
         type: "graph",
@@ -179,7 +179,7 @@ export const controllersDashboard: DashboardSpec = {
       {
         title: "Request latency",
         description: "Includes waits for the client's rate limiter and retries, but no watches.",
-        ...durations("rest_client_request_duration_seconds", PROCESS, "job"),
+        ...durationGraph("rest_client_request_duration_seconds", PROCESS, "job"),
       },
       {
         type: "graph",
@@ -193,6 +193,6 @@ export const controllersDashboard: DashboardSpec = {
         ],
       },
     ],
-    ...sidecarRow(queuePanels(ofSidecar)),
+    ...sidecarRow(queuePanels(onlySidecar)),
   },
 };

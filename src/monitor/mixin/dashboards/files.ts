@@ -7,7 +7,7 @@ import { PanelBuilder as TimeseriesBuilder } from "@grafana/grafana-foundation-s
 import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
 import { controllersDashboard } from "./controllers.ts";
 import { jobsDashboard } from "./jobs.ts";
-import { CLUSTER, type DashboardSpec, type PanelSpec, type Query, type Variable } from "./panels.ts";
+import { CLUSTER, type DashboardSpec, type PanelSpec, type PanelQuery, type DashboardVariable } from "./panels.ts";
 import { syncPeriodDashboard } from "./sync-period.ts";
 
 /** The data source that the user selects. */
@@ -103,8 +103,11 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
 }
 
 /** Selects all values by default, also of series without the label, because many users have no cluster label. */
-function variableOf({ name, title, series, label }: Variable, settings: MixinSettings): grafana.QueryVariableBuilder {
-  const { query, regex } = valuesOf(series, label, settings);
+function variableOf(
+  { name, title, series, label }: DashboardVariable,
+  settings: MixinSettings,
+): grafana.QueryVariableBuilder {
+  const { query, regex } = variableQuery(series, label, settings);
   return new grafana.QueryVariableBuilder(name)
     .label(title)
     .datasource(DATASOURCE)
@@ -119,8 +122,8 @@ function variableOf({ name, title, series, label }: Variable, settings: MixinSet
 }
 
 /** Several metrics need `query_result`: `label_values` takes one selector, which in Google's managed Prometheus must match one metric. */
-function valuesOf(
-  series: Variable["series"],
+function variableQuery(
+  series: DashboardVariable["series"],
   label: string,
   settings: MixinSettings,
 ): { query: string; regex: string } {
@@ -138,7 +141,7 @@ function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder | TableB
       .expr(adaptQuery(query.expr, settings));
     if (spec.type === "stat") return target.instant();
     if (spec.type === "table") return target.instant().format(PromQueryFormat.Table);
-    const legend = [...labelsOf(query, settings).map((label) => `{{${label}}}`), query.name ?? ""];
+    const legend = [...groupingLabels(query, settings).map((label) => `{{${label}}}`), query.name ?? ""];
     return target
       .range()
       .legendFormat(legend.join(" ").trim())
@@ -168,11 +171,11 @@ function statPanel({ width = 4, redFrom = 1, noValue = "unknown", unit }: PanelS
 }
 
 function tablePanel({ width = 24, queries, unit }: PanelSpec, settings: MixinSettings): TableBuilder {
-  const [first] = queries as readonly [Query];
+  const [first] = queries as readonly [PanelQuery];
   // Grafana adds the id of the query only if several queries return data.
   const values = queries.map(({ name }, index) => [`Value #${refIdOf(index)}`, name]);
   const renameByName = { Value: first.name, ...Object.fromEntries(values) };
-  const labels = labelsOf(first, settings);
+  const labels = groupingLabels(first, settings);
   const indexByName = Object.fromEntries([...labels, ...Object.keys(renameByName)].map((name, index) => [name, index]));
   const sorted = [first, ...queries.filter(({ breaksTies }) => breaksTies)];
   const builder = new TableBuilder()
@@ -222,7 +225,7 @@ function graphPanel({ width = 8, unit }: PanelSpec): TimeseriesBuilder {
     );
 }
 
-function labelsOf({ expr }: Query, settings: MixinSettings): readonly string[] {
+function groupingLabels({ expr }: PanelQuery, settings: MixinSettings): readonly string[] {
   return /by \((.*?)\)/.exec(renameLabels(expr, settings))?.[1]?.split(", ") ?? [];
 }
 

@@ -1,4 +1,4 @@
-import { CLUSTER, type DashboardSpec, durations, problems, silentClusters } from "./panels.ts";
+import { CLUSTER, type DashboardSpec, durationGraph, problemCount, silentClusters } from "./panels.ts";
 
 const OBJECTS = `${CLUSTER}, object_namespace=~"$namespace"`;
 const OBJECT = "cluster, object_namespace, resource, name";
@@ -38,23 +38,23 @@ export const jobsDashboard: DashboardSpec = {
       {
         title: "Critical",
         description: "Objects that are stuck because of the cluster or a controller.",
-        ...problems(`group by (${OBJECT}) (${stuck('severity="critical"')})`),
+        ...problemCount(`group by (${OBJECT}) (${stuck('severity="critical"')})`),
       },
       {
         title: "Stuck",
         description: "Jobs, CronJobs and other objects that make no progress without help.",
-        ...problems(`group by (${OBJECT}) (${stuck('severity!="info"')})`),
+        ...problemCount(`group by (${OBJECT}) (${stuck('severity!="info"')})`),
       },
       {
         title: "Failed",
         description: "Jobs that failed in the last day, without a later successful run.",
-        ...problems(`group by (${OBJECT}) (${FAILED})`),
+        ...problemCount(`group by (${OBJECT}) (${FAILED})`),
       },
       {
         title: "CronJobs with missed runs",
         description: "CronJobs whose last scheduled run has not started.",
         width: 8,
-        ...problems(`${MISSED} > 0`),
+        ...problemCount(`${MISSED} > 0`),
       },
       silentClusters,
       {
@@ -106,7 +106,7 @@ export const jobsDashboard: DashboardSpec = {
         description:
           "Time from when a run was due until its Job was created, in all namespaces. A few seconds are normal.",
         width: 12,
-        ...durations("stalewatch_cronjob_schedule_delay_seconds", CLUSTER, "job"),
+        ...durationGraph("stalewatch_cronjob_schedule_delay_seconds", CLUSTER, "job"),
       },
     ],
     "When did it begin?": [
@@ -122,7 +122,7 @@ export const jobsDashboard: DashboardSpec = {
         title: "Delay of the Job controller",
         description: "Time from the creation of a Job until it was started, in all namespaces. A second is normal.",
         width: 12,
-        ...durations("stalewatch_job_start_delay_seconds", CLUSTER, "job"),
+        ...durationGraph("stalewatch_job_start_delay_seconds", CLUSTER, "job"),
       },
     ],
   },

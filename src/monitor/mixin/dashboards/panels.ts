@@ -6,12 +6,12 @@ export interface DashboardSpec {
   readonly title: string;
   readonly question: string;
   /** In addition to the data source and the cluster. Each offers the values of a label of some series. */
-  readonly variables: readonly Variable[];
+  readonly variables: readonly DashboardVariable[];
   /** Panels by the title of their row. */
   readonly rows: Readonly<Record<string, readonly PanelSpec[]>>;
 }
 
-export interface Variable {
+export interface DashboardVariable {
   readonly name: string;
   readonly title: string;
   /** One selector, or one per metric. */
@@ -33,10 +33,10 @@ export interface PanelSpec {
   readonly redFrom?: number;
   /** What a stat shows without data. Defaults to "unknown". */
   readonly noValue?: string;
-  readonly queries: readonly Query[];
+  readonly queries: readonly PanelQuery[];
 }
 
-export interface Query {
+export interface PanelQuery {
   readonly expr: string;
   /** Names the column of a table, or distinguishes the queries of a graph. Legends also show the labels of the first `by`. */
   readonly name?: string;
@@ -54,7 +54,7 @@ export const CLUSTER = 'cluster=~"$cluster"';
 export const PROCESS: string = `${CLUSTER}, job=~"$job"`;
 export const CONTROLLER: string = `${PROCESS}, controller=~"$controller"`;
 
-export const controllerVariables: readonly Variable[] = [
+export const controllerVariables: readonly DashboardVariable[] = [
   { name: "job", title: "Scrape job", series: `workqueue_adds_total{${CLUSTER}}`, label: "job" },
   { name: "controller", title: "Controller", series: `workqueue_adds_total{${PROCESS}}`, label: "name" },
 ];
@@ -63,16 +63,16 @@ export const controllerVariables: readonly Variable[] = [
 export const SIDECAR: string = `stalewatch_check_threshold_seconds{${CLUSTER}, check="job-failed"}`;
 
 /** Keeps some of the series of an expression, before they are aggregated. */
-export type Filter = (series: string) => string;
+export type SeriesFilter = (series: string) => string;
 
 /** Matches series to the sidecar by instance, as a scrape job may cover other programs too. The range is for rates, which outlast it. */
 const OF_SIDECAR = `on (cluster, job, instance) last_over_time(${SIDECAR}[$__rate_interval])`;
 
 /** Filters that separate the user's controllers from those with which the sidecar itself evaluates objects. */
-export const ofPrograms: Filter = (series) => `(${series} unless ${OF_SIDECAR})`;
-export const ofSidecar: Filter = (series) => `(${series} and ${OF_SIDECAR})`;
+export const exceptSidecar: SeriesFilter = (series) => `(${series} unless ${OF_SIDECAR})`;
+export const onlySidecar: SeriesFilter = (series) => `(${series} and ${OF_SIDECAR})`;
 
-export function rateOf(counter: string, selector: string, by: string, filter?: Filter): string {
+export function rateOf(counter: string, selector: string, by: string, filter?: SeriesFilter): string {
   const rate = `rate(${counter}{${selector}}[$__rate_interval])`;
   return `sum by (cluster, ${by}) (${filter?.(rate) ?? rate})`;
 }
@@ -82,17 +82,23 @@ export function histogramQuantile(quantile: number, sumOf: (suffix: string, more
   return [sumOf("", ""), sumOf("_bucket", ", le")].map((sum) => `histogram_quantile(${quantile}, ${sum})`).join(" or ");
 }
 
-export function quantileOf(quantile: number, histogram: string, selector: string, by: string, filter?: Filter): Query {
+export function quantileOf(
+  quantile: number,
+  histogram: string,
+  selector: string,
+  by: string,
+  filter?: SeriesFilter,
+): PanelQuery {
   const expr = histogramQuantile(quantile, (suffix, le) => rateOf(histogram + suffix, selector, by + le, filter));
   return { expr, name: `p${quantile * 100}` };
 }
 
 /** A graph of the 99th percentile and the median of a duration. Grafana asks for exemplars only with the first query of a histogram. */
-export function durations(
+export function durationGraph(
   histogram: string,
   selector: string,
   by: string,
-  filter?: Filter,
+  filter?: SeriesFilter,
 ): Pick<PanelSpec, "type" | "unit" | "queries"> {
   return {
     type: "graph",
@@ -105,7 +111,7 @@ export function durations(
 }
 
 /** A stat that counts `series`. It is 0 only while one of the observers, by default a sidecar, is scraped, and otherwise unknown. */
-export function problems(
+export function problemCount(
   series: string,
   observers: string = `stalewatch_check_threshold_seconds{${CLUSTER}}`,
 ): Pick<PanelSpec, "type" | "unit" | "redFrom" | "queries"> {
@@ -114,15 +120,15 @@ export function problems(
 }
 
 /** Marks a panel that is empty without a sidecar. */
-export function fromSidecar(panel: PanelSpec): PanelSpec {
+export function needsSidecar(panel: PanelSpec): PanelSpec {
   return { ...panel, description: `Needs the sidecar. ${panel.description}`, noValue: "no sidecar" };
 }
 
-export const silentClusters: PanelSpec = fromSidecar({
+export const silentClusters: PanelSpec = needsSidecar({
   title: "Silent clusters",
   description:
     "Clusters whose sidecar sent metrics in the last day, but does not now. Their problems are missing here.",
-  ...problems(
+  ...problemCount(
     `group by (cluster) (last_over_time(${SIDECAR}[1d])) unless on (cluster) stalewatch_check_threshold_seconds{${CLUSTER}}`,
   ),
 });
@@ -130,6 +136,6 @@ export const silentClusters: PanelSpec = fromSidecar({
 /** The last row of a dashboard, with panels that `onlySidecar` filters. */
 export function sidecarRow(panels: readonly PanelSpec[]): DashboardSpec["rows"] {
   return {
-    "Does the sidecar keep up?": panels.map((panel) => fromSidecar({ ...panel, title: `${panel.title} (sidecar)` })),
+    "Does the sidecar keep up?": panels.map((panel) => needsSidecar({ ...panel, title: `${panel.title} (sidecar)` })),
   };
 }

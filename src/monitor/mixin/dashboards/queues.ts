@@ -1,5 +1,5 @@
-import { ofQueues } from "../rules/programs.ts";
-import { CONTROLLER, durations, type Filter, type PanelSpec, PROCESS, rateOf } from "./panels.ts";
+import { queueAsController } from "../rules/programs.ts";
+import { CONTROLLER, durationGraph, type SeriesFilter, type PanelSpec, PROCESS, rateOf } from "./panels.ts";
 
 const BY = "job, controller";
 
@@ -8,7 +8,7 @@ export const QUEUE: string = `${PROCESS}, name=~"$controller"`;
 
 /** Selects a gauge of work queues. Those of client-go are so many that idle ones are left out. */
 function busyQueues(gauge: string): string {
-  return ofQueues(`${gauge}{${QUEUE}, controller!=""} or ${gauge}{${QUEUE}} > 0`);
+  return queueAsController(`${gauge}{${QUEUE}, controller!=""} or ${gauge}{${QUEUE}} > 0`);
 }
 
 export function queuedObjects(depths: string): PanelSpec {
@@ -23,8 +23,10 @@ export function queuedObjects(depths: string): PanelSpec {
 }
 
 /** Returns the panels about the work queues and reconciles of the processes that `filter` keeps. */
-export function queuePanels(filter: Filter): readonly PanelSpec[] {
-  const waits = durations("workqueue_queue_duration_seconds", QUEUE, BY, (series) => ofQueues(filter(series)));
+export function queuePanels(filter: SeriesFilter): readonly PanelSpec[] {
+  const waits = durationGraph("workqueue_queue_duration_seconds", QUEUE, BY, (series) =>
+    queueAsController(filter(series)),
+  );
   return [
     queuedObjects(filter(busyQueues("workqueue_depth"))),
     {
@@ -56,7 +58,7 @@ export function queuePanels(filter: Filter): readonly PanelSpec[] {
       title: "Duration of reconciles",
       description: "The dots link to traces of single reconciles.",
       width: 12,
-      ...durations("controller_runtime_reconcile_time_seconds", CONTROLLER, BY, filter),
+      ...durationGraph("controller_runtime_reconcile_time_seconds", CONTROLLER, BY, filter),
     },
   ];
 }

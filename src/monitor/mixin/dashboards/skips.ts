@@ -1,7 +1,7 @@
 import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
 import { withLabel } from "../promql.ts";
-import { ofQueues } from "../rules/programs.ts";
-import { CLUSTER, ofPrograms, type PanelSpec, PROCESS } from "./panels.ts";
+import { queueAsController } from "../rules/programs.ts";
+import { CLUSTER, exceptSidecar, type PanelSpec, PROCESS } from "./panels.ts";
 
 function rate(counter: string, selector: string): string {
   return `rate(${counter}{${selector}}[$__rate_interval])`;
@@ -10,7 +10,7 @@ function rate(counter: string, selector: string): string {
 /** The skips of the processes that Prometheus scrapes. kube-controller-manager has the controller in the name of the metric. */
 function scrapedSkips(selector: string): string {
   return [
-    ofPrograms(rate("stale_sync_skips_total", selector)),
+    exceptSidecar(rate("stale_sync_skips_total", selector)),
     `label_replace(${rate("capi_reconcile_stale_cache_skips_total", selector)}, "resource", "$1", "cached_kind", "(.+)")`,
     ...Object.entries(SKIPPING_CONTROLLERS).map(([queue, counter]) =>
       withLabel("controller", queue, rate(counter, selector)),
@@ -19,7 +19,7 @@ function scrapedSkips(selector: string): string {
 }
 
 /** The controllers that the user has not selected, found by their queues, because no matcher can select a label that a query adds. */
-const NOT_SELECTED = ofQueues(`workqueue_adds_total{${PROCESS}, name!~"$controller"}`);
+const NOT_SELECTED = queueAsController(`workqueue_adds_total{${PROCESS}, name!~"$controller"}`);
 
 /** The skips that the sidecar has scraped. It names a controller after its metric, which differs from the queue for the autoscaler. */
 const RELAYED = `label_replace(${rate("stalewatch_target_stale_sync_skips_total", CLUSTER)}, "controller", "horizontalpodautoscaler", "controller", "horizontal_pod_autoscaler")`;

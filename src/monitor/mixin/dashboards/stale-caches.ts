@@ -9,7 +9,16 @@ import {
   withSilentWatches,
 } from "../own-staleness.ts";
 import { withLabel } from "../promql.ts";
-import { CLUSTER, CONTROLLER, durations, ofPrograms, type PanelSpec, problems, PROCESS, SIDECAR } from "./panels.ts";
+import {
+  CLUSTER,
+  CONTROLLER,
+  durationGraph,
+  exceptSidecar,
+  type PanelSpec,
+  problemCount,
+  PROCESS,
+  SIDECAR,
+} from "./panels.ts";
 
 const STALLED_SECONDS = STALLED_AFTER_MS / 1_000;
 /** A wait starts from 0 with each write, so a cache stays lagging for this long. */
@@ -87,7 +96,7 @@ const OBSERVERS = `${SIDECAR} or ((${WAITS} or ${READS}_count{${PROCESS}}) unles
 export const staleCacheCount: PanelSpec = {
   title: "Stale caches",
   description: `Caches that exceed --lag-budget, receive no changes or have never synced. Without the sidecar, only caches that receive the writes of their program over ${BUDGET_SECONDS} s late, or whose watches keep falling silent.`,
-  ...problems(`group by (${CACHE}) (${STALE} or ${OWN_STALE})`, OBSERVERS),
+  ...problemCount(`group by (${CACHE}) (${STALE} or ${OWN_STALE})`, OBSERVERS),
 };
 
 /** The lag of each stale cache, or 0 if it has none, as after a restore of etcd (state `rewind`). */
@@ -117,11 +126,11 @@ export const lag: PanelSpec = {
   ],
 };
 
-function ofReads(part: "sum" | "count"): string {
+function readsIncrease(part: "sum" | "count"): string {
   return increaseOf(`${READS}_${part}`, "cluster, job", "$__rate_interval");
 }
 
-const endedWaits = durations(ENDED_WAITS, CONTROLLER, "job, controller, resource", ofPrograms);
+const endedWaits = durationGraph(ENDED_WAITS, CONTROLLER, "job, controller, resource", exceptSidecar);
 
 export const waitForCache: PanelSpec = {
   title: "Wait for a stale cache",
@@ -131,6 +140,6 @@ export const waitForCache: PanelSpec = {
   queries: [
     ...endedWaits.queries,
     { name: "slow reads", expr: slowReads("$__rate_interval") },
-    { name: "mean of all reads", expr: `${ofReads("sum")} / ${ofReads("count")}` },
+    { name: "mean of all reads", expr: `${readsIncrease("sum")} / ${readsIncrease("count")}` },
   ],
 };

@@ -1,11 +1,11 @@
-import { ofQueues } from "../rules/programs.ts";
+import { queueAsController } from "../rules/programs.ts";
 import {
   CONTROLLER,
   controllerVariables,
   type DashboardSpec,
-  type Filter,
-  ofPrograms,
-  ofSidecar,
+  type SeriesFilter,
+  exceptSidecar,
+  onlySidecar,
   type PanelSpec,
   PROCESS,
   rateOf,
@@ -19,7 +19,7 @@ const BY = "cluster, job, controller";
 
 const WORKERS = "controller_runtime_max_concurrent_reconciles";
 
-function gauge(name: string, filter: Filter = ofPrograms): string {
+function gauge(name: string, filter: SeriesFilter = exceptSidecar): string {
   return `max by (${BY}) (${filter(`${name}{${CONTROLLER}}`)})`;
 }
 
@@ -27,28 +27,28 @@ function activeWorkers(selector: string): string {
   return `avg_over_time(controller_runtime_active_workers{${selector}}[$__rate_interval])`;
 }
 
-function active(filter: Filter): string {
+function active(filter: SeriesFilter): string {
   return `sum by (${BY}) (${filter(activeWorkers(CONTROLLER))})`;
 }
 
-function queueRate(counter: string, filter: Filter = ofPrograms): string {
-  return rateOf(counter, QUEUE, "job, controller", (series) => ofQueues(filter(series)));
+function queueRate(counter: string, filter: SeriesFilter = exceptSidecar): string {
+  return rateOf(counter, QUEUE, "job, controller", (series) => queueAsController(filter(series)));
 }
 
-function depths(filter: Filter): string {
-  return ofQueues(filter(`workqueue_depth{${QUEUE}}`));
+function depths(filter: SeriesFilter): string {
+  return queueAsController(filter(`workqueue_depth{${QUEUE}}`));
 }
 
-function queued(filter: Filter): string {
+function queued(filter: SeriesFilter): string {
   return `sum by (${BY}) (${depths(filter)})`;
 }
 
 /** Returns the average number of busy workers, which is the seconds of work per second. */
-function working(filter: Filter): string {
+function working(filter: SeriesFilter): string {
   return `${queueRate("workqueue_work_duration_seconds_sum", filter)} or ${active(filter)}`;
 }
 
-function controllersTable(filter: Filter): PanelSpec {
+function controllersTable(filter: SeriesFilter): PanelSpec {
   const workers = gauge(WORKERS, filter);
   const objects = gauge("stalewatch_sync_period_objects", filter);
   const reconciling = rateOf("controller_runtime_reconcile_time_seconds_sum", CONTROLLER, "job, controller", filter);
@@ -76,13 +76,13 @@ function controllersTable(filter: Filter): PanelSpec {
 }
 
 function processRate(counter: string): string {
-  return rateOf(counter, PROCESS, "job", ofPrograms);
+  return rateOf(counter, PROCESS, "job", exceptSidecar);
 }
 
 /** A status code has no series until it occurs, so its rate is 0 in a process that counts its requests. */
 function responses(codes: string): string {
   const requests = "rest_client_requests_total";
-  return `${rateOf(requests, `${PROCESS}, code=~"${codes}"`, "job", ofPrograms)} or 0 * ${processRate(requests)}`;
+  return `${rateOf(requests, `${PROCESS}, code=~"${codes}"`, "job", exceptSidecar)} or 0 * ${processRate(requests)}`;
 }
 
 export const syncPeriodDashboard: DashboardSpec = {
@@ -93,15 +93,15 @@ export const syncPeriodDashboard: DashboardSpec = {
   variables: controllerVariables,
   rows: {
     "Which period is too short, and what limits the workers?": [
-      controllersTable(ofPrograms),
-      queuedObjects(depths(ofPrograms)),
+      controllersTable(exceptSidecar),
+      queuedObjects(depths(exceptSidecar)),
       {
         type: "graph",
         title: "Active workers",
         description:
           "Average number of workers that run a reconcile. If it stays at the maximum, objects wait in the queue. For kube-controller-manager, the maximum is a flag such as --concurrent-deployment-syncs.",
         unit: "short",
-        queries: [{ expr: working(ofPrograms) }, { name: "maximum", expr: gauge(WORKERS) }],
+        queries: [{ expr: working(exceptSidecar) }, { name: "maximum", expr: gauge(WORKERS) }],
       },
       {
         type: "graph",
@@ -111,7 +111,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         unit: "s",
         queries: [
           {
-            expr: `${queued(ofPrograms)} / (${queueRate("workqueue_work_duration_seconds_count")} > 0) or ${queued(ofPrograms)} == 0`,
+            expr: `${queued(exceptSidecar)} / (${queueRate("workqueue_work_duration_seconds_count")} > 0) or ${queued(exceptSidecar)} == 0`,
           },
           { name: "resync", expr: gauge("stalewatch_sync_period_drain_seconds") },
           { name: "period", expr: `${gauge("stalewatch_sync_period_seconds")} > 0` },
@@ -126,7 +126,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         queries: [
           {
             name: "in reconciles",
-            expr: `${processRate("workqueue_work_duration_seconds_sum")} or sum by (cluster, job) (${ofPrograms(activeWorkers(PROCESS))})`,
+            expr: `${processRate("workqueue_work_duration_seconds_sum")} or sum by (cluster, job) (${exceptSidecar(activeWorkers(PROCESS))})`,
           },
           { name: "in API requests", expr: processRate("rest_client_request_duration_seconds_sum") },
           { name: "in the rate limiter", expr: processRate("rest_client_rate_limiter_duration_seconds_sum") },
@@ -162,7 +162,7 @@ export const syncPeriodDashboard: DashboardSpec = {
               "controller_runtime_reconcile_total",
               `${CONTROLLER}, result="error"`,
               "job, controller",
-              ofPrograms,
+              exceptSidecar,
             ),
           },
         ],
@@ -179,7 +179,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         queries: [
           { name: "enqueued", expr: queueRate("workqueue_adds_total") },
           {
-            expr: `${rateOf("stalewatch_reconcile_triggers_total", CONTROLLER, "job, controller, trigger", ofPrograms)} > 0`,
+            expr: `${rateOf("stalewatch_reconcile_triggers_total", CONTROLLER, "job, controller, trigger", exceptSidecar)} > 0`,
           },
           {
             name: "recovered by a resync",
@@ -187,12 +187,12 @@ export const syncPeriodDashboard: DashboardSpec = {
               "stalewatch_recovered_triggers_total",
               `${CONTROLLER}, trigger="resync"`,
               "job, controller",
-              ofPrograms,
+              exceptSidecar,
             ),
           },
         ],
       },
     ],
-    ...sidecarRow([controllersTable(ofSidecar), { ...queuedObjects(depths(ofSidecar)), width: 24 }]),
+    ...sidecarRow([controllersTable(onlySidecar), { ...queuedObjects(depths(onlySidecar)), width: 24 }]),
   },
 };

@@ -1,4 +1,4 @@
-import { listOf, lookUp, type RuleGroup } from "./definition.ts";
+import { listTemplate, lookUp, type RuleGroup } from "./definition.ts";
 import { firing, NOT_ANSWERING, otherAlerts, PROGRAM_ALERTS, programAlerts, withSeverity } from "./programs.ts";
 
 const FINDING = "stalewatch_controller_finding_since_timestamp_seconds";
@@ -11,9 +11,9 @@ const SHOW_PROGRAM =
   'stalewatch controllers{{ if match "^[0-9A-Za-z][-./:_0-9A-Za-z]*$" $labels.program }} {{ $labels.program }}{{ end }}';
 
 /** Returns a template that lists the messages of a program's findings. It is empty if users drop the metric with the messages. */
-function messagesOf(check: string): string {
+function findingMessages(check: string): string {
   const query = `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="${check}"})`;
-  return `{{ if ${lookUp(query)} }}${listOf(query, "controller", "{{ $s.Labels.controller }}: {{ $s.Labels.message }}")}. {{ end }}`;
+  return `{{ if ${lookUp(query)} }}${listTemplate(query, "controller", "{{ $s.Labels.controller }}: {{ $s.Labels.message }}")}. {{ end }}`;
 }
 
 /** Alerts for controllers in any language that do not react to their objects, or rewrite them in a loop. There is one per program. */
@@ -49,7 +49,7 @@ export const answerRules: RuleGroup = {
       for: "1m",
       when: "a controller has no leader or no ready pod, or objects wait for it",
       summary: "{{ $labels.program }} does not answer",
-      description: `${messagesOf("no-answer")}This has lasted for {{ $value | humanizeDuration }} or more.`,
+      description: `${findingMessages("no-answer")}This has lasted for {{ $value | humanizeDuration }} or more.`,
       next: SHOW_PROGRAM,
       dashboard: "controllers",
       page: "show=controllers",
@@ -61,7 +61,7 @@ export const answerRules: RuleGroup = {
       for: "2m",
       when: "an object is rewritten every second or more often",
       summary: "An object of {{ $labels.program }} is rewritten in a loop",
-      description: `${messagesOf("write-loop")}This began {{ $value | humanizeDuration }} ago. Each write puts load on etcd and on every client that watches the object.`,
+      description: `${findingMessages("write-loop")}This began {{ $value | humanizeDuration }} ago. Each write puts load on etcd and on every client that watches the object.`,
       next: SHOW_PROGRAM,
       dashboard: "controllers",
       page: "show=controllers",

@@ -1,6 +1,6 @@
 import { WATCH_CACHE } from "../../../runtime/status/index.ts";
 import { withLabel } from "../promql.ts";
-import { listOf, lookUp, type RuleGroup } from "./definition.ts";
+import { listTemplate, lookUp, type RuleGroup } from "./definition.ts";
 
 export const API_SERVER_STALE = "StalewatchApiServerStale";
 export const API_SERVER_UNREACHABLE = "StalewatchApiServerUnreachable";
@@ -48,8 +48,8 @@ export const apiServerRules: RuleGroup = {
       for: "2m",
       keepFiringFor: "20m",
       when: "the watch cache of the API server lags, or differs from etcd",
-      summary: `The API server has a stale cache of ${listOf(`group by (resource) (${STALE}{cluster=%q})`, "resource")}`,
-      description: `Its cache of ${listOf(`${STALE}{cluster=%q}`, "resource", "{{ $s.Labels.resource }} {{ $s.Labels.problem }}")}.{{ with ${lookUp(LAG)} }} Changes arrive at least {{ . | first | value | humanizeDuration }} late.{{ end }} All controllers that watch these objects are affected, and restarting them does not help.`,
+      summary: `The API server has a stale cache of ${listTemplate(`group by (resource) (${STALE}{cluster=%q})`, "resource")}`,
+      description: `Its cache of ${listTemplate(`${STALE}{cluster=%q}`, "resource", "{{ $s.Labels.resource }} {{ $s.Labels.problem }}")}.{{ with ${lookUp(LAG)} }} Changes arrive at least {{ . | first | value | humanizeDuration }} late.{{ end }} All controllers that watch these objects are affected, and restarting them does not help.`,
       dashboard: "controllers",
       page: "show=caches",
     },

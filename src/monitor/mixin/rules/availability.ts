@@ -6,7 +6,7 @@ import {
   firing,
   KNOWN_CONTROLLERS,
   NOT_ANSWERING,
-  ofController,
+  controllerAsProgram,
   PROCESS,
   PROGRAM_ALERTS,
 } from "./programs.ts";
@@ -17,7 +17,7 @@ const SCRAPED = `(controller_runtime_max_concurrent_reconciles unless on (cluste
 const LEADER = "leader_election_master_status";
 
 /** The controllers that another alert covers. A warning counts too: the sidecar knows the cause, and this alert would add nothing. */
-const REPORTED = `${ofController(KNOWN_CONTROLLERS)}
+const REPORTED = `${controllerAsProgram(KNOWN_CONTROLLERS)}
   and on (cluster, program) (${firing(NOT_ANSWERING, "critical")} or ${firing(NOT_ANSWERING, "warning")} or ${PROGRAM_ALERTS}{severity!="info"})
   or
   ${KNOWN_CONTROLLERS} and on (cluster, name) label_replace(${firing("StalewatchLeaderMissing")}, "name", "$1", "owner_name", "(.+)")

@@ -9,8 +9,8 @@ import {
   ALERTED,
   CONTROLLER,
   increaseOf,
-  ofJob,
-  ofQueues,
+  jobAsProgram,
+  queueAsController,
   PROCESS,
   RECONCILES,
   unlessReported,
@@ -42,7 +42,7 @@ const MANAGER_SKIPS = Object.entries(SKIPPING_CONTROLLERS).map(([queue, metric])
 /** Returns the share of skipped reconciles. `growth` returns how much a counter has grown. */
 function skippedShare(growth: (counter: string) => string): string {
   const skips = `sum by (${CONTROLLER}) (${growth(SKIPS)})`;
-  const adds = `sum by (${CONTROLLER}) (${ofQueues(growth("workqueue_adds_total"))})`;
+  const adds = `sum by (${CONTROLLER}) (${queueAsController(growth("workqueue_adds_total"))})`;
   const reconciles = `sum by (${CONTROLLER}) (${growth(RECONCILES)})`;
   return `(${skips} > 0)\n/\n((${adds} or ${reconciles}) > 0)`;
 }
@@ -123,9 +123,9 @@ ${MANAGER_SKIPS.join("\nor\n")}`,
   // These controllers run, and have a cache that neither the sidecar calls fresh nor the library times. The state of the whole
   // program counts if it knows no cache of that name, because Cluster API names kinds instead of resources.
   [UNMEASURED]: `group by (${CONTROLLER}) (
-  ${ofJob(SKIPS)} unless on (cluster, program) ${IS_FRESH} == 1
+  ${jobAsProgram(SKIPS)} unless on (cluster, program) ${IS_FRESH} == 1
   or
-  ${ofJob(SKIPS)} and on (cluster, program, resource) ${IS_FRESH} == 0
+  ${jobAsProgram(SKIPS)} and on (cluster, program, resource) ${IS_FRESH} == 0
 )
 unless on (${CONTROLLER})
 ${LONGEST_WAIT}`,

@@ -1,7 +1,7 @@
 import { LAG_BUDGET_MS } from "../../../runtime/controller/index.ts";
 import { WATCH_CACHE } from "../../../runtime/status/index.ts";
 import { API_SERVER_UNREACHABLE, LAGGING_API_SERVER } from "./api-server.ts";
-import { listOf, lookUp, type RuleGroup } from "./definition.ts";
+import { listTemplate, lookUp, type RuleGroup } from "./definition.ts";
 import { firing, unlessNotAnswering } from "./programs.ts";
 
 const TARGET = '{{ if eq $labels.target "self" }}Stalewatch{{ else }}{{ $labels.target }}{{ end }}';
@@ -19,7 +19,7 @@ const HAS_LAG = "target:stalewatch_cache_lagging:max";
 /** The highest lag of 5 minutes, because the lower bound falls with each change that arrives, however late it is. */
 const RECENT_LAG = "floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m]))";
 /** Lists the types that were stale in the last 5 minutes, because a cache that flaps may be fresh at the moment. */
-const RECENTLY_STALE = listOf(
+const RECENTLY_STALE = listTemplate(
   'group by (resource) (max_over_time(stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled"}[5m]) == 1)',
   "resource",
 );
@@ -76,7 +76,7 @@ export const cacheRules: RuleGroup = {
       // After a restart, the sidecar measures the lag from 0.
       keepFiringFor: "15m",
       when: "a cache receives no changes, lags by more than the threshold, or is from before a restore of etcd",
-      summary: `${TARGET} has a stalled cache of ${listOf(STALLED, "resource")}`,
+      summary: `${TARGET} has a stalled cache of ${listTemplate(STALLED, "resource")}`,
       // Without a known scope, the changes that a cache has missed may be outside its filter, so its lower bound is 0.
       description: `{{ if ${IS_REWOUND} }}The cache may still contain changes that a restore of etcd has removed.{{ else if gt $value 0.0 }}The cache has missed all changes for at least {{ $value | humanizeDuration }}.{{ else }}The version of the cache has stopped moving, although objects of this type have changed.{{ end }} The controllers act on old objects, usually until the process restarts.`,
       dashboard: "controllers",
@@ -89,7 +89,7 @@ export const cacheRules: RuleGroup = {
       expr: `group by (cluster, target) (stalewatch_cache_state{target!="self", state="never_synced"} == 1)`,
       for: "5m",
       when: "a cache cannot complete its first list",
-      summary: `{{ $labels.target }} has never synced its cache of ${listOf(cachesThatAre("never_synced"), "resource")}`,
+      summary: `{{ $labels.target }} has never synced its cache of ${listTemplate(cachesThatAre("never_synced"), "resource")}`,
       description: "Controllers that need the cache do nothing, often without an error.",
       next: "stalewatch doctor",
       dashboard: "controllers",

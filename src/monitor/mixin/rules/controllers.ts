@@ -8,7 +8,7 @@ import {
   CONTROLLER,
   firing,
   increaseOf,
-  ofQueues,
+  queueAsController,
   PROCESS,
   RECONCILES,
   REPORTED,
@@ -36,12 +36,12 @@ const FINISHED_COUNT = orNative(
   `histogram_quantile(1, ${WORK}) < bool 0`,
 );
 
-function ofAlertedProcess(counter: string): string {
+function alertedIncrease(counter: string): string {
   return `sum(increase(${counter}{${ALERTED}}[2h]))`;
 }
 
 /** The share of time that the workers of a whole program wait for the rate limiter, whose metric has no label for the controller. */
-const THROTTLED = `clamp_max(${ofAlertedProcess("rest_client_rate_limiter_duration_seconds_sum")} / (${ofAlertedProcess(`${WORK}_sum`)} > 0), 1)`;
+const THROTTLED = `clamp_max(${alertedIncrease("rest_client_rate_limiter_duration_seconds_sum")} / (${alertedIncrease(`${WORK}_sum`)} > 0), 1)`;
 
 const WHY_DEEP = [
   `{{ with ${lookUp(THROTTLED)} }}{{ if ge (. | first | value) ${THROTTLED_SHARE} }}`,
@@ -61,7 +61,7 @@ export const controllerRules: RuleGroup = {
     [FINISHED]: FINISHED_COUNT,
     // A standby may fill its queue and not drain it. Without metrics of its lease, it has finished nothing while another replica has.
     [DEPTH]: `sum by (${CONTROLLER}) (
-  ${ofQueues("workqueue_depth")}
+  ${queueAsController("workqueue_depth")}
   unless on (cluster, job, instance)
   max without (name) (leader_election_master_status) == 0
   unless on (cluster, job, instance, name)
@@ -84,7 +84,7 @@ and
 (
   ${increaseOf(RECONCILES, "10m")}
   or
-  sum by (${CONTROLLER}) (${ofQueues(`increase(${FINISHED}[10m]) and ${FINISHED} > 0`)})
+  sum by (${CONTROLLER}) (${queueAsController(`increase(${FINISHED}[10m]) and ${FINISHED} > 0`)})
 ) == 0`,
       ),
       for: "10m",
@@ -124,7 +124,7 @@ and
       expr: unlessReported(
         "StalewatchWorkerHung",
         "warning",
-        `max by (${CONTROLLER}) (${ofQueues("workqueue_longest_running_processor_seconds > $threshold")})`,
+        `max by (${CONTROLLER}) (${queueAsController("workqueue_longest_running_processor_seconds > $threshold")})`,
       ),
       // Together longer than the last worker needs to raise StalewatchControllerStopped.
       threshold: { value: 900, unit: "seconds" },

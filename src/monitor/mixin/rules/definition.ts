@@ -54,7 +54,7 @@ export function lookUp(query: string): string {
  * A template runs after the expression of its alert, and may see a newer scrape in which the problem has ended. Its text stays for as
  * long as the alert keeps firing, so a query without results falls back to those of the last minute.
  */
-export function listOf(query: string, label: string, item: string = `{{ $s.Labels.${label} }}`): string {
+export function listTemplate(query: string, label: string, item: string = `{{ $s.Labels.${label} }}`): string {
   const each = `{{ if lt $i 8 }}{{ if $i }}, {{ end }}${item}{{ else if eq $i 8 }} and more{{ end }}`;
   const latest = `(${query}) or (last_over_time((${query})[1m:30s]) unless on () (${query}))`;
   return `{{ range $i, $s := ${lookUp(latest)} | sortByLabel "${label}" }}${each}{{ end }}`;
@@ -62,5 +62,5 @@ export function listOf(query: string, label: string, item: string = `{{ $s.Label
 
 /** Returns a template that names the resource type of the series with the highest value. */
 export function worstCache(query: string): string {
-  return listOf(`topk(1, ${query})`, "resource");
+  return listTemplate(`topk(1, ${query})`, "resource");
 }

@@ -1,5 +1,5 @@
 import { DEFAULT_SCHEDULER, KUEUE, LEFT_BY_KUEUE, schedulerCause } from "../../findings/index.ts";
-import { type AlertRule, listOf, lookUp, type RuleGroup } from "./definition.ts";
+import { type AlertRule, listTemplate, lookUp, type RuleGroup } from "./definition.ts";
 import { unlessNotAnswering } from "./programs.ts";
 
 /** The labels that identify an alert. Alerts are per owner, not per Job: the next run of a CronJob raises no new one. */
@@ -11,7 +11,7 @@ const LISTED_OWNER = "{{ $s.Labels.owner_kind }} {{ $s.Labels.namespace }}/{{ $s
 const LIST_JOBS = "stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}";
 
 /** Returns a template for the message of the first matching finding, or `otherwise` if users drop the metric with the messages. */
-function messageOf(matchers: string, otherwise: string): string {
+function messageTemplate(matchers: string, otherwise: string): string {
   const findings = lookUp(`stalewatch_finding_info{cluster=%q, ${matchers}}`);
   return `{{ with ${findings} }}{{ . | sortByLabel "name" | first | label "message" }}{{ else }}${otherwise}{{ end }}`;
 }
@@ -23,7 +23,7 @@ function perOwner(
   return {
     expr: `time() - min by (${OWNER}, severity) (owner:stalewatch_new_finding_since:min{${matchers}})`,
     for: "2m",
-    summary: `${OWNER_NAME} ${state}: ${messageOf("object_namespace=%q, owner_kind=%q, owner_name=%q, check=%q", "{{ $labels.check }}")}`,
+    summary: `${OWNER_NAME} ${state}: ${messageTemplate("object_namespace=%q, owner_kind=%q, owner_name=%q, check=%q", "{{ $labels.check }}")}`,
     next: LIST_JOBS,
     dashboard: "jobs",
     page: `finding=${["namespace", "owner_kind", "owner_name", "check"].map((label) => `{{ $labels.${label} | urlquery }}`).join("/")}`,
@@ -137,8 +137,8 @@ count by (cluster, cause, severity) (${CLUSTER_WIDE.map(ownersWith).join(" or ")
       ),
       for: "2m",
       when: "a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs",
-      summary: `Jobs are blocked by {{ $labels.cause }}: {{ if $labels.namespace }}${messageOf("cause=%q, object_namespace=%q", "see the description")}{{ else }}${messageOf("cause=%q", "see the description")}{{ end }}`,
-      description: `Affected ({{ $value }}): {{ if $labels.namespace }}${listOf(ownersWith(`${AFFECTED}, severity="warning", namespace=%q`), "owner_name", LISTED_OWNER)}{{ else }}${listOf(CLUSTER_WIDE.map((matchers) => ownersWith(`${AFFECTED}, ${matchers}`)).join(" or "), "owner_name", LISTED_OWNER)}{{ end }}. They raise no alerts of their own.`,
+      summary: `Jobs are blocked by {{ $labels.cause }}: {{ if $labels.namespace }}${messageTemplate("cause=%q, object_namespace=%q", "see the description")}{{ else }}${messageTemplate("cause=%q", "see the description")}{{ end }}`,
+      description: `Affected ({{ $value }}): {{ if $labels.namespace }}${listTemplate(ownersWith(`${AFFECTED}, severity="warning", namespace=%q`), "owner_name", LISTED_OWNER)}{{ else }}${listTemplate(CLUSTER_WIDE.map((matchers) => ownersWith(`${AFFECTED}, ${matchers}`)).join(" or "), "owner_name", LISTED_OWNER)}{{ end }}. They raise no alerts of their own.`,
       next: LIST_JOBS,
       dashboard: "jobs",
       page: "finding=cause/{{ $labels.cause | urlquery }}",
@@ -161,7 +161,7 @@ count by (cluster, cause, severity) (${CLUSTER_WIDE.map(ownersWith).join(" or ")
       for: "5m",
       when: "Jobs were stuck or had failed before Stalewatch was installed",
       summary: "Jobs and CronJobs with problems from before Stalewatch was installed: {{ $value }}",
-      description: `By check: ${listOf("count by (check) (owner:stalewatch_old_finding:group{cluster=%q})", "check", "{{ $s.Value }} {{ $s.Labels.check }}")}. They raise no alerts of their own.`,
+      description: `By check: ${listTemplate("count by (check) (owner:stalewatch_old_finding:group{cluster=%q})", "check", "{{ $s.Value }} {{ $s.Labels.check }}")}. They raise no alerts of their own.`,
       next: "stalewatch jobs",
       dashboard: "jobs",
       page: "show=stuck",

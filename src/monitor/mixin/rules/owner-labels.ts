@@ -46,7 +46,7 @@ group by (cluster, cause, severity, ${labels}) (${membersWith(CLUSTER_WIDE)})`,
   };
 }
 
-interface Join {
+interface LabelJoin {
   /** The labels that identify an alert at any severity. */
   readonly identity: string;
   readonly on: string;
@@ -56,9 +56,9 @@ interface Join {
   valuesOf(label: string): string;
 }
 
-const PER_OWNER: Join = { identity: OWNER, on: OWNER, record: OF_OWNERS, valuesOf: () => NEWEST };
+const PER_OWNER: LabelJoin = { identity: OWNER, on: OWNER, record: OF_OWNERS, valuesOf: () => NEWEST };
 
-const WHERE_ALL_AGREE: Join = {
+const WHERE_ALL_AGREE: LabelJoin = {
   identity: CAUSE,
   on: `${CAUSE}, severity`,
   record: OF_CAUSES,
@@ -68,7 +68,7 @@ const WHERE_ALL_AGREE: Join = {
   },
 };
 
-const JOINS: Readonly<Partial<Record<AlertRule["name"], Join>>> = {
+const JOINS: Readonly<Partial<Record<AlertRule["name"], LabelJoin>>> = {
   StalewatchJobStuck: PER_OWNER,
   StalewatchJobFailed: PER_OWNER,
   StalewatchJobOwnerStuck: PER_OWNER,

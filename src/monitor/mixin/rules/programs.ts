@@ -18,27 +18,28 @@ export const WATCH_STALLED = "StalewatchWatchStalled";
 export const CONTROLLER_DOWN = "StalewatchControllerDown";
 
 /** Adds the label `program` to the series of an alert. */
-type Link = (expr: string) => string;
+type ProgramLabeler = (expr: string) => string;
 
-function link(label: string, pattern: string, program: string = "$1"): Link {
+function programFrom(label: string, pattern: string, program: string = "$1"): ProgramLabeler {
   return (expr) => `label_replace(${expr}, "program", "${program}", "${label}", "${pattern}")`;
 }
 
-const ofManager = link("cause", Object.values(controllerCause).join("|"), "kube-controller-manager");
-const ofScheduler = link("cause", schedulerCause("(.+)"));
-const ofDefaultScheduler = link("cause", schedulerCause(DEFAULT_SCHEDULER), "kube-scheduler");
-const ofKueue = link("cause", KUEUE_CAUSE, KUEUE);
+const managerAsProgram = programFrom("cause", Object.values(controllerCause).join("|"), "kube-controller-manager");
+const schedulerAsProgram = programFrom("cause", schedulerCause("(.+)"));
+const defaultSchedulerAsProgram = programFrom("cause", schedulerCause(DEFAULT_SCHEDULER), "kube-scheduler");
+const kueueAsProgram = programFrom("cause", KUEUE_CAUSE, KUEUE);
 
 // Prometheus Operator names a job after a Service, or NAMESPACE/NAME after a PodMonitor.
-export const ofJob: Link = link("job", "(?:.+/)?(.+?)(?:-metrics)?");
+export const jobAsProgram: ProgramLabeler = programFrom("job", "(?:.+/)?(.+?)(?:-metrics)?");
 
-type Linked = `Stalewatch${"JobsBlocked" | "CacheLagging" | "CacheStalled"}`;
+type ProgramAlertName = `Stalewatch${"JobsBlocked" | "CacheLagging" | "CacheStalled"}`;
 
 /** How the labels of an alert name a program. */
-const LINKS: Readonly<Record<Linked, Link>> = {
-  StalewatchJobsBlocked: (expr) => ofKueue(ofManager(ofDefaultScheduler(ofScheduler(expr)))),
-  StalewatchCacheLagging: link("target", "(.+)"),
-  StalewatchCacheStalled: link("target", "(.+)"),
+const LINKS: Readonly<Record<ProgramAlertName, ProgramLabeler>> = {
+  StalewatchJobsBlocked: (expr) =>
+    kueueAsProgram(managerAsProgram(defaultSchedulerAsProgram(schedulerAsProgram(expr)))),
+  StalewatchCacheLagging: programFrom("target", "(.+)"),
+  StalewatchCacheStalled: programFrom("target", "(.+)"),
 };
 
 /** The alerts about one controller that name a cause. A deep queue is an effect of each. */
@@ -60,7 +61,7 @@ export function increaseOf(selector: string, range: string = "15m"): string {
 }
 
 /** Copies the label `name` of work queues to `controller`. A queue has the name of its controller, and in client-go no other label. */
-export function ofQueues(expr: string): string {
+export function queueAsController(expr: string): string {
   return `label_replace(${expr}, "controller", "$1", "name", "(.+)")`;
 }
 
@@ -78,8 +79,8 @@ export function firing(alerts: AlertRule["name"], severity?: Severity): string {
 }
 
 /** Adds the label `program`, once from the scrape job and once from the controller, because a program may have either name. */
-export function ofController(expr: string): string {
-  return `(${ofJob(expr)} or ${link("controller", "(.+)")(expr)})`;
+export function controllerAsProgram(expr: string): string {
+  return `(${jobAsProgram(expr)} or ${programFrom("controller", "(.+)")(expr)})`;
 }
 
 function anyOf(labels: string, exprs: readonly string[]): string {
@@ -88,15 +89,15 @@ function anyOf(labels: string, exprs: readonly string[]): string {
 
 /** The alerts that fire for a program as a whole, except StalewatchControllerNotAnswering. */
 export const programAlerts: string = anyOf("cluster, program", [
-  ...Object.entries(LINKS).map(([alert, withProgram]) => withProgram(firing(alert as Linked))),
-  ofJob(firing(`StalewatchStaleReads|${WATCH_STALLED}`)),
+  ...Object.entries(LINKS).map(([alert, withProgram]) => withProgram(firing(alert as ProgramAlertName))),
+  jobAsProgram(firing(`StalewatchStaleReads|${WATCH_STALLED}`)),
 ]);
 
 /** The other alerts that fire for each program. */
 export const otherAlerts: string = anyOf("cluster, program", [
   PROGRAM_ALERTS,
-  ofController(firing(`${CAUSES}|StalewatchQueueNotDraining`)),
-  ofController(
+  controllerAsProgram(firing(`${CAUSES}|StalewatchQueueNotDraining`)),
+  controllerAsProgram(
     `${KNOWN_CONTROLLERS} * ignoring (controller, name, severity) group_left (severity) ${anyOf(PROCESS, [firing(CONTROLLER_DOWN, "critical")])}`,
   ),
 ]);
@@ -109,7 +110,7 @@ export function reportedAmong(controllers: string): string {
       withLabel(
         "severity",
         severity,
-        `${ofController(controllers)} and on (cluster, program) (${firing(NOT_ANSWERING, severity)} or ${PROGRAM_ALERTS}{severity="${severity}"})`,
+        `${controllerAsProgram(controllers)} and on (cluster, program) (${firing(NOT_ANSWERING, severity)} or ${PROGRAM_ALERTS}{severity="${severity}"})`,
       ),
     ),
     withLabel("severity", "critical", `${controllers} and on (cluster) ${firing(API_SERVER_STALE, "critical")}`),
@@ -138,11 +139,11 @@ export function withSeverity(severity: Severity, expr: string): string {
  * Drops the programs that StalewatchControllerNotAnswering reports. With a `severity`, as the alerts about caches have, it also drops those
  * that report a stalled watch themselves. Without one, the series of `expr` must have that label.
  */
-export function unlessNotAnswering(alert: Linked, severity: Severity | undefined, expr: string): string {
+export function unlessNotAnswering(alert: ProgramAlertName, severity: Severity | undefined, expr: string): string {
   const [any, critical] = [firing(NOT_ANSWERING), firing(NOT_ANSWERING, "critical")];
   const ofSeverity = severity === "critical" ? critical : `(${firing(NOT_ANSWERING, "warning")} or ${critical})`;
   const reported = severity
-    ? `(${ofSeverity} or ${ofJob(firing(WATCH_STALLED, "critical"))})`
+    ? `(${ofSeverity} or ${jobAsProgram(firing(WATCH_STALLED, "critical"))})`
     : `(${any} or ${withSeverity("warning", critical)})`;
   const withProgram = LINKS[alert];
   return `max without (program) (

@@ -27,17 +27,17 @@ const groups: readonly RuleGroup[] = [
 export const alerts: readonly AlertRule[] = groups.flatMap((group) => group.alerts);
 
 /** Values by name. Later entries override earlier ones. */
-type Entries<T> = readonly (readonly [name: string, value: T])[];
+type NamedValues<T> = readonly (readonly [name: string, value: T])[];
 
 export interface RuleSettings extends MixinSettings, AlertLinks {
   /** Added to every alert. */
-  readonly labels?: Entries<string>;
+  readonly labels?: NamedValues<string>;
   /** Keys of the labels that the sidecar exports with `--owner-labels`. */
   readonly ownerLabels?: readonly string[];
   /** Overrides by the name of the alert, like `thresholds` and `durations` (its `for`). "off" omits the alert. */
-  readonly severities?: Entries<Severity | "off">;
-  readonly thresholds?: Entries<number>;
-  readonly durations?: Entries<string>;
+  readonly severities?: NamedValues<Severity | "off">;
+  readonly thresholds?: NamedValues<number>;
+  readonly durations?: NamedValues<string>;
   /** False omits `keep_firing_for`, which some engines reject. Defaults to true. */
   readonly keepFiringFor?: boolean;
   /** False omits what rules read from native histograms. Defaults to true. */
@@ -87,7 +87,7 @@ export function operatorRules(settings: RuleSettings = {}): object {
 }
 
 function prometheusAlert(rule: AlertRule, settings: RuleSettings): PrometheusRule | [] {
-  const setting = <T>(entries: Entries<T> | undefined): T | undefined => new Map(entries).get(rule.name);
+  const setting = <T>(entries: NamedValues<T> | undefined): T | undefined => new Map(entries).get(rule.name);
   const severity = setting(settings.severities) ?? rule.severity;
   if (severity === "off") return [];
   const expr = withOwnerLabels(rule, settings.ownerLabels).replaceAll(

@@ -1,7 +1,7 @@
 import { getOrCreate, isRecord, type Json, type Sample } from "../../../runtime/base/index.ts";
 import { groupVersionOf } from "../../../runtime/kube/index.ts";
 import { CacheLag, HeadTable, type RemoteCacheStatus } from "../../lag/index.ts";
-import { knownScope, parseTargetMetrics, Throttling } from "../../targets/index.ts";
+import { knownScope, parseTargetMetrics, ThrottlingDetector } from "../../targets/index.ts";
 import { itemTypeOf } from "../dump/format.ts";
 import type { ScrapedProcess } from "../source.ts";
 import type { RecordedLine } from "./format.ts";
@@ -29,7 +29,7 @@ interface RecordedScrape extends Pick<ScrapedProcess, "queues"> {
   /** A failed scrape leaves no line. Without another one by this time, the target no longer responds. */
   readonly validUntil: number;
   readonly isLeader: boolean | undefined;
-  readonly throttling: Throttling;
+  readonly throttling: ThrottlingDetector;
 }
 
 /** The assumed interval until the second scrape of a target. */
@@ -102,7 +102,7 @@ export class RecordedCaches {
     const metrics = parseTargetMetrics({ samples, types: new Map(), duplicates: 0, malformed: 0 });
     const at = this.#now;
     const intervalMs = at - (this.#scrapes.get(target)?.at ?? at - FIRST_INTERVAL_MS);
-    const throttling = this.#scrapes.get(target)?.throttling ?? new Throttling();
+    const throttling = this.#scrapes.get(target)?.throttling ?? new ThrottlingDetector();
     throttling.observe(metrics);
     this.#scrapes.set(target, {
       throttling,

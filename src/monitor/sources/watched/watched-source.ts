@@ -241,7 +241,7 @@ export class WatchedSource implements Source {
       synced: informer.hasSynced(),
       failure: this.heads.log.failureOf(informer.resource),
       lag,
-      silence: this.#localCaches.silenceOf(informer, lag),
+      silence: this.#localCaches.watchProblem(informer, lag),
     };
   }
 

@@ -37,10 +37,10 @@ export function targetsState(targets: readonly TargetView[]): TargetsState {
   };
 }
 
-type State = PageState & TargetsState;
+type TargetsPageState = PageState & TargetsState;
 
 /** The status page's list of targets. It warns about each one that is down, or whose stale caches would go unnoticed. */
-export const targetsSection: Section<State> = {
+export const targetsSection: Section<TargetsPageState> = {
   place: "narrow",
   render: renderTargets,
   lists: (page) => ({ targets: () => renderTargets(page) }),
@@ -48,7 +48,7 @@ export const targetsSection: Section<State> = {
   answers: (state) =>
     unmeasured(state)
       .filter(({ status }) => status !== "stale")
-      .map(answerFor),
+      .map(unmeasuredAnswer),
   counters(state) {
     const down = state.targets.filter(({ up }) => up === false).length;
     const note = `of ${state.targets.length}${down > 0 ? `, ${down} down` : ""}`;
@@ -67,22 +67,22 @@ const TONES = {
   up: "ok",
 } as const satisfies Record<string, Tone>;
 
-interface Row {
+interface TargetRow {
   readonly target: PageTarget;
   readonly status: keyof typeof TONES;
   readonly text: string;
 }
 
-function rowsOf({ targets, caches }: State): readonly Row[] {
+function targetRows({ targets, caches }: TargetsPageState): readonly TargetRow[] {
   const order = Object.keys(TONES);
   const cachesOf = ({ name }: PageTarget): PageState["caches"] =>
     caches.filter(({ target, own, isServer }) => target === name && !own && !isServer);
   return targets
-    .map((target) => rowOf(target, cachesOf(target), targets))
+    .map((target) => targetRow(target, cachesOf(target), targets))
     .toSorted((a, b) => order.indexOf(a.status) - order.indexOf(b.status));
 }
 
-function rowOf(target: PageTarget, caches: PageState["caches"], targets: readonly PageTarget[]): Row {
+function targetRow(target: PageTarget, caches: PageState["caches"], targets: readonly PageTarget[]): TargetRow {
   const { up, message, remedy, leader } = target;
   const problem = [message, remedy].flatMap((text) => (text ? sentence(text) : [])).join(" ");
   if (up === null) return { target, status: "not scraped yet", text: problem || "Its first scrape has not ended." };
@@ -93,14 +93,14 @@ function rowOf(target: PageTarget, caches: PageState["caches"], targets: readonl
   return { target, status: "not measured", text: problem || sentence(reason) };
 }
 
-function standbyRow(target: PageTarget, targets: readonly PageTarget[]): Row {
+function standbyRow(target: PageTarget, targets: readonly PageTarget[]): TargetRow {
   const leader = leaderOf(target, targets);
   if (leader) return { target, status: "standby", text: `Its leader is ${leader.name}.` };
   const text = "It is a standby, and its leader is not a target. Add one target per replica.";
   return { target, status: "not measured", text };
 }
 
-function measuredRow(target: PageTarget, caches: PageState["caches"]): Row {
+function measuredRow(target: PageTarget, caches: PageState["caches"]): TargetRow {
   const stale = staleCaches(caches).length;
   const unknown = caches.filter(({ state, isUnmeasurable }) => state === "unknown" && !isUnmeasurable);
   const facts = [
@@ -118,12 +118,12 @@ function measuredRow(target: PageTarget, caches: PageState["caches"]): Row {
   return { target, status: "partly measured", text: `${text}. ${reason}` };
 }
 
-function unmeasured(state: State): readonly Row[] {
+function unmeasured(state: TargetsPageState): readonly TargetRow[] {
   const measurable = state.caches.filter(({ isUnmeasurable }) => !isUnmeasurable);
-  return rowsOf(state).filter(({ target }) => !isMeasured(target, state.targets, measurable));
+  return targetRows(state).filter(({ target }) => !isMeasured(target, state.targets, measurable));
 }
 
-function answerFor({ target: { name }, status, text }: Row): Answer {
+function unmeasuredAnswer({ target: { name }, status, text }: TargetRow): Answer {
   if (status === "down") {
     return { tone: "warning", headline: `Target ${name} is down`, why: text, next: runbook("StalewatchTargetDown") };
   }
@@ -134,8 +134,8 @@ function answerFor({ target: { name }, status, text }: Row): Answer {
   };
 }
 
-function renderTargets(page: Page<State>): Content {
-  const items = rowsOf(page.state)
+function renderTargets(page: Page<TargetsPageState>): Content {
+  const items = targetRows(page.state)
     .filter(({ target, text }) => matches(page, target.name, text))
     .map(({ target: { name, lastSuccessAt }, status, text }) => {
       const tone = TONES[status];

@@ -1,7 +1,7 @@
 import { messageOf, type Transport } from "../../../runtime/base/index.ts";
 import { readBody } from "../../../runtime/kube/index.ts";
 import { responseError, ScrapeError } from "./errors.ts";
-import { ExpositionParser, type MetricsSource, type Scrape } from "./parser.ts";
+import { ExpositionParser, type ScrapeSource, type ScrapeResult } from "./parser.ts";
 
 /** Accepts /metrics and /apis/.../metrics. Excludes the core group, with its Secrets and proxies, and every encoding of a path to it. */
 export function isMetricsPath(path: string): boolean {
@@ -9,7 +9,7 @@ export function isMetricsPath(path: string): boolean {
 }
 
 /** Scrapes metrics through the API server, with the credentials of the cluster. The path must satisfy `isMetricsPath`. */
-export class ApiServerMetrics implements MetricsSource {
+export class ApiServerMetrics implements ScrapeSource {
   readonly #transport: Transport;
   readonly #path: string;
 
@@ -18,7 +18,7 @@ export class ApiServerMetrics implements MetricsSource {
     this.#path = path;
   }
 
-  async read({ wanted, signal }: Parameters<MetricsSource["read"]>[0]): Promise<Scrape> {
+  async read({ wanted, signal }: Parameters<ScrapeSource["read"]>[0]): Promise<ScrapeResult> {
     const path = this.#path;
     try {
       const { status, headers, body } = await this.#transport.exchange({

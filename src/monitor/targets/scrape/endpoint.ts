@@ -1,7 +1,7 @@
 import { omitUndefined } from "../../../runtime/base/index.ts";
 import { type CredentialFiles, HttpClient, readCredentials } from "../http-client.ts";
 import { responseError, ScrapeError, scrapeFailure } from "./errors.ts";
-import { type ExpositionLimits, ExpositionParser, type Scrape, type MetricsSource } from "./parser.ts";
+import { type ExpositionLimits, ExpositionParser, type ScrapeResult, type ScrapeSource } from "./parser.ts";
 
 /** The files with credentials are read at every scrape, because they may be rotated. */
 export interface MetricsEndpointOptions extends CredentialFiles {
@@ -18,7 +18,7 @@ const CONNECT_TIMEOUT_MS = 5_000;
 const HEADERS = { accept: "text/plain;version=0.0.4", "accept-encoding": "identity" };
 
 /** Scrapes a /metrics URL directly, over HTTP or HTTPS. Rejects with a `ScrapeError` that has a remedy, or with the signal's reason. */
-export class MetricsEndpoint implements MetricsSource {
+export class MetricsEndpoint implements ScrapeSource {
   readonly #options: MetricsEndpointOptions;
   readonly #client: HttpClient;
 
@@ -31,7 +31,7 @@ export class MetricsEndpoint implements MetricsSource {
     });
   }
 
-  async read({ wanted, signal }: Parameters<MetricsSource["read"]>[0]): Promise<Scrape> {
+  async read({ wanted, signal }: Parameters<ScrapeSource["read"]>[0]): Promise<ScrapeResult> {
     const { url, limits } = this.#options;
     const credentials = await readCredentials(
       this.#options,

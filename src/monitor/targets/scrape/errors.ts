@@ -93,18 +93,18 @@ function firstValue(header: string | string[] | undefined): string {
   return [header ?? ""].flat()[0] ?? "";
 }
 
-type Failure = readonly [reason: ScrapeReason, what: string, remedy: string];
+type ScrapeErrorParts = readonly [reason: ScrapeReason, what: string, remedy: string];
 
-const UNKNOWN_HOST: Failure = ["unreachable", "unknown host name", "check the host name and DNS"];
-const UNTRUSTED: Failure = [
+const UNKNOWN_HOST: ScrapeErrorParts = ["unreachable", "unknown host name", "check the host name and DNS"];
+const UNTRUSTED: ScrapeErrorParts = [
   "tls_untrusted",
   "the certificate is not trusted",
   "set --target-ca-file; if the target has a self-signed certificate, set --target-insecure-skip-tls-verify",
 ];
 const CHECK_FILES = "check --target-ca-file, --target-cert-file and --target-key-file";
-const BAD_CERTIFICATE: Failure = ["credentials", "invalid or rejected certificate", CHECK_FILES];
+const BAD_CERTIFICATE: ScrapeErrorParts = ["credentials", "invalid or rejected certificate", CHECK_FILES];
 
-const FAILURES: { readonly [kind in NetworkErrorKind]?: Failure } = {
+const FAILURES: { readonly [kind in NetworkErrorKind]?: ScrapeErrorParts } = {
   refused: ["unreachable", "connection refused", "check that the target is running, and its port"],
   unknown_host: UNKNOWN_HOST,
   dns: UNKNOWN_HOST,

@@ -2,7 +2,7 @@ import { parseSeries, type Sample, TYPE_LINE } from "../../../runtime/base/index
 import { ScrapeError } from "./errors.ts";
 
 /** The samples of one scrape that the caller wants. */
-export interface Scrape {
+export interface ScrapeResult {
   /** In their original order, without duplicate series. */
   readonly samples: readonly Sample[];
   /** Types by metric name, as declared by `# TYPE`. */
@@ -23,9 +23,9 @@ export interface ScrapeTimes {
   readonly receivedAt: number;
 }
 
-export interface MetricsSource {
+export interface ScrapeSource {
   /** Scrapes once. Keeps only samples whose name is `wanted`. Rejects with a `ScrapeError` or the signal's reason. */
-  read(options: { wanted: (name: string) => boolean; signal: AbortSignal }): Promise<Scrape>;
+  read(options: { wanted: (name: string) => boolean; signal: AbortSignal }): Promise<ScrapeResult>;
   close(): Promise<void>;
 }
 
@@ -99,7 +99,7 @@ export class ExpositionParser {
   }
 
   /** Returns the result. Call it after the last chunk. */
-  end(): Scrape {
+  end(): ScrapeResult {
     if (this.#partialBytes > 0) this.#finishPartial(Buffer.alloc(0));
     return {
       samples: this.#samples,

@@ -11,7 +11,7 @@ const PASSES_GAP_MS = 1_500_000;
  * Tracks whether a head watch is alive, and so would have seen a change. The API server may send no bookmarks for many minutes, but it ends
  * every watch at its timeout. So a watch is alive as long as data or its end arrive when they are due.
  */
-export class WatchLife {
+export class WatchLiveness {
   readonly #clock: Clock;
   /** When the API server must have sent something. */
   #dueAt = Number.POSITIVE_INFINITY;

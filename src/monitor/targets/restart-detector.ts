@@ -19,7 +19,7 @@ const MAX_START_TIMES = 16;
  * Detects restarts of a target, and several processes behind its address: then an earlier start time returns. Without a start time,
  * decreasing counters show a restart, and repeated restarts count as several processes.
  */
-export class TargetProcess {
+export class RestartDetector {
   readonly #startTimes: number[] = [];
   #current = "";
   #counts = 0;
