@@ -1,5 +1,5 @@
 import { messageOf, omitUndefined, StalewatchError, systemClock, version, withTimeout } from "../runtime/base/index.ts";
-import { timeoutError } from "../monitor/sources/index.ts";
+import { apiTimeout } from "../monitor/sources/index.ts";
 import { ApiError, type Cluster, isForbidden, KubeClient, type Resource } from "../runtime/kube/index.ts";
 import { namespacesOf, type ScopeSettings, type SidecarSettings } from "./flags/common.ts";
 import { note, type Terminal } from "./terminal.ts";
@@ -68,7 +68,7 @@ export async function listOne(
   { cluster, timeoutMs: ms, signal }: Pick<ScopeOptions, "cluster" | "timeoutMs" | "signal">,
 ): Promise<void> {
   const client = new KubeClient({ transport: cluster.transport, userAgent: `stalewatch/${version}` });
-  await withTimeout({ clock: systemClock, ms, signal, timeoutError: () => timeoutError(cluster) }, async (limited) => {
+  await withTimeout({ clock: systemClock, ms, signal, timeoutError: () => apiTimeout(cluster) }, async (limited) => {
     for await (const _ of client.list(type, { ...omitUndefined({ namespace }), limit: 1, signal: limited })) return;
   });
 }

@@ -4,7 +4,7 @@ import type { ControllersAnswer } from "../../src/monitor/controllers/index.ts";
 import type { CronJobsAnswer } from "../../src/monitor/cronjobs/cronjobs.ts";
 import type { JobsQuery } from "../../src/monitor/jobs/answer.ts";
 import type { JobsAnswer } from "../../src/monitor/jobs/index.ts";
-import type { Query } from "../../src/monitor/sources/answer.ts";
+import type { ObjectFilter } from "../../src/monitor/sources/answer.ts";
 import type { Dump } from "../../src/monitor/sources/dump/dump.ts";
 import { DumpedDigests } from "../../src/monitor/sources/dump/dumped-digests.ts";
 
@@ -14,7 +14,7 @@ export function jobsInDump(dump: Dump, query: JobsQuery = {}): JobsAnswer {
   return answersOfDump(dump, new DumpedDigests([]), {}).jobs(query);
 }
 
-export function cronJobsInDump(dump: Dump, query: Query): CronJobsAnswer {
+export function cronJobsInDump(dump: Dump, query: ObjectFilter): CronJobsAnswer {
   return answersOfDump(dump, new DumpedDigests([]), {}).cronJobs(query);
 }
 

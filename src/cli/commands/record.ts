@@ -1,6 +1,6 @@
 import { systemClock, systemRandom, version } from "../../runtime/base/index.ts";
 import { stopOnSignals } from "../../runtime/controller/index.ts";
-import { record } from "../../monitor/sources/index.ts";
+import { recordCluster } from "../../monitor/sources/index.ts";
 import { Discovery, KubeClient } from "../../runtime/kube/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT, UsageError } from "../errors.ts";
@@ -52,7 +52,7 @@ export const command: Command<RecordSettings> = {
       onNote: once(note),
       env: { clock: systemClock, random: systemRandom },
     };
-    await record(options, forMs === undefined ? stop : AbortSignal.any([stop, AbortSignal.timeout(forMs)]));
+    await recordCluster(options, forMs === undefined ? stop : AbortSignal.any([stop, AbortSignal.timeout(forMs)]));
     return EXIT.success;
   },
 };

@@ -1,6 +1,6 @@
 import { version, withTimeout } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, KubeClient, resources } from "../../runtime/kube/index.ts";
-import { timeoutError } from "../../monitor/sources/index.ts";
+import { apiTimeout } from "../../monitor/sources/index.ts";
 import type { WaitContext, WaitRequest } from "./observer.ts";
 
 /** Asks the API server, because a cache may be behind. Needs only the permission to list. */
@@ -10,7 +10,7 @@ export function findJob(
   { cluster, signal, env }: WaitContext,
 ): Promise<DeepReadonly<Job> | undefined> {
   const client = new KubeClient({ transport: cluster.transport, userAgent: `stalewatch/${version}`, env });
-  return withTimeout({ clock: env.clock, ms, signal, timeoutError: () => timeoutError(cluster) }, async (limited) => {
+  return withTimeout({ clock: env.clock, ms, signal, timeoutError: () => apiTimeout(cluster) }, async (limited) => {
     const pages = client.list(resources.jobs, { namespace, fieldSelector: `metadata.name=${name}`, signal: limited });
     for await (const { items } of pages) {
       const job = items.find(({ metadata }) => metadata.name === name);

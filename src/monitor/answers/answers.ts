@@ -29,12 +29,12 @@ import {
   type JobsQuery,
 } from "../jobs/index.ts";
 import type { LogWish } from "../logs/index.ts";
-import { isInNamespaces, type Query, type Source } from "../sources/index.ts";
+import { isInNamespaces, type ObjectFilter, type ObjectSource } from "../sources/index.ts";
 
 /** The three reports about a source. Commands, routes, metrics and the page all use these. */
 export interface Answers {
   jobs(query: JobsQuery): JobsAnswer;
-  cronJobs(query: Query): CronJobsAnswer;
+  cronJobs(query: ObjectFilter): CronJobsAnswer;
   controllers(query: ControllersQuery): ControllersAnswer;
 }
 
@@ -67,7 +67,7 @@ export type Inspecting = Pick<ControllersOptions, "inspection" | "logs">;
  * starts when it is first used (`useJobs` and the like), and misses earlier changes.
  */
 export class Features implements AnswersWithLogs {
-  readonly #source: Source;
+  readonly #source: ObjectSource;
   readonly #evaluation: () => JobsEvaluation;
   readonly #options: FeatureOptions & Inspecting & { readonly env: Env };
   #jobs: Jobs | undefined;
@@ -75,7 +75,7 @@ export class Features implements AnswersWithLogs {
   #controllers: Controllers | undefined;
 
   constructor(
-    source: Source,
+    source: ObjectSource,
     evaluation: () => JobsEvaluation,
     options: FeatureOptions & Inspecting,
     env: Env = resolveEnv(),
@@ -102,7 +102,7 @@ export class Features implements AnswersWithLogs {
     return this.useJobs().answer(query, this.findings({ ...query, all: true }), cached);
   }
 
-  cronJobs(query: Query): CronJobsAnswer {
+  cronJobs(query: ObjectFilter): CronJobsAnswer {
     const answer = this.useCronJobs().answer(query);
     return { ...answer, cronJobs: withStuckRuns(answer.cronJobs, this.useJobs().findings({ areAged: false })) };
   }
@@ -135,7 +135,7 @@ export class Features implements AnswersWithLogs {
     return this.#options.terminationMessages === false ? explained.map(withoutTerminationMessage) : explained;
   }
 
-  #explainByControlPlane(findings: readonly Finding[], { namespaces = [] }: Query): readonly Finding[] {
+  #explainByControlPlane(findings: readonly Finding[], { namespaces = [] }: ObjectFilter): readonly Finding[] {
     const ofObjects = this.#findingsOfControllers();
     const views = this.useControllers().views({ namespaces, limit: 0 }, ofObjects);
     const causes = new RootCauses([...ofObjects, ...views.flatMap(({ finding }) => finding ?? [])]);

@@ -4,14 +4,14 @@ import type { CronJobsAnswer } from "../cronjobs/index.ts";
 import { bySeverity, type Finding, needsAttention } from "../findings/index.ts";
 import { evaluateDump, type JobsAnswer, type JobsQuery, type OnceOptions } from "../jobs/index.ts";
 import {
-  type Bound,
+  type TimeBound,
   type Dump,
   type DumpedDigests,
   DumpSource,
   type DumpTimes,
   MAX_PAUSE_MS,
   pluralOf,
-  type Query,
+  type ObjectFilter,
   type Unread,
 } from "../sources/index.ts";
 import { type Answers, type AnswersWithLogs, type FeatureOptions, Features, type Inspecting } from "./answers.ts";
@@ -25,7 +25,7 @@ export function answersOfDump(
   digests: DumpedDigests,
   options: FeatureOptions & Inspecting & OnceOptions,
 ): AnswersWithLogs {
-  const asOf = (bound: Bound): AnswersWithLogs => {
+  const asOf = (bound: TimeBound): AnswersWithLogs => {
     const source = new DumpSource(dump, digests, bound);
     const features = new Features(source, () => evaluateDump(source, options), options);
     return {
@@ -46,7 +46,7 @@ export function answersOfDump(
   };
 }
 
-interface Bounds extends Record<Bound, Answers> {
+interface Bounds extends Record<TimeBound, Answers> {
   readonly times: DumpTimes;
 }
 
@@ -98,7 +98,7 @@ function kindAndKey({ object }: Finding): string {
   return `${object.kind} ${keyOf(object)}`;
 }
 
-function cronJobsAtEveryTime({ earliest, latest, times }: Bounds, query: Query): CronJobsAnswer {
+function cronJobsAtEveryTime({ earliest, latest, times }: Bounds, query: ObjectFilter): CronJobsAnswer {
   const answer = earliest.cronJobs(query);
   const states = new Map(answer.cronJobs.map((cronJob) => [keyOf(cronJob), cronJob.state]));
   const doubtful = latest.cronJobs(query).cronJobs.filter((cronJob) => cronJob.state !== states.get(keyOf(cronJob)));

@@ -16,14 +16,14 @@ import {
   isInNamespaces,
   noteMissingForCronJobs,
   noteMissingForJobs,
-  type Query,
+  type ObjectFilter,
 } from "../sources/index.ts";
 import type { Answers, AnswersWithLogs, Feature, FeatureOptions, InspectOptions } from "./answers.ts";
 import { answersOfDump } from "./dump.ts";
 import { type NamedReplay, readDumpOrRecording } from "./read-files.ts";
 import { withUnmatched } from "./unmatched.ts";
 
-export interface FilesOptions extends DumpOptions, FeatureOptions, OnceOptions, Query {
+export interface FilesOptions extends DumpOptions, FeatureOptions, OnceOptions, ObjectFilter {
   /** The user's profiles. A recording contains those that it was made with. */
   readonly profiles?: readonly Profile[];
   /** The `limit` of the query of `controllers`. A recording needs it in advance, because it answers during its replay. */

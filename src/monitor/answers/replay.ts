@@ -12,7 +12,7 @@ import {
   recordedOwners,
   RecordedSource,
   type Recording,
-  twice,
+  openTwice,
   type Unread,
   UnreadParts,
 } from "../sources/index.ts";
@@ -62,7 +62,7 @@ export interface Replayed {
  */
 export async function replayRecording(given: Recording, options: ReplayOptions): Promise<Replayed> {
   const { ownerRules = [], discoverOwners, until } = options;
-  const [first, recording] = discoverOwners ? await twice(given) : [undefined, given];
+  const [first, recording] = discoverOwners ? await openTwice(given) : [undefined, given];
   const found = first ? await recordedOwners(first, ownerRules) : [];
   const unread = new UnreadParts(ownerRules);
   const replay = new JoinedReplays({ ...options, ownerRules: [...ownerRules, ...found] }, unread);
@@ -206,7 +206,7 @@ class Replay {
     const answer = {
       transitions: this.#transitions,
       final: features.findings({}),
-      caches: source.caches.answers(),
+      caches: source.caches.statuses(),
       unread: source.unread().list(),
       controllers: { transitions: this.#controllers.transitions, final },
     };

@@ -6,11 +6,11 @@ import { isOfKubernetes } from "../profiles/index.ts";
 import {
   answerFrom,
   isInNamespaces,
-  type Leases,
+  type KnownLeases,
   linkKey,
   pluralOf,
-  type Query,
-  type Source,
+  type ObjectFilter,
+  type ObjectSource,
   type Unread,
   unreadIn,
   unreadOfCronJobs,
@@ -40,7 +40,7 @@ export interface ControllersOptions {
 }
 
 /** With a selector, the answer lacks the controllers without a matching object, and those of Jobs and CronJobs. */
-export interface ControllersQuery extends Query {
+export interface ControllersQuery extends ObjectFilter {
   /** The maximum length of each list of objects. */
   readonly limit: number;
 }
@@ -51,12 +51,12 @@ export class Controllers {
   readonly delays: Delays;
   readonly #inspection: Inspection | undefined;
   readonly #logs: ControllerLogs | undefined;
-  readonly #source: Source;
+  readonly #source: ObjectSource;
   readonly #thresholds: ThresholdRules;
   readonly #keptCauses: KeptCauses = new KeptCauses();
   #lastOutageAt: number = Number.NEGATIVE_INFINITY;
 
-  constructor(source: Source, { thresholds, delayHistoryMs = 0, inspection, logs, env }: ControllersOptions) {
+  constructor(source: ObjectSource, { thresholds, delayHistoryMs = 0, inspection, logs, env }: ControllersOptions) {
     this.#source = source;
     this.#inspection = inspection;
     this.#logs = logs;
@@ -98,7 +98,7 @@ export class Controllers {
       .map((one) => ({ ...one, former: this.followed.formerRows.get(linkKey(one.type)) }));
     const history = { times: this.followed.times, keptCauses: this.#keptCauses };
     const views = controllerViews(rowsOf(shown, unreadable, context), context, history);
-    if (views.some(mayLackPermission)) this.#source.digests.doubtLinks?.();
+    if (views.some(mayLackPermission)) this.#source.digests.relistRolesSoon?.();
     return views;
   }
 
@@ -205,7 +205,7 @@ function rank({ status }: ControllerView): number {
 }
 
 /** Reports that Leases cannot be read. That is serious if a controller looks uninstalled, because it may have stopped instead. */
-function unreadLeases({ problem }: Leases, views: readonly ControllerView[]): readonly Unread[] {
+function unreadLeases({ problem }: KnownLeases, views: readonly ControllerView[]): readonly Unread[] {
   if (problem === undefined) return [];
   const required = views.some(({ finding }) => finding?.cause === "not-installed");
   const message = `cannot determine which controllers have a leader: ${problem}`;

@@ -1,7 +1,14 @@
 import type { Finding, ThresholdRules } from "../findings/index.ts";
 import type { ControllerLogs, LogWish } from "../logs/index.ts";
 import type { Digest, ProfiledType } from "../profiles/index.ts";
-import type { Coverage, Details, Links, ScrapedProcess, Unchecked, UnreadableType } from "../sources/index.ts";
+import type {
+  DigestCoverage,
+  DetailReader,
+  RbacLinks,
+  ScrapedProcess,
+  Unchecked,
+  UnreadableType,
+} from "../sources/index.ts";
 import type { Inspection } from "./causes/inspection.ts";
 import type { Process, Processes } from "./process/processes.ts";
 import type { Workloads } from "./process/workloads.ts";
@@ -58,14 +65,14 @@ export interface QueryContext {
   /** Empty means all. */
   readonly namespaces: readonly string[];
   readonly isSelected: (object: Digest) => boolean;
-  readonly coverageOf: (type: ProfiledType) => Coverage;
+  readonly coverageOf: (type: ProfiledType) => DigestCoverage;
   /** The findings of the selected objects that blame a controller, including pending ones. */
   readonly findings: readonly Finding[];
   readonly targets: readonly ScrapedProcess[];
   readonly processes: Processes;
   readonly workloads: Workloads;
-  readonly links: Links;
-  readonly details: Details;
+  readonly links: RbacLinks;
+  readonly details: DetailReader;
   /** The types whose objects the source does not deliver. */
   readonly unchecked: readonly Unchecked[];
   /** Extra inputs of a command. The sidecar has none. */

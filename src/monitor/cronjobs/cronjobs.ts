@@ -13,8 +13,8 @@ import {
   type AnswerBase,
   answerFrom,
   isInNamespaces,
-  type Query,
-  type Source,
+  type ObjectFilter,
+  type ObjectSource,
   unreadOfCronJobs,
 } from "../sources/index.ts";
 import { CronJobHistory } from "./cronjob-history.ts";
@@ -42,11 +42,11 @@ const UPDATE_INTERVAL_MS = 5_000;
 
 /** Watches the CronJobs and Jobs of a source, remembers their runs, and answers queries with a summary of each CronJob. */
 export class CronJobs {
-  readonly #source: Source;
+  readonly #source: ObjectSource;
   readonly #clock: Clock;
   readonly #history: CronJobHistory;
 
-  constructor(source: Source, { cronTimeZone, env }: CronJobsOptions) {
+  constructor(source: ObjectSource, { cronTimeZone, env }: CronJobsOptions) {
     const history = (this.#history = new CronJobHistory(source.startedAt, env, cronTimeZone));
     this.#source = source;
     this.#clock = env.clock;
@@ -73,7 +73,7 @@ export class CronJobs {
   }
 
   /** Returns the CronJobs that match the namespaces and the label selector. Throws `BAD_SELECTOR`. */
-  answer(query: Query): CronJobsAnswer {
+  answer(query: ObjectFilter): CronJobsAnswer {
     const { namespaces = [], selector = "" } = query;
     const source = this.#source;
     const hasLabels = parseLabelSelector(selector);

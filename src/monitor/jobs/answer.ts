@@ -1,6 +1,6 @@
 import type { ContainerLog, Finding, FindingGroup, JobCounts, NoLog } from "../findings/index.ts";
 import type { PodStage } from "../objects/index.ts";
-import type { AnswerBase, Query } from "../sources/index.ts";
+import type { AnswerBase, ObjectFilter } from "../sources/index.ts";
 import type { OwnerName } from "./named-owner.ts";
 
 /** The report about Jobs: the JSON of `/api/v1/jobs` and of `stalewatch jobs -o json`. */
@@ -92,7 +92,7 @@ export interface JobView {
   readonly timeline: Finding["timeline"];
 }
 
-export interface JobsQuery extends Query {
+export interface JobsQuery extends ObjectFilter {
   /** The name of a Job. */
   readonly name?: string | undefined;
   /** `NAME` or `KIND/NAME` of a CronJob, of another owner of Jobs, or of any object with a finding. */

@@ -2,7 +2,7 @@ import { oneLine } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, resources } from "../../runtime/kube/index.ts";
 import { blamesController, type Finding } from "../findings/index.ts";
 import { inOtherCase, ownerTypesOf, typeKey } from "../objects/index.ts";
-import { answerFrom, countsPods, type Source, type Unread, type UnreadParts } from "../sources/index.ts";
+import { answerFrom, countsPods, type ObjectSource, type Unread, type UnreadParts } from "../sources/index.ts";
 import type { JobsAnswer, JobsQuery } from "./answer.ts";
 import type { CachedCounts } from "./cached-counts.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
@@ -12,10 +12,10 @@ import { countObjects, select } from "./selection.ts";
 
 /** Builds the report about stuck and failed Jobs from the findings of an evaluation, and adds what could not be read. */
 export class Jobs {
-  readonly #source: Source;
+  readonly #source: ObjectSource;
   readonly #evaluation: JobsEvaluation;
 
-  constructor(source: Source, evaluation: JobsEvaluation) {
+  constructor(source: ObjectSource, evaluation: JobsEvaluation) {
     this.#source = source;
     this.#evaluation = evaluation;
   }

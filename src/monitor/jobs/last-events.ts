@@ -3,12 +3,12 @@ import { compareText } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Event, resources } from "../../runtime/kube/index.ts";
 import { quoted, rfc3339 } from "../findings/index.ts";
 import { gistOf, lastMs, latestFirst } from "../objects/index.ts";
-import { isInNamespaces, type Source } from "../sources/index.ts";
+import { isInNamespaces, type ObjectSource } from "../sources/index.ts";
 import type { JobsQuery, LastEvent } from "./answer.ts";
 import { ownerMatcher } from "./named-owner.ts";
 
 /** Returns the object's `Completed` Event, or else its last Event and warning, and the last warning and `Killing` of its last pod. */
-export function lastEventsOf(source: Source, query: JobsQuery): readonly LastEvent[] {
+export function lastEventsOf(source: ObjectSource, query: JobsQuery): readonly LastEvent[] {
   const { namespaces = [] } = query;
   if (source.count(resources.events, []) === undefined) return [];
   const events = source

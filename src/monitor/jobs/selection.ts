@@ -9,7 +9,7 @@ import {
   resources,
 } from "../../runtime/kube/index.ts";
 import { byAge, countJobs, countPending, type Finding, groupByCause, ObjectCounts } from "../findings/index.ts";
-import { type AnswerBase, isInNamespaces, lookupTypes, type Source } from "../sources/index.ts";
+import { type AnswerBase, isInNamespaces, lookupTypes, type ObjectSource } from "../sources/index.ts";
 import type { JobsAnswer, JobsQuery } from "./answer.ts";
 import type { CachedCounts } from "./cached-counts.ts";
 import type { JobsEvaluation } from "./evaluation/evaluation.ts";
@@ -38,7 +38,7 @@ export function isNarrow({ selector, name, owner }: JobsQuery): boolean {
 }
 
 /** Returns the findings and counts of the objects that a query selects by pod, owner, name, labels or namespace. Throws `BAD_SELECTOR`. */
-export function select(source: Source, evaluated: Evaluated, query: JobsQuery): Selected {
+export function select(source: ObjectSource, evaluated: Evaluated, query: JobsQuery): Selected {
   const { findings, ...selected } = selectAll(source, evaluated, query);
   const listed = query.all ? findings : findings.filter(({ state }) => state !== "pending");
   const young = countPending(findings);
@@ -63,7 +63,7 @@ export function isMissing(answer: Pick<JobsAnswer, "jobs" | "owners" | "pods" | 
   return jobs !== undefined && jobs.length + owners.length + pods.length + findings.length === 0;
 }
 
-function selectAll(source: Source, evaluated: Evaluated, query: JobsQuery): Selection {
+function selectAll(source: ObjectSource, evaluated: Evaluated, query: JobsQuery): Selection {
   const { namespaces = [], selector, name, owner, pod } = query;
   if (pod !== undefined && source.isOnce) return selectPods(source, evaluated, namespaces, pod);
   if (owner !== undefined) return selectOwners(source, evaluated, namespaces, owner);
@@ -78,7 +78,7 @@ function selectAll(source: Source, evaluated: Evaluated, query: JobsQuery): Sele
 }
 
 /** Counts the objects of each type. Types that only explain others are left out if they have no objects. */
-export function countObjects(source: Source, namespaces: readonly string[]): JobsAnswer["objects"] {
+export function countObjects(source: ObjectSource, namespaces: readonly string[]): JobsAnswer["objects"] {
   const counts = new ObjectCounts();
   for (const type of source.types()) {
     const count = source.count(type, namespaces) ?? 0;
@@ -89,7 +89,7 @@ export function countObjects(source: Source, namespaces: readonly string[]): Job
 
 /** Selects by labels or by the name of a Job. What a Job controls, such as its pods, is selected with it. */
 function selectObjects(
-  source: Source,
+  source: ObjectSource,
   evaluated: Evaluated,
   { namespaces = [], selector, name }: JobsQuery,
 ): Selection {
@@ -128,7 +128,12 @@ function selectObjects(
 }
 
 /** Selects what an alert names: the owner, the findings that carry its name, and its Jobs with their pods. */
-function selectOwners(source: Source, evaluated: Evaluated, namespaces: readonly string[], typed: string): Selection {
+function selectOwners(
+  source: ObjectSource,
+  evaluated: Evaluated,
+  namespaces: readonly string[],
+  typed: string,
+): Selection {
   const { findings: all, isUnread } = evaluated;
   const isNamed = ownerMatcher(typed);
   const owners = new Map<string, OwnerName>();
@@ -164,7 +169,12 @@ function selectOwners(source: Source, evaluated: Evaluated, namespaces: readonly
 }
 
 /** Selects the pods with this name, and what they own. */
-function selectPods(source: Source, evaluated: Evaluated, namespaces: readonly string[], name: string): Selection {
+function selectPods(
+  source: ObjectSource,
+  evaluated: Evaluated,
+  namespaces: readonly string[],
+  name: string,
+): Selection {
   const pods = source
     .list(resources.pods)
     .filter(({ metadata }) => metadata.name === name && isInNamespaces(namespaces, metadata.namespace));

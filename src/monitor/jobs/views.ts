@@ -31,13 +31,13 @@ import {
   wantedPods,
   whyPodFailed,
 } from "../objects/index.ts";
-import type { Source } from "../sources/index.ts";
+import type { ObjectSource } from "../sources/index.ts";
 import type { CronJobView, JobView, PodView } from "./answer.ts";
 import { timelineOf } from "./evaluation/evaluate-object.ts";
 
 export function jobViewOf(
   job: DeepReadonly<Job>,
-  source: Source,
+  source: ObjectSource,
   findings: readonly Finding[],
   isUnread: (job: DeepReadonly<Job>) => boolean,
 ): JobView {
@@ -92,7 +92,7 @@ export function cronJobViewOf(cronJob: DeepReadonly<CronJob>, jobs: readonly Dee
   };
 }
 
-export function podViewOf(pod: DeepReadonly<Pod>, source: Source): PodView {
+export function podViewOf(pod: DeepReadonly<Pod>, source: ObjectSource): PodView {
   const hasEvents = source.count(resources.events, []) !== undefined;
   if (isUndecodable(pod)) return { ...nameAndOwner(pod), phase: null, hasEvents, failures: [], story: [] };
   const events = hasEvents

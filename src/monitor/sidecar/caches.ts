@@ -5,14 +5,14 @@ import { cacheView, type CacheView, type ControllerSources, type DelayView } fro
 import { publishSyncPeriods } from "../../runtime/tuning/index.ts";
 import type { Features } from "../answers/index.ts";
 import type { LiveEvaluation } from "../jobs/index.ts";
-import type { Task, WatchedSource } from "../sources/index.ts";
+import type { SourceTask, WatchedSource } from "../sources/index.ts";
 import { lagView, targetCacheView } from "../targets/index.ts";
 import { LagHistory } from "./lag-history.ts";
 import { publishOutage } from "./outage-metric.ts";
 
 /** Supplies the status API with the lag of all caches (own, API server, targets), own work queues, controller delays and outages. */
 export class CacheReport implements ControllerSources {
-  readonly tasks: readonly Task[];
+  readonly tasks: readonly SourceTask[];
   readonly #source: WatchedSource;
   readonly #evaluation: LiveEvaluation;
   readonly #features: Features;
@@ -24,9 +24,10 @@ export class CacheReport implements ControllerSources {
     this.#evaluation = evaluation;
     this.#features = features;
     this.#history = new LagHistory(() => currentCaches(source), clock);
-    const publish: Task["run"] = ({ signal }) =>
+    const publish: SourceTask["run"] = ({ signal }) =>
       whenAborted(signal).then(publishSyncPeriods(meter, () => this.controllers()));
-    const reportOutage: Task["run"] = ({ signal }) => whenAborted(signal).then(publishOutage(env, () => this.outage()));
+    const reportOutage: SourceTask["run"] = ({ signal }) =>
+      whenAborted(signal).then(publishOutage(env, () => this.outage()));
     this.tasks = [this.#history, { run: publish }, { run: reportOutage }];
   }
 

@@ -15,7 +15,7 @@ import { cronJobMetrics } from "../cronjobs/index.ts";
 import { jobsMetrics, LiveEvaluation } from "../jobs/index.ts";
 import { headMetrics, lagMetrics } from "../lag/index.ts";
 import { FollowedLogs, KeptLogs } from "../logs/index.ts";
-import { type Task, type Unread, WatchedSource } from "../sources/index.ts";
+import { type SourceTask, type Unread, WatchedSource } from "../sources/index.ts";
 import { targetMetrics } from "../targets/index.ts";
 import { CacheReport } from "./caches.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
@@ -44,7 +44,7 @@ export class ClusterMonitor {
   readonly logs: KeptLogs | undefined;
   readonly #evaluation: LiveEvaluation;
   readonly #clock: Clock;
-  readonly #tasks: readonly Task[];
+  readonly #tasks: readonly SourceTask[];
 
   /** With `only`, it watches what a command needs for that feature. Throws `BAD_FEATURE_GATE`. */
   constructor(given: MonitorOptions, env: Env, only?: Feature | "lag") {
@@ -63,7 +63,7 @@ export class ClusterMonitor {
     this.caches = new CacheReport(source, evaluation, features, env);
     const cronJobs = only === undefined || only === "lag" || only === "cronJobs" ? [features.useCronJobs()] : [];
     if (only !== "cronJobs") features.useControllers();
-    const publish: Task["run"] = ({ signal }) =>
+    const publish: SourceTask["run"] = ({ signal }) =>
       whenAborted(signal).then(publishControllers(env.meter, () => features.controllers({ limit: 1 }).controllers));
     this.logs = options.keepLogs ? this.#keepLogs(env) : undefined;
     const optional = [...cronJobs, ...(this.logs ? [this.logs] : []), ...(logs ? [logs] : [])];
@@ -89,7 +89,7 @@ export class ClusterMonitor {
       clock,
       namespaces: this.options.controllerLogsNamespaces ?? [],
       wantedLogs: () => this.features.wantedLogs({ limit: 0 }),
-      onOutdatedPod: (namespace, name) => this.source.digests.details.doubtPod(namespace, name),
+      onOutdatedPod: (namespace, name) => this.source.digests.details.invalidatePod(namespace, name),
     });
   }
 

@@ -1,5 +1,5 @@
 import { omitUndefined } from "../../runtime/base/index.ts";
-import type { Source, SourceInfo } from "./source.ts";
+import type { ObjectSource, SourceInfo } from "./source.ts";
 import { type Unread, unreadIn } from "./unread.ts";
 
 /** The fields that the JSON result of every command has about its source. Times are RFC 3339 in UTC, and unknown values are null. */
@@ -15,7 +15,7 @@ export interface AnswerBase extends SourceInfo {
 }
 
 /** Selects the objects of a result. All others are evaluated too, because a check compares an object with them. */
-export interface Query {
+export interface ObjectFilter {
   readonly namespaces?: readonly string[];
   /** A label selector, such as `app=shop`. */
   readonly selector?: string | undefined;
@@ -23,8 +23,8 @@ export interface Query {
 
 /** Completes the result of a command: adds the time and scope of the source, and drops the unread parts of other namespaces. */
 export function answerFrom<A extends Pick<AnswerBase, "notes" | "unread">>(
-  source: Source,
-  { namespaces = [], selector }: Query,
+  source: ObjectSource,
+  { namespaces = [], selector }: ObjectFilter,
   content: A,
 ): AnswerBase & A {
   const { oldestAt, atSource, ...scope } = source.describe();

@@ -8,29 +8,37 @@
 // An answer is also the result of a command, and a note is a line in it about the input. An owner controls Jobs. A program is the process
 // of a controller, and a target is one whose /metrics are scraped. The sidecar is `stalewatch run`.
 // An empty list of namespaces means all, and times are wall time in milliseconds unless they are called monotonic.
-export { type AnswerBase, answerFrom, type Query } from "./answer.ts";
+export { type AnswerBase, answerFrom, type ObjectFilter } from "./answer.ts";
 export { lookupTypes, optionalTypes, recordedTypes, requiredTypes } from "./checked-types.ts";
-export type { Details } from "./details/details.ts";
+export type { DetailReader } from "./details/details.ts";
 export { DumpSource } from "./dump/dump-source.ts";
-export { type Bound, DumpTimes, MAX_PAUSE_MS } from "./dump/dump-times.ts";
+export { type TimeBound, DumpTimes, MAX_PAUSE_MS } from "./dump/dump-times.ts";
 export { Dump } from "./dump/dump.ts";
 export { DumpedDigests } from "./dump/dumped-digests.ts";
 export { CREATE_DUMP, type Recording } from "./dump/format.ts";
 export { dumpName, type DumpOptions, type DumpProgress, readDump } from "./dump/read-dump.ts";
-export { linkKey, type Links, type TypeLinks } from "./links/links.ts";
+export { linkKey, type RbacLinks, type TypeLinks } from "./links/links.ts";
 export { lacksAllStatusRights, lacksStatusRight } from "./links/status-rights.ts";
-export { type ListedOptions, ListedSource, timeoutError } from "./listed/listed-source.ts";
+export { type ListedOptions, ListedSource, apiTimeout } from "./listed/listed-source.ts";
 export { itemsOfList, parseManifests } from "./manifests.ts";
 export { OwnerDiscovery } from "./owner-discovery.ts";
 export { findProfiledTypes, mayHideProfiledTypes } from "./profiled-types.ts";
 export { StatusSchemas } from "./status-schemas.ts";
 export { readRecording, type RecordedLine } from "./recording/format.ts";
-export { record, type RecordOptions } from "./recording/record.ts";
-export { type Change, recordedOwners } from "./recording/recorded-objects.ts";
+export { recordCluster, type RecordOptions } from "./recording/record.ts";
+export { type ChangedObject, recordedOwners } from "./recording/recorded-objects.ts";
 export { isDigestLine, RecordedSource } from "./recording/recorded-source.ts";
-export { twice } from "./recording/twice.ts";
+export { openTwice } from "./recording/open-twice.ts";
 export { cachedScope, cacheName, eachNamespace, isInNamespaces } from "./scopes.ts";
-export type { Coverage, DigestObserver, Leases, ScrapedProcess, ServerLag, Source, Suspect } from "./source.ts";
+export type {
+  DigestCoverage,
+  DigestObserver,
+  KnownLeases,
+  ScrapedProcess,
+  ServerLag,
+  ObjectSource,
+  ObjectToConfirm,
+} from "./source.ts";
 export { sortedByType, type Unchecked, type UnreadableType, whyNotInNamespaces } from "./unchecked.ts";
 export {
   describeUndecodable,
@@ -46,7 +54,7 @@ export { CachedObjects, type CacheReader } from "./watched/cached-objects.ts";
 export { isExpected } from "./watched/checked-caches.ts";
 export { serverLagOf } from "./watched/server-lag.ts";
 export type { WatchedResource } from "./watched/watched-resources.ts";
-export { type Task, type WatchedOptions, WatchedSource } from "./watched/watched-source.ts";
+export { type SourceTask, type WatchedOptions, WatchedSource } from "./watched/watched-source.ts";
 export { linkTypes } from "./links/link-reader.ts";
 export { describeNote } from "./dump/notes.ts";
 export { cacheTransformOf } from "./watched/cached-pod.ts";

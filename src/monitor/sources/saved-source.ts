@@ -2,14 +2,14 @@ import { getOrCreate } from "../../runtime/base/index.ts";
 import type { InformerEvent, InformerHandler } from "../../runtime/cache/index.ts";
 import { type DeepReadonly, type KubeObject, type Pod, type Resource, resources } from "../../runtime/kube/index.ts";
 import type { OwnerRules, ClusterSnapshot } from "../objects/index.ts";
-import { skipUndecodable } from "./changes.ts";
+import { skipUndecodable } from "./skip-undecodable.ts";
 import { lookupTypes, optionalTypes, requiredTypes } from "./checked-types.ts";
 import { isInNamespaces } from "./scopes.ts";
-import type { DigestSource, Leases, ScrapedProcess, ServerLag, Source, SourceInfo } from "./source.ts";
+import type { DigestSource, KnownLeases, ScrapedProcess, ServerLag, ObjectSource, SourceInfo } from "./source.ts";
 import type { UnreadParts } from "./unread.ts";
 
 /** The base class of the sources that keep all their objects in memory, in a `Snapshot`: a list, a dump or a recording. */
-export abstract class SavedSource implements Source {
+export abstract class SavedSource implements ObjectSource {
   abstract readonly namespaces: readonly string[];
   abstract readonly isOnce: boolean;
   abstract readonly startedAt: number;
@@ -61,7 +61,7 @@ export abstract class SavedSource implements Source {
     for (const handler of this.#handlers.get(type) ?? []) handler(event);
   }
 
-  leases(): Leases {
+  leases(): KnownLeases {
     return { items: this.snapshot.listDecodable(resources.leases) };
   }
 

@@ -3,13 +3,13 @@ import type { DeepReadonly, KubeObject, Lease, Outage, Pod, Resource } from "../
 import type { OwnerRules } from "../objects/index.ts";
 import type { HeadWatch } from "../lag/index.ts";
 import type { Digest, ObjectArrival, ProfiledType } from "../profiles/index.ts";
-import type { Details } from "./details/details.ts";
-import type { Links } from "./links/links.ts";
+import type { DetailReader } from "./details/details.ts";
+import type { RbacLinks } from "./links/links.ts";
 import type { Unread, UnreadParts } from "./unread.ts";
 import type { Unchecked, UnreadableType } from "./unchecked.ts";
 
 /** The objects of a cluster, from a list, watches, a dump or a recording. Code that reads only this interface works alike for all four. */
-export interface Source {
+export interface ObjectSource {
   /** The namespaces that the source has read. */
   readonly namespaces: readonly string[];
   /** True if the source saw each object once, and no change. */
@@ -36,7 +36,7 @@ export interface Source {
   follow<T extends KubeObject>(type: Resource<T>, handler: InformerHandler<T>): void;
 
   /** The Leases of all namespaces that the source may read, because a controller usually runs in another namespace than its objects. */
-  leases(): Leases;
+  leases(): KnownLeases;
   /** Returns the targets that respond to scrapes, except standby replicas. */
   processes(): readonly ScrapedProcess[];
   serverLag(): ServerLag;
@@ -61,7 +61,7 @@ export interface SourceInfo {
   readonly namespaces?: readonly string[];
 }
 
-export interface Leases {
+export interface KnownLeases {
   readonly items: readonly DeepReadonly<Lease>[];
   /** Until when the source would have seen a renewal. Defaults to now. */
   readonly knownUntil?: number | undefined;
@@ -94,17 +94,17 @@ export interface ServerLag {
 export interface DigestSource {
   /** Sets the only observer. Without one, a source does not read these types. */
   follow(observer: DigestObserver): void;
-  coverageOf(type: ProfiledType, namespaces: readonly string[]): Coverage;
+  coverageOf(type: ProfiledType, namespaces: readonly string[]): DigestCoverage;
   unread(): readonly Unread[];
   /** The types without a profile that the source does not deliver. */
   unchecked(): readonly Unchecked[];
   /** The types whose lists fail. Each is also in `unread` or in `unchecked`. */
   unreadable(): readonly UnreadableType[];
   notes(): readonly string[];
-  links(): Links;
+  links(): RbacLinks;
   /** Makes a source that watches list the RBAC roles again soon, because a controller may lack a permission. */
-  doubtLinks?(): void;
-  readonly details: Details;
+  relistRolesSoon?(): void;
+  readonly details: DetailReader;
   /** Returns the tracker of the latest resourceVersion of the object's type, if one runs anyway. Its bounds hold even if our watch lags. */
   headOf?(type: ProfiledType, object: Digest): Pick<HeadWatch, "table" | "doubt"> | undefined;
 }
@@ -117,17 +117,17 @@ export interface DigestObserver {
   /** `object` is the final state if a watch delivered it, and otherwise the last known one. */
   remove(type: ProfiledType, object: Digest, observation: ObjectArrival): void;
   /** Returns the waiting objects on which a finding depends, so that the source can confirm them with a live read. */
-  suspects(type: ProfiledType, now: number, knownUntil: number): readonly Suspect[];
+  suspects(type: ProfiledType, now: number, knownUntil: number): readonly ObjectToConfirm[];
 }
 
-export interface Suspect {
+export interface ObjectToConfirm {
   readonly object: Digest;
   /** True if the finding of the object has changed since `knownUntil`, so that no earlier read confirms it. */
   readonly isNew: boolean;
 }
 
 /** How current and complete the digests of a type are. */
-export interface Coverage {
+export interface DigestCoverage {
   /** The time until which the source would have seen any reaction of the controller. */
   readonly knownUntil: number;
   /** Why the objects may be missing or old. */

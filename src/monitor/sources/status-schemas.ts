@@ -9,8 +9,8 @@ import {
   type ServedTypes,
 } from "../../runtime/kube/index.ts";
 import { isOfKubernetes, mapIn, type ServedApiType } from "../profiles/index.ts";
-import { noResponse } from "./discovered/refusals.ts";
-import { severalAtOnce } from "./discovered/several.ts";
+import { noResponse } from "./discovered/exclusions.ts";
+import { runInParallel } from "./discovered/parallel.ts";
 import type { QuietListOptions } from "./scopes.ts";
 import { pluralOf } from "./unread.ts";
 
@@ -59,7 +59,7 @@ export class StatusSchemas {
       .filter((name) => !this.#hasStatus.has(name));
     if (unknown.length > 0) {
       using deadline = new Deadline(clock, signal).set(TIMEOUT_MS, () => noResponse(TIMEOUT_MS));
-      await severalAtOnce(unknown, clock, (name) => this.#read(name, deadline.signal));
+      await runInParallel(unknown, clock, (name) => this.#read(name, deadline.signal));
     }
     return new Set(this.#hasStatus.keys().filter((name) => this.#hasStatus.get(name)));
   }

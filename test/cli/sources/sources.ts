@@ -2,7 +2,7 @@ import { statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { main } from "../../../src/cli/index.ts";
-import { record } from "../../../src/monitor/sources/index.ts";
+import { recordCluster } from "../../../src/monitor/sources/index.ts";
 import { resolveEnv } from "../../../src/runtime/base/index.ts";
 import { apiVersionOf, Discovery, KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -17,7 +17,7 @@ export async function startRecorder(cluster: EmbeddedCluster): Promise<() => Pro
   const clients = { client: new KubeClient(connection), discovery: new Discovery(connection) };
   const options = { namespaces: [], targets: [], targetIntervalMs: 60_000, ownerRules: [], discoverOwners: false };
   const stop = new AbortController();
-  const recording = record({ ...clients, ...options, path, env, onProblem: expect.unreachable }, stop.signal);
+  const recording = recordCluster({ ...clients, ...options, path, env, onProblem: expect.unreachable }, stop.signal);
   await expect.poll(() => statSync(path).size, { interval: 1 }).toBeGreaterThan(0);
   return async () => {
     stop.abort();

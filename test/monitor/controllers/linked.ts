@@ -3,9 +3,9 @@ import { type Process, Processes } from "../../../src/monitor/controllers/proces
 import type { ControllerObjects } from "../../../src/monitor/controllers/row.ts";
 import { RootCauses } from "../../../src/monitor/findings/index.ts";
 import { allProfiles } from "../../../src/monitor/profiles/index.ts";
-import type { Origin } from "../../../src/monitor/sources/dump/dump.ts";
+import type { DumpOrigin } from "../../../src/monitor/sources/dump/dump.ts";
 import { DumpedDigests } from "../../../src/monitor/sources/dump/dumped-digests.ts";
-import type { Links } from "../../../src/monitor/sources/index.ts";
+import type { RbacLinks } from "../../../src/monitor/sources/index.ts";
 import { type Json, resolveEnv } from "../../../src/runtime/base/index.ts";
 import { groupVersionOf, type Lease } from "../../../src/runtime/kube/index.ts";
 import { NOW } from "./small-dumps.ts";
@@ -13,15 +13,15 @@ import { NOW } from "./small-dumps.ts";
 interface Linked {
   readonly process: Process;
   readonly objects: ControllerObjects;
-  readonly links: Links;
+  readonly links: RbacLinks;
 }
 
 /** The process of the Widgets in a small dump. `change` adds what only a cluster shows. */
-export function linkedIn(items: readonly object[], change = (links: Links): Links => links): Linked {
+export function linkedIn(items: readonly object[], change = (links: RbacLinks): RbacLinks => links): Linked {
   const digests = new DumpedDigests(allProfiles(), true);
   const all = items as readonly (Json & { apiVersion: string; kind: string })[];
   for (const json of all)
-    digests.add({ file: "dump" } as Origin, { ...groupVersionOf(json.apiVersion), kind: json.kind }, json);
+    digests.add({ file: "dump" } as DumpOrigin, { ...groupVersionOf(json.apiVersion), kind: json.kind }, json);
   const dumped = digests.list();
   const followed = new FollowedObjects({ env: resolveEnv({}), headOf: () => undefined, onGeneration: () => {} });
   for (const { type, objects } of dumped.types)

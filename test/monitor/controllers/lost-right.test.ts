@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { lostStatusRight } from "../../../src/monitor/controllers/process/lost-right.ts";
-import type { Links } from "../../../src/monitor/sources/index.ts";
+import type { RbacLinks } from "../../../src/monitor/sources/index.ts";
 import { withRevoked } from "../../../src/monitor/sources/links/status-rights.ts";
 import { linkedIn } from "./linked.ts";
 import { binding, clusterRole, grant } from "./roles.ts";
@@ -36,7 +36,7 @@ const WRITTEN = widget("a", { manager: "alpha" });
 const MORE = role("more", "widgets/status");
 const SIBLING = [deployment("beta"), ...grant("beta", "widgets/status")];
 
-function lostIn(items: readonly object[], change?: (links: Links) => Links): object | undefined {
+function lostIn(items: readonly object[], change?: (links: RbacLinks) => RbacLinks): object | undefined {
   const { process, objects, links } = linkedIn(items, change);
   return lostStatusRight(process, objects, links);
 }
@@ -83,7 +83,7 @@ it.each([
   ["73h", undefined],
 ])("needs no write since the roles changed, %s ago", (changed, expected) => {
   const since = Date.parse(ago(changed));
-  const dated = (links: Links): Links => ({ ...links, statusRights: { ...links.statusRights!, since } });
+  const dated = (links: RbacLinks): RbacLinks => ({ ...links, statusRights: { ...links.statusRights!, since } });
   expect(lostIn([WRITTEN, ...ALPHA, ...OWN], dated)).toEqual(expected);
 });
 
@@ -125,7 +125,7 @@ it.each([
 it("keeps the program whose binding was deleted while the source watched", () => {
   const after = [widget("a"), ...ALPHA, WHOLE];
   const before = linkedIn([...after, ...grant("alpha", "widgets/status")]);
-  const remembering = (links: Links): Links => withRevoked(links, before.links, [before.objects.waits.type]);
+  const remembering = (links: RbacLinks): RbacLinks => withRevoked(links, before.links, [before.objects.waits.type]);
   expect(lostIn(after)).toBeUndefined();
   expect(lostIn(after, remembering)).toEqual(LOST);
   expect(linkedIn(after, remembering).process.link?.reasons).toEqual([

@@ -5,7 +5,7 @@ import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
 import { beforeEach, expect, test } from "vitest";
 import { resolveEnv } from "../../../src/runtime/base/index.ts";
 import type { Finding } from "../../../src/monitor/findings/index.ts";
-import { record } from "../../../src/monitor/sources/index.ts";
+import { recordCluster } from "../../../src/monitor/sources/index.ts";
 import type { ReplayAnswer } from "../../../src/monitor/answers/index.ts";
 import { Discovery, KubeClient, keyOf, resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster, OUTCOME_ANNOTATION, simulateJobs } from "../../../src/testing/index.ts";
@@ -79,7 +79,7 @@ async function recordLive(
   await using cluster = await EmbeddedCluster.start();
   const client = new KubeClient({ transport: cluster.transport(), env: { clock: cluster.clock } });
   const stop = new AbortController();
-  const recording = record(
+  const recording = recordCluster(
     {
       client,
       discovery: new Discovery({ transport: cluster.transport(), env: { clock: cluster.clock } }),

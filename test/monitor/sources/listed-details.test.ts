@@ -37,7 +37,7 @@ describe("the routine list of a workload's pods", () => {
     await refresh();
     cluster.objects.delete(resources.pods, POD);
     await cluster.settle({ advance: afterMs });
-    if (isDoubted) details.doubtPod("ops", "a");
+    if (isDoubted) details.invalidatePod("ops", "a");
     expect(details.pods("ops", "app=a", isRoutine).items).toHaveLength(1);
     await refresh();
     expect(details.pods("ops", "app=a", isRoutine).items).toHaveLength(isNew ? 0 : 1);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
 import { expect, onTestFinished } from "vitest";
 import { resolveEnv, type Transport, whenAborted } from "../../../src/runtime/base/index.ts";
-import { record, type RecordOptions } from "../../../src/monitor/sources/index.ts";
+import { recordCluster, type RecordOptions } from "../../../src/monitor/sources/index.ts";
 import { Discovery, KubeClient, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import type { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { json, ScriptedTransport } from "../../runtime/kube/scripted-transport.ts";
@@ -46,7 +46,7 @@ export async function recordingOf(
   const env = { clock, random: () => 0 };
   const transport = new ScriptedTransport(json({ items: [] }), json({ items: [] }));
   const discovery = new Discovery({ transport, env });
-  await record({ ...DEFAULTS, client, discovery, path, env, ...more }, stop);
+  await recordCluster({ ...DEFAULTS, client, discovery, path, env, ...more }, stop);
   return linesIn(path);
 }
 
@@ -65,7 +65,7 @@ export async function startRecorder(
   const client = new KubeClient({ transport: connect(), env });
   const discovery = new Discovery({ transport: connect(), env });
   const stop = new AbortController();
-  const recording = record({ ...DEFAULTS, client, discovery, path, env, ...more }, stop.signal);
+  const recording = recordCluster({ ...DEFAULTS, client, discovery, path, env, ...more }, stop.signal);
   await expect.poll(() => statSync(path).size).toBeGreaterThan(0);
   const end = async (): Promise<void> => {
     stop.abort();

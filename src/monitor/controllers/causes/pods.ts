@@ -26,7 +26,7 @@ import {
   waitingPods,
   exitEventMessage,
 } from "../../objects/index.ts";
-import type { Details } from "../../sources/index.ts";
+import type { DetailReader } from "../../sources/index.ts";
 import type { Process } from "../process/processes.ts";
 import { typeOf, type Workload } from "../process/workloads.ts";
 import { type Evidence, holdsNow } from "./evidence.ts";
@@ -57,7 +57,7 @@ interface Place {
   readonly isOnlyPod: boolean;
 }
 
-export function podsOf(process: Process, details: Details, now: number, isRoutine: boolean = false): ProgramPods {
+export function podsOf(process: Process, details: DetailReader, now: number, isRoutine: boolean = false): ProgramPods {
   const { workload } = process;
   const selector = workload?.object.workload?.selector;
   if (!workload || !selector) return { problem: "their selector is not known" };

@@ -8,7 +8,7 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import type { DelayView } from "../../../runtime/status/index.ts";
-import type { Source } from "../../sources/index.ts";
+import type { ObjectSource } from "../../sources/index.ts";
 import { JobActivity } from "../job-controllers.ts";
 import {
   cronJobScheduleDelaySeconds,
@@ -38,7 +38,7 @@ export class Delays {
   readonly #options: DelaysOptions;
   readonly #generations: Map<string, { readonly resource: Type; readonly account: DelayAccount }> = new Map();
 
-  constructor(source: Source, options: DelaysOptions) {
+  constructor(source: ObjectSource, options: DelaysOptions) {
     this.#options = options;
     const { meter } = options.env;
     const accountFor = (metric: MetricDefinition<never>): DelayAccount =>

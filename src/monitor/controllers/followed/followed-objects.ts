@@ -7,7 +7,7 @@ import {
   type ObjectArrival,
   type ProfiledType,
 } from "../../profiles/index.ts";
-import { type DigestObserver, linkKey, pluralOf, type Suspect } from "../../sources/index.ts";
+import { type DigestObserver, linkKey, pluralOf, type ObjectToConfirm } from "../../sources/index.ts";
 import { assess, severityOfLoop } from "./assess.ts";
 import { ResponseTimes, type ResponseTimesOptions } from "../delays/response-times.ts";
 import { nameOf } from "./object-text.ts";
@@ -94,7 +94,7 @@ export class FollowedObjects implements DigestObserver {
   }
 
   /** Returns the object that began to wait last, for each controller whose finding would appear, grow or stay open. */
-  suspects(type: ProfiledType, now: number, knownUntil: number): readonly Suspect[] {
+  suspects(type: ProfiledType, now: number, knownUntil: number): readonly ObjectToConfirm[] {
     const { thresholds = [] } = this.#options;
     return [...(this.#byType.get(type)?.values() ?? [])].flatMap((objects) => {
       const waits = objects.waits.at(now);

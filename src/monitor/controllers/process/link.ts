@@ -3,7 +3,7 @@
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import { type DeepReadonly, type Lease } from "../../../runtime/kube/index.ts";
 import { domainOf, isOfKubernetes, type ServedApiType } from "../../profiles/index.ts";
-import { lacksAllStatusRights, lacksStatusRight, linkKey, type Links, pluralOf } from "../../sources/index.ts";
+import { lacksAllStatusRights, lacksStatusRight, linkKey, type RbacLinks, pluralOf } from "../../sources/index.ts";
 import type { Election } from "./elections.ts";
 import { hasPart, namedAfter, type NameTest, parseLeaseName, spellsGroup, spellsKind, tellingWords } from "./names.ts";
 import { accountOf } from "./proof.ts";
@@ -35,7 +35,7 @@ export interface Link {
 export interface LinkSources {
   readonly workloads: Workloads;
   readonly elections: readonly Election[];
-  readonly links: Links;
+  readonly links: RbacLinks;
   /** Several operators share this domain, so a name that spells it says nothing about a type. */
   readonly isSharedDomain: (domain: string) => boolean;
 }

@@ -1,6 +1,6 @@
 // Proves from roles and managedFields that a program may no longer write a status that it has written.
 import type { RbacDenial, ServedApiType } from "../../profiles/index.ts";
-import { lacksAllStatusRights, lacksStatusRight, linkKey, type Links } from "../../sources/index.ts";
+import { lacksAllStatusRights, lacksStatusRight, linkKey, type RbacLinks } from "../../sources/index.ts";
 import type { ControllerObjects } from "../row.ts";
 import { hasPart, namedAfter, parseName, tellingWords } from "./names.ts";
 import { instancesOf, type Process } from "./processes.ts";
@@ -20,7 +20,11 @@ interface Signs {
 }
 
 /** Returns the status update that RBAC no longer allows the program. Undefined in any doubt. */
-export function lostStatusRight(process: Process, { waits }: ControllerObjects, links: Links): RbacDenial | undefined {
+export function lostStatusRight(
+  process: Process,
+  { waits }: ControllerObjects,
+  links: RbacLinks,
+): RbacDenial | undefined {
   const { workload, link, state } = process;
   const { type } = waits;
   const account = accountOf(workload);
@@ -40,7 +44,7 @@ function needsType({ lease }: Process, { mayWatch, lacksAll, isRevoked }: Signs)
   return mayWatch || (lacksAll && (isRevoked || lease !== undefined));
 }
 
-function signsOf(account: string, type: ServedApiType, links: Links): Signs {
+function signsOf(account: string, type: ServedApiType, links: RbacLinks): Signs {
   const { byName = [], byGroup = [], revoked = [] } = links.types[linkKey(type)] ?? {};
   const { watchers = [], finalizers = [] } = links.statusRights?.types[linkKey(type)] ?? {};
   return {

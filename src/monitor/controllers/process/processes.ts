@@ -2,7 +2,7 @@ import type { DeepReadonly, Lease } from "../../../runtime/kube/index.ts";
 import type { Finding, RootCauses } from "../../findings/index.ts";
 import { holderPodNames, leaseClassOf } from "../../objects/index.ts";
 import type { Profile, ServedApiType } from "../../profiles/index.ts";
-import type { Links, TypeLinks } from "../../sources/index.ts";
+import type { RbacLinks, TypeLinks } from "../../sources/index.ts";
 import { type Election, electionsAmong } from "./elections.ts";
 import { type Clues, leasesOf, type Link, linkOf, type LinkSources, sharedDomainsOf } from "./link.ts";
 import { isNamed } from "./names.ts";
@@ -44,7 +44,7 @@ interface ProcessWithRole {
 interface Evidence {
   readonly leases: readonly DeepReadonly<Lease>[];
   readonly workloads: Workloads;
-  readonly links: Links;
+  readonly links: RbacLinks;
   /** All types that are checked. */
   readonly types: readonly ServedApiType[];
   readonly causes: RootCauses<Finding>;

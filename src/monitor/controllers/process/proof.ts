@@ -1,7 +1,7 @@
 // Rates how certain it is that a ServiceAccount belongs to the controller of a type, which decides whether a grant for it is advised. Names
 // prove nothing: anyone can give a workload, a Lease or the source of an Event any name.
 import type { ServedApiType } from "../../profiles/index.ts";
-import { linkKey, type Links } from "../../sources/index.ts";
+import { linkKey, type RbacLinks } from "../../sources/index.ts";
 import type { Workload } from "./workloads.ts";
 
 /**
@@ -18,7 +18,7 @@ interface Found {
   readonly pinned: readonly Workload[];
 }
 
-export function proofOf(workload: Workload | undefined, { clues, link, pinned }: Found, links: Links): Proof {
+export function proofOf(workload: Workload | undefined, { clues, link, pinned }: Found, links: RbacLinks): Proof {
   // Without clues, an object may have named its controller.
   if (!workload || !clues) return "name";
   if (pinned.includes(workload)) return "cluster";
@@ -26,7 +26,7 @@ export function proofOf(workload: Workload | undefined, { clues, link, pinned }:
   return proofByRoles(accountOf(workload) ?? "", clues.type, links);
 }
 
-function proofByRoles(account: string, type: ServedApiType, links: Links): Proof {
+function proofByRoles(account: string, type: ServedApiType, links: RbacLinks): Proof {
   const { byName = [], byGroup = [], clusterWide = [] } = links.types[linkKey(type)] ?? {};
   if (clusterWide.length > 0) return clusterWide.includes(account) ? "cluster" : "name";
   return byName.includes(account) || byGroup.includes(account) ? "namespace" : "name";

@@ -1,7 +1,7 @@
 import { type Env, Supervisor } from "../../../runtime/base/index.ts";
 import type { ControllerStatus } from "../../../runtime/controller/index.ts";
 import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
-import type { OwnerDiscovery, Task, UnreadParts, WatchedSource } from "../../sources/index.ts";
+import type { OwnerDiscovery, SourceTask, UnreadParts, WatchedSource } from "../../sources/index.ts";
 import type { JobsEvaluation } from "./evaluation.ts";
 import type { Evaluator } from "./evaluator.ts";
 import { FindingLog } from "./finding-log.ts";
@@ -21,7 +21,7 @@ import { SavedStates } from "./saved-states.ts";
 /** Evaluates the objects of a watched cluster when they change or are due. */
 export class LiveEvaluation implements JobsEvaluation {
   readonly findings: Findings;
-  readonly tasks: readonly Task[];
+  readonly tasks: readonly SourceTask[];
   readonly #source: WatchedSource;
   readonly #lookups: LookupReader;
   readonly #savedStates: SavedStates | undefined;
@@ -44,7 +44,7 @@ export class LiveEvaluation implements JobsEvaluation {
     const parts = { findings, findingLog, lookups, ownerLabels, savedStates, env };
     this.#evaluators = jobsEvaluators(source, options, parts);
     const readOnly = { ...env, meter: readOnlyMeter(env.meter) };
-    const evaluate: Task["run"] = async ({ signal }) => {
+    const evaluate: SourceTask["run"] = async ({ signal }) => {
       const groups = new Supervisor(signal);
       for (const { group } of this.#evaluators)
         groups.start((stop) => group.run({ signal: stop, client, env: readOnly }));

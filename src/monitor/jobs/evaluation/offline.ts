@@ -9,7 +9,7 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import { type ObjectReader, type ClusterSnapshot, typeKey } from "../../objects/index.ts";
-import type { Change } from "../../sources/index.ts";
+import type { ChangedObject } from "../../sources/index.ts";
 import type { Dependency } from "./dependencies.ts";
 import type { EvaluatedType } from "./evaluated-types.ts";
 import type { JobsEvaluation } from "./evaluation.ts";
@@ -103,7 +103,7 @@ export class OfflineEvaluation implements JobsEvaluation {
   }
 
   /** Evaluates everything that these changes of the snapshot affect, each object once. Evaluations that read long lists only become due. */
-  apply(changes: readonly Change[], now: number): void {
+  apply(changes: readonly ChangedObject[], now: number): void {
     const lengths = changes.map((change) => this.#snapshot.longestListAround(...change));
     for (const schedule of this.#schedules) {
       const keys = new Set<string>();
@@ -177,7 +177,7 @@ export class OfflineEvaluation implements JobsEvaluation {
 /** Returns the objects to evaluate after a change. The dependents of a long list are looked up later, once for many changes. */
 function* affectedBy(
   { evaluator, changed }: Schedule,
-  [resource, object]: Change,
+  [resource, object]: ChangedObject,
   length: number,
   now: number,
 ): Generator<ObjectRef> {

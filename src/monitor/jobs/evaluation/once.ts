@@ -2,7 +2,7 @@ import { Deadline } from "../../../runtime/base/index.ts";
 import { resources } from "../../../runtime/kube/index.ts";
 import type { Finding } from "../../findings/index.ts";
 import { isDeleting, ClusterSnapshot } from "../../objects/index.ts";
-import type { DumpSource, Leases, ListedSource } from "../../sources/index.ts";
+import type { DumpSource, KnownLeases, ListedSource } from "../../sources/index.ts";
 import type { Dependency } from "./dependencies.ts";
 import { type EvaluatedType, evaluatedTypes } from "./evaluated-types.ts";
 import type { JobsEvaluation } from "./evaluation.ts";
@@ -86,7 +86,7 @@ export async function evaluateList(
 }
 
 /** Evaluates Leases without any other object. Only those of the control plane, which always needs a leader, can have findings then. */
-export function evaluateLeases(leases: Leases["items"], checks: CheckOptions, now: number): readonly Finding[] {
+export function evaluateLeases(leases: KnownLeases["items"], checks: CheckOptions, now: number): readonly Finding[] {
   const snapshot = new ClusterSnapshot();
   for (const lease of leases) snapshot.set(resources.leases, lease);
   const types = evaluatedTypes([]).filter(({ resource }) => resource === resources.leases);

@@ -10,10 +10,10 @@ import {
 import type { ClusterSnapshot } from "../../objects/index.ts";
 
 /** Reads the Events and pods that explain a controller's problem. In a cluster, a first call only requests the list that later ones get. */
-export interface Details {
-  events(subject: EventSubject): Detail<Event>;
+export interface DetailReader {
+  events(subject: EventSubject): DetailList<Event>;
   /** Returns a controller's pods. `isRoutine`: it is healthy, and only its log is needed, so the list may be old and delays no other. */
-  pods(namespace: string, selector: string, isRoutine?: boolean): Detail<Pod>;
+  pods(namespace: string, selector: string, isRoutine?: boolean): DetailList<Pod>;
 }
 
 /** The object that Events are about. Without a name, all objects of the type. */
@@ -24,13 +24,13 @@ export interface EventSubject {
   readonly name?: string | undefined;
 }
 
-export interface Detail<T> {
+export interface DetailList<T> {
   readonly items: readonly DeepReadonly<T>[];
   /** Why `items` is empty, if it could not be read. */
   readonly problem?: string;
 }
 
-export function isAbout(
+export function isEventAbout(
   { involvedObject }: DeepReadonly<Event>,
   { group, kind, namespace, name }: EventSubject,
 ): boolean {
@@ -40,13 +40,13 @@ export function isAbout(
 }
 
 /** Returns a reader for the Events and pods in a dump. */
-export function detailsIn(snapshot: ClusterSnapshot): Details {
+export function detailsIn(snapshot: ClusterSnapshot): DetailReader {
   let eventsByKind: ReadonlyMap<string | undefined, readonly DeepReadonly<Event>[]> | undefined;
   return {
     events(subject) {
       if (!snapshot.knows(resources.events)) return { items: [], problem: "the dump has none" };
       eventsByKind ??= Map.groupBy(snapshot.listDecodable(resources.events), (event) => event.involvedObject?.kind);
-      return { items: (eventsByKind.get(subject.kind) ?? []).filter((event) => isAbout(event, subject)) };
+      return { items: (eventsByKind.get(subject.kind) ?? []).filter((event) => isEventAbout(event, subject)) };
     },
     pods(namespace, selector) {
       if (!snapshot.knows(resources.pods)) return { items: [], problem: "the dump has none" };
@@ -63,6 +63,6 @@ export function detailsIn(snapshot: ClusterSnapshot): Details {
   };
 }
 
-export function noDetails(problem: string): Details {
+export function noDetails(problem: string): DetailReader {
   return { events: () => ({ items: [], problem }), pods: () => ({ items: [], problem }) };
 }

@@ -12,9 +12,9 @@ import {
   type Scope,
   whyFailed,
 } from "../../../runtime/kube/index.ts";
-import { noResponse } from "../discovered/refusals.ts";
+import { noResponse } from "../discovered/exclusions.ts";
 import type { QuietListOptions } from "../scopes.ts";
-import { type Detail, type Details, type EventSubject, isAbout } from "./details.ts";
+import { type DetailList, type DetailReader, type EventSubject, isEventAbout } from "./details.ts";
 
 /** A list is repeated at most this often, because a list of Events is a scan in etcd. */
 const FRESH_MS = 60_000;
@@ -31,7 +31,7 @@ const MAX_ITEMS = 2_000;
 interface CachedList {
   readonly resource: Resource;
   readonly scopes: readonly Scope[];
-  detail: Detail<KubeObject>;
+  detail: DetailList<KubeObject>;
   askedAt: number;
   /** When it was last requested for a problem, and not as routine. */
   neededAt: number;
@@ -42,7 +42,7 @@ interface CachedList {
 }
 
 /** Caches lists of Events and pods. `events` and `pods` return the last result and request the list; `refresh` sends it within a budget. */
-export class ListedDetails implements Details {
+export class ListedDetails implements DetailReader {
   readonly #options: QuietListOptions;
   readonly #lists: Map<string, CachedList> = new Map();
   #client: ListerWatcher | undefined;
@@ -51,22 +51,22 @@ export class ListedDetails implements Details {
     this.#options = options;
   }
 
-  events(subject: EventSubject): Detail<Event> {
+  events(subject: EventSubject): DetailList<Event> {
     const { kind, namespace, name } = subject;
     const fieldSelector = `involvedObject.kind=${kind}${name === undefined ? "" : `,involvedObject.name=${name}`}`;
     const namespaces = namespace === undefined ? this.#options.namespaces : [namespace];
     const scopes =
       namespaces.length > 0 ? namespaces.map((one) => ({ namespace: one, fieldSelector })) : [{ fieldSelector }];
     const detail = this.#get(resources.events, scopes);
-    return { ...detail, items: detail.items.filter((event) => isAbout(event, subject)) };
+    return { ...detail, items: detail.items.filter((event) => isEventAbout(event, subject)) };
   }
 
-  pods(namespace: string, labelSelector: string, isRoutine: boolean = false): Detail<Pod> {
+  pods(namespace: string, labelSelector: string, isRoutine: boolean = false): DetailList<Pod> {
     return this.#get(resources.pods, [{ namespace, labelSelector }], isRoutine);
   }
 
   /** Makes the lists that contain this pod due again, at most once a minute. */
-  doubtPod(namespace: string, name: string): void {
+  invalidatePod(namespace: string, name: string): void {
     for (const list of this.#lists.values()) {
       const hasPod = list.detail.items.some(
         ({ metadata }) => metadata.name === name && metadata.namespace === namespace,
@@ -76,7 +76,7 @@ export class ListedDetails implements Details {
   }
 
   /** Whether `refresh` would list something for the first time. */
-  get hasNewQuestions(): boolean {
+  get hasNewRequests(): boolean {
     return this.#due().some(({ readAt }) => readAt === Number.NEGATIVE_INFINITY);
   }
 
@@ -104,7 +104,11 @@ export class ListedDetails implements Details {
     ];
   }
 
-  #get<T extends KubeObject>(resource: Resource<T>, scopes: readonly Scope[], isRoutine: boolean = false): Detail<T> {
+  #get<T extends KubeObject>(
+    resource: Resource<T>,
+    scopes: readonly Scope[],
+    isRoutine: boolean = false,
+  ): DetailList<T> {
     const list = getOrCreate(this.#lists, JSON.stringify([resource.resource, scopes]), () => {
       const detail = { items: [], problem: "they have not been listed yet" };
       const never = Number.NEGATIVE_INFINITY;
@@ -121,7 +125,7 @@ export class ListedDetails implements Details {
     });
     list.askedAt = this.#options.env.clock.monotonic();
     if (!isRoutine) list.neededAt = list.askedAt;
-    return list.detail as Detail<T>;
+    return list.detail as DetailList<T>;
   }
 
   async #read(list: CachedList, stop: AbortSignal): Promise<void> {

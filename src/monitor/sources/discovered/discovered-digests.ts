@@ -1,19 +1,19 @@
 import type { KeptLabels, ProfiledType, ServedApiType } from "../../profiles/index.ts";
-import type { Coverage, DigestObserver } from "../source.ts";
+import type { DigestCoverage, DigestObserver } from "../source.ts";
 import type { Unchecked, UnreadableType } from "../unchecked.ts";
 
 /** Reads the discovered types, by lists or by watches. The observer gets all objects of a type or none; `unchecked` names the latter. */
 export interface DiscoveredDigests {
   /** Sets the types to read. Called after each API discovery. */
-  update(candidates: readonly ServedApiType[], delivery: Delivery): void;
+  update(candidates: readonly ServedApiType[], delivery: DigestDelivery): void;
   /** Returns how current the digests of a type are. It never has a `problem`, because a type with one is unchecked. */
-  coverageOf(type: ProfiledType): Coverage;
+  coverageOf(type: ProfiledType): DigestCoverage;
   unchecked(): readonly Unchecked[];
   unreadable(): readonly UnreadableType[];
 }
 
 /** The receiver of the digests, and the labels that they keep. */
-export interface Delivery {
+export interface DigestDelivery {
   readonly observer: DigestObserver;
   readonly keptLabels: KeptLabels;
 }

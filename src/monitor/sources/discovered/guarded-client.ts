@@ -15,11 +15,11 @@ import type { ServedApiType } from "../../profiles/index.ts";
 import {
   failedRequest,
   type ObjectLimit,
-  type Refusal,
-  refusalOfCount,
-  refusalOfPage,
+  type Exclusion,
+  whyTooMany,
+  whyExcluded,
   undecodableIn,
-} from "./refusals.ts";
+} from "./exclusions.ts";
 
 /** How long requests may fail until the type is excluded. A restart of the API server takes less, and should not relist each type. */
 export const MAX_FAILING_MS = 60_000;
@@ -29,7 +29,7 @@ interface GuardOptions extends ObjectLimit {
   readonly type: ServedApiType;
   readonly clock: Clock;
   /** Called when the type is to be excluded. It must abort the requests. */
-  readonly onRefusal: (exclusion: Refusal) => void;
+  readonly onExclude: (exclusion: Exclusion) => void;
 }
 
 /** Wraps the lists and watches of one discovered type. Excludes it if it has too many objects or an undecodable one, or keeps failing. */
@@ -60,7 +60,7 @@ export class GuardedClient implements ListerWatcher {
       for await (const page of client.list(resource, options)) {
         if (isWhole) {
           this.#received(namespace, listed);
-          this.#exclude(refusalOfPage(type, page, this.objects ?? 0, this.#options), signal);
+          this.#exclude(whyExcluded(type, page, this.objects ?? 0, this.#options), signal);
           this.#received(namespace, (listed += page.items.length));
         }
         yield page;
@@ -85,7 +85,7 @@ export class GuardedClient implements ListerWatcher {
           count += Number(event.type === "ADDED") - Number(event.type === "DELETED");
         }
         if (events.length > 0) this.#received(namespace, count);
-        this.#exclude(refusalOfCount(this.objects ?? 0, this.#options), signal);
+        this.#exclude(whyTooMany(this.objects ?? 0, this.#options), signal);
         yield events;
       }
     } catch (error) {
@@ -99,19 +99,19 @@ export class GuardedClient implements ListerWatcher {
     this.#failingSince.delete(namespace);
   }
 
-  #exclude(exclusion: Refusal | undefined, signal: AbortSignal | undefined): void {
+  #exclude(exclusion: Exclusion | undefined, signal: AbortSignal | undefined): void {
     if (!exclusion) return;
-    this.#options.onRefusal(exclusion);
+    this.#options.onExclude(exclusion);
     signal?.throwIfAborted();
   }
 
   #failed(error: unknown, verb: "list" | "watch", options: ListOptions | WatchOptions, isFinal: boolean): void {
-    const { clock, onRefusal } = this.#options;
+    const { clock, onExclude } = this.#options;
     const { namespace, signal } = options;
     if (signal?.aborted || isExpired(error)) return;
     const since = this.#failingSince.get(namespace) ?? clock.monotonic();
     this.#failingSince.set(namespace, since);
     if (isFinal || isForbidden(error) || isNotFound(error) || clock.monotonic() - since >= MAX_FAILING_MS)
-      onRefusal(failedRequest(error, verb, namespace));
+      onExclude(failedRequest(error, verb, namespace));
   }
 }

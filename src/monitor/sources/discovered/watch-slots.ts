@@ -17,11 +17,11 @@ import {
   noResponse,
   NOT_LISTED_YET,
   type ObjectLimit,
-  type Refusal,
-  refusalOfPage,
+  type Exclusion,
+  whyExcluded,
   TOO_MANY_TYPES,
-} from "./refusals.ts";
-import { severalAtOnce } from "./several.ts";
+} from "./exclusions.ts";
+import { runInParallel } from "./parallel.ts";
 
 /** The mean time until a type without a slot is counted again. */
 const ASK_AGAIN_MS = 3_600_000;
@@ -45,14 +45,14 @@ export interface WatchSlot {
   readonly client: GuardedClient;
   /** Aborts when the type loses its slot. */
   readonly signal: AbortSignal;
-  refuse(exclusion: Refusal): void;
+  exclude(exclusion: Exclusion): void;
 }
 
 /** A discovered type, with or without a slot. Times are monotonic. */
 interface SlotCandidate {
   readonly type: ServedApiType;
   /** Why it has no slot. */
-  exclusion: Refusal;
+  exclusion: Exclusion;
   askAt: number;
   /** The number of its objects. Only set if its last list allows a watch. */
   objects: number | undefined;
@@ -157,7 +157,7 @@ export class WatchSlots {
       candidate.objects = undefined;
       this.#asking.add(candidate);
     }
-    return severalAtOnce(due, clock, async (candidate) => {
+    return runInParallel(due, clock, async (candidate) => {
       const result = await this.#count(candidate.type, signal);
       this.#asking.delete(candidate);
       if (typeof result !== "number") return this.#exclude(candidate, result);
@@ -167,12 +167,12 @@ export class WatchSlots {
     });
   }
 
-  async #count(type: ServedApiType, signal: AbortSignal): Promise<number | Refusal> {
+  async #count(type: ServedApiType, signal: AbortSignal): Promise<number | Exclusion> {
     let count = 0;
     for (const namespace of eachNamespace(this.#options.namespaces, type)) {
       try {
         const page = await this.#firstPage(type, namespace, signal);
-        const exclusion = page && refusalOfPage(type, page, count, this.#options);
+        const exclusion = page && whyExcluded(type, page, count, this.#options);
         if (exclusion) return exclusion;
         count += (page?.items.length ?? 0) + (page?.remainingItemCount ?? 0);
       } catch (error) {
@@ -238,18 +238,18 @@ export class WatchSlots {
   #start(candidate: SlotCandidate): void {
     const { clock } = this.#options.env;
     const stop = new AbortController();
-    const endSlot = (exclusion: Refusal): void => {
+    const endSlot = (exclusion: Exclusion): void => {
       if (stop.signal.aborted) return;
       this.#exclude(candidate, exclusion);
       this.#wake.abort();
     };
     const type = profiledType(candidate.type, undefined, "discovered");
     const { maxObjects } = this.#options;
-    const client = new GuardedClient({ client: this.#client(), type, maxObjects, clock, onRefusal: endSlot });
-    candidate.watch = { slot: { type, client, signal: stop.signal, refuse: endSlot }, stop, since: clock.monotonic() };
+    const client = new GuardedClient({ client: this.#client(), type, maxObjects, clock, onExclude: endSlot });
+    candidate.watch = { slot: { type, client, signal: stop.signal, exclude: endSlot }, stop, since: clock.monotonic() };
   }
 
-  #exclude(candidate: SlotCandidate, exclusion: Refusal): void {
+  #exclude(candidate: SlotCandidate, exclusion: Exclusion): void {
     const { clock } = this.#options.env;
     const { watch } = candidate;
     const watchedMs = watch?.slot.client.objects === undefined ? 0 : clock.monotonic() - watch.since;
@@ -263,7 +263,7 @@ export class WatchSlots {
     watch?.stop.abort();
   }
 
-  #nextRetryMs(candidate: SlotCandidate, { message }: Refusal): number {
+  #nextRetryMs(candidate: SlotCandidate, { message }: Exclusion): number {
     const { watch, retryMs } = candidate;
     const isCostly = watch !== undefined && refusalIn(message)?.cause !== "webhook-failed";
     if (isCostly) candidate.retryMs = Math.min(2 * retryMs, ASK_AGAIN_MS);

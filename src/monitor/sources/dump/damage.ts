@@ -19,7 +19,7 @@ import type { ItemType } from "./item-types.ts";
 const REAL_UID = /^[\da-f]{8}-([\da-f]{4})-(?!\1-\1-)[\da-f]{4}-[\da-f]{4}-[\da-f]{12}$/;
 
 /** Replaces a removed or redacted UID with one made of the kind, namespace and name, in the object and in all references to it. */
-export class Identities {
+export class UidRepairer {
   /** The usable UID of each object, by `nameKey`. */
   readonly #uids: Map<string, string> = new Map();
   /** The objects that have got their key as their UID. */
@@ -157,9 +157,12 @@ export function usableDigest(digest: Digest): Digest | undefined {
   };
 }
 
-export type Decoded<T> = { readonly object: DeepReadonly<T> } | UndecodableObject;
+export type DecodeResult<T> = { readonly object: DeepReadonly<T> } | UndecodableObject;
 
 /** Turns a decoded object into an undecodable one if it has a `damage`. */
-export function withDamage<T extends KubeObject>(decoded: Decoded<T>, damage: string | undefined): Decoded<T> {
+export function withDamage<T extends KubeObject>(
+  decoded: DecodeResult<T>,
+  damage: string | undefined,
+): DecodeResult<T> {
   return damage === undefined || "why" in decoded ? decoded : { object: decoded.object, why: damage };
 }

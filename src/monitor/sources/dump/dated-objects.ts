@@ -10,7 +10,7 @@ import {
 } from "../../../runtime/kube/index.ts";
 import { firstSeen, lastSeen } from "../../findings/index.ts";
 import type { ReadGap, LabelRef, NodeSummary, ObjectReader } from "../../objects/index.ts";
-import { type Bound, MAX_PAUSE_MS } from "./dump-times.ts";
+import { type TimeBound, MAX_PAUSE_MS } from "./dump-times.ts";
 import type { Dump } from "./dump.ts";
 
 /**
@@ -20,11 +20,11 @@ import type { Dump } from "./dump.ts";
 export class DatedObjects implements ObjectReader {
   readonly lacksPods: boolean;
   readonly #dump: Pick<Dump, "snapshot" | "times">;
-  readonly #bound: Bound;
+  readonly #bound: TimeBound;
   readonly #isCertain: boolean;
   #oldestMs: number = Number.POSITIVE_INFINITY;
 
-  constructor(dump: Pick<Dump, "snapshot" | "times" | "covers">, bound: Bound) {
+  constructor(dump: Pick<Dump, "snapshot" | "times" | "covers">, bound: TimeBound) {
     this.lacksPods = !dump.covers(resources.pods);
     this.#dump = dump;
     this.#bound = bound;
@@ -34,10 +34,10 @@ export class DatedObjects implements ObjectReader {
   /** Calls `evaluate` with a wall time in milliseconds, and again with an earlier one if it has read an older file. */
   evaluate(object: DeepReadonly<KubeObject>, evaluate: (now: number) => void): void {
     const { times } = this.#dump;
-    const latestMs = times.ofObject(object, "latest");
+    const latestMs = times.objectTime(object, "latest");
     const unchangedMs = this.#isCertain ? Number.NEGATIVE_INFINITY : Math.min(this.#unchangedUntil(object), latestMs);
     let now: number;
-    this.#oldestMs = times.ofObject(object, this.#bound);
+    this.#oldestMs = times.objectTime(object, this.#bound);
     do {
       now = Math.max(this.#oldestMs, unchangedMs);
       evaluate(now);
@@ -56,8 +56,8 @@ export class DatedObjects implements ObjectReader {
     const warnings = pods
       .filter(({ status }) => status?.phase === "Pending")
       .flatMap((pod) => snapshot.eventsAbout(pod)?.filter(({ type }) => type === "Warning") ?? []);
-    const podsMs = times.ofType(resources.pods, object.metadata.namespace, "earliest");
-    const knownMs = Math.min(times.ofObject(object, "earliest"), podsMs) + MAX_PAUSE_MS;
+    const podsMs = times.typeTime(resources.pods, object.metadata.namespace, "earliest");
+    const knownMs = Math.min(times.objectTime(object, "earliest"), podsMs) + MAX_PAUSE_MS;
     return [...rejections, ...warnings]
       .filter((event) => (firstSeen(event)?.sinceMs ?? knownMs) < knownMs)
       .reduce((ms, event) => Math.max(ms, lastSeen(event)?.sinceMs ?? ms), Number.NEGATIVE_INFINITY);
@@ -105,7 +105,7 @@ export class DatedObjects implements ObjectReader {
 
   #snapshotFor(resource: Resource, namespace: string | undefined): Dump["snapshot"] {
     const { snapshot, times } = this.#dump;
-    this.#oldestMs = Math.min(this.#oldestMs, times.ofType(resource, namespace, this.#bound));
+    this.#oldestMs = Math.min(this.#oldestMs, times.typeTime(resource, namespace, this.#bound));
     return snapshot;
   }
 }

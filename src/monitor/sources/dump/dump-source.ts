@@ -3,10 +3,10 @@ import type { DeepReadonly, KubeObject, Resource } from "../../../runtime/kube/i
 import type { OwnerRules } from "../../objects/index.ts";
 import { detailsIn } from "../details/details.ts";
 import { SavedSource } from "../saved-source.ts";
-import type { DigestObserver, DigestSource, Leases, SourceInfo } from "../source.ts";
+import type { DigestObserver, DigestSource, KnownLeases, SourceInfo } from "../source.ts";
 import { pluralOf } from "../unread.ts";
 import { DatedObjects } from "./dated-objects.ts";
-import type { Bound } from "./dump-times.ts";
+import type { TimeBound } from "./dump-times.ts";
 import type { Dump } from "./dump.ts";
 import type { DumpedDigests, DumpedType } from "./dumped-digests.ts";
 import { describeNote } from "./notes.ts";
@@ -21,13 +21,13 @@ export class DumpSource extends SavedSource {
   /** The reader for the checks, which evaluates each object as of its own files. */
   readonly objects: DatedObjects;
   readonly #dump: Dump;
-  readonly #bound: Bound;
+  readonly #bound: TimeBound;
   readonly #oldestAt: number;
 
-  constructor(dump: Dump, digests: DumpedDigests, bound: Bound) {
+  constructor(dump: Dump, digests: DumpedDigests, bound: TimeBound) {
     super(dump.snapshot, dump.unread);
     const { types, unread, unchecked, unreadable, links } = digests.list();
-    const timeOf = (file: string): number => dump.times.ofFile(file, bound);
+    const timeOf = (file: string): number => dump.times.fileTime(file, bound);
     const readAt = new Map(types.map((type) => [type.type, timesOf(type, timeOf)]));
     const ofOthers = dump.kept > 0 || types.length === 0 ? dump.times.range(bound) : [];
     const times = [...readAt.values(), ofOthers].flat().toSorted((a, b) => a - b);
@@ -60,14 +60,14 @@ export class DumpSource extends SavedSource {
   override knownUntil(types: readonly Resource[], object?: DeepReadonly<KubeObject>): number {
     if (!object) return this.now();
     const { times } = this.#dump;
-    const ofTypes = types.map((type) => times.ofType(type, object.metadata.namespace, this.#bound));
-    return Math.min(times.ofObject(object, this.#bound), ...ofTypes);
+    const ofTypes = types.map((type) => times.typeTime(type, object.metadata.namespace, this.#bound));
+    return Math.min(times.objectTime(object, this.#bound), ...ofTypes);
   }
 
   /** Returns the Leases with each `renewTime` moved by the age of its file, so that a newer file does not make a Lease look expired. */
-  override leases(): Leases {
+  override leases(): KnownLeases {
     const items = super.leases().items.map((lease) => {
-      const ageMs = this.now() - this.#dump.times.ofObject(lease, this.#bound);
+      const ageMs = this.now() - this.#dump.times.objectTime(lease, this.#bound);
       const renewedAt = Date.parse(lease.spec.renewTime ?? "") + ageMs;
       if (Number.isNaN(renewedAt)) return lease;
       return { ...lease, spec: { ...lease.spec, renewTime: new Date(renewedAt).toISOString() } };

@@ -13,9 +13,9 @@ import type { Unread } from "../unread.ts";
 type TimeSource = "timestamp file" | "newest time in the dump";
 
 /** One end of the period in which a file may have been made. Findings are those of the earliest time. */
-export type Bound = "earliest" | "latest";
+export type TimeBound = "earliest" | "latest";
 
-interface FileTimes extends Record<Bound, number> {
+interface FileTimes extends Record<TimeBound, number> {
   /** After this, the file did not change. Copying a file may change its modification time. Undefined for standard input. */
   readonly modifiedMs: number | undefined;
   /** Newest time in the objects. They were read after it. */
@@ -46,7 +46,7 @@ export class DumpTimes {
   /** Files by the types in them, and by type and namespace. */
   readonly #byType: Map<string, Set<FileTimes>> = new Map();
   /** The time of the newest file for each key of `#byType`. */
-  readonly #readMs: Map<string, Readonly<Record<Bound, number>>> = new Map();
+  readonly #readMs: Map<string, Readonly<Record<TimeBound, number>>> = new Map();
   #startedMs: number | undefined;
 
   /** `at` replaces the times of all files. */
@@ -67,7 +67,7 @@ export class DumpTimes {
   }
 
   /** Returns the times of the oldest and the newest file with objects. */
-  range(bound: Bound = "earliest"): readonly [oldest: number, newest: number] {
+  range(bound: TimeBound = "earliest"): readonly [oldest: number, newest: number] {
     const times = [...new Set(this.#byUid.values())].map((file) => file[bound]).toSorted((a, b) => a - b);
     return [times[0] ?? this.#now, times.at(-1) ?? this.#now];
   }
@@ -117,21 +117,22 @@ export class DumpTimes {
       file.earliest = this.#at !== undefined || isDated || file.newestMs === NEVER ? file.latest : file.newestMs;
     }
     for (const [type, ofType] of this.#byType) {
-      const newest = (bound: Bound): number => ofType.values().reduce((ms, file) => Math.max(ms, file[bound]), NEVER);
+      const newest = (bound: TimeBound): number =>
+        ofType.values().reduce((ms, file) => Math.max(ms, file[bound]), NEVER);
       this.#readMs.set(type, { earliest: newest("earliest"), latest: newest("latest") });
     }
   }
 
-  ofObject(object: DeepReadonly<KubeObject>, bound: Bound): number {
+  objectTime(object: DeepReadonly<KubeObject>, bound: TimeBound): number {
     return this.#byUid.get(object.metadata.uid)?.[bound] ?? this.#now;
   }
 
-  ofFile(name: string, bound: Bound): number {
+  fileTime(name: string, bound: TimeBound): number {
     return this.#files.get(name)?.[bound] ?? this.#now;
   }
 
   /** Returns when objects of this type were last read. Infinity if the dump has none. */
-  ofType(resource: Resource, namespace: string | undefined, bound: Bound): number {
+  typeTime(resource: Resource, namespace: string | undefined, bound: TimeBound): number {
     const read = this.#readMs.get(keyIn(resource, namespace)) ?? this.#readMs.get(typeKey(resource));
     return read?.[bound] ?? Number.POSITIVE_INFINITY;
   }

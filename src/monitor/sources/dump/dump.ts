@@ -19,15 +19,15 @@ import {
 } from "../../objects/index.ts";
 import { recordedTypes } from "../checked-types.ts";
 import { UnreadParts } from "../unread.ts";
-import { type Decoded, Identities, lacksStatus, NO_STATUS, usablePart, withDamage } from "./damage.ts";
+import { type DecodeResult, UidRepairer, lacksStatus, NO_STATUS, usablePart, withDamage } from "./damage.ts";
 import { DumpLogs } from "./dump-logs.ts";
 import { DumpTimes } from "./dump-times.ts";
 import { compareWithKnown, MANIFEST, type ObjectProblem } from "./duplicates.ts";
 import { isEllipsis, SHORTENED } from "./ellipsis.ts";
 import { CREATE_DUMP, type FileObject, itemTypeOf, type Parsed, TypeIndex } from "./format.ts";
-import { isOtherTypeInBundle, itemsOf, type ItemType, typeOf, uncollectedKindOf } from "./item-types.ts";
+import { isOtherTypeInBundle, itemsOf, type ItemType, inferType, uncollectedKindOf } from "./item-types.ts";
 import { keptFields } from "./kept-fields.ts";
-import { describeNote, type Note, Notes } from "./notes.ts";
+import { describeNote, type DumpNote, DumpNotes } from "./notes.ts";
 import { OwnerCandidates } from "./owner-candidates.ts";
 import { withApiKeys } from "./spelling.ts";
 
@@ -35,13 +35,13 @@ export interface DumpSettings extends Partial<OwnerOptions> {
   /** Evaluate the objects as of this wall time in milliseconds. Defaults to when the files were made. */
   readonly at?: number;
   /** Receives the objects of all types. */
-  readonly digests?: { add(origin: Origin, type: OwnerType, json: Json): ObjectProblem | undefined };
+  readonly digests?: { add(origin: DumpOrigin, type: OwnerType, json: Json): ObjectProblem | undefined };
   /** How to create a dump with the types that the command needs. Defaults to those for Jobs. */
   readonly remedy?: string;
 }
 
 /** The file in which an object was found, and what the dump says about its state. */
-export interface Origin {
+export interface DumpOrigin {
   readonly file: string;
   /** This or an earlier watch event has deleted it. */
   readonly isDeleted: boolean;
@@ -84,7 +84,7 @@ interface DumpPosition {
 interface DecodedItem<T> {
   readonly position: DumpPosition;
   readonly name: string;
-  readonly result: Decoded<T>;
+  readonly result: DecodeResult<T>;
 }
 
 /** Collects the parsed objects of a dump's files into a snapshot, decoded as in a cache. A problem becomes a note, and affects no other. */
@@ -102,10 +102,10 @@ export class Dump {
   readonly #digests: DumpSettings["digests"];
   readonly #objects: JsonObjects = new JsonObjects();
   /** The notes, the most important first. Each group has a limit, so that many notes about objects cannot hide a truncated file. */
-  readonly #notes: Readonly<Record<"files" | "syntax" | "objects", Notes>> = {
-    files: new Notes(Number.POSITIVE_INFINITY),
-    syntax: new Notes(MAX_NOTES),
-    objects: new Notes(MAX_NOTES),
+  readonly #notes: Readonly<Record<"files" | "syntax" | "objects", DumpNotes>> = {
+    files: new DumpNotes(Number.POSITIVE_INFINITY),
+    syntax: new DumpNotes(MAX_NOTES),
+    objects: new DumpNotes(MAX_NOTES),
   };
   /** Items without a kind, whose List may name it at its end. As bytes, they need much less memory. */
   #untyped: (Omit<FileObject, "json"> & { readonly bytes: Buffer })[] = [];
@@ -115,11 +115,11 @@ export class Dump {
   /** UIDs in DELETED events. They are never used again, so the order of the files does not matter. */
   readonly #deleted: Set<unknown> = new Set();
   readonly #listed: Set<Resource | undefined> = new Set();
-  readonly #identities: Identities = new Identities();
+  readonly #identities: UidRepairer = new UidRepairer();
   /** The messages of the notes that make the answer incomplete. */
   readonly #incomplete: Set<string> = new Set();
   /** The notes about content that is not an object. They are shown only if no file has an object. */
-  readonly #asides: Notes = new Notes(MAX_NOTES);
+  readonly #asides: DumpNotes = new DumpNotes(MAX_NOTES);
   readonly #withRemedy: Set<string> = new Set();
   #ownerRules: readonly OwnerRules[];
   #kept = 0;
@@ -164,13 +164,13 @@ export class Dump {
     return this.#ownerRules;
   }
 
-  notes(): readonly Note[] {
+  notes(): readonly DumpNote[] {
     const all = [...Object.values(this.#notes), ...(this.#hasObjects ? [] : [this.#asides])];
     return all.flatMap((notes) => notes.list());
   }
 
   /** Returns the notes that change no exit code. */
-  remarks(): readonly Note[] {
+  remarks(): readonly DumpNote[] {
     return this.notes().filter(({ message }) => !this.#incomplete.has(message));
   }
 
@@ -195,7 +195,7 @@ export class Dump {
     this.#withRemedy.add(message);
   }
 
-  hasRemedy({ message }: Note): boolean {
+  hasRemedy({ message }: DumpNote): boolean {
     return this.#withRemedy.has(message);
   }
 
@@ -284,7 +284,7 @@ export class Dump {
     if (isRecord(json["object"]) && typeof json["type"] === "string" && json["kind"] === undefined) {
       return this.#addWatchEvent(position, json, depth);
     }
-    const type = typeOf(json, list, position.file);
+    const type = inferType(json, list, position.file);
     if (!type) return this.#noteUnknown(position, json, "has no apiVersion or no kind");
     if (type.kind === "Status" && json["status"] === "Failure")
       return this.noteUnread(position.file, position.line, API_ERROR);

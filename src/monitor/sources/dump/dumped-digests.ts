@@ -12,14 +12,14 @@ import {
   profileFor,
   usualPluralOf,
 } from "../../profiles/index.ts";
-import { type LinkedType, linkKey, type Links } from "../links/links.ts";
-import { RBAC_GROUP, Roles } from "../links/roles.ts";
+import { type LinkedType, linkKey, type RbacLinks } from "../links/links.ts";
+import { RBAC_GROUP, RoleIndex } from "../links/roles.ts";
 import { lacksSubresource } from "../status-schemas.ts";
 import { hasOwnChecks, type Unchecked, type UnreadableType, whyNotByConventions } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
 import { usableDigest } from "./damage.ts";
-import type { Origin } from "./dump.ts";
-import { compareWithKnown, type Identity, MANIFEST, type ObjectProblem } from "./duplicates.ts";
+import type { DumpOrigin } from "./dump.ts";
+import { compareWithKnown, type ObjectVersion, MANIFEST, type ObjectProblem } from "./duplicates.ts";
 
 interface DumpedDigest {
   readonly object: Digest;
@@ -33,7 +33,7 @@ export interface DumpedType {
   /** The digests, by namespace and name. */
   readonly objects: Map<string, DumpedDigest>;
   /** The UID and version of each object, including those outside the profile's `fieldSelector`. */
-  readonly known: Map<string, Identity>;
+  readonly known: Map<string, ObjectVersion>;
   /** The newest object per controller that has left the profile's `fieldSelector`, such as a bound pod. It proves a reaction. */
   readonly answered: Map<string | undefined, DumpedDigest>;
   /** The namespaces of all its objects. "" represents none. */
@@ -46,7 +46,7 @@ interface DumpedTypes {
   readonly unread: readonly Unread[];
   readonly unchecked: readonly Unchecked[];
   readonly unreadable: readonly UnreadableType[];
-  readonly links: Links;
+  readonly links: RbacLinks;
 }
 
 /** Keeps a digest of each object in a dump whose type has a profile. With `findsOthers`, also of the other types that may have a status. */
@@ -62,7 +62,7 @@ export class DumpedDigests {
   readonly #undecodable: Set<DumpedType> = new Set();
   /** The types, by group and kind, that own a workload whose status was cut. Some of their objects would seem to own no workload. */
   readonly #ownersOfCutWorkloads: Set<string | undefined> = new Set();
-  readonly #roles: Roles = new Roles();
+  readonly #roles: RoleIndex = new RoleIndex();
   #hasCutRoles = false;
   /** The types that the definitions in the dump describe, by group and kind. */
   readonly #defined: Map<string, LinkedType> = new Map();
@@ -72,7 +72,7 @@ export class DumpedDigests {
     this.#profiles = profiles;
   }
 
-  add(origin: Origin, kind: OwnerType, json: Json): ObjectProblem | undefined {
+  add(origin: DumpOrigin, kind: OwnerType, json: Json): ObjectProblem | undefined {
     if (!origin.isDeleted) this.#roles.add(kind, json);
     this.#hasCutRoles ||= kind.group === RBAC_GROUP && origin.damage !== undefined;
     if (kind.kind === "CustomResourceDefinition") this.#addDefinition(json);
@@ -80,7 +80,7 @@ export class DumpedDigests {
     return dumped && this.#addTo(dumped, origin, json);
   }
 
-  #addTo(dumped: DumpedType, origin: Origin, json: Json): ObjectProblem | undefined {
+  #addTo(dumped: DumpedType, origin: DumpOrigin, json: Json): ObjectProblem | undefined {
     const { file, isDeleted } = origin;
     const { type, objects, known } = dumped;
     const object = this.#read(dumped, origin, json);
@@ -100,7 +100,7 @@ export class DumpedDigests {
   }
 
   /** Returns what is known of an object, and notes what is not. */
-  #read(dumped: DumpedType, { file, damage }: Origin, json: Json): Digest | undefined {
+  #read(dumped: DumpedType, { file, damage }: DumpOrigin, json: Json): Digest | undefined {
     const { type } = dumped;
     const result = this.#decoder.read(dumped.resource, json);
     const why = "why" in result ? result.why : damage;

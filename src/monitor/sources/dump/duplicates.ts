@@ -1,7 +1,7 @@
 import { compareVersions } from "../../../runtime/kube/index.ts";
 
 /** Tells apart the objects of one type, namespace and name. */
-export interface Identity {
+export interface ObjectVersion {
   readonly uid: string;
   readonly resourceVersion: string;
 }
@@ -21,8 +21,8 @@ const SAME_NAME: ObjectProblem = {
 
 /** Compares an object in a dump with an earlier one of its name. Bundles and backups have several copies, of which the newest counts. */
 export function compareWithKnown(
-  object: Identity,
-  known: Identity | undefined,
+  object: ObjectVersion,
+  known: ObjectVersion | undefined,
 ): { readonly isOlder: boolean; readonly problem: ObjectProblem | undefined } {
   if (!known) return { isOlder: false, problem: undefined };
   const isOlder = compareVersions(object.resourceVersion, known.resourceVersion) === -1;

@@ -26,7 +26,7 @@ const TYPES: ReadonlyMap<string, ItemType> = new Map(
 );
 
 /** Returns the type of an object from its own fields, its list, its shape or the path of its file. Undefined if none shows it. */
-export function typeOf(json: Json, list: unknown, file: string): ItemType | undefined {
+export function inferType(json: Json, list: unknown, file: string): ItemType | undefined {
   const ofList = itemTypeOf(list);
   const apiVersion = scalarText(json["apiVersion"]) || ofList?.apiVersion;
   const kind = scalarText(json["kind"]) || ofList?.kind;

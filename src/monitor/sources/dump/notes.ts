@@ -1,7 +1,7 @@
 import { omitUndefined } from "../../../runtime/base/index.ts";
 
 /** A problem in a file of a dump, such as an object that cannot be decoded or a time without a zone. */
-export interface Note {
+export interface DumpNote {
   /** First affected file. */
   readonly file: string;
   /** First affected line, from 1. Absent if the note is about the whole file. */
@@ -14,18 +14,18 @@ export interface Note {
   readonly files: number;
 }
 
-export function describeNote({ file, line, object, message, times, files }: Note): string {
+export function describeNote({ file, line, object, message, times, files }: DumpNote): string {
   const where = line === undefined ? file : `${file} line ${line}`;
   const what = object === undefined ? where : `${where}, ${object}`;
   return `${what}: ${message}${times > 1 ? ` (${times} times${files > 1 ? ` in ${files} files` : ""})` : ""}`;
 }
 
 /** Collects up to `max` different notes. Equal messages count as one, even across files: a must-gather has hundreds of them. */
-export class Notes {
+export class DumpNotes {
   readonly #max: number;
   readonly #notes: Map<
     string,
-    { readonly first: Omit<Note, "times" | "files">; readonly files: Set<string>; times: number }
+    { readonly first: Omit<DumpNote, "times" | "files">; readonly files: Set<string>; times: number }
   > = new Map();
 
   constructor(max: number) {
@@ -43,7 +43,7 @@ export class Notes {
     note.times += 1;
   }
 
-  list(): readonly Note[] {
+  list(): readonly DumpNote[] {
     return Array.from(this.#notes.values(), ({ first, files, times }) => ({ ...first, times, files: files.size }));
   }
 }

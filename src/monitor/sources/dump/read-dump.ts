@@ -9,7 +9,7 @@ import type { ArchiveReader } from "./dump-logs.ts";
 import { FolderFiles, TIMESTAMP } from "./folder-files.ts";
 import { isRecording, type Recording } from "./format.ts";
 import type { OpenLog } from "./marked-logs.ts";
-import { Sections } from "./sections.ts";
+import { SectionParser } from "./sections.ts";
 import { textPieces } from "./text.ts";
 
 export interface DumpOptions extends DumpSettings {
@@ -246,7 +246,7 @@ async function readFile(file: DumpFile, bytes: Bytes, dump: Dump, openLog: OpenL
     const { start, pieces } = await peek(text);
     if (TIMESTAMP.test(name)) return dump.times.addStart(parseGoTime(start));
     if (BINARY.test(start)) return dump.noteWithRemedy(name, `is a binary file: ${dump.remedy}`);
-    const sections = new Sections(
+    const sections = new SectionParser(
       (parsed) => dump.add(name, parsed),
       (problem) => dump.noteWithRemedy(name, problem),
       dump.remedy,

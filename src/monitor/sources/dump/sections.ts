@@ -23,7 +23,7 @@ const SKIPPING: ObjectParser = { endsBefore: (line) => /^(?:apiVersion:|\{)/.tes
  * Splits text into sections, and parses each as JSON or YAML. A file has several sections if it is the log of a terminal, or if output in
  * another format was appended to it.
  */
-export class Sections {
+export class SectionParser {
   readonly #onParsed: (parsed: Parsed) => void;
   readonly #onProblem: (problem: string) => void;
   readonly #remedy: string;

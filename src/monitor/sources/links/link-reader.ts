@@ -13,11 +13,11 @@ import {
   whyFailed,
 } from "../../../runtime/kube/index.ts";
 import { isOfKubernetes, type ServedApiType } from "../../profiles/index.ts";
-import { noResponse } from "../discovered/refusals.ts";
+import { noResponse } from "../discovered/exclusions.ts";
 import { eachNamespace, type QuietListOptions } from "../scopes.ts";
 import { DEFINITION_TYPE, typesWithoutSubresource } from "../status-schemas.ts";
-import { type LinkedType, linkKey, type Links, noLinks, type StatusRights } from "./links.ts";
-import { RBAC_GROUP, Roles } from "./roles.ts";
+import { type LinkedType, linkKey, type RbacLinks, noLinks, type StatusRights } from "./links.ts";
+import { RBAC_GROUP, RoleIndex } from "./roles.ts";
 import { withRevoked } from "./status-rights.ts";
 
 const MIN_INTERVAL_MS = 10 * 60_000;
@@ -50,7 +50,7 @@ export class LinkReader {
   readonly #options: QuietListOptions;
   #client: ListerWatcher | undefined;
   #types: readonly LinkedType[] = [];
-  #links: Links = noLinks("they have not been listed yet");
+  #links: RbacLinks = noLinks("they have not been listed yet");
   /** Whether an API group may be served. Undefined until the types are known. */
   #isServed: ((group: string) => boolean) | undefined;
   #isOutdated = false;
@@ -64,7 +64,7 @@ export class LinkReader {
     this.#options = options;
   }
 
-  get links(): Links {
+  get links(): RbacLinks {
     return this.#links;
   }
 
@@ -112,7 +112,7 @@ export class LinkReader {
 
   async #read(isServed: (group: string) => boolean, stop: AbortSignal): Promise<void> {
     using deadline = new Deadline(this.#options.env.clock, stop).set(TIMEOUT_MS, () => noResponse(TIMEOUT_MS));
-    const roles = new Roles();
+    const roles = new RoleIndex();
     const errors: unknown[] = [];
     const problems: string[] = [];
     for (const type of ROLE_TYPES) {
@@ -166,7 +166,7 @@ function whyUnlisted({ resource }: ServedApiType, error: unknown): string {
 }
 
 /** Returns a resource whose decoder passes each object to `roles`, so that no page is kept. */
-function feedingResource(type: ServedApiType, roles: Roles): Resource {
+function feedingResource(type: ServedApiType, roles: RoleIndex): Resource {
   const read = (json: Json): KubeObject => {
     roles.add(type, json);
     const { name, uid, resourceVersion } = json["metadata"] as KubeObject["metadata"];

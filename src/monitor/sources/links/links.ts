@@ -1,7 +1,7 @@
 import type { ServedApiType } from "../../profiles/index.ts";
 
 /** What RBAC and CRDs show about the program that controls each custom type. Accounts are ServiceAccounts, as NAMESPACE/NAME. */
-export interface Links {
+export interface RbacLinks {
   /** The likely controllers of each type, by `linkKey`. Lacks the types of which nothing is known. */
   readonly types: Readonly<Record<string, TypeLinks>>;
   /** The accounts that may write the status of any type. */
@@ -56,6 +56,6 @@ export function linkKey({ group, kind }: Pick<ServedApiType, "group" | "kind">):
   return `${group}/${kind}`;
 }
 
-export function noLinks(problem: string): Links {
+export function noLinks(problem: string): RbacLinks {
   return { types: {}, admins: [], problem };
 }

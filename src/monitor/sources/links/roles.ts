@@ -3,8 +3,15 @@ import { parseLabelSelector } from "../../../runtime/kube/index.ts";
 import { scalarText } from "../../language/index.ts";
 import { isOfKubernetes, mapIn, releasesIn, selectorText, type ServedApiType } from "../../profiles/index.ts";
 import { pluralOf } from "../unread.ts";
-import { type LinkedType, linkKey, type Links, type StatusRights, type TypeLinks, type TypeRights } from "./links.ts";
-import { accountOf, groupOf, type Permissions, permissionsIn } from "./rules.ts";
+import {
+  type LinkedType,
+  linkKey,
+  type RbacLinks,
+  type StatusRights,
+  type TypeLinks,
+  type TypeRights,
+} from "./links.ts";
+import { accountOf, accountGroupOf, type RoleAccess, permissionsIn } from "./rules.ts";
 
 export const RBAC_GROUP = "rbac.authorization.k8s.io";
 
@@ -14,7 +21,7 @@ const USER_ROLES: ReadonlySet<string> = new Set(["/admin", "/edit"]);
 const ALWAYS_BOUND = { name: "cluster-admin", namespace: "kube-system" };
 const KINDS: readonly string[] = ["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"];
 
-interface ParsedRole extends Permissions {
+interface ParsedRole extends RoleAccess {
   /** The labels of a ClusterRole, by which others may aggregate it. */
   readonly labels: Readonly<Record<string, string>> | undefined;
   /** The label selectors of the roles that it aggregates. */
@@ -31,7 +38,7 @@ interface ParsedBinding {
 }
 
 /** Collects RBAC roles, bindings and CRDs in any order. An account that may write the status of a type probably runs its controller. */
-export class Roles {
+export class RoleIndex {
   /** The roles that have a relevant permission or aggregate others, by NAMESPACE/NAME. */
   readonly #roles: Map<string, ParsedRole> = new Map();
   readonly #bindings: ParsedBinding[] = [];
@@ -59,7 +66,7 @@ export class Roles {
   }
 
   /** Returns the likely controllers of the custom types. Those of built-in types have no workload, and others may write their status. */
-  linksOf(types: readonly LinkedType[], problem: string | undefined): Links {
+  linksOf(types: readonly LinkedType[], problem: string | undefined): RbacLinks {
     const ofStatus = this.#scopesOf("statuses");
     const ofType = this.#scopesOf("updates");
     const watchers = this.#accountsBy("watches");
@@ -160,17 +167,17 @@ export class Roles {
     const role = `${kind === "Role" ? namespace : ""}/${scalarText(name)}`;
     const subjects = recordsIn(json["subjects"]);
     const accounts = subjects.flatMap((subject) => accountOf(subject, namespace) ?? []);
-    const groups = subjects.flatMap((subject) => groupOf(subject) ?? []);
+    const groups = subjects.flatMap((subject) => accountGroupOf(subject) ?? []);
     this.#hasAllClusterBindings ||= !isNamespaced && metadata["name"] === ALWAYS_BOUND.name;
     this.#hasAllNamespaces ||= isNamespaced && namespace === ALWAYS_BOUND.namespace;
     if (accounts.length + groups.length > 0) this.#bindings.push({ role, accounts, groups, isNamespaced });
   }
 
-  #scopesOf(permission: keyof Permissions): Readonly<Record<"everywhere" | "somewhere", AccountsByType>> {
+  #scopesOf(permission: keyof RoleAccess): Readonly<Record<"everywhere" | "somewhere", AccountsByType>> {
     return { everywhere: this.#accountsBy(permission, "cluster"), somewhere: this.#accountsBy(permission) };
   }
 
-  #accountsBy(permission: keyof Permissions, scope?: "cluster"): AccountsByType {
+  #accountsBy(permission: keyof RoleAccess, scope?: "cluster"): AccountsByType {
     const bindings = this.#bindings.filter(
       ({ role, isNamespaced }) => !USER_ROLES.has(role) && !(scope === "cluster" && isNamespaced),
     );
@@ -185,7 +192,7 @@ export class Roles {
   }
 
   /** Returns the types for which a role has a permission. Follows aggregation itself, because a manifest lacks the aggregated rules. */
-  #allowedBy(name: string, permission: keyof Permissions): ReadonlySet<string> {
+  #allowedBy(name: string, permission: keyof RoleAccess): ReadonlySet<string> {
     const role = this.#roles.get(name);
     const reached = new Set(role ? [role] : []);
     for (const { aggregates } of reached) {

@@ -5,7 +5,7 @@ import { isOfKubernetes } from "../../profiles/index.ts";
 import { ALL_ACCOUNTS } from "./status-rights.ts";
 
 /** The types on which a role grants each of the permissions that are typical of a controller. */
-export interface Permissions {
+export interface RoleAccess {
   /** The types whose status it may write for all objects. A rule with `resourceNames` is that of an operand, which reports on itself. */
   readonly statuses: readonly string[];
   /** The types whose status it may write for at least one object. This list and the next ones lack the types of Kubernetes. */
@@ -18,7 +18,7 @@ export interface Permissions {
 const WRITES: ReadonlySet<string> = new Set(["update", "patch", "*"]);
 const WATCHES: ReadonlySet<string> = new Set(["list", "watch", "*"]);
 
-export function permissionsIn(rules: readonly Json[]): Permissions {
+export function permissionsIn(rules: readonly Json[]): RoleAccess {
   const general = rules.filter((rule) => stringItems(rule["resourceNames"]).length === 0);
   return {
     statuses: typesIn(general, WRITES, "status"),
@@ -52,7 +52,7 @@ export function accountOf({ kind, name, namespace }: Json, ofBinding: string): s
 }
 
 /** Returns a subject that is a group of ServiceAccounts as an account with wildcards, such as `shop/*`. */
-export function groupOf({ kind, name }: Json): string | undefined {
+export function accountGroupOf({ kind, name }: Json): string | undefined {
   if (kind !== "Group") return undefined;
   if (name === "system:authenticated" || name === "system:serviceaccounts") return ALL_ACCOUNTS;
   const [, namespace] = /^system:serviceaccounts:([^:]+)$/.exec(scalarText(name) ?? "") ?? [];

@@ -1,5 +1,5 @@
 import type { ServedApiType } from "../../profiles/index.ts";
-import { linkKey, type Links, type StatusRights, type TypeLinks } from "./links.ts";
+import { linkKey, type RbacLinks, type StatusRights, type TypeLinks } from "./links.ts";
 
 /** The subject that represents all ServiceAccounts. */
 export const ALL_ACCOUNTS = "*/*";
@@ -7,7 +7,7 @@ export const ALL_ACCOUNTS = "*/*";
 type LinkedKind = Pick<ServedApiType, "group" | "kind">;
 
 /** Whether the roles prove that no binding, in any namespace, lets the account write the status of any object of the type. */
-export function lacksStatusRight(account: string, type: LinkedKind, { statusRights: rights }: Links): boolean {
+export function lacksStatusRight(account: string, type: LinkedKind, { statusRights: rights }: RbacLinks): boolean {
   const { resource, provenFor } = rights?.types[linkKey(type)] ?? {};
   if (!rights || resource === undefined || provenFor?.includes(account) === false) return false;
   const covering = new Set([type.group, "*"].flatMap((group) => [`${group}/${resource}`, `${group}/*`]));
@@ -15,7 +15,7 @@ export function lacksStatusRight(account: string, type: LinkedKind, { statusRigh
 }
 
 /** Whether the account may write the status of no custom type, as after the deletion of its binding. */
-export function lacksAllStatusRights(account: string, { statusRights: rights }: Links): boolean {
+export function lacksAllStatusRights(account: string, { statusRights: rights }: RbacLinks): boolean {
   return rights !== undefined && statusesOf(account, rights).length === 0;
 }
 
@@ -27,7 +27,7 @@ function statusesOf(account: string, { grants }: StatusRights): readonly string[
 const NO_ACCOUNTS: TypeLinks = { byName: [], byGroup: [], clusterWide: [], releases: [] };
 
 /** Returns `links` plus, as `revoked`, the accounts that have lost their permission since `old`, until another account gets it. */
-export function withRevoked(links: Links, old: Links, types: readonly LinkedKind[]): Links {
+export function withRevoked(links: RbacLinks, old: RbacLinks, types: readonly LinkedKind[]): RbacLinks {
   const entries = types.flatMap((type): readonly (readonly [string, TypeLinks])[] => {
     const before = old.types[linkKey(type)] ?? NO_ACCOUNTS;
     const now = links.types[linkKey(type)] ?? NO_ACCOUNTS;

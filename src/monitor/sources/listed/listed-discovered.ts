@@ -8,19 +8,19 @@ import {
   type ProfiledType,
   type ServedApiType,
 } from "../../profiles/index.ts";
-import type { Delivery, DiscoveredDigests } from "../discovered/discovered-digests.ts";
+import type { DigestDelivery, DiscoveredDigests } from "../discovered/discovered-digests.ts";
 import {
   failedRequest,
   noResponse,
   NOT_LISTED_YET,
   type ObjectLimit,
-  type Refusal,
-  refusalOfPage,
-  unreadable,
-} from "../discovered/refusals.ts";
-import { severalAtOnce } from "../discovered/several.ts";
+  type Exclusion,
+  whyExcluded,
+  asUnreadable,
+} from "../discovered/exclusions.ts";
+import { runInParallel } from "../discovered/parallel.ts";
 import { type QuietListOptions, scopesOf } from "../scopes.ts";
-import type { Coverage } from "../source.ts";
+import type { DigestCoverage } from "../source.ts";
 import type { Unchecked, UnreadableType } from "../unchecked.ts";
 import { pluralOf } from "../unread.ts";
 
@@ -53,8 +53,8 @@ export class ListedDiscovered implements DiscoveredDigests {
   readonly #options: ListedDiscoveredOptions;
   readonly #client: ListerWatcher;
   #types: readonly ProfiledType[] = [];
-  #delivery: Delivery | undefined;
-  readonly #results: Map<ProfiledType, DigestList | Refusal> = new Map();
+  #delivery: DigestDelivery | undefined;
+  readonly #results: Map<ProfiledType, DigestList | Exclusion> = new Map();
   #objects = 0;
   /** When the API server last responded to a list, on the monotonic clock. */
   #answeredAt = 0;
@@ -64,7 +64,7 @@ export class ListedDiscovered implements DiscoveredDigests {
     this.#client = options.client.quiet();
   }
 
-  update(candidates: readonly ServedApiType[], delivery: Delivery): void {
+  update(candidates: readonly ServedApiType[], delivery: DigestDelivery): void {
     this.#types = candidates.map((type) => profiledType(type, undefined, "discovered"));
     this.#delivery = delivery;
   }
@@ -75,7 +75,7 @@ export class ListedDiscovered implements DiscoveredDigests {
     const { observer, keptLabels } = this.#delivery;
     const { clock, signal } = this.#options;
     this.#answeredAt = clock.monotonic();
-    await severalAtOnce(this.#types, clock, async (type) => {
+    await runInParallel(this.#types, clock, async (type) => {
       this.#results.set(type, await this.#list(type, keptLabels));
       this.#report();
     });
@@ -89,7 +89,7 @@ export class ListedDiscovered implements DiscoveredDigests {
     }
   }
 
-  coverageOf(type: ProfiledType): Coverage {
+  coverageOf(type: ProfiledType): DigestCoverage {
     const result = this.#results.get(type);
     return { knownUntil: result && "at" in result ? result.at : Number.NEGATIVE_INFINITY };
   }
@@ -108,17 +108,17 @@ export class ListedDiscovered implements DiscoveredDigests {
     });
   }
 
-  async #list(type: ProfiledType, keptLabels: KeptLabels): Promise<DigestList | Refusal> {
+  async #list(type: ProfiledType, keptLabels: KeptLabels): Promise<DigestList | Exclusion> {
     const { namespaces, timeoutMs, clock } = this.#options;
     if (clock.monotonic() - this.#answeredAt >= timeoutMs)
-      return unreadable("the API server has stopped answering lists: try again, or increase --request-timeout");
+      return asUnreadable("the API server has stopped answering lists: try again, or increase --request-timeout");
     const resource = digestResource(type, keptLabels);
     const at = clock.now();
     const objects: Digest[] = [];
     for (const scope of scopesOf(type, namespaces)) {
       try {
         for await (const page of this.#pages(resource, scope)) {
-          const exclusion = refusalOfPage(type, page, objects.length, this.#options);
+          const exclusion = whyExcluded(type, page, objects.length, this.#options);
           if (exclusion) return exclusion;
           // An aggregated API may ignore the limit, so a page can be too long for the arguments of one call.
           for (const object of page.items) objects.push(object as Digest);

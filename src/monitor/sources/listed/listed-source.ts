@@ -27,12 +27,12 @@ import { optionalTypes, requiredTypes } from "../checked-types.ts";
 import { OwnerDiscovery } from "../owner-discovery.ts";
 import { SavedSource } from "../saved-source.ts";
 import { cachedScope, eachNamespace } from "../scopes.ts";
-import type { Leases, SourceInfo } from "../source.ts";
+import type { KnownLeases, SourceInfo } from "../source.ts";
 import { UnreadParts } from "../unread.ts";
-import { type DigestChoice, WatchedDigests } from "../watched/watched-digests.ts";
+import { type DigestFilter, WatchedDigests } from "../watched/watched-digests.ts";
 import { ListedDiscovered, type TypesProgress } from "./listed-discovered.ts";
 
-export interface ListedOptions extends Partial<OwnerOptions>, DigestChoice {
+export interface ListedOptions extends Partial<OwnerOptions>, DigestFilter {
   readonly cluster: Pick<Cluster, "server" | "transport">;
   readonly userAgent: string;
   readonly namespaces: readonly string[];
@@ -59,7 +59,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
   readonly #discovery: Discovery;
   readonly #discovered: ListedDiscovered;
   readonly #notes: string[] = [];
-  #leases: Leases | undefined;
+  #leases: KnownLeases | undefined;
 
   constructor(options: ListedOptions) {
     const { cluster, userAgent, namespaces, ownerRules = [] } = options;
@@ -92,20 +92,20 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     return outage?.until === null ? { outage } : {};
   }
 
-  override leases(): Leases {
+  override leases(): KnownLeases {
     return this.#leases ?? super.leases();
   }
 
   /** Runs a task, and rejects with `EVALUATION_TIMEOUT` after `timeoutMs`. */
   async withinTimeout<T>(task: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { cluster, timeoutMs: ms, signal } = this.#options;
-    return await withTimeout({ clock: this.env.clock, ms, signal, timeoutError: () => timeoutError(cluster) }, task);
+    return await withTimeout({ clock: this.env.clock, ms, signal, timeoutError: () => apiTimeout(cluster) }, task);
   }
 
   /** Runs a task until `timeoutMs`. Unlike `withinTimeout`, it then lets the task end with what it has. */
   async #inTime(task: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const { cluster, signal, timeoutMs } = this.#options;
-    using deadline = new Deadline(this.env.clock, signal).set(timeoutMs, () => timeoutError(cluster));
+    using deadline = new Deadline(this.env.clock, signal).set(timeoutMs, () => apiTimeout(cluster));
     await task(deadline.signal);
     signal?.throwIfAborted();
   }
@@ -240,7 +240,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     const { details } = this.digests;
     await this.#inTime(async (signal) => {
       ask();
-      while (details.hasNewQuestions && !signal.aborted) {
+      while (details.hasNewRequests && !signal.aborted) {
         await details.refresh(signal);
         ask();
       }
@@ -258,13 +258,13 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
     const { cluster } = this.#options;
     // While etcd hangs, the API server still reports its version, so that is no proof that it answers.
     if (!outageOf(cluster, this.env.clock) && !Availability.of(cluster.transport).hasAnswered)
-      throw timeoutError(cluster);
+      throw apiTimeout(cluster);
   }
 
-  async #readLeases(): Promise<Leases> {
-    const list = async (namespaces: readonly string[]): Promise<Leases["items"]> => {
+  async #readLeases(): Promise<KnownLeases> {
+    const list = async (namespaces: readonly string[]): Promise<KnownLeases["items"]> => {
       const pages = await this.withinTimeout((signal) => this.#pagesOf(resources.leases, namespaces, signal));
-      return pages.flatMap(({ items }) => items as Leases["items"]);
+      return pages.flatMap(({ items }) => items as KnownLeases["items"]);
     };
     try {
       return { items: await list([]) };
@@ -285,7 +285,7 @@ function asFieldValue(text: string): string {
   return text.replaceAll(/[\\,=]/g, String.raw`\$&`);
 }
 
-export function timeoutError({ server, transport }: Pick<Cluster, "server" | "transport">): StalewatchError {
+export function apiTimeout({ server, transport }: Pick<Cluster, "server" | "transport">): StalewatchError {
   if (!Availability.of(transport).hasAnswered) {
     const remedy = "check it and the network, or increase --request-timeout";
     return new StalewatchError("EVALUATION_TIMEOUT", `the API server ${server} has not answered in time`, remedy);

@@ -8,7 +8,7 @@ import {
   type ApiRefusal,
   type TypeOrigin,
 } from "../../profiles/index.ts";
-import { type Links, noLinks, type StatusRights } from "../links/links.ts";
+import { type RbacLinks, noLinks, type StatusRights } from "../links/links.ts";
 import { type Unchecked, UNCHECKED_REASONS, type UnreadableType } from "../unchecked.ts";
 import type { Unread } from "../unread.ts";
 
@@ -28,7 +28,7 @@ export type DigestLine =
       readonly unread: readonly Unread[];
       readonly unchecked: readonly Unchecked[];
       readonly unreadable: readonly UnreadableType[];
-      readonly links: Links;
+      readonly links: RbacLinks;
     }
   | (DigestScope &
       (
@@ -90,7 +90,7 @@ function parseProfiles(json: Json): DigestLine {
   };
 }
 
-function linksIn({ links }: Json): Links {
+function linksIn({ links }: Json): RbacLinks {
   if (links === undefined) return noLinks("the recording has no links");
   check(links, "the links", { problem: "string?" });
   const { types, problem, lostTypes, statusRights } = links;

@@ -17,7 +17,7 @@ import {
 import type { Recording } from "../dump/format.ts";
 import type { UnreadParts } from "../unread.ts";
 import { type DigestLine, parseDigestLine } from "./digest-lines.ts";
-import { isEarlyEnd, type Line, linesOf } from "./lines.ts";
+import { isEarlyEnd, type RawLine, linesOf } from "./lines.ts";
 
 /**
  * Increases only if an earlier Stalewatch would misread the recording: new fields and types do not need it. Version 1 has
@@ -239,7 +239,7 @@ function reportEnd({ name, lastType, lastAt, cut }: RecordingEnd, gaps: Recordin
   else if (cut !== undefined) gaps.addRemark(`${name} is truncated after its END line`);
 }
 
-function isCutLine({ text, isOpen }: Line): boolean {
+function isCutLine({ text, isOpen }: RawLine): boolean {
   return isOpen === true && text.startsWith("{") && parseJson(text) === undefined;
 }
 
@@ -267,7 +267,7 @@ function describeOpenEnd(name: string, lastAt: number): string {
 }
 
 /** Returns undefined for an empty or skipped line. A list loses only its items that are beyond a limit, which count as undecodable. */
-function parseLineJson({ text, excess }: Line, where: string, skip: (message: string) => void): Json | undefined {
+function parseLineJson({ text, excess }: RawLine, where: string, skip: (message: string) => void): Json | undefined {
   const json = text.trim() === "" ? undefined : (JSON.parse(text) as unknown);
   if (json !== undefined && !isRecord(json)) throw new Error("it is not a JSON object");
   if (excess === undefined) return json;

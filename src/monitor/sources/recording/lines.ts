@@ -12,7 +12,7 @@ const ITEM_DEPTH = 3;
 const MIN_VALUE_LENGTH = 8;
 const TOO_MANY = "more than a million values";
 
-export interface Line {
+export interface RawLine {
   /** The JSON of the line, with `null` in place of each item that is beyond a limit. Empty if the line as a whole is. */
   readonly text: string;
   /** What is beyond a limit. Continues "it has". */
@@ -27,13 +27,13 @@ export function isEarlyEnd(error: unknown): boolean {
 }
 
 /** Yields the lines of a recording, within size limits. Blanks terminal text around a paste. Truncated gzip throws after its last line. */
-export async function* linesOf(bytes: Bytes): AsyncGenerator<Line, void, void> {
+export async function* linesOf(bytes: Bytes): AsyncGenerator<RawLine, void, void> {
   const paste = new PasteFilter();
   /** The start of a long line. As bytes it is outside of the heap, so that a small heap suffices to refuse it. */
   let start: Buffer[] = [];
   let size = 0;
-  const lineWith = (last: string): Line => {
-    const { text, excess }: Line =
+  const lineWith = (last: string): RawLine => {
+    const { text, excess }: RawLine =
       size > MAX_LINE_BYTES
         ? { text: "", excess: `more than ${MAX_LINE_BYTES >> 20} MiB` }
         : withinLimits(size === 0 ? last : Buffer.concat(start).toString());
@@ -69,7 +69,7 @@ interface JsonSize {
  * Cuts what is too large or too deep out of a line, because `JSON.parse` has no limits, and needs up to fifty times the memory of the text.
  * The limits of an object apply to each item of a list, and to the rest of the line.
  */
-function withinLimits(json: string): Line {
+function withinLimits(json: string): RawLine {
   const rest: JsonSize = { values: 0, length: 0 };
   const item = { values: 0, length: 0, start: 0 };
   const kept: string[] = [];

@@ -9,7 +9,7 @@ import {
   type Scope,
 } from "../../../runtime/kube/index.ts";
 import { type Digest, digestResource, type Profile, profiledType, type ProfiledType } from "../../profiles/index.ts";
-import type { ObjectLimit } from "../discovered/refusals.ts";
+import type { ObjectLimit } from "../discovered/exclusions.ts";
 import { type WatchSlot, WatchSlots } from "../discovered/watch-slots.ts";
 import { LinkReader } from "../links/link-reader.ts";
 import { findProfiledTypes, type TypesToCheck } from "../profiled-types.ts";
@@ -18,9 +18,9 @@ import { scopesOf } from "../scopes.ts";
 import { sortedByType } from "../unchecked.ts";
 import { RECORDED_ORIGINS, storedDigest } from "./digest-lines.ts";
 import type { RecordingFile } from "./format.ts";
-import { recordType, type TypeLines, type TypeOptions } from "./record-type.ts";
+import { recordType, type TypeLines, type RecordTypeOptions } from "./record-type.ts";
 
-export interface DigestOptions extends Pick<TypeOptions, "env">, ObjectLimit {
+export interface DigestOptions extends Pick<RecordTypeOptions, "env">, ObjectLimit {
   readonly client: ListerWatcher & Pick<KubeClient, "quiet">;
   readonly discovery: Discovery;
   readonly namespaces: readonly string[];
@@ -110,7 +110,8 @@ function typeFields({ group, version, kind, resource, namespaced, origin }: Prof
   return { group, version, kind, resource, namespaced, origin: RECORDED_ORIGINS[origin], profile };
 }
 
-interface TypeRecorder extends Pick<DigestOptions, "namespaces">, Pick<TypeOptions, "client" | "onProblem" | "env"> {
+interface TypeRecorder
+  extends Pick<DigestOptions, "namespaces">, Pick<RecordTypeOptions, "client" | "onProblem" | "env"> {
   readonly type: ProfiledType;
   readonly signal: AbortSignal;
   readonly linkReader: LinkReader;

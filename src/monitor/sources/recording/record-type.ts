@@ -34,7 +34,7 @@ interface ListFields {
   readonly undecodable: readonly object[] | undefined;
 }
 
-export interface TypeOptions {
+export interface RecordTypeOptions {
   readonly client: ListerWatcher;
   readonly resource: Resource;
   readonly scope: Scope;
@@ -46,7 +46,7 @@ export interface TypeOptions {
 }
 
 /** Lists and watches one type into a recording. Rejects with errors of the file, and with any other that is not the API server's. */
-export async function recordType(options: TypeOptions, signal: AbortSignal): Promise<void> {
+export async function recordType(options: RecordTypeOptions, signal: AbortSignal): Promise<void> {
   const { client, resource, scope, lines, onProblem, env } = options;
   const tasks = new Supervisor(signal);
   const sink: Sink<KubeObject> = {
@@ -69,7 +69,7 @@ export async function recordType(options: TypeOptions, signal: AbortSignal): Pro
 }
 
 /** Collects the pages of a list as text, and writes them as one line. */
-function listLine({ lines, onObject, env }: TypeOptions): Draft<KubeObject> {
+function listLine({ lines, onObject, env }: RecordTypeOptions): Draft<KubeObject> {
   const pages: string[] = [];
   const undecodable: object[] = [];
   const sentAt = new Date(env.clock.now()).toISOString();
@@ -92,7 +92,7 @@ function listLine({ lines, onObject, env }: TypeOptions): Draft<KubeObject> {
   };
 }
 
-function writeEvent({ lines, onObject }: TypeOptions, event: WatchEvent<KubeObject>): Promise<void> | undefined {
+function writeEvent({ lines, onObject }: RecordTypeOptions, event: WatchEvent<KubeObject>): Promise<void> | undefined {
   if (event.type === "BOOKMARK") return lines.bookmark(event.resourceVersion);
   if (!event.object) return undefined;
   onObject?.(event.object);

@@ -36,9 +36,9 @@ import { OwnerDiscovery } from "../owner-discovery.ts";
 import { cachedScope, eachNamespace } from "../scopes.ts";
 import { RecordingFile } from "./format.ts";
 import { type DigestOptions, recordDigests } from "./record-digests.ts";
-import { recordType, type TypeLines, type TypeOptions } from "./record-type.ts";
+import { recordType, type TypeLines, type RecordTypeOptions } from "./record-type.ts";
 
-export interface RecordOptions extends OwnerOptions, DigestOptions, Pick<TypeOptions, "onProblem"> {
+export interface RecordOptions extends OwnerOptions, DigestOptions, Pick<RecordTypeOptions, "onProblem"> {
   readonly client: ListerWatcher & Pick<KubeClient, "review" | "quiet">;
   readonly targets: readonly (Target | TargetGroup)[];
   readonly targetIntervalMs: number;
@@ -49,11 +49,15 @@ export interface RecordOptions extends OwnerOptions, DigestOptions, Pick<TypeOpt
  * Writes the lists and watch events of what the checks can read, and the caches of targets, until the signal aborts. Resolves when the
  * file is complete. Skips forbidden types. Rejects with `FILE_UNWRITABLE`.
  */
-export async function record(options: RecordOptions, signal: AbortSignal): Promise<void> {
+export async function recordCluster(options: RecordOptions, signal: AbortSignal): Promise<void> {
   const { namespaces, targets, path, env } = options;
   const file = await RecordingFile.create(path, env.clock);
   const parts = new Supervisor(signal);
-  const startType = (resource: Resource, namespace: string | undefined, onObject?: TypeOptions["onObject"]): void => {
+  const startType = (
+    resource: Resource,
+    namespace: string | undefined,
+    onObject?: RecordTypeOptions["onObject"],
+  ): void => {
     const scope = resource.namespaced && namespace !== undefined ? { namespace } : {};
     const lines = objectLines(file, resource, scope, options);
     // A replay cannot look up the pod that holds a lease, so it needs more than the pods of Jobs.

@@ -57,7 +57,7 @@ export class RecordedCaches {
     if (line.type === "TARGET") this.#addScrape(line.target, line.samples, line.sentAt ?? line.at);
   }
 
-  answers(): readonly RemoteCacheStatus[] {
+  statuses(): readonly RemoteCacheStatus[] {
     return [...this.#caches.values()].map(({ labels, storeVersion, lag }) => ({
       ...labels,
       storeVersion,

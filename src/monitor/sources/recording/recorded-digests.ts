@@ -1,12 +1,12 @@
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import { resourceName } from "../../../runtime/kube/index.ts";
 import type { Digest, ProfiledType } from "../../profiles/index.ts";
-import { type Details, noDetails } from "../details/details.ts";
-import { NOT_LISTED_YET, type Refusal, unreadable } from "../discovered/refusals.ts";
-import { type Links, noLinks } from "../links/links.ts";
+import { type DetailReader, noDetails } from "../details/details.ts";
+import { NOT_LISTED_YET, type Exclusion, asUnreadable } from "../discovered/exclusions.ts";
+import { type RbacLinks, noLinks } from "../links/links.ts";
 import { noLongerServed } from "../profiled-types.ts";
 import { eachNamespace } from "../scopes.ts";
-import type { Coverage, DigestObserver, DigestSource } from "../source.ts";
+import type { DigestCoverage, DigestObserver, DigestSource } from "../source.ts";
 import { sortedByType, type Unchecked, type UnreadableType } from "../unchecked.ts";
 import { pluralOf, type Unread, unreadIn } from "../unread.ts";
 import type { DigestLine } from "./digest-lines.ts";
@@ -34,8 +34,8 @@ interface RecordedType {
 export class RecordedDigests implements DigestSource {
   /** The namespaces that the recorder has watched. */
   namespaces: readonly string[] = [];
-  readonly details: Details = noDetails("a recording has none");
-  #links: Links = noLinks("the recording has no links");
+  readonly details: DetailReader = noDetails("a recording has none");
+  #links: RbacLinks = noLinks("the recording has no links");
   readonly #knownUntil: () => number;
   #observer: DigestObserver | undefined;
   /** By `resourceName`. */
@@ -84,7 +84,7 @@ export class RecordedDigests implements DigestSource {
   }
 
   /** Returns until when the recorder's watches worked. After that, a missed reaction would make the controller look stuck. */
-  coverageOf(type: ProfiledType, namespaces: readonly string[]): Coverage {
+  coverageOf(type: ProfiledType, namespaces: readonly string[]): DigestCoverage {
     const recorded = this.#types.get(resourceName(type));
     const failures = [...(recorded?.scopes.values() ?? [])].flatMap(({ failure, objects }) =>
       failure && objects.size > 0 ? failure.at : [],
@@ -116,7 +116,7 @@ export class RecordedDigests implements DigestSource {
     return [...failing, ...this.#unreadable.filter((one) => !isDelivered(one))];
   }
 
-  links(): Links {
+  links(): RbacLinks {
     return this.#links;
   }
 
@@ -215,11 +215,11 @@ function unlisted(at: number): RecordedScope {
 }
 
 /** Returns why a discovered type is unchecked. A failed watch is no reason: the recorder drops the type if the failure lasts. */
-function exclusionOf({ type, scopes }: RecordedType): Refusal | undefined {
+function exclusionOf({ type, scopes }: RecordedType): Exclusion | undefined {
   if (type.policy.isRequested) return undefined;
   for (const { isListed, undecodable } of scopes.values()) {
     if (!isListed) return NOT_LISTED_YET;
-    if (undecodable.size > 0) return unreadable("some of its objects could not be decoded");
+    if (undecodable.size > 0) return asUnreadable("some of its objects could not be decoded");
   }
   return undefined;
 }

@@ -23,7 +23,7 @@ const DENIED: ReadonlySet<string | undefined> = new Set(["Forbidden", "Unauthori
 const ONLY_METADATA = "the recording has only its metadata";
 
 /** An object that was added, updated or deleted. For an update, there is one for the old state and one for the new. */
-export type Change = readonly [Resource, DeepReadonly<KubeObject>];
+export type ChangedObject = readonly [Resource, DeepReadonly<KubeObject>];
 
 type RecordedEventHandler = (type: Resource, event: InformerEvent<KubeObject>) => void;
 
@@ -53,7 +53,7 @@ export class RecordedObjects {
   }
 
   /** Returns what changed. Throws an error that says in a few words why the line cannot be used. */
-  apply(line: RecordedLine): readonly Change[] {
+  apply(line: RecordedLine): readonly ChangedObject[] {
     this.#cause = line.type === "LISTED" ? "list" : "watch";
     switch (line.type) {
       case "LISTED":
@@ -99,7 +99,7 @@ export class RecordedObjects {
   }
 
   /** Applies a list. Deletes the objects that it lacks, unless it has undecodable ones without a name. */
-  #replace({ object: list, namespace, undecodable }: RecordedLine & { type: "LISTED" }): readonly Change[] {
+  #replace({ object: list, namespace, undecodable }: RecordedLine & { type: "LISTED" }): readonly ChangedObject[] {
     const itemType = itemTypeOf(list);
     const items = Array.isArray(list["items"]) ? (list["items"] as unknown[]) : [];
     const objects = items.map((item) => this.#decode({ ...itemType, ...(isRecord(item) ? item : {}) }));
@@ -122,17 +122,17 @@ export class RecordedObjects {
     ];
   }
 
-  #missing(resource: Resource, uids: ReadonlySet<string>, namespace: string | undefined): readonly Change[] {
+  #missing(resource: Resource, uids: ReadonlySet<string>, namespace: string | undefined): readonly ChangedObject[] {
     this.#snapshot.declare(resource);
     this.#notServed.delete(resource);
-    return [...this.#snapshot.list(resource)].flatMap((object): Change[] => {
+    return [...this.#snapshot.list(resource)].flatMap((object): ChangedObject[] => {
       const { metadata } = object;
       const isInScope = namespace === undefined || metadata.namespace === namespace;
       return isInScope && !uids.has(metadata.uid) ? [[resource, object]] : [];
     });
   }
 
-  #set(decoded: Change | undefined, hasOnlyMetadata: boolean): readonly Change[] {
+  #set(decoded: ChangedObject | undefined, hasOnlyMetadata: boolean): readonly ChangedObject[] {
     if (!decoded) return [];
     const [resource, read] = decoded;
     const object = hasOnlyMetadata ? asUndecodable({ metadata: read.metadata }) : read;
@@ -144,7 +144,7 @@ export class RecordedObjects {
     return (before ? [before, object] : [object]).map((state) => [resource, state]);
   }
 
-  #delete(change: Change | undefined): readonly Change[] {
+  #delete(change: ChangedObject | undefined): readonly ChangedObject[] {
     if (!change) return [];
     const [[resource, object], cause] = [change, this.#cause];
     this.#snapshot.delete(resource, object.metadata);
@@ -153,7 +153,7 @@ export class RecordedObjects {
   }
 
   /** Returns undefined for other types, and for an object without a name. */
-  #decode(json: Json): Change | undefined {
+  #decode(json: Json): ChangedObject | undefined {
     const { apiVersion, kind } = json;
     if (typeof apiVersion !== "string" || typeof kind !== "string") {
       throw new Error("an object has no apiVersion or no kind");

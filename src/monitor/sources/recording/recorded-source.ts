@@ -9,7 +9,7 @@ import type { DigestLine } from "./digest-lines.ts";
 import type { RecordedLine } from "./format.ts";
 import { RecordedCaches } from "./recorded-caches.ts";
 import { RecordedDigests } from "./recorded-digests.ts";
-import { type Change, RecordedObjects } from "./recorded-objects.ts";
+import { type ChangedObject, RecordedObjects } from "./recorded-objects.ts";
 
 /** The source that replays a recording. The caller applies it line by line, and the source shows the cluster as of the last one. */
 export class RecordedSource extends SavedSource {
@@ -48,7 +48,7 @@ export class RecordedSource extends SavedSource {
   }
 
   /** Returns the objects that have changed. Throws an error that says in a few words why the line cannot be used. */
-  apply(line: RecordedLine): readonly Change[] {
+  apply(line: RecordedLine): readonly ChangedObject[] {
     if (isDigestLine(line)) {
       this.digests.apply(line, line.at);
       return [];

@@ -7,7 +7,7 @@ import type { DigestObserver } from "../source.ts";
 /** An open finding is confirmed again after this time. */
 const CONFIRM_AGAIN_MS = 60_000;
 
-interface ConfirmationsOptions {
+interface WaitConfirmerOptions {
   readonly type: ProfiledType;
   readonly resource: Resource<Digest>;
   readonly client: ListerWatcher;
@@ -21,12 +21,12 @@ interface ConfirmationsOptions {
  * Compares waiting objects of one type with a live read. If our own watch missed a controller's reaction, the controller would look stuck,
  * so a wait counts only up to `confirmedAt`. Relists the cache if it keeps differing.
  */
-export class Confirmations {
-  readonly #options: ConfirmationsOptions;
+export class WaitConfirmer {
+  readonly #options: WaitConfirmerOptions;
   #confirmedAt: number = Number.NEGATIVE_INFINITY;
   #failure: { readonly problem: string; readonly times: number } | undefined;
 
-  constructor(options: ConfirmationsOptions) {
+  constructor(options: WaitConfirmerOptions) {
     this.#options = options;
   }
 
@@ -62,7 +62,7 @@ export class Confirmations {
     const { type, client, resource } = this.#options;
     const { name, namespace } = cached.metadata;
     const fieldSelector = [`metadata.name=${name}`, type.profile.fieldSelector].filter(Boolean).join(",");
-    const live = await firstOf(client, resource, { fieldSelector, ...(namespace && { namespace }), signal });
+    const live = await listFirst(client, resource, { fieldSelector, ...(namespace && { namespace }), signal });
     return live && waitsAlike(live, cached) ? undefined : `it has missed a change of ${name}`;
   }
 }
@@ -83,7 +83,7 @@ function reactionFields(digest: Digest): object {
 }
 
 /** Reads at most one object. */
-export async function firstOf(
+export async function listFirst(
   client: ListerWatcher,
   resource: Resource<Digest>,
   options: ListOptions,

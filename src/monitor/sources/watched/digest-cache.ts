@@ -22,13 +22,13 @@ import {
   whyFailed,
 } from "../../../runtime/kube/index.ts";
 import { type Digest, digestResource, type KeptLabels, type ProfiledType, scheduler } from "../../profiles/index.ts";
-import { noResponse, unreadable } from "../discovered/refusals.ts";
+import { noResponse, asUnreadable } from "../discovered/exclusions.ts";
 import { cacheName, scopesOf } from "../scopes.ts";
-import type { Coverage, DigestObserver } from "../source.ts";
+import type { DigestCoverage, DigestObserver } from "../source.ts";
 import type { UnreadableType } from "../unchecked.ts";
 import { pluralOf, type Unread, unreadIn } from "../unread.ts";
 import type { WatchSlot } from "../discovered/watch-slots.ts";
-import { Confirmations, firstOf } from "./confirmations.ts";
+import { WaitConfirmer, listFirst } from "./confirmations.ts";
 import type { JobPods } from "./job-pods.ts";
 
 export interface DigestCacheOptions {
@@ -73,7 +73,7 @@ export class DigestCache {
   readonly #denied: Map<string | undefined, string> = new Map();
   readonly #stop: AbortController = new AbortController();
   readonly #tasks: Supervisor;
-  readonly #confirmations: Confirmations;
+  readonly #confirmations: WaitConfirmer;
   #confirming: Promise<void> | undefined;
   /** Whether the observer has received the type. */
   #isDelivered = false;
@@ -87,7 +87,7 @@ export class DigestCache {
     this.#options = options;
     this.#tasks = new Supervisor(AbortSignal.any([this.#stop.signal, ...(options.slot ? [options.slot.signal] : [])]));
     this.#resource = digestResource(type, options.keptLabels);
-    this.#confirmations = new Confirmations({
+    this.#confirmations = new WaitConfirmer({
       ...options,
       type,
       resource: this.#resource,
@@ -129,7 +129,7 @@ export class DigestCache {
       const { namespace } = scope;
       if (this.#caches.has(namespace)) continue;
       try {
-        await firstOf(client, this.#resource, { ...trialListOptions(scope), signal });
+        await listFirst(client, this.#resource, { ...trialListOptions(scope), signal });
         signal.throwIfAborted();
       } catch (error) {
         if (signal.aborted) return;
@@ -203,7 +203,7 @@ export class DigestCache {
     return this.#confirmations.confirmedAt;
   }
 
-  coverage(namespaces: readonly string[]): Coverage {
+  coverage(namespaces: readonly string[]): DigestCoverage {
     return { knownUntil: this.confirmedAt, problem: unreadIn(this.unread(), namespaces)[0]?.message };
   }
 
@@ -239,7 +239,7 @@ export class DigestCache {
     using deadline = new Deadline(this.#options.env.clock, signal);
     await this.#confirmations.confirm(deadline.set(CONFIRM_TIMEOUT_MS, () => noResponse(CONFIRM_TIMEOUT_MS)).signal);
     const problem = this.#confirmations.problemAfter(MAX_FAILED_CONFIRMATIONS);
-    if (problem !== undefined) slot.refuse(unreadable(`its cache is not up to date: ${problem}`));
+    if (problem !== undefined) slot.exclude(asUnreadable(`its cache is not up to date: ${problem}`));
   }
 
   /** Returns the cache that has this object now. */

@@ -10,26 +10,26 @@ import type { ThresholdRules } from "../../findings/index.ts";
 import type { HeadWatch } from "../../lag/index.ts";
 import { type Digest, profiledType, type ProfiledType } from "../../profiles/index.ts";
 import { ListedDetails } from "../details/listed-details.ts";
-import type { ObjectLimit } from "../discovered/refusals.ts";
+import type { ObjectLimit } from "../discovered/exclusions.ts";
 import type { DiscoveredDigests } from "../discovered/discovered-digests.ts";
 import { LinkReader } from "../links/link-reader.ts";
-import type { Links } from "../links/links.ts";
+import type { RbacLinks } from "../links/links.ts";
 import { findProfiledTypes, noLongerServed, type WantedTypes } from "../profiled-types.ts";
-import type { Coverage, DigestObserver, DigestSource } from "../source.ts";
+import type { DigestCoverage, DigestObserver, DigestSource } from "../source.ts";
 import { StatusSchemas } from "../status-schemas.ts";
 import { sortedByType, type Unchecked, type UnreadableType } from "../unchecked.ts";
 import { pluralOf, type Unread } from "../unread.ts";
 import { DigestCache, type DigestCacheOptions } from "./digest-cache.ts";
 
 /** Which objects to read for controllers. */
-export interface DigestChoice extends Partial<Pick<WantedTypes, "profiles" | "isOnlyControlPlane">>, ObjectLimit {
+export interface DigestFilter extends Partial<Pick<WantedTypes, "profiles" | "isOnlyControlPlane">>, ObjectLimit {
   /** The user's thresholds. Digests keep the labels that these and `selector` select by. */
   readonly thresholds?: ThresholdRules | undefined;
   readonly selector?: string | undefined;
 }
 
 interface WatchedDigestsOptions
-  extends DigestChoice, Pick<DigestCacheOptions, "namespaces" | "jobPods" | "env">, Pick<DigestSource, "headOf"> {
+  extends DigestFilter, Pick<DigestCacheOptions, "namespaces" | "jobPods" | "env">, Pick<DigestSource, "headOf"> {
   readonly client: KubeClient;
   readonly discovery: Discovery;
   /** The reader of the discovered types. The caller runs it. */
@@ -106,11 +106,11 @@ export class WatchedDigests implements DigestSource {
     if (!this.#options.isOnlyControlPlane) await this.#linkReader.refresh(signal);
   }
 
-  doubtLinks(): void {
+  relistRolesSoon(): void {
     this.#linkReader.noteTrouble();
   }
 
-  links(): Links {
+  links(): RbacLinks {
     return this.#linkReader.links;
   }
 
@@ -180,7 +180,7 @@ export class WatchedDigests implements DigestSource {
     await Promise.all(Array.from(this.#caches.values(), (cache) => cache.close()));
   }
 
-  coverageOf(type: ProfiledType, namespaces: readonly string[]): Coverage {
+  coverageOf(type: ProfiledType, namespaces: readonly string[]): DigestCoverage {
     const { discovered } = this.#options;
     if (discovered && !type.policy.isRequested) return discovered.coverageOf(type);
     return this.#caches.get(resourceName(type))?.coverage(namespaces) ?? { knownUntil: this.#options.env.clock.now() };

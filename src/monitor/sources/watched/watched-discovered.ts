@@ -1,9 +1,9 @@
 import { type Env, Supervisor } from "../../../runtime/base/index.ts";
 import type { ProfiledType, ServedApiType } from "../../profiles/index.ts";
 import { WatchSlots, type WatchSlotsOptions } from "../discovered/watch-slots.ts";
-import type { Delivery, DiscoveredDigests } from "../discovered/discovered-digests.ts";
-import { NOT_LISTED_YET } from "../discovered/refusals.ts";
-import type { Coverage } from "../source.ts";
+import type { DigestDelivery, DiscoveredDigests } from "../discovered/discovered-digests.ts";
+import { NOT_LISTED_YET } from "../discovered/exclusions.ts";
+import type { DigestCoverage } from "../source.ts";
 import type { Unchecked, UnreadableType } from "../unchecked.ts";
 import { pluralOf } from "../unread.ts";
 import { DigestCache } from "./digest-cache.ts";
@@ -17,14 +17,14 @@ export class WatchedDiscovered implements DiscoveredDigests {
   readonly #options: WatchedDiscoveredOptions;
   readonly #slots: WatchSlots;
   readonly #caches: Map<ProfiledType, DigestCache> = new Map();
-  #delivery: Delivery | undefined;
+  #delivery: DigestDelivery | undefined;
 
   constructor(options: WatchedDiscoveredOptions) {
     this.#options = options;
     this.#slots = new WatchSlots(options);
   }
 
-  update(candidates: readonly ServedApiType[], delivery: Delivery): void {
+  update(candidates: readonly ServedApiType[], delivery: DigestDelivery): void {
     this.#delivery = delivery;
     this.#slots.setCandidates(candidates);
   }
@@ -58,7 +58,7 @@ export class WatchedDiscovered implements DiscoveredDigests {
     );
   }
 
-  coverageOf(type: ProfiledType): Coverage {
+  coverageOf(type: ProfiledType): DigestCoverage {
     return { knownUntil: this.#caches.get(type)?.confirmedAt ?? Number.NEGATIVE_INFINITY };
   }
 

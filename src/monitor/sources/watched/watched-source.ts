@@ -19,20 +19,20 @@ import {
 import { HeadSet, type HeadWatch, LocalCaches } from "../../lag/index.ts";
 import { isBuiltIn, lookupResources, type OwnerOptions, type OwnerRules } from "../../objects/index.ts";
 import { type Target, targetCacheView, type TargetGroup, Targets } from "../../targets/index.ts";
-import { skipUndecodable } from "../changes.ts";
+import { skipUndecodable } from "../skip-undecodable.ts";
 import { cachedScope } from "../scopes.ts";
-import type { Leases, ScrapedProcess, ServerLag, Source, SourceInfo } from "../source.ts";
+import type { KnownLeases, ScrapedProcess, ServerLag, ObjectSource, SourceInfo } from "../source.ts";
 import { pluralOf, UnreadParts } from "../unread.ts";
 import { addUnread, type CacheHealth, listProblem } from "./cache-health.ts";
 import { CachedObjects } from "./cached-objects.ts";
 import { asCacheOf, CheckedCaches, isExpected } from "./checked-caches.ts";
 import { JobPods } from "./job-pods.ts";
 import { serverLagOf } from "./server-lag.ts";
-import { type DigestChoice, WatchedDigests } from "./watched-digests.ts";
+import { type DigestFilter, WatchedDigests } from "./watched-digests.ts";
 import { WatchedDiscovered } from "./watched-discovered.ts";
 import { type WatchedResource, WatchedResources } from "./watched-resources.ts";
 
-export interface WatchedOptions extends Partial<OwnerOptions>, DigestChoice {
+export interface WatchedOptions extends Partial<OwnerOptions>, DigestFilter {
   /** The caller closes its connections after `run` has returned. */
   readonly cluster: Pick<Cluster, "server" | "transport">;
   readonly namespaces?: readonly string[];
@@ -62,7 +62,7 @@ const WATCH_INTERVAL_MS = 250;
 const KUEUE = lookupResources.workloads.group;
 
 /** The source that watches a cluster: permanently in the sidecar, for a while in `stalewatch lag` and `--watch`. It never writes. */
-export class WatchedSource implements Source {
+export class WatchedSource implements ObjectSource {
   readonly namespaces: readonly string[];
   readonly isOnce = false;
   readonly startedAt: number;
@@ -120,7 +120,7 @@ export class WatchedSource implements Source {
   }
 
   /** Returns the loops that the caller must run, each until the signal aborts. */
-  tasks(): readonly Task[] {
+  tasks(): readonly SourceTask[] {
     const { discovery, targets, watchedResources, digests, heads } = this;
     const optional = [this.#allLeases ?? [], this.#discovered ?? []].flat();
     return [discovery, targets, watchedResources, digests, heads, this.#localCaches, ...optional];
@@ -169,7 +169,7 @@ export class WatchedSource implements Source {
     this.caches.follow(type, skipUndecodable(handler));
   }
 
-  leases(): Leases {
+  leases(): KnownLeases {
     const all = this.#allLeases && asCacheOf(this.#allLeases, resources.leases);
     const caches = all?.hasSynced() ? [all] : this.caches.of(resources.leases);
     const items = caches.flatMap(({ lister }) => lister.list().filter((lease) => !isUndecodable(lease)));
@@ -270,6 +270,6 @@ export class WatchedSource implements Source {
   }
 }
 
-export interface Task {
+export interface SourceTask {
   run(options: { readonly signal: AbortSignal }): Promise<void>;
 }

@@ -11,7 +11,7 @@ import type { Unchecked } from "../unchecked.ts";
 import { describeUndecodable } from "../unread.ts";
 
 /** Why a discovered type is left unchecked: it is forbidden, unreadable or too large, or there are too many types. */
-export type Refusal = Omit<Unchecked, "type">;
+export type Exclusion = Omit<Unchecked, "type">;
 
 export interface ObjectLimit {
   /** The most objects that one discovered type may have, in all namespaces together. Defaults to 50,000. */
@@ -24,20 +24,20 @@ export const MAX_WATCHED_TYPES = 200;
 
 const ADD_PROFILE = "name it in --controllers to check it anyway";
 
-export const TOO_MANY_TYPES: Refusal = {
+export const TOO_MANY_TYPES: Exclusion = {
   reason: "limit",
   message: `only ${MAX_WATCHED_TYPES} types without a profile are watched: ${ADD_PROFILE}`,
 };
 
-export const NOT_LISTED_YET: Refusal = unreadable("it has not been listed yet");
+export const NOT_LISTED_YET: Exclusion = asUnreadable("it has not been listed yet");
 
-export function unreadable(message: string): Refusal {
+export function asUnreadable(message: string): Exclusion {
   return { reason: "unreadable", message: oneLine(message) };
 }
 
-export function failedRequest(error: unknown, verb: "list" | "watch", namespace: string | undefined): Refusal {
+export function failedRequest(error: unknown, verb: "list" | "watch", namespace: string | undefined): Exclusion {
   const where = namespace === undefined ? "" : ` in namespace ${namespace}`;
-  if (!isForbidden(error)) return unreadable(`its ${verb} fails${where}: ${whyFailed(error)}`);
+  if (!isForbidden(error)) return asUnreadable(`its ${verb} fails${where}: ${whyFailed(error)}`);
   const message = `it may not be ${verb}ed${where}: grant list and watch to check it`;
   return { reason: "forbidden", message: oneLine(message) };
 }
@@ -46,22 +46,22 @@ export function noResponse(ms: number): Error {
   return new Error(`no response within ${formatDuration(ms)}`);
 }
 
-export function undecodableIn(type: ServedApiType, object: UndecodableObject): Refusal {
-  return unreadable(describeUndecodable(type, object));
+export function undecodableIn(type: ServedApiType, object: UndecodableObject): Exclusion {
+  return asUnreadable(describeUndecodable(type, object));
 }
 
-export function refusalOfCount(objects: number, { maxObjects = MAX_OBJECTS }: ObjectLimit): Refusal | undefined {
+export function whyTooMany(objects: number, { maxObjects = MAX_OBJECTS }: ObjectLimit): Exclusion | undefined {
   if (objects <= maxObjects) return undefined;
   return { reason: "too-many-objects", message: `it has more than ${maxObjects} objects: ${ADD_PROFILE}` };
 }
 
 /** Returns why a page of a list excludes its type, if it does. `before` counts the objects of earlier pages and of other namespaces. */
-export function refusalOfPage(
+export function whyExcluded(
   type: ServedApiType,
   page: ListPage<KubeObject>,
   before: number,
   limit: ObjectLimit,
-): Refusal | undefined {
+): Exclusion | undefined {
   const { items, undecodable: [first] = [], remainingItemCount = 0 } = page;
-  return refusalOfCount(before + items.length + remainingItemCount, limit) ?? (first && undecodableIn(type, first));
+  return whyTooMany(before + items.length + remainingItemCount, limit) ?? (first && undecodableIn(type, first));
 }

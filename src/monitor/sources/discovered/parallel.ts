@@ -7,7 +7,7 @@ const SLOW_MS = 1_000;
 const MAX_RUNNING = 24;
 
 /** Runs a task for each item, several at a time, so that slow ones do not block the others. A task must not reject. */
-export async function severalAtOnce<T>(
+export async function runInParallel<T>(
   items: readonly T[],
   clock: Clock,
   task: (item: T) => Promise<void>,

@@ -5,7 +5,7 @@ import type { Recording } from "../dump/format.ts";
 const MAX_HELD_BYTES = 128 << 20;
 
 /** Returns two readers of one recording, for `--owners generic`. One that is not a file on disk is held in memory, up to 128 MiB. */
-export async function twice(recording: Recording): Promise<readonly [Recording, Recording]> {
+export async function openTwice(recording: Recording): Promise<readonly [Recording, Recording]> {
   const { name, reopen } = recording;
   if (reopen) return [recording, { name, bytes: { [Symbol.asyncIterator]: () => reopen()[Symbol.asyncIterator]() } }];
   const chunks: Uint8Array[] = [];
