@@ -3,7 +3,7 @@ import { aligned, stepLines } from "./job.ts";
 import { renderLog } from "./log.ts";
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import {
-  checksOf,
+  ruledOutLines,
   hasProblem,
   type TypeCoverage,
   typeCoverage,
@@ -141,7 +141,7 @@ export function remarksOf({ finding, log }: ShownController): readonly string[] 
   const { causedBy, silencedUntil } = finding ?? {};
   return [
     ...(log?.line ? [oneLine(logSentence(log.line))] : []),
-    ...checksOf(finding).map(oneLine),
+    ...ruledOutLines(finding).map(oneLine),
     ...(causedBy ? [oneLine(`Caused by ${causedBy.check} of ${nameOf(causedBy)}.`)] : []),
     ...(silencedUntil === undefined ? [] : [oneLine(`Silenced until ${silencedUntil}.`)]),
   ];

@@ -28,7 +28,7 @@ import {
   type JobsEvaluation,
   type JobsQuery,
 } from "../jobs/index.ts";
-import type { LogWish } from "../logs/index.ts";
+import type { WantedLog } from "../logs/index.ts";
 import { isInNamespaces, type ObjectFilter, type ObjectSource } from "../sources/index.ts";
 
 /** The three reports about a source. Commands, routes, metrics and the page all use these. */
@@ -40,7 +40,7 @@ export interface Answers {
 
 export interface AnswersWithLogs extends Answers {
   /** Returns the container logs that could explain the findings of `controllers`. The caller reads them. */
-  wantedLogs(query: ControllersQuery): readonly LogWish[];
+  wantedLogs(query: ControllersQuery): readonly WantedLog[];
 }
 
 export type Feature = keyof Answers;
@@ -116,7 +116,7 @@ export class Features implements AnswersWithLogs {
     return this.useControllers().views(query, this.#findingsOfControllers());
   }
 
-  wantedLogs(query: ControllersQuery): readonly LogWish[] {
+  wantedLogs(query: ControllersQuery): readonly WantedLog[] {
     return this.useControllers().wantedLogs(query, this.#findingsOfControllers());
   }
 

@@ -1,6 +1,6 @@
 import { type Clock, Deadline, messageOf, sleep, systemClock } from "../../runtime/base/index.ts";
 import { isFinishedJob, resources } from "../../runtime/kube/index.ts";
-import { type FollowedObjects, Inspection, LOOP_WINDOW_MS } from "../controllers/index.ts";
+import { type FollowedObjects, CommandInputs, LOOP_WINDOW_MS } from "../controllers/index.ts";
 import { cronJobTypes } from "../cronjobs/index.ts";
 import { mayFollowFromControlPlane } from "../findings/index.ts";
 import {
@@ -50,7 +50,7 @@ export async function askCluster<A>(
   await using source = new ListedSource({ ...options, signal, isOnlyControlPlane: feature === "jobs" });
   const { clock } = source.env;
   let evaluation: JobsEvaluation = new OfflineEvaluation(source.snapshot, { types: [] });
-  const inspection = new Inspection();
+  const inspection = new CommandInputs();
   const logs = options.inspect?.logTimeoutMs === undefined ? undefined : new CommandLogs();
   const features = new Features(source, () => evaluation, { ...options, inspection, logs }, source.env);
   if (feature === "cronJobs") {
@@ -118,7 +118,7 @@ async function readLastEvents(source: ListedSource, features: Features, options:
 async function inspect(
   source: ListedSource,
   features: Features,
-  inspection: Inspection,
+  inspection: CommandInputs,
   logs: CommandLogs | undefined,
   options: ClusterOptions,
 ): Promise<void> {

@@ -1,6 +1,6 @@
 import { pluralize, StalewatchError, systemClock } from "../../runtime/base/index.ts";
 import { type Resource, resources } from "../../runtime/kube/index.ts";
-import { Inspection } from "../controllers/index.ts";
+import { CommandInputs } from "../controllers/index.ts";
 import { CommandLogs, type LogFiles } from "../logs/index.ts";
 import { cronJobTypes } from "../cronjobs/index.ts";
 import type { OnceOptions } from "../jobs/index.ts";
@@ -53,7 +53,7 @@ export async function answersOfFiles(feature: Feature, options: FilesOptions): P
   if (recording) return answersOfRecording(feature, recording, dump, options);
   if (feature === "controllers") requireControllers(dump, digests, options);
   else requireJobs(feature, dump, options);
-  const inspection = new Inspection();
+  const inspection = new CommandInputs();
   const logs = dump.logs.isEmpty || options.inspect?.logTimeoutMs === undefined ? undefined : new CommandLogs();
   const ofDump = answersOfDump(dump, digests, { ...options, inspection, logs });
   const answers = withUnmatched(ofDump, dump, digests, options);
@@ -64,7 +64,7 @@ export async function answersOfFiles(feature: Feature, options: FilesOptions): P
 
 async function readProgramLogs(
   answers: AnswersWithLogs,
-  inspection: Inspection,
+  inspection: CommandInputs,
   logs: CommandLogs,
   dump: Dump,
   options: FilesOptions,

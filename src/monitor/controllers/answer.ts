@@ -68,7 +68,7 @@ export interface ControllerView {
   readonly objects: { readonly total: number; readonly failing: number; readonly paused: number };
   readonly waiting: number;
   /** The oldest first. `?limit=` limits the list. */
-  readonly waitingObjects: readonly WaitingObject[];
+  readonly waitingObjects: readonly WaitingObjectView[];
   /** The oldest first. `?limit=` limits the list. */
   readonly loops: readonly LoopView[];
   /** When it last answered or ran. */
@@ -90,7 +90,7 @@ export interface ControllerView {
 
 export type StatusAndWhy = Pick<ControllerView, "status" | "why">;
 
-export interface WaitingObject extends ObjectName {
+export interface WaitingObjectView extends ObjectName {
   readonly reason: WaitReason;
   /** What it waits in or for, such as a finalizer or a condition. */
   readonly detail?: string;

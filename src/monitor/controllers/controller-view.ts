@@ -6,36 +6,36 @@ import { pluralOf } from "../sources/index.ts";
 import type { ControllerView, StatusAndWhy } from "./answer.ts";
 import { PENDING_AFTER_MS } from "./causes/gather.ts";
 import type { KeptCauses } from "./causes/kept-causes.ts";
-import { type Examined, investigate, withStartOfLoop } from "./investigate.ts";
+import { type ExaminedType, investigate, withStartOfLoop } from "./investigate.ts";
 import { assess, findingAt, severityOfLoop } from "./followed/assess.ts";
 import { conventionOf, followsConvention, isUndated } from "./coverage.ts";
 import type { ResponseTimes } from "./delays/response-times.ts";
-import { findingOf, silencedUntil, timeText, worstOf } from "./problems/problem.ts";
+import { controllerFinding, silencedUntil, timeText, worstOf } from "./problems/problem.ts";
 import { conversionProblem } from "./problems/unreadable-type.ts";
-import { silenceProblem } from "./problems/silence.ts";
+import { noAnswerProblem } from "./problems/no-answer.ts";
 import { loopProblem } from "./problems/write-loop.ts";
-import { describeStop, evidenceOf, objectsOf } from "./process/diagnosis.ts";
-import { tellingWords } from "./process/names.ts";
+import { describeStop, processFacts, objectsOf } from "./process/diagnosis.ts";
+import { distinctWords } from "./process/names.ts";
 import { isTested, isUninstalled, missingAcknowledgement } from "./problems/severity.ts";
-import type { QueryContext, Row, ControllerObjects } from "./row.ts";
+import type { QueryContext, ControllerRow, ControllerObjects } from "./row.ts";
 import { aliasesOf } from "./rows.ts";
-import { calmStatus, durationsView, loopView, responseView, timeOrNull, waitingObject, workloadView } from "./views.ts";
+import { baseStatus, durationsView, loopView, responseView, timeOrNull, waitingObject, workloadView } from "./views.ts";
 
 interface ViewContext extends QueryContext {
   readonly times: ResponseTimes;
   readonly keptCauses: KeptCauses;
   /** Returns the stopped controller on which an object depends. */
-  readonly stoppedDependencyOf: (type: ProfiledType, object: Digest) => Row | undefined;
+  readonly stoppedDependencyOf: (type: ProfiledType, object: Digest) => ControllerRow | undefined;
 }
 
 /** Builds the JSON of each row, with its status and worst finding. Omits rows without a profile, a convention, a process and a finding. */
 export function controllerViews(
-  rows: readonly Row[],
+  rows: readonly ControllerRow[],
   query: QueryContext,
   history: Pick<ViewContext, "times" | "keptCauses">,
 ): readonly ControllerView[] {
   const stopped = rows.filter(({ process }) => process.stoppedAt !== undefined);
-  const stoppedDependencyOf = ({ group }: ProfiledType, { refersTo }: Digest): Row | undefined =>
+  const stoppedDependencyOf = ({ group }: ProfiledType, { refersTo }: Digest): ControllerRow | undefined =>
     stopped.find(({ byType }) =>
       byType.some(({ waits: { type } }) => type.kind === refersTo && domainOf(type.group) === domainOf(group)),
     );
@@ -53,11 +53,11 @@ export function controllerViews(
 
 /** Whether the field manager of a custom type's status has a name that identifies a program. */
 function hasNamedWriter({ waits: { type, stats } }: ControllerObjects): boolean {
-  return !isOfKubernetes(type.group) && tellingWords(stats.manager ?? "").length > 0;
+  return !isOfKubernetes(type.group) && distinctWords(stats.manager ?? "").length > 0;
 }
 
 /** Each type is assessed alone, because the watch of one can be dead while the controller answers the others. */
-function controllerView(given: Row, context: ViewContext): ControllerView {
+function controllerView(given: ControllerRow, context: ViewContext): ControllerView {
   const { now, limit, isOnce, times } = context;
   const row = withStartOfLoop(given, context);
   const { name, program, byType, process, unreadable = [], unchecked } = row;
@@ -93,10 +93,10 @@ function controllerView(given: Row, context: ViewContext): ControllerView {
       const durations = durationsView(account);
       return durations ? { interval, ...durations } : [];
     }),
-    finding: isShown ? findingOf(name, program, worst) : null,
+    finding: isShown ? controllerFinding(name, program, worst) : null,
     ...log,
     evidence: [
-      ...evidenceOf(process),
+      ...processFacts(process),
       ...facts,
       ...guessedTypes(row),
       ...missingRoles(row, context),
@@ -109,17 +109,17 @@ function withEarlyError(calm: StatusAndWhy, why: string | undefined): StatusAndW
   return why === undefined || calm.status === "unknown" ? calm : { status: "pending", why };
 }
 
-function guessedTypes({ guessed = [], process }: Row): readonly string[] {
+function guessedTypes({ guessed = [], process }: ControllerRow): readonly string[] {
   const isShown = guessed.length > 0 && !process.link?.isGuess;
   return isShown ? [`Only its name suggests that it also answers ${guessed.join(", ")}`] : [];
 }
 
-function missingRoles({ byType, process }: Row, { links }: ViewContext): readonly string[] {
+function missingRoles({ byType, process }: ControllerRow, { links }: ViewContext): readonly string[] {
   const needsRoles = process.link !== undefined && byType.some(({ waits }) => !isOfKubernetes(waits.type.group));
   return needsRoles && links.problem !== undefined ? [oneLine(`Roles were not read: ${links.problem}`)] : [];
 }
 
-function examine(objects: ControllerObjects, row: Row, context: ViewContext): Examined {
+function examine(objects: ControllerObjects, row: ControllerRow, context: ViewContext): ExaminedType {
   const { now, isSelected, thresholds } = context;
   const { type } = objects.waits;
   objects.waits.isUninstalled = isUninstalled(row.process, type, now);
@@ -134,7 +134,7 @@ function examine(objects: ControllerObjects, row: Row, context: ViewContext): Ex
     .map(({ object }) => context.stoppedDependencyOf(type, object))
     .find((other) => other !== undefined && other !== row);
   const problems = [
-    silenceProblem({ objects, row, assessment, dependency }, context),
+    noAnswerProblem({ objects, row, assessment, dependency }, context),
     ...loops.map((loop) => {
       const severity = severityOfLoop(loop, thresholds, now);
       const until = silencedUntil([loop.object, ...objectsOf(row.process)], writeLoop.id, now);
@@ -145,8 +145,8 @@ function examine(objects: ControllerObjects, row: Row, context: ViewContext): Ex
 }
 
 function statusWithoutFinding(
-  row: Row,
-  examined: readonly Examined[],
+  row: ControllerRow,
+  examined: readonly ExaminedType[],
   lastAnswerAt: number,
   context: ViewContext,
 ): StatusAndWhy {
@@ -161,14 +161,14 @@ function statusWithoutFinding(
   const isPending =
     examined.some(({ loops }) => loops.length > 0) ||
     waits.some(({ sinceMs, graceMs }) => now - sinceMs - graceMs >= PENDING_AFTER_MS);
-  const calm = calmStatus({ problem, isPending, lastAnswerAt, now });
+  const calm = baseStatus({ problem, isPending, lastAnswerAt, now });
   if (calm.status !== "idle") return calm;
-  if (waits.length > 0) return calmStatus({ problem, isPending: true, lastAnswerAt, now });
+  if (waits.length > 0) return baseStatus({ problem, isPending: true, lastAnswerAt, now });
   return { ...calm, why: whyIdle(row) ?? calm.why };
 }
 
 /** Returns a more exact reason for the status `idle`. Undefined if the usual sentence says enough. */
-function whyIdle({ byType, unchecked: [unread] = [] }: Row): string | undefined {
+function whyIdle({ byType, unchecked: [unread] = [] }: ControllerRow): string | undefined {
   if (unread) return `Only its process is checked, and no object of ${unread.type}: ${unread.message}`;
   const types = byType.map(({ waits }) => waits);
   const unproven = types.find(({ type, hasReconciled, size }) => type.isAssumed && !hasReconciled && size > 0);
@@ -180,7 +180,7 @@ function whyIdle({ byType, unchecked: [unread] = [] }: Row): string | undefined 
   return isUnnamed ? `No answer was seen in the last hour, and no ${only.kind} waits` : undefined;
 }
 
-function whyUnread({ byType, unreadable = [] }: Row, { coverageOf }: ViewContext): string | undefined {
+function whyUnread({ byType, unreadable = [] }: ControllerRow, { coverageOf }: ViewContext): string | undefined {
   return [
     ...byType.map(({ waits }) => coverageOf(waits.type).problem),
     ...unreadable.map(({ type, message }) => `cannot read ${pluralOf(type)}: ${message}`),
@@ -190,8 +190,8 @@ function whyUnread({ byType, unreadable = [] }: Row, { coverageOf }: ViewContext
 /** Adds the time at which the waits, or the stop of the process, become a finding. */
 function withDeadline(
   calm: StatusAndWhy,
-  { process }: Row,
-  examined: readonly Examined[],
+  { process }: ControllerRow,
+  examined: readonly ExaminedType[],
   context: ViewContext,
 ): StatusAndWhy & Pick<ControllerView, "findingAt"> {
   const { now, thresholds } = context;

@@ -1,7 +1,7 @@
 import { compareText, type Env } from "../../runtime/base/index.ts";
 import { parseLabelSelector, type Resource, resources } from "../../runtime/kube/index.ts";
 import { type Finding, RootCauses, type ThresholdRules } from "../findings/index.ts";
-import type { ControllerLogs, LogWish } from "../logs/index.ts";
+import type { ControllerLogs, WantedLog } from "../logs/index.ts";
 import { isOfKubernetes } from "../profiles/index.ts";
 import {
   answerFrom,
@@ -16,16 +16,16 @@ import {
   unreadOfCronJobs,
 } from "../sources/index.ts";
 import { CONTROLLER_STATUSES, type ControllersAnswer, type ControllerView } from "./answer.ts";
-import type { Inspection } from "./causes/inspection.ts";
+import type { CommandInputs } from "./causes/command-inputs.ts";
 import { KeptCauses } from "./causes/kept-causes.ts";
 import { controllerViews } from "./controller-view.ts";
-import { coverageOf, whyUnselected } from "./coverage.ts";
+import { checkedTypes, whyUnselected } from "./coverage.ts";
 import { Delays } from "./delays/delays.ts";
 import { jobControllerViews } from "./job-controllers.ts";
 import { failedWebhookOf } from "./problems/unreadable-type.ts";
 import { mayHaveStopped, Processes, UNINSTALLED_AFTER_MS } from "./process/processes.ts";
 import { splitType } from "./type-coverage.ts";
-import { rowsOf } from "./rows.ts";
+import { buildRows } from "./rows.ts";
 import type { QueryContext } from "./row.ts";
 import { FollowedObjects } from "./followed/followed-objects.ts";
 
@@ -34,7 +34,7 @@ export interface ControllersOptions {
   /** Also measures the delays of objects that existed before the start, if they are younger than this. Defaults to 0. */
   readonly delayHistoryMs?: number;
   /** Extra inputs of a command. The sidecar has none. */
-  readonly inspection?: Inspection | undefined;
+  readonly inspection?: CommandInputs | undefined;
   readonly logs?: ControllerLogs | undefined;
   readonly env: Env;
 }
@@ -49,7 +49,7 @@ export interface ControllersQuery extends ObjectFilter {
 export class Controllers {
   readonly followed: FollowedObjects;
   readonly delays: Delays;
-  readonly #inspection: Inspection | undefined;
+  readonly #inspection: CommandInputs | undefined;
   readonly #logs: ControllerLogs | undefined;
   readonly #source: ObjectSource;
   readonly #thresholds: ThresholdRules;
@@ -78,8 +78,8 @@ export class Controllers {
   }
 
   /** Returns the logs that `views` would use, so that the caller can read them first. */
-  wantedLogs(query: ControllersQuery, findings: readonly Finding[]): readonly LogWish[] {
-    const wanted: LogWish[] = [];
+  wantedLogs(query: ControllersQuery, findings: readonly Finding[]): readonly WantedLog[] {
+    const wanted: WantedLog[] = [];
     this.#views({ ...this.#contextOf(query, findings), onWantedLog: (wish) => void wanted.push(wish) });
     return wanted;
   }
@@ -97,7 +97,7 @@ export class Controllers {
       .unreadable()
       .map((one) => ({ ...one, former: this.followed.formerRows.get(linkKey(one.type)) }));
     const history = { times: this.followed.times, keptCauses: this.#keptCauses };
-    const views = controllerViews(rowsOf(shown, unreadable, context), context, history);
+    const views = controllerViews(buildRows(shown, unreadable, context), context, history);
     if (views.some(mayLackPermission)) this.#source.digests.relistRolesSoon?.();
     return views;
   }
@@ -119,7 +119,7 @@ export class Controllers {
       ...(selector === undefined ? jobControllerViews({ activity, delays, objects }, context) : []),
     ].filter(({ objects: { total }, status }) => selector === undefined || total > 0 || status === "unknown");
     const unread = [...source.digests.unread(), ...ofJobs, ...unreadLeases(source.leases(), views)];
-    const { checked, unchecked } = coverageOf(
+    const { checked, unchecked } = checkedTypes(
       this.followed.all(),
       context.unchecked,
       unreadIn(unread, namespaces),

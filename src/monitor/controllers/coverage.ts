@@ -12,7 +12,7 @@ export function followsConvention({ waits: { type, stats, size } }: ControllerOb
 }
 
 /** Lists the checked types, and why the rest are not. The source does not deliver `others`, and has failed to deliver `unread`. */
-export function coverageOf(
+export function checkedTypes(
   byType: readonly ControllerObjects[],
   others: readonly Unchecked[],
   unread: readonly Unread[],

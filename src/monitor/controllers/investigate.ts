@@ -2,22 +2,22 @@
 import { omitUndefined, oneLine } from "../../runtime/base/index.ts";
 import type { QuotedLogLine } from "../findings/index.ts";
 import type { ControllerView } from "./answer.ts";
-import { explanationOf, isSameRefusal } from "./causes/cause.ts";
-import { whyLogIsUnread } from "./causes/checks.ts";
-import { causesOf, type Evidence, type EvidenceKind, ranked, troubleOf } from "./causes/evidence.ts";
-import { gather, type TypeState } from "./causes/gather.ts";
+import { explainCause, isSameRefusal } from "./causes/cause.ts";
+import { whyLogIsUnread } from "./causes/ruled-out.ts";
+import { causesOf, type CauseEvidence, type EvidenceKind, rankEvidence, problemScope } from "./causes/evidence.ts";
+import { gatherEvidence, type TypeState } from "./causes/gather.ts";
 import type { KeptCauses } from "./causes/kept-causes.ts";
 import { factsInMetrics } from "./causes/metrics.ts";
 import { otherNamespace } from "./causes/other-namespace.ts";
 import { podsOf } from "./causes/pods.ts";
-import type { Program } from "./causes/program.ts";
-import { evidenceOfSilence } from "./causes/unanswered.ts";
-import type { Loop } from "./followed/write-loops.ts";
-import { lostTypeProblem, problemsOfEvidence } from "./problems/hampered.ts";
-import { type Problem, worstOf } from "./problems/problem.ts";
+import type { ProgramFacts } from "./causes/program.ts";
+import { evidenceOfNoAnswer } from "./causes/unanswered.ts";
+import type { WriteLoop } from "./followed/write-loops.ts";
+import { lostTypeProblem, problemsOfEvidence } from "./problems/failing-program.ts";
+import { type ControllerProblem, worstOf } from "./problems/problem.ts";
 import { stopProblem } from "./problems/stopped-process.ts";
-import { type Explained, needsCause, withCause } from "./problems/with-cause.ts";
-import type { QueryContext, Row } from "./row.ts";
+import { type ExplainedProblem, needsCause, withCause } from "./problems/with-cause.ts";
+import type { QueryContext, ControllerRow } from "./row.ts";
 
 /** An error that is not yet a finding keeps its row pending for this long. */
 const EARLY_MS = 90_000;
@@ -26,13 +26,13 @@ const EARLY_MS = 90_000;
 const COMMON: ReadonlySet<EvidenceKind> = new Set(["failed-reconcile", "unclear-401", "repeated-error"]);
 
 /** The state of one type of a row, with its problems. */
-export interface Examined extends TypeState {
-  readonly loops: readonly Loop[];
-  readonly problems: readonly Problem[];
+export interface ExaminedType extends TypeState {
+  readonly loops: readonly WriteLoop[];
+  readonly problems: readonly ControllerProblem[];
 }
 
-interface Investigated extends Pick<ControllerView, "log" | "noLog"> {
-  readonly problem: Problem | undefined;
+interface Investigation extends Pick<ControllerView, "log" | "noLog"> {
+  readonly problem: ControllerProblem | undefined;
   /** Without a problem: an error that its log has not repeated for long enough. A sentence without a full stop. */
   readonly pending: string | undefined;
   /** Lines for the `evidence` of the JSON. */
@@ -40,14 +40,14 @@ interface Investigated extends Pick<ControllerView, "log" | "noLog"> {
 }
 
 export function investigate(
-  row: Row,
-  examined: readonly Examined[],
+  row: ControllerRow,
+  examined: readonly ExaminedType[],
   context: QueryContext,
   keptCauses: KeptCauses,
-): Investigated {
+): Investigation {
   const { process } = row;
   const { now } = context;
-  const { program, evidence } = gather(row, examined, context);
+  const { program, evidence } = gatherEvidence(row, examined, context);
   const seen = worstOf([...examined.flatMap(({ problems }) => problems), stopProblem(process, context)]);
   const raised = problemsOfEvidence(evidence, process, context);
   const ofSeen = seen && explainProblem(seen, keptCauses.add(row.name, evidence, program, now), program, context);
@@ -73,56 +73,59 @@ export function investigate(
 
 /** What is known about a row that has no finding yet: a recent error, and what would explain its waits. */
 function beforeFinding(
-  evidence: readonly Evidence[],
-  program: Program,
+  evidence: readonly CauseEvidence[],
+  program: ProgramFacts,
   now: number,
-): Pick<Investigated, "pending" | "facts"> & { readonly line: QuotedLogLine | undefined } {
+): Pick<Investigation, "pending" | "facts"> & { readonly line: QuotedLogLine | undefined } {
   const { waits, byType, process } = program;
   const early = earlyError(evidence, now);
   const all = [...evidence, ...otherNamespace(waits, program, now)];
-  const [known] = waits.length > 0 ? causesOf(troubleOf(now, waits, byType), all) : [];
+  const [known] = waits.length > 0 ? causesOf(problemScope(now, waits, byType), all) : [];
   return {
-    pending: early && `Not yet a finding, but ${explanationOf(early, [], process).text}`,
+    pending: early && `Not yet a finding, but ${explainCause(early, [], process).text}`,
     line: early?.line ?? known?.line,
-    facts: known && known !== early ? [oneLine(`Known so far: ${explanationOf(known, [], process).text}`)] : [],
+    facts: known && known !== early ? [oneLine(`Known so far: ${explainCause(known, [], process).text}`)] : [],
   };
 }
 
 function explainProblem(
-  problem: Problem,
-  evidence: readonly Evidence[],
-  program: Program,
+  problem: ControllerProblem,
+  evidence: readonly CauseEvidence[],
+  program: ProgramFacts,
   context: QueryContext,
-): Explained {
+): ExplainedProblem {
   if (!needsCause(problem)) return { problem };
   const { waiting, cause } = problem;
   if (program.pods.failure) return withCause({ ...problem, cause: cause ?? "not-running" }, evidence, program);
   // The metrics of a target may have named a cause.
-  const ofSilence = waiting && cause === null ? evidenceOfSilence(waiting, program, context) : [];
+  const ofSilence = waiting && cause === null ? evidenceOfNoAnswer(waiting, program, context) : [];
   return withCause(problem, [...evidence, ...ofSilence], program);
 }
 
-function whyNoContainer({ process, pods }: Program, { logs }: QueryContext): string | undefined {
+function whyNoContainer({ process, pods }: ProgramFacts, { logs }: QueryContext): string | undefined {
   return logs && process.workload && pods.problem ? `its pods are not known (${pods.problem})` : undefined;
 }
 
-function earlyError(evidence: readonly Evidence[], now: number): Evidence | undefined {
-  return ranked(evidence).find(
+function earlyError(evidence: readonly CauseEvidence[], now: number): CauseEvidence | undefined {
+  return rankEvidence(evidence).find(
     ({ line, lastAt, kind, explanation }) =>
       line && !COMMON.has(kind) && explanation?.cause !== "write-rejected" && now - lastAt <= EARLY_MS,
   );
 }
 
 /** Returns a line about a second fault, which the row's one finding must not hide. */
-function otherProblem(raised: readonly Explained[], { cause: shown }: Explained): readonly string[] {
-  const isShown = ({ cause }: Explained): boolean =>
+function otherProblem(raised: readonly ExplainedProblem[], { cause: shown }: ExplainedProblem): readonly string[] {
+  const isShown = ({ cause }: ExplainedProblem): boolean =>
     cause !== undefined && shown !== undefined && (cause.kind === shown.kind || isSameRefusal(cause, shown));
   const other = raised.find((one) => !isShown(one));
   return other ? [`Another problem: ${other.problem.message}`] : [];
 }
 
 /** Returns the log for the JSON, quoting the cause. Without one, it quotes a last line only if the container has ended. */
-function shownLog({ log: read }: Program, cause: QuotedLogLine | undefined): Pick<ControllerView, "log" | "noLog"> {
+function shownLog(
+  { log: read }: ProgramFacts,
+  cause: QuotedLogLine | undefined,
+): Pick<ControllerView, "log" | "noLog"> {
   if (read === undefined) return {};
   if (typeof read === "string") return { noLog: read };
   const { line, ...log } = read.log;
@@ -130,7 +133,7 @@ function shownLog({ log: read }: Program, cause: QuotedLogLine | undefined): Pic
 }
 
 /** Dates the stop of a program in a crash loop from its first crash, and not from when it was last ready. */
-export function withStartOfLoop(row: Row, { details, now }: QueryContext): Row {
+export function withStartOfLoop(row: ControllerRow, { details, now }: QueryContext): ControllerRow {
   const { process } = row;
   if (process.stoppedAt === undefined) return row;
   const { loopsSince = process.stoppedAt } = podsOf(process, details, now);

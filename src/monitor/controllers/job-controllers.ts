@@ -3,15 +3,15 @@ import { controllerOf, type DeepReadonly, type Job, keyOf } from "../../runtime/
 import { noAnswer } from "../checks/index.ts";
 import { causeOfController, controllerCause, type Finding, needsAttention } from "../findings/index.ts";
 import { CONTROLLER_MANAGER } from "../profiles/index.ts";
-import type { ControllerView, WaitingObject } from "./answer.ts";
+import type { ControllerView, WaitingObjectView } from "./answer.ts";
 import type { DelayAccount } from "./delays/delay-account.ts";
-import { findingOf, type Problem, worstOf } from "./problems/problem.ts";
+import { controllerFinding, type ControllerProblem, worstOf } from "./problems/problem.ts";
 import { stopProblem } from "./problems/stopped-process.ts";
-import { describeStop, diagnose, evidenceOf } from "./process/diagnosis.ts";
-import { causeInside } from "./process/inside.ts";
-import type { Process } from "./process/processes.ts";
+import { describeStop, diagnose, processFacts } from "./process/diagnosis.ts";
+import { causeInTarget } from "./process/target-metrics.ts";
+import type { ControllerProcess } from "./process/processes.ts";
 import type { QueryContext } from "./row.ts";
-import { calmStatus, durationsView, responseView, timeOrNull, workloadView } from "./views.ts";
+import { baseStatus, durationsView, responseView, timeOrNull, workloadView } from "./views.ts";
 
 /** When the Job controller last started a Job, and when the CronJob controller last created one. */
 export class JobActivity {
@@ -45,7 +45,7 @@ const CAUSES: Readonly<Record<JobController, string>> = { job: controllerCause.j
 
 /** Builds the rows of the Job and CronJob controllers from the findings of Jobs and CronJobs that blame them. Those raise the alert. */
 export function jobControllerViews(sources: JobSources, options: QueryContext): readonly ControllerView[] {
-  const process = options.processes.of({ lease: CONTROLLER_MANAGER.lease, lastSeenAt: Number.NEGATIVE_INFINITY });
+  const process = options.processes.find({ lease: CONTROLLER_MANAGER.lease, lastSeenAt: Number.NEGATIVE_INFINITY });
   return (["job", "cronjob"] as const).flatMap((name) => {
     const objects = sources.objects[name];
     if (objects === undefined) return [];
@@ -59,7 +59,7 @@ export function jobControllerViews(sources: JobSources, options: QueryContext): 
       program: CONTROLLER_MANAGER.program,
       aliases: [],
       workload: workloadView(process),
-      ...calmStatus({
+      ...baseStatus({
         problem: typeof objects === "string" ? objects : undefined,
         isPending: waiting.length > 0,
         lastAnswerAt,
@@ -75,7 +75,7 @@ export function jobControllerViews(sources: JobSources, options: QueryContext): 
       response: name === "job" ? responseView(sources.delays.job_start) : null,
       lateness: lateness ? [{ interval: "schedule", ...lateness }] : [],
       finding: null,
-      evidence: [...evidenceOf(process), `stalewatch jobs checks ${name}s.batch`],
+      evidence: [...processFacts(process), `stalewatch jobs checks ${name}s.batch`],
     };
     const problem = worstOf([
       waitingJobsProblem({ name, process, waiting, lastAnswerAt }, options),
@@ -83,13 +83,18 @@ export function jobControllerViews(sources: JobSources, options: QueryContext): 
     ]);
     if (!problem)
       return process.stoppedAt === undefined ? view : { ...view, status: "pending", why: describeStop(process) };
-    return { ...view, status: problem.severity, why: problem.message, finding: findingOf(name, view.program, problem) };
+    return {
+      ...view,
+      status: problem.severity,
+      why: problem.message,
+      finding: controllerFinding(name, view.program, problem),
+    };
   });
 }
 
 interface JobCase {
   readonly name: JobController;
-  readonly process: Process;
+  readonly process: ControllerProcess;
   readonly waiting: readonly Finding[];
   readonly lastAnswerAt: number;
 }
@@ -97,14 +102,14 @@ interface JobCase {
 function waitingJobsProblem(
   { name, process, waiting, lastAnswerAt }: JobCase,
   { targets }: QueryContext,
-): Problem | undefined {
+): ControllerProblem | undefined {
   const stuck = waiting.filter(({ state, severity }) => state === "stuck" && severity !== "info");
   const first = stuck.find(needsAttention) ?? stuck[0];
   if (!first) return undefined;
   const unanswered = waiting.filter(({ since }) => !(lastAnswerAt > Date.parse(since ?? "")));
   const severity = first.severity === "critical" && unanswered.length > 1 ? "critical" : "warning";
   const names = { ...CONTROLLER_MANAGER, group: "batch", resource: `${name}s`, queue: name };
-  const program = diagnose(process, causeInside(names, targets));
+  const program = diagnose(process, causeInTarget(names, targets));
   const { since, silencedUntil } = first;
   return {
     check: noAnswer.id,
@@ -119,12 +124,12 @@ function waitingJobsProblem(
   };
 }
 
-function waitReason({ check }: Finding): WaitingObject["reason"] {
+function waitReason({ check }: Finding): WaitingObjectView["reason"] {
   if (check === "job-ignored") return "NeverReconciled";
   return check === "run-overdue" ? "RunOverdue" : "ChangeNotAcknowledged";
 }
 
-function waitingObject(finding: Finding): WaitingObject {
+function waitingObject(finding: Finding): WaitingObjectView {
   const {
     object: { kind, namespace, name },
     since,

@@ -1,5 +1,5 @@
 import type { Finding, ThresholdRules } from "../findings/index.ts";
-import type { ControllerLogs, LogWish } from "../logs/index.ts";
+import type { ControllerLogs, WantedLog } from "../logs/index.ts";
 import type { Digest, ProfiledType } from "../profiles/index.ts";
 import type {
   DigestCoverage,
@@ -9,8 +9,8 @@ import type {
   Unchecked,
   UnreadableType,
 } from "../sources/index.ts";
-import type { Inspection } from "./causes/inspection.ts";
-import type { Process, Processes } from "./process/processes.ts";
+import type { CommandInputs } from "./causes/command-inputs.ts";
+import type { ControllerProcess, Processes } from "./process/processes.ts";
 import type { Workloads } from "./process/workloads.ts";
 import type { Waits } from "./followed/waits.ts";
 import type { WriteLoops } from "./followed/write-loops.ts";
@@ -38,12 +38,12 @@ export interface FormerRow {
 }
 
 /** One controller in the output, with its objects and its process, before it is evaluated. */
-export interface Row {
+export interface ControllerRow {
   readonly name: string;
   readonly program: string;
   /** Its objects by type, the types with a profile first. Empty for a process whose types are not known. */
   readonly byType: readonly ControllerObjects[];
-  readonly process: Process;
+  readonly process: ControllerProcess;
   /** The types that only a guess has put into this row. */
   readonly guessed?: readonly string[];
   /** A type whose status it may write, if the API server serves none of them. */
@@ -76,11 +76,11 @@ export interface QueryContext {
   /** The types whose objects the source does not deliver. */
   readonly unchecked: readonly Unchecked[];
   /** Extra inputs of a command. The sidecar has none. */
-  readonly inspection: Inspection | undefined;
+  readonly inspection: CommandInputs | undefined;
   /** Undefined unless the command or the sidecar reads logs. */
   readonly logs: ControllerLogs | undefined;
   /** Called with each log that a row needs, whether it has been read or not. */
-  readonly onWantedLog?: (wish: LogWish) => void;
+  readonly onWantedLog?: (wish: WantedLog) => void;
   readonly thresholds: ThresholdRules;
   /** When the API server was last seen to be unavailable. */
   readonly lastOutageAt: number;

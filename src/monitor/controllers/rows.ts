@@ -4,26 +4,26 @@ import { shortened } from "../findings/index.ts";
 import { CONTROLLER_MANAGER, GARBAGE_COLLECTOR, isOfKubernetes, type Profile } from "../profiles/index.ts";
 import { linkKey, pluralOf, whyNotInNamespaces } from "../sources/index.ts";
 import { mayAnswer } from "./process/link.ts";
-import { programOfManager, tellingWords } from "./process/names.ts";
-import type { Process } from "./process/processes.ts";
-import type { ControllerObjects, QueryContext, Row, UnreadableObjects } from "./row.ts";
+import { programOfManager, distinctWords } from "./process/names.ts";
+import type { ControllerProcess } from "./process/processes.ts";
+import type { ControllerObjects, QueryContext, ControllerRow, UnreadableObjects } from "./row.ts";
 
 /** The process of one type. */
-interface Linked {
+interface TypeProcess {
   readonly objects: ControllerObjects;
-  readonly process: Process;
+  readonly process: ControllerProcess;
 }
 
 /**
  * Groups the objects into one row per controller, and finds its process. Types without a named controller share the row of their program.
  * Adds a row for each process without objects that has stopped, has lost its types, or has a role for some.
  */
-export function rowsOf(
+export function buildRows(
   all: readonly ControllerObjects[],
   unreadable: readonly UnreadableObjects[],
   context: QueryContext,
-): readonly Row[] {
-  const rows = new Map<string, Row>();
+): readonly ControllerRow[] {
+  const rows = new Map<string, ControllerRow>();
   for (const [name, own] of Map.groupBy(all.filter(hasName).toSorted(requestedFirst), ({ controller }) => controller)) {
     const byType = own as [ControllerObjects];
     rows.set(name, { name, program: programName(byType[0]), byType, process: findProcess(byType, context) });
@@ -44,7 +44,11 @@ export function rowsOf(
 }
 
 /** Adds a type whose list fails to the row that has its objects, or else to that of its workload. */
-function addUnreadable(rows: Map<string, Row>, { former, ...failure }: UnreadableObjects, context: QueryContext): void {
+function addUnreadable(
+  rows: Map<string, ControllerRow>,
+  { former, ...failure }: UnreadableObjects,
+  context: QueryContext,
+): void {
   const row =
     rows.values().find(({ byType }) => byType.some(({ waits }) => pluralOf(waits.type) === pluralOf(failure.type))) ??
     rowOfUnreadable(rows, { ...failure, former }, context);
@@ -52,20 +56,20 @@ function addUnreadable(rows: Map<string, Row>, { former, ...failure }: Unreadabl
 }
 
 function rowOfUnreadable(
-  rows: ReadonlyMap<string, Row>,
+  rows: ReadonlyMap<string, ControllerRow>,
   { type, former }: UnreadableObjects,
   { processes, namespaces }: QueryContext,
-): Row | undefined {
+): ControllerRow | undefined {
   if (whyNotInNamespaces(type, namespaces)) return undefined;
   const clues = { type, controller: undefined, manager: former?.manager, reporters: () => [] };
-  const process = processes.of({ clues, lastSeenAt: Number.NEGATIVE_INFINITY });
+  const process = processes.find({ clues, lastSeenAt: Number.NEGATIVE_INFINITY });
   const same = rows.values().find((row) => row.name === row.program && isSameProcess(row.process, process));
   const name = process.workload ? freeName(process.workload.object.metadata.name, process, rows) : former?.name;
   if (same || name === undefined) return same;
   return rows.get(name) ?? { name, program: name, byType: [], process };
 }
 
-function addWithoutObjects(rows: Map<string, Row>, context: QueryContext): void {
+function addWithoutObjects(rows: Map<string, ControllerRow>, context: QueryContext): void {
   const known = new Set(rows.values().map(({ process }) => process.workload));
   const others = context.processes.others().map((process) => ({ process }));
   for (const { process } of others) known.add(process.workload);
@@ -88,15 +92,15 @@ function addWithoutObjects(rows: Map<string, Row>, context: QueryContext): void 
 }
 
 /** False for the garbage collector and for a controller that objects name: these say nothing about the program of the type. */
-function isOfItsType({ objects: { controller, waits } }: Linked): boolean {
+function isOfItsType({ objects: { controller, waits } }: TypeProcess): boolean {
   return controller === waits.type.controller;
 }
 
-function addType(rows: Map<string, Row>, objects: ControllerObjects, process: Process): void {
+function addType(rows: Map<string, ControllerRow>, objects: ControllerObjects, process: ControllerProcess): void {
   // The row of a part of a program, such as the Deployment controller, does not take other types.
   const same = rows.values().find((row) => row.name === row.program && isSameProcess(row.process, process));
   const name = same?.name ?? freeName(nameOfProgram(objects, process), process, rows);
-  const row: Row = rows.get(name) ?? { name, program: name, byType: [], process };
+  const row: ControllerRow = rows.get(name) ?? { name, program: name, byType: [], process };
   const isBetter = certaintyOf(process) > certaintyOf(row.process);
   objects.row = name;
   const guessed = [...(row.guessed ?? []), ...(process.link?.isGuess ? [pluralOf(objects.waits.type)] : [])];
@@ -104,12 +108,15 @@ function addType(rows: Map<string, Row>, objects: ControllerObjects, process: Pr
 }
 
 /** Returns NAMESPACE/NAME if the name is taken. Workloads in several namespaces may be called `controller-manager`. */
-function freeName(name: string, { workload }: Process, rows: ReadonlyMap<string, Row>): string {
+function freeName(name: string, { workload }: ControllerProcess, rows: ReadonlyMap<string, ControllerRow>): string {
   return workload && rows.get(name)?.process.workload ? keyOf(workload.object.metadata) : name;
 }
 
 /** Types of one group whose status has the same field manager have the same program. */
-function processOfSibling({ objects, process }: Linked, siblings: readonly Linked[]): Process | undefined {
+function processOfSibling(
+  { objects, process }: TypeProcess,
+  siblings: readonly TypeProcess[],
+): ControllerProcess | undefined {
   const { type, stats } = objects.waits;
   if (stats.manager === undefined || isOfKubernetes(type.group)) return undefined;
   const writer = programOfManager(stats.manager);
@@ -126,7 +133,7 @@ function processOfSibling({ objects, process }: Linked, siblings: readonly Linke
 
 const CERTAINTY = { unknown: 0, guess: 1, known: 2 };
 
-function certaintyOf({ workload, lease, link, isNamed }: Process): number {
+function certaintyOf({ workload, lease, link, isNamed }: ControllerProcess): number {
   if (!workload && !lease) return CERTAINTY.unknown;
   return !isNamed && (link?.isGuess || !workload) ? CERTAINTY.guess : CERTAINTY.known;
 }
@@ -152,7 +159,10 @@ function programName(objects: ControllerObjects): string {
   return processNames(objects).program ?? objects.controller;
 }
 
-function findProcess(byType: readonly [ControllerObjects, ...ControllerObjects[]], context: QueryContext): Process {
+function findProcess(
+  byType: readonly [ControllerObjects, ...ControllerObjects[]],
+  context: QueryContext,
+): ControllerProcess {
   const { controller, waits } = byType.find((objects) => objects.waits.stats.manager !== undefined) ?? byType[0];
   const { type, stats } = waits;
   const { program, ...names } = processNames(byType[0]);
@@ -166,7 +176,7 @@ function findProcess(byType: readonly [ControllerObjects, ...ControllerObjects[]
   const seenAt = byType.map((objects) =>
     Math.max(objects.waits.lastAnswerAt, objects.waits.lastRunAt, objects.waits.lastStatusAt),
   );
-  return context.processes.of({
+  return context.processes.find({
     ...omitUndefined({ lease: names.lease, workload: names.workload }),
     isNamedByUser: type.origin === "user" && controller === type.controller,
     ...(hasClues && { clues: { type, controller: type.profile.controller, manager: stats.manager, reporters } }),
@@ -174,27 +184,27 @@ function findProcess(byType: readonly [ControllerObjects, ...ControllerObjects[]
   });
 }
 
-function isSameProcess(a: Process, b: Process): boolean {
+function isSameProcess(a: ControllerProcess, b: ControllerProcess): boolean {
   return uidOf(a) !== undefined && uidOf(a) === uidOf(b);
 }
 
-function uidOf({ workload, lease }: Process): string | undefined {
+function uidOf({ workload, lease }: ControllerProcess): string | undefined {
   return (workload?.object ?? lease)?.metadata.uid;
 }
 
-function nameOfProgram(objects: ControllerObjects, { workload, lease }: Process): string {
+function nameOfProgram(objects: ControllerObjects, { workload, lease }: ControllerProcess): string {
   return workload?.object.metadata.name ?? nameWithoutWorkload(objects, lease?.metadata.name);
 }
 
 /** Field managers are often just "manager", and Leases have a hash. */
 function nameWithoutWorkload({ waits: { type, stats } }: ControllerObjects, lease?: string): string {
   const { manager = "" } = stats;
-  if (tellingWords(manager).length > 0 || lease === manager) return shortened(oneLine(manager), 63);
+  if (distinctWords(manager).length > 0 || lease === manager) return shortened(oneLine(manager), 63);
   return isOfKubernetes(type.group) ? type.controller : type.group;
 }
 
 /** The other names by which a row is known, and which it has when less is known about its process. */
-export function aliasesOf({ name, program, byType, process }: Row): readonly string[] {
+export function aliasesOf({ name, program, byType, process }: ControllerRow): readonly string[] {
   const unnamed = byType.filter((objects) => !hasName(objects));
   const names = unnamed.flatMap((objects) => [nameWithoutWorkload(objects), objects.waits.stats.manager ?? []].flat());
   const all = new Set([...names, ...(process.workload ? [process.workload.object.metadata.name] : [])]);

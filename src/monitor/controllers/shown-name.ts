@@ -1,13 +1,13 @@
 import { parseName } from "./process/names.ts";
 
-interface Named {
+interface NamedController {
   readonly name: string;
   readonly program: string;
   readonly workload?: { readonly namespace: string; readonly name: string } | null;
 }
 
 /** Prefixes the namespace to a generic name such as `controller` or `operator`, for display. JSON and metrics keep the bare name. */
-export function withShownName<T extends Named>(controller: T): T {
+export function withShownName<T extends NamedController>(controller: T): T {
   const { name, program, workload } = controller;
   if (workload?.name !== name || parseName(name).stem.length > 0) return controller;
   const shown = `${workload.namespace}/${name}`;

@@ -22,13 +22,13 @@ interface TypeList {
   readonly entries: readonly (readonly [name: string, text: string])[];
 }
 
-interface Wording {
+interface ReasonWording {
   readonly words: string;
   /** Without it, the messages of the types are shown. */
   readonly meaning?: string;
 }
 
-const REASONS: Readonly<Record<Unchecked["reason"], Wording>> = {
+const REASONS: Readonly<Record<Unchecked["reason"], ReasonWording>> = {
   forbidden: { words: "forbidden", meaning: "stalewatch doctor prints the rules to add" },
   unreadable: { words: "unreadable" },
   "too-many-objects": { words: "with too many objects" },
@@ -44,11 +44,11 @@ const REASONS: Readonly<Record<Unchecked["reason"], Wording>> = {
 
 const SHOWN_PROGRAMS = 5;
 
-type Covered = Pick<ControllersAnswer, "checked" | "unchecked"> & {
+type CoveredTypes = Pick<ControllersAnswer, "checked" | "unchecked"> & {
   readonly controllers?: readonly Pick<ControllerView, "name" | "uncheckedTypes">[];
 };
 
-export function typeCoverage({ checked, unchecked, controllers = [] }: Covered): TypeCoverage {
+export function typeCoverage({ checked, unchecked, controllers = [] }: CoveredTypes): TypeCoverage {
   const byReason = Map.groupBy(unchecked, ({ reason }): string => reason);
   const wordings = new Map(Object.entries(REASONS));
   // A later release of the sidecar may have more reasons.
@@ -81,7 +81,7 @@ function isCustom(type: string): boolean {
 }
 
 /** Types that share a message get a list of their own. */
-function listsOf(types: readonly Unchecked[], { words, meaning }: Wording): readonly TypeList[] {
+function listsOf(types: readonly Unchecked[], { words, meaning }: ReasonWording): readonly TypeList[] {
   const titleOf = ({ length }: readonly Unchecked[]): string => `${pluralize(length, "type")} ${words}`;
   const lists: TypeList[] = [];
   const single: Unchecked[] = [];

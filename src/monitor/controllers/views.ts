@@ -3,15 +3,15 @@ import { oneLine } from "../../runtime/base/index.ts";
 import { ageSeconds, rfc3339 } from "../findings/index.ts";
 import type { ObjectName } from "../findings/page/index.ts";
 import { type Digest, FIRST_SEEN, type Wait } from "../profiles/index.ts";
-import type { ControllerView, DurationsView, LoopView, StatusAndWhy, WaitingObject } from "./answer.ts";
+import type { ControllerView, DurationsView, LoopView, StatusAndWhy, WaitingObjectView } from "./answer.ts";
 import type { DelayAccount, DelayBounds } from "./delays/delay-account.ts";
-import type { Loop } from "./followed/write-loops.ts";
-import type { Process } from "./process/processes.ts";
+import type { WriteLoop } from "./followed/write-loops.ts";
+import type { ControllerProcess } from "./process/processes.ts";
 
 /** A controller is `ok` for this long after its last answer, and then `idle`. */
 const OK_FOR_MS = 3_600_000;
 
-interface Calm {
+interface StatusInputs {
   /** Why its objects are not known. */
   readonly problem: string | undefined;
   readonly isPending: boolean;
@@ -20,7 +20,7 @@ interface Calm {
 }
 
 /** The status of a controller without a finding. */
-export function calmStatus({ problem, isPending, lastAnswerAt, now }: Calm): StatusAndWhy {
+export function baseStatus({ problem, isPending, lastAnswerAt, now }: StatusInputs): StatusAndWhy {
   if (problem !== undefined) return { status: "unknown", why: `${problem.charAt(0).toUpperCase()}${problem.slice(1)}` };
   if (isPending) return { status: "pending", why: "Objects wait, but not yet for as long as the threshold" };
   if (now - lastAnswerAt <= OK_FOR_MS) return { status: "ok", why: "" };
@@ -31,7 +31,7 @@ export function timeOrNull(ms: number): string | null {
   return Number.isFinite(ms) ? rfc3339(ms) : null;
 }
 
-export function workloadView({ workload, link }: Process): ControllerView["workload"] {
+export function workloadView({ workload, link }: ControllerProcess): ControllerView["workload"] {
   return workload ? { ...objectName(workload.kind, workload.object), isGuess: link?.isGuess ?? false } : null;
 }
 
@@ -40,7 +40,7 @@ function objectName(kind: string, { metadata: { namespace = "", name } }: Digest
 }
 
 /** `isOnce`: Stalewatch has not watched the object, so the time at which it first saw it says nothing. */
-export function waitingObject(kind: string, wait: Wait, now: number, isOnce: boolean): WaitingObject {
+export function waitingObject(kind: string, wait: Wait, now: number, isOnce: boolean): WaitingObjectView {
   const { object, reason, detail, sinceMs, earliestMs, source } = wait;
   const isKnown = !isOnce || source !== FIRST_SEEN;
   return {
@@ -56,7 +56,7 @@ export function waitingObject(kind: string, wait: Wait, now: number, isOnce: boo
 
 export function loopView(
   kind: string,
-  { object, sinceMs, isFight, writesPerSecond, managers }: Loop,
+  { object, sinceMs, isFight, writesPerSecond, managers }: WriteLoop,
   now: number,
 ): LoopView {
   const reason = isFight ? "WriterFight" : "WriteLoop";

@@ -1,6 +1,6 @@
 import type { CheckId, ContainerLog, Finding, NoLog } from "../findings/index.ts";
-import { inTurns } from "./reading/in-turns.ts";
-import { type LogOptions, readLog } from "./read-log.ts";
+import { forEachLimited } from "./reading/for-each-limited.ts";
+import { type LogReadOptions, readLog } from "./read-log.ts";
 
 const MAX_LOGS = 50;
 const CONCURRENT_READS = 10;
@@ -24,13 +24,13 @@ const BEFORE_START: ReadonlySet<CheckId | undefined> = new Set<CheckId>([
 /** Reads the log that each finding names, and adds its text or why there is none. `timeoutMs` is for all of them together. */
 export async function withLogs<T extends LogSubject>(
   subjects: readonly T[],
-  options: LogOptions,
+  options: LogReadOptions,
 ): Promise<readonly T[]> {
   const { clock, timeoutMs, signal } = options;
   const deadline = clock.monotonic() + timeoutMs;
   const results = new Map<T, ContainerLog | NoLog>();
   const wanted = subjects.filter(({ log }) => log).slice(0, MAX_LOGS);
-  await inTurns(wanted, CONCURRENT_READS, async (subject) => {
+  await forEachLimited(wanted, CONCURRENT_READS, async (subject) => {
     const leftMs = deadline - clock.monotonic();
     if (!subject.log || leftMs <= 0) return;
     results.set(subject, await readLog(subject.object.namespace, subject.log, { ...options, timeoutMs: leftMs }));

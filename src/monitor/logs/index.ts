@@ -11,10 +11,10 @@ export {
   isOfOneObject,
   LONGEST_RETRY_MS,
   longestRetryOf,
-  patienceWith,
+  nextRetryWithin,
 } from "./client-errors/client-errors.ts";
 export { CommandLogs } from "./client-errors/command-logs.ts";
-export type { ControllerLogs, LogWish, ProgramLog } from "./client-errors/controller-logs.ts";
+export type { ControllerLogs, WantedLog, ProgramLog } from "./client-errors/controller-logs.ts";
 export { FollowedLogs } from "./client-errors/followed-logs.ts";
 export type { LogFiles, LogSink, LogSource } from "./read-log.ts";
 export { loggerTime } from "./reading/line-times.ts";

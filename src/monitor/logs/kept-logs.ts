@@ -15,9 +15,9 @@ const CONCURRENT_READS = 8;
 const TIMEOUT_MS = 10_000;
 
 /** A Job has a log of its last failure, and one of the last container that was stopped while it ran. */
-type Ending = "failed" | "stopped";
+type RunEnding = "failed" | "stopped";
 
-interface Slot {
+interface KeptLogSlot {
   readonly namespace: string;
   run: EndedRun;
   /** The log of `run`, or of an earlier run with the same end while `run` could not be read. */
@@ -31,7 +31,7 @@ export class KeptLogs {
   readonly #transport: Transport;
   readonly #clock: Clock;
   /** By the UID of the Job and the ending. */
-  readonly #slots: BoundedMap<string, Slot> = new BoundedMap(MAX_LOGS);
+  readonly #slots: BoundedMap<string, KeptLogSlot> = new BoundedMap(MAX_LOGS);
   readonly #budget: TokenBucket = new TokenBucket(60_000 / READS_PER_MINUTE, BURST);
   readonly #reads: Set<Promise<void>> = new Set();
   #wake: () => void = () => {};
@@ -47,7 +47,7 @@ export class KeptLogs {
     this.#note(pod, "stopped", stoppedRunIn(pod));
   }
 
-  #note(pod: DeepReadonly<Pod>, ending: Ending, run: EndedRun | undefined): void {
+  #note(pod: DeepReadonly<Pod>, ending: RunEnding, run: EndedRun | undefined): void {
     const job = run && controllerOf(pod);
     if (!job) return;
     const key = slotKey(job.uid, ending);
@@ -89,8 +89,8 @@ export class KeptLogs {
     await Promise.all(this.#reads);
   }
 
-  #next(): Slot | undefined {
-    let next: Slot | undefined;
+  #next(): KeptLogSlot | undefined {
+    let next: KeptLogSlot | undefined;
     for (const slot of this.#slots.values()) {
       if (!slot.isDue || slot.isReading) continue;
       if (!next || isMoreUrgent(slot, next)) next = slot;
@@ -98,7 +98,7 @@ export class KeptLogs {
     return next;
   }
 
-  async #read(slot: Slot, signal: AbortSignal): Promise<void> {
+  async #read(slot: KeptLogSlot, signal: AbortSignal): Promise<void> {
     const { run } = slot;
     slot.isDue = false;
     slot.isReading = true;
@@ -117,7 +117,7 @@ export class KeptLogs {
     const { object, log, noLog } = finding;
     if (!log && noLog !== "Deleted") return finding;
     const wasStopped = log ? log.isUnfinished === true : STOPPED.has(finding.reason);
-    const endings: readonly Ending[] = wasStopped ? ["stopped", "failed"] : ["failed"];
+    const endings: readonly RunEnding[] = wasStopped ? ["stopped", "failed"] : ["failed"];
     const slots = endings.flatMap((ending) => this.#slots.peek(slotKey(object.uid, ending)) ?? []);
     const own = slots.filter(({ run }) => !log || isSameKind(run.log, log));
     const slot = own.find(hasText) ?? own[0];
@@ -145,7 +145,7 @@ function withoutCause(log: ContainerLog): ContainerLog {
   return withText({ ...log, isUnfinished: true }, log.lines ?? []);
 }
 
-function slotKey(uid: string, ending: Ending): string {
+function slotKey(uid: string, ending: RunEnding): string {
   return `${uid} ${ending}`;
 }
 
@@ -154,7 +154,7 @@ function isSameKind(kept: ContainerLog, wanted: ContainerLog): boolean {
   return kept.container === wanted.container && (wanted.isUnfinished !== true || kept.pod === wanted.pod);
 }
 
-function isWorthReading(run: EndedRun, slot: Slot): boolean {
+function isWorthReading(run: EndedRun, slot: KeptLogSlot): boolean {
   const isSameRun = run.pod === slot.run.pod && run.atMs === slot.run.atMs;
   if (!isSameRun) return decisiveFailure(slot.run, run) === run;
   return run.log.previous !== slot.run.log.previous && textValue(slot.result) < WITH_CAUSE;
@@ -166,18 +166,18 @@ function endsAlike(a: EndedRun, b: EndedRun): boolean {
 
 const WITH_CAUSE = 2;
 
-function textValue(result: Slot["result"]): number {
+function textValue(result: KeptLogSlot["result"]): number {
   if (typeof result !== "object") return 0;
   return result.line?.isCause ? WITH_CAUSE : 1;
 }
 
 /** A Job without a log comes first, so that one with many pods cannot use up the requests. Then the newest, whose log is at risk. */
-function isMoreUrgent(slot: Slot, other: Slot): boolean {
+function isMoreUrgent(slot: KeptLogSlot, other: KeptLogSlot): boolean {
   if (hasText(slot) !== hasText(other)) return !hasText(slot);
   return slot.run.atMs > other.run.atMs;
 }
 
-function hasText({ result }: Slot): boolean {
+function hasText({ result }: KeptLogSlot): boolean {
   return textValue(result) > 0;
 }
 

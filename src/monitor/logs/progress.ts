@@ -1,9 +1,9 @@
 // Uses the log to tell a container that works from one that is stuck, for findings that rest only on how long it has run.
 import { oneLine } from "../../runtime/base/index.ts";
 import { bySeverity, type ContainerLog, type Finding } from "../findings/index.ts";
-import { inTurns } from "./reading/in-turns.ts";
+import { forEachLimited } from "./reading/for-each-limited.ts";
 import { kubeletTime, withoutKubeletTime } from "./reading/line-times.ts";
-import { type LogOptions, requestLog } from "./read-log.ts";
+import { type LogReadOptions, requestLog } from "./read-log.ts";
 import { Tail } from "./excerpt/tail.ts";
 
 const BY_AGE: ReadonlySet<string> = new Set(["InitContainerRunning", "LongerThanUsual"]);
@@ -37,12 +37,12 @@ export function repeatsItself(log: ContainerLog | undefined): boolean {
 export async function withProgress(
   findings: readonly Finding[],
   now: number,
-  options: LogOptions,
+  options: LogReadOptions,
 ): Promise<readonly Finding[]> {
   const { clock, timeoutMs } = options;
   const deadline = clock.monotonic() + timeoutMs;
   const judged = new Map<Finding, Finding>();
-  await inTurns(findings.filter(restsOnAge), CONCURRENT_READS, async (finding) => {
+  await forEachLimited(findings.filter(restsOnAge), CONCURRENT_READS, async (finding) => {
     judged.set(finding, await addProgress(finding, now, { ...options, timeoutMs: deadline - clock.monotonic() }));
   });
   if (judged.size === 0) return findings;
@@ -56,7 +56,7 @@ function restsOnAge({ reason, state, log }: Finding): boolean {
   return BY_AGE.has(reason) && state === "stuck" && log?.isUnfinished === true && !log.previous;
 }
 
-async function addProgress(finding: Finding, now: number, options: LogOptions): Promise<Finding> {
+async function addProgress(finding: Finding, now: number, options: LogReadOptions): Promise<Finding> {
   const { object, message, log } = finding;
   if (!log?.lines || log.lines.length < MIN_LINES) return finding;
   if (repeatsItself(log)) {
@@ -72,7 +72,7 @@ async function addProgress(finding: Finding, now: number, options: LogOptions): 
 }
 
 /** Returns the kubelet's time of the last line, or NaN if that is unknown. */
-async function lastLineMs(namespace: string, log: ContainerLog, options: LogOptions): Promise<number> {
+async function lastLineMs(namespace: string, log: ContainerLog, options: LogReadOptions): Promise<number> {
   const { transport } = options;
   if (options.timeoutMs <= 0) return Number.NaN;
   const tail = new Tail();

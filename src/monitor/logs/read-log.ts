@@ -18,7 +18,7 @@ export interface LogFiles {
 
 export type LogSource = Transport | LogFiles;
 
-export interface LogOptions<Source extends LogSource = LogSource> {
+export interface LogReadOptions<Source extends LogSource = LogSource> {
   readonly transport: Source;
   readonly clock: Clock;
   readonly timeoutMs: number;
@@ -29,7 +29,7 @@ export interface LogOptions<Source extends LogSource = LogSource> {
 export async function readLog(
   namespace: string,
   log: ContainerLog,
-  options: LogOptions,
+  options: LogReadOptions,
 ): Promise<ContainerLog | NoLog> {
   const { transport } = options;
   const tail = new Tail();
@@ -43,7 +43,7 @@ export async function readLog(
   return noLog ?? withText(log, tail.end());
 }
 
-export interface LogRequest {
+export interface PodLogRequest {
   readonly namespace: string;
   readonly log: ContainerLog;
   readonly query: Readonly<Record<string, string>>;
@@ -51,7 +51,7 @@ export interface LogRequest {
   readonly maxBytes: number;
 }
 
-interface Received {
+interface ReceivedLog {
   readonly bytes: number;
   /** Set unless the sink has got the end of the log. */
   readonly noLog: NoLog | undefined;
@@ -62,7 +62,7 @@ const MAX_ERROR_BYTES = 4_096;
 
 /** Copies a log from a dump into `sink`. Resolves with undefined, or with why the log is missing. Never rejects. */
 export async function copyLog(
-  { namespace, log }: Pick<LogRequest, "namespace" | "log">,
+  { namespace, log }: Pick<PodLogRequest, "namespace" | "log">,
   sink: LogSink,
   files: LogFiles,
 ): Promise<NoLog | undefined> {
@@ -82,10 +82,10 @@ function withStartOf(start: string, bytes: Uint8Array): string {
 
 /** Sends one request for a log, and passes the text on as it arrives. Never rejects. */
 export async function requestLog(
-  request: LogRequest,
+  request: PodLogRequest,
   sink: LogSink,
-  { transport, clock, timeoutMs: ms, signal }: LogOptions<Transport>,
-): Promise<Received> {
+  { transport, clock, timeoutMs: ms, signal }: LogReadOptions<Transport>,
+): Promise<ReceivedLog> {
   let bytes = 0;
   const receive = async (limited: AbortSignal): Promise<NoLog | undefined> => {
     const path = logPath(request);
@@ -105,7 +105,7 @@ export async function requestLog(
   return { bytes, noLog };
 }
 
-function logPath({ namespace, log: { pod, container, previous }, query }: LogRequest): string {
+function logPath({ namespace, log: { pod, container, previous }, query }: PodLogRequest): string {
   const parameters = new URLSearchParams({ container, previous: `${previous}`, ...query });
   return `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(pod)}/log?${parameters.toString()}`;
 }

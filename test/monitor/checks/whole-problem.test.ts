@@ -1,6 +1,6 @@
 // Two problems of one Job, the history of its failures, and what was in force.
 import { describe, expect, it } from "vitest";
-import { recordOf } from "../../../src/monitor/logs/reading/log-record.ts";
+import { parseLogLine } from "../../../src/monitor/logs/reading/log-record.ts";
 import { stepsForCause } from "../../../src/monitor/objects/index.ts";
 import type { Event, Job, Pod } from "../../../src/runtime/kube/index.ts";
 import { CREATED, job, waitingPod } from "../builders.ts";
@@ -156,5 +156,5 @@ it.each([
   ["cannot parse the level DEBUG", undefined],
   ["[main] com.example.Importer DEBUG cannot parse the level", "info"],
 ])("the level of %s is %s", (line, level) => {
-  expect(recordOf(line).level).toBe(level);
+  expect(parseLogLine(line).level).toBe(level);
 });

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { ControllerFinding } from "../../../src/monitor/controllers/answer.ts";
-import { headlineOf } from "../../../src/monitor/controllers/page/headline.ts";
+import { controllerHeadline } from "../../../src/monitor/controllers/page/headline.ts";
 
 const FINDING: ControllerFinding = {
   check: "no-answer",
@@ -25,5 +25,5 @@ it.each<[string, Partial<ControllerFinding>, number, string]>([
   ["mirrors", { reason: "CrashLoop", cause: "panic" }, 0, "mirrors panics"],
   ["mirrors", { check: "write-loop" }, 0, "mirrors has objects that are rewritten in a loop"],
 ])("the headline of %s with %j and %i waiting objects is: %s", (name, finding, waiting, headline) => {
-  expect(headlineOf({ name, program: "mirrors", finding: { ...FINDING, ...finding }, waiting })).toBe(headline);
+  expect(controllerHeadline({ name, program: "mirrors", finding: { ...FINDING, ...finding }, waiting })).toBe(headline);
 });

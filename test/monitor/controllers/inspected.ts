@@ -1,7 +1,7 @@
 // The row of widget-operator in a small dump, with the log and the metrics that a command would read.
 import { Readable } from "node:stream";
 import { Features } from "../../../src/monitor/answers/answers.ts";
-import { type ControllerView, Inspection, type ProgramMetrics } from "../../../src/monitor/controllers/index.ts";
+import { type ControllerView, CommandInputs, type ProgramMetrics } from "../../../src/monitor/controllers/index.ts";
 import { evaluateDump } from "../../../src/monitor/jobs/index.ts";
 import { CommandLogs } from "../../../src/monitor/logs/index.ts";
 import { allProfiles } from "../../../src/monitor/profiles/index.ts";
@@ -67,7 +67,7 @@ export async function inspected(
     digests,
     "earliest",
   );
-  const inspection = new Inspection();
+  const inspection = new CommandInputs();
   const logs = log === undefined ? undefined : new CommandLogs();
   const features = new Features(source, () => evaluateDump(source, {}), { inspection, logs });
   if (metrics)

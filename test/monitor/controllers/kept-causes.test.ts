@@ -1,11 +1,18 @@
 import { expect, it } from "vitest";
-import type { Evidence } from "../../../src/monitor/controllers/causes/evidence.ts";
+import type { CauseEvidence } from "../../../src/monitor/controllers/causes/evidence.ts";
 import { KeptCauses } from "../../../src/monitor/controllers/causes/kept-causes.ts";
-import type { Program } from "../../../src/monitor/controllers/causes/program.ts";
+import type { ProgramFacts } from "../../../src/monitor/controllers/causes/program.ts";
 
 const line = { text: "no permission", isCause: true };
 const explanation = { text: "it crashes", next: [] };
-const CAUSE: Evidence = { kind: "fatal-error", about: "program", firstAt: undefined, lastAt: 1_000, line, explanation };
+const CAUSE: CauseEvidence = {
+  kind: "fatal-error",
+  about: "program",
+  firstAt: undefined,
+  lastAt: 1_000,
+  line,
+  explanation,
+};
 const log = { pod: "a", container: "main", previous: true };
 
 it.each([
@@ -17,5 +24,5 @@ it.each([
 ])("the cause of an earlier crash, after %s", (_, program, expected) => {
   const causes = new KeptCauses();
   causes.keep("row", CAUSE);
-  expect(causes.add("row", [], { lastAnswerAt: 0, ...program } as Program, 3_000)).toEqual(expected);
+  expect(causes.add("row", [], { lastAnswerAt: 0, ...program } as ProgramFacts, 3_000)).toEqual(expected);
 });

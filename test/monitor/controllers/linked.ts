@@ -1,5 +1,5 @@
 import { FollowedObjects } from "../../../src/monitor/controllers/followed/followed-objects.ts";
-import { type Process, Processes } from "../../../src/monitor/controllers/process/processes.ts";
+import { type ControllerProcess, Processes } from "../../../src/monitor/controllers/process/processes.ts";
 import type { ControllerObjects } from "../../../src/monitor/controllers/row.ts";
 import { RootCauses } from "../../../src/monitor/findings/index.ts";
 import { allProfiles } from "../../../src/monitor/profiles/index.ts";
@@ -11,7 +11,7 @@ import { groupVersionOf, type Lease } from "../../../src/runtime/kube/index.ts";
 import { NOW } from "./small-dumps.ts";
 
 interface Linked {
-  readonly process: Process;
+  readonly process: ControllerProcess;
   readonly objects: ControllerObjects;
   readonly links: RbacLinks;
 }
@@ -34,5 +34,5 @@ export function linkedIn(items: readonly object[], change = (links: RbacLinks): 
   const causes = new RootCauses([]);
   const processes = new Processes({ links, leases, workloads, causes, types: [type], now: NOW, recentFrom: 0 });
   const clues = { type, controller: undefined, manager: stats.manager, reporters: () => [] };
-  return { process: processes.of({ clues, lastSeenAt: 0 }), objects, links };
+  return { process: processes.find({ clues, lastSeenAt: 0 }), objects, links };
 }

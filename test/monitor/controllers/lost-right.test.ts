@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { lostStatusRight } from "../../../src/monitor/controllers/process/lost-right.ts";
+import { lostStatusRight } from "../../../src/monitor/controllers/process/lost-permission.ts";
 import type { RbacLinks } from "../../../src/monitor/sources/index.ts";
 import { withRevoked } from "../../../src/monitor/sources/links/status-rights.ts";
 import { linkedIn } from "./linked.ts";

@@ -3,7 +3,7 @@ import {
   CommandLogs,
   FollowedLogs,
   type LogFiles,
-  type LogWish,
+  type WantedLog,
   type ProgramLog,
 } from "../../../src/monitor/logs/index.ts";
 import { loggerTime } from "../../../src/monitor/logs/reading/line-times.ts";
@@ -14,7 +14,7 @@ import { logAt, ordinaryLine, refusedLine, type Writer } from "./operators.ts";
 const MINUTE = 60_000;
 const MIB = 2 ** 20;
 
-function wishFor(pod: string, more: Partial<LogWish> = {}): LogWish {
+function wishFor(pod: string, more: Partial<WantedLog> = {}): WantedLog {
   const log = { pod, container: "manager", previous: false, isUnfinished: true } as const;
   return { namespace: "ops", log, startedAt: 1, changes: [], isTroubled: false, ...more };
 }
@@ -63,7 +63,7 @@ describe("the logs that a command reads", () => {
   const clock = new VirtualClock();
   const now = clock.now();
 
-  async function read(wishes: readonly LogWish[], source: LogFiles | ((pod: string, path: string) => Answer)) {
+  async function read(wishes: readonly WantedLog[], source: LogFiles | ((pod: string, path: string) => Answer)) {
     const logs = new CommandLogs();
     const transport = typeof source === "function" ? withLogs(source) : source;
     const ask = () => wishes.map((wish) => logs.logOf(wish));
@@ -138,7 +138,7 @@ describe("the logs that a sidecar follows", () => {
     readonly bytes: number;
   }
 
-  function follow(wishes: LogWish[], namespaces: readonly string[] = []) {
+  function follow(wishes: WantedLog[], namespaces: readonly string[] = []) {
     const clock = new VirtualClock();
     const answers = new Map<string, Writer | Answer>();
     const requests: Request[] = [];

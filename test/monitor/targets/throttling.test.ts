@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { causeInside } from "../../../src/monitor/controllers/process/inside.ts";
+import { causeInTarget } from "../../../src/monitor/controllers/process/target-metrics.ts";
 import { parseTargetMetrics, ThrottlingDetector } from "../../../src/monitor/targets/index.ts";
 
 type Totals = readonly [work: number, waits: number];
@@ -18,7 +18,7 @@ function diagnosisAfter(scrapes: readonly Totals[]) {
     throttling.observe(parseTargetMetrics({ samples, types: new Map(), duplicates: 0, malformed: 0 }));
   }
   const [name, queue] = ["kube-controller-manager", "deployment"];
-  return causeInside({ program: name, queue, group: "apps", resource: "deployments" }, [
+  return causeInTarget({ program: name, queue, group: "apps", resource: "deployments" }, [
     {
       name,
       queues: [{ name: queue, depth: 274, longestRunningSeconds: 1 }],

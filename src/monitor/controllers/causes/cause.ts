@@ -1,11 +1,11 @@
 import type { QuotedLogLine } from "../../findings/index.ts";
-import type { Process } from "../process/processes.ts";
-import type { Evidence } from "./evidence.ts";
-import type { Explanation } from "./explanation.ts";
+import type { ControllerProcess } from "../process/processes.ts";
+import type { CauseEvidence } from "./evidence.ts";
+import type { CauseText } from "./cause-text.ts";
 import { explainReports } from "./refusal-text.ts";
-import type { Report } from "./report.ts";
+import type { RefusalReport } from "./report.ts";
 
-const WITHOUT_NAMES: Readonly<Record<Report["refusal"]["cause"], string>> = {
+const WITHOUT_NAMES: Readonly<Record<RefusalReport["refusal"]["cause"], string>> = {
   forbidden: "its log says that it lacks a permission",
   denied: "its log says that it lacks a permission",
   "webhook-failed": "its log says that the API server cannot call a webhook",
@@ -13,11 +13,11 @@ const WITHOUT_NAMES: Readonly<Record<Report["refusal"]["cause"], string>> = {
 };
 
 /** Returns the text, next steps and log line for the evidence that was picked as the cause. `others` may confirm its refusal. */
-export function explanationOf(
-  cause: Evidence,
-  others: readonly Evidence[],
-  process: Process,
-): Explanation & { readonly line: QuotedLogLine | undefined } {
+export function explainCause(
+  cause: CauseEvidence,
+  others: readonly CauseEvidence[],
+  process: ControllerProcess,
+): CauseText & { readonly line: QuotedLogLine | undefined } {
   const { report, line } = cause;
   if (!report) return { ...cause.explanation, line };
   const reports = others.flatMap((other) => other.report ?? []);
@@ -29,6 +29,6 @@ export function explanationOf(
   return { ...explanation, text: `${start}${explanation.text}`, ...withoutLog, line: quoted };
 }
 
-export function isSameRefusal({ report }: Evidence, other: Evidence): boolean {
+export function isSameRefusal({ report }: CauseEvidence, other: CauseEvidence): boolean {
   return report !== undefined && report.refusal.cause === other.report?.refusal.cause;
 }

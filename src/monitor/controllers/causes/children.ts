@@ -2,10 +2,10 @@ import { keyOf } from "../../../runtime/kube/index.ts";
 import { LONGEST_RETRY_MS } from "../../logs/index.ts";
 import { firstMs, lastMs } from "../../objects/index.ts";
 import { type Digest, type ApiRefusal, refusalIn } from "../../profiles/index.ts";
-import { tellingWords } from "../process/names.ts";
-import type { Process } from "../process/processes.ts";
+import { distinctWords } from "../process/names.ts";
+import type { ControllerProcess } from "../process/processes.ts";
 import { accountOf } from "../process/proof.ts";
-import type { Workload } from "../process/workloads.ts";
+import type { AppsWorkload } from "../process/workloads.ts";
 import type { QueryContext } from "../row.ts";
 
 /** A refusal in an Event about a child workload. Times are wall time in milliseconds. */
@@ -19,7 +19,11 @@ export interface RefusalOfChild {
 const MIN_SPAN_MS = 60_000;
 
 /** Finds the repeated Warning Events on the workloads that `object` owns which blame the webhook or ServiceAccount of its controller. */
-export function refusalsOfChildren(object: Digest, process: Process, context: QueryContext): readonly RefusalOfChild[] {
+export function refusalsOfChildren(
+  object: Digest,
+  process: ControllerProcess,
+  context: QueryContext,
+): readonly RefusalOfChild[] {
   const { details, workloads, now } = context;
   return workloads.ownedBy(object.metadata.uid).flatMap((child) => {
     // The ReplicaSet of a Deployment creates its pods.
@@ -39,17 +43,19 @@ export function refusalsOfChildren(object: Digest, process: Process, context: Qu
 }
 
 /** Whether the workload's status was written after `sinceMs`, as happens when a pod is created. */
-function hasProgressed({ object }: Workload, sinceMs: number): boolean {
+function hasProgressed({ object }: AppsWorkload, sinceMs: number): boolean {
   return (object.statusWrite?.at ?? 0) > sinceMs + 1_000;
 }
 
-function blames(refusal: ApiRefusal, workload: Workload): boolean {
+function blames(refusal: ApiRefusal, workload: AppsWorkload): boolean {
   if (refusal.cause === "forbidden") return refusal.account === accountOf(workload);
   if (refusal.cause !== "webhook-failed") return false;
   const [namespace, service = ""] = refusal.service?.split("/") ?? [];
   if (namespace !== workload.object.metadata.namespace) return false;
   // Several operators may share a namespace.
-  const own = tellingWords(workload.object.metadata.name);
-  const named = tellingWords(service).filter((word) => !["webhook", "webhooks", "service", "admission"].includes(word));
+  const own = distinctWords(workload.object.metadata.name);
+  const named = distinctWords(service).filter(
+    (word) => !["webhook", "webhooks", "service", "admission"].includes(word),
+  );
   return own.length === 0 || named.length === 0 || named.some((word) => own.includes(word));
 }

@@ -4,8 +4,8 @@ import type { QuotedLogLine } from "../../findings/index.ts";
 import { countedFrom, type Wait } from "../../profiles/index.ts";
 import type { ControllerFinding } from "../answer.ts";
 import type { ControllerObjects } from "../row.ts";
-import type { Explanation } from "./explanation.ts";
-import type { Report } from "./report.ts";
+import type { CauseText } from "./cause-text.ts";
+import type { RefusalReport } from "./report.ts";
 
 /** The first that fits is the cause. What stops a whole program comes before what stops one object, and a suspicion comes last. */
 const ORDER = [
@@ -39,15 +39,15 @@ const ORDER = [
 
 export type EvidenceKind = (typeof ORDER)[number];
 
-export type Evidence = Occurrence & Statement;
+export type CauseEvidence = EvidenceOccurrence & EvidenceText;
 
 /** Evidence has a finished text or a reported refusal. The text of a refusal depends on all reports of it, so it is built later. */
-type Statement =
-  | { readonly explanation: Explanation; readonly report?: undefined }
-  | { readonly report: Report; readonly explanation?: undefined };
+type EvidenceText =
+  | { readonly explanation: CauseText; readonly report?: undefined }
+  | { readonly report: RefusalReport; readonly explanation?: undefined };
 
 /** Times are wall time in milliseconds. */
-interface Occurrence {
+interface EvidenceOccurrence {
   readonly kind: EvidenceKind;
   /** What it affects: the whole program, some objects as NAMESPACE/NAME or NAME, or something that is not known. */
   readonly about: "program" | "unknown" | readonly string[];
@@ -58,12 +58,12 @@ interface Occurrence {
   /** When it last happened. Now, for a state that still holds. */
   readonly lastAt: number;
   /** The finding that it raises by itself, which makes it "strong". Other evidence only explains a finding. */
-  readonly alone?: Alone | undefined;
+  readonly alone?: StandaloneFinding | undefined;
   readonly line?: QuotedLogLine;
 }
 
 /** The finding that strong evidence raises even if no object waits. */
-export interface Alone {
+export interface StandaloneFinding {
   readonly reason: ControllerFinding["reason"];
   /** The start of the message, before the cause. */
   readonly message: string;
@@ -71,10 +71,10 @@ export interface Alone {
   /** The affected object. Its thresholds and silences take precedence over those of the workload. */
   readonly object?: DeepReadonly<KubeObject>;
   /** Steps to append to those of the cause. */
-  readonly next?: Explanation["next"];
+  readonly next?: CauseText["next"];
 }
 
-interface Trouble {
+interface ProblemScope {
   /** When the problem began. */
   readonly since: number;
   /** The affected objects, as NAMESPACE/NAME or NAME. */
@@ -87,12 +87,12 @@ interface Trouble {
 export const SLACK_MS = 2_000;
 
 /** Returns evidence for a current state of the whole program. */
-export function holdsNow(kind: EvidenceKind, explanation: Explanation, now: number): Evidence {
+export function stateEvidence(kind: EvidenceKind, explanation: CauseText, now: number): CauseEvidence {
   return { kind, about: "program", firstAt: undefined, lastAt: now, explanation };
 }
 
 /** Returns the start and the objects of a problem that has begun at `since` and has the waits `due`. */
-export function troubleOf(since: number, due: readonly Wait[], byType: readonly ControllerObjects[]): Trouble {
+export function problemScope(since: number, due: readonly Wait[], byType: readonly ControllerObjects[]): ProblemScope {
   const ofType = byType.find(({ waits }) => waits.get(due[0]?.object.metadata.uid ?? ""));
   return {
     since: due.reduce((first, wait) => Math.min(first, countedFrom(wait)), since),
@@ -102,20 +102,20 @@ export function troubleOf(since: number, due: readonly Wait[], byType: readonly 
 }
 
 /** Returns the evidence that may explain the problem, the best first. */
-export function causesOf(trouble: Trouble, all: readonly Evidence[]): readonly Evidence[] {
-  const fitting = ranked(all.filter((evidence) => belongsTo(trouble, evidence)));
+export function causesOf(trouble: ProblemScope, all: readonly CauseEvidence[]): readonly CauseEvidence[] {
+  const fitting = rankEvidence(all.filter((evidence) => belongsTo(trouble, evidence)));
   if (!fitting.some((evidence) => evidence.line && namesObjectOf(trouble, evidence))) return fitting;
   // If a log line names an affected object, lines about other things go last, unless they are strong: those explain its failure too.
-  const isOutranked = (one: Evidence): boolean =>
+  const isOutranked = (one: CauseEvidence): boolean =>
     one.line !== undefined && one.firstAt !== undefined && !one.alone && !namesObjectOf(trouble, one);
   return [...fitting.filter((one) => !isOutranked(one)), ...fitting.filter(isOutranked)];
 }
 
-function namesObjectOf({ objects }: Trouble, { about }: Evidence): boolean {
+function namesObjectOf({ objects }: ProblemScope, { about }: CauseEvidence): boolean {
   return typeof about !== "string" && about.some((key) => objects.has(key));
 }
 
-function belongsTo(trouble: Trouble, evidence: Evidence): boolean {
+function belongsTo(trouble: ProblemScope, evidence: CauseEvidence): boolean {
   const { about, firstAt = Number.POSITIVE_INFINITY, mayBeOlder, lastAt, report } = evidence;
   if (lastAt < trouble.since - SLACK_MS) return false;
   if (namesObjectOf(trouble, evidence)) return true;
@@ -126,7 +126,7 @@ function belongsTo(trouble: Trouble, evidence: Evidence): boolean {
 }
 
 /** Sorts evidence by `ORDER`. Within a kind, strong evidence comes first, and the rest keeps its order. */
-export function ranked(all: readonly Evidence[]): readonly Evidence[] {
-  const isWeak = ({ alone }: Evidence): number => Number(alone === undefined);
+export function rankEvidence(all: readonly CauseEvidence[]): readonly CauseEvidence[] {
+  const isWeak = ({ alone }: CauseEvidence): number => Number(alone === undefined);
   return all.toSorted((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) || isWeak(a) - isWeak(b));
 }

@@ -2,13 +2,13 @@
 import { keyOf } from "../../../runtime/kube/index.ts";
 import type { Digest } from "../../profiles/index.ts";
 import type { ControllerObjects } from "../row.ts";
-import type { Alone, Evidence } from "./evidence.ts";
-import type { Program } from "./program.ts";
+import type { StandaloneFinding, CauseEvidence } from "./evidence.ts";
+import type { ProgramFacts } from "./program.ts";
 
 const MIN_OBJECTS = 3;
 
 /** Lets a missing permission in the log raise a finding if it names at least three objects that have all failed since the last success. */
-export function withFailingObjects(all: readonly Evidence[], { byType }: Program): readonly Evidence[] {
+export function withFailingObjects(all: readonly CauseEvidence[], { byType }: ProgramFacts): readonly CauseEvidence[] {
   return all.map((evidence) => {
     const { about, alone, line, report } = evidence;
     // A webhook also fails for a moment in a healthy cluster.
@@ -17,7 +17,7 @@ export function withFailingObjects(all: readonly Evidence[], { byType }: Program
   });
 }
 
-function findingAbout({ waits }: ControllerObjects, named: readonly string[]): Alone | undefined {
+function findingAbout({ waits }: ControllerObjects, named: readonly string[]): StandaloneFinding | undefined {
   const newestFirst = [...waits.objects()]
     .filter(({ isReconciled, state }) => isReconciled && (state === "active" || state === "failing"))
     .toSorted((a, b) => createdAt(b) - createdAt(a));

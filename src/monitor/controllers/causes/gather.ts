@@ -1,15 +1,15 @@
 // Reads the pods, log, metrics, conditions and RBAC of one controller, and collects the evidence in them. Lists Events only on trouble.
 import type { Severity } from "../../findings/index.ts";
-import type { LogWish } from "../../logs/index.ts";
+import type { WantedLog } from "../../logs/index.ts";
 import type { Wait } from "../../profiles/index.ts";
-import type { ControllerObjects, QueryContext, Row } from "../row.ts";
-import type { Evidence } from "./evidence.ts";
+import type { ControllerObjects, QueryContext, ControllerRow } from "../row.ts";
+import type { CauseEvidence } from "./evidence.ts";
 import { withFailingObjects } from "./failing-objects.ts";
 import { evidenceInLog } from "./log.ts";
 import { longHungWorker } from "./metrics.ts";
 import { evidenceInPods, podsOf, type ProgramPods } from "./pods.ts";
 import { metricsOfWorkload } from "./program-metrics.ts";
-import type { Program } from "./program.ts";
+import type { ProgramFacts } from "./program.ts";
 import { evidenceInObjects } from "./refusals.ts";
 import { evidenceInRoles } from "./roles.ts";
 
@@ -27,12 +27,16 @@ export interface TypeState {
   readonly problems: readonly { readonly severity: Severity }[];
 }
 
-interface Gathered {
-  readonly program: Program;
-  readonly evidence: readonly Evidence[];
+interface GatheredEvidence {
+  readonly program: ProgramFacts;
+  readonly evidence: readonly CauseEvidence[];
 }
 
-export function gather(row: Row, examined: readonly TypeState[], context: QueryContext): Gathered {
+export function gatherEvidence(
+  row: ControllerRow,
+  examined: readonly TypeState[],
+  context: QueryContext,
+): GatheredEvidence {
   const { process } = row;
   const { details, inspection, logs, now } = context;
   const waits = examined
@@ -48,7 +52,7 @@ export function gather(row: Row, examined: readonly TypeState[], context: QueryC
   const pods = listed ?? (inObjects.length > 0 ? podsOf(process, details, now) : {});
   const wish = logToRead({ process, pods, waits }, isUrgent || inObjects.length > 0);
   if (wish) context.onWantedLog?.(wish);
-  const program: Program = {
+  const program: ProgramFacts = {
     process,
     pods,
     log: wish && logs?.logOf(wish),
@@ -68,19 +72,19 @@ export function gather(row: Row, examined: readonly TypeState[], context: QueryC
   return { program, evidence: withFailingObjects(evidence, program) };
 }
 
-function metricsOf({ process: { workload } }: Row, { inspection }: QueryContext): Program["metrics"] {
+function metricsOf({ process: { workload } }: ControllerRow, { inspection }: QueryContext): ProgramFacts["metrics"] {
   const all = inspection?.metrics;
   return workload && typeof all === "object" ? metricsOfWorkload(all, workload) : undefined;
 }
 
-function isTroubled({ process, lostType }: Row, examined: readonly TypeState[]): boolean {
+function isTroubled({ process, lostType }: ControllerRow, examined: readonly TypeState[]): boolean {
   const hasTrouble = ({ objects, problems }: TypeState): boolean =>
     objects.waits.refused.size > 0 || problems.some(({ severity }) => severity !== "info");
   return process.stoppedAt !== undefined || lostType !== undefined || examined.some(hasTrouble);
 }
 
 function podsIfNeeded(
-  { process }: Row,
+  { process }: ControllerRow,
   isUrgent: boolean,
   { details, logs, now }: QueryContext,
 ): ProgramPods | undefined {
@@ -90,9 +94,9 @@ function podsIfNeeded(
 }
 
 function logToRead(
-  { process, pods: { log, startedAt }, waits }: Pick<Program, "process" | "pods" | "waits">,
+  { process, pods: { log, startedAt }, waits }: Pick<ProgramFacts, "process" | "pods" | "waits">,
   isInTrouble: boolean,
-): LogWish | undefined {
+): WantedLog | undefined {
   const namespace = process.workload?.object.metadata.namespace ?? "";
   const changes = waits
     .slice(0, MAX_SEARCHED_NAMES)

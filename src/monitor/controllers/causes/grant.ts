@@ -2,25 +2,28 @@
 // tenant can write Events, and often the text that a condition or a log repeats.
 import { changes, type NextStep } from "../../findings/index.ts";
 import type { RbacDenial } from "../../profiles/index.ts";
-import type { Process } from "../process/processes.ts";
+import type { ControllerProcess } from "../process/processes.ts";
 import { accountOf } from "../process/proof.ts";
 import { dangerOf, kubectlNameOf } from "./permissions.ts";
-import { type Report, SOURCES } from "./report.ts";
+import { type RefusalReport, SOURCES } from "./report.ts";
 
-export interface Advice {
-  readonly report: Report<RbacDenial>;
+export interface GrantAdvice {
+  readonly report: RefusalReport<RbacDenial>;
   /** What the steps offer: a kubectl command, only the RBAC rule, or nothing because the ServiceAccount is in doubt. */
   readonly gives: "command" | "rule" | "nothing";
   readonly steps: readonly NextStep[];
 }
 
 /** Returns the steps for one missing permission. Of its reports, the first that justifies the most decides. */
-export function adviseGrant(reports: readonly [Report<RbacDenial>, ...Report<RbacDenial>[]], process: Process): Advice {
-  const all = reports.map((report) => adviceFor(report, process)) as [Advice, ...Advice[]];
+export function adviseGrant(
+  reports: readonly [RefusalReport<RbacDenial>, ...RefusalReport<RbacDenial>[]],
+  process: ControllerProcess,
+): GrantAdvice {
+  const all = reports.map((report) => adviceFor(report, process)) as [GrantAdvice, ...GrantAdvice[]];
   return all.find(({ gives }) => gives === "command") ?? all.find(({ gives }) => gives === "rule") ?? all[0];
 }
 
-function adviceFor(report: Report<RbacDenial>, process: Process): Advice {
+function adviceFor(report: RefusalReport<RbacDenial>, process: ControllerProcess): GrantAdvice {
   const { refusal, source } = report;
   // A report from RBAC needs no proof of the account: the role that would prove it is the one that is lost.
   const doubt = source === "roles" ? undefined : doubtAboutAccount(report, process);
@@ -44,7 +47,10 @@ function adviceFor(report: Report<RbacDenial>, process: Process): Advice {
 
 const HOW_TO_PROVE = "set workload to NAMESPACE/NAME in a profile";
 
-function doubtAboutAccount(report: Report<RbacDenial>, { workload, proof }: Process): string | undefined {
+function doubtAboutAccount(
+  report: RefusalReport<RbacDenial>,
+  { workload, proof }: ControllerProcess,
+): string | undefined {
   const { refusal, source } = report;
   const { account, namespace } = refusal;
   if (account !== accountOf(workload))
@@ -59,7 +65,7 @@ function doubtAboutAccount(report: Report<RbacDenial>, { workload, proof }: Proc
     : `only a name links ServiceAccount ${account} to this controller, and anyone can choose a name. If the account is right, let Stalewatch read the roles, or ${HOW_TO_PROVE}`;
 }
 
-function doubtAboutScope({ refusal, source, namespace, isOfClient }: Report<RbacDenial>): string | undefined {
+function doubtAboutScope({ refusal, source, namespace, isOfClient }: RefusalReport<RbacDenial>): string | undefined {
   if (source === "roles") return "someone may have removed the rule on purpose";
   if (isOfClient || (namespace !== undefined && refusal.namespace === namespace)) return undefined;
   return source === "log"

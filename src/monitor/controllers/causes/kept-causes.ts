@@ -1,5 +1,5 @@
-import type { Evidence } from "./evidence.ts";
-import type { Program } from "./program.ts";
+import type { CauseEvidence } from "./evidence.ts";
+import type { ProgramFacts } from "./program.ts";
 
 /** A restarted container that has the same fault logs it within this time. */
 const NEW_RUN_MS = 3 * 60_000;
@@ -7,10 +7,10 @@ const NEW_RUN_MS = 3 * 60_000;
 /** Remembers the log line that explained each controller's problem: a restart loses the log, and a client may stop repeating its error. */
 export class KeptCauses {
   /** By the name of the row. */
-  readonly #causes: Map<string, Evidence> = new Map();
+  readonly #causes: Map<string, CauseEvidence> = new Map();
 
   /** Returns `current` plus the kept cause. Forgets that instead if an answer, a restart or the current log contradicts it. */
-  add(row: string, current: readonly Evidence[], program: Program, now: number): readonly Evidence[] {
+  add(row: string, current: readonly CauseEvidence[], program: ProgramFacts, now: number): readonly CauseEvidence[] {
     const kept = this.#causes.get(row);
     if (!kept) return current;
     const { startedAt = 0, failure, log } = program.pods;
@@ -25,7 +25,7 @@ export class KeptCauses {
   }
 
   /** Remembers a cause that has a log line; others are read again each time. A kept cause explains a finding, but raises none. */
-  keep(row: string, cause: Evidence | undefined): void {
+  keep(row: string, cause: CauseEvidence | undefined): void {
     if (cause?.line && cause.kind !== "frozen-watch") this.#causes.set(row, { ...cause, alone: undefined });
   }
 }

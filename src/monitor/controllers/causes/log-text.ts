@@ -1,10 +1,10 @@
 // Turns an error in a controller's log into the text and next steps of a finding. Refusals are described in refusal-text.ts.
 import type { ClientError } from "../../logs/index.ts";
-import { restartStep, type Workload } from "../process/workloads.ts";
-import type { Explanation } from "./explanation.ts";
+import { restartStep, type AppsWorkload } from "../process/workloads.ts";
+import type { CauseText } from "./cause-text.ts";
 import { logStep, type ProgramPods } from "./pods.ts";
 
-interface Advice {
+interface ObstacleAdvice {
   /** Continues the sentence about what fails. */
   readonly why: string;
   readonly step: string;
@@ -13,7 +13,7 @@ interface Advice {
 const TOKEN_STEP =
   "Check that its ServiceAccount exists, and that its client reloads the token. A new pod gets a new token.";
 
-const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, Advice>> = {
+const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, ObstacleAdvice>> = {
   unauthorized: { why: ", because the API server does not accept its token", step: TOKEN_STEP },
   overloaded: {
     why: ", because the API server answers with 429",
@@ -49,13 +49,13 @@ const OBSTACLES: Readonly<Record<NonNullable<ClientError["obstacle"]>, Advice>> 
   },
 };
 
-const UNKNOWN: Advice = {
+const UNKNOWN: ObstacleAdvice = {
   why: "",
   step: "If the API server does not answer, check the network policies of its namespace.",
 };
 
 /** `steps` are to read the log and to restart. The restart is kept only for a rejected token, because a new pod gets a new one. */
-function describeRequest(obstacle: ClientError["obstacle"], steps: Explanation["next"]): Explanation {
+function describeRequest(obstacle: ClientError["obstacle"], steps: CauseText["next"]): CauseText {
   if (obstacle === "unauthorized")
     return { cause: "unauthorized", text: "the API server does not accept its token", next: steps };
   const next = steps.slice(0, 1);
@@ -67,9 +67,9 @@ function describeRequest(obstacle: ClientError["obstacle"], steps: Explanation["
   return { cause: "api-errors", text: `its requests fail${why}`, next };
 }
 
-export function describeError(error: ClientError, workload: Workload, pods: ProgramPods): Explanation {
+export function describeError(error: ClientError, workload: AppsWorkload, pods: ProgramPods): CauseText {
   const { activity, obstacle, isLasting, isClaim } = error;
-  const read = (text: string): Explanation["next"][number] => logStep(workload, pods, text);
+  const read = (text: string): CauseText["next"][number] => logStep(workload, pods, text);
   if (activity === "panic") {
     const step = "Read the panic, and the object that it names. Correct that object, or upgrade the program.";
     return { cause: "panic", text: "its log shows a panic", next: [read(step)] };

@@ -1,16 +1,16 @@
 // Decides which errors in a controller's log may explain its problem, and which are "strong": they raise a finding by themselves.
 import { keyOf } from "../../../runtime/kube/index.ts";
-import { type ClientError, isOfOneObject, longestRetryOf, patienceWith, type ProgramLog } from "../../logs/index.ts";
+import { type ClientError, isOfOneObject, longestRetryOf, nextRetryWithin, type ProgramLog } from "../../logs/index.ts";
 import { countedFrom } from "../../profiles/index.ts";
-import type { Workload } from "../process/workloads.ts";
+import type { AppsWorkload } from "../process/workloads.ts";
 import type { QueryContext } from "../row.ts";
-import { type Alone, type Evidence, type EvidenceKind, SLACK_MS } from "./evidence.ts";
-import type { Explanation } from "./explanation.ts";
+import { type StandaloneFinding, type CauseEvidence, type EvidenceKind, SLACK_MS } from "./evidence.ts";
+import type { CauseText } from "./cause-text.ts";
 import { isOfCache, isOfElection } from "./grant.ts";
 import { describeError } from "./log-text.ts";
-import type { Program } from "./program.ts";
-import { isOwn } from "./refusals.ts";
-import type { Report } from "./report.ts";
+import type { ProgramFacts } from "./program.ts";
+import { isOwnRefusal } from "./refusals.ts";
+import type { RefusalReport } from "./report.ts";
 
 /** A program ends within this time after the error that stops it. */
 const FATAL_MS = 60_000;
@@ -23,13 +23,13 @@ const RECONNECT_MS = 60_000;
 /** A program asks for these to protect its own metrics, and reconciles without them. */
 const REVIEWS: ReadonlySet<string> = new Set(["tokenreviews", "subjectaccessreviews"]);
 
-interface Logged extends Program {
+interface LoggedProgram extends ProgramFacts {
   readonly log: ProgramLog;
-  readonly workload: Workload;
+  readonly workload: AppsWorkload;
 }
 
 /** Returns errors with a specific reason first, and then the latest. If the pod is down, only those that may have ended it count. */
-export function evidenceInLog(program: Program, context: QueryContext): readonly Evidence[] {
+export function evidenceInLog(program: ProgramFacts, context: QueryContext): readonly CauseEvidence[] {
   const { log, process, pods } = program;
   const { workload } = process;
   if (typeof log !== "object" || !workload) return [];
@@ -48,9 +48,9 @@ function isVague({ refusal, obstacle }: ClientError): boolean {
   return !refusal && (obstacle === undefined || obstacle === "unsynced");
 }
 
-function isAboutProgram({ refusal, isRecovery }: ClientError, { process }: Program): boolean {
+function isAboutProgram({ refusal, isRecovery }: ClientError, { process }: ProgramFacts): boolean {
   if (isRecovery || (refusal?.cause === "forbidden" && REVIEWS.has(refusal.resource))) return false;
-  return !refusal || isOwn(refusal, process);
+  return !refusal || isOwnRefusal(refusal, process);
 }
 
 /** Whether the error may have ended the container. A program survives a refused request, unless that is the last thing that it logs. */
@@ -62,7 +62,12 @@ function isFatal(error: ClientError, { endsAt, log }: ProgramLog): boolean {
   return !log.isUnfinished && endsAt > 0 && at >= endsAt - SLACK_MS;
 }
 
-function fatalEvidence(error: ClientError, failure: Explanation, logged: Logged, { now }: QueryContext): Evidence {
+function fatalEvidence(
+  error: ClientError,
+  failure: CauseText,
+  logged: LoggedProgram,
+  { now }: QueryContext,
+): CauseEvidence {
   const line = { text: error.text, isCause: true };
   const common = { about: "program", firstAt: undefined, lastAt: now, line } as const;
   // A program that ends at a refusal has usually not begun to reconcile.
@@ -75,7 +80,7 @@ function fatalEvidence(error: ClientError, failure: Explanation, logged: Logged,
   return { ...common, kind: "fatal-error", explanation };
 }
 
-function mayExplain(error: ClientError, logged: Logged, context: QueryContext): boolean {
+function mayExplain(error: ClientError, logged: LoggedProgram, context: QueryContext): boolean {
   const { activity, refusal, at, isLasting } = error;
   const { log, waits } = logged;
   if (isLasting) return true;
@@ -88,7 +93,11 @@ function mayExplain(error: ClientError, logged: Logged, context: QueryContext): 
 }
 
 /** Whether the error is more than a blip. One failure is normal when an API server restarts, and an unrecognized error may be old. */
-function isPersistent(error: ClientError, { log, process }: Logged, { now, lastOutageAt }: QueryContext): boolean {
+function isPersistent(
+  error: ClientError,
+  { log, process }: LoggedProgram,
+  { now, lastOutageAt }: QueryContext,
+): boolean {
   const { activity, obstacle, attempts, at } = error;
   if (activity === "panic" || obstacle === "unauthorized" || obstacle === "invalid-status") return true;
   if (activity === "other" && !isStartKnown(error, log, now)) return false;
@@ -96,18 +105,18 @@ function isPersistent(error: ClientError, { log, process }: Logged, { now, lastO
 }
 
 /** Whether the error began after its object changed. One that failed before would also fail in a cache that lacks the change. */
-function hasBegunWithWait({ subjects, firstAt }: ClientError, waits: Program["waits"]): boolean {
+function hasBegunWithWait({ subjects, firstAt }: ClientError, waits: ProgramFacts["waits"]): boolean {
   return waits.some(
     (wait) => subjects.includes(keyOf(wait.object.metadata)) && firstAt >= countedFrom(wait) - SLACK_MS,
   );
 }
 
-function affectedBy(error: ClientError): Evidence["about"] {
+function affectedBy(error: ClientError): CauseEvidence["about"] {
   if (error.subjects.length > 0) return error.subjects;
   return error.isUnrelated || isOfOneObject(error) ? "unknown" : "program";
 }
 
-function runEvidence(error: ClientError, logged: Logged, { now }: QueryContext): Evidence {
+function runEvidence(error: ClientError, logged: LoggedProgram, { now }: QueryContext): CauseEvidence {
   const { log, workload, pods, waits } = logged;
   const report = reportOf(error, waits[0]?.object.metadata.namespace);
   return {
@@ -125,7 +134,7 @@ function runEvidence(error: ClientError, logged: Logged, { now }: QueryContext):
 
 /** Whether the log reaches back to before the error began. An error in the first lines that were read may be much older. */
 function isStartKnown(error: ClientError, { coveredFrom }: ProgramLog, now: number): boolean {
-  return (coveredFrom ?? now) < error.firstAt - patienceWith(error);
+  return (coveredFrom ?? now) < error.firstAt - nextRetryWithin(error);
 }
 
 function evidenceKind({ activity, refusal, obstacle, isClaim }: ClientError): EvidenceKind {
@@ -144,7 +153,7 @@ function onlyExplains(error: ClientError): boolean {
   return activity === "request" && (obstacle === "unreachable" || obstacle === "untrusted");
 }
 
-function isStrong(error: ClientError, logged: Logged): boolean {
+function isStrong(error: ClientError, logged: LoggedProgram): boolean {
   const { log, lastAnswerAt, process } = logged;
   const { activity, isLasting, at } = error;
   if (onlyExplains(error)) return false;
@@ -157,14 +166,14 @@ function isStrong(error: ClientError, logged: Logged): boolean {
 }
 
 /** Whether many objects wait. Paused objects that were never reconciled count too, because a worker still has to process them. */
-function hasBacklog({ waits, byType }: Program): boolean {
+function hasBacklog({ waits, byType }: ProgramFacts): boolean {
   const objects = byType.flatMap((one) => [...one.waits.objects()]);
   const unseen = objects.filter(({ state, isReconciled }) => state === "paused" && !isReconciled);
   return waits.length + unseen.length >= BACKLOG;
 }
 
 /** Whether a watch fails from the start after a crash. A program whose cache never syncs exits in two minutes, too soon for `repeats`. */
-function failsAgain({ activity, attempts, firstAt }: ClientError, { pods }: Program): boolean {
+function failsAgain({ activity, attempts, firstAt }: ClientError, { pods }: ProgramFacts): boolean {
   const isFromStart = firstAt - (pods.startedAt ?? 0) <= FATAL_MS;
   return activity === "watch" && pods.failedRunFrom !== undefined && isFromStart && attempts >= STRONG.attempts;
 }
@@ -176,17 +185,20 @@ function repeats(error: ClientError, log: ProgramLog): boolean {
 }
 
 function isCurrent(error: ClientError, { readAt }: ProgramLog): boolean {
-  return readAt - error.at <= patienceWith(error);
+  return readAt - error.at <= nextRetryWithin(error);
 }
 
-function raisedFinding(error: ClientError, logged: Logged): Alone {
+function raisedFinding(error: ClientError, logged: LoggedProgram): StandaloneFinding {
   const { activity, isLasting, firstAt } = error;
   const since = failsAgain(error, logged) ? (logged.pods.failedRunFrom ?? firstAt) : firstAt;
   if (activity === "request") return { reason: "RequestRefused", message: "Its requests keep failing", since };
   return { reason: "ErrorInLog", message: isLasting ? "It has given up" : "It keeps failing", since };
 }
 
-function reportOf({ refusal, activity, isClaim }: ClientError, namespace: string | undefined): Report | undefined {
+function reportOf(
+  { refusal, activity, isClaim }: ClientError,
+  namespace: string | undefined,
+): RefusalReport | undefined {
   if (refusal?.cause !== "forbidden") return refusal && { refusal, source: "log", namespace };
   const fitsActivity = (activity === "watch" && isOfCache(refusal)) || (activity === "lease" && isOfElection(refusal));
   return { refusal, source: "log", namespace, isOfClient: fitsActivity && !isClaim };

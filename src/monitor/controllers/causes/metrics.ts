@@ -1,46 +1,49 @@
 // Finds evidence in the Prometheus metrics of a controller's pods: a hung worker, a deep queue, and failing requests or reconciles.
 import { oneLine } from "../../../runtime/base/index.ts";
 import { identifier, shell } from "../../findings/index.ts";
-import { DEEP_QUEUE, HUNG_SECONDS } from "../process/inside.ts";
-import { restartStep, type Workload } from "../process/workloads.ts";
-import { type Evidence, type EvidenceKind, holdsNow } from "./evidence.ts";
-import type { Explanation } from "./explanation.ts";
+import { DEEP_QUEUE, HUNG_SECONDS } from "../process/target-metrics.ts";
+import { restartStep, type AppsWorkload } from "../process/workloads.ts";
+import { type CauseEvidence, type EvidenceKind, stateEvidence } from "./evidence.ts";
+import type { CauseText } from "./cause-text.ts";
 import { logStep, type ProgramPods, saveLogStep } from "./pods.ts";
-import type { Program } from "./program.ts";
-import { missingMetrics, type ProgramMetrics, type Sample, WINDOW_MINUTES } from "./program-metrics.ts";
+import type { ProgramFacts } from "./program.ts";
+import { missingMetrics, type ProgramMetrics, type MetricSample, WINDOW_MINUTES } from "./program-metrics.ts";
 
 /** Fewer failures happen in a healthy program. */
 const MIN_FAILURES = 3;
 /** The limit for a worker when no object waits. It is high, because some reconciles take many minutes. */
 const HUNG_WITHOUT_WAITS_SECONDS = 3_600;
 
-interface Measured {
+interface MeasuredProgram {
   readonly metrics: ProgramMetrics;
-  readonly workload: Workload;
+  readonly workload: AppsWorkload;
   readonly pods: ProgramPods;
 }
 
 /** Returns what may explain waiting objects. `queue` is the probable name of their work queue. If no queue has it, all count. */
-export function evidenceInMetrics(measured: Measured, queue: string, now: number): readonly Evidence[] {
+export function evidenceInMetrics(measured: MeasuredProgram, queue: string, now: number): readonly CauseEvidence[] {
   const hung = highest(samplesForQueue(measured.metrics.longestSeconds, queue));
-  const found: readonly (readonly [EvidenceKind, Explanation | undefined])[] = [
+  const found: readonly (readonly [EvidenceKind, CauseText | undefined])[] = [
     ["hung-worker", hung && hung.value >= HUNG_SECONDS ? hungWorker(hung, measured) : undefined],
     ["failing-requests", failingRequests(measured)],
     ["deep-queue", deepQueue(measured, queue)],
   ];
-  return found.flatMap(([kind, explanation]) => (explanation ? holdsNow(kind, explanation, now) : []));
+  return found.flatMap(([kind, explanation]) => (explanation ? stateEvidence(kind, explanation, now) : []));
 }
 
 /** Returns evidence that raises a finding by itself if a reconcile has run for an hour, which no healthy program does. */
-export function longHungWorker({ metrics, process: { workload }, pods }: Program, now: number): readonly Evidence[] {
+export function longHungWorker(
+  { metrics, process: { workload }, pods }: ProgramFacts,
+  now: number,
+): readonly CauseEvidence[] {
   const longest = metrics && highest(metrics.longestSeconds);
   if (!metrics || !workload || !longest || longest.value < HUNG_WITHOUT_WAITS_SECONDS) return [];
   const since = now - longest.value * 1_000;
   const alone = { reason: "WorkerHangs", message: "One reconcile has run for over an hour", since } as const;
-  return [{ ...holdsNow("hung-worker", hungWorker(longest, { metrics, workload, pods }), now), alone }];
+  return [{ ...stateEvidence("hung-worker", hungWorker(longest, { metrics, workload, pods }), now), alone }];
 }
 
-function failingRequests({ metrics, workload, pods }: Measured): Explanation | undefined {
+function failingRequests({ metrics, workload, pods }: MeasuredProgram): CauseText | undefined {
   const next = [logStep(workload, pods, "Read which requests fail.")];
   const { forbidden, failed } = failedRequests(metrics);
   const text = "the API server answers its requests with 403, so it may lack a permission";
@@ -50,7 +53,7 @@ function failingRequests({ metrics, workload, pods }: Measured): Explanation | u
     : undefined;
 }
 
-function deepQueue({ metrics }: Measured, queue: string): Explanation | undefined {
+function deepQueue({ metrics }: MeasuredProgram, queue: string): CauseText | undefined {
   const deep = highest(samplesForQueue(metrics.depth, queue));
   if (!deep || deep.value < DEEP_QUEUE) return undefined;
   const command = shell`stalewatch tune ${identifier(deep.labels["name"] ?? "")} --prometheus URL`;
@@ -59,7 +62,7 @@ function deepQueue({ metrics }: Measured, queue: string): Explanation | undefine
 }
 
 /** Explains that most reconciles fail. One bad object fails in each retry too, so this is the cause only for objects that were seen. */
-export function failingReconciles({ metrics, workload, pods }: Measured, queue: string): Explanation | undefined {
+export function failingReconciles({ metrics, workload, pods }: MeasuredProgram, queue: string): CauseText | undefined {
   const own = metrics.reconciles.filter(({ labels }) => labels["controller"] === queue);
   const errors = sumOf(own.filter(({ labels }) => labels["result"] === "error"));
   if (errors < MIN_FAILURES || errors <= sumOf(own) / 2) return undefined;
@@ -70,7 +73,7 @@ export function failingReconciles({ metrics, workload, pods }: Measured, queue: 
   };
 }
 
-function hungWorker(sample: Sample, { workload, pods }: Measured): Explanation {
+function hungWorker(sample: MetricSample, { workload, pods }: MeasuredProgram): CauseText {
   const restart = restartStep(workload, "If no work of it takes that long");
   return {
     cause: "hung-worker",
@@ -104,7 +107,7 @@ export function factsInMetrics(metrics: ProgramMetrics): readonly string[] {
   ].filter((line) => typeof line === "string");
 }
 
-function highest(samples: readonly Sample[]): Sample | undefined {
+function highest(samples: readonly MetricSample[]): MetricSample | undefined {
   return samples.toSorted((a, b) => b.value - a.value)[0];
 }
 
@@ -113,21 +116,21 @@ function failedRequests({ requests }: ProgramMetrics): { readonly forbidden: num
   return { forbidden: count(/^403$/), failed: count(/^(?:5\d\d|<error>)$/) };
 }
 
-function isGrowing({ labels: { pod, name }, value }: Sample, { earlierDepth }: ProgramMetrics): boolean {
+function isGrowing({ labels: { pod, name }, value }: MetricSample, { earlierDepth }: ProgramMetrics): boolean {
   return earlierDepth.some(
     (earlier) => earlier.labels["pod"] === pod && earlier.labels["name"] === name && earlier.value < value,
   );
 }
 
-function samplesForQueue(samples: readonly Sample[], queue: string): readonly Sample[] {
+function samplesForQueue(samples: readonly MetricSample[], queue: string): readonly MetricSample[] {
   const own = samples.filter(({ labels }) => labels["name"] === queue);
   return own.length > 0 ? own : samples;
 }
 
-function sumOf(samples: readonly Sample[]): number {
+function sumOf(samples: readonly MetricSample[]): number {
   return Math.round(samples.reduce((sum, { value }) => sum + value, 0));
 }
 
-function queueName({ labels }: Sample): string {
+function queueName({ labels }: MetricSample): string {
   return oneLine(labels["name"] ?? "");
 }

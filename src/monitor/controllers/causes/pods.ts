@@ -27,10 +27,10 @@ import {
   exitEventMessage,
 } from "../../objects/index.ts";
 import type { DetailReader } from "../../sources/index.ts";
-import type { Process } from "../process/processes.ts";
-import { typeOf, type Workload } from "../process/workloads.ts";
-import { type Evidence, holdsNow } from "./evidence.ts";
-import type { Explanation } from "./explanation.ts";
+import type { ControllerProcess } from "../process/processes.ts";
+import { kubectlKind, type AppsWorkload } from "../process/workloads.ts";
+import { type CauseEvidence, stateEvidence } from "./evidence.ts";
+import type { CauseText } from "./cause-text.ts";
 
 /** The pods of a program at one moment. Times are wall time in milliseconds. */
 export interface ProgramPods {
@@ -41,7 +41,7 @@ export interface ProgramPods {
   /** Its workload has no other pod. */
   readonly isOnlyPod?: boolean;
   /** Why the pod is down. Undefined if it runs. */
-  readonly failure?: Explanation;
+  readonly failure?: CauseText;
   readonly isOutOfMemory?: boolean;
   /** The latest time at which the container's crash loop can have begun. */
   readonly loopsSince?: number | undefined;
@@ -51,13 +51,18 @@ export interface ProgramPods {
   readonly startedAt?: number;
 }
 
-interface Place {
-  readonly workload: Workload;
+interface PodContext {
+  readonly workload: AppsWorkload;
   readonly eventsAbout: (pod: DeepReadonly<KubeObject>) => readonly DeepReadonly<Event>[];
   readonly isOnlyPod: boolean;
 }
 
-export function podsOf(process: Process, details: DetailReader, now: number, isRoutine: boolean = false): ProgramPods {
+export function podsOf(
+  process: ControllerProcess,
+  details: DetailReader,
+  now: number,
+  isRoutine: boolean = false,
+): ProgramPods {
   const { workload } = process;
   const selector = workload?.object.workload?.selector;
   if (!workload || !selector) return { problem: "their selector is not known" };
@@ -67,7 +72,7 @@ export function podsOf(process: Process, details: DetailReader, now: number, isR
     isRoutine,
   );
   const all = items.filter((pod) => !isLeaving(pod) && !isFinishedPod(pod)).toSorted(newestPodFirst);
-  const eventsAbout: Place["eventsAbout"] = ({ metadata: { namespace, name } }) =>
+  const eventsAbout: PodContext["eventsAbout"] = ({ metadata: { namespace, name } }) =>
     details.events({ group: "", kind: "Pod", namespace, name }).items;
   const place = { workload, eventsAbout, isOnlyPod: all.length === 1 };
   const pod = podThatMatters(all, process, now);
@@ -77,7 +82,7 @@ export function podsOf(process: Process, details: DetailReader, now: number, isR
 
 function podThatMatters(
   all: readonly DeepReadonly<Pod>[],
-  { workload, lease, state }: Process,
+  { workload, lease, state }: ControllerProcess,
   now: number,
 ): DeepReadonly<Pod> | undefined {
   const holders = lease && state === "leading" ? holderPodNames(lease) : [];
@@ -88,9 +93,12 @@ function podThatMatters(
 }
 
 /** Returns evidence if the pod is down. A crash loop raises a finding by itself, because the workload may look available in between. */
-export function evidenceInPods({ failure, isOutOfMemory, loopsSince }: ProgramPods, now: number): readonly Evidence[] {
+export function evidenceInPods(
+  { failure, isOutOfMemory, loopsSince }: ProgramPods,
+  now: number,
+): readonly CauseEvidence[] {
   if (!failure) return [];
-  const evidence = holdsNow(isOutOfMemory ? "out-of-memory" : "pod-down", failure, now);
+  const evidence = stateEvidence(isOutOfMemory ? "out-of-memory" : "pod-down", failure, now);
   if (loopsSince === undefined) return [evidence];
   return [{ ...evidence, alone: { reason: "CrashLoop", message: "Its pod crashes", since: loopsSince } }];
 }
@@ -117,7 +125,7 @@ function runLengthMs({ ended, exit }: RestartingContainer): number {
   return (ended?.sinceMs ?? 0) - (exit.startedMs ?? 0);
 }
 
-function crashedPod(pod: DeepReadonly<Pod>, place: Place, now: number): ProgramPods | undefined {
+function crashedPod(pod: DeepReadonly<Pod>, place: PodContext, now: number): ProgramPods | undefined {
   const run = currentRestart(pod, now);
   if (!run) return undefined;
   const words = exitEventMessage(run, place);
@@ -135,7 +143,7 @@ function crashedPod(pod: DeepReadonly<Pod>, place: Place, now: number): ProgramP
 
 const MIN_MEBIBYTES = 256;
 
-function stepsForMemory({ pod, container, exit }: RestartingContainer, workload: Workload): readonly NextStep[] {
+function stepsForMemory({ pod, container, exit }: RestartingContainer, workload: AppsWorkload): readonly NextStep[] {
   const mebibytes = Math.ceil((2 * parseQuantity(exit.memoryLimit ?? "")) / 2 ** 20);
   const events = readEvents("Pod", pod);
   if (!Number.isSafeInteger(mebibytes))
@@ -143,7 +151,7 @@ function stepsForMemory({ pod, container, exit }: RestartingContainer, workload:
   const limit = `${Math.max(MIN_MEBIBYTES, mebibytes)}Mi`;
   return [
     { ...events, text: "Read its memory limit, and how often it has restarted." },
-    changes.raiseMemoryLimit(workload.object, typeOf(workload), container, limit),
+    changes.raiseMemoryLimit(workload.object, kubectlKind(workload), container, limit),
   ];
 }
 
@@ -170,14 +178,14 @@ function backoffOf({ pod, container, ended }: RestartingContainer): number | und
   return seconds === undefined ? undefined : (Number(minutes) * 60 + Number(seconds)) * 1_000;
 }
 
-function pendingPod(pod: DeepReadonly<Pod>, { workload, eventsAbout }: Place): ProgramPods | undefined {
+function pendingPod(pod: DeepReadonly<Pod>, { workload, eventsAbout }: PodContext): ProgramPods | undefined {
   const [pull] = waitingContainers([pod], PULL_REASONS);
   if (pull) {
     // The name of an image may contain any of the words.
     const why = pullProblem(pull.message.replaceAll(pull.image || "\0", ""));
     const text = `image ${quoted(pull.image)} cannot be pulled${why ? `: ${why}` : ""}`;
     const read = { ...readEvents("Pod", pod), text: "Read the pull error." };
-    return { failure: { text, next: [read, changes.undoRollout(workload.object, typeOf(workload))] } };
+    return { failure: { text, next: [read, changes.undoRollout(workload.object, kubectlKind(workload))] } };
   }
   const [step] = waitingPods([pod]);
   if (!step) return undefined;
@@ -209,20 +217,20 @@ function runningSince(
 }
 
 /** Names the pod only if there are several, because the name of the workload stays right after a rollout. */
-function logCommand(workload: Workload, { log, isOnlyPod }: ProgramPods): string {
+function logCommand(workload: AppsWorkload, { log, isOnlyPod }: ProgramPods): string {
   const { object } = workload;
   const source =
     log && !isOnlyPod
       ? kubectl(object)`logs ${log.pod}`
-      : kubectl(object)`logs ${typeOf(workload)}/${object.metadata.name}`;
+      : kubectl(object)`logs ${kubectlKind(workload)}/${object.metadata.name}`;
   return log ? `${source} ${shell`-c ${log.container}`}${log.previous ? " --previous" : ""}` : source;
 }
 
-export function logStep(workload: Workload, pods: ProgramPods, text: string): NextStep {
+export function logStep(workload: AppsWorkload, pods: ProgramPods, text: string): NextStep {
   return { text, command: `${logCommand(workload, pods)} --tail=100` };
 }
 
-export function saveLogStep(workload: Workload, pods: ProgramPods): NextStep {
+export function saveLogStep(workload: AppsWorkload, pods: ProgramPods): NextStep {
   const command = `${logCommand(workload, pods)} ${shell`> ${workload.object.metadata.name}.log`}`;
   return { text: "Save its log, and read its end.", command };
 }

@@ -1,13 +1,13 @@
 // Reads the usual metrics of client-go and controller-runtime from Prometheus.
 import type { PromSeries } from "../../targets/index.ts";
 import { isPodOf } from "../process/elections.ts";
-import type { Workload } from "../process/workloads.ts";
+import type { AppsWorkload } from "../process/workloads.ts";
 
 export const WINDOW_MINUTES = 10;
 
-type Name = "longestSeconds" | "depth" | "earlierDepth" | "reconciles" | "requests";
+type ProgramMetricKey = "longestSeconds" | "depth" | "earlierDepth" | "reconciles" | "requests";
 
-const QUERIES: Readonly<Record<Name, readonly [metric: string, template: string]>> = {
+const QUERIES: Readonly<Record<ProgramMetricKey, readonly [metric: string, template: string]>> = {
   longestSeconds: ["workqueue_longest_running_processor_seconds", "max by (namespace, pod, name) (SERIES)"],
   depth: ["workqueue_depth", "sum by (namespace, pod, name) (SERIES)"],
   earlierDepth: ["workqueue_depth", `sum by (namespace, pod, name) (SERIES offset ${WINDOW_MINUTES}m)`],
@@ -18,13 +18,13 @@ const QUERIES: Readonly<Record<Name, readonly [metric: string, template: string]
 /** A series for a status code appears with its first request, and `increase` would miss those up to the first scrape. */
 const INCREASE = `(SERIES unless last_over_time(SERIES[1h] offset ${WINDOW_MINUTES}m)) or increase(SERIES[${WINDOW_MINUTES}m])`;
 
-export interface Sample {
+export interface MetricSample {
   readonly labels: PromSeries["labels"];
   readonly value: number;
 }
 
 /** The samples of all pods, or of those of one workload. */
-export type ProgramMetrics = Readonly<Record<Name, readonly Sample[]>>;
+export type ProgramMetrics = Readonly<Record<ProgramMetricKey, readonly MetricSample[]>>;
 
 /** Queries the metrics of all pods. `selector` has label matchers without braces. Rejects if `query` does. */
 export async function readProgramMetrics(
@@ -41,8 +41,8 @@ export async function readProgramMetrics(
   return Object.fromEntries(await Promise.all(entries)) as ProgramMetrics;
 }
 
-export function metricsOfWorkload(all: ProgramMetrics, workload: Workload): ProgramMetrics {
-  const isOwn = ({ labels: { namespace, pod = "" } }: Sample): boolean =>
+export function metricsOfWorkload(all: ProgramMetrics, workload: AppsWorkload): ProgramMetrics {
+  const isOwn = ({ labels: { namespace, pod = "" } }: MetricSample): boolean =>
     namespace === workload.object.metadata.namespace && isPodOf(workload, pod);
   return Object.fromEntries(
     Object.entries(all).map(([name, samples]) => [name, samples.filter(isOwn)]),

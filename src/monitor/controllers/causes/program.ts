@@ -1,14 +1,14 @@
 import type { NoLog } from "../../findings/index.ts";
 import type { ProgramLog } from "../../logs/index.ts";
 import type { Wait } from "../../profiles/index.ts";
-import type { Process } from "../process/processes.ts";
+import type { ControllerProcess } from "../process/processes.ts";
 import type { ControllerObjects } from "../row.ts";
 import type { ProgramPods } from "./pods.ts";
 import type { ProgramMetrics } from "./program-metrics.ts";
 
 /** All that was read about the program of one controller. The files of this folder search it for evidence. */
-export interface Program {
-  readonly process: Process;
+export interface ProgramFacts {
+  readonly process: ControllerProcess;
   readonly byType: readonly ControllerObjects[];
   readonly pods: ProgramPods;
   /** Its log, or why there is none. Undefined if logs are off, or if it was not read yet. */

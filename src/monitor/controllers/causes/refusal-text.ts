@@ -1,19 +1,22 @@
 // Writes the text and next steps of a finding for a missing permission, a failing webhook, or a type that the API server does not serve.
 import { identifier, type NextStep, shell } from "../../findings/index.ts";
 import type { AdmissionDenial, FailedWebhook, RbacDenial, UnservedType, ApiRefusal } from "../../profiles/index.ts";
-import type { Process } from "../process/processes.ts";
+import type { ControllerProcess } from "../process/processes.ts";
 import { restartStep } from "../process/workloads.ts";
-import type { Explanation } from "./explanation.ts";
+import type { CauseText } from "./cause-text.ts";
 import { adviseGrant } from "./grant.ts";
 import { kubectlNameOf } from "./permissions.ts";
-import { type Report, SOURCES } from "./report.ts";
+import { type RefusalReport, SOURCES } from "./report.ts";
 
 /** Explains the first report. Another report of the same missing permission may justify more advice. */
-export function explainReports(reports: readonly [Report, ...Report[]], process: Process): Explanation {
+export function explainReports(
+  reports: readonly [RefusalReport, ...RefusalReport[]],
+  process: ControllerProcess,
+): CauseText {
   const [{ refusal, source }] = reports;
   if (refusal.cause === "forbidden") {
     const same = reports.filter((report) => isSamePermission(report.refusal, refusal));
-    return withRestart(describePermission(same as [Report<RbacDenial>], process), process);
+    return withRestart(describePermission(same as [RefusalReport<RbacDenial>], process), process);
   }
   const explanation = describeOther(refusal);
   const said = { ...explanation, text: `${SOURCES[source]} says that ${explanation.text}` };
@@ -21,7 +24,7 @@ export function explainReports(reports: readonly [Report, ...Report[]], process:
   return source === "child" ? said : withRestart(said, process);
 }
 
-function describeOther(refusal: Exclude<ApiRefusal, RbacDenial>): Explanation {
+function describeOther(refusal: Exclude<ApiRefusal, RbacDenial>): CauseText {
   if (refusal.cause === "denied") return describeDenial(refusal);
   return refusal.cause === "webhook-failed" ? describeWebhook(refusal) : describeType(refusal);
 }
@@ -37,16 +40,16 @@ const DENIALS = {
   },
 };
 
-function describeDenial({ rule }: AdmissionDenial): Explanation {
+function describeDenial({ rule }: AdmissionDenial): CauseText {
   const { text, step } = DENIALS[rule];
   return { cause: "forbidden", text, next: [{ text: step }] };
 }
 
-export function explainMissingType(type: UnservedType, process: Process): Explanation {
+export function explainMissingType(type: UnservedType, process: ControllerProcess): CauseText {
   return withRestart(describeType(type), process);
 }
 
-function withRestart(explanation: Explanation, process: Process): Explanation {
+function withRestart(explanation: CauseText, process: ControllerProcess): CauseText {
   const { workload } = process;
   const restart = workload ? [restartStep(workload, "If it has not tried again a few minutes after the repair")] : [];
   return { ...explanation, next: [...explanation.next, ...restart] };
@@ -59,9 +62,9 @@ function isSamePermission(other: ApiRefusal, { account, verb, resource, group }:
 }
 
 function describePermission(
-  reports: readonly [Report<RbacDenial>, ...Report<RbacDenial>[]],
-  process: Process,
-): Explanation {
+  reports: readonly [RefusalReport<RbacDenial>, ...RefusalReport<RbacDenial>[]],
+  process: ControllerProcess,
+): CauseText {
   const { report, steps } = adviseGrant(reports, process);
   const { account, verb, namespace } = report.refusal;
   const [home = "", name = ""] = account.split("/");
@@ -94,7 +97,7 @@ const WEBHOOK_REMEDIES = {
 };
 const WEBHOOK_COLUMNS = "KIND:.kind,NAME:.metadata.name,WEBHOOKS:.webhooks[*].name";
 
-export function describeWebhook({ webhook, service, problem }: FailedWebhook): Explanation {
+export function describeWebhook({ webhook, service, problem }: FailedWebhook): CauseText {
   const [namespace = "", name = ""] = service?.split("/") ?? [];
   const remedy = WEBHOOK_REMEDIES[problem ?? "unreachable"];
   const isConversion = webhook.startsWith("conversion.");
@@ -120,7 +123,7 @@ export function describeWebhook({ webhook, service, problem }: FailedWebhook): E
   };
 }
 
-function describeType({ name, group }: UnservedType): Explanation {
+function describeType({ name, group }: UnservedType): CauseText {
   return {
     cause: "type-not-served",
     text: `it needs ${name}.${group}, which the API server does not serve`,

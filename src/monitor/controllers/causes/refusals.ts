@@ -3,16 +3,16 @@ import { type DeepReadonly, type Event, keyOf } from "../../../runtime/kube/inde
 import { LONGEST_RETRY_MS } from "../../logs/index.ts";
 import { firstMs, lastMs } from "../../objects/index.ts";
 import { type Digest, isOfKubernetes, type ApiRefusal, refusalIn, type Wait } from "../../profiles/index.ts";
-import { nameOf, stepFor } from "../followed/object-text.ts";
-import type { Process } from "../process/processes.ts";
+import { objectText, stepFor } from "../followed/object-text.ts";
+import type { ControllerProcess } from "../process/processes.ts";
 import { accountOf } from "../process/proof.ts";
 import type { ControllerObjects, QueryContext } from "../row.ts";
 import { refusalsOfChildren } from "./children.ts";
-import type { Evidence } from "./evidence.ts";
-import type { Report } from "./report.ts";
+import type { CauseEvidence } from "./evidence.ts";
+import type { RefusalReport } from "./report.ts";
 
 /** Times are wall time in milliseconds. */
-interface QuotedRefusal extends Report {
+interface QuotedRefusal extends RefusalReport {
   readonly object: Digest;
   readonly since: number;
 }
@@ -29,9 +29,9 @@ const SAME_RECONCILE_MS = 5_000;
 export function evidenceInObjects(
   objects: ControllerObjects,
   waits: readonly Wait[],
-  { process, startedAt = 0 }: { readonly process: Process; readonly startedAt?: number | undefined },
+  { process, startedAt = 0 }: { readonly process: ControllerProcess; readonly startedAt?: number | undefined },
   context: QueryContext,
-): readonly Evidence[] {
+): readonly CauseEvidence[] {
   const { type, refused, size } = objects.waits;
   const inConditions = [...refused.values()].filter(context.isSelected).flatMap((object): QuotedRefusal | [] => {
     const { metadata, refusal, statusWrite, createdAt = 0 } = object;
@@ -57,12 +57,12 @@ export function evidenceInObjects(
   const lacksType = lackingType.size > Math.max(1, size / 2);
   const own = all
     .filter(({ refusal, object }) =>
-      refusal.cause === "type-not-served" ? lacksType : isOwn(refusal, process, object),
+      refusal.cause === "type-not-served" ? lacksType : isOwnRefusal(refusal, process, object),
     )
     .toSorted((a, b) => a.since - b.since);
-  return own.map(({ object, since, ...report }): Evidence => {
+  return own.map(({ object, since, ...report }): CauseEvidence => {
     const others = own.some((other) => other.object !== object) ? " and others" : "";
-    const message = `It cannot reconcile ${nameOf(type.kind, object)}${others}`;
+    const message = `It cannot reconcile ${objectText(type.kind, object)}${others}`;
     const next = [stepFor(type, object, "Read the whole error.", "describe")];
     return {
       kind: "quoted-refusal",
@@ -77,7 +77,7 @@ export function evidenceInObjects(
 
 function refusalsInEvents(
   objects: ControllerObjects,
-  troubled: ReadonlyMap<string, Troubled>,
+  troubled: ReadonlyMap<string, TroubledObject>,
   startedAt: number,
   context: QueryContext,
 ): readonly QuotedRefusal[] {
@@ -96,7 +96,7 @@ function refusalsInEvents(
   });
 }
 
-interface Troubled {
+interface TroubledObject {
   readonly object: Digest;
   /** Events from before this time are about an earlier problem. */
   readonly from: number;
@@ -107,8 +107,8 @@ function troubledObjects(
   { waits: all }: ControllerObjects,
   waits: readonly Wait[],
   { now, isSelected }: QueryContext,
-): ReadonlyMap<string, Troubled> {
-  const troubled = new Map<string, Troubled>();
+): ReadonlyMap<string, TroubledObject> {
+  const troubled = new Map<string, TroubledObject>();
   if (isOfKubernetes(all.type.group)) return troubled;
   for (const object of all.objects()) {
     if (isRecentlyUnready(object, now) && isSelected(object))
@@ -130,7 +130,7 @@ export function keyOfSubject({ involvedObject }: DeepReadonly<Event>): string {
 }
 
 /** Whether the refused account is the program's, and not a tenant's that it acts as. In doubt, one in the object's namespace is not. */
-export function isOwn(refusal: ApiRefusal, process: Process, object?: Digest): boolean {
+export function isOwnRefusal(refusal: ApiRefusal, process: ControllerProcess, object?: Digest): boolean {
   const account = "account" in refusal ? refusal.account : undefined;
   if (account === undefined || account === accountOf(process.workload)) return true;
   const isKnown = accountOf(process.workload) !== undefined && !process.link?.isGuess;

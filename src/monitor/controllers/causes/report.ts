@@ -1,7 +1,7 @@
 import type { ApiRefusal } from "../../profiles/index.ts";
 
 /** A claim in a condition, an Event or a log, or a conclusion from RBAC, that the API server rejects a request. It may be false. */
-export interface Report<R extends ApiRefusal = ApiRefusal> {
+export interface RefusalReport<R extends ApiRefusal = ApiRefusal> {
   readonly refusal: R;
   readonly source: keyof typeof SOURCES;
   /** The namespace of the object that the text is about. Undefined if that has none, or is not known. */

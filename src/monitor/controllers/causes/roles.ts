@@ -1,12 +1,15 @@
 // Finds evidence that a controller can no longer write a status: RBAC has lost the rule, or the CRD has lost the status subresource.
 import { shell } from "../../findings/index.ts";
 import { linkKey, pluralOf } from "../../sources/index.ts";
-import { lostStatusRight } from "../process/lost-right.ts";
+import { lostStatusRight } from "../process/lost-permission.ts";
 import type { ControllerObjects, QueryContext } from "../row.ts";
-import { type Evidence, holdsNow } from "./evidence.ts";
-import type { Program } from "./program.ts";
+import { type CauseEvidence, stateEvidence } from "./evidence.ts";
+import type { ProgramFacts } from "./program.ts";
 
-export function evidenceInRoles({ byType, process, waits }: Program, context: QueryContext): readonly Evidence[] {
+export function evidenceInRoles(
+  { byType, process, waits }: ProgramFacts,
+  context: QueryContext,
+): readonly CauseEvidence[] {
   return byType.flatMap((objects) => {
     const refusal = lostStatusRight(process, objects, context.links);
     if (!refusal) return lostSubresource(objects, context);
@@ -24,7 +27,7 @@ export function evidenceInRoles({ byType, process, waits }: Program, context: Qu
   });
 }
 
-function lostSubresource({ waits }: ControllerObjects, { links, now }: QueryContext): readonly Evidence[] {
+function lostSubresource({ waits }: ControllerObjects, { links, now }: QueryContext): readonly CauseEvidence[] {
   if (!links.types[linkKey(waits.type)]?.lacksSubresource) return [];
   const latest = [...waits.objects()].find(({ statusWrite }) => statusWrite?.at === waits.lastStatusAt);
   if (!latest?.statusWrite?.isToStatus) return [];
@@ -34,5 +37,5 @@ function lostSubresource({ waits }: ControllerObjects, { links, now }: QueryCont
     { text: "Check that the subresources are missing.", command: shell`kubectl get crd ${name} -o yaml` },
     { text: "Apply the CRD from the release that the program comes from." },
   ];
-  return [holdsNow("lost-subresource", { cause: "type-not-served", text, next }, now)];
+  return [stateEvidence("lost-subresource", { cause: "type-not-served", text, next }, now)];
 }

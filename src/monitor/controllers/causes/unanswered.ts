@@ -4,17 +4,17 @@ import { type DeepReadonly, type Event, keyOf } from "../../../runtime/kube/inde
 import { firstMs, lastMs } from "../../objects/index.ts";
 import type { Wait } from "../../profiles/index.ts";
 import { pluralOf } from "../../sources/index.ts";
-import type { Waiting } from "../followed/assess.ts";
-import { tellingWords } from "../process/names.ts";
-import { restartStep, type Workload } from "../process/workloads.ts";
+import type { OverdueWaits } from "../followed/assess.ts";
+import { distinctWords } from "../process/names.ts";
+import { restartStep, type AppsWorkload } from "../process/workloads.ts";
 import type { QueryContext } from "../row.ts";
-import { checksBehind, coversRetries } from "./checks.ts";
-import { type Evidence, holdsNow, SLACK_MS } from "./evidence.ts";
-import type { Explanation } from "./explanation.ts";
+import { ruledOutCauses, coversRetries } from "./ruled-out.ts";
+import { type CauseEvidence, stateEvidence, SLACK_MS } from "./evidence.ts";
+import type { CauseText } from "./cause-text.ts";
 import { evidenceInMetrics, failingReconciles } from "./metrics.ts";
 import { otherNamespace } from "./other-namespace.ts";
 import { logStep, saveLogStep } from "./pods.ts";
-import type { Program } from "./program.ts";
+import type { ProgramFacts } from "./program.ts";
 import { keyOfSubject } from "./refusals.ts";
 
 /** The waits for changes that a controller learns of only from its watch. */
@@ -29,12 +29,16 @@ const REACTION_MS = 10_000;
 
 const MANY = 5;
 
-interface Silent extends Program {
-  readonly workload: Workload;
-  readonly waiting: Waiting;
+interface SilentProgram extends ProgramFacts {
+  readonly workload: AppsWorkload;
+  readonly waiting: OverdueWaits;
 }
 
-export function evidenceOfSilence(waiting: Waiting, program: Program, context: QueryContext): readonly Evidence[] {
+export function evidenceOfNoAnswer(
+  waiting: OverdueWaits,
+  program: ProgramFacts,
+  context: QueryContext,
+): readonly CauseEvidence[] {
   const { workload, state } = program.process;
   if (!workload || (state !== "running" && state !== "leading")) return [];
   const silent = { ...program, workload, waiting };
@@ -49,14 +53,18 @@ export function evidenceOfSilence(waiting: Waiting, program: Program, context: Q
   ];
   const reaction = reactionTo(silent, context);
   if (!looksUnseen(waiting) || reaction.length > 0)
-    return [...known, ...(failing ? [holdsNow("failing-reconciles", failing, now)] : []), ...reaction];
+    return [...known, ...(failing ? [stateEvidence("failing-reconciles", failing, now)] : []), ...reaction];
   // The reconciles of the waiting objects may fail before they write. Or a single bad object fails, and the watch has stopped.
   const either = failing && { text: `${failing.text}, but its watch may also have stopped`, next: failing.next };
-  return [...known, ...(either ? [holdsNow("failing-reconciles", either, now)] : []), ...suspectWatch(silent, context)];
+  return [
+    ...known,
+    ...(either ? [stateEvidence("failing-reconciles", either, now)] : []),
+    ...suspectWatch(silent, context),
+  ];
 }
 
 /** Whether the objects wait as they do for a controller that receives no events. */
-function looksUnseen({ assessment: { pattern, due } }: Waiting): boolean {
+function looksUnseen({ assessment: { pattern, due } }: OverdueWaits): boolean {
   const unseen = due.filter(({ reason, isHeld, isRemark }) => FROM_WATCH.has(reason) && !isHeld && !isRemark);
   // One new object may be meant for another controller, and one deletion may wait for something else.
   const isEnough = unseen.length > 1 || unseen[0]?.reason === "ChangeNotAcknowledged";
@@ -64,16 +72,16 @@ function looksUnseen({ assessment: { pattern, due } }: Waiting): boolean {
 }
 
 /** Blames the objects if each has a Warning Event, the only answer of some controllers to an invalid one. Not if they are `MANY`. */
-function reportedErrors(silent: Silent, context: QueryContext): readonly Evidence[] {
+function reportedErrors(silent: SilentProgram, context: QueryContext): readonly CauseEvidence[] {
   const { type, assessment } = silent.waiting;
   const isAll = assessment.due.length < MANY && unreported(silent, context).length === 0;
   if (!isAll || type.policy.hasProfile) return [];
   const text = "its Warning Event shows that the fault is probably in the object";
-  return [holdsNow("reported-error", { text, next: [], isRemark: true }, context.now)];
+  return [stateEvidence("reported-error", { text, next: [], isRemark: true }, context.now)];
 }
 
 /** The waits that the program has not answered with a Warning Event. */
-function unreported(silent: Silent, { details }: QueryContext): readonly Wait[] {
+function unreported(silent: SilentProgram, { details }: QueryContext): readonly Wait[] {
   const { type, assessment } = silent.waiting;
   const warnings = details.events(type).items.filter((event) => event.type === "Warning" && isOfProgram(event, silent));
   const byObject = Map.groupBy(warnings, keyOfSubject);
@@ -84,7 +92,7 @@ function unreported(silent: Silent, { details }: QueryContext): readonly Wait[] 
   });
 }
 
-function reactionTo(silent: Silent, context: QueryContext): readonly Evidence[] {
+function reactionTo(silent: SilentProgram, context: QueryContext): readonly CauseEvidence[] {
   const { workload, pods, log, waiting } = silent;
   const { details, now } = context;
   // An Event about a user's mistake does not show that the program has seen later changes of other objects.
@@ -103,42 +111,42 @@ function reactionTo(silent: Silent, context: QueryContext): readonly Evidence[] 
   if (!hasEvent && !isLogged) return [];
   const text = `${hasEvent ? "an Event" : "its log"} shows that it has seen the change, so its reconcile hangs or fails`;
   const restart = restartStep(workload, "If that reconcile has never ended");
-  return [holdsNow("reaction", { text, next: [saveLogStep(workload, pods), restart] }, now)];
+  return [stateEvidence("reaction", { text, next: [saveLogStep(workload, pods), restart] }, now)];
 }
 
 /** Whether this program may have written the Event. Policy engines and others also write Events about an object that has changed. */
-function isOfProgram(event: DeepReadonly<Event>, { workload, waiting: { type, assessment } }: Silent): boolean {
+function isOfProgram(event: DeepReadonly<Event>, { workload, waiting: { type, assessment } }: SilentProgram): boolean {
   // The API server accepts an Event about an object of another namespace.
   const namespace = event.involvedObject?.namespace;
   if (namespace && event.metadata.namespace !== namespace) return false;
   const component = event.reportingComponent || event.source?.component || "";
   const managers = assessment.due.map(({ object }) => object.statusWrite?.managers ?? "");
   const names = [workload.object.metadata.name, type.kind, type.group, ...managers].join(" ").toLowerCase();
-  const words = tellingWords(component);
+  const words = distinctWords(component);
   return words.length === 0 || words.some((word) => names.includes(word));
 }
 
 /** Suspects a stopped watch. Names it as the cause only if the log rules out a failing watch. Only metrics rule out hung workers. */
-function suspectWatch(silent: Silent, context: QueryContext): readonly Evidence[] {
+function suspectWatch(silent: SilentProgram, context: QueryContext): readonly CauseEvidence[] {
   const { workload, pods, metrics, waiting, log } = silent;
   const { now } = context;
   if (workload.object.downSince !== undefined) return [];
   // A restarted process has listed all objects, so a stopped watch cannot explain older waits.
   if (waiting.assessment.due.every(({ sinceMs }) => sinceMs < (pods.startedAt ?? 0))) {
     const text = "it has restarted since then, so another restart will probably not help";
-    return [holdsNow("restart", { text, next: [logStep(workload, pods, "Read its log.")] }, now)];
+    return [stateEvidence("restart", { text, next: [logStep(workload, pods, "Read its log.")] }, now)];
   }
   const hasMetrics = (metrics?.longestSeconds.length ?? 0) > 0;
   const text = `its watch of ${pluralOf(waiting.type)} has probably stopped${hasMetrics ? "" : ", or its workers hang"}`;
-  const checks = checksBehind(waiting, silent, context);
+  const checks = ruledOutCauses(waiting, silent, context);
   const restart = restartStep(workload, "If the log shows no other cause");
   // A wait with several unanswered changes counts from the last answer, and its first change may be much younger.
   const isDated = waiting.assessment.due.some(({ unansweredChanges }) => unansweredChanges === undefined);
-  const advice: Omit<Explanation, "text"> =
+  const advice: Omit<CauseText, "text"> =
     isDated && coversRetries(waiting, silent, now)
       ? { cause: "frozen-watch", next: [saveLogStep(workload, pods), restart] }
       : { next: [logStep(workload, pods, "Read its log before you restart it: an error there would be the cause.")] };
-  const evidence = holdsNow("frozen-watch", { text, ...advice, ...checks }, now);
+  const evidence = stateEvidence("frozen-watch", { text, ...advice, ...checks }, now);
   const errors = typeof log === "object" ? log.errors : [];
   const since = waiting.assessment.due[0]?.sinceMs ?? now;
   const newest = errors.findLast(({ activity, attempts, at }) => activity === "other" && attempts > 1 && at >= since);

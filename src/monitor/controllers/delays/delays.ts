@@ -26,7 +26,7 @@ export interface DelaysOptions {
   readonly env: Env;
 }
 
-type Type = Pick<Resource, "group" | "version" | "resource">;
+type DelayResource = Pick<Resource, "group" | "version" | "resource">;
 
 /**
  * The delays of a cluster by resource type. Measures those of Jobs by API timestamps, and receives those of other types from
@@ -36,7 +36,7 @@ export class Delays {
   readonly activity: JobActivity = new JobActivity();
   readonly accounts: Readonly<Record<JobDelay, DelayAccount>>;
   readonly #options: DelaysOptions;
-  readonly #generations: Map<string, { readonly resource: Type; readonly account: DelayAccount }> = new Map();
+  readonly #generations: Map<string, { readonly resource: DelayResource; readonly account: DelayAccount }> = new Map();
 
   constructor(source: ObjectSource, options: DelaysOptions) {
     this.#options = options;
@@ -77,7 +77,7 @@ export class Delays {
   }
 
   /** Records how long a controller took to acknowledge a generation. Returns the exemplar. */
-  addGeneration(type: Type, { metadata }: KubeObject, measured: DelayBounds): SpanContext | undefined {
+  addGeneration(type: DelayResource, { metadata }: KubeObject, measured: DelayBounds): SpanContext | undefined {
     const endedAt = this.#options.env.clock.now();
     const span = this.#trace("observed_generation", metadata, endedAt - measured.upperBoundMs, endedAt);
     this.#accountOf(type).add(measured, span);
@@ -85,7 +85,7 @@ export class Delays {
   }
 
   /** The caches of all namespaces share one account. */
-  #accountOf(resource: Type): DelayAccount {
+  #accountOf(resource: DelayResource): DelayAccount {
     const name = resourceName(resource);
     const known = this.#generations.get(name)?.account;
     if (known) return known;

@@ -2,7 +2,7 @@ import { type Env, getOrCreate, type SpanContext } from "../../../runtime/base/i
 import type { HeadWatch } from "../../lag/index.ts";
 import { type Digest, PRECISION_MS, type ProfiledType } from "../../profiles/index.ts";
 import { responseSeconds, runLatenessSeconds } from "../metrics.ts";
-import type { Change, WaitsListener } from "../followed/waits.ts";
+import type { OpenChange, WaitsListener } from "../followed/waits.ts";
 import { type CommitBounds, commitBoundsOf } from "./commit-bounds.ts";
 import { DelayAccount, type DelayBounds } from "./delay-account.ts";
 
@@ -20,7 +20,7 @@ export class ResponseTimes {
   readonly #responses: Map<string, DelayAccount> = new Map();
   readonly #lateness: Map<string, Map<string, DelayAccount>> = new Map();
   /** When each change was committed. Null if `headOf` has no tracker for it. Changes that cannot be measured have no entry. */
-  readonly #committed: WeakMap<Change, CommitBounds | null> = new WeakMap();
+  readonly #committed: WeakMap<OpenChange, CommitBounds | null> = new WeakMap();
 
   constructor(options: ResponseTimesOptions) {
     this.#options = options;
@@ -67,7 +67,7 @@ export class ResponseTimes {
     };
   }
 
-  #measure(type: ProfiledType, change: Change, object: Digest, at: number): DelayBounds | undefined {
+  #measure(type: ProfiledType, change: OpenChange, object: Digest, at: number): DelayBounds | undefined {
     const { headOf, env } = this.#options;
     const start = this.#committed.get(change);
     if (start === undefined) return undefined;
@@ -80,6 +80,6 @@ export class ResponseTimes {
 }
 
 /** Assumes that Stalewatch's own watch delivers each event within a second. */
-function boundsByArrival({ sinceMs }: Change, at: number): DelayBounds {
+function boundsByArrival({ sinceMs }: OpenChange, at: number): DelayBounds {
   return { lowerBoundMs: Math.max(0, at - sinceMs - PRECISION_MS), upperBoundMs: at - sinceMs + PRECISION_MS };
 }

@@ -10,10 +10,10 @@ import {
   thresholdsFor,
 } from "../../findings/index.ts";
 import type { ProfiledType, Wait } from "../../profiles/index.ts";
-import type { Loop } from "./write-loops.ts";
+import type { WriteLoop } from "./write-loops.ts";
 
 /** What the waits of one resource type say about its controller, before anything else is known about it. */
-export interface Assessment {
+export interface WaitAssessment {
   /** Undefined while all waits are younger than their thresholds. */
   readonly severity: Severity | undefined;
   /**
@@ -28,9 +28,9 @@ export interface Assessment {
 }
 
 /** The objects of one type that have waited for too long. */
-export interface Waiting {
+export interface OverdueWaits {
   readonly type: ProfiledType;
-  readonly assessment: Assessment;
+  readonly assessment: WaitAssessment;
   /** Whether these objects may be at fault, and not the controller. */
   readonly isAboutObjects: boolean;
 }
@@ -39,7 +39,7 @@ export interface Waiting {
 const SECOND_OBJECT = 0.25;
 
 /** Rates the waits of one type by age at `now`, until which no answer is known. Silenced objects count only if no other is due. */
-export function assess(waits: readonly Wait[], rules: ThresholdRules, now: number): Assessment {
+export function assess(waits: readonly Wait[], rules: ThresholdRules, now: number): WaitAssessment {
   const silences = new Map(waits.map((wait) => [wait, silenceOf(wait.object, noAnswer.id, now).untilMs]));
   const heard = assessAll(
     waits.filter((wait) => silences.get(wait) === undefined),
@@ -59,7 +59,7 @@ export function assess(waits: readonly Wait[], rules: ThresholdRules, now: numbe
   };
 }
 
-function assessAll(waits: readonly Wait[], rules: ThresholdRules, now: number): Assessment {
+function assessAll(waits: readonly Wait[], rules: ThresholdRules, now: number): WaitAssessment {
   const rated = waits.map((wait) => {
     const thresholds = thresholdsOf(wait.object, noAnswer, rules);
     const silentMs =
@@ -86,7 +86,7 @@ function assessAll(waits: readonly Wait[], rules: ThresholdRules, now: number): 
   return { severity, pattern: patternOf(due.map(({ wait }) => wait)), due: oldestFirst(due) };
 }
 
-function patternOf(due: readonly Wait[]): Assessment["pattern"] {
+function patternOf(due: readonly Wait[]): WaitAssessment["pattern"] {
   if (due.every(({ reason, isOvertaken }) => reason === "NeverReconciled" && isOvertaken)) return "ignored";
   if (due.every(({ isHeld }) => isHeld)) return "held";
   return due.every(({ isOvertaken, isHeld }) => isOvertaken || isHeld) ? "forgotten" : "slow";
@@ -97,7 +97,11 @@ function oldestFirst(rated: readonly { readonly wait: Wait }[]): readonly Wait[]
 }
 
 /** Rates a write loop by its age. It harms the API server, but nothing waits for it, so it is never critical. */
-export function severityOfLoop({ object, sinceMs }: Loop, rules: ThresholdRules, now: number): Severity | undefined {
+export function severityOfLoop(
+  { object, sinceMs }: WriteLoop,
+  rules: ThresholdRules,
+  now: number,
+): Severity | undefined {
   return atMost("warning", severityAt(now - sinceMs, thresholdsOf(object, writeLoop, rules)));
 }
 

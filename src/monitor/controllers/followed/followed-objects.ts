@@ -10,7 +10,7 @@ import {
 import { type DigestObserver, linkKey, pluralOf, type ObjectToConfirm } from "../../sources/index.ts";
 import { assess, severityOfLoop } from "./assess.ts";
 import { ResponseTimes, type ResponseTimesOptions } from "../delays/response-times.ts";
-import { nameOf } from "./object-text.ts";
+import { objectText } from "./object-text.ts";
 import { Workloads } from "../process/workloads.ts";
 import type { ControllerObjects, FormerRow } from "../row.ts";
 import { Waits } from "./waits.ts";
@@ -177,5 +177,5 @@ function noteOn(waits: Waits, isSelected: (object: Digest) => boolean): readonly
   );
   if (!first) return [];
   const more = others.length > 0 ? ` and ${pluralize(others.length, "other")}` : "";
-  return [`cannot check the runs of ${nameOf(waits.type.kind, first)}${more}: ${first.problem}`];
+  return [`cannot check the runs of ${objectText(waits.type.kind, first)}${more}: ${first.problem}`];
 }

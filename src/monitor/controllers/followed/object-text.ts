@@ -15,6 +15,6 @@ export function stepFor(
   return { text, command: `kubectl${where} ${shell`${verb} ${pluralOf(type)} ${name}`}${watch}` };
 }
 
-export function nameOf(kind: string, { metadata: { namespace, name } }: Digest): string {
+export function objectText(kind: string, { metadata: { namespace, name } }: Digest): string {
   return oneLine(`${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`);
 }

@@ -20,7 +20,7 @@ const ALIKE = 1.5;
 const MIN_DELETION_MS = 7 * 60_000;
 
 /** The time from the last change of a listed object to the last write of its status. The answer may have come earlier. */
-interface Listed {
+interface ListedAnswer {
   readonly changedAt: number;
   readonly tookMs: number;
 }
@@ -45,7 +45,7 @@ export class ResponseStats {
   manager: string | undefined;
   readonly #type: ProfiledType;
   readonly #samples: number[] = [];
-  readonly #listed: Listed[] = [];
+  readonly #listed: ListedAnswer[] = [];
   #shortestListedMs: number = Number.POSITIVE_INFINITY;
   #longestDeletionMs: number | undefined;
   #managerAt: number = Number.NEGATIVE_INFINITY;

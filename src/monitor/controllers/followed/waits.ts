@@ -22,35 +22,35 @@ import {
 import { ResponseStats } from "./response-stats.ts";
 
 /** A change that has no answer yet. */
-export interface Change extends WaitStart {
+export interface OpenChange extends WaitStart {
   readonly wanted: Digest["wanted"];
 }
 
 export interface WaitsListener {
   /** A watch has delivered this change. */
-  onChange(change: Change, object: Digest): void;
+  onChange(change: OpenChange, object: Digest): void;
   /** A watch has delivered the answer to it. */
-  onAnswer(change: Change, object: Digest, at: number): void;
+  onAnswer(change: OpenChange, object: Digest, at: number): void;
   onRun(run: ScheduledRun, lateMs: number): void;
 }
 
 /** What `Waits` needs to know beyond the objects of its own type. */
-export interface Surroundings {
+export interface WaitsContext {
   readonly isOnce: boolean;
   workloadsOf(this: void, object: Digest): readonly Digest[];
   latestReport(): ErrorReport | undefined;
 }
 
-interface Entry extends ObjectHistory {
+interface TrackedObject extends ObjectHistory {
   object: Digest;
   /** Oldest first. */
-  changes: readonly Change[];
+  changes: readonly OpenChange[];
   skewMs: number;
   activeSinceMs: number;
   changedAt: number;
 }
 
-const NONE: readonly Change[] = [];
+const NONE: readonly OpenChange[] = [];
 /** Later changes of an object wait as one. */
 const MAX_CHANGES = 8;
 const NEVER = Number.NEGATIVE_INFINITY;
@@ -78,8 +78,8 @@ export class Waits {
   /** The objects whose conditions quote a refusal of the API server, by UID. */
   readonly refused: Map<string, Digest> = new Map();
   readonly #listener: WaitsListener;
-  readonly #surroundings: Surroundings;
-  readonly #entries: Map<string, Entry> = new Map();
+  readonly #surroundings: WaitsContext;
+  readonly #entries: Map<string, TrackedObject> = new Map();
   /** The time of the newest change that has an answer, and the due time of the newest run. */
   #answeredUpTo: number = NEVER;
   #ranUpTo: number = NEVER;
@@ -87,7 +87,7 @@ export class Waits {
   #sawUpTo: number = NEVER;
   #usesFinalizer = false;
 
-  constructor(type: ProfiledType, listener: WaitsListener, surroundings: Surroundings) {
+  constructor(type: ProfiledType, listener: WaitsListener, surroundings: WaitsContext) {
     this.#surroundings = surroundings;
     this.type = type;
     this.stats = new ResponseStats(type);
@@ -176,7 +176,7 @@ export class Waits {
     else this.refused.delete(object.metadata.uid);
   }
 
-  #compare(entry: Entry, old: Digest, need: AwaitedAnswer | undefined, observation: ObjectArrival): void {
+  #compare(entry: TrackedObject, old: Digest, need: AwaitedAnswer | undefined, observation: ObjectArrival): void {
     const { object, changes } = entry;
     const hasAnswered = isAnswer(object, old);
     if (hasAnswered) {
@@ -192,13 +192,13 @@ export class Waits {
       this.#noteRun(entry, old, changes.length === 0, observation.at);
   }
 
-  #compareActivity(entry: Entry, old: Digest, at: number): void {
+  #compareActivity(entry: TrackedObject, old: Digest, at: number): void {
     const { work, request } = entry.object;
     if (old.request && !request) this.#noteAnswer(old.request.at ?? entry.changedAt, at);
     if (work?.name !== old.work?.name || Boolean(request) !== Boolean(old.request)) entry.changedAt = at;
   }
 
-  #answer(entry: Entry, count: number, { at, isLive }: ObjectArrival): void {
+  #answer(entry: TrackedObject, count: number, { at, isLive }: ObjectArrival): void {
     const answered = entry.changes.slice(0, count);
     const [first] = answered;
     if (!first) return;
@@ -217,7 +217,7 @@ export class Waits {
     this.lastTraceAt = this.lastAnswerAt;
   }
 
-  #noteRun(entry: Entry, { run: before, wanted }: Digest, isScheduled: boolean, at: number): void {
+  #noteRun(entry: TrackedObject, { run: before, wanted }: Digest, isScheduled: boolean, at: number): void {
     const { run, wanted: wantedNow } = entry.object;
     // Only a user has changed the interval.
     if (wanted !== wantedNow || (run?.lastAt !== undefined && run.lastAt === before?.lastAt)) return;
@@ -244,7 +244,7 @@ export class Waits {
     if (object.isReconciled) this.lastListedWriteAt = Math.max(this.lastListedWriteAt, object.otherWrite?.at ?? NEVER);
   }
 
-  #addChange(entry: Entry, need: AwaitedAnswer, old: Digest | undefined, observation: ObjectArrival): void {
+  #addChange(entry: TrackedObject, need: AwaitedAnswer, old: Digest | undefined, observation: ObjectArrival): void {
     const { object } = entry;
     if (need === "DeletionWaiting" && old?.deletedAt === undefined) entry.changes = NONE;
     const last = entry.changes.at(-1);

@@ -3,7 +3,7 @@ import type { Digest, ManagerWrite } from "../../profiles/index.ts";
 import { programOfManager } from "../process/names.ts";
 
 /** An object that is rewritten every second, or more often. */
-export interface Loop {
+export interface WriteLoop {
   readonly object: Digest;
   /** Wall time in milliseconds. */
   readonly sinceMs: number;
@@ -21,7 +21,7 @@ const MIN_WRITES = 9;
 /** A manager that wrote in fewer seconds of a window is a bystander. */
 const MIN_SECONDS = 3;
 
-interface Window {
+interface WriteWindow {
   object: Digest;
   readonly startedAt: number;
   writes: number;
@@ -29,13 +29,13 @@ interface Window {
   readonly spec: Map<string, Set<number>>;
   readonly other: Map<string, Set<number>>;
   /** What the previous window has shown. */
-  readonly loop: Loop | undefined;
+  readonly loop: WriteLoop | undefined;
 }
 
 /** Finds the objects of one type that are rewritten in a loop. Knows only those that were written in the last two windows. */
 export class WriteLoops {
   /** By UID, in the order of their starts. */
-  readonly #windows: Map<string, Window> = new Map();
+  readonly #windows: Map<string, WriteWindow> = new Map();
 
   /** Counts an update that a watch has delivered, unless it shows progress. `at` is wall time in milliseconds. */
   onWrite(object: Digest, old: Digest, at: number): void {
@@ -62,7 +62,7 @@ export class WriteLoops {
     this.#windows.delete(uid);
   }
 
-  at(now: number): readonly Loop[] {
+  at(now: number): readonly WriteLoop[] {
     return [...this.#windows.values()].flatMap((window) => {
       const ageMs = now - window.startedAt;
       if (ageMs >= 2 * LOOP_WINDOW_MS) return [];
@@ -76,7 +76,7 @@ function addWrite(seconds: Map<string, Set<number>>, write: ManagerWrite | undef
   for (const manager of write.managers.split("\n")) getOrCreate(seconds, manager, () => new Set()).add(write.at);
 }
 
-function loopOf({ object, startedAt, writes, spec, other, loop }: Window): Loop | undefined {
+function loopOf({ object, startedAt, writes, spec, other, loop }: WriteWindow): WriteLoop | undefined {
   if (writes < MIN_WRITES) return undefined;
   // A controller that answers a loop of the spec is not part of it.
   const ofSpec = frequentWriters(spec);

@@ -26,10 +26,10 @@ const CAUSES: Readonly<Record<ControllerCause, string>> = {
   "write-rejected": "sends writes that the API server rejects as invalid",
 };
 
-type Row = Pick<PageController, "name" | "program" | "finding" | "waiting">;
+type HeadlineRow = Pick<PageController, "name" | "program" | "finding" | "waiting">;
 
 /** Returns the status page's headline for a controller with a finding. It names only the program if all of that is affected. */
-export function headlineOf({ name, program, finding, waiting }: Row): string {
+export function controllerHeadline({ name, program, finding, waiting }: HeadlineRow): string {
   const isWholeProgram = name === program || isStopped({ finding }) || finding?.causedBy?.kind === "Lease";
   const subject = isWholeProgram ? program : `Controller ${name} of ${program}`;
   if (finding?.check === "write-loop") return `${subject} has objects that are rewritten in a loop`;

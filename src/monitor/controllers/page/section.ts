@@ -19,11 +19,11 @@ import {
 } from "../../../runtime/status/page/index.ts";
 import { logSentence, WHY_NO_LOG } from "../../findings/page/index.ts";
 import type { ControllersState, PageController } from "../page-state.ts";
-import { headlineOf } from "./headline.ts";
-import { checksOf, isStopped, joinStopped } from "./stopped.ts";
+import { controllerHeadline } from "./headline.ts";
+import { ruledOutLines, isStopped, joinStopped } from "./stopped.ts";
 
 type ControllersPage = Page<PageState & ControllersState>;
-type WaitingObject = PageController["waitingObjects"][number];
+type PageWaitingObject = PageController["waitingObjects"][number];
 
 const ID = "controllers";
 const SHOWN_TYPES = 3;
@@ -73,7 +73,7 @@ function problemSummary(controller: PageController): Answer {
   const link = waiting > 0 || controller.loops.length > 0 ? "Objects and next steps" : "Evidence and next steps";
   return {
     tone: toneOf(controller),
-    headline: headlineOf(controller),
+    headline: controllerHeadline(controller),
     why,
     next: finding?.next[0],
     since: finding?.since ?? null,
@@ -140,7 +140,7 @@ function controllerTable(page: ControllersPage, controllers: readonly PageContro
   return html`<table class="table"><thead><tr><th scope="col">Controller</th>${columns}</tr></thead><tbody>${rows}</tbody></table>`;
 }
 
-const REASONS: Readonly<Record<WaitingObject["reason"], string>> = {
+const REASONS: Readonly<Record<PageWaitingObject["reason"], string>> = {
   ChangeNotAcknowledged: "its change has waited",
   NeverReconciled: "its creation has waited",
   DeletionWaiting: "its deletion has waited",
@@ -168,7 +168,7 @@ function details({ now, view }: ControllersPage, controller: PageController): Co
   const said = log?.line ? logSentence(log.line) : noLog && `No log: ${WHY_NO_LOG[noLog]}.`;
   const content = html`${said && html`<p class="after">${said}</p>`}${finding?.next.map((step) => html`<div class="next"><p>${step.text}</p>${command(step.command)}</div>`)}
     ${items.length > 0 && html`<ul class="after">${items}</ul>`}${unlisted > 0 && html`<p class="after">And ${unlisted} more. Run <code>stalewatch controllers -o json</code> to list them.</p>`}
-    ${checksOf(finding).map((line) => html`<p class="soft">${line}</p>`)}
+    ${ruledOutLines(finding).map((line) => html`<p class="soft">${line}</p>`)}
     ${evidence.length > 0 && html`<div class="next"><p>Evidence</p><ul class="after">${evidence.map((line) => html`<li>${line}</li>`)}</ul></div>`}`;
   if (view.show === ID && hasProblem) return content;
   const id = `controller-${encodeURIComponent(name.toWellFormed())}`;
@@ -176,11 +176,11 @@ function details({ now, view }: ControllersPage, controller: PageController): Co
   return folded(id, finding ? `${what} and next steps` : what, content);
 }
 
-function objectLabel({ kind, namespace, name }: Pick<WaitingObject, "kind" | "namespace" | "name">): string {
+function objectLabel({ kind, namespace, name }: Pick<PageWaitingObject, "kind" | "namespace" | "name">): string {
   return `${kind} ${namespace && `${namespace}/`}${name}`;
 }
 
-function sinceSourceText({ sinceSource }: WaitingObject): string {
+function sinceSourceText({ sinceSource }: PageWaitingObject): string {
   if (sinceSource === "watch") return "seen by Stalewatch";
   const isLowerBound = sinceSource === "first seen" || sinceSource === "observed";
   return isLowerBound ? "at least: since Stalewatch first saw it" : `from ${sinceSource}`;

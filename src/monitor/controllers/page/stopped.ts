@@ -1,17 +1,17 @@
 import type { PageController } from "../page-state.ts";
 
-type Row = Pick<PageController, "name" | "program" | "status" | "why" | "resources" | "waiting" | "finding"> & {
+type JoinableRow = Pick<PageController, "name" | "program" | "status" | "why" | "resources" | "waiting" | "finding"> & {
   readonly loops: readonly unknown[];
   readonly evidence?: readonly string[];
 };
 
 /** Whether the whole process of a controller has stopped. */
-export function isStopped({ finding }: Pick<Row, "finding">): boolean {
+export function isStopped({ finding }: Pick<JoinableRow, "finding">): boolean {
   return finding?.reason === "NoLeader" || finding?.reason === "NotRunning";
 }
 
 /** Merges the rows of one stopped program into one, for display. A row with waiting objects or write loops stays separate. */
-export function joinStopped<R extends Row>(rows: readonly R[]): readonly R[] {
+export function joinStopped<R extends JoinableRow>(rows: readonly R[]): readonly R[] {
   const groups = new Map<unknown, [R, ...R[]]>();
   for (const row of rows) {
     const isBare = isStopped(row) && row.waiting + row.loops.length === 0;
@@ -27,7 +27,7 @@ export function joinStopped<R extends Row>(rows: readonly R[]): readonly R[] {
 }
 
 /** Returns the lines "Ruled out" and "Not checked" of a finding that only suspects its cause. */
-export function checksOf(finding: Row["finding"]): readonly string[] {
+export function ruledOutLines(finding: JoinableRow["finding"]): readonly string[] {
   const lists = { "Ruled out": finding?.ruledOut ?? [], "Not checked": finding?.notChecked ?? [] };
   return Object.entries(lists).flatMap(([title, items]) => (items.length > 0 ? `${title}: ${items.join("; ")}.` : []));
 }

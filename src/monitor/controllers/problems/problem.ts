@@ -4,17 +4,17 @@ import { silenceOf } from "../../checks/index.ts";
 import { bySeverity, type NextStep, rfc3339 } from "../../findings/index.ts";
 import type { ErrorReport } from "../../profiles/index.ts";
 import type { ControllerFinding } from "../answer.ts";
-import type { Waiting } from "../followed/assess.ts";
-import { nameOf, stepFor } from "../followed/object-text.ts";
+import type { OverdueWaits } from "../followed/assess.ts";
+import { objectText, stepFor } from "../followed/object-text.ts";
 
 /** A candidate for a controller's finding. `worstOf` picks one, and `controllerFinding` adds the controller's name and the last steps. */
-export interface Problem extends Omit<ControllerFinding, "object" | "owner"> {
-  readonly waiting?: Waiting;
+export interface ControllerProblem extends Omit<ControllerFinding, "object" | "owner"> {
+  readonly waiting?: OverdueWaits;
   /** Whether a stopped controller that it depends on explains the problem. */
   readonly dependsOnOther?: boolean;
 }
 
-export function findingOf(controller: string, program: string, problem: Problem): ControllerFinding {
+export function controllerFinding(controller: string, program: string, problem: ControllerProblem): ControllerFinding {
   const { waiting, dependsOnOther: _, ...finding } = problem;
   const oldest = waiting?.assessment.due[0];
   const read = oldest ? [stepFor(waiting.type, oldest.object, "Read the state of the oldest object.", "describe")] : [];
@@ -34,12 +34,12 @@ function reportSteps(report: ErrorReport | undefined): readonly NextStep[] {
   if (!report) return [];
   const { type, object, error } = report;
   const claim = error.message && `, which says: ${error.message}`;
-  return [stepFor(type, object, oneLine(`Read ${nameOf(type.kind, object)}${claim}`), "describe")];
+  return [stepFor(type, object, oneLine(`Read ${objectText(type.kind, object)}${claim}`), "describe")];
 }
 
 /** Returns the most severe problem, preferring those that are not silenced. Of equal ones, it returns the first. */
-export function worstOf(problems: readonly (Problem | undefined)[]): Problem | undefined {
-  const isSilenced = ({ silencedUntil: until }: Problem): number => Number(until !== undefined);
+export function worstOf(problems: readonly (ControllerProblem | undefined)[]): ControllerProblem | undefined {
+  const isSilenced = ({ silencedUntil: until }: ControllerProblem): number => Number(until !== undefined);
   return problems
     .filter((problem) => problem !== undefined)
     .toSorted((a, b) => isSilenced(a) - isSilenced(b) || bySeverity(a.severity, b.severity))[0];

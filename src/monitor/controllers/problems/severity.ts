@@ -1,25 +1,25 @@
 import { noAnswer } from "../../checks/index.ts";
 import { atMost, type Severity, severityAt } from "../../findings/index.ts";
 import { isOfKubernetes, MIN_GRACE_MS, type ProfiledType } from "../../profiles/index.ts";
-import { type Assessment, thresholdsOf } from "../followed/assess.ts";
-import { diagnose, type Diagnosis } from "../process/diagnosis.ts";
-import { causeInside } from "../process/inside.ts";
-import type { Process } from "../process/processes.ts";
-import type { QueryContext, Row, ControllerObjects } from "../row.ts";
+import { type WaitAssessment, thresholdsOf } from "../followed/assess.ts";
+import { diagnose, type ProcessDiagnosis } from "../process/diagnosis.ts";
+import { causeInTarget } from "../process/target-metrics.ts";
+import type { ControllerProcess } from "../process/processes.ts";
+import type { QueryContext, ControllerRow, ControllerObjects } from "../row.ts";
 import { withShownName } from "../shown-name.ts";
 import { workloadView } from "../views.ts";
 
 /** The waits of one type, with the controller that should answer them. */
-export interface Case {
+export interface WaitsOfType {
   readonly objects: ControllerObjects;
-  readonly row: Row;
-  readonly assessment: Assessment;
+  readonly row: ControllerRow;
+  readonly assessment: WaitAssessment;
   /** A stopped controller whose objects the waiting ones need. */
-  readonly dependency: Row | undefined;
+  readonly dependency: ControllerRow | undefined;
 }
 
 /** What the evidence against a controller supports. */
-interface Judgement extends Diagnosis {
+interface WaitRating extends ProcessDiagnosis {
   readonly severity: Severity | undefined;
   /** The evidence is about the controller, and not only about these objects. */
   readonly isOwnFault: boolean;
@@ -30,7 +30,11 @@ export function isTested({ controller, waits: { type } }: ControllerObjects): bo
 }
 
 /** Whether the workload was deleted, or only a long-expired Lease is left. The latter does not apply to the control plane. */
-export function isUninstalled({ state, workload, lease }: Process, { group }: ProfiledType, now: number): boolean {
+export function isUninstalled(
+  { state, workload, lease }: ControllerProcess,
+  { group }: ProfiledType,
+  now: number,
+): boolean {
   if (state !== "no-leader" || workload || isOfKubernetes(group)) return state === "uninstalled";
   return now - Date.parse(lease?.spec.renewTime ?? "") > MIN_GRACE_MS;
 }
@@ -38,19 +42,22 @@ export function isUninstalled({ state, workload, lease }: Process, { group }: Pr
 const ABOUT_OBJECTS = { cause: null, remark: "", isOwnFault: false } as const;
 
 /** Rates overdue waits. Critical needs a dead process with work to do, or several unanswered objects of a type whose answers are known. */
-export function judge(given: Case, context: QueryContext): Judgement {
+export function rateWaits(given: WaitsOfType, context: QueryContext): WaitRating {
   const { objects, row, assessment } = given;
   const { type } = objects.waits;
   const names = { ...type, program: row.program, queue: type.profile.queue ?? type.kind.toLowerCase() };
-  const diagnosis = diagnose(row.process, causeInside(names, context.targets));
+  const diagnosis = diagnose(row.process, causeInTarget(names, context.targets));
   const { limit, ...rest } = rateByProcess(given, context) ?? rateByObjects(given, diagnosis, context);
   return { ...diagnosis, severity: atMost(limit, assessment.severity), isOwnFault: true, ...rest };
 }
 
-type Limited = Partial<Judgement> & { readonly limit: Severity };
+type CappedRating = Partial<WaitRating> & { readonly limit: Severity };
 
 /** Rates by the state of the controller's process, or of one that it depends on. Undefined if neither decides. */
-function rateByProcess({ row: { process }, assessment, dependency }: Case, context: QueryContext): Limited | undefined {
+function rateByProcess(
+  { row: { process }, assessment, dependency }: WaitsOfType,
+  context: QueryContext,
+): CappedRating | undefined {
   // Nothing will ever remove the finalizers of an uninstalled controller.
   const blocksDeletion = assessment.due.some(({ reason }) => reason === "DeletionWaiting");
   if (process.state === "uninstalled" && blocksDeletion) return { limit: "warning" };
@@ -65,7 +72,7 @@ function rateByProcess({ row: { process }, assessment, dependency }: Case, conte
   return pages ? { limit: "critical", severity: "critical" } : undefined;
 }
 
-function rateByObjects(given: Case, { remark }: Diagnosis, context: QueryContext): Limited {
+function rateByObjects(given: WaitsOfType, { remark }: ProcessDiagnosis, context: QueryContext): CappedRating {
   const { objects, row, assessment } = given;
   const { pattern, due } = assessment;
   const { answersAtOnce, isRequested } = objects.waits.type.policy;
@@ -87,7 +94,7 @@ function rateByObjects(given: Case, { remark }: Diagnosis, context: QueryContext
 /** Whether the controller is installed. */
 function presenceOf(
   { waits }: ControllerObjects,
-  { state }: Process,
+  { state }: ControllerProcess,
   recentFrom: number,
 ): "certain" | "likely" | "none" {
   const { type, hasReconciled, lastAnswerAt, lastRunAt, lastTraceAt, lastListedWriteAt } = waits;
@@ -98,7 +105,10 @@ function presenceOf(
 }
 
 /** Whether missing answers alone justify a critical finding. */
-function mayBeCritical({ objects, row: { process }, assessment }: Case, { now, recentFrom }: QueryContext): boolean {
+function mayBeCritical(
+  { objects, row: { process }, assessment }: WaitsOfType,
+  { now, recentFrom }: QueryContext,
+): boolean {
   const { type, stats, lastAnswerAt, lastRunAt } = objects.waits;
   if (
     process.state !== "no-leader" &&
@@ -110,7 +120,7 @@ function mayBeCritical({ objects, row: { process }, assessment }: Case, { now, r
   return isTested(objects) && (process.isNamed || Math.max(lastAnswerAt, lastRunAt) >= recentFrom);
 }
 
-function notInstalled({ waits: { type, hasReconciled } }: ControllerObjects): Partial<Judgement> {
+function notInstalled({ waits: { type, hasReconciled } }: ControllerObjects): Partial<WaitRating> {
   const isDoubtful = !hasReconciled && !type.profile.tested && type.policy.isRequested && !type.policy.isBuiltIn;
   const wrongPath = isDoubtful ? `, or its profile is wrong: ${missingAcknowledgement(type)}` : "";
   return { cause: "not-installed", remark: `: nothing shows that it is installed${wrongPath}` };
@@ -122,7 +132,7 @@ export function missingAcknowledgement({ kind, profile }: ProfiledType): string 
 }
 
 /** Returns the severity of a stopped process, whether or not anything waits. Undefined until its threshold. */
-export function severityOfStop(process: Process, { now, thresholds }: QueryContext): Severity | undefined {
+export function severityOfStop(process: ControllerProcess, { now, thresholds }: QueryContext): Severity | undefined {
   const { stoppedAt, leaseFinding, workload, lease } = process;
   if (leaseFinding) return leaseFinding.state === "stuck" ? leaseFinding.severity : undefined;
   const object = workload?.object ?? lease;

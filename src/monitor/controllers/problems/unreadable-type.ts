@@ -5,9 +5,9 @@ import { type FailedWebhook, refusalIn } from "../../profiles/index.ts";
 import { pluralOf, type UnreadableType } from "../../sources/index.ts";
 import { describeWebhook } from "../causes/refusal-text.ts";
 import { objectsOf } from "../process/diagnosis.ts";
-import type { QueryContext, Row } from "../row.ts";
+import type { QueryContext, ControllerRow } from "../row.ts";
 import { thresholdsOf } from "../followed/assess.ts";
-import { type Problem, silencedUntil } from "./problem.ts";
+import { type ControllerProblem, silencedUntil } from "./problem.ts";
 
 export function failedWebhookOf({ message }: UnreadableType): FailedWebhook | undefined {
   const refusal = refusalIn(message);
@@ -17,9 +17,9 @@ export function failedWebhookOf({ message }: UnreadableType): FailedWebhook | un
 /** Reports a conversion webhook that fails Stalewatch's lists, and so the controller's too. Other errors may concern only Stalewatch. */
 export function conversionProblem(
   unreadable: UnreadableType,
-  { process }: Row,
+  { process }: ControllerRow,
   { now, thresholds }: QueryContext,
-): Problem | undefined {
+): ControllerProblem | undefined {
   const { type, since } = unreadable;
   const refusal = failedWebhookOf(unreadable);
   if (!refusal || since === undefined) return undefined;

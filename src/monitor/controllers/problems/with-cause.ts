@@ -2,29 +2,33 @@
 import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import type { QuotedLogLine } from "../../findings/index.ts";
-import { explanationOf } from "../causes/cause.ts";
-import { causesOf, type Evidence, troubleOf } from "../causes/evidence.ts";
-import type { Explanation } from "../causes/explanation.ts";
+import { explainCause } from "../causes/cause.ts";
+import { causesOf, type CauseEvidence, problemScope } from "../causes/evidence.ts";
+import type { CauseText } from "../causes/cause-text.ts";
 import { logStep } from "../causes/pods.ts";
-import type { Program } from "../causes/program.ts";
+import type { ProgramFacts } from "../causes/program.ts";
 import { restartStep } from "../process/workloads.ts";
-import type { Problem } from "./problem.ts";
+import type { ControllerProblem } from "./problem.ts";
 
 /** A problem with the evidence of its cause. */
-export interface Explained {
-  readonly problem: Problem;
-  readonly cause?: Evidence;
+export interface ExplainedProblem {
+  readonly problem: ControllerProblem;
+  readonly cause?: CauseEvidence;
   /** The line of the log that shows the cause. */
   readonly line?: QuotedLogLine | undefined;
 }
 
-export function needsCause({ check, severity, cause, dependsOnOther }: Problem): boolean {
+export function needsCause({ check, severity, cause, dependsOnOther }: ControllerProblem): boolean {
   if (check !== noAnswer.id || dependsOnOther || cause === "scaled-to-zero" || cause === "not-installed") return false;
   return severity !== "info";
 }
 
-export function withCause(problem: Problem, all: readonly Evidence[], program: Program): Explained {
-  const trouble = troubleOf(
+export function withCause(
+  problem: ControllerProblem,
+  all: readonly CauseEvidence[],
+  program: ProgramFacts,
+): ExplainedProblem {
+  const trouble = problemScope(
     Date.parse(problem.since ?? "") || 0,
     problem.waiting?.assessment.due ?? [],
     program.byType,
@@ -32,21 +36,21 @@ export function withCause(problem: Problem, all: readonly Evidence[], program: P
   const fitting = causesOf(trouble, all);
   const [cause] = fitting;
   if (!cause) return { problem: withLogStep(problem, program) };
-  const { line, ...explanation } = explanationOf(cause, fitting, program.process);
+  const { line, ...explanation } = explainCause(cause, fitting, program.process);
   const { cause: name = problem.cause, next, ruledOut, notChecked, isRemark } = explanation;
   const severity = isRemark ? "info" : problem.severity;
   const rest = { next, severity, ...omitUndefined({ ruledOut, notChecked }) };
   return {
-    problem: { ...problem, ...rest, ...messagesOf(problem.message, explanation), cause: name },
+    problem: { ...problem, ...rest, ...causeMessages(problem.message, explanation), cause: name },
     cause,
     line,
   };
 }
 
-export function messagesOf(
+export function causeMessages(
   start: string,
-  { text, textWithoutLog }: Explanation,
-): Pick<Problem, "message" | "messageWithoutLog"> {
+  { text, textWithoutLog }: CauseText,
+): Pick<ControllerProblem, "message" | "messageWithoutLog"> {
   return {
     message: oneLine(`${start}: ${text}`),
     ...(textWithoutLog !== undefined && { messageWithoutLog: oneLine(`${start}: ${textWithoutLog}`) }),
@@ -54,7 +58,10 @@ export function messagesOf(
 }
 
 /** Without a cause, the first step reads the log. */
-function withLogStep(problem: Problem, { process: { workload, stoppedAt }, pods }: Program): Problem {
+function withLogStep(
+  problem: ControllerProblem,
+  { process: { workload, stoppedAt }, pods }: ProgramFacts,
+): ControllerProblem {
   if (!workload || !pods.log) return problem;
   const read = logStep(workload, pods, "Read its log.");
   if (stoppedAt === undefined) return problem.next.length === 0 ? { ...problem, next: [read] } : problem;

@@ -2,11 +2,11 @@ import { compareText, oneLine, pluralize } from "../../../runtime/base/index.ts"
 import { type DeepReadonly, keyOf, type KubeObject } from "../../../runtime/kube/index.ts";
 import { type NextStep, rfc3339, shell } from "../../findings/index.ts";
 import type { ControllerCause } from "../answer.ts";
-import type { Process } from "./processes.ts";
-import { nameOfWorkload, restartStep, typeOf, type Workload } from "./workloads.ts";
+import type { ControllerProcess } from "./processes.ts";
+import { nameOfWorkload, restartStep, kubectlKind, type AppsWorkload } from "./workloads.ts";
 
 /** Why a process does not answer, as far as that is known. */
-export interface Diagnosis {
+export interface ProcessDiagnosis {
   readonly cause: ControllerCause | null;
   /** A clause to append to the message about the waiting objects. May be empty. */
   readonly remark: string;
@@ -14,7 +14,7 @@ export interface Diagnosis {
 }
 
 /** Returns the cause and next steps that follow from the Lease and the workload. `inside` is what the process's own metrics show. */
-export function diagnose(process: Process, inside: Diagnosis | undefined): Diagnosis {
+export function diagnose(process: ControllerProcess, inside: ProcessDiagnosis | undefined): ProcessDiagnosis {
   const { state, lease, workload } = process;
   const steps = workload && workload.object.replicas !== 0 ? workloadSteps(workload) : [];
   if (state === "uninstalled") return { cause: "not-installed", remark: ": it was uninstalled", next: [] };
@@ -34,18 +34,18 @@ export function diagnose(process: Process, inside: Diagnosis | undefined): Diagn
 }
 
 /** Says that the Lease has no leader or the workload no ready pod, in a sentence without a full stop. */
-export function describeStop({ lease, workload, link }: Process): string {
+export function describeStop({ lease, workload, link }: ControllerProcess): string {
   const noPod = workload?.object.downSince === undefined ? [] : `${nameOfWorkload(workload)} has no ready pod`;
   const facts = [lease ? `Lease ${keyOf(lease.metadata)} has no leader` : [], noPod].flat().join(", and ");
   return `${facts}${guessRemark(link)}`;
 }
 
-function guessRemark(link: Process["link"]): string {
+function guessRemark(link: ControllerProcess["link"]): string {
   return link?.isGuess ? " (the program is guessed from its name)" : "";
 }
 
 /** Describes the Lease and the workload, and how they were found. One line per fact. */
-export function evidenceOf({ state, lease, workload, link }: Process): readonly string[] {
+export function processFacts({ state, lease, workload, link }: ControllerProcess): readonly string[] {
   const lines = [];
   if (lease) {
     const { holderIdentity: holder, renewTime = "never" } = lease.spec;
@@ -69,21 +69,21 @@ export function evidenceOf({ state, lease, workload, link }: Process): readonly 
 
 const SHOWN_CANDIDATES = 5;
 
-function candidateNames(workloads: readonly Workload[]): string {
+function candidateNames(workloads: readonly AppsWorkload[]): string {
   const names = workloads.map(nameOfWorkload).toSorted(compareText);
   const more = names.length - SHOWN_CANDIDATES;
   return [...names.slice(0, SHOWN_CANDIDATES), ...(more > 0 ? [`${more} more`] : [])].join(" or ");
 }
 
 /** Returns the Lease and the workload. Annotations on these can silence the controller. */
-export function objectsOf({ lease, workload }: Process): readonly DeepReadonly<KubeObject>[] {
+export function objectsOf({ lease, workload }: ControllerProcess): readonly DeepReadonly<KubeObject>[] {
   return [lease ?? [], workload?.object ?? []].flat();
 }
 
-function workloadSteps(workload: Workload): readonly NextStep[] {
+function workloadSteps(workload: AppsWorkload): readonly NextStep[] {
   const { metadata, downSince } = workload.object;
   const { namespace = "", name } = metadata;
-  const type = typeOf(workload);
+  const type = kubectlKind(workload);
   const log = shell`kubectl -n ${namespace} logs ${type}/${name} --tail=100`;
   if (downSince !== undefined) {
     const describe = shell`kubectl -n ${namespace} describe ${type}/${name}`;

@@ -1,13 +1,13 @@
 import type { DeepReadonly, Lease } from "../../../runtime/kube/index.ts";
 import { leaseClassOf } from "../../objects/index.ts";
-import { endsWithWords, type Name, parseLeaseName } from "./names.ts";
-import { MAX_NAME_START, type Workload, type Workloads } from "./workloads.ts";
+import { endsWithWords, type ParsedName, parseLeaseName } from "./names.ts";
+import { MAX_NAME_START, type AppsWorkload, type Workloads } from "./workloads.ts";
 
 /** A Lease for leader election. */
 export interface Election {
   readonly lease: DeepReadonly<Lease>;
   /** The workload whose pod holds it, or held it. */
-  readonly workload: Workload | undefined;
+  readonly workload: AppsWorkload | undefined;
 }
 
 /** Returns the Leases for leader election, each with its workload: found by the holder's pod name, or else by the Lease's name. */
@@ -18,7 +18,7 @@ export function electionsAmong(leases: readonly DeepReadonly<Lease>[], workloads
 }
 
 /** The holder begins with the name of a pod, and that with the name of its workload. The longest name comes first. */
-function workloadByHolder({ metadata, spec }: DeepReadonly<Lease>, workloads: Workloads): Workload | undefined {
+function workloadByHolder({ metadata, spec }: DeepReadonly<Lease>, workloads: Workloads): AppsWorkload | undefined {
   const holder = spec.holderIdentity ?? "";
   const dashes = Array.from(holder.slice(0, MAX_NAME_START).matchAll(/-/g), ({ index }) => index);
   for (const length of [MAX_NAME_START, ...dashes.toReversed()]) {
@@ -38,7 +38,7 @@ const POD_ENDINGS: Readonly<Record<string, RegExp>> = {
 /** The ending of a pod name that Kubernetes has truncated, which may have removed the end of the hash and the last dash. */
 const CUT_ENDING = /^[a-z\d]{5}(?![a-z\d])/;
 
-export function isPodOf({ kind, object }: Workload, holder: string): boolean {
+export function isPodOf({ kind, object }: AppsWorkload, holder: string): boolean {
   const start = `${object.metadata.name}-`;
   if (!holder.startsWith(start.slice(0, MAX_NAME_START))) return false;
   if (POD_ENDINGS[kind]?.test(holder.slice(start.length))) return true;
@@ -47,11 +47,11 @@ export function isPodOf({ kind, object }: Workload, holder: string): boolean {
 }
 
 /** The fallback for a released Lease, which has no holder, and for a pod on the host network, whose identity is the node's name. */
-function workloadByLeaseName({ metadata, spec }: DeepReadonly<Lease>, workloads: Workloads): Workload | undefined {
+function workloadByLeaseName({ metadata, spec }: DeepReadonly<Lease>, workloads: Workloads): AppsWorkload | undefined {
   // The holder is a pod of a Deployment, and no workload has matched it, so that is gone.
   if (/-[\da-f]{8,10}-[a-z\d]{5}(?![a-z\d])/.test(spec.holderIdentity?.split("_")[0] ?? "")) return undefined;
   const letters = parseLeaseName(metadata.name).words.join("");
-  const test = { endings: [letters], fits: ({ words }: Name) => endsWithWords(words, letters) };
+  const test = { endings: [letters], fits: ({ words }: ParsedName) => endsWithWords(words, letters) };
   const near = workloads
     .fitting(test)
     .filter(({ isDeleted, object }) => !isDeleted && object.metadata.namespace === metadata.namespace);

@@ -5,12 +5,12 @@ import { type DeepReadonly, type Lease } from "../../../runtime/kube/index.ts";
 import { domainOf, isOfKubernetes, type ServedApiType } from "../../profiles/index.ts";
 import { lacksAllStatusRights, lacksStatusRight, linkKey, type RbacLinks, pluralOf } from "../../sources/index.ts";
 import type { Election } from "./elections.ts";
-import { hasPart, namedAfter, type NameTest, parseLeaseName, spellsGroup, spellsKind, tellingWords } from "./names.ts";
+import { hasPart, namedAfter, type NameTest, parseLeaseName, spellsGroup, spellsKind, distinctWords } from "./names.ts";
 import { accountOf } from "./proof.ts";
-import type { Workload, Workloads } from "./workloads.ts";
+import type { AppsWorkload, Workloads } from "./workloads.ts";
 
 /** What the objects of a type show of their controller. */
-export interface Clues {
+export interface ControllerClues {
   readonly type: ServedApiType;
   /** The name of the controller, if a profile has one. */
   readonly controller: string | undefined;
@@ -20,16 +20,16 @@ export interface Clues {
   readonly reporters: () => readonly string[];
 }
 
-export interface Link {
+export interface WorkloadLink {
   /** The workloads that were found. Several are instances of one program. Empty if nothing decides. */
-  readonly workloads: readonly Workload[];
+  readonly workloads: readonly AppsWorkload[];
   /** Why they were chosen, each as a clause after "it". */
   readonly reasons: readonly string[];
   readonly isGuess: boolean;
   /** Roles have left only one ServiceAccount, so that no Event or Lease has chosen it. */
   readonly isByRole: boolean;
   /** The workloads that remain if nothing decides. */
-  readonly candidates: readonly Workload[];
+  readonly candidates: readonly AppsWorkload[];
 }
 
 export interface LinkSources {
@@ -40,26 +40,26 @@ export interface LinkSources {
   readonly isSharedDomain: (domain: string) => boolean;
 }
 
-interface Evidence {
+interface WorkloadRule {
   readonly reason: string;
   /** Replaces `reason` if the workload has lost the permission. */
   readonly reasonIfRevoked?: string;
   readonly isGuess?: boolean;
   readonly isRole?: boolean;
   /** Returns the workloads that fit. `candidates` is empty until a rule has matched. */
-  readonly workloads?: (candidates: readonly Workload[]) => readonly Workload[];
+  readonly workloads?: (candidates: readonly AppsWorkload[]) => readonly AppsWorkload[];
   /** The holders of these Leases fit too. */
   readonly isLease?: (name: string) => boolean;
 }
 
-function mayWrite(what: string): Pick<Evidence, "reason" | "reasonIfRevoked"> {
+function mayWrite(what: string): Pick<WorkloadRule, "reason" | "reasonIfRevoked"> {
   return { reason: `may write ${what}`, reasonIfRevoked: `was allowed to write ${what}` };
 }
 
-export function linkOf(clues: Clues, sources: LinkSources): Link {
-  let candidates: readonly Workload[] = [];
+export function findWorkload(clues: ControllerClues, sources: LinkSources): WorkloadLink {
+  let candidates: readonly AppsWorkload[] = [];
   let isByRole = false;
-  const used: Evidence[] = [];
+  const used: WorkloadRule[] = [];
   for (const evidence of rulesFor(clues, sources)) {
     const fits = fitting(evidence, candidates, clues.type, sources);
     if (fits.length === 0 || fits.length === candidates.length) continue;
@@ -78,7 +78,7 @@ export function linkOf(clues: Clues, sources: LinkSources): Link {
 
 /** Returns the Leases whose names fit the type, for a program whose workload is not known, or whose Lease has no holder. */
 export function leasesOf(
-  clues: Clues,
+  clues: ControllerClues,
   sources: LinkSources,
   among: readonly DeepReadonly<Lease>[],
 ): readonly DeepReadonly<Lease>[] {
@@ -90,11 +90,11 @@ export function leasesOf(
 }
 
 function fitting(
-  evidence: Evidence,
-  candidates: readonly Workload[],
+  evidence: WorkloadRule,
+  candidates: readonly AppsWorkload[],
   type: ServedApiType,
   { elections }: LinkSources,
-): readonly Workload[] {
+): readonly AppsWorkload[] {
   const { workloads, isLease } = evidence;
   const holders = elections.flatMap(({ lease, workload }) =>
     workload && isLease?.(lease.metadata.name) ? workload : [],
@@ -107,19 +107,19 @@ function fitting(
 }
 
 /** Whether a workload can be the type's controller: it is not Stalewatch, and no object of the type owns it. */
-export function mayAnswer({ object }: Workload, type: ServedApiType): boolean {
+export function mayAnswer({ object }: AppsWorkload, type: ServedApiType): boolean {
   return !object.workload?.isStalewatch && object.workload?.owner?.type !== linkKey(type);
 }
 
 /** Returns the rules, the strongest first. */
-function rulesFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
+function rulesFor(clues: ControllerClues, sources: LinkSources): readonly WorkloadRule[] {
   const { type, controller = "", manager = "", reporters } = clues;
   const { workloads, elections, links } = sources;
   const { byName = [], byGroup = [], releases = [], lacksSubresource } = links.types[linkKey(type)] ?? {};
-  const withAccounts = (accounts: readonly string[]): readonly Workload[] =>
+  const withAccounts = (accounts: readonly string[]): readonly AppsWorkload[] =>
     accounts.flatMap((account) => workloads.withAccount(account));
   const ofManager = `is named after their field manager ${manager}`;
-  const isExact = tellingWords(manager).length > 0 || manager.startsWith("kube-");
+  const isExact = distinctWords(manager).length > 0 || manager.startsWith("kube-");
   const byManager = [
     {
       reason: ofManager,
@@ -160,7 +160,7 @@ function rulesFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
       reason: `may update the finalizers of ${pluralOf(type)}`,
       isRole: true,
       workloads(left) {
-        const isOpen = left.length + byName.length + byGroup.length === 0 && tellingWords(manager).length === 0;
+        const isOpen = left.length + byName.length + byGroup.length === 0 && distinctWords(manager).length === 0;
         // The controller of their children needs this permission too, and their own may have a role for everything.
         const mayBeAdmin = elections.some(({ workload }) => links.admins.includes(accountOf(workload) ?? ""));
         return isOpen && !mayBeAdmin ? withAccounts(links.statusRights?.types[linkKey(type)]?.finalizers ?? []) : [];
@@ -190,13 +190,13 @@ function rulesFor(clues: Clues, sources: LinkSources): readonly Evidence[] {
 
 /** The programs that have written the status and have lost the permission, while `writers` in their namespace still have it. */
 function formerWriters(
-  writers: readonly Workload[],
-  { type, manager = "" }: Clues,
+  writers: readonly AppsWorkload[],
+  { type, manager = "" }: ControllerClues,
   { workloads, elections, links }: LinkSources,
-): readonly Workload[] {
-  const words = tellingWords(manager);
-  const mayShareBinary = ({ object }: Workload): boolean =>
-    words.every((word) => tellingWords(object.metadata.name).includes(word));
+): readonly AppsWorkload[] {
+  const words = distinctWords(manager);
+  const mayShareBinary = ({ object }: AppsWorkload): boolean =>
+    words.every((word) => distinctWords(object.metadata.name).includes(word));
   if (writers.length === 0 || writers.some(mayShareBinary)) return [];
   const { finalizers = [] } = links.statusRights?.types[linkKey(type)] ?? {};
   return workloads.fitting(namedAfter(manager)).filter((workload) => {
@@ -213,11 +213,11 @@ function formerWriters(
 function guessesFor(
   { group, kind, resource }: ServedApiType,
   { workloads, isSharedDomain }: LinkSources,
-): readonly Evidence[] {
+): readonly WorkloadRule[] {
   const domain = domainOf(group);
   const ofKind = spellsKind(kind, resource);
   const ofGroup = spellsGroup(group, domain);
-  const inNamespace = (test: NameTest): readonly Workload[] => workloads.fitting(test, "namespace");
+  const inNamespace = (test: NameTest): readonly AppsWorkload[] => workloads.fitting(test, "namespace");
   const byKind = byNames(`is named after the kind ${kind}`, ofKind, workloads);
   const byKindOfNamespace = {
     reason: `is in a namespace that is named after the kind ${kind}`,
@@ -244,7 +244,7 @@ function guessesFor(
   ];
 }
 
-function byNames(reason: string, test: NameTest, workloads: Workloads): Evidence {
+function byNames(reason: string, test: NameTest, workloads: Workloads): WorkloadRule {
   return {
     reason,
     workloads: () => workloads.fitting(test),
@@ -267,7 +267,7 @@ function isBelow(name: string, domain: string): boolean {
   return `.${name}`.endsWith(`.${domain}`);
 }
 
-function shareAccount(workloads: readonly Workload[]): boolean {
+function shareAccount(workloads: readonly AppsWorkload[]): boolean {
   return new Set(workloads.map(({ object }) => `${object.metadata.namespace}/${object.workload?.account}`)).size === 1;
 }
 

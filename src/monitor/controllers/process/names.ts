@@ -18,13 +18,13 @@ const COMMON =
 const GENERATED = /^(?:v?\d.*|(?=.*\d)[\da-f]{5,})$/;
 
 /** The words of a name that tell one program from another. */
-export function tellingWords(name: string): readonly string[] {
+export function distinctWords(name: string): readonly string[] {
   return splitWords(name).filter((word) => !COMMON.has(word) && !GENERATED.test(word));
 }
 
 /** Returns the first distinctive word of a field manager. A program may have several, such as cert-manager-certificates-trigger. */
 export function programOfManager(manager: string): string {
-  return tellingWords(manager)[0] ?? manager;
+  return distinctWords(manager)[0] ?? manager;
 }
 
 /** The "roles" with which the name of a controller ends, the longest first. */
@@ -37,7 +37,7 @@ const ROLE_ENDINGS = [
 ];
 const ELECTION_WORDS = wordSet("leader election lock lease");
 
-export interface Name {
+export interface ParsedName {
   readonly words: readonly string[];
   /** The words before an ending such as `-controller-manager`. */
   readonly stem: readonly string[];
@@ -48,15 +48,15 @@ export interface Name {
 /** A package manager such as Crossplane ends the name of a workload with the hash of its revision. */
 const REVISION = /-(?=[a-f]*\d)[\da-f]{10,}$/;
 
-export function parseName(text: string): Name {
+export function parseName(text: string): ParsedName {
   return withStem(splitWords(text.replace(REVISION, "")));
 }
 
-export function parseLeaseName(text: string): Name {
+export function parseLeaseName(text: string): ParsedName {
   return { ...withStem(splitWords(text).filter((word) => !ELECTION_WORDS.has(word))), isOfController: true };
 }
 
-function withStem(words: readonly string[]): Name {
+function withStem(words: readonly string[]): ParsedName {
   const ending = ROLE_ENDINGS.find((role) => role.every((word, index) => words.at(index - role.length) === word));
   return { words, stem: words.slice(0, words.length - (ending?.length ?? 0)), isOfController: ending !== undefined };
 }
@@ -69,13 +69,13 @@ export function endsWithWords(words: readonly string[], letters: string): boolea
 /** Tests names. Each name that fits has words or a stem that end in one of `endings`, which lets an index find it. */
 export interface NameTest {
   readonly endings: readonly string[];
-  fits(name: Name): boolean;
+  fits(name: ParsedName): boolean;
 }
 
 /** Matches names that equal `writer`, a field manager or the source of an Event, apart from a release before it and a role after it. */
 export function namedAfter(writer: string): NameTest {
   const words = splitWords(writer);
-  if (tellingWords(writer).length === 0) return { endings: [], fits: () => false };
+  if (distinctWords(writer).length === 0) return { endings: [], fits: () => false };
   const letters = words.join("");
   return {
     endings: [letters],
@@ -88,7 +88,7 @@ export function hasPart(manager: string): NameTest {
   const words = splitWords(manager);
   const starts = words
     .map((_, index) => words.slice(0, index + 1))
-    .filter((start) => tellingWords(start.join("-")).length > 0);
+    .filter((start) => distinctWords(start.join("-")).length > 0);
   const endings = starts.map((start) => start.join(""));
   return {
     endings,

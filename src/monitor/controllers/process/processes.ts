@@ -4,33 +4,40 @@ import { holderPodNames, leaseClassOf } from "../../objects/index.ts";
 import type { Profile, ServedApiType } from "../../profiles/index.ts";
 import type { RbacLinks, TypeLinks } from "../../sources/index.ts";
 import { type Election, electionsAmong } from "./elections.ts";
-import { type Clues, leasesOf, type Link, linkOf, type LinkSources, sharedDomainsOf } from "./link.ts";
+import {
+  type ControllerClues,
+  leasesOf,
+  type WorkloadLink,
+  findWorkload,
+  type LinkSources,
+  sharedDomainsOf,
+} from "./link.ts";
 import { isNamed } from "./names.ts";
-import { accountOf, hasNamespace, type Proof, proofOf } from "./proof.ts";
-import type { Leading, NotRunning, Running, State } from "./state.ts";
-import type { Workload, Workloads } from "./workloads.ts";
+import { accountOf, hasNamespace, type AccountProof, proofOf } from "./proof.ts";
+import type { LeadingState, NotRunningState, RunningState, ProcessState } from "./state.ts";
+import type { AppsWorkload, Workloads } from "./workloads.ts";
 
 /** What Leases and workloads say about the process of a controller. */
-export type Process = State & Origin;
+export type ControllerProcess = ProcessState & ProcessOrigin;
 
-type WorkloadProcess = Process & { readonly workload: Workload };
+type WorkloadProcess = ControllerProcess & { readonly workload: AppsWorkload };
 
 /** How a process was found. */
-interface Origin {
+interface ProcessOrigin {
   /** The profile names its Lease or workload. */
   readonly isNamed: boolean;
   /** How its workload was inferred, or why that has failed. Undefined if no inference was needed. */
-  readonly link?: Link | undefined;
+  readonly link?: WorkloadLink | undefined;
   /** What links the ServiceAccount of its workload to its type. Undefined if it has no type. */
-  readonly proof?: Proof;
+  readonly proof?: AccountProof;
 }
 
 /** Where to look for a process. */
-export interface Wanted extends Pick<Profile, "lease" | "workload"> {
+export interface ProcessQuery extends Pick<Profile, "lease" | "workload"> {
   /** The names come from a profile of the user. */
   readonly isNamedByUser?: boolean;
   /** Used if the names match no workload. */
-  readonly clues?: Clues;
+  readonly clues?: ControllerClues;
   /** When its objects last showed that it works. */
   readonly lastSeenAt: number;
 }
@@ -41,7 +48,7 @@ interface ProcessWithRole {
   readonly types: readonly string[];
 }
 
-interface Evidence {
+interface ProcessSources {
   readonly leases: readonly DeepReadonly<Lease>[];
   readonly workloads: Workloads;
   readonly links: RbacLinks;
@@ -53,7 +60,7 @@ interface Evidence {
   readonly recentFrom: number;
 }
 
-const NEVER_SEEN: Wanted = { lastSeenAt: Number.NEGATIVE_INFINITY };
+const NEVER_SEEN: ProcessQuery = { lastSeenAt: Number.NEGATIVE_INFINITY };
 /** Clocks differ, and a standby needs some seconds to take over. */
 const LEASE_SLACK_MS = 15_000;
 /** A Lease or an answer that is older may be the leftover of an uninstalled controller. */
@@ -61,13 +68,13 @@ export const UNINSTALLED_AFTER_MS: number = 24 * 3_600_000;
 
 /** Finds the Lease and the workload of each controller, and from them whether it runs, as of one moment. */
 export class Processes {
-  readonly #evidence: Evidence;
+  readonly #evidence: ProcessSources;
   readonly #elections: readonly Election[];
   readonly #sources: LinkSources;
   /** The Leases that belong to a controller with objects. */
   readonly #claimed: Set<DeepReadonly<Lease>> = new Set();
 
-  constructor(evidence: Evidence) {
+  constructor(evidence: ProcessSources) {
     this.#evidence = evidence;
     const { leases, workloads, links, types } = evidence;
     this.#elections = electionsAmong(leases, workloads);
@@ -75,13 +82,13 @@ export class Processes {
   }
 
   /** Returns the process of one controller, and claims its Leases, so that `others` leaves them out. */
-  of(wanted: Wanted): Process {
+  find(wanted: ProcessQuery): ControllerProcess {
     const { clues } = wanted;
     const named = this.#evidence.leases.filter(isNamed(wanted.lease));
     const workloads = this.#evidence.workloads.named(wanted.workload);
     const hasWorkload =
       workloads.length > 0 || this.#elections.some(({ lease, workload }) => workload && named.includes(lease));
-    const link = clues && !hasWorkload ? linkOf(clues, this.#sources) : undefined;
+    const link = clues && !hasWorkload ? findWorkload(clues, this.#sources) : undefined;
     const all = link?.workloads ?? workloads;
     const leases = clues && named.length === 0 ? this.#leasesWithoutWorkload(clues, all) : named;
     const own = this.#elections.filter(
@@ -139,7 +146,7 @@ export class Processes {
         workloads.follow(workload);
         // `others` returns the processes whose Lease has expired.
         const lease = this.#elections.find((one) => one.workload === workload && isHeld(one.lease, now))?.lease;
-        const state: Leading | Running | NotRunning = lease
+        const state: LeadingState | RunningState | NotRunningState = lease
           ? { state: "leading", lease, workload }
           : stateOfWorkload(workload, NEVER_SEEN);
         const isClusterWide = type.clusterWide.includes(accountOf(workload) ?? "");
@@ -156,7 +163,7 @@ export class Processes {
   }
 
   /** Of several workloads that share an account, or that may write a whole type, only those with a Lease are known to be controllers. */
-  #programsOf(key: string, { byName, lacksSubresource }: TypeLinks): readonly Workload[] {
+  #programsOf(key: string, { byName, lacksSubresource }: TypeLinks): readonly AppsWorkload[] {
     const byAccount = byName.map((account) =>
       this.#evidence.workloads
         .withAccount(account)
@@ -170,7 +177,7 @@ export class Processes {
   }
 
   /** If the workloads are known, only a Lease in their namespace can be theirs. */
-  #leasesWithoutWorkload(clues: Clues, workloads: readonly Workload[]): readonly DeepReadonly<Lease>[] {
+  #leasesWithoutWorkload(clues: ControllerClues, workloads: readonly AppsWorkload[]): readonly DeepReadonly<Lease>[] {
     const isNear = (lease: DeepReadonly<Lease>): boolean =>
       workloads.length === 0 || workloads.some(({ object }) => object.metadata.namespace === lease.metadata.namespace);
     const free = this.#elections.flatMap(({ lease, workload }) => (!workload && isNear(lease) ? lease : []));
@@ -178,7 +185,7 @@ export class Processes {
   }
 
   /** With several instances or shards, the process works if one of them does. */
-  #stateOf(leases: readonly DeepReadonly<Lease>[], all: readonly Workload[], wanted: Wanted): State {
+  #stateOf(leases: readonly DeepReadonly<Lease>[], all: readonly AppsWorkload[], wanted: ProcessQuery): ProcessState {
     const [lease] = leases.toSorted((a, b) => renewedAt(b) - renewedAt(a));
     const existing = all.filter(({ isDeleted }) => !isDeleted);
     const wanting = existing.filter(({ object }) => object.replicas !== 0);
@@ -195,7 +202,11 @@ export class Processes {
     return workload ? stateOfWorkload(workload, wanted) : { state: "unknown" };
   }
 
-  #withoutLeader(lease: DeepReadonly<Lease>, workload: Workload | undefined, wanted: Wanted): State | undefined {
+  #withoutLeader(
+    lease: DeepReadonly<Lease>,
+    workload: AppsWorkload | undefined,
+    wanted: ProcessQuery,
+  ): ProcessState | undefined {
     const leaseFinding = this.#evidence.causes.leaseFinding(lease.metadata);
     if (!leaseFinding && this.#isLeftOver(lease, workload, wanted)) return undefined;
     const stoppedAt = (leaseFinding ?? workload) && Math.min(this.#evidence.now, leaseExpiresAt(lease));
@@ -203,7 +214,7 @@ export class Processes {
   }
 
   /** Whether an expired Lease means nothing: its program was removed, has turned its election off, or uses another Lease. */
-  #isLeftOver(lease: DeepReadonly<Lease>, workload: Workload | undefined, wanted: Wanted): boolean {
+  #isLeftOver(lease: DeepReadonly<Lease>, workload: AppsWorkload | undefined, wanted: ProcessQuery): boolean {
     const isOld = renewedAt(lease) < this.#evidence.recentFrom;
     // A program without a workload, such as kube-scheduler, has nothing else to show that it should run.
     if (!workload) return isOld && (wanted.lease === undefined || wanted.workload !== undefined);
@@ -214,12 +225,12 @@ export class Processes {
 }
 
 /** The workloads that run a program. */
-export function instancesOf({ workload, link }: Process): readonly Workload[] {
+export function instancesOf({ workload, link }: ControllerProcess): readonly AppsWorkload[] {
   return [...new Set([workload ?? [], link?.workloads ?? []].flat())].filter(({ isDeleted }) => !isDeleted);
 }
 
 /** A cheap test that is false only if no process that has been looked for can have stopped. */
-export function mayHaveStopped(leases: Evidence["leases"], workloads: Workloads, now: number): boolean {
+export function mayHaveStopped(leases: ProcessSources["leases"], workloads: Workloads, now: number): boolean {
   return (
     workloads.hasDown() || leases.some((lease) => leaseClassOf(lease) === "election" && leaseExpiresAt(lease) < now)
   );
@@ -246,7 +257,7 @@ function isAbandoned({ lease, workload }: Election): boolean {
   return lease.spec.leaseDurationSeconds === 1 && changedAt < renewedAt(lease) - ROLLOUT_MS;
 }
 
-function stateOfWorkload(workload: Workload, { lastSeenAt }: Wanted): Running | NotRunning {
+function stateOfWorkload(workload: AppsWorkload, { lastSeenAt }: ProcessQuery): RunningState | NotRunningState {
   const stoppedAt = workload.object.downSince;
   // A pod that is not ready may work anyway.
   if (stoppedAt !== undefined && lastSeenAt <= stoppedAt) return { state: "not-running", workload, stoppedAt };

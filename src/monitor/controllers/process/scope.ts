@@ -1,8 +1,8 @@
 import type { NamespaceScope } from "../../profiles/index.ts";
-import { instancesOf, type Process } from "./processes.ts";
+import { instancesOf, type ControllerProcess } from "./processes.ts";
 
 /** Returns the setting in the pod template that keeps a program from watching a namespace. Undefined if any instance may watch it. */
-export function settingThatExcludes(process: Process, namespace: string): NamespaceScope | undefined {
+export function settingThatExcludes(process: ControllerProcess, namespace: string): NamespaceScope | undefined {
   const { workload } = process;
   if (!workload || namespace === "") return undefined;
   const instances = instancesOf(process);

@@ -5,13 +5,13 @@ import type { Digest } from "../../profiles/index.ts";
 import { isNamed, type NameTest, parseName } from "./names.ts";
 
 /** A Deployment, StatefulSet or DaemonSet. It stays the same object while its digest changes. */
-export interface Workload {
+export interface AppsWorkload {
   readonly kind: string;
   readonly object: Digest;
   readonly isDeleted: boolean;
 }
 
-interface Entry extends Workload {
+interface WorkloadEntry extends AppsWorkload {
   object: Digest;
   isDeleted: boolean;
 }
@@ -25,12 +25,12 @@ const MAX_DELETED = 200;
 /** An index of the workloads that may run controllers, by name, ServiceAccount, owner and release. A cluster can have very many. */
 export class Workloads {
   /** By UID. */
-  readonly #entries: Map<string, Entry> = new Map();
-  readonly #index: Map<string, Entry[]> = new Map();
+  readonly #entries: Map<string, WorkloadEntry> = new Map();
+  readonly #index: Map<string, WorkloadEntry[]> = new Map();
   readonly #patterns: Map<string, (object: Digest) => boolean> = new Map();
   /** Those that run a controller. They stay in the index after their deletion, which shows that it was uninstalled. */
-  readonly #followed: Set<Workload> = new Set();
-  readonly #deleted: Entry[] = [];
+  readonly #followed: Set<AppsWorkload> = new Set();
+  readonly #deleted: WorkloadEntry[] = [];
 
   set(kind: string, object: Digest): void {
     const known = this.#entries.get(object.metadata.uid);
@@ -62,7 +62,7 @@ export class Workloads {
   }
 
   /** Marks a workload as running a controller, so that it is remembered after its deletion. */
-  follow(workload: Workload): void {
+  follow(workload: AppsWorkload): void {
     if (!workload.isDeleted) this.#followed.add(workload);
   }
 
@@ -72,7 +72,7 @@ export class Workloads {
   }
 
   /** Returns the workloads that match NAME or NAMESPACE/NAME, and follows them, including later ones. */
-  named(pattern: string | undefined): readonly Workload[] {
+  named(pattern: string | undefined): readonly AppsWorkload[] {
     if (pattern === undefined) return [];
     if (!this.#patterns.has(pattern)) {
       const matches = isNamed(pattern);
@@ -83,41 +83,41 @@ export class Workloads {
   }
 
   /** Returns the workloads with this name, comparing only the part that fits into the name of a pod. */
-  called(name: string): readonly Workload[] {
+  called(name: string): readonly AppsWorkload[] {
     return this.#at(`name ${name.slice(0, MAX_NAME_START)}`);
   }
 
   /** `account` is NAMESPACE/NAME. */
-  withAccount(account: string): readonly Workload[] {
+  withAccount(account: string): readonly AppsWorkload[] {
     return this.#at(`account ${account}`);
   }
 
-  ownedBy(ownerUid: string): readonly Workload[] {
+  ownedBy(ownerUid: string): readonly AppsWorkload[] {
     return this.#at(`owner ${ownerUid}`);
   }
 
-  inRelease(release: string): readonly Workload[] {
+  inRelease(release: string): readonly AppsWorkload[] {
     return this.#at(`release ${release}`);
   }
 
   /** Returns the workloads whose name, or whose namespace, passes the test. */
-  fitting(test: NameTest, field: "name" | "namespace" = "name"): readonly Workload[] {
+  fitting(test: NameTest, field: "name" | "namespace" = "name"): readonly AppsWorkload[] {
     const listed = new Set(test.endings.flatMap((letters) => this.#at(endingKey(field, letters))));
     return [...listed].filter(({ object }) => test.fits(parseName(object.metadata[field] ?? "")));
   }
 
-  #at(key: string): readonly Entry[] {
+  #at(key: string): readonly WorkloadEntry[] {
     return this.#index.get(key) ?? [];
   }
 
-  #list(key: string, entry: Entry): void {
+  #list(key: string, entry: WorkloadEntry): void {
     const entries = this.#index.get(key);
     if (entries) entries.push(entry);
     else this.#index.set(key, [entry]);
     if (key.startsWith("pattern ")) this.follow(entry);
   }
 
-  #unlist(entry: Entry): void {
+  #unlist(entry: WorkloadEntry): void {
     for (const key of this.#keysOf(entry.object)) {
       const rest = this.#at(key).filter((other) => other !== entry);
       if (rest.length > 0) this.#index.set(key, rest);
@@ -150,15 +150,15 @@ function endingKey(field: string, letters: string): string {
   return `end of ${field} ${letters.slice(-INDEXED_LETTERS)}`;
 }
 
-export function nameOfWorkload({ kind, object }: Workload): string {
+export function nameOfWorkload({ kind, object }: AppsWorkload): string {
   return `${kind} ${keyOf(object.metadata)}`;
 }
 
 /** Returns the next step that restarts the workload. `when` is the condition, such as "If it does nothing". */
-export function restartStep(workload: Workload, when: string): NextStep {
-  return changes.restartWorkload(workload.object, typeOf(workload), when);
+export function restartStep(workload: AppsWorkload, when: string): NextStep {
+  return changes.restartWorkload(workload.object, kubectlKind(workload), when);
 }
 
-export function typeOf({ kind }: Workload): string {
+export function kubectlKind({ kind }: AppsWorkload): string {
   return kind.toLowerCase();
 }

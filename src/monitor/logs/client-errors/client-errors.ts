@@ -1,13 +1,13 @@
 // Finds the errors of Kubernetes clients in a controller's log, such as a failing watch, and merges the repetitions of each.
 import { type ApiRefusal, refusalIn } from "../../profiles/index.ts";
-import { isFrame, shapeOf } from "../excerpt/folding.ts";
+import { isFrame, lineShape } from "../excerpt/folding.ts";
 import { type OwnWords, ownWordsOf } from "./own-words.ts";
 import {
-  type Activity,
+  type ClientActivity,
   EXCEPTION_LINE,
   FAILED_RECONCILES,
   FAST_FILTER,
-  type Obstacle,
+  type ClientObstacle,
   OBSTACLES,
   type Signature,
   SIGNATURES,
@@ -22,9 +22,9 @@ export interface TimedLine {
 
 /** An error with its repetitions. `at` and `text` are those of the last one. */
 export interface ClientError extends TimedLine {
-  readonly activity: Activity;
+  readonly activity: ClientActivity;
   readonly refusal: ApiRefusal | undefined;
-  readonly obstacle: Obstacle | undefined;
+  readonly obstacle: ClientObstacle | undefined;
   /** The client writes this once, and does not try again. */
   readonly isLasting: boolean;
   /** The line reports a recovery: the earlier errors of this activity are over. */
@@ -65,7 +65,7 @@ const QUOTATION = /"(?:[^"\\]|\\.)*"|(?<!\w)'[^']*'/g;
 /** Matches a watch of something else than Kubernetes, such as a bucket or a key. client-go names a Go type here. */
 const OTHER_WATCH = /Failed to watch [A-Za-z]+[ :]/;
 /** For these activities, quoted text is not searched, because a client reports them in its own words. */
-const OF_CLIENT: ReadonlySet<Activity> = new Set(["watch", "lease", "panic", "throttled"]);
+const OF_CLIENT: ReadonlySet<ClientActivity> = new Set(["watch", "lease", "panic", "throttled"]);
 
 /** A line, with the exceptions of its stack trace. */
 interface LogEntry extends OwnWords {
@@ -149,15 +149,15 @@ function errorIn(entry: LogEntry): ClientError | undefined {
 }
 
 /** Why a request, a watch or an election has failed. `text` is set if that is in another field than the message. */
-interface Failure extends Pick<ClientError, "refusal" | "obstacle" | "isClaim"> {
+interface ClientFailure extends Pick<ClientError, "refusal" | "obstacle" | "isClaim"> {
   readonly text?: string;
   /** The words may be those of an object. */
   readonly isQuotation: boolean;
 }
 
-const NO_FAILURE: Failure = { refusal: undefined, obstacle: undefined, isClaim: false, isQuotation: false };
+const NO_FAILURE: ClientFailure = { refusal: undefined, obstacle: undefined, isClaim: false, isQuotation: false };
 
-function failureIn(entry: LogEntry, parts: readonly string[], { activity, needs }: Signature): Failure {
+function failureIn(entry: LogEntry, parts: readonly string[], { activity, needs }: Signature): ClientFailure {
   const words = parts.join(": ");
   const isRequest = activity === "request";
   // The line of a client has no values but its own.
@@ -179,7 +179,7 @@ function quoteOf({ text, exceptions }: LogEntry): string {
   return parts.map((part) => part.replace(REPEATED_STATUS, "")).join(": ");
 }
 
-function mayBeOfOtherService(words: string, activity: Activity): boolean {
+function mayBeOfOtherService(words: string, activity: ClientActivity): boolean {
   const isOfClient = activity !== "request" && !OTHER_WATCH.test(words);
   return !isOfClient && !TOKEN_REJECTED.some(({ pattern }) => pattern.test(words));
 }
@@ -216,14 +216,14 @@ function errorKey(error: ClientError): string {
   const { activity, refusal, obstacle, isLasting, isRecovery, isClaim, isUnrelated, subjects, text } = error;
   const subject = isOfOneObject(error) ? subjects[0] : undefined;
   // Only its start, because the text of a kept error is shortened.
-  const shape = activity === "other" ? shapeOf(text.slice(0, SHAPE_LENGTH)).split(" ").slice(0, -1) : undefined;
+  const shape = activity === "other" ? lineShape(text.slice(0, SHAPE_LENGTH)).split(" ").slice(0, -1) : undefined;
   return JSON.stringify([activity, refusal, obstacle, isLasting, isRecovery, isClaim, subject ?? isUnrelated, shape]);
 }
 
 /** A webhook or a connection also fails for a moment in a healthy cluster, so two such failures may have nothing in common. */
 function isRepetition(error: ClientError, earlier: ClientError): boolean {
   const mayPass = error.activity !== "panic" && !isOfOneObject(error) && !isAboutPermission(error);
-  return error.firstAt - earlier.at <= (mayPass ? patienceWith(earlier) : longestRetryOf(error));
+  return error.firstAt - earlier.at <= (mayPass ? nextRetryWithin(earlier) : longestRetryOf(error));
 }
 
 function isAboutPermission({ refusal, obstacle }: ClientError): boolean {
@@ -249,6 +249,6 @@ export function longestRetryOf({ activity }: ClientError): number {
 }
 
 /** Returns the time within which the client would repeat the error if it still failed, given its pauses so far. */
-export function patienceWith(error: ClientError): number {
+export function nextRetryWithin(error: ClientError): number {
   return Math.min(longestRetryOf(error), Math.max(MIN_PATIENCE_MS, BACKOFF_FACTOR * error.longestPauseMs));
 }

@@ -4,13 +4,13 @@ import {
   type ControllerLogs,
   keyOfRun,
   LOOK_BACK_MS,
-  type LogWish,
+  type WantedLog,
   type ProgramLog,
-  wishesByRun,
+  wantedByRun,
 } from "./controller-logs.ts";
-import { inTurns } from "../reading/in-turns.ts";
+import { forEachLimited } from "../reading/for-each-limited.ts";
 import { type LineRange, LogScan, newestLines } from "./log-scan.ts";
-import { copyLog, type LogFiles, type LogOptions, type LogSink, requestLog } from "../read-log.ts";
+import { copyLog, type LogFiles, type LogReadOptions, type LogSink, requestLog } from "../read-log.ts";
 import { MAX_LINES } from "../excerpt/tail.ts";
 
 /** docs/reference/controllers.md states these limits. */
@@ -22,14 +22,14 @@ const CONCURRENT_READS = 10;
 
 const LAST_LINES: LineRange = { count: MAX_LINES, query: { tailLines: `${MAX_LINES}`, timestamps: "true" } };
 
-interface ReadOptions extends LogOptions {
+interface CommandLogOptions extends LogReadOptions {
   /** The wall time of the answer. */
   readonly now: number;
 }
 
-type ClusterOptions = ReadOptions & LogOptions<Transport>;
+type ClusterLogOptions = CommandLogOptions & LogReadOptions<Transport>;
 
-interface Read {
+interface LinesRead {
   readonly result: ProgramLog | NoLog;
   /** The mean length of a line, if the log has more than was read. */
   readonly lineBytes?: number;
@@ -40,13 +40,13 @@ export class CommandLogs implements ControllerLogs {
   readonly #logs: Map<string, ProgramLog | NoLog> = new Map();
   #hasRead = false;
 
-  logOf(wish: LogWish): ProgramLog | NoLog | undefined {
+  logOf(wish: WantedLog): ProgramLog | NoLog | undefined {
     return this.#hasRead ? (this.#logs.get(keyOfRun(wish)) ?? "Skipped") : undefined;
   }
 
   /** Reads the logs for `logOf`. `timeoutMs` is for all of them together. Never rejects. */
-  async read(wanted: readonly LogWish[], options: ReadOptions): Promise<void> {
-    const all = [...wishesByRun(wanted).values()];
+  async read(wanted: readonly WantedLog[], options: CommandLogOptions): Promise<void> {
+    const all = [...wantedByRun(wanted).values()];
     const troubled = all.filter(({ isTroubled }) => isTroubled);
     const wishes = [...troubled, ...all.filter(({ isTroubled }) => !isTroubled)].slice(0, MAX_LOGS);
     const { transport, now } = options;
@@ -55,26 +55,26 @@ export class CommandLogs implements ControllerLogs {
     this.#hasRead = true;
   }
 
-  async #readFile(wish: LogWish, files: LogFiles, now: number): Promise<void> {
+  async #readFile(wish: WantedLog, files: LogFiles, now: number): Promise<void> {
     const end = new LastBytes();
     const noLog = await copyLog(wish, end, files);
     this.#logs.set(keyOfRun(wish), noLog ?? end.scan(wish, now));
   }
 
   /** The last lines of all logs come first, so that each has them if the time does not suffice for more. */
-  async #readCluster(wishes: readonly LogWish[], options: ClusterOptions): Promise<void> {
+  async #readCluster(wishes: readonly WantedLog[], options: ClusterLogOptions): Promise<void> {
     const { clock, now } = options;
     const deadline = clock.monotonic() + options.timeoutMs;
-    const inTime = (): ClusterOptions => ({ ...options, timeoutMs: deadline - clock.monotonic() });
+    const inTime = (): ClusterLogOptions => ({ ...options, timeoutMs: deadline - clock.monotonic() });
     const healthyBytes = Math.min(MAX_BYTES, Math.floor(HEALTHY_BYTES / wishes.length));
-    const bytesFor = ({ isTroubled }: LogWish): number => (isTroubled ? MAX_BYTES : healthyBytes);
-    const lineBytesOf = new Map<LogWish, number>();
-    await inTurns(wishes, CONCURRENT_READS, async (wish) => {
+    const bytesFor = ({ isTroubled }: WantedLog): number => (isTroubled ? MAX_BYTES : healthyBytes);
+    const lineBytesOf = new Map<WantedLog, number>();
+    await forEachLimited(wishes, CONCURRENT_READS, async (wish) => {
       const { result, lineBytes } = await readLines(wish, LAST_LINES, bytesFor(wish), inTime());
       this.#logs.set(keyOfRun(wish), result);
       if (lineBytes !== undefined && needsMore(wish, result, now)) lineBytesOf.set(wish, lineBytes);
     });
-    await inTurns(wishes, CONCURRENT_READS, async (wish) => {
+    await forEachLimited(wishes, CONCURRENT_READS, async (wish) => {
       const lineBytes = lineBytesOf.get(wish);
       if (lineBytes === undefined) return;
       const range = newestLines(bytesFor(wish), lineBytes, wish.isTroubled ? undefined : now - LOOK_BACK_MS);
@@ -85,11 +85,16 @@ export class CommandLogs implements ControllerLogs {
 }
 
 /** Whether to read further back. For a troubled program always, because the line that explains it may be of any age. */
-function needsMore({ isTroubled }: LogWish, result: ProgramLog | NoLog, now: number): boolean {
+function needsMore({ isTroubled }: WantedLog, result: ProgramLog | NoLog, now: number): boolean {
   return isTroubled || typeof result === "string" || (result.coveredFrom ?? 0) > now - LOOK_BACK_MS;
 }
 
-async function readLines(wish: LogWish, range: LineRange, maxBytes: number, options: ClusterOptions): Promise<Read> {
+async function readLines(
+  wish: WantedLog,
+  range: LineRange,
+  maxBytes: number,
+  options: ClusterLogOptions,
+): Promise<LinesRead> {
   if (options.timeoutMs <= 0) return { result: "Skipped" };
   const scan = new LogScan(wish, options.now);
   const { bytes, noLog } = await requestLog({ ...wish, query: range.query, maxBytes }, scan, options);
@@ -119,7 +124,7 @@ class LastBytes implements LogSink {
     this.#hasStart = false;
   }
 
-  scan(wish: LogWish, now: number): ProgramLog {
+  scan(wish: WantedLog, now: number): ProgramLog {
     const scan = new LogScan(wish, now);
     const bytes = Buffer.concat(this.#chunks);
     // Half a line may have half a credential.

@@ -4,21 +4,21 @@ import type { ClientError } from "./client-errors.ts";
 
 export interface ControllerLogs {
   /** Returns what was read of the log, or why it is missing. Undefined if it has not been read yet. */
-  logOf(wish: LogWish): ProgramLog | NoLog | undefined;
+  logOf(wish: WantedLog): ProgramLog | NoLog | undefined;
 }
 
-export interface LogWish {
+export interface WantedLog {
   readonly namespace: string;
   readonly log: ContainerLog;
   /** When the running container has started, which tells its runs apart. Undefined for a run that has ended. */
   readonly startedAt: number | undefined;
   /** The changes that wait for the program: the name of each object, and the wall time of its change. */
-  readonly changes: readonly Change[];
+  readonly changes: readonly WaitingChange[];
   /** The log of a troubled program is read first, and more often. */
   readonly isTroubled: boolean;
 }
 
-export interface Change {
+export interface WaitingChange {
   readonly name: string;
   readonly at: number;
 }
@@ -41,13 +41,13 @@ export interface ProgramLog {
 /** How far back a log is needed. A reconcile that fails is retried within this time. */
 export const LOOK_BACK_MS: number = 20 * 60_000;
 
-export function keyOfRun({ namespace, log, startedAt }: LogWish): string {
+export function keyOfRun({ namespace, log, startedAt }: WantedLog): string {
   return JSON.stringify([namespace, log.pod, log.container, log.previous, startedAt]);
 }
 
 /** Merges the entries with the same `keyOfRun`, because one program may run several controllers. */
-export function wishesByRun(wishes: readonly LogWish[]): ReadonlyMap<string, LogWish> {
-  const byRun = new Map<string, LogWish>();
+export function wantedByRun(wishes: readonly WantedLog[]): ReadonlyMap<string, WantedLog> {
+  const byRun = new Map<string, WantedLog>();
   for (const wish of wishes) {
     const key = keyOfRun(wish);
     const { changes = [], isTroubled = false } = byRun.get(key) ?? {};

@@ -1,10 +1,10 @@
 import type { Transport } from "../../../runtime/base/index.ts";
 import type { ContainerLog, NoLog } from "../../findings/index.ts";
 import { keptErrors } from "./client-errors.ts";
-import { type Change, LOOK_BACK_MS, type LogWish, type ProgramLog } from "./controller-logs.ts";
-import { LogScan, namesOf, newestLines, type Position } from "./log-scan.ts";
+import { type WaitingChange, LOOK_BACK_MS, type WantedLog, type ProgramLog } from "./controller-logs.ts";
+import { LogScan, changedNames, newestLines, type LogPosition } from "./log-scan.ts";
 import { HABIT_MS } from "./mentions.ts";
-import { type LogOptions, requestLog } from "../read-log.ts";
+import { type LogReadOptions, requestLog } from "../read-log.ts";
 import { MAX_LINES } from "../excerpt/tail.ts";
 
 /** The assumed length of a line until one was seen. The kubelet's time and a line of JSON fit. */
@@ -14,7 +14,7 @@ const OUTDATED_MS = 150_000;
 
 /** Reads the log of one run of a container incrementally, for the sidecar. It keeps only the errors and its position. */
 export class FollowedLog {
-  wish: LogWish;
+  wish: WantedLog;
   /** The size of the last response. */
   bytes = 0;
   /** The last response suggests that the container has restarted, or that its pod is gone. */
@@ -22,12 +22,12 @@ export class FollowedLog {
   #known: ProgramLog | undefined;
   #noLog: NoLog | undefined;
   /** Undefined until a line with a time was read. */
-  #position: Position | undefined;
+  #position: LogPosition | undefined;
   #lineBytes = USUAL_LINE_BYTES;
   /** For each change that the log was searched for, whether it is mentioned. */
   #mentions: ReadonlyMap<string, boolean> = new Map();
 
-  constructor(wish: LogWish) {
+  constructor(wish: WantedLog) {
     this.wish = wish;
   }
 
@@ -37,7 +37,7 @@ export class FollowedLog {
   }
 
   /** Sends one request for the new lines, of at most `share` bytes. Never rejects. */
-  async read(share: number, options: LogOptions<Transport>): Promise<void> {
+  async read(share: number, options: LogReadOptions<Transport>): Promise<void> {
     const { wish } = this;
     const now = options.clock.now();
     // After the next crash, the same request returns another run, so the end of an ended run is read again.
@@ -76,7 +76,7 @@ export class FollowedLog {
     this.#noLog = noLog === "Unavailable" && isRecent ? undefined : noLog;
   }
 
-  #append(scan: LogScan, { log, changes }: LogWish, isWhole: boolean, readAt: number): void {
+  #append(scan: LogScan, { log, changes }: WantedLog, isWhole: boolean, readAt: number): void {
     const before = this.#position && this.#known;
     const laterCoverage = this.#hasGapBefore(scan) ? scan.startsAt : before?.coveredFrom;
     const mentioned = new Set(changes.filter((one) => this.#mentions.get(changeKey(one)) ?? scan.mentioned.has(one)));
@@ -88,12 +88,12 @@ export class FollowedLog {
       endsAt: this.#position?.at ?? 0,
       readAt,
       coveredFrom: before ? laterCoverage : scan.coveredFrom(isWhole),
-      mentioned: namesOf(mentioned),
+      mentioned: changedNames(mentioned),
     };
   }
 }
 
-function changeKey({ name, at }: Change): string {
+function changeKey({ name, at }: WaitingChange): string {
   return `${name} ${at}`;
 }
 

@@ -1,8 +1,8 @@
 import { type Clock, pause, type Transport } from "../../../runtime/base/index.ts";
 import type { NoLog } from "../../findings/index.ts";
-import { type ControllerLogs, keyOfRun, type LogWish, type ProgramLog, wishesByRun } from "./controller-logs.ts";
+import { type ControllerLogs, keyOfRun, type WantedLog, type ProgramLog, wantedByRun } from "./controller-logs.ts";
 import { FollowedLog } from "./followed-log.ts";
-import { inTurns } from "../reading/in-turns.ts";
+import { forEachLimited } from "../reading/for-each-limited.ts";
 
 /** SECURITY.md states these limits. */
 const ROUND_MS = 30_000;
@@ -26,12 +26,12 @@ interface FollowedLogsOptions {
   /** Logs are read only there. Empty means all. */
   readonly namespaces: readonly string[];
   /** Returns the logs that the evaluation of controllers needs now. */
-  readonly wantedLogs: () => readonly LogWish[];
+  readonly wantedLogs: () => readonly WantedLog[];
   /** Called when what is known about a pod is probably outdated. */
   readonly onOutdatedPod: (namespace: string, name: string) => void;
 }
 
-interface Slot {
+interface PolledLog {
   readonly log: FollowedLog;
   /** The last round in which `wantedLogs` has returned it. */
   wantedIn: number;
@@ -41,14 +41,14 @@ interface Slot {
 /** Polls the logs of controllers for the sidecar, in rounds with a fixed budget. Troubled programs get more requests and bytes. */
 export class FollowedLogs implements ControllerLogs {
   readonly #options: FollowedLogsOptions;
-  readonly #slots: Map<string, Slot> = new Map();
+  readonly #slots: Map<string, PolledLog> = new Map();
   #round = 0;
 
   constructor(options: FollowedLogsOptions) {
     this.#options = options;
   }
 
-  logOf(wish: LogWish): ProgramLog | NoLog | undefined {
+  logOf(wish: WantedLog): ProgramLog | NoLog | undefined {
     if (this.#isExcluded(wish)) return "Excluded";
     const slot = this.#slots.get(keyOfRun(wish));
     return !slot && this.#slots.size >= MAX_LOGS ? "Skipped" : slot?.log.result;
@@ -66,13 +66,13 @@ export class FollowedLogs implements ControllerLogs {
     }
   }
 
-  #isExcluded({ namespace }: LogWish): boolean {
+  #isExcluded({ namespace }: WantedLog): boolean {
     const { namespaces } = this.#options;
     return namespaces.length > 0 && !namespaces.includes(namespace);
   }
 
   #updateSlots(): void {
-    const wishes = wishesByRun(this.#options.wantedLogs().filter((wish) => !this.#isExcluded(wish)));
+    const wishes = wantedByRun(this.#options.wantedLogs().filter((wish) => !this.#isExcluded(wish)));
     for (const [key, { wantedIn }] of this.#slots) {
       if (!wishes.has(key) && this.#round - wantedIn > FORGET_AFTER_ROUNDS) this.#slots.delete(key);
     }
@@ -88,7 +88,7 @@ export class FollowedLogs implements ControllerLogs {
   }
 
   /** Returns this round's logs, most overdue first so that none starves. Healthy logs alternate, which uses the bytes of both rounds. */
-  #due(): readonly Slot[] {
+  #due(): readonly PolledLog[] {
     const wanted = [...this.#slots.values()].filter(({ wantedIn }) => wantedIn === this.#round);
     const allowed = wanted.filter((slot) => slot.log.result !== "Forbidden" || dueIn(slot) <= this.#round);
     const routine = allowed.filter(
@@ -99,12 +99,12 @@ export class FollowedLogs implements ControllerLogs {
   }
 
   /** The quiet logs come first, and leave what they do not need to the others. */
-  async #read(slots: readonly Slot[], signal: AbortSignal): Promise<void> {
+  async #read(slots: readonly PolledLog[], signal: AbortSignal): Promise<void> {
     const { transport, clock, onOutdatedPod } = this.#options;
     const ordered = slots.toSorted((a, b) => a.log.bytes - b.log.bytes);
     let bytesLeft = BYTES_PER_ROUND;
     let weightLeft = slots.reduce((sum, slot) => sum + weightOf(slot), 0);
-    await inTurns(ordered, CONCURRENT_READS, async (slot) => {
+    await forEachLimited(ordered, CONCURRENT_READS, async (slot) => {
       if (signal.aborted) return;
       const { log } = slot;
       const share = Math.min(MAX_BYTES_PER_LOG, Math.floor((bytesLeft * weightOf(slot)) / weightLeft));
@@ -119,12 +119,12 @@ export class FollowedLogs implements ControllerLogs {
 }
 
 /** The round in which the log should be read next. */
-function dueIn({ log, readIn }: Slot): number {
+function dueIn({ log, readIn }: PolledLog): number {
   if (readIn === 0) return 0;
   if (log.result === "Forbidden") return readIn + ROUNDS.forbidden;
   return readIn + (log.wish.isTroubled ? ROUNDS.troubled : ROUNDS.healthy);
 }
 
-function weightOf({ log }: Slot): number {
+function weightOf({ log }: PolledLog): number {
   return log.wish.isTroubled ? TROUBLED_WEIGHT : 1;
 }

@@ -1,5 +1,5 @@
 import { type ClientError, clientErrorsIn, keptErrors, type TimedLine } from "./client-errors.ts";
-import type { Change, LogWish, ProgramLog } from "./controller-logs.ts";
+import type { WaitingChange, WantedLog, ProgramLog } from "./controller-logs.ts";
 import { kubeletTime, loggerTime, withoutKubeletTime } from "../reading/line-times.ts";
 import { asDisplayed, Lines } from "../reading/lines.ts";
 import { Mentions } from "./mentions.ts";
@@ -7,14 +7,14 @@ import type { LogSink } from "../read-log.ts";
 import { asQuote, Tail, withText } from "../excerpt/tail.ts";
 
 /** The end of what was read of a log. */
-export interface Position {
+export interface LogPosition {
   /** The time of the last line. 0 if no line had one. */
   readonly at: number;
   /** The number of lines with that time. */
   readonly count: number;
 }
 
-const START: Position = { at: 0, count: 0 };
+const START: LogPosition = { at: 0, count: 0 };
 /** A program writes its first line within this time after its start. */
 const FIRST_LINE_MS = 60_000;
 /** Lines may be a little longer than those before. */
@@ -25,17 +25,17 @@ export class LogScan implements LogSink {
   lineCount = 0;
   /** The time of the first line that has one, or 0. */
   startsAt = 0;
-  position: Position = START;
+  position: LogPosition = START;
   readonly mentioned: Mentions;
-  readonly #wish: LogWish;
+  readonly #wish: WantedLog;
   readonly #now: number;
   readonly #lines: Lines = new Lines();
   readonly #tail: Tail = new Tail();
   /** The end of what an earlier scan has searched. Undefined once a line after it has come. */
-  #known: Position | undefined;
+  #known: LogPosition | undefined;
   #errors: readonly ClientError[] = [];
 
-  constructor(wish: LogWish, now: number, known?: Position) {
+  constructor(wish: WantedLog, now: number, known?: LogPosition) {
     this.#wish = wish;
     this.mentioned = new Mentions(wish.changes);
     this.#now = now;
@@ -75,7 +75,7 @@ export class LogScan implements LogSink {
       endsAt: this.position.at,
       readAt: this.#now,
       coveredFrom: this.coveredFrom(isWhole),
-      mentioned: namesOf(this.#wish.changes.filter((change) => this.mentioned.has(change))),
+      mentioned: changedNames(this.#wish.changes.filter((change) => this.mentioned.has(change))),
     };
   }
 
@@ -109,11 +109,11 @@ export class LogScan implements LogSink {
   }
 }
 
-function isAfter(a: Position, b: Position): boolean {
+function isAfter(a: LogPosition, b: LogPosition): boolean {
   return a.at > b.at || (a.at === b.at && a.count > b.count);
 }
 
-export function namesOf(changes: Iterable<Change>): readonly string[] {
+export function changedNames(changes: Iterable<WaitingChange>): readonly string[] {
   return [...new Set(Array.from(changes, ({ name }) => name))];
 }
 

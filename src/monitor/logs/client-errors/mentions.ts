@@ -1,5 +1,5 @@
 import type { TimedLine } from "./client-errors.ts";
-import type { Change } from "./controller-logs.ts";
+import type { WaitingChange } from "./controller-logs.ts";
 
 /** A program that has seen a change writes about it within this time. */
 const REACTION_MS = 10_000;
@@ -14,11 +14,11 @@ const OF_WEBHOOK = /admission|webhook|-resource\b|\b(?:defaulting|validating|val
 
 /** Finds the changes that a controller has seen: its log names the object right after the change, and not in the two minutes before. */
 export class Mentions {
-  readonly #changes: readonly Change[];
-  readonly #before: Set<Change> = new Set();
-  readonly #after: Set<Change> = new Set();
+  readonly #changes: readonly WaitingChange[];
+  readonly #before: Set<WaitingChange> = new Set();
+  readonly #after: Set<WaitingChange> = new Set();
 
-  constructor(changes: readonly Change[]) {
+  constructor(changes: readonly WaitingChange[]) {
     this.#changes = changes;
   }
 
@@ -34,12 +34,12 @@ export class Mentions {
     }
   }
 
-  #note(change: Change, at: number): void {
+  #note(change: WaitingChange, at: number): void {
     if (at < change.at - HABIT_MS || at > change.at + REACTION_MS) return;
     (at < change.at - EARLY_MS ? this.#before : this.#after).add(change);
   }
 
-  has(change: Change): boolean {
+  has(change: WaitingChange): boolean {
     return this.#after.has(change) && !this.#before.has(change);
   }
 }

@@ -1,6 +1,6 @@
 // Separates the message and error of a log line from the objects that it prints, whose text users choose and could imitate an error.
 import { isRecord, parseJson } from "../../../runtime/base/index.ts";
-import { type Fields, type LogRecord, recordOf, traceIn } from "../reading/log-record.ts";
+import { type LineFields, type LogRecord, parseLogLine, traceIn } from "../reading/log-record.ts";
 
 export interface OwnWords {
   /** The message and its error. For a line without fields, all of it. */
@@ -14,7 +14,7 @@ export interface OwnWords {
   readonly values: readonly string[];
 }
 
-type Said = Pick<OwnWords, "text" | "subject">;
+type LineMessage = Pick<OwnWords, "text" | "subject">;
 
 /** The console format of zap ends with the fields as JSON. */
 const ZAP_CONSOLE = /(?<![^\t])([^\t]*)\t(\{".*)$/;
@@ -32,7 +32,7 @@ const OF_OBJECT = /^(?:spec|metadata|data|object)$/i;
 const KEY = /^(?:[a-z\d-]{1,63}\/)?[a-z\d][a-z\d.-]{0,252}$/;
 
 export function ownWordsOf(line: string): OwnWords {
-  const { text, level } = recordOf(line);
+  const { text, level } = parseLogLine(line);
   if (!line.startsWith("{")) return { ...parseTextLine(text), level, trace: [], values: [] };
   const record = parseJson(line);
   const values = level === "info" ? [] : stringValues(record, MAX_DEPTH);
@@ -46,7 +46,7 @@ function stringValues(value: unknown, depth: number): readonly string[] {
 }
 
 /** Kopf names the object in `object`, Java's loggers in `mdc`, and Rust's tracing has `span` and `fields`. */
-function parseJsonLine(message: string, record: unknown): Said {
+function parseJsonLine(message: string, record: unknown): LineMessage {
   if (!isRecord(record)) return { text: message, subject: undefined };
   const { object, mdc, span, fields } = record;
   const text =
@@ -55,7 +55,7 @@ function parseJsonLine(message: string, record: unknown): Said {
   return { text, subject: subjectIn(record) ?? subjectIn(object) ?? subjectIn(mdc) ?? subjectInText(reference) };
 }
 
-function parseTextLine(text: string): Said {
+function parseTextLine(text: string): LineMessage {
   const [, ofZap, json = ""] = ZAP_CONSOLE.exec(text) ?? [];
   const fields = parseJson(json);
   if (ofZap !== undefined && isRecord(fields)) return fromFields(ofZap, fields);
@@ -67,13 +67,13 @@ function parseTextLine(text: string): Said {
   return fromFields(ofKlog, { err, ...pairsIn(values) });
 }
 
-function pairsIn(text: string): Fields {
+function pairsIn(text: string): LineFields {
   return Object.fromEntries(
     Array.from(text.matchAll(PAIR), ([, key = "", value = ""]) => [key, parseJson(value) ?? value.slice(1, -1)]),
   );
 }
 
-function fromFields(message: string, fields: Fields): Said {
+function fromFields(message: string, fields: LineFields): LineMessage {
   const error = fields["error"] ?? fields["err"] ?? fields["panic"];
   return { text: typeof error === "string" ? `${message}: ${error}` : message, subject: subjectIn(fields) };
 }

@@ -6,10 +6,10 @@ import { COLLECTION_NOT_FOUND } from "../../profiles/index.ts";
  * panic: its code has failed. throttled: its requests wait for a rate limit. reconcile: it has failed for one object.
  * other: an error in words that Stalewatch does not know.
  */
-export type Activity = "watch" | "lease" | "request" | "panic" | "throttled" | "reconcile" | "other";
+export type ClientActivity = "watch" | "lease" | "request" | "panic" | "throttled" | "reconcile" | "other";
 
 /** Why a watch, an election or a request fails, unless the API server has named a missing permission, a webhook or a type. */
-export type Obstacle =
+export type ClientObstacle =
   | "unauthorized"
   | "overloaded"
   | "invalid-status"
@@ -21,13 +21,13 @@ export type Obstacle =
   | "unsynced";
 
 export interface Signature {
-  readonly activity: Activity;
+  readonly activity: ClientActivity;
   /** Searches the program's own words. For a watch, a Lease, a panic and throttling, these lack the quotations. */
   readonly pattern: RegExp;
   /** A line that this row must decide. */
   readonly example: string;
   /** A line that also matches this is routine, and no error. */
-  readonly except?: Exception;
+  readonly except?: RoutinePattern;
   /** What the line must have besides the words: a refusal that `refusalIn` reads, the name of an object, or the level of an error. */
   readonly needs?: "refusal" | "object" | "level";
   /** The client writes this once, and does not try again. */
@@ -38,31 +38,34 @@ export interface Signature {
   readonly isUnrelated?: true;
 }
 
-interface Exception {
+interface RoutinePattern {
   readonly pattern: RegExp;
   /** Makes the example of a row routine when it is appended. */
   readonly example: string;
 }
 
 /** A client lists again after 410, and ends its watches when it stops. */
-const RELIST: Exception = {
+const RELIST: RoutinePattern = {
   pattern:
     /too old resource version|resourceVersion for the provided \w+ is too old|\b(?:code|status)\W{1,3}410\b|\breason\W{1,6}Expired|context canceled/,
   example: ": too old resource version: 1 (9): Expired",
 };
 /** A standby loses races for the Lease, and a reconcile tries again after a conflict. */
-const CONFLICT: Exception = {
+const CONFLICT: RoutinePattern = {
   pattern: /the object has been modified|context canceled/,
   example: ": the object has been modified",
 };
 /** A program that stops cancels its requests. */
-const CANCELED: Exception = { pattern: /context canceled/, example: ": context canceled" };
+const CANCELED: RoutinePattern = { pattern: /context canceled/, example: ": context canceled" };
 /** Discovery is always throttled. */
-const DISCOVERY: Exception = { pattern: /timeout=32s/, example: ", request: GET:https://10.0.0.1/apis?timeout=32s" };
+const DISCOVERY: RoutinePattern = {
+  pattern: /timeout=32s/,
+  example: ", request: GET:https://10.0.0.1/apis?timeout=32s",
+};
 
-type Row = readonly [pattern: RegExp, example: string, more?: Partial<Signature>];
+type SignatureRow = readonly [pattern: RegExp, example: string, more?: Partial<Signature>];
 
-function rows(common: Omit<Signature, "pattern" | "example">, all: readonly Row[]): readonly Signature[] {
+function rows(common: Omit<Signature, "pattern" | "example">, all: readonly SignatureRow[]): readonly Signature[] {
   return all.map(([pattern, example, more]) => ({ ...common, pattern, example, ...more }));
 }
 
@@ -196,7 +199,7 @@ export const SIGNATURES: readonly Signature[] = [
 /** The first that matches counts. */
 // prettier-ignore
 /** The patterns for why a request has failed. The first that matches counts. */
-export const OBSTACLES: readonly (readonly [Obstacle, pattern: RegExp, example: string])[] = [
+export const OBSTACLES: readonly (readonly [ClientObstacle, pattern: RegExp, example: string])[] = [
   ["unauthorized", /Unauthorized/, "Unauthorized"],
   ["unauthorized", NO_TOKEN, "Ran out of valid credentials"],
   ["overloaded", TOO_MANY_REQUESTS, "Too many requests, please try again later"],

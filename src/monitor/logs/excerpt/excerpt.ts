@@ -1,9 +1,9 @@
 // Picks up to five lines of a container's log for a finding. Errors score by their kind, and lose by distance from the end and repetition.
 import type { QuotedLogLine } from "../../findings/index.ts";
-import { fold, framesIn, MAX_EXAMINED, recordsOf, shapeOf } from "./folding.ts";
-import { complaintInWords, kindOf, type LineKind, ONLY_EXCEPTION } from "./line-kinds.ts";
+import { fold, framesIn, MAX_EXAMINED, recordsOf, lineShape } from "./folding.ts";
+import { complaintInWords, classifyLine, type LineKind, ONLY_EXCEPTION } from "./line-kinds.ts";
 import type { LogRecord } from "../reading/log-record.ts";
-import { indexOfCause } from "./telling-line.ts";
+import { indexOfCause } from "./cause-line.ts";
 
 const MAX_EXCERPT_LINES = 5;
 
@@ -45,7 +45,7 @@ export function excerptOf(log: readonly string[], hasFailed: boolean): Excerpt |
   const folded = fold(records, frames);
   const last = folded.at(-1);
   if (last === undefined) return undefined;
-  const kinds = hasFailed ? records.map((_, index) => kindOf(records, index, frames[index] === true)) : [];
+  const kinds = hasFailed ? records.map((_, index) => classifyLine(records, index, frames[index] === true)) : [];
   const cause = hasFailed ? indexOfCause(records, kinds) : undefined;
   const textOf = (index: number): string => whole[index]?.text.trim() ?? "";
   const quoted = cause === undefined ? [last] : withMessage(records, cause);
@@ -81,7 +81,7 @@ function ranked(
   const lines = folded.map((index) => {
     const { text, level } = records[index] as LogRecord;
     const strength = strengthOf(text, kinds[index] ?? "other");
-    return { index, level, strength, shape: shapeOf(text) };
+    return { index, level, strength, shape: lineShape(text) };
   });
   const lastOfShape = new Map(lines.map(({ shape, index }) => [shape, index]));
   const scored = lines.map(({ index, level, strength, shape }, place) => {

@@ -1,6 +1,6 @@
 // Turns the lines of a log into records, and "folds" away those that a reader skips: stack frames, progress meters, help and repetitions.
 import { masked } from "../../findings/index.ts";
-import { type LogRecord, recordOf, traceIn } from "../reading/log-record.ts";
+import { type LogRecord, parseLogLine, traceIn } from "../reading/log-record.ts";
 
 /** The patterns look only at this much of a line. */
 export const MAX_EXAMINED = 600;
@@ -40,7 +40,7 @@ export interface PlacedRecord extends LogRecord {
 
 export function recordsOf(lines: readonly string[]): readonly PlacedRecord[] {
   return lines.flatMap((whole, line) => {
-    const { text, level } = recordOf(whole.replace(METER_BEFORE_ERROR, ""));
+    const { text, level } = parseLogLine(whole.replace(METER_BEFORE_ERROR, ""));
     if (!whole.includes(String.raw`\n`)) return { text, level, line };
     // A credential may span lines, and is recognized only while they are together.
     const parts = masked(text).split("\n");
@@ -77,7 +77,7 @@ export function fold(records: readonly LogRecord[], frames: readonly boolean[]):
     // A script that `set -e` ends says nothing but its last command.
     const isTrace = SHELL_TRACE.test(text) && index < records.length - 1;
     if (frames[index] || isTrace || [WITHOUT_WORDS, METER, HELP_OF_FLAG].some((noise) => noise.test(text))) continue;
-    lastOf.set(/\d%/.test(text) ? shapeOf(text) : text.trim(), index);
+    lastOf.set(/\d%/.test(text) ? lineShape(text) : text.trim(), index);
   }
   if (lastOf.size > 0) return [...lastOf.values()].toSorted((a, b) => a - b);
   const last = records.findLastIndex(({ text }) => text.trim() !== "");
@@ -85,6 +85,6 @@ export function fold(records: readonly LogRecord[], frames: readonly boolean[]):
 }
 
 /** Returns only the words of a line, so that lines which differ only in numbers and bars compare equal. */
-export function shapeOf(text: string): string {
+export function lineShape(text: string): string {
   return text.replaceAll(/\P{L}+/gu, " ").trim();
 }

@@ -83,7 +83,7 @@ function startOfAny(patterns: Readonly<Record<string, RegExp>>): RegExp {
   return new RegExp(`^(?:${sources.join("|")})`);
 }
 
-export function kindOf(records: readonly LogRecord[], index: number, isFrame: boolean): LineKind {
+export function classifyLine(records: readonly LogRecord[], index: number, isFrame: boolean): LineKind {
   const record = records[index] as LogRecord;
   const { text, level } = record;
   if (isCrash(records, index)) return /^panic: exit status \d+$/.test(text) ? "vague" : "crash";

@@ -32,7 +32,7 @@ const LEVEL_WITHIN = 100;
 /** A level comes before the message, which a quotation, an exception or a few plain words give away. */
 const MESSAGE_START = /(?<![\w[])["'`]|(?:Error|Exception): |(?<![^ ])[A-Za-z][a-z]+ [a-z]+ [a-z]+ /;
 
-export function recordOf(line: string): LogRecord {
+export function parseLogLine(line: string): LogRecord {
   const klog = KLOG.exec(line);
   if (klog) return { text: line.slice(klog[0].length), level: levelOf(klog[1]) };
   const text = line.replace(TIME, "");
@@ -48,16 +48,16 @@ function levelOf(word: string = ""): Level | undefined {
   return LEVELS.find(([pattern]) => pattern.test(word))?.[1];
 }
 
-export type Fields = Readonly<Record<string, unknown>>;
+export type LineFields = Readonly<Record<string, unknown>>;
 
-function jsonFields(text: string): Fields | undefined {
+function jsonFields(text: string): LineFields | undefined {
   const value = text.startsWith("{") ? parseJson(text) : undefined;
   return isRecord(value) ? value : undefined;
 }
 
 const LOGFMT_PAIR = /(?<=^| )([\w.@]{1,40})=("(?:[^"\\]|\\.)*"|\S*)/g;
 
-function logfmtFields(text: string): Fields | undefined {
+function logfmtFields(text: string): LineFields | undefined {
   if (!/^\w{1,20}=/.test(text) || !/\b(?:level|lvl)=/.test(text)) return undefined;
   const pairs = Array.from(text.matchAll(LOGFMT_PAIR), ([, key = "", value = ""]): [string, unknown] => {
     const unquoted = value.startsWith('"') ? parseJson(value) : undefined;
@@ -85,7 +85,7 @@ export function traceIn(line: string): string {
 const JSON_PAIR = /"([\w.@]{1,40})": ?("(?:[^"\\]|\\.)*"|\d+)/g;
 
 /** Parses a line of JSON, even one that has lost its middle. Not masked. Undefined if the raw line says more than the result would. */
-export function jsonRecordOf(line: string): (LogRecord & { readonly fields: Fields }) | undefined {
+export function jsonRecordOf(line: string): (LogRecord & { readonly fields: LineFields }) | undefined {
   const whole = jsonFields(line);
   // If a key repeats, the first is more likely the outer one.
   const pairs = !whole && /^\{.* \.\.\. /.test(line) ? [...line.matchAll(JSON_PAIR)].toReversed() : [];
@@ -95,7 +95,7 @@ export function jsonRecordOf(line: string): (LogRecord & { readonly fields: Fiel
   return record.text === "" || hasLostError ? undefined : { ...record, fields };
 }
 
-function fromFields(fields: Fields, line: string): LogRecord {
+function fromFields(fields: LineFields, line: string): LogRecord {
   const message = firstText(fields, MESSAGE_KEYS);
   const error = firstText(fields, ERROR_KEYS);
   const parts = message.includes(error) ? [message] : [message, error];
@@ -103,7 +103,7 @@ function fromFields(fields: Fields, line: string): LogRecord {
   return { text: parts.filter(Boolean).join(": ") || line, level };
 }
 
-function firstText(fields: Fields, keys: readonly string[]): string {
+function firstText(fields: LineFields, keys: readonly string[]): string {
   for (const key of keys) {
     const field = fields[key];
     const value = isRecord(field) ? field["message"] : field;

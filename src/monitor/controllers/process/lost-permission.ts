@@ -2,13 +2,13 @@
 import type { RbacDenial, ServedApiType } from "../../profiles/index.ts";
 import { lacksAllStatusRights, lacksStatusRight, linkKey, type RbacLinks } from "../../sources/index.ts";
 import type { ControllerObjects } from "../row.ts";
-import { hasPart, namedAfter, parseName, tellingWords } from "./names.ts";
-import { instancesOf, type Process } from "./processes.ts";
+import { hasPart, namedAfter, parseName, distinctWords } from "./names.ts";
+import { instancesOf, type ControllerProcess } from "./processes.ts";
 import { accountOf } from "./proof.ts";
-import type { Workload } from "./workloads.ts";
+import type { AppsWorkload } from "./workloads.ts";
 
 /** What the roles say about an account that may not write the status of a type. */
-interface Signs {
+interface RoleSigns {
   /** An earlier list of the roles has allowed it. */
   readonly isRevoked: boolean;
   readonly mayWatch: boolean;
@@ -21,7 +21,7 @@ interface Signs {
 
 /** Returns the status update that RBAC no longer allows the program. Undefined in any doubt. */
 export function lostStatusRight(
-  process: Process,
+  process: ControllerProcess,
   { waits }: ControllerObjects,
   links: RbacLinks,
 ): RbacDenial | undefined {
@@ -40,11 +40,11 @@ export function lostStatusRight(
 }
 
 /** Whether the program still needs the type. A new version may have dropped it, and a workload without a role may only be named alike. */
-function needsType({ lease }: Process, { mayWatch, lacksAll, isRevoked }: Signs): boolean {
+function needsType({ lease }: ControllerProcess, { mayWatch, lacksAll, isRevoked }: RoleSigns): boolean {
   return mayWatch || (lacksAll && (isRevoked || lease !== undefined));
 }
 
-function signsOf(account: string, type: ServedApiType, links: RbacLinks): Signs {
+function signsOf(account: string, type: ServedApiType, links: RbacLinks): RoleSigns {
   const { byName = [], byGroup = [], revoked = [] } = links.types[linkKey(type)] ?? {};
   const { watchers = [], finalizers = [] } = links.statusRights?.types[linkKey(type)] ?? {};
   return {
@@ -57,12 +57,12 @@ function signsOf(account: string, type: ServedApiType, links: RbacLinks): Signs 
 }
 
 /** Whether the field manager is this workload's. It is usually the name of a binary, which several workloads can share. */
-function isManagerOf({ object }: Workload, manager: string, signs: Signs): boolean {
+function isManagerOf({ object }: AppsWorkload, manager: string, signs: RoleSigns): boolean {
   const { isAlone, isRevoked, mayFinalize, lacksAll } = signs;
   const name = parseName(object.metadata.name);
   if (namedAfter(manager).fits(name)) return isAlone || isRevoked || mayFinalize || lacksAll;
   if (!isAlone || manager.startsWith("kubectl")) return false;
-  return isRevoked || hasPart(manager).fits(name) || (mayFinalize && tellingWords(manager).length === 0);
+  return isRevoked || hasPart(manager).fits(name) || (mayFinalize && distinctWords(manager).length === 0);
 }
 
 /** Returns when a field manager of the program last wrote through the status subresource. */

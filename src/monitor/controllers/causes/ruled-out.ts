@@ -1,22 +1,22 @@
 import { formatDuration, oneLine } from "../../../runtime/base/index.ts";
 import { WHY_NO_LOG } from "../../findings/index.ts";
 import { LONGEST_RETRY_MS } from "../../logs/index.ts";
-import type { Waiting } from "../followed/assess.ts";
+import type { OverdueWaits } from "../followed/assess.ts";
 import type { QueryContext } from "../row.ts";
 import { SLACK_MS } from "./evidence.ts";
-import type { Explanation } from "./explanation.ts";
+import type { CauseText } from "./cause-text.ts";
 import { missingMetrics } from "./program-metrics.ts";
-import type { Program } from "./program.ts";
+import type { ProgramFacts } from "./program.ts";
 
 const MINUTE_MS = 60_000;
 const HOW_TO_READ = "stalewatch controllers --logs reads it from a cluster or a bundle";
 
 /** For the suspicion that a watch has stopped: lists the other causes that were ruled out, and the sources that were not read, and why. */
-export function checksBehind(
-  waiting: Waiting,
-  program: Program,
+export function ruledOutCauses(
+  waiting: OverdueWaits,
+  program: ProgramFacts,
   { details, inspection, now }: QueryContext,
-): Pick<Explanation, "ruledOut" | "notChecked"> {
+): Pick<CauseText, "ruledOut" | "notChecked"> {
   const { pods, metrics, log } = program;
   const whyNoMetrics = typeof inspection?.metrics === "string" ? "Prometheus was not read" : "add --prometheus";
   const from = coveredFrom(program);
@@ -43,27 +43,27 @@ export function checksBehind(
 }
 
 /** Whether the log was read far enough back to show any error that a client keeps retrying. */
-export function coversRetries(waiting: Waiting, program: Program, now: number): boolean {
+export function coversRetries(waiting: OverdueWaits, program: ProgramFacts, now: number): boolean {
   const from = coveredFrom(program);
   return from !== undefined && from <= Math.max(logStart(waiting, program), now - LONGEST_RETRY_MS + MINUTE_MS);
 }
 
 /** Returns why the program's log is unusable. Undefined if it was read, or if logs are off. */
-export function whyLogIsUnread({ log }: Program): string | undefined {
+export function whyLogIsUnread({ log }: ProgramFacts): string | undefined {
   if (typeof log === "string") return WHY_NO_LOG[log];
   return log && log.coveredFrom === undefined ? "its lines have no times" : undefined;
 }
 
-function coveredFrom({ log }: Program): number | undefined {
+function coveredFrom({ log }: ProgramFacts): number | undefined {
   return typeof log === "object" ? log.coveredFrom : undefined;
 }
 
 /** Returns the time from which the log is needed: the start of the oldest wait, or of the container if that is later. */
-function logStart({ assessment }: Waiting, { pods }: Program): number {
+function logStart({ assessment }: OverdueWaits, { pods }: ProgramFacts): number {
   return Math.max(assessment.due[0]?.sinceMs ?? 0, pods.startedAt ?? 0) + SLACK_MS;
 }
 
-function coveredText(from: number, { pods }: Program, now: number): string {
+function coveredText(from: number, { pods }: ProgramFacts, now: number): string {
   if (from <= (pods.startedAt ?? 0) + SLACK_MS) return "its whole log";
   const coveredMs = Math.max(0, now - from);
   const unitMs = coveredMs < MINUTE_MS ? 1_000 : MINUTE_MS;

@@ -2,7 +2,7 @@ import type { NextStep } from "../../findings/index.ts";
 import type { ControllerCause, ControllerFinding } from "../answer.ts";
 
 /** The part of a finding that says why a program does not work, and how to fix it. */
-export interface Explanation extends Pick<ControllerFinding, "ruledOut" | "notChecked"> {
+export interface CauseText extends Pick<ControllerFinding, "ruledOut" | "notChecked"> {
   /** Undefined if it only adds to a known cause, such as `not-running`, or is only a suspicion. */
   readonly cause?: ControllerCause;
   /** Continues the message after a colon. It has no ages, and quotes no log. */

@@ -1,7 +1,7 @@
 import { identifier, shell } from "../../findings/index.ts";
 import type { Profile } from "../../profiles/index.ts";
 import type { ScrapedProcess } from "../../sources/index.ts";
-import type { Diagnosis } from "./diagnosis.ts";
+import type { ProcessDiagnosis } from "./diagnosis.ts";
 
 interface QueueNames extends Pick<Profile, "group" | "resource"> {
   readonly program: string;
@@ -12,10 +12,10 @@ export const HUNG_SECONDS = 60;
 export const DEEP_QUEUE = 10;
 
 /** Finds in the scraped `/metrics` of a program why its controller does not answer: a stale cache, a hung worker, a deep or empty queue. */
-export function causeInside(
+export function causeInTarget(
   { program, queue: queueName, group, resource }: QueueNames,
   processes: readonly ScrapedProcess[],
-): Diagnosis | undefined {
+): ProcessDiagnosis | undefined {
   for (const { name, queues, caches, isThrottled } of processes) {
     const queue = queues.find((other) => other.name === queueName);
     const cache = caches.find((other) => other.group === group && other.resource === resource);
@@ -32,7 +32,7 @@ export function causeInside(
 function causeOfQueue(
   { name, depth, longestRunningSeconds }: ScrapedProcess["queues"][number],
   isThrottled: boolean,
-): Diagnosis | undefined {
+): ProcessDiagnosis | undefined {
   if (longestRunningSeconds >= HUNG_SECONDS) {
     return {
       cause: "hung-worker",

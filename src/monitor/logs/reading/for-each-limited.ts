@@ -1,5 +1,9 @@
 /** Runs `task` for the items in their order, and for at most `limit` of them at once. */
-export async function inTurns<T>(items: readonly T[], limit: number, task: (item: T) => Promise<void>): Promise<void> {
+export async function forEachLimited<T>(
+  items: readonly T[],
+  limit: number,
+  task: (item: T) => Promise<void>,
+): Promise<void> {
   const remaining = items.values();
   const work = async (): Promise<void> => {
     for (const item of remaining) await task(item);

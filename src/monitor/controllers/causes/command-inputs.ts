@@ -1,7 +1,7 @@
 import type { ProgramMetrics } from "./program-metrics.ts";
 
 /** The inputs that `stalewatch controllers` has and the sidecar lacks. */
-export class Inspection {
+export class CommandInputs {
   /** The controllers that the user has named. Their pods are read even if they look healthy. */
   named: ReadonlySet<string> = new Set();
   /** The metrics from `--prometheus`, or why they could not be read. */

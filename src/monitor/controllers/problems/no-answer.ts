@@ -2,21 +2,21 @@ import { omitUndefined, oneLine } from "../../../runtime/base/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import { causeOfController, rfc3339 } from "../../findings/index.ts";
 import { countedFrom, type ProfiledType, type Wait } from "../../profiles/index.ts";
-import type { Assessment } from "../followed/assess.ts";
+import type { WaitAssessment } from "../followed/assess.ts";
 import { objectsOf } from "../process/diagnosis.ts";
-import { nameOf } from "../followed/object-text.ts";
-import { type Problem, silencedUntil, timeText } from "./problem.ts";
-import { type Case, judge } from "./severity.ts";
+import { objectText } from "../followed/object-text.ts";
+import { type ControllerProblem, silencedUntil, timeText } from "./problem.ts";
+import { type WaitsOfType, rateWaits } from "./severity.ts";
 import type { QueryContext } from "../row.ts";
 
 /** Returns the problem of a controller that leaves objects of one type waiting past their threshold, with a message on the oldest. */
-export function silenceProblem(given: Case, context: QueryContext): Problem | undefined {
+export function noAnswerProblem(given: WaitsOfType, context: QueryContext): ControllerProblem | undefined {
   const { objects, row, assessment, dependency } = given;
   const { type } = objects.waits;
   const [oldest] = assessment.due;
   const { now } = context;
   if (!oldest) return undefined;
-  const { severity, cause, remark, next, isOwnFault } = judge(given, context);
+  const { severity, cause, remark, next, isOwnFault } = rateWaits(given, context);
   if (severity === undefined) return undefined;
   const { leaseFinding, stoppedAt } = row.process;
   const ofDependency = stoppedAt === undefined ? dependency : undefined;
@@ -39,18 +39,18 @@ export function silenceProblem(given: Case, context: QueryContext): Problem | un
 
 /** Only a next step quotes the text of the condition, because a message becomes the label of a metric. */
 function reportRemark({ report }: Wait): string {
-  return report ? `, and ${nameOf(report.type.kind, report.object)} reports ${report.error.condition}` : "";
+  return report ? `, and ${objectText(report.type.kind, report.object)} reports ${report.error.condition}` : "";
 }
 
 function describeWaits(
   { kind, policy }: ProfiledType,
-  { pattern, due }: Assessment,
+  { pattern, due }: WaitAssessment,
   oldest: Wait,
   now: number,
 ): string {
   const { rule, reason, detail, object } = oldest;
   const since = timeText(countedFrom(oldest), now);
-  const which = `${nameOf(kind, object)}${due.length > 1 ? " and others" : ""}`;
+  const which = `${objectText(kind, object)}${due.length > 1 ? " and others" : ""}`;
   const sentence = rule.describe(oldest, which, since);
   const others = pattern === "forgotten" ? ", although it has answered others" : "";
   if (reason === "WorkOverdue" || oldest.unansweredChanges !== undefined) return `${sentence}${others}`;

@@ -2,38 +2,38 @@
 import { omitUndefined } from "../../../runtime/base/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import { atMost, rfc3339, type Severity, severityAt } from "../../findings/index.ts";
-import { explanationOf } from "../causes/cause.ts";
-import { type Evidence, ranked } from "../causes/evidence.ts";
-import type { Explanation } from "../causes/explanation.ts";
+import { explainCause } from "../causes/cause.ts";
+import { type CauseEvidence, rankEvidence } from "../causes/evidence.ts";
+import type { CauseText } from "../causes/cause-text.ts";
 import { explainMissingType } from "../causes/refusal-text.ts";
 import { objectsOf } from "../process/diagnosis.ts";
-import type { Process } from "../process/processes.ts";
-import type { QueryContext, Row } from "../row.ts";
+import type { ControllerProcess } from "../process/processes.ts";
+import type { QueryContext, ControllerRow } from "../row.ts";
 import { thresholdsOf } from "../followed/assess.ts";
-import { type Problem, silencedUntil } from "./problem.ts";
-import { type Explained, messagesOf } from "./with-cause.ts";
+import { type ControllerProblem, silencedUntil } from "./problem.ts";
+import { type ExplainedProblem, causeMessages } from "./with-cause.ts";
 
-const RUNS: ReadonlySet<Process["state"]> = new Set(["leading", "running", "unknown"]);
+const RUNS: ReadonlySet<ControllerProcess["state"]> = new Set(["leading", "running", "unknown"]);
 
 /** Returns a problem for each kind of evidence that raises a finding by itself (`alone`) and has reached its threshold, best first. */
 export function problemsOfEvidence(
-  all: readonly Evidence[],
-  process: Process,
+  all: readonly CauseEvidence[],
+  process: ControllerProcess,
   context: QueryContext,
-): readonly Explained[] {
+): readonly ExplainedProblem[] {
   if (!RUNS.has(process.state)) return [];
-  const evidence = ranked(all);
+  const evidence = rankEvidence(all);
   const due = evidence.flatMap((strong) => {
     const facts = basisIfDue(strong, process, context);
     return strong.alone && facts ? { strong, alone: strong.alone, facts } : [];
   });
   // A silence on one object does not cover the others.
   const groups = Map.groupBy(due, ({ strong, facts }) => `${strong.kind} ${facts.silencedUntil === undefined}`);
-  return Array.from(groups.values(), (same): Explained => {
+  return Array.from(groups.values(), (same): ExplainedProblem => {
     const { strong, alone, facts } = same[0] as (typeof due)[number];
     const { reason, message, next = [] } = alone;
     const cause = mostExact(strong, evidence);
-    const { line, ...explanation } = explanationOf(cause, evidence, process);
+    const { line, ...explanation } = explainCause(cause, evidence, process);
     const problem = buildProblem(explanation, message, facts);
     const name = problem.cause ?? (reason === "CrashLoop" ? "not-running" : null);
     return { problem: { ...problem, reason, cause: name, next: [...problem.next, ...next] }, cause, line };
@@ -41,17 +41,21 @@ export function problemsOfEvidence(
 }
 
 /** Picks what explains `strong` best: a crash's log says more than its exit code, and a quoted refusal has the missing verb. */
-function mostExact(strong: Evidence, evidence: readonly Evidence[]): Evidence {
+function mostExact(strong: CauseEvidence, evidence: readonly CauseEvidence[]): CauseEvidence {
   if (strong.alone?.reason === "CrashLoop") return evidence[0] ?? strong;
   if (strong.kind !== "lost-right") return strong;
   return evidence.find((other) => resourceOf(other) === resourceOf(strong)) ?? strong;
 }
 
-function resourceOf({ report }: Evidence): string | undefined {
+function resourceOf({ report }: CauseEvidence): string | undefined {
   return report?.refusal.cause === "forbidden" ? report.refusal.resource : undefined;
 }
 
-function basisIfDue({ alone }: Evidence, process: Process, { now, thresholds }: QueryContext): Facts | undefined {
+function basisIfDue(
+  { alone }: CauseEvidence,
+  process: ControllerProcess,
+  { now, thresholds }: QueryContext,
+): ProblemBasis | undefined {
   const objects = [alone?.object ?? [], objectsOf(process).toReversed()].flat();
   if (!alone || !objects[0]) return undefined;
   const severity = atMost("warning", severityAt(now - alone.since, thresholdsOf(objects[0], noAnswer, thresholds)));
@@ -60,10 +64,10 @@ function basisIfDue({ alone }: Evidence, process: Process, { now, thresholds }: 
 
 /** Reports a program whose role names only types that are not served. It is a remark, unless evidence shows that it needs them. */
 export function lostTypeProblem(
-  { lostType, process }: Row,
-  evidence: readonly Evidence[],
+  { lostType, process }: ControllerRow,
+  evidence: readonly CauseEvidence[],
   context: QueryContext,
-): Explained | undefined {
+): ExplainedProblem | undefined {
   if (lostType === undefined) return undefined;
   const [name = "", ...group] = lostType.split(".");
   const explanation = explainMissingType({ cause: "type-not-served", name, group: group.join(".") }, process);
@@ -82,20 +86,20 @@ export function lostTypeProblem(
   };
 }
 
-interface Facts {
+interface ProblemBasis {
   readonly severity: Severity;
   readonly since: number | undefined;
   readonly silencedUntil: string | undefined;
 }
 
-function buildProblem(explanation: Explanation, start: string, facts: Facts): Omit<Problem, "reason"> {
+function buildProblem(explanation: CauseText, start: string, facts: ProblemBasis): Omit<ControllerProblem, "reason"> {
   const { cause, next } = explanation;
   const { severity, since } = facts;
   return {
     check: noAnswer.id,
     severity,
     since: since === undefined ? null : rfc3339(since),
-    ...messagesOf(start, explanation),
+    ...causeMessages(start, explanation),
     cause: cause ?? null,
     next,
     ...omitUndefined({ silencedUntil: facts.silencedUntil }),
