@@ -1,5 +1,5 @@
 import { omitUndefined, systemClock, version } from "../runtime/base/index.ts";
-import { answersOfFiles, askCluster, type ClusterOptions } from "../monitor/answers/index.ts";
+import { answersOfFiles, askCluster, type AskClusterOptions } from "../monitor/answers/index.ts";
 import type { AnswerBase } from "../monitor/sources/index.ts";
 import type { Context } from "./commands/definition.ts";
 import { EXIT, UsageError } from "./errors.ts";
@@ -83,7 +83,7 @@ async function fromCluster<A extends AnswerBase>(
     { ...question, cluster, settings, timeoutMs, terminal, signal },
     async (namespaces) => {
       using progress = new ListProgress(terminal);
-      const options: ClusterOptions = {
+      const options: AskClusterOptions = {
         ...question.options,
         inspect: question.inspect,
         cluster,

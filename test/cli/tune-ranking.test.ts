@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { measureWithPrometheus, type Query, type Ranking } from "../../src/monitor/tune/index.ts";
+import { measureWithPrometheus, type PromQuery, type Ranking } from "../../src/monitor/tune/index.ts";
 import type { Measurement } from "../../src/runtime/tuning/index.ts";
 import { fakePrometheus, NOW, type Queue, samplesOf } from "../monitor/tune/fake-prometheus.ts";
 import { scrapes } from "../monitor/tune/scrapes.ts";
@@ -67,7 +67,7 @@ describe("a metric that ends before the others", () => {
 
   /** The metric is in the first 50 scrapes. With `isNative`, a native histogram follows it. */
   function measure(ended: string, isNative = false): Promise<Measurement> {
-    const query: Query = (promql, at = NOW) => {
+    const query: PromQuery = (promql, at = NOW) => {
       const part = promql.includes("duration_seconds{") && (promql.includes("histogram_sum") ? "sum" : "count");
       const samples = part
         ? samplesOf(`sum (workqueue_work_duration_seconds_${part}{})`, at, isNative ? history.slice(50) : [])

@@ -1,5 +1,10 @@
 import { answersOfDump } from "../../src/monitor/answers/dump.ts";
-import { answersOfFiles, askCluster, type ClusterOptions, type FilesOptions } from "../../src/monitor/answers/index.ts";
+import {
+  answersOfFiles,
+  askCluster,
+  type AskClusterOptions,
+  type FilesOptions,
+} from "../../src/monitor/answers/index.ts";
 import type { ControllersAnswer } from "../../src/monitor/controllers/index.ts";
 import type { CronJobsAnswer } from "../../src/monitor/cronjobs/cronjobs.ts";
 import type { JobsQuery } from "../../src/monitor/jobs/answer.ts";
@@ -22,11 +27,11 @@ export async function controllersInFiles(options: FilesOptions & { limit: number
   return (await answersOfFiles("controllers", options)).controllers(options);
 }
 
-export function jobsInCluster(options: ClusterOptions & { all: boolean }): Promise<JobsAnswer> {
+export function jobsInCluster(options: AskClusterOptions & { all: boolean }): Promise<JobsAnswer> {
   return askCluster("jobs", options, (answers) => answers.jobs({ all: options.all }));
 }
 
-export function controllersInCluster(options: ClusterOptions & { limit: number }): Promise<ControllersAnswer> {
+export function controllersInCluster(options: AskClusterOptions & { limit: number }): Promise<ControllersAnswer> {
   const { selector, limit } = options;
   return askCluster("controllers", options, (answers) => answers.controllers({ selector, limit }));
 }

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
-import type { Diagnosis } from "../../src/monitor/doctor/index.ts";
+import type { DoctorResult } from "../../src/monitor/doctor/index.ts";
 import { isBuiltIn } from "../../src/monitor/objects/index.ts";
 import {
   type ClusterAccess,
@@ -59,12 +59,12 @@ describeReal("deploy/stalewatch.yaml on a cluster with RBAC", clusterTools, () =
     return access.kubeconfig({ credentials: { token }, namespace: NAMESPACE });
   }
 
-  async function diagnoses(): Promise<readonly Diagnosis[]> {
+  async function diagnoses(): Promise<readonly DoctorResult[]> {
     const { stdout } = await stalewatch("doctor", "--metrics-secure", `--kubeconfig=${kubeconfig()}`, "-o", "json");
-    return JSON.parse(stdout) as Diagnosis[];
+    return JSON.parse(stdout) as DoctorResult[];
   }
 
-  async function denied(): Promise<readonly Diagnosis[]> {
+  async function denied(): Promise<readonly DoctorResult[]> {
     return (await diagnoses()).filter(({ ok }) => !ok);
   }
 

@@ -1,7 +1,7 @@
 import { oneLine, systemClock } from "../../runtime/base/index.ts";
 import { isSecured } from "../../runtime/server/index.ts";
 import type { Cluster } from "../../runtime/kube/index.ts";
-import { type Diagnosis, examine, hasFailed, summarize } from "../../monitor/doctor/index.ts";
+import { type DoctorResult, examine, isFailedCheck, summarize } from "../../monitor/doctor/index.ts";
 import type { Command } from "./definition.ts";
 import { EXIT } from "../errors.ts";
 import { connectionFlags, type ConnectionSettings } from "../flags/connection.ts";
@@ -44,7 +44,7 @@ export const command: Command<DoctorSettings> = {
   async run(settings, { terminal, signal }) {
     const timeout = AbortSignal.timeout(TIMEOUT_MS);
     await using cluster = await openCluster(settings, terminal);
-    const diagnoses: Diagnosis[] = [];
+    const diagnoses: DoctorResult[] = [];
     const results = examine({
       ...settings,
       ...settings.owners,
@@ -60,7 +60,7 @@ export const command: Command<DoctorSettings> = {
       if (settings.output === "table") terminal.out(lineOf(diagnosis, terminal));
     }
     await print(terminal, settings, diagnoses, () => `\n${summarize(diagnoses)}\n`);
-    return diagnoses.some(hasFailed) ? EXIT.failure : EXIT.success;
+    return diagnoses.some(isFailedCheck) ? EXIT.failure : EXIT.success;
   },
 };
 
@@ -71,7 +71,7 @@ function reviewsTokens(settings: DoctorSettings, cluster: Cluster): boolean {
   return isSecured("metrics", metrics, settings.metricsSecure) || isSecured("status", status, settings.metricsSecure);
 }
 
-function lineOf({ ok, skipped, check, message, remedy, values }: Diagnosis, terminal: Terminal): string {
+function lineOf({ ok, skipped, check, message, remedy, values }: DoctorResult, terminal: Terminal): string {
   const passed = values === undefined ? styled(terminal, "green", "ok  ") : styled(terminal, "yellow", "note");
   const outcome = ok ? passed : styled(terminal, "red", "FAIL");
   const result = skipped ? styled(terminal, "yellow", "skip") : outcome;

@@ -4,7 +4,7 @@ import type { PromSeries } from "../../monitor/targets/index.ts";
 import {
   controllerNames,
   measureWithPrometheus,
-  type Query,
+  type PromQuery,
   type QueryOptions,
   rankControllers,
 } from "../../monitor/tune/index.ts";
@@ -144,7 +144,7 @@ async function measure(
 function queryOptions(settings: TuneSettings, { signal }: Context, queries: string[]): QueryOptions | undefined {
   const { prometheus, historySeconds = WEEK_SECONDS } = settings;
   if (prometheus === undefined) return undefined;
-  const query: Query = async (promql, atSeconds) => {
+  const query: PromQuery = async (promql, atSeconds) => {
     const at = queries.push(`  ${oneLine(promql)}\n`) - 1;
     await using connection = await connectPrometheus({ ...settings, prometheus, signal });
     const series = await connection.query(promql, atSeconds);

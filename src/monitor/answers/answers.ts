@@ -60,7 +60,7 @@ export interface InspectOptions {
   readonly named: ((answer: ControllersAnswer) => readonly string[]) | undefined;
 }
 
-export type Inspecting = Pick<ControllersOptions, "inspection" | "logs">;
+export type InspectionParts = Pick<ControllersOptions, "inspection" | "logs">;
 
 /**
  * Builds the reports about one source, and links their findings: a stopped controller can be the root cause of a stuck Job. Each feature
@@ -69,7 +69,7 @@ export type Inspecting = Pick<ControllersOptions, "inspection" | "logs">;
 export class Features implements AnswersWithLogs {
   readonly #source: ObjectSource;
   readonly #evaluation: () => JobsEvaluation;
-  readonly #options: FeatureOptions & Inspecting & { readonly env: Env };
+  readonly #options: FeatureOptions & InspectionParts & { readonly env: Env };
   #jobs: Jobs | undefined;
   #cronJobs: CronJobs | undefined;
   #controllers: Controllers | undefined;
@@ -77,7 +77,7 @@ export class Features implements AnswersWithLogs {
   constructor(
     source: ObjectSource,
     evaluation: () => JobsEvaluation,
-    options: FeatureOptions & Inspecting,
+    options: FeatureOptions & InspectionParts,
     env: Env = resolveEnv(),
   ) {
     this.#source = source;

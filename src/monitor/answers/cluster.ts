@@ -18,7 +18,7 @@ import { PRECISION_MS } from "../profiles/index.ts";
 import { type ListedOptions, ListedSource } from "../sources/index.ts";
 import { type Answers, type Feature, type FeatureOptions, Features, type InspectOptions } from "./answers.ts";
 
-export interface ClusterOptions extends Omit<ListedOptions, "thresholds">, FeatureOptions, OnceOptions {
+export interface AskClusterOptions extends Omit<ListedOptions, "thresholds">, FeatureOptions, OnceOptions {
   /** Called with the reason when the answer starts to take longer, or has to do without a detail. */
   readonly onWait?: (why: string) => void;
   readonly inspect?: InspectOptions | undefined;
@@ -42,7 +42,7 @@ const CONFIRMED_FOR_MS = 3_000;
  */
 export async function askCluster<A>(
   feature: Feature,
-  options: ClusterOptions,
+  options: AskClusterOptions,
   ask: (answers: Answers) => A,
 ): Promise<A> {
   using deadline = new Deadline(options.env?.clock ?? systemClock, options.signal);
@@ -88,7 +88,10 @@ export async function askCluster<A>(
 }
 
 /** Evaluates the Jobs if a CronJob has an active one. Otherwise, or on failure, returns undefined: CronJobs are reported without it. */
-async function evaluateActiveRuns(source: ListedSource, options: ClusterOptions): Promise<JobsEvaluation | undefined> {
+async function evaluateActiveRuns(
+  source: ListedSource,
+  options: AskClusterOptions,
+): Promise<JobsEvaluation | undefined> {
   const jobs = source.snapshot.listDecodable(resources.jobs);
   if (!jobs.some((job) => isRunOfCronJob(job) && !isFinishedJob(job))) return undefined;
   const lookUpUntil = endOfLookups(source.env.clock, options);
@@ -105,7 +108,7 @@ async function evaluateActiveRuns(source: ListedSource, options: ClusterOptions)
 }
 
 /** If no object has the name in the query, reads the Events about it and its last pod. Those of a named pod were read with it. */
-async function readLastEvents(source: ListedSource, features: Features, options: ClusterOptions): Promise<void> {
+async function readLastEvents(source: ListedSource, features: Features, options: AskClusterOptions): Promise<void> {
   const { lookups = [], pod } = options;
   const typed = lookups[0]?.name ?? lookups[0]?.owner;
   if (typed === undefined || pod !== undefined || !lookups.every((one) => isMissing(features.jobs(one)))) return;
@@ -120,7 +123,7 @@ async function inspect(
   features: Features,
   inspection: CommandInputs,
   logs: CommandLogs | undefined,
-  options: ClusterOptions,
+  options: AskClusterOptions,
 ): Promise<void> {
   const { logTimeoutMs: timeoutMs, readMetrics, named } = options.inspect ?? {};
   const query = { namespaces: options.namespaces, limit: 0 };
@@ -135,11 +138,11 @@ async function inspect(
 }
 
 /** Returns the monotonic deadline for the lookups of an evaluation that starts now. */
-function endOfLookups(clock: Clock, { timeoutMs }: ClusterOptions): number {
+function endOfLookups(clock: Clock, { timeoutMs }: AskClusterOptions): number {
   return clock.monotonic() + timeoutMs * LOOKUP_SHARE;
 }
 
-async function evaluate(source: ListedSource, options: ClusterOptions): Promise<JobsEvaluation> {
+async function evaluate(source: ListedSource, options: AskClusterOptions): Promise<JobsEvaluation> {
   const lookUpUntil = endOfLookups(source.env.clock, options);
   return await source.withinTimeout(async (signal) => {
     await (options.pod === undefined ? source.readCheckedTypes(signal) : source.readPod(options.pod, signal));
@@ -148,7 +151,11 @@ async function evaluate(source: ListedSource, options: ClusterOptions): Promise<
 }
 
 /** If an object was just written, waits to see whether a controller rewrites it in a loop. `timeoutMs` does not limit this. */
-async function watchLoops(followed: FollowedObjects, clock: Clock, { signal, onWait }: ClusterOptions): Promise<void> {
+async function watchLoops(
+  followed: FollowedObjects,
+  clock: Clock,
+  { signal, onWait }: AskClusterOptions,
+): Promise<void> {
   const startedAt = clock.now();
   if (followed.lastWriteAt < startedAt - RECENT_WRITE_MS - PRECISION_MS) return;
   onWait?.(`an object was written just now: watching ${LOOP_WINDOW_MS / 1_000}s for write loops`);

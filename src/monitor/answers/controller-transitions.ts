@@ -34,11 +34,11 @@ export class ControllerTransitions {
 
   /** Calls `update`, but less often the more objects wait for a controller: it reads them all, and the cost must stay linear. */
   step(now: number): void {
-    if (now >= this.#pausedUntil) this.look(now);
+    if (now >= this.#pausedUntil) this.update(now);
   }
 
   /** Records what has changed since the last call. The findings of Jobs, CronJobs and Leases have their own transitions. */
-  look(now: number): void {
+  update(now: number): void {
     if (this.#open.size === 0 && this.#features.useControllers().isQuiet()) return;
     const controllers = this.#features.profiledControllers(this.#query);
     const waiting = controllers.reduce((sum, controller) => sum + controller.waiting, 0);

@@ -14,7 +14,7 @@ import {
   type ObjectFilter,
   type Unread,
 } from "../sources/index.ts";
-import { type Answers, type AnswersWithLogs, type FeatureOptions, Features, type Inspecting } from "./answers.ts";
+import { type Answers, type AnswersWithLogs, type FeatureOptions, Features, type InspectionParts } from "./answers.ts";
 
 /**
  * Returns the reports about a dump. A dump may not show when it was made, so it is evaluated at the earliest and at the latest possible
@@ -23,7 +23,7 @@ import { type Answers, type AnswersWithLogs, type FeatureOptions, Features, type
 export function answersOfDump(
   dump: Dump,
   digests: DumpedDigests,
-  options: FeatureOptions & Inspecting & OnceOptions,
+  options: FeatureOptions & InspectionParts & OnceOptions,
 ): AnswersWithLogs {
   const asOf = (bound: TimeBound): AnswersWithLogs => {
     const source = new DumpSource(dump, digests, bound);
@@ -46,12 +46,12 @@ export function answersOfDump(
   };
 }
 
-interface Bounds extends Record<TimeBound, Answers> {
+interface AnswersAtBounds extends Record<TimeBound, Answers> {
   readonly times: DumpTimes;
 }
 
 /** An object that is stuck only at the latest time is listed with its pending finding, without an age. */
-function jobsAtEveryTime({ earliest, latest, times }: Bounds, query: JobsQuery): JobsAnswer {
+function jobsAtEveryTime({ earliest, latest, times }: AnswersAtBounds, query: JobsQuery): JobsAnswer {
   const possible = byUid(latest.jobs(query).findings.filter(needsAttention));
   const answer = earliest.jobs({ ...query, all: true, doubtful: new Set(possible.keys()) });
   const findings = answer.findings
@@ -98,7 +98,7 @@ function kindAndKey({ object }: Finding): string {
   return `${object.kind} ${keyOf(object)}`;
 }
 
-function cronJobsAtEveryTime({ earliest, latest, times }: Bounds, query: ObjectFilter): CronJobsAnswer {
+function cronJobsAtEveryTime({ earliest, latest, times }: AnswersAtBounds, query: ObjectFilter): CronJobsAnswer {
   const answer = earliest.cronJobs(query);
   const states = new Map(answer.cronJobs.map((cronJob) => [keyOf(cronJob), cronJob.state]));
   const doubtful = latest.cronJobs(query).cronJobs.filter((cronJob) => cronJob.state !== states.get(keyOf(cronJob)));
@@ -106,7 +106,10 @@ function cronJobsAtEveryTime({ earliest, latest, times }: Bounds, query: ObjectF
   return { ...answer, unread: [...answer.unread, ...times.doubtAbout(names, "may have missed runs")] };
 }
 
-function controllersAtEveryTime({ earliest, latest, times }: Bounds, query: ControllersQuery): ControllersAnswer {
+function controllersAtEveryTime(
+  { earliest, latest, times }: AnswersAtBounds,
+  query: ControllersQuery,
+): ControllersAnswer {
   const answer = earliest.controllers(query);
   const certain = new Set(answer.controllers.filter(hasProblem).map(({ name }) => name));
   const doubtful = latest.controllers(query).controllers.filter((view) => hasProblem(view) && !certain.has(view.name));

@@ -4,7 +4,13 @@
 // A finding is a problem that a check reports. It is pending while it is younger than its threshold. An answer's `unread` lists what could
 // not be read. A profile describes how a controller shows its work, and digests are the few fields of its objects that are kept for that.
 export { type Answers, type Feature, type FeatureOptions, Features, type InspectOptions } from "./answers.ts";
-export { askCluster, type ClusterOptions } from "./cluster.ts";
+export { askCluster, type AskClusterOptions } from "./cluster.ts";
 export { answersOfFiles, type FilesOptions } from "./files.ts";
 export { readDumpOrRecording } from "./read-files.ts";
-export { DEFAULT_STEP_MS, type ReplayAnswer, type Replayed, type ReplayOptions, replayRecording } from "./replay.ts";
+export {
+  DEFAULT_STEP_MS,
+  type ReplayAnswer,
+  type ReplayResult,
+  type ReplayOptions,
+  replayRecording,
+} from "./replay.ts";

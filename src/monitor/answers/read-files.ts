@@ -1,12 +1,12 @@
 import { StalewatchError } from "../../runtime/base/index.ts";
 import { type Dump, dumpName, type DumpOptions, readDump } from "../sources/index.ts";
-import { DEFAULT_STEP_MS, type Replayed, type ReplayOptions, replayRecording } from "./replay.ts";
+import { DEFAULT_STEP_MS, type ReplayResult, type ReplayOptions, replayRecording } from "./replay.ts";
 
-type ReadOptions = Omit<DumpOptions, "onRecording"> & Partial<ReplayOptions>;
+type ReadFilesOptions = Omit<DumpOptions, "onRecording"> & Partial<ReplayOptions>;
 
-export type NamedReplay = Replayed & { readonly name: string };
+export type NamedReplay = ReplayResult & { readonly name: string };
 
-interface Files {
+interface DumpOrRecording {
   /** The objects, and the problems of the files. */
   readonly dump: Dump;
   /** Set if the files have one recording, and no dump. */
@@ -17,10 +17,10 @@ interface Files {
  * Reads dumps, or replays one recording until `at`. Rejects with `BAD_RECORDING` if it is unclear which to evaluate, with `NO_OBJECTS` if
  * the recording starts after `at`, and like `readDump` and `replayRecording`.
  */
-export async function readDumpOrRecording(options: ReadOptions): Promise<Files> {
+export async function readDumpOrRecording(options: ReadFilesOptions): Promise<DumpOrRecording> {
   const { paths, at, until = at, stepMs = DEFAULT_STEP_MS, expectsRecording = false, signal } = options;
   const found: { readonly name: string; readonly isNamed: boolean }[] = [];
-  const replays: Promise<Replayed>[] = [];
+  const replays: Promise<ReplayResult>[] = [];
   const dump = await readDump({
     ...options,
     async onRecording(recording, isNamed) {

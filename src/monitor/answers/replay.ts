@@ -44,7 +44,7 @@ export interface ReplayAnswer {
   readonly controllers: { readonly transitions: readonly ControllerTransition[]; readonly final: ControllersAnswer };
 }
 
-export interface Replayed {
+export interface ReplayResult {
   readonly answer: ReplayAnswer;
   /** The last recording, as of the end of the replay. */
   readonly source: RecordedSource;
@@ -60,7 +60,7 @@ export interface Replayed {
  * Runs the checks on a recording of watch events, by its clock, and returns how the findings change. Concatenated recordings are evaluated
  * in turn. Rejects with `BAD_RECORDING` or `RECORDING_TOO_NEW` if the first line cannot be used.
  */
-export async function replayRecording(given: Recording, options: ReplayOptions): Promise<Replayed> {
+export async function replayRecording(given: Recording, options: ReplayOptions): Promise<ReplayResult> {
   const { ownerRules = [], discoverOwners, until } = options;
   const [first, recording] = discoverOwners ? await openTwice(given) : [undefined, given];
   const found = first ? await recordedOwners(first, ownerRules) : [];
@@ -89,7 +89,7 @@ export async function replayRecording(given: Recording, options: ReplayOptions):
   return { ...replay.end(), failure: undefined, startedAt };
 }
 
-type Ended = Pick<Replayed, "answer" | "source" | "answers">;
+type ReplayEnd = Pick<ReplayResult, "answer" | "source" | "answers">;
 
 /** Nothing is known about the time between two recordings, so each one is evaluated on its own. */
 class JoinedReplays {
@@ -120,7 +120,7 @@ class JoinedReplays {
   }
 
   /** `isCut`: the file continues after `until`. */
-  end({ isCut = false }: { readonly isCut?: boolean } = {}): Ended {
+  end({ isCut = false }: { readonly isCut?: boolean } = {}): ReplayEnd {
     const { until } = this.#options;
     const replay = this.#replay ?? new Replay(until ?? 0, this.#options, this.#unread);
     const { answer: last, ...ended } = replay.end({ isCut: isCut && this.#endedAt === undefined, until });
@@ -192,7 +192,7 @@ class Replay {
   }
 
   /** `isCut`: the recording continues after `until`. */
-  end({ isCut = false, until = this.#source.now() }: { isCut?: boolean; until: number | undefined }): Ended {
+  end({ isCut = false, until = this.#source.now() }: { isCut?: boolean; until: number | undefined }): ReplayEnd {
     const [source, features] = [this.#source, this.#features];
     source.end(isCut);
     const atEnd = !isCut && until > source.now() ? this.#endControllers(true) : undefined;
@@ -221,7 +221,7 @@ class Replay {
   #endControllers(isBeforeUntil: boolean): ControllersAnswer {
     const now = this.#source.now();
     this.#checkUntil(now);
-    this.#controllers.look(now);
+    this.#controllers.update(now);
     const final = this.#features.controllers(this.#query);
     const message = `the recording ends at ${final.at}, so controllers are evaluated as of then`;
     const remarks = isBeforeUntil ? [{ what: "files", namespace: null, required: false, message }] : [];

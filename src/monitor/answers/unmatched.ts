@@ -5,7 +5,7 @@ import { type Profile, profileFor } from "../profiles/index.ts";
 import { type AnswerBase, type Dump, type DumpedDigests, pluralOf, type Unread } from "../sources/index.ts";
 import type { Answers } from "./answers.ts";
 
-interface Wanted {
+interface UserTypes {
   readonly profiles?: readonly Profile[];
   readonly ownerRules?: readonly OwnerRules[];
 }
@@ -14,7 +14,7 @@ interface Wanted {
  * Adds a remark for each of the user's profiles and owner types that matches no object in the dump, which may be a typo. The remarks change
  * no exit code: unlike an API server, a dump cannot show that a type does not exist.
  */
-export function withUnmatched(answers: Answers, dump: Dump, digests: DumpedDigests, wanted: Wanted): Answers {
+export function withUnmatched(answers: Answers, dump: Dump, digests: DumpedDigests, wanted: UserTypes): Answers {
   const { profiles = [], ownerRules = [] } = wanted;
   return {
     ...answers,

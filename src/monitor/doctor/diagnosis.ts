@@ -1,5 +1,5 @@
 /** Result of one check of `stalewatch doctor`. */
-export interface Diagnosis {
+export interface DoctorResult {
   readonly check:
     | "tracing"
     | "metrics"
@@ -33,12 +33,18 @@ export interface Diagnosis {
 }
 
 /** The checks that must all pass for an alert to reach a receiver. */
-export const LINKS: ReadonlySet<Diagnosis["check"]> = new Set(["scrape", "rules", "alerting", "route", "receiver"]);
+export const DELIVERY_CHECKS: ReadonlySet<DoctorResult["check"]> = new Set([
+  "scrape",
+  "rules",
+  "alerting",
+  "route",
+  "receiver",
+]);
 
-export function skipped(check: Diagnosis["check"], message: string): Diagnosis {
-  return { check, ok: !LINKS.has(check), skipped: true, message };
+export function skipped(check: DoctorResult["check"], message: string): DoctorResult {
+  return { check, ok: !DELIVERY_CHECKS.has(check), skipped: true, message };
 }
 
-export function hasFailed({ ok, skipped: isSkipped }: Diagnosis): boolean {
+export function isFailedCheck({ ok, skipped: isSkipped }: DoctorResult): boolean {
   return !ok && !isSkipped;
 }

@@ -36,10 +36,10 @@ import {
   WHO_EXPORTS_VERSIONS,
 } from "../targets/index.ts";
 import { examineCoverage } from "./coverage.ts";
-import { type Diagnosis, skipped } from "./diagnosis.ts";
+import { type DoctorResult, skipped } from "./diagnosis.ts";
 import { examineVersion } from "./kubernetes-version.ts";
 import { limitOfLag } from "./lag.ts";
-import { examineLinks } from "./links.ts";
+import { examineRoleAccess } from "./role-access.ts";
 import { examineMonitoring } from "./monitoring/monitoring.ts";
 import {
   logPermissions,
@@ -72,7 +72,7 @@ export interface DoctorOptions extends Pick<
  * Checks everything that `stalewatch run` needs with the same options, and yields each result. Skips what depends on a failed check. Closes
  * the targets. Problems are results, never exceptions.
  */
-export async function* examine(options: DoctorOptions): AsyncGenerator<Diagnosis> {
+export async function* examine(options: DoctorOptions): AsyncGenerator<DoctorResult> {
   yield* examineOpenTelemetry(options.variables);
   try {
     yield* examineCluster(options);
@@ -87,7 +87,7 @@ export async function* examine(options: DoctorOptions): AsyncGenerator<Diagnosis
 }
 
 /** Reports the export of metrics only if it is set, because /metrics is enough for most users. */
-function* examineOpenTelemetry(variables: EnvironmentVariables): Generator<Diagnosis> {
+function* examineOpenTelemetry(variables: EnvironmentVariables): Generator<DoctorResult> {
   const signals = [
     { signal: "traces", check: "tracing" },
     { signal: "metrics", check: "metrics" },
@@ -103,7 +103,7 @@ function* examineOpenTelemetry(variables: EnvironmentVariables): Generator<Diagn
   }
 }
 
-async function* examineCluster(options: DoctorOptions): AsyncGenerator<Diagnosis> {
+async function* examineCluster(options: DoctorOptions): AsyncGenerator<DoctorResult> {
   const { cluster, clock, signal } = options;
   const client = new KubeClient({ transport: cluster.transport });
   const { gitVersion } = await client.serverVersion(signal);
@@ -126,11 +126,11 @@ async function* examineTypes(
   client: KubeClient,
   discovered: ServedTypes,
   options: DoctorOptions,
-): AsyncGenerator<Diagnosis> {
+): AsyncGenerator<DoctorResult> {
   const { signal, namespaces = [], watchResources = [], ownerRules } = options;
   const served = discovered.types;
   const isUnread = ({ group }: Pick<Resource, "group">): boolean => discoveryErrorOf(discovered, group) !== undefined;
-  const access = (needed: NeededPermission): Promise<Diagnosis> => examineAccess(client, needed, signal);
+  const access = (needed: NeededPermission): Promise<DoctorResult> => examineAccess(client, needed, signal);
   for (const type of requiredTypes) {
     if (findServed(served, type) || isUnread(type))
       for (const needed of permissionsFor(type, namespaces)) yield await access(needed);
@@ -163,7 +163,7 @@ async function* examineTypes(
 function examineUnread(
   version: UnreadVersion,
   { profiles = [], watchResources = [], ownerRules }: DoctorOptions,
-): Diagnosis {
+): DoctorResult {
   const check = "api";
   const { message, remedy } = splitRemedy(version.error, `check the APIService of ${version.apiVersion}`);
   const others = [...requiredTypes, ...optionalTypes(ownerRules), ...watchResources];
@@ -176,7 +176,7 @@ async function* examineProfiles(
   client: KubeClient,
   served: ServedTypes,
   { profiles = [], namespaces = [], signal, clock }: DoctorOptions,
-): AsyncGenerator<Diagnosis> {
+): AsyncGenerator<DoctorResult> {
   const check = "profiles";
   const withStatus = await new StatusSchemas({ client, env: { clock } }).typesWithStatus(served, signal);
   const found = findProfiledTypes(served, { profiles, namespaces, others: [], withStatus });
@@ -195,14 +195,14 @@ async function* examineProfiles(
   // At the same time, because there may be a hundred.
   yield* await Promise.all(needed.map((one) => examineAccess(client, { ...one, purpose }, signal)));
   yield { check: "coverage", ok: true, ...(await examineCoverage(client, found.candidates, { namespaces, signal })) };
-  const links = await examineLinks(client, namespaces, signal);
+  const links = await examineRoleAccess(client, namespaces, signal);
   if (links) yield { check: "coverage", ok: true, ...links };
 }
 
 /** The Date header has whole seconds, so small differences mean nothing. */
 const MAX_SKEW_MS = 5_000;
 
-function examineClock(aheadMs: number | undefined): Diagnosis {
+function examineClock(aheadMs: number | undefined): DoctorResult {
   const check = "clock";
   if (aheadMs === undefined) return skipped(check, "skipped: the API server sends no time");
   const skewMs = Math.abs(aheadMs);
@@ -230,7 +230,7 @@ async function clockSkew({ cluster, clock, signal }: DoctorOptions): Promise<num
   return Number.isNaN(date) ? undefined : date + 500 - middle;
 }
 
-async function examineAccess(client: KubeClient, needed: NeededPermission, signal: AbortSignal): Promise<Diagnosis> {
+async function examineAccess(client: KubeClient, needed: NeededPermission, signal: AbortSignal): Promise<DoctorResult> {
   const { permission, namespaced, purpose } = needed;
   const { verbs, namespace } = permission;
   const denied = await deniedVerbs(client, permission, signal);
@@ -247,7 +247,7 @@ async function* examineAggregatedApis(
   client: KubeClient,
   served: readonly DiscoveredResource[],
   { namespaces = [], clock, signal }: DoctorOptions,
-): AsyncGenerator<Diagnosis> {
+): AsyncGenerator<DoctorResult> {
   if (namespaces.length > 0) return;
   try {
     const apis = await listAggregatedApis(client, signal);
@@ -266,7 +266,7 @@ async function examineApi(
   { title }: AggregatedApi,
   types: readonly DiscoveredResource[],
   options: Pick<DoctorOptions, "clock" | "signal">,
-): Promise<Diagnosis> {
+): Promise<DoctorResult> {
   const check = "api";
   const results = await Promise.allSettled(types.map((type) => endsInitialEvents(client, type, options)));
   const endless = types.filter((_, index) => {
@@ -290,7 +290,7 @@ async function examineApi(
 const FIX_WATCH_LIST =
   "update the server behind the Service, or set KUBE_FEATURE_WatchListClient=false in the controllers that cache them";
 
-async function examineTarget(target: Target, { clock, signal }: DoctorOptions): Promise<Diagnosis> {
+async function examineTarget(target: Target, { clock, signal }: DoctorOptions): Promise<DoctorResult> {
   const { name, address, source } = target;
   const check = "target";
   try {

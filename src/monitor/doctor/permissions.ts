@@ -31,14 +31,14 @@ export function lookupPermissions(
   return permissionsFor(type, namespaces, ["list"]).map((needed) => ({ ...needed, purpose }));
 }
 
-interface LogOptions {
+interface LogAccessOptions {
   readonly namespaces?: readonly string[];
   readonly keepLogs?: boolean;
   readonly controllerLogs?: boolean;
   readonly controllerLogsNamespaces?: readonly string[];
 }
 
-export function logPermissions(options: LogOptions): readonly NeededPermission[] {
+export function logPermissions(options: LogAccessOptions): readonly NeededPermission[] {
   const { namespaces = [], keepLogs, controllerLogs, controllerLogsNamespaces: named = [] } = options;
   const logs = { group: "", resource: "pods/log", namespaced: true };
   const needed = (where: readonly string[], purpose: string): readonly NeededPermission[] =>

@@ -1,9 +1,9 @@
 import { pluralize } from "../../runtime/base/index.ts";
-import { type Diagnosis, hasFailed, LINKS } from "./diagnosis.ts";
+import { type DoctorResult, isFailedCheck, DELIVERY_CHECKS } from "./diagnosis.ts";
 
 /** Returns one line that says what has failed, what was not checked, and whether an alert has a way to a receiver. */
-export function summarize(diagnoses: readonly Diagnosis[]): string {
-  const failed = diagnoses.filter(hasFailed);
+export function summarize(diagnoses: readonly DoctorResult[]): string {
+  const failed = diagnoses.filter(isFailedCheck);
   const skipped = diagnoses.filter((diagnosis) => diagnosis.skipped);
   const notes = diagnoses.filter(({ values }) => values !== undefined);
   const parts = [
@@ -14,13 +14,13 @@ export function summarize(diagnoses: readonly Diagnosis[]): string {
   return `${parts.join(", ")}. ${describeDelivery(diagnoses)}`;
 }
 
-function checkNames(diagnoses: readonly Diagnosis[]): string {
+function checkNames(diagnoses: readonly DoctorResult[]): string {
   return `(${[...new Set(diagnoses.map(({ check }) => check))].join(", ")})`;
 }
 
-function describeDelivery(diagnoses: readonly Diagnosis[]): string {
-  const links = diagnoses.filter(({ check }) => LINKS.has(check));
-  if (links.some(hasFailed)) return "Alerts may not arrive.";
+function describeDelivery(diagnoses: readonly DoctorResult[]): string {
+  const links = diagnoses.filter(({ check }) => DELIVERY_CHECKS.has(check));
+  if (links.some(isFailedCheck)) return "Alerts may not arrive.";
   const isConfirmed = links.every(({ ok }) => ok) && links.some(({ check }) => check === "receiver");
   return isConfirmed ? "Alerts have a way to a receiver." : "Whether alerts arrive is unknown.";
 }

@@ -7,12 +7,12 @@
 // - observed state: a state without an API timestamp. Its age counts from when Stalewatch first saw it.
 export { CachedCounts } from "./cached-counts.ts";
 export type { CronJobView, JobsAnswer, JobsQuery, JobView, PodView, YoungProblem } from "./answer.ts";
-export { evaluateObject, type Evaluation } from "./evaluation/evaluate-object.ts";
+export { evaluateObject, type ObjectResult } from "./evaluation/evaluate-object.ts";
 export { evaluatedTypes } from "./evaluation/evaluated-types.ts";
 export type { JobsEvaluation } from "./evaluation/evaluation.ts";
 export type { CheckOptions } from "./evaluation/evaluator.ts";
 export { FindingLog } from "./evaluation/finding-log.ts";
-export type { LiveOptions } from "./evaluation/groups.ts";
+export type { LiveOptions } from "./evaluation/namespace-evaluators.ts";
 export { LiveEvaluation } from "./evaluation/live.ts";
 export { LookupReader } from "./evaluation/lookups.ts";
 export { OfflineEvaluation, pauseAfter } from "./evaluation/offline.ts";

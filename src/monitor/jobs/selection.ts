@@ -17,11 +17,11 @@ import { lastEventsOf } from "./last-events.ts";
 import { ownerMatcher, type OwnerName } from "./named-owner.ts";
 import { cronJobViewOf, jobViewOf, podViewOf } from "./views.ts";
 
-type Selected = Omit<JobsAnswer, keyof AnswerBase>;
+type SelectedJobs = Omit<JobsAnswer, keyof AnswerBase>;
 
-type Selection = Omit<Selected, "young" | "youngProblems" | "groups">;
+type MatchedObjects = Omit<SelectedJobs, "young" | "youngProblems" | "groups">;
 
-interface Evaluated {
+interface EvaluatedJobs {
   /** All findings, including pending ones. */
   readonly findings: readonly Finding[];
   readonly isUnread: (job: DeepReadonly<Job>) => boolean;
@@ -38,7 +38,7 @@ export function isNarrow({ selector, name, owner }: JobsQuery): boolean {
 }
 
 /** Returns the findings and counts of the objects that a query selects by pod, owner, name, labels or namespace. Throws `BAD_SELECTOR`. */
-export function select(source: ObjectSource, evaluated: Evaluated, query: JobsQuery): Selected {
+export function select(source: ObjectSource, evaluated: EvaluatedJobs, query: JobsQuery): SelectedJobs {
   const { findings, ...selected } = selectAll(source, evaluated, query);
   const listed = query.all ? findings : findings.filter(({ state }) => state !== "pending");
   const young = countPending(findings);
@@ -63,7 +63,7 @@ export function isMissing(answer: Pick<JobsAnswer, "jobs" | "owners" | "pods" | 
   return jobs !== undefined && jobs.length + owners.length + pods.length + findings.length === 0;
 }
 
-function selectAll(source: ObjectSource, evaluated: Evaluated, query: JobsQuery): Selection {
+function selectAll(source: ObjectSource, evaluated: EvaluatedJobs, query: JobsQuery): MatchedObjects {
   const { namespaces = [], selector, name, owner, pod } = query;
   if (pod !== undefined && source.isOnce) return selectPods(source, evaluated, namespaces, pod);
   if (owner !== undefined) return selectOwners(source, evaluated, namespaces, owner);
@@ -90,9 +90,9 @@ export function countObjects(source: ObjectSource, namespaces: readonly string[]
 /** Selects by labels or by the name of a Job. What a Job controls, such as its pods, is selected with it. */
 function selectObjects(
   source: ObjectSource,
-  evaluated: Evaluated,
+  evaluated: EvaluatedJobs,
   { namespaces = [], selector, name }: JobsQuery,
-): Selection {
+): MatchedObjects {
   const { findings: all, isUnread, keptJobs } = evaluated;
   const hasLabels = parseLabelSelector(selector ?? "");
   const matches = ({ metadata }: DeepReadonly<KubeObject>): boolean =>
@@ -130,10 +130,10 @@ function selectObjects(
 /** Selects what an alert names: the owner, the findings that carry its name, and its Jobs with their pods. */
 function selectOwners(
   source: ObjectSource,
-  evaluated: Evaluated,
+  evaluated: EvaluatedJobs,
   namespaces: readonly string[],
   typed: string,
-): Selection {
+): MatchedObjects {
   const { findings: all, isUnread } = evaluated;
   const isNamed = ownerMatcher(typed);
   const owners = new Map<string, OwnerName>();
@@ -171,10 +171,10 @@ function selectOwners(
 /** Selects the pods with this name, and what they own. */
 function selectPods(
   source: ObjectSource,
-  evaluated: Evaluated,
+  evaluated: EvaluatedJobs,
   namespaces: readonly string[],
   name: string,
-): Selection {
+): MatchedObjects {
   const pods = source
     .list(resources.pods)
     .filter(({ metadata }) => metadata.name === name && isInNamespaces(namespaces, metadata.namespace));

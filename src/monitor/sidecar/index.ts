@@ -6,4 +6,4 @@ export { catalog, ClusterMonitor } from "./monitor.ts";
 export { defaults, type MonitorOptions } from "./options.ts";
 export { examineSelectors, type SelectedObject, type TitledReader } from "./service-monitors.ts";
 export { Sidecar, type SidecarOptions } from "./sidecar.ts";
-export { type LabelSelector, listAll, matchesSelector, OWN_LABEL, selectorText } from "./service-monitors.ts";
+export { type ObjectSelector, listAll, matchesSelector, OWN_LABEL, formatSelector } from "./service-monitors.ts";

@@ -11,7 +11,7 @@ import type { ClusterMonitor } from "./monitor.ts";
 import { cacheChecks } from "./readiness.ts";
 
 /** Returns what the sidecar serves for each topic: its routes of the JSON API, its state for the status page, and readiness checks. */
-export function partsOf(monitor: ClusterMonitor, clock: Clock): readonly Part[] {
+export function servedParts(monitor: ClusterMonitor, clock: Clock): readonly Part[] {
   const { options, source, caches, logs } = monitor;
   const counts = new CachedCounts(source.caches);
   const targets = (): readonly TargetView[] => source.targets.status().map(targetView);

@@ -17,14 +17,16 @@ import {
   whyFailed,
 } from "../../runtime/kube/index.ts";
 
-export type LabelSelector = DeepReadonly<NonNullable<JobSpec["selector"]>>;
+export type ObjectSelector = DeepReadonly<NonNullable<JobSpec["selector"]>>;
 
 /** The prefix of two fields of a Prometheus, such as `ruleSelector` and `ruleNamespaceSelector`. */
-type Field = "serviceMonitor" | "podMonitor" | "rule";
+type SelectorPrefix = "serviceMonitor" | "podMonitor" | "rule";
 
 /** A Prometheus, a PrometheusAgent or a ThanosRuler. */
-interface Reader extends KubeObject {
-  readonly spec?: Readonly<Partial<Record<`${Field}Selector` | `${Field}NamespaceSelector`, LabelSelector>>> & {
+interface PrometheusLike extends KubeObject {
+  readonly spec?: Readonly<
+    Partial<Record<`${SelectorPrefix}Selector` | `${SelectorPrefix}NamespaceSelector`, ObjectSelector>>
+  > & {
     readonly arbitraryFSAccessThroughSMs?: { readonly deny?: boolean };
     readonly alerting?: {
       readonly alertmanagers?: readonly {
@@ -50,17 +52,17 @@ interface Reader extends KubeObject {
   };
 }
 
-interface Endpoint {
+interface MonitorEndpoint {
   readonly bearerTokenFile?: string;
   readonly honorLabels?: boolean;
   readonly metricRelabelings?: readonly { readonly targetLabel?: string }[];
 }
 
 /** A ServiceMonitor, a PodMonitor or a PrometheusRule. */
-interface Selected extends KubeObject {
+interface MonitorOrRule extends KubeObject {
   readonly spec?: {
-    readonly endpoints?: readonly Endpoint[];
-    readonly podMetricsEndpoints?: readonly Endpoint[];
+    readonly endpoints?: readonly MonitorEndpoint[];
+    readonly podMetricsEndpoints?: readonly MonitorEndpoint[];
     readonly groups?: readonly {
       readonly rules?: readonly {
         readonly expr?: string | number;
@@ -71,28 +73,28 @@ interface Selected extends KubeObject {
 }
 
 interface SelectedType {
-  readonly check: Selection["check"];
-  readonly type: Resource<Selected>;
-  readonly field: Field;
-  readonly readers: readonly Resource<Reader>[];
+  readonly check: SelectorResult["check"];
+  readonly type: Resource<MonitorOrRule>;
+  readonly field: SelectorPrefix;
+  readonly readers: readonly Resource<PrometheusLike>[];
 }
 
 const group = "monitoring.coreos.com";
-const FIELDS: readonly Field[] = ["serviceMonitor", "podMonitor", "rule"];
+const FIELDS: readonly SelectorPrefix[] = ["serviceMonitor", "podMonitor", "rule"];
 
-function readerType(kind: string, resource: string, version = "v1"): Resource<Reader> {
+function readerType(kind: string, resource: string, version = "v1"): Resource<PrometheusLike> {
   const selectors = FIELDS.flatMap((field) => [`spec.${field}Selector`, `spec.${field}NamespaceSelector`]);
   const labels = ["spec.overrideHonorLabels", "spec.enforcedNamespaceLabel", "spec.excludedFromEnforcement"];
   const external = ["spec.externalLabels", "spec.prometheusExternalLabelName", "spec.replicaExternalLabelName"];
   const alerts = ["spec.alerting", "spec.additionalAlertRelabelConfigs"];
   const scrapes = ["spec.arbitraryFSAccessThroughSMs", "spec.shards"];
   const keep = [...selectors, ...labels, ...external, ...alerts, ...scrapes, "spec.routePrefix"];
-  return defineResource<Reader>({ group, version, kind, resource, keep });
+  return defineResource<PrometheusLike>({ group, version, kind, resource, keep });
 }
 
-function selectedType(kind: string, resource: string): Resource<Selected> {
+function selectedType(kind: string, resource: string): Resource<MonitorOrRule> {
   const keep = ["spec.endpoints", "spec.podMetricsEndpoints", "spec.groups"];
-  return defineResource<Selected>({ group, version: "v1", kind, resource, keep });
+  return defineResource<MonitorOrRule>({ group, version: "v1", kind, resource, keep });
 }
 
 const prometheuses = readerType("Prometheus", "prometheuses");
@@ -116,9 +118,9 @@ const namespaces = metadataOf(resources.namespaces);
 
 export const OWN_LABEL = "app.kubernetes.io/name=stalewatch";
 
-type Lister = Pick<KubeClient, "list">;
+type ListClient = Pick<KubeClient, "list">;
 
-interface Selection {
+interface SelectorResult {
   readonly check: "scrape" | "rules";
   readonly message: string;
   /** Present if it is certain that no Prometheus selects the object. */
@@ -133,7 +135,7 @@ interface Selection {
 export interface SelectedObject {
   readonly title: string;
   readonly resource: string;
-  readonly object: DeepReadonly<Selected>;
+  readonly object: DeepReadonly<MonitorOrRule>;
   readonly reader?: TitledReader;
 }
 
@@ -144,14 +146,14 @@ const SUBJECTS = { scrape: "ServiceMonitor or PodMonitor", rules: "PrometheusRul
  * otherwise which label or selector to change. Empty without Prometheus Operator. Never rejects.
  */
 export async function examineSelectors(
-  client: Lister,
+  client: ListClient,
   discovered: ServedTypes,
-  check: Selection["check"],
+  check: SelectorResult["check"],
   signal: AbortSignal,
-): Promise<readonly Selection[]> {
-  const selections: Selection[] = [];
+): Promise<readonly SelectorResult[]> {
+  const selections: SelectorResult[] = [];
   let subject: string = SUBJECTS[check];
-  const failed = (error: unknown): Selection => {
+  const failed = (error: unknown): SelectorResult => {
     return {
       check,
       message: `cannot check whether a Prometheus selects a ${subject}: ${whyFailed(error)}`,
@@ -165,7 +167,7 @@ export async function examineSelectors(
     return error === undefined ? [] : [failed(error)];
   }
   try {
-    const list: List = (type, options) =>
+    const list: ListObjects = (type, options) =>
       type.group === group && !findServed(served, type)
         ? Promise.resolve([])
         : listAll(client, type, { ...options, signal });
@@ -186,10 +188,13 @@ export async function examineSelectors(
   ];
 }
 
-type List = <T extends KubeObject>(type: Resource<T>, options?: ListOptions) => Promise<readonly DeepReadonly<T>[]>;
-export type TitledReader = DeepReadonly<Reader> & { readonly title: string };
+type ListObjects = <T extends KubeObject>(
+  type: Resource<T>,
+  options?: ListOptions,
+) => Promise<readonly DeepReadonly<T>[]>;
+export type TitledReader = DeepReadonly<PrometheusLike> & { readonly title: string };
 
-async function examineType(list: List, selected: SelectedType): Promise<readonly Selection[]> {
+async function examineType(list: ListObjects, selected: SelectedType): Promise<readonly SelectorResult[]> {
   const objects = await list(selected.type, { labelSelector: OWN_LABEL });
   if (objects.length === 0) return [];
   const readers: TitledReader[] = [];
@@ -206,10 +211,10 @@ async function examineType(list: List, selected: SelectedType): Promise<readonly
 
 function examineObject(
   selected: SelectedType,
-  object: DeepReadonly<Selected>,
+  object: DeepReadonly<MonitorOrRule>,
   namespace: DeepReadonly<KubeObject> | undefined,
   readers: readonly TitledReader[],
-): Selection {
+): SelectorResult {
   const { check, type } = selected;
   const title = objectTitle(type, object);
   const found = { title, resource: type.resource, object };
@@ -231,30 +236,30 @@ function examineObject(
 function* neededChanges(
   { type, field }: SelectedType,
   { metadata, spec }: TitledReader,
-  object: DeepReadonly<Selected>,
+  object: DeepReadonly<MonitorOrRule>,
   namespace: DeepReadonly<KubeObject> | undefined,
 ): Generator<string> {
   const selector = spec?.[`${field}Selector`];
   const namespaceSelector = spec?.[`${field}NamespaceSelector`];
   if (!selector) yield `set its ${field}Selector`;
   else if (!matchesSelector(selector, object)) {
-    yield `label the ${type.kind} to match ${selectorText(selector)} (monitoring.labels in the chart)`;
+    yield `label the ${type.kind} to match ${formatSelector(selector)} (monitoring.labels in the chart)`;
   }
   if (!namespaceSelector) {
     if (metadata.namespace !== object.metadata.namespace) yield `set its ${field}NamespaceSelector`;
   } else if (!matchesSelector(namespaceSelector, namespace)) {
-    yield `label namespace ${object.metadata.namespace} to match ${selectorText(namespaceSelector)}`;
+    yield `label namespace ${object.metadata.namespace} to match ${formatSelector(namespaceSelector)}`;
   }
   if (spec?.arbitraryFSAccessThroughSMs?.deny && object.spec?.endpoints?.some((each) => each.bearerTokenFile)) {
     yield "remove the bearerTokenFile that its arbitraryFSAccessThroughSMs denies (monitoring.tokenSecret in the chart)";
   }
 }
 
-export function matchesSelector(selector: LabelSelector, object: DeepReadonly<KubeObject> | undefined): boolean {
-  return parseLabelSelector(selectorText(selector))(object?.metadata.labels);
+export function matchesSelector(selector: ObjectSelector, object: DeepReadonly<KubeObject> | undefined): boolean {
+  return parseLabelSelector(formatSelector(selector))(object?.metadata.labels);
 }
 
-export function selectorText({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
+export function formatSelector({ matchLabels = {}, matchExpressions = [] }: ObjectSelector): string {
   const expressions = matchExpressions.map(({ key, operator, values = [] }) => {
     if (operator === "Exists") return key;
     return operator === "DoesNotExist" ? `!${key}` : `${key} ${operator.toLowerCase()} (${values.join(",")})`;
@@ -267,7 +272,7 @@ function objectTitle({ kind }: Pick<Resource, "kind">, { metadata }: DeepReadonl
 }
 
 export async function listAll<T extends KubeObject>(
-  client: Lister,
+  client: ListClient,
   type: Resource<T>,
   options: ListOptions,
 ): Promise<readonly DeepReadonly<T>[]> {
@@ -281,7 +286,7 @@ const MAX_NOTES = 5;
 
 /** Returns a getter for the status page's notes about scraping. Only its calls refresh them, so a closed page costs no requests. */
 export function serviceMonitorNotes(
-  client: Lister,
+  client: ListClient,
   discovery: Discovery,
   clock: Clock,
   signal: AbortSignal,

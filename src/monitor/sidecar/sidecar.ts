@@ -7,7 +7,7 @@ import { catalog, ClusterMonitor } from "./monitor.ts";
 import { defaults, type MonitorOptions } from "./options.ts";
 import { monitorLayout } from "./page/layout.ts";
 import { pageAssets } from "./page/page-assets.ts";
-import { partsOf } from "./routes.ts";
+import { servedParts } from "./routes.ts";
 import { serviceMonitorNotes } from "./service-monitors.ts";
 
 export interface SidecarOptions extends MonitorOptions, MetricsSecurity {
@@ -78,7 +78,7 @@ export class Sidecar {
     const monitor = new ClusterMonitor({ holdsRoutine: true, ...this.#options }, env);
     const { cluster, namespaces = [], lagBudgetMs } = monitor.options;
     return {
-      parts: partsOf(monitor, env.clock),
+      parts: servedParts(monitor, env.clock),
       page: { layout: monitorLayout, assets: pageAssets },
       process: {
         scope: namespaces.join(", ") || "All namespaces",

@@ -10,23 +10,23 @@ import {
   SHORTEST_SHARE,
   type Values,
 } from "../../runtime/tuning/index.ts";
-import { loadOf } from "./load.ts";
-import { cacheWaitsOf, pressureOf } from "./pressure.ts";
-import type { Batch } from "./resyncs.ts";
+import { measureLoad } from "./load.ts";
+import { measureCacheWaits, measurePressure } from "./pressure.ts";
+import type { KeyBatch } from "./resyncs.ts";
 import { contradictions, findRhythm, type Rhythm } from "./rhythm.ts";
 import {
   allStepsOf,
   endOf,
   intervalOf,
   isAlwaysDeep,
-  type Life,
-  livesOf,
+  type LifeSteps,
+  splitIntoLives,
   MIN_BATCH,
   MIN_SCRAPES,
   OVERLOAD_SCRAPES,
   quantile,
-  type Scrape,
-  type Step,
+  type QueueScrape,
+  type QueueStep,
   stepsOf,
   total,
   workersOf,
@@ -38,7 +38,7 @@ const WORK = "workqueue_work_duration_seconds";
 const FAILOVER_SECONDS = 300;
 
 /** Returns the inputs and the load, or in `missing` why they are unknown. `instances` has the scrapes of each replica, oldest first. */
-export function measureHistory(instances: readonly (readonly Scrape[])[], known: Partial<Values>): Measurement {
+export function measureHistory(instances: readonly (readonly QueueScrape[])[], known: Partial<Values>): Measurement {
   const scrapes = instances.flat();
   const idleSeconds = endOf(scrapes) - endOf(scrapes.filter(({ adds }) => adds > 0));
   if (Number.isFinite(idleSeconds) && idleSeconds > FAILOVER_SECONDS) {
@@ -46,13 +46,13 @@ export function measureHistory(instances: readonly (readonly Scrape[])[], known:
       `A replica with work: the last one was scraped ${roundedDuration(idleSeconds)} ago, and the others have never added a key. If there are objects, check that a leader runs, and that its target is up.`,
     );
   }
-  const processes = instances.flatMap(livesOf);
+  const processes = instances.flatMap(splitIntoLives);
   const lives = processes
     .map(stepsOf)
     .filter(({ length }) => length > 0)
     .toSorted(([a], [b]) => (a?.atSeconds ?? 0) - (b?.atSeconds ?? 0));
   const rhythm = findRhythm(lives, processes, known);
-  const pressure = pressureOf(processes, known);
+  const pressure = measurePressure(processes, known);
   const isOverloaded = pressure?.isOverloaded ?? false;
   const least = isOverloaded ? OVERLOAD_SCRAPES : MIN_SCRAPES;
   const { inputs, ...measurement } = measureInputs(processes, lives, rhythm, known, least);
@@ -68,16 +68,16 @@ export function measureHistory(instances: readonly (readonly Scrape[])[], known:
       // Earlier processes may have had another number.
       ...(pressure?.isOverloaded && inputsFrom(WORK, { workers: Math.max(1, Math.round(pressure.busyWorkers)) })),
     },
-    load: loadOf(lives, processes, rhythm, known, isOverloaded),
+    load: measureLoad(lives, processes, rhythm, known, isOverloaded),
     pressure,
-    cacheWaits: cacheWaitsOf(processes),
+    cacheWaits: measureCacheWaits(processes),
     notes: contradictions(rhythm, known, intervalOf(lives.flat())),
   };
 }
 
 function measureInputs(
-  processes: readonly (readonly Scrape[])[],
-  lives: readonly Life[],
+  processes: readonly (readonly QueueScrape[])[],
+  lives: readonly LifeSteps[],
   rhythm: Rhythm,
   given: Partial<Values>,
   leastScrapes: number,
@@ -138,18 +138,18 @@ function lacking(...missing: readonly string[]): Measurement {
 }
 
 function restartsBeforeResync(
-  lives: readonly (readonly Scrape[])[],
+  lives: readonly (readonly QueueScrape[])[],
   { syncPeriodSeconds = 0, resync }: Partial<Values>,
 ): boolean {
   // Missed scrapes also end a life, but the counters continue.
   const restarts = lives.filter(([first], at) => (first?.adds ?? 0) <= (lives[at - 1]?.at(-1)?.adds ?? -1));
-  const isShort = (life: readonly Scrape[]): boolean =>
+  const isShort = (life: readonly QueueScrape[]): boolean =>
     (life.at(-1)?.atSeconds ?? 0) - (life[0]?.atSeconds ?? 0) < SHORTEST_SHARE * syncPeriodSeconds;
   return resync !== "spread" && restarts.length > lives.length / 2 && lives.every(isShort);
 }
 
 /** Measures a controller of the library. It exports its objects and the duration of their resyncs, and counts reconciles by trigger. */
-function spreadResyncs(steps: readonly Step[], known: Partial<Values>): Measurement {
+function spreadResyncs(steps: readonly QueueStep[], known: Partial<Values>): Measurement {
   const [work, reconciles] = [total(steps, "workSeconds"), total(steps, "reconciles")];
   const changes = Math.min(total(steps, "changes"), reconciles);
   const { reconcileSeconds = work / reconciles } = known;
@@ -168,7 +168,7 @@ function spreadResyncs(steps: readonly Step[], known: Partial<Values>): Measurem
 /** How many resyncs are measured. Earlier ones may be from when there were fewer objects or workers. */
 const RECENT_BATCHES = 5;
 
-function batchResyncs(lives: readonly Life[], { resyncs, requeues }: Rhythm, known: Partial<Values>): Measurement {
+function batchResyncs(lives: readonly LifeSteps[], { resyncs, requeues }: Rhythm, known: Partial<Values>): Measurement {
   const steps = lives.flat();
   const { batches, syncPeriodSeconds, perPeriod } = resyncs;
   const recent = perPeriod === 1 ? batches.slice(-RECENT_BATCHES) : [];
@@ -198,30 +198,30 @@ function batchResyncs(lives: readonly Life[], { resyncs, requeues }: Rhythm, kno
   };
 }
 
-function addsPerSecond(steps: readonly Step[]): number {
+function addsPerSecond(steps: readonly QueueStep[]): number {
   return (total(steps, "adds") - total(steps, "errors")) / total(steps, "seconds");
 }
 
 /** Estimates the changes per second if the queue is never empty. Only changes of objects that are not waiting add a key. */
-function addsDuring(batches: readonly Batch[], objects: number): number {
+function addsDuring(batches: readonly KeyBatch[], objects: number): number {
   const steps = batches.flatMap((batch) => batch.steps.slice(2));
   return addsPerSecond(steps) / Math.max(0.1, 1 - total(steps, "depth") / steps.length / objects);
 }
 
-function untilEmpty(steps: readonly Step[]): readonly Step[] {
+function untilEmpty(steps: readonly QueueStep[]): readonly QueueStep[] {
   const empty = steps.findIndex(({ depthBefore }) => depthBefore <= MIN_BATCH);
   return empty < 0 ? steps : steps.slice(0, empty);
 }
 
-function mean(steps: readonly Step[]): number {
+function mean(steps: readonly QueueStep[]): number {
   return total(steps, "workSeconds") / total(steps, "reconciles");
 }
 
 /** Times the reconciles of resyncs and of changes separately. Their mean misleads: at a long period, nearly all are changes. */
-function durations(during: readonly Step[], between: readonly Step[]): Inputs {
+function durations(during: readonly QueueStep[], between: readonly QueueStep[]): Inputs {
   // Changes continue during a resync.
   const share = total(during, "seconds") / total(between, "seconds");
-  const extra = (name: keyof Step): number => total(during, name) - share * total(between, name);
+  const extra = (name: keyof QueueStep): number => total(during, name) - share * total(between, name);
   const alone =
     Math.min(extra("workSeconds"), extra("reconciles")) > 0 ? extra("workSeconds") / extra("reconciles") : 0;
   return inputsFrom(WORK, { reconcileSeconds: alone || mean(during) || mean(between), changeSeconds: mean(between) });
@@ -235,7 +235,7 @@ function withoutRequeues(
   return Math.max(0, addsPerSecond - objects / requeueAfterSeconds);
 }
 
-function whyNoObjects(steps: readonly Step[], periodSeconds: number | undefined, perPeriod: number): string {
+function whyNoObjects(steps: readonly QueueStep[], periodSeconds: number | undefined, perPeriod: number): string {
   if (perPeriod > 1) {
     return `The number of objects. ${ADDS} jumps ${perPeriod} times per period. If you changed the period, set --history to the time since then. Otherwise set --objects, counted once for each watched type that enqueues them, and --requeue-after if reconciles requeue.`;
   }

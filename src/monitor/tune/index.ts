@@ -6,5 +6,5 @@
 export { measureHistory } from "./history.ts";
 export { controllerNames, measureWithPrometheus, type QueryOptions } from "./queries.ts";
 export { rankControllers, type RankedController, type Ranking } from "./ranking.ts";
-export type { Query } from "./series.ts";
-export type { Scrape } from "./steps.ts";
+export type { PromQuery } from "./series.ts";
+export type { QueueScrape } from "./steps.ts";

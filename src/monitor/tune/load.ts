@@ -5,17 +5,17 @@ import {
   endOf,
   intervalOf,
   isAlwaysDeep,
-  type Life,
+  type LifeSteps,
   MIN_BATCH,
   MIN_SCRAPES,
-  type Scrape,
-  type Step,
+  type QueueScrape,
+  type QueueStep,
   total,
   workersOf,
 } from "./steps.ts";
 
 /** A number of reconciles, and what can have caused them. */
-type Part = readonly [count: number, ...causes: Cause[]];
+type CauseCount = readonly [count: number, ...causes: Cause[]];
 
 const CAUSES: readonly Cause[] = ["resyncs", "requeues", "retries", "changes"];
 
@@ -23,9 +23,9 @@ const CAUSES: readonly Cause[] = ["resyncs", "requeues", "retries", "changes"];
  * Measures the recent load of a controller, and splits it by cause. `processes` are the scrapes behind `lives`, including their first
  * lists. Returns undefined before the second scrape.
  */
-export function loadOf(
-  lives: readonly Life[],
-  processes: readonly (readonly Scrape[])[],
+export function measureLoad(
+  lives: readonly LifeSteps[],
+  processes: readonly (readonly QueueScrape[])[],
   rhythm: Rhythm,
   known: Partial<Values>,
   isOverloaded: boolean,
@@ -65,7 +65,7 @@ export function loadOf(
 }
 
 /** The last scrapes, extended to whole periods so that resyncs count with their true share. */
-function recent(lives: readonly Life[], periodSeconds: number | undefined): readonly Life[] {
+function recent(lives: readonly LifeSteps[], periodSeconds: number | undefined): readonly LifeSteps[] {
   const steps = lives.flat();
   const least = MIN_SCRAPES * intervalOf(steps);
   const seconds = periodSeconds ? Math.ceil(least / periodSeconds) * periodSeconds : least;
@@ -76,7 +76,7 @@ function recent(lives: readonly Life[], periodSeconds: number | undefined): read
 }
 
 /** One step per scrape, oldest first. The mean of replicas that work at the same time would hide an overloaded one. */
-function busiestSteps(lives: readonly Life[]): readonly Step[] {
+function busiestSteps(lives: readonly LifeSteps[]): readonly QueueStep[] {
   const busiestLast = lives.toSorted(
     (a, b) => Number(isAlwaysDeep(a)) - Number(isAlwaysDeep(b)) || busyWorkersOf(a) - busyWorkersOf(b),
   );
@@ -84,7 +84,7 @@ function busiestSteps(lives: readonly Life[]): readonly Step[] {
   return [...byTime.values()].toSorted((a, b) => a.atSeconds - b.atSeconds);
 }
 
-function busyWorkersOf(steps: readonly Step[]): number {
+function busyWorkersOf(steps: readonly QueueStep[]): number {
   return total(steps, "workSeconds") / total(steps, "seconds");
 }
 
@@ -94,7 +94,7 @@ const LOOKBACK_SECONDS = 300;
 const STUCK_DURATIONS = 5;
 
 /** The last steps, if keys have long waited in them and no reconcile has ended. A reconcile that hangs adds no work. */
-function sinceStuck(steps: readonly Step[]): readonly Step[] | undefined {
+function sinceStuck(steps: readonly QueueStep[]): readonly QueueStep[] | undefined {
   const moved = steps.findLastIndex(
     ({ reconciles, depthBefore, depth }) => reconciles > 0 || Math.min(depthBefore, depth) <= 0,
   );
@@ -111,7 +111,7 @@ export function hangingWorkersOf(load: MeasuredLoad, longestSeconds = 0, unfinis
 }
 
 /** Returns the steps since the queue was last empty. The time before an overload says nothing about the current load. */
-function sinceBacklog(steps: readonly Step[]): readonly Step[] {
+function sinceBacklog(steps: readonly QueueStep[]): readonly QueueStep[] {
   return steps.slice(steps.slice(0, -1).findLastIndex(({ depthBefore }) => depthBefore <= 0) + 1);
 }
 
@@ -119,7 +119,7 @@ function sinceBacklog(steps: readonly Step[]): readonly Step[] {
 const MIN_STEPS = 10;
 
 /** Returns the steps since most reconciles began to fail, or all. The time before says nothing about the current load. */
-function sinceFailing(steps: readonly Step[]): readonly Step[] {
+function sinceFailing(steps: readonly QueueStep[]): readonly QueueStep[] {
   let excess = 0;
   let worst = { excess: MIN_BATCH, from: 0 };
   for (const [at, { errors, reconciles }] of [...steps.entries()].toReversed()) {
@@ -129,7 +129,7 @@ function sinceFailing(steps: readonly Step[]): readonly Step[] {
   return steps.slice(Math.max(0, Math.min(worst.from, steps.length - MIN_STEPS)));
 }
 
-function byTrigger(steps: readonly Step[]): readonly Part[] {
+function byTrigger(steps: readonly QueueStep[]): readonly CauseCount[] {
   const requeues = total(steps, "requeues");
   return [
     [total(steps, "resyncs"), "resyncs"],
@@ -141,10 +141,10 @@ function byTrigger(steps: readonly Step[]): readonly Part[] {
 
 /** Infers causes, which Go controllers do not count. Requested requeues are an upper limit: a change or a resync can come first. */
 function byPattern(
-  steps: readonly Step[],
+  steps: readonly QueueStep[],
   { resyncs, requeues, isUnclear }: Rhythm,
   isFirstList: boolean,
-): readonly Part[] {
+): readonly CauseCount[] {
   let left = Math.max(total(steps, "adds"), isFirstList ? total(steps, "reconciles") : 0);
   const take = (count: number): number => {
     const taken = Math.min(left, count);
@@ -176,7 +176,7 @@ function byPattern(
   ];
 }
 
-function sharesOf(parts: readonly Part[]): MeasuredLoad["parts"] {
+function sharesOf(parts: readonly CauseCount[]): MeasuredLoad["parts"] {
   const all = parts.reduce((sum, [count]) => sum + count, 0);
   const merged = new Map<string, { causes: readonly Cause[]; count: number }>();
   for (const [count, ...some] of parts) {

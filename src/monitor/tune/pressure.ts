@@ -8,18 +8,18 @@ import {
   OVERLOAD_SCRAPES,
   type ProcessCounter,
   quantile,
-  type Scrape,
-  type Step,
+  type QueueScrape,
+  type QueueStep,
   total,
 } from "./steps.ts";
 
-interface Busiest {
-  readonly life: readonly Scrape[];
-  readonly last: readonly Step[];
+interface BusiestProcess {
+  readonly life: readonly QueueScrape[];
+  readonly last: readonly QueueStep[];
 }
 
 /** The busiest process that still runs. What an earlier one waited for may have been fixed. */
-function busiestOf(processes: readonly (readonly Scrape[])[]): Busiest | undefined {
+function busiestOf(processes: readonly (readonly QueueScrape[])[]): BusiestProcess | undefined {
   const end = endOf(processes.flat());
   return processes
     .filter((life) => endOf(life.slice(-1)) >= end - 2 * gapOf(life))
@@ -28,7 +28,7 @@ function busiestOf(processes: readonly (readonly Scrape[])[]): Busiest | undefin
 }
 
 /** Returns how much the workers wait for stale caches. Uses the last scrapes only, because a lag can begin and end at any time. */
-export function cacheWaitsOf(processes: readonly (readonly Scrape[])[]): RecentWaits | undefined {
+export function measureCacheWaits(processes: readonly (readonly QueueScrape[])[]): RecentWaits | undefined {
   const steps = busiestOf(processes)?.last ?? [];
   const workSeconds = total(steps, "workSeconds");
   if (workSeconds === 0) return undefined;
@@ -45,7 +45,10 @@ export function cacheWaitsOf(processes: readonly (readonly Scrape[])[]): RecentW
 }
 
 /** Returns the queue and the use of time of the busiest process. It is overloaded if keys keep waiting and the queue is not draining. */
-export function pressureOf(processes: readonly (readonly Scrape[])[], known: Partial<Values>): Pressure | undefined {
+export function measurePressure(
+  processes: readonly (readonly QueueScrape[])[],
+  known: Partial<Values>,
+): Pressure | undefined {
   const busiest = busiestOf(processes);
   if (!busiest) return undefined;
   const { life, last } = busiest;
@@ -86,12 +89,12 @@ export function pressureOf(processes: readonly (readonly Scrape[])[], known: Par
   };
 }
 
-function gapOf([first, second]: readonly Scrape[]): number {
+function gapOf([first, second]: readonly QueueScrape[]): number {
   return first && second ? second.atSeconds - first.atSeconds : 0;
 }
 
 /** Whether keys wait in every step. A short queue counts only if all workers are busy, as with slow reconciles. */
-function keysWait(steps: readonly Step[], workers = Infinity): boolean {
+function keysWait(steps: readonly QueueStep[], workers = Infinity): boolean {
   const isSaturated = total(steps, "workSeconds") >= 0.95 * workers * total(steps, "seconds");
   return (
     steps.every(({ depthBefore, depth }) => Math.min(depthBefore, depth) > 0) && (isAlwaysDeep(steps) || isSaturated)
@@ -99,7 +102,7 @@ function keysWait(steps: readonly Step[], workers = Infinity): boolean {
 }
 
 /** Whether the queue is on its way to empty. A first list or a resync can take long, and still end. */
-function isDraining(steps: readonly Step[]): boolean {
+function isDraining(steps: readonly QueueStep[]): boolean {
   const hasFallen = (steps.at(-1)?.depth ?? 0) < 0.8 * (steps[0]?.depthBefore ?? 0);
   return (
     total(steps, "adds") < 0.5 * total(steps, "reconciles") ||
@@ -108,7 +111,7 @@ function isDraining(steps: readonly Step[]): boolean {
 }
 
 /** Returns the number of keys in the first list, or undefined if the history begins after it. */
-function firstListOf(life: readonly Scrape[]): number | undefined {
+function firstListOf(life: readonly QueueScrape[]): number | undefined {
   const first = life.find(({ reconciles }) => reconciles > 0);
   return first && first.reconciles < first.adds / 2 ? first.adds : undefined;
 }

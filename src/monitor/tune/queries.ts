@@ -5,14 +5,14 @@ import { measureHistory } from "./history.ts";
 import { hangingWorkersOf } from "./load.ts";
 import {
   absentMetric,
-  type Gauge,
-  type History,
+  type GaugeQuery,
+  type HistoryQuery,
   IDENTITY,
-  identityOf,
+  identityMatchers,
   matchersOf,
   MAX_POINTS,
   MAX_SCRAPES,
-  type Query,
+  type PromQuery,
   readCpu,
   readGauges,
   readHistory,
@@ -27,13 +27,13 @@ import {
 import { MIN_SCRAPES } from "./steps.ts";
 
 export interface QueryOptions {
-  readonly query: Query;
+  readonly query: PromQuery;
   /** Label matchers without braces, or "". */
   readonly selector: string;
   readonly historySeconds: number;
 }
 
-export interface Queue {
+export interface ScrapedQueue {
   readonly name: string;
   /** The labels that distinguish it from other controllers of this name. */
   readonly labels: Readonly<Record<string, string>>;
@@ -45,7 +45,7 @@ export interface Queue {
 export async function findQueues(
   { query, selector, historySeconds }: QueryOptions,
   marker?: string,
-): Promise<readonly Queue[]> {
+): Promise<readonly ScrapedQueue[]> {
   const ever = (metric: string): string => `last_over_time(${metric}{${selector}}[${Math.ceil(historySeconds)}s])`;
   const seen = `${ever("workqueue_adds_total")}${marker ? ` and on (${IDENTITY.join(", ")}, instance) ${ever(marker)}` : ""}`;
   const series = await query(`count by (${IDENTITY.join(", ")}, name) (${seen})`);
@@ -89,7 +89,7 @@ export async function measureWithPrometheus(
   const ended = current.length > 0 ? undefined : await lastScrape(timestamps, options);
   const latest = ended ? await query(timestamps, ended.atSeconds + 0.001) : current;
   if (latest.length === 0) return refusal(await whyNoScrapes(controller, options));
-  const identities = new Set(latest.map(identityOf));
+  const identities = new Set(latest.map(identityMatchers));
   if (identities.size > 1) {
     // A selector without a label also matches the controllers that have it.
     const names = IDENTITY.filter((name) => latest.some(({ labels }) => name in labels));
@@ -107,7 +107,7 @@ export async function measureWithPrometheus(
 }
 
 /** The only controller of its name. */
-interface Target {
+interface ScrapedController {
   readonly controller: string;
   /** One series per replica, from the time of the last scrape. */
   readonly latest: readonly PromSeries[];
@@ -116,22 +116,22 @@ interface Target {
 }
 
 async function measureTarget(
-  { controller, latest, interval, endedSecondsAgo }: Target,
+  { controller, latest, interval, endedSecondsAgo }: ScrapedController,
   given: Inputs,
   options: QueryOptions,
 ): Promise<Measurement> {
   const { query, historySeconds } = options;
   const { ofQueue } = selectorsOf(controller, options);
   const refusal = (text: string): Measurement => ({ inputs: given, missing: [text] });
-  const identities = new Set(latest.map(identityOf));
+  const identities = new Set(latest.map(identityMatchers));
   const now = latest[0]?.samples[0]?.[0];
   const points = Math.max(1, Math.min(Math.ceil(historySeconds / interval), MAX_SCRAPES));
   const last =
-    (count: number): History =>
+    (count: number): HistoryQuery =>
     async (promql) =>
-      (await readHistory(query, promql, count, interval, now)).filter((one) => identities.has(identityOf(one)));
+      (await readHistory(query, promql, count, interval, now)).filter((one) => identities.has(identityMatchers(one)));
   const history = last(points);
-  const gauge: Gauge = async (promql) => (await query(`max(${promql})`, now))[0]?.samples[0]?.[1];
+  const gauge: GaugeQuery = async (promql) => (await query(`max(${promql})`, now))[0]?.samples[0]?.[1];
   const own = selectorsOf(controller, {
     ...options,
     selector: [...identities, options.selector].filter(Boolean).join(","),

@@ -1,8 +1,8 @@
 import { type Inputs, predictOrSimulate, recommend, type Recommendation } from "../../runtime/tuning/index.ts";
-import { findQueues, measureWithPrometheus, missingQueues, type QueryOptions, type Queue } from "./queries.ts";
+import { findQueues, measureWithPrometheus, missingQueues, type QueryOptions, type ScrapedQueue } from "./queries.ts";
 
 export interface RankedController extends Recommendation {
-  readonly labels: Queue["labels"];
+  readonly labels: ScrapedQueue["labels"];
 }
 
 /** Output of `stalewatch tune --prometheus URL -o json`. */
@@ -28,7 +28,7 @@ const SIDECAR_METRIC = "stalewatch_check_threshold_seconds";
 export async function rankControllers(given: Inputs, options: QueryOptions): Promise<Ranking> {
   const found = await findQueues(options);
   const own = await findQueues(options, SIDECAR_METRIC);
-  const isLeftOut = ({ name, selector }: Queue): boolean =>
+  const isLeftOut = ({ name, selector }: ScrapedQueue): boolean =>
     INTERNAL.test(name) || own.some((queue) => queue.name === name && queue.selector === selector);
   const queues = found.filter((queue) => !isLeftOut(queue));
   const leftOut = found

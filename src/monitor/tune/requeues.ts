@@ -1,15 +1,15 @@
 // Finds the interval of `RequeueAfter`, which no metric shows. Objects that were reconciled together are requeued together, so the adds
 // repeat (echo) the requests for a requeue after that interval. A round is one such interval.
-import { intervalOf, type Life, MIN_BATCH, quantile, type Step, total } from "./steps.ts";
+import { intervalOf, type LifeSteps, MIN_BATCH, quantile, type QueueStep, total } from "./steps.ts";
 
-export interface Requeues {
+export interface RequeuePattern {
   readonly seconds: number;
   /** Whether nearly every successful reconcile requests a requeue. */
   readonly ofAll: boolean;
   /** Adds in one round, without the steady ones. */
   readonly keys: number;
   /** Per step, the adds that came one interval after a request, without the steady ones. */
-  readonly echoes: ReadonlyMap<Step, number>;
+  readonly echoes: ReadonlyMap<QueueStep, number>;
 }
 
 /** Limits the work, which is quadratic in the steps. */
@@ -20,7 +20,10 @@ const MIN_ROUNDS = 3;
 const MIN_CORRELATION = 0.5;
 
 /** Returns undefined if the adds are evenly spread or have no common interval. `addsOf` counts those that can be requeues. */
-export function findRequeues(lives: readonly Life[], addsOf: (step: Step) => number): Requeues | undefined {
+export function findRequeues(
+  lives: readonly LifeSteps[],
+  addsOf: (step: QueueStep) => number,
+): RequeuePattern | undefined {
   const steps = onOneGrid(lives);
   const seen = steps.filter((step) => step !== undefined);
   if (total(seen, "requestedRequeues") < MIN_ROUNDS * MIN_BATCH) return undefined;
@@ -51,7 +54,7 @@ export function findRequeues(lives: readonly Life[], addsOf: (step: Step) => num
 }
 
 /** The latest steps, with undefined for each that is missing. */
-function onOneGrid(lives: readonly Life[]): readonly (Step | undefined)[] {
+function onOneGrid(lives: readonly LifeSteps[]): readonly (QueueStep | undefined)[] {
   const steps = lives.flat().toSorted((a, b) => a.atSeconds - b.atSeconds);
   const [interval, end] = [intervalOf(steps), steps.at(-1)?.atSeconds ?? 0];
   const byAge = new Map(steps.slice(-MAX_STEPS).map((step) => [Math.round((end - step.atSeconds) / interval), step]));

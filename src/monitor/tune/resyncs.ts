@@ -1,23 +1,23 @@
 // Finds the resyncs of a Go controller. Each adds all keys in one moment, so it shows as a regular jump of workqueue_adds_total.
-import { firstAdds, gapsOf, intervalOf, type Life, MIN_BATCH, quantile, type Step, total } from "./steps.ts";
+import { firstAdds, gapsOf, intervalOf, type LifeSteps, MIN_BATCH, quantile, type QueueStep, total } from "./steps.ts";
 
 /** A jump of the adds, and the steps until the queue is empty or the next jump comes. */
-export interface Batch {
+export interface KeyBatch {
   readonly atSeconds: number;
   /** The keys of the resync, including those that were still waiting, for which it added nothing. */
   readonly keys: number;
   /** The keys that the jump added. */
   readonly added: number;
-  readonly steps: readonly Step[];
+  readonly steps: readonly QueueStep[];
   /** The time until the queue was empty. Infinity if the next jump came first, undefined if the history ends first. */
   readonly drainSeconds: number | undefined;
 }
 
 export interface Resyncs {
   /** The jumps that are resyncs, oldest first. Empty if they are too rare for that. */
-  readonly batches: readonly Batch[];
+  readonly batches: readonly KeyBatch[];
   /** All jumps, including those that are not resyncs. */
-  readonly jumps: readonly Batch[];
+  readonly jumps: readonly KeyBatch[];
   readonly perPeriod: number;
   readonly syncPeriodSeconds: number | undefined;
 }
@@ -28,7 +28,7 @@ const RECENT_GAPS = 10;
 const LONGEST_SILENCE = 2.5;
 
 /** Without a `period`, detects the current one. With `onlyDeep`, a jump must fill the queue, which a wave of requeues does not. */
-export function findResyncs(lives: readonly Life[], period: number | undefined, onlyDeep = false): Resyncs {
+export function findResyncs(lives: readonly LifeSteps[], period: number | undefined, onlyDeep = false): Resyncs {
   const steps = lives.flat();
   const byLife = (period === 0 ? [] : batchesOf(lives, period)).map((all) => (onlyDeep ? all.filter(fillsQueue) : all));
   const jumps = byLife.flat().toSorted((a, b) => a.atSeconds - b.atSeconds);
@@ -57,11 +57,11 @@ export function findResyncs(lives: readonly Life[], period: number | undefined, 
   };
 }
 
-export function fillsQueue({ steps: [first], added }: Batch): boolean {
+export function fillsQueue({ steps: [first], added }: KeyBatch): boolean {
   return first !== undefined && first.depth - first.depthBefore > Math.max(MIN_BATCH, added / 4);
 }
 
-function batchesOf(lives: readonly Life[], periodSeconds: number | undefined): readonly (readonly Batch[])[] {
+function batchesOf(lives: readonly LifeSteps[], periodSeconds: number | undefined): readonly (readonly KeyBatch[])[] {
   const steps = lives.flat();
   const adds = steps.map(firstAdds).toSorted((a, b) => b - a);
   const usual = quantile(adds, 0.25);
@@ -69,12 +69,12 @@ function batchesOf(lives: readonly Life[], periodSeconds: number | undefined): r
   const rank = periodSeconds === undefined ? 1 : Math.floor(total(steps, "seconds") / periodSeconds / 3);
   const jump = (adds[rank] ?? 0) - usual;
   const least = usual + Math.max(MIN_BATCH, 6 * Math.sqrt(usual), jump / 3);
-  const isJump = (step: Step | undefined): boolean => step !== undefined && firstAdds(step) >= least;
+  const isJump = (step: QueueStep | undefined): boolean => step !== undefined && firstAdds(step) >= least;
   return lives.map((life) => {
     const starts = life.flatMap((step, at) => (isJump(step) && !isJump(life[at - 1]) ? [at] : []));
     return starts.map((start, nth) => {
       const rest = life.slice(start, starts[nth + 1]);
-      const [first] = rest as [Step];
+      const [first] = rest as [QueueStep];
       // A scrape may fall into the middle of a jump.
       const added = rest
         .slice(0, 2)

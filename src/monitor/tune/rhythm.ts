@@ -1,8 +1,17 @@
 import { roundedDuration } from "../../runtime/base/index.ts";
 import type { Values } from "../../runtime/tuning/index.ts";
-import { findRequeues, type Requeues } from "./requeues.ts";
+import { findRequeues, type RequeuePattern } from "./requeues.ts";
 import { fillsQueue, findResyncs, type Resyncs } from "./resyncs.ts";
-import { allStepsOf, firstAdds, intervalOf, type Life, quantile, type Scrape, type Step, total } from "./steps.ts";
+import {
+  allStepsOf,
+  firstAdds,
+  intervalOf,
+  type LifeSteps,
+  quantile,
+  type QueueScrape,
+  type QueueStep,
+  total,
+} from "./steps.ts";
 
 /** What adds keys to a queue at regular intervals: resyncs, requeues, or something that can be either. */
 export interface Rhythm {
@@ -10,15 +19,15 @@ export interface Rhythm {
   readonly resyncs: Resyncs;
   /** The sync period that the history shows, whatever is configured. */
   readonly seenPeriodSeconds: number | undefined;
-  readonly requeues: Requeues | undefined;
+  readonly requeues: RequeuePattern | undefined;
   /** Whether the apparent resyncs can also be waves of requeues. */
   readonly isUnclear: boolean;
 }
 
 /** Tells resyncs from waves of requeues. `processes` are the scrapes behind `lives`, including their first lists. */
 export function findRhythm(
-  lives: readonly Life[],
-  processes: readonly (readonly Scrape[])[],
+  lives: readonly LifeSteps[],
+  processes: readonly (readonly QueueScrape[])[],
   known: Partial<Values>,
 ): Rhythm {
   const { syncPeriodSeconds: period, requeueAfterSeconds } = known;
@@ -62,7 +71,7 @@ export function findRhythm(
 }
 
 /** Whether many jumps spread over several scrapes. A resync adds its keys within milliseconds, so it hardly ever does. */
-function comesGradually(steps: readonly Step[], { jumps }: Resyncs): boolean {
+function comesGradually(steps: readonly QueueStep[], { jumps }: Resyncs): boolean {
   const places = new Map(steps.map((step, at) => [step, at]));
   const usual = quantile(steps.map(firstAdds), 0.25);
   const divided = jumps.filter(({ steps: [first], added }) => {
@@ -75,7 +84,7 @@ function comesGradually(steps: readonly Step[], { jumps }: Resyncs): boolean {
 
 /** Whether a jump came one period after the first list, as requeues do. The first resync comes after two. */
 function followsFirstList(
-  processes: readonly (readonly Scrape[])[],
+  processes: readonly (readonly QueueScrape[])[],
   { jumps, syncPeriodSeconds }: Resyncs,
   interval: number,
 ): boolean {

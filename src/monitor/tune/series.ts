@@ -9,10 +9,10 @@ import {
   syncPeriod,
 } from "../../runtime/tuning/index.ts";
 import { type PromSeries, SKIPPING_CONTROLLERS } from "../targets/index.ts";
-import type { ProcessCounter, Scrape } from "./steps.ts";
+import type { ProcessCounter, QueueScrape } from "./steps.ts";
 
 /** Evaluates PromQL at a Unix time, which defaults to now. */
-export type Query = (promql: string, atSeconds?: number) => Promise<readonly PromSeries[]>;
+export type PromQuery = (promql: string, atSeconds?: number) => Promise<readonly PromSeries[]>;
 
 /** Labels that distinguish controllers. Replicas of one controller differ only in `instance`. */
 export const IDENTITY: readonly string[] = ["cluster", "namespace", "job"];
@@ -25,12 +25,12 @@ const OWN_LABELS = "name, priority, result, trigger, code, method, verb, host, o
 
 const TRIGGERS = "stalewatch_reconcile_triggers_total";
 
-export type History = (promql: string) => Promise<readonly PromSeries[]>;
-export type Gauge = (promql: string) => Promise<number | undefined>;
+export type HistoryQuery = (promql: string) => Promise<readonly PromSeries[]>;
+export type GaugeQuery = (promql: string) => Promise<number | undefined>;
 
 /** Returns one series per process, with the last `count` points. */
 export async function readHistory(
-  query: Query,
+  query: PromQuery,
   promql: string,
   count: number,
   interval: number,
@@ -70,7 +70,7 @@ export function selectorsOf(controller: string, { selector }: { readonly selecto
   };
 }
 
-export async function readGauges(gauge: Gauge, { ofQueue, ofController }: Selectors): Promise<Inputs> {
+export async function readGauges(gauge: GaugeQuery, { ofQueue, ofController }: Selectors): Promise<Inputs> {
   const input = async (name: keyof Inputs, metric: string): Promise<Inputs> =>
     inputsFrom(metric, { [name]: await gauge(ofController(metric)) });
 
@@ -93,16 +93,20 @@ export async function readGauges(gauge: Gauge, { ofQueue, ofController }: Select
   };
 }
 
-type Columns = Readonly<Record<Exclude<keyof Scrape, "atSeconds" | ProcessCounter>, readonly PromSeries[]>>;
-type ProcessColumns = Readonly<Partial<Record<ProcessCounter, readonly PromSeries[]>>>;
+type QueueSeries = Readonly<Record<Exclude<keyof QueueScrape, "atSeconds" | ProcessCounter>, readonly PromSeries[]>>;
+type ProcessSeries = Readonly<Partial<Record<ProcessCounter, readonly PromSeries[]>>>;
 
 /** The `part` of a native histogram. An engine without them would reject the function. */
-async function nativePart(history: History, part: "sum" | "count", metric: string): Promise<readonly PromSeries[]> {
+async function nativePart(
+  history: HistoryQuery,
+  part: "sum" | "count",
+  metric: string,
+): Promise<readonly PromSeries[]> {
   const isStored = (await history(`count without () (${metric})`)).length > 0;
   return isStored ? await history(`histogram_${part}(${metric})`) : [];
 }
 
-export async function readProcess(history: History, ofProcess: Selectors["ofProcess"]): Promise<ProcessColumns> {
+export async function readProcess(history: HistoryQuery, ofProcess: Selectors["ofProcess"]): Promise<ProcessSeries> {
   const seconds = async (metric: string): Promise<readonly PromSeries[]> => {
     const classic = await history(ofProcess(`${metric}_sum`));
     return classic.length > 0 ? classic : await nativePart(history, "sum", ofProcess(metric));
@@ -121,10 +125,10 @@ export async function readProcess(history: History, ofProcess: Selectors["ofProc
 
 /** Reads the reconciles skipped for a stale cache. kube-controller-manager has one counter per controller, and measures no waits. */
 export async function readSkips(
-  history: History,
+  history: HistoryQuery,
   controller: string,
   { ofProcess, ofController }: Selectors,
-): Promise<ProcessColumns> {
+): Promise<ProcessSeries> {
   const skips = await history(ofController("stale_sync_skips_total"));
   if (skips.length > 0) {
     return {
@@ -139,7 +143,7 @@ export async function readSkips(
 
 /** The oldest minor version among the replicas. Only the programs of Kubernetes export one. */
 export async function readKubernetesMinor(
-  query: Query,
+  query: PromQuery,
   ofProcess: Selectors["ofProcess"],
   now: number | undefined,
 ): Promise<number | undefined> {
@@ -169,7 +173,7 @@ function throttlingQuery({ labels }: PromSeries, { seconds, process }: Pressure)
 
 /** Reads the cores of the process and its CPU throttling. The kubelet exports the latter, joined by the label `pod`. */
 export async function readCpu(
-  gauge: Gauge,
+  gauge: GaugeQuery,
   ofProcess: Selectors["ofProcess"],
   replicas: readonly PromSeries[],
   pressure: Pressure,
@@ -189,10 +193,10 @@ export async function readCpu(
 }
 
 export async function readSeries(
-  history: History,
+  history: HistoryQuery,
   { ofQueue, ofController }: Selectors,
   isLibrary: boolean,
-): Promise<Columns> {
+): Promise<QueueSeries> {
   const adds = await history(ofQueue("workqueue_adds_total"));
   const end = lastTimeOf(adds.flatMap(({ samples }) => samples.filter(([, count]) => count > 0)));
   // A metric that was dropped or replaced within the history is absent now, not 0.
@@ -231,11 +235,11 @@ function lastTimeOf(samples: PromSeries["samples"]): number {
   return samples.reduce((latest, [atSeconds]) => Math.max(latest, atSeconds), -Infinity);
 }
 
-export function absentMetric({ workSeconds, depth }: Columns): string | false {
+export function absentMetric({ workSeconds, depth }: QueueSeries): string | false {
   return workSeconds.length === 0 ? "workqueue_work_duration_seconds" : depth.length === 0 && "workqueue_depth";
 }
 
-export function identityOf({ labels }: PromSeries): string {
+export function identityMatchers({ labels }: PromSeries): string {
   return matchersOf(IDENTITY, labels);
 }
 
@@ -248,8 +252,8 @@ export function sameInstance(series: readonly PromSeries[], other: PromSeries | 
 }
 
 /** Joins the series of one process by time. Omits scrapes that have not measured the work. */
-export function scrapesOf(adds: PromSeries, series: Columns, shared: ProcessColumns): readonly Scrape[] {
-  const byTime = (all: Columns | ProcessColumns): (readonly [string, ReadonlyMap<number, number>])[] =>
+export function scrapesOf(adds: PromSeries, series: QueueSeries, shared: ProcessSeries): readonly QueueScrape[] {
+  const byTime = (all: QueueSeries | ProcessSeries): (readonly [string, ReadonlyMap<number, number>])[] =>
     Object.entries(all).map(([name, column]) => [name, new Map(sameInstance(column, adds)?.samples)]);
   const [columns, optional] = [byTime(series), byTime(shared)];
   const worked = new Map(sameInstance(series.workSeconds, adds)?.samples);
@@ -261,6 +265,6 @@ export function scrapesOf(adds: PromSeries, series: Columns, shared: ProcessColu
       ...Object.fromEntries(
         optional.filter(([, values]) => values.has(atSeconds)).map(([name, values]) => [name, values.get(atSeconds)]),
       ),
-    } as Scrape;
+    } as QueueScrape;
   });
 }

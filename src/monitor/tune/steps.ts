@@ -37,19 +37,19 @@ const processCounters = [
 ] as const;
 export type ProcessCounter = (typeof processCounters)[number];
 
-export interface Scrape extends Counters, Readonly<Partial<Record<ProcessCounter, number>>> {
+export interface QueueScrape extends Counters, Readonly<Partial<Record<ProcessCounter, number>>> {
   readonly atSeconds: number;
   readonly depth: number;
 }
 
 /** What happened between two scrapes. */
-export interface Step extends Scrape {
+export interface QueueStep extends QueueScrape {
   readonly seconds: number;
   readonly depthBefore: number;
 }
 
 /** The steps of one process, without a gap. */
-export type Life = readonly Step[];
+export type LifeSteps = readonly QueueStep[];
 
 export const MIN_SCRAPES = 120;
 /** Enough to call a controller overloaded: ten minutes at 30 s. */
@@ -58,9 +58,9 @@ export const OVERLOAD_SCRAPES = 20;
 export const MIN_BATCH = 10;
 
 /** Splits the scrapes at each restart, and where scrapes are missing. */
-export function livesOf(scrapes: readonly Scrape[]): readonly (readonly Scrape[])[] {
+export function splitIntoLives(scrapes: readonly QueueScrape[]): readonly (readonly QueueScrape[])[] {
   const interval = quantile(gapsOf(scrapes), 0);
-  const lives: Scrape[][] = [];
+  const lives: QueueScrape[][] = [];
   for (const [at, scrape] of scrapes.entries()) {
     const before = scrapes[at - 1];
     const continues =
@@ -74,13 +74,13 @@ export function livesOf(scrapes: readonly Scrape[]): readonly (readonly Scrape[]
 }
 
 /** Returns the steps after the first list, whose reconciles often do more than later ones. Omits the time as a standby. */
-export function stepsOf(life: readonly Scrape[]): Life {
+export function stepsOf(life: readonly QueueScrape[]): LifeSteps {
   // A scrape may fall into the middle of the list. By the end of the first reconcile, all of it has been added.
   const firstList = life.find(({ reconciles }) => reconciles > 0)?.adds ?? Infinity;
   return allStepsOf(life.filter(({ reconciles }) => reconciles >= firstList));
 }
 
-export function allStepsOf(life: readonly Scrape[]): Life {
+export function allStepsOf(life: readonly QueueScrape[]): LifeSteps {
   return life.flatMap((scrape, at) => {
     const before = life[at - 1];
     if (!before) return [];
@@ -93,7 +93,7 @@ export function allStepsOf(life: readonly Scrape[]): Life {
   });
 }
 
-export function isAlwaysDeep(steps: readonly Step[]): boolean {
+export function isAlwaysDeep(steps: readonly QueueStep[]): boolean {
   return (
     quantile(
       steps.map(({ depth }) => depth),
@@ -103,22 +103,22 @@ export function isAlwaysDeep(steps: readonly Step[]): boolean {
 }
 
 /** Estimates the number of workers: while keys wait, all are busy. Undefined if keys never waited. */
-export function workersOf(steps: readonly Step[]): number | undefined {
+export function workersOf(steps: readonly QueueStep[]): number | undefined {
   const busy = steps.filter(({ depthBefore, depth }) => Math.min(depthBefore, depth) > MIN_BATCH);
   return Math.round(total(busy, "workSeconds") / total(busy, "seconds")) || undefined;
 }
 
 /** Returns the time of the latest scrape, or -Infinity. */
-export function endOf(scrapes: readonly Scrape[]): number {
+export function endOf(scrapes: readonly QueueScrape[]): number {
   return scrapes.reduce((latest, { atSeconds }) => Math.max(latest, atSeconds), -Infinity);
 }
 
-export function intervalOf([first]: readonly Step[]): number {
+export function intervalOf([first]: readonly QueueStep[]): number {
   return first?.seconds ?? 0;
 }
 
 /** Returns the adds that are not retries. */
-export function firstAdds({ adds, errors }: Step): number {
+export function firstAdds({ adds, errors }: QueueStep): number {
   return Math.max(0, adds - errors);
 }
 
@@ -126,7 +126,7 @@ export function gapsOf(events: readonly { readonly atSeconds: number }[]): reado
   return events.slice(1).map(({ atSeconds }, at) => atSeconds - (events[at]?.atSeconds ?? 0));
 }
 
-export function total(steps: readonly Step[], name: keyof Step): number {
+export function total(steps: readonly QueueStep[], name: keyof QueueStep): number {
   return steps.reduce((sum, step) => sum + (step[name] ?? 0), 0);
 }
 

@@ -3,7 +3,7 @@ import { createServer as createPlainServer } from "node:http";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import type { Diagnosis } from "../../../src/monitor/doctor/index.ts";
+import type { DoctorResult } from "../../../src/monitor/doctor/index.ts";
 import { clusterTools, describeReal, eventually, RealCluster, stalewatch } from "../../real/harness/index.ts";
 
 const GROUP = "/apis/aggregated.example.com/v1";
@@ -70,7 +70,7 @@ describeReal("an aggregated API without the end of the initial events", clusterT
   test("doctor names the resource type that informers never sync, and no other", async () => {
     const { code, stdout } = await stalewatch("doctor", `--kubeconfig=${cluster.kubeconfig()}`, "-o", "json");
     expect(code).toBe(1);
-    const diagnoses = JSON.parse(stdout) as Diagnosis[];
+    const diagnoses = JSON.parse(stdout) as DoctorResult[];
     expect(diagnoses.filter(({ ok }) => !ok)).toEqual([
       {
         check: "api",

@@ -6,7 +6,7 @@ import type { CacheView } from "../../../src/runtime/status/index.ts";
 import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { builtInProfiles } from "../../../src/monitor/profiles/index.ts";
 import { isBuiltIn } from "../../../src/monitor/objects/index.ts";
-import type { Diagnosis } from "../../../src/monitor/doctor/index.ts";
+import type { DoctorResult } from "../../../src/monitor/doctor/index.ts";
 import { CHART, helm, installOperatorCrds, kubectl, MONITORING } from "../../real/chart/tools.ts";
 import {
   clusterTools,
@@ -229,7 +229,7 @@ async function doctorProblems(): Promise<string[]> {
   const token = await cluster.serviceAccountToken("stalewatch", "stalewatch", 600);
   const kubeconfig = cluster.kubeconfig({ credentials: { token } });
   const { stdout } = await stalewatch("doctor", "--metrics-secure", `--kubeconfig=${kubeconfig}`, "-o", "json");
-  const diagnoses = JSON.parse(stdout) as Diagnosis[];
+  const diagnoses = JSON.parse(stdout) as DoctorResult[];
   return diagnoses
     .filter(({ ok, message }) => !ok || message.startsWith("cannot"))
     .map(({ message, values = "" }) => `${message}\n${values}`);

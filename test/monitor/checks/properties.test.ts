@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { checks, jobOrder } from "../../../src/monitor/checks/index.ts";
 import type { ClusterView } from "../../../src/monitor/objects/index.ts";
-import type { Evaluation } from "../../../src/monitor/jobs/index.ts";
+import type { ObjectResult } from "../../../src/monitor/jobs/index.ts";
 import type { Finding } from "../../../src/monitor/findings/index.ts";
 import { at, CREATED, job } from "../builders.ts";
 import { randomScene } from "./random-scenes.ts";
@@ -13,7 +13,7 @@ const second = fc.integer({ min: 0, max: 200_000 });
 const reasons = new Map(checks.map(({ id, reasons: all }) => [id, Object.keys(all)]));
 
 /** Evaluates every object in a scene. */
-function evaluationsOf(scene: Scene, now: number): readonly Evaluation[] {
+function evaluationsOf(scene: Scene, now: number): readonly ObjectResult[] {
   const { pods = [], workloads = [] } = scene;
   return [
     evaluationAt(scene, now),
@@ -71,7 +71,7 @@ describe("an evaluation of random objects", () => {
     const ready = fc.integer({ min: 1, max: 4 });
     fc.assert(
       fc.property(randomScene, second, ready, ready, (scene, now, before, after) => {
-        const withReady = (count: number): Evaluation => {
+        const withReady = (count: number): ObjectResult => {
           const { metadata, spec, status } = scene.job ?? job();
           const changed = { metadata, spec: { ...spec, manualSelector: false }, status: { ...status, ready: count } };
           return evaluationAt({ ...scene, job: changed }, now);

@@ -1,4 +1,4 @@
-import { evaluateObject, type Evaluation } from "../../../src/monitor/jobs/index.ts";
+import { evaluateObject, type ObjectResult } from "../../../src/monitor/jobs/index.ts";
 import type { Finding } from "../../../src/monitor/findings/index.ts";
 import { jobOrder, podOrder, workloadOrder } from "../../../src/monitor/checks/index.ts";
 import { lookupResources, type NodeSummary, type KueueWorkload } from "../../../src/monitor/objects/index.ts";
@@ -60,16 +60,20 @@ function addQueues(cluster: TestCluster, { pendingWorkloads }: Scene): void {
 }
 
 /** Evaluates at each of these seconds after `CREATED`, and returns the last result. */
-export function evaluationAt(scene: Scene, ...seconds: readonly number[]): Evaluation {
+export function evaluationAt(scene: Scene, ...seconds: readonly number[]): ObjectResult {
   const cluster = clusterOf(scene);
-  return seconds.map((second) => evaluateAt(scene, cluster, at(second))).at(-1) as Evaluation;
+  return seconds.map((second) => evaluateAt(scene, cluster, at(second))).at(-1) as ObjectResult;
 }
 
 export function findingAt(scene: Scene, ...seconds: readonly number[]): Finding | undefined {
   return evaluationAt(scene, ...seconds).finding;
 }
 
-function evaluateAt({ subject, job, pods = [], workloads = [] }: Scene, cluster: TestCluster, now: number): Evaluation {
+function evaluateAt(
+  { subject, job, pods = [], workloads = [] }: Scene,
+  cluster: TestCluster,
+  now: number,
+): ObjectResult {
   if (subject === "pod") {
     return evaluateObject({ resource: resources.pods, object: pods[0] as Pod, order: podOrder }, cluster, now);
   }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { evaluateObject, type Evaluation } from "../../../src/monitor/jobs/index.ts";
+import { evaluateObject, type ObjectResult } from "../../../src/monitor/jobs/index.ts";
 import { leaseClassOf } from "../../../src/monitor/objects/index.ts";
 import { leaseOrder } from "../../../src/monitor/checks/index.ts";
 import { type Job, type Lease, type ObjectMeta, type Pod, resources } from "../../../src/runtime/kube/index.ts";
@@ -70,7 +70,7 @@ interface Around {
   readonly pods?: readonly Pod[];
 }
 
-function evaluationAt(object: Lease, { jobs = [], pods = [] }: Around, seconds: number): Evaluation {
+function evaluationAt(object: Lease, { jobs = [], pods = [] }: Around, seconds: number): ObjectResult {
   const cluster = new TestCluster();
   cluster.declare(resources.jobs);
   cluster.declare(resources.pods);

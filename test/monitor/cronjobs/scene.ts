@@ -1,5 +1,5 @@
 import { cronJobOrder } from "../../../src/monitor/checks/index.ts";
-import { evaluateObject, type Evaluation } from "../../../src/monitor/jobs/index.ts";
+import { evaluateObject, type ObjectResult } from "../../../src/monitor/jobs/index.ts";
 import type { Finding, ThresholdRules } from "../../../src/monitor/findings/index.ts";
 import { type CronJob, type Event, type Job, type ObjectMeta, resources } from "../../../src/runtime/kube/index.ts";
 import { CREATED, meta } from "../builders.ts";
@@ -77,7 +77,7 @@ interface Around {
 }
 
 /** Evaluates at each of these times, and returns the last result. */
-export function evaluationAt(object: CronJob, around: Around, ...times: readonly number[]): Evaluation {
+export function evaluationAt(object: CronJob, around: Around, ...times: readonly number[]): ObjectResult {
   return evaluationOf(
     times.map((now) => [object, now]),
     around,
@@ -85,7 +85,7 @@ export function evaluationAt(object: CronJob, around: Around, ...times: readonly
 }
 
 /** Evaluates the states of a CronJob that changes, and returns the last result. */
-export function evaluationOf(states: readonly (readonly [CronJob, number])[], around: Around = {}): Evaluation {
+export function evaluationOf(states: readonly (readonly [CronJob, number])[], around: Around = {}): ObjectResult {
   const cluster = new TestCluster();
   for (const job of around.jobs ?? []) cluster.set(resources.jobs, job);
   if (around.events) cluster.declare(resources.events);
@@ -93,7 +93,7 @@ export function evaluationOf(states: readonly (readonly [CronJob, number])[], ar
   const subject = { resource: resources.cronJobs, order: cronJobOrder };
   return states
     .map(([object, now]) => evaluateObject({ ...subject, object }, cluster, now, around.thresholds))
-    .at(-1) as Evaluation;
+    .at(-1) as ObjectResult;
 }
 
 export function findingAt(object: CronJob, around: Around, ...times: readonly number[]): Finding | undefined {

@@ -6,7 +6,7 @@ import { resources } from "../../../src/runtime/kube/index.ts";
 import { genericOwner } from "../../../src/monitor/objects/index.ts";
 import { apiServices } from "../../../src/monitor/lag/index.ts";
 import { ScrapeError } from "../../../src/monitor/targets/index.ts";
-import { type Diagnosis, type DoctorOptions, examine } from "../../../src/monitor/doctor/index.ts";
+import { type DoctorResult, type DoctorOptions, examine } from "../../../src/monitor/doctor/index.ts";
 import { EmbeddedCluster, type ResourceDefinition, VirtualClock } from "../../../src/testing/index.ts";
 import { FakeTarget } from "../sidecar/fake-target.ts";
 
@@ -31,8 +31,8 @@ function withHeaders(
   };
 }
 
-async function diagnoses(more: Partial<DoctorOptions> = {}): Promise<Diagnosis[]> {
-  const found: Diagnosis[] = [];
+async function diagnoses(more: Partial<DoctorOptions> = {}): Promise<DoctorResult[]> {
+  const found: DoctorResult[] = [];
   const options: DoctorOptions = {
     cluster: { server: "https://kube.example:6443", transport: cluster.transport() },
     namespaces: [],
@@ -46,7 +46,7 @@ async function diagnoses(more: Partial<DoctorOptions> = {}): Promise<Diagnosis[]
   return found;
 }
 
-async function diagnosis(check: string, more?: Partial<DoctorOptions>): Promise<Diagnosis | undefined> {
+async function diagnosis(check: string, more?: Partial<DoctorOptions>): Promise<DoctorResult | undefined> {
   return (await diagnoses(more)).find((each) => each.check === check);
 }
 
@@ -191,7 +191,8 @@ describe("stalewatch doctor", () => {
 
   it("requires the type of a profile of the user, and permissions for it", async () => {
     const runs = { group: "example.com", resource: "runs" };
-    const failures = async (): Promise<Diagnosis[]> => (await diagnoses({ profiles: [runs] })).filter(({ ok }) => !ok);
+    const failures = async (): Promise<DoctorResult[]> =>
+      (await diagnoses({ profiles: [runs] })).filter(({ ok }) => !ok);
     expect(await failures()).toEqual([
       {
         check: "profiles",
@@ -248,7 +249,7 @@ describe("stalewatch doctor", () => {
       }
     });
 
-    async function diagnoseApi(): Promise<Diagnosis | undefined> {
+    async function diagnoseApi(): Promise<DoctorResult | undefined> {
       const running = diagnosis("api", { clock });
       await cluster.settle({ advance: 10_000 });
       return running;

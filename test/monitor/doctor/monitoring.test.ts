@@ -4,7 +4,7 @@ import { stringify } from "yaml";
 import { describe, expect, it } from "vitest";
 import { systemClock, type Transport } from "../../../src/runtime/base/index.ts";
 import { Discovery, KubeClient, resources } from "../../../src/runtime/kube/index.ts";
-import { type Diagnosis, hasFailed, summarize } from "../../../src/monitor/doctor/index.ts";
+import { type DoctorResult, isFailedCheck, summarize } from "../../../src/monitor/doctor/index.ts";
 import { examineMonitoring } from "../../../src/monitor/doctor/monitoring/monitoring.ts";
 import { stackInhibitionValues } from "../../../src/monitor/mixin/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
@@ -142,7 +142,7 @@ function withPodApis(
   };
 }
 
-async function diagnoses(change: Partial<Installation>): Promise<Diagnosis[]> {
+async function diagnoses(change: Partial<Installation>): Promise<DoctorResult[]> {
   const installation = { ...HEALTHY, ...change };
   await using cluster = await EmbeddedCluster.start({ clock: systemClock });
   install(cluster, installation);
@@ -155,11 +155,11 @@ async function diagnoses(change: Partial<Installation>): Promise<Diagnosis[]> {
   return found;
 }
 
-async function problems(change: Partial<Installation>): Promise<Diagnosis[]> {
+async function problems(change: Partial<Installation>): Promise<DoctorResult[]> {
   return (await diagnoses(change)).filter(({ ok }) => !ok);
 }
 
-function failure(check: Diagnosis["check"], message: string, remedy: string): Diagnosis {
+function failure(check: DoctorResult["check"], message: string, remedy: string): DoctorResult {
   return { check, ok: false, message, remedy: expect.stringContaining(remedy) as string };
 }
 
@@ -186,7 +186,7 @@ describe("the way of an alert", () => {
     expect(found.filter(({ values }) => values)).toEqual([]);
   });
 
-  it.each<[string, Partial<Installation>, Diagnosis["check"][], string]>([
+  it.each<[string, Partial<Installation>, DoctorResult["check"][], string]>([
     ["Prometheus does not run", { pending: "prometheus" }, ["scrape", "alerting"], "none of its pods runs"],
     ["the first scrape is to come", { targets: [{ scrapePool: POOL, health: "unknown" }] }, ["scrape"], "yet"],
     ["a shard does not run", { prometheus: { shards: 2 }, targets: [] }, ["scrape"], "only 1 of its 2 shards"],
@@ -296,10 +296,10 @@ describe("Alertmanager", () => {
     `${ALERTMANAGER} gives ${ROUTE} only the alerts about namespace monitoring`,
     "alertmanagerConfigMatcherStrategy.type to OnNamespaceExceptForAlertmanagerNamespace",
   );
-  const loses = (what: string, remedy: string): Diagnosis =>
+  const loses = (what: string, remedy: string): DoctorResult =>
     failure("receiver", `${ALERTMANAGER} sends the ${what} of Stalewatch to no receiver`, remedy);
 
-  describe.each<[Partial<Installation>, Diagnosis]>([
+  describe.each<[Partial<Installation>, DoctorResult]>([
     [
       { selector: undefined },
       failure("route", `${ALERTMANAGER} selects no AlertmanagerConfig`, "set its alertmanagerConfigSelector"),
@@ -333,7 +333,7 @@ describe("Alertmanager", () => {
     });
 
     it("fails even if it cannot be asked", async () => {
-      expect((await diagnoses({ ...change, pending: "alertmanager" })).filter(hasFailed)).toEqual([expected]);
+      expect((await diagnoses({ ...change, pending: "alertmanager" })).filter(isFailedCheck)).toEqual([expected]);
     });
   });
 
@@ -341,7 +341,7 @@ describe("Alertmanager", () => {
     { routeNamespace: "ops", strategy: "None", namespaceSelector: {} },
     { namespaceSelector: { matchLabels: { alerts: "on" } } },
   ])("takes the AlertmanagerConfig with %j", async (change) => {
-    expect((await diagnoses({ ...change, pending: "alertmanager" })).filter(hasFailed)).toEqual([]);
+    expect((await diagnoses({ ...change, pending: "alertmanager" })).filter(isFailedCheck)).toEqual([]);
   });
 
   it.each<[string, Partial<Installation>, object, string]>([

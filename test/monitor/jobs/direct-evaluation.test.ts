@@ -1,6 +1,9 @@
 import { type Arbitrary, array, assert, asyncProperty, constantFrom, integer, oneof, record } from "fast-check";
 import { expect, test } from "vitest";
-import { hasEvaluatedFirstLists, isEvaluatingFirstLists } from "../../../src/monitor/jobs/evaluation/groups.ts";
+import {
+  hasEvaluatedFirstLists,
+  isEvaluatingFirstLists,
+} from "../../../src/monitor/jobs/evaluation/namespace-evaluators.ts";
 import { lookupResources } from "../../../src/monitor/objects/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";

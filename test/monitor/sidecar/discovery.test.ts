@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
-import { type Diagnosis, examine } from "../../../src/monitor/doctor/index.ts";
+import { type DoctorResult, examine } from "../../../src/monitor/doctor/index.ts";
 import { genericOwner } from "../../../src/monitor/objects/index.ts";
 import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
@@ -52,9 +52,9 @@ async function checkOnce(faults: DiscoveryFaults): Promise<ControllersAnswer> {
   return await checking;
 }
 
-async function diagnoses(faults: DiscoveryFaults): Promise<readonly Diagnosis[]> {
+async function diagnoses(faults: DiscoveryFaults): Promise<readonly DoctorResult[]> {
   const options = { variables: {}, clock: cluster.clock, signal: new AbortController().signal };
-  const found: Diagnosis[] = [];
+  const found: DoctorResult[] = [];
   const collect = async (): Promise<void> => {
     for await (const one of examine({ ...options, cluster: faults.connection })) found.push(one);
   };

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { defineResource, type KubeObject } from "../../../src/runtime/kube/index.ts";
-import { type Diagnosis, examine } from "../../../src/monitor/doctor/index.ts";
+import { type DoctorResult, examine } from "../../../src/monitor/doctor/index.ts";
 import { ruleFile } from "../../../src/monitor/mixin/index.ts";
 import { EmbeddedCluster, VirtualClock } from "../../../src/testing/index.ts";
 import { startSidecar } from "./rig.ts";
@@ -34,11 +34,11 @@ function addPrometheus(spec: object, namespace = "monitoring"): void {
   cluster.objects.create(prometheuses, { metadata: { name: "main", namespace }, spec });
 }
 
-async function diagnosis(check = "scrape"): Promise<Diagnosis | undefined> {
+async function diagnosis(check = "scrape"): Promise<DoctorResult | undefined> {
   return (await diagnoses(check))[0];
 }
 
-async function diagnoses(check: string, namespaces: string[] = []): Promise<Diagnosis[]> {
+async function diagnoses(check: string, namespaces: string[] = []): Promise<DoctorResult[]> {
   const options = {
     cluster: cluster.connect(),
     variables: {},
@@ -46,7 +46,7 @@ async function diagnoses(check: string, namespaces: string[] = []): Promise<Diag
     clock: cluster.clock,
     signal: new AbortController().signal,
   };
-  const all: Diagnosis[] = [];
+  const all: DoctorResult[] = [];
   for await (const found of examine(options)) if (found.check === check) all.push(found);
   return all;
 }

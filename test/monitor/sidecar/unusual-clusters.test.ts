@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { systemClock, type Transport } from "../../../src/runtime/base/index.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
-import { type Diagnosis, type DoctorOptions, examine } from "../../../src/monitor/doctor/index.ts";
+import { type DoctorResult, type DoctorOptions, examine } from "../../../src/monitor/doctor/index.ts";
 import { EmbeddedCluster } from "../../../src/testing/index.ts";
 import { DiscoveryFaults } from "../../runtime/kube/discovery-faults.ts";
 import { startSidecar } from "./rig.ts";
@@ -28,9 +28,9 @@ function answering(paths: RegExp, status: number, text: string, inner = cluster.
   return { server: "embedded", transport };
 }
 
-async function diagnoses(connection: Connection): Promise<Diagnosis[]> {
+async function diagnoses(connection: Connection): Promise<DoctorResult[]> {
   const { signal } = new AbortController();
-  const found: Diagnosis[] = [];
+  const found: DoctorResult[] = [];
   for await (const each of examine({ cluster: connection, variables: {}, clock: systemClock, signal }))
     found.push(each);
   return found;

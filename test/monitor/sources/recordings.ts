@@ -1,4 +1,4 @@
-import type { Replayed, ReplayOptions } from "../../../src/monitor/answers/index.ts";
+import type { ReplayResult, ReplayOptions } from "../../../src/monitor/answers/index.ts";
 import { CREATED } from "../builders.ts";
 import { fileOf, jsonList, type WireObject } from "./files.ts";
 import { replayFile } from "./replay-file.ts";
@@ -36,6 +36,6 @@ export function recordingFile(lines: readonly (Line | string)[]): string {
   return fileOf(lines.map((line) => (typeof line === "string" ? line : JSON.stringify(line))).join("\n"), "r.ndjson");
 }
 
-export function replay(lines: readonly (Line | string)[], options: Partial<ReplayOptions> = {}): Promise<Replayed> {
+export function replay(lines: readonly (Line | string)[], options: Partial<ReplayOptions> = {}): Promise<ReplayResult> {
   return replayFile(recordingFile(lines), { stepMs: 10_000, ...options });
 }

@@ -1,6 +1,6 @@
 import { createReadStream } from "node:fs";
-import { type Replayed, type ReplayOptions, replayRecording } from "../../../src/monitor/answers/index.ts";
+import { type ReplayResult, type ReplayOptions, replayRecording } from "../../../src/monitor/answers/index.ts";
 
-export function replayFile(path: string, options: ReplayOptions): Promise<Replayed> {
+export function replayFile(path: string, options: ReplayOptions): Promise<ReplayResult> {
   return replayRecording({ name: path, bytes: createReadStream(path), reopen: () => createReadStream(path) }, options);
 }

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { Replayed } from "../../../src/monitor/answers/index.ts";
+import type { ReplayResult } from "../../../src/monitor/answers/index.ts";
 import { CREATED } from "../builders.ts";
 import { doneJob, wireJob, type WireObject, wirePod } from "./files.ts";
 import { after, end, event, listed, replay, until } from "./recordings.ts";
 
 /** Returns for example `raised image-pull warning 10`, with the minutes since `CREATED`. */
-function changesIn({ answer }: Replayed): readonly string[] {
+function changesIn({ answer }: ReplayResult): readonly string[] {
   return answer.transitions.map(({ at, change, finding: { check, severity } }) => {
     return `${change} ${check} ${severity} ${(Date.parse(at) - Date.parse(CREATED)) / 60_000}`;
   });

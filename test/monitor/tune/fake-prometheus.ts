@@ -1,12 +1,12 @@
 import type { RequestListener } from "node:http";
-import type { Scrape } from "../../../src/monitor/tune/index.ts";
+import type { QueueScrape } from "../../../src/monitor/tune/index.ts";
 
 /** The time of the last of 200 scrapes, in seconds. */
 export const NOW: number = 199 * 30;
 
-export type Queue = readonly [name: string, job: string, history: readonly Scrape[]];
+export type Queue = readonly [name: string, job: string, history: readonly QueueScrape[]];
 
-const METRICS: Readonly<Record<string, keyof Scrape>> = {
+const METRICS: Readonly<Record<string, keyof QueueScrape>> = {
   workqueue_adds_total: "adds",
   workqueue_depth: "depth",
   workqueue_work_duration_seconds_count: "reconciles",
@@ -18,7 +18,7 @@ const METRICS: Readonly<Record<string, keyof Scrape>> = {
 export function samplesOf(
   query: string,
   at: number,
-  history: readonly Scrape[],
+  history: readonly QueueScrape[],
 ): readonly (readonly [number, number])[] {
   const last = history.findLast(({ atSeconds }) => atSeconds <= at)?.atSeconds ?? -Infinity;
   if (query.includes("stalewatch_")) return [];

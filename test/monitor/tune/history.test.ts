@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { measureHistory, type Scrape } from "../../../src/monitor/tune/index.ts";
+import { measureHistory, type QueueScrape } from "../../../src/monitor/tune/index.ts";
 import { recommend } from "../../../src/runtime/tuning/index.ts";
 import { NOTHING } from "./scrapes.ts";
 
 /** Scrapes every 30 s of a process with one worker. A resync has 3,000 keys of 50 ms, and each second has one change of 250 ms. */
-function life(from: number, seconds: number, resyncsAt = [0], keys = 3_000): Scrape[] {
-  const scrapes: Scrape[] = [];
+function life(from: number, seconds: number, resyncsAt = [0], keys = 3_000): QueueScrape[] {
+  const scrapes: QueueScrape[] = [];
   const now = { ...NOTHING };
   for (let second = 0; second < seconds; second += 1) {
     const added = second === 0 || resyncsAt.includes(second % 600) ? keys - now.depth : 0;

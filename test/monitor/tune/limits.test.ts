@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { renderRanking } from "../../../src/cli/tables/ranking.ts";
 import { renderRecommendation } from "../../../src/cli/tables/tune.ts";
-import { measureWithPrometheus, type Query, rankControllers } from "../../../src/monitor/tune/index.ts";
+import { measureWithPrometheus, type PromQuery, rankControllers } from "../../../src/monitor/tune/index.ts";
 import { recommend, type Recommendation } from "../../../src/runtime/tuning/index.ts";
 
 /** By metric: the increase per second of a counter, or the value of a gauge. A function gets the number of the scrape. */
@@ -31,7 +31,7 @@ const OVERLOADED: Metrics = {
 };
 const THROTTLED: Metrics = { [LIMITER]: 4.46, [CALLS]: 4.76 };
 
-const one = (samples: [number, number][], name = "orders"): Awaited<ReturnType<Query>>[number] => ({
+const one = (samples: [number, number][], name = "orders"): Awaited<ReturnType<PromQuery>>[number] => ({
   labels: { name, job: "shop", pod: "shop-0" },
   samples,
 });
@@ -42,7 +42,7 @@ function metricOf(promql: string, metrics: Metrics): readonly [string, Metrics[s
 }
 
 /** Scrapes 30 s apart. `"process METRIC"` is a sum over all queues, and a status code selects among the requests. */
-function prometheus(changes: Metrics, scrapes = 20, names = ["orders"]): Query {
+function prometheus(changes: Metrics, scrapes = 20, names = ["orders"]): PromQuery {
   const metrics = { ...OVERLOADED, ...changes };
   const now = (scrapes - 1) * 30;
   return (promql, time = now) => {
@@ -217,7 +217,7 @@ describe("an overloaded controller", () => {
       "daemonset",
     ]);
     const builds = versions.map((version) => ({ labels: { git_version: version }, samples: [] }));
-    const query: Query = (promql, at) =>
+    const query: PromQuery = (promql, at) =>
       promql.startsWith("kubernetes_build_info") ? Promise.resolve(builds) : others(promql, at);
     const ranking = await rankControllers({}, { query, selector: "", historySeconds: 3_600 });
     expect(ranking.controllers).toMatchObject([{ limit: "workers", apply }]);
@@ -234,7 +234,7 @@ describe("an overloaded controller", () => {
     ["oauth-proxy", /container!="oauth-proxy"/],
   ])("that is scraped through the container %s gets the CPU limit of %s", async (container, wanted) => {
     const others = prometheus({});
-    const query: Query = async (promql, at) => {
+    const query: PromQuery = async (promql, at) => {
       if (promql.includes("container_cpu_")) return [one([[0, wanted.test(promql) ? 0.95 : 0]])];
       return (await others(promql, at)).map(({ labels, samples }) => ({ labels: { ...labels, container }, samples }));
     };

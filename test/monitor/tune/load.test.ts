@@ -1,17 +1,17 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { measureHistory, type Scrape } from "../../../src/monitor/tune/index.ts";
+import { measureHistory, type QueueScrape } from "../../../src/monitor/tune/index.ts";
 import { inputsFrom, recommend, type Recommendation, type Values } from "../../../src/runtime/tuning/index.ts";
 import { NOTHING, scrapes } from "./scrapes.ts";
 
-const answerTo = (history: readonly Scrape[], known: Partial<Values> = {}): Recommendation =>
+const answerTo = (history: readonly QueueScrape[], known: Partial<Values> = {}): Recommendation =>
   recommend("orders", measureHistory([history], { workers: 1, ...known }));
 const only = (...causes: string[]): object[] => [{ causes, share: 1 }];
 
-const waves = (requestedRequeues: number, from = 5): readonly Scrape[] =>
+const waves = (requestedRequeues: number, from = 5): readonly QueueScrape[] =>
   scrapes(200, (at) => (at % 10 === 1 ? { adds: 100, requestedRequeues } : {})).slice(from);
 
-const hanging = (depth: number): readonly Scrape[] =>
+const hanging = (depth: number): readonly QueueScrape[] =>
   scrapes(10, (at) => ({ adds: at ? 0 : depth, reconciles: 0, depth }));
 
 describe("a recording of external-secrets", () => {
@@ -80,7 +80,7 @@ describe("waves that come within one scrape", () => {
 });
 
 describe("a steady load", () => {
-  it.each<[Partial<Scrape>, object[]]>([
+  it.each<[Partial<QueueScrape>, object[]]>([
     [{}, only("changes")],
     [{ errors: 60 }, only("retries")],
     [{ requestedRequeues: 60 }, only("requeues", "changes")],
@@ -143,7 +143,7 @@ it.each([10, 210])("counts no key of the first list as a change if the first scr
   expect(load?.headroom).toBe(-0.05);
 });
 
-const loadOf = (...instances: (readonly Scrape[])[]): Recommendation["load"] =>
+const loadOf = (...instances: (readonly QueueScrape[])[]): Recommendation["load"] =>
   recommend("orders", measureHistory(instances, { workers: 1 })).load;
 
 describe("several replicas", () => {
@@ -167,7 +167,7 @@ describe("several replicas", () => {
   });
 });
 
-const hangingFor = (count: number, depth: number, workSeconds = 3): readonly Scrape[] =>
+const hangingFor = (count: number, depth: number, workSeconds = 3): readonly QueueScrape[] =>
   scrapes(200, (at) =>
     at < 200 - count ? { adds: 60, workSeconds } : { adds: at === 200 - count ? depth : 0, reconciles: 0, depth },
   );

@@ -1,7 +1,7 @@
-import type { Scrape } from "../../../src/monitor/tune/index.ts";
+import type { QueueScrape } from "../../../src/monitor/tune/index.ts";
 
 /** The counters of a process that has just started. */
-export const NOTHING: Scrape = {
+export const NOTHING: QueueScrape = {
   atSeconds: 0,
   adds: 0,
   reconciles: 0,
@@ -17,13 +17,13 @@ export const NOTHING: Scrape = {
 };
 
 /** Scrapes 30 s apart. `stepAt` returns the depth and the increases of the counters. By default, each add is reconciled in 50 ms. */
-export function scrapes(count: number, stepAt: (at: number) => Partial<Scrape>): readonly Scrape[] {
+export function scrapes(count: number, stepAt: (at: number) => Partial<QueueScrape>): readonly QueueScrape[] {
   let last = NOTHING;
   return Array.from({ length: count }, (_, at) => {
     const given = stepAt(at);
     const { adds = 0, reconciles = adds, depth = 0 } = given;
     const step = Object.entries({ workSeconds: reconciles * 0.05, reconciles, ...given });
-    const sums = Object.fromEntries(step.map(([name, value]) => [name, last[name as keyof Scrape] + value]));
+    const sums = Object.fromEntries(step.map(([name, value]) => [name, last[name as keyof QueueScrape] + value]));
     last = { ...last, ...sums, depth, atSeconds: at * 30 };
     return last;
   });

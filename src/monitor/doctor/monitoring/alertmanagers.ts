@@ -13,17 +13,17 @@ import {
 } from "../../../runtime/kube/index.ts";
 import { shell } from "../../findings/index.ts";
 import { stackInhibitionValues } from "../../mixin/index.ts";
-import { type LabelSelector, listAll, matchesSelector, OWN_LABEL, selectorText } from "../../sidecar/index.ts";
-import { type Diagnosis, skipped } from "../diagnosis.ts";
-import { type Sender, sendsTo, type Sources } from "./destinations.ts";
+import { type ObjectSelector, listAll, matchesSelector, OWN_LABEL, formatSelector } from "../../sidecar/index.ts";
+import { type DoctorResult, skipped } from "../diagnosis.ts";
+import { type AlertSender, sendsTo, type ClusterApis } from "./destinations.ts";
 import { TAKES_A_WHILE } from "./prometheus.ts";
-import { isInhibited, type Labels, receiversOf } from "./routing.ts";
+import { isInhibited, type LabelMap, receiversOf } from "./routing.ts";
 
 interface Alertmanager extends KubeObject {
   readonly spec?: {
     readonly routePrefix?: string;
-    readonly alertmanagerConfigSelector?: LabelSelector;
-    readonly alertmanagerConfigNamespaceSelector?: LabelSelector;
+    readonly alertmanagerConfigSelector?: ObjectSelector;
+    readonly alertmanagerConfigNamespaceSelector?: ObjectSelector;
     readonly alertmanagerConfigMatcherStrategy?: { readonly type?: string };
   };
 }
@@ -55,7 +55,7 @@ const STRATEGY = "OnNamespaceExceptForAlertmanagerNamespace";
 const OLDER_OPERATOR =
   "before Prometheus Operator 0.84, use None, which lets every AlertmanagerConfig receive the alerts of all namespaces";
 
-interface Found {
+interface RoutingObjects {
   readonly alertmanager: DeepReadonly<Alertmanager>;
   /** The AlertmanagerConfig of Stalewatch. */
   readonly route: DeepReadonly<KubeObject> | undefined;
@@ -68,10 +68,10 @@ interface Found {
  * the AlertmanagerConfig. `labels` are those that every alert has.
  */
 export async function* examineAlertmanagers(
-  sender: Sender,
-  labels: Labels,
-  sources: Sources,
-): AsyncGenerator<Diagnosis> {
+  sender: AlertSender,
+  labels: LabelMap,
+  sources: ClusterApis,
+): AsyncGenerator<DoctorResult> {
   const { client, served, apis, signal } = sources;
   const list = <T extends KubeObject>(type: Resource<T>, labelSelector: string): Promise<readonly DeepReadonly<T>[]> =>
     findServed(served.types, type) ? listAll(client, type, { labelSelector, signal }) : Promise.resolve([]);
@@ -96,9 +96,9 @@ export async function* examineAlertmanagers(
 
 /** Returns the Alertmanagers that get the alerts, or why none is known. */
 async function usedBy(
-  sender: Sender,
+  sender: AlertSender,
   all: readonly DeepReadonly<Alertmanager>[],
-  sources: Sources,
+  sources: ClusterApis,
 ): Promise<readonly DeepReadonly<Alertmanager>[] | string> {
   const answers = await Promise.all(all.map((alertmanager) => sendsTo(sender, alertmanager, sources)));
   const certain = all.filter((_, index) => answers[index] === true);
@@ -112,16 +112,16 @@ async function usedBy(
 
 async function namespaceOf(
   { metadata }: DeepReadonly<KubeObject>,
-  { client, signal }: Sources,
+  { client, signal }: ClusterApis,
 ): Promise<DeepReadonly<KubeObject> | undefined> {
   const fieldSelector = `metadata.name=${metadata.namespace}`;
   const [namespace] = await listAll(client, namespaces, { fieldSelector, signal }).catch(() => []);
   return namespace;
 }
 
-function examineStatus(status: Json | string, found: Found, labels: Labels): readonly Diagnosis[] {
+function examineStatus(status: Json | string, found: RoutingObjects, labels: LabelMap): readonly DoctorResult[] {
   const title = `Alertmanager ${keyOf(found.alertmanager.metadata)}`;
-  const unknown = (why: string): Diagnosis =>
+  const unknown = (why: string): DoctorResult =>
     skipped("receiver", `cannot check whether ${title} sends the alerts: ${why}`);
   if (typeof status === "string") return [brokenRoute(found, title) ?? [], unknown(status)].flat();
   try {
@@ -133,7 +133,7 @@ function examineStatus(status: Json | string, found: Found, labels: Labels): rea
   }
 }
 
-function examineRoutes(config: Json, found: Found, labels: Labels, title: string): readonly Diagnosis[] {
+function examineRoutes(config: Json, found: RoutingObjects, labels: LabelMap, title: string): readonly DoctorResult[] {
   // Most critical alerts are about no namespace.
   const samples = {
     warnings: { ...labels, alertname: "StalewatchJobFailed", severity: "warning", namespace: "default" },
@@ -151,7 +151,7 @@ function examineRoutes(config: Json, found: Found, labels: Labels, title: string
 }
 
 /** Says why the AlertmanagerConfig cannot work, as far as the objects show. */
-function brokenRoute(found: Found, title: string): Diagnosis | undefined {
+function brokenRoute(found: RoutingObjects, title: string): DoctorResult | undefined {
   const { route } = found;
   if (!route) return undefined;
   const name = `AlertmanagerConfig ${keyOf(route.metadata)}`;
@@ -160,17 +160,17 @@ function brokenRoute(found: Found, title: string): Diagnosis | undefined {
   if (!matchesSelector(selector, route))
     return failure(
       `${title} does not select ${name}`,
-      `label it to match ${selectorText(selector)} (monitoring.labels in the chart)`,
+      `label it to match ${formatSelector(selector)} (monitoring.labels in the chart)`,
     );
   return wrongNamespace(found, route, title);
 }
 
 /** Says which rule about namespaces keeps the alerts from the AlertmanagerConfig. */
 function wrongNamespace(
-  { alertmanager, routeNamespace }: Found,
+  { alertmanager, routeNamespace }: RoutingObjects,
   route: DeepReadonly<KubeObject>,
   title: string,
-): Diagnosis | undefined {
+): DoctorResult | undefined {
   const { metadata, spec } = alertmanager;
   const name = `AlertmanagerConfig ${keyOf(route.metadata)}`;
   const strategy = spec?.alertmanagerConfigMatcherStrategy?.type ?? "OnNamespace";
@@ -185,7 +185,7 @@ function wrongNamespace(
   if (namespaceSelector && routeNamespace && !matchesSelector(namespaceSelector, routeNamespace))
     return failure(
       `${title} does not select the namespace of ${name}`,
-      `label namespace ${route.metadata.namespace} to match ${selectorText(namespaceSelector)} (its alertmanagerConfigNamespaceSelector)`,
+      `label namespace ${route.metadata.namespace} to match ${formatSelector(namespaceSelector)} (its alertmanagerConfigNamespaceSelector)`,
     );
   if (strategy === STRATEGY || strategy === "None") return undefined;
   return failure(
@@ -194,11 +194,11 @@ function wrongNamespace(
   );
 }
 
-function failure(message: string, remedy: string): Diagnosis {
+function failure(message: string, remedy: string): DoctorResult {
   return { check: "route", ok: false, message, remedy };
 }
 
-function remedyForReceiver(config: Json, { alertmanager, route, routeNamespace }: Found): string {
+function remedyForReceiver(config: Json, { alertmanager, route, routeNamespace }: RoutingObjects): string {
   if (!route) return "set monitoring.receiver in the chart, or add a route and a receiver to your own configuration";
   const { namespace = "", name } = route.metadata;
   const isLoaded = recordsIn(config["receivers"]).some((receiver) =>
@@ -207,13 +207,13 @@ function remedyForReceiver(config: Json, { alertmanager, route, routeNamespace }
   if (isLoaded)
     return `add an integration to the receivers of AlertmanagerConfig ${namespace}/${name} (monitoring.receiver in the chart); ${TAKES_A_WHILE}`;
   const events = shell`kubectl -n ${namespace} events --for alertmanagerconfig/${name}`;
-  const selector = selectorText(alertmanager.spec?.alertmanagerConfigNamespaceSelector ?? {});
+  const selector = formatSelector(alertmanager.spec?.alertmanagerConfigNamespaceSelector ?? {});
   const unchecked = selector && !routeNamespace ? `that namespace ${namespace} matches ${selector} and ` : "";
   return `Prometheus Operator has not loaded AlertmanagerConfig ${namespace}/${name}, so check ${unchecked}that the Secrets of monitoring.receiver are in namespace ${namespace}, and run ${events}; ${TAKES_A_WHILE}`;
 }
 
 /** Checks whether inhibit rules let one controller's alert hide those of others. Alerts still arrive, so this is only a remark. */
-function examineInhibitions(config: Json, labels: Labels, title: string): Diagnosis {
+function examineInhibitions(config: Json, labels: LabelMap, title: string): DoctorResult {
   const check = "inhibitions";
   const alert = { ...labels, alertname: "StalewatchControllerNotAnswering" };
   const critical = { ...alert, severity: "critical", program: "one" };

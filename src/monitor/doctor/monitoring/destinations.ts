@@ -2,19 +2,19 @@ import type { DeepReadonly, KubeClient, KubeObject, ServedTypes } from "../../..
 import { listAll, type TitledReader } from "../../sidecar/index.ts";
 import { services } from "../../targets/index.ts";
 import type { PodApis } from "./pod-apis.ts";
-import type { Labels } from "./routing.ts";
+import type { LabelMap } from "./routing.ts";
 
 /** Prometheus Operator creates this Service. Its selector matches every Alertmanager of the namespace. */
 const GOVERNING_SERVICE = "alertmanager-operated";
 
 /** A Prometheus that sends alerts. Its spec names Services, and those select the pods of Alertmanagers. */
-export interface Sender {
+export interface AlertSender {
   readonly reader: TitledReader;
   /** The hosts to which Prometheus sends now. Empty if it cannot be asked. */
   readonly hosts: readonly string[];
 }
 
-export interface Sources {
+export interface ClusterApis {
   readonly client: KubeClient;
   readonly served: ServedTypes;
   readonly apis: PodApis;
@@ -26,9 +26,9 @@ export interface Sources {
  * usually suffices, so the role of the sidecar needs no permission for Services.
  */
 export async function sendsTo(
-  { reader, hosts }: Sender,
+  { reader, hosts }: AlertSender,
   alertmanager: DeepReadonly<KubeObject>,
-  sources: Sources,
+  sources: ClusterApis,
 ): Promise<boolean | undefined> {
   const { namespace = "", name } = alertmanager.metadata;
   const endpoints = reader.spec?.alerting?.alertmanagers ?? [];
@@ -49,7 +49,7 @@ export async function sendsTo(
 }
 
 /** The labels that Prometheus Operator gives each pod of an Alertmanager. */
-function operatorLabels(name: string): Labels {
+function operatorLabels(name: string): LabelMap {
   return {
     "app.kubernetes.io/name": "alertmanager",
     "app.kubernetes.io/managed-by": "prometheus-operator",
@@ -59,12 +59,16 @@ function operatorLabels(name: string): Labels {
 }
 
 /** Returns undefined if the Service is missing, has no selector, or may not be listed. */
-async function selectorOf(namespace: string, name: string, { client, signal }: Sources): Promise<Labels | undefined> {
+async function selectorOf(
+  namespace: string,
+  name: string,
+  { client, signal }: ClusterApis,
+): Promise<LabelMap | undefined> {
   const options = { namespace, fieldSelector: `metadata.name=${name}`, signal };
   const [service] = await listAll(client, services, options).catch(() => []);
   return service?.spec?.selector;
 }
 
-function selects(selector: Labels, labels: Labels): boolean {
+function selects(selector: LabelMap, labels: LabelMap): boolean {
   return Object.entries(selector).every(([key, value]) => labels[key] === value);
 }

@@ -1,10 +1,10 @@
 import type { KubeClient, ServedTypes } from "../../../runtime/kube/index.ts";
 import { examineSelectors, type SelectedObject } from "../../sidecar/index.ts";
-import { type Diagnosis, hasFailed, skipped } from "../diagnosis.ts";
+import { type DoctorResult, isFailedCheck, skipped } from "../diagnosis.ts";
 import { examineAlertmanagers } from "./alertmanagers.ts";
 import { examineNamespaceLabel } from "./namespace-label.ts";
 import { PodApis, type PodApisOptions } from "./pod-apis.ts";
-import { examineAlerting, examineRelabeling, examineTarget } from "./prometheus.ts";
+import { examineAlerting, examineRelabeling, examineScrape } from "./prometheus.ts";
 import { sentLabels } from "./sent-labels.ts";
 
 interface MonitoringOptions extends Omit<PodApisOptions, "client"> {
@@ -16,7 +16,7 @@ export async function* examineMonitoring(
   client: KubeClient,
   served: ServedTypes,
   options: MonitoringOptions,
-): AsyncGenerator<Diagnosis> {
+): AsyncGenerator<DoctorResult> {
   const { namespaces = [], signal } = options;
   const apis = new PodApis({ ...options, client });
   const objects: Record<"scrape" | "rules", SelectedObject[]> = { scrape: [], rules: [] };
@@ -24,7 +24,7 @@ export async function* examineMonitoring(
     for (const { found, ...selection } of await examineSelectors(client, served, check, signal)) {
       yield { ok: selection.remedy === undefined && !selection.skipped, ...selection };
       if (found) objects[check].push(found);
-      if (found?.reader && check === "scrape") yield await examineTarget(found, found.reader, apis);
+      if (found?.reader && check === "scrape") yield await examineScrape(found, found.reader, apis);
     }
   }
   for (const result of examineNamespaceLabel(objects.scrape, objects.rules, namespaces)) {
@@ -38,7 +38,7 @@ export async function* examineMonitoring(
     yield skipped("rules", `cannot check whether ${reader.title} has the samples that ${scrapers[0]} scrapes`);
   const { diagnosis, hosts } = await examineAlerting(reader, apis);
   yield diagnosis;
-  if (hasFailed(diagnosis)) return;
+  if (isFailedCheck(diagnosis)) return;
   yield* examineRelabeling(reader);
   const labels = await sentLabels(rules, reader, apis);
   yield* examineAlertmanagers({ reader, hosts }, labels, { client, served, apis, signal });

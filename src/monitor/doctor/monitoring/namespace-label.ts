@@ -1,7 +1,7 @@
 import type { SelectedObject } from "../../sidecar/index.ts";
-import type { Diagnosis } from "../diagnosis.ts";
+import type { DoctorResult } from "../diagnosis.ts";
 
-type Result = Pick<Diagnosis, "message" | "remedy">;
+type LabelResult = Pick<DoctorResult, "message" | "remedy">;
 
 const EXPORTED = "exported_namespace";
 const SETTING = `set monitoring.config.namespace-label=${EXPORTED} in the chart, or pass --namespace-label=${EXPORTED} to stalewatch rules and stalewatch dashboards`;
@@ -11,7 +11,7 @@ export function* examineNamespaceLabel(
   monitors: readonly SelectedObject[],
   rules: readonly SelectedObject[],
   watched: readonly string[],
-): Generator<Result> {
+): Generator<LabelResult> {
   const matters = ({ object }: SelectedObject): boolean =>
     watched.length === 0 || watched.some((namespace) => namespace !== object.metadata.namespace);
   yield* monitors.filter(matters).flatMap((monitor) => examineMonitor(monitor, rules) ?? []);
@@ -24,7 +24,7 @@ export function* examineNamespaceLabel(
   }
 }
 
-function examineMonitor(monitor: SelectedObject, rules: readonly SelectedObject[]): Result | undefined {
+function examineMonitor(monitor: SelectedObject, rules: readonly SelectedObject[]): LabelResult | undefined {
   const { title, reader, object } = monitor;
   if (!reader) return undefined;
   const endpoints = object.spec?.endpoints ?? object.spec?.podMetricsEndpoints ?? [];

@@ -19,7 +19,7 @@ export interface PodApisOptions {
 }
 
 /** A Prometheus or an Alertmanager of Prometheus Operator. */
-interface Server extends DeepReadonly<KubeObject> {
+interface MonitoringServer extends DeepReadonly<KubeObject> {
   readonly spec?: { readonly routePrefix?: string };
 }
 
@@ -44,8 +44,8 @@ const PORTS = { prometheus: 9090, alertmanager: 9093 };
 const TIMEOUT_MS = 3_000;
 const SHARD_LABEL = "operator.prometheus.io/shard";
 
-type Program = keyof typeof PORTS;
-type Pod = DeepReadonly<AddressedPod>;
+type ServerName = keyof typeof PORTS;
+type ServerPod = DeepReadonly<AddressedPod>;
 
 /** Reads the HTTP API of a Prometheus or Alertmanager pod: by the API server's proxy, or else by pod IP, which works in the cluster. */
 export class PodApis {
@@ -56,16 +56,16 @@ export class PodApis {
   }
 
   /** Returns the JSON of one pod, or why that is impossible. */
-  async get(program: Program, server: Server, apiPath: string): Promise<Json | string> {
+  async get(program: ServerName, server: MonitoringServer, apiPath: string): Promise<Json | string> {
     const pods = await this.pods(program, server);
     return typeof pods === "string" ? pods : await this.#ask(program, server, pods[0], apiPath);
   }
 
   /** Asks one pod of each shard that runs. A pod without a shard, such as an agent in a DaemonSet, counts as one. */
-  async getFromShards(server: Server, apiPath: string): Promise<readonly (Json | string)[]> {
+  async getFromShards(server: MonitoringServer, apiPath: string): Promise<readonly (Json | string)[]> {
     const pods = await this.pods("prometheus", server);
     if (typeof pods === "string") return [pods];
-    const shards = new Map<string, Pod>();
+    const shards = new Map<string, ServerPod>();
     for (const pod of pods) {
       const shard = pod.metadata.labels?.[SHARD_LABEL] ?? pod.metadata.name;
       if (!shards.has(shard)) shards.set(shard, pod);
@@ -74,7 +74,10 @@ export class PodApis {
   }
 
   /** Returns the pods that run, or why there are none. */
-  async pods(program: Program, { metadata }: DeepReadonly<KubeObject>): Promise<readonly [Pod, ...Pod[]] | string> {
+  async pods(
+    program: ServerName,
+    { metadata }: DeepReadonly<KubeObject>,
+  ): Promise<readonly [ServerPod, ...ServerPod[]] | string> {
     const { client, signal } = this.#options;
     const { namespace = "", name } = metadata;
     const labelSelector = `app.kubernetes.io/name in (${program},${program}-agent),app.kubernetes.io/instance=${name}`;
@@ -84,7 +87,12 @@ export class PodApis {
     return first ? [first, ...others] : "none of its pods runs";
   }
 
-  async #ask(program: Program, { metadata, spec }: Server, pod: Pod, apiPath: string): Promise<Json | string> {
+  async #ask(
+    program: ServerName,
+    { metadata, spec }: MonitoringServer,
+    pod: ServerPod,
+    apiPath: string,
+  ): Promise<Json | string> {
     const { namespace = "" } = metadata;
     const path = `${spec?.routePrefix ?? ""}/${apiPath}`.replace(/^\/*/, "/").replaceAll("//", "/");
     const proxied = await this.#throughServer(

@@ -2,7 +2,7 @@
 import { isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { quoted } from "../../findings/index.ts";
 import type { SelectedObject, TitledReader } from "../../sidecar/index.ts";
-import { type Diagnosis, skipped } from "../diagnosis.ts";
+import { type DoctorResult, skipped } from "../diagnosis.ts";
 import type { PodApis } from "./pod-apis.ts";
 
 export const TAKES_A_WHILE = "a change can take three minutes to arrive";
@@ -16,11 +16,11 @@ const REMEDIES: readonly (readonly [error: RegExp, remedy: string])[] = [
   [/x509|tls/, "correct monitoring.tlsConfig in the chart"],
 ];
 
-export async function examineTarget(
+export async function examineScrape(
   { title, resource, object: { metadata } }: SelectedObject,
   reader: TitledReader,
   apis: PodApis,
-): Promise<Diagnosis> {
+): Promise<DoctorResult> {
   const check = "scrape";
   const pool = `${resource === "podmonitors" ? "podMonitor" : "serviceMonitor"}/${metadata.namespace}/${metadata.name}/0`;
   const answers = await apis.getFromShards(
@@ -55,7 +55,7 @@ function whyIncomplete(answers: readonly (Json | string)[], { spec }: TitledRead
 }
 
 interface Alerting {
-  readonly diagnosis: Diagnosis;
+  readonly diagnosis: DoctorResult;
   /** The hosts of the Alertmanagers that Prometheus has discovered. */
   readonly hosts: readonly string[];
 }
@@ -83,8 +83,8 @@ function hostOf(url: string): string | undefined {
 }
 
 /** Yields a skipped check for each kind of alert relabeling: it can change or drop an alert, and its rules may be in a Secret. */
-export function* examineRelabeling({ title, spec }: TitledReader): Generator<Diagnosis> {
-  const unchecked = (field: string): Diagnosis =>
+export function* examineRelabeling({ title, spec }: TitledReader): Generator<DoctorResult> {
+  const unchecked = (field: string): DoctorResult =>
     skipped("alerting", `cannot check whether the ${field} of ${title} change or drop the alerts`);
   if (spec?.additionalAlertRelabelConfigs) yield unchecked("additionalAlertRelabelConfigs");
   if (spec?.alerting?.alertmanagers?.some(({ alertRelabelings }) => alertRelabelings?.length))

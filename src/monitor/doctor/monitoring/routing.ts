@@ -1,10 +1,10 @@
 // Applies the routes and inhibit rules of an Alertmanager's loaded configuration to an alert, as Alertmanager does.
 import { isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
 
-export type Labels = Readonly<Record<string, string>>;
+export type LabelMap = Readonly<Record<string, string>>;
 
 /** Returns the receivers that get the alert and have an integration. Throws for a pattern that JavaScript cannot read. */
-export function receiversOf(config: Json, alert: Labels): readonly string[] {
+export function receiversOf(config: Json, alert: LabelMap): readonly string[] {
   const sending = recordsIn(config["receivers"]).filter((receiver) =>
     Object.keys(receiver).some((key) => key.endsWith("_configs")),
   );
@@ -13,7 +13,7 @@ export function receiversOf(config: Json, alert: Labels): readonly string[] {
 }
 
 /** Returns the receivers at the end of a route. The first child that matches takes the alert, unless it has `continue`. */
-function follow(route: Json, alert: Labels, inherited: string): readonly string[] {
+function follow(route: Json, alert: LabelMap, inherited: string): readonly string[] {
   const receiver = typeof route["receiver"] === "string" ? route["receiver"] : inherited;
   const found: string[] = [];
   for (const child of recordsIn(route["routes"]).filter((one) => ruleMatches(one, "", alert))) {
@@ -23,7 +23,7 @@ function follow(route: Json, alert: Labels, inherited: string): readonly string[
   return found.length > 0 ? found : [receiver];
 }
 
-export function isInhibited(config: Json, source: Labels, target: Labels): boolean {
+export function isInhibited(config: Json, source: LabelMap, target: LabelMap): boolean {
   return recordsIn(config["inhibit_rules"]).some((rule) => {
     const equal = Array.isArray(rule["equal"]) ? rule["equal"].map(String) : [];
     return (
@@ -37,7 +37,7 @@ export function isInhibited(config: Json, source: Labels, target: Labels): boole
 const MATCHER = /^\s*"?([^\s"=!~]+)"?\s*(=~|!~|!=|=)\s*(.*?)\s*$/s;
 
 /** Whether all matchers of a rule match. Alertmanager prints each of `matchers` as one string, and keeps `match` and `match_re`. */
-function ruleMatches(rule: Json, prefix: string, alert: Labels): boolean {
+function ruleMatches(rule: Json, prefix: string, alert: LabelMap): boolean {
   const texts = rule[`${prefix}matchers`];
   const older = (key: string, operator: string): string[][] =>
     Object.entries(isRecord(rule[key]) ? rule[key] : {}).map(([label, value]) => [label, operator, String(value)]);

@@ -3,10 +3,10 @@ import { isRecord } from "../../../runtime/base/index.ts";
 import { keyOf } from "../../../runtime/kube/index.ts";
 import type { SelectedObject, TitledReader } from "../../sidecar/index.ts";
 import type { PodApis } from "./pod-apis.ts";
-import type { Labels } from "./routing.ts";
+import type { LabelMap } from "./routing.ts";
 
 /** Returns the labels that may route Stalewatch's alerts: the external labels of a Prometheus, overridden by those of the rules. */
-export async function sentLabels({ object }: SelectedObject, reader: TitledReader, apis: PodApis): Promise<Labels> {
+export async function sentLabels({ object }: SelectedObject, reader: TitledReader, apis: PodApis): Promise<LabelMap> {
   const rule = object.spec?.groups?.flatMap(({ rules = [] }) => rules).find(({ labels }) => labels?.["severity"]);
   const declared = declaredLabels(reader);
   const hasVariable = Object.values(declared).some((value) => value.includes("$"));
@@ -16,7 +16,7 @@ export async function sentLabels({ object }: SelectedObject, reader: TitledReade
 }
 
 /** Prometheus Operator adds a label that names the Prometheus, and drops that of the replica from alerts. */
-function declaredLabels({ metadata, spec }: TitledReader): Labels {
+function declaredLabels({ metadata, spec }: TitledReader): LabelMap {
   const own = spec?.prometheusExternalLabelName ?? "prometheus";
   const replica = spec?.replicaExternalLabelName ?? "prometheus_replica";
   const labels = { ...spec?.externalLabels, [own]: keyOf(metadata) };
@@ -24,13 +24,13 @@ function declaredLabels({ metadata, spec }: TitledReader): Labels {
 }
 
 /** Only Prometheus knows the value of a variable such as `$(SHARD)`. Returns no labels if it cannot be asked. */
-async function loadedLabels(reader: TitledReader, apis: PodApis): Promise<Labels> {
+async function loadedLabels(reader: TitledReader, apis: PodApis): Promise<LabelMap> {
   const answer = await apis.get("prometheus", reader, "api/v1/status/config");
   if (typeof answer === "string" || !isRecord(answer["data"])) return {};
   try {
     // The failsafe schema reads every value as a string.
     const config = parse(String(answer["data"]["yaml"]), { logLevel: "error", schema: "failsafe" }) as {
-      readonly global?: { readonly external_labels?: Labels };
+      readonly global?: { readonly external_labels?: LabelMap };
     };
     return config.global?.external_labels ?? {};
   } catch {

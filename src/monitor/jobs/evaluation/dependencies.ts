@@ -20,21 +20,21 @@ import { hasStarted, type LabelRef, lookupResources, seriesOf, stemOfEvent, type
  */
 export type Dependency = string;
 
-type Type = Pick<Resource, "group" | "kind">;
+type DependencyType = Pick<Resource, "group" | "kind">;
 
-export function byName(type: Type, ref: ObjectRef): Dependency {
+export function nameDependency(type: DependencyType, ref: ObjectRef): Dependency {
   return `${typeKey(type)} ${keyOf(ref)}`;
 }
 
-export function byOwner(type: Type, uid: string): Dependency {
+export function byOwner(type: DependencyType, uid: string): Dependency {
   return `${typeKey(type)} of ${uid}`;
 }
 
-export function byLabel(type: Type, { namespace, label, value }: LabelRef): Dependency {
+export function byLabel(type: DependencyType, { namespace, label, value }: LabelRef): Dependency {
   return `${typeKey(type)} ${namespace} ${label}=${value}`;
 }
 
-export function byType(type: Type): Dependency {
+export function byType(type: DependencyType): Dependency {
   return `${typeKey(type)} *`;
 }
 
@@ -65,7 +65,7 @@ function startedSeriesOf(job: DeepReadonly<Job>): string | undefined {
 
 function dependenciesOn(resource: Resource, object: DeepReadonly<KubeObject>, withLabels: boolean): Dependency[] {
   const { namespace = "", labels = {} } = object.metadata;
-  const all = [byName(resource, object.metadata)];
+  const all = [nameDependency(resource, object.metadata)];
   if (resource === lookupResources.nodes) all.push(byType(resource));
   const owner = typeKey(resource) === JOB ? startedSeriesOf(object as DeepReadonly<Job>) : controllerOf(object)?.uid;
   if (owner !== undefined) all.push(byOwner(resource, owner));

@@ -44,13 +44,13 @@ import {
 import { isSecondProblem, joinProblems } from "./two-problems.ts";
 
 /** An object, and the checks for its type. */
-export interface Subject<T extends KubeObject> {
+export interface CheckedObject<T extends KubeObject> {
   readonly resource: Pick<Resource, "group" | "version" | "kind">;
   readonly object: DeepReadonly<T>;
   readonly order: readonly CheckStage<T>[];
 }
 
-export interface Evaluation {
+export interface ObjectResult {
   /** Undefined if the object is healthy. */
   readonly finding: Finding | undefined;
   /** When the result may change although no object changes, wall time in milliseconds. */
@@ -67,16 +67,16 @@ export interface Evaluation {
  * Pure, except that `cluster` remembers since when it observed states without an API timestamp.
  */
 export function evaluateObject<T extends KubeObject>(
-  subject: Subject<T>,
+  subject: CheckedObject<T>,
   cluster: ClusterView,
   now: number,
   rules: ThresholdRules = [],
-): Evaluation {
+): ObjectResult {
   const { object, order } = subject;
   const times: (number | undefined)[] = [];
   const young: RawFinding[] = [];
   let pending: Finding | undefined;
-  let lostNode: Judged | undefined;
+  let lostNode: CheckMatch | undefined;
   let isWhole = true;
   const context = { subject, cluster, now, rules, young, times };
   for (const stage of stagesOf(order, object, cluster)) {
@@ -95,15 +95,15 @@ export function evaluateObject<T extends KubeObject>(
   return { finding: lostNode?.finding ?? pending, dueAt: nextAfter(now, times), isWhole };
 }
 
-interface Judged {
+interface CheckMatch {
   readonly check: Pick<CheckInfo, "id">;
   readonly raw: RawFinding;
   readonly thresholds: AgeThresholds;
   readonly finding: Finding;
 }
 
-interface Pass<T extends KubeObject> {
-  readonly subject: Subject<T>;
+interface CheckContext<T extends KubeObject> {
+  readonly subject: CheckedObject<T>;
   readonly cluster: ClusterView;
   readonly now: number;
   readonly rules: ThresholdRules;
@@ -113,7 +113,7 @@ interface Pass<T extends KubeObject> {
   readonly times: (number | undefined)[];
 }
 
-function firstFinding<T extends KubeObject>(stage: CheckStage<T>, context: Pass<T>): Judged | undefined {
+function firstFinding<T extends KubeObject>(stage: CheckStage<T>, context: CheckContext<T>): CheckMatch | undefined {
   const { subject, cluster, now, rules, young, times } = context;
   const { object } = subject;
   for (const check of stage.checks) {
@@ -137,7 +137,11 @@ function firstFinding<T extends KubeObject>(stage: CheckStage<T>, context: Pass<
   return undefined;
 }
 
-function bothProblems<T extends KubeObject>(first: Judged, after: CheckStage<T>, context: Pass<T>): Finding {
+function bothProblems<T extends KubeObject>(
+  first: CheckMatch,
+  after: CheckStage<T>,
+  context: CheckContext<T>,
+): Finding {
   const { object, order } = context.subject;
   for (const stage of after.partial ? order.slice(order.indexOf(after) + 1) : []) {
     const other = stage.partial && stage.applies(object, context.cluster) ? firstFinding(stage, context) : undefined;
@@ -146,14 +150,14 @@ function bothProblems<T extends KubeObject>(first: Judged, after: CheckStage<T>,
   return first.finding;
 }
 
-function withEarlyWarning(raw: RawFinding, { id }: Judged["check"], rules: ThresholdRules): RawFinding {
+function withEarlyWarning(raw: RawFinding, { id }: CheckMatch["check"], rules: ThresholdRules): RawFinding {
   if (!raw.earlyWarning || rules.some(({ check, isAgeOnly }) => isAgeOnly && check === id)) return raw;
   const { pendingUntilMs: _, ...rest } = raw;
   return { ...rest, ...raw.earlyWarning, thresholds: warningAfter(0) };
 }
 
 /** Whether this finding ends the evaluation. After a lost node, only one that was a warning at its last heartbeat does. */
-function isFinal({ raw, thresholds, finding }: Judged, lostNode: Judged | undefined): boolean {
+function isFinal({ raw, thresholds, finding }: CheckMatch, lostNode: CheckMatch | undefined): boolean {
   if (finding.state === "pending" || raw.isNodeLost) return false;
   if (!lostNode) return true;
   return finding.severity !== "info" && severityAt(lostNode.raw.sinceMs - raw.sinceMs, thresholds) !== undefined;
@@ -178,7 +182,7 @@ function thresholdsOf<T extends KubeObject>(
 }
 
 function isLastToObserve<T extends KubeObject>(
-  check: Judged["check"],
+  check: CheckMatch["check"],
   stage: CheckStage<T>,
   order: readonly CheckStage<T>[],
 ): boolean {
@@ -198,7 +202,7 @@ function* stagesOf<T extends KubeObject>(
   }
 }
 
-interface Circumstances {
+interface FindingInputs {
   readonly cluster: ClusterView;
   readonly now: number;
   readonly thresholds: AgeThresholds;
@@ -213,10 +217,10 @@ const HEADLINES: Readonly<Record<FindingState, string>> = {
 };
 
 function toFinding<T extends KubeObject>(
-  { resource, object }: Subject<T>,
+  { resource, object }: CheckedObject<T>,
   check: Check<T>,
   raw: RawFinding,
-  { cluster, now, thresholds, silence }: Circumstances,
+  { cluster, now, thresholds, silence }: FindingInputs,
 ): Finding {
   const { namespace = "", name, uid } = object.metadata;
   const { kind } = resource;

@@ -24,7 +24,15 @@ import {
   stemOf,
   typeOfOwner,
 } from "../../objects/index.ts";
-import { byLabel, byName, byOwner, byType, type Dependency, eventsAbout, eventsByStem } from "./dependencies.ts";
+import {
+  byLabel,
+  nameDependency,
+  byOwner,
+  byType,
+  type Dependency,
+  eventsAbout,
+  eventsByStem,
+} from "./dependencies.ts";
 import { newestTimeIn, type ObservedStates, type StateObservation } from "./observed-states.ts";
 import type { RememberedEvents } from "./remembered-events.ts";
 import type { RunMemory } from "./run-memory.ts";
@@ -50,8 +58,8 @@ export class EvaluationView implements ClusterView {
   readonly #dependencies: Set<Dependency> = new Set();
   /** The other Jobs of the series, and their pods. */
   readonly #siblings: Set<Dependency> = new Set();
-  #pods: Owned<Pod> | undefined;
-  #jobs: Owned<Job> | undefined;
+  #pods: OwnedList<Pod> | undefined;
+  #jobs: OwnedList<Job> | undefined;
   #knowsPods: boolean;
 
   constructor(object: DeepReadonly<KubeObject>, parts: ViewParts) {
@@ -139,7 +147,7 @@ export class EvaluationView implements ClusterView {
   }
 
   find<T extends KubeObject>(resource: Resource<T>, ref: ObjectRef): DeepReadonly<T> | null | undefined {
-    this.#dependencies.add(byName(resource, ref));
+    this.#dependencies.add(nameDependency(resource, ref));
     return this.#parts.objects.find(resource, ref, this.gaps);
   }
 
@@ -173,8 +181,8 @@ export class EvaluationView implements ClusterView {
     const { namespace } = object.metadata;
     const found = this.#parts.objects.ownerOf(object);
     // The owner may have no namespace.
-    if (!found?.metadata.namespace) this.#dependencies.add(byName(typeOfOwner(owner), { name: owner.name }));
-    if (namespace) this.#dependencies.add(byName(typeOfOwner(owner), { namespace, name: owner.name }));
+    if (!found?.metadata.namespace) this.#dependencies.add(nameDependency(typeOfOwner(owner), { name: owner.name }));
+    if (namespace) this.#dependencies.add(nameDependency(typeOfOwner(owner), { namespace, name: owner.name }));
     return found;
   }
 
@@ -193,7 +201,7 @@ function runEventsOf({ metadata: { namespace = "", name } }: DeepReadonly<Job>):
   return eventsByStem(namespace, stemOf(name));
 }
 
-interface Owned<T> {
+interface OwnedList<T> {
   readonly owner: string;
   readonly list: readonly DeepReadonly<T>[];
 }

@@ -16,7 +16,7 @@ import { removedJobOrder } from "../../checks/index.ts";
 import { type Finding, OBSERVED, type ThresholdRules } from "../../findings/index.ts";
 import { type ClusterView, type ReadGap, type ObjectReader, typeOfOwner, waitingPods } from "../../objects/index.ts";
 import { Dependencies, type Dependency, isAboutSuspect } from "./dependencies.ts";
-import { evaluateObject, type Evaluation } from "./evaluate-object.ts";
+import { evaluateObject, type ObjectResult } from "./evaluate-object.ts";
 import type { EvaluatedType } from "./evaluated-types.ts";
 import { EvaluationView } from "./evaluation-view.ts";
 import { type ObservedStates, StateObservation } from "./observed-states.ts";
@@ -96,12 +96,12 @@ export class Evaluator {
     this.#heldBack.delete(key);
     if (finding && this.#isUnknown(object, view)) return undefined;
     if (view.gaps.some(({ waitUntil }) => waitUntil !== undefined)) this.#heldBack.set(key, object);
-    if (finding) this.#options.findings.firstSights?.note(finding, object, now);
+    if (finding) this.#options.findings.startupProblems?.note(finding, object, now);
     return this.#publish(key, { finding, dueAt }, view.gaps);
   }
 
   /** The failure of a removed Job stays while its successor with the same name runs. */
-  #withPredecessor(object: DeepReadonly<KubeObject>, own: Evaluation, view: ClusterView, now: number): Evaluation {
+  #withPredecessor(object: DeepReadonly<KubeObject>, own: ObjectResult, view: ClusterView, now: number): ObjectResult {
     const key = keyOf(object.metadata);
     const kept = this.runs.keptJob(key);
     if (kept?.metadata.uid === object.metadata.uid) {
@@ -114,7 +114,7 @@ export class Evaluator {
   }
 
   /** Returns undefined if the failure of the Job with this key has ended. */
-  #evaluateRemoved(key: string, view: ClusterView, now: number): Evaluation | undefined {
+  #evaluateRemoved(key: string, view: ClusterView, now: number): ObjectResult | undefined {
     const removed = this.runs.removedJob(key, view, now);
     const subject = removed && { resource: resources.jobs, object: removed.job, order: removedJobOrder };
     const evaluation = subject && evaluateObject(subject, view, now, this.#options.thresholds);
@@ -127,7 +127,11 @@ export class Evaluator {
   }
 
   /** While a lookup runs, the last finding stays. Returns when to evaluate the object again. */
-  #publish(key: string, { finding, dueAt }: Omit<Evaluation, "isWhole">, gaps: readonly ReadGap[]): number | undefined {
+  #publish(
+    key: string,
+    { finding, dueAt }: Omit<ObjectResult, "isWhole">,
+    gaps: readonly ReadGap[],
+  ): number | undefined {
     const waits = gaps.flatMap(({ waitUntil }) => waitUntil ?? []);
     if (waits.length > 0) return Math.min(...waits);
     const known = this.#options.once && finding?.sinceSource === OBSERVED ? withoutAge(finding) : finding;

@@ -54,9 +54,9 @@ export function holdPolicyOf(
 }
 
 /** Whether an event is a step that a healthy object takes from the state that is known. */
-type Continuation = (known: DeepReadonly<KubeObject>, event: RoutineEvent) => boolean;
+type RoutineTest = (known: DeepReadonly<KubeObject>, event: RoutineEvent) => boolean;
 
-function continuationOf(resource: Resource, { jobs }: HoldingOptions): Continuation | undefined {
+function continuationOf(resource: Resource, { jobs }: HoldingOptions): RoutineTest | undefined {
   // The objects of each type have its fields.
   if (resource === resources.pods) return (pod, event) => podContinues(pod as DeepReadonly<Pod>, event, jobs);
   if (resource === resources.jobs) return (job, event) => jobContinues(job as DeepReadonly<Job>, event);

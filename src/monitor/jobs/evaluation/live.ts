@@ -8,11 +8,11 @@ import { FindingLog } from "./finding-log.ts";
 import {
   hasEvaluatedFirstLists,
   isEvaluatingFirstLists,
-  type JobsEvaluator,
-  jobsEvaluators,
+  type NamespaceEvaluator,
+  namespaceEvaluators,
   type LiveOptions,
   readOnlyMeter,
-} from "./groups.ts";
+} from "./namespace-evaluators.ts";
 import { LookupReader } from "./lookups.ts";
 import { Findings } from "./open-findings.ts";
 import { OwnerLabels, type OwnerLabelsOptions } from "./owner-labels.ts";
@@ -26,7 +26,7 @@ export class LiveEvaluation implements JobsEvaluation {
   readonly #lookups: LookupReader;
   readonly #savedStates: SavedStates | undefined;
   /** One per namespace, or one for all. */
-  readonly #evaluators: readonly JobsEvaluator[];
+  readonly #evaluators: readonly NamespaceEvaluator[];
 
   /** Throws `BAD_FEATURE_GATE`. */
   constructor(source: WatchedSource, options: LiveOptions, env: Env) {
@@ -42,7 +42,7 @@ export class LiveEvaluation implements JobsEvaluation {
       this.#evaluators.flatMap(({ evaluation }) => [...evaluation.lineages(matches)]);
     const ownerLabels = keys.length > 0 ? new OwnerLabels({ keys, lineages, client, namespaces, env }) : undefined;
     const parts = { findings, findingLog, lookups, ownerLabels, savedStates, env };
-    this.#evaluators = jobsEvaluators(source, options, parts);
+    this.#evaluators = namespaceEvaluators(source, options, parts);
     const readOnly = { ...env, meter: readOnlyMeter(env.meter) };
     const evaluate: SourceTask["run"] = async ({ signal }) => {
       const groups = new Supervisor(signal);

@@ -15,7 +15,7 @@ export interface Lookup {
 }
 
 /** Lookups that one list answers. They differ only in their values and namespaces. */
-export interface Batch {
+export interface LookupBatch {
   readonly lookups: readonly [Lookup, ...Lookup[]];
   /** The namespace to list. Undefined lists all. */
   readonly namespace: string | undefined;
@@ -46,13 +46,13 @@ export class LookupQueue {
   }
 
   /** Queues a batch again whose list exceeded `maxPages`. Its lookups then get narrower lists. */
-  putBack({ lookups, namespace, maxPages }: Batch): void {
+  putBack({ lookups, namespace, maxPages }: LookupBatch): void {
     this.#needed.set(familyOf({ ...lookups[0], namespace }), 2 * maxPages);
     for (const lookup of lookups) this.add(lookup);
   }
 
   /** Returns one lookup, a family if it is large enough, or the families of all namespaces if they are many. */
-  take(): Batch | undefined {
+  take(): LookupBatch | undefined {
     const [next] = this.#families;
     const [first] = next?.[1] ?? [];
     if (!next || !first) {
@@ -77,7 +77,7 @@ export class LookupQueue {
     return by === "stem" || size >= (this.#needed.get(family) ?? BATCH_FROM);
   }
 
-  #takeCluster(first: Lookup): Batch | undefined {
+  #takeCluster(first: Lookup): LookupBatch | undefined {
     if (!this.#mayListCluster || this.#families.size === 1) return undefined;
     const cluster = familyOf({ ...first, namespace: undefined });
     const families = [...this.#families].filter(([family]) => family.endsWith(cluster));

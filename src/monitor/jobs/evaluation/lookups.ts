@@ -41,11 +41,11 @@ import {
 } from "../../objects/index.ts";
 import { cachedScope, type CacheReader, describeUndecodable, pluralOf, type UnreadParts } from "../../sources/index.ts";
 import { lookupsTotal } from "../metrics.ts";
-import { byLabel, byName, byType, type Dependency, eventsAbout, eventsByStem } from "./dependencies.ts";
-import { type Batch, type Lookup, LookupQueue } from "./lookup-queue.ts";
+import { byLabel, nameDependency, byType, type Dependency, eventsAbout, eventsByStem } from "./dependencies.ts";
+import { type LookupBatch, type Lookup, LookupQueue } from "./lookup-queue.ts";
 
 /** A consumer of lookups. It is notified when a result arrives or changes. */
-export interface LookupUser {
+export interface LookupConsumer {
   /** Whether an object that looks wrong still needs this result. If not, the result is dropped instead of refreshed. */
   hasSuspect(dependency: Dependency): boolean;
   changed(dependency: Dependency): void;
@@ -60,7 +60,7 @@ export interface LookupReaderOptions {
   readonly once?: boolean;
 }
 
-type Answer = { readonly objects: readonly DeepReadonly<KubeObject>[] } | { readonly note: string };
+type LookupAnswer = { readonly objects: readonly DeepReadonly<KubeObject>[] } | { readonly note: string };
 
 /** An evaluation waits this long for an answer before it does without. */
 const WAIT_MS = 10_000;
@@ -85,14 +85,14 @@ export class LookupReader {
   readonly #clock: Clock;
   readonly #log: Env["log"];
   readonly #reads: Family<keyof typeof lookupsTotal.labels, Counter>;
-  readonly #users: LookupUser[] = [];
-  readonly #answers: Map<Dependency, { readonly lookup: Lookup; readonly answer: Answer }> = new Map();
+  readonly #users: LookupConsumer[] = [];
+  readonly #answers: Map<Dependency, { readonly lookup: Lookup; readonly answer: LookupAnswer }> = new Map();
   /** Lookups without an answer, and when each was first requested (wall time). */
   readonly #pending: Map<Dependency, { readonly lookup: Lookup; readonly since: number }> = new Map();
   readonly #queues: Map<string, LookupQueue> = new Map();
   readonly #reading: Map<string, Promise<void>> = new Map();
   /** Answers for whole types and namespaces that cannot be read, and until when (monotonic time). */
-  readonly #unreadable: Map<string, { readonly answer: Answer; readonly until: number }> = new Map();
+  readonly #unreadable: Map<string, { readonly answer: LookupAnswer; readonly until: number }> = new Map();
   readonly #failures: Map<string, { readonly error: string; readonly namespace: string | undefined }> = new Map();
   #signal: AbortSignal | undefined;
   /** Why no more lookups are answered. */
@@ -107,7 +107,7 @@ export class LookupReader {
     this.#reads = env.meter.counter(lookupsTotal);
   }
 
-  addUser(user: LookupUser): void {
+  addUser(user: LookupConsumer): void {
     this.#users.push(user);
   }
 
@@ -199,12 +199,12 @@ export class LookupReader {
   }
 
   /** Returns the number of requests. */
-  async #read(batch: Batch, queue: LookupQueue, signal: AbortSignal): Promise<number> {
+  async #read(batch: LookupBatch, queue: LookupQueue, signal: AbortSignal): Promise<number> {
     const [{ resource: type }] = batch.lookups;
     const { group, resource } = type;
     const count = (result: "success" | "forbidden" | "not_served" | "error"): void =>
       this.#reads.labels({ group, resource, result }).inc();
-    const matches = new Matches(batch);
+    const matches = new BatchAnswers(batch);
     let pages = 0;
     try {
       for await (const page of this.#client.list(type, { ...listScope(batch), signal })) {
@@ -226,14 +226,14 @@ export class LookupReader {
     }
   }
 
-  #tooLong(batch: Batch, queue: LookupQueue): void {
+  #tooLong(batch: LookupBatch, queue: LookupQueue): void {
     if (batch.lookups[0].by !== "stem" || batch.namespace === undefined) return queue.putBack(batch);
     // No selector matches a part of a name, so there is no shorter list.
     const note = `did not read the events of deleted pods: namespace ${batch.namespace} has too many events`;
     for (const lookup of batch.lookups) this.#answer(lookup, { note });
   }
 
-  #failed({ lookups, namespace }: Batch, error: unknown): void {
+  #failed({ lookups, namespace }: LookupBatch, error: unknown): void {
     const [{ resource }] = lookups;
     if (isNotFound(error)) return this.#answerAll(lookups, typeKey(resource), { objects: [] });
     const isDenied = isForbidden(error);
@@ -248,12 +248,12 @@ export class LookupReader {
   }
 
   /** The answer holds for every lookup of the type, or of the type in one namespace. */
-  #answerAll(lookups: readonly Lookup[], key: string, answer: Answer): void {
+  #answerAll(lookups: readonly Lookup[], key: string, answer: LookupAnswer): void {
     this.#unreadable.set(key, { answer, until: this.#clock.monotonic() + RETRY_MS });
     for (const lookup of lookups) this.#answer(lookup, answer);
   }
 
-  #unreadableAnswer({ resource, namespace }: Lookup): Answer | undefined {
+  #unreadableAnswer({ resource, namespace }: Lookup): LookupAnswer | undefined {
     if (isSecret(resource)) return { note: NEVER_READS_SECRETS };
     if (this.#gaveUp !== undefined) return { note: cannotList(resource, this.#gaveUp) };
     const type = typeKey(resource);
@@ -261,7 +261,7 @@ export class LookupReader {
     return known && known.until > this.#clock.monotonic() ? known.answer : undefined;
   }
 
-  #answer(lookup: Lookup, answer: Answer): void {
+  #answer(lookup: Lookup, answer: LookupAnswer): void {
     const dependency = dependencyOf(lookup);
     const before = this.#answers.get(dependency)?.answer;
     this.#pending.delete(dependency);
@@ -275,13 +275,13 @@ function cannotList(resource: Resource, why: string): string {
   return `cannot list ${pluralOf(resource)}: ${why}`;
 }
 
-function fingerprint(answer: Answer): string {
+function fingerprint(answer: LookupAnswer): string {
   if ("note" in answer) return answer.note;
   return answer.objects.map(({ metadata }) => `${metadata.uid}@${metadata.resourceVersion}`).join(" ");
 }
 
 function dependencyOf({ resource, namespace = "", by, label = "", value }: Lookup): Dependency {
-  if (by === "name") return byName(resource, { namespace, name: value });
+  if (by === "name") return nameDependency(resource, { namespace, name: value });
   if (by === "type") return byType(resource);
   if (by === "stem") return eventsByStem(namespace, value);
   return by === "label" ? byLabel(resource, { namespace, label, value }) : eventsAbout(value);
@@ -295,7 +295,7 @@ function lookupScope({ namespace, by, label, value }: Lookup): Scope {
   return { ...scope, fieldSelector: `${field}=${value.replace(/[\\,=]/g, String.raw`\$&`)}` };
 }
 
-function listScope({ lookups, namespace }: Batch): Scope {
+function listScope({ lookups, namespace }: LookupBatch): Scope {
   const [first] = lookups;
   if (first.by === "stem") {
     return omitUndefined({ namespace, fieldSelector: ROUTINE_REASONS.map((reason) => `reason!=${reason}`).join(",") });
@@ -304,11 +304,11 @@ function listScope({ lookups, namespace }: Batch): Scope {
 }
 
 /** Keeps only the objects of a list that its lookups ask for, so that a long list needs no more memory. */
-class Matches {
-  readonly #batch: Batch;
+class BatchAnswers {
+  readonly #batch: LookupBatch;
   readonly #answers: Map<string, { objects: DeepReadonly<KubeObject>[] } | { note: string }>;
 
-  constructor(batch: Batch) {
+  constructor(batch: LookupBatch) {
     this.#batch = batch;
     this.#answers = new Map(
       batch.lookups.map(({ namespace, value }) => [this.#keyOf(namespace, value), { objects: [] }]),
@@ -328,7 +328,7 @@ class Matches {
     }
   }
 
-  answerTo({ namespace, value }: Lookup): Answer {
+  answerTo({ namespace, value }: Lookup): LookupAnswer {
     return this.#answers.get(this.#keyOf(namespace, value)) ?? { objects: [] };
   }
 

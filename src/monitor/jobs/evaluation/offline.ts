@@ -28,7 +28,7 @@ export interface OfflineEvaluationOptions extends Pick<
 }
 
 /** Keys of the objects of one type and when each is due. */
-interface Schedule {
+interface DueObjects {
   readonly evaluator: Evaluator;
   readonly due: KeyedHeap<string>;
   /** The objects whose time in `due` is later than it should be, and that time. */
@@ -64,7 +64,7 @@ export function pauseAfter(length: number): number {
 export class OfflineEvaluation implements JobsEvaluation {
   readonly findings: Findings;
   readonly #snapshot: ClusterSnapshot;
-  readonly #schedules: readonly Schedule[];
+  readonly #schedules: readonly DueObjects[];
 
   constructor(snapshot: ClusterSnapshot, { types, objects = snapshot, ...others }: OfflineEvaluationOptions) {
     this.#snapshot = snapshot;
@@ -119,7 +119,7 @@ export class OfflineEvaluation implements JobsEvaluation {
     }
   }
 
-  #longestListAround({ evaluator: { type } }: Schedule, key: string): number {
+  #longestListAround({ evaluator: { type } }: DueObjects, key: string): number {
     const object = this.#snapshot.find(type.resource, refOf(key));
     return object ? this.#snapshot.longestListAround(type.resource, object) : 0;
   }
@@ -157,7 +157,7 @@ export class OfflineEvaluation implements JobsEvaluation {
     return this.#schedules.flatMap(({ evaluator }) => Array.from(evaluator.runs.kept(), ({ job }) => job));
   }
 
-  #evaluate(schedule: Schedule, key: string, now: number): void {
+  #evaluate(schedule: DueObjects, key: string, now: number): void {
     const { evaluator, due, postponed } = schedule;
     const { type } = evaluator;
     const object = this.#snapshot.find(type.resource, refOf(key));
@@ -176,7 +176,7 @@ export class OfflineEvaluation implements JobsEvaluation {
 
 /** Returns the objects to evaluate after a change. The dependents of a long list are looked up later, once for many changes. */
 function* affectedBy(
-  { evaluator, changed }: Schedule,
+  { evaluator, changed }: DueObjects,
   [resource, object]: ChangedObject,
   length: number,
   now: number,
@@ -196,14 +196,14 @@ function* affectedBy(
   }
 }
 
-function setPostponed({ due, postponed }: Schedule, key: string, at: number): void {
+function setPostponed({ due, postponed }: DueObjects, key: string, at: number): void {
   if (at >= (postponed.get(key) ?? Number.POSITIVE_INFINITY)) return;
   postponed.set(key, at);
   due.set(key, at);
 }
 
 /** Makes the dependents of the changes that were postponed until `until` due at `now`. */
-function releaseChanges(schedule: Schedule, until: number, now: number): void {
+function releaseChanges(schedule: DueObjects, until: number, now: number): void {
   const { evaluator, changed } = schedule;
   for (let next = changed.peek(); next && next.order <= until; next = changed.peek()) {
     changed.pop();

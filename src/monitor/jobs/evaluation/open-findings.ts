@@ -31,14 +31,14 @@ import {
   stuckObjects,
   stuckSince,
 } from "../metrics.ts";
-import { FirstSights } from "./first-sights.ts";
+import { StartupProblems } from "./startup-problems.ts";
 
-type ResourceType = Pick<Resource, "group" | "version" | "resource">;
+type FindingType = Pick<Resource, "group" | "version" | "resource">;
 
 /** Holds the current finding of each object, and publishes the metrics about stuck objects. Healthy objects have no entry and no series. */
 export class Findings {
   /** Undefined except in a sidecar. */
-  readonly firstSights: FirstSights | undefined;
+  readonly startupProblems: StartupProblems | undefined;
   readonly #byType: Map<string, TypeFindings> = new Map();
   readonly #since: Readonly<Record<"stuck" | "failed", Family<keyof typeof stuckSince.labels, Gauge>>>;
   readonly #info: Family<keyof typeof findingInfo.labels, Gauge>;
@@ -51,8 +51,8 @@ export class Findings {
 
   /** `startMs` is the wall time at which the sidecar started. */
   constructor(env: Pick<Env, "meter">, rules: ThresholdRules = [], startMs?: number) {
-    this.firstSights = startMs === undefined ? undefined : new FirstSights(startMs);
-    if (this.firstSights) env.meter.gauge(checkStart).labels({}).set(this.firstSights.startSeconds);
+    this.startupProblems = startMs === undefined ? undefined : new StartupProblems(startMs);
+    if (this.startupProblems) env.meter.gauge(checkStart).labels({}).set(this.startupProblems.startSeconds);
     this.#since = { stuck: env.meter.gauge(stuckSince), failed: env.meter.gauge(failedSince) };
     this.#info = env.meter.gauge(findingInfo);
     this.#deleted = env.meter.gauge(failedDeleted);
@@ -72,7 +72,7 @@ export class Findings {
   }
 
   /** Returns the findings of one resource type. */
-  of(type: ResourceType): TypeFindings {
+  of(type: FindingType): TypeFindings {
     const create = (): TypeFindings => new TypeFindings((before, after) => this.#publish(type, before, after));
     return getOrCreate(this.#byType, resourceName(type), create);
   }
@@ -112,7 +112,7 @@ export class Findings {
     this.#areCausesLinked = true;
   }
 
-  #publish(type: ResourceType, before: Finding | undefined, after: Finding | undefined): void {
+  #publish(type: FindingType, before: Finding | undefined, after: Finding | undefined): void {
     if (before !== after) this.#areCausesLinked = false;
     if (before) this.#all.delete(before);
     if (after) this.#all.add(after);
@@ -121,7 +121,7 @@ export class Findings {
     if (after) this.#count(type, after, 1);
   }
 
-  #count({ resource }: ResourceType, finding: Finding, by: 1 | -1): void {
+  #count({ resource }: FindingType, finding: Finding, by: 1 | -1): void {
     const { check, reason, state } = finding;
     if (state !== "stuck" && state !== "failed") return;
     const { namespace } = finding.object;
@@ -132,7 +132,7 @@ export class Findings {
     else if (finding.since !== null) {
       this.#since[state]
         .labels(labels)
-        .set(this.firstSights?.sinceSecondsOf(finding) ?? Date.parse(finding.since) / 1_000);
+        .set(this.startupProblems?.sinceSecondsOf(finding) ?? Date.parse(finding.since) / 1_000);
     }
     if (finding.severity === "info" || finding.causedBy) return;
     const info = { ...labels, message: messageLabel(finding.message) };

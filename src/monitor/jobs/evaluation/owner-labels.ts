@@ -3,15 +3,15 @@ import type { DeepReadonly, KubeObject } from "../../../runtime/kube/index.ts";
 import { exportedLabelName, type Finding, needsAttention, ownerLabelValue } from "../../findings/index.ts";
 import { type ReadGap, lookupResources } from "../../objects/index.ts";
 import { findingLabelsWith } from "../metrics.ts";
-import { byName, type Dependency } from "./dependencies.ts";
+import { nameDependency, type Dependency } from "./dependencies.ts";
 import { LookupReader, type LookupReaderOptions } from "./lookups.ts";
 
 /** A finding, with its object and then the cached owners above that, the nearest first. */
-export type Lineage = readonly [Finding, readonly DeepReadonly<KubeObject>[]];
+export type OwnerChain = readonly [Finding, readonly DeepReadonly<KubeObject>[]];
 
 export interface OwnerLabelsOptions extends Pick<LookupReaderOptions, "client" | "namespaces"> {
   readonly keys: readonly string[];
-  readonly lineages: (matches: (finding: Finding) => boolean) => Iterable<Lineage>;
+  readonly lineages: (matches: (finding: Finding) => boolean) => Iterable<OwnerChain>;
   readonly env: Env;
 }
 
@@ -64,7 +64,7 @@ export class OwnerLabels {
   }
 
   /** The findings share one alert, so a label in which they differ is empty. Returns undefined while a namespace is being read. */
-  #sharedBy(lineages: readonly Lineage[]): LabelValues<string> | undefined {
+  #sharedBy(lineages: readonly OwnerChain[]): LabelValues<string> | undefined {
     const shared: Record<string, string> = {};
     for (const [finding, objects] of lineages) {
       Object.assign(shared, ownerOf(finding));
@@ -87,7 +87,7 @@ export class OwnerLabels {
   #ofNamespace(name: string): readonly DeepReadonly<KubeObject>[] | undefined {
     if (name === "") return [];
     const resource = lookupResources.namespaces;
-    this.#wanted.add(byName(resource, { name }));
+    this.#wanted.add(nameDependency(resource, { name }));
     const gaps: ReadGap[] = [];
     const found = this.#namespaces.read({ resource, namespace: undefined, by: "name", value: name }, gaps);
     return found ?? (gaps.some(({ waitUntil }) => waitUntil !== undefined) ? undefined : []);

@@ -31,7 +31,7 @@ import { type CheckOptions, Evaluator, type EvaluatorOptions } from "./evaluator
 import { holdPolicyOf } from "./holding.ts";
 import { type LookupReader, ObjectsWithLookups } from "./lookups.ts";
 import type { Findings } from "./open-findings.ts";
-import type { Lineage } from "./owner-labels.ts";
+import type { OwnerChain } from "./owner-labels.ts";
 import type { SavedStates } from "./saved-states.ts";
 
 /** Time alone can change a finding. Each reconcile sets the actual delay. */
@@ -66,7 +66,7 @@ export interface EvaluationControllersOptions extends CheckOptions, Pick<Evaluat
 type Enqueue = (key: string) => void;
 
 /** What evaluates one resource type. */
-interface Running {
+interface TypeEvaluation {
   readonly evaluator: Evaluator;
   readonly direct: DirectEvaluation;
   readonly controller: Controller<KubeObject, "NextThreshold">;
@@ -88,7 +88,7 @@ export class EvaluationControllers {
   readonly #env: Env;
   readonly #cached: CachedObjects;
   readonly #objects: ObjectReader;
-  readonly #running: Running[] = [];
+  readonly #running: TypeEvaluation[] = [];
   #owners = 0;
 
   constructor(options: EvaluationControllersOptions) {
@@ -156,7 +156,7 @@ export class EvaluationControllers {
   }
 
   /** The findings about its own objects that match. A failed Job that its TTL has removed counts with its last state. */
-  *lineages(matches: (finding: Finding) => boolean): Generator<Lineage> {
+  *lineages(matches: (finding: Finding) => boolean): Generator<OwnerChain> {
     for (const { type, runs } of this.#running.map(({ evaluator }) => evaluator)) {
       for (const finding of this.#options.findings.of(type.resource).all()) {
         if (!matches(finding)) continue;
@@ -205,7 +205,7 @@ export class EvaluationControllers {
       enqueue: (key) => controller.enqueue(key),
       clock,
     });
-    const controller: Running["controller"] = new Controller(nameOf(name), {
+    const controller: TypeEvaluation["controller"] = new Controller(nameOf(name), {
       for: source(type.resource),
       watches: [
         ...type.reads.map((resource) => {
@@ -215,7 +215,7 @@ export class EvaluationControllers {
             return evaluator.affectedBy(resource, object);
           });
         }),
-        ...(isAwaited(type.resource)
+        ...(isJobsOrPods(type.resource)
           ? []
           : [defineWatch(source(type.resource), (object) => this.#evaluateOthers(type.resource, object))]),
       ],
@@ -226,13 +226,13 @@ export class EvaluationControllers {
       onDeleted: (ref) => direct.setDue(keyOf(ref), evaluator.delete(ref, clock.now())),
       ...(type.select && { select: (object) => type.select?.(object) === true }),
     });
-    const running: Running = { evaluator, direct, controller, hasStarted: false, growth: 0 };
+    const running: TypeEvaluation = { evaluator, direct, controller, hasStarted: false, growth: 0 };
     this.#running.push(running);
     if (type.resource === resources.jobs) this.#restoreFailures(evaluator, controller);
     return controller;
   }
 
-  #onWatchEvent(running: Running, resource: Resource, event: InformerEvent<KubeObject>, enqueue: Enqueue): void {
+  #onWatchEvent(running: TypeEvaluation, resource: Resource, event: InformerEvent<KubeObject>, enqueue: Enqueue): void {
     const { evaluator } = running;
     const { object } = event;
     const old = event.type === "update" ? event.old : undefined;
@@ -244,9 +244,14 @@ export class EvaluationControllers {
     if (old) this.#evaluateAffected(running, resource, old, enqueue);
   }
 
-  #evaluateAffected(running: Running, resource: Resource, state: DeepReadonly<KubeObject>, enqueue: Enqueue): void {
+  #evaluateAffected(
+    running: TypeEvaluation,
+    resource: Resource,
+    state: DeepReadonly<KubeObject>,
+    enqueue: Enqueue,
+  ): void {
     const { evaluator } = running;
-    if (resource === evaluator.type.resource && !isAwaited(resource)) this.#evaluateOthers(resource, state);
+    if (resource === evaluator.type.resource && !isJobsOrPods(resource)) this.#evaluateOthers(resource, state);
     if (!evaluator.type.reads.includes(resource)) return;
     const other = evaluator.observe(resource, state);
     if (other) evaluateSoon(running, other, enqueue);
@@ -263,7 +268,7 @@ export class EvaluationControllers {
 
   /** Not called for an object that cannot be decoded, which so keeps its last finding. */
   #reconcile(
-    { evaluator, direct }: Running,
+    { evaluator, direct }: TypeEvaluation,
     seenUntil: () => number,
     { key, object, requeue }: ReconcileContext<KubeObject, "NextThreshold">,
   ): Requeue | undefined {
@@ -296,13 +301,13 @@ export class EvaluationControllers {
   }
 }
 
-function evaluateSoon({ evaluator, direct }: Running, ref: ObjectRef, enqueue: Enqueue): void {
+function evaluateSoon({ evaluator, direct }: TypeEvaluation, ref: ObjectRef, enqueue: Enqueue): void {
   const key = keyOf(ref);
   if (evaluator.looksWrong(key)) enqueue(key);
   else direct.add(key);
 }
 
 /** Evaluators that read Jobs or pods wait for the caches, and watch them themselves. */
-function isAwaited(resource: Resource): boolean {
+function isJobsOrPods(resource: Resource): boolean {
   return resource === resources.jobs || resource === resources.pods;
 }

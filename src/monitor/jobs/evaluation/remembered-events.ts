@@ -1,10 +1,10 @@
 import type { DeepReadonly, Event } from "../../../runtime/kube/index.ts";
 import { entryOfEvent, latestFirst } from "../../objects/index.ts";
 
-type Events = readonly DeepReadonly<Event>[];
+type ObjectEvents = readonly DeepReadonly<Event>[];
 
 /** Warnings by the UID of the object that they are about. */
-export type Warnings = ReadonlyMap<string, Events>;
+export type Warnings = ReadonlyMap<string, ObjectEvents>;
 
 /**
  * Carries warning Events from one evaluation of an object to the next. The API server deletes an Event after an hour, and some are sent
@@ -13,14 +13,14 @@ export type Warnings = ReadonlyMap<string, Events>;
  */
 export class RememberedEvents {
   readonly #before: Warnings | undefined;
-  #warnings: Map<string, Events> | undefined;
+  #warnings: Map<string, ObjectEvents> | undefined;
 
   constructor(before: Warnings | undefined) {
     this.#before = before;
   }
 
   /** Adds the expired warnings to the current events of an object, which are undefined if they are not known. */
-  complete(uid: string, current: Events | undefined): Events | undefined {
+  complete(uid: string, current: ObjectEvents | undefined): ObjectEvents | undefined {
     const remembered = this.#before?.get(uid) ?? [];
     const expired = remembered.filter((old) => !current?.some((event) => eventKey(event) === eventKey(old)));
     const events = [...(current ?? []), ...expired];

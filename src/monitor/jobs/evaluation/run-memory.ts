@@ -50,13 +50,13 @@ export interface KeptFailure {
   readonly sawOwner: boolean;
 }
 
-export interface ReadWords {
+export interface LastWordsRead {
   readonly words: FailureEvent | undefined;
   /** Whether no later Event can change `words`, which is what Events say about the end of the Job's pod. */
   readonly isFinal: boolean;
 }
 
-interface Kept {
+interface KeptJob {
   job: DeepReadonly<Job>;
   sawOwner: boolean;
   /** When the failure ends if the Job is gone and its owner is not known, wall time in milliseconds. */
@@ -74,11 +74,11 @@ export interface RemovedJob {
 export class RunMemory {
   /** By the UID of the Job. */
   readonly #failures: BoundedMap<string, PodFailure> = new BoundedMap(MAX_FAILURES);
-  readonly #words: BoundedMap<string, ReadWords> = new BoundedMap(MAX_FAILURES);
+  readonly #words: BoundedMap<string, LastWordsRead> = new BoundedMap(MAX_FAILURES);
   /** When the newest finished run was created, by series. */
   readonly #newestRuns: BoundedMap<string, number> = new BoundedMap(MAX_SERIES);
   /** Failed Jobs with a TTL by their keys, the oldest first. */
-  readonly #kept: Map<string, Kept> = new Map();
+  readonly #kept: Map<string, KeptJob> = new Map();
   /** The last Job with each key that has not succeeded, and whether it has replaced another such Job. */
   readonly #names: BoundedMap<string, { readonly uid: string; readonly isReplacement: boolean }> = new BoundedMap(
     MAX_KEPT,
@@ -159,7 +159,7 @@ export class RunMemory {
     job: DeepReadonly<Job>,
     now: number,
     read: () => readonly DeepReadonly<Event>[] | undefined,
-  ): ReadWords | undefined {
+  ): LastWordsRead | undefined {
     const { uid } = job.metadata;
     const known = this.#words.get(uid);
     const ageMs = now - (finishedSince(job)?.sinceMs ?? now);

@@ -25,9 +25,9 @@ const MAX_SAVED = 10_000;
 const MAX_FILE_BYTES = 256 << 20;
 
 /** UID of the object, name and token of the state, and since when it was observed (wall time in milliseconds). */
-type Line = readonly [uid: string, name: string, token: string, sinceMs: number];
+type SavedState = readonly [uid: string, name: string, token: string, sinceMs: number];
 
-interface Saved {
+interface StateFile {
   readonly states: Map<string, ObservedStates>;
   readonly failures: readonly KeptFailure[];
 }
@@ -111,7 +111,7 @@ export class SavedStates {
   }
 
   /** Undefined if the file exists, and cannot be read. */
-  #read(path: string): (Saved & { readonly path: string }) | undefined {
+  #read(path: string): (StateFile & { readonly path: string }) | undefined {
     const nothing = { path, states: new Map(), failures: [] };
     try {
       return { ...savedIn(readTextSync(path, MAX_FILE_BYTES), this.#clock.now()), path };
@@ -145,12 +145,12 @@ export class SavedStates {
   }
 }
 
-function linesOf({ uid, states }: ObservedStates): readonly Line[] {
+function linesOf({ uid, states }: ObservedStates): readonly SavedState[] {
   return Array.from(states, ([name, { token, sinceMs }]) => [uid, name, token, sinceMs] as const);
 }
 
 /** Throws an error if the text has another format. Ignores times after `now`, which a wrong clock has left. */
-function savedIn(text: string, now: number): Saved {
+function savedIn(text: string, now: number): StateFile {
   const saved: unknown = JSON.parse(text);
   if (!isRecord(saved) || saved["version"] !== VERSION || !Array.isArray(saved["states"])) {
     throw new Error(`it does not have format version ${VERSION}`);
@@ -166,7 +166,7 @@ function savedIn(text: string, now: number): Saved {
   return { states: byUid, failures: failuresIn(saved["failedJobs"] ?? []) };
 }
 
-function isLine(value: unknown): value is Line {
+function isLine(value: unknown): value is SavedState {
   if (!Array.isArray(value) || value.length !== 4) return false;
   return value.slice(0, 3).every((text) => typeof text === "string") && Number.isSafeInteger(value[3]);
 }

@@ -46,7 +46,7 @@ function rowTitle(problem: PageProblem): string {
   return problem.size > 1 ? `${countOf(problem)} with one cause` : problem.finding.object.name;
 }
 
-export function headlineOf(problem: PageProblem): string {
+export function problemHeadline(problem: PageProblem): string {
   const { size, finding } = problem;
   if (size === 1 || finding.object.kind === "Lease") return finding.headline;
   const verb = finding.state === "failed" ? "have failed" : `are ${finding.state}`;
@@ -168,7 +168,7 @@ export function detail(page: Page, problem: PageProblem): Html {
   );
   return html`<div class="split" id="detail"><nav class="list" aria-label="Findings"><h2>${pluralize(others.length, "cause")}, worst first</h2><ol>${items}</ol></nav>
     <article class="detail"><p class="nav">${go("", "Back", "Esc")}${go(others[index - 1]?.id, "Previous", "k")}${go(others[index + 1]?.id, "Next", "j")}<span>${index + 1} of ${others.length}</span></p>
-    ${stateLine(page, toneOf(problem), problem.finding.since)}<h1 tabindex="-1">${headlineOf(problem)}</h1>${explanation(page, problem)}</article></div>`;
+    ${stateLine(page, toneOf(problem), problem.finding.since)}<h1 tabindex="-1">${problemHeadline(problem)}</h1>${explanation(page, problem)}</article></div>`;
 }
 
 function explanation(page: Page, problem: PageProblem): Html {

@@ -3,7 +3,7 @@ import { type PageProblem, type ProblemList, withOutput } from "../../findings/p
 import {
   failedList,
   foldedProblems,
-  headlineOf,
+  problemHeadline,
   logLines,
   openLink,
   queuedList,
@@ -63,6 +63,15 @@ function worstOf({ findings }: JobsState, list: ProblemList): readonly Answer[] 
   const more: Answer["more"] = (view) =>
     html`${openLink(view, problem, "Evidence and next steps", "needs-js")}<span class="soft">${whereOf(problem)}, check ${check}</span>`;
   return [
-    { id: problem.id, tone: toneOf(problem), headline: headlineOf(problem), why, quote, next: next[0], since, more },
+    {
+      id: problem.id,
+      tone: toneOf(problem),
+      headline: problemHeadline(problem),
+      why,
+      quote,
+      next: next[0],
+      since,
+      more,
+    },
   ];
 }

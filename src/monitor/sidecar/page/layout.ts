@@ -14,14 +14,15 @@ import type { ControllersState } from "../../controllers/index.ts";
 import { controllersSection } from "../../controllers/page/index.ts";
 import { cronJobsSection, type CronJobsState } from "../../cronjobs/page/index.ts";
 import { openProblem } from "../../findings/page/index.ts";
-import { detail, failedSection, headlineOf, type JobsState, stuckList } from "../../jobs/page/index.ts";
+import { detail, failedSection, problemHeadline, type JobsState, stuckList } from "../../jobs/page/index.ts";
 import { targetsSection, type TargetsState } from "../../targets/page/index.ts";
 import { stuckObjectsSection, withoutControllerLeases } from "./leases.ts";
 
-type State = PageState & JobsState & ControllersState & CronJobsState & TargetsState;
+type SidecarPageState = PageState & JobsState & ControllersState & CronJobsState & TargetsState;
 
-const findingList: FindingList<State> = {
-  entries: ({ findings }) => findings.problems.map((problem) => ({ id: problem.id, headline: headlineOf(problem) })),
+const findingList: FindingList<SidecarPageState> = {
+  entries: ({ findings }) =>
+    findings.problems.map((problem) => ({ id: problem.id, headline: problemHeadline(problem) })),
   opened: (page) => openProblem(page)?.id,
   detail(page) {
     const problem = openProblem(page);
@@ -41,7 +42,7 @@ const findingList: FindingList<State> = {
   held: (state, { findings }) => ({ ...state, findings }),
 };
 
-function ownProblem(state: State): string | undefined {
+function ownProblem(state: SidecarPageState): string | undefined {
   const problem = ownCacheProblem(state, (resource) => resource === "jobs.batch" || resource === "pods");
   if (problem !== undefined) return problem;
   if (state.jobs.isStarting) return "It has not evaluated all objects yet.";
@@ -53,7 +54,7 @@ function allClear({
   jobs: { objects, young },
   caches,
   controllers: { listed, coverage },
-}: State): ReturnType<Layout["allClear"]> {
+}: SidecarPageState): ReturnType<Layout["allClear"]> {
   const { jobs = 0, pods = 0, cronjobs = 0 } = objects;
   const healthy = caches.filter(isHealthyCache).length;
   const checked = `${pluralize(jobs, "Job")}, ${pluralize(pods, "pod")} and ${pluralize(cronjobs, "CronJob")}`;
@@ -69,7 +70,7 @@ function allClear({
 }
 
 /** The status page of the sidecar: its sections in order, and what it says if nothing is stuck or if it cannot tell. */
-export const monitorLayout: Layout<State> = {
+export const monitorLayout: Layout<SidecarPageState> = {
   name: "Stalewatch",
   sections: [
     apiServerSection,

@@ -4,9 +4,9 @@ import type { ControllersState } from "../../controllers/index.ts";
 import type { PageProblem } from "../../findings/page/index.ts";
 import { type JobsState, stuckSection } from "../../jobs/page/index.ts";
 
-type State = PageState & JobsState & ControllersState;
+type LeasesPageState = PageState & JobsState & ControllersState;
 
-function isOfController({ list, finding: { object } }: PageProblem, { controllers }: State): boolean {
+function isOfController({ list, finding: { object } }: PageProblem, { controllers }: LeasesPageState): boolean {
   if (list !== "stuck" || object.kind !== "Lease") return false;
   return controllers.listed.some(({ hasProblem, finding }) => {
     const cause = finding?.causedBy;
@@ -15,7 +15,7 @@ function isOfController({ list, finding: { object } }: PageProblem, { controller
 }
 
 /** Removes the Leases of such controllers from the totals, and from the list unless other objects are stuck because of them. */
-export function withoutControllerLeases(state: State): State {
+export function withoutControllerLeases(state: LeasesPageState): LeasesPageState {
   const { problems, totals } = state.findings;
   const leases = problems.filter((problem) => isOfController(problem, state));
   const critical = leases.filter(({ finding }) => finding.severity === "critical");
@@ -27,11 +27,11 @@ export function withoutControllerLeases(state: State): State {
   return { ...state, findings };
 }
 
-function pageWithoutLeases(page: Page<State>): Page<State> {
+function pageWithoutLeases(page: Page<LeasesPageState>): Page<LeasesPageState> {
   return { ...page, state: withoutControllerLeases(page.state) };
 }
 
-export const stuckObjectsSection: Section<State> = {
+export const stuckObjectsSection: Section<LeasesPageState> = {
   ...stuckSection,
   render: (page, answer) => stuckSection.render?.(pageWithoutLeases(page), answer),
   lists: (page) => stuckSection.lists?.(pageWithoutLeases(page)) ?? {},

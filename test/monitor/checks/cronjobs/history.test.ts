@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { jobOrder } from "../../../../src/monitor/checks/index.ts";
 import { type Finding, needsAttention, type ThresholdRules } from "../../../../src/monitor/findings/index.ts";
-import { evaluateObject, type Evaluation } from "../../../../src/monitor/jobs/index.ts";
+import { evaluateObject, type ObjectResult } from "../../../../src/monitor/jobs/index.ts";
 import { type CronJob, type Job, resources } from "../../../../src/runtime/kube/index.ts";
 import { active, cronJob, dueRun, evaluationAt, findingAt, iso, LAST_MS } from "../../cronjobs/scene.ts";
 import { TestCluster } from "../../test-cluster.ts";
@@ -12,7 +12,7 @@ const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
 
 /** Evaluates the last of these runs. */
-function lastRunAt(owner: CronJob, jobs: readonly Job[], now: number, rules: ThresholdRules = []): Evaluation {
+function lastRunAt(owner: CronJob, jobs: readonly Job[], now: number, rules: ThresholdRules = []): ObjectResult {
   const cluster = new TestCluster();
   cluster.set(resources.cronJobs, owner);
   for (const job of jobs) cluster.set(resources.jobs, job);

@@ -1,4 +1,4 @@
-import { evaluateObject, type Evaluation } from "../../../../src/monitor/jobs/index.ts";
+import { evaluateObject, type ObjectResult } from "../../../../src/monitor/jobs/index.ts";
 import type { Finding } from "../../../../src/monitor/findings/index.ts";
 import {
   genericOwner,
@@ -81,7 +81,7 @@ export interface Around {
   readonly namespaceDeleted?: number;
 }
 
-export function evaluationAt(object: OwnerObject, around: Around, seconds: number): Evaluation {
+export function evaluationAt(object: OwnerObject, around: Around, seconds: number): ObjectResult {
   const { rules = CONFIGURATION, jobs = [], events, namespaceDeleted } = around;
   const cluster = new TestCluster();
   cluster.declare(resources.jobs);

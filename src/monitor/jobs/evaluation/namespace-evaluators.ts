@@ -44,7 +44,7 @@ export interface EvaluatorParts {
 }
 
 /** Evaluates one namespace, or all. */
-export interface JobsEvaluator {
+export interface NamespaceEvaluator {
   readonly group: ControllerGroup;
   readonly evaluation: EvaluationControllers;
   /** Undefined if only given types are evaluated. */
@@ -52,11 +52,11 @@ export interface JobsEvaluator {
 }
 
 /** One evaluator per namespace, so that a forbidden namespace does not stop the others. Without namespaces, one for the cluster. */
-export function jobsEvaluators(
+export function namespaceEvaluators(
   source: WatchedSource,
   options: LiveOptions,
   parts: EvaluatorParts,
-): readonly JobsEvaluator[] {
+): readonly NamespaceEvaluator[] {
   const { client, discovery, namespaces } = source;
   const { concurrency, thresholds, ownerRules = [], discoverOwners = false } = options;
   const { syncPeriodMs, featureGates } = options;
@@ -119,7 +119,7 @@ function controllerName(plural: string, namespace: string, index: number): strin
 }
 
 /** Whether each cache has its first list or has failed, and each listed object that can be evaluated has been. */
-export function hasEvaluatedFirstLists({ group, evaluation }: Omit<JobsEvaluator, "owners">): boolean {
+export function hasEvaluatedFirstLists({ group, evaluation }: Omit<NamespaceEvaluator, "owners">): boolean {
   const informers = [...group.informers()];
   if (informers.length === 0 || informers.some(awaitsFirstList)) return false;
   const cacheOf = (type: Resource): Informer | undefined => informers.find(({ resource }) => resource === type);
@@ -138,7 +138,7 @@ export function hasEvaluatedFirstLists({ group, evaluation }: Omit<JobsEvaluator
 }
 
 /** Whether the work queues still hold objects of the first lists. */
-export function isEvaluatingFirstLists({ group, evaluation }: Omit<JobsEvaluator, "owners">): boolean {
+export function isEvaluatingFirstLists({ group, evaluation }: Omit<NamespaceEvaluator, "owners">): boolean {
   return group.status().controllers.some(({ resource, queue, reconciles, load }) => {
     const done = totalOf(reconciles);
     return queue.depth > 0 && done < load.objects - evaluation.growthOf(resource);

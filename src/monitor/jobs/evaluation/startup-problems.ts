@@ -9,7 +9,7 @@ const FIRST_SIGHT_MS = 60_000;
  * Remembers the problems without an API timestamp that already exist when the sidecar starts. Their age counts from when they are first
  * seen, so the alert rules would take them for newer than the installation. The metrics therefore date them before the start.
  */
-export class FirstSights {
+export class StartupProblems {
   /** When the sidecar started: Unix time in whole seconds, like the timestamps of the API. */
   readonly startSeconds: number;
   readonly #found: Set<string> = new Set();

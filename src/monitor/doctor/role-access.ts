@@ -3,7 +3,7 @@ import { linkTypes } from "../sources/index.ts";
 import { lookupPermissions } from "./permissions.ts";
 
 /** Returns a remark if the roles and CRDs that lead to an operator's workload may not be listed. The sidecar works without them. */
-export async function examineLinks(
+export async function examineRoleAccess(
   client: KubeClient,
   namespaces: readonly string[],
   signal: AbortSignal,
