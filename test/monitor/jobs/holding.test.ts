@@ -17,10 +17,13 @@ function warningsOf({ alerts }: LiveEvaluation): readonly Alert[] {
   return changes.toSorted((a, b) => compareText(a.object, b.object) || a.at - b.at);
 }
 
+function withoutSince({ object, finding }: Alert): string {
+  return `${object} ${finding?.replace(/\S+$/, "")}`;
+}
+
 /** Returns the prompt warning if the other is the same, except that a state without a timestamp was observed up to 10 s later. */
 function withoutDelay(warning: Alert, prompt: Alert | undefined): Alert {
   if (!prompt?.isObserved || warning.at < prompt.at || warning.at > prompt.at + 10_000) return warning;
-  const withoutSince = ({ object, finding }: Alert): string => `${object} ${finding?.replace(/\S+$/, "")}`;
   return withoutSince(warning) === withoutSince(prompt) ? prompt : warning;
 }
 
@@ -79,6 +82,10 @@ test.for([
   expect(checks.length).toBeGreaterThan(0);
 });
 
+function uncountedAt({ alerts }: LiveEvaluation): number {
+  return Number(alerts.find(({ finding }) => finding?.includes("UncountedPods"))?.at);
+}
+
 test.for([0, 1_200, 2_400])(
   "a state without a timestamp counts from its evaluation, at most 10 s after a held event at %i ms",
   async (phaseMs) => {
@@ -91,8 +98,7 @@ test.for([0, 1_200, 2_400])(
     const status = { ready: 1, uncountedTerminatedPods: { succeeded: ["uid-of-a-deleted-pod"] } };
     cluster.objects.patch(resources.jobs, runs.job, { status });
     await cluster.settle({ advance: 10 * 60_000 });
-    const warnedAt = ({ alerts }: LiveEvaluation) => alerts.find(({ finding }) => finding?.includes("Uncounted"))?.at;
-    const delayMs = Number(warnedAt(holding)) - Number(warnedAt(prompt));
+    const delayMs = uncountedAt(holding) - uncountedAt(prompt);
     expect(delayMs).toBeGreaterThan(0);
     expect(delayMs).toBeLessThanOrEqual(10_000);
   },

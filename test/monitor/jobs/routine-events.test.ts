@@ -63,8 +63,14 @@ const OWNED = {
   ownerReferences: [{ apiVersion: "example.com/v1", kind: "Backup", name: "export", uid: "owner", controller: true }],
 };
 
+const time = (seconds: number) => secondsAgo(seconds).replace("Z", ".000000Z");
+const condition = (type: string, status = "True") => ({ type, status });
+const main = (state: object, more: object = {}) => [{ name: "main", state, ...more }];
+const ends = (type: string, seconds = 0) => ({
+  status: { active: 0, conditions: [{ type, status: "True", lastTransitionTime: secondsAgo(seconds) }] },
+});
+
 describe("an event of a Lease", () => {
-  const time = (seconds: number) => secondsAgo(seconds).replace("Z", ".000000Z");
   const spec = { holderIdentity: "one", leaseDurationSeconds: 15, acquireTime: time(600), renewTime: time(30) };
   const renewal = { spec: { renewTime: time(0) } };
 
@@ -91,9 +97,6 @@ describe("an event of a Job", () => {
   const metadata = { ...OWNED, generateName: "export-" };
   const known = { metadata, spec: {}, status: { active: 1 } };
   const ready = { status: { ready: 1 } };
-  const ends = (type: string, seconds = 0) => ({
-    status: { active: 0, conditions: [{ type, status: "True", lastTransitionTime: secondsAgo(seconds) }] },
-  });
   const withStatus = (status: object): History => ({ known, events: [{ status: { ready: 1, ...status } }] });
   const withSpec = (spec: object): History => ({ known: { ...known, spec }, events: [ready] });
   const withMetadata = (other: object): History => ({ known: { ...known, metadata: other }, events: [ready] });
@@ -168,10 +171,8 @@ describe("an event of a CronJob", () => {
 
 describe("an event of a pod", () => {
   const metadata = { ...OWNED, finalizers: ["batch.kubernetes.io/job-tracking"] };
-  const condition = (type: string, status = "True") => ({ type, status });
   const scheduled = condition("PodScheduled");
   const known = { metadata, spec: {}, status: { phase: "Pending" } };
-  const main = (state: object, more: object = {}) => [{ name: "main", state, ...more }];
   const running = {
     phase: "Running",
     conditions: [scheduled, condition("Ready")],
