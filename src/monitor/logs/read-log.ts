@@ -100,7 +100,6 @@ export async function requestLog(
     }
     return whyMissing(response.status, start);
   };
-  const timeoutError = (): Error => new Error("the log has not arrived in time");
   const noLog = await withTimeout({ clock, ms, signal, timeoutError }, receive).catch((): NoLog => "Unavailable");
   return { bytes, noLog };
 }
@@ -130,4 +129,8 @@ function whyMissing(status: number, start: string): NoLog | undefined {
   if (status === 400 || status === 404) return "Deleted";
   if (status >= 300) return "Unavailable";
   return kubeletErrorIn(start);
+}
+
+function timeoutError(): Error {
+  return new Error("the log has not arrived in time");
 }

@@ -8,7 +8,7 @@ import { isInNamespaces } from "./scopes.ts";
 import type { DigestSource, KnownLeases, ScrapedProcess, ServerLag, ObjectSource, SourceInfo } from "./source.ts";
 import type { UnreadParts } from "./unread.ts";
 
-/** The base class of the sources that keep all their objects in memory, in a `Snapshot`: a list, a dump or a recording. */
+/** The base class of the sources that keep all their objects in memory, in a `ClusterSnapshot`: a list, a dump or a recording. */
 export abstract class SavedSource implements ObjectSource {
   abstract readonly namespaces: readonly string[];
   abstract readonly isOnce: boolean;

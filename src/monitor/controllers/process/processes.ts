@@ -108,7 +108,7 @@ export class Processes {
     return { ...state, isNamed: named.length + workloads.length > 0, link, proof };
   }
 
-  /** The stopped processes that no earlier call of `of` has returned, such as an operator whose types may not be read. */
+  /** The stopped processes that no earlier call of `find` has returned, such as an operator whose types may not be read. */
   others(): readonly WorkloadProcess[] {
     const held = this.#elections.filter((election) => election.lease.spec.holderIdentity || isAbandoned(election));
     return [...Map.groupBy(held, ({ workload }) => workload?.object.metadata.uid).values()].flatMap((elections) => {
