@@ -133,7 +133,7 @@ async function runAround(
   const mayBeOneJob = mayBeJobs && commandLine.length === 1;
   const asJobs = (): Promise<number> =>
     runForJobs({ ...scoped, names: [...new Set([...scoped.names, ...commandLine])] }, settings, context);
-  const wait: Wait = async (request, waitContext) => {
+  const wait: RunWait = async (request, waitContext) => {
     if (mayBeOneJob && (await findJob(first, request, waitContext))) {
       note(terminal, `waiting for the Job ${first}: to run a program with that name, give its path`);
       return await asJobs();
@@ -168,13 +168,13 @@ function interrupted({ reason }: AbortSignal, context: Context): number {
   return endBy(signalBehind(reason) ?? "SIGINT", context);
 }
 
-type Wait = (request: WaitRequest, context: WaitContext) => Promise<number>;
+type RunWait = (request: WaitRequest, context: WaitContext) => Promise<number>;
 
 async function inCluster(
   selection: Selection,
   settings: WaitSettings,
   { terminal, signal }: Context & { readonly signal: AbortSignal },
-  wait: Wait,
+  wait: RunWait,
 ): Promise<number> {
   await using cluster = await openCluster(settings, terminal);
   const { requestTimeoutMs = 30_000 } = settings;

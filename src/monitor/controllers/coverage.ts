@@ -4,11 +4,13 @@ import { pluralOf, sortedByType, type Unchecked, type Unread, whyNotInNamespaces
 import type { ControllersAnswer } from "./answer.ts";
 import type { QueryContext, ControllerObjects } from "./row.ts";
 
-/** Whether a stopped controller would be noticed at the next change: the type has a profile, or its status shows answers in a usual way. */
+/**
+ * Whether a stopped controller would be noticed at the next change. That needs a profile, or a status that follows a convention: it has an
+ * observed generation (`acknowledges`) or the time of a next run (`hasRuns`). A type without objects has nothing to miss yet.
+ */
 export function followsConvention({ waits: { type, stats, size } }: ControllerObjects): boolean {
-  const hasProfile = type.policy.hasProfile || !type.isAssumed;
-  // A built-in hint that names the controller also says what its objects wait for.
-  return hasProfile || size === 0 || stats.acknowledges || stats.hasRuns || type.profile.controller !== undefined;
+  const hasProfile = type.policy.hasProfile || !type.isAssumed || type.profile.controller !== undefined;
+  return hasProfile || size === 0 || stats.acknowledges || stats.hasRuns;
 }
 
 /** Lists the checked types, and why the rest are not. The source does not deliver `others`, and has failed to deliver `unread`. */
@@ -18,6 +20,7 @@ export function checkedTypes(
   unread: readonly Unread[],
   context: QueryContext,
 ): Pick<ControllersAnswer, "checked" | "unchecked"> {
+  // The objects of a type can be split among several controllers. Only its default one counts, so that a type is named once.
   const own = byType.filter(({ controller, waits }) => controller === waits.type.controller);
   const unchecked = sortedByType(
     others,

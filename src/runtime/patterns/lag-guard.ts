@@ -75,11 +75,11 @@ export interface LagGuardOptions<T extends KubeObject> {
 type LagCounters = Readonly<Record<LagSource, Readonly<Record<LagLookupResult, Counter>>>>;
 
 /** Result of one lookup. `leaseIsHeld`: some Job holds the run lease. */
-type Lookup =
+type JobLookup =
   | { readonly result: "stale_cache"; readonly job: string }
   | { readonly result: "not_found" | "no_reference"; readonly leaseIsHeld: boolean };
 
-const NO_REFERENCE: Lookup = { result: "no_reference", leaseIsHeld: false };
+const NO_REFERENCE: JobLookup = { result: "no_reference", leaseIsHeld: false };
 
 /**
  * Protects a controller that runs Jobs from a stale cache. If the cache shows no running Job, ask the guard before you remove what marks a
@@ -168,7 +168,7 @@ export class LagGuard<T extends KubeObject> {
   }
 
   /** Looks up the Job that the status names. If it exists, the cache is stale. */
-  async #findJob({ object, live }: LagGuardContext<T>, name: string): Promise<Lookup> {
+  async #findJob({ object, live }: LagGuardContext<T>, name: string): Promise<JobLookup> {
     const job = await readJob(live, refIn(object, name));
     return job ? { result: "stale_cache", job: name } : { result: "not_found", leaseIsHeld: false };
   }
@@ -178,7 +178,7 @@ export class LagGuard<T extends KubeObject> {
     { object, live, now }: LagGuardContext<T>,
     leaseName: string,
     cachedJobs: readonly DeepReadonly<Job>[],
-  ): Promise<Lookup> {
+  ): Promise<JobLookup> {
     const lease = await ignoreNotFound(() => live.get(resources.leases, refIn(object, leaseName)));
     if (!lease) return NO_REFERENCE;
     const { leaseRules } = this.#options.conventions;
@@ -195,8 +195,8 @@ export class LagGuard<T extends KubeObject> {
   async #lookup(
     source: LagSource,
     { meter, span }: LagGuardContext<T>,
-    find: (() => Promise<Lookup>) | undefined,
-  ): Promise<Lookup> {
+    find: (() => Promise<JobLookup>) | undefined,
+  ): Promise<JobLookup> {
     this.#counters ??= countersOf(this.#options.controller, meter);
     const lookup = find ? await find() : NO_REFERENCE;
     this.#counters[source][lookup.result].inc();

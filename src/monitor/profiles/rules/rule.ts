@@ -20,14 +20,14 @@ export interface WaitRule {
   describe(wait: Wait, objects: string, since: string): string;
 }
 
-/** An object that waits for its controller. */
+/** An object that waits for its controller. The wait has certainly begun by `sinceMs`, and its threshold counts from `graceMs` later. */
 export interface Wait extends WaitStart {
   readonly rule: WaitRule;
   readonly object: Digest;
   readonly reason: AwaitedAnswer | "RunOverdue" | "RequestNotHandled" | "WorkOverdue" | "StatusOutdated";
   /** What it waits in or for, such as a phase or a finalizer. */
   readonly detail?: string | undefined;
-  /** This much of its age is normal. Negative if the threshold counts from `earliestMs`. */
+  /** This much of its age is normal. With `unansweredChanges` it can be negative, because the first change came before `sinceMs`. */
   readonly graceMs: number;
   /** Whether the controller has handled something newer, so it has forgotten or ignores this one. */
   readonly isOvertaken: boolean;
@@ -37,7 +37,7 @@ export interface Wait extends WaitStart {
   readonly isRemark: boolean;
   /** Since when the controller has not answered anything like it. */
   readonly silentSinceMs: number;
-  /** Only if the threshold counts from the last answer, which is `earliestMs`: the number of changes since then. */
+  /** The number of changes since the last answer, if the object dates only the last of them. `earliestMs` is then that answer. */
   readonly unansweredChanges?: number;
   /** An error that the controller has reported about itself since the wait began. */
   readonly report?: ErrorReport;
@@ -84,7 +84,7 @@ export interface SiblingFacts {
     readonly finishesWork: boolean;
     /** The fields whose status equals their spec in some object. */
     readonly copiedFields: ReadonlySet<string>;
-    /** The controllers that reconciled objects ask for. */
+    /** The `namedController` of each reconciled object: the controller that its spec asks for. */
     readonly answeringControllers: ReadonlySet<string>;
   };
   /** The Deployments, StatefulSets and DaemonSets that an object owns. */
@@ -110,6 +110,7 @@ export interface SiblingFacts {
 
 export interface RuleContext extends SiblingFacts {
   readonly now: number;
+  /** The same as `stats.graceMs`, which is computed on each access. */
   readonly graceMs: number;
   /** Until when the controller may work on another object. */
   readonly busyUntil: number;
@@ -133,6 +134,7 @@ export function countedFrom({ sinceMs, earliestMs = sinceMs, unansweredChanges }
 
 /** Returns a wait that the controller should end as soon as it receives the watch event. */
 export function eventWait(object: Digest, reason: Wait["reason"], start: WaitStart, context: RuleContext): FoundWait {
+  // Timestamps have whole seconds, so a change with the same one may be newer.
   const sinceMs = start.source === "watch" ? start.sinceMs : start.sinceMs - 1;
   return {
     ...start,

@@ -20,7 +20,7 @@ export interface Skip {
   readonly startWaitSpan: (cache: StaleCache) => Span;
 }
 
-interface Wait {
+interface CacheWait {
   readonly missing: string;
   readonly waitSeconds: Histogram;
   readonly since: number;
@@ -31,7 +31,7 @@ interface Wait {
 interface WaitingKey {
   /** Span of the first skipped reconcile. */
   readonly skipped: SpanContext | undefined;
-  readonly waits: Map<string, Wait>;
+  readonly waits: Map<string, CacheWait>;
 }
 
 /** Called when all caches of a key have caught up, with the span of the first skipped reconcile. */
@@ -67,7 +67,7 @@ export class CacheWaits {
   }
 
   start(key: string, { stale, span, startWaitSpan }: Skip): void {
-    const waiting = this.#keys.get(key) ?? { skipped: span, waits: new Map<string, Wait>() };
+    const waiting = this.#keys.get(key) ?? { skipped: span, waits: new Map<string, CacheWait>() };
     this.#keys.set(key, waiting);
     for (const cache of stale) {
       const before = waiting.waits.get(cache.groupResource);
@@ -110,7 +110,7 @@ export class CacheWaits {
     for (const key of this.#keys.keys()) this.cancel(key);
   }
 
-  async #follow(key: string, cache: StaleCache, wait: Wait): Promise<void> {
+  async #follow(key: string, cache: StaleCache, wait: CacheWait): Promise<void> {
     const hasCaughtUp = await cache.whenCaughtUp(wait.abort.signal).then(
       () => true,
       () => false,
@@ -126,7 +126,7 @@ export class CacheWaits {
     if (hasCaughtUp) this.#onCaughtUp(key, waiting.skipped);
   }
 
-  #record({ since, span, waitSeconds }: Wait): void {
+  #record({ since, span, waitSeconds }: CacheWait): void {
     waitSeconds.observe((this.#clock.monotonic() - since) / 1_000, span.context);
     span.end();
   }
