@@ -1,5 +1,5 @@
 // An operator that has no profile, and whose ServiceAccount lacks a permission.
-import { type Log, messageOf, type Transport } from "../runtime/base/index.ts";
+import { type Log, messageOf } from "../runtime/base/index.ts";
 import {
   Controller,
   defineInterval,
@@ -7,7 +7,7 @@ import {
   type ObjectWithConditions,
   setConditions,
 } from "../runtime/controller/index.ts";
-import { defineResource, type Resource, resources } from "../runtime/kube/index.ts";
+import { type Cluster, defineResource, intercepted, type Resource, resources } from "../runtime/kube/index.ts";
 import { Manager } from "../runtime/manager/index.ts";
 import type { EmbeddedCluster } from "../testing/index.ts";
 import { NAMESPACE } from "./jobs.ts";
@@ -67,10 +67,9 @@ export function startReportOperator(cluster: EmbeddedCluster, log: Log): ReportO
   });
   objects.create(reports, { metadata: { namespace: NAMESPACE, name: "sales" } });
   const grantPermission = cluster.forbid({ user: USER, verb: "create", resource: resources.configMaps.resource });
-  const connection = cluster.connect();
   const manager = new Manager({
     controllers: [reportController()],
-    cluster: { ...connection, transport: withToken(connection.transport) },
+    cluster: withToken(cluster.connect()),
     env: { clock, log },
   });
   // A failure shows as a Report without a status.
@@ -100,10 +99,9 @@ function reportController(): ManagedController {
   });
 }
 
-function withToken(transport: Transport): Transport {
+function withToken(cluster: Cluster): Cluster {
   const authorization = `Bearer ${TOKEN}`;
-  return {
-    exchange: (request) => transport.exchange({ ...request, headers: { ...request.headers, authorization } }),
-    close: () => transport.close(),
-  };
+  return intercepted(cluster, (request) =>
+    cluster.transport.exchange({ ...request, headers: { ...request.headers, authorization } }),
+  );
 }

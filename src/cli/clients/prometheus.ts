@@ -5,6 +5,7 @@ import {
   messageOf,
   networkErrorsOf,
   parseJson,
+  recordsIn,
   StalewatchError,
 } from "../../runtime/base/index.ts";
 import { proxiedAgents, TransportFailure } from "../../runtime/kube/index.ts";
@@ -43,8 +44,7 @@ export async function connectPrometheus(settings: ConnectionSettings): Promise<P
     async scrapedTargets(metric) {
       // Prometheus serves this from its own scrape loops. /targets would not do: Thanos collects it from other servers.
       const answer = parseJson((await send("targets/metadata", { metric })).text);
-      const data = isRecord(answer) ? answer["data"] : undefined;
-      return Array.isArray(data) ? data.filter(isRecord).map(({ target }) => labelsOf(target)) : [];
+      return isRecord(answer) ? recordsIn(answer["data"]).map(({ target }) => labelsOf(target)) : [];
     },
     [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
   };

@@ -1,9 +1,10 @@
+import { formatTime } from "../../runtime/base/index.ts";
 import { invalidValue } from "../causes.ts";
 import { conflict, invalid, methodNotAllowed } from "../errors.ts";
 import { fieldsOf, itemsOf, numberOf, textOf } from "../resources/fields.ts";
 import type { WriteOptions } from "../storage/object-writer.ts";
 import { type ServedResource, servedResource, type StoredObject } from "../storage/served-resource.ts";
-import { randomUid, timestamp } from "../storage/values.ts";
+import { randomUid } from "../storage/values.ts";
 import { jsonCodec } from "../wire/json-codec.ts";
 import { applyTo, isApply, readApplied } from "./apply.ts";
 import { readObject } from "./body.ts";
@@ -107,7 +108,7 @@ function issueToken({ clock, random }: Backend, request: ResourceRequest): Uint8
   const expirationSeconds = numberOf(spec["expirationSeconds"], 3_600);
   const status = {
     token: `token-${randomUid(random)}`,
-    expirationTimestamp: timestamp(clock.now() + expirationSeconds * 1_000),
+    expirationTimestamp: formatTime(clock.now() + expirationSeconds * 1_000),
   };
   const { kind, apiVersion } = TOKEN;
   return Buffer.from(

@@ -1,3 +1,4 @@
+import { formatTime } from "../../runtime/base/index.ts";
 import {
   type Condition,
   controllerOf,
@@ -9,7 +10,6 @@ import {
   resources,
 } from "../../runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../embedded-cluster.ts";
-import { timestamp } from "../storage/values.ts";
 import type { PodOutcome } from "./pod-outcome.ts";
 import { type EventText, recordEvent } from "./record-event.ts";
 
@@ -58,10 +58,10 @@ function start(cluster: EmbeddedCluster, job: Job, now: number): Job {
   if (!suspend && isSuspended) {
     record(cluster, job, "Normal", "Resumed", "Job resumed");
     const conditions = withCondition(job.status, ["Suspended", "False", "JobResumed", "Job resumed"], now);
-    return setStatus(cluster, job, { conditions, startTime: timestamp(now) });
+    return setStatus(cluster, job, { conditions, startTime: formatTime(now) });
   }
   if (suspend || job.status.startTime) return job;
-  return setStatus(cluster, job, { startTime: timestamp(now) });
+  return setStatus(cluster, job, { startTime: formatTime(now) });
 }
 
 /**
@@ -105,7 +105,7 @@ function finish(cluster: EmbeddedCluster, job: Job, count: PodCount, decision: D
     return terminating > 0 ? NEVER : 0;
   }
   const conditions = withCondition(job.status, [final, "True", reason, message], now);
-  const completionTime = final === "Complete" ? { completionTime: timestamp(now) } : {};
+  const completionTime = final === "Complete" ? { completionTime: formatTime(now) } : {};
   setStatus(cluster, job, { conditions, ...completionTime, active: null, ready: 0, terminating: 0 });
   if (final === "Complete") record(cluster, job, "Normal", "Completed", "Job completed");
   else record(cluster, job, "Warning", reason, message);
@@ -184,7 +184,7 @@ function withCondition(
   now: number,
 ): Condition[] {
   if (conditions.some((condition) => condition.type === type && condition.status === status)) return conditions;
-  const at = timestamp(now);
+  const at = formatTime(now);
   const added = { type, status, lastProbeTime: at, lastTransitionTime: at, reason, message };
   return [...conditions.filter((condition) => condition.type !== type), added];
 }

@@ -1,4 +1,4 @@
-import type { Timer } from "../../runtime/base/index.ts";
+import { formatTime, type Timer } from "../../runtime/base/index.ts";
 import {
   type ContainerState,
   isFinishedPod,
@@ -8,7 +8,6 @@ import {
   resources,
 } from "../../runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../embedded-cluster.ts";
-import { timestamp } from "../storage/values.ts";
 import type { PodOutcome } from "./pod-outcome.ts";
 import { type KubeletView, podStatusOf } from "./pod-status.ts";
 import { type EventText, recordEvent } from "./record-event.ts";
@@ -162,7 +161,7 @@ export class PodRunner {
   }
 
   #now(): string {
-    return timestamp(this.#cluster.clock.now());
+    return formatTime(this.#cluster.clock.now());
   }
 
   /** Schedules the next step of a pod. Skips it if the pod has been deleted by then. */

@@ -1,6 +1,6 @@
+import { formatTime } from "../../runtime/base/index.ts";
 import { type KubeObject, resources } from "../../runtime/kube/index.ts";
 import type { EmbeddedCluster } from "../embedded-cluster.ts";
-import { timestamp } from "../storage/values.ts";
 
 export interface EventText {
   readonly type: "Normal" | "Warning";
@@ -19,7 +19,7 @@ export function recordEvent(
   { type, reason, message, fieldPath }: EventText,
 ): void {
   const { name, namespace = "default", uid, resourceVersion } = about.metadata;
-  const now = timestamp(cluster.clock.now());
+  const now = formatTime(cluster.clock.now());
   const [repeated] = cluster.objects.where(resources.events, (event) => {
     const isSamePart = event.involvedObject?.uid === uid && event.involvedObject.fieldPath === fieldPath;
     return isSamePart && event.reason === reason && event.message === message;

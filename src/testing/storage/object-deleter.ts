@@ -1,10 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Clock } from "../../runtime/base/index.ts";
+import { type Clock, formatTime } from "../../runtime/base/index.ts";
 import type { ObjectRef } from "../../runtime/kube/index.ts";
 import { preconditionFailed } from "../errors.ts";
 import type { ServedResource, StoredMeta, StoredObject } from "./served-resource.ts";
 import type { Store } from "./store.ts";
-import { timestamp } from "./values.ts";
 
 export interface DeleteOptions {
   propagationPolicy?: "Background" | "Foreground" | "Orphan";
@@ -59,7 +58,7 @@ export class ObjectDeleter {
     if (old.deletionTimestamp && grace >= oldGrace) return { ...old };
     const from = old.deletionTimestamp ? Date.parse(old.deletionTimestamp) - oldGrace * 1_000 : this.#clock.now();
     const metadata: StoredMeta = { ...old };
-    metadata.deletionTimestamp = timestamp(from + grace * 1_000);
+    metadata.deletionTimestamp = formatTime(from + grace * 1_000);
     metadata.deletionGracePeriodSeconds = grace;
     if (old.generation !== undefined && !old.deletionTimestamp) metadata.generation = old.generation + 1;
     return metadata;

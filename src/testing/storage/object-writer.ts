@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Clock, Random } from "../../runtime/base/index.ts";
+import { type Clock, formatTime, type Random } from "../../runtime/base/index.ts";
 import { keyOf, type ObjectRef } from "../../runtime/kube/index.ts";
 import { type FieldCause, forbidden } from "../causes.ts";
 import { alreadyExists, conflict, invalid, namespaceMismatch, StatusError } from "../errors.ts";
 import { changesOwnership, type ManagedWrite, recordManager } from "./managed-fields.ts";
 import type { ServedResource, StoredMeta, StoredObject } from "./served-resource.ts";
 import type { Store } from "./store.ts";
-import { checkName, randomSuffix, randomUid, timestamp } from "./values.ts";
+import { checkName, randomSuffix, randomUid } from "./values.ts";
 
 export interface WriteOptions extends ManagedWrite {
   dryRun?: boolean;
@@ -104,7 +104,7 @@ export class ObjectWriter {
     if (resource.namespaced) metadata.namespace = namespace ?? "";
     else delete metadata.namespace;
     metadata.uid = randomUid(this.#random);
-    metadata.creationTimestamp = timestamp(this.#clock.now());
+    metadata.creationTimestamp = formatTime(this.#clock.now());
     if (resource.generation) metadata.generation = 1;
     else delete metadata.generation;
     delete metadata.deletionTimestamp;
@@ -127,7 +127,7 @@ export class ObjectWriter {
   }
 
   #manager(options: WriteOptions): ManagedWrite & { time: string } {
-    return { ...options, time: timestamp(this.#clock.now()) };
+    return { ...options, time: formatTime(this.#clock.now()) };
   }
 }
 

@@ -29,11 +29,6 @@ export function mergePatch(target: Json, patch: Json): Json {
   return merged;
 }
 
-/** Formats a time like metav1.Time: RFC 3339 with seconds. */
-export function timestamp(nowMs: number): string {
-  return `${new Date(nowMs).toISOString().slice(0, 19)}Z`;
-}
-
 /** Letters of generated names. Without vowels, so that names contain no words (k8s.io/apimachinery util/rand). */
 const SUFFIX_LETTERS = "bcdfghjklmnpqrstvwxz2456789";
 const SUBDOMAIN = "[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*";
