@@ -86,6 +86,16 @@ export function renderRows(
     .join("");
 }
 
+/** Makes each line safe to print, and ends it. */
+export function indented(lines: readonly string[], indent: string): string {
+  return lines.map((line) => `${indent}${oneLine(line)}\n`).join("");
+}
+
+/** A title above indented lines. Empty without lines. */
+export function titled(title: string, lines: readonly string[]): string {
+  return lines.length > 0 ? `${title}:\n${indented(lines, "  ")}` : "";
+}
+
 /** Formats an age in whole seconds, like kubectl. A negative age is `0s`, because clocks may differ. */
 export function formatAge(ms: number): string {
   const seconds = Math.round(ms / 1_000);

@@ -3,7 +3,7 @@ import { withShownName } from "../../monitor/controllers/index.ts";
 import { joinStopped } from "../../monitor/controllers/page/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
 import type { ShownAnswer, ShownController } from "../named-controller.ts";
-import { formatAge, renderRows, renderTable, widthsOf } from "../output.ts";
+import { formatAge, indented, renderRows, renderTable, titled, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { notRead } from "../unread.ts";
 import { controllersListing, duration, logOf, objectLines, paintStatus, remarksOf, statusOf } from "./controllers.ts";
@@ -95,22 +95,15 @@ function describe(
   }).flatMap(([label, value]) => (value ? [[label, value]] : []));
   const header = ["", "STATUS"];
   const widths = widthsOf(fields);
-  const steps = stepLines(finding?.next ?? []).map(oneLine);
   const blocks = [
     fields
       .map((row) =>
         renderRows([row], { widths, ...(row[0] === "Status:" && { header, paint: paintStatus(terminal) }) }),
       )
       .join(""),
-    section("Evidence", [...evidence.map(oneLine), ...remarksOf(controller)]),
-    objectLines(controller, SHOWN)
-      .map((line) => `${line}\n`)
-      .join(""),
-    section("Next", steps),
+    titled("Evidence", [...evidence, ...remarksOf(controller)]),
+    indented(objectLines(controller, SHOWN), ""),
+    titled("Next", stepLines(finding?.next ?? [])),
   ];
   return blocks.filter(Boolean).join("\n") + logOf(controller);
-}
-
-function section(title: string, lines: readonly string[]): string {
-  return lines.length > 0 ? `${title}:\n${lines.map((line) => `  ${line}\n`).join("")}` : "";
 }

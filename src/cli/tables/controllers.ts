@@ -11,7 +11,7 @@ import {
 } from "../../monitor/controllers/index.ts";
 import { inNamespaces, type Listing, type ListingView, noMatch } from "../listing.ts";
 import type { ShownAnswer, ShownController } from "../named-controller.ts";
-import { colored, type Paint, renderTable } from "../output.ts";
+import { colored, indented, type Paint, renderTable } from "../output.ts";
 import type { Style, Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 
@@ -109,9 +109,7 @@ function renderDetails(controllers: readonly ShownController[]): readonly string
     const { name, program, finding, loops } = controller;
     if (finding === null && loops.length === 0) return [];
     const lines = [...objectLines(controller, SHOWN), ...remarksOf(controller), ...nextLines(finding?.next ?? [])];
-    return lines.length > 0
-      ? { name, program, body: lines.map((line) => `  ${line}\n`).join("") + logOf(controller) }
-      : [];
+    return lines.length > 0 ? { name, program, body: indented(lines, "  ") + logOf(controller) } : [];
   });
   return [...Map.groupBy(bodies, ({ program }) => program)].flatMap(([program, own]) =>
     Array.from(
@@ -126,11 +124,8 @@ function renderDetails(controllers: readonly ShownController[]): readonly string
 
 /** Only several steps get numbers. */
 function nextLines(steps: readonly NextStep[]): readonly string[] {
-  if (steps.length > 1) return ["Next:", ...stepLines(steps).map((line) => `  ${oneLine(line)}`)];
-  return steps.flatMap(({ text, command }) => [
-    `Next: ${oneLine(text)}`,
-    ...(command === undefined ? [] : [`  ${oneLine(command)}`]),
-  ]);
+  if (steps.length > 1) return ["Next:", ...stepLines(steps).map((line) => `  ${line}`)];
+  return steps.flatMap(({ text, command }) => [`Next: ${text}`, ...(command === undefined ? [] : [`  ${command}`])]);
 }
 
 export function logOf({ workload, log }: ShownController): string {
@@ -140,10 +135,10 @@ export function logOf({ workload, log }: ShownController): string {
 export function remarksOf({ finding, log }: ShownController): readonly string[] {
   const { causedBy, silencedUntil } = finding ?? {};
   return [
-    ...(log?.line ? [oneLine(logSentence(log.line))] : []),
-    ...ruledOutLines(finding).map(oneLine),
-    ...(causedBy ? [oneLine(`Caused by ${causedBy.check} of ${nameOf(causedBy)}.`)] : []),
-    ...(silencedUntil === undefined ? [] : [oneLine(`Silenced until ${silencedUntil}.`)]),
+    ...(log?.line ? [logSentence(log.line)] : []),
+    ...ruledOutLines(finding),
+    ...(causedBy ? [`Caused by ${causedBy.check} of ${nameOf(causedBy)}.`] : []),
+    ...(silencedUntil === undefined ? [] : [`Silenced until ${silencedUntil}.`]),
   ];
 }
 

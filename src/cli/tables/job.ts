@@ -3,7 +3,7 @@ import type { JobsAnswer, JobView } from "../../monitor/jobs/index.ts";
 import { type Finding, kubectl, WHY_NO_LOG } from "../../monitor/findings/index.ts";
 import { repeatsItself } from "../../monitor/logs/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
-import { formatAge, renderRows, widthsOf } from "../output.ts";
+import { formatAge, indented, renderRows, titled, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 import { paintFindings, statusOf, whyOf } from "./finding.ts";
@@ -66,7 +66,7 @@ function renderJob(described: Described, { at, unread }: JobsAnswer, terminal: P
   ];
   const details = findings.map((finding) => renderFinding(finding, terminal));
   const verdict = details.length > 0 ? details : [`${verdictOf(job, mayHideFindings(unread), at)}\n`];
-  const history = failures.length > 0 ? `Failures:\n${failures.map((line) => `  ${oneLine(line)}\n`).join("")}` : "";
+  const history = titled("Failures", failures);
   return (
     [aligned(fields, "") + history + renderTimeline(described, Date.parse(at)), ...verdict].join("\n") +
     (job ? renderOwnLog(job) : "")
@@ -82,7 +82,7 @@ export function renderOwnLog({ namespace, name, log, noLog }: JobView): string {
     log.isUnfinished && repeatsItself(log)
       ? "The log repeats itself, so the container may be waiting for something.\n"
       : "";
-  return excerpt.map((line) => `${line}\n`).join("") + renderLog({ object: { namespace }, log }) + loop;
+  return indented(excerpt, "") + renderLog({ object: { namespace }, log }) + loop;
 }
 
 /** Empty if the last lines are printed, and are no more than the excerpt. */
@@ -152,7 +152,7 @@ export function renderFinding(finding: Finding, terminal: Pick<Terminal, "color"
   return (
     title +
     aligned(fields, "  ") +
-    excerpt.map((line) => `  ${line}\n`).join("") +
+    indented(excerpt, "  ") +
     section("Evidence", evidence) +
     section("Next", steps) +
     renderLog(finding)
@@ -168,10 +168,8 @@ export function stepLines(steps: Finding["next"]): readonly string[] {
 }
 
 function section(title: string, lines: readonly string[]): string {
-  const indented = lines.map(
-    (line) => `    ${" ".repeat(line.length - line.trimStart().length)}${oneLine(line.trim())}\n`,
-  );
-  return lines.length > 0 ? `  ${title}:\n${indented.join("")}` : "";
+  const trimmed = lines.map((line) => " ".repeat(line.length - line.trimStart().length) + line.trim());
+  return lines.length > 0 ? `  ${title}:\n${indented(trimmed, "    ")}` : "";
 }
 
 export function aligned(rows: readonly (readonly string[])[], indent: string): string {

@@ -1,6 +1,7 @@
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import { shellQuoted } from "../../monitor/findings/index.ts";
 import { causesOf, describeAttempt, type Exercised, type Race, type RaceResult } from "../../race/trial/index.ts";
+import { indented } from "../output.ts";
 import { styled, type Terminal } from "../terminal.ts";
 import { aligned } from "./job.ts";
 
@@ -79,8 +80,4 @@ function firstOf(items: readonly string[]): readonly string[] {
 
 export function section(title: string, lines: readonly string[]): string {
   return lines.length > 0 ? `\n  ${title}:\n${indented(lines, "    ")}` : "";
-}
-
-function indented(lines: readonly string[], indent: string): string {
-  return lines.map((line) => `${indent}${oneLine(line)}\n`).join("");
 }

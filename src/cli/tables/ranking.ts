@@ -1,9 +1,9 @@
 import type { RankedController, Ranking } from "../../monitor/tune/index.ts";
-import { exactDuration, oneLine, pluralize, roundedDuration } from "../../runtime/base/index.ts";
+import { exactDuration, pluralize, roundedDuration } from "../../runtime/base/index.ts";
 import { type Inputs, type Limit, type Load, shownPeriods } from "../../runtime/tuning/index.ts";
-import { renderTable } from "../output.ts";
+import { renderTable, titled } from "../output.ts";
 import { either, headroomOf, LIMITS, percent } from "./load.ts";
-import { renderMissing, wrapped } from "./tune.ts";
+import { bulleted, renderMissing, wrapped } from "./tune.ts";
 
 /** Renders a summary, a row for each controller that needs a change, their settings, and the rest in a few words. */
 export function renderRanking({ controllers: all, missing, leftOut }: Ranking): string {
@@ -42,39 +42,26 @@ export function renderRanking({ controllers: all, missing, leftOut }: Ranking): 
     all.some((other) => other !== one && other.controller === one.controller)
       ? `${one.controller} (${labels.map((name) => one.labels[name] ?? "-").join(", ")})`
       : one.controller;
-  const notes = all.flatMap((one) =>
-    one.load?.endedSecondsAgo === null ? one.notes.map((note) => wrapped(`${nameOf(one)}: ${note}`, "  - ")) : [],
-  );
+  const notes = all.filter(isSeen).flatMap((one) => one.notes.map((note) => `${nameOf(one)}: ${note}`));
   const next = wrapped(
     "Add the name of a controller to see the reasons, the setting and what is not known. Do that before you change a period.",
   );
   const settings = controllers.flatMap((one) =>
-    one.limit && one.apply
-      ? [`  ${oneLine(nameOf(one))}:\n`, ...one.apply.split("\n").map((line) => `    ${oneLine(line)}\n`)]
-      : [],
+    one.limit && one.apply ? [`${nameOf(one)}:`, ...one.apply.split("\n").map((line) => `  ${line}`)] : [],
   );
-  const doubts = controllers.flatMap((one) =>
-    one.notRuledOut.map((text) => wrapped(`${nameOf(one)}: ${text}`, "  - ")),
-  );
-  const unseen = rest.filter((one) => !isSeen(one));
+  const doubts = controllers.flatMap((one) => one.notRuledOut.map((text) => `${nameOf(one)}: ${text}`));
+  const unseen = rest.filter((one) => !isSeen(one)).map((one) => `${nameOf(one)}: ${adviceOf(one)}`);
   return [
     summaryOf(controllers.length, all.length, unseen.length),
     rows.length > 0 && renderTable(header, rows),
-    section("Set", settings),
-    section("Not ruled out", doubts),
-    section(
-      "Not evaluated",
-      unseen.map((one) => wrapped(`${nameOf(one)}: ${adviceOf(one)}`, "  - ")),
-    ),
-    section("Note", notes),
+    titled("Set", settings),
+    bulleted("Not ruled out", doubts),
+    bulleted("Not evaluated", unseen),
+    bulleted("Note", notes),
     describeRest(rest.filter(isSeen), leftOut.length) + next,
   ]
     .filter(Boolean)
     .join("\n");
-}
-
-function section(title: string, lines: readonly string[]): string {
-  return lines.length > 0 ? `${title}:\n${lines.join("")}` : "";
 }
 
 function summaryOf(changes: number, all: number, unseen: number): string {

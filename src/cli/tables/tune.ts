@@ -2,7 +2,7 @@ import { exactDuration, oneLine, pluralize, roundedDuration } from "../../runtim
 import { type Inputs, type Recommendation, ROUND_OF_REQUEUES, shownPeriods } from "../../runtime/tuning/index.ts";
 import { type FlagTable, nameOf } from "../flags/definition.ts";
 import { inputFlags } from "../flags/tune.ts";
-import { renderTable } from "../output.ts";
+import { renderTable, titled } from "../output.ts";
 import { describeLoad, describeWorkerTime, LIMITS } from "./load.ts";
 
 const WIDTH = 80;
@@ -28,12 +28,9 @@ function renderLoad({ load, workerTime }: Recommendation): string {
 }
 
 export function renderAdvice(answer: Recommendation): string {
-  const apply = answer.apply
-    ?.split("\n")
-    .map((line) => `  ${oneLine(line)}\n`)
-    .join("");
-  const doubts = answer.notRuledOut.length > 0 ? `\nNot ruled out:\n${bullets(answer.notRuledOut)}` : "";
-  return `${headline(answer)}\n${bullets(answer.reasons)}${apply ? `\nSet:\n${apply}` : ""}${doubts}`;
+  const advice = `${headline(answer)}\n${bullets(answer.reasons)}`;
+  const setting = titled("Set", answer.apply?.split("\n") ?? []);
+  return [advice, setting, bulleted("Not ruled out", answer.notRuledOut)].filter(Boolean).join("\n");
 }
 
 function capacityHeadline({ decision, limit, workers, inputs, shortestSafeSeconds, load }: Recommendation): string {
@@ -95,6 +92,11 @@ function renderInputs(inputs: Inputs): string {
     return input ? [[`--${nameOf(flag)}`, flag.format(input.value), input.source]] : [];
   });
   return renderTable(["INPUT", "VALUE", "SOURCE"], rows);
+}
+
+/** A title above wrapped items. Empty without items. */
+export function bulleted(title: string, texts: readonly string[]): string {
+  return texts.length > 0 ? `${title}:\n${bullets(texts)}` : "";
 }
 
 function bullets(texts: readonly string[]): string {

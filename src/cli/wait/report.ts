@@ -1,6 +1,7 @@
 import { formatDuration, oneLine } from "../../runtime/base/index.ts";
 import type { NextStep } from "../../monitor/findings/index.ts";
 import { EXIT } from "../errors.ts";
+import { titled } from "../output.ts";
 import { renderFinding, stepLines } from "../tables/job.ts";
 import { renderLog } from "../tables/log.ts";
 import type { Terminal } from "../terminal.ts";
@@ -27,8 +28,7 @@ export function report(ending: Ending, terminal: Terminal): void {
 }
 
 export function reportSteps(title: string, steps: readonly NextStep[], terminal: Terminal): void {
-  if (steps.length === 0) return;
-  terminal.out(`\n${[`${title}:`, ...stepLines(steps).map(oneLine)].join("\n  ")}\n`);
+  if (steps.length > 0) terminal.out(`\n${titled(title, stepLines(steps))}`);
 }
 
 /** For Jobs that have not all succeeded. */

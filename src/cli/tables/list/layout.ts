@@ -1,6 +1,6 @@
 // Fits a table with a long last column to a terminal, and cuts nothing.
 import { oneLine } from "../../../runtime/base/index.ts";
-import { PADDING, type Paint, renderRows, widthsOf } from "../../output.ts";
+import { indented, PADDING, type Paint, renderRows, widthsOf } from "../../output.ts";
 
 /** A last column with less room is hard to read, so it moves below its row. */
 const MIN_LAST_COLUMN = 70;
@@ -30,14 +30,14 @@ export function renderWrapped(
   if (room >= Math.min(MIN_LAST_COLUMN, longest)) {
     const beside = rows.map(({ cells, lines }) => {
       const [first = "", ...rest] = lines.flatMap((line) => wrap(line, room));
-      return renderRows([[...cells, first]], { header, widths, paint }) + indented(rest, start + INDENT);
+      return renderRows([[...cells, first]], { header, widths, paint }) + indented(rest, " ".repeat(start + INDENT));
     });
     return renderRows([header], { widths }) + beside.join("");
   }
   const narrow = narrowed(widths, names, width);
   const below = rows.map(({ cells, lines }) => {
     const why = lines.flatMap((line) => wrap(line, width - INDENT));
-    return renderRows(broken(cells, narrow), { header, widths: narrow, paint }) + indented(why, INDENT);
+    return renderRows(broken(cells, narrow), { header, widths: narrow, paint }) + indented(why, " ".repeat(INDENT));
   });
   return renderRows([names], { widths: narrow }) + below.join("");
 }
@@ -65,10 +65,6 @@ function broken(cells: readonly string[], widths: readonly number[]): readonly (
   if (at < 0 || at === cells.length - 1) return [cells];
   const rest = cells.map((cell, column) => (column > at ? cell : ""));
   return [cells.slice(0, at + 1), ...broken(rest, widths)];
-}
-
-function indented(lines: readonly string[], indent: number): string {
-  return lines.map((line) => `${" ".repeat(indent)}${line}\n`).join("");
 }
 
 /** Breaks a text at spaces, and inside a word only if no line could hold it. The lines are safe to print. An indented text hangs. */
