@@ -77,7 +77,7 @@ function onlyInEvents(
 ): StalewatchError {
   const own = lastEvents.find(({ object }) => object.name === name)?.object;
   const sentences = lastEvents.map(({ object, at: eventAt, reason, message }) => {
-    const age = eventAt === null ? "" : `, ${formatAge(Math.max(0, Date.parse(at) - Date.parse(eventAt)))} ago`;
+    const age = eventAt === null ? "" : `, ${formatAge(Date.parse(at) - Date.parse(eventAt))} ago`;
     // The kubelet reports `Killing` only for a container that runs.
     const fate = reason === "Killing" ? " was stopped while it ran" : "";
     return `${object.name === name ? "" : `${object.kind} ${object.name}${fate}: `}${message} (${reason}${age})`;

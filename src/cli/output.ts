@@ -101,3 +101,8 @@ export function formatAge(ms: number): string {
   const seconds = Math.round(ms / 1_000);
   return seconds > 0 ? formatDuration(seconds * 1_000) : "0s";
 }
+
+/** `5m3s ago`. Counts only the seconds that have passed completely. */
+export function formatAgo(at: string, now: number): string {
+  return `${formatAge(Math.floor((now - Date.parse(at)) / 1_000) * 1_000)} ago`;
+}

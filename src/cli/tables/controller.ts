@@ -3,7 +3,7 @@ import { withShownName } from "../../monitor/controllers/index.ts";
 import { joinStopped } from "../../monitor/controllers/page/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
 import type { ShownAnswer, ShownController } from "../named-controller.ts";
-import { formatAge, indented, renderRows, renderTable, titled, widthsOf } from "../output.ts";
+import { formatAgo, indented, renderRows, renderTable, titled, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { notRead } from "../unread.ts";
 import { controllersListing, duration, logOf, objectLines, paintStatus, remarksOf, statusOf } from "./controllers.ts";
@@ -74,8 +74,7 @@ function describe(
     finding,
     evidence = [],
   } = controller;
-  const ago = (time: string): string =>
-    `${time} (${formatAge(Math.floor((now - Date.parse(time)) / 1_000) * 1_000)} ago)`;
+  const ago = (time: string): string => `${time} (${formatAgo(time, now)})`;
   const counts = `${objects.total} total, ${waiting} waiting, ${objects.failing} failing, ${objects.paused} paused`;
   const isCounted = resources.length > 0 && (controller.status !== "unknown" || objects.total > 0);
   const fields = Object.entries({

@@ -3,7 +3,7 @@ import type { JobsAnswer, JobView } from "../../monitor/jobs/index.ts";
 import { type Finding, kubectl, WHY_NO_LOG } from "../../monitor/findings/index.ts";
 import { repeatsItself } from "../../monitor/logs/index.ts";
 import { inNamespaces, type Listing, type ListingView } from "../listing.ts";
-import { formatAge, indented, renderRows, titled, widthsOf } from "../output.ts";
+import { formatAge, formatAgo, indented, renderRows, titled, widthsOf } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 import { paintFindings, statusOf, whyOf } from "./finding.ts";
@@ -96,7 +96,7 @@ const LOST_LEADER =
 /** A status cannot show whether a running container makes progress. */
 export function stillRuns({ name, namespace, log, noLog, timeline, hasLostLeader }: JobView, at: string): string {
   const startMs = Date.parse(timeline.find(({ step }) => step === "started")?.at ?? "");
-  const age = Number.isNaN(startMs) ? "" : ` after ${formatAge(Math.max(0, Date.parse(at) - startMs))}`;
+  const age = Number.isNaN(startMs) ? "" : ` after ${formatAge(Date.parse(at) - startMs)}`;
   const state = `Job ${oneLine(name)} still runs${age}. Its status shows no problem, but only its log shows whether it makes progress.${hasLostLeader ? `\n${LOST_LEADER}` : ""}`;
   if (!log || log.lines || noLog !== undefined) return state;
   return `${state}\n  ${oneLine(kubectl({ metadata: { namespace } })`logs ${log.pod} -c ${log.container} --tail=20`)}`;
@@ -128,11 +128,7 @@ function renderTimeline({ job, findings }: Described, now: number): string {
       since === null || ageSeconds === null ? [] : { at: since, text: `Start of ${check}` },
     ),
   ].toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at));
-  const rows = steps.map(({ at, text }) => [
-    at,
-    `${formatAge(Math.floor((now - Date.parse(at)) / 1_000) * 1_000)} ago`,
-    text,
-  ]);
+  const rows = steps.map(({ at, text }) => [at, formatAgo(at, now), text]);
   return rows.length > 0 ? `Timeline:\n${aligned(rows, "  ")}` : "";
 }
 

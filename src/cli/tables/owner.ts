@@ -46,7 +46,7 @@ export function renderOwner(
 function scheduleFields(cronJob: CronJobView, now: number): readonly (readonly string[])[] {
   const { schedule, timeZone, suspended, lastScheduleAt, lastSuccessAt } = cronJob;
   const withAge = (at: string | null): string =>
-    at === null ? "<none>" : `${at} (${formatAge(Math.max(0, now - Date.parse(at)))} ago)`;
+    at === null ? "<none>" : `${at} (${formatAge(now - Date.parse(at))} ago)`;
   return [
     ["Schedule:", timeZone === null ? schedule : `${schedule} (${timeZone})`],
     ["Suspended:", suspended ? "yes" : "no"],

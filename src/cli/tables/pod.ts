@@ -1,7 +1,7 @@
 import { oneLine } from "../../runtime/base/index.ts";
 import type { JobsAnswer, PodView } from "../../monitor/jobs/index.ts";
 import type { Listing, ListingView } from "../listing.ts";
-import { formatAge } from "../output.ts";
+import { formatAgo } from "../output.ts";
 import type { Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 import { aligned } from "./job.ts";
@@ -39,7 +39,7 @@ function renderPod(pod: PodView, answer: JobsAnswer, terminal: Pick<Terminal, "c
 
 function renderStory({ story, hasEvents }: PodView, now: number): string {
   const rows = story.slice(-MAX_STEPS).map(({ at, step, text }) => {
-    const age = at === null ? "" : `${formatAge(Math.max(0, Math.floor((now - Date.parse(at)) / 1_000)) * 1_000)} ago`;
+    const age = at === null ? "" : formatAgo(at, now);
     return [at ?? "unknown", age, step ?? "warning", oneLine(text)];
   });
   const omitted = story.length > MAX_STEPS ? `, the last ${MAX_STEPS} of ${story.length} steps` : "";
