@@ -1,4 +1,4 @@
-import { exactDuration, isAbort, pluralize, systemClock, whenAborted } from "../runtime/base/index.ts";
+import { exactDuration, isAbort, type Log, pluralize, systemClock, whenAborted } from "../runtime/base/index.ts";
 import type { CachesAnswer, CacheView, SyncPeriodAnswer } from "../runtime/status/index.ts";
 import { shellQuoted } from "../monitor/findings/index.ts";
 import { resources } from "../runtime/kube/index.ts";
@@ -13,14 +13,15 @@ import { raceOfRunner } from "./race.ts";
 import { REPORT_OPERATOR, startReportOperator } from "./report-operator.ts";
 import { startRoutine } from "./routine.ts";
 import { readRunnerMetrics, type RunnerMetrics } from "./runner-metrics.ts";
-import { EXTERNAL, openStage, REPORTED_AFTER_MS, type Stage, type StageOptions } from "./stage.ts";
+import { EXTERNAL, openStage, REPORTED_AFTER_MS, type Stage } from "./stage.ts";
 
-export interface DemoOptions extends StageOptions, CommandLine {
+export interface DemoOptions extends CommandLine {
   /** With a limit, the scenes follow each other without pauses. Defaults to running until `signal` aborts. */
   readonly forMs?: number;
   readonly signal: AbortSignal;
   readonly write: (text: string) => void;
   readonly color: boolean;
+  readonly log: Log;
 }
 
 /**
@@ -30,7 +31,7 @@ export interface DemoOptions extends StageOptions, CommandLine {
 export async function runDemo(options: DemoOptions): Promise<void> {
   const { forMs, signal } = options;
   const stop = forMs === undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(forMs)]);
-  await using stage = await openStage(options);
+  await using stage = await openStage(options.log);
   const ended = AbortSignal.any([stop, stage.failed]);
   const narrator = new Narrator({ ...options, pauses: forMs === undefined, clock: systemClock, signal: ended });
   const demo = new Demo(stage, { ...options, signal: ended }, narrator);

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Log, sleep, systemClock } from "../runtime/base/index.ts";
+import { type Log, sleep, systemClock, version } from "../runtime/base/index.ts";
 import { Controller } from "../runtime/controller/index.ts";
 import { type Cluster, defineResource, loadCluster, type Resource, resources } from "../runtime/kube/index.ts";
 import { MetricsEndpoint, type Target } from "../monitor/targets/index.ts";
@@ -14,11 +14,6 @@ import { RunningSidecar, type SidecarUrls } from "./running-sidecar.ts";
 
 /** Name of the external controller, as a target and as its cache. */
 export const EXTERNAL = "billing";
-
-export interface StageOptions {
-  readonly version: string;
-  readonly log: Log;
-}
 
 /** Everything that the demo runs: an API server, simulated Jobs, two controllers and the sidecar. */
 export interface Stage extends AsyncDisposable {
@@ -41,7 +36,7 @@ export interface Stage extends AsyncDisposable {
   readonly failed: AbortSignal;
 }
 
-export async function openStage({ version, log }: StageOptions): Promise<Stage> {
+export async function openStage(log: Log): Promise<Stage> {
   const closers: (() => unknown)[] = [];
   const close = async (): Promise<void> => {
     for (const closer of closers.splice(0).reverse()) await closer();

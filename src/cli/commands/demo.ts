@@ -1,4 +1,4 @@
-import { resolveEnv, version } from "../../runtime/base/index.ts";
+import { resolveEnv } from "../../runtime/base/index.ts";
 import { stopOnSignals } from "../../runtime/controller/index.ts";
 import { runDemo, type WrappedProgram } from "../../demo/index.ts";
 import type { Command } from "./definition.ts";
@@ -32,7 +32,6 @@ export const command: Command<DemoSettings> = {
   async run(settings, { terminal, signal }) {
     await runDemo({
       ...settings,
-      version,
       log: openLog(settings, terminal),
       signal: signal ?? stopOnSignals(),
       write: (text) => terminal.out(text),

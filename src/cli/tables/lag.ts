@@ -127,18 +127,9 @@ function groupsOf(caches: readonly CacheView[]): readonly Group[] {
 function rowOf(group: Group): readonly string[] {
   const [first] = group;
   const { target, name, state, message } = first;
-  const min = combined(
-    group.map((cache) => cache.lagLowerBoundSeconds),
-    (all) => Math.min(...all),
-  );
-  const max = combined(
-    group.map((cache) => cache.lagUpperBoundSeconds),
-    (all) => Math.max(...all),
-  );
-  const missed = combined(
-    group.map((cache) => cache.eventsBehind),
-    (all) => all.reduce((sum, one) => sum + one),
-  );
+  const min = combined(group, "lagLowerBoundSeconds", (all) => Math.min(...all));
+  const max = combined(group, "lagUpperBoundSeconds", (all) => Math.max(...all));
+  const missed = combined(group, "eventsBehind", (all) => all.reduce((sum, one) => sum + one));
   // A stalled cache with selectors may be missing no change.
   const lag =
     state === "stalled" && min === 0 && max !== null ? `<=${seconds(rounded(max, Math.ceil))}` : rangeOf(min, max);
@@ -149,7 +140,12 @@ function rowOf(group: Group): readonly string[] {
 }
 
 /** Unknown if any of the values is. */
-function combined(values: readonly (number | null)[], combine: (all: readonly number[]) => number): number | null {
+function combined(
+  group: Group,
+  field: "lagLowerBoundSeconds" | "lagUpperBoundSeconds" | "eventsBehind",
+  combine: (all: readonly number[]) => number,
+): number | null {
+  const values = group.map((cache) => cache[field]);
   return values.every((value) => value !== null) ? combine(values) : null;
 }
 
