@@ -24,13 +24,11 @@ export interface Question<A extends AnswerBase> {
   /** An answer without some of the types is still useful. */
   readonly isPartial?: boolean;
   readonly options: Pick<FilesOptions, keyof FeatureOptions | keyof OwnerOptions | "profiles" | "limit" | "pod"> &
-    Pick<AskClusterOptions, "lookups">;
+    Pick<AskClusterOptions, "lookups" | "inspect">;
   /** `namespaces` is empty if the source has no others than the selected ones. */
   ask(answers: Answers, namespaces: readonly string[]): A;
   /** `askCluster` asks the same question with the permissions of the user. */
   askSidecar(askCluster: () => Promise<A>): Promise<A>;
-  /** For a question about controllers. */
-  readonly inspect?: AskClusterOptions["inspect"];
   /** Adds the logs of a cluster or a dump. Undefined if the files have none. */
   complete?(answer: A, logs: LogSource | undefined): Promise<A>;
   /** Throws if the answer makes the question pointless. */

@@ -58,7 +58,6 @@ async function fromFiles<A extends AnswerBase>(
   const namespaces = namespacesOf(settings);
   const answers = await answersOfFiles(question.feature, {
     ...question.options,
-    inspect: question.inspect,
     paths,
     namespaces,
     selector,
@@ -85,7 +84,6 @@ async function fromCluster<A extends AnswerBase>(
       using progress = new ListProgress(terminal);
       const options: AskClusterOptions = {
         ...question.options,
-        inspect: question.inspect,
         cluster,
         namespaces,
         selector: settings.selector,

@@ -85,9 +85,8 @@ export const command: Command<ControllersSettings> = {
       feature: "controllers",
       types: USUAL_TYPES,
       isPartial: true,
-      options: { profiles, thresholds, cronTimeZone, limit: LIMIT },
+      options: { profiles, thresholds, cronTimeZone, limit: LIMIT, inspect: inspectOptionsOf(settings, name, context) },
       ask: (answers, namespaces) => answers.controllers({ namespaces, selector, limit: LIMIT }),
-      inspect: inspectOptionsOf(settings, name, context),
       async complete(answer, logs) {
         if (!logs && settings.logs) note(terminal, NO_LOGS_IN_FILES);
         const named = name === undefined ? [] : selectControllers(answer, name).controllers.map((one) => one.name);
