@@ -57,3 +57,13 @@ export class BoundedMap<K, V> {
     return this.#entries.values();
   }
 }
+
+/** Returns a function that calls `report` only the first time that it gets a key. It keeps all keys. */
+export function oncePerKey<K, A extends unknown[]>(report: (key: K, ...rest: A) => void): (key: K, ...rest: A) => void {
+  const reported = new Set<K>();
+  return (key, ...rest) => {
+    if (reported.has(key)) return;
+    reported.add(key);
+    report(key, ...rest);
+  };
+}

@@ -16,7 +16,7 @@ import { resolveController } from "./metadata.ts";
 import { LOW_PRIORITY, type PriorityQueue } from "./queue/priority-queue.ts";
 import type { TriggerType } from "./queue/triggers.ts";
 import type { TriggerLinks } from "./reconcile/tracing.ts";
-import { type InvalidReferences, keyOfTarget } from "./references.ts";
+import { keyOfTarget, type Origin } from "./references.ts";
 import type { LostTriggerDetector } from "./requeue/lost-triggers.ts";
 import type { OwnChanges } from "./requeue/own-changes.ts";
 
@@ -32,7 +32,7 @@ export interface EventSourcesOptions {
   readonly sourcesOf: (key: string) => EventSources | undefined;
   readonly caches: ControllerCaches;
   readonly queue: PriorityQueue;
-  readonly invalidReferences: InvalidReferences;
+  readonly logInvalidReference: (origin: Origin) => void;
   readonly gate: ConsistencyGate;
   readonly lostTriggers: LostTriggerDetector;
   readonly ownChanges: OwnChanges;
@@ -156,7 +156,7 @@ export class EventSources {
       for (const object of statesOf(event)) {
         for (const ref of immediateResult(watch.map(object, this.#mapContext))) {
           const key = keyOfTarget(ref);
-          if (key === undefined) this.#sources.invalidReferences.report("map");
+          if (key === undefined) this.#sources.logInvalidReference("map");
           else if (!isShared || refOf(key).namespace === namespace) keys.push(key);
         }
       }

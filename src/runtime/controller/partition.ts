@@ -9,7 +9,7 @@ import { EventSources } from "./event-sources.ts";
 import type { PriorityQueue } from "./queue/priority-queue.ts";
 import type { TriggerType } from "./queue/triggers.ts";
 import { ReconcileRunner, type ReconcileRunnerOptions } from "./reconcile/runner.ts";
-import type { InvalidReferences } from "./references.ts";
+import type { Origin } from "./references.ts";
 import { LostTriggerDetector } from "./requeue/lost-triggers.ts";
 import { OwnChanges } from "./requeue/own-changes.ts";
 import { Sweeper } from "./sweeper.ts";
@@ -21,7 +21,7 @@ export interface PartitionOptions extends Omit<
 > {
   readonly options: ControllerOptions<KubeObject, string>;
   readonly queue: PriorityQueue;
-  readonly invalidReferences: InvalidReferences;
+  readonly logInvalidReference: (origin: Origin) => void;
   readonly waitsForOwnWrites: boolean;
   readonly syncPeriodMs: number;
   readonly cacheOf: (resource: Resource, scope: Scope) => Informer;

@@ -1,8 +1,8 @@
-import { isRecord, type Log } from "../base/index.ts";
+import { isRecord, type Log, oncePerKey } from "../base/index.ts";
 import { keyOf } from "../kube/index.ts";
 
 /** Where an application names the objects to reconcile. */
-type Origin = "enqueue" | "map";
+export type Origin = "enqueue" | "map";
 
 /** Returns the key for a work queue, or undefined if the target names no object. The type checker does not check plain JavaScript. */
 export function keyOfTarget(target: unknown): string | undefined {
@@ -20,23 +20,9 @@ function isText(value: unknown): value is string | number {
 }
 
 /** Logs the first invalid reference of each origin. An event handler may have one for every event, such as for a Job without an owner. */
-export class InvalidReferences {
-  readonly #controller: string;
-  readonly #log: Log;
-  readonly #reported: Set<Origin> = new Set();
-
-  constructor(controller: string, log: Log) {
-    this.#controller = controller;
-    this.#log = log;
-  }
-
-  report(origin: Origin): void {
-    if (this.#reported.has(origin)) return;
-    this.#reported.add(origin);
-    this.#log.warn("Ignoring invalid reference to an object to reconcile", {
-      controller: this.#controller,
-      origin,
-      remedy: 'use object.metadata, { namespace, name } or a key such as "namespace/name"',
-    });
-  }
+export function invalidReferenceLog(controller: string, log: Log): (origin: Origin) => void {
+  const remedy = 'use object.metadata, { namespace, name } or a key such as "namespace/name"';
+  return oncePerKey((origin: Origin) => {
+    log.warn("Ignoring invalid reference to an object to reconcile", { controller, origin, remedy });
+  });
 }

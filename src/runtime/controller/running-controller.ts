@@ -25,7 +25,7 @@ import type { RateLimiter } from "./queue/rate-limiter.ts";
 import type { QueueEntry, QueueStatus, Trigger, TriggerType, WaitingEntry } from "./queue/triggers.ts";
 import { type FailedReconcile, type ReconcileCompletion, ReconcileMetrics } from "./reconcile/completion.ts";
 import { TriggerLinks, type WriteSpans } from "./reconcile/tracing.ts";
-import { InvalidReferences } from "./references.ts";
+import { invalidReferenceLog, type Origin } from "./references.ts";
 import type { Interval } from "./requeue/intervals.ts";
 import type { FallbackType, RecoveredTrigger } from "./requeue/lost-triggers.ts";
 import { type IntervalAccount, RequeueTracker } from "./requeue/tracker.ts";
@@ -120,7 +120,7 @@ export class RunningController {
   readonly #requeues: RequeueTracker;
   readonly #metrics: ReconcileMetrics;
   readonly #recorder: EventRecorder;
-  readonly #invalidReferences: InvalidReferences;
+  readonly #logInvalidReference: (origin: Origin) => void;
   readonly #stop: AbortController = new AbortController();
   readonly #running: Map<string, number> = new Map();
   readonly #load: Record<WorkType, { count: number; ms: number }> = {
@@ -153,7 +153,7 @@ export class RunningController {
     });
     this.#metrics = new ReconcileMetrics(name, concurrency, env.meter);
     this.#recorder = new EventRecorder({ client, component: name, env });
-    this.#invalidReferences = new InvalidReferences(name, env.log);
+    this.#logInvalidReference = invalidReferenceLog(name, env.log);
     const shared: PartitionOptions = {
       ...host,
       controller: name,
@@ -163,7 +163,7 @@ export class RunningController {
       timeoutMs,
       queue: this.#queue,
       recorder: this.#recorder,
-      invalidReferences: this.#invalidReferences,
+      logInvalidReference: this.#logInvalidReference,
       triggerLinks: new TriggerLinks(),
       metrics: this.#metrics,
       waitsForOwnWrites: host.waitsForOwnWrites(resource.kind),
@@ -177,7 +177,7 @@ export class RunningController {
 
   /** Enqueues a key without an event. Undefined represents an invalid reference. */
   enqueue(key: string | undefined): void {
-    if (key === undefined) this.#invalidReferences.report("enqueue");
+    if (key === undefined) this.#logInvalidReference("enqueue");
     else this.#partitionOf(key)?.enqueue(key);
   }
 

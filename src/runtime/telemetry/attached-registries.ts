@@ -1,4 +1,4 @@
-import { type Clock, endsWithin, type Log, messageOf, StalewatchError } from "../base/index.ts";
+import { type Clock, endsWithin, type Log, messageOf, oncePerKey, StalewatchError } from "../base/index.ts";
 import { counterName, type Format, formatOf } from "./format.ts";
 
 /** A registry of any Prometheus client, whose text is added to every scrape. */
@@ -15,7 +15,7 @@ const TIMEOUT_MS = 5_000;
  * times out or repeats a family, only its own samples are missing, and the problem is logged once.
  */
 export class AttachedRegistries {
-  readonly #registries: { registry: AttachedRegistry; reported: Set<string> }[] = [];
+  readonly #registries: { registry: AttachedRegistry; report: (problem: string) => void }[] = [];
   readonly #clock: Clock;
   readonly #log: Log;
   #format: Format | undefined;
@@ -41,7 +41,10 @@ export class AttachedRegistries {
       );
     }
     this.#format = format;
-    this.#registries.push({ registry, reported: new Set() });
+    const report = oncePerKey((problem: string) =>
+      this.#log.warn("Skipping metrics of attached registry", { problem }),
+    );
+    this.#registries.push({ registry, report });
   }
 
   /** The text of all registries, without the EOF marker and without the families in `exported`. */
@@ -50,22 +53,16 @@ export class AttachedRegistries {
     const answers = await Promise.allSettled(this.#registries.map(({ registry }) => this.#metricsOf(registry)));
     let text = "";
     for (const [at, answer] of answers.entries()) {
+      const report = this.#registries[at]?.report;
       if (answer.status === "rejected") {
-        this.#report(at, messageOf(answer.reason));
+        report?.(messageOf(answer.reason));
         continue;
       }
       const { kept, repeated } = withoutSeen(answer.value, seen);
       text += kept;
-      if (repeated.length > 0) this.#report(at, `rename metrics that are already exported: ${repeated.join(", ")}`);
+      if (repeated.length > 0) report?.(`rename metrics that are already exported: ${repeated.join(", ")}`);
     }
     return text;
-  }
-
-  #report(at: number, problem: string): void {
-    const reported = this.#registries[at]?.reported;
-    if (!reported || reported.has(problem)) return;
-    reported.add(problem);
-    this.#log.warn("Skipping metrics of attached registry", { problem });
   }
 
   async #metricsOf(registry: AttachedRegistry): Promise<string> {

@@ -9,6 +9,7 @@ import {
   messageOf,
   type Meter,
   type MetricDefinition,
+  oncePerKey,
   StalewatchError,
   TimeSlices,
 } from "../base/index.ts";
@@ -51,7 +52,9 @@ export class RegistryMeter implements Meter {
   readonly #tables: SeriesTable[] = [];
   readonly #bucketCounts: Map<string, BucketCounts> = new Map();
   readonly #collectors: Set<() => void> = new Set();
-  readonly #reported: Set<string> = new Set();
+  readonly #report = oncePerKey((metric: string, problem: string) => {
+    this.#options.log.warn("Invalid metric value", { metric, problem });
+  });
   /** prom-client gives an exemplar the time of the system, and the total of a counter instead of its increase. These replace its own. */
   readonly #exemplars: WeakMap<LabelSet, Exemplar> = new WeakMap();
 
@@ -254,9 +257,4 @@ export class RegistryMeter implements Meter {
   }
 
   /** Logs the first problem of each metric. */
-  #report(metric: string, problem: string): void {
-    if (this.#reported.has(metric)) return;
-    this.#reported.add(metric);
-    this.#options.log.warn("Invalid metric value", { metric, problem });
-  }
 }
