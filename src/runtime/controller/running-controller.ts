@@ -148,8 +148,8 @@ export class RunningController {
       name,
       env,
       rateLimiter,
-      onSuperseded: (_key, delayed) => this.#requeues.superseded(delayed),
-      onDropped: (_key, delayed) => this.#requeues.dropped(delayed),
+      onSuperseded: (_key, delayed) => this.#requeues.ended(delayed, "superseded"),
+      onDropped: (_key, delayed) => this.#requeues.ended(delayed, "dropped"),
     });
     this.#metrics = new ReconcileMetrics(name, concurrency, env.meter);
     this.#recorder = new EventRecorder({ client, component: name, env });

@@ -157,20 +157,14 @@ function inOrderOf(earlier: readonly DiscoveredResource[], types: readonly Disco
   return types.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
-export interface WhenServedOptions {
-  readonly discovery: Discovery;
-  /** Resource types that may not be installed. */
-  readonly optional: readonly Resource[];
-}
-
 /**
  * Returns a `startWhen` for a Manager: it delays the cache of an optional resource type until the API server serves the type.
  * An error of the API server never counts as an answer. Rejects with the signal's reason.
  */
-export function whenServed({
-  discovery,
-  optional,
-}: WhenServedOptions): (resource: Resource, signal: AbortSignal) => Promise<void> | undefined {
+export function whenServed(
+  discovery: Discovery,
+  optional: readonly Resource[],
+): (resource: Resource, signal: AbortSignal) => Promise<void> | undefined {
   const names = new Set(optional.map(resourceName));
   const wait = async (resource: Resource, signal: AbortSignal): Promise<void> => {
     for await (const { types } of discovery.follow(signal)) if (findServed(types, resource)) return;

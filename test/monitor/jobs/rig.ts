@@ -90,7 +90,7 @@ export class LiveEvaluation implements AsyncDisposable {
     });
     const { controllers } = this.evaluation;
     const discovery = new Discovery({ transport: cluster.transport(), env });
-    const startWhen = whenServed({ discovery, optional: optionalTypes(ownerRules) });
+    const startWhen = whenServed(discovery, optionalTypes(ownerRules));
     const onCache = (informer: Informer): void => (options.holdsRoutine ? this.evaluation.hold(informer) : undefined);
     this.manager = new ControllerGroup({ controllers, independent: true, startWhen, syncPeriod, onCache });
     const { signal } = this.#stop;

@@ -165,7 +165,7 @@ function waitForWorkloads(cluster: EmbeddedCluster, signal: AbortSignal): { serv
   const wait = { served: false };
   const discovery = discoveryOf(cluster);
   void discovery.run({ signal });
-  const startWhen = whenServed({ discovery, optional: [workloads] });
+  const startWhen = whenServed(discovery, [workloads]);
   startWhen(workloads, signal)?.then(
     () => (wait.served = true),
     () => {}, // aborted at the end of the test
@@ -176,7 +176,7 @@ function waitForWorkloads(cluster: EmbeddedCluster, signal: AbortSignal): { serv
 describe("whenServed", () => {
   it("does not delay other resource types", async () => {
     await using cluster = await EmbeddedCluster.start();
-    const startWhen = whenServed({ discovery: discoveryOf(cluster), optional: [workloads] });
+    const startWhen = whenServed(discoveryOf(cluster), [workloads]);
     expect(startWhen(resources.jobs, new AbortController().signal)).toBeUndefined();
   });
 

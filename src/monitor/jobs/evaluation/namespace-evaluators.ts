@@ -61,7 +61,7 @@ export function namespaceEvaluators(
   const { concurrency, thresholds, ownerRules = [], discoverOwners = false } = options;
   const { syncPeriodMs, featureGates } = options;
   const { findings, findingLog, lookups, ownerLabels, savedStates, env } = parts;
-  const startWhen = whenServed({ discovery, optional: optionalTypes(ownerRules) });
+  const startWhen = whenServed(discovery, optionalTypes(ownerRules));
   const everywhere = eachNamespace(namespaces);
   return everywhere.map((namespace, index) => {
     const evaluation = new EvaluationControllers({

@@ -104,11 +104,7 @@ export class ConsistencyGate {
 
   /** Reads the versions that the caches must reach to contain the unconfirmed writes. Rejects if a read fails. */
   resolveWrites(key: string, signal: AbortSignal): Promise<void> {
-    return this.#unconfirmed.resolve(
-      key,
-      ({ cache }) => cache.readVersion(signal),
-      (uid, { groupResource }, version) => this.#writes.wroteAt(key, uid, groupResource, version),
-    );
+    return this.#unconfirmed.resolve(key, this.#writes, signal);
   }
 
   /** Returns the caches that the key must wait for. `uid` is the UID of the cached object, if there is one. */

@@ -204,20 +204,16 @@ export class UnconfirmedWrites {
     return this.#owners.has(key);
   }
 
-  /** Reads the current version of each affected resource type and reports it. If a read fails, the rest stays unconfirmed. */
-  async resolve(
-    key: string,
-    readVersion: (cached: CachedResource) => Promise<string>,
-    onVersion: (ownerUid: string, cached: CachedResource, version: string) => void,
-  ): Promise<void> {
+  /** Records the current version of each affected resource type as a write. If a read fails, the rest stays unconfirmed. */
+  async resolve(key: string, writes: ConsistencyStore, signal: AbortSignal): Promise<void> {
     const owner = this.#owners.get(key);
     if (!owner) return;
     const regressions = this.#regressions;
     for (const cached of owner.caches) {
-      const version = await readVersion(cached);
+      const version = await cached.cache.readVersion(signal);
       // After a resourceVersion regression, the write is lost or the version no longer means anything.
       if (regressions !== this.#regressions) return;
-      onVersion(owner.uid, cached, version);
+      writes.wroteAt(key, owner.uid, cached.groupResource, version);
       owner.caches.delete(cached);
     }
     this.#owners.delete(key);

@@ -85,7 +85,7 @@ export class RequeueTracker {
 
   /** `startedAt` is the monotonic time at which the reconcile started. */
   fired(delayed: DelayedAdd, startedAt: number): void {
-    const account = this.#ended(delayed, "fired");
+    const account = this.ended(delayed, "fired");
     if (!account) return;
     const latenessMs = Math.max(startedAt - delayed.dueAt, 0);
     account.series?.latenessSeconds.observe(latenessMs / 1_000, delayed.trigger.span);
@@ -93,12 +93,13 @@ export class RequeueTracker {
     account.maxLatenessMs = Math.max(account.maxLatenessMs, latenessMs);
   }
 
-  superseded(delayed: DelayedAdd): void {
-    this.#ended(delayed, "superseded");
-  }
-
-  dropped(delayed: DelayedAdd): void {
-    this.#ended(delayed, "dropped");
+  /** Counts the end of a requeue. For one that has fired, call `fired` instead. */
+  ended({ trigger }: DelayedAdd, outcome: RequeueOutcome): Account | undefined {
+    const account = trigger.interval === undefined ? undefined : this.#accounts.get(trigger.interval);
+    if (!account) return undefined;
+    account.series?.outcomes[outcome].inc();
+    account.counts[outcome] += 1;
+    return account;
   }
 
   /** A fired requeue acted on a change whose trigger was lost. */
@@ -121,14 +122,6 @@ export class RequeueTracker {
   #createCounters(interval: string): Series["outcomes"] {
     const requeues = this.#meter.counter(requeuesTotal);
     return recordOf(requeueOutcomes, (outcome) => requeues.labels({ controller: this.#controller, interval, outcome }));
-  }
-
-  #ended({ trigger }: DelayedAdd, outcome: RequeueOutcome): Account | undefined {
-    const account = trigger.interval === undefined ? undefined : this.#accounts.get(trigger.interval);
-    if (!account) return undefined;
-    account.series?.outcomes[outcome].inc();
-    account.counts[outcome] += 1;
-    return account;
   }
 }
 
