@@ -58,7 +58,7 @@ function workloadOf({ options, group }: TelemetryOptions, env: Env, run: (env: E
   return {
     parts: [
       controllerStatus({ controllers, caches, delays: () => [] }, clock),
-      managerStatus(controllers, clock),
+      managerStatus(controllers),
       healthChecks(options, group),
     ],
     page: { layout: managerLayout, assets: pageAssets },

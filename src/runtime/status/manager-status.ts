@@ -1,19 +1,18 @@
-import type { Clock } from "../base/index.ts";
 import type { ControllerStatus } from "../controller/index.ts";
 import { resourceText, type ManagerState, type OwnController, type PageState } from "./page/state.ts";
 import type { StatusPart } from "./status-app.ts";
-import { requeuesView } from "./views.ts";
+import { intervalView } from "./views.ts";
 
 /** What only the page of a Manager shows: the skipped reconciles and the intervals of its controllers. */
-export function managerStatus(controllers: () => readonly ControllerStatus[], clock: Clock): StatusPart {
+export function managerStatus(controllers: () => readonly ControllerStatus[]): StatusPart {
   return {
     pageState: (): Omit<ManagerState, keyof PageState> => ({
-      ownControllers: controllers().map((status) => ownController(status, clock)),
+      ownControllers: controllers().map(ownController),
     }),
   };
 }
 
-function ownController(status: ControllerStatus, clock: Clock): OwnController {
+function ownController(status: ControllerStatus): OwnController {
   const { name, reconciles, waitsForOwnWrites, waitingForCache, skips = [] } = status;
   const byType = Map.groupBy(skips, ({ resource }) => resourceText(resource));
   return {
@@ -27,6 +26,6 @@ function ownController(status: ControllerStatus, clock: Clock): OwnController {
       count: caches.reduce((sum, { count }) => sum + count, 0),
       waitSeconds: Math.max(...caches.map(({ longestWaitMs }) => longestWaitMs)) / 1_000,
     })).filter(({ count }) => count > 0),
-    intervals: requeuesView({ ...status, waiting: [] }, clock, 0).intervals,
+    intervals: status.intervals.map(intervalView),
   };
 }

@@ -89,11 +89,7 @@ export function queueView(
   const waiting = [...status.waiting];
   return {
     controller: status.name,
-    totals: {
-      depth: depthByPriority.reduce((sum, { depth }) => sum + depth, 0),
-      processing: processing.length,
-      waiting: waiting.length,
-    },
+    totals: { depth: status.queue.depth, processing: processing.length, waiting: waiting.length },
     depthByPriority,
     processing: processing
       .slice(0, limit)
@@ -113,7 +109,7 @@ export function requeuesView(status: ControllerStatus, clock: Clock, limit: numb
   };
 }
 
-function intervalView({ interval, lateness, ...account }: IntervalAccount): IntervalView {
+export function intervalView({ interval, lateness, ...account }: IntervalAccount): IntervalView {
   const { requested, fired, superseded, dropped, recoveredTriggers } = account;
   const waiting = requested - fired - superseded - dropped;
   return {

@@ -223,7 +223,7 @@ describe("/api/v1", () => {
   const now = testEnv().clock.monotonic();
   const queue = {
     name: "jobs",
-    queue: { depthByPriority: { [-100]: 40, 0: 2 } },
+    queue: { depth: 42, depthByPriority: { [-100]: 40, 0: 2 } },
     running: [
       { key: "shop/b", startedAt: now - 500 },
       { key: "shop/a", startedAt: now - 61_000 },

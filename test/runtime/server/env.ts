@@ -35,7 +35,7 @@ export function statusOf(
   routes: Routes = {},
 ): StatusSources {
   return {
-    parts: [controllerStatus(controllers, clock), managerStatus(() => controllers.controllers(), clock), { routes }],
+    parts: [controllerStatus(controllers, clock), managerStatus(() => controllers.controllers()), { routes }],
     page: { layout: managerLayout, assets: pageAssets },
     process: { scope: "", metrics: { unreadMs: 0 } },
     signal: new AbortController().signal,
