@@ -1,6 +1,7 @@
-import { type Env, omitUndefined, requireKnownOptions, resolveEnv, StalewatchError } from "../base/index.ts";
+import { type Env, omitUndefined, requireKnownOptions, resolveEnv, type StalewatchError } from "../base/index.ts";
 import { CLIENT_NODE_PREFIX, type RelayingClient } from "../cache/index.ts";
 import {
+  badController,
   type BaseManagerOptions,
   Controller,
   ControllerGroup,
@@ -141,8 +142,7 @@ export class InformerController<T extends ListedObject, N extends string = never
    * stops only the informers of `informerSource`. A second call rejects with `BAD_CONTROLLER`.
    */
   async run({ signal = new AbortController().signal }: { signal?: AbortSignal } = {}): Promise<void> {
-    if (this.#hasRun)
-      throw new StalewatchError("BAD_CONTROLLER", `cannot run controller ${this.#name} twice`, "create a new one");
+    if (this.#hasRun) throw badController(`cannot run controller ${this.#name} twice`, "create a new one");
     this.#hasRun = true;
     const { meter } = this.#env;
     const { tracer, ...rest } = this.#env;
@@ -196,22 +196,16 @@ function requireOptions<T extends ListedObject, N extends string>(
 ): void {
   requireKnownOptions(options, OPTIONS, { code: "BAD_CONTROLLER", owner: `controller ${name}` });
   if (typeof options.reconcile !== "function")
-    throw new StalewatchError(
-      "BAD_CONTROLLER",
-      `controller ${name} has no reconcile function`,
-      "pass reconcile: async ({ key }) => {}",
-    );
+    throw badController(`controller ${name} has no reconcile function`, "pass reconcile: async ({ key }) => {}");
   if (options.registry !== undefined && typeof options.registry?.registerMetric !== "function")
-    throw new StalewatchError(
-      "BAD_CONTROLLER",
+    throw badController(
       `controller ${name} has an invalid registry`,
       "pass registry: register of prom-client, or omit it",
     );
 }
 
 function twoInformers(name: string, { resource }: Resource): StalewatchError {
-  return new StalewatchError(
-    "BAD_CONTROLLER",
+  return badController(
     `controller ${name} has two informers of ${resource}`,
     "use one for all namespaces, or one controller per namespace",
   );

@@ -28,7 +28,7 @@ export {
   type WriteEvidence,
 } from "./consistency/stale-state.ts";
 export { ConsistencyError, ConsistencyStore, type ConsistencyStoreOptions } from "./consistency/own-writes.ts";
-export { Controller, type ManagedController } from "./controller.ts";
+export { badController, Controller, type ManagedController } from "./controller.ts";
 export {
   type BaseManagerOptions,
   ControllerGroup,

@@ -1,4 +1,4 @@
-import { type Env, messageOf, pause, resolveEnv } from "../base/index.ts";
+import { type Env, messageOf, pause, resolveEnv, unlessAborted } from "../base/index.ts";
 import { type DiscoveryOptions, DiscoveryReader, type VersionResult } from "./discovery-reader.ts";
 import { ApiError } from "./errors.ts";
 import { apiVersionOf, type Resource, resourceName } from "./resource.ts";
@@ -22,7 +22,7 @@ const REUSE_MS = 10 * INTERVAL_MS;
 export class Discovery {
   readonly #env: Env;
   readonly #reader: DiscoveryReader;
-  readonly #waiters: Set<() => void> = new Set();
+  #nextRead: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   /** The API versions that the last read found complete. */
   #versions: ReadonlyMap<string, { readonly result: VersionResult; readonly readAt: number }> = new Map();
   /** Since when the API server has not listed a known type, by `resourceName`. */
@@ -76,21 +76,14 @@ export class Discovery {
     }
     this.#isReading = false;
     this.#latest = served;
-    for (const wake of this.#waiters) wake();
+    this.#nextRead.resolve();
+    this.#nextRead = Promise.withResolvers<void>();
     return served;
   }
 
   /** Returns the latest result, as soon as there is one other than `after`. Returns undefined after an abort. */
   async next(signal: AbortSignal, after?: ServedTypes): Promise<ServedTypes | undefined> {
-    if (!signal.aborted && this.#latest === after) {
-      const { promise, resolve } = Promise.withResolvers<void>();
-      const wake = (): void => resolve();
-      this.#waiters.add(wake);
-      signal.addEventListener("abort", wake);
-      await promise;
-      this.#waiters.delete(wake);
-      signal.removeEventListener("abort", wake);
-    }
+    if (!signal.aborted && this.#latest === after) await unlessAborted(this.#nextRead.promise, signal).catch(() => {});
     return signal.aborted ? undefined : this.#latest;
   }
 
