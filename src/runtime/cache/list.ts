@@ -67,13 +67,14 @@ export async function listByWatch<T extends KubeObject>(
   try {
     for (;;) {
       const { done, value: events } = await stream.next();
-      if (done) throw listError(resource, "Unreachable", "the watch ended before all initial events had arrived");
+      if (done)
+        throw readError("list", resource, "Unreachable", "the watch ended before all initial events had arrived");
       timer.reset();
       const end = events.findIndex((event) => event.type === "BOOKMARK" && event.initialEventsEnd);
       const initial = (end < 0 ? events : events.slice(0, end)).map((event) => source.validator.validate(event));
       // A paged list distinguishes an undecodable object from a damaged response; a watch does not.
       if (!initial.every((event) => event !== undefined))
-        throw listError(resource, "InvalidResponse", "an initial event does not identify an object");
+        throw readError("list", resource, "InvalidResponse", "an initial event does not identify an object");
       draft.add(initial);
       const bookmark = events[end];
       if (bookmark?.type !== "BOOKMARK") continue;
@@ -116,15 +117,16 @@ function withFirst<V>(first: V, stream: AsyncIterator<V>): AsyncIterableIterator
 
 function requireVersion(version: string, resource: Resource): string {
   if (version) return version;
-  throw listError(resource, "InvalidResponse", "the response has no resourceVersion, which a watch needs");
+  throw readError("list", resource, "InvalidResponse", "the response has no resourceVersion, which a watch needs");
 }
 
 function idleTimeout(resource: Resource): ApiError {
   const what = `no initial event for ${MAX_IDLE_MS / 1_000}s, and no end bookmark`;
-  return listError(resource, "IdleTimeout", what);
+  return readError("list", resource, "IdleTimeout", what);
 }
 
-function listError(resource: Resource, reason: string, what: string): ApiError {
+/** For a list or watch that has failed without an error of the API server. */
+export function readError(verb: "list" | "watch", resource: Resource, reason: string, what: string): ApiError {
   const name = resourceName(resource);
-  return new ApiError({ status: 0, reason, message: `list ${name}: ${what}`, resource: name });
+  return new ApiError({ status: 0, reason, message: `${verb} ${name}: ${what}`, resource: name });
 }

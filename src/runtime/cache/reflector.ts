@@ -5,13 +5,11 @@ import {
   isNotFound,
   isTooManyRequests,
   type KubeObject,
-  type Resource,
-  resourceName,
   type WatchEvent,
   type WatchOptions,
 } from "../kube/index.ts";
 import type { InformerState, ObservedWatch, RelistRequest, WatchObserver } from "./api.ts";
-import { type CompleteList, listByWatch, listPages, type ListSource, readVersion } from "./list.ts";
+import { type CompleteList, listByWatch, listPages, type ListSource, readError, readVersion } from "./list.ts";
 import { type CacheCounters, cacheCounters, reasonOf, type RelistReason } from "./metrics.ts";
 import { ObjectValidator, type ObjectValidatorOptions } from "./object-validator.ts";
 import { requestedDelay, Retries, type RetriesOptions } from "./retries.ts";
@@ -306,7 +304,9 @@ export class Reflector<T extends KubeObject> {
       isIdle = this.#sendsBookmarks;
       if (!isIdle) return;
       this.#attempt.abort();
-      sink.interrupted?.(idleTimeout(resource));
+      sink.interrupted?.(
+        readError("watch", resource, "IdleTimeout", `no event or bookmark for ${MAX_IDLE_MS / 1_000}s`),
+      );
     });
     try {
       for await (const chunk of watch) {
@@ -401,12 +401,6 @@ export class Reflector<T extends KubeObject> {
 
 function delayed(next: Listing | Checking, delayMs: number): Listing | Checking | BackingOff {
   return delayMs > 0 ? { name: "backing-off", delayMs, next } : next;
-}
-
-function idleTimeout(type: Resource): ApiError {
-  const resource = resourceName(type);
-  const message = `watch ${resource}: no event or bookmark for ${MAX_IDLE_MS / 1_000}s`;
-  return new ApiError({ status: 0, reason: "IdleTimeout", message, resource });
 }
 
 /** Returns true if the API server rejects the parameters of WatchList, as it does without that feature. */

@@ -11,7 +11,7 @@ export {
   type Values,
   valuesOf,
 } from "./inputs.ts";
-export type { Limit, Pressure, ProcessUse, WorkerTime } from "./limit.ts";
+export { type Limit, type Pressure, type ProcessUse, THROTTLED_SHARE, type WorkerTime } from "./limit.ts";
 export { publishSyncPeriods, recommendLive } from "./live.ts";
 export { type Cause, type Load, type MeasuredLoad } from "./load.ts";
 export { resyncObjects, resyncReconcileSeconds, syncPeriod, tuningMetrics } from "./metrics.ts";
@@ -19,4 +19,3 @@ export { type Behavior, predict, SHORTEST_SHARE, type Workload } from "./model.t
 export { shownPeriods } from "./periods.ts";
 export { recommend, WEEK_SECONDS } from "./recommendation.ts";
 export { predictOrSimulate, simulate } from "./simulation.ts";
-export { THROTTLED_SHARE } from "./limit.ts";

@@ -1,16 +1,11 @@
 import { isRecord, oneLine, StalewatchError } from "../../base/index.ts";
-import type { Cluster, ConnectionOverrides, KubeConfigLike } from "../api.ts";
+import type { Cluster, ConnectionOverrides, KubeConfigLike, LoadClusterOptions } from "../api.ts";
 import type { ClusterEntry, Kubeconfig, UserEntry } from "./kubeconfig-entries.ts";
 import { looksLikeContent } from "./kubeconfig-input.ts";
 
 export interface SelectedCluster extends Pick<Cluster, "server" | "contextName" | "namespace" | "source"> {
   readonly cluster: ClusterEntry;
   readonly user: UserEntry;
-}
-
-interface Selection {
-  readonly context?: string | undefined;
-  readonly overrides?: ConnectionOverrides | undefined;
 }
 
 /** Takes only the entries of the application's `KubeConfig`, so that the limits for credential plugins apply to it too. */
@@ -42,9 +37,9 @@ export function merge(configs: readonly Kubeconfig[]): Kubeconfig {
 }
 
 /** `source` names the kubeconfig in errors. */
-export function selectContext(config: Kubeconfig, source: string, selection: Selection): SelectedCluster {
-  const { overrides = {} } = selection;
-  const contextName = selection.context || config.currentContext || undefined;
+export function selectContext(config: Kubeconfig, source: string, options: LoadClusterOptions): SelectedCluster {
+  const { overrides = {} } = options;
+  const contextName = options.context || config.currentContext || undefined;
   if (!contextName && !overrides.server && !overrides.clusterName) {
     const remedy = `set --context, or run kubectl config use-context (${available(config.contexts)})`;
     throw new StalewatchError("KUBECONFIG_NO_CONTEXT", `${source} has no current context`, remedy);
