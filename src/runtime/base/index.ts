@@ -36,7 +36,7 @@ export { parseSeries, type Sample, TYPE_LINE } from "./exposition.ts";
 export { decodeText, FileDecoder, readText, readTextSync } from "./file-text.ts";
 export { Heap, type HeapItem, KeyedHeap } from "./heap.ts";
 export { IdleTimer } from "./idle-timer.ts";
-export { isRecord, type Json, parseJson, recordsIn } from "./json.ts";
+export { isRecord, type Json, parseJson, recordsIn, stringsIn } from "./json.ts";
 export { type NetworkErrorKind, networkErrorsOf } from "./network-errors.ts";
 export { PasteFilter, withoutEscapes, withoutPaste } from "./paste.ts";
 export { oneLine, terminalJson, withoutCredentials } from "./safe-text.ts";

@@ -9,6 +9,11 @@ export function recordsIn(list: unknown): readonly Json[] {
   return Array.isArray(list) ? list.filter(isRecord) : [];
 }
 
+/** Returns nothing for a value that is not a list. */
+export function stringsIn(list: unknown): readonly string[] {
+  return Array.isArray(list) ? list.filter((item) => typeof item === "string") : [];
+}
+
 /** Returns undefined if the text is not JSON. The error of `JSON.parse` would quote it, and it may contain a token. */
 export function parseJson(text: string): unknown {
   try {

@@ -6,6 +6,7 @@ import {
   oneLine,
   recordsIn,
   resolveEnv,
+  stringsIn,
   type Transport,
   withTimeout,
 } from "../base/index.ts";
@@ -126,7 +127,7 @@ export class DiscoveryReader {
         kind: String(entry["kind"]),
         resource: String(entry["name"]),
         namespaced: entry["namespaced"] === true,
-        verbs: textsIn(entry["verbs"]),
+        verbs: stringsIn(entry["verbs"]),
         hasStatus: names.has(`${String(entry["name"])}/status`),
       }));
   }
@@ -157,7 +158,7 @@ function unavailable(apiVersion: string, why: string): ApiError {
 function listedIn(root: unknown): readonly Listed[] | undefined {
   if (!isRecord(root)) return undefined;
   if ("items" in root) return recordsIn(root["items"]).flatMap(aggregatedVersions);
-  if ("versions" in root) return textsIn(root["versions"]);
+  if ("versions" in root) return stringsIn(root["versions"]);
   if (!("groups" in root)) return undefined;
   const versions = recordsIn(root["groups"]).flatMap((group) => recordsIn(group["versions"]));
   return versions.map(({ groupVersion }) => String(groupVersion));
@@ -180,14 +181,10 @@ function aggregatedVersions(item: Json): readonly VersionResult[] {
         kind,
         resource: String(type["resource"]),
         namespaced: type["scope"] === "Namespaced",
-        verbs: textsIn(type["verbs"]),
+        verbs: stringsIn(type["verbs"]),
         hasStatus: recordsIn(type["subresources"]).some(({ subresource }) => subresource === "status"),
       };
     });
     return { apiVersion, types };
   });
-}
-
-function textsIn(list: unknown): string[] {
-  return Array.isArray(list) ? list.filter((item) => typeof item === "string") : [];
 }

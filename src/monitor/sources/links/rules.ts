@@ -1,5 +1,5 @@
 // Parses the rules of an RBAC role and the subjects of a binding. A type is GROUP/RESOURCE, either of which may be `*`.
-import type { Json } from "../../../runtime/base/index.ts";
+import { type Json, stringsIn } from "../../../runtime/base/index.ts";
 import { scalarText } from "../../language/index.ts";
 import { isOfKubernetes } from "../../profiles/index.ts";
 import { ALL_ACCOUNTS } from "./status-rights.ts";
@@ -19,7 +19,7 @@ const WRITES: ReadonlySet<string> = new Set(["update", "patch", "*"]);
 const WATCHES: ReadonlySet<string> = new Set(["list", "watch", "*"]);
 
 export function permissionsIn(rules: readonly Json[]): RoleAccess {
-  const general = rules.filter((rule) => stringItems(rule["resourceNames"]).length === 0);
+  const general = rules.filter((rule) => stringsIn(rule["resourceNames"]).length === 0);
   return {
     statuses: typesIn(general, WRITES, "status"),
     someStatuses: typesIn(rules, WRITES, "status").filter(isCustom),
@@ -35,12 +35,12 @@ function isCustom(type: string): boolean {
 
 function typesIn(rules: readonly Json[], verbs: ReadonlySet<string>, wanted: string | undefined): readonly string[] {
   return rules.flatMap((rule) => {
-    if (!stringItems(rule["verbs"]).some((verb) => verbs.has(verb))) return [];
-    const resources = stringItems(rule["resources"]).flatMap((name) => {
+    if (!stringsIn(rule["verbs"]).some((verb) => verbs.has(verb))) return [];
+    const resources = stringsIn(rule["resources"]).flatMap((name) => {
       const [resource = "", subresource] = name.split("/");
       return name === "*" || subresource === wanted ? resource : [];
     });
-    return stringItems(rule["apiGroups"]).flatMap((group) => resources.map((resource) => `${group}/${resource}`));
+    return stringsIn(rule["apiGroups"]).flatMap((group) => resources.map((resource) => `${group}/${resource}`));
   });
 }
 
@@ -57,8 +57,4 @@ export function accountGroupOf({ kind, name }: Json): string | undefined {
   if (name === "system:authenticated" || name === "system:serviceaccounts") return ALL_ACCOUNTS;
   const [, namespace] = /^system:serviceaccounts:([^:]+)$/.exec(scalarText(name) ?? "") ?? [];
   return namespace === undefined ? undefined : `${namespace}/*`;
-}
-
-function stringItems(value: unknown): readonly string[] {
-  return Array.isArray(value) ? value.filter((item) => typeof item === "string") : [];
 }
