@@ -84,6 +84,13 @@ it.each([
   expect(signatureOf(line)?.activity).toBe(activity);
 });
 
+it.each([
+  'E0310 11:59:00.000000 1 main.go:1] "cannot update status" err="Unauthorized"',
+  json({ level: "warn", msg: "cannot update status", err: "Unauthorized" }),
+])("a 401 in a field of its own passes the fast filter: %s", (line) => {
+  expect(errorsIn(line)).toMatchObject([{ activity: "request", obstacle: "unauthorized", isClaim: true }]);
+});
+
 it("an exception does not belong to a line that reports no error", () => {
   const acquired = "I0310 11:59:00.000000 1 leaderelection.go:1] successfully acquired lease ops/widgets";
   expect(errorsIn(acquired, `Error: ${FORBIDDEN}`).at(-1)).toMatchObject({ refusal: { verb: "create" } });

@@ -222,7 +222,7 @@ export const EXCEPTION_LINE: RegExp =
 /** Matches each line that a row can match, in any format, so that the others cost one search. */
 export const FAST_FILTER: RegExp = new RegExp(SIGNATURES.map(({ pattern }) => withoutAnchors(pattern)).join("|"), "i");
 
-/** In a line, other text may come before and after the message. */
+/** In a line, other text may come before and after the message, and between the message and its error. */
 function withoutAnchors({ source }: RegExp): string {
-  return source.replaceAll(/(?<=^|\|)\^(?:\[\^:\]\*)?|\$(?=\||$)/g, "");
+  return source.replaceAll(/(?<=^|\|)\^(?:\[\^:\]\*: )?|\$(?=\||$)/g, "");
 }
