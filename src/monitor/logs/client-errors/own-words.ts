@@ -56,11 +56,11 @@ function parseJsonLine(message: string, record: unknown): LineMessage {
 }
 
 function parseTextLine(text: string): LineMessage {
-  const [, ofZap, json = ""] = ZAP_CONSOLE.exec(text) ?? [];
+  const [, ofZap = "", json = ""] = ZAP_CONSOLE.exec(text) ?? [];
   const fields = parseJson(json);
-  if (ofZap !== undefined && isRecord(fields)) return fromFields(ofZap, fields);
-  const [quoted, ofKlog] = KLOG_MESSAGE.exec(text) ?? [];
-  if (quoted === undefined || ofKlog === undefined) return { text, subject: subjectInText(text) };
+  if (isRecord(fields)) return fromFields(ofZap, fields);
+  const [quoted, ofKlog = ""] = KLOG_MESSAGE.exec(text) ?? [];
+  if (quoted === undefined) return { text, subject: subjectInText(text) };
   const values = text.slice(quoted.length);
   // klog writes an error of several lines as a block, and a shortened line may have lost the closing quote.
   const [, err] = / err="?(.*)/.exec(values) ?? [];

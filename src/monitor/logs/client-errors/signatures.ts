@@ -116,7 +116,7 @@ const WATCHES = rows({ activity: "watch", except: RELIST }, [
   [/exited unexpectedly and stopped watching/, "The watcher exited unexpectedly and stopped watching", LASTING],
   [/error while watching the resource/, "There was an error while watching the resource Widget"],
   // The clients for Java and Python
-  [new RegExp(COLLECTION_NOT_FOUND.source.replaceAll(/\?<\w+>/g, "?:")), "GET at: https://10.0.0.1/apis/example.com/v1/widgets. Message: Not Found."],
+  [COLLECTION_NOT_FOUND, "GET at: https://10.0.0.1/apis/example.com/v1/widgets. Message: Not Found."],
 ]);
 
 // prettier-ignore
@@ -196,9 +196,8 @@ export const SIGNATURES: readonly Signature[] = [
   ]),
 ];
 
-/** The first that matches counts. */
-// prettier-ignore
 /** The patterns for why a request has failed. The first that matches counts. */
+// prettier-ignore
 export const OBSTACLES: readonly (readonly [ClientObstacle, pattern: RegExp, example: string])[] = [
   ["unauthorized", /Unauthorized/, "Unauthorized"],
   ["unauthorized", NO_TOKEN, "Ran out of valid credentials"],
