@@ -42,6 +42,15 @@ describe("the excerpt of a failed container", () => {
     expect(line).toEqual({ text: "saved file 199", isCause: false });
   });
 
+  it("prefers another complaint to those that a later line repeats with other numbers", () => {
+    const cause = "error: a.db: permission denied";
+    const excerptAfter = (complaints: string[]) => withText(FAILED, [cause, ...complaints]).excerpt;
+    const similar = numbered(6, "error: cannot save row");
+    const different = WORDS.map((word) => `error: cannot save row ${word}`);
+    expect(excerptAfter(similar)).toEqual([cause, ...similar.slice(-4)]);
+    expect(excerptAfter(different)).toEqual(different.slice(-5));
+  });
+
   it("has the lines that continue a complaint", () => {
     const { excerpt } = withText(FAILED, ["Error: in a.yaml", "  key port", "  wants a number", ...WORDS]);
     expect(excerpt).toEqual(["Error: in a.yaml", "key port", "wants a number", "five", "six"]);
