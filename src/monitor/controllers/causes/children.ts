@@ -11,8 +11,7 @@ import type { QueryContext } from "../row.ts";
 /** A refusal in an Event about a child workload. Times are wall time in milliseconds. */
 export interface RefusalOfChild {
   readonly refusal: ApiRefusal;
-  readonly firstAt: number;
-  readonly lastAt: number;
+  readonly since: number;
 }
 
 /** Kubernetes' controllers retry with a backoff, which an Event shows as a span of at least this length. */
@@ -37,7 +36,7 @@ export function refusalsOfChildren(
         lastAt - firstAt >= MIN_SPAN_MS && now - lastAt <= Math.min(LONGEST_RETRY_MS, 2 * (lastAt - firstAt));
       if (!isRepeated || event.metadata.namespace !== namespace || hasProgressed(child, lastAt)) return [];
       const refusal = refusalIn(event.message ?? "");
-      return refusal && process.workload && blames(refusal, process.workload) ? { refusal, firstAt, lastAt } : [];
+      return refusal && process.workload && blames(refusal, process.workload) ? { refusal, since: firstAt } : [];
     });
   });
 }

@@ -39,15 +39,13 @@ export function gatherEvidence(
 ): GatheredEvidence {
   const { process } = row;
   const { details, inspection, logs, now } = context;
-  const waits = examined
-    .flatMap((one) => one.waits)
-    .filter(({ isRemark, sinceMs }) => !isRemark && now - sinceMs >= PENDING_AFTER_MS)
-    .toSorted((a, b) => a.sinceMs - b.sinceMs);
+  const isPending = ({ isRemark, sinceMs }: Wait): boolean => !isRemark && now - sinceMs >= PENDING_AFTER_MS;
+  const waits = examined.flatMap((one) => one.waits.filter(isPending)).toSorted((a, b) => a.sinceMs - b.sinceMs);
   // A sidecar lists pods before the threshold, so that a finding has its cause from the start.
   const isUrgent = inspection?.named.has(row.name) === true || waits.length > 0 || isTroubled(row, examined);
   const listed = podsIfNeeded(row, isUrgent, context);
   const inObjects = examined.flatMap((one) =>
-    evidenceInObjects(one.objects, one.waits, { process, startedAt: listed?.startedAt }, context),
+    evidenceInObjects(one.objects, one.waits.filter(isPending), { process, startedAt: listed?.startedAt }, context),
   );
   const pods = listed ?? (inObjects.length > 0 ? podsOf(process, details, now) : {});
   const wish = logToRead({ process, pods, waits }, isUrgent || inObjects.length > 0);

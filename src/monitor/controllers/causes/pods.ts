@@ -85,7 +85,7 @@ function podThatMatters(
   { workload, lease, state }: ControllerProcess,
   now: number,
 ): DeepReadonly<Pod> | undefined {
-  const holders = lease && state === "leading" ? holderPodNames(lease) : [];
+  const holders = state === "leading" ? holderPodNames(lease) : [];
   const leader = all.find(({ metadata }) => holders.includes(metadata.name));
   // During a rollout, an old pod may still work while the new one fails.
   const working = all.find((pod) => !currentRestart(pod, now) && runningSince(pod) !== undefined);
@@ -163,10 +163,9 @@ const MAX_BACKOFF_MS = 5 * 60_000;
 function loopStartOf(run: RestartingContainer): number | undefined {
   const backoffMs = backoffOf(run);
   if (backoffMs === undefined || !run.ended) return undefined;
-  const earlierMs = Math.max(0, backoffMs - FIRST_BACKOFF_MS);
   // The first restart is immediate, so a backoff proves a failure before the last run.
-  const hasFailedBefore = backoffMs >= FIRST_BACKOFF_MS;
-  return (hasFailedBefore ? (run.exit.startedMs ?? run.ended.sinceMs) : run.ended.sinceMs) - earlierMs;
+  if (backoffMs < FIRST_BACKOFF_MS) return run.ended.sinceMs;
+  return (run.exit.startedMs ?? run.ended.sinceMs) - (backoffMs - FIRST_BACKOFF_MS);
 }
 
 /** Returns the kubelet's backoff: from its message while the container waits, and then from the time between the two runs. */
@@ -182,7 +181,7 @@ function pendingPod(pod: DeepReadonly<Pod>, { workload, eventsAbout }: PodContex
   const [pull] = waitingContainers([pod], PULL_REASONS);
   if (pull) {
     // The name of an image may contain any of the words.
-    const why = pullProblem(pull.message.replaceAll(pull.image || "\0", ""));
+    const why = pullProblem(pull.message.replaceAll(pull.image, ""));
     const text = `image ${quoted(pull.image)} cannot be pulled${why ? `: ${why}` : ""}`;
     const read = { ...readEvents("Pod", pod), text: "Read the pull error." };
     return { failure: { text, next: [read, changes.undoRollout(workload.object, kubectlKind(workload))] } };

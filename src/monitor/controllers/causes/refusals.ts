@@ -17,8 +17,6 @@ interface QuotedRefusal extends RefusalReport {
   readonly since: number;
 }
 
-/** A younger wait is the normal time of an answer, and a list of Events is expensive. */
-const MIN_WAIT_MS = 10_000;
 const MIN_WORK_MS = 60_000;
 /** An object that has failed for longer gets no list of Events. */
 const RECENT_CHANGE_MS = 3_600_000;
@@ -41,12 +39,11 @@ export function evidenceInObjects(
   });
   const troubled = troubledObjects(objects, waits, context);
   const ofChildren = [...troubled.values()].flatMap(({ object }) =>
-    refusalsOfChildren(object, process, context).map(({ refusal, firstAt: since }): QuotedRefusal => ({
-      refusal,
+    refusalsOfChildren(object, process, context).map((found): QuotedRefusal => ({
+      ...found,
       source: "child",
       namespace: object.metadata.namespace,
       object,
-      since,
     })),
   );
   const all = [...inConditions, ...refusalsInEvents(objects, troubled, startedAt, context), ...ofChildren];
@@ -84,8 +81,8 @@ function refusalsInEvents(
   const { type } = objects.waits;
   if (troubled.size === 0) return [];
   return context.details.events(type).items.flatMap((event) => {
-    const { object, from } = troubled.get(keyOfSubject(event)) ?? {};
-    if (!object || from === undefined || event.type !== "Warning") return [];
+    const { object, from = 0 } = troubled.get(keyOfSubject(event)) ?? {};
+    if (!object || event.type !== "Warning") return [];
     // The API server accepts an Event about an object of another namespace.
     const { namespace } = object.metadata;
     if (namespace !== undefined && event.metadata.namespace !== namespace) return [];
@@ -114,8 +111,7 @@ function troubledObjects(
     if (isRecentlyUnready(object, now) && isSelected(object))
       troubled.set(keyOf(object.metadata), { object, from: object.statusWrite?.at ?? 0 });
   }
-  for (const { object, sinceMs, isRemark } of waits)
-    if (!isRemark && now - sinceMs >= MIN_WAIT_MS) troubled.set(keyOf(object.metadata), { object, from: sinceMs });
+  for (const { object, sinceMs } of waits) troubled.set(keyOf(object.metadata), { object, from: sinceMs });
   return troubled;
 }
 
