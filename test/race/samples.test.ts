@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import { Api, type SampleFile } from "../../src/race/trial/index.ts";
+import { Api, bodyOf, type SampleFile } from "../../src/race/trial/index.ts";
 import { Samples } from "../../src/race/trial/samples.ts";
 import { type Transport, VirtualClock } from "../../src/runtime/base/index.ts";
 import { openEmbedded } from "../../src/testing/trial-cluster.ts";
@@ -10,13 +10,14 @@ const SETTINGS = { apiVersion: "settings.example.com/v1", kind: "Settings" };
 /** `change` stands in for what only a real API server does. */
 async function open(
   change: (inner: Transport) => Transport["exchange"] = (inner) => (request) => inner.exchange(request),
+  { isShared = false } = {},
 ) {
   const clock = new VirtualClock();
   const cluster = await openEmbedded([TASKS], clock);
   onTestFinished(async () => await cluster[Symbol.asyncDispose]());
   const api = new Api({ exchange: change(cluster.transport), close: () => Promise.resolve() }, clock);
   const notes: string[] = [];
-  return { api, notes, samples: new Samples(api, cluster, (note) => notes.push(note)) };
+  return { api, notes, samples: new Samples(api, { ...cluster, isShared }, (note) => notes.push(note)) };
 }
 
 describe("a sample", () => {
@@ -61,5 +62,129 @@ describe("a sample", () => {
     }));
     await samples.apply({ name: "a.yaml", objects: [TASK] });
     expect(notes).toEqual(['the API server has dropped the unknown field "spec.replcas" of the Task in a.yaml']);
+  });
+});
+
+const TASK_PATH = "/apis/example.com/v1/namespaces/default/tasks";
+const NAMESPACE = { apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } };
+const fileOf = (...objects) => ({ name: "a.yaml", objects });
+const taskWith = (metadata) => ({ ...TASK, metadata: { name: "a", ...metadata } });
+const answering = (method, status, answer) => (inner) => (request) =>
+  request.method === method
+    ? Promise.resolve({ status, headers: {}, body: bodyOf(Buffer.from(JSON.stringify(answer))) })
+    : inner.exchange(request);
+
+describe("applying", () => {
+  it.each([
+    [undefined, false, "default"],
+    ["", false, "default"],
+    ["shop", false, "shop"],
+    ["default", false, "default"],
+    ["shop", true, "default"],
+  ])("a sample with the namespace %j, shared: %s, puts it into %s", async (namespace, isShared, expected) => {
+    const { samples } = await open(undefined, { isShared });
+    await samples.apply(fileOf(taskWith({ namespace })));
+    expect(samples.applied).toMatchObject([{ path: `/apis/example.com/v1/namespaces/${expected}/tasks/a` }]);
+  });
+
+  it.each([
+    ["shop", false, ["/api/v1/namespaces/shop"]],
+    ["shop", true, []],
+    ["default", false, []],
+  ])("the Namespace %s, shared: %s, creates %j", async (name, isShared, paths) => {
+    const { samples } = await open(undefined, { isShared });
+    await samples.apply(fileOf({ ...NAMESPACE, metadata: { name } }));
+    expect(samples.applied.map(({ path }) => path)).toEqual(paths);
+  });
+
+  it.each([
+    [TASK, 409, taskWith({ uid: "1" })],
+    [TASK, 201, {}],
+    [NAMESPACE, 403, {}],
+  ])("%j fails if the answer is %i with %j", async (object, status, answer) => {
+    const { samples } = await open(answering("POST", status, answer));
+    await expect(samples.apply(fileOf(object))).rejects.toMatchObject({ code: "RACE_SAMPLE" });
+  });
+
+  it("a file that is not listed fails if its namespace cannot be created", async () => {
+    const { samples } = await open(answering("POST", 500, {}));
+    const applying = samples.apply({ ...fileOf(taskWith({ namespace: "shop" })), isUnlisted: true });
+    await expect(applying).rejects.toMatchObject({ code: "RACE_CLUSTER" });
+  });
+
+  it("a generated name twice creates two objects", async () => {
+    const { samples } = await open();
+    const task = { ...TASK, metadata: { generateName: "a-" } };
+    await samples.apply(fileOf(task, task));
+    expect(samples.applied).toHaveLength(2);
+  });
+
+  it("an object again removes only the fields that the earlier sample has set", async () => {
+    const patches = [];
+    const { samples } = await open((inner) => (request) => {
+      if (request.method === "PATCH") patches.push(JSON.parse(request.body));
+      return inner.exchange(request);
+    });
+    const before = { ...NAMESPACE, metadata: { name: "shop", labels: { a: "1", b: "1" }, annotations: { c: "1" } } };
+    const after = { ...NAMESPACE, metadata: { name: "shop", labels: { b: "2", d: "2" } }, spec: {} };
+    await samples.apply(fileOf(before, after));
+    const metadata = { name: "shop", labels: { a: null, b: "2", d: "2" }, annotations: null };
+    expect(patches).toEqual([{ ...after, metadata }]);
+  });
+});
+
+describe("an applied sample", () => {
+  it("is custom unless its group is one of Kubernetes", async () => {
+    const { samples } = await open();
+    const lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name: "a" } };
+    await samples.apply(fileOf(NAMESPACE, lease, TASK));
+    expect(samples.custom).toMatchObject([{ draft: TASK }]);
+  });
+
+  it("gets a new annotation with each touch, unless it is a Namespace", async () => {
+    const { api, samples } = await open();
+    await samples.apply(fileOf(NAMESPACE, TASK));
+    await samples.touch(7);
+    await samples.touch(7);
+    const objects = await Promise.all(samples.applied.map(({ path }) => api.require("GET", path)));
+    const annotations = objects.map(({ metadata }) => metadata.annotations);
+    expect(annotations).toEqual([undefined, { "stalewatch.dev/touched": "7.2" }]);
+  });
+
+  it.each([
+    [undefined, true, 2],
+    [answering("PATCH", 200, TASK), false, 1],
+  ])("has its generation raised only if it keeps the added field: %#", async (change, isRaised, generation) => {
+    const { api, samples } = await open(change);
+    await samples.apply(fileOf(TASK));
+    expect(await samples.raiseGeneration(samples.applied[0])).toBe(isRaised);
+    expect(await api.require("GET", `${TASK_PATH}/a`)).toMatchObject({ metadata: { generation } });
+  });
+
+  it("is copied with a suffix, or else the refusal is returned", async () => {
+    const { samples } = await open();
+    await samples.apply(fileOf(TASK));
+    expect(await samples.copy(samples.applied[0], "-b")).toMatchObject({ path: `${TASK_PATH}/a-b` });
+    expect(await samples.copy(samples.applied[0], "-b")).toEqual({
+      refusal: expect.stringContaining("already exists"),
+    });
+  });
+
+  it("with a generated name is copied without the suffix", async () => {
+    const { samples } = await open();
+    await samples.apply(fileOf({ ...TASK, metadata: { generateName: "a-" } }));
+    expect((await samples.copy(samples.applied[0], "-b")).path).toMatch(/\/a-\w{5}$/);
+  });
+
+  it.each([
+    [200, undefined],
+    [404, undefined],
+    [400, "no"],
+    [403, "no"],
+    [409, "no"],
+    [422, "no"],
+  ])("whose deletion is answered with %i has the refusal %s", async (code, refusal) => {
+    const { samples } = await open(answering("DELETE", code, { code, message: "no" }));
+    expect(await samples.delete({ path: `${TASK_PATH}/a` })).toBe(refusal);
   });
 });

@@ -261,6 +261,29 @@ describe("a deletion in the foreground", () => {
     expect(life(`${PODS}/web-0`).removedAt).toBeLessThan(life(`${APPS}/statefulsets/web`).removedAt);
   });
 
+  it("does not begin with the finalizer alone", async () => {
+    const { send, get, names } = await start();
+    const owner = await send("POST", MAPS, { metadata: { name: "owner", finalizers: ["foregroundDeletion"] } });
+    await send("POST", MAPS, { metadata: { name: "child", ...ownedBy(owner) } });
+    expect(await names(MAPS)).toEqual(["child", "owner"]);
+    expect((await get(`${MAPS}/owner`)).metadata.finalizers).toEqual(["foregroundDeletion"]);
+  });
+
+  it.each([
+    [true, ["child", "grandchild", "owner"]],
+    [false, ["child", "grandchild"]],
+  ])("with blockOwnerDeletion %s leaves %j, whatever an owner that is gone has set", async (blocks, remaining) => {
+    const { send, names } = await start();
+    const gone = await send("POST", MAPS, { metadata: { name: "gone" } });
+    const owner = await send("POST", MAPS, { metadata: { name: "owner" } });
+    const ownerReferences = [...ownedBy(gone).ownerReferences, ...ownedBy(owner, blocks).ownerReferences];
+    const child = await send("POST", MAPS, { metadata: { name: "child", ownerReferences } });
+    await send("POST", MAPS, { metadata: { name: "grandchild", finalizers: ["example.com/a"], ...ownedBy(child) } });
+    await send("DELETE", `${MAPS}/gone`);
+    await send("DELETE", `${MAPS}/owner`, FOREGROUND);
+    expect(await names(MAPS)).toEqual(remaining);
+  });
+
   it("does not wait for a dependent that another owner keeps", async () => {
     const { send, names } = await start();
     const owners = [
@@ -272,4 +295,173 @@ describe("a deletion in the foreground", () => {
     await send("DELETE", `${MAPS}/a`, FOREGROUND);
     expect(await names(MAPS)).toEqual(["b", "child"]);
   });
+});
+
+const NOW = "2026-01-01T00:00:00Z";
+const JOB = { metadata: { name: "a" }, spec: { template: { spec: { containers, restartPolicy: "Never" } } } };
+const conditionsOf = ({ conditions }) => conditions.map(({ type, status }) => `${type}=${status}`);
+
+describe("the status", () => {
+  const READY = { replicas: 2, readyReplicas: 2, availableReplicas: 2, observedGeneration: 1 };
+  const AVAILABLE = ["Available", "Progressing"].map((type) => ({ type, status: "True" }));
+
+  it.each([
+    ["deployments", { ...READY, updatedReplicas: 2, conditions: AVAILABLE }],
+    ["statefulsets", { ...READY, updatedReplicas: 2, currentReplicas: 2 }],
+    ["replicasets", READY],
+    ["daemonsets", { desiredNumberScheduled: 1, numberReady: 1, numberAvailable: 1, observedGeneration: 1 }],
+  ])("of %s is ready", async (type, status) => {
+    const { send, get } = await start();
+    await send("POST", `${APPS}/${type}`, workload({ replicas: 2 }));
+    expect(await get(`${APPS}/${type}/web`)).toMatchObject({ status });
+  });
+
+  it("of a claim is bound, without a node", async () => {
+    const { send, get, names } = await start();
+    await send("POST", `${CORE}/persistentvolumeclaims`, { metadata: { name: "a" } });
+    expect(await get(`${CORE}/persistentvolumeclaims/a`)).toMatchObject({ status: { phase: "Bound" } });
+    expect(await names("/api/v1/nodes")).toEqual([]);
+  });
+
+  it("of a task is running after 200 ms, and has succeeded a second later", async () => {
+    const { send, get } = await start({ endsPods: true });
+    await send("POST", PODS, pod("a", { restartPolicy: "Never", nodeName: "other" }), 200);
+    const { status: running } = await send("GET", `${PODS}/a`, undefined, 1_000);
+    const { status: ended } = await get(`${PODS}/a`);
+    expect(conditionsOf(running)).toContain("Ready=True");
+    expect(running.containerStatuses).toMatchObject([
+      { name: "main", ready: true, started: true, state: { running: { startedAt: NOW } } },
+    ]);
+    expect(conditionsOf(ended)).toEqual(["Ready=False"]);
+    expect(ended.containerStatuses).toMatchObject([
+      { name: "main", ready: false, started: false, state: { terminated: { exitCode: 0 } } },
+    ]);
+  });
+
+  it("of a Job is active after 200 ms, and complete a second later", async () => {
+    const { send, get } = await start();
+    await send("POST", JOBS, { ...JOB, spec: { ...JOB.spec, completions: 3 } }, 200);
+    expect(await send("GET", `${JOBS}/a`, undefined, 1_000)).toMatchObject({ status: { active: 1, startTime: NOW } });
+    const { status } = await get(`${JOBS}/a`);
+    expect([status.succeeded, conditionsOf(status)]).toEqual([3, ["SuccessCriteriaMet=True", "Complete=True"]]);
+  });
+
+  it("of a Job stops while it is suspended, and keeps its start time", async () => {
+    const { send, get } = await start();
+    await send("POST", JOBS, JOB, 500);
+    await send("PATCH", `${JOBS}/a`, { spec: { suspend: true } });
+    expect((await get(`${JOBS}/a`)).status.succeeded).toBeUndefined();
+    await send("PATCH", `${JOBS}/a`, { spec: { suspend: false } });
+    expect(await get(`${JOBS}/a`)).toMatchObject({ status: { succeeded: 1, startTime: NOW } });
+  });
+
+  it("of a pod that has ended stays", async () => {
+    const { send, get } = await start();
+    await send("POST", PODS, pod("a"), 100);
+    await send("PATCH", `${PODS}/a/status`, { status: { phase: "Failed" } });
+    expect((await get(`${PODS}/a`)).status.phase).toBe("Failed");
+  });
+
+  it("of another type with restartPolicy Never is not that of a task", async () => {
+    const { send, get } = await start({ endsPods: true });
+    await send("POST", JOBS, { ...JOB, spec: { ...JOB.spec, restartPolicy: "Never" } });
+    expect((await get(`${JOBS}/a`)).status.succeeded).toBe(1);
+  });
+});
+
+describe("the pods of a workload", () => {
+  it.each([
+    ["statefulsets", "web-0", "web-0"],
+    ["deployments", "web-deployment-0", undefined],
+  ])("of the type %s are controlled by it, and %s has the label of a pod name %s", async (type, name, label) => {
+    const { send, get } = await start();
+    const { metadata: owner } = await send("POST", `${APPS}/${type}`, workload());
+    const { metadata } = await get(`${PODS}/${name}`);
+    expect(metadata.ownerReferences).toMatchObject([{ uid: owner.uid, controller: true, blockOwnerDeletion: true }]);
+    expect(metadata.labels["statefulset.kubernetes.io/pod-name"]).toBe(label);
+  });
+
+  it("come after a second, or after 200 ms if it has an owner", async () => {
+    const { send, names } = await start();
+    const owner = await send("POST", MAPS, { metadata: { name: "owner" } });
+    await send("POST", `${APPS}/statefulsets`, workload(), 0);
+    await send("POST", `${APPS}/statefulsets`, { ...workload(), metadata: { name: "own", ...ownedBy(owner) } }, 200);
+    expect((await send("GET", PODS, undefined, 800)).items).toMatchObject([{ metadata: { name: "own-0" } }]);
+    expect(await names(PODS)).toEqual(["own-0", "web-0"]);
+  });
+
+  it("are not replaced once its deletion has begun", async () => {
+    const { send, names } = await start();
+    await send("POST", `${APPS}/statefulsets`, { ...workload(), metadata: { name: "web", finalizers: ["a.io/b"] } });
+    await send("DELETE", `${APPS}/statefulsets/web`);
+    expect(await names(PODS)).toEqual(["web-0"]);
+    await send("DELETE", `${PODS}/web-0`);
+    expect(await names(PODS)).toEqual([]);
+  });
+
+  it("must be gone before it reports fewer replicas", async () => {
+    const { send, get } = await start();
+    const ready = async () => (await get(`${APPS}/statefulsets/web`)).status.readyReplicas;
+    await send("POST", `${APPS}/statefulsets`, workload({ replicas: 3 }));
+    await send("PATCH", `${PODS}/web-1`, { metadata: { finalizers: ["example.com/a"] } });
+    await send("PATCH", `${APPS}/statefulsets/web`, { spec: { replicas: 1 } });
+    expect(await ready()).toBe(3);
+    await send("PATCH", `${PODS}/web-1`, { metadata: { finalizers: null } });
+    expect(await ready()).toBe(1);
+  });
+
+  it("must not be pending when it reports more replicas", async () => {
+    const { send, get } = await start();
+    await send("POST", `${APPS}/statefulsets`, workload());
+    await send("PATCH", `${PODS}/web-0/status`, { status: { phase: "Pending" } });
+    await send("PATCH", `${APPS}/statefulsets/web`, { spec: { replicas: 2 } });
+    expect((await get(`${APPS}/statefulsets/web`)).status.readyReplicas).toBe(1);
+  });
+
+  it("keep their names when a Deployment that has lost one shrinks", async () => {
+    const { send, names } = await start();
+    await send("POST", `${APPS}/deployments`, workload({ replicas: 3 }));
+    await send("DELETE", `${PODS}/web-deployment-2`);
+    await send("PATCH", `${APPS}/deployments/web`, { spec: { replicas: 1 } });
+    expect(await names(PODS)).toEqual(["web-deployment-0"]);
+  });
+
+  it("have consecutive addresses that wrap from 254 to 1", async () => {
+    const ends = (await addresses(["a-0", "a-1", "a-254"])).map((address) => Number(address.split(".")[3]));
+    expect(ends).toEqual([ends[0], (ends[0] % 254) + 1, ends[0]]);
+  });
+});
+
+it("a pod gets a node although the program writes the status of another pod", async () => {
+  const { send, get } = await start();
+  await send("POST", PODS, pod("a"));
+  await send("PATCH", `${PODS}/a/status?fieldManager=other`, { status: { message: "mine" } });
+  await send("POST", PODS, pod("b"));
+  expect(await get(`${PODS}/b`)).toMatchObject({ spec: { nodeName: "stalewatch-race" } });
+});
+
+it("a Job gets no pods, and a pod that the program creates for it gets a node", async () => {
+  const { send, get } = await start();
+  await send("POST", PODS, pod("own", {}, ownedBy(await send("POST", JOBS, JOB))));
+  expect((await get(PODS)).items).toMatchObject([{ spec: { nodeName: "stalewatch-race" } }]);
+});
+
+it.each([
+  ["Background", []],
+  ["Orphan", ["child"]],
+])("a deletion with the policy %s leaves %j", async (propagationPolicy, remaining) => {
+  const { send, names } = await start();
+  const owner = await send("POST", MAPS, { metadata: { name: "owner" } });
+  await send("POST", MAPS, { metadata: { name: "child", ...ownedBy(owner) } });
+  await send("DELETE", `${MAPS}/owner`, { propagationPolicy });
+  expect(await names(MAPS)).toEqual(remaining);
+});
+
+it("a deletion in the background does not make a child wait for the grandchild", async () => {
+  const { send, names } = await start();
+  const owner = await send("POST", MAPS, { metadata: { name: "owner" } });
+  const child = await send("POST", MAPS, { metadata: { name: "child", ...ownedBy(owner) } });
+  await send("POST", MAPS, { metadata: { name: "grandchild", finalizers: ["example.com/a"], ...ownedBy(child) } });
+  await send("DELETE", `${MAPS}/owner`);
+  expect(await names(MAPS)).toEqual(["grandchild"]);
 });
