@@ -147,7 +147,7 @@ class TrialRun implements Disposable {
     return this.#plan.purpose !== "delayed" && isIdle ? { kind: "idle" } : undefined;
   }
 
-  async #step(name: string, change: () => Promise<void>, completesSamples = false): Promise<void> {
+  async #step(name: string, change: () => Promise<void>, completesSamples: boolean): Promise<void> {
     const pace = this.#pace;
     const step = { position: this.#stepEnds.length, name };
     const changedAt = pace.now();

@@ -24,7 +24,7 @@ export interface RunParts {
   readonly samples: Samples;
   readonly pace: RunPacer;
   /** Makes the change, waits for its effects, and notes the state. After a change that `completesSamples`, the program must have work. */
-  readonly step: (name: string, change: () => Promise<void>, completesSamples?: boolean) => Promise<void>;
+  readonly step: (name: string, change: () => Promise<void>, completesSamples: boolean) => Promise<void>;
 }
 
 /** The time from a write to the touch. A cache that is not delayed has the write by then. */

@@ -137,7 +137,7 @@ export function simulate(api: Api, mirror: Mirror, { endsPods, managedTypes, clo
       for (const owner of mirror.ownersOf(entry).filter(isWorkload)) managedTypes.add(typeName(owner.type));
     if (isWorkload(entry) && hasForeignStatus(entry)) managedTypes.add(typeName(entry.type));
     if (isWorkload(entry)) once(`${entry.object.metadata.uid} pods`, () => keepPods(entry));
-    else if (isSimulated(typeName(entry.type))) advance(entry);
+    else advance(entry);
   });
 }
 
