@@ -13,7 +13,7 @@ export function nodeCause(name: string): string {
   return `node ${name}`;
 }
 
-/** Decides if a suspected node, scheduler or webhook is the `cause`: one stuck pod is no proof, but the same error for two owners is. */
+/** Decides if a suspected node, scheduler or webhook is the `cause`: one stuck pod does not prove it, but the same error for two owners does. */
 export class SharedCauses {
   /** The owners by suspect and message. */
   readonly #owners: Map<string, Map<string, Set<string>>> = new Map();

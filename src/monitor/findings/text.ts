@@ -1,4 +1,4 @@
-// What the texts of findings share: safe quoting of API values, next steps that only read, and the names of common causes.
+// Parts of the texts of findings: safe quoting of API values, next steps that only read, and the names of common causes.
 import { oneLine } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, keyOf, type KubeObject } from "../../runtime/kube/index.ts";
 import type { CheckId } from "./check-ids.ts";

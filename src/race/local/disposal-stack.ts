@@ -1,4 +1,4 @@
-/** Collects resources, and disposes of them in reverse order. Stands in for `AsyncDisposableStack`, which Node 22 lacks. */
+/** Collects resources, and disposes of them in reverse order. Replaces `AsyncDisposableStack`, which Node 22 lacks. */
 export class DisposalStack implements AsyncDisposable {
   #parts: (Disposable | AsyncDisposable)[] = [];
 

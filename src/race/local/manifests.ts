@@ -1,4 +1,4 @@
-// Reads the manifests of --crd, --apply and --install from files and folders. Of a kustomization, it heeds only the list of resources.
+// Reads the manifests of --crd, --apply and --install from files and folders. It reads only the list of resources from a kustomization.
 import { readdir, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { itemsOfList, parseManifests } from "../../monitor/sources/index.ts";

@@ -28,7 +28,7 @@ const RESPONSE_HEADERS: readonly string[] = [
   "warning",
 ];
 
-/** The API server that the program sees: HTTPS on loopback, which passes authorized requests to `upstream`, except upgrades like exec. */
+/** The API server that the program sees: HTTPS on loopback, which forwards authorized requests to `upstream`, except upgrades like exec. */
 export class ApiProxy implements AsyncDisposable {
   readonly #server: Server;
 

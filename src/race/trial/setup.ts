@@ -1,4 +1,4 @@
-// What the caller of `runTrial` provides: the cluster of each run, a way to start the program, the samples and the options.
+// The input of `runTrial`: the cluster of each run, a way to start the program, the samples and the options.
 import type { Clock, ExchangeRequest, Json, Transport } from "../../runtime/base/index.ts";
 import type { NotTried } from "./result.ts";
 import type { Api } from "./api.ts";

@@ -45,7 +45,7 @@ export function jobNotCreated(rules: OwnerRules): Check<OwnerObject> {
     startsAt: (owner) => (isReady(owner) ? undefined : createdMs(owner) + WARNING_MS),
     evaluate(owner, cluster, now) {
       if (isReady(owner)) return undefined;
-      // NaN for an owner that is known only from an event in a dump. It then passes both limits.
+      // NaN for an owner that is known only from an event in a dump. Neither limit then applies.
       const ageMs = now - createdMs(owner);
       if (ageMs < WARNING_MS || ageMs >= MAX_EVENTS_AGE_MS) return undefined;
       if (cluster.jobsOf(owner.metadata.uid).length > 0 || !cluster.knowsJobsOf(owner.metadata.uid)) return undefined;

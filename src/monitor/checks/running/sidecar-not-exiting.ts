@@ -116,7 +116,7 @@ interface PodWithSidecar extends Since {
   readonly finished: readonly string[];
   readonly running: readonly string[];
   readonly failed: FailedRun | undefined;
-  /** Whether the main container still runs and only a helper has finished, judging by the order and names of the containers. */
+  /** Whether the main container still runs and only a helper has finished, going by the order and names of the containers. */
   readonly mayWork: boolean;
 }
 

@@ -165,7 +165,7 @@ function whyUnlisted({ resource }: ServedApiType, error: unknown): string {
   return isForbidden(error) ? `${resource} may not be listed` : `the list of ${resource} fails: ${whyFailed(error)}`;
 }
 
-/** Returns a resource whose decoder passes each object to `roles`, so that no page is kept. */
+/** Returns a resource whose decoder hands each object to `roles`, so that no page is kept. */
 function feedingResource(type: ServedApiType, roles: RoleIndex): Resource {
   const read = (json: Json): KubeObject => {
     roles.add(type, json);

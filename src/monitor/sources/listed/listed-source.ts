@@ -256,7 +256,7 @@ export class ListedSource extends SavedSource implements AsyncDisposable {
       await this.digests.confirm(signal);
     });
     const { cluster } = this.#options;
-    // While etcd hangs, the API server still reports its version, so that is no proof that it answers.
+    // While etcd hangs, the API server still reports its version, so that does not prove that it answers.
     if (!outageOf(cluster, this.env.clock) && !Availability.of(cluster.transport).hasAnswered)
       throw apiTimeout(cluster);
   }

@@ -318,7 +318,7 @@ describe("a setting that limits the namespaces", () => {
     ["nothing waits", []],
     ["the first object is inside", [wait("ops/b", "10m"), a()]],
     ["another object is inside", [a(), wait("ops/b", "10m")]],
-  ])("is no evidence if %s", (_, waits) => {
+  ])("is not evidence if %s", (_, waits) => {
     expect(found(KNOWN, {}, waits)).toEqual([]);
   });
 
