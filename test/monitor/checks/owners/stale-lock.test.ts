@@ -72,7 +72,22 @@ describe("stale-lock for owners with a locked state", () => {
     });
   });
 
-  it("limits the time for a long message", () => {
+  it("searches only the first 4,000 characters of a condition, which limits the time", () => {
+    const lockEndingAt = (length: number) => {
+      const [typeAndReason, lock] = ["StateLocked TFExecPlanFailed ", " Who: runner@x"];
+      const message = lock.padStart(length - typeAndReason.length, ".");
+      return ownerObject({
+        conditions: [conditionAt("StateLocked", "True", HOUR, { reason: "TFExecPlanFailed", message })],
+      });
+    };
+    expect(findingAt(lockEndingAt(4_000), [], 9 * HOUR)).toMatchObject({
+      reason: "HolderNotFound",
+      message: expect.stringContaining("pod x,"),
+    });
+    expect(findingAt(lockEndingAt(4_001), [], 9 * HOUR)).toBeUndefined();
+  });
+
+  it("reports nothing for a long message that only resembles a lock", () => {
     const message = `StateLocked Who: ${"@".repeat(100_000)} Created: ${"2026-01-02 ".repeat(10_000)}`;
     expect(
       findingAt(ownerObject({ conditions: [conditionAt("Ready", "False", 5, { message })] }), [], 9 * HOUR),
