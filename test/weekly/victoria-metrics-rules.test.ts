@@ -1,56 +1,48 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { ruleFile } from "../../src/monitor/mixin/index.ts";
 import { type FiredAlert, type Labels, withoutTimes } from "../monitor/mixin/evaluate.ts";
-import { alertsIn, cases, disruptionsOf, seriesOf, variantsOf, withLabels } from "../monitor/mixin/scenarios.ts";
+import {
+  alertsIn,
+  cases,
+  disruptionsOf,
+  type Scenario,
+  seriesOf,
+  variantsOf,
+  withLabels,
+} from "../monitor/mixin/scenarios.ts";
 import { PORTABLE } from "../monitor/mixin/shipped-queries.ts";
 import { Alertmanager, describeReal, eventually, VictoriaMetrics } from "../real/harness/index.ts";
-import { firedAlerts, keyOf, type Order, secondsAt } from "./victoria-metrics-rules/evaluate.ts";
+import { differencesOf, severityOf } from "./victoria-metrics-rules/differences.ts";
+import { firedAlerts, type Order, secondsAt } from "./victoria-metrics-rules/evaluate.ts";
+import { KNOWN_DIFFERENCES } from "./victoria-metrics-rules/known-differences.ts";
 
 const file = ruleFile(PORTABLE);
 const byLength = Map.groupBy(cases, ({ minutes }) => Math.ceil((minutes[2] + 5) / 80) * 80);
 
-// The differences that docs/reference/alerts.md lists. Any other one fails.
-
-/** A range excludes its first moment, so an outage of exactly 8 minutes is just long enough. */
-const OUTAGE = / 8 minutes$|restart as a new pod$/;
-/** `increase` also counts from the last sample before its range, so these alerts return after the gap. */
-const COUNTS_ACROSS_GAP = /^Stalewatch(?:WatchFailing|EventsLost) survives a scrape gap/;
-/** With vmalert, an alert does not see another that has just fired, so a different one of two may report the program, or both. */
-const RIVALS =
-  /^StalewatchControllerNotAnswering differs if .*(?:before|after|together|beside|outlasts|less than a minute)/;
-/** With vmalert, the recorded skips lack the last minute of 15. */
-const BARELY_SKIPPING = /^StalewatchStaleSkips fires if (?:56%|11 of 15) are skipped/;
-
-/** Returns the labels of the alerts. */
-function keysOf(alerts: readonly FiredAlert[]): string[] {
-  return alerts.map(({ labels }) => keyOf({ ...labels, cluster: "" })).toSorted();
+function scenariosOf(group: typeof cases): Scenario[] {
+  return group.flatMap((one) => [...variantsOf(one), ...disruptionsOf(one)]);
 }
 
-/** Returns the highest severity. */
-function severityOf(alerts: readonly FiredAlert[]): string | undefined {
-  return ["critical", "warning"].find((severity) => alerts.some(({ labels }) => labels["severity"] === severity));
-}
-
-function expectSame(name: string, all: readonly FiredAlert[], expected: readonly FiredAlert[], minutes: number): void {
-  const isEdge = ({ labels, from, until }: FiredAlert): boolean =>
-    OUTAGE.test(name) && labels["alertname"] === "StalewatchDown" && until - from === 1;
-  const fired = all.filter((alert) => !isEdge(alert));
-  expect.soft(keysOf(fired), name).toEqual(keysOf(expected));
-  for (const alert of expected) {
-    const same = fired.find((other) => keysOf([other])[0] === keysOf([alert])[0]);
-    if (!same) continue;
-    expect.soft(Math.abs(same.from - alert.from), `start: ${name}`).toBeLessThanOrEqual(minutes);
-    if (COUNTS_ACROSS_GAP.test(name)) continue;
-    expect.soft(same.wasInterrupted, `interruption: ${name}`).toBe(alert.wasInterrupted);
-    // With vmalert, the recorded skips return a minute after the other side of the share, which ends the alert.
-    if (minutes > 1 && name.startsWith("StalewatchStaleSkips survives a scrape gap")) continue;
-    expect.soft(Math.abs(same.until - alert.until), `end: ${name}`).toBeLessThanOrEqual(minutes);
-  }
-}
+describe.each(KNOWN_DIFFERENCES)("the known difference that $reason", ({ orders, scenarios }) => {
+  it("names scenarios that exist, and a difference for each", () => {
+    const names = scenariosOf(cases).map(({ name }) => name);
+    expect(orders).not.toEqual([]);
+    expect(scenarios).not.toEqual({});
+    for (const [scenario, differences] of Object.entries(scenarios)) {
+      expect
+        .soft(
+          names.filter((name) => name === scenario),
+          scenario,
+        )
+        .toHaveLength(1);
+      expect.soft(differences, scenario).not.toEqual([]);
+    }
+  });
+});
 
 describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "promtool", "prometheus-alertmanager"], () => {
   describe.each([...byLength])("for %i minutes", (minutes, group) => {
-    const scenarios = group.flatMap((one) => [...variantsOf(one), ...disruptionsOf(one)]);
+    const scenarios = scenariosOf(group);
     let inPrometheus: FiredAlert[][];
 
     beforeAll(() => {
@@ -58,27 +50,27 @@ describeReal("VictoriaMetrics", ["victoria-metrics", "vmalert", "promtool", "pro
       inPrometheus = alertsIn(described, file, minutes).map((all) => all.map((json) => JSON.parse(json) as FiredAlert));
     }, 600_000);
 
-    async function compared(order: Order): Promise<{ name: string; fired: FiredAlert[]; expected: FiredAlert[] }[]> {
+    async function expectKnownDifferences(order: Order, toleratedMinutes: number): Promise<void> {
       await using server = await VictoriaMetrics.start();
       const series = scenarios.flatMap((one, index) => withLabels(one.series, { cluster: `${index}` }));
       const all = await firedAlerts(server, file, series, minutes, order);
-      return scenarios.map(({ name }, index) => ({
-        name,
-        fired: all.filter(({ labels: { cluster = `${index}` } }) => cluster === `${index}`),
-        expected: inPrometheus[index] ?? [],
-      }));
+      for (const [index, { name }] of scenarios.entries()) {
+        const fired = all.filter(({ labels: { cluster = `${index}` } }) => cluster === `${index}`);
+        const expected = inPrometheus[index] ?? [];
+        const known = KNOWN_DIFFERENCES.filter((entry) => entry.orders.includes(order) && name in entry.scenarios);
+        const differences = known.flatMap((entry) => entry.scenarios[name] ?? []).toSorted();
+        expect.soft(differencesOf(fired, expected, toleratedMinutes), name).toEqual(differences);
+        if (known.some(({ keepsSeverity }) => keepsSeverity))
+          expect.soft(severityOf(fired), name).toBe(severityOf(expected));
+      }
     }
 
     it("raises the alerts of Prometheus within a minute, in its order of rules", async () => {
-      for (const { name, fired, expected } of await compared("Prometheus")) expectSame(name, fired, expected, 1);
+      await expectKnownDifferences("Prometheus", 1);
     });
 
     it("raises them within two minutes in the order of vmalert", async () => {
-      for (const { name, fired, expected } of await compared("vmalert")) {
-        if (RIVALS.test(name)) expect.soft(severityOf(fired), name).toBe(severityOf(expected));
-        else if (BARELY_SKIPPING.test(name)) expect.soft(fired, name).toEqual([]);
-        else expectSame(name, fired, expected, 2);
-      }
+      await expectKnownDifferences("vmalert", 2);
     });
   });
 
