@@ -144,6 +144,17 @@ describeReal("one verdict per cache, with default settings", TOOLS, () => {
     );
   });
 
+  test("the panel Skipped reconciles agrees with the spans of machines within a quarter", () => {
+    const { count, seconds } = observed.tracedSkips;
+    const numbers = numbersOf(observed.screens.late, "Controllers", "Skipped reconciles");
+    const shown = numbers.filter(([name]) => name.startsWith("machines machine jobs")).map(([, rate]) => Number(rate));
+    const both = `the panel shows ${shown.join(" and ")} per second, and Jaeger has ${count} skips in ${seconds} s`;
+    expect(shown, both).toHaveLength(1);
+    expect(count, both).toBeGreaterThan(0);
+    // A scrape reads the counter a little after its timestamp, so skips at the ends of the range can be in only one count.
+    expect(Math.abs((shown[0] ?? 0) * seconds - count), both).toBeLessThanOrEqual(count / 4);
+  });
+
   describe.each(Object.entries(CAUSED_VALUES))("the dashboard %s", (dashboard, panels) => {
     const values = Object.entries(panels).flatMap(([panel, caused]) => caused.map((value) => ({ panel, ...value })));
 

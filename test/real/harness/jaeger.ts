@@ -10,6 +10,8 @@ export interface JaegerSpan {
   traceID: string;
   spanID: string;
   operationName: string;
+  /** Wall time in microseconds. */
+  startTime: number;
   /** In microseconds. */
   duration: number;
   references: { refType: "CHILD_OF" | "FOLLOWS_FROM"; traceID: string; spanID: string }[];
@@ -56,9 +58,11 @@ export class Jaeger implements AsyncDisposable {
     return jaeger;
   }
 
-  /** Returns all spans of a service. */
-  async spans(service: string): Promise<JaegerSpan[]> {
-    const response = await fetch(`${this.#query}/api/traces?service=${encodeURIComponent(service)}&limit=1500`);
+  /** Returns the spans of a service: all, or those of the traces in a range of wall time in milliseconds. */
+  async spans(service: string, range?: { from: number; to: number }): Promise<JaegerSpan[]> {
+    const times = range && { start: `${range.from * 1_000}`, end: `${range.to * 1_000}` };
+    const parameters = new URLSearchParams({ service, limit: "1500", ...times });
+    const response = await fetch(`${this.#query}/api/traces?${parameters.toString()}`);
     const { data } = (await response.json()) as { data: { spans: JaegerSpan[] }[] | null };
     return (data ?? []).flatMap(({ spans }) => spans);
   }

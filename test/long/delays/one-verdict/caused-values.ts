@@ -32,7 +32,8 @@ export const LONGEST_LAG_SECONDS = 92;
 
 /**
  * A rate spans 45 s. In that time, a Machine that waits is skipped 8 to 10 times for LagRequeue, twice for its own patches, and once for a
- * resync. One to three new Machines wait, and up to eight old ones. That gives 8 to 143 skips.
+ * resync. One to three new Machines wait, and up to eight old ones. That gives 8 to 143 skips. The suite also compares the
+ * panel with the spans of the skips that did happen.
  */
 const SKIPS_OF_MACHINES = [0.17, 3.2] as const;
 

@@ -51,6 +51,11 @@ interface Advice {
   readonly json: string;
 }
 
+interface TracedSkips {
+  readonly count: number;
+  readonly seconds: number;
+}
+
 /** All that the scene has observed. Times are wall times in milliseconds. */
 export interface Observations {
   readonly phases: Readonly<Record<Phase, { readonly from: number; readonly samples: readonly Sample[] }>>;
@@ -62,6 +67,8 @@ export interface Observations {
   readonly tune: Readonly<Record<"reports" | "fleet", Advice>>;
   /** Those of fleet, at the same time. */
   readonly spans: readonly JaegerSpan[];
+  /** The reconciles that machines has skipped for its Jobs according to its spans, in the range of a rate at the same time. */
+  readonly tracedSkips: TracedSkips;
   /** Of the cached objects, at the start and the end of the phase `quiet`. */
   readonly quietVersions: readonly [Versions, Versions];
 }
@@ -132,8 +139,18 @@ export async function playScene(): Promise<Observations> {
     quiet: await screensAt(quiet.to),
     "no twin": await screensAt(withoutTwin),
   };
+  const tracedSkips = await countTracedSkips(stage, late.to);
   const phases = { healthy, late, frozen, recovered, quiet };
-  return { phases, screens, notified, notifications: monitoring.notifications, tune, spans, quietVersions };
+  return {
+    phases,
+    screens,
+    notified,
+    notifications: monitoring.notifications,
+    tune,
+    spans,
+    tracedSkips,
+    quietVersions,
+  };
 }
 
 async function sampleUntil(
@@ -178,6 +195,26 @@ async function firstIncrease(prometheus: Prometheus, counter: string, from: numb
     if (grown.length > 0) return at;
   }
   return to;
+}
+
+/** Returns the times of the first and the last scrape in the minute before `at`. A rate of a panel spans only these. */
+async function rangeOfRate({ url }: Prometheus, job: string, at: number): Promise<{ from: number; to: number }> {
+  const parameters = new URLSearchParams({ query: `up{job="${job}"}[1m]`, time: `${at / 1_000}` });
+  const response = await fetch(`${url}/api/v1/query?${parameters.toString()}`);
+  const { data } = (await response.json()) as { data: { result: { values: [number, string][] }[] } };
+  const times = data.result.flatMap(({ values }) => values).map(([seconds]) => Math.round(seconds * 1_000));
+  return { from: times[0] ?? at, to: times.at(-1) ?? at };
+}
+
+async function countTracedSkips({ jaeger, monitoring }: Stage, at: number): Promise<TracedSkips> {
+  const { from, to } = await rangeOfRate(monitoring.prometheus, "machines", at);
+  const skips = (await jaeger.spans("machines", { from, to })).filter(
+    ({ startTime, tags }) =>
+      startTime >= from * 1_000 &&
+      startTime < to * 1_000 &&
+      tags.some(({ key, value }) => key === "stalewatch.stale" && String(value).includes("jobs.v1.batch")),
+  );
+  return { count: skips.length, seconds: (to - from) / 1_000 };
 }
 
 async function readScreens(prometheus: Prometheus, at: number): Promise<Screens> {

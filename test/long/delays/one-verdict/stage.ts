@@ -58,7 +58,7 @@ export interface Stage {
     Record<"machines" | "reports" | "fleet" | "gold-machines" | "gold-reports" | "metronome", Running>
   >;
   readonly sidecar: Sidecar;
-  /** Gets the traces of fleet. */
+  /** Gets the traces of machines and fleet. */
   readonly jaeger: Jaeger;
   readonly monitoring: Monitoring;
 }
@@ -79,14 +79,17 @@ export async function startStage(stack: AsyncDisposableStack): Promise<Stage> {
   await createObjects(cluster);
   const jaeger = stack.use(await Jaeger.start());
   const running = {
-    machines: await startLibrary(cluster, "machines", "machines.ts", jobs.server, { namespace: "machines" }),
+    machines: await startLibrary(cluster, "machines", "machines.ts", jobs.server, {
+      scope: { namespace: "machines" },
+      jaeger,
+    }),
     reports: await startOperator(cluster, "reports", jobs.server, ""),
     fleet: await startFleet(cluster, jobs.server, jaeger),
     "gold-machines": await startLibrary(cluster, "gold-machines", "machines.ts", cluster.server, {
-      labelSelector: SELECTOR,
+      scope: { labelSelector: SELECTOR },
     }),
     "gold-reports": await startOperator(cluster, "gold-reports", cluster.server, SELECTOR),
-    metronome: await startLibrary(cluster, "metronome", "metronome.ts", slow.server, {}),
+    metronome: await startLibrary(cluster, "metronome", "metronome.ts", slow.server),
   };
   for (const { daemon } of Object.values(running)) stack.use(daemon);
   for (const { daemon, metrics } of Object.values(running))
@@ -113,12 +116,16 @@ async function freeAddress(): Promise<string> {
   return `127.0.0.1:${await freePort()}`;
 }
 
+function tracingTo({ endpoint }: Jaeger, service: string): Record<string, string> {
+  return { OTEL_EXPORTER_OTLP_ENDPOINT: endpoint, OTEL_SERVICE_NAME: service };
+}
+
 async function startLibrary(
   cluster: ClusterAccess,
   name: string,
   file: string,
   server: string,
-  scope: object,
+  { scope = {}, jaeger }: { scope?: object; jaeger?: Jaeger } = {},
 ): Promise<Running> {
   const metrics = await freeAddress();
   const status = await freeAddress();
@@ -127,7 +134,13 @@ async function startLibrary(
     directory: cluster.directory,
     command: process.execPath,
     args: [WITH_PACKED_LIBRARY, join(import.meta.dirname, file)],
-    env: { KUBECONFIG: cluster.kubeconfig({ server }), METRICS: metrics, STATUS: status, SCOPE: JSON.stringify(scope) },
+    env: {
+      KUBECONFIG: cluster.kubeconfig({ server }),
+      METRICS: metrics,
+      STATUS: status,
+      SCOPE: JSON.stringify(scope),
+      ...(jaeger && tracingTo(jaeger, name)),
+    },
   });
   return { daemon, metrics, page: `http://${status}/` };
 }
@@ -144,14 +157,14 @@ async function startOperator(cluster: ClusterAccess, name: string, server: strin
   return { daemon, metrics };
 }
 
-async function startFleet(cluster: ClusterAccess, server: string, { endpoint }: Jaeger): Promise<Running> {
+async function startFleet(cluster: ClusterAccess, server: string, jaeger: Jaeger): Promise<Running> {
   const metrics = await freeAddress();
   const daemon = new Daemon({
     name: "fleet",
     directory: cluster.directory,
     command: requireTool("fleet-operator"),
     args: [`--kubeconfig=${cluster.kubeconfig({ server })}`, `--metrics-bind-address=${metrics}`],
-    env: { OTEL_EXPORTER_OTLP_ENDPOINT: endpoint, OTEL_SERVICE_NAME: "fleet" },
+    env: tracingTo(jaeger, "fleet"),
   });
   return { daemon, metrics };
 }
