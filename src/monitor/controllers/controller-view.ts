@@ -19,7 +19,7 @@ import { distinctWords } from "./process/names.ts";
 import { isTested, isUninstalled, missingAcknowledgement } from "./problems/severity.ts";
 import type { QueryContext, ControllerRow, ControllerObjects } from "./row.ts";
 import { aliasesOf } from "./rows.ts";
-import { baseStatus, durationsView, loopView, responseView, timeOrNull, waitingObject, workloadView } from "./views.ts";
+import { baseStatus, loopView, responseView, timeOrNull, waitingObject, workloadView } from "./views.ts";
 
 interface ViewContext extends QueryContext {
   readonly times: ResponseTimes;
@@ -90,7 +90,7 @@ function controllerView(given: ControllerRow, context: ViewContext): ControllerV
     lastAnswerAt: timeOrNull(lastAnswerAt),
     response: responseView(times.responsesOf(name)),
     lateness: [...times.latenessOf(name)].flatMap(([interval, account]) => {
-      const durations = durationsView(account);
+      const durations = account.view();
       return durations ? { interval, ...durations } : [];
     }),
     finding: isShown ? controllerFinding(name, program, worst) : null,

@@ -11,7 +11,7 @@ import { describeStop, diagnose, processFacts } from "./process/diagnosis.ts";
 import { causeInTarget } from "./process/target-metrics.ts";
 import type { ControllerProcess } from "./process/processes.ts";
 import type { QueryContext } from "./row.ts";
-import { baseStatus, durationsView, responseView, timeOrNull, workloadView } from "./views.ts";
+import { baseStatus, responseView, timeOrNull, workloadView } from "./views.ts";
 
 /** When the Job controller last started a Job, and when the CronJob controller last created one. */
 export class JobActivity {
@@ -53,7 +53,7 @@ export function jobControllerViews(sources: JobSources, options: QueryContext): 
       .filter(({ cause }) => cause === CAUSES[name])
       .toSorted((a, b) => (b.ageSeconds ?? 0) - (a.ageSeconds ?? 0) || compareText(keyOf(a.object), keyOf(b.object)));
     const lastAnswerAt = sources.activity.lastAnswerAt(name);
-    const lateness = name === "cronjob" ? durationsView(sources.delays.cronjob_schedule) : null;
+    const lateness = name === "cronjob" ? sources.delays.cronjob_schedule.view() : null;
     const view: ControllerView = {
       name,
       program: CONTROLLER_MANAGER.program,

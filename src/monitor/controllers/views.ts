@@ -3,8 +3,8 @@ import { oneLine } from "../../runtime/base/index.ts";
 import { ageSeconds, rfc3339 } from "../findings/index.ts";
 import type { ObjectName } from "../findings/page/index.ts";
 import { type Digest, FIRST_SEEN, type Wait } from "../profiles/index.ts";
-import type { ControllerView, DurationsView, LoopView, StatusAndWhy, WaitingObjectView } from "./answer.ts";
-import type { DelayAccount, DelayBounds } from "./delays/delay-account.ts";
+import type { ControllerView, LoopView, StatusAndWhy, WaitingObjectView } from "./answer.ts";
+import type { DelayAccount } from "./delays/delay-account.ts";
 import type { WriteLoop } from "./followed/write-loops.ts";
 import type { ControllerProcess } from "./process/processes.ts";
 
@@ -70,18 +70,7 @@ export function loopView(
   };
 }
 
-export function durationsView(account: DelayAccount | undefined): DurationsView | null {
-  const measured = account?.percentiles();
-  if (!measured) return null;
-  const { count, p50, p90, p99 } = measured;
-  return { count, percentiles: { p50: boundsView(p50), p90: boundsView(p90), p99: boundsView(p99) } };
-}
-
 export function responseView(account: DelayAccount | undefined): ControllerView["response"] {
-  const durations = durationsView(account);
+  const durations = account?.view();
   return account && durations ? { ...durations, usuallySeconds: Math.round(account.usualMs()) / 1_000 } : null;
-}
-
-function boundsView({ lowerBoundMs, upperBoundMs }: DelayBounds): DurationsView["percentiles"]["p50"] {
-  return { lowerBoundSeconds: lowerBoundMs / 1_000, upperBoundSeconds: upperBoundMs / 1_000 };
 }

@@ -1,4 +1,5 @@
 import type { Histogram, SpanContext } from "../../../runtime/base/index.ts";
+import type { DurationsView } from "../answer.ts";
 
 /** Bounds of a duration in milliseconds, at least 0. */
 export interface DelayBounds {
@@ -8,15 +9,6 @@ export interface DelayBounds {
   readonly observedMs?: number;
 }
 
-/** Since each delay is between its bounds, each percentile is between the percentiles of the bounds. */
-export interface DelayPercentiles {
-  /** Number of measured delays since the start. */
-  readonly count: number;
-  readonly p50: DelayBounds;
-  readonly p90: DelayBounds;
-  readonly p99: DelayBounds;
-}
-
 /** Number of recent delays from which percentiles are computed. */
 const WINDOW = 1_000;
 
@@ -24,6 +16,7 @@ const WINDOW = 1_000;
 export class DelayAccount {
   readonly #histogram: Histogram;
   readonly #recent: DelayBounds[] = [];
+  /** Number of measured delays since the start. */
   #count = 0;
 
   constructor(histogram: Histogram) {
@@ -44,16 +37,16 @@ export class DelayAccount {
     return percentile(estimates, 0.5);
   }
 
-  /** Returns undefined before the first value. */
-  percentiles(): DelayPercentiles | undefined {
-    if (this.#count === 0) return undefined;
+  /** Since each delay is between its bounds, each percentile is between the percentiles of the bounds. Null before the first delay. */
+  view(): DurationsView | null {
+    if (this.#count === 0) return null;
     const lower = this.#sorted(({ lowerBoundMs }) => lowerBoundMs);
     const upper = this.#sorted(({ upperBoundMs }) => upperBoundMs);
-    const boundsAt = (part: number): DelayBounds => ({
-      lowerBoundMs: percentile(lower, part),
-      upperBoundMs: percentile(upper, part),
+    const boundsAt = (part: number): DurationsView["percentiles"]["p50"] => ({
+      lowerBoundSeconds: percentile(lower, part) / 1_000,
+      upperBoundSeconds: percentile(upper, part) / 1_000,
     });
-    return { count: this.#count, p50: boundsAt(0.5), p90: boundsAt(0.9), p99: boundsAt(0.99) };
+    return { count: this.#count, percentiles: { p50: boundsAt(0.5), p90: boundsAt(0.9), p99: boundsAt(0.99) } };
   }
 
   /** A typed array is sorted without a callback, which is several times as fast. */

@@ -16,7 +16,6 @@ import {
   jobStartDelaySeconds,
   observedGenerationDelaySeconds,
 } from "../metrics.ts";
-import { durationsView } from "../views.ts";
 import { DelayAccount, type DelayBounds } from "./delay-account.ts";
 import { type JobDelay, JobDelays } from "./job-delays.ts";
 
@@ -71,7 +70,7 @@ export class Delays {
       return { delay: "observed_generation" as const, ...type };
     });
     return [...jobs, ...generations].flatMap(({ delay, resource: { group, version, resource }, account }) => {
-      const durations = durationsView(account);
+      const durations = account.view();
       return durations ? [{ delay, group, version, resource, ...durations }] : [];
     });
   }
