@@ -1,4 +1,4 @@
-import type { Meter } from "../../runtime/base/index.ts";
+import { BoundedMap, type Meter } from "../../runtime/base/index.ts";
 import { targetStaleSyncSkipsTotal } from "./metrics.ts";
 import type { StaleSyncSkips, TargetMetrics } from "./scraped-metrics.ts";
 
@@ -29,7 +29,7 @@ export class StaleSyncSkipsCounter {
   readonly #target: string;
   readonly #meter: Meter;
   /** Last values by process and series. */
-  readonly #processes: Map<string, Map<string, number>> = new Map();
+  readonly #processes: BoundedMap<string, Map<string, number>> = new BoundedMap(MAX_PROCESSES);
   readonly #totals: Map<string, StaleSyncSkips> = new Map();
   #isFull = false;
 
@@ -65,12 +65,10 @@ export class StaleSyncSkipsCounter {
   }
 
   #lastOf(process: string): Map<string, number> {
-    const known = this.#processes.get(process);
+    const known = this.#processes.peek(process);
     if (known) return known;
     const created = new Map<string, number>();
     this.#processes.set(process, created);
-    const [oldest] = this.#processes.keys();
-    if (this.#processes.size > MAX_PROCESSES && oldest !== undefined) this.#processes.delete(oldest);
     return created;
   }
 

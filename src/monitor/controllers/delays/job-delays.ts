@@ -8,8 +8,9 @@ import {
   type Pod,
   type Time,
 } from "../../../runtime/kube/index.ts";
-import { annotationNames, endOf } from "../../objects/index.ts";
+import { annotationNames, conditionOf, endOf } from "../../objects/index.ts";
 import { latestOf } from "../../findings/index.ts";
+import { PRECISION_MS } from "../../profiles/index.ts";
 import type { DelayBounds } from "./delay-account.ts";
 
 export type JobDelay = "job_start" | "job_completion" | "cronjob_schedule";
@@ -48,7 +49,7 @@ export class JobDelays {
     if (before && hasSameTimes(job, before)) return;
     if (!before) this.#report("cronjob_schedule", job, scheduleDelay(job));
     if (!before || !startDelay(before)) this.#report("job_start", job, startDelay(job));
-    if (isComplete(job) && !(before && isComplete(before))) this.#awaitPods(job);
+    if (conditionOf(job, "Complete") && !(before && conditionOf(before, "Complete"))) this.#awaitPods(job);
   }
 
   #awaitPods(job: DeepReadonly<Job>): void {
@@ -119,16 +120,9 @@ function completionDelay(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod
   return end && delayBetween(end.sinceMs, completedAt(job));
 }
 
-function isComplete({ status }: DeepReadonly<Job>): boolean {
-  return status.conditions?.some(({ type, status: is }) => type === "Complete" && is === "True") ?? false;
-}
-
 function completedAt({ status }: DeepReadonly<Job>): Time | undefined {
   return status.conditions?.find(({ type }) => type === "Complete")?.lastTransitionTime ?? status.completionTime;
 }
-
-/** API timestamps have whole seconds. */
-const PRECISION_MS = 1_000;
 
 /** Returns undefined if a time is missing, or if the end is before the start because two clocks differ. */
 function delayBetween(
