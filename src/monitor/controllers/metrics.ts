@@ -14,32 +14,24 @@ export const observedGenerationDelaySeconds: MetricDefinition<"group" | "version
   stability: "ALPHA",
 };
 
-export const jobStartDelaySeconds: MetricDefinition<never> = {
-  name: "stalewatch_job_start_delay_seconds",
-  type: "histogram",
-  help: "Time from the creation of a Job until the Job controller started it (upper bound). Suspended Jobs are excluded.",
-  labels: {},
-  buckets,
-  stability: "ALPHA",
-};
+function jobDelayHistogram(name: string, help: string): MetricDefinition<never> {
+  return { name, type: "histogram", help, labels: {}, buckets, stability: "ALPHA" };
+}
 
-export const jobCompletionDelaySeconds: MetricDefinition<never> = {
-  name: "stalewatch_job_completion_delay_seconds",
-  type: "histogram",
-  help: "Time from the end of a Job's last pod until the Job was Complete (upper bound).",
-  labels: {},
-  buckets,
-  stability: "ALPHA",
-};
+export const jobStartDelaySeconds: MetricDefinition<never> = jobDelayHistogram(
+  "stalewatch_job_start_delay_seconds",
+  "Time from the creation of a Job until the Job controller started it (upper bound). Suspended Jobs are excluded.",
+);
 
-export const cronJobScheduleDelaySeconds: MetricDefinition<never> = {
-  name: "stalewatch_cronjob_schedule_delay_seconds",
-  type: "histogram",
-  help: "Time from when a run of a CronJob was due until its Job was created (upper bound).",
-  labels: {},
-  buckets,
-  stability: "ALPHA",
-};
+export const jobCompletionDelaySeconds: MetricDefinition<never> = jobDelayHistogram(
+  "stalewatch_job_completion_delay_seconds",
+  "Time from the end of a Job's last pod until the Job was Complete (upper bound).",
+);
+
+export const cronJobScheduleDelaySeconds: MetricDefinition<never> = jobDelayHistogram(
+  "stalewatch_cronjob_schedule_delay_seconds",
+  "Time from when a run of a CronJob was due until its Job was created (upper bound).",
+);
 
 export const controllerStatus: MetricDefinition<"controller" | "program" | "status"> = {
   name: "stalewatch_controller_status",

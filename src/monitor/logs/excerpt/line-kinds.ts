@@ -6,14 +6,7 @@ import type { LogRecord } from "../reading/log-record.ts";
  * The complaints, from the weakest to the strongest. `vague` does not even say what has failed, and `summary` not why. `complaint` has no
  * level. `fatal` says that it ends the program, and `crash` is the head of a stack trace.
  */
-export const COMPLAINTS: readonly ["vague", "summary", "complaint", "error", "fatal", "crash"] = [
-  "vague",
-  "summary",
-  "complaint",
-  "error",
-  "fatal",
-  "crash",
-];
+export const COMPLAINTS = ["vague", "summary", "complaint", "error", "fatal", "crash"] as const;
 
 /** `detail` belongs to another line. `progress` and `success` show that the program went on. */
 export type LineKind = (typeof COMPLAINTS)[number] | "detail" | "progress" | "success" | "other";

@@ -75,6 +75,10 @@ function controllersTable(filter: SeriesFilter): PanelSpec {
   };
 }
 
+function controllerRate(counter: string, matcher: string): string {
+  return rateOf(counter, `${CONTROLLER}, ${matcher}`, "job, controller", exceptSidecar);
+}
+
 function processRate(counter: string): string {
   return rateOf(counter, PROCESS, "job", exceptSidecar);
 }
@@ -158,12 +162,7 @@ export const syncPeriodDashboard: DashboardSpec = {
           { name: "retries", expr: queueRate("workqueue_retries_total") },
           {
             name: "errors",
-            expr: rateOf(
-              "controller_runtime_reconcile_total",
-              `${CONTROLLER}, result="error"`,
-              "job, controller",
-              exceptSidecar,
-            ),
+            expr: controllerRate("controller_runtime_reconcile_total", 'result="error"'),
           },
         ],
       },
@@ -183,12 +182,7 @@ export const syncPeriodDashboard: DashboardSpec = {
           },
           {
             name: "recovered by a resync",
-            expr: rateOf(
-              "stalewatch_recovered_triggers_total",
-              `${CONTROLLER}, trigger="resync"`,
-              "job, controller",
-              exceptSidecar,
-            ),
+            expr: controllerRate("stalewatch_recovered_triggers_total", 'trigger="resync"'),
           },
         ],
       },
