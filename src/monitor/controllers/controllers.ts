@@ -49,18 +49,14 @@ export interface ControllersQuery extends ObjectFilter {
 export class Controllers {
   readonly followed: FollowedObjects;
   readonly delays: Delays;
-  readonly #inspection: CommandInputs | undefined;
-  readonly #logs: ControllerLogs | undefined;
   readonly #source: ObjectSource;
-  readonly #thresholds: ThresholdRules;
+  readonly #settings: Pick<QueryContext, "inspection" | "logs" | "thresholds">;
   readonly #keptCauses: KeptCauses = new KeptCauses();
   #lastOutageAt: number = Number.NEGATIVE_INFINITY;
 
   constructor(source: ObjectSource, { thresholds, delayHistoryMs = 0, inspection, logs, env }: ControllersOptions) {
     this.#source = source;
-    this.#inspection = inspection;
-    this.#logs = logs;
-    this.#thresholds = thresholds ?? [];
+    this.#settings = { inspection, logs, thresholds: thresholds ?? [] };
     this.delays = new Delays(source, { since: source.startedAt - delayHistoryMs, env });
     this.followed = new FollowedObjects({
       thresholds,
@@ -186,9 +182,7 @@ export class Controllers {
       links,
       details: source.digests.details,
       unchecked: source.digests.unchecked(),
-      inspection: this.#inspection,
-      logs: this.#logs,
-      thresholds: this.#thresholds,
+      ...this.#settings,
       recentFrom,
     };
   }
