@@ -81,7 +81,7 @@ export async function measureWithPrometheus(
   options: QueryOptions,
 ): Promise<Measurement> {
   const { query } = options;
-  const { ofQueue } = selectorsOf(controller, options);
+  const { ofQueue } = selectorsOf(controller, options.selector);
   const refusal = (text: string): Measurement => ({ inputs: given, missing: [text] });
 
   const timestamps = `timestamp(${ofQueue("workqueue_adds_total")})`;
@@ -121,7 +121,7 @@ async function measureTarget(
   options: QueryOptions,
 ): Promise<Measurement> {
   const { query, historySeconds } = options;
-  const { ofQueue } = selectorsOf(controller, options);
+  const selectors = selectorsOf(controller, options.selector);
   const refusal = (text: string): Measurement => ({ inputs: given, missing: [text] });
   const identities = new Set(latest.map(identityMatchers));
   const now = latest[0]?.samples[0]?.[0];
@@ -132,14 +132,11 @@ async function measureTarget(
       (await readHistory(query, promql, count, interval, now)).filter((one) => identities.has(identityMatchers(one)));
   const history = last(points);
   const gauge: GaugeQuery = async (promql) => (await query(`max(${promql})`, now))[0]?.samples[0]?.[1];
-  const own = selectorsOf(controller, {
-    ...options,
-    selector: [...identities, options.selector].filter(Boolean).join(","),
-  });
+  const own = selectorsOf(controller, [...identities, options.selector].filter(Boolean).join(","));
   const { ofProcess } = own;
-  const exported = await readGauges(gauge, selectorsOf(controller, options));
+  const exported = await readGauges(gauge, selectors);
   const known = { ...exported, ...given };
-  const series = await readSeries(history, selectorsOf(controller, options), exported.resync !== undefined);
+  const series = await readSeries(history, selectors, exported.resync !== undefined);
   const hasWorked = series.reconciles.some(
     ({ samples }) => new Set(samples.slice(-MIN_SCRAPES).map(([, count]) => count)).size > 1,
   );
@@ -174,8 +171,8 @@ async function measureTarget(
       ...measured.load,
       hangingWorkers: hangingWorkersOf(
         measured.load,
-        await gauge(ofQueue("workqueue_longest_running_processor_seconds")),
-        await gauge(ofQueue("workqueue_unfinished_work_seconds")),
+        await gauge(selectors.ofQueue("workqueue_longest_running_processor_seconds")),
+        await gauge(selectors.ofQueue("workqueue_unfinished_work_seconds")),
       ),
       // --workers can be a plan.
       ...(exported.workers && { workers: exported.workers.value }),

@@ -37,14 +37,10 @@ export function findResyncs(lives: readonly LifeSteps[], period: number | undefi
   if (!syncPeriodSeconds) return none;
   const periods = total(steps, "seconds") / syncPeriodSeconds;
   if (period === undefined) {
-    const after = (at: number | undefined = 0): number =>
-      total(
-        steps.filter(({ atSeconds }) => atSeconds > at),
-        "seconds",
-      ) / syncPeriodSeconds;
+    const sinceLastJump = steps.filter(({ atSeconds }) => atSeconds > (jumps.at(-1)?.atSeconds ?? 0));
     // Three bursts in a long history can be evenly spaced by chance.
     const isRegular = jumps.length > Math.min(RECENT_GAPS, 0.4 * (periods - 1));
-    const isCurrent = after(jumps.at(-1)?.atSeconds) <= LONGEST_SILENCE;
+    const isCurrent = total(sinceLastJump, "seconds") / syncPeriodSeconds <= LONGEST_SILENCE;
     return isRegular && isCurrent ? { batches: jumps, jumps, perPeriod: 1, syncPeriodSeconds } : none;
   }
   // kube-controller-manager waits up to twice its period.

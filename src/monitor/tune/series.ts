@@ -58,7 +58,7 @@ interface Selectors {
   readonly ofController: (metric: string, more?: string) => string;
 }
 
-export function selectorsOf(controller: string, { selector }: { readonly selector: string }): Selectors {
+export function selectorsOf(controller: string, selector: string): Selectors {
   const matching =
     (label: string) =>
     (metric: string, more = ""): string =>
