@@ -53,3 +53,24 @@ describe("the routine list of a workload's pods", () => {
     expect(routine().filter(({ problem }) => problem === undefined)).toHaveLength(60);
   });
 });
+
+describe("a long list of Events", () => {
+  it.each([
+    { namespaces: ["a"], pageSize: 500, counts: [2_000] },
+    { namespaces: ["a"], pageSize: 300, counts: [2_100] },
+    { namespaces: ["a"], pageSize: 3_000, counts: [2_000] },
+    { namespaces: ["a", "b", "c"], pageSize: 500, counts: [2_000, 500, 500] },
+  ])("has $counts items from $namespaces with pages of $pageSize", async ({ namespaces, pageSize, counts }) => {
+    async function* list(_: unknown, { namespace }: { namespace: string }): AsyncGenerator<object> {
+      const event = { metadata: { namespace }, involvedObject: { apiVersion: "v1", kind: "Pod" } };
+      for (let page = 0; page < 10; page += 1) yield { items: Array.from({ length: pageSize }, () => event) };
+    }
+    const client = { quiet: () => ({ list }) } as unknown as KubeClient;
+    details = new ListedDetails({ client, namespaces, env: { clock: cluster.clock } });
+    const subject = { group: "", kind: "Pod" };
+    details.events(subject);
+    await refresh();
+    const byNamespace = Map.groupBy(details.events(subject).items, ({ metadata }) => metadata.namespace);
+    expect(namespaces.map((namespace) => byNamespace.get(namespace)?.length)).toEqual(counts);
+  });
+});

@@ -25,6 +25,7 @@ const MAX_ROUTINE_LISTS_PER_MINUTE = 60;
 const ROUTINE_FRESH_MS = 10 * 60_000;
 const FORGET_AFTER_MS = 5 * 60_000;
 const TIMEOUT_MS = 10_000;
+/** No further page is read after this many items. Each namespace still adds its first page, so that a busy one does not hide the others. */
 const MAX_ITEMS = 2_000;
 
 /** A requested list and its last result. Times are monotonic. */
