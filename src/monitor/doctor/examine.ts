@@ -15,6 +15,7 @@ import {
   type ServedTypes,
   type UnreadVersion,
 } from "../../runtime/kube/index.ts";
+import { reviewTypes } from "../../runtime/server/index.ts";
 import { type EnvironmentVariables, type InvalidSetting, otlpSettings } from "../../runtime/telemetry/index.ts";
 import { type AggregatedApi, apiServices, endsInitialEvents, listAggregatedApis, NEVER_ENDS } from "../lag/index.ts";
 import { type MonitorOptions } from "../sidecar/index.ts";
@@ -41,13 +42,7 @@ import { examineVersion } from "./kubernetes-version.ts";
 import { limitOfLag } from "./lag.ts";
 import { examineRoleAccess } from "./role-access.ts";
 import { examineMonitoring } from "./monitoring/monitoring.ts";
-import {
-  logPermissions,
-  lookupPermissions,
-  type NeededPermission,
-  permissionsFor,
-  reviewPermissions,
-} from "./permissions.ts";
+import { logPermissions, lookupPermissions, type NeededPermission, permissionsFor } from "./permissions.ts";
 
 export interface DoctorOptions extends Pick<
   MonitorOptions,
@@ -148,7 +143,9 @@ async function* examineTypes(
     ...logPermissions(options),
   ];
   for (const needed of lookups) yield await access(needed);
-  for (const needed of reviewPermissions(options.reviewsTokens)) yield await access(needed);
+  for (const type of options.reviewsTokens ? reviewTypes : [])
+    for (const needed of permissionsFor(type, [], "to check the tokens of scrapes", ["create"]))
+      yield await access(needed);
   for (const type of watchResources) {
     const found = findServed(served, type);
     if (found) for (const needed of permissionsFor(found, namespaces)) yield await access(needed);
@@ -190,10 +187,9 @@ async function* examineProfiles(
   const examined = new Set(requiredTypes.map(pluralOf));
   const needed = types
     .filter((type) => !examined.has(pluralOf(type)))
-    .flatMap((type) => permissionsFor(type, namespaces));
-  const purpose = "to check their controller";
+    .flatMap((type) => permissionsFor(type, namespaces, "to check their controller"));
   // At the same time, because there may be a hundred.
-  yield* await Promise.all(needed.map((one) => examineAccess(client, { ...one, purpose }, signal)));
+  yield* await Promise.all(needed.map((one) => examineAccess(client, one, signal)));
   yield { check: "coverage", ok: true, ...(await examineCoverage(client, found.candidates, { namespaces, signal })) };
   const links = await examineRoleAccess(client, namespaces, signal);
   if (links) yield { check: "coverage", ok: true, ...links };

@@ -1,12 +1,12 @@
 import type { Permission, Resource } from "../../runtime/kube/index.ts";
-import { reviewTypes } from "../../runtime/server/index.ts";
+import { eachNamespace } from "../sources/index.ts";
 
-/** An RBAC permission that the sidecar needs. The functions of this file list them, and `examine` checks them. */
+/** An RBAC permission that the sidecar needs. The functions of this file build them, and `examine` checks them. */
 export interface NeededPermission {
   readonly permission: Permission;
   /** Whether the type is namespaced. If not, a permission without a namespace is for the cluster, not for all namespaces. */
   readonly namespaced: boolean;
-  readonly purpose?: string;
+  readonly purpose: string | undefined;
 }
 
 type NamespacedType = Pick<Resource, "group" | "resource" | "namespaced">;
@@ -14,11 +14,12 @@ type NamespacedType = Pick<Resource, "group" | "resource" | "namespaced">;
 export function permissionsFor(
   type: NamespacedType,
   namespaces: readonly string[],
+  purpose?: string,
   verbs: readonly string[] = ["list", "watch"],
 ): readonly NeededPermission[] {
   const { group, resource, namespaced } = type;
-  const scopes = namespaced && namespaces.length > 0 ? namespaces : [undefined];
-  return scopes.map((namespace) => ({ permission: { verbs, group, resource, namespace }, namespaced }));
+  const scopes = eachNamespace(namespaces, type);
+  return scopes.map((namespace) => ({ permission: { verbs, group, resource, namespace }, namespaced, purpose }));
 }
 
 /** Returns the permissions for uncached lists of a type. Cluster-scoped types are only read if all namespaces are watched. */
@@ -28,7 +29,7 @@ export function lookupPermissions(
   purpose: string,
 ): readonly NeededPermission[] {
   if (!type.namespaced && namespaces.length > 0) return [];
-  return permissionsFor(type, namespaces, ["list"]).map((needed) => ({ ...needed, purpose }));
+  return permissionsFor(type, namespaces, purpose, ["list"]);
 }
 
 interface LogAccessOptions {
@@ -42,16 +43,9 @@ export function logPermissions(options: LogAccessOptions): readonly NeededPermis
   const { namespaces = [], keepLogs, controllerLogs, controllerLogsNamespaces: named = [] } = options;
   const logs = { group: "", resource: "pods/log", namespaced: true };
   const needed = (where: readonly string[], purpose: string): readonly NeededPermission[] =>
-    permissionsFor(logs, where, ["get"]).map((permission) => ({ ...permission, purpose }));
+    permissionsFor(logs, where, purpose, ["get"]);
   return [
     ...(keepLogs ? needed(namespaces, "to keep logs") : []),
     ...(controllerLogs ? needed(named.length > 0 ? named : namespaces, "to read the logs of controllers") : []),
   ];
-}
-
-export function reviewPermissions(reviewsTokens: boolean | undefined): readonly NeededPermission[] {
-  return (reviewsTokens ? reviewTypes : []).map(({ group, resource }) => {
-    const permission = { verbs: ["create"], group, resource, namespace: undefined };
-    return { permission, namespaced: false, purpose: "to check the tokens of scrapes" };
-  });
 }

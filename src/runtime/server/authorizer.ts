@@ -41,7 +41,7 @@ const subjectAccessReviews: Resource<SubjectAccessReview> = defineResource<Subje
 });
 
 /** Types that this process must be allowed to create. */
-export const reviewTypes: readonly Pick<Resource, "group" | "resource">[] = [tokenReviews, subjectAccessReviews];
+export const reviewTypes: readonly Resource[] = [tokenReviews, subjectAccessReviews];
 
 /**
  * Every listener checks the permission for this path, and never the path of the request: by default, `system:discovery` allows each
