@@ -1,4 +1,4 @@
-import { compareText, isRecord, messageOf, pluralize, recordsIn } from "../../runtime/base/index.ts";
+import { compareText, isRecord, messageOf, pluralize, recordsIn, stringsIn } from "../../runtime/base/index.ts";
 import {
   defineResource,
   deniedVerbs,
@@ -7,6 +7,7 @@ import {
   type Resource,
 } from "../../runtime/kube/index.ts";
 import { isOfKubernetes } from "../profiles/index.ts";
+import { eachNamespace } from "../sources/index.ts";
 
 interface RulesReview extends KubeObject {
   readonly spec: { readonly namespace: string };
@@ -52,7 +53,7 @@ export async function examineCoverage(
   const types = candidates.filter(({ group, resource }) => !isOfKubernetes(group) || CHECKABLE.has(resource));
   if (types.length === 0) return { message: "no other type has a status" };
   try {
-    const scopes = namespaces.length > 0 ? namespaces : [undefined];
+    const scopes = eachNamespace(namespaces);
     const denied = new Set((await Promise.all(scopes.map((one) => deniedIn(client, types, one, signal)))).flat());
     const all = `${pluralize(types.length, "other type")} with a status`;
     if (denied.size === 0) return { message: `can list and watch ${all}` };
@@ -92,10 +93,8 @@ async function deniedIn(
 }
 
 function allows(rule: Readonly<Record<string, unknown>>, verb: string, type: NamedType): boolean {
-  const has = (field: string, value: string): boolean => {
-    const values = rule[field];
-    return Array.isArray(values) && (values.includes(value) || values.includes("*"));
-  };
+  const has = (field: string, value: string): boolean =>
+    stringsIn(rule[field]).some((one) => one === value || one === "*");
   const { resourceNames: names } = rule;
   const isForAll = !Array.isArray(names) || names.length === 0;
   return isForAll && has("verbs", verb) && has("apiGroups", type.group) && has("resources", type.resource);

@@ -1,4 +1,4 @@
-import type { Clock } from "../../runtime/base/index.ts";
+import { type Clock, formatTime } from "../../runtime/base/index.ts";
 import { resourceName, resources } from "../../runtime/kube/index.ts";
 import type { CheckResult, HealthCheck } from "../../runtime/server/index.ts";
 import { type CacheHealth, serverLagOf, staleness, type WatchedSource } from "../sources/index.ts";
@@ -43,8 +43,7 @@ const FAILURES: Readonly<Record<string, string>> = {
 
 function cacheProblems({ synced, failure, lag }: CacheHealth): readonly string[] {
   if (failure) {
-    const since = new Date(failure.sinceMs).toISOString().replace(/\.\d+/, "");
-    const problem = `${FAILURES[failure.reason] ?? "degraded"} since ${since}: ${failure.error}`;
+    const problem = `${FAILURES[failure.reason] ?? "degraded"} since ${formatTime(failure.sinceMs)}: ${failure.error}`;
     return [synced ? problem : `not synced, ${problem}`];
   }
   if (!synced) return ["not synced yet"];

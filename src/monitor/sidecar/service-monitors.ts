@@ -16,6 +16,7 @@ import {
   type ServedTypes,
   whyFailed,
 } from "../../runtime/kube/index.ts";
+import { nameOf } from "../findings/index.ts";
 
 export type ObjectSelector = DeepReadonly<NonNullable<JobSpec["selector"]>>;
 
@@ -199,7 +200,7 @@ async function examineType(list: ListObjects, selected: SelectedType): Promise<r
   if (objects.length === 0) return [];
   const readers: TitledReader[] = [];
   for (const type of selected.readers) {
-    for (const each of await list(type)) readers.push({ ...each, title: objectTitle(type, each) });
+    for (const each of await list(type)) readers.push({ ...each, title: nameOf(type.kind, each) });
   }
   return Promise.all(
     objects.map(async (object) => {
@@ -216,7 +217,7 @@ function examineObject(
   readers: readonly TitledReader[],
 ): SelectorResult {
   const { check, type } = selected;
-  const title = objectTitle(type, object);
+  const title = nameOf(type.kind, object);
   const found = { title, resource: type.resource, object };
   if (readers.length === 0) {
     const other = check === "rules" ? "program must evaluate" : "collector must read";
@@ -265,10 +266,6 @@ export function formatSelector({ matchLabels = {}, matchExpressions = [] }: Obje
     return operator === "DoesNotExist" ? `!${key}` : `${key} ${operator.toLowerCase()} (${values.join(",")})`;
   });
   return [...Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`), ...expressions].join(",");
-}
-
-function objectTitle({ kind }: Pick<Resource, "kind">, { metadata }: DeepReadonly<KubeObject>): string {
-  return `${kind} ${metadata.namespace}/${metadata.name}`;
 }
 
 export async function listAll<T extends KubeObject>(

@@ -1,4 +1,4 @@
-import { Deadline, getOrCreate } from "../../../runtime/base/index.ts";
+import { Deadline, getOrCreate, omitUndefined } from "../../../runtime/base/index.ts";
 import {
   type DeepReadonly,
   type Event,
@@ -13,7 +13,7 @@ import {
   whyFailed,
 } from "../../../runtime/kube/index.ts";
 import { noResponse } from "../discovered/exclusions.ts";
-import type { QuietListOptions } from "../scopes.ts";
+import { eachNamespace, type QuietListOptions } from "../scopes.ts";
 import { type DetailList, type DetailReader, type EventSubject, isEventAbout } from "./details.ts";
 
 /** A list is repeated at most this often, because a list of Events is a scan in etcd. */
@@ -56,8 +56,7 @@ export class ListedDetails implements DetailReader {
     const { kind, namespace, name } = subject;
     const fieldSelector = `involvedObject.kind=${kind}${name === undefined ? "" : `,involvedObject.name=${name}`}`;
     const namespaces = namespace === undefined ? this.#options.namespaces : [namespace];
-    const scopes =
-      namespaces.length > 0 ? namespaces.map((one) => ({ namespace: one, fieldSelector })) : [{ fieldSelector }];
+    const scopes = eachNamespace(namespaces).map((one) => omitUndefined({ namespace: one, fieldSelector }));
     const detail = this.#get(resources.events, scopes);
     return { ...detail, items: detail.items.filter((event) => isEventAbout(event, subject)) };
   }
