@@ -1,4 +1,5 @@
 import type { Permission, Resource } from "../../runtime/kube/index.ts";
+import type { MonitorOptions } from "../sidecar/index.ts";
 import { eachNamespace } from "../sources/index.ts";
 
 /** An RBAC permission that the sidecar needs. The functions of this file build them, and `examine` checks them. */
@@ -32,12 +33,7 @@ export function lookupPermissions(
   return permissionsFor(type, namespaces, purpose, ["list"]);
 }
 
-interface LogAccessOptions {
-  readonly namespaces?: readonly string[];
-  readonly keepLogs?: boolean;
-  readonly controllerLogs?: boolean;
-  readonly controllerLogsNamespaces?: readonly string[];
-}
+type LogAccessOptions = Pick<MonitorOptions, "namespaces" | "keepLogs" | "controllerLogs" | "controllerLogsNamespaces">;
 
 export function logPermissions(options: LogAccessOptions): readonly NeededPermission[] {
   const { namespaces = [], keepLogs, controllerLogs, controllerLogsNamespaces: named = [] } = options;

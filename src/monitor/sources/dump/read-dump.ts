@@ -49,11 +49,11 @@ interface DumpInput extends DumpFile {
  * Rejects with `FILE_UNREADABLE` if a path cannot be read.
  */
 export async function readDump(options: DumpOptions): Promise<Dump> {
-  const { paths, now, signal, onRecording, expectsRecording = false } = options;
+  const { paths, now } = options;
   const dump = new Dump(now, options);
   const files = await Promise.all(paths.map(async (path) => await filesIn(path, dump, options)));
   for (const file of files.flat()) {
-    const reading = { dump, signal, onRecording, expectsRecording, archives: 0, isInXz: false, seen: { files: 0 } };
+    const reading = { ...options, dump, archives: 0, isInXz: false, seen: { files: 0 } };
     await readInput({ ...file, open: () => withProgress(file, dump, options) }, reading);
   }
   dump.end();
@@ -115,11 +115,8 @@ function fileAt(path: string, { size, mtimeMs }: Stats): DumpInput {
 }
 
 /** The state of reading one file on disk, including the archives in it. */
-interface ReadState {
+interface ReadState extends Pick<DumpOptions, "signal" | "onRecording" | "expectsRecording"> {
   readonly dump: Dump;
-  readonly signal: AbortSignal | undefined;
-  readonly onRecording: DumpOptions["onRecording"];
-  readonly expectsRecording: boolean;
   /** Number of archives around the current file. */
   readonly archives: number;
   readonly isInXz: boolean;

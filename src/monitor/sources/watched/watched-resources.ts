@@ -15,6 +15,7 @@ import {
   isWatchable,
   type KubeClient,
   metadataOf,
+  type Resource,
   resourceName,
   resources,
   type ServedTypes,
@@ -25,13 +26,7 @@ import { optionalTypes } from "../checked-types.ts";
 import { cacheName, eachNamespace } from "../scopes.ts";
 
 /** A resource type as it appears in API paths. */
-export interface WatchedResource {
-  /** The API group. "" is the core group. */
-  readonly group: string;
-  readonly version: string;
-  /** The plural name, such as `deployments`. */
-  readonly resource: string;
-}
+export type WatchedResource = Pick<Resource, "group" | "version" | "resource">;
 
 interface WatchedResourcesOptions extends Partial<OwnerOptions> {
   readonly watchResources?: readonly WatchedResource[];
