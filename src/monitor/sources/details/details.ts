@@ -62,7 +62,3 @@ export function detailsIn(snapshot: ClusterSnapshot): DetailReader {
     },
   };
 }
-
-export function noDetails(problem: string): DetailReader {
-  return { events: () => ({ items: [], problem }), pods: () => ({ items: [], problem }) };
-}

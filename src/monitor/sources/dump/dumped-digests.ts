@@ -1,4 +1,4 @@
-import { getOrCreate, isRecord, type Json } from "../../../runtime/base/index.ts";
+import { isRecord, type Json } from "../../../runtime/base/index.ts";
 import { JsonObjects, keyOf, parseFieldSelector, type Resource } from "../../../runtime/kube/index.ts";
 import { nameOf } from "../../findings/index.ts";
 import type { OwnerType } from "../../objects/index.ts";
@@ -193,22 +193,20 @@ export class DumpedDigests {
       const isOthers = !this.#findsOthers || hasOwnChecks({ group, resource });
       if (why || isOthers) return void this.#skipped.set(key, isOthers ? undefined : why);
     }
-    return getOrCreate(this.#types, key, () => {
-      const namespaced = isRecord(metadata) && metadata["namespace"] !== undefined;
-      const type = profiledType(
-        { group, version, kind, resource, namespaced },
-        profile,
-        profile ? undefined : "discovered",
-      );
-      const empty = {
-        objects: new Map(),
-        known: new Map(),
-        answered: new Map(),
-        namespaces: new Set<string>(),
-        hasStatus: false,
-      };
-      return { type, resource: digestResource(type, "all"), ...empty };
-    });
+    const namespaced = isRecord(metadata) && metadata["namespace"] !== undefined;
+    const origin = profile ? undefined : "discovered";
+    const type = profiledType({ group, version, kind, resource, namespaced }, profile, origin);
+    const dumped: DumpedType = {
+      type,
+      resource: digestResource(type, "all"),
+      objects: new Map(),
+      known: new Map(),
+      answered: new Map(),
+      namespaces: new Set(),
+      hasStatus: false,
+    };
+    this.#types.set(key, dumped);
+    return dumped;
   }
 }
 

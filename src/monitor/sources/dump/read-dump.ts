@@ -208,7 +208,7 @@ async function* contentOf(path: string): Bytes {
 
 function readerOf(path: string): ArchiveReader {
   return async function* () {
-    const { start, bytes, close } = await decompressed(createReadStream(path), { xz: true });
+    const { start, bytes, close } = await decompressed(createReadStream(path));
     try {
       yield* archiveFormat(start) === "tar" ? tarFiles(bytes) : zipFiles(path);
     } finally {

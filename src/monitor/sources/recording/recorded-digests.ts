@@ -1,7 +1,7 @@
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import { resourceName } from "../../../runtime/kube/index.ts";
 import type { Digest, ProfiledType } from "../../profiles/index.ts";
-import { type DetailReader, noDetails } from "../details/details.ts";
+import type { DetailReader } from "../details/details.ts";
 import { NOT_LISTED_YET, type Exclusion, asUnreadable } from "../discovered/exclusions.ts";
 import { type RbacLinks, noLinks } from "../links/links.ts";
 import { noLongerServed } from "../profiled-types.ts";
@@ -10,6 +10,8 @@ import type { DigestCoverage, DigestObserver, DigestSource } from "../source.ts"
 import { sortedByType, type Unchecked, type UnreadableType } from "../unchecked.ts";
 import { pluralOf, type Unread, unreadIn } from "../unread.ts";
 import type { DigestLine } from "./digest-lines.ts";
+
+const NO_DETAILS = { items: [], problem: "a recording has none" };
 
 /** What one list and its watch have delivered. */
 interface RecordedScope {
@@ -34,7 +36,7 @@ interface RecordedType {
 export class RecordedDigests implements DigestSource {
   /** The namespaces that the recorder has watched. */
   namespaces: readonly string[] = [];
-  readonly details: DetailReader = noDetails("a recording has none");
+  readonly details: DetailReader = { events: () => NO_DETAILS, pods: () => NO_DETAILS };
   #links: RbacLinks = noLinks("the recording has no links");
   readonly #knownUntil: () => number;
   #observer: DigestObserver | undefined;
