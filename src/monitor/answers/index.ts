@@ -7,10 +7,4 @@ export { type Answers, type Feature, type FeatureOptions, Features, type Inspect
 export { askCluster, type AskClusterOptions } from "./cluster.ts";
 export { answersOfFiles, type FilesOptions } from "./files.ts";
 export { readDumpOrRecording } from "./read-files.ts";
-export {
-  DEFAULT_STEP_MS,
-  type ReplayAnswer,
-  type ReplayResult,
-  type ReplayOptions,
-  replayRecording,
-} from "./replay.ts";
+export { DEFAULT_STEP_MS, type ReplayAnswer } from "./replay.ts";
