@@ -116,12 +116,14 @@ export { captfOwners, genericOwner, type OwnerOptions, type OwnerRules, type Own
 export {
   announcedNode,
   eventLine,
+  type EventList,
   gistOf,
   imagePullWork,
   firstMs,
   lastMs,
   latestFirst,
   lookupFrom,
+  MAX_EVENTS_AGE_MS,
   SLOW_WORK_MS,
 } from "./pod/events.ts";
 export { decisiveFailure, failureOf, lastFailureIn, removedLast } from "./pod/failure.ts";

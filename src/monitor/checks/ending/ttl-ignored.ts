@@ -1,16 +1,8 @@
 import { oneLine } from "../../../runtime/base/index.ts";
-import type { DeepReadonly, Job } from "../../../runtime/kube/index.ts";
+import type { Job } from "../../../runtime/kube/index.ts";
 import type { Check } from "../definition.ts";
-import {
-  afterSince,
-  controllerCause,
-  controllerSteps,
-  criticalAfter,
-  nameOf,
-  rfc3339,
-  type Since,
-} from "../../findings/index.ts";
-import { conditionOf, finishedSince, isDeleting } from "../../objects/index.ts";
+import { controllerCause, controllerSteps, criticalAfter, nameOf, rfc3339 } from "../../findings/index.ts";
+import { conditionOf, isDeleting, ttlExpiry } from "../../objects/index.ts";
 
 export const ttlIgnored: Check<Job> = {
   id: "ttl-ignored",
@@ -45,9 +37,3 @@ export const ttlIgnored: Check<Job> = {
     };
   },
 };
-
-function ttlExpiry(job: DeepReadonly<Job>): Since | undefined {
-  const { ttlSecondsAfterFinished } = job.spec;
-  if (ttlSecondsAfterFinished === undefined) return undefined;
-  return afterSince(finishedSince(job), ttlSecondsAfterFinished * 1_000, "spec.ttlSecondsAfterFinished");
-}

@@ -5,6 +5,7 @@ import {
   eventLine,
   gistOf,
   latestFirst,
+  MAX_EVENTS_AGE_MS,
   type OwnerObject,
   type OwnerRules,
   phaseOf,
@@ -12,9 +13,6 @@ import {
 import type { Check } from "../definition.ts";
 
 const WARNING_MS = 5 * 60_000;
-
-/** Events expire after an hour by default, and after three in some distributions. */
-const MAX_EVENTS_AGE_MS = 3 * 60 * 60_000;
 
 /** Errors of the API server about a Job, and what controllers put before the error of a webhook. */
 const REJECTED =

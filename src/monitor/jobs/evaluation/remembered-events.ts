@@ -1,10 +1,8 @@
 import type { DeepReadonly, Event } from "../../../runtime/kube/index.ts";
-import { entryOfEvent, latestFirst } from "../../objects/index.ts";
-
-type ObjectEvents = readonly DeepReadonly<Event>[];
+import { entryOfEvent, type EventList, latestFirst } from "../../objects/index.ts";
 
 /** Warnings by the UID of the object that they are about. */
-export type Warnings = ReadonlyMap<string, ObjectEvents>;
+export type Warnings = ReadonlyMap<string, EventList>;
 
 /**
  * Carries warning Events from one evaluation of an object to the next. The API server deletes an Event after an hour, and some are sent
@@ -13,14 +11,14 @@ export type Warnings = ReadonlyMap<string, ObjectEvents>;
  */
 export class RememberedEvents {
   readonly #before: Warnings | undefined;
-  #warnings: Map<string, ObjectEvents> | undefined;
+  #warnings: Map<string, EventList> | undefined;
 
   constructor(before: Warnings | undefined) {
     this.#before = before;
   }
 
   /** Adds the expired warnings to the current events of an object, which are undefined if they are not known. */
-  complete(uid: string, current: ObjectEvents | undefined): ObjectEvents | undefined {
+  complete(uid: string, current: EventList | undefined): EventList | undefined {
     const remembered = this.#before?.get(uid) ?? [];
     const expired = remembered.filter((old) => !current?.some((event) => eventKey(event) === eventKey(old)));
     const events = [...(current ?? []), ...expired];

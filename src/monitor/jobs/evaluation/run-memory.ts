@@ -26,6 +26,7 @@ import {
   isRunOfCronJob,
   type FailureEvent,
   findFailureEvent,
+  MAX_EVENTS_AGE_MS,
   type PodFailure,
   seriesOf,
 } from "../../objects/index.ts";
@@ -37,9 +38,6 @@ const MAX_KEPT = 2_000;
 
 /** How long the failure of a removed Job counts if no owner can end it. */
 const WITHOUT_OWNER_MS = 24 * 60 * 60_000;
-
-/** Events expire after an hour by default, and after three in some distributions. Older failures are not worth a lookup. */
-const MAX_EVENTS_AGE_MS = 3 * 60 * 60_000;
 
 /** A failed Job with a TTL, and what explains it. */
 export interface KeptFailure {

@@ -7,7 +7,7 @@ import {
   type KubeObject,
   resources,
 } from "../../../runtime/kube/index.ts";
-import { type Since, sinceOf } from "../../findings/index.ts";
+import { afterSince, type Since, sinceOf } from "../../findings/index.ts";
 
 /** Returns the condition of one of these types whose status is True. */
 export function conditionOf(
@@ -67,13 +67,18 @@ export function finishedSince(job: DeepReadonly<Job>): Since | undefined {
   return sinceOf(finished?.lastTransitionTime, `Job condition ${finished?.type}`);
 }
 
+export function ttlExpiry(job: DeepReadonly<Job>): Since | undefined {
+  const { ttlSecondsAfterFinished } = job.spec;
+  if (ttlSecondsAfterFinished === undefined) return undefined;
+  return afterSince(finishedSince(job), ttlSecondsAfterFinished * 1_000, "spec.ttlSecondsAfterFinished");
+}
+
 /** The clocks of the API server, the TTL controller and this process may differ by this much. */
 const TTL_SKEW_MS = 5_000;
 
 /** Whether the Job's deletion began after its TTL had expired, so no user has asked for it. */
 export function isRemovedByTtl(job: DeepReadonly<Job>): boolean {
-  const { ttlSecondsAfterFinished: seconds = Number.NaN } = job.spec;
-  const expiryMs = (finishedSince(job)?.sinceMs ?? Number.NaN) + seconds * 1_000;
+  const expiryMs = ttlExpiry(job)?.sinceMs ?? Number.NaN;
   return Date.parse(job.metadata.deletionTimestamp ?? "") >= expiryMs - TTL_SKEW_MS;
 }
 

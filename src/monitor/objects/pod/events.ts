@@ -5,6 +5,9 @@ import type { ClusterView } from "../cluster/cluster-view.ts";
 
 export type EventList = readonly DeepReadonly<Event>[];
 
+/** Events expire after an hour by default, and after three in some distributions. Older ones are not worth a lookup. */
+export const MAX_EVENTS_AGE_MS: number = 3 * 60 * 60_000;
+
 /** Most pods take a step within this time, so their events are not worth a lookup before. */
 const WATCHED_LOOKUP_MS = 30_000;
 /** The delay for a single evaluation is shorter: a user is waiting for the cause, and the lookup is not repeated. */
