@@ -117,15 +117,10 @@ const MIN_MEMBERS = 2;
 const MAX_OBJECTS = 20;
 
 /** Groups findings by cause, the largest group first. Ignores pending and silenced findings. */
-export function groupByCause(findings: Iterable<Finding>): readonly FindingGroup[] {
-  const byCause = new Map<string, Finding[]>();
-  for (const finding of findings) {
-    if (finding.cause === undefined || finding.state === "pending" || finding.silencedUntil !== undefined) continue;
-    getOrCreate(byCause, finding.cause, () => []).push(finding);
-  }
-  return [...byCause]
-    .filter(([, members]) => members.length >= MIN_MEMBERS)
-    .map(([cause, members]) => describeGroup(cause, members))
+export function groupByCause(findings: readonly Finding[]): readonly FindingGroup[] {
+  const counted = findings.filter(({ state, silencedUntil }) => state !== "pending" && silencedUntil === undefined);
+  return [...Map.groupBy(counted, ({ cause }) => cause)]
+    .flatMap(([cause, all]) => (cause !== undefined && all.length >= MIN_MEMBERS ? describeGroup(cause, all) : []))
     .toSorted((a, b) => b.members - a.members || byAge(a, b) || compareText(a.cause, b.cause));
 }
 

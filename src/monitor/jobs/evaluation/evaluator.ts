@@ -13,7 +13,7 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import { removedJobOrder } from "../../checks/index.ts";
-import { type Finding, OBSERVED, type ThresholdRules } from "../../findings/index.ts";
+import { type Finding, nextAfter, OBSERVED, type ThresholdRules } from "../../findings/index.ts";
 import { type ClusterView, type ReadGap, type ObjectReader, typeOfOwner, waitingPods } from "../../objects/index.ts";
 import { Dependencies, type Dependency, isAboutSuspect } from "./dependencies.ts";
 import { evaluateObject, type ObjectResult } from "./evaluate-object.ts";
@@ -110,7 +110,7 @@ export class Evaluator {
     }
     const removed = kept && this.#evaluateRemoved(key, view, now);
     if (!removed || (own.finding && own.finding.severity !== "info" && own.finding.state !== "pending")) return own;
-    return { ...own, finding: removed.finding, dueAt: earlier(own.dueAt, removed.dueAt) };
+    return { ...own, finding: removed.finding, dueAt: nextAfter(now, [own.dueAt, removed.dueAt]) };
   }
 
   /** Returns undefined if the failure of the Job with this key has ended. */
@@ -120,7 +120,7 @@ export class Evaluator {
     const evaluation = subject && evaluateObject(subject, view, now, this.#options.thresholds);
     if (evaluation?.finding) {
       const finding: Finding = { ...evaluation.finding, deleted: true };
-      return { ...evaluation, finding, dueAt: earlier(evaluation.dueAt, removed?.untilMs) };
+      return { ...evaluation, finding, dueAt: nextAfter(now, [evaluation.dueAt, removed?.untilMs]) };
     }
     this.runs.forget(key);
     return undefined;
@@ -241,10 +241,6 @@ export class Evaluator {
 /** A pending finding reads its series again when it is due, so a long line costs nothing while it moves. A failure may end before that. */
 function followsSeries(finding: Finding | undefined): boolean {
   return finding !== undefined && (finding.state !== "pending" || finding.check === "job-failed");
-}
-
-function earlier(a: number | undefined, b: number | undefined): number | undefined {
-  return a === undefined || b === undefined ? (a ?? b) : Math.min(a, b);
 }
 
 /** A problem may be a second old, so it is not urgent. */

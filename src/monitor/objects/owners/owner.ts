@@ -1,4 +1,4 @@
-import { compareText, oneLine } from "../../../runtime/base/index.ts";
+import { compareText, isRecord, oneLine } from "../../../runtime/base/index.ts";
 import {
   type Condition,
   type DeepReadonly,
@@ -57,14 +57,8 @@ export function conditionsOf(object: DeepReadonly<OwnerObject>): readonly DeepRe
 }
 
 function isCondition(value: unknown): value is Condition {
-  if (typeof value !== "object" || value === null) return false;
-  const {
-    type,
-    status,
-    reason = "",
-    message = "",
-    lastTransitionTime = "",
-  } = value as Record<keyof Condition, unknown>;
+  if (!isRecord(value)) return false;
+  const { type, status, reason = "", message = "", lastTransitionTime = "" } = value;
   return [type, status, reason, message, lastTransitionTime].every((field) => typeof field === "string");
 }
 

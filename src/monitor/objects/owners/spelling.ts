@@ -4,12 +4,8 @@ import { typeKey, typeOfOwner } from "./owner-type.ts";
 
 /** Returns the `typeKey` of each type that controls one of these Jobs. */
 export function ownerTypesOf(jobs: Iterable<DeepReadonly<Job>>): readonly string[] {
-  const keys = new Set<string>();
-  for (const job of jobs) {
-    const owner = controllerOf(job);
-    if (owner) keys.add(typeKey(typeOfOwner(owner)));
-  }
-  return [...keys];
+  const owners = Array.from(jobs, controllerOf).filter((owner) => owner !== undefined);
+  return [...new Set(owners.map(typeOfOwner).map(typeKey))];
 }
 
 /** Returns the key that differs from `typed` only in its case, unless `typed` is among the keys. */
