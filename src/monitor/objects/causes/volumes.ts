@@ -48,13 +48,9 @@ function volume(subject: PodOrJob, text: string): NextStep {
   return printSpec(subject, text, "volumes");
 }
 
-function secretProviders(subject: PodOrJob, text: string): NextStep {
-  return { text, command: inNamespace(subject)`describe secretproviderclasses` };
-}
-
-function grantAccess(subject: PodOrJob, what: string): NextStep {
+function grantAccess(subject: PodOrJob): NextStep {
   const account = subject.pod?.spec.serviceAccountName;
-  const text = `Give the identity of ${account ? `ServiceAccount ${quoted(account)}` : "the pod's ServiceAccount"} permission to read ${what}, but only if everyone who can create pods in its namespace may have it.`;
+  const text = `Give the identity of ${account ? `ServiceAccount ${quoted(account)}` : "the pod's ServiceAccount"} permission to read the secret in the store, but only if everyone who can create pods in its namespace may have it.`;
   return account
     ? { text, command: inNamespace(subject)`describe serviceaccount ${account}` }
     : printSpec(subject, text, "serviceAccountName");
@@ -85,8 +81,11 @@ export const VOLUMES: readonly MessageRule[] = [
   [
     /failed to mount secrets store objects(.*)/s,
     (subject, error = "") => [
-      ...(DENIED.test(error) ? [grantAccess(subject, "the secret in the store")] : []),
-      secretProviders(subject, "Check that the secrets which the SecretProviderClass names exist in the store."),
+      ...(DENIED.test(error) ? [grantAccess(subject)] : []),
+      {
+        text: "Check that the secrets which the SecretProviderClass names exist in the store.",
+        command: inNamespace(subject)`describe secretproviderclasses`,
+      },
     ],
   ],
   ...REFERENCES,

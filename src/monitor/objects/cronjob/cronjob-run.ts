@@ -60,7 +60,7 @@ export function latestMs(times: readonly (Time | null | undefined)[]): number {
   }, Number.NEGATIVE_INFINITY);
 }
 
-/** Returns when the runs with this result finished. */
-export function finishTimes(runs: readonly CronJobRun[], result: CronJobRun["result"]): readonly (string | null)[] {
-  return runs.filter((run) => run.result === result).map(({ finishedAt }) => finishedAt);
+/** Returns when the failed runs finished. */
+export function failureTimes(runs: readonly CronJobRun[]): readonly (string | null)[] {
+  return runs.filter(({ result }) => result === "failed").map(({ finishedAt }) => finishedAt);
 }

@@ -1,6 +1,6 @@
 import { latestOf, observedAt, type Since } from "../../findings/index.ts";
 import { CONTROLLER_GRACE_MS, type CronJobFacts, forbidsOverlap, isBlocked, isUnchanged, lastRun } from "./cronjob.ts";
-import { finishTimes, latestMs } from "./cronjob-run.ts";
+import { failureTimes, latestMs } from "./cronjob-run.ts";
 import { historyOf } from "../job/run-history.ts";
 
 /** A run that is later than this is overdue. */
@@ -25,12 +25,7 @@ export function missedFrom(facts: CronJobFacts, now: number): Since | undefined 
   const deadlineMs = startingDeadlineSeconds * 1_000;
   // A success makes up for the runs before it, and with Forbid, any run explains why they were skipped.
   const runs = facts.runs();
-  const failures = forbidsOverlap(cronJob)
-    ? finishTimes(
-        runs.filter(({ manual }) => !manual),
-        "failed",
-      )
-    : [];
+  const failures = forbidsOverlap(cronJob) ? failureTimes(runs.filter(({ manual }) => !manual)) : [];
   const endMs = Math.max(historyOf(runs, cronJob).lastSuccessMs, latestMs(failures));
   const explained = latestOf(
     from,

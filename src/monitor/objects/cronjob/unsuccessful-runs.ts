@@ -1,7 +1,7 @@
 import type { CronJob, DeepReadonly } from "../../../runtime/kube/index.ts";
 import type { Since } from "../../findings/index.ts";
 import { CONTROLLER_GRACE_MS, type CronJobFacts, forbidsOverlap, isUnchanged } from "./cronjob.ts";
-import { type CronJobRun, finishTimes, latestMs, scheduledMs } from "./cronjob-run.ts";
+import { type CronJobRun, failureTimes, latestMs, scheduledMs } from "./cronjob-run.ts";
 import { historyOf } from "../job/run-history.ts";
 
 /** Runs of a CronJob that started, did not succeed, and whose Jobs no longer exist. They are inferred from the schedule. */
@@ -31,7 +31,7 @@ export function unsuccessfulRuns(facts: CronJobFacts): UnsuccessfulRuns | undefi
   const deletedBy = deletingSetting(cronJob);
   const oldest = oldestActive(cronJob, runs, lastMs);
   // A failed Job that is about to be deleted must not interrupt the finding.
-  const failures = spec.failedJobsHistoryLimit === 0 ? [] : finishTimes(runs, "failed");
+  const failures = spec.failedJobsHistoryLimit === 0 ? [] : failureTimes(runs);
   const knownMs = Math.max(successMs, latestMs([metadata.creationTimestamp, ...failures]));
   // Without a success or such a setting, nothing shows that earlier runs have existed.
   const seenMs = hasSucceeded || deletedBy ? knownMs : facts.firstSeenMs;
