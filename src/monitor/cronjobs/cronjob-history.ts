@@ -93,7 +93,7 @@ export class CronJobHistory {
     const before = entry.runs.get(job.metadata.uid);
     // Most updates only count pods.
     if (before?.result === "running" && run.result === "running" && before.startedAt === run.startedAt) return;
-    this.#setRun(entry, job.metadata.uid, { run, wasFinished });
+    this.#setRun(entry, job.metadata.uid, run, wasFinished);
   }
 
   #onDeletedJob(job: DeepReadonly<Job>, ownerUid: string): void {
@@ -111,14 +111,10 @@ export class CronJobHistory {
     const last = toRun(job);
     const run = last.result === "running" ? { ...last, result: "deleted" as const } : last;
     this.#deleted.add(run);
-    this.#setRun(entry, uid, { run, wasFinished: before.finishedAt !== null });
+    this.#setRun(entry, uid, run, before.finishedAt !== null);
   }
 
-  #setRun(
-    entry: TrackedCronJob,
-    uid: string,
-    { run, wasFinished }: { readonly run: CronJobRun; readonly wasFinished: boolean },
-  ): void {
+  #setRun(entry: TrackedCronJob, uid: string, run: CronJobRun, wasFinished: boolean): void {
     entry.runs.set(uid, run);
     forgetOldest(entry.runs);
     if (entry.cronJob) this.#outdated.add(entry);

@@ -41,7 +41,7 @@ import {
   isDeleting,
   isRunOfCronJob,
 } from "../../objects/index.ts";
-import { isSecondProblem, joinProblems } from "./two-problems.ts";
+import { isSecondProblem, type JobProblem, joinProblems } from "./two-problems.ts";
 
 /** An object, and the checks for its type. */
 export interface CheckedObject<T extends KubeObject> {
@@ -95,11 +95,9 @@ export function evaluateObject<T extends KubeObject>(
   return { finding: lostNode?.finding ?? pending, dueAt: nextAfter(now, times), isWhole };
 }
 
-interface CheckMatch {
-  readonly check: Pick<CheckInfo, "id">;
-  readonly raw: RawFinding;
+interface CheckMatch extends JobProblem {
+  readonly check: Pick<CheckInfo, "id" | "reasons">;
   readonly thresholds: AgeThresholds;
-  readonly finding: Finding;
 }
 
 interface CheckContext<T extends KubeObject> {
@@ -124,7 +122,8 @@ function firstFinding<T extends KubeObject>(stage: CheckStage<T>, context: Check
       times.push(check.startsAt?.(object, cluster, now));
       continue;
     }
-    const thresholds = thresholdsOf(raw, check, { object, cluster, rules });
+    const defaults = { id: check.id, thresholds: raw.thresholds ?? check.thresholds };
+    const thresholds = raw.annotatedThresholds ?? thresholdsFor(object, defaults, cluster, rules);
     times.push(nextThresholdAt(raw.sinceMs, now, thresholds));
     if (raw.isNormalWhileYoung && severityAt(now - raw.sinceMs, thresholds) === undefined) continue;
     const silence =
@@ -132,7 +131,7 @@ function firstFinding<T extends KubeObject>(stage: CheckStage<T>, context: Check
         ? silenceOfJob(object as DeepReadonly<KubeObject> as DeepReadonly<Job>, check.id, cluster, now)
         : silenceOf(raw.silencedBy ?? object, check.id, now);
     times.push(silence.untilMs, raw.untilMs, raw.infoFromMs, raw.pendingUntilMs);
-    return { check, raw, thresholds, finding: toFinding(subject, check, raw, { cluster, now, thresholds, silence }) };
+    return { check, raw, thresholds, finding: toFinding({ check, raw, thresholds }, silence, context) };
   }
   return undefined;
 }
@@ -171,16 +170,6 @@ function lacksThreshold<T extends KubeObject>(
   return check.needsThreshold?.(object) === true && !rules.some((rule) => rule.check === check.id);
 }
 
-function thresholdsOf<T extends KubeObject>(
-  raw: RawFinding,
-  { id, thresholds }: Check<T>,
-  { object, cluster, rules }: { object: DeepReadonly<T>; cluster: ClusterView; rules: ThresholdRules },
-): AgeThresholds {
-  return (
-    raw.annotatedThresholds ?? thresholdsFor(object, { id, thresholds: raw.thresholds ?? thresholds }, cluster, rules)
-  );
-}
-
 function isLastToObserve<T extends KubeObject>(
   check: CheckMatch["check"],
   stage: CheckStage<T>,
@@ -202,13 +191,6 @@ function* stagesOf<T extends KubeObject>(
   }
 }
 
-interface FindingInputs {
-  readonly cluster: ClusterView;
-  readonly now: number;
-  readonly thresholds: AgeThresholds;
-  readonly silence: Silence;
-}
-
 const HEADLINES: Readonly<Record<FindingState, string>> = {
   stuck: "is stuck",
   pending: "may be stuck",
@@ -217,11 +199,11 @@ const HEADLINES: Readonly<Record<FindingState, string>> = {
 };
 
 function toFinding<T extends KubeObject>(
-  { resource, object }: CheckedObject<T>,
-  check: Check<T>,
-  raw: RawFinding,
-  { cluster, now, thresholds, silence }: FindingInputs,
+  { check, raw, thresholds }: Omit<CheckMatch, "finding">,
+  silence: Silence,
+  { subject, cluster, now }: CheckContext<T>,
 ): Finding {
+  const { resource, object } = subject;
   const { namespace = "", name, uid } = object.metadata;
   const { kind } = resource;
   const severity = now < (raw.pendingUntilMs ?? now) ? undefined : severityAt(now - raw.sinceMs, thresholds);

@@ -2,7 +2,7 @@
 import { omitUndefined } from "../../../runtime/base/index.ts";
 import { bySeverity, type Finding, type RawFinding } from "../../findings/index.ts";
 
-interface JobProblem {
+export interface JobProblem {
   readonly raw: RawFinding;
   readonly finding: Finding;
 }
