@@ -58,9 +58,9 @@ export class Evaluator {
   readonly type: EvaluatedType;
   /** Empty unless the type is Job. */
   readonly runs: RunMemory;
+  readonly dependencies: Dependencies = new Dependencies();
   readonly #options: EvaluatorOptions;
   readonly #findings: TypeFindings;
-  readonly #dependencies: Dependencies = new Dependencies();
   readonly #observed: Map<string, ObservedStates> = new Map();
   readonly #warnings: Map<string, Warnings> = new Map();
   readonly #heldBack: Map<string, DeepReadonly<KubeObject>> = new Map();
@@ -86,7 +86,7 @@ export class Evaluator {
     const view = new EvaluationView(object, { objects, runs: this.runs, events, states, now, cronTimeZone });
     const own = evaluateObject({ resource, object, order }, view, now, thresholds);
     const { finding, dueAt, isWhole } = this.#withPredecessor(object, own, view, now);
-    this.#dependencies.set(key, view.dependencies(followsSeries(finding)));
+    this.dependencies.set(key, view.dependencies(followsSeries(finding)));
     const observed = view.observed(isWhole);
     if (observed) this.#observed.set(key, observed);
     else this.#observed.delete(key);
@@ -192,7 +192,7 @@ export class Evaluator {
     const events = new RememberedEvents(undefined);
     const view = job && new EvaluationView(job, { objects, runs: this.runs, events, now, cronTimeZone });
     const removed = view && this.#evaluateRemoved(key, view, now);
-    this.#dependencies.set(key, removed ? view.dependencies(true) : new Set());
+    this.dependencies.set(key, removed ? view.dependencies(true) : new Set());
     if (removed) return this.#publish(key, removed, view.gaps);
     this.#set(key, undefined);
     return undefined;
@@ -202,8 +202,8 @@ export class Evaluator {
   affectedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly ObjectRef[] {
     const owner = this.ownerOf(object);
     const affected = owner ? [owner] : [];
-    for (const dependency of this.changedBy(resource, object))
-      for (const ref of this.dependentsOf(dependency)) affected.push(ref);
+    for (const dependency of this.dependencies.changedBy(resource, object))
+      for (const ref of this.dependencies.dependentsOf(dependency)) affected.push(ref);
     return affected;
   }
 
@@ -216,17 +216,9 @@ export class Evaluator {
     return namespaced && namespace ? { namespace, name: owner.name } : { name: owner.name };
   }
 
-  changedBy(resource: Resource, object: DeepReadonly<KubeObject>): readonly Dependency[] {
-    return this.#dependencies.changedBy(resource, object);
-  }
-
-  dependentsOf(dependency: Dependency): Iterable<ObjectRef> {
-    return this.#dependencies.dependentsOf(dependency);
-  }
-
   /** Whether an object that looks wrong depends on this. Such an object has a finding, or its checks have asked for events or pods. */
   hasSuspect(dependency: Dependency): boolean {
-    for (const ref of this.dependentsOf(dependency)) {
+    for (const ref of this.dependencies.dependentsOf(dependency)) {
       if (isAboutSuspect(dependency) || this.#findings.get(keyOf(ref))) return true;
     }
     return false;

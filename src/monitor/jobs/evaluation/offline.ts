@@ -127,7 +127,7 @@ export class OfflineEvaluation implements JobsEvaluation {
   /** Evaluates everything that depends on the answer to a lookup. */
   evaluateDependents(dependency: Dependency, now: number): void {
     for (const schedule of this.#schedules) {
-      const keys = [...schedule.evaluator.dependentsOf(dependency)].map(keyOf);
+      const keys = [...schedule.evaluator.dependencies.dependentsOf(dependency)].map(keyOf);
       for (const key of keys) this.#evaluate(schedule, key, now);
     }
   }
@@ -186,9 +186,9 @@ function* affectedBy(
   if (typeKey(resource) === typeKey(evaluator.type.resource)) yield object.metadata;
   const owner = evaluator.ownerOf(object);
   if (owner) yield owner;
-  for (const dependency of evaluator.changedBy(resource, object)) {
+  for (const dependency of evaluator.dependencies.changedBy(resource, object)) {
     if (changed.has(dependency)) continue;
-    const dependents = [...evaluator.dependentsOf(dependency)];
+    const dependents = [...evaluator.dependencies.dependentsOf(dependency)];
     const work = Math.max(length, dependents.length * ITEMS_PER_EVALUATION);
     const later = length < MIN_LONG_LIST ? undefined : postpone(now, work);
     if (later === undefined) yield* dependents;
@@ -207,6 +207,6 @@ function releaseChanges(schedule: DueObjects, until: number, now: number): void 
   const { evaluator, changed } = schedule;
   for (let next = changed.peek(); next && next.order <= until; next = changed.peek()) {
     changed.pop();
-    for (const ref of evaluator.dependentsOf(next.key)) setPostponed(schedule, keyOf(ref), now);
+    for (const ref of evaluator.dependencies.dependentsOf(next.key)) setPostponed(schedule, keyOf(ref), now);
   }
 }

@@ -101,7 +101,7 @@ export class EvaluationControllers {
       hasSuspect: (dependency) => this.#running.some(({ evaluator }) => evaluator.hasSuspect(dependency)),
       changed: (dependency) => {
         for (const { evaluator, controller } of this.#running) {
-          for (const ref of evaluator.dependentsOf(dependency)) controller.enqueue(ref);
+          for (const ref of evaluator.dependencies.dependentsOf(dependency)) controller.enqueue(ref);
         }
       },
     });
