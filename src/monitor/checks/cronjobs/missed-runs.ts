@@ -1,4 +1,4 @@
-import type { CronJob, DeepReadonly, Event } from "../../../runtime/kube/index.ts";
+import type { CronJob } from "../../../runtime/kube/index.ts";
 import {
   bySince,
   changes,
@@ -45,7 +45,8 @@ export const missedRuns: Check<CronJob> = {
     const { last, untilMs } = missed;
     const [first] = (cluster.eventsAbout(cronJob) ?? [])
       .filter((event) => REASONS.has(event.reason ?? "") && lastMs(event) > last.sinceMs)
-      .flatMap((event) => dated(event, last))
+      // A repeated event is updated in place, so it may be older than the last run.
+      .map((event) => ({ ...(latestOf(firstSeen(event), last) ?? last), event }))
       .toSorted(bySince);
     if (!first) return undefined;
     const { schedule, startingDeadlineSeconds } = cronJob.spec;
@@ -82,10 +83,4 @@ function countMissed(facts: CronJobFacts, now: number): MissedCount | undefined 
   const { times, more } = schedule.missed(Math.max(last.sinceMs, now - deadlineMs), Number.POSITIVE_INFINITY);
   const tooManyMs = more ? schedule.next(times.at(-1) ?? now) : undefined;
   return tooManyMs === undefined ? undefined : { last, tooManyMs, untilMs: (times[0] ?? now) + deadlineMs };
-}
-
-/** Dates an event, but not before the last run: a repeated event is updated in place, so it may be older than that. */
-function dated(event: DeepReadonly<Event>, last: Since): (Since & { event: DeepReadonly<Event> }) | [] {
-  const since = latestOf(firstSeen(event), last);
-  return since ? { ...since, event } : [];
 }

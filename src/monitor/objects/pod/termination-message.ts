@@ -10,7 +10,6 @@ const CUT_FROM_BYTES = 2_048;
 /** The rest of the line or word in which the kubelet has cut. A credential there may have lost its name. */
 const BROKEN_START = /^(?:.{0,256}\n(?=\s*\S)|\S{0,256})/;
 
-/** A logger may put these between a name and its value. */
 /** A logger may put color codes between a name and its value, which would hide a credential from the masking. */
 // oxlint-disable-next-line no-control-regex -- colors start with ESC
 const COLORS = /\u001B\[[\d;]{0,40}m/g;
