@@ -1,5 +1,5 @@
 import type { ClusterView } from "../../src/monitor/objects/index.ts";
-import { evaluateObject } from "../../src/monitor/jobs/index.ts";
+import { evaluateObject } from "../../src/monitor/jobs/evaluation/evaluate-object.ts";
 import { jobOrder } from "../../src/monitor/checks/index.ts";
 import type { ThresholdRules } from "../../src/monitor/findings/index.ts";
 import { type Job, type ObjectMeta, type Pod, resources } from "../../src/runtime/kube/index.ts";

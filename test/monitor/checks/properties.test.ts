@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { checks, jobOrder } from "../../../src/monitor/checks/index.ts";
 import type { ClusterView } from "../../../src/monitor/objects/index.ts";
-import type { ObjectResult } from "../../../src/monitor/jobs/index.ts";
+import type { ObjectResult } from "../../../src/monitor/jobs/evaluation/evaluate-object.ts";
 import type { Finding } from "../../../src/monitor/findings/index.ts";
 import { at, CREATED, job } from "../builders.ts";
 import { randomScene } from "./random-scenes.ts";

@@ -1,4 +1,4 @@
-import { evaluateObject, type ObjectResult } from "../../../src/monitor/jobs/index.ts";
+import { evaluateObject, type ObjectResult } from "../../../src/monitor/jobs/evaluation/evaluate-object.ts";
 import type { Finding } from "../../../src/monitor/findings/index.ts";
 import { jobOrder, podOrder, workloadOrder } from "../../../src/monitor/checks/index.ts";
 import { lookupResources, type NodeSummary, type KueueWorkload } from "../../../src/monitor/objects/index.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { evaluateObject, type ObjectResult } from "../../../src/monitor/jobs/index.ts";
+import { evaluateObject, type ObjectResult } from "../../../src/monitor/jobs/evaluation/evaluate-object.ts";
 import { leaseClassOf } from "../../../src/monitor/objects/index.ts";
 import { leaseOrder } from "../../../src/monitor/checks/index.ts";
 import { type Job, type Lease, type ObjectMeta, type Pod, resources } from "../../../src/runtime/kube/index.ts";

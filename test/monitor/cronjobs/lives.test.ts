@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { cronJobOrder, jobOrder } from "../../../src/monitor/checks/index.ts";
-import { evaluateObject } from "../../../src/monitor/jobs/index.ts";
+import { evaluateObject } from "../../../src/monitor/jobs/evaluation/evaluate-object.ts";
 import { type Finding, needsAttention } from "../../../src/monitor/findings/index.ts";
 import { CronSchedule } from "../../../src/monitor/objects/index.ts";
 import { type CronJob, isFinishedJob, type Job, resources } from "../../../src/runtime/kube/index.ts";

@@ -1,5 +1,5 @@
 import { cronJobOrder } from "../../../src/monitor/checks/index.ts";
-import { evaluateObject, type ObjectResult } from "../../../src/monitor/jobs/index.ts";
+import { evaluateObject, type ObjectResult } from "../../../src/monitor/jobs/evaluation/evaluate-object.ts";
 import type { Finding, ThresholdRules } from "../../../src/monitor/findings/index.ts";
 import { type CronJob, type Event, type Job, type ObjectMeta, resources } from "../../../src/runtime/kube/index.ts";
 import { CREATED, meta } from "../builders.ts";

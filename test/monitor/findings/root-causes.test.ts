@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { noopMeter } from "../../../src/runtime/base/index.ts";
 import { type Finding, RootCauses } from "../../../src/monitor/findings/index.ts";
-import { Findings } from "../../../src/monitor/jobs/index.ts";
+import { Findings } from "../../../src/monitor/jobs/evaluation/open-findings.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { at, evaluateJob, job, waitingPod } from "../builders.ts";
 

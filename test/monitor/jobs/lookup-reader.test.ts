@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { resolveEnv } from "../../../src/runtime/base/index.ts";
-import { LookupReader } from "../../../src/monitor/jobs/index.ts";
+import { LookupReader } from "../../../src/monitor/jobs/evaluation/lookups.ts";
 import { type DeepReadonly, type KubeObject, type Resource, resources } from "../../../src/runtime/kube/index.ts";
 import { VirtualClock } from "../../../src/testing/index.ts";
 

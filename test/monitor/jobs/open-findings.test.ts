@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { type Meter, noopMeter } from "../../../src/runtime/base/index.ts";
 import { checks } from "../../../src/monitor/checks/index.ts";
 import type { Finding } from "../../../src/monitor/findings/index.ts";
-import { Findings } from "../../../src/monitor/jobs/index.ts";
+import { Findings } from "../../../src/monitor/jobs/evaluation/open-findings.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { at, CREATED, createdMs, job, evaluateJob, waitingPod } from "../builders.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { jobOrder } from "../../../../src/monitor/checks/index.ts";
 import { type Finding, needsAttention, type ThresholdRules } from "../../../../src/monitor/findings/index.ts";
-import { evaluateObject, type ObjectResult } from "../../../../src/monitor/jobs/index.ts";
+import { evaluateObject, type ObjectResult } from "../../../../src/monitor/jobs/evaluation/evaluate-object.ts";
 import { type CronJob, type Job, resources } from "../../../../src/runtime/kube/index.ts";
 import { active, cronJob, dueRun, evaluationAt, findingAt, iso, LAST_MS } from "../../cronjobs/scene.ts";
 import { TestCluster } from "../../test-cluster.ts";

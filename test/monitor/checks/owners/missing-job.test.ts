@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { evaluateObject } from "../../../../src/monitor/jobs/index.ts";
+import { evaluateObject } from "../../../../src/monitor/jobs/evaluation/evaluate-object.ts";
 import type { Finding } from "../../../../src/monitor/findings/index.ts";
 import { type OwnerObject, ownerResource } from "../../../../src/monitor/objects/index.ts";
 import { ownerOrder } from "../../../../src/monitor/checks/index.ts";

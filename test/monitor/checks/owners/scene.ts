@@ -1,4 +1,4 @@
-import { evaluateObject, type ObjectResult } from "../../../../src/monitor/jobs/index.ts";
+import { evaluateObject, type ObjectResult } from "../../../../src/monitor/jobs/evaluation/evaluate-object.ts";
 import type { Finding } from "../../../../src/monitor/findings/index.ts";
 import {
   genericOwner,
