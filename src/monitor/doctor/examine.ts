@@ -143,9 +143,8 @@ async function* examineTypes(
     ...logPermissions(options),
   ];
   for (const needed of lookups) yield await access(needed);
-  for (const type of options.reviewsTokens ? reviewTypes : [])
-    for (const needed of permissionsFor(type, [], "to check the tokens of scrapes", ["create"]))
-      yield await access(needed);
+  const reviews = reviewTypes.flatMap((type) => permissionsFor(type, [], "to check the tokens of scrapes", ["create"]));
+  if (options.reviewsTokens) for (const needed of reviews) yield await access(needed);
   for (const type of watchResources) {
     const found = findServed(served, type);
     if (found) for (const needed of permissionsFor(found, namespaces)) yield await access(needed);
