@@ -220,4 +220,14 @@ describe("an event of a pod", () => {
   ])("%s waits: %s", async ([, expected, history]) => {
     expect(await waits(pods, history)).toBe(expected);
   });
+
+  test.for([
+    ["Suspended", [{ namespace: "default", name: "export" }]],
+    ["Complete", []],
+  ] as const)("its deletion releases its Job only if that has not finished: %s", async ([type, expected]) => {
+    const released: unknown[] = [];
+    const held = { peek: () => ends(type), release: (ref: unknown) => released.push(ref) };
+    await waits(pods, deleted(succeeded), { jobs: () => ({ held }) as unknown as Informer });
+    expect(released).toEqual(expected);
+  });
 });
