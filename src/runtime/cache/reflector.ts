@@ -87,7 +87,7 @@ interface Progress {
 export class Reflector<T extends KubeObject> {
   readonly selectorRejected: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   readonly observers: Set<WatchObserver> = new Set();
-  /** The sink takes the events that this accepts undecoded, from the next watch on. */
+  /** @internal The sink takes the events that this accepts undecoded, from the next watch on. */
   scan: WatchOptions["scan"];
   readonly #options: ListSource<T> & { readonly counters: CacheCounters };
   readonly #retries: Retries;

@@ -65,10 +65,10 @@ export interface WatchOptions extends Scope {
   signal?: AbortSignal;
 }
 
-/** @internal What a scan must find in the bytes of an event. */
+/** What a scan must find in the bytes of an event. */
 export type ScannedEvent = Required<Pick<ObjectMeta, "name" | "namespace" | "resourceVersion">>;
 
-/** @internal An event that is not decoded yet. */
+/** An event that is not decoded yet. */
 export interface UndecodedEvent<T> {
   readonly scanned: ScannedEvent;
   /** Valid until the next events are read. */
