@@ -9,6 +9,7 @@ import type { QueryContext, ControllerObjects } from "./row.ts";
  * observed generation (`acknowledges`) or the time of a next run (`hasRuns`). A type without objects has nothing to miss yet.
  */
 export function followsConvention({ waits: { type, stats, size } }: ControllerObjects): boolean {
+  // A built-in profile that only names the controller also says what its objects wait for.
   const hasProfile = type.policy.hasProfile || !type.isAssumed || type.profile.controller !== undefined;
   return hasProfile || size === 0 || stats.acknowledges || stats.hasRuns;
 }

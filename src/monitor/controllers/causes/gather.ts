@@ -39,6 +39,7 @@ export function gatherEvidence(
 ): GatheredEvidence {
   const { process } = row;
   const { details, inspection, logs, now } = context;
+  // A younger wait is the normal time of an answer, and a list of Events is expensive.
   const isPending = ({ isRemark, sinceMs }: Wait): boolean => !isRemark && now - sinceMs >= PENDING_AFTER_MS;
   const waits = examined.flatMap((one) => one.waits.filter(isPending)).toSorted((a, b) => a.sinceMs - b.sinceMs);
   // A sidecar lists pods before the threshold, so that a finding has its cause from the start.
