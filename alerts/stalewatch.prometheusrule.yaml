@@ -358,7 +358,19 @@ spec:
             ((sum by (cluster, namespace, job, controller) (label_replace(rate(workqueue_adds_total[3m]), "controller", "$1", "name", "(.+)")) or sum by (cluster, namespace, job, controller) (rate(controller_runtime_reconcile_total[3m]))) > 0)
         - record: controller:stale_sync_skips:ratio1m
           expr: |-
-            (sum by (cluster, namespace, job, controller) (controller:stale_sync_skips:total - controller:stale_sync_skips:total offset 1m) > 0)
+            (sum by (cluster, namespace, job, controller) (stale_sync_skips_total - stale_sync_skips_total offset 1m
+            or
+            label_replace(capi_reconcile_stale_cache_skips_total - capi_reconcile_stale_cache_skips_total offset 1m, "resource", "$1", "cached_kind", "(.+)")
+            or
+            label_replace(daemonset_controller_stale_sync_skips_total - daemonset_controller_stale_sync_skips_total offset 1m, "controller", "daemonset", "", "")
+            or
+            label_replace(horizontal_pod_autoscaler_controller_stale_sync_skips_total - horizontal_pod_autoscaler_controller_stale_sync_skips_total offset 1m, "controller", "horizontalpodautoscaler", "", "")
+            or
+            label_replace(job_controller_stale_sync_skips_total - job_controller_stale_sync_skips_total offset 1m, "controller", "job", "", "")
+            or
+            label_replace(replicaset_controller_stale_sync_skips_total - replicaset_controller_stale_sync_skips_total offset 1m, "controller", "replicaset", "", "")
+            or
+            label_replace(statefulset_controller_stale_sync_skips_total - statefulset_controller_stale_sync_skips_total offset 1m, "controller", "statefulset", "", "")) > 0)
             /
             ((sum by (cluster, namespace, job, controller) (label_replace(workqueue_adds_total - workqueue_adds_total offset 1m, "controller", "$1", "name", "(.+)")) or sum by (cluster, namespace, job, controller) (controller_runtime_reconcile_total - controller_runtime_reconcile_total offset 1m)) > 0)
         - record: controller:stalewatch_write_delay_seconds:max3m

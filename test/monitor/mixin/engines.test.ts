@@ -66,6 +66,13 @@ it("gives no label to a query without a default, because vmalert has nil for a l
   expect(new Set(values.map((text) => text.replaceAll(/\(or \$labels\.\w+ ""\)/g, "").trim()))).toEqual(new Set([""]));
 });
 
+it("compares no recorded series with its last minute, because in vmalert both are the same sample", () => {
+  const expressions = ruleFile().groups.flatMap(({ rules }) => rules.map(({ expr }) => expr));
+  const shifted = expressions.flatMap((expr) => expr.match(/[\w:]+(?= offset 1m\b)/g) ?? []);
+  expect(shifted).toContain("stale_sync_skips_total");
+  expect(shifted.filter((metric) => metric.includes(":"))).toEqual([]);
+});
+
 it("omits keep_firing_for and nothing else if it is off", () => {
   const without = JSON.stringify(ruleFile(), (key, value: unknown) => (key === "keep_firing_for" ? undefined : value));
   expect(JSON.stringify(ruleFile({ keepFiringFor: false }))).toBe(without);

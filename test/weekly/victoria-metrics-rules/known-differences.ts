@@ -156,56 +156,8 @@ export const KNOWN_DIFFERENCES: readonly KnownDifferences[] = [
         "adds StalewatchControllerStopped (critical) for 16 min",
         "lacks StalewatchControllerNotAnswering (critical)",
       ],
-      "StalewatchStaleSkips differs if its program stops answering later": [
-        "adds StalewatchControllerNotAnswering (warning) for 32 min",
-      ],
-      "StalewatchStaleSkips differs if a program with the name of the controller stops answering later": [
-        "adds StalewatchControllerNotAnswering (warning) for 32 min",
-      ],
       "StalewatchStaleReads differs if its program has stopped answering before": [
         "StalewatchStaleReads (warning) starts 35 min earlier",
-      ],
-    },
-  },
-  {
-    reason:
-      "the share arrives through two recording rules, and that of the last minute is empty, so the alert waits for the short range",
-    orders: ["vmalert"],
-    scenarios: {
-      ...each(
-        [
-          "StalewatchStaleSkips fires and resolves",
-          "StalewatchStaleSkips fires if 56% are skipped",
-          "StalewatchStaleSkips fires if the HPA controller skips",
-          "StalewatchStaleSkips fires if Prometheus stores the reconciles, but not the queue",
-          "StalewatchStaleSkips differs if its program stops answering later",
-          "StalewatchStaleSkips differs if a program with the name of the controller stops answering later",
-          "StalewatchStaleSkips fires once for two replicas",
-          "StalewatchQueueNotDraining differs if Cluster API skips nine reconciles of ten",
-        ],
-        "StalewatchStaleSkips (warning) starts 3 min later",
-      ),
-      "StalewatchStaleSkips differs if two of three upstream controllers skip reconciles": [
-        "StalewatchStaleSkips (warning) starts 3 min later",
-        "StalewatchStaleSkips (warning) starts 3 min later",
-      ],
-    },
-  },
-  {
-    reason: "the disruption begins while the late alert is still pending, so it fires only afterwards",
-    orders: ["vmalert"],
-    scenarios: {
-      "StalewatchStaleSkips survives a scrape gap of 8 minutes": [
-        "StalewatchStaleSkips (warning) is not interrupted",
-        "StalewatchStaleSkips (warning) starts 17 min later",
-      ],
-      "StalewatchStaleSkips survives a restart as a new pod": [
-        "StalewatchStaleSkips (warning) is not interrupted",
-        "StalewatchStaleSkips (warning) starts 18 min later",
-      ],
-      "StalewatchStaleSkips survives a restart that resets the counters": [
-        "StalewatchStaleSkips (warning) is not interrupted",
-        "StalewatchStaleSkips (warning) starts 12 min later",
       ],
     },
   },

@@ -35,13 +35,22 @@ const USUAL_READ_WAIT = "job:consistency_wait_seconds:usual15m";
 
 const ALERTED_CONTROLLER = `${ALERTED}, controller=%q`;
 
-const MANAGER_SKIPS = Object.entries(SKIPPING_CONTROLLERS).map(([queue, metric]) =>
-  withLabel("controller", queue, metric),
-);
+/** Joins the counters of skips of all known programs, with the labels of the library. `read` returns the expression for one counter. */
+function skipsOfAllPrograms(read: (counter: string) => string): string {
+  const ofClusterApi = read("capi_reconcile_stale_cache_skips_total");
+  const ofManager = Object.entries(SKIPPING_CONTROLLERS).map(([queue, counter]) =>
+    withLabel("controller", queue, read(counter)),
+  );
+  return [
+    read("stale_sync_skips_total"),
+    `label_replace(${ofClusterApi}, "resource", "$1", "cached_kind", "(.+)")`,
+    ...ofManager,
+  ].join("\nor\n");
+}
 
-/** Returns the share of skipped reconciles. `growth` returns how much a counter has grown. */
-function skippedShare(growth: (counter: string) => string): string {
-  const skips = `sum by (${CONTROLLER}) (${growth(SKIPS)})`;
+/** Returns the share of skipped reconciles. `growth` returns how much a counter has grown, and `newSkips` is that for the skips. */
+function skippedShare(newSkips: string, growth: (counter: string) => string): string {
+  const skips = `sum by (${CONTROLLER}) (${newSkips})`;
   const adds = `sum by (${CONTROLLER}) (${queueAsController(growth("workqueue_adds_total"))})`;
   const reconciles = `sum by (${CONTROLLER}) (${growth(RECONCILES)})`;
   return `(${skips} > 0)\n/\n((${adds} or ${reconciles}) > 0)`;
@@ -49,7 +58,12 @@ function skippedShare(growth: (counter: string) => string): string {
 
 /** Divides rates, because in VictoriaMetrics the increase of a recorded series lacks the last interval. */
 function skippedShareIn(range: string): string {
-  return skippedShare((counter) => `rate(${counter}[${range}])`);
+  const rate = (counter: string): string => `rate(${counter}[${range}])`;
+  return skippedShare(rate(SKIPS), rate);
+}
+
+function growthInLastMinute(counter: string): string {
+  return `${counter} - ${counter} offset 1m`;
 }
 
 /** The program of a cache has the name of its target or of its informer, which kube-controller-manager names after itself. */
@@ -107,16 +121,13 @@ function aboveThresholdFor(recorded: string, minutes: number): string {
 
 export const waitRecords: Readonly<Record<string, string>> = {
   // kube-controller-manager has the controller in the name of the metric. `rate` would drop that name, so this records the counters.
-  [SKIPS]: `stale_sync_skips_total
-or
-label_replace(capi_reconcile_stale_cache_skips_total, "resource", "$1", "cached_kind", "(.+)")
-or
-${MANAGER_SKIPS.join("\nor\n")}`,
+  [SKIPS]: skipsOfAllPrograms((counter) => counter),
   // Fewer skips say nothing about a share.
   [SKIPPED_SHARE]: `${skippedShareIn("15m")}\nand\n${increaseOf(SKIPS)} > 10`,
   [RECENT_SHARE]: skippedShareIn(SHORT),
   // The short range takes minutes to fill. Meanwhile, the last minute starts `for`, although it may be too short for `rate`.
-  [LAST_MINUTE_SHARE]: skippedShare((counter) => `${counter} - ${counter} offset 1m`),
+  // It reads the scraped counters, because the last minute of a recorded one is not yet stored in vmalert.
+  [LAST_MINUTE_SHARE]: skippedShare(skipsOfAllPrograms(growthInLastMinute), growthInLastMinute),
   [WRITE_DELAY]: `max by (${CONTROLLER}) (\n  ${lateWrites()}\n)`,
   // The range bridges a restart of the sidecar.
   [IS_FRESH]: `max by (cluster, program, resource) (\n  ${FRESH_BY_PROGRAM.join("\n  or\n  ")}\n)`,
