@@ -77,9 +77,18 @@ describe("a pass", () => {
         "Not tried:",
         "- the lateness together, answers: another kind was chosen",
         "- delaying tasks.example.com: another type was chosen",
+        "- what follows a pause of over 2s: if the program proceeds by RequeueAfter or another timer, set --settle above its interval",
         "The trial covers only this scenario, and sees no effect outside the cluster.\n",
       ].join("\n"),
     );
+  });
+
+  it("names --settle only if it is not set and no race is reported", async () => {
+    const pass = await trial(correct);
+    const found = await trial(RACES.duplicate);
+    const accepted = { ...found, races: found.races.map((race) => ({ ...race, accepted: true })) };
+    const texts = [renderTrial(pass), renderTrial(accepted), renderTrial(pass, 6_000), renderTrial(found)];
+    expect(texts.map((text) => text.includes("--settle"))).toEqual([true, true, false, false]);
   });
 
   it("ends by saying that the program has created nothing, apart from its certificate", async () => {

@@ -31,7 +31,7 @@ export async function report(result: RaceResult, place: TrialPlace, started: Rac
   const notTried = result.notTried.map(({ what, reason }) => ({ what, reason: masked(reason) }));
   const answer = { ...result, races, notTried, unconfirmed: result.unconfirmed.map(masked), cluster: place.kind };
   const reports = races.filter(({ accepted }) => !accepted).map((race) => renderRace(race, settings.delayMs, terminal));
-  await print(terminal, settings, answer, () => reports.join("") + renderTrial(answer));
+  await print(terminal, settings, answer, () => reports.join("") + renderTrial(answer, settings.settleMs));
   noteAccepted(races, settings.accept, terminal);
   return reports.length > 0 ? EXIT.found : EXIT.success;
 }

@@ -1,12 +1,21 @@
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import { shellQuoted } from "../../monitor/findings/index.ts";
-import { causesOf, describeAttempt, type Exercised, type Race, type RaceResult } from "../../race/trial/index.ts";
+import {
+  causesOf,
+  DEFAULT_SETTLE_MS,
+  describeAttempt,
+  type Exercised,
+  type Race,
+  type RaceResult,
+} from "../../race/trial/index.ts";
 import { indented } from "../output.ts";
 import { styled, type Terminal } from "../terminal.ts";
 import { aligned } from "./job.ts";
 
 const MAX_LISTED = 8;
 const MAX_WHAT_LENGTH = 300;
+/** No request shows that a program waits for a timer, so each pass names this gap until the user has chosen a time. */
+const AFTER_PAUSE = `what follows a pause of over ${formatDuration(DEFAULT_SETTLE_MS)}: if the program proceeds by RequeueAfter or another timer, set --settle above its interval`;
 
 /** A race with what only the command knows. */
 export interface ReportedRace extends Race {
@@ -35,14 +44,18 @@ export function renderRace(race: ReportedRace, delayMs: number, terminal: Pick<T
   ].join("");
 }
 
-/** Says what the trial covers. */
-export function renderTrial(result: RaceResult & { readonly races: readonly ReportedRace[] }): string {
+/** Says what the trial covers. `settleMs` is the value of `--settle`. */
+export function renderTrial(
+  result: RaceResult & { readonly races: readonly ReportedRace[] },
+  settleMs?: number,
+): string {
   const { delayed, alsoTried, delaySeconds, unconfirmed, exercised, notTried, runs } = result;
   const races: readonly ReportedRace[] = result.races;
   const accepted = races.filter((race) => race.accepted).length;
   const found = races.length > 0 ? `Found ${pluralize(races.length, "race")}` : "No race found";
   const known = accepted > 0 ? `, ${accepted} accepted,` : "";
   const gaps = notTried.map(({ what, reason }) => `${shortened(what)}: ${reason}`);
+  if (races.length === accepted && settleMs === undefined) gaps.push(AFTER_PAUSE);
   const limit = exercised.some(({ created }) => created > 0)
     ? "The trial covers only this scenario, and sees no effect outside the cluster."
     : "The program has created nothing, so the trial says little. If it should create objects, read its log with --artifacts DIR.";

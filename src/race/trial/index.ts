@@ -29,6 +29,7 @@ export type { RunRecord } from "./run-record.ts";
 export {
   type RunAccess,
   DEFAULT_DELAY_MS,
+  DEFAULT_SETTLE_MS,
   type DirectAccess,
   type GoLibrary,
   type OutputLine,
