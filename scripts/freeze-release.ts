@@ -4,7 +4,7 @@
 //
 // names.json lists the promised names and declarations, and the release itself writes recordings/ and state-dir/. Before you run this, put
 // new settings into NAME/config/, and a program for each new entry point into NAME/programs/. The other files of these two folders are
-// copied from the previous release. The suffix .txt of programs keeps linters and formatters away.
+// copied from the previous release. The suffix .txt of programs keeps linters and formatters away. scripts/ci/check-go.sh compiles those in Go.
 //
 // If test/real/released.test.ts fails later, restore the name or add a migration. Edit a frozen folder only to correct a wrong result.
 import { existsSync, mkdtempSync, rmSync } from "node:fs";

@@ -17,3 +17,14 @@ export TEST_ASSET_ETCD KUBEBUILDER_ASSETS
 flags=(-race -gcflags='all=-N -l -dwarf=false')
 go test "${flags[@]}" -vet=off -count=1 .
 go vet "${flags[@]}" ./...
+
+# The Go programs of each release must still compile.
+frozen="$(mktemp -d)"
+trap 'rm -rf "$frozen"' EXIT
+for program in ../../test/released/*/programs/*.go.txt; do
+  cp "$program" "$frozen/main.go"
+  go vet "${flags[@]}" "$frozen/main.go" || {
+    echo "$program no longer compiles: restore the name or the type that it uses" >&2
+    exit 1
+  }
+done

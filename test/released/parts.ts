@@ -4,6 +4,7 @@ import { chart, permissions } from "./chart.ts";
 import { commands, exitCodes } from "./commands.ts";
 import { declarations } from "./declarations.ts";
 import { dumps } from "./dumps.ts";
+import { goPackage } from "./go-package.ts";
 import { exported, programs } from "./library.ts";
 import { recordedControllers, recordings } from "./recordings.ts";
 import type { Release } from "./releases.ts";
@@ -32,6 +33,7 @@ const OBSERVERS: Readonly<Record<string, Observer>> = {
   chart,
   permissions,
   alertLabels,
+  goPackage,
 };
 
 /** Their observers read no file of a release, so one observation serves all releases. */
@@ -42,6 +44,7 @@ export const PARTS_WITHOUT_FILES: readonly string[] = [
   "exitCodes",
   "permissions",
   "alertLabels",
+  "goPackage",
 ];
 
 export const PARTS: readonly string[] = Object.keys(OBSERVERS);
