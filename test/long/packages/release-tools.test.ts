@@ -117,6 +117,24 @@ const BREAKS: readonly Break[] = [
     part: "dumps",
     reported: "provesWatch",
   },
+  {
+    what: "a renamed field of the Go package",
+    files: `${PACKAGE}/go/stalewatch/*.go`,
+    from: "MeasureOnly",
+    to: "DryRun",
+    release: "0.5.0",
+    part: "goPackage",
+    reported: "field Gate.MeasureOnly",
+  },
+  {
+    what: "a renamed label of the Go package",
+    files: `${PACKAGE}/go/stalewatch/*.go`,
+    from: '"resource", "write")',
+    to: '"resource", "kind")',
+    release: "0.5.0",
+    part: "goPackage",
+    reported: "metric stalewatch_stale_sync_timeouts_total{write}",
+  },
 ];
 
 function copyOfProduct(): Product {
