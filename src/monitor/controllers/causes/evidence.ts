@@ -81,6 +81,8 @@ interface ProblemScope {
   readonly objects: ReadonlySet<string>;
   /** The last answer to an object of their type. */
   readonly lastAnswerAt: number;
+  /** The last write of their status before they began to wait. If all objects of the type wait, no answer is left to see, but this is. */
+  readonly lastStatusAt: number;
 }
 
 /** The tolerance for comparing times: those of objects have whole seconds, and clocks differ. */
@@ -98,7 +100,13 @@ export function problemScope(since: number, due: readonly Wait[], byType: readon
     since: due.reduce((first, wait) => Math.min(first, countedFrom(wait)), since),
     objects: new Set(due.map(({ object }) => keyOf(object.metadata))),
     lastAnswerAt: ofType?.waits.lastTraceAt ?? Number.NEGATIVE_INFINITY,
+    lastStatusAt: due.reduce((last, wait) => Math.max(last, statusWriteBefore(wait)), Number.NEGATIVE_INFINITY),
   };
+}
+
+function statusWriteBefore({ object, sinceMs }: Wait): number {
+  const at = object.statusWrite?.at;
+  return at !== undefined && at <= sinceMs ? at : Number.NEGATIVE_INFINITY;
 }
 
 /** Returns the evidence that may explain the problem, the best first. */
@@ -121,6 +129,8 @@ function belongsTo(trouble: ProblemScope, evidence: CauseEvidence): boolean {
   if (namesObjectOf(trouble, evidence)) return true;
   // A refusal or an unclear error is not the cause if the program has answered since it began.
   if ((report || about === "unknown") && trouble.lastAnswerAt > firstAt + SLACK_MS) return false;
+  // An unclear error has not kept it from working on these objects either. A refusal may have: a timer also writes without a watch.
+  if (!report && about === "unknown" && trouble.lastStatusAt > firstAt + SLACK_MS) return false;
   // Evidence about other objects counts only if it is as new as the problem: then one fault may have hit them all.
   return typeof about === "string" || (!mayBeOlder && firstAt >= trouble.since - SLACK_MS);
 }

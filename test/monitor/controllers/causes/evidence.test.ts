@@ -41,7 +41,17 @@ describe("the scope of a problem", () => {
       since: ago("9m"),
       objects: new Set(["shop/a", "shop/b"]),
       lastAnswerAt: ago("1h"),
+      lastStatusAt: -Infinity,
     });
+  });
+
+  it.each([
+    ["before their change", "10m", ago("10m")],
+    ["after it", "8m", ago("30m")],
+  ])("counts the last status of a waiting object only if it is older than the wait: %s", (_, age, expected) => {
+    const withStatus = (key, at) => ({ ...wait(key, "9m"), object: digest(key, { statusWrite: { at: ago(at) } }) });
+    const due = [withStatus("shop/a", "30m"), withStatus("shop/b", age)];
+    expect(problemScope(ago("5m"), due, byType).lastStatusAt).toBe(expected);
   });
 
   it("has no objects and no answer if nothing waits", () => {
@@ -49,7 +59,22 @@ describe("the scope of a problem", () => {
       since: ago("5m"),
       objects: new Set(),
       lastAnswerAt: -Infinity,
+      lastStatusAt: -Infinity,
     });
+  });
+});
+
+describe("if all objects of a type wait, and got their last status 20m ago", () => {
+  const scope = { since: ago("10m"), objects: new Set(["shop/a"]), lastAnswerAt: -Infinity, lastStatusAt: ago("20m") };
+  const older = { about: "unknown", firstAt: ago("20m3s") };
+
+  it.each([
+    ["an unclear error from 3s before that", false, evidence(older)],
+    ["an unclear error from 2s before that", true, evidence({ ...older, firstAt: ago("20m2s") })],
+    ["an error of the program from 3s before that", true, evidence({ ...older, about: "program" })],
+    ["a refusal from 3s before that", true, refused(denial(), older)],
+  ])("%s may be the cause: %s", (_, expected, one) => {
+    expect(causesOf(scope, [one])).toEqual(expected ? [one] : []);
   });
 });
 

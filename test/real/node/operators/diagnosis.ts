@@ -68,7 +68,8 @@ export async function expectCauseAndCure(
       `${operator.name} has a finding with a cause`,
       async () => {
         const found = await ask();
-        return found.some(({ finding }) => finding?.cause) && found;
+        if (found.some(({ finding }) => finding?.cause)) return found;
+        throw new Error(`its rows with an alert are ${JSON.stringify(found)}`);
       },
       UNTIL_FINDING,
     );
