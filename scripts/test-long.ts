@@ -10,9 +10,12 @@ import { setup as installPackage } from "../test/real/harness/packed-product.ts"
  * The suites of `timed` assert how soon something happens. Those of `patient` tolerate a busy machine.
  */
 const LANES: ReadonlyMap<string, readonly string[]> = new Map([
-  ["timed", ["faults", "delays", "healthy"]],
-  ["patient", ["control-plane", "node", "packages"]],
+  ["timed", ["faults", "healthy", "delays"]], // `delays` needs most of two cores, so it starts when the other lane has ended
+  ["patient", ["control-plane", "packages", "node"]],
 ]);
+
+/** The pods of a node use every core, and would starve the other lane. If both lanes run, this folder waits until they have ended. */
+const ALONE = "node";
 
 const ROOT = join(import.meta.dirname, "..");
 const VITEST = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--config", "vitest.long.config.ts"];
@@ -38,10 +41,15 @@ async function runVitest(vitestArgs: readonly string[]): Promise<void> {
 async function runLanes(lanes: readonly string[], vitestArgs: readonly string[]): Promise<void> {
   const removePackage = await installPackage();
   const cores = ownCores();
-  // A node or a build would take every core, whatever the priority of the process that has started it.
+  // A build would take every core, whatever the priority of the process that has started it.
   const half = cores.slice(Math.floor(cores.length / 2));
-  const running = lanes.map((lane) => runLane(lane, lane === "patient" && lanes.length > 1 ? half : cores, vitestArgs));
+  const isShared = lanes.length > 1;
+  const running = lanes.map((lane) => {
+    const folders = (LANES.get(lane) ?? []).filter((folder) => !isShared || folder !== ALONE);
+    return runLane(lane, folders, lane === "patient" && isShared ? half : cores, vitestArgs);
+  });
   const results = (await Promise.all(running)).flat();
+  if (isShared) results.push(...(await runLane("alone", [ALONE], cores, vitestArgs)));
   removePackage();
   for (const { name, minutes, hasPassed } of results) {
     console.log(`${name.padEnd(16)} ${minutes.toFixed(1).padStart(5)} min  ${hasPassed ? "passed" : "FAILED"}`);
@@ -58,11 +66,16 @@ function ownCores(): number[] {
 }
 
 /** Continues after a failure. Returns the result of the lane, and then those of its folders. */
-async function runLane(lane: string, cores: readonly number[], vitestArgs: readonly string[]): Promise<Result[]> {
-  const folders: Result[] = [];
-  for (const folder of LANES.get(lane) ?? []) folders.push(await runFolder(folder, cores, vitestArgs));
-  const minutes = folders.reduce((sum, folder) => sum + folder.minutes, 0);
-  return [{ name: lane, minutes, hasPassed: folders.every(({ hasPassed }) => hasPassed) }, ...folders];
+async function runLane(
+  lane: string,
+  folders: readonly string[],
+  cores: readonly number[],
+  vitestArgs: readonly string[],
+): Promise<Result[]> {
+  const results: Result[] = [];
+  for (const folder of folders) results.push(await runFolder(folder, cores, vitestArgs));
+  const minutes = results.reduce((sum, result) => sum + result.minutes, 0);
+  return [{ name: lane, minutes, hasPassed: results.every(({ hasPassed }) => hasPassed) }, ...results];
 }
 
 async function runFolder(folder: string, cores: readonly number[], vitestArgs: readonly string[]): Promise<Result> {
