@@ -17,6 +17,7 @@ const FAULT_MS = 140_000;
 /** Alerts wait a third of their time. The sidecar keeps its probe interval and its budget. */
 const SPEED = 3;
 const WAIT = { timeoutMs: 120_000, everyMs: 1_000 };
+const START = { ...WAIT, timeoutMs: 240_000 };
 const NAMED = "API server's watch cache";
 
 const isServer = ({ name }: Reading): boolean => name === "watch-cache";
@@ -112,11 +113,13 @@ type Fault = Awaited<ReturnType<typeof observeFault>>;
 /** Delays the API server's watch of etcd until an alert is sent, and lets it catch up. */
 async function observeFault(scene: Scene) {
   const { cluster, sidecar } = scene;
+  // Before Prometheus starts, because on a busy machine the controllers begin so late that they are rightly named.
+  await eventually("kube-controller-manager has listed all types", () => hasListedAll(scene), START);
+  await eventually("both controllers answer", () => isAnswering(scene), START);
   await using monitoring = await startMonitoring(
     { config: scrapeJobs({ stalewatch: sidecar.metricsAddress }, { scrape_interval: "5s", scrape_timeout: "5s" }) },
     SPEED,
   );
-  await eventually("kube-controller-manager has listed all types", () => hasListedAll(scene), WAIT);
   await eventually("the caches of Jobs and Deployments are fresh", () => isHealthy(scene), WAIT);
   const from = Date.now();
   const blamed = new Set<string>();
@@ -147,6 +150,14 @@ function isHealthy({ readings: { latest } }: Scene): boolean {
 function hasListedAll({ readings: { latest } }: Scene): boolean {
   const caches = latest.filter(({ target, resource }) => target === TARGET && resource !== "secrets");
   return caches.length > 50 && caches.every(({ storeResourceVersion }) => Number(storeResourceVersion) > 0);
+}
+
+async function isAnswering(scene: Scene): Promise<boolean> {
+  const { raw } = scene.cluster;
+  const deployment = await raw.get("/apis/apps/v1/namespaces/default/deployments/shop");
+  const job = await raw.get("/apis/batch/v1/namespaces/default/jobs/work-1");
+  const hasAnswered = deployment["status"]?.observedGeneration > 0 && job["status"]?.startTime !== undefined;
+  return hasAnswered && (await blamedIn(scene)).length === 0;
 }
 
 /** Returns the controllers with a finding, and the causes of other findings except the API server. */

@@ -119,7 +119,7 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("frozen", /^gold-reports at least$/, [0, 2], "the twin is not delayed"),
     ],
     "Wait for a stale cache": [
-      value("late", /^reports slow reads$/, [30, LONGEST_LAG_SECONDS], DELAY),
+      value("read", /^reports slow reads$/, [30, LONGEST_LAG_SECONDS], DELAY),
       value("late", /^machines machine jobs p99$/, [30, 120], DELAY),
       value("late", /^fleet fleet jobs p99$/, [30, 120], DELAY),
     ],

@@ -31,15 +31,18 @@ const SAMPLE_EVERY_MS = 13_000;
 /** A scrape by the sidecar, and one by Prometheus. */
 const TWO_SCRAPES_MS = 40_000;
 const RELISTS = 'stalewatch_relists_total{job="machines",resource="jobs"}';
+const READ_WAITS = 'controller_runtime_client_consistency_wait_duration_seconds_sum{job="reports"}';
+/** A read that has waited for longer has waited for the late watch. */
+const SLOW_READ_SECONDS = 30;
 const RECONCILES_OF_SIDECAR = 'controller_runtime_reconcile_total{job="stalewatch",controller="jobs",result="success"}';
 
 export type Phase = "healthy" | "late" | "frozen" | "recovered" | "quiet";
 
 /**
  * The end of a phase, or shortly after an event: the library has relisted its frozen cache, the frozen watches were cut, the Go twin has
- * stopped, the sidecar has, the CronJob invoice has run, or the sidecar has reconciled a Job.
+ * stopped, the sidecar has, the CronJob invoice has run, the sidecar has reconciled a Job, or a slow read of reports has ended.
  */
-export type Moment = Phase | "relisted" | "cut" | "no twin" | "no sidecar" | "invoiced" | "reconciled";
+export type Moment = Phase | "relisted" | "cut" | "no twin" | "no sidecar" | "invoiced" | "reconciled" | "read";
 
 type Rows = readonly (readonly Cell[])[];
 
@@ -132,6 +135,9 @@ export async function playScene(): Promise<Observations> {
     reconciled: await screensAt(
       await firstIncrease(monitoring.prometheus, RECONCILES_OF_SIDECAR, healthy.from, quiet.to),
     ),
+    read: await screensAt(
+      await firstIncrease(monitoring.prometheus, READ_WAITS, late.from, late.to, SLOW_READ_SECONDS),
+    ),
     relisted: await screensAt(await firstIncrease(monitoring.prometheus, RELISTS, frozen.from, frozen.to)),
     frozen: await screensAt(frozen.to),
     cut: await screensAt(recovered.from + TWO_SCRAPES_MS),
@@ -188,10 +194,16 @@ async function cachedVersions(cluster: ClusterAccess): Promise<Versions> {
   return Object.assign({}, ...versions) as Versions;
 }
 
-/** Returns when Prometheus has first seen the counter grow, or else `to`. A rate shows a rare event for less than a minute. */
-async function firstIncrease(prometheus: Prometheus, counter: string, from: number, to: number): Promise<number> {
+/** Returns when a scrape has first raised the counter by more than `least`, or else `to`. A rate shows a rare event for less than a minute. */
+async function firstIncrease(
+  prometheus: Prometheus,
+  counter: string,
+  from: number,
+  to: number,
+  least = 0,
+): Promise<number> {
   for (let at = from; at < to; at += 5_000) {
-    const grown = await answersOf(prometheus, at)(`${counter} > ${counter} offset 5s`, false);
+    const grown = await answersOf(prometheus, at)(`${counter} - ${counter} offset 5s > ${least}`, false);
     if (grown.length > 0) return at;
   }
   return to;
