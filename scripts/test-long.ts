@@ -10,7 +10,7 @@ import { setup as installPackage } from "../test/real/harness/packed-product.ts"
  * The suites of `timed` assert how soon something happens. Those of `patient` tolerate a busy machine.
  */
 const LANES: ReadonlyMap<string, readonly string[]> = new Map([
-  ["timed", ["faults", "healthy", "delays"]], // `delays` needs most of two cores, so it starts when the other lane has ended
+  ["timed", ["faults", "healthy", "delays"]], // `delays` needs the most CPU, and the other lane ends first
   ["patient", ["control-plane", "packages", "node"]],
 ]);
 

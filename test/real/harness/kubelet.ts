@@ -82,10 +82,10 @@ export class Kubelet implements AsyncDisposable {
     if (this.#seen.has(seen)) return;
     const calls = deleting ? [...this.#termination(pod), this.#removal(pod)] : this.#calls(pod);
     if (calls.length > 0) this.#seen.add(seen);
+    // A deletion ends the plan. The API server would refuse to start a container that has terminated.
+    const isObsolete = (): boolean => !deleting && this.#seen.has(`${pod.metadata.uid} deleting`);
     for (const call of calls) {
-      // A deletion ends the plan. The API server would refuse to start a container that has terminated.
-      if (!deleting && this.#seen.has(`${pod.metadata.uid} deleting`)) return;
-      if (!(await this.#patiently(call))) return;
+      if (!(await this.#patiently(call, isObsolete))) return;
     }
   }
 
@@ -144,23 +144,24 @@ export class Kubelet implements AsyncDisposable {
   }
 
   /**
-   * Retries until the API server is available. Returns false if nothing is left to do: the pod is gone, the request was rejected, or the
-   * test has ended.
+   * Retries until the API server is available. Returns false if nothing is left to do: the pod is gone, the request was rejected or is
+   * obsolete, or the test has ended.
    */
-  async #patiently(call: Call): Promise<boolean> {
-    for (;;) {
+  async #patiently(call: Call, isObsolete: () => boolean): Promise<boolean> {
+    while (!isObsolete()) {
       try {
         await call();
         return true;
       } catch (thrown) {
         const refused = /: 4(?!29)\d\d /.exec(String(thrown))?.[0];
         if (refused === ": 409 ") return true; // already bound
-        if (refused === ": 404 ") return false;
+        if (refused === ": 404 " || isObsolete()) return false;
         if (refused !== undefined) this.#refusal ??= thrown;
         if (refused !== undefined || this.#stopping.signal.aborted) return false;
         await pause(200);
       }
     }
+    return false;
   }
 }
 

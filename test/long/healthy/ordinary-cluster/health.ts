@@ -177,7 +177,7 @@ function doubtsOf(caches: readonly Reading[]): Doubt[] {
   if (caches.length === 0) return [{ what: "there are no caches", detail: "" }];
   const kinds = Map.groupBy(
     caches.filter((cache) => !isHealthy(cache)),
-    ({ target, state, message = "" }) => `caches of ${target} are ${state} (${withoutDetails(message)})`,
+    ({ target, state, message }) => `caches of ${target} are ${state} (${withoutDetails(message ?? "")})`,
   );
   return Array.from(kinds, ([what, all]) => {
     const { group, resource, message } = all[0] as Reading;
