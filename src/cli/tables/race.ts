@@ -14,7 +14,7 @@ import { aligned } from "./job.ts";
 
 const MAX_LISTED = 8;
 const MAX_WHAT_LENGTH = 300;
-/** No request shows that a program waits for a timer, so each pass names this gap until the user has chosen a time. */
+/** No request shows that a program waits for a timer, so a result without a race names this gap until the user has chosen a time. */
 const AFTER_PAUSE = `what follows a pause of over ${formatDuration(DEFAULT_SETTLE_MS)}: if the program proceeds by RequeueAfter or another timer, set --settle above its interval`;
 
 /** A race with what only the command knows. */
