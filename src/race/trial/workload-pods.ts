@@ -1,5 +1,5 @@
 // Simulates the pods of Deployments and other workloads. Their names depend on neither time nor chance, so each run has the same.
-import { hash } from "node:crypto";
+import { createHash } from "node:crypto";
 import { type Json, recordsIn } from "../../runtime/base/index.ts";
 import { type Api, fieldsAt, type WholeObject } from "./api.ts";
 import type { MirrorEntry, Mirror } from "./mirror.ts";
@@ -15,7 +15,9 @@ export function isFromSimulation({ metadata }: WholeObject): boolean {
 }
 
 export function templateRevision(workload: WholeObject): string {
-  return hash("sha256", JSON.stringify(fieldsAt(workload, "spec")["template"])).slice(0, 10);
+  // An import of `hash` would fail on an old Node, before the package can say which version it needs.
+  const template = JSON.stringify(fieldsAt(workload, "spec")["template"]);
+  return createHash("sha256").update(template).digest("hex").slice(0, 10);
 }
 
 /** Creates the missing pods of a workload, and deletes surplus or outdated ones. Returns whether a pod is still starting or leaving. */
