@@ -1,5 +1,5 @@
 // Simulates the kubelet and kube-controller-manager, as far as an operator needs them to get past its first step.
-import { hash } from "node:crypto";
+import { createHash } from "node:crypto";
 import { type Clock, type Json, pause, recordsIn } from "../../runtime/base/index.ts";
 import { type Api, fieldsAt, USER_AGENT, type WholeObject } from "./api.ts";
 import { isOfGarbageCollector, type MirrorEntry, type Mirror } from "./mirror.ts";
@@ -200,7 +200,7 @@ function runningPod(pod: WholeObject, now: string): Json {
 /** Returns an IP address in a network that is reserved for documentation. The pods of a workload get consecutive addresses. */
 function podAddress({ metadata: { namespace, name } }: WholeObject): string {
   const [, stem = name, ordinal = 0] = /^(.*)-(\d{1,9})$/.exec(name) ?? [];
-  const first = hash("sha256", `${namespace}/${stem}`, "buffer").readUInt32BE();
+  const first = createHash("sha256").update(`${namespace}/${stem}`).digest().readUInt32BE();
   return `198.51.100.${1 + ((first + Number(ordinal)) % 254)}`;
 }
 
