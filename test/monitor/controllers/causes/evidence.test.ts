@@ -30,6 +30,8 @@ function refused(refusal: object, fields: object = {}, report: object = {}): Cau
   return evidence({ explanation: undefined, report: { refusal, source: "condition", ...report }, ...fields });
 }
 
+const withStatus = (key, at) => ({ ...wait(key, "9m"), object: digest(key, { statusWrite: { at: ago(at) } }) });
+
 describe("the scope of a problem", () => {
   const byType = [
     objectsOf([digest("shop/other")], { lastTraceAt: ago("1m") }),
@@ -49,7 +51,6 @@ describe("the scope of a problem", () => {
     ["before their change", "10m", ago("10m")],
     ["after it", "8m", ago("30m")],
   ])("counts the last status of a waiting object only if it is older than the wait: %s", (_, age, expected) => {
-    const withStatus = (key, at) => ({ ...wait(key, "9m"), object: digest(key, { statusWrite: { at: ago(at) } }) });
     const due = [withStatus("shop/a", "30m"), withStatus("shop/b", age)];
     expect(problemScope(ago("5m"), due, byType).lastStatusAt).toBe(expected);
   });
