@@ -126,7 +126,8 @@ function addPage(app: Express, pages: Pages, sources: StatusSources, env: AppEnv
   file("/", "html", (query) => renderDocument(layout, { state: read(), view: parseView(query), now: env.clock.now() }));
   file("/page.js", "javascript", async () => (await assets()).script);
   file("/page.css", "css", async () => (await assets()).styles);
-  const events = new EventStream(read, sources.signal, env);
+  const readPacked = (): PageState => layout.findings?.pack(read()) ?? read();
+  const events = new EventStream(readPacked, sources.signal, env);
   app.get("/api/v1/events", (request, response) => {
     if (events.isFull) return sendError(response, 503, "BUSY", "too many open pages: close some");
     const once = request.method === "HEAD" || request.query["once"] !== undefined;

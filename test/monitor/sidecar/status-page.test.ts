@@ -10,6 +10,7 @@ import type { CachesAnswer, RequeuesAnswer } from "../../../src/runtime/status/i
 import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { EventStream } from "../../../src/runtime/status/page/event-stream.ts";
 import type { JobsPage } from "../../../src/monitor/jobs/page/state.ts";
+import { monitorLayout } from "../../../src/monitor/sidecar/page/layout.ts";
 import { resources } from "../../../src/runtime/kube/index.ts";
 import { Manager } from "../../../src/runtime/manager/index.ts";
 import { dashboardFiles, ruleFile } from "../../../src/monitor/mixin/index.ts";
@@ -441,6 +442,22 @@ describe("the event stream", () => {
     const { value: heartbeat } = await events.next();
     expect(heartbeat?.at).toBe(new Date(cluster.clock.now()).toISOString());
     expect(heartbeat).not.toHaveProperty("findings");
+  });
+
+  it("packs the problems after the first 50, and the page restores each whole", async () => {
+    // The last two names also occur in the keys and the texts of a problem.
+    const names = [...Array.from({ length: 50 }, (_, index) => `job-${index}`), "n", "name"];
+    for (const name of names) addRejectedJob(name, { quota: `for-${name}` });
+    await using sidecar = await startSidecar(cluster);
+    await cluster.settle({ advance: 20 * MINUTE });
+    const { value: fields = {} } = await eventsOf(sidecar, "?once").next();
+    expect(fields.findings?.problems).toHaveLength(50);
+    const problems = monitorLayout.findings?.unpack(fields).findings?.problems ?? [];
+    expect(problems.map(({ finding }) => finding.object.name).toSorted()).toEqual(names.toSorted());
+    const withoutName = problems.map((problem) => {
+      return JSON.stringify(problem).replaceAll(/\b(job-\d+|n|name)\b/g, "NAME");
+    });
+    expect(new Set(withoutName).size).toBe(1);
   });
 
   // Without a socket, because the size of its buffers depends on the machine.

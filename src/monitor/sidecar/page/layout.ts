@@ -13,7 +13,7 @@ import {
 import type { ControllersState } from "../../controllers/index.ts";
 import { controllersSection } from "../../controllers/page/index.ts";
 import { cronJobsSection, type CronJobsState } from "../../cronjobs/page/index.ts";
-import { openProblem } from "../../findings/page/index.ts";
+import { openProblem, packFindings, unpackFindings } from "../../findings/page/index.ts";
 import { detail, failedSection, problemHeadline, type JobsState, stuckList } from "../../jobs/page/index.ts";
 import { targetsSection, type TargetsState } from "../../targets/page/index.ts";
 import { stuckObjectsSection, withoutControllerLeases } from "./leases.ts";
@@ -40,6 +40,8 @@ const findingList: FindingList<SidecarPageState> = {
     return stuck > 0 ? `${stuck} stuck` : undefined;
   },
   held: (state, { findings }) => ({ ...state, findings }),
+  pack: packFindings,
+  unpack: unpackFindings,
 };
 
 function ownProblem(state: SidecarPageState): string | undefined {

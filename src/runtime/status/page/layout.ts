@@ -50,6 +50,10 @@ export interface FindingList<S extends PageState> {
   title(state: S): string | undefined;
   /** The new state with the old entries, while a user reads them. */
   held(state: S, before: S): S;
+  /** The state as the server sends it, with entries that compress better. */
+  pack(state: S): S;
+  /** Restores the entries in the fields of an event. */
+  unpack(fields: Partial<S>): Partial<S>;
 }
 
 /** The page of one kind of process. */

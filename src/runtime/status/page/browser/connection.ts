@@ -1,3 +1,4 @@
+import type { Layout } from "../layout.ts";
 import type { PageState } from "../state.ts";
 
 const POLL_AFTER_MS = 5_000;
@@ -8,6 +9,7 @@ const CLOSE_HIDDEN_AFTER_MS = 60_000;
 /** Keeps a copy of the server's state. Polls while the stream is silent, as it is behind a proxy that buffers. */
 export class Connection {
   state: PageState | undefined;
+  readonly #layout: Layout;
   readonly #onUpdate: () => void;
   #stream: EventSource | undefined;
   #poll: EventSource | undefined;
@@ -16,7 +18,8 @@ export class Connection {
   #triedAt: number = Date.now();
   #visibleAt: number = Date.now();
 
-  constructor(onUpdate: () => void) {
+  constructor(layout: Layout, onUpdate: () => void) {
+    this.#layout = layout;
     this.#onUpdate = onUpdate;
     this.#stream = this.#open("");
   }
@@ -57,7 +60,8 @@ export class Connection {
   #open(query: string): EventSource {
     const source = new EventSource(`api/v1/events${query}`);
     source.onmessage = ({ data }: MessageEvent<string>) => {
-      this.state = { ...this.state, ...(JSON.parse(data) as PageState) };
+      const fields = JSON.parse(data) as Partial<PageState>;
+      this.state = { ...this.state, ...(this.#layout.findings?.unpack(fields) ?? fields) } as PageState;
       this.#receivedAt = Date.now();
       this.#onUpdate();
     };

@@ -20,7 +20,7 @@ export function announce(text: string): void {
 
 /** Draws the page. An update never moves findings that the user points at, has focused or reads: they wait behind a button. */
 export class Screen {
-  readonly connection: Connection = new Connection(() => this.update({ force: false }));
+  readonly connection: Connection;
   view: View = parseView(location.hash);
   #shown: PageState | undefined;
   #added: ReadonlySet<string> = new Set();
@@ -30,6 +30,7 @@ export class Screen {
 
   constructor(layout: Layout) {
     this.#layout = layout;
+    this.connection = new Connection(layout, () => this.update({ force: false }));
   }
 
   update({ force }: { force: boolean }): void {
