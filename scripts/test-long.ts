@@ -10,12 +10,12 @@ import { setup as installPackage } from "../test/real/harness/packed-product.ts"
  * The suites of `timed` assert how soon something happens. Those of `patient` tolerate a busy machine.
  */
 const LANES: ReadonlyMap<string, readonly string[]> = new Map([
-  ["timed", ["faults", "healthy", "delays"]], // `delays` needs the most CPU, and the other lane ends first
+  ["timed", ["healthy", "faults", "delays"]],
   ["patient", ["control-plane", "packages", "node"]],
 ]);
 
-/** The pods of a node use every core, and would starve the other lane. If both lanes run, this folder waits until they have ended. */
-const ALONE = "node";
+/** These folders use every core. If both lanes run, one folder runs before them and one after them. */
+const ALONE = { before: "delays", after: "node" };
 
 const ROOT = join(import.meta.dirname, "..");
 const VITEST = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--config", "vitest.long.config.ts"];
@@ -44,12 +44,14 @@ async function runLanes(lanes: readonly string[], vitestArgs: readonly string[])
   // A build would take every core, whatever the priority of the process that has started it.
   const half = cores.slice(Math.floor(cores.length / 2));
   const isShared = lanes.length > 1;
+  const alone = isShared ? Object.values(ALONE) : [];
+  const results = isShared ? await runLane("alone", [ALONE.before], cores, vitestArgs) : [];
   const running = lanes.map((lane) => {
-    const folders = (LANES.get(lane) ?? []).filter((folder) => !isShared || folder !== ALONE);
+    const folders = (LANES.get(lane) ?? []).filter((folder) => !alone.includes(folder));
     return runLane(lane, folders, lane === "patient" && isShared ? half : cores, vitestArgs);
   });
-  const results = (await Promise.all(running)).flat();
-  if (isShared) results.push(...(await runLane("alone", [ALONE], cores, vitestArgs)));
+  results.push(...(await Promise.all(running)).flat());
+  if (isShared) results.push(...(await runLane("alone", [ALONE.after], cores, vitestArgs)));
   removePackage();
   for (const { name, minutes, hasPassed } of results) {
     console.log(`${name.padEnd(16)} ${minutes.toFixed(1).padStart(5)} min  ${hasPassed ? "passed" : "FAILED"}`);
