@@ -203,7 +203,7 @@ export const endings: readonly Scenario[] = [
     needs: { feature: "FailureTarget until the pods have ended", minor: 31 },
     check: "failure-not-recorded",
     reason: "PodsTerminating",
-    since: graceEnd,
+    since: async (namespace) => transitionOf(await namespace.job(), "FailureTarget"),
     async create(namespace) {
       await namespace.createJob();
       await namespace.start(await namespace.waitForPod());
