@@ -96,7 +96,7 @@ export interface InformerStatus {
   readonly lists: number;
   /** @deprecated Use `lists`. */
   readonly listings?: number;
-  /** The last failure and its remedy in one line. Undefined after the next success. */
+  /** The last failure and its remedy in one line. Undefined after the next success. Status 429 for a watch counts only if it lasts over 10 seconds. */
   readonly lastError: string | undefined;
   /** When the API server last sent anything: an event, a bookmark or a list. Wall time in milliseconds. */
   readonly lastContactAt: number | undefined;

@@ -19,6 +19,9 @@ import { type Restart, WatchRestarts } from "./watch-restarts.ts";
 /** The API server sends about one bookmark per minute. After three missing ones, the connection is considered dead. */
 const MAX_IDLE_MS = 200_000;
 
+/** A healthy API server may ask a watch to wait this long. Each replica does so at its first request for a custom resource type. */
+const USUAL_THROTTLING_MS = 10_000;
+
 /** The version of an optional type that is not served. Every write is newer, so a reconcile waits for the first real list after one. */
 const BEFORE_ALL_WRITES = "1";
 
@@ -102,6 +105,8 @@ export class Reflector<T extends KubeObject> {
   /** The last watch request. */
   #opened: ObservedWatch = { openedAt: Number.NEGATIVE_INFINITY };
   #lastError: string | undefined;
+  /** Monotonic time of the first status 429 since the last success. */
+  #throttledAt: number | undefined;
   #lastContactAt: number | undefined;
   // Facts about the API server, which hold in every state.
   #supportsWatchList: boolean;
@@ -387,12 +392,21 @@ export class Reflector<T extends KubeObject> {
   }
 
   #failed(thrown: unknown): void {
-    this.#lastError = messageOf(thrown);
+    if (!this.#isUsualThrottling(thrown)) this.#lastError = messageOf(thrown);
     this.#log.failed(this, this.#options.resource, thrown);
+  }
+
+  /** Returns true if the API server only asks for a short wait before the watch resumes. No change is lost by that. */
+  #isUsualThrottling(thrown: unknown): boolean {
+    if (!isTooManyRequests(thrown) || this.#state.name === "listing") return false;
+    const now = this.#options.env.clock.monotonic();
+    this.#throttledAt ??= now;
+    return now + requestedDelay(thrown) - this.#throttledAt <= USUAL_THROTTLING_MS;
   }
 
   #succeeded(): void {
     this.#lastError = undefined;
+    this.#throttledAt = undefined;
     this.#log.recovered(this, this.#options.resource);
     this.#lastContactAt = this.#options.env.clock.now();
     this.#retries.succeeded();

@@ -183,6 +183,34 @@ describe("a watch", () => {
     expect(rig.server.lists).toHaveLength(2);
   });
 
+  test.each([
+    [429, "TooManyRequests", 10_000, false],
+    [429, "TooManyRequests", 10_001, true],
+    [503, "ServiceUnavailable", 10_000, true],
+  ])(
+    "with status %d (%s) and a requested delay of %d ms, reports an error: %s",
+    async (status, reason, delayMs, isError) => {
+      await rig.failWatch(apiError(status, reason, delayMs));
+      expect(rig.informer.status().lastError !== undefined).toBe(isError);
+    },
+  );
+
+  test("reports status 429 once it has lasted ten seconds, and counts again after a success", async () => {
+    const throttled = apiError(429, "TooManyRequests", 1_000);
+    await failAgain(throttled, "10");
+    await rig.failWatch(throttled);
+    expect(rig.informer.status().lastError).toBeUndefined();
+    await rig.clock.advance(6_000);
+    await rig.answer("10", []);
+    await rig.failWatch(throttled);
+    expect(rig.informer.status().lastError).toMatch(/TooManyRequests/);
+    await rig.clock.advance(12_000);
+    await rig.answer("10", []);
+    rig.server.lastWatch.accept();
+    await rig.failWatch(throttled);
+    expect(rig.informer.status().lastError).toBeUndefined();
+  });
+
   test("waits for the requested delay if it is throttled", async () => {
     rig.server.lastWatch.fail(apiError(429, "TooManyRequests", 9_000));
     await rig.clock.advance(8_999);
