@@ -88,7 +88,8 @@ describeReal("notifications", [...clusterTools, "prometheus", "prometheus-alertm
       await eventually(
         "all alerts have ended",
         async () =>
-          notifications.filter(({ status }) => status === "resolved").length >= faults.length &&
+          // An unexpected notification must not end the wait early, or the next round would get the last one of this.
+          heads("resolved").every((head) => notifications.map(headOf).includes(head)) &&
           (await prometheus.query('ALERTS{alertstate="firing"}')).length === 0,
         WAIT,
       );
