@@ -1,4 +1,4 @@
-// npm run test:long runs both lanes at once, and npm run test:long -- LANE runs one. Other arguments go to Vitest, such as a folder or a suite.
+// npm run test:long runs both lanes, and npm run test:long -- LANE runs one. Other arguments go to Vitest, such as a folder or a suite.
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
@@ -14,8 +14,8 @@ const LANES: ReadonlyMap<string, readonly string[]> = new Map([
   ["patient", ["control-plane", "packages", "node"]],
 ]);
 
-/** These folders use every core. If both lanes run, one folder runs before them and one after them. */
-const ALONE = { before: "delays", after: "node" };
+/** These folders use every core. If both lanes run, each runs alone, before or after the other folders. */
+const ALONE = { before: ["delays", "faults"], after: ["packages", "node"] };
 
 const ROOT = join(import.meta.dirname, "..");
 const VITEST = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--config", "vitest.long.config.ts"];
@@ -44,14 +44,14 @@ async function runLanes(lanes: readonly string[], vitestArgs: readonly string[])
   // A build would take every core, whatever the priority of the process that has started it.
   const half = cores.slice(Math.floor(cores.length / 2));
   const isShared = lanes.length > 1;
-  const alone = isShared ? Object.values(ALONE) : [];
-  const results = isShared ? await runLane("alone", [ALONE.before], cores, vitestArgs) : [];
+  const alone = isShared ? Object.values(ALONE).flat() : [];
+  const results = isShared ? await runLane("alone", ALONE.before, cores, vitestArgs) : [];
   const running = lanes.map((lane) => {
     const folders = (LANES.get(lane) ?? []).filter((folder) => !alone.includes(folder));
     return runLane(lane, folders, lane === "patient" && isShared ? half : cores, vitestArgs);
   });
   results.push(...(await Promise.all(running)).flat());
-  if (isShared) results.push(...(await runLane("alone", [ALONE.after], cores, vitestArgs)));
+  if (isShared) results.push(...(await runLane("alone", ALONE.after, cores, vitestArgs)));
   removePackage();
   for (const { name, minutes, hasPassed } of results) {
     console.log(`${name.padEnd(16)} ${minutes.toFixed(1).padStart(5)} min  ${hasPassed ? "passed" : "FAILED"}`);
