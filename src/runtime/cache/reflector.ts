@@ -105,7 +105,7 @@ export class Reflector<T extends KubeObject> {
   /** The last watch request. */
   #opened: ObservedWatch = { openedAt: Number.NEGATIVE_INFINITY };
   #lastError: string | undefined;
-  /** Monotonic time of the first status 429 since the last success. */
+  /** Monotonic time of the first status 429 since the last event or bookmark. A watch that only opens can still end with that status. */
   #throttledAt: number | undefined;
   #lastContactAt: number | undefined;
   // Facts about the API server, which hold in every state.
@@ -319,6 +319,7 @@ export class Reflector<T extends KubeObject> {
         if (chunk.length > 0) {
           isSilent = false;
           this.#restarts.receivedEvents();
+          this.#throttledAt = undefined;
           this.#succeeded();
         }
         const { events, isComplete } = this.#accept(chunk, progress);
@@ -406,7 +407,6 @@ export class Reflector<T extends KubeObject> {
 
   #succeeded(): void {
     this.#lastError = undefined;
-    this.#throttledAt = undefined;
     this.#log.recovered(this, this.#options.resource);
     this.#lastContactAt = this.#options.env.clock.now();
     this.#retries.succeeded();

@@ -195,18 +195,19 @@ describe("a watch", () => {
     },
   );
 
-  test("reports status 429 once it has lasted ten seconds, and counts again after a success", async () => {
+  test("reports status 429 once it has lasted ten seconds, even if the watch opens, and counts again after a bookmark", async () => {
     const throttled = apiError(429, "TooManyRequests", 1_000);
     await failAgain(throttled, "10");
     await rig.failWatch(throttled);
     expect(rig.informer.status().lastError).toBeUndefined();
     await rig.clock.advance(6_000);
     await rig.answer("10", []);
+    rig.server.lastWatch.accept();
     await rig.failWatch(throttled);
     expect(rig.informer.status().lastError).toMatch(/TooManyRequests/);
     await rig.clock.advance(12_000);
     await rig.answer("10", []);
-    rig.server.lastWatch.accept();
+    await rig.send(bookmark(11));
     await rig.failWatch(throttled);
     expect(rig.informer.status().lastError).toBeUndefined();
   });
