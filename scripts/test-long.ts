@@ -14,22 +14,32 @@ const LANES: ReadonlyMap<string, readonly string[]> = new Map([
   ["patient", ["control-plane", "packages", "node"]],
 ]);
 
-/** These folders use every core. If both lanes run, each runs alone, before or after the other folders. */
-const ALONE = { before: ["delays", "faults"], after: ["packages", "node"] };
+/**
+ * The order of the folders if both lanes run. The folders of a stage run at once: the first on every core, the second on half of them.
+ * Only `healthy` leaves room for another folder.
+ */
+const STAGES: readonly (readonly string[])[] = [
+  ["faults"],
+  ["delays"],
+  ["healthy", "control-plane"],
+  ["packages"],
+  ["node"],
+];
 
 const ROOT = join(import.meta.dirname, "..");
 const VITEST = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--config", "vitest.long.config.ts"];
 
 interface Result {
-  readonly name: string;
+  readonly folder: string;
   readonly minutes: number;
   readonly hasPassed: boolean;
 }
 
 const args = process.argv.slice(2);
 const [first = ""] = args;
-if (args.length === 0) await runLanes([...LANES.keys()], []);
-else if (LANES.has(first)) await runLanes([first], args.slice(1));
+const laneStages = LANES.get(first)?.map((folder) => [folder]);
+if (args.length === 0) await runStages(STAGES, []);
+else if (laneStages) await runStages(laneStages, args.slice(1));
 else await runVitest(args);
 
 async function runVitest(vitestArgs: readonly string[]): Promise<void> {
@@ -38,23 +48,20 @@ async function runVitest(vitestArgs: readonly string[]): Promise<void> {
   process.exitCode = child.exitCode ?? 1;
 }
 
-async function runLanes(lanes: readonly string[], vitestArgs: readonly string[]): Promise<void> {
+/** Continues after a failure, and ends with the result of each folder. */
+async function runStages(stages: readonly (readonly string[])[], vitestArgs: readonly string[]): Promise<void> {
   const removePackage = await installPackage();
   const cores = ownCores();
   // A build would take every core, whatever the priority of the process that has started it.
   const half = cores.slice(Math.floor(cores.length / 2));
-  const isShared = lanes.length > 1;
-  const alone = isShared ? Object.values(ALONE).flat() : [];
-  const results = isShared ? await runLane("alone", ALONE.before, cores, vitestArgs) : [];
-  const running = lanes.map((lane) => {
-    const folders = (LANES.get(lane) ?? []).filter((folder) => !alone.includes(folder));
-    return runLane(lane, folders, lane === "patient" && isShared ? half : cores, vitestArgs);
-  });
-  results.push(...(await Promise.all(running)).flat());
-  if (isShared) results.push(...(await runLane("alone", ALONE.after, cores, vitestArgs)));
+  const results: Result[] = [];
+  for (const folders of stages) {
+    const running = folders.map((folder, index) => runFolder(folder, index === 0 ? cores : half, vitestArgs));
+    results.push(...(await Promise.all(running)));
+  }
   removePackage();
-  for (const { name, minutes, hasPassed } of results) {
-    console.log(`${name.padEnd(16)} ${minutes.toFixed(1).padStart(5)} min  ${hasPassed ? "passed" : "FAILED"}`);
+  for (const { folder, minutes, hasPassed } of results) {
+    console.log(`${folder.padEnd(16)} ${minutes.toFixed(1).padStart(5)} min  ${hasPassed ? "passed" : "FAILED"}`);
   }
   process.exitCode = results.every(({ hasPassed }) => hasPassed) ? 0 : 1;
 }
@@ -65,19 +72,6 @@ function ownCores(): number[] {
   const mask = BigInt(`0x${answer.trim().split(" ").at(-1)}`);
   const bits = mask.toString(2).split("").toReversed();
   return bits.flatMap((bit, core) => (bit === "1" ? [core] : []));
-}
-
-/** Continues after a failure. Returns the result of the lane, and then those of its folders. */
-async function runLane(
-  lane: string,
-  folders: readonly string[],
-  cores: readonly number[],
-  vitestArgs: readonly string[],
-): Promise<Result[]> {
-  const results: Result[] = [];
-  for (const folder of folders) results.push(await runFolder(folder, cores, vitestArgs));
-  const minutes = results.reduce((sum, result) => sum + result.minutes, 0);
-  return [{ name: lane, minutes, hasPassed: results.every(({ hasPassed }) => hasPassed) }, ...results];
 }
 
 async function runFolder(folder: string, cores: readonly number[], vitestArgs: readonly string[]): Promise<Result> {
@@ -93,5 +87,5 @@ async function runFolder(folder: string, cores: readonly number[], vitestArgs: r
     createInterface({ input }).on("line", (line) => console.log(`${folder} | ${line}`));
   }
   await once(child, "close");
-  return { name: `  ${folder}`, minutes: (performance.now() - start) / 60_000, hasPassed: child.exitCode === 0 };
+  return { folder, minutes: (performance.now() - start) / 60_000, hasPassed: child.exitCode === 0 };
 }
