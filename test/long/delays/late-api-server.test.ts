@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { ControllersAnswer } from "../../../src/monitor/controllers/index.ts";
 import { headOf, scrapeJobs, startMonitoring, textOf } from "../../real/alerts/monitoring.ts";
 import { clusterTools, describeReal, eventually, pause, stalewatch } from "../../real/harness/index.ts";
 import { TARGET } from "./lag-proof/proof.ts";
@@ -98,7 +99,7 @@ describeReal("an API server whose watch cache is 60 s behind", TOOLS, () => {
     };
     await eventually(
       "the controller is named",
-      async () => stale().length > 1 && (await blamedIn(scene)).includes("controller deployment"),
+      async () => stale().length > 1 && (await blamedIn(scene)).includes("controller deployment: no-answer"),
       WAIT,
     );
     expect(stale()).toEqual([`${TARGET} deployments`, `${TARGET} jobs`]);
@@ -162,10 +163,10 @@ async function isAnswering(scene: Scene): Promise<boolean> {
 
 /** Returns the controllers with a finding, and the causes of other findings except the API server. */
 async function blamedIn({ sidecar }: Scene): Promise<readonly string[]> {
-  const { controllers } = await sidecar.api<{ controllers: { name: string; finding: unknown }[] }>("controllers");
+  const { controllers } = await sidecar.api<ControllersAnswer>("controllers");
   const { findings } = await sidecar.api<{ findings: { check: string; cause?: string }[] }>("jobs");
   return [
-    ...controllers.filter(({ finding }) => finding !== null).map(({ name }) => `controller ${name}`),
+    ...controllers.flatMap(({ name, finding }) => (finding ? `controller ${name}: ${finding.check}` : [])),
     ...findings.filter(({ cause }) => cause !== "the API server").map(({ check, cause }) => `${check}: ${cause}`),
   ];
 }

@@ -93,6 +93,30 @@ describe("objects without an answer", () => {
   });
 });
 
+describe("writes that arrive together while the API server catches up", () => {
+  it.each([
+    [3, []],
+    [1, ["write-loop"]],
+  ])("of an object that is written every %d s give the findings %j", async (everySeconds, expected) => {
+    await using sidecar = await startSidecar(cluster);
+    cluster.objects.create(deployments, { metadata: { name: "cart" }, spec: { replicas: 1 } });
+    cluster.objects.patch(deployments, "cart", { status: { observedGeneration: 1 } });
+    await cluster.settle({ advance: MINUTE });
+    const checks = new Set<string>();
+    const catchesUpAt = 330;
+    for (let second = 0; second < catchesUpAt + 90; second += everySeconds) {
+      const caughtUpMs = Math.max(0, second - catchesUpAt) * 3_000;
+      for (const replica of cluster.replicas) replica.lagMs = Math.max(0, 2 * MINUTE - caughtUpMs);
+      cluster.objects.patch(deployments, "cart", { metadata: { annotations: { second: String(second) } } });
+      await cluster.settle({ advance: everySeconds * 1_000 });
+      if (second < catchesUpAt) continue;
+      const { controllers } = await sidecar.json<ControllersAnswer>("/api/v1/controllers");
+      for (const { finding } of controllers) if (finding) checks.add(finding.check);
+    }
+    expect([...checks]).toEqual(expected);
+  });
+});
+
 describe("a stalled cache with selectors", () => {
   it("has no lag of 0 on the page", async () => {
     const target = new FakeTarget(cluster.clock);

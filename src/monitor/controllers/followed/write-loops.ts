@@ -24,6 +24,8 @@ const MIN_SECONDS = 3;
 interface WriteWindow {
   object: Digest;
   readonly startedAt: number;
+  /** The time of its first write according to managedFields. */
+  readonly firstWrittenAt: number | undefined;
   writes: number;
   /** The seconds in which each manager has written. */
   readonly spec: Map<string, Set<number>>;
@@ -48,7 +50,8 @@ export class WriteLoops {
     let window = this.#windows.get(uid);
     if (!window || at - window.startedAt >= LOOP_WINDOW_MS) {
       const loop = window && loopOf(window);
-      window = { object, startedAt: at, writes: 0, spec: new Map(), other: new Map(), loop };
+      const firstWrittenAt = writtenAt(object);
+      window = { object, startedAt: at, firstWrittenAt, writes: 0, spec: new Map(), other: new Map(), loop };
       this.#windows.delete(uid);
       this.#windows.set(uid, window);
     }
@@ -76,12 +79,27 @@ function addWrite(seconds: Map<string, Set<number>>, write: ManagerWrite | undef
   for (const manager of write.managers.split("\n")) getOrCreate(seconds, manager, () => new Set()).add(write.at);
 }
 
-function loopOf({ object, startedAt, writes, spec, other, loop }: WriteWindow): WriteLoop | undefined {
-  if (writes < MIN_WRITES) return undefined;
+/** Returns the latest time in the object's managedFields, if it has any. */
+function writtenAt({ specWrite, otherWrite }: Digest): number | undefined {
+  const times = [specWrite?.at, otherWrite?.at].filter((at) => at !== undefined);
+  return times.length > 0 ? Math.max(...times) : undefined;
+}
+
+/** Returns the time in which the writes of a window were made. A watch that catches up delivers those of a longer time at once. */
+function writingMs({ object, firstWrittenAt }: WriteWindow): number {
+  const lastWrittenAt = writtenAt(object);
+  if (firstWrittenAt === undefined || lastWrittenAt === undefined) return LOOP_WINDOW_MS;
+  return Math.max(LOOP_WINDOW_MS, lastWrittenAt - firstWrittenAt);
+}
+
+function loopOf(window: WriteWindow): WriteLoop | undefined {
+  const { object, startedAt, writes, spec, other, loop } = window;
+  const durationMs = writingMs(window);
+  if (writes < MIN_WRITES * (durationMs / LOOP_WINDOW_MS)) return undefined;
   // A controller that answers a loop of the spec is not part of it.
   const ofSpec = frequentWriters(spec);
   const managers = ofSpec.length > 0 ? ofSpec : frequentWriters(other);
-  const writesPerSecond = writes / (LOOP_WINDOW_MS / 1_000);
+  const writesPerSecond = writes / (durationMs / 1_000);
   const isFight = new Set(managers.map(programOfManager)).size > 1;
   return { object, sinceMs: loop?.sinceMs ?? startedAt, writesPerSecond, managers, isFight };
 }
