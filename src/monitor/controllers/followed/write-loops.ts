@@ -94,12 +94,11 @@ function writingMs({ object, firstWrittenAt }: WriteWindow): number {
 
 function loopOf(window: WriteWindow): WriteLoop | undefined {
   const { object, startedAt, writes, spec, other, loop } = window;
-  const durationMs = writingMs(window);
-  if (writes < MIN_WRITES * (durationMs / LOOP_WINDOW_MS)) return undefined;
+  if (writes < MIN_WRITES * (writingMs(window) / LOOP_WINDOW_MS)) return undefined;
   // A controller that answers a loop of the spec is not part of it.
   const ofSpec = frequentWriters(spec);
   const managers = ofSpec.length > 0 ? ofSpec : frequentWriters(other);
-  const writesPerSecond = writes / (durationMs / 1_000);
+  const writesPerSecond = writes / (LOOP_WINDOW_MS / 1_000);
   const isFight = new Set(managers.map(programOfManager)).size > 1;
   return { object, sinceMs: loop?.sinceMs ?? startedAt, writesPerSecond, managers, isFight };
 }
