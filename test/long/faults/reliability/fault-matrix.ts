@@ -66,6 +66,8 @@ export function faultMatrix(): void {
 
     for (const faults of rounds) {
       test(faults.map(({ name }) => name).join("; "), async () => {
+        // A sidecar that has seen the unanswered Jobs of the last round may log them during this one.
+        await changes.whenAnswered();
         await using stack = new AsyncDisposableStack();
         const beds = faults.map((fault) => stack.use(new FaultBed(cluster, fault)));
         for (const bed of beds) {
