@@ -22,7 +22,15 @@ function answer({ request, ...review }: Review): object {
   return { ...review, response: { uid: request.uid, ...response } };
 }
 
+let hasDroppedCall = false;
+
 createServer(pair, (incoming, outgoing) => {
+  // To the API server, this looks like an idle connection that is closed just as it is used again.
+  if (!hasDroppedCall && !incoming.url?.startsWith("/convert")) {
+    hasDroppedCall = true;
+    incoming.socket.destroy();
+    return;
+  }
   outgoing.setHeader("content-type", "application/json");
   void json(incoming).then((review) => outgoing.end(JSON.stringify(answer(review as Review))));
 }).listen(Number(process.env["WEBHOOK_PORT"]), "127.0.0.1");

@@ -46,6 +46,10 @@ function hurriedClientOf(respond) {
 const abortable = ({ signal }) => signal.throwIfAborted();
 const required = (status, body) => clientOf(() => answer(status, body)).api.require("GET", "/a", undefined, 404);
 
+const ADMISSION = 'Internal error occurred: failed calling webhook "a.example.com": failed to call webhook';
+const CONVERSION = "conversion webhook for example.com/v1, Kind=Task failed";
+const LOST_CALL = 'Post "https://hooks.tasks-system.svc:443/a": use of closed network connection';
+
 describe("the client", () => {
   it.each([
     ["PATCH", { a: 1 }, "application/merge-patch+json", '{"a":1}'],
@@ -76,6 +80,20 @@ describe("the client", () => {
     const { api, pauses } = hurriedClientOf(() => answer(429));
     expect((await api.send("GET", "/a")).status).toBe(429);
     expect(pauses.reduce((sum, ms) => sum + ms)).toBe(60_000);
+  });
+
+  it.each([
+    ["DELETE", 500, `${CONVERSION}: ${LOST_CALL}`, 2],
+    ["PATCH", 500, `${CONVERSION}: ${LOST_CALL}`, 2],
+    ["POST", 500, `${CONVERSION}: ${LOST_CALL}`, 1],
+    ["POST", 500, `${ADMISSION}: ${LOST_CALL}`, 2],
+    ["POST", 403, `${ADMISSION}: ${LOST_CALL}`, 1],
+    ["DELETE", 500, `${CONVERSION}: unknown version`, 1],
+    ["DELETE", 500, LOST_CALL, 1],
+  ])("sends a %s that gets %i with %j %i times", async (method, status, message, times) => {
+    const { api, requests } = clientOf((_, index) => answer(status, { message, index }));
+    expect((await api.send(method, "/a")).body.index).toBe(times - 1);
+    expect(requests).toHaveLength(times);
   });
 
   it("waits a minute for an answer", async () => {

@@ -49,10 +49,14 @@ export class Api {
     this.#signal = signal;
   }
 
-  /** Sends a request, and resolves whatever the status. Retries a 429 for about a minute. A patch is a merge patch. */
+  /**
+   * Sends a request, and resolves whatever the status. A patch is a merge patch.
+   * Retries a 429 for about a minute, and once if the API server could not reach a webhook.
+   */
   async send(method: ExchangeRequest["method"], path: string, body?: object): Promise<ApiResponse> {
     for (let attempt = 0; ; attempt++) {
-      const answer = await this.#sendOnce(method, path, body);
+      let answer = await this.#sendOnce(method, path, body);
+      if (isRetriableWebhookFailure(method, answer)) answer = await this.#sendOnce(method, path, body);
       // The API server answers so until it has filled its cache of a type.
       if (answer.status !== 429 || attempt === ATTEMPTS) return answer;
       await sleep(this.#clock, PAUSE_MS, this.#signal);
@@ -108,6 +112,14 @@ export class Api {
     // The first list fills the API server's cache, and may be rejected meanwhile. A program may not survive that, so the trial sends it.
     await this.send("GET", pathOf(type));
   }
+}
+
+/** A webhook can close an idle connection just as the API server uses it again. The API server does not repeat that call. */
+function isRetriableWebhookFailure(method: ExchangeRequest["method"], answer: ApiResponse): boolean {
+  const message = statusMessage(answer);
+  if (answer.status !== 500 || !message.includes(': Post "https://')) return false;
+  // A conversion can fail after the object was stored, so a second create could duplicate it.
+  return message.includes("failed calling webhook") || (message.includes("conversion webhook") && method !== "POST");
 }
 
 export function isSuccess({ status }: Pick<ApiResponse, "status">): boolean {
