@@ -119,9 +119,9 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("frozen", /^gold-reports at least$/, [0, 2], "the twin is not delayed"),
     ],
     "Wait for a stale cache": [
-      value("read", /^reports slow reads$/, [30, LONGEST_LAG_SECONDS], DELAY),
-      value("late", /^machines machine jobs p99$/, [30, 120], DELAY),
-      value("late", /^fleet fleet jobs p99$/, [30, 120], DELAY),
+      value("reports waited", /^reports slow reads$/, [30, LONGEST_LAG_SECONDS], DELAY),
+      value("machines waited", /^machines machine jobs p99$/, [30, 120], DELAY),
+      value("fleet waited", /^fleet fleet jobs p99$/, [30, 120], DELAY),
     ],
     "Increase of resourceVersion": [
       value("healthy", /^machines jobs$/, [1, 20], "about 15 Jobs per minute cause about 15 writes each"),

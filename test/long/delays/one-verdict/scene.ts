@@ -32,17 +32,27 @@ const SAMPLE_EVERY_MS = 13_000;
 const TWO_SCRAPES_MS = 40_000;
 const RELISTS = 'stalewatch_relists_total{job="machines",resource="jobs"}';
 const READ_WAITS = 'controller_runtime_client_consistency_wait_duration_seconds_sum{job="reports"}';
-/** A read that has waited for longer has waited for the late watch. */
-const SLOW_READ_SECONDS = 30;
+const WAITS_OF_MACHINES = 'stale_sync_wait_seconds_sum{job="machines",resource="jobs"}';
+const WAITS_OF_FLEET = 'stale_sync_wait_seconds_sum{job="fleet",resource="jobs"}';
+/** A read or a reconcile that has waited for longer has waited for the late watch. */
+const LONG_WAIT_SECONDS = 30;
 const RECONCILES_OF_SIDECAR = 'controller_runtime_reconcile_total{job="stalewatch",controller="jobs",result="success"}';
 
 export type Phase = "healthy" | "late" | "frozen" | "recovered" | "quiet";
 
 /**
  * The end of a phase, or shortly after an event: the library has relisted its frozen cache, the frozen watches were cut, the Go twin has
- * stopped, the sidecar has, the CronJob invoice has run, the sidecar has reconciled a Job, or a slow read of reports has ended.
+ * stopped, the sidecar has, the CronJob invoice has run, the sidecar has reconciled a Job, or a long wait of a program has ended.
  */
-export type Moment = Phase | "relisted" | "cut" | "no twin" | "no sidecar" | "invoiced" | "reconciled" | "read";
+export type Moment =
+  | Phase
+  | "relisted"
+  | "cut"
+  | "no twin"
+  | "no sidecar"
+  | "invoiced"
+  | "reconciled"
+  | `${"reports" | "machines" | "fleet"} waited`;
 
 type Rows = readonly (readonly Cell[])[];
 
@@ -126,6 +136,9 @@ export async function playScene(): Promise<Observations> {
   await pause(TWO_SCRAPES_MS / 2);
 
   const screensAt = (at: number): Promise<Screens> => readScreens(monitoring.prometheus, at);
+  // While a late watch is replaced, no wait ends for as long as a rate spans.
+  const screensAfterWait = async (waits: string): Promise<Screens> =>
+    await screensAt(await firstIncrease(monitoring.prometheus, waits, late.from, late.to, LONG_WAIT_SECONDS));
   const screens = {
     "no sidecar": await screensAt(Date.now()),
     healthy: await screensAt(healthy.to),
@@ -135,9 +148,9 @@ export async function playScene(): Promise<Observations> {
     reconciled: await screensAt(
       await firstIncrease(monitoring.prometheus, RECONCILES_OF_SIDECAR, healthy.from, quiet.to),
     ),
-    read: await screensAt(
-      await firstIncrease(monitoring.prometheus, READ_WAITS, late.from, late.to, SLOW_READ_SECONDS),
-    ),
+    "reports waited": await screensAfterWait(READ_WAITS),
+    "machines waited": await screensAfterWait(WAITS_OF_MACHINES),
+    "fleet waited": await screensAfterWait(WAITS_OF_FLEET),
     relisted: await screensAt(await firstIncrease(monitoring.prometheus, RELISTS, frozen.from, frozen.to)),
     frozen: await screensAt(frozen.to),
     cut: await screensAt(recovered.from + TWO_SCRAPES_MS),
