@@ -35,8 +35,7 @@ export class Scene implements AsyncDisposable {
     const spec = { schedule: "0 0 1 1 *", jobTemplate: { spec: JOB_SPEC } };
     const cronJob = cluster.objects.create(resources.cronJobs, { metadata: { name: "yearly", namespace }, spec });
     this.cronJobUid = cronJob.metadata.uid;
-    const uncountedTerminatedPods = { succeeded: ["00000000-0000-4000-8000-000000000001"] };
-    this.uncountedUid = this.#addJob("uncounted", {}, { uncountedTerminatedPods });
+    this.uncountedUid = this.addUncountedJob("uncounted");
     this.#target = createServer(({ url, headers }, response) => {
       if (url?.startsWith("/api/v1/")) {
         this.queryHeaders = headers;
@@ -75,6 +74,12 @@ export class Scene implements AsyncDisposable {
     const status = { lastDriftCheck: "2026-01-01T00:00:00Z", conditions: [{ type: "Ready", status: "True" }] };
     const spec = { checksDrift: true, driftSeconds: 600 };
     this.cluster.objects.create(RUNS, { metadata: { name: "drifting", namespace }, spec, status });
+  }
+
+  /** Adds a Job with a pod that its status never counts. Returns the UID. */
+  addUncountedJob(name: string, annotations: Readonly<Record<string, string>> = {}): string {
+    const uncountedTerminatedPods = { succeeded: ["00000000-0000-4000-8000-000000000001"] };
+    return this.#addJob(name, annotations, { uncountedTerminatedPods });
   }
 
   /** Adds a run of the CronJob that has failed at this time. Returns a function that removes it, as its TTL would. */

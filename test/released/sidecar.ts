@@ -113,7 +113,23 @@ export async function routes(workspace: Workspace, promised: readonly string[]):
     await sidecar.until("a cache of the target", () => hasCache(listeners, ({ target }) => target === "kcm"));
     const names = [`scrape with ${scene.authorization}`];
     for (const route of candidates) names.push(...(await namesOfRoute(listeners, route)));
-    return names;
+    return [...new Set([...names, ...(await metricsAfterRequeue(sidecar, listeners, scene))])];
+  });
+}
+
+/**
+ * Lateness has no series until a requeue has fired, and a Job that is first evaluated after its threshold needs none.
+ * So this adds Jobs whose silence ends soon, until there is a series.
+ */
+function metricsAfterRequeue(sidecar: RunningCommand, listeners: Listeners, scene: Scene): Promise<readonly string[]> {
+  let addedJobs = 0;
+  return sidecar.until("a series of requeue_lateness_seconds", async () => {
+    const names = await namesOfRoute(listeners, "metrics /metrics");
+    if (names.some((name) => name.startsWith("metric requeue_lateness_seconds{"))) return names;
+    addedJobs += 1;
+    const soon = new Date(Date.now() + 5_000).toISOString();
+    scene.addUncountedJob(`uncounted-${addedJobs}`, { "stalewatch.dev/silence": `uncounted-pods=${soon}` });
+    return undefined;
   });
 }
 
