@@ -1,7 +1,8 @@
 import { oneLine } from "../../runtime/base/index.ts";
+import { isOfKubernetes } from "../../runtime/kube/index.ts";
 import { writeLoop } from "../checks/index.ts";
 import { rfc3339 } from "../findings/index.ts";
-import { type Digest, domainOf, isOfKubernetes, type ProfiledType } from "../profiles/index.ts";
+import { type Digest, domainOf, type ProfiledType } from "../profiles/index.ts";
 import { pluralOf } from "../sources/index.ts";
 import type { ControllerView, StatusAndWhy } from "./answer.ts";
 import { PENDING_AFTER_MS } from "./causes/gather.ts";

@@ -1,8 +1,7 @@
 import { compareText, type Env } from "../../runtime/base/index.ts";
-import { parseLabelSelector, type Resource, resources } from "../../runtime/kube/index.ts";
+import { isOfKubernetes, parseLabelSelector, type Resource, resources } from "../../runtime/kube/index.ts";
 import { type Finding, RootCauses, type ThresholdRules } from "../findings/index.ts";
 import type { ControllerLogs, WantedLog } from "../logs/index.ts";
-import { isOfKubernetes } from "../profiles/index.ts";
 import {
   answerFrom,
   isInNamespaces,

@@ -1,5 +1,6 @@
 import { oneLine } from "../../runtime/base/index.ts";
-import { type Digest, FIRST_SEEN, isOfKubernetes, type Wait } from "../profiles/index.ts";
+import { isOfKubernetes } from "../../runtime/kube/index.ts";
+import { type Digest, FIRST_SEEN, type Wait } from "../profiles/index.ts";
 import { pluralOf, sortedByType, type Unchecked, type Unread, whyNotInNamespaces } from "../sources/index.ts";
 import type { ControllersAnswer } from "./answer.ts";
 import type { QueryContext, ControllerObjects } from "./row.ts";

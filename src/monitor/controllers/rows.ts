@@ -1,7 +1,7 @@
 import { compareText, omitUndefined, oneLine } from "../../runtime/base/index.ts";
-import { keyOf } from "../../runtime/kube/index.ts";
+import { isOfKubernetes, keyOf } from "../../runtime/kube/index.ts";
 import { shortened } from "../findings/index.ts";
-import { CONTROLLER_MANAGER, GARBAGE_COLLECTOR, isOfKubernetes, type Profile } from "../profiles/index.ts";
+import { CONTROLLER_MANAGER, GARBAGE_COLLECTOR, type Profile } from "../profiles/index.ts";
 import { linkKey, pluralOf, whyNotInNamespaces } from "../sources/index.ts";
 import { mayAnswer } from "./process/link.ts";
 import { programOfManager, distinctWords } from "./process/names.ts";

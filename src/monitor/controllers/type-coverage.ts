@@ -1,5 +1,5 @@
 import { compareText, oneLine, pluralize } from "../../runtime/base/index.ts";
-import { isOfKubernetes } from "../profiles/index.ts";
+import { isOfKubernetes } from "../../runtime/kube/index.ts";
 import type { Unchecked } from "../sources/index.ts";
 import type { ControllersAnswer, ControllerView } from "./answer.ts";
 

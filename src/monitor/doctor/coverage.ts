@@ -2,11 +2,11 @@ import { compareText, isRecord, messageOf, pluralize, recordsIn, stringsIn } fro
 import {
   defineResource,
   deniedVerbs,
+  isOfKubernetes,
   type KubeClient,
   type KubeObject,
   type Resource,
 } from "../../runtime/kube/index.ts";
-import { isOfKubernetes } from "../profiles/index.ts";
 import { eachNamespace } from "../sources/index.ts";
 
 interface RulesReview extends KubeObject {

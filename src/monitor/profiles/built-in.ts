@@ -1,4 +1,5 @@
-import { domainOf, isOfKubernetes } from "./conventions.ts";
+import { isOfKubernetes } from "../../runtime/kube/index.ts";
+import { domainOf } from "./conventions.ts";
 import type { Profile } from "./profile.ts";
 
 type ProfileFields = Omit<Profile, "group" | "resource">;

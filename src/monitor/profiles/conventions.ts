@@ -185,14 +185,6 @@ export function downSinceIn(json: Json, statusWrittenAt: number | undefined): nu
   return unavailable?.at ?? statusWrittenAt;
 }
 
-const OWN_GROUPS =
-  /^(?:[^.]*|(?:admissionregistration|api(?:extensions|registration)|.+\.apiserver|certificates|coordination|discovery|events|networking|node|rbac\.authorization|resource|scheduling|storage|storagemigration)\.k8s\.io)$/;
-
-/** Whether kube-apiserver itself has the group. Many custom resources are below k8s.io too, such as those of the Gateway API. */
-export function isOfKubernetes(group: string): boolean {
-  return OWN_GROUPS.test(group);
-}
-
 /** `s3.aws.upbound.io` has the domain `upbound.io`. Projects of Kubernetes share theirs, so it has one label more. */
 export function domainOf(group: string): string {
   const labels = group.split(".");

@@ -1,6 +1,7 @@
 import { type Json, omitUndefined, recordsIn } from "../../runtime/base/index.ts";
+import { isOfKubernetes } from "../../runtime/kube/index.ts";
 import { scalarText, timestampMs } from "../language/index.ts";
-import { hasInactivePauseSwitch, isOfKubernetes, mapIn, namedControllerIn, reportedErrorIn } from "./conventions.ts";
+import { hasInactivePauseSwitch, mapIn, namedControllerIn, reportedErrorIn } from "./conventions.ts";
 import { copiesIn } from "./copies.ts";
 import type { ReplicaCounts, Digest } from "./digest.ts";
 import { lastRunIn } from "./last-run.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { compareText, isRecord, type Json, omitUndefined, StalewatchError } from "../../runtime/base/index.ts";
-import type { ObjectMeta } from "../../runtime/kube/index.ts";
+import { isOfKubernetes, type ObjectMeta } from "../../runtime/kube/index.ts";
 import { annotationNames } from "../objects/index.ts";
 import {
   invalidInterval,
@@ -22,7 +22,6 @@ import {
   downSinceIn,
   hasWrittenStatus,
   isFailing,
-  isOfKubernetes,
   isPaused,
   MAX_NAME_LENGTH,
   nextTimeIn,

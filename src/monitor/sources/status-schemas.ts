@@ -3,12 +3,13 @@ import { Deadline, type Json, recordsIn } from "../../runtime/base/index.ts";
 import {
   type DiscoveredResource,
   isForbidden,
+  isOfKubernetes,
   isWatchable,
   type KubeObject,
   type Resource,
   type ServedTypes,
 } from "../../runtime/kube/index.ts";
-import { isOfKubernetes, mapIn, type ServedApiType } from "../profiles/index.ts";
+import { mapIn, type ServedApiType } from "../profiles/index.ts";
 import { noResponse } from "./discovered/exclusions.ts";
 import { runInParallel } from "./discovered/parallel.ts";
 import type { QuietListOptions } from "./scopes.ts";

@@ -23,6 +23,7 @@ export {
   whyFailed,
 } from "./errors.ts";
 export { withFallbacks } from "./fallback.ts";
+export { isOfKubernetes } from "./groups.ts";
 export { intercepted } from "./intercept.ts";
 export { invalidObjectsTotal, kubeMetrics, requestDurationSeconds, requestsTotal } from "./metrics.ts";
 export { toDraft } from "./models.ts";

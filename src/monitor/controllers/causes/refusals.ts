@@ -1,8 +1,8 @@
 // Finds the refusals of the API server that conditions and Events quote, if they are a fault of the program.
-import { type DeepReadonly, type Event, keyOf } from "../../../runtime/kube/index.ts";
+import { type DeepReadonly, type Event, isOfKubernetes, keyOf } from "../../../runtime/kube/index.ts";
 import { LONGEST_RETRY_MS } from "../../logs/index.ts";
 import { firstMs, lastMs } from "../../objects/index.ts";
-import { type Digest, isOfKubernetes, type ApiRefusal, refusalIn, type Wait } from "../../profiles/index.ts";
+import { type Digest, type ApiRefusal, refusalIn, type Wait } from "../../profiles/index.ts";
 import { objectText, stepFor } from "../followed/object-text.ts";
 import type { ControllerProcess } from "../process/processes.ts";
 import { accountOf } from "../process/proof.ts";

@@ -1,10 +1,10 @@
+import { isOfKubernetes } from "../../../runtime/kube/index.ts";
 import {
   answeredChangeAt,
   BURST_MS,
   isAcknowledged,
   type Digest,
   type ErrorReport,
-  isOfKubernetes,
   mayWait,
   type AwaitedAnswer,
   awaitedAnswer,

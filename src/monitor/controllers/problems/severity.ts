@@ -1,6 +1,7 @@
+import { isOfKubernetes } from "../../../runtime/kube/index.ts";
 import { noAnswer } from "../../checks/index.ts";
 import { atMost, type Severity, severityAt } from "../../findings/index.ts";
-import { isOfKubernetes, MIN_GRACE_MS, type ProfiledType } from "../../profiles/index.ts";
+import { MIN_GRACE_MS, type ProfiledType } from "../../profiles/index.ts";
 import { type WaitAssessment, thresholdsOf } from "../followed/assess.ts";
 import { diagnose, type ProcessDiagnosis } from "../process/diagnosis.ts";
 import { causeInTarget } from "../process/target-metrics.ts";

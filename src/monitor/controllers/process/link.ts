@@ -1,8 +1,8 @@
 // Finds the workload that runs the controller of a resource type, from RBAC, Leases, field managers, Events and names. The rules apply from
 // the strongest to the weakest, and each narrows the candidates that are left, until all have one name.
 import { getOrCreate } from "../../../runtime/base/index.ts";
-import { type DeepReadonly, type Lease } from "../../../runtime/kube/index.ts";
-import { domainOf, isOfKubernetes, type ServedApiType } from "../../profiles/index.ts";
+import { type DeepReadonly, isOfKubernetes, type Lease } from "../../../runtime/kube/index.ts";
+import { domainOf, type ServedApiType } from "../../profiles/index.ts";
 import { lacksAllStatusRights, lacksStatusRight, linkKey, type RbacLinks, pluralOf } from "../../sources/index.ts";
 import type { Election } from "./elections.ts";
 import { hasPart, namedAfter, type NameTest, parseLeaseName, spellsGroup, spellsKind, distinctWords } from "./names.ts";

@@ -1,4 +1,4 @@
-import { isOfKubernetes } from "../conventions.ts";
+import { isOfKubernetes } from "../../../runtime/kube/index.ts";
 import { isSeen, awaitedAnswer, type WaitStart } from "../starts.ts";
 import { ownWorkUntil, queueUntil } from "./busy.ts";
 import { eventWait, BURST_MS, EXCUSE_MS, type WaitRule, type RuleContext } from "./rule.ts";

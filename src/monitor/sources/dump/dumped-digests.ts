@@ -1,11 +1,10 @@
 import { isRecord, type Json } from "../../../runtime/base/index.ts";
-import { JsonObjects, keyOf, parseFieldSelector, type Resource } from "../../../runtime/kube/index.ts";
+import { isOfKubernetes, JsonObjects, keyOf, parseFieldSelector, type Resource } from "../../../runtime/kube/index.ts";
 import { nameOf } from "../../findings/index.ts";
 import type { OwnerType } from "../../objects/index.ts";
 import {
   type Digest,
   digestResource,
-  isOfKubernetes,
   type Profile,
   profiledType,
   type ProfiledType,

@@ -4,6 +4,7 @@ import {
   discoveryErrorOf,
   isForbidden,
   isNotFound,
+  isOfKubernetes,
   type KubeObject,
   type ListerWatcher,
   metadataOf,
@@ -12,7 +13,7 @@ import {
   type ServedTypes,
   whyFailed,
 } from "../../../runtime/kube/index.ts";
-import { isOfKubernetes, type ServedApiType } from "../../profiles/index.ts";
+import { type ServedApiType } from "../../profiles/index.ts";
 import { noResponse } from "../discovered/exclusions.ts";
 import { eachNamespace, type QuietListOptions } from "../scopes.ts";
 import { DEFINITION_TYPE, typesWithoutSubresource } from "../status-schemas.ts";

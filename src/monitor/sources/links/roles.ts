@@ -1,7 +1,7 @@
 import { compareText, getOrCreate, isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
-import { parseLabelSelector } from "../../../runtime/kube/index.ts";
+import { isOfKubernetes, parseLabelSelector } from "../../../runtime/kube/index.ts";
 import { scalarText } from "../../language/index.ts";
-import { isOfKubernetes, mapIn, releasesIn, selectorText, type ServedApiType } from "../../profiles/index.ts";
+import { mapIn, releasesIn, selectorText, type ServedApiType } from "../../profiles/index.ts";
 import { pluralOf } from "../unread.ts";
 import {
   type LinkedType,

@@ -1,7 +1,7 @@
 // Parses the rules of an RBAC role and the subjects of a binding. A type is GROUP/RESOURCE, either of which may be `*`.
 import { type Json, stringsIn } from "../../../runtime/base/index.ts";
+import { isOfKubernetes } from "../../../runtime/kube/index.ts";
 import { scalarText } from "../../language/index.ts";
-import { isOfKubernetes } from "../../profiles/index.ts";
 import { ALL_ACCOUNTS } from "./status-rights.ts";
 
 /** The types on which a role grants each of the permissions that are typical of a controller. */
