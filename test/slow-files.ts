@@ -24,6 +24,7 @@ export const SLOW_FILES: readonly string[] = [
   "deploy/publish",
   "deprecated/job-runner",
   "docs/runtime-guide",
+  "race/pod-folders",
   "runtime/client-node/unrecorded-writes",
   "runtime/server/limits",
 

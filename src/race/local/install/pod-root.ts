@@ -6,6 +6,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { fileProblem } from "../../../runtime/base/index.ts";
 import type { Scratch } from "../scratch.ts";
 import type { EnvVars } from "../variables.ts";
+import { listFolder } from "./needed-paths.ts";
 import { badInstallation } from "./objects.ts";
 
 /** Root needs no user namespace, in which it would lose its access to the files of others. */
@@ -15,6 +16,8 @@ const WAYS_TO_UNSHARE: readonly (readonly string[])[] = [
 ];
 /** An entry of the machine may be gone by now, so a mount may fail. */
 const ENTER = 'mount --no-mtab --all --fstab "$0" 2>/dev/null; exec unshare "$@"';
+/** Where the program finds the files of the machine that a folder of the pod hides. */
+const MACHINE = "/stalewatch-machine";
 
 /** Returns the words that run a command in a mount namespace of its own, or undefined if the system does not allow that. */
 export function findUnshare(env: EnvVars): readonly string[] | undefined {
@@ -26,6 +29,7 @@ export class PodRoot {
   readonly #scratch: Scratch;
   readonly #folder: string;
   readonly #contents: Map<string, Buffer> = new Map();
+  readonly #owned: Set<string> = new Set();
 
   constructor(scratch: Scratch) {
     this.#scratch = scratch;
@@ -51,43 +55,78 @@ export class PodRoot {
     }
   }
 
+  /** Makes a path one of the pod's own, below which the program sees nothing of the machine. */
+  own(path: string): void {
+    this.#owned.add(withoutLinks(path));
+    if (!fs.existsSync(this.locate(path))) fs.mkdirSync(this.locate(path), { recursive: true });
+  }
+
+  /** Returns the path by which the program reaches a file of the machine, even if a folder of the pod hides it. */
+  reach(path: string): string {
+    return this.#isOwned(path) ? join(MACHINE, withoutLinks(path)) : path;
+  }
+
+  /**
+   * Shows these paths of the machine inside the pod's own folders, unless the pod has a file there.
+   * They are symbolic links and no mounts, so a program that empties such a folder removes only the links.
+   */
+  link(paths: readonly string[]): void {
+    const hidden = paths
+      .map((path) => join(withoutLinks(dirname(path)), basename(path)))
+      .filter((path) => this.#isOwned(dirname(path)) && !fs.existsSync(join(this.#folder, path)));
+    const outermost = hidden.filter((path) => !hidden.some((other) => path !== other && isWithin(path, other)));
+    for (const path of new Set(outermost)) {
+      fs.mkdirSync(join(this.#folder, dirname(path)), { recursive: true });
+      fs.symlinkSync(join(MACHINE, path), join(this.#folder, path));
+    }
+  }
+
   /** Returns the words that run a program with this root. The mounts exist only in its namespace, and end with it. */
-  enter(unshare: readonly string[], mountPaths: readonly string[]): readonly string[] {
-    const needed = [this.#scratch.path, process.cwd()].map((path) => `${this.locate(path)}/`);
-    // A volume at /tmp must not hide the kubeconfig.
-    const volumes = mountPaths
-      .map((path) => this.locate(path))
-      .filter((volume) => !needed.some((path) => path.startsWith(`${volume}/`)));
-    const table = this.#scratch.write("fstab", this.#addMountPoints("/", new Set(volumes)).join(""));
-    return [...unshare, "sh", "-c", ENTER, table, `--root=${this.#folder}`, `--wd=${process.cwd()}`, "--"];
+  enter(unshare: readonly string[], workingFolder: string): readonly string[] {
+    const machine = join(this.#folder, MACHINE);
+    fs.mkdirSync(machine);
+    const table = this.#scratch.write(
+      "fstab",
+      [
+        // This folder is itself on the machine. Without this line, its mounts would show up there again.
+        mountLine(this.#folder, this.#folder, "bind,unbindable"),
+        mountLine("/", machine, "rbind"),
+        ...this.#addMountPoints("/"),
+      ].join(""),
+    );
+    return [...unshare, "sh", "-c", ENTER, table, `--root=${this.#folder}`, `--wd=${this.reach(workingFolder)}`, "--"];
+  }
+
+  #isOwned(path: string): boolean {
+    const real = withoutLinks(path);
+    return [...this.#owned].some((folder) => isWithin(real, folder));
   }
 
   /** Adds the entries of the machine's `folder` that the pod does not replace. Returns their lines for fstab. */
-  #addMountPoints(folder: string, volumes: ReadonlySet<string>): readonly string[] {
+  #addMountPoints(folder: string): readonly string[] {
     const own = new Set(fs.readdirSync(join(this.#folder, folder)));
     return listFolder(folder).flatMap((entry) => {
       const source = join(folder, entry.name);
       const target = join(this.#folder, source);
       if (own.has(entry.name))
-        return entry.isDirectory() && !volumes.has(target) ? this.#addMountPoints(source, volumes) : [];
+        return entry.isDirectory() && !this.#owned.has(source) ? this.#addMountPoints(source) : [];
       if (entry.isSymbolicLink()) {
         fs.symlinkSync(fs.readlinkSync(source), target);
         return [];
       }
       if (entry.isDirectory()) fs.mkdirSync(target);
       else fs.writeFileSync(target, "");
-      return `${escapeField(source)} ${escapeField(target)} none rbind\n`;
+      return mountLine(source, target, "rbind");
     });
   }
 }
 
-/** The user may not be allowed to list a folder on the way to a volume, such as /root. */
-function listFolder(folder: string): readonly fs.Dirent[] {
-  try {
-    return fs.readdirSync(folder, { withFileTypes: true });
-  } catch {
-    return [];
-  }
+export function isWithin(path: string, folder: string): boolean {
+  return `${path}/`.startsWith(`${folder}/`);
+}
+
+function mountLine(source: string, target: string, options: string): string {
+  return `${escapeField(source)} ${escapeField(target)} none ${options}\n`;
 }
 
 /** /var/run leads to /run on most systems, and the pod's files must be at both. */
