@@ -3,6 +3,7 @@ import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ControlPlane } from "../../src/race/local/control-plane.ts";
+import { UNROUTED_RANGE } from "../../src/race/local/service-range.ts";
 import { Api } from "../../src/race/trial/index.ts";
 import { Mirror } from "../../src/race/trial/mirror.ts";
 import { simulate } from "../../src/race/trial/simulation.ts";
@@ -24,7 +25,10 @@ const LISTS = [TYPES, WEBHOOKS, ROLES, TASKS, "/api/v1/namespaces", `${CORE}/ser
 const SERVICE = { type: "NodePort", clusterIP: "192.0.2.9", ports: [{ port: 80, nodePort: 30_009 }] };
 
 function newControlPlane(): ControlPlane {
-  return new ControlPlane({ etcd: requireTool("etcd"), "kube-apiserver": requireTool("kube-apiserver") });
+  return new ControlPlane(
+    { etcd: requireTool("etcd"), "kube-apiserver": requireTool("kube-apiserver") },
+    UNROUTED_RANGE,
+  );
 }
 
 async function openRun(plane: ControlPlane): Promise<Api> {

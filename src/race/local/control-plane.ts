@@ -39,12 +39,14 @@ const WITHOUT_CACHES = "--watch-cache=false";
 /** Runs etcd and kube-apiserver on loopback, as envtest does. Between runs, resets etcd to the state that the first run has found. */
 export class ControlPlane implements AsyncDisposable {
   readonly #binaries: Binaries;
+  readonly #serviceRange: string;
   readonly #parts: DisposalStack = new DisposalStack();
   #servers: Servers | undefined;
 
   /** Throws `RACE_CLUSTER` unless both programs can be run. */
-  constructor(binaries: Binaries) {
+  constructor(binaries: Binaries, serviceRange: string) {
     this.#binaries = binaries;
+    this.#serviceRange = serviceRange;
     for (const path of Object.values(binaries)) {
       try {
         accessSync(path, constants.X_OK);
@@ -62,7 +64,7 @@ export class ControlPlane implements AsyncDisposable {
     for (let attempt = 1; !servers; attempt++) {
       await this.#parts[Symbol.asyncDispose]();
       try {
-        servers = await startServers(this.#binaries, types, this.#parts, signal);
+        servers = await startServers(this.#binaries, this.#serviceRange, types, this.#parts, signal);
       } catch (error) {
         if (attempt === START_ATTEMPTS || !messageOf(error).includes(PORT_TAKEN)) throw error;
       }
@@ -83,6 +85,7 @@ interface Servers extends Pick<TrialCluster, "transport"> {
 
 async function startServers(
   binaries: Binaries,
+  serviceRange: string,
   types: readonly Json[],
   parts: DisposalStack,
   signal: AbortSignal,
@@ -107,7 +110,7 @@ async function startServers(
   const servers = {
     etcd: start("etcd", etcdArguments(join(scratch.path, "etcd"), etcdPort, peerPort)),
     "kube-apiserver": start("kube-apiserver", [
-      ...apiServerArguments(place),
+      ...apiServerArguments(place, serviceRange),
       WITHOUT_CONTROLLERS,
       WITHOUT_CACHES,
       "--allow-privileged=true",

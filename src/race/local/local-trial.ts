@@ -9,6 +9,7 @@ import { ExistingCluster } from "./existing-cluster.ts";
 import type { Installation } from "./install/installation.ts";
 import { startInstalled } from "./install/start.ts";
 import { startBehindProxy } from "./program.ts";
+import { ENVTEST_RANGE, serviceRangeFor } from "./service-range.ts";
 import { accessNotes, type EnvVars } from "./variables.ts";
 
 /** Where the runs take place. */
@@ -35,7 +36,7 @@ export interface LocalTrialOptions
 /** Runs a trial of a program on this machine. Leaves no process and no file, also after an abort. */
 export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceResult> {
   const { program, scenario, types, place, variables, artifacts, signal } = options;
-  await using controlPlane = place.kind === "control-plane" ? new ControlPlane(place.binaries) : undefined;
+  await using controlPlane = place.kind === "control-plane" ? controlPlaneFor(options, place.binaries) : undefined;
   if (artifacts !== undefined) prepareArtifacts(artifacts);
   await using existing =
     place.kind === "existing" ? await ExistingCluster.open(place.context, options.note) : undefined;
@@ -60,4 +61,11 @@ export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceRes
       if (artifacts !== undefined) saveRun(artifacts, run, number, description);
     },
   });
+}
+
+function controlPlaneFor({ samples, installation, note }: LocalTrialOptions, binaries: Binaries): ControlPlane {
+  const range = serviceRangeFor([...samples.map(({ objects }) => objects), installation?.objects]);
+  if (range === ENVTEST_RANGE)
+    note(`a file has a clusterIP in ${range}, so all Services get addresses there. They may exist in your network`);
+  return new ControlPlane(binaries, range);
 }

@@ -1,7 +1,5 @@
 // The flags of etcd and kube-apiserver on loopback. The harness of the tests starts its servers with them too.
-
-/** The range of cluster IPs. It is reserved for documentation, so a program that calls a Service reaches nothing in the user's network. */
-const SERVICE_ADDRESSES = "192.0.2.0/24";
+import { UNROUTED_RANGE } from "./service-range.ts";
 
 export function etcdArguments(dataFolder: string, port: number, peerPort: number): readonly string[] {
   const url = `http://127.0.0.1:${port}`;
@@ -29,7 +27,7 @@ interface ApiServerPlace {
 }
 
 /** Returns the flags of kube-apiserver. The caller adds a way to authenticate, such as a token file. */
-export function apiServerArguments(place: ApiServerPlace): readonly string[] {
+export function apiServerArguments(place: ApiServerPlace, serviceRange: string = UNROUTED_RANGE): readonly string[] {
   return [
     `--etcd-servers=${place.etcdUrl}`,
     "--bind-address=127.0.0.1",
@@ -39,7 +37,7 @@ export function apiServerArguments(place: ApiServerPlace): readonly string[] {
     `--tls-private-key-file=${place.keyFile}`,
     "--authorization-mode=RBAC",
     "--endpoint-reconciler-type=none",
-    `--service-cluster-ip-range=${SERVICE_ADDRESSES}`,
+    `--service-cluster-ip-range=${serviceRange}`,
     `--service-account-issuer=${place.tokenIssuer}`,
     `--service-account-signing-key-file=${place.tokenKeyFile}`,
     `--service-account-key-file=${place.tokenKeyFile}`,
