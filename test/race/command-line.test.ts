@@ -129,6 +129,14 @@ describe("files", () => {
     ]);
   });
 
+  it("keep each digit of a large integer, except in a schema", async () => {
+    const large = "spec: [9007199254740993, -9223372036854775808, 0x20000000000001]\n";
+    const [object] = await readObjects(write("a.yaml", `apiVersion: v1\nkind: A\n${large}`), () => {});
+    expect(JSON.stringify(object?.["spec"])).toBe("[9007199254740993,-9223372036854775808,9007199254740993]");
+    const path = write("b.yaml", `${stringify(definitionOf("Task"))}maximum: 9223372036854775807\n`);
+    expect(await readObjects(path, () => {})).toMatchObject([{ maximum: 2 ** 63 }]);
+  });
+
   const patch = { ...definitionOf("Task"), spec: { conversion: { strategy: "Webhook" } } };
 
   describe("next to a kustomization", () => {

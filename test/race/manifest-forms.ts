@@ -4,6 +4,8 @@ const OBJECT = { ...TYPE, metadata: { name: "a" } };
 const HEAD = "apiVersion: example.com/v1\nkind: Task\nmetadata: {name: a}\n";
 const SCALARS = "[0644, 644, '0644', 089, 0x1F, 1e3, yes, Off, n, 'no', ~, ., 2026-01-02, 22:22]";
 const VALUES = [420, 644, "0644", 89, 31, 1000, true, false, false, "no", null, ".", "2026-01-02", "22:22"];
+const NUMBERS = "[1_000, 0b11, -017, 0o17, -0x1f, 0X1F, 1_0.5, -.5, +1, '1_000', _1, 0b2, 1234e567, 1.2.3, 100m]";
+const NUMBER_VALUES = [1000, 3, -15, 15, -31, 31, 10.5, -0.5, 1, "1_000", "_1", "0b2", "1234e567", "1.2.3", "100m"];
 
 function withSpec(text: string, spec: unknown) {
   return { text: `${HEAD}spec:${text}\n`, objects: [{ ...OBJECT, spec }] };
@@ -12,6 +14,9 @@ function withSpec(text: string, spec: unknown) {
 export const MANIFEST_FORMS: Record<string, { text: string; objects: object[] }> = {
   "the scalars of YAML 1.1": withSpec(` ${SCALARS}`, VALUES),
   "those scalars behind an alias": withSpec(` [&a ${SCALARS}, *a]`, [VALUES, VALUES]),
+  "the numbers of Go": withSpec(` ${NUMBERS}`, NUMBER_VALUES),
+  "those numbers behind an alias": withSpec(` [&a ${NUMBERS}, *a]`, [NUMBER_VALUES, NUMBER_VALUES]),
+  "a large integer as a key": withSpec(" {9007199254740993: a}", { "9007199254740993": "a" }),
   "many aliases": withSpec(` [&a b${", *a".repeat(200)}]`, Array.from({ length: 201 }).fill("b")),
   "a merge key": withSpec("\n  a: &a {b: 1, c: 1}\n  d:\n    <<: *a\n    c: 2", {
     a: { b: 1, c: 1 },

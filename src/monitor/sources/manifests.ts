@@ -2,12 +2,13 @@
 import { CORE_SCHEMA, defineScalarTag, loadAll, mergeTag, NOT_RESOLVED, Schema } from "js-yaml";
 import { type Document, isCollection, parseAllDocuments, visit } from "yaml";
 import { isRecord, type Json, yamlProblem } from "../../runtime/base/index.ts";
+import { asExactJson, MAY_BE_NUMBER, readNumber } from "./manifest-numbers.ts";
 
 type ErrorFor = (problem: string, remedy: string) => Error;
 
 /** kubectl reads these as YAML 1.1 does. A parser's own mode for that version would also turn `.` and dates into other types. */
 const OLD_SCALARS = [
-  { tag: "!octal", default: true, test: /^0[0-7]+$/, resolve: (text: string): unknown => Number.parseInt(text, 8) },
+  { tag: "!number", default: true, test: MAY_BE_NUMBER, resolve: readNumber },
   { tag: "!yes", default: true, test: /^(?:[Yy]|[Yy]es|YES|[Oo]n|ON)$/, resolve: (): unknown => true },
   { tag: "!no", default: true, test: /^(?:[Nn]|[Nn]o|NO|[Oo]ff|OFF)$/, resolve: (): unknown => false },
 ];
@@ -42,7 +43,11 @@ export function itemsOfList({ apiVersion, kind, items }: Json): readonly unknown
 /** This parser is several times faster, but refuses some indentation that kubectl accepts, and cannot limit what aliases expand to. */
 function parseStrictly(text: string, scalars: ScalarTags): readonly unknown[] | undefined {
   const tags = scalars.map(({ tag, test, resolve }) => {
-    const resolveMatch = (word: string): unknown => (test.test(word) ? resolve(word) : NOT_RESOLVED);
+    const resolveMatch = (word: string): unknown => {
+      const value = test.test(word) ? resolve(word) : NOT_RESOLVED;
+      if (typeof value === "bigint") throw new RangeError("only the other parser keeps a large integer");
+      return value;
+    };
     return defineScalarTag(tag, { implicit: true, resolve: resolveMatch, identify: () => false });
   });
   try {
@@ -77,5 +82,5 @@ function documentJson(document: Document): unknown {
     },
   });
   // An alias may lack its anchor, or refer to itself.
-  return JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 10_000 })));
+  return asExactJson(document.toJS({ maxAliasCount: 10_000 }));
 }

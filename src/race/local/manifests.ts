@@ -12,7 +12,7 @@ import {
   recordsIn,
   StalewatchError,
 } from "../../runtime/base/index.ts";
-import { fieldsAt, MAX_BODY_BYTES, type SampleFile } from "../trial/index.ts";
+import { fieldsAt, jsonIn, MAX_BODY_BYTES, type SampleFile } from "../trial/index.ts";
 
 type NoteSink = (message: string) => void;
 
@@ -118,9 +118,14 @@ async function objectsIn(file: string): Promise<readonly Json[]> {
       throw badFile(`document ${index + 1} of ${file} lacks kind or apiVersion`, "pass only manifests");
     });
   });
-  if (objects.filter(isType).every(isComplete)) return objects;
+  if (objects.filter(isType).every(isComplete)) return objects.map(withRoundedSchema);
   const message = `a ${KIND_OF_TYPES} in ${file} lacks its name, group, kind, plural or versions`;
   throw badFile(message, "pass whole definitions of apiextensions.k8s.io/v1, not patches");
+}
+
+/** An exact large integer cannot be cloned. A definition needs none, because the limits of a schema are floats. */
+function withRoundedSchema(object: Json): Json {
+  return isType(object) ? jsonIn(JSON.stringify(object)) : object;
 }
 
 /** Whether a document is a list. Kind and `items` must both fit: a custom resource may have that field, or a kind such as `AccessList`. */
