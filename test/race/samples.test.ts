@@ -10,10 +10,10 @@ const SETTINGS = { apiVersion: "settings.example.com/v1", kind: "Settings" };
 /** `change` stands in for what only a real API server does. */
 async function open(
   change: (inner: Transport) => Transport["exchange"] = (inner) => (request) => inner.exchange(request),
-  { isShared = false } = {},
+  { isShared = false, type = TASKS } = {},
 ) {
   const clock = new VirtualClock();
-  const cluster = await openEmbedded([TASKS], clock);
+  const cluster = await openEmbedded([type], clock);
   onTestFinished(async () => await cluster[Symbol.asyncDispose]());
   const api = new Api({ exchange: change(cluster.transport), close: () => Promise.resolve() }, clock);
   const notes: string[] = [];
@@ -32,6 +32,24 @@ describe("a sample", () => {
     const skipping = "skipping an object that the kustomization does not list: the API server";
     expect(notes).toEqual([expect.stringContaining(`${skipping} ${problem}`)]);
     expect(samples.applied).toMatchObject([{ draft: TASK }]);
+  });
+
+  it.each([
+    ["example.com", 1],
+    ["gateway.networking.k8s.io", 1],
+    ["networking.k8s.io", 0],
+  ])("of the group %s counts as %i custom ones", async (group, count) => {
+    const { samples } = await open(undefined, { type: { ...TASKS, group } });
+    await samples.apply({ name: "a.yaml", objects: [{ ...TASK, apiVersion: `${group}/v1` }] });
+    expect(samples.custom).toHaveLength(count);
+  });
+
+  it("replaces a large integer as a whole", async () => {
+    const { api, samples } = await open();
+    for (const id of ["9007199254740993", "9007199254750001"])
+      await samples.apply({ name: "a.yaml", objects: [{ ...TASK, spec: { id: JSON.rawJSON(id) } }] });
+    const { spec } = await api.require("GET", "/apis/example.com/v1/namespaces/default/tasks/a");
+    expect(spec.id).toBeGreaterThan(9_007_199_254_749_000);
   });
 
   it("that is not listed does not hide a fault of the cluster", async () => {

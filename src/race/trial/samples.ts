@@ -1,4 +1,5 @@
 import { isRecord, type Json, messageWithoutRemedy, StalewatchError } from "../../runtime/base/index.ts";
+import { isOfKubernetes } from "../../runtime/kube/index.ts";
 import { type Api, fieldsAt, isObject, isSuccess, statusMessage, type ApiResource, type WholeObject } from "./api.ts";
 import { type ApiType, pathOf, typeName } from "./paths.ts";
 import type { SampleFile, TrialCluster } from "./setup.ts";
@@ -50,7 +51,7 @@ export class Samples {
 
   /** The applied objects that are custom resources. */
   get custom(): readonly AppliedObject[] {
-    return this.applied.filter(({ type }) => type.group.includes(".") && !type.group.endsWith(".k8s.io"));
+    return this.applied.filter(({ type }) => !isOfKubernetes(type.group));
   }
 
   /** Changes an annotation of each object. The value differs between runs, so that nothing that follows from it is compared. */
@@ -138,7 +139,12 @@ function mergePatch(before: Json, after: Json): Json {
     const old = before[key];
     const value = after[key];
     if (old === undefined && value === undefined) return [key, undefined];
-    return [key, isRecord(old) && isRecord(value) ? mergePatch(old, value) : (value ?? null)];
+    return [key, hasFields(old) && hasFields(value) ? mergePatch(old, value) : (value ?? null)];
   });
   return Object.fromEntries(entries) as Json;
+}
+
+/** A large integer of a manifest is an object too, of `JSON.rawJSON`. */
+function hasFields(value: unknown): value is Json {
+  return isRecord(value) && JSON.stringify(value).startsWith("{");
 }
