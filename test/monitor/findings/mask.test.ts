@@ -73,6 +73,11 @@ Unseal Key 1: «Zk8Qw3Lr7Tn1Xc5Vb9Hm2Js6Pd0Yf4Ga8Ue3Io7Kq1W»
 cannot patch "db" with kind Secret: {"data":{"URL":"«c2Vj»","user":"«YQ==»"},"metadata":{"name":"db"}}
 patch: "{\"kind\":\"Secret\",\"stringData\":{\"url\":\"«a {b}»\"}}" is invalid
 {'kind': 'Secret', 'data': {'url': '«c2Vj»', 'user': '«YQ==»'}}
+Invalid value: "{\"kind\":\"Secret\",\"stringData\":{\"tls\":true,\"url\":\"«a»\"}}"
+headers={'DD-APPLICATION-KEY': '«0a1b2c3d4e5f60718293a4b5c6d7e8f9»', 'Accept': 'application/json'}
+{"X-Functions-Key":["«Zq81xKw9aBcDeFgHiJ==»"]}
+map[Accept:[*/*] X-Auth-Key:[«0a1b2c3d4e5f60718293»]]
+pad_token="«<pad>9x»" password="«<pad>»"
 Object: &{map[data:map[url:«c2Vj» user:«YQ==»] kind:Secret]}
 level=info secret=«hunter» user=app
 bad signature: «0a81f2c93b4d5e6f0a81»
@@ -86,6 +91,10 @@ const ORDINARY = String.raw`
 FATAL: password authentication failed for user "app"
 Access denied for user 'backup'@'127.0.0.1' (using password: YES)
 invalid token: expired
+tokenizer: pad_token="<pad>" eos_token="</s>" bos_token=<|begin_of_text|>
+{'cls_token': '[CLS]', 'unk_token': '<unk>'}
+{"Idempotency-Key":"0a1b2c3d4e5f60718293a4b5c6d7e8f9","topology-key":"topology.kubernetes.io/zone"}
+{'Sort-Key': 'orders-2026-09-15-eu-west-1', 'Label-Key': 'applicationinstancename'}
 the bearer authentication has failed
 secret "db" not found
 failed to get secret: "db-login" not found
@@ -166,6 +175,12 @@ describe("the mask", () => {
     const documents = (url: string): string =>
       `data:\n  url: ${url}\nkind: ${kind}\nmetadata:\n  name: db\n---\ndata:\n  mode: fast\n`;
     expect(masked(documents("c2Vj"))).toBe(documents(shown));
+  });
+
+  it("masks a number in a Secret, and the values after it", () => {
+    expect(masked('{"kind":"Secret","stringData":{"port":5432,"user":"ann"},"size":2}')).toBe(
+      '{"kind":"Secret","stringData":{"port":"***","user":"***"},"size":2}',
+    );
   });
 
   it("does not throw for a text that is larger than any object", () => {

@@ -26,8 +26,11 @@ const KEY = String.raw`(?:api|access|account|secret|private|encryption|signing|m
 const OBJECT_NAME = String.raw`[a-z]{2,63}[-/][a-z][a-z\d./-]{0,253}|[a-z]{0,20}(?:certs?|creds?|credentials)|[a-z][a-z\d.-]{0,62}(?="? namespace=)|[a-z]{2,3}`;
 /** The word alone, before such a name, means a Secret of Kubernetes. */
 const SECRET = String.raw`secret(?!(?<![\w-]secret)"?[:=] ?"?(?:${OBJECT_NAME})(?![^\s",:]))`;
+/** The value of a special token of a language model, such as `<pad>`, `</s>` or `[CLS]`. */
+const SPECIAL_TOKEN = String.raw`(?:<[/|]?[a-z_]{1,20}\|?>|\[[a-z]{3,4}\])(?![^\s"'\\,)}])`;
+const TOKEN = String.raw`token(?<!unexpected token)(?!(?:${QUOTE})?[=:] ?(?:${QUOTE})?${SPECIAL_TOKEN})`;
 /** The end of a name whose value is a credential, such as `DB_PASSWORD` or `apiKey`. */
-const NAME = String.raw`(?:${PASSWORD}|${KEY}|${SECRET}|token(?<!unexpected token)|credential|signature|_auth|client-key-data)`;
+const NAME = String.raw`(?:${PASSWORD}|${KEY}|${SECRET}|${TOKEN}|credential|signature|_auth|client-key-data)`;
 
 /** Values such as `null` stay visible, because a missing value is often the cause of an error. */
 export const NO_VALUE: string = String.raw`(?:true|false|null|none|nil|<nil>|undefined)(?![^\s"',;)}\]])`;
@@ -73,7 +76,12 @@ function numberInJson(text: string): string {
   return text.replace(NUMBER_IN_JSON, `$1$2${MASK}$2`);
 }
 
+/** A header such as `DD-APPLICATION-KEY`, unless its key only identifies something. */
+const KEY_HEADER = String.raw`-key(?<!(?:idempotency|cache|partition|routing|public)-key)`;
+const LONG_KEY = String.raw`(?=[\w+/=-]{0,64}?(?=[a-z]{0,15}\d)[a-z\d]{16})[\w+/=-]+`;
+
 const HEADERS = {
+  keyInDictionary: after(String.raw`(${KEY_HEADER}(?:${QUOTE}: ?\[?${QUOTE}|:\[))${LONG_KEY}`),
   authorization: after(
     String.raw`(\bauthorization(?:${QUOTE})?[:=] ?\[?(?:${QUOTE})?(?:basic|bearer|token|apikey|negotiate|splunk) )[^\s"'\\\]]+`,
   ),
