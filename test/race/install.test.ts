@@ -100,6 +100,13 @@ describe("the workload", () => {
     expect((await read(two, [program], wanted)).workload?.title).toBe(title);
   });
 
+  it("has a note about each flag that is left out because it chooses a cluster", async () => {
+    const notes: string[] = [];
+    const installPaths = [fileOf([deployment({ args: ["--master=https://a.example", "-v=2"] })])];
+    await readInstallation({ installPaths }, ["manager"], (note) => notes.push(note));
+    expect(notes.slice(1)).toEqual([expect.stringMatching(/^leaving out --master of that container/)]);
+  });
+
   it("must be named if none fits, and must exist", async () => {
     await expect(read(two, ["./bin/other"])).rejects.toThrow("pass --workload with one of tasks/manager, hooks/main");
     await expect(read(two, ["./bin/manager"], "task")).rejects.toThrow("has no workload task:");
@@ -116,6 +123,12 @@ describe("the workload", () => {
     [{ args: ["--name", "manager"] }, "./bin/manager", "--name manager"],
     [{ args: ["--port", "1", "-v=2", "--fast", "--slow"] }, "manager --port=2 --v 3 --fast=false", "--slow"],
     [{ args: ["--kubeconfig", "/etc/other", "-v=2"] }, "manager", "-v=2"],
+    [{ args: ["--master=https://a.example", "--kube-context", "prod", "-v=2"] }, "manager", "-v=2"],
+    [{ args: ["--target-kubeconfig=/a", "--k8s-api-server", "a:443", "--apiserver-host=a"] }, "manager", ""],
+    [{ args: ["--server=https://a.example:6443", "--api-server=https://kubernetes.default.svc"] }, "manager", ""],
+    [{ args: ["--server=https://a.example:8200"] }, "manager", "--server=https://a.example:8200"],
+    [{ args: ["--master", "--write-kubeconfig=true"] }, "manager", "--master --write-kubeconfig=true"],
+    [{ args: ["--master-name=a", "--kube-api-qps=5"] }, "manager", "--master-name=a --kube-api-qps=5"],
     [{ command: ["/bin/sh", "-c", "exec /manager"] }, "manager", undefined],
   ])("with %j gives %s the arguments %s", (container, program, expected) => {
     expect(containerArguments(container, program.split(" "))?.join(" ")).toBe(expected);

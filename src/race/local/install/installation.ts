@@ -3,7 +3,8 @@ import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { type KeyPair, selfSignedPair } from "../../../runtime/server/index.ts";
 import { fieldsAt, type NotTried, notTriedIfAny } from "../../trial/index.ts";
 import { isType, readObjects } from "../manifests.ts";
-import { badInstallation, readName, namespaceOf, textAt } from "./objects.ts";
+import { clusterFlagsIn } from "./cluster-flags.ts";
+import { badInstallation, readName, namespaceOf, textAt, wordsAt } from "./objects.ts";
 import { hostOf, isConfiguration, localPort, webhooksIn, withLocalWebhooks } from "./webhooks.ts";
 import { chooseWorkload, containerArguments, type OperatorPod } from "./workload.ts";
 
@@ -35,6 +36,9 @@ export async function readInstallation(
   if (workload) note(`the program replaces the container ${workload.title}`);
   if (workload && !containerArguments(workload.container, program))
     note("that container runs a shell, so the program gets only the arguments of the command line");
+  const containerWords = ["command", "args"].flatMap((field) => wordsAt(workload?.container ?? {}, field));
+  for (const name of clusterFlagsIn(containerWords))
+    note(`leaving out --${name} of that container, which chooses a cluster. The program gets that of the trial`);
   const webhooks = written.flatMap(webhooksIn);
   const own = webhooks.filter(({ clientConfig }) => localPort(clientConfig, written, workload) !== undefined);
   const hosts = new Set(own.map(({ clientConfig }) => hostOf(clientConfig)));

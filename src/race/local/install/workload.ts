@@ -2,6 +2,7 @@
 import { basename } from "node:path";
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
+import { clusterFlagsIn } from "./cluster-flags.ts";
 import { badInstallation, readName, namespaceOf, textAt, wordsAt } from "./objects.ts";
 
 export interface OperatorPod {
@@ -61,9 +62,9 @@ export function containerArguments(container: Json, program: readonly string[]):
   return SHELL.test(basename(words[0] ?? "")) ? undefined : withoutRepeats(rest, program);
 }
 
-/** Leaves out the subcommands, files and flags that the command line has, and the flag for another cluster. */
+/** Leaves out the subcommands, files and flags that the command line has, and the flags for another cluster. */
 function withoutRepeats(words: readonly string[], program: readonly string[]): readonly string[] {
-  const flags = new Set(["kubeconfig", ...program.flatMap((word) => flagName(word) ?? [])]);
+  const flags = new Set([...clusterFlagsIn(words), ...program.flatMap((word) => flagName(word) ?? [])]);
   const names = new Set(program.map((word) => basename(word)));
   return words.filter((word, index) => {
     const previous = words[index - 1] ?? "";
