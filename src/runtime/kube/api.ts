@@ -131,20 +131,25 @@ export interface ModelDraft {
 }
 
 /** A draft with only the fields of `T`, so that a misspelled one does not compile. */
-export type DraftOf<T> = Pick<Draft, "metadata"> &
-  // The compiler does not see that the second includes the first if `T` is generic.
-  (DeepReadonly<Omit<T, "metadata" | "status">> | DraftFields<Omit<T, "metadata" | "status">>);
+export type DraftOf<T> = Pick<Draft, "metadata"> & DraftFields<Omit<T, "metadata" | "status">>;
 
-/** Like `DeepReadonly`, but the limits of a container may be numbers. The object around them is known by its `OtherFields`. */
-type DraftFields<T> = T extends (infer E)[]
+/**
+ * Like `DeepReadonly`, but the limits of a container may be numbers. For a generic `T`, the compiler takes one for the
+ * other only while both have the same conditions, and differ only by `any`. No interface could extend a union of them.
+ */
+type DraftFields<T, AreLimits = false> = T extends (infer E)[]
   ? readonly DraftFields<E>[]
   : T extends object
     ? {
-        readonly [K in keyof T]: [K, string, Record<string, string>] extends ["limits", keyof T, T[K]]
-          ? Readonly<OtherFields>
-          : DraftFields<T[K]>;
-      }
+        // oxlint-disable-next-line typescript/no-explicit-any
+        readonly [K in keyof T]: AreLimits extends true ? any : DraftFields<T[K], HasLimitsAt<T, K>>;
+      } & (AreLimits extends true ? Readonly<OtherFields> : unknown)
     : T;
+
+/** The object around the limits of a container is known by its `OtherFields`. */
+type HasLimitsAt<T, K extends keyof T> = [K, string, Record<string, string>] extends ["limits", keyof T, T[K]]
+  ? true
+  : false;
 
 export type Patch =
   /** A merge patch (RFC 7386). A null deletes the field. */

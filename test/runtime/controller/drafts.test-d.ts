@@ -2,6 +2,7 @@ import type { V1Container, V1Job, V1ObjectMeta } from "@kubernetes/client-node";
 import { expectTypeOf, test } from "vitest";
 import {
   type CronJob,
+  type DeepReadonly,
   type Draft,
   type DraftOf,
   type Event,
@@ -72,4 +73,35 @@ test("a draft takes numbers only as the limits of a container, also inside anoth
   expectTypeOf({ metadata, spec: { template } }).toExtend<DraftOf<Runner>>();
   expectTypeOf({ metadata, spec: { template, limits: { cpu: 2 } } }).not.toExtend<DraftOf<Runner>>();
   expectTypeOf(pod).toExtend<Pick<DraftOf<Pod>, "spec">>();
+});
+
+test("the limits of a draft are a map", () => {
+  const containers = [{ name: "main", resources: { limits: "1Gi" } }];
+  expectTypeOf({ metadata, spec: { containers } }).not.toExtend<DraftOf<Pod>>();
+});
+
+test("an interface extends a draft, and a class implements it", () => {
+  interface Manifest extends DraftOf<Pod> {
+    readonly kind?: "Pod";
+  }
+  class Builder implements DraftOf<Pod> {
+    readonly metadata = metadata;
+    readonly spec = { containers: [{ name: "main", resources: { limits: { cpu: 2 } } }] };
+  }
+  expectTypeOf(new Builder()).toExtend<Manifest>();
+  expectTypeOf<Manifest>().toExtend<DraftOf<Pod>>();
+});
+
+type Fields<T> = Pick<Draft, "metadata"> & DeepReadonly<Omit<T, "metadata" | "status">>;
+interface ManifestOf<S> extends DraftOf<{ spec: S }> {
+  readonly kind?: string;
+}
+const draftOf = <T>(fields: Fields<T>): DraftOf<T> => fields;
+const fieldsOf = <T>(draft: DraftOf<T>): Fields<T> => draft;
+const manifestOf = <S>(spec: DeepReadonly<S>): ManifestOf<S> => ({ metadata, spec });
+const specOf = <S>(manifest: ManifestOf<S>): DeepReadonly<S> => manifest.spec;
+
+test("generic code takes a draft for its read-only fields, and these for a draft", () => {
+  expectTypeOf(fieldsOf<Run>(draftOf<Run>({ metadata, spec: object.spec })).spec).toEqualTypeOf(object.spec);
+  expectTypeOf(specOf(manifestOf<Run["spec"]>(object.spec))).toEqualTypeOf(object.spec);
 });
