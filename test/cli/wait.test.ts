@@ -464,18 +464,49 @@ describe("stalewatch wait", () => {
     expect(err).not.toContain("hunter2");
   });
 
+  /** Adds Jobs that have succeeded. Returns a manifest in which only `a` has a namespace, unlike `b` and `c`. */
+  function mixedManifest(jobs: string): string {
+    const status = { conditions: [{ type: "Complete", status: "True" }] };
+    for (const key of jobs.split(" ")) {
+      const [namespace = "", name = ""] = key.split("/");
+      addJob(cluster, name, { metadata: { namespace }, status });
+    }
+    const others = ["b", "c"].map((name) => `---\nkind: Job\napiVersion: batch/v1\nmetadata: {name: ${name}}\n`);
+    return fileOf(manifest.replace("shop", jobs.slice(0, jobs.indexOf("/"))) + others.join(""));
+  }
+
   it.each([
-    ["", "shop", 2],
-    ["", "default", 0],
-    ["-n shop", "shop", 0],
-    ["-- KUBECTL apply -n shop", "shop", 0],
-  ])("with %j, a Job without a namespace and one in %s, exits with %d", async (line, namespace, code) => {
-    const conditions = [{ type: "Complete", status: "True" }];
-    for (const name of ["a", "b"]) addJob(cluster, name, { metadata: { namespace }, status: { conditions } });
-    const both = `${manifest.replace("shop", namespace)}---\nkind: Job\napiVersion: batch/v1\nmetadata: {name: b}\n`;
-    const result = await run(`-f ${fileOf(both)} ${line.replace("KUBECTL", kubectlThatRuns("true"))}`.trim());
-    expect(result.code).toBe(code);
-    expect(result.err.includes("shop and default, because the manifest of the Job b names none")).toBe(code === 2);
+    ["", "shop/a shop/b shop/c"],
+    ["", "shop/a shop/b shop/c default/a"],
+    ["", "default/a default/b default/c"],
+    ["-- KUBECTL apply", "shop/a shop/b shop/c"],
+    ["-n shop", "shop/a shop/b shop/c default/c"],
+    ["-- KUBECTL apply -n shop", "shop/a shop/b shop/c default/c"],
+  ])("with %j, finds the Jobs without a namespace among %s", async (line, jobs) => {
+    const result = await run(`-f ${mixedManifest(jobs)} ${line.replace("KUBECTL", kubectlThatRuns("true"))}`);
+    expect(result).toMatchObject({ code: 0, err: "" });
+  });
+
+  it.each(["shop/a shop/b", "shop/a shop/b default/c", "shop/a shop/b shop/c default/c"])(
+    "refuses a Job without a namespace that is not only with the others: %s",
+    async (jobs) => {
+      const { code, err } = await run(`-f ${mixedManifest(jobs)} --timeout 0`);
+      expect(code).toBe(2);
+      expect(err).toContain("shop and default, because the manifest of the Job c names none");
+    },
+  );
+
+  it("says so if it may not look for a Job without a namespace in the default one", async () => {
+    const file = mixedManifest("shop/a shop/b shop/c");
+    cluster.forbid({ namespace: "default" });
+    const err = "note: you may not list Jobs in default: waiting for those in shop\n";
+    expect(await run(`-f ${file}`)).toMatchObject({ code: 0, err });
+  });
+
+  it("does not take an older Job for one without a namespace that kubectl has created elsewhere", async () => {
+    const kubectl = kubectlThatRuns("echo job.batch/c created");
+    const { code, err } = await run(`-f ${mixedManifest("shop/a shop/b shop/c")} -- ${kubectl} apply`);
+    expect([code, err]).toEqual([1, expect.stringContaining("kubectl has reported the Job c")]);
   });
 
   it("prints the output of kubectl, and exits with 1 if it never sees the Job in it", async () => {

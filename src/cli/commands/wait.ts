@@ -24,8 +24,9 @@ import { targetOf, withConnectionOf } from "../wait/command/connection.ts";
 import { scopeOf } from "../wait/command/programs.ts";
 import { findJob } from "../wait/find-job.ts";
 import { isJobName, startsWithJob } from "../wait/names.ts";
+import { selectedNamespace } from "../wait/namespace.ts";
 import type { WaitContext, WaitRequest } from "../wait/observer.ts";
-import { selectedNamespace, type Selection, selectionOf, type SelectionSettings } from "../wait/selection.ts";
+import { type Selection, selectionOf, type SelectionSettings } from "../wait/selection.ts";
 
 interface WaitSettings extends ClusterSettings, SelectionSettings, Pick<CheckSettings, "thresholds"> {
   readonly condition?: string;
@@ -179,13 +180,11 @@ async function inCluster(
   await using cluster = await openCluster(settings, terminal);
   const { requestTimeoutMs = 30_000 } = settings;
   const { names } = selection;
-  const namespace = selectedNamespace(selection, cluster.namespace);
+  const context = { cluster, terminal, signal, env: resolveEnv() };
+  const namespace = await selectedNamespace(selection, { ofContext: cluster.namespace, requestTimeoutMs }, context);
   // A cache would retry a wrong address or a missing permission forever.
   await listOne(resources.jobs, namespace, { cluster, timeoutMs: requestTimeoutMs, signal });
-  return await wait(
-    { ...settings, names, namespace, requestTimeoutMs },
-    { cluster, terminal, signal, env: resolveEnv() },
-  );
+  return await wait({ ...settings, names, namespace, requestTimeoutMs }, context);
 }
 
 /** A shell ends its script only if the command dies from the signal. Process 1 of a container cannot, and exits with the shell's code. */

@@ -6,7 +6,7 @@ import type { WaitContext, WaitRequest } from "./observer.ts";
 /** Asks the API server, because a cache may be behind. Needs only the permission to list. */
 export function findJob(
   name: string,
-  { namespace, requestTimeoutMs: ms }: WaitRequest,
+  { namespace, requestTimeoutMs: ms }: Pick<WaitRequest, "namespace" | "requestTimeoutMs">,
   { cluster, signal, env }: WaitContext,
 ): Promise<DeepReadonly<Job> | undefined> {
   const client = new KubeClient({ transport: cluster.transport, userAgent: `stalewatch/${version}`, env });

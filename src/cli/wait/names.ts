@@ -17,7 +17,7 @@ export interface NamedJob {
   readonly name: string;
   /** Only a manifest has one. */
   readonly namespace?: string;
-  /** Its manifest names no namespace, so kubectl creates it in the default one. */
+  /** Its manifest names no namespace, so kubectl creates it in that of its `-n`, or in the default one. */
   readonly takesDefaultNamespace?: true;
 }
 

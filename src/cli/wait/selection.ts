@@ -14,8 +14,8 @@ export interface Selection {
   readonly names: readonly string[];
   /** Undefined if neither a flag nor a manifest names one. */
   readonly namespace: string | undefined;
-  /** A Job whose namespace neither a flag nor its manifest names. */
-  readonly jobInDefaultNamespace?: string | undefined;
+  /** The Jobs whose namespace neither a flag nor their manifest names. */
+  readonly withoutNamespace: readonly string[];
   /** That of the command, which replaces that of the context. */
   readonly defaultNamespace?: string | undefined;
 }
@@ -47,19 +47,12 @@ export async function selectionOf(
       "select one with -n",
     );
   }
-  const defaulted = namespaces.length === 0 ? jobs.find((job) => job.takesDefaultNamespace) : undefined;
-  return { names: [...new Set(jobs.map(({ name }) => name))], namespace, jobInDefaultNamespace: defaulted?.name };
+  const defaulted = namespaces.length === 0 ? jobs.filter((job) => job.takesDefaultNamespace) : [];
+  return { names: namesOf(jobs), namespace, withoutNamespace: namesOf(defaulted) };
 }
 
-/** Returns the namespace of all selected Jobs. Throws a `UsageError` if the default namespace makes it two. */
-export function selectedNamespace(selection: Selection, ofContext: string): string {
-  const { defaultNamespace = ofContext, namespace = defaultNamespace, jobInDefaultNamespace } = selection;
-  if (jobInDefaultNamespace === undefined || namespace === defaultNamespace) return namespace;
-  const both = oneLine(`${namespace} and ${defaultNamespace}`);
-  throw new UsageError(
-    `wait reads one namespace, but got ${both}, because the manifest of the Job ${jobInDefaultNamespace} names none`,
-    "pass the same -n as to kubectl, or wait for each Job separately",
-  );
+function namesOf(jobs: readonly NamedJob[]): readonly string[] {
+  return [...new Set(jobs.map(({ name }) => name))];
 }
 
 function jobsInUnaskedInput({ stdin }: Terminal): Promise<readonly NamedJob[]> {
