@@ -1,6 +1,7 @@
 // How a run is compared with the runs without a delay.
 import { describe, expect, it } from "vitest";
 import { Baseline } from "../../src/race/trial/compare.ts";
+import { differenceOf } from "../../src/race/trial/explain.ts";
 import { created, LATER_STEP, record, state, times, write } from "./recorded-runs.ts";
 
 const baselineOf = (...runs) => new Baseline(runs.map((facts) => record({ facts })));
@@ -95,6 +96,80 @@ describe("names", () => {
 
   it("are not given to a fact about the whole program", () => {
     expect(namesIn(baselineOf([], []), [{ kind: "crashed" }])).toEqual([[undefined, 0]]);
+  });
+});
+
+const excused = (fact) => ({ ...fact, isExcused: true });
+const messagesOf = (runs, facts) =>
+  baselineOf(...runs)
+    .deviationsOf(record({ facts }))
+    .map((deviation) => differenceOf(deviation).message);
+
+describe("an excused create", () => {
+  const USUAL = [POD, POD, excused(POD)];
+
+  it.each([
+    ["is no deviation", [[POD], [POD]], [POD, excused(POD)], []],
+    ["may lose its excuse", [USUAL, USUAL], times(3, POD), []],
+    ["may lose an excuse that it has in only one run", [USUAL, [POD, POD]], times(3, POD), []],
+    ["may lose an excuse that it has in most runs", [USUAL, times(3, POD), USUAL], times(3, POD), []],
+    ["does not hide one more", [USUAL, USUAL], [POD, ...USUAL], ["created pods/a: 4 instead of 3"]],
+    ["may lose its excuse without a stable name", times(2, [excused(POD)]), [POD], []],
+    [
+      "does not hide another object without a stable name",
+      times(2, [excused(POD)]),
+      pods("b"),
+      ["created pods/*: 1 instead of 0 (extra: b)"],
+    ],
+  ])("%s", (_, runs, facts, messages) => {
+    expect(messagesOf(runs, facts)).toEqual(messages);
+  });
+});
+
+describe("the report of objects without a stable name", () => {
+  const ONE = [...pods("a-1"), created("secrets")];
+
+  it.each([
+    [
+      "counts the type, and names the extra ones",
+      [ONE, ONE],
+      pods("a-1", "a-2", "a-3"),
+      "3 instead of 1 (extra: a-2, a-3)",
+    ],
+    ["counts only those if one replaces another", [ONE, ONE], pods("a-2"), "1 instead of 0 (extra: a-2)"],
+    ["names none if each run has other names", [pods("w"), pods("x")], pods("y", "z"), "2 instead of 1"],
+  ])("%s", (_, runs, facts, text) => {
+    expect(messagesOf(runs, facts)).toEqual([`created pods/*: ${text}`]);
+  });
+
+  it("has these counts in its fields, and the name * in its title", () => {
+    expect(compare(ONE, pods("a-1", "a-2")).map(differenceOf)).toMatchObject([
+      { title: "created pods/*", name: "*", expected: 1, actual: 2 },
+    ]);
+  });
+});
+
+const went = (name, children, resource = "tasks") => ({ kind: "owner-first", resource, name, children });
+
+describe("a child that outlives its owner", () => {
+  const JOURNAL = { resource: "configmaps", name: "journal", isOwned: true };
+  const BURNER = { resource: "configmaps", name: "burner", isOwned: false };
+  const LEFT = [went("a", [JOURNAL])];
+
+  it.each([
+    ["is no deviation if its type does so without a delay", [LEFT, LEFT], [JOURNAL], []],
+    ["is none if its type does so in most runs", [LEFT, [], LEFT], [JOURNAL], []],
+    ["is one if its type does so in few runs", [LEFT, [], []], [JOURNAL], ["journal"]],
+    ["is one if only another type does so", [LEFT, LEFT], [{ ...JOURNAL, resource: "pods" }], ["journal"]],
+    ["is one if only those with an owner reference do so", [LEFT, LEFT], [JOURNAL, BURNER], ["burner"]],
+    ["is one if it does so only for another kind", times(2, [went("a", [JOURNAL], "teams")]), [JOURNAL], ["journal"]],
+  ])("%s", (_, runs, children, names) => {
+    const deviations = baselineOf(...runs).deviationsOf(record({ facts: [went("a-brief", children)] }));
+    expect(deviations.flatMap(({ fact }) => fact.children.map(({ name }) => name))).toEqual(names);
+  });
+
+  it("is named if it does so without a delay", () => {
+    expect([...baselineOf(LEFT, LEFT).leftChildren]).toEqual(["configmaps of tasks"]);
   });
 });
 

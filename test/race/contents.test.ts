@@ -2,7 +2,10 @@
 import { describe, expect, it } from "vitest";
 import { hasCountedUp, leavesOf, metadataKeysOf, regeneratedFields } from "../../src/race/trial/contents.ts";
 
-const leaves = (object) => leavesOf(object, ["spec", "status"]).map(({ field, value }) => `${field}=${value}`);
+const compared = (all) => all.filter(({ isExcused }) => !isExcused);
+const leaves = (object) =>
+  compared(leavesOf(object, ["spec", "status"])).map(({ field, value }) => `${field}=${value}`);
+const keysOf = (metadata) => compared(metadataKeysOf({ metadata })).map(({ field }) => field);
 
 describe("the values of an object", () => {
   it("have a path that the items of a list share", () => {
@@ -37,6 +40,30 @@ describe("the values of an object", () => {
     expect(leaves({ status: { [key]: "x" } })).toEqual([`status.${key}=x`]);
   });
 
+  it.each([
+    ["annotations", []],
+    ["labels", []],
+    ["matchLabels", []],
+    ["status", []],
+    ["settings", ["spec.template.settings.checksum/config=x"]],
+  ])("follow the rules for a status below the %s of a template, or not", (key, expected) => {
+    expect(leaves({ spec: { template: { [key]: { "checksum/config": "x" } } } })).toEqual(expected);
+  });
+
+  it("have what is below a skipped field under the name of that", () => {
+    expect(leavesOf({ status: { history: [{ step: "a" }] } }, ["status"])).toEqual([
+      { field: "status.history", value: "a", isExcused: true },
+    ]);
+  });
+
+  it.each([
+    ["DB_PASSWORD", true],
+    ["DB_HOST", undefined],
+  ])("are secret or not next to the name %s", (name, isSecret) => {
+    const found = leavesOf({ spec: { env: [{ name, value: "x" }] } }, ["spec"]);
+    expect(found.map((leaf) => leaf.isSecret)).toEqual([undefined, isSecret]);
+  });
+
   it("lack a duration only in the status", () => {
     expect(leaves({ spec: { every: "1m30s" }, status: { took: "1m2.5s", size: "5Mi" } })).toEqual([
       "spec.every=1m30s",
@@ -51,14 +78,14 @@ describe("the values of an object", () => {
     ["facade", "facade"],
   ])("have the key %s as %s", (key, expected) => {
     expect(leaves({ spec: { [key]: "x" } })).toEqual([`spec.${expected}=x`]);
-    expect(metadataKeysOf({ metadata: { labels: { [key]: "x" } } })).toEqual([`label ${expected}`]);
+    expect(keysOf({ labels: { [key]: "x" } })).toEqual([`label ${expected}`]);
   });
 });
 
 it("the keys of annotations lack those of the trial, and those about attempts", () => {
   const keys = ["stalewatch.dev/touch", "a/attempts", "a/retry", "a/retries", "a/lastError", "a/ready"];
   const annotations = Object.fromEntries(keys.map((key) => [key, "x"]));
-  expect(metadataKeysOf({ metadata: { annotations } })).toEqual(["annotation a/ready"]);
+  expect(keysOf({ annotations })).toEqual(["annotation a/ready"]);
 });
 
 it.each([
@@ -76,6 +103,10 @@ it.each([
 
 describe("a regenerated value", () => {
   const OLD = "abcdefghij";
+
+  it("is not that of a skipped field", () => {
+    expect(regeneratedFields({ data: { hash: OLD } }, { data: { hash: "0123456789" } })).toEqual([]);
+  });
 
   it.each([
     ["has nothing in common with the old one", "0123456789", true],

@@ -26,7 +26,7 @@ function factsOf(kind, entries, more = {}) {
   return [...findFacts(history), ...findFacts(history, STEP)].filter((fact) => fact.kind === kind);
 }
 
-const namesOf = (...args) => factsOf(...args).map(({ name }) => name);
+const namesOf = (...args) => factsOf(...args).map(({ name, isExcused }) => (isExcused ? `(${name})` : name));
 
 describe("the remaining objects", () => {
   it("lack those that are gone, simulated or never written", () => {
@@ -142,11 +142,38 @@ describe.each([
     ["while its owners exist", undefined, ["program"], ["a"]],
     ["before an owner goes", 6n, ["program"], ["a"]],
     ["in the same version as an owner goes", 5n, ["program"], ["a"]],
-    ["not after any owner has gone", 4n, ["program"], []],
+    ["with an excuse after any owner has gone", 4n, ["program"], ["(a)"]],
     ["not if the scenario was first", undefined, ["scenario", "program"], []],
   ])("%s", (_, at, actors, names) => {
     const writes = [written("changed", "a"), ...actors.map((actor) => written(verb, "a", { actor }))];
     expect(namesOf(verb, family(at), { writes })).toEqual(names);
+  });
+});
+
+it.each([
+  ["is left out if it belongs to the copy", "copy", []],
+  ["is excused if it belongs to another owner", "other", ["(a)"]],
+])("a create during the life of a short-lived copy %s", (_, owner, names) => {
+  const entries = [entry("a", ownedBy(owner)), entry("copy"), entry("other")];
+  const more = { writes: [written("created", "a")], shortLives: [{ owner: "copy", from: 0, to: 1 }] };
+  expect(namesOf("created", entries, more)).toEqual(names);
+});
+
+const secret = (...versions) => entry("s", {}, { type: { group: "", resource: "secrets" }, versions });
+const holding = (text) => ({ metadata: {}, data: { a: btoa(text) } });
+
+describe("a value is secret", () => {
+  it.each([
+    ["if it contains that of a Secret", "db://plum@host", [holding("plum\n")], true],
+    ["if it is that in base64", btoa("plum"), [holding("plum")], true],
+    ["if a Secret once had it", "plum", [holding("plum"), holding("pear")], true],
+    ["if it is in stringData", "plum", [{ metadata: {}, stringData: { a: "plum" } }], true],
+    ["if it equals a short one", "plu", [holding("plu")], true],
+    ["not if it only contains a short one", "plum", [holding("plu")], undefined],
+    ["not if no Secret has it", "plum", [holding("pear")], undefined],
+  ])("%s", (_, text, versions, isSecret) => {
+    const [fact] = factsOf("value", [entry("a", { data: { url: text } }), secret(...versions)]);
+    expect([fact.value, fact.isSecret]).toEqual([text, isSecret]);
   });
 });
 
@@ -165,6 +192,15 @@ describe("an owner", () => {
     ["may go before a simulated pod", [owner(), entry("a", ownedBy("top", SIMULATED))], []],
   ])("%s", (_, entries, names) => {
     expect(namesOf("owner-first", entries)).toEqual(names);
+  });
+
+  it("names its children, and as a short-lived copy not their children", () => {
+    const entries = [owner(), child(), entry("b"), entry("c", ownedBy("a"))];
+    const [{ children }] = factsOf("owner-first", entries, { shortLives: [{ owner: "top", from: 0, to: 4 }] });
+    expect(children).toEqual([
+      { resource: "tasks", name: "a", isOwned: true },
+      { resource: "tasks", name: "b", isOwned: false },
+    ]);
   });
 
   it("is blamed on the last write of the program to it, and needs one", () => {

@@ -101,7 +101,10 @@ const restless: Reconcile = async ({ object, write, now, requeue }) => {
 describe("findRaces", () => {
   it.each([
     ["duplicate", expect.stringMatching(/^jobs.batch: created jobs.batch\/a-\*: \d instead of 1$/)],
-    ["finalizer", "jobs.batch: let tasks.example.com/a-brief go while one of its children was still there"],
+    [
+      "finalizer",
+      "jobs.batch: let tasks.example.com/a-brief go while one of its children was still there: jobs.batch/a-brief",
+    ],
     ["twice", "tasks.example.com: created jobs.batch/a: 2 instead of 1"],
   ] as const)("finds the race %s, and none with the gate", async (name, difference) => {
     expect(differencesOf(await trial(RACES[name], false))[0]).toEqual(difference);

@@ -204,6 +204,26 @@ describe("a status that passes its usual value", () => {
   });
 });
 
+const trialOf = (onDuplicate, fields) =>
+  trial(programOf(withDuplicates(onDuplicate, fields), false), { resource: "configmaps", try: ["late"] });
+
+describe("a value that only a delay overwrites", () => {
+  it.each([
+    ["runtime", 'has "new" instead of "old" in data.runtime'],
+    ["message", 'has "new" instead of "old" in data.message'],
+    ["password", "has another value in data.password"],
+  ])("is a race in data.%s", async (key, text) => {
+    const overwrite = ({ patch }, team) => patch(team.metadata.name, { data: { [key]: "new" } });
+    const result = await trialOf(overwrite, () => ({ data: { [key]: "old" } }));
+    expect(summaryOf(result)[0].at(3)).toBe(`after sample 1, configmaps/red ${text}`);
+  });
+
+  it("is named as not compared in status.message", async () => {
+    const { races, notTried } = await trialOf(({ setStatus }, team) => setStatus(team, { message: "new" }));
+    expect([races, notTried.at(-1).what]).toEqual([[], "comparing teams.example.com status.message"]);
+  });
+});
+
 describe("a correct program", () => {
   it.each([
     [
@@ -214,6 +234,11 @@ describe("a correct program", () => {
     [
       "notes a time, a version and a message",
       ({ setStatus }, team) => setStatus(team, { seenAt: "noon", observedGeneration: 7, message: "again", took: "2s" }),
+    ],
+    [
+      "keeps its notes in a ConfigMap",
+      ({ patch }, team) =>
+        patch(team.metadata.name, { data: { attempts: "2", lastError: "exists", seenAt: "12:00:00" } }),
     ],
     ["marks a retry", ({ patch }, team) => patch(team.metadata.name, { metadata: { annotations: { retries: "1" } } })],
   ])("is not accused if it %s", async (_, onDuplicate) => {

@@ -43,6 +43,28 @@ describe("a difference", () => {
   });
 
   it.each([
+    ["the name of its field", { field: "data.password" }, {}, "another value"],
+    ["its origin", { isSecret: true }, {}, "another value"],
+    ["the origin of the usual one", {}, { isSecret: true }, "another value"],
+    ["nothing", {}, {}, '"new" instead of "old"'],
+  ])("has a value that is hidden for %s", (_, own, usual, text) => {
+    const fact = { kind: "value", resource: "pods", name: "a", field: "data.a", value: "new", ...own };
+    const { message } = differenceOf({ fact, usual: { value: "old", ...usual } });
+    expect(message).toBe(`pods/a has ${text} in ${fact.field}`);
+  });
+
+  it.each([
+    [["b"], "one of its children was still there: pods/b"],
+    [["b", "c", "d", "e"], "4 of its children were still there: pods/b, pods/c, pods/d and 1 more"],
+  ])("names the children %j, but not in its title", (names, text) => {
+    const children = names.map((name) => ({ resource: "pods", name }));
+    expect(differenceOf({ fact: { ...created("tasks"), kind: "owner-first", children } })).toMatchObject({
+      title: "owner-first tasks/a",
+      message: `let tasks/a go while ${text}`,
+    });
+  });
+
+  it.each([
     [["created", "deleted", "replaced", "owner-first", "crashed", "endless"], ["value"]],
     [["key", "status", "remains", "value"], []],
   ])("of the kinds %j is a cause, and of %j is not", (causes, consequences) => {

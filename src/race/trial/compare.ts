@@ -1,6 +1,8 @@
 import type { FactKind } from "./result.ts";
 import { hasCountedUp } from "./contents.ts";
+import { type CountedRun, countsOfReport, exceedsInFull, type ReportedCounts } from "./counts.ts";
 import type { Fact } from "./facts.ts";
+import { usuallyLeft, withoutUsuallyLeft } from "./left-children.ts";
 
 /** The facts of a run. A run that has crashed or was stopped lacks those of its later steps. */
 export interface RunFacts {
@@ -21,6 +23,8 @@ export interface Deviation {
   readonly isDisputed: boolean;
   /** What the runs without a delay have instead of the value of the fact. */
   readonly usual?: Fact | undefined;
+  /** What the report says. `expected` and `actual` lack excused writes, and for the name `*` all stable names. */
+  readonly reported?: ReportedCounts;
 }
 
 /** Whether the deviation is in a state, which the program may still correct. Any other is an action, which cannot be undone. */
@@ -39,6 +43,9 @@ type FactGroups = ReadonlyMap<string, readonly Fact[]>;
 export class Baseline {
   /** The fields on whose values the runs without a delay disagree, such as `secrets data.password`. */
   readonly randomFields: ReadonlySet<string>;
+  /** The types of children that outlive their owner without a delay, such as `configmaps of kilns.example.com`. */
+  readonly leftChildren: ReadonlySet<string>;
+  readonly #outcomes: readonly RunFacts[];
   readonly #runs: readonly FactGroups[];
   /** One fact for each key of any run. */
   readonly #examples: ReadonlyMap<string, Fact>;
@@ -46,8 +53,10 @@ export class Baseline {
 
   constructor(outcomes: readonly RunFacts[]) {
     // A name is stable if the first two runs have it. Later runs do not count, so that they change no key.
-    const [first = [], second] = outcomes.map(({ facts }) => new Set(facts.map(objectOf)));
+    const [first = [], second] = outcomes.map(({ facts }) => new Set(facts.filter(isCompared).map(objectOf)));
     this.#stableNames = new Set([...first].filter((name) => second?.has(name)));
+    this.leftChildren = usuallyLeft(outcomes.map(({ facts }) => facts));
+    this.#outcomes = outcomes;
     this.#runs = outcomes.map(({ facts }) => this.#group(facts));
     this.#examples = new Map(this.#runs.flatMap(examplesIn));
     const random = [...this.#examples].filter(
@@ -78,7 +87,7 @@ export class Baseline {
       return (
         (example.kind === "value"
           ? this.#valueDeviation(key, example, own)
-          : this.#countDeviation(key, example, own)) ?? []
+          : this.#countDeviation(key, example, own, facts)) ?? []
       );
     });
     // The contents of an object that is missing or extra add nothing.
@@ -98,7 +107,7 @@ export class Baseline {
     return this.deviationsOf(outcome).some((deviation) => deviation.key === key);
   }
 
-  #countDeviation(key: string, example: Fact, own: readonly Fact[]): Deviation | undefined {
+  #countDeviation(key: string, example: Fact, own: readonly Fact[], all: readonly Fact[]): Deviation | undefined {
     const actual = own.length;
     const usual = usualCount(this.#countsOf(key), actual, example.kind);
     if (!usual || usual.expected === actual) return undefined;
@@ -106,14 +115,22 @@ export class Baseline {
     if (example.kind === "replaced" && (usual.expected > 0 || !this.randomFields.has(typeAndField(example))))
       return undefined;
     const others = this.#runs.map((run) => run.get(key) ?? []).find(({ length }) => length === usual.expected) ?? [];
-    if (actual > usual.expected)
-      return { ...usual, key: `more ${key}`, actual, fact: without(own, others, objectOf)[0] as Fact };
+    const run = this.#counted(key, all);
+    const usualRuns = this.#outcomes
+      .map(({ facts }) => this.#counted(key, facts))
+      .filter(({ counted }) => !usual.isDisputed || counted.length === usual.expected);
+    const reported = countsOfReport(example, run, usualRuns);
+    if (actual > usual.expected) {
+      const fact = without(own, others, objectOf)[0] as Fact;
+      return exceedsInFull(run, usualRuns) ? { ...usual, key: `more ${key}`, actual, fact, reported } : undefined;
+    }
     // A program that skips a state creates and deletes less, which is harmless. If that leaves something undone, a state shows it.
     if (example.step === undefined) return undefined;
     return {
       ...usual,
       key: `less ${key}`,
       actual,
+      reported,
       fact: { ...(without(others, own, objectOf)[0] as Fact), write: undefined },
     };
   }
@@ -143,15 +160,36 @@ export class Baseline {
     return this.#runs.map((run) => run.get(key)?.length ?? 0);
   }
 
-  /** Groups the facts that are counted together. Names that differ between runs count as one name, `*`. */
+  #counted(key: string, facts: readonly Fact[]): CountedRun {
+    const ofKey = this.#withoutLeftChildren(facts).filter((fact) => keyOfGroup(this.#named(fact)) === key);
+    return { facts, counted: ofKey.filter(isCompared), excused: ofKey.filter((fact) => !isCompared(fact)) };
+  }
+
+  /** Groups the facts that are counted together. */
   #group(facts: readonly Fact[]): FactGroups {
-    const named = facts.map((fact) =>
-      this.#stableNames.has(objectOf(fact)) || !fact.name ? fact : { ...fact, name: "*" },
-    );
-    return Map.groupBy(named, ({ kind, resource, name, status, field, step }) =>
-      JSON.stringify([kind, resource, field ?? name, status, step?.position]),
+    const compared = this.#withoutLeftChildren(facts).filter(isCompared);
+    return Map.groupBy(
+      compared.map((fact) => this.#named(fact)),
+      keyOfGroup,
     );
   }
+
+  #withoutLeftChildren(facts: readonly Fact[]): readonly Fact[] {
+    return facts.flatMap((fact) => withoutUsuallyLeft(fact, this.leftChildren) ?? []);
+  }
+
+  /** Names that differ between runs count as one name, `*`. */
+  #named(fact: Fact): Fact {
+    return this.#stableNames.has(objectOf(fact)) || !fact.name ? fact : { ...fact, name: "*" };
+  }
+}
+
+function isCompared({ isExcused }: Fact): boolean {
+  return !isExcused;
+}
+
+function keyOfGroup({ kind, resource, name, status, field, step }: Fact): string {
+  return JSON.stringify([kind, resource, field ?? name, status, step?.position]);
 }
 
 function examplesIn(groups: FactGroups): readonly (readonly [key: string, fact: Fact])[] {
@@ -166,11 +204,11 @@ function objectWithValue({ name, value }: Fact): string {
   return `${name} ${value}`;
 }
 
-function valuesKey(facts: readonly Fact[] = []): string {
+export function valuesKey(facts: readonly Fact[] = []): string {
   return JSON.stringify(facts.map(valueText).toSorted());
 }
 
-function typeAndField({ resource, field }: Fact): string {
+export function typeAndField({ resource, field }: Fact): string {
   return `${resource} ${field}`;
 }
 

@@ -3,6 +3,7 @@ import type { FactKind } from "./result.ts";
 import type { Deviation } from "./compare.ts";
 import * as facts from "./facts.ts";
 import type { Fact, RunState, RunStep } from "./facts.ts";
+import { namesCredential } from "./field-names.ts";
 import { MAX_CREATES, type RunProblem } from "./limits.ts";
 
 interface Comparison {
@@ -13,6 +14,7 @@ interface Comparison {
 }
 
 const MAX_VALUE_LENGTH = 60;
+const MAX_NAMES = 3;
 
 /** The rows are in the order of a report: causes before their consequences. */
 export const COMPARISONS: Readonly<Record<FactKind, Comparison>> = {
@@ -34,7 +36,11 @@ export const COMPARISONS: Readonly<Record<FactKind, Comparison>> = {
   "owner-first": {
     isState: false,
     find: facts.findOwnersThatWentFirst,
-    describe: ({ fact }) => `let ${fact.resource}/${fact.write?.name} go while one of its children was still there`,
+    describe({ fact: { resource, write, children = [] } }) {
+      const which = children.length > 1 ? `${children.length} of its children were` : "one of its children was";
+      const names = children.map((child) => `${child.resource}/${child.name}`);
+      return `let ${resource}/${write?.name} go while ${which} still there: ${listText(names)}`;
+    },
   },
   crashed: {
     isState: false,
@@ -70,7 +76,8 @@ export const COMPARISONS: Readonly<Record<FactKind, Comparison>> = {
     isState: true,
     find: facts.findValues,
     describe({ fact, usual }, object) {
-      if (fact.resource === "secrets") return `${object} has another value in ${fact.field}`;
+      if (mayBeCredential(fact) || (usual && mayBeCredential(usual)))
+        return `${object} has another value in ${fact.field}`;
       return `${object} has ${quoted(fact.value)} instead of ${quoted(usual?.value)} in ${fact.field}`;
     },
   },
@@ -86,8 +93,20 @@ export function findFacts(history: RunState, step?: RunStep): readonly Fact[] {
   );
 }
 
-function countText({ actual, expected }: Deviation): string {
-  return `${actual} instead of ${expected}`;
+function countText({ actual, expected, reported }: Deviation): string {
+  const extra = reported?.extraNames ?? [];
+  return `${actual} instead of ${expected}${extra.length > 0 ? ` (extra: ${listText(extra)})` : ""}`;
+}
+
+function listText(names: readonly string[]): string {
+  const distinct = [...new Set(names)];
+  const more = distinct.length > MAX_NAMES ? ` and ${distinct.length - MAX_NAMES} more` : "";
+  return `${distinct.slice(0, MAX_NAMES).join(", ")}${more}`;
+}
+
+/** Decides before the sentence is built: masking expects a name before its value, and does not know its origin. */
+function mayBeCredential({ resource, field = "", isSecret }: Fact): boolean {
+  return resource === "secrets" || isSecret === true || namesCredential(field);
 }
 
 /** Quotes a value. Shows no part of a long one, because masking may not recognize a part of a credential. */

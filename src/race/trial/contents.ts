@@ -1,42 +1,65 @@
 // Flattens objects into fields and values that can be compared between runs, without those that differ even for a correct program.
-import { isRecord } from "../../runtime/base/index.ts";
+import { isRecord, type Json } from "../../runtime/base/index.ts";
 import type { WholeObject } from "./api.ts";
+import { isAttemptKey, isIncidental, isOfTrial, namesCredential } from "./field-names.ts";
 
 /** A value, and its path such as `spec.containers[].image`. The items of a list share a path, so their order does not count. */
 export interface LeafValue {
   readonly field: string;
   readonly value: string;
+  /** Set if the field is not compared, because it records how a result was reached. */
+  readonly isExcused?: true;
+  /** Set if the value must not be printed, although the name of its field does not say so. */
+  readonly isSecret?: true;
 }
 
-/** Fields that record how a result was reached, and not the result: times, versions, hashes of these, and counters of attempts. */
-const INCIDENTAL =
-  /conditions|message|reason|error|history|events$|time|duration|elapsed|since|^last|generation|revision|resourceversion|uid$|hash|checksum|attempt|retr[yi]|reconcil|nodename|stalewatch/i;
-const TIME_FIELD = /[a-z](?:At|_at)$/;
 const DURATION = /^(?:\d+(?:\.\d+)?[mµn]?[hms])+$/;
-const INCIDENTAL_KEY = /^stalewatch\.dev\/|attempt|retr[yi]|error/i;
 /** A generated suffix, a hash or a long number in a key. */
 const GENERATED = /(?<=-)[bcdfghjklmnpqrstvwxz2-9]{5,10}\b|\b(?=[a-f]*\d)[\da-f]{5,}\b/g;
+/** Programs keep their notes in these fields, also in a template. The rules for a status apply below them. */
+const NOTES: ReadonlySet<string> = new Set(["status", "annotations", "labels", "matchLabels"]);
 
 /** Returns the values below the top-level fields `parts`, such as `spec`. An empty value, `false` and 0 count as unset. */
 export function leavesOf(object: WholeObject, parts: readonly string[]): readonly LeafValue[] {
-  return parts.flatMap((part) => leavesAt(part, object[part]));
+  return parts.flatMap((part) => leavesAt(part, object[part], NOTES.has(part)));
 }
 
-function leavesAt(field: string, value: unknown): readonly LeafValue[] {
-  if (Array.isArray(value)) return value.flatMap((item) => leavesAt(`${field}[]`, item));
-  if (isRecord(value)) {
-    const entries = Object.entries(value).filter(([key]) => !INCIDENTAL.test(key) && !TIME_FIELD.test(key));
-    return entries.flatMap(([key, item]) => leavesAt(`${field}.${key.replace(GENERATED, "*")}`, item));
-  }
-  const text = typeof value === "string" ? value : JSON.stringify(value);
-  return value && !(field.startsWith("status.") && DURATION.test(text)) ? [{ field, value: text }] : [];
+function leavesAt(field: string, value: unknown, isInStatus: boolean): readonly LeafValue[] {
+  if (Array.isArray(value)) return value.flatMap((item) => leavesAt(`${field}[]`, item, isInStatus));
+  if (isRecord(value)) return leavesOfRecord(field, value, isInStatus);
+  const text = textOf(value);
+  if (!value || text === undefined) return [];
+  const isDuration = field.startsWith("status.") && DURATION.test(text);
+  return [{ field, value: text, ...(isDuration && { isExcused: true }) }];
 }
 
-/** Returns the keys of its labels and annotations, such as `annotation example.com/ready`. */
-export function metadataKeysOf({ metadata }: WholeObject): readonly string[] {
+function leavesOfRecord(parent: string, record: Json, isInStatus: boolean): readonly LeafValue[] {
+  // A variable of a container has its name next to its value.
+  const isCredential = typeof record["name"] === "string" && namesCredential(record["name"]);
+  return Object.entries(record).flatMap(([key, item]): readonly LeafValue[] => {
+    const field = `${parent}.${key.replace(GENERATED, "*")}`;
+    // The conditions of an object have a comparison of their own.
+    if (isOfTrial(key) || field === "status.conditions") return [];
+    const leaves = leavesAt(field, item, isInStatus || NOTES.has(key));
+    if (isIncidental(key, textOf(item), isInStatus)) return leaves.map((leaf) => ({ ...leaf, field, isExcused: true }));
+    return isCredential && key !== "name" ? leaves.map((leaf) => ({ ...leaf, isSecret: true })) : leaves;
+  });
+}
+
+/** Returns undefined for a list or an object. */
+function textOf(value: unknown): string | undefined {
+  if (typeof value === "object") return undefined;
+  return typeof value === "string" ? value : JSON.stringify(value);
+}
+
+/** Returns the keys of its labels and annotations as fields, such as `annotation example.com/ready`. */
+export function metadataKeysOf({ metadata }: WholeObject): readonly Omit<LeafValue, "value">[] {
   return Object.entries({ label: metadata.labels, annotation: metadata.annotations }).flatMap(([what, entries]) => {
-    const keys = Object.keys(entries ?? {}).filter((key) => !INCIDENTAL_KEY.test(key));
-    return keys.map((key) => `${what} ${key.replace(GENERATED, "*")}`);
+    const keys = Object.keys(entries ?? {}).filter((key) => !key.startsWith("stalewatch.dev/"));
+    return keys.map((key) => ({
+      field: `${what} ${key.replace(GENERATED, "*")}`,
+      ...(isAttemptKey(key) && { isExcused: true }),
+    }));
   });
 }
 
@@ -48,7 +71,9 @@ export function hasCountedUp(values: readonly string[]): boolean {
 
 /** Returns the fields in which a change has put one random value in the place of another. */
 export function regeneratedFields(before: WholeObject, after: WholeObject): readonly string[] {
-  const [olds = [], news = []] = [before, after].map((object) => leavesOf(object, ["spec", "data"]));
+  const [olds = [], news = []] = [before, after].map((object) =>
+    leavesOf(object, ["spec", "data"]).filter(({ isExcused }) => !isExcused),
+  );
   const gone = olds.filter((old) => !news.some(({ value }) => value === old.value));
   return gone.flatMap(({ field, value }) =>
     news.some((leaf) => leaf.field === field && isUnrelated(value, leaf.value)) ? field : [],

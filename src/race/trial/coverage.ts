@@ -8,6 +8,7 @@ import {
   type TrialAssessment,
   type TrialRules,
 } from "./assessment.ts";
+import { typeAndField, valuesKey } from "./compare.ts";
 import { factTitle } from "./explain.ts";
 import { LATENESSES } from "./perturbations.ts";
 import type { RunWrite } from "./recorder.ts";
@@ -68,8 +69,31 @@ export function listNotTried(
     ...notTriedIfAny("the lateness", unchosen, "another kind was chosen"),
     ...notTriedIfAny("delaying", unchanged, "they are watched, but had no event"),
     ...notTriedIfAny("delaying", main.types.unwanted, "another type was chosen"),
+    ...notTriedIfAny(
+      "looking for an early finalizer in",
+      [...new Set(played.flatMap(({ baseline }) => [...baseline.leftChildren]))],
+      "they outlive their owner without a delay too",
+    ),
+    ...notTriedIfAny(
+      "comparing",
+      [...new Set(played.flatMap(skippedFields))],
+      "they differ, but look like times, versions, messages or counts of attempts",
+    ),
   ];
   return [...new Map(all.map((entry) => [entry.what, entry])).values()];
+}
+
+/** Returns the skipped fields that differ between runs without a race. Skipping the others hides nothing. */
+function skippedFields({ undelayed, evaluations }: SceneStatus): readonly string[] {
+  const delayed = evaluations.flatMap((evaluation) => (evaluation.state === "cleared" ? evaluation.run : []));
+  const runs = [...undelayed, ...delayed].map(({ facts }) =>
+    Map.groupBy(
+      facts.filter(({ isExcused, field }) => isExcused && field !== undefined),
+      typeAndField,
+    ),
+  );
+  const fields = new Set(runs.flatMap((run) => [...run.keys()]));
+  return [...fields].filter((field) => new Set(runs.map((run) => valuesKey(run.get(field)))).size > 1);
 }
 
 export function notTriedIfAny(action: string, subjects: readonly string[], reason: string): readonly NotTried[] {

@@ -25,7 +25,7 @@ const GO_CURES: Readonly<Record<GoLibrary, readonly string[]>> = {
 };
 
 /** The advice for other frameworks, by their User-Agent. */
-const FRAMEWORK_CURES: readonly (readonly [agent: RegExp, cure: string])[] = [
+export const FRAMEWORK_CURES: readonly (readonly [agent: RegExp, cure: string])[] = [
   [
     /^stalewatch(?:\/|$)/,
     "Turn the gate of the controller on, which is its default, and send each write through `write`: see docs/consistency.md.",

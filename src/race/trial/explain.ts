@@ -34,9 +34,10 @@ export function describeRace(
 }
 
 export function differenceOf(deviation: Deviation): RaceDifference {
-  const { fact, expected, actual } = deviation;
+  const { fact } = deviation;
+  const { expected, actual } = deviation.reported ?? deviation;
   const { kind, resource = null, name = null, step } = fact;
-  const description = COMPARISONS[kind].describe(deviation, `${resource}/${name}`);
+  const description = COMPARISONS[kind].describe({ ...deviation, expected, actual }, `${resource}/${name}`);
   const message = step ? `after ${step.name}, ${description}` : description;
   return { kind, title: factTitle(fact), message, resource, name, expected, actual };
 }

@@ -8,6 +8,7 @@ import type { RunProblem } from "./limits.ts";
 import type { MirrorEntry, Mirror } from "./mirror.ts";
 import { typeName } from "./paths.ts";
 import type { RunWrite } from "./recorder.ts";
+import { secretValueTest } from "./copied-secrets.ts";
 import { isSimulated } from "./simulation.ts";
 import { isFromSimulation } from "./workload-pods.ts";
 
@@ -29,10 +30,23 @@ export interface Fact {
   readonly value?: string | undefined;
   /** All values that a field of the status has had, the oldest first. */
   readonly course?: readonly string[];
+  /** Set if the value must not be printed, although the name of its field does not say so. */
+  readonly isSecret?: true;
+  /** Set if the fact is no sign of a race: a field that is skipped, or a write that any stale controller may send. */
+  readonly isExcused?: true;
+  /** The children that were still there when their owner went. */
+  readonly children?: readonly LeftChild[];
   readonly problem?: RunProblem;
   readonly step?: RunStep;
   /** The write of the program that is most to blame. Not compared. */
   readonly write?: RunWrite | undefined;
+}
+
+export interface LeftChild {
+  readonly resource: string;
+  readonly name: string;
+  /** Whether it has an owner reference, without which the garbage collector does not remove it. */
+  readonly isOwned: boolean;
 }
 
 interface WrittenObject {
@@ -93,7 +107,7 @@ export function findStatuses(history: RunState): readonly FactBody[] {
 
 export function findKeys(history: RunState): readonly FactBody[] {
   const describe = ({ object }: MirrorEntry): readonly FactBody[] =>
-    metadataKeysOf(object).map((key) => ({ field: normalize(key, history) }));
+    metadataKeysOf(object).map((key) => ({ ...key, field: normalize(key.field, history) }));
   return inEachObject(history, describe, createdObjects(history));
 }
 
@@ -103,15 +117,18 @@ export function findValues(history: RunState): readonly FactBody[] {
     all.flatMap((one) => (isGenerated(one) ? [one.uid, one.name.slice(-SUFFIX_LENGTH)] : [one.uid])),
   );
   const withoutAssigned = (text: string): string => text.replace(ASSIGNED, (part) => (assigned.has(part) ? "*" : part));
+  const hasSecretValue = secretValueTest(history.mirror);
   const stableValues = (object: WholeObject, parts: readonly string[]): readonly LeafValue[] =>
-    leavesOf(object, parts).map(({ field, value }) => ({
-      field: normalize(field, history),
-      value: normalize(withoutAssigned(value), history),
+    leavesOf(object, parts).map((leaf) => ({
+      ...leaf,
+      field: normalize(leaf.field, history),
+      value: normalize(withoutAssigned(leaf.value), history),
+      ...(hasSecretValue(leaf.value) && { isSecret: true }),
     }));
   const describe = ({ type, object, versions }: MirrorEntry): readonly FactBody[] => {
     const status = isSimulated(typeName(type)) ? [] : ["status"];
     const courses = Map.groupBy(
-      versions.flatMap((version) => stableValues(version, status)),
+      versions.flatMap((version) => stableValues(version, status)).filter(({ isExcused }) => !isExcused),
       ({ field }) => field,
     );
     return stableValues(object, ["spec", "data", ...status])
@@ -132,7 +149,7 @@ export function findReplaced(history: RunState): readonly FactBody[] {
   );
 }
 
-/** Returns the program's creates, except for an owner that is gone: any stale controller restores those, and they are garbage collected. */
+/** Returns the program's creates. Excuses those for an owner that is gone: any stale controller sends them. */
 export function findCreated(history: RunState): readonly FactBody[] {
   return findWrites(history, "created", (owner, entry) => isBefore(owner.removedAt, entry.createdAt));
 }
@@ -146,10 +163,17 @@ function findWrites(
   verb: RunWrite["verb"],
   excuses: (owner: MirrorEntry, entry: MirrorEntry) => boolean,
 ): FactBody[] {
-  return writtenObjects(history).flatMap(({ entry, writes }) => {
+  const { mirror, shortLives } = history;
+  const duringShortLives = createdIn(shortLives, history.writes);
+  const isCopy = ({ object }: MirrorEntry): boolean => shortLives.some(({ owner }) => owner === object.metadata.uid);
+  return writtenObjects({ ...history, shortLives: [] }).flatMap(({ entry, writes }) => {
     const write = writes.find((each) => each.verb === verb);
-    const isExcused = history.mirror.ancestorsOf(entry).some((owner) => excuses(owner, entry));
-    return write?.actor === "program" && !isExcused ? { ...subjectOf(entry, history), write } : [];
+    if (write?.actor !== "program") return [];
+    const owners = mirror.ancestorsOf(entry);
+    const isDuringShortLife = duringShortLives.has(write.uid);
+    if (isDuringShortLife && owners.some(isCopy)) return [];
+    const isExcused = isDuringShortLife || owners.some((owner) => excuses(owner, entry));
+    return { ...subjectOf(entry, history), write, ...(isExcused && { isExcused }) };
   });
 }
 
@@ -167,12 +191,19 @@ export function findOwnersThatWentFirst(history: RunState): readonly FactBody[] 
     if (!owner.hadFinalizer || owner.removedAt === undefined || !write) return [];
     const shortLife = shortLives.find((each) => each.owner === uid);
     const adopted = createdIn(shortLife ? [shortLife] : [], writes);
+    const isAdopted = ({ object }: MirrorEntry): boolean => adopted.has(object.metadata.uid);
+    // The child of a child goes with that one.
     const isChild = (entry: MirrorEntry): boolean =>
-      adopted.has(entry.object.metadata.uid) || mirror.ownersOf(entry).includes(owner);
+      mirror.ownersOf(entry).includes(owner) || (isAdopted(entry) && !mirror.ownersOf(entry).some(isAdopted));
     const wasAtWork = ({ createdAt, endedAt }: MirrorEntry): boolean =>
       isBefore(createdAt, owner.removedAt) && !isBefore(endedAt, owner.removedAt);
-    const wentFirst = entries.some((entry) => entry !== owner && isChild(entry) && wasAtWork(entry));
-    return wentFirst ? [{ ...subjectOf(owner, history), write }] : [];
+    const children = entries
+      .filter((entry) => entry !== owner && isChild(entry) && wasAtWork(entry))
+      .map((entry) => ({
+        ...subjectOf(entry, history),
+        isOwned: Boolean(entry.object.metadata.ownerReferences?.length),
+      }));
+    return children.length > 0 ? [{ ...subjectOf(owner, history), children, write }] : [];
   });
 }
 
@@ -199,7 +230,7 @@ function isBefore(first: bigint | undefined, second: bigint | undefined): boolea
   return first !== undefined && second !== undefined && first < second;
 }
 
-function subjectOf({ type, object: { metadata } }: MirrorEntry, history: RunState): Pick<Fact, "resource" | "name"> {
+function subjectOf({ type, object: { metadata } }: MirrorEntry, history: RunState): Omit<LeftChild, "isOwned"> {
   const name = isGenerated(metadata) ? `${metadata.generateName}*` : metadata.name;
   return { resource: typeName(type), name: normalize(name, history) };
 }

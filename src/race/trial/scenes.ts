@@ -25,7 +25,9 @@ export function isSameScene(first: Scene, second: Scene): boolean {
 /** Returns the type of the main child. Of those that the program creates and watches, prefers generated names, workloads, then A to Z. */
 export function chooseChild({ facts, watched }: RunRecord): string | undefined {
   const remaining = new Set(facts.filter(({ kind }) => kind === "remains").map(({ resource }) => resource));
-  const children = facts.filter(({ kind, resource = "" }) => kind === "created" && watched.has(resource));
+  const children = facts.filter(
+    ({ kind, resource = "", isExcused }) => kind === "created" && !isExcused && watched.has(resource),
+  );
   const lasting = children.filter(({ resource }) => remaining.has(resource));
   const candidates = lasting.length > 0 ? lasting : children;
   const types = candidates.map(({ resource = "" }) => resource).toSorted();

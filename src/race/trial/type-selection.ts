@@ -17,7 +17,9 @@ export function selectTypes(baseline: readonly RunRecord[], wanted: string | und
   const isWanted = (type: string): boolean => wanted === undefined || `${type}.`.startsWith(`${wanted.toLowerCase()}.`);
   const hasChanged = (type: string): boolean => baseline.some((run) => run.watched.get(type) === true);
   const isCreated = (type: string): boolean =>
-    baseline.some(({ facts }) => facts.some(({ kind, resource }) => kind === "created" && resource === type));
+    baseline.some(({ facts }) =>
+      facts.some((fact) => fact.kind === "created" && !fact.isExcused && fact.resource === type),
+    );
   const selected = watched.filter(isWanted);
   const changed = selected.filter(hasChanged);
   return {
