@@ -292,7 +292,7 @@ describe("the log of a controller that is silent", () => {
     const row = await inspected(SILENT, {
       log: logOf(
         ["1m", `${CANNOT_LIST.slice(0, 100)} password=hunter2hunter2`],
-        ["5s", "Failed to watch password=hunter2hunter2"],
+        ["5s", "Failed to watch *v1.Widget: password=hunter2hunter2"],
       ),
     });
     expect(row.log?.line?.text).toContain("Failed to watch");

@@ -100,12 +100,15 @@ describe("the text of an error", () => {
 });
 
 describe("words that a user may have chosen", () => {
-  it.each([WATCH, LEASE, "Observed a panic", "client-side throttling"])("do not imitate %s in quotes", (words) => {
-    expect(errorsIn(`the note is ${words}`)).toHaveLength(1);
-    expect(errorsIn(`the note is "${words}"`)).toEqual([]);
-    expect(errorsIn(`the note is '${words}'`)).toEqual([]);
-    expect(errorsIn(String.raw`the note is "${words} \" a"`)).toEqual([]);
-  });
+  it.each([WATCH, LEASE, "Observed a panic", "Waited for 2s due to client-side throttling"])(
+    "do not imitate %s in quotes",
+    (words) => {
+      expect(errorsIn(`the note is ${words}`)).toHaveLength(1);
+      expect(errorsIn(`the note is "${words}"`)).toEqual([]);
+      expect(errorsIn(`the note is '${words}'`)).toEqual([]);
+      expect(errorsIn(String.raw`the note is "${words} \" a"`)).toEqual([]);
+    },
+  );
 
   it("do not start at an apostrophe", () => {
     expect(errorsIn(`it's late: ${WATCH}: it's gone`)).toHaveLength(1);
@@ -177,7 +180,6 @@ describe("the reason of an error", () => {
     [`${LEASE}: Unauthorized`, false],
     ["Failed to watch bucket reports: Unauthorized", true],
     ["Failed to watch bucket reports: APIUnauthorizedError", false],
-    ["Failed to watch bucket reports: dial tcp", false],
   ])("in %s may be the 401 of another service: %s", (line, isClaim) => {
     expect(errorIn(line)).toMatchObject({ isClaim });
   });
@@ -235,7 +237,7 @@ describe("repetitions", () => {
     ["failed reconciles of one object", 1, reconcile("no size"), reconcile("no color")],
     ["failed reconciles of two objects", 2, reconcile("no size"), reconcile("no size", "b")],
     ["two invalid objects", 2, reconcile(INVALID), reconcile(INVALID, "b")],
-    ["watches with one obstacle", 1, `${WATCH}: dial tcp`, "watch stream failed: dns error"],
+    ["watches with one obstacle", 1, `${WATCH}: dial tcp`, "watch stream failed: HyperError: dns error"],
     ["watches with two obstacles", 2, `${WATCH}: dial tcp`, `${WATCH}: x509: expired`],
     ["unknown words with other numbers", 1, "ERROR report 1 is late", "ERROR report 22 is late"],
     ["unknown words with another last word", 1, "ERROR no report for alice", "ERROR no report for bob"],

@@ -19,12 +19,17 @@ const PLAIN = { isLasting: false, isRecovery: false, isUnrelated: false };
 describe.each<[string, Partial<ClientError>, string[]]>([
   ["a failed election", { activity: "lease" }, [
     "Cannot read or write lease",
-    "Lost lease",
+    '{"level":"error","message":"Lost lease","lease":"ops/widgets","identity":"op-1","why":"it has expired"}',
     "failed to renew lease ops/widgets: context deadline exceeded",
     "problem running manager: leader election lost",
     "leaderelection lost",
     "Failed to update lock: etcdserver: request timed out",
-    "Failed to update lease: etcdserver: request timed out",
+    'E0310 11:59:00.000000 1 leaderelection.go:497] "Failed to update lease" err="EOF" lock="ops/widgets"',
+    '{"level":"info","logger":"leaderelection","msg":"Failed to renew lease","lock":"ops/widgets","err":"EOF"}',
+    '2026-03-10T11:59:00Z\tERROR\tleaderelection\tFailed to update lease\t{"lock": "ops/widgets", "error": "EOF"}',
+    'time=2026-03-10T11:59:00Z level=ERROR msg="Failed to update lease" lock=ops/widgets err=EOF',
+    '{"level":"info","msg":"failed to renew lease ops/1f2e.example.com: timed out waiting for the condition\\n"}',
+    'E0310 11:59:00.000000 1 leaderelection.go:465] "Error initially creating lease lock" err="EOF" lock="ops/widgets"',
     "error retrieving resource lock ops/widgets: EOF",
     "Error retrieving lease lock",
     "error initially creating leader election record: EOF",
@@ -39,11 +44,18 @@ describe.each<[string, Partial<ClientError>, string[]]>([
   ]],
   ["a won election", { activity: "lease", isRecovery: true }, [
     "successfully acquired lease ops/widgets",
-    "Successfully acquired lease",
+    '{"level":"info","msg":"Successfully acquired lease","lock":"ops/widgets"}',
   ]],
   ["a failed watch", { activity: "watch" }, [
     "Failed to watch *v1.Widget: EOF",
+    "Failed to watch example.com/v1, Kind=Widget: EOF",
+    "Failed to watch /v1, Resource=pods: EOF",
+    "Failed to watch *unstructured.Unstructured: EOF",
+    'E0310 11:59:00.000000 1 reflector.go:158] "Unhandled Error" err="informers.go:106: Failed to watch widgets: EOF"',
+    '{"level":"error","msg":"Failed to watch","reflector":"informers.go:108","type":"*v1.Widget","error":"EOF"}',
+    '2026-03-10T11:59:00Z\tERROR\tFailed to watch\t{"reflector": "informers.go:108", "error": "EOF"}',
     "failed to list *v1.Widget: EOF",
+    "failed to wait for widget caches to sync kind source: *v1.Widget: EOF",
     "timed out waiting for cache to be synced for Kind *v1.Widget",
     "timed out waiting for caches to sync",
     "unable to sync caches for widget",
@@ -57,9 +69,11 @@ describe.each<[string, Partial<ClientError>, string[]]>([
     "class V1Widget#Reflector loop failed unexpectedly",
     "Watch connection error received 3 times",
     "class V1Widget#Watch connection get exception Connection reset",
-    "failed to perform initial object list: EOF",
-    "failed to start watching object: EOF",
-    "watch stream failed: connection reset",
+    "failed to perform initial object list: HyperError: EOF",
+    "failed to start watching object: ApiError: EOF",
+    "watch stream failed: Error reading events stream: connection reset",
+    "failed to perform initial object list: auth error: EOF",
+    "failed to perform initial object list: rustls tls error: EOF",
     "error returned by apiserver during watch: InternalError",
     "watcher error 403: Api",
     "watch list error with 403: Api",
@@ -78,13 +92,15 @@ describe.each<[string, Partial<ClientError>, string[]]>([
     "listSyncAndWatch failed for example.com/v1/widgets, will stop",
     "Fatal error in informer: widgets",
     "Watcher for widgets.v1.example.com@none has failed: timeout",
-    "The watcher exited unexpectedly and stopped watching",
+    "The watch loop for V1Widget exited unexpectedly and stopped watching.",
   ]],
   ["a watch that works again", { activity: "watch", isRecovery: true }, [
     "Watching resource types again",
   ]],
   ["a panic", { activity: "panic" }, [
     "Observed a panic: runtime error",
+    "Observed a panic in reconciler: runtime error",
+    "thread 'main' (7) panicked at src/main.rs:9:5:",
     "panic: assignment to entry in nil map",
     '{"level":"error","msg":"Reconciler error","error":"panic: assignment to entry in nil map [recovered]"}',
     '{"level":"fatal","msg":"panic: assignment to entry in nil map"}',
@@ -133,7 +149,9 @@ describe.each<[string, Partial<ClientError>, string[]]>([
   ]],
   ["an overloaded API server", { activity: "request", obstacle: "overloaded" }, [
     "the server has received too many requests and has asked us to try again later",
-    "Too many requests, please try again later.",
+    `Failure executing: GET at: ${API}/widgets/a. Message: Too many requests, please try again later.`,
+    'ApiError: "Too many requests, please try again later.": Failed to parse error data',
+    "APIClientError('Too many requests, please try again later.', None)",
   ]],
   ["an invalid object", { activity: "request", obstacle: "invalid" }, [
     'Service "a" is invalid: spec.ports: Required value',
@@ -223,7 +241,7 @@ describe.each<[ClientObstacle | undefined, string[]]>([
   [undefined, ["EOF", "the server has asked for the client to provide credentials ( pods/log a)"]],
 ])("the obstacle of a watch is %s", (obstacle, reasons) => {
   it.each(reasons)("for %s", (reason) => {
-    expect(errorsIn(`watch stream failed: ${reason}`)).toMatchObject([{ activity: "watch", obstacle }]);
+    expect(errorsIn(`Failed to watch *v1.Widget: ${reason}`)).toMatchObject([{ activity: "watch", obstacle }]);
   });
 });
 
@@ -231,9 +249,9 @@ describe("routine is not an error:", () => {
   it.each([
     ["Failed to watch *v1.Widget: ", "too old resource version: 1 (9)"],
     ["Failed to watch *v1.Widget: ", "The resourceVersion for the provided list is too old"],
-    ["watch stream failed: ", "code: 410"],
-    ["watch stream failed: ", "status=410"],
-    ["watch stream failed: ", 'reason: "Expired"'],
+    ["watch stream failed: ApiError: ", "code: 410"],
+    ["watch stream failed: ApiError: ", "status=410"],
+    ["watch stream failed: ApiError: ", 'reason: "Expired"'],
     ["Failed to watch *v1.Widget: ", "context canceled"],
     ["Failed to update lock: ", "the object has been modified"],
     ["Failed to update lock: ", "context canceled"],

@@ -2,9 +2,31 @@ import { describe, expect, it } from "vitest";
 import { clientErrorsIn, signatureOf } from "../../../src/monitor/logs/client-errors/client-errors.ts";
 import { FAST_FILTER, OBSTACLES, SIGNATURES } from "../../../src/monitor/logs/client-errors/signatures.ts";
 
+/** An innocent text has so many characters in a row in common with the example. */
+const SHARED_LENGTH = 10;
+const FORMATS: readonly (readonly [string, (text: string) => string])[] = [
+  ["plain text", (text) => text],
+  ["klog", (text) => `E0310 11:59:00.000000 1 main.go:1] ${text}`],
+  ["JSON", (msg) => json({ msg })],
+];
+
 describe.each(SIGNATURES)("the signature $pattern", (row) => {
   it("decides its example", () => {
     expect(signatureOf(row.example)).toBe(row);
+  });
+
+  it("does not match its innocent text", () => {
+    expect(signatureOf(row.innocent)).not.toBe(row);
+  });
+
+  it("has an innocent text that is close to its example", () => {
+    const starts = Array.from({ length: row.example.length - SHARED_LENGTH + 1 }, (_, start) => start);
+    expect(starts.some((start) => row.innocent.includes(row.example.slice(start, start + SHARED_LENGTH)))).toBe(true);
+  });
+
+  it.each(FORMATS)("leaves its innocent text to no other signature of a client, in %s", (_, format) => {
+    const errors = errorsIn(format(row.innocent));
+    expect(errors.filter(({ activity, isClaim }) => activity !== "other" && !isClaim)).toEqual([]);
   });
 
   it("passes the fast filter inside JSON and after a prefix", () => {

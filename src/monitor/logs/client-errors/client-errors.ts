@@ -62,8 +62,6 @@ const MAX_KEPT = 40;
 const REPEATED_STATUS = / Received status: Status\(.*|, \{'kind': 'Status'.*| \((?:Status|ErrorResponse) \{ status: .*/;
 const QUOTATION = /"(?:[^"\\]|\\.)*"|(?<!\w)'[^']*'/g;
 
-/** Matches a watch of something else than Kubernetes, such as a bucket or a key. client-go names a Go type here. */
-const OTHER_WATCH = /Failed to watch [A-Za-z]+[ :]/;
 /** For these activities, quoted text is not searched, because a client reports them in its own words. */
 const OF_CLIENT: ReadonlySet<ClientActivity> = new Set(["watch", "lease", "panic", "throttled"]);
 
@@ -110,10 +108,11 @@ function matchSignature({ subject, level, line, values }: LogEntry, parts: reado
   const unquoted = parts.map((part) => part.replaceAll(QUOTATION, "")).join(": ");
   // A refusal in another field may be part of a printed object, so it counts only for the object that the line names.
   const texts = subject === undefined ? parts : [...parts, ...values];
-  const row = SIGNATURES.find(({ activity, pattern, needs }) => {
+  const row = SIGNATURES.find(({ activity, pattern, mark, needs }) => {
     if (needs === "level") return (level === "error" || level === "fatal") && pattern.test(line);
     if (needs === "refusal") return texts.some((part) => pattern.test(part) && refusalIn(part));
     if (!pattern.test(OF_CLIENT.has(activity) ? unquoted : words)) return false;
+    if (mark && !mark.test(`${line} ${words}`)) return false;
     return needs !== "object" || subject !== undefined;
   });
   return row?.except?.pattern.test(`${line} ${words}`) ? undefined : row;
@@ -180,8 +179,7 @@ function quoteOf({ text, exceptions }: LogEntry): string {
 }
 
 function mayBeOfOtherService(words: string, activity: ClientActivity): boolean {
-  const isOfClient = activity !== "request" && !OTHER_WATCH.test(words);
-  return !isOfClient && !TOKEN_REJECTED.some(({ pattern }) => pattern.test(words));
+  return activity === "request" && !TOKEN_REJECTED.some(({ pattern }) => pattern.test(words));
 }
 
 /** Whether an error is only quoted. The API server's own quotes are escaped only in a quotation, or in the JSON of its Status. */

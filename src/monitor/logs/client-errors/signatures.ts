@@ -1,4 +1,6 @@
-// The patterns with which Kubernetes clients log that they cannot work. This table alone decides which lines of a log count as errors.
+// The lines with which Kubernetes clients log that they cannot work. This table alone decides what counts as an error.
+// Any program may use a client's words, so each row needs the whole form of the client's line: its message to the end,
+// with the Lease, type or URL that it names. If a client has these in fields, the row has a `mark`.
 import { COLLECTION_NOT_FOUND } from "../../profiles/index.ts";
 
 /**
@@ -26,6 +28,10 @@ export interface Signature {
   readonly pattern: RegExp;
   /** A line that this row must decide. */
   readonly example: string;
+  /** A line with some of the same words, about something else. This row must not match it. */
+  readonly innocent: string;
+  /** What only the client has in such a line, such as one of its fields. Searches the whole line. */
+  readonly mark?: RegExp;
   /** A line that also matches this is routine, and no error. */
   readonly except?: RoutinePattern;
   /** What the line must have besides the words: a refusal that `refusalIn` reads, the name of an object, or the level of an error. */
@@ -63,11 +69,29 @@ const DISCOVERY: RoutinePattern = {
   example: ", request: GET:https://10.0.0.1/apis?timeout=32s",
 };
 
-type SignatureRow = readonly [pattern: RegExp, example: string, more?: Partial<Signature>];
+type SignatureRow = readonly [pattern: RegExp, example: string, innocent: string, more?: Partial<Signature>];
 
-function rows(common: Omit<Signature, "pattern" | "example">, all: readonly SignatureRow[]): readonly Signature[] {
-  return all.map(([pattern, example, more]) => ({ ...common, pattern, example, ...more }));
+function rows(
+  common: Omit<Signature, "pattern" | "example" | "innocent">,
+  all: readonly SignatureRow[],
+): readonly Signature[] {
+  return all.map(([pattern, example, innocent, more]) => ({ ...common, pattern, example, innocent, ...more }));
 }
+
+/** The message ends with the pattern. Its error or its fields may follow, but no further word or path. */
+function whole({ source }: RegExp): RegExp {
+  return new RegExp(String.raw`(?:${source})(?![\w/-]|\.\w| +[\w/][\w./-]{0,300}(?![\w./=-]))`);
+}
+
+/** Matches the name of a field in the formats of klog, logfmt, JSON and Node's console. */
+function field(name: string): string {
+  return String.raw`\b${name}=|"${name}":|[{,] ${name}: `;
+}
+
+/** client-go names its file in the formats of klog, and has a field in any structured format. */
+const OF_ELECTION = new RegExp(String.raw`\bleaderelection\.go:\d|${field("lock")}`);
+/** The refusal of a list or a watch also shows that the line is about Kubernetes. */
+const OF_REFLECTOR = new RegExp(String.raw`\breflector\.go:\d|${field("reflector")}| cannot (?:list|watch) resource `);
 
 const LASTING = { isLasting: true } as const;
 const RECOVERY = { isRecovery: true } as const;
@@ -75,98 +99,214 @@ const RECOVERY = { isRecovery: true } as const;
 // prettier-ignore
 const LEASES = rows({ activity: "lease", except: CONFLICT }, [
   // Our library
-  [/Cannot read or write lease|Lost lease/, "Cannot read or write lease"],
+  [whole(/Cannot read or write lease/), "Cannot read or write lease",
+    "Cannot read or write lease file /var/lib/dhcp/leases"],
+  [whole(/Lost lease/), "Lost lease lease=ops/widgets identity=op-1",
+    "Lost lease job=7", { mark: new RegExp(field("identity")) }],
   // client-go and controller-runtime
-  [/[Ss]uccessfully acquired lease/, "successfully acquired lease ops/widgets", RECOVERY],
-  [/[Ff]ailed to renew lease|leader ?election lost/, "failed to renew lease ops/widgets: timed out"],
-  [/[Ff]ailed to update (?:lock|lease)(?! optimistically)/, "Failed to update lock: i/o timeout"],
-  [/[Ee]rror (?:retrieving|initially creating) (?:resource|lease|leader election) (?:lock|record)/, "error retrieving resource lock ops/widget-reconciler: i/o timeout"],
+  [whole(/[Ss]uccessfully acquired lease [a-z\d-]{1,63}\/[\w.-]{1,253}/), "successfully acquired lease ops/widgets",
+    "successfully acquired lease database/creds/app/x7", RECOVERY],
+  [whole(/[Ss]uccessfully acquired lease/), '"Successfully acquired lease" lock="ops/widgets"',
+    '"Successfully acquired lease" shard="7"', { ...RECOVERY, mark: OF_ELECTION }],
+  [whole(/[Ff]ailed to renew lease [a-z\d-]{1,63}\/[\w.-]{1,253}/), "failed to renew lease ops/widgets: timed out",
+    "failed to renew lease of the database password: timed out"],
+  [whole(/[Ff]ailed to (?:renew|update) lease/), '"Failed to renew lease" lock="ops/widgets" err="timed out"',
+    '"Failed to renew lease" secret="database/app" err="timed out"', { mark: OF_ELECTION }],
+  [whole(/leader ?election lost/), "problem running manager: leader election lost",
+    "leader election lost for partition 3 of the topic orders"],
+  [whole(/Failed to update lock/), "Failed to update lock: i/o timeout",
+    "Failed to update lock file /data/index.lock: i/o timeout"],
+  [whole(/[Ee]rror retrieving (?:resource|lease) lock(?: [\w-]{0,63}\/[\w.-]{1,253})?/),
+    "error retrieving resource lock ops/widget-reconciler: i/o timeout",
+    "error retrieving resource lock of the storage account: i/o timeout"],
+  [whole(/[Ee]rror initially creating (?:leader election record|lease lock)/),
+    "error initially creating leader election record: i/o timeout",
+    "error initially creating leader election record in ZooKeeper: i/o timeout"],
   // fabric8 and the Java Operator SDK
-  [/Exception occurred while (?:acquiring|renewing) lock|Exception during leader election/, "Exception during leader election"],
-  [/No permission to lease resource|Stopped leading for identity/, "Stopped leading for identity: op-1. Exiting."],
+  [/Exception occurred while acquiring lock/, "Exception occurred while acquiring lock 'LeaseLock: ops - widgets (op-1)'",
+    "Exception occurred while acquiring lock 'orders'", { mark: /\b(?:Lease|ConfigMap)Lock: / }],
+  [/Exception occurred while renewing lock: /, "Exception occurred while renewing lock: timeout",
+    "Exception occurred while renewing lock of message 7: timeout"],
+  [whole(/Exception during leader election/), "Exception during leader election",
+    "Exception during leader election of the brokers"],
+  [whole(/No permission to lease resource/), "No permission to lease resource.",
+    "No permission to lease resource gpu-7"],
+  [/Stopped leading for identity: /, "Stopped leading for identity: op-1. Exiting.",
+    "Stopped leading for identity provider sync"],
   // Kopf
-  [/Peering keep-alive for \S+ has failed/, "Peering keep-alive for default@shop has failed: timeout", LASTING],
+  [whole(/Peering keep-alive for \S+ has failed/), "Peering keep-alive for default@shop has failed: timeout",
+    "Peering keep-alive for 10.0.0.9 has failed twice", LASTING],
 ]);
+
+/** client-go names a type of Go, or the group, version and kind. */
+const TYPE_OF_REFLECTOR = /\*\w+\.[A-Z]\w*|[\w.-]{0,253}\/v\d\w*, (?:Kind|Resource)=\w+|<unspecified>/.source;
+/** fabric8 names the path of a collection. */
+const COLLECTION = /(?:[\w.-]{1,253}\/)?v\d\w*\/[\w./-]{1,400}/.source;
+/** Kopf counts its attempts. */
+const KOPF_ATTEMPT = /Request attempt #\S{1,20} failed[^:]{0,80}: /.source;
 
 // prettier-ignore
 const WATCHES = rows({ activity: "watch", except: RELIST }, [
   // Our library
-  [/Watching resource types again/, "Watching resource types again", RECOVERY],
-  [/Cannot watch resource types/, "Cannot watch resource types", LASTING],
+  [whole(/Watching resource types again/), "Watching resource types again",
+    "Watching resource types again is not needed", RECOVERY],
+  [whole(/Cannot watch resource types/), "Cannot watch resource types",
+    "Cannot watch resource types of the cloud account", LASTING],
   // client-go and controller-runtime
-  [/Failed to watch\b|[Ff]ailed to list \*\w/, "Failed to watch *v1.Widget: EOF"],
-  [/timed out waiting for caches? to (?:be )?sync|[Uu]nable to sync caches/, "unable to sync caches for widget"],
-  [/[Ff]ailed to wait for [\w -]{0,80}caches? to sync/, "failed to wait for widget caches to sync"],
-  [/if kind is a CRD, it should be installed|failed to get informer from cache/, "failed to get informer from cache"],
+  [new RegExp(`Failed to watch (?:${TYPE_OF_REFLECTOR})`), "Failed to watch *v1.Widget: EOF",
+    "Failed to watch directory /etc/plugins: EOF"],
+  [whole(/Failed to watch|\.go:\d+: Failed to watch [^:]{1,300}/),
+    '"Failed to watch" err="EOF" reflector="informers.go:108"',
+    '"Failed to watch" err="EOF" path="/etc/plugins"', { mark: OF_REFLECTOR }],
+  [/[Ff]ailed to list \*\w+\.[A-Z]/, "failed to list *v1.Widget: EOF",
+    "failed to list *all* buckets: EOF"],
+  [whole(/timed out waiting for caches? to (?:be synced|sync)(?: for [^:]{1,300})?/),
+    "timed out waiting for cache to be synced for Kind *v1.Widget",
+    "timed out waiting for cache to sync with the CDN"],
+  [whole(/[Uu]nable to sync caches(?: for [^:]{1,300})?/), "unable to sync caches for widget",
+    "unable to sync caches with the CDN"],
+  [whole(/[Ff]ailed to wait for [\w -]{0,80}caches? to sync(?: kind source| \S{1,200}(?=: ))?/),
+    "failed to wait for widget caches to sync",
+    "failed to wait for DNS caches to sync their zones"],
+  [/if kind is a CRD, it should be installed/, "if kind is a CRD, it should be installed before calling Start",
+    "if kind is a CRD, it is exported first"],
+  [whole(/failed to get informer from cache/), "failed to get informer from cache",
+    "failed to get informer from cache of news sources"],
   // fabric8, the Java Operator SDK and the official Java client
-  [/[Ww]atch failed for \S+, will stop|Fatal error in informer/, "listSyncAndWatch failed for example.com/v1/widgets, will stop", LASTING],
-  [/[Ww]atch failed for \S+, will retry|listSyncAndWatch failed for/, "watch failed for example.com/v1/widgets, will retry"],
-  [/Informer startup error|Couldn't start informer for/, "Informer startup error. Will periodically retry."],
-  [/Reflector loop failed|[Ww]atch connection (?:error|get exception)/, "Watch connection error received 3 times"],
-  // kube-rs
-  [/failed to perform initial object list|failed to start watching object/, "failed to start watching object: invalid peer certificate: Expired"],
-  [/watch stream failed|during watch: /, "watch stream failed: connection reset"],
-  [/watch(?:er| list| initlist|er watchevent) error (?:with )?403/, "watch initlist error with 403: Api"],
-  [/\b(?:InitialListFailed|WatchStartFailed|WatchFailed)\b/, "QueueError(InitialListFailed(Api))"],
+  [new RegExp(`[Ww]atch failed for ${COLLECTION}, will stop`),
+    "listSyncAndWatch failed for example.com/v1/widgets, will stop",
+    "watch failed for /etc/plugins, will stop", LASTING],
+  [whole(/Fatal error in informer/), "Fatal error in informer: widgets. Stopping the operator",
+    "Fatal error in informer plugin for the newsletter", LASTING],
+  [new RegExp(`[Ww]atch failed for ${COLLECTION}, will retry|listSyncAndWatch failed for`),
+    "watch failed for example.com/v1/widgets, will retry",
+    "watch failed for /etc/plugins, will retry"],
+  [whole(/Informer startup error|Couldn't start informer for \S+ resources/),
+    "Informer startup error. Will periodically retry.",
+    "Informer startup error count is 0"],
+  [/#Reflector loop failed|Watch connection error received \d|#Watch connection get exception/,
+    "Watch connection error received 3 times",
+    "Watch connection error from ZooKeeper"],
+  // kube-rs, which continues with the error of its client
+  [/(?:failed to (?:perform initial object list|start watching object)|watch stream failed): (?:\w*Error\b|(?:auth|\w+ tls) error)/,
+    "failed to start watching object: ServiceError: invalid peer certificate: Expired",
+    "watch stream failed: rpc error: failed to start watching object /config"],
+  [/error returned by apiserver during watch: /, "error returned by apiserver during watch: InternalError",
+    "error returned by etcd during watch: InternalError"],
+  [/watch(?:er| list| initlist|er watchevent) error (?:with )?403: (?:Api|ErrorResponse|Status)\b/,
+    "watch initlist error with 403: Api",
+    "bucket watcher error with 403: AccessDenied"],
+  [/\b(?:InitialListFailed|WatchStartFailed|WatchFailed)\(/, "QueueError(InitialListFailed(Api))",
+    "the mailbox is in the state InitialListFailed"],
   // Kopf
-  [/[Ww]atcher for \S+ has failed/, "Watcher for widgets.v1.example.com@none has failed: timeout", LASTING],
-  [/Request attempt .{0,60}failed.{0,400}[?&]watch=true/, "Request attempt #1/9 failed; will retry: GET https://10.0.0.1/api/v1/pods?watch=true -> TimeoutError()"],
-  [/Unresolved resources cannot be served/, "Unresolved resources cannot be served (try creating their CRDs): widgets"],
+  [/[Ww]atcher for [\w.-]{1,400}@\S{1,63} has failed/, "Watcher for widgets.v1.example.com@none has failed: timeout",
+    "Watcher for /etc/plugins has failed: timeout", LASTING],
+  [new RegExp(String.raw`${KOPF_ATTEMPT}GET \S{1,400}[?&]watch=true`),
+    "Request attempt #1/9 failed; will retry: GET https://10.0.0.1/api/v1/pods?watch=true -> TimeoutError()",
+    "Request attempt 1 failed: GET https://tv.example.com/shows?watch=true -> TimeoutError()"],
+  [/Unresolved resources cannot be served \(try creating their CRDs\)/,
+    "Unresolved resources cannot be served (try creating their CRDs): widgets",
+    "Unresolved resources cannot be served: logo.png"],
   // KubeOps
-  [/exited unexpectedly and stopped watching/, "The watcher exited unexpectedly and stopped watching", LASTING],
-  [/error while watching the resource/, "There was an error while watching the resource Widget"],
+  [/watch loop for \S* exited unexpectedly and stopped watching/,
+    "The watch loop for Widget exited unexpectedly and stopped watching.",
+    "The reloader exited unexpectedly and stopped watching.", LASTING],
+  [whole(/There was an error while watching the resource(?: [A-Z]\w*)?/),
+    "There was an error while watching the resource Widget",
+    "There was an error while watching the resource folder"],
   // The clients for Java and Python
-  [COLLECTION_NOT_FOUND, "GET at: https://10.0.0.1/apis/example.com/v1/widgets. Message: Not Found."],
+  [COLLECTION_NOT_FOUND, "GET at: https://10.0.0.1/apis/example.com/v1/widgets. Message: Not Found.",
+    "GET at: https://10.0.0.1/apis/example.com/v1/widgets/a. Message: Not Found."],
 ]);
 
 // prettier-ignore
 const PROCESS: readonly Signature[] = [
   ...rows({ activity: "panic" }, [
-    [/Observed a panic|^(?:Reconciler error: )?panic: /, "Observed a panic: runtime error"],
-    [/http2?: panic serving/, "http: panic serving 10.0.0.7:51234: runtime error", { isUnrelated: true }],
-    [/^thread .{0,40}panicked at/, "thread 'tokio-runtime-worker' panicked at src/main.rs:9:5"],
+    [whole(/Observed a panic(?: in (?:reconciler|webhook))?/), "Observed a panic: runtime error",
+      "Observed a panic button in room 7"],
+    [/^(?:Reconciler error: )?panic: /, "panic: runtime error",
+      "loaded the guide to panic: runtime errors"],
+    [/http2?: panic serving \S+: /, "http: panic serving 10.0.0.7:51234: runtime error",
+      "http: panic serving is handled by the middleware", { isUnrelated: true }],
+    [/^thread (?:'[^']{0,80}')? (?:\(\d+\) )?panicked at/, "thread 'tokio-runtime-worker' panicked at src/main.rs:9:5",
+      "thread about users who panicked at the outage"],
   ]),
   ...rows({ activity: "throttled", except: DISCOVERY }, [
-    [/client-side throttling|Throttling request took|Waited before sending request/, "Waited for 2s due to client-side throttling"],
+    [/Waited for \S+ due to client-side throttling/, "Waited for 2s due to client-side throttling",
+      "the upload is slow due to client-side throttling"],
+    [/Throttling request took \S+, request: /, "Throttling request took 2s, request: GET:https://10.0.0.1/api/v1/pods",
+      "Throttling request took 2s for the billing API"],
+    [whole(/Waited before sending request/), '"Waited before sending request" delay="1.1s"',
+      "Waited before sending request to billing"],
   ]),
 ];
 
 /** A rejected token. For pods/log, the same words mean that the kubelet rejects the API server. */
-const NO_TOKEN = /asked for the client to provide credentials(?! \( pods\/log)|Ran out of valid credentials/;
+const NO_TOKEN = whole(/asked for the client to provide credentials(?! \( pods\/log)|Ran out of valid credentials/);
 const TOO_MANY_REQUESTS = /the server has received too many requests|Too many requests, please try again later/;
-const INVALID = / is invalid: (?<=\b[A-Z][\w.-]{1,300} \\*"[^"]{1,253}" is invalid: )|: field not declared in schema/;
+/** The clients for Java, Python and Rust repeat the body of a response in an error of their own. */
+const OF_CLIENT_ERROR =
+  /Failure executing: |\bApi(?:Error: |Exception\b|\()|\bAPI\w*Error\b|kubernetes\.client\.|Request attempt #/;
+const INVALID =
+  / is invalid: (?<=\b[A-Z][\w.-]{1,300} \\*"[^"]{1,253}" is invalid: )\S{0,400}: |: field not declared in schema/;
 /** Only the program writes a status, so no user is at fault. */
 const INVALID_STATUS = /" is invalid: \[?status\.|\.status\.\S{1,200}: field not declared in schema/;
 
 /** Any service may answer 401. Only these show that the API server has: its Status, or the words of a Kubernetes client. */
 // prettier-ignore
 export const TOKEN_REJECTED: readonly Signature[] = rows({ activity: "request" }, [
-  [/\bstatus\W{1,9}(?:Some\()?Failure\b.*\breason\W{1,9}Unauthorized/, '(401) {"status":"Failure","reason":"Unauthorized"}'],
-  [/\breason\W{1,9}Unauthorized.*\bstatus\W{1,9}(?:Some\()?Failure\b/, "Status(reason=Unauthorized, status=Failure)"],
-  [/APIUnauthorizedError|\bkubernetes\.client\.[\w.]{0,40}Exception: .{0,400}Unauthorized/, "APIUnauthorizedError('Unauthorized')"],
-  [/Failure executing: \w+ at: \S+ Message: Unauthorized/, "Failure executing: GET at: https://10.0.0.1/api. Message: Unauthorized."],
-  [NO_TOKEN, "the server has asked for the client to provide credentials"],
+  [/\bstatus\W{1,9}(?:Some\()?Failure\b.*\breason\W{1,9}Unauthorized/, '(401) {"status":"Failure","reason":"Unauthorized"}',
+    '(401) {"status":"error","reason":"Unauthorized"}'],
+  [/\breason\W{1,9}Unauthorized.*\bstatus\W{1,9}(?:Some\()?Failure\b/, "Status(reason=Unauthorized, status=Failure)",
+    "Payment(reason=Unauthorized, status=Declined)"],
+  [/\bAPIUnauthorizedError|\bkubernetes\.client\.[\w.]{0,40}Exception: .{0,400}Unauthorized/,
+    "APIUnauthorizedError('Unauthorized')",
+    "BillingAPIUnauthorizedError('Unauthorized')"],
+  [/Failure executing: \w+ at: \S+ Message: Unauthorized/,
+    "Failure executing: GET at: https://10.0.0.1/api. Message: Unauthorized.",
+    "Failure executing: the query. Message: Unauthorized."],
+  [NO_TOKEN, "the server has asked for the client to provide credentials",
+    "the proxy has asked for the client to provide credentials for the registry"],
 ]);
 
 // prettier-ignore
 const REQUESTS: readonly Signature[] = [
   ...rows({ activity: "request", needs: "refusal", except: CANCELED }, [
-    [/ cannot \w+ resource /, 'User "system:serviceaccount:ops:op" cannot create resource "pods" in API group ""'],
-    [/cannot set blockOwnerDeletion|attempting to grant RBAC permissions/, 'pods "a" is forbidden: cannot set blockOwnerDeletion'],
-    [/failed calling webhook|conversion webhook for/, 'failed calling webhook "check.example.com": EOF'],
-    [/could not find the requested resource|no matches for kind|not_found/, 'no matches for kind "Gadget" in version "example.com/v1"'],
+    [/ cannot \w+ resource /, 'User "system:serviceaccount:ops:op" cannot create resource "pods" in API group ""',
+      'User "alice" cannot create resource "bucket" in project "shop"'],
+    [/cannot set blockOwnerDeletion|attempting to grant RBAC permissions/,
+      'pods "a" is forbidden: cannot set blockOwnerDeletion',
+      "we cannot set blockOwnerDeletion here, so the child gets a label"],
+    [/failed calling webhook|conversion webhook for/, 'failed calling webhook "check.example.com": EOF',
+      "failed calling webhook of the chat room: EOF"],
+    [/could not find the requested resource|no matches for kind|not_found/,
+      'no matches for kind "Gadget" in version "example.com/v1"',
+      'no matches for kind "Gadget" in the catalog'],
   ]),
   ...TOKEN_REJECTED,
   ...rows({ activity: "request" }, [
     // A 401 that may be one of the API server, for which client-go has only the bare word
-    [/^[^:]*: Unauthorized$|Message: Unauthorized|reason\W{1,6}Unauthorized/, "cannot update status: Unauthorized"],
-    [TOO_MANY_REQUESTS, "the server has received too many requests"],
-    [INVALID, 'Widget.example.com "a" is invalid: status.size: Required value'],
+    [/^[^:]*: Unauthorized$|Message: Unauthorized|reason\W{1,6}Unauthorized/, "cannot update status: Unauthorized",
+      "cannot update status: Unauthorized users are listed first"],
+    [whole(/the server has received too many requests(?: and has asked us to try again later)?/),
+      "the server has received too many requests and has asked us to try again later",
+      "the server has received too many requests for invoices"],
+    [/Too many requests, please try again later/, "ApiError: Too many requests, please try again later.",
+      "billing: Too many requests, please try again later.", { mark: OF_CLIENT_ERROR }],
+    [INVALID, 'Widget.example.com "a" is invalid: status.size: Required value',
+      'Coupon "a" is invalid: it has expired'],
     // No connection: Kopf, the official Python client, kube-rs and fabric8
-    [/Request attempt .{0,500}\b(?:ClientConnector\w*|ConnectionTimeout|Timeout)Error\(/, "Request attempt #1/9 failed; will retry: PATCH https://10.0.0.1/api/v1/namespaces/a -> ClientConnectorError(113)"],
-    [/Max retries exceeded with url: \/(?:apis\/[\w.-]{1,253}\/v\d|api\/v1\/namespaces)/, "Max retries exceeded with url: /apis/apps/v1/deployments (Failed to establish a new connection)"],
-    [/(?:ServiceError:|failed with error) client error \(Connect\)/, "ServiceError: client error (Connect)"],
-    [/KubernetesClientException: .{0,900}\b(?:Connect|ConnectTimeout|UnknownHost|NoRouteToHost|SSLHandshake)Exception/, "KubernetesClientException: Operation: [get] failed.: java.net.ConnectException"],
+    [new RegExp(String.raw`${KOPF_ATTEMPT}.{0,500}\b(?:ClientConnector\w*|ConnectionTimeout|Timeout)Error\(`),
+      "Request attempt #1/9 failed; will retry: PATCH https://10.0.0.1/api/v1/namespaces/a -> ClientConnectorError(113)",
+      "Request attempt 1 to billing -> ClientConnectorError(113)"],
+    [/Max retries exceeded with url: \/(?:apis\/[\w.-]{1,253}\/v\d|api\/v1\/namespaces)/,
+      "Max retries exceeded with url: /apis/apps/v1/deployments (Failed to establish a new connection)",
+      "Max retries exceeded with url: /api/v1/query (Failed to establish a new connection)"],
+    [/(?:ServiceError:|failed with error) client error \(Connect\)/, "ServiceError: client error (Connect)",
+      "error sending request to billing: client error (Connect)"],
+    [/KubernetesClientException: .{0,900}\b(?:Connect|ConnectTimeout|UnknownHost|NoRouteToHost|SSLHandshake)Exception/,
+      "KubernetesClientException: Operation: [get] failed.: java.net.ConnectException",
+      "BillingClientException: Operation: [get] failed.: java.net.ConnectException"],
   ]),
 ];
 
@@ -174,16 +314,24 @@ const REQUESTS: readonly Signature[] = [
 // prettier-ignore
 export const FAILED_RECONCILES: readonly Signature[] = rows({ activity: "reconcile", except: CONFLICT, needs: "object" }, [
   // controller-runtime
-  [/Reconciler error/, '"Reconciler error" err="no such size" namespace="shop" name="a"'],
+  [/Reconciler error/, '"Reconciler error" err="no such size" namespace="shop" name="a"',
+    '"Reconciler errors are counted" controller="widget"'],
   // Kopf
-  [/failed (?:with an exception|temporarily|permanently)|due to an unexpected error/, "[ERROR] [shop/a] Handler 'create' failed permanently: no such size"],
+  [/failed (?:with an exception|temporarily|permanently)|due to an unexpected error/,
+    "[ERROR] [shop/a] Handler 'create' failed permanently: no such size",
+    "[INFO] The delivery to the mailbox failed permanently"],
   // The Java Operator SDK
-  [/[Ee]rror during event processing|Exhausted retries for scope/, "Uncaught error during event processing ResourceID{name='a', namespace='shop'}"],
+  [/[Ee]rror during event processing|Exhausted retries for scope/,
+    "Uncaught error during event processing ResourceID{name='a', namespace='shop'}",
+    "Uncaught error during event processing of the topic orders"],
   // kube-rs, whose programs choose their own words
-  [/(?<![\w./-])[Rr]econcil\w+ (?:for object \S+ )?(?:failed|error)|(?:[Ff]ailed|[Uu]nable) to reconcile/, "reconciler for object Widget.v1.example.com/a.shop failed: no such size"],
+  [/(?<![\w./-])[Rr]econcil\w+ (?:for object \S+ )?(?:failed|error)|(?:[Ff]ailed|[Uu]nable) to reconcile/,
+    "reconciler for object Widget.v1.example.com/a.shop failed: no such size",
+    "the reconciler for object storage has not failed"],
 ]);
 
 /** All signatures. The first that matches a line counts. */
+// prettier-ignore
 export const SIGNATURES: readonly Signature[] = [
   ...LEASES,
   ...WATCHES,
@@ -192,7 +340,8 @@ export const SIGNATURES: readonly Signature[] = [
   ...FAILED_RECONCILES,
   // A healthy log is full of these, so they raise nothing.
   ...rows({ activity: "other", except: CONFLICT, needs: "level", isUnrelated: true }, [
-    [/error|fail|exception/i, "ERROR cannot send the report: billing has failed"],
+    [/error|fail|exception/i, "ERROR cannot send the report: billing has failed",
+      "INFO sent the report: nothing has failed"],
   ]),
 ];
 
