@@ -1,12 +1,13 @@
 import type { Clock, Transport } from "../runtime/base/index.ts";
+import { isOfKubernetes } from "../runtime/kube/index.ts";
 import { parsePath, type TrialCluster, typeName } from "../race/trial/index.ts";
 import { EmbeddedCluster } from "./embedded-cluster.ts";
 import { builtInResources } from "./resources/built-in.ts";
 import type { ResourceDefinition } from "./storage/served-resource.ts";
 
-/** The groups of kube-apiserver. Others with `k8s.io`, such as that of the Gateway API, come from CRDs. */
-const BUILT_IN_GROUP =
-  /^(?:[a-z]*|(?:admissionregistration|apiextensions|certificates|discovery|networking|node|rbac\.authorization|resource|scheduling|storage)\.k8s\.io)$/;
+/** A program can do its work if a type of these built-in groups is missing, such as the review of a token. */
+const OPTIONAL_GROUP =
+  /^(?:apiregistration|.+\.apiserver|auth(?:entication|orization)|coordination|events|storagemigration)\.k8s\.io$/;
 
 /** How controller-runtime reports a type that discovery lacks. It then sends no request. */
 const NO_MATCH = /no matches for kind \\?"(\w+)\\?" in (?:version|group) \\?"(?:([\w.-]+)\/)?v\w+\\?"/;
@@ -29,7 +30,7 @@ export async function openEmbedded(types: readonly ResourceDefinition[], clock: 
       const type = typeName(path);
       const isServed = builtInResources.some(({ id }) => id === type);
       if (response.status === 415) lacking ??= `${type} in the format ${request.headers["content-type"]}`;
-      if (response.status === 404 && !isServed && BUILT_IN_GROUP.test(path.group)) lacking ??= type;
+      if (response.status === 404 && !isServed && isNeededBuiltIn(path.group)) lacking ??= type;
       return response;
     },
     close: () => inner.close(),
@@ -45,7 +46,11 @@ export async function openEmbedded(types: readonly ResourceDefinition[], clock: 
 
 function builtInTypeMissedIn(log: string): string | undefined {
   const [, kind, groupOfKind = ""] = NO_MATCH.exec(log) ?? [];
-  if (kind !== undefined && BUILT_IN_GROUP.test(groupOfKind)) return kind;
+  if (kind !== undefined && isNeededBuiltIn(groupOfKind)) return kind;
   const [, group] = NO_GROUP.exec(log) ?? [];
-  return group !== undefined && BUILT_IN_GROUP.test(group) ? `the API group ${group}` : undefined;
+  return group !== undefined && isNeededBuiltIn(group) ? `the API group ${group}` : undefined;
+}
+
+function isNeededBuiltIn(group: string): boolean {
+  return isOfKubernetes(group) && !OPTIONAL_GROUP.test(group);
 }

@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
+import { isOfKubernetes } from "../../src/runtime/kube/index.ts";
 import type { DoctorResult } from "../../src/monitor/doctor/index.ts";
-import { isBuiltIn } from "../../src/monitor/objects/index.ts";
 import {
   type ClusterAccess,
   clusterTools,
@@ -82,7 +82,7 @@ describeReal("deploy/stalewatch.yaml on a cluster with RBAC", clusterTools, () =
     for (const { path, rules } of roles) {
       for (const [index, rule] of rules.entries()) {
         // A custom resource is needed only if it is installed.
-        if (rule.apiGroups?.some((group) => !isBuiltIn(group))) continue;
+        if (rule.apiGroups?.some((group) => !isOfKubernetes(group))) continue;
         for (const verb of rule.verbs) {
           const less = rules.with(index, { ...rule, verbs: rule.verbs.filter((other) => other !== verb) });
           await access.raw.patch(path, { rules: less.filter(({ verbs }) => verbs.length > 0) });

@@ -86,14 +86,7 @@ export {
 export { hasUnreadPods, isExplainedByStatus, listPods, podLabelOf, podSelectorOf } from "./job/manual-selector.ts";
 export { firstDue, missedFrom, OVERDUE_AFTER_MS, type OverdueRun, overdueRun } from "./cronjob/overdue-run.ts";
 export { ownerSchedule } from "./owners/fields.ts";
-export {
-  isBuiltIn,
-  MAX_DISCOVERED_TYPES,
-  type OwnerType,
-  ownerTypeOf,
-  typeKey,
-  typeOfOwner,
-} from "./owners/owner-type.ts";
+export { MAX_DISCOVERED_TYPES, type OwnerType, ownerTypeOf, typeKey, typeOfOwner } from "./owners/owner-type.ts";
 export { inOtherCase, ownerTypesOf } from "./owners/spelling.ts";
 export {
   conditionSince,

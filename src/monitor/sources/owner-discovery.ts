@@ -27,6 +27,8 @@ export interface OwnerDiscoveryOptions {
   readonly namespace: string | undefined;
   /** Types that are evaluated anyway. */
   readonly known: readonly OwnerRules[];
+  /** Whether another cache of the type has the name that its own would get. Defaults to never. */
+  readonly isCacheNameTaken?: (type: DiscoveredResource) => boolean;
   /** Called once for each type that can be evaluated. */
   readonly onFound: (rules: OwnerRules) => void;
   readonly env: { readonly clock: Clock; readonly log: Log };
@@ -145,6 +147,9 @@ export class OwnerDiscovery {
     }
     if (!found.namespaced && namespace !== undefined) {
       return "it is cluster-scoped, and its Jobs may be in namespaces that are not watched";
+    }
+    if (this.#options.isCacheNameTaken?.(found)) {
+      return "its cache would have the same name as that of --watch-resource: name the type in a file for --owners";
     }
     const { group, resource } = found;
     const verbs = await deniedVerbs(client, { group, resource, verbs: ["list", "watch"], namespace }, signal);

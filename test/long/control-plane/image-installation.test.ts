@@ -2,10 +2,10 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Agent, request } from "undici";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
+import { isOfKubernetes } from "../../../src/runtime/kube/index.ts";
 import type { CacheView } from "../../../src/runtime/status/index.ts";
 import type { JobsAnswer } from "../../../src/monitor/jobs/index.ts";
 import { builtInProfiles } from "../../../src/monitor/profiles/index.ts";
-import { isBuiltIn } from "../../../src/monitor/objects/index.ts";
 import type { DoctorResult } from "../../../src/monitor/doctor/index.ts";
 import { CHART, helm, installOperatorCrds, kubectl, MONITORING } from "../../real/chart/tools.ts";
 import {
@@ -30,7 +30,7 @@ const SCRAPED = "--set=monitoring.enabled=true,prometheus.namespace=default,prom
 const CACHED = ["jobs", "cronjobs", "pods", "leases", "workloads"];
 const LOOKED_UP = ["events", "nodes"];
 /** Their types are needed only if they are installed, and this cluster has none. */
-const UNINSTALLED_GROUPS = new Set(builtInProfiles.map(({ group }) => group).filter((group) => !isBuiltIn(group)));
+const UNINSTALLED_GROUPS = new Set(builtInProfiles.map(({ group }) => group).filter((group) => !isOfKubernetes(group)));
 /** Doctor lists them only if a Prometheus evaluates the rules. The suite `notification` has one. */
 const ROUTES = "alertmanagerconfigs";
 

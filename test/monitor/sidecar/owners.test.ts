@@ -209,6 +209,29 @@ describe("a discovered owner type", () => {
   });
 });
 
+describe("a custom owner type below k8s.io", () => {
+  const tasks = defineResource({ group: "tasks.networking.k8s.io", version: "v1", kind: "Task", resource: "tasks" });
+
+  beforeEach(() => {
+    cluster.register(tasks);
+    addOwner(tasks, "export");
+  });
+
+  it("is discovered", async () => {
+    await using sidecar = await start();
+    await cluster.settle({ advance: 2_000 });
+    expect(await ownersIn(sidecar)).toEqual(["Task export owner-status ReadyWithFailedJob"]);
+  });
+
+  it("keeps the name of its cache with --watch-resource, and a note says how to evaluate it", async () => {
+    await using sidecar = await start({ watchResources: [tasks] });
+    await cluster.settle({ advance: 2_000 });
+    const { caches } = await sidecar.json<CachesAnswer>("/api/v1/caches");
+    expect(caches.filter(({ resource }) => resource === "tasks")).toMatchObject([{ name: "stalewatch" }]);
+    expect(await notesOf(sidecar)).toEqual([expect.stringMatching(/^Task\..* name the type in a file for --owners$/)]);
+  });
+});
+
 describe("--owners with --watch-resource", () => {
   const watchResources = [{ group: "example.com", version: "v1", resource: "runs" }];
 

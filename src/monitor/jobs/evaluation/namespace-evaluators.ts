@@ -10,6 +10,7 @@ import {
   isExpected,
   optionalTypes,
   OwnerDiscovery,
+  type WatchedResource,
   type WatchedSource,
 } from "../../sources/index.ts";
 import type { CheckOptions, EvaluatorOptions } from "./evaluator.ts";
@@ -63,6 +64,7 @@ export function namespaceEvaluators(
   const { findings, findingLog, lookups, ownerLabels, savedStates, env } = parts;
   const startWhen = whenServed(discovery, optionalTypes(ownerRules));
   const everywhere = eachNamespace(namespaces);
+  const isCacheNameTaken = (type: WatchedResource): boolean => source.watchedResources.takesCacheName(type);
   return everywhere.map((namespace, index) => {
     const evaluation = new EvaluationControllers({
       findings,
@@ -94,7 +96,7 @@ export function namespaceEvaluators(
     });
     const onFound = (rules: OwnerRules): void => group.add(evaluation.forOwners(rules));
     const owners = discoverOwners
-      ? new OwnerDiscovery({ client, discovery, namespace, known: ownerRules, onFound, env })
+      ? new OwnerDiscovery({ client, discovery, namespace, known: ownerRules, isCacheNameTaken, onFound, env })
       : undefined;
     return { group, evaluation, owners };
   });

@@ -1,13 +1,12 @@
-import { type DeepReadonly, groupVersionOf, type KubeObject, resources } from "../../../runtime/kube/index.ts";
-import { jobNotCreated, rejectedJobName } from "../../checks/index.ts";
 import {
-  genericOwner,
-  isBuiltIn,
-  ownerResource,
-  type OwnerRules,
-  type ClusterSnapshot,
-  typeKey,
-} from "../../objects/index.ts";
+  type DeepReadonly,
+  groupVersionOf,
+  isOfKubernetes,
+  type KubeObject,
+  resources,
+} from "../../../runtime/kube/index.ts";
+import { jobNotCreated, rejectedJobName } from "../../checks/index.ts";
+import { genericOwner, ownerResource, type OwnerRules, type ClusterSnapshot, typeKey } from "../../objects/index.ts";
 import type { EvaluatedType } from "./evaluated-types.ts";
 
 export interface OwnerInEvent {
@@ -28,7 +27,7 @@ export function ownersInEvents(snapshot: ClusterSnapshot, known: readonly OwnerR
     const { apiVersion = "", kind = "", namespace = "", name = "", uid } = event.involvedObject ?? {};
     if (uid === undefined || rejectedJobName(event) === undefined) continue;
     const { group, version } = groupVersionOf(apiVersion);
-    if (isBuiltIn(group) || evaluated.has(typeKey({ group, kind }))) continue;
+    if (isOfKubernetes(group) || evaluated.has(typeKey({ group, kind }))) continue;
     const rules = genericOwner({ group, version, kind, resource: `${kind.toLowerCase()}s`, namespaced: true });
     const resource = ownerResource(rules);
     const order = [{ stage: "any", applies: () => true, checks: [jobNotCreated(rules)], final: true }];

@@ -2,6 +2,7 @@ import {
   controllerOf,
   type DeepReadonly,
   groupVersionOf,
+  isOfKubernetes,
   type Job,
   type OwnerReference,
   type Resource,
@@ -25,15 +26,7 @@ export function ownerTypeOf(job: DeepReadonly<Job>): OwnerType | undefined {
   const { group, version } = groupVersionOf(owner.apiVersion);
   const { kind } = owner;
   const isValid = KIND.test(kind) && GROUP.test(group) && VERSION.test(version);
-  return isValid && !isBuiltIn(group) ? { group, version, kind } : undefined;
-}
-
-/**
- * Whether the group belongs to Kubernetes. Groups of a CustomResourceDefinition contain a dot, and those below k8s.io are reserved for
- * the project (https://github.com/kubernetes/enhancements/pull/1111). None of them controls Jobs.
- */
-export function isBuiltIn(group: string): boolean {
-  return !group.includes(".") || group.endsWith(".k8s.io");
+  return isValid && !isOfKubernetes(group) ? { group, version, kind } : undefined;
 }
 
 /** Returns the same key for all versions of a type. */

@@ -1,7 +1,6 @@
-import type { DeepReadonly, Job, Resource } from "../../../runtime/kube/index.ts";
+import { type DeepReadonly, isOfKubernetes, type Job, type Resource } from "../../../runtime/kube/index.ts";
 import {
   genericOwner,
-  isBuiltIn,
   MAX_DISCOVERED_TYPES,
   type OwnerObject,
   ownerResource,
@@ -31,7 +30,7 @@ export class OwnerCandidates<O> {
   /** Returns how to read objects of this type. Undefined if the type is known or built in. */
   resourceOf(kind: OwnerType, namespaced: boolean): Resource<OwnerObject> | undefined {
     const key = typeKey(kind);
-    if (this.#known.has(key) || isBuiltIn(kind.group)) return undefined;
+    if (this.#known.has(key) || isOfKubernetes(kind.group)) return undefined;
     const known = this.#candidates.get(key)?.resource;
     if (known) return known;
     const { group, version, kind: name } = kind;

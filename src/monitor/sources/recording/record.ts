@@ -8,6 +8,7 @@ import {
   type Event,
   groupVersionOf,
   isFinishedPod,
+  isOfKubernetes,
   isUndecodable,
   type Job,
   JOB_NAME_LABEL,
@@ -22,7 +23,6 @@ import {
 import { withMaskedMessages } from "../../findings/index.ts";
 import {
   annotationNames,
-  isBuiltIn,
   isTracked,
   lookupResources,
   type NodeSummary,
@@ -65,7 +65,7 @@ export async function recordCluster(options: RecordOptions, signal: AbortSignal)
     parts.start((stop) => recordType({ ...options, resource, scope: watched, lines, onObject }, stop));
   };
   parts.start((stop) => options.discovery.run({ signal: stop }));
-  const owners = options.ownerRules.map(ownerResource).filter(({ group }) => !isBuiltIn(group));
+  const owners = options.ownerRules.map(ownerResource).filter(({ group }) => !isOfKubernetes(group));
   for (const resource of recordedTypes(options)) {
     for (const namespace of eachNamespace(namespaces, resource)) {
       if (resource !== resources.jobs || !options.discoverOwners) {
@@ -147,7 +147,9 @@ function isAboutEvaluated(
 ): boolean {
   const { kind, apiVersion = "" } = involvedObject ?? {};
   const types = [resources.pods, resources.jobs, resources.cronJobs, ...ownerRules.map(({ resource }) => resource)];
-  return types.some((type) => type.kind === kind) || (discoverOwners && !isBuiltIn(groupVersionOf(apiVersion).group));
+  return (
+    types.some((type) => type.kind === kind) || (discoverOwners && !isOfKubernetes(groupVersionOf(apiVersion).group))
+  );
 }
 
 /** Whether a pod belongs to a Job. With a manual selector it lacks the label, and as an orphan the owner. */

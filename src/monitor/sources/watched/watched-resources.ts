@@ -12,6 +12,7 @@ import {
   type Discovery,
   discoveryErrorOf,
   findServed,
+  isOfKubernetes,
   isWatchable,
   type KubeClient,
   metadataOf,
@@ -21,7 +22,7 @@ import {
   type ServedTypes,
   withFallbacks,
 } from "../../../runtime/kube/index.ts";
-import { isBuiltIn, type OwnerOptions } from "../../objects/index.ts";
+import { type OwnerOptions } from "../../objects/index.ts";
 import { optionalTypes } from "../checked-types.ts";
 import { cacheName, eachNamespace } from "../scopes.ts";
 
@@ -42,6 +43,11 @@ const EVALUATED: ReadonlySet<string> = new Set([resources.jobs, resources.cronJo
 const PARTLY_EVALUATED: ReadonlySet<string> = new Set(
   [resources.pods, resources.leases, ...optionalTypes().flatMap(withFallbacks)].map(resourceName),
 );
+
+/** The name of a cache is a label of its metrics. For the types below k8s.io, it is released without a suffix. */
+function hasPlainCacheName({ group }: WatchedResource): boolean {
+  return group.endsWith(".k8s.io");
+}
 
 /**
  * Caches the metadata of the types in `--watch-resource`. Types that the API server does not serve are logged once and counted as failed
@@ -105,10 +111,17 @@ export class WatchedResources {
     this.#problems.delete(name);
   }
 
+  /** Whether the cache of this type has the name that the checks would give to theirs, if they discovered the type. */
+  takesCacheName(type: WatchedResource): boolean {
+    const { watchResources = [] } = this.#options;
+    return hasPlainCacheName(type) && watchResources.some((other) => resourceName(other) === resourceName(type));
+  }
+
   /** Whether the checks may have another cache of this type, so that this one needs another name. */
   #isEvaluated(found: DiscoveredResource): boolean {
     const { ownerRules = [], discoverOwners = false } = this.#options;
-    if (PARTLY_EVALUATED.has(resourceName(found)) || (discoverOwners && !isBuiltIn(found.group))) return true;
+    const mayBeDiscovered = discoverOwners && !isOfKubernetes(found.group) && !hasPlainCacheName(found);
+    if (PARTLY_EVALUATED.has(resourceName(found)) || mayBeDiscovered) return true;
     return ownerRules.some(({ resource }) => resourceName(resource) === resourceName(found));
   }
 

@@ -6,6 +6,7 @@ import {
   describeDiscoveryError,
   Discovery,
   discoveryErrorOf,
+  isOfKubernetes,
   isUndecodable,
   KubeClient,
   type KubeObject,
@@ -17,7 +18,7 @@ import {
   resources,
 } from "../../../runtime/kube/index.ts";
 import { HeadSet, type HeadWatch, LocalCaches } from "../../lag/index.ts";
-import { isBuiltIn, lookupResources, type OwnerOptions, type OwnerRules } from "../../objects/index.ts";
+import { lookupResources, type OwnerOptions, type OwnerRules } from "../../objects/index.ts";
 import { type Target, targetCacheView, type TargetGroup, Targets } from "../../targets/index.ts";
 import { skipUndecodable } from "../skip-undecodable.ts";
 import { cachedScope } from "../scopes.ts";
@@ -247,7 +248,7 @@ export class WatchedSource implements ObjectSource {
 
   /** The caches of custom resources that control Jobs. */
   #owners(): readonly Informer[] {
-    return this.caches.started().filter(({ resource: { group } }) => !isBuiltIn(group) && group !== KUEUE);
+    return this.caches.started().filter(({ resource: { group } }) => !isOfKubernetes(group) && group !== KUEUE);
   }
 
   /** Types that are watched anyway, and that follow the conventions unless they have a profile. */
