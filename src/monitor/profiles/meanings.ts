@@ -39,9 +39,14 @@ function errorWordsIn(name: string): readonly string[] {
   return splitWords(name.replaceAll(/not[ _-]?found/gi, " notfound "));
 }
 
-/** Whether the reason of a condition, or a phase, has a word for an error. */
+/** Whether the reason of a condition, or a phase, has a word for an error. `NoErrors` has none. */
 export function mentionsError(text: string): boolean {
-  return errorWordsIn(text).some((word) => ERRORS.has(word));
+  return errorWordsIn(text).some((word, index, words) => ERRORS.has(word) && !deniesError(words[index - 1], word));
+}
+
+/** `NoRetry` and `NotRetryable` still report an error. */
+function deniesError(before: string | undefined, word: string): boolean {
+  return (before === "without" || NEGATIONS.has(before ?? "")) && !word.startsWith("retry");
 }
 
 /** Whether a condition of this type is bad if it is true, such as `ReconcileError` or `FailedCreate`. */

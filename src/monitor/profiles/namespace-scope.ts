@@ -13,13 +13,18 @@ interface FlagOrVariable {
 const LIST_FLAG = /^--?(?:(?:watch(?:ed)?|managed)-?namespaces?|namespaces?-?to-?watch|namespaces)$/i;
 const LIST_VARIABLE = /^(?:[A-Z\d]{1,30}_){0,4}(?:WATCH(?:ED)?_NAMESPACES?|NAMESPACES?_TO_WATCH)$|^STRIMZI_NAMESPACE$/;
 const NEGATION = /(?:^|_)(?:NO|NOT|EXCLUDED?|IGNORED?|SKIP|DENY|DISABLED?)_/;
+/** Its namespaces group metrics, and are not those of Kubernetes. */
+const CLOUD_WATCH = /cloud[_.-]?watch/i;
 /** Programs use this flag both for a limit and for the namespace in which they run. */
 const AMBIGUOUS_FLAG = /^--?namespace$/;
 /** Any other setting whose value is named as namespaces may be a limit, unless its name gives it another purpose. */
 const ANY_SETTING = /namespaces?(?:[_.-]?(?:list|scope|names?))?$/i;
 const OTHER_PURPOSE: ReadonlySet<string> =
   wordSet(`no not exclude excluded ignore ignored skip deny denylist blacklist blocklist
-  protected disable disabled pod leader election lease lock webhook service secret cert metrics label selector annotation`);
+  protected disable disabled disallowed unmanaged unwatched pod leader election lease lock webhook service secret cert
+  metrics label selector annotation`);
+const SELECTION = wordSet(`watch watched watches watching watchlist scope scoped scopes target targeted targets managed
+  allow allowed allowlist include included includes`);
 const SWITCH_VALUE = /^(?:true|false|yes|no|on|off|all|\d+)$/;
 const OWN_SWITCH = /^--?namespaced$/;
 const ALL_SWITCH = /^--?(?:watch-)?all-namespaces$/;
@@ -44,7 +49,8 @@ function scopeOf(setting: string, limits: readonly FlagOrVariable[]): NamespaceS
 
 /** Whether the name of a setting says that it selects namespaces, and not only that it is about one. */
 export function namesSelection(setting: string): boolean {
-  return /watch|scope|target|managed|allow|include|^namespaces$/i.test(setting);
+  const words = splitWords(setting.replace(/namespaces?/i, " "));
+  return /^namespaces$/i.test(setting) || words.some((word) => SELECTION.has(word));
 }
 
 function possibleLimitOf(container: Json, template: Json, own: string): NamespaceScope | undefined {
@@ -55,12 +61,15 @@ function possibleLimitOf(container: Json, template: Json, own: string): Namespac
     ({ name, value }) => value !== own || namesSelection(name),
   );
   const settings = [...flags, ...others].filter(
-    ({ name, value = "" }) =>
-      ANY_SETTING.test(name) && !splitWords(name).some((word) => OTHER_PURPOSE.has(word)) && !SWITCH_VALUE.test(value),
+    ({ name, value = "" }) => ANY_SETTING.test(name) && !hasOtherPurpose(name) && !SWITCH_VALUE.test(value),
   );
   const setting = settings.find(({ name }) => namesSelection(name)) ?? settings[0];
   const scope = setting && scopeOf(setting.name, [setting]);
   return scope && { ...scope, isAmbiguous: true };
+}
+
+function hasOtherPurpose(setting: string): boolean {
+  return CLOUD_WATCH.test(setting) || splitWords(setting).some((word) => OTHER_PURPOSE.has(word));
 }
 
 /** A cheap test that saves parsing the settings of most workloads. */
@@ -85,7 +94,7 @@ function limitsOf(container: Json, template: Json, own: string): readonly FlagOr
   const lists = [
     ...flags.filter(isList),
     ...[...variables].flatMap(([name, value]) =>
-      LIST_VARIABLE.test(name) && !NEGATION.test(name) ? { name, value } : [],
+      LIST_VARIABLE.test(name) && !NEGATION.test(name) && !CLOUD_WATCH.test(name) ? { name, value } : [],
     ),
   ];
   // A list replaces the program's own namespace.

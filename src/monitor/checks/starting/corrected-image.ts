@@ -30,9 +30,14 @@ function mayBecome(inTemplate: string, inPod: string): boolean {
   const [podName, podTag] = nameAndTag(inPod);
   const digest = inTemplate.split("@")[1];
   const podDigest = inPod.split("@")[1];
-  if (!podName.endsWith(name)) return false;
+  if (!isMirroredName(podName, name)) return false;
   if (digest !== undefined && podDigest !== undefined) return digest === podDigest;
   return tag === podTag || (podDigest !== undefined && podTag === DEFAULT_TAG);
+}
+
+/** A mirror without folders joins the path and the name, as in `library-redis`. */
+export function isMirroredName(inPod: string, inTemplate: string): boolean {
+  return inPod.endsWith(inTemplate) && !/[a-z\d]$/.test(inPod.slice(0, inPod.length - inTemplate.length));
 }
 
 const DEFAULT_TAG = "latest";

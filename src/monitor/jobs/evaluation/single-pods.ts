@@ -80,10 +80,21 @@ function taskOf(pod: DeepReadonly<Pod>): string {
   return `${controllerOf(pod)?.uid} ${indexOfPod(pod)}`;
 }
 
-/** A CronJob ends the name of each Job with its scheduled time, in minutes since 1970. Any other Job is a series of its own. */
-function cronRunOf(pod: DeepReadonly<Pod>): { readonly series: string; readonly minute: number } {
-  const [, name, minute = 0] = /^(.*?)(?:(?<=-)([23]\d{7}))?$/.exec(controllerOf(pod)?.name ?? "") ?? [];
-  return { series: `${pod.metadata.namespace}/${name}`, minute: Number(minute) };
+/** A Job may wait in a queue, and its retries come later still. */
+const MAX_POD_DELAY_MS = 31 * 24 * 60 * 60_000;
+/** The CronJob controller and the API server have different clocks. */
+const MAX_SKEW_MS = 60 * 60_000;
+
+/**
+ * A CronJob ends the name of each Job with its scheduled time, in minutes since 1970. Any other Job is a series of its
+ * own, also if its name ends with a date or an ID: as a minute, that does not fit the creation of the pod.
+ */
+export function cronRunOf(pod: DeepReadonly<Pod>): { readonly series: string; readonly minute: number } {
+  const job = `${pod.metadata.namespace}/${controllerOf(pod)?.name ?? ""}`;
+  const [, series = job, minute] = /^(.*-)(\d{8})$/.exec(job) ?? [];
+  const delayMs = createdMs(pod) - Number(minute) * 60_000;
+  const isScheduled = delayMs >= -MAX_SKEW_MS && delayMs <= MAX_POD_DELAY_MS;
+  return isScheduled ? { series, minute: Number(minute) } : { series: job, minute: 0 };
 }
 
 /** Returns the checks for the pods with this name, with or without a Job. */
