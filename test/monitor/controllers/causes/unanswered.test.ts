@@ -336,6 +336,20 @@ describe("a setting that limits the namespaces", () => {
     ["an unknown start", false, { pods: {} }],
   ])("that is ambiguous counts with %s: %s", (_, expected, program) => {
     expect(found(LIKELY, program)).toHaveLength(Number(expected));
-    expect(found(KNOWN, program)).toHaveLength(1);
+  });
+
+  it.each([
+    ["that object", "shop/a", ago("10m"), []],
+    ["a neighbour", "shop/c", ago("10m"), []],
+    ["an object in a third namespace", "web/c", ago("10m"), ["other-namespace"]],
+    ["that object before its start", "shop/a", ago("1h"), ["other-namespace"]],
+    ["that object while the earlier pod may have run", "shop/a", ago("58m"), ["possible-namespace"]],
+    ["that object just after that", "shop/a", ago("58m") + 1, []],
+  ])("that is known, if the program has answered %s", (_, key, at, kinds) => {
+    expect(kindsOf(found(KNOWN, answered(key, { statusWrite: { at } })))).toEqual(kinds);
+  });
+
+  it("that is known counts if the start of the program is unknown", () => {
+    expect(kindsOf(found(KNOWN, { ...answered("shop/a"), pods: {} }))).toEqual(["other-namespace"]);
   });
 });
