@@ -123,6 +123,17 @@ describe("a failure after a race", () => {
     expect(await outcomeOf(failure)).toMatchObject({ races: [{ delayed: "secrets" }], runs: 5 });
   });
 
+  it("marks the result as unfinished", async () => {
+    expect((await outcomeOf(failure)).unfinished).toEqual({ reason: "etcd has exited", log: [] });
+    expect((await play(duplicates)).outcome).not.toHaveProperty("unfinished");
+  });
+
+  it("marks the result as unfinished if the program no longer starts", async () => {
+    const end = { isSuccess: false, text: "has exited with code 1" };
+    const { outcome } = await play(duplicates, { before: (number) => (number < 6 ? undefined : end) });
+    expect(outcome.unfinished.reason).toContain(end.text);
+  });
+
   it("is thrown if the user has interrupted the trial", async () => {
     expect(await outcomeOf(failure, true)).toBe(failure);
   });

@@ -39,6 +39,8 @@ export interface RaceResult {
   readonly exercised: readonly Exercised[];
   /** What the trial has left out, or has not compared. */
   readonly notTried: readonly NotTried[];
+  /** Why the trial has broken off after a race, and the last lines of the program. It may have missed other races. */
+  readonly unfinished?: { readonly reason: string; readonly log: readonly string[] };
 }
 
 /** How many objects of one type the program has written. */

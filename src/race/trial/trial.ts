@@ -1,9 +1,10 @@
 // The main loop of a trial: plays the runs that `nextRun` asks for, one at a time, and returns the result.
-import { StalewatchError } from "../../runtime/base/index.ts";
+import { messageOf, StalewatchError } from "../../runtime/base/index.ts";
 import type { RaceResult } from "./result.ts";
 import { assess, failedStartsInRow, nextRun } from "./assessment.ts";
 import { describeAttempt } from "./explain.ts";
 import { patienceFor } from "./evaluation.ts";
+import { InconclusiveError } from "./inconclusive.ts";
 import { slownessAfter } from "./limits.ts";
 import { type RunConditions, runOnce } from "./run.ts";
 import { hasTriedToCreate, isFailedStart, type RunPlan, type RunRecord } from "./run-record.ts";
@@ -42,9 +43,15 @@ export async function runTrial(original: TrialSetup, listener: TrialListener = {
     }
   } catch (error) {
     if (setup.signal.aborted || !(error instanceof StalewatchError)) throw error;
-    return verdict(runs, setup, error);
+    return unfinished(verdict(runs, setup, error), error);
   }
-  return verdict(runs, setup);
+  const { error } = assess(runs, setup);
+  return error ? unfinished(verdict(runs, setup), error) : verdict(runs, setup);
+}
+
+function unfinished(result: RaceResult, error: StalewatchError): RaceResult {
+  const log = error instanceof InconclusiveError ? error.log : [];
+  return { ...result, unfinished: { reason: messageOf(error), log } };
 }
 
 function conditionsAfter(
