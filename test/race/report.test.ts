@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { prepareArtifacts, saveRun } from "../../src/race/local/artifacts.ts";
-import { readTraits } from "../../src/race/local/index.ts";
+import { readTraits, SecretValues } from "../../src/race/local/index.ts";
 import { ProcessOutput } from "../../src/race/local/output.ts";
 import { isAccepted, unmatchedPatterns } from "../../src/race/trial/index.ts";
 import { linesOnlyIn } from "../../src/race/trial/log-evidence.ts";
@@ -56,7 +56,13 @@ it("--artifacts keeps the log and the writes of a run, and no run of an earlier 
   const writes = [{ sentAt: 1_500, actor: "program", verb: "created", resource: "pods", name: "a", version: "7" }];
   const refusals = [{ request: "POST /a", status: 422, count: 2, message: "password=hunter2" }];
   prepareArtifacts(folder);
-  saveRun(folder, { output: [{ at: 1_000, text: "started" }], writes, refusals }, 1, "without a delay");
+  saveRun(
+    folder,
+    { output: [{ at: 1_000, text: "started" }], writes, refusals },
+    1,
+    "without a delay",
+    new SecretValues(),
+  );
   expect(readdirSync(folder)).toEqual(["notes.txt", "run-01.log", "run-01.writes.jsonl"]);
   expect(readFileSync(join(folder, "run-01.log"), "utf8")).toBe("# run 1: without a delay\n   0.000s started\n");
   expect(readFileSync(join(folder, "run-01.writes.jsonl"), "utf8").trim().split("\n").map(JSON.parse)).toEqual([

@@ -1,20 +1,19 @@
-import { masked } from "../../monitor/findings/index.ts";
 import {
   KUBECONFIG_PLACEHOLDER,
   readInstallation,
   readTraits,
   readTrialFiles,
   runLocalTrial,
+  SecretValues,
 } from "../../race/local/index.ts";
 import { InconclusiveError, MissingFeatureError, type RaceResult } from "../../race/trial/index.ts";
-import { oneLine } from "../../runtime/base/index.ts";
+import { messageOf, oneLine } from "../../runtime/base/index.ts";
 import type { Command, Context } from "./definition.ts";
 import { errorText, EXIT, UsageError } from "../errors.ts";
 import { raceFlags, type RaceSettings } from "../race/flags.ts";
 import { watchSignals } from "../race/interruption.ts";
 import { downloadedPlace, placeOf } from "../race/place.ts";
-import { report } from "../race/report.ts";
-import { section } from "../tables/race.ts";
+import { endOfLog, report } from "../race/report.ts";
 import { note } from "../terminal.ts";
 
 export const command: Command<RaceSettings> = {
@@ -31,14 +30,15 @@ export const command: Command<RaceSettings> = {
   async run(settings, context) {
     const { terminal } = context;
     const program = programOf(settings, context);
+    const secrets = new SecretValues();
+    const remark = (message: string): void => note(terminal, secrets.mask(message));
     // Ctrl-C must still end the process while it waits for a pipe.
-    const remark = (message: string): void => note(terminal, message);
     const installation =
       settings.installPaths.length > 0 ? await readInstallation(settings, program, remark) : undefined;
     const { types, samples } = await readTrialFiles(settings, remark, installation?.types);
     let place = placeOf(settings, terminal);
     const { goLibrary, variables } = readTraits(program, terminal.env);
-    const started = { settings, program, variables, terminal };
+    const started = { settings, program, variables, terminal, secrets };
     let soFar: RaceResult | undefined;
     using interruption = watchSignals(context);
     const trial = (): Promise<RaceResult> =>
@@ -53,6 +53,7 @@ export const command: Command<RaceSettings> = {
         place,
         variables: terminal.env,
         signal: interruption.signal,
+        secrets,
         note: remark,
         onProgress: (description) => terminal.err(`${oneLine(description)}\n`),
         onRace(delayed, confirmed) {
@@ -73,8 +74,9 @@ export const command: Command<RaceSettings> = {
         if (soFar && settings.output === "table") await report(soFar, place, started);
         return interruption.exitCode();
       }
-      if (!(error instanceof InconclusiveError)) throw error;
-      terminal.err(masked(errorText(error, false)) + section("The end of its log", error.log));
+      const isInconclusive = error instanceof InconclusiveError;
+      if (!isInconclusive && secrets.mask(messageOf(error)) === messageOf(error)) throw error;
+      terminal.err(secrets.mask(errorText(error, false)) + endOfLog(isInconclusive ? error.log : []));
       return EXIT.failure;
     }
   },

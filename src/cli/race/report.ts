@@ -1,12 +1,12 @@
 // Prints the result of a trial, with what only the command knows.
-import { formatDuration } from "../../runtime/base/index.ts";
-import { masked, shellQuoted } from "../../monitor/findings/index.ts";
-import { ASSET_VARIABLES, type TrialPlace } from "../../race/local/index.ts";
+import { formatDuration, isRecord } from "../../runtime/base/index.ts";
+import { shellQuoted } from "../../monitor/findings/index.ts";
+import { ASSET_VARIABLES, type SecretValues, type TrialPlace } from "../../race/local/index.ts";
 import { isAccepted, type Race, type RaceResult, unmatchedPatterns } from "../../race/trial/index.ts";
 import { invocation } from "../commands/installation.ts";
 import { EXIT } from "../errors.ts";
 import { print } from "../output.ts";
-import { renderRace, renderTrial, type ReportedRace } from "../tables/race.ts";
+import { renderRace, renderTrial, section } from "../tables/race.ts";
 import { note, type Terminal } from "../terminal.ts";
 import type { RaceSettings } from "./flags.ts";
 
@@ -17,36 +17,52 @@ export interface RaceInvocation {
   /** The variables that the program reads. */
   readonly variables: Terminal["env"];
   readonly terminal: Terminal;
+  readonly secrets: SecretValues;
 }
+
+/** The fields of a result that have one of a few fixed words. */
+const FIXED_FIELDS: ReadonlySet<string> = new Set(["kind", "lateness", "scenario"]);
 
 /** Masks what comes from the cluster. Resolves with the exit code. */
 export async function report(result: RaceResult, place: TrialPlace, started: RaceInvocation): Promise<number> {
-  const { settings, terminal } = started;
+  const { settings, terminal, secrets } = started;
   const races = result.races.map((race) => ({
-    ...race,
-    differences: race.differences.map((difference) => ({ ...difference, message: masked(difference.message) })),
+    ...withMaskedTexts(race, secrets),
     command: commandToRepeat(race, started),
     accepted: isAccepted(race, settings.accept),
   }));
-  const notTried = result.notTried.map(({ what, reason }) => ({ what, reason: masked(reason) }));
-  const answer = { ...result, races, notTried, unconfirmed: result.unconfirmed.map(masked), cluster: place.kind };
+  const answer = { ...withMaskedTexts(result, secrets), races, cluster: place.kind };
   const reports = races.filter(({ accepted }) => !accepted).map((race) => renderRace(race, settings.delayMs, terminal));
   await print(terminal, settings, answer, () => reports.join("") + renderTrial(answer, settings.settleMs));
-  noteAccepted(races, settings.accept, terminal);
-  return reports.length > 0 ? EXIT.found : EXIT.success;
-}
-
-function noteAccepted(races: readonly ReportedRace[], patterns: readonly string[], terminal: Terminal): void {
   for (const { delayed, differences } of races.filter(({ accepted }) => accepted))
     note(terminal, `accepting a known race with ${delayed} delayed: ${differences[0]?.message}`);
-  for (const pattern of unmatchedPatterns(races, patterns))
+  const { unfinished } = answer;
+  // A pattern may be for a race that the trial has not reached.
+  for (const pattern of unfinished ? [] : unmatchedPatterns(result.races, settings.accept))
     note(terminal, `--accept ${shellQuoted(pattern)} matches no race of this trial: remove it if that race is fixed`);
+  if (reports.length > 0) return EXIT.found;
+  if (!unfinished) return EXIT.success;
+  terminal.err(`error: the trial has ended early: ${unfinished.reason}\n${endOfLog(unfinished.log)}`);
+  return EXIT.failure;
 }
 
-function commandToRepeat(
-  race: Race,
-  { settings, program, variables: ofProgram, terminal: { env } }: RaceInvocation,
-): string {
+export function endOfLog(log: readonly string[]): string {
+  return section("The end of its log", log);
+}
+
+function withMaskedTexts<T>(data: T, secrets: SecretValues): T {
+  if (typeof data === "string") return secrets.mask(data) as T;
+  if (Array.isArray(data)) return data.map((item: unknown) => withMaskedTexts(item, secrets)) as T;
+  if (!isRecord(data)) return data;
+  const fields = Object.entries(data).map(([name, value]) => [
+    name,
+    FIXED_FIELDS.has(name) ? value : withMaskedTexts(value, secrets),
+  ]);
+  return Object.fromEntries(fields) as T;
+}
+
+function commandToRepeat(race: Race, started: RaceInvocation): string {
+  const { settings, program, terminal, secrets } = started;
   const { context, settleMs } = settings;
   const values = {
     install: settings.installPaths,
@@ -64,11 +80,16 @@ function commandToRepeat(
   const words = Object.entries(values).flatMap(([name, value]) =>
     [value ?? []].flat().flatMap((one) => [`--${name}`, one]),
   );
-  const ofCluster = context === undefined ? ASSET_VARIABLES : ["KUBECONFIG"];
-  const variables = Object.entries({ ...Object.fromEntries(ofCluster.map((name) => [name, env[name]])), ...ofProgram });
-  const assignments = variables.flatMap(([name, value]) =>
-    value && /^\w+$/.test(name) ? `${name}=${shellQuoted(value)}` : [],
+  const command = [...invocation(terminal.env), "race", ...words, "--", ...program].map(shellQuoted);
+  return [...assignments(started), secrets.mask(command.join(" "))].join(" ");
+}
+
+/** Only the paths that choose the cluster have their values. Any other variable may hold a credential. */
+function assignments({ settings, variables, terminal: { env } }: RaceInvocation): readonly string[] {
+  const ofCluster: readonly string[] = settings.context === undefined ? ASSET_VARIABLES : ["KUBECONFIG"];
+  const paths = ofCluster.flatMap((name) => (env[name] ? `${name}=${shellQuoted(env[name])}` : []));
+  const names = Object.keys(variables).filter(
+    (name) => variables[name] && /^\w+$/.test(name) && !ofCluster.includes(name),
   );
-  const command = [...invocation(env), "race", ...words, "--", ...program].map(shellQuoted);
-  return masked([...assignments, ...command].join(" "));
+  return [...paths, ...names.map((name) => `${name}="$${name}"`)];
 }

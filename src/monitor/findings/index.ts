@@ -8,6 +8,7 @@ export * from "./finding.ts";
 export { causeLabel, exportedLabelName, messageLabel, ownerLabelName, ownerLabelValue } from "./labels.ts";
 export * from "./log.ts";
 export { masked, withMaskedMessages } from "./mask/mask.ts";
+export { MASK } from "./mask/shapes.ts";
 export { nodeCause, SharedCauses } from "./shared-causes.ts";
 export {
   blamesController,

@@ -2,8 +2,8 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileProblem, oneLine, StalewatchError } from "../../runtime/base/index.ts";
-import { masked } from "../../monitor/findings/index.ts";
 import type { RunRecord } from "../trial/index.ts";
+import type { SecretValues } from "./secret-values.ts";
 
 const FILE_OF_RUN = /^run-\d+\.(?:log|writes\.jsonl)$/;
 
@@ -16,15 +16,35 @@ export function prepareArtifacts(folder: string): void {
 }
 
 /** Writes `run-NN.log` and `run-NN.writes.jsonl`. Times are seconds since the first entry of either. No content of an object is saved. */
-export function saveRun(folder: string, run: RunRecord, number: number, description: string): void {
+export function saveRun(
+  folder: string,
+  run: RunRecord,
+  number: number,
+  description: string,
+  secrets: SecretValues,
+): void {
   const startAt = Math.min(run.output[0]?.at ?? Infinity, run.writes[0]?.sentAt ?? Infinity);
   const secondsAt = (at: number): number => Math.round(at - startAt) / 1_000;
   const log = run.output.map(({ at, text }) => `${secondsAt(at).toFixed(3).padStart(8)}s ${text}`);
   const writes = run.writes.map(({ sentAt, actor, verb, resource, name, version }) =>
-    JSON.stringify({ seconds: secondsAt(sentAt), actor, verb, resource, name, resourceVersion: version }),
+    JSON.stringify({
+      seconds: secondsAt(sentAt),
+      actor,
+      verb,
+      resource,
+      name: secrets.mask(name),
+      resourceVersion: version,
+    }),
   );
   const refusals = run.refusals.map(({ request, status, count, message }) =>
-    JSON.stringify({ actor: "program", verb: "refused", request, status, count, message: masked(message) }),
+    JSON.stringify({
+      actor: "program",
+      verb: "refused",
+      request: secrets.mask(request),
+      status,
+      count,
+      message: secrets.mask(message),
+    }),
   );
   const save = (ending: string, lines: readonly string[]): void => {
     const path = join(folder, `run-${String(number).padStart(2, "0")}.${ending}`);

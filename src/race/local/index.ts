@@ -8,4 +8,5 @@ export { ASSET_VARIABLES, downloadedBinaries, namedBinaries } from "./binaries.t
 export { runLocalTrial, type TrialPlace } from "./local-trial.ts";
 export { readTraits } from "./program-files.ts";
 export { KUBECONFIG_PLACEHOLDER } from "./program.ts";
+export { SecretValues } from "./secret-values.ts";
 export { readObjects, readTrialFiles } from "./manifests.ts";

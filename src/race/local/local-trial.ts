@@ -9,6 +9,8 @@ import { ExistingCluster } from "./existing-cluster.ts";
 import type { Installation } from "./install/installation.ts";
 import { startInstalled } from "./install/start.ts";
 import { startBehindProxy } from "./program.ts";
+import { keepingSecrets } from "./secret-traffic.ts";
+import type { SecretValues } from "./secret-values.ts";
 import { ENVTEST_RANGE, serviceRangeFor } from "./service-range.ts";
 import { accessNotes, type EnvVars } from "./variables.ts";
 
@@ -28,6 +30,8 @@ export interface LocalTrialOptions
   readonly scenario: string | undefined;
   readonly place: TrialPlace;
   readonly variables: EnvVars;
+  /** Gets the values of each Secret that the trial sees. The caller masks the result, errors and notes with it. */
+  readonly secrets: SecretValues;
   /** The folder for the log and the writes of each run. */
   readonly artifacts?: string;
   readonly note: (message: string) => void;
@@ -35,7 +39,7 @@ export interface LocalTrialOptions
 
 /** Runs a trial of a program on this machine. Leaves no process and no file, also after an abort. */
 export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceResult> {
-  const { program, scenario, types, place, variables, artifacts, signal } = options;
+  const { program, scenario, types, place, variables, artifacts, secrets, signal } = options;
   await using controlPlane = place.kind === "control-plane" ? controlPlaneFor(options, place.binaries) : undefined;
   if (artifacts !== undefined) prepareArtifacts(artifacts);
   await using existing =
@@ -55,10 +59,10 @@ export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceRes
       scenario === undefined ? undefined : (access) => startBehindProxy(["sh", "-c", scenario], variables, access),
     clock: systemClock,
   };
-  return await runTrial(setup, {
+  return await runTrial(keepingSecrets(setup, secrets), {
     ...options,
     onRun(run, number, description) {
-      if (artifacts !== undefined) saveRun(artifacts, run, number, description);
+      if (artifacts !== undefined) saveRun(artifacts, run, number, description, secrets);
     },
   });
 }

@@ -11,14 +11,16 @@ const MAX_LINE_LENGTH = 1_000;
 /** Keeps the end of what a process prints in memory, and returns it with credentials masked. */
 export class ProcessOutput {
   readonly #secret: string;
+  readonly #mask: (text: string) => string;
   readonly #lines: OutputLine[] = [];
   /** The last line of each stream, until its end arrives. */
   readonly #unfinished: Map<unknown, OutputLine> = new Map();
   #length = 0;
   #dropped = 0;
 
-  /** `secret` never appears in a line. */
-  constructor(secret: string) {
+  /** `secret` never appears in a line. `mask` hides the other credentials, and must keep the lines of a text. */
+  constructor(secret: string, mask: (text: string) => string = masked) {
+    this.#mask = mask;
     this.#secret = secret;
   }
 
@@ -53,7 +55,7 @@ export class ProcessOutput {
     const lastLeftOut = all.findLastIndex(({ text }) => (length += text.length) > characters);
     const lines = all.slice(Math.max(0, lastLeftOut));
     const plain = lines.map(({ text }) => withoutEscapes(text).replaceAll(this.#secret, "***"));
-    const texts = masked(plain.join("\n")).split("\n");
+    const texts = this.#mask(plain.join("\n")).split("\n");
     return texts.map((text, index) => ({ at: lines[index]?.at ?? 0, text })).filter(({ text }) => text !== "");
   }
 }

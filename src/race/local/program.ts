@@ -50,6 +50,7 @@ export async function startBehindProxy(
       launch.words.map((word) => word.replaceAll(KUBECONFIG_PLACEHOLDER, kubeconfig)),
       launch.env,
       token,
+      access.mask,
     ),
   );
   const started = parts.move();

@@ -17,9 +17,14 @@ export class Subprocess implements StartedProgram {
   readonly #watchdog: Disposable | undefined;
   readonly #output: ProcessOutput;
 
-  /** `secret` never appears in the log. */
-  constructor([program = "", ...args]: readonly string[], env: EnvVars, secret: string) {
-    this.#output = new ProcessOutput(secret);
+  /** `secret` never appears in the log, and neither does what `mask` hides. */
+  constructor(
+    [program = "", ...args]: readonly string[],
+    env: EnvVars,
+    secret: string,
+    mask?: (text: string) => string,
+  ) {
+    this.#output = new ProcessOutput(secret, mask);
     try {
       this.#child = spawn(program, args, { env, stdio: ["ignore", "pipe", "pipe"], detached: true });
     } catch (error) {

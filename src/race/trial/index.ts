@@ -20,7 +20,7 @@ export { Api, fieldsAt, isObject, isSuccess, jsonIn, MAX_BODY_BYTES, statusMessa
 export { notTriedIfAny } from "./coverage.ts";
 export { describeAttempt } from "./explain.ts";
 export { InconclusiveError, MissingFeatureError } from "./inconclusive.ts";
-export { type ApiPath, type ApiType, isAmbiguous, parsePath, pathOf, typeName } from "./paths.ts";
+export { type ApiPath, type ApiType, isAmbiguous, isWatch, parsePath, pathOf, typeName } from "./paths.ts";
 export { type Lateness, LATENESSES } from "./perturbations.ts";
 export { GENERATION_FIELD } from "./samples.ts";
 export { inJson } from "./recorder.ts";
@@ -39,5 +39,5 @@ export {
   type TrialSetup,
 } from "./setup.ts";
 export { addNode } from "./simulation.ts";
-export { bodyOf, delayed } from "./streams.ts";
+export { bodyOf, delayed, EventReader } from "./streams.ts";
 export { runTrial, type TrialListener } from "./trial.ts";

@@ -22,6 +22,8 @@ export interface RunAccess {
   readonly namespace: string;
   /** Gets each request that cannot be passed to the transport, such as an `exec`. */
   readonly onRefusal?: (request: Pick<ExchangeRequest, "method" | "path">, message: string) => void;
+  /** Hides credentials in the output of a process. Defaults to hiding what is plainly one. */
+  readonly mask?: (text: string) => string;
 }
 
 /** The trial's own way into the cluster of a run, which is neither recorded nor delayed. */

@@ -1,0 +1,81 @@
+// Collects the values of each Secret that is sent to the cluster of a run, or read from it.
+import { type Json, parseJson, recordsIn, type Transport } from "../../runtime/base/index.ts";
+import { EventReader, fieldsAt, inJson, isWatch, jsonIn, parsePath, type TrialSetup } from "../trial/index.ts";
+import type { SecretValues } from "./secret-values.ts";
+
+/** Returns a setup whose runs add to `secrets`, and whose program and scenario have them masked in their output. */
+export function keepingSecrets(setup: TrialSetup, secrets: SecretValues): TrialSetup {
+  const { openCluster, startProgram, startScenario } = setup;
+  const mask = (text: string): string => secrets.mask(text);
+  return {
+    ...setup,
+    async openCluster() {
+      const cluster = await openCluster();
+      return { ...cluster, transport: collectingSecrets(cluster.transport, secrets) };
+    },
+    startProgram(access, direct) {
+      direct.mirror.onChange(({ object: { metadata } }) => {
+        for (const name of [metadata.name, metadata.namespace ?? ""]) secrets.addName(name);
+      });
+      return startProgram({ ...access, mask }, direct);
+    },
+    startScenario: startScenario && ((access) => startScenario({ ...access, mask })),
+  };
+}
+
+/** It also reads requests, because a refusal may quote what was not stored. */
+function collectingSecrets(upstream: Transport, secrets: SecretValues): Transport {
+  return {
+    async exchange(request) {
+      const path = parsePath(request.path);
+      if (path?.group !== "" || path.resource !== "secrets") return await upstream.exchange(request);
+      const sent = recordsIn([parseJson(Buffer.from(request.body ?? "").toString())].flat());
+      for (const object of sent) addValues("op" in object ? patchedFields(object) : object, secrets);
+      const response = await upstream.exchange(inJson(request));
+      return { ...response, body: (isWatch(path) ? readEvents : readAnswer)(response.body, secrets) };
+    },
+    close: () => upstream.close(),
+  };
+}
+
+async function* readEvents(body: AsyncIterable<Uint8Array>, secrets: SecretValues): AsyncIterable<Uint8Array> {
+  const reader = new EventReader();
+  for await (const chunk of body) {
+    for (const event of reader.read(chunk)) addValues(fieldsAt(event, "object"), secrets);
+    yield chunk;
+  }
+}
+
+async function* readAnswer(body: AsyncIterable<Uint8Array>, secrets: SecretValues): AsyncIterable<Uint8Array> {
+  const chunks: Buffer[] = [];
+  for await (const chunk of body) {
+    chunks.push(Buffer.from(chunk));
+    yield chunk;
+  }
+  const answer = jsonIn(Buffer.concat(chunks));
+  for (const object of [answer, ...recordsIn(answer["items"])]) addValues(object, secrets);
+}
+
+/** Returns the part of a Secret that an operation of a JSON patch writes. */
+function patchedFields({ path, value }: Json): Json {
+  const [, field = "", key] = String(path).split("/");
+  return { [field]: key === undefined ? value : { [key]: value } };
+}
+
+function addValues(secret: Json, secrets: SecretValues): void {
+  for (const value of textsAt(secret, "stringData")) secrets.add(Buffer.from(value));
+  for (const value of textsAt(secret, "data")) {
+    const decoded = Buffer.from(value, "base64");
+    // An author may have forgotten to encode it.
+    const isEncoded = decoded.toString("base64") === value.replaceAll(/\s/g, "");
+    secrets.add(isEncoded ? decoded : Buffer.from(value));
+  }
+}
+
+/** A number counts too: the API server refuses it, and quotes it. */
+function textsAt(secret: Json, field: string): readonly string[] {
+  return Object.values(fieldsAt(secret, field)).flatMap((value) => {
+    if (value === null) return [];
+    return typeof value === "string" ? value : JSON.stringify(value);
+  });
+}

@@ -1,0 +1,89 @@
+// Hides the values of the Secrets that a trial has seen, in any text that leaves it.
+import { MASK, masked } from "../../monitor/findings/index.ts";
+import { getOrCreate } from "../../runtime/base/index.ts";
+
+/** A shorter value is in every text. Values are found by a prefix of this length. */
+const MIN_LENGTH = 4;
+const SETTING = /^(?:true|false|null|none)$/i;
+/** A value that a text may have by chance, such as `5432` or `postgres`. */
+const ORDINARY = /^(?:.{1,7}|[A-Za-z][a-z]{0,11}:?|[A-Z]{1,12})$/;
+/** What comes before a value: a name with `=` or `:`, a quote, or a flag. */
+const BEFORE_VALUE = /(?:[=:] ?|["'`]|(?:^|\s)--?\w[\w-]* )$/;
+const MAX_FLAG_LENGTH = 64;
+/** What shows that a word is only the start of a longer one, or the name of a field. */
+const AFTER_NAME = /^(?:[./-]?\w|\\*["']?[=:])/;
+/** A password in a file of settings or in a URL, which a program may print alone. */
+const PART = /[^\s"'=:,;@&?<>()[\]{}]{8,}/g;
+/** A program may name an object after a token. */
+const RANDOM = /\d[a-z]+\d/;
+
+type Span = readonly [start: number, end: number];
+
+export class SecretValues {
+  /** Each text to hide, by its prefix. */
+  readonly #texts: Map<string, Set<string>> = new Map();
+  readonly #names: Set<string> = new Set();
+  readonly #added: Set<string> = new Set();
+
+  /** Adds a value, its lines and its parts with letters and digits, each in the forms in which programs print it. */
+  add(value: Buffer): void {
+    const encoded = value.toString("base64");
+    if (this.#added.has(encoded)) return;
+    this.#added.add(encoded);
+    const text = value.toString();
+    const lines = text.split(/[\r\n]+/).map((line) => line.trim());
+    const parts = (text.match(PART) ?? []).filter((part) => /\d/.test(part) && /[a-z]/i.test(part));
+    // Go prints the bytes of a Secret as a list of numbers.
+    for (const form of [encoded, `[${value.join(" ")}]`, ...[...lines, ...parts].flatMap(escapedForms)]) {
+      if (form.length < MIN_LENGTH || SETTING.test(form)) continue;
+      getOrCreate(this.#texts, form.slice(0, MIN_LENGTH), () => new Set()).add(form);
+    }
+  }
+
+  /** Adds the name of an object. A Secret often has that of a Service, and a report must still name it. */
+  addName(name: string): void {
+    if (!RANDOM.test(name)) this.#names.add(name);
+  }
+
+  /**
+   * Hides the values, and what is plainly a credential. Keeps the lines of the text.
+   * An ordinary word or the name of an object is hidden only where it stands as a value, as in `user=admin`.
+   */
+  mask(text: string): string {
+    let result = "";
+    let copied = 0;
+    for (const [start, end] of this.#spansIn(text)) {
+      if (start >= copied) result += text.slice(copied, start) + MASK;
+      copied = Math.max(copied, end);
+    }
+    return masked(result + text.slice(copied));
+  }
+
+  /** Yields the places to hide, which may overlap, in the order of their starts. */
+  *#spansIn(text: string): Generator<Span> {
+    for (let start = 0; start <= text.length - MIN_LENGTH; start++) {
+      for (const value of this.#texts.get(text.slice(start, start + MIN_LENGTH)) ?? []) {
+        if (!text.startsWith(value, start)) continue;
+        const span = [start, start + value.length] as const;
+        const isOrdinary = ORDINARY.test(value) || this.#names.has(value);
+        if (!isOrdinary || standsAsValue(text, span)) yield span;
+      }
+    }
+  }
+}
+
+function standsAsValue(text: string, [start, end]: Span): boolean {
+  const before = text.slice(Math.max(0, start - MAX_FLAG_LENGTH), start);
+  return BEFORE_VALUE.test(before) && !AFTER_NAME.test(text.slice(end, end + 8));
+}
+
+/** Returns the text as it is, in a URL, and in a string of JSON, also in that of Go and inside another one. */
+function escapedForms(text: string): readonly string[] {
+  const inJson = escaped(text);
+  const inGo = inJson.replaceAll(/[<>&]/g, (char) => `\\u00${char.charCodeAt(0).toString(16)}`);
+  return [text, encodeURIComponent(text), inJson, inGo, escaped(inJson), escaped(inGo)];
+}
+
+function escaped(text: string): string {
+  return JSON.stringify(text).slice(1, -1);
+}
