@@ -1,4 +1,4 @@
-// A name proves little. Each rule that guesses from one has a name that fits, and a similar innocent name that must not.
+// A name proves little. Each rule that guesses from one has a name that fits, and a similar one that is innocent.
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -65,7 +65,9 @@ const RULES: readonly NameRule[] = [
     ["import-20260915-1100", "import-20250915-1100"],
     [`import-${MINUTE * 60}`, "import-4915112345"]],
   [namePrefixOf, (name) => namePrefixOf(job(name, ofHelm)), ["migrate-7", "migrate-users"]],
-  [hasOnlyRandomName, (name) => hasOnlyRandomName(job(name)), ["backup-x7k2p", "backup-pgsql"], ["a-3fa9c1d", "a-defaced"]],
+  [hasOnlyRandomName, (name) => hasOnlyRandomName(job(name)),
+    ["backup-x7k2p", "backup-pgsql"],
+    ["a-3fa9c1d", "a-defaced"]],
   [indexOfPod, (name) => indexOfPod(pod(name)), ["import-3-x7k2p", "import-v3-x7k2p"]],
   [mainContainerOf, isSidecar, ["vault-agent", "reagent"]],
   [isMirroredName, (name) => isMirroredName(name, "sql"), ["library-sql", "mysql"]],
@@ -90,7 +92,8 @@ const RULES: readonly NameRule[] = [
   [names.parseName, (name) => names.parseName(name).isOfController,
     ["widget-operator", "widget-cooperator"],
     ["widget-controller", "controller-docs"]],
-  [names.parseLeaseName, (name) => names.parseLeaseName(name).stem.join("-") === "widget", ["widget-lock", "widget-clock"]],
+  [names.parseLeaseName, (name) => names.parseLeaseName(name).stem.join("-") === "widget",
+    ["widget-lock", "widget-clock"]],
   [names.distinctWords, (name) => names.distinctWords(name).length === 0, ["manager-3fa9c1d", "manager-facade"]],
   [names.programOfManager, (name) => names.programOfManager(name) === "cert", ["cert-manager-trigger", "certbot"]],
   [names.endsWithWords, (name) => names.endsWithWords(name.split("-"), "manager"), ["alert-manager", "alertmanager"]],

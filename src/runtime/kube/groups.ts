@@ -1,11 +1,29 @@
-/** The groups without a dot, such as `apps`, and those below k8s.io that kube-apiserver serves. */
-const OWN_GROUPS =
-  /^(?:[^.]*|(?:admissionregistration|api(?:extensions|registration)|.+\.apiserver|auth(?:entication|orization)|certificates|coordination|discovery|events|networking|node|rbac\.authorization|resource|scheduling|storage|storagemigration)\.k8s\.io)$/;
+/** The groups below k8s.io that kube-apiserver serves, apart from those below apiserver.k8s.io. */
+const OWN_GROUPS: ReadonlySet<string> = new Set(
+  [
+    "admissionregistration",
+    "apiextensions",
+    "apiregistration",
+    "authentication",
+    "authorization",
+    "certificates",
+    "coordination",
+    "discovery",
+    "events",
+    "networking",
+    "node",
+    "rbac.authorization",
+    "resource",
+    "scheduling",
+    "storage",
+    "storagemigration",
+  ].map((name) => `${name}.k8s.io`),
+);
 
 /**
- * Whether kube-apiserver itself has the group.
+ * Whether kube-apiserver itself has the group. That of a custom resource always has a dot.
  * Many custom resources are below k8s.io too, such as those of the Gateway API.
  */
 export function isOfKubernetes(group: string): boolean {
-  return OWN_GROUPS.test(group);
+  return !group.includes(".") || OWN_GROUPS.has(group) || group.endsWith(".apiserver.k8s.io");
 }

@@ -352,7 +352,9 @@ it("keeps the memory as the cause, whatever the log says", async () => {
     restartCount: 7,
     lastState: { terminated },
   });
-  const row = await inspected([widget("a"), ...operator("10m"), crashed], { log: at("failed to renew lease", "65s") });
+  const row = await inspected([widget("a"), ...operator("10m"), crashed], {
+    log: at("failed to renew lease ops/widgets", "65s"),
+  });
   expect(row.finding?.cause).toBe("not-running");
   expect(commandsOf(row)[1]).toContain("--limits=memory=400Mi");
 });

@@ -123,7 +123,8 @@ const LEASES = rows({ activity: "lease", except: CONFLICT }, [
     "error initially creating leader election record: i/o timeout",
     "error initially creating leader election record in ZooKeeper: i/o timeout"],
   // fabric8 and the Java Operator SDK
-  [/Exception occurred while acquiring lock/, "Exception occurred while acquiring lock 'LeaseLock: ops - widgets (op-1)'",
+  [/Exception occurred while acquiring lock/,
+    "Exception occurred while acquiring lock 'LeaseLock: ops - widgets (op-1)'",
     "Exception occurred while acquiring lock 'orders'", { mark: /\b(?:Lease|ConfigMap)Lock: / }],
   [/Exception occurred while renewing lock: /, "Exception occurred while renewing lock: timeout",
     "Exception occurred while renewing lock of message 7: timeout"],
@@ -142,6 +143,8 @@ const LEASES = rows({ activity: "lease", except: CONFLICT }, [
 const TYPE_OF_REFLECTOR = /\*\w+\.[A-Z]\w*|[\w.-]{0,253}\/v\d\w*, (?:Kind|Resource)=\w+|<unspecified>/.source;
 /** fabric8 names the path of a collection. */
 const COLLECTION = /(?:[\w.-]{1,253}\/)?v\d\w*\/[\w./-]{1,400}/.source;
+/** kube-rs continues with the error of its client. */
+const KUBE_ERROR = /(?:\w*Error\b|(?:auth|\w+ tls) error)/.source;
 /** Kopf counts its attempts. */
 const KOPF_ATTEMPT = /Request attempt #\S{1,20} failed[^:]{0,80}: /.source;
 
@@ -187,8 +190,8 @@ const WATCHES = rows({ activity: "watch", except: RELIST }, [
   [/#Reflector loop failed|Watch connection error received \d|#Watch connection get exception/,
     "Watch connection error received 3 times",
     "Watch connection error from ZooKeeper"],
-  // kube-rs, which continues with the error of its client
-  [/(?:failed to (?:perform initial object list|start watching object)|watch stream failed): (?:\w*Error\b|(?:auth|\w+ tls) error)/,
+  // kube-rs
+  [new RegExp(`(?:failed to (?:perform initial object list|start watching object)|watch stream failed): ${KUBE_ERROR}`),
     "failed to start watching object: ServiceError: invalid peer certificate: Expired",
     "watch stream failed: rpc error: failed to start watching object /config"],
   [/error returned by apiserver during watch: /, "error returned by apiserver during watch: InternalError",
@@ -255,7 +258,8 @@ const INVALID_STATUS = /" is invalid: \[?status\.|\.status\.\S{1,200}: field not
 /** Any service may answer 401. Only these show that the API server has: its Status, or the words of a Kubernetes client. */
 // prettier-ignore
 export const TOKEN_REJECTED: readonly Signature[] = rows({ activity: "request" }, [
-  [/\bstatus\W{1,9}(?:Some\()?Failure\b.*\breason\W{1,9}Unauthorized/, '(401) {"status":"Failure","reason":"Unauthorized"}',
+  [/\bstatus\W{1,9}(?:Some\()?Failure\b.*\breason\W{1,9}Unauthorized/,
+    '(401) {"status":"Failure","reason":"Unauthorized"}',
     '(401) {"status":"error","reason":"Unauthorized"}'],
   [/\breason\W{1,9}Unauthorized.*\bstatus\W{1,9}(?:Some\()?Failure\b/, "Status(reason=Unauthorized, status=Failure)",
     "Payment(reason=Unauthorized, status=Declined)"],
@@ -297,7 +301,7 @@ const REQUESTS: readonly Signature[] = [
       'Coupon "a" is invalid: it has expired'],
     // No connection: Kopf, the official Python client, kube-rs and fabric8
     [new RegExp(String.raw`${KOPF_ATTEMPT}.{0,500}\b(?:ClientConnector\w*|ConnectionTimeout|Timeout)Error\(`),
-      "Request attempt #1/9 failed; will retry: PATCH https://10.0.0.1/api/v1/namespaces/a -> ClientConnectorError(113)",
+      "Request attempt #1/9 failed; will retry: PATCH https://10.0.0.1/api/v1/nodes/a -> ClientConnectorError(113)",
       "Request attempt 1 to billing -> ClientConnectorError(113)"],
     [/Max retries exceeded with url: \/(?:apis\/[\w.-]{1,253}\/v\d|api\/v1\/namespaces)/,
       "Max retries exceeded with url: /apis/apps/v1/deployments (Failed to establish a new connection)",
