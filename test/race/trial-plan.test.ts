@@ -6,6 +6,7 @@ import { created, FAILED_START, record, state, times, watching, write } from "./
 
 const POD = created("pods");
 const DUPLICATE = { facts: [POD, POD] };
+const SAME = state("value", { field: "status.a", value: "x", isExcused: true });
 const CRASH = { problem: { kind: "ended", text: "exited with 1" } };
 const LATE = { latenesses: ["late"] };
 const SCRIPTED = { startScenario: () => {} };
@@ -262,6 +263,19 @@ describe("the result", () => {
       ["other kinds of lateness, and further scenarios: each run waits for a timer, and --resource TYPE tries them"],
     ],
     ["once what the runs could not play", [{}, { notTried: [{ what: "x", reason: "y" }] }], ["x: y"]],
+    [
+      "the children that are always left behind",
+      [
+        {},
+        { facts: [POD, { kind: "owner-first", resource: "tasks", children: [{ resource: "pods", isOwned: true }] }] },
+      ],
+      ["looking for an early finalizer in pods of tasks: they outlive their owner without a delay too"],
+    ],
+    [
+      "a skipped field only if it differs",
+      [{}, { facts: [POD, SAME] }, { "samples late pods": { facts: [POD, SAME, { ...SAME, field: "status.b" }] } }],
+      ["comparing pods status.b: they differ, but look like times, versions, messages or counts of attempts"],
+    ],
     [
       "what differs without a delay",
       [
