@@ -114,6 +114,12 @@ describe("an excused create", () => {
     ["may lose an excuse that it has in only one run", [USUAL, [POD, POD]], times(3, POD), []],
     ["may lose an excuse that it has in most runs", [USUAL, times(3, POD), USUAL], times(3, POD), []],
     ["does not hide one more", [USUAL, USUAL], [POD, ...USUAL], ["created pods/a: 4 instead of 3"]],
+    [
+      "does not hide one more if only the excuses vary",
+      [USUAL, times(3, POD)],
+      times(4, POD),
+      ["created pods/a: 4 instead of 3"],
+    ],
     ["may lose its excuse without a stable name", times(2, [excused(POD)]), [POD], []],
     [
       "does not hide another object without a stable name",
@@ -124,6 +130,13 @@ describe("an excused create", () => {
   ])("%s", (_, runs, facts, messages) => {
     expect(messagesOf(runs, facts)).toEqual(messages);
   });
+});
+
+it.each([
+  [[POD, excused(POD)], []],
+  [[POD], ["created"]],
+])("two creates are unstable or not against another run: %#", (other, kinds) => {
+  expect(baselineOf([POD, POD], other).unstable.map(({ kind }) => kind)).toEqual(kinds);
 });
 
 describe("the report of objects without a stable name", () => {

@@ -109,7 +109,8 @@ export class Baseline {
 
   #countDeviation(key: string, example: Fact, own: readonly Fact[], all: readonly Fact[]): Deviation | undefined {
     const actual = own.length;
-    const usual = usualCount(this.#countsOf(key), actual, example.kind);
+    const counts = this.#countsOf(key);
+    const usual = usualCount(this.#isStable(key) ? [Math.max(...counts)] : counts, actual, example.kind);
     if (!usual || usual.expected === actual) return undefined;
     // Correct programs rewrite a child on their way, but not with a value that is new in each run.
     if (example.kind === "replaced" && (usual.expected > 0 || !this.randomFields.has(typeAndField(example))))
@@ -152,8 +153,11 @@ export class Baseline {
     return { key, fact, expected: count(usual), actual: count(own), isDisputed: false, usual: missing };
   }
 
+  /** Whether the runs agree on a count, or differ only in which of their writes are excused. */
   #isStable(key: string): boolean {
-    return new Set(this.#countsOf(key)).size === 1;
+    if (new Set(this.#countsOf(key)).size === 1) return true;
+    const runs = this.#outcomes.map(({ facts }) => this.#counted(key, facts));
+    return new Set(runs.map(({ counted, excused }) => counted.length + excused.length)).size === 1;
   }
 
   #countsOf(key: string): readonly number[] {
