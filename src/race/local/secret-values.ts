@@ -17,7 +17,7 @@ const PART = /[^\s"'=:,;@&?<>()[\]{}]{8,}/g;
 /** A program may name an object after a token. */
 const RANDOM = /\d[a-z]+\d/;
 
-type Span = readonly [start: number, end: number];
+type Place = readonly [start: number, end: number];
 
 export class SecretValues {
   /** Each text to hide, by its prefix. */
@@ -52,7 +52,7 @@ export class SecretValues {
   mask(text: string): string {
     let result = "";
     let copied = 0;
-    for (const [start, end] of this.#spansIn(text)) {
+    for (const [start, end] of this.#placesIn(text)) {
       if (start >= copied) result += text.slice(copied, start) + MASK;
       copied = Math.max(copied, end);
     }
@@ -60,19 +60,19 @@ export class SecretValues {
   }
 
   /** Yields the places to hide, which may overlap, in the order of their starts. */
-  *#spansIn(text: string): Generator<Span> {
+  *#placesIn(text: string): Generator<Place> {
     for (let start = 0; start <= text.length - MIN_LENGTH; start++) {
       for (const value of this.#texts.get(text.slice(start, start + MIN_LENGTH)) ?? []) {
         if (!text.startsWith(value, start)) continue;
-        const span = [start, start + value.length] as const;
+        const place = [start, start + value.length] as const;
         const isOrdinary = ORDINARY.test(value) || this.#names.has(value);
-        if (!isOrdinary || standsAsValue(text, span)) yield span;
+        if (!isOrdinary || standsAsValue(text, place)) yield place;
       }
     }
   }
 }
 
-function standsAsValue(text: string, [start, end]: Span): boolean {
+function standsAsValue(text: string, [start, end]: Place): boolean {
   const before = text.slice(Math.max(0, start - MAX_FLAG_LENGTH), start);
   return BEFORE_VALUE.test(before) && !AFTER_NAME.test(text.slice(end, end + 8));
 }

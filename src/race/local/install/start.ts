@@ -47,7 +47,7 @@ export function startInstalled(
   const unshare = workload && findUnshare(variables);
   if (workload && !unshare)
     note(
-      "this system allows no mount namespace, so the program gets no service account, other paths for its volumes, and --leader-elect=false",
+      "this system allows no mount namespace, so the program gets no service account, other paths for its volumes, and --leader-elect=false. A path that is built into it leads to your files",
     );
   return async (access, direct) => {
     const namespace = workload?.namespace ?? access.namespace;
