@@ -85,6 +85,9 @@ export const foreignFamilies: readonly (readonly [string, MetricDefinition["labe
   ...["daemonset", "horizontal_pod_autoscaler", "job", "replicaset", "statefulset"].map((name) => {
     return [`${name}_controller_stale_sync_skips_total`, SERVED] as const;
   }),
+  // Only go/stalewatch exports these two.
+  ["stalewatch_sync_period_estimated_objects", { controller: "open" }],
+  ["stalewatch_sync_period_estimated_reconcile_seconds", { controller: "open" }],
   ["capi_reconcile_stale_cache_skips_total", { controller: "open", cached_kind: "open" }],
   ...["", "_sum", "_count"].map((part) => [WAITS + part, { operation: "open", result: "open" }] as const),
   [`${WAITS}_bucket`, { operation: "open", result: "open", le: ["0.005", "1", "1.0", "10", "10.0"] }],

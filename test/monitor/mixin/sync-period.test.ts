@@ -83,6 +83,21 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
     });
   });
 
+  it.each([
+    ["the library", "stalewatch_sync_period"],
+    ["go/stalewatch", "stalewatch_sync_period_estimated"],
+  ])("shows the period, the work of a resync, the advice and the objects of %s", (_, prefix) => {
+    const gauges = {
+      controller_runtime_max_concurrent_reconciles: 4,
+      stalewatch_sync_period_seconds: 30,
+      stalewatch_sync_period_recommended_seconds: 180,
+      [`${prefix}_objects`]: 400,
+      [`${prefix}_reconcile_seconds`]: 0.25,
+    };
+    const table = shown(steady({ controller: "orders" }, gauges))["Controllers"];
+    expect(table?.slice(2, 6)).toEqual([[30], [25], [180], [400]]);
+  });
+
   it("has no empty panel for an idle queue of client-go", () => {
     const values = Object.entries(shown(queue({ name: "deployment" }, 0, 0, 0)));
     expect(values.filter(([, results]) => !results.flat().includes(0))).toEqual([]);

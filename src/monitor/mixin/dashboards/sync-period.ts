@@ -48,25 +48,28 @@ function working(filter: SeriesFilter): string {
   return `${queueRate("workqueue_work_duration_seconds_sum", filter)} or ${active(filter)}`;
 }
 
+/** The library measures its resyncs, and the Go package estimates them. No program exports both. */
+function ofResyncs(name: string, filter: SeriesFilter): string {
+  const [measured, estimated] = [`stalewatch_sync_period_${name}`, `stalewatch_sync_period_estimated_${name}`];
+  return `(${gauge(measured, filter)} or ${gauge(estimated, filter)})`;
+}
+
 function controllersTable(filter: SeriesFilter): PanelSpec {
   const workers = gauge(WORKERS, filter);
-  const objects = gauge("stalewatch_sync_period_objects", filter);
+  const objects = ofResyncs("objects", filter);
   const reconciling = rateOf("controller_runtime_reconcile_time_seconds_sum", CONTROLLER, "job, controller", filter);
   return {
     type: "table",
     title: "Controllers",
     description:
-      "A resync must be much shorter than the period. Go controllers export their period only with go/stalewatch, and kube-controller-manager does not export its number of workers: run stalewatch tune CONTROLLER --prometheus URL",
+      "A resync must be much shorter than the period. A Go controller needs go/stalewatch, which estimates the work from the last reconcile of each object. For other programs, and for the reasons, run stalewatch tune CONTROLLER --prometheus URL",
     unit: "s",
     queries: [
       // The number of active workers misses short reconciles between scrapes, so it is only for a Prometheus without the classic histogram.
       { name: "Busy workers", unit: "percentunit", expr: `(${reconciling} or ${active(filter)}) / ${workers}` },
       { name: "Queued", unit: "short", expr: queued(filter), breaksTies: true },
       { name: "Period", expr: gauge("stalewatch_sync_period_seconds", filter) },
-      {
-        name: "Work per resync",
-        expr: `${objects} * ${gauge("stalewatch_sync_period_reconcile_seconds", filter)} / ${workers}`,
-      },
+      { name: "Work per resync", expr: `${objects} * ${ofResyncs("reconcile_seconds", filter)} / ${workers}` },
       { name: "Recommended", expr: gauge("stalewatch_sync_period_recommended_seconds", filter) },
       { name: "Objects", unit: "short", expr: objects },
       { name: "Workers", unit: "short", expr: workers },
@@ -111,7 +114,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         type: "graph",
         title: "Time to drain the queue",
         description:
-          "How long the queued objects take at the current rate of reconciles. If it reaches the period, the queue never drains. Only Stalewatch's library exports its period and the duration of a resync.",
+          "How long the queued objects take at the current rate of reconciles. If it reaches the period, the queue never drains. Only Stalewatch's libraries export the period, and only that for TypeScript the duration of a resync.",
         unit: "s",
         queries: [
           {
