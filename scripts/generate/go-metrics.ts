@@ -13,6 +13,7 @@ const SHARED: readonly string[] = [
   "stalewatch_cache_missing_write_seconds",
   "stalewatch_cache_scope_info",
   "stalewatch_longest_stale_sync_wait_seconds",
+  "stalewatch_own_cache_state",
   "stalewatch_reconciles_total",
   "stalewatch_sync_period_seconds",
   "stalewatch_unattributed_writes_total",

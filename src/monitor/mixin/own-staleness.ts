@@ -1,13 +1,15 @@
 // PromQL that finds stale caches in programs of the library from their own metrics, without a sidecar. A resourceVersion that does not
 // change proves nothing, because the cluster may be quiet. Only what must arrive does: the controller's own writes, and bookmarks.
 import { CLIENT_NODE_PREFIX } from "../../runtime/cache/index.ts";
-import { cacheLateWrite, cacheMissingWrite, LAG_BUDGET_MS } from "../../runtime/controller/index.ts";
+import { cacheLateWrite, cacheMissingWrite, LAG_BUDGET_MS, ownCacheState } from "../../runtime/controller/index.ts";
 
 export const BUDGET_SECONDS: number = LAG_BUDGET_MS / 1_000;
 
+/** Metric: the state of a cache according to its own program, in TypeScript or Go. */
+export const OWN_STATE: string = ownCacheState.name;
 /** Metric: for how long a cache has lacked a write of its own program, which is a lower bound of its lag. */
 export const MISSING_WRITE: string = cacheMissingWrite.name;
-/** Metric: the last delay of such a write. Above 0 exactly while the program's own page calls the cache lagging or stalled. */
+/** Metric: the last delay of such a write. Above 0 while such writes show that the cache is lagging or stalled. */
 export const LATE_WRITE: string = cacheLateWrite.name;
 
 /**
@@ -15,8 +17,8 @@ export const LATE_WRITE: string = cacheLateWrite.name;
  * need not receive a new object. They are not a bound: in doubt, a key waits for the next bookmark. A later library exports its scopes
  * from the start, and its late writes from the first write.
  */
-export function withoutLateWrites(waits: string, matchers: string = ""): string {
-  const ofOwnInformers = [...(matchers ? [matchers] : []), `name!~"${CLIENT_NODE_PREFIX}.*"`].join(", ");
+export function withoutLateWrites(waits: string): string {
+  const ofOwnInformers = `name!~"${CLIENT_NODE_PREFIX}.*"`;
   const signs = [LATE_WRITE, "stalewatch_cache_scope_info"].map((metric) => {
     // The range outlasts the waits of a process that has ended.
     return `unless on (cluster, job, instance) last_over_time(${metric}{${ofOwnInformers}}[5m])`;
@@ -34,6 +36,6 @@ export function silentWatches(matchers?: string): string {
 }
 
 /** Selects the series of `waits` whose cache has had three such watches, so that a new watch does not help. */
-export function withSilentWatches(waits: string, matchers?: string): string {
-  return `${waits} and on (cluster, job, instance, group, resource) ${silentWatches(matchers)} > 2.5`;
+export function withSilentWatches(waits: string): string {
+  return `${waits} and on (cluster, job, instance, group, resource) ${silentWatches()} > 2.5`;
 }

@@ -97,7 +97,9 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
   });
   readonly #conditions: CacheConditions = new CacheConditions();
   readonly #disposed: AbortController = new AbortController();
+  readonly #publishers: (() => () => void)[] = [];
   #running: Promise<void> | undefined;
+  #unpublishers: (() => void)[] | undefined;
 
   constructor(options: InformerOptions<T>) {
     const { resource, scope = {}, name = "stalewatch", resyncPeriodMs = 0 } = options;
@@ -201,6 +203,12 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
     this.#reflector.observers.add(observer);
   }
 
+  /** @internal Calls `publish` as soon as the informer runs, and its result when the informer stops. */
+  whileRunning(publish: () => () => void): void {
+    if (this.#unpublishers) this.#unpublishers.push(publish());
+    else this.#publishers.push(publish);
+  }
+
   /** @internal Lets the events wait that the policy accepts. Call it before `run`. */
   hold(policy: HoldPolicy<T>): void {
     const held = new HeldEvents({
@@ -283,9 +291,12 @@ export class Informer<T extends KubeObject = KubeObject> implements VersionedSto
       version: () => this.#store.version,
       queued: () => this.#deltas.size,
     });
+    this.#unpublishers = this.#publishers.map((publish) => publish());
     try {
       await Promise.all([this.#reflector.run(signal), this.#resync(signal)]);
     } finally {
+      for (const each of this.#unpublishers) each();
+      this.#unpublishers = undefined;
       unpublish();
       unpublishScope();
       this.#deltas.close();

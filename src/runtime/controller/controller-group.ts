@@ -14,6 +14,7 @@ import {
 import { type Informer, InformerSet, type InformerSetOptions, type InformerStatus } from "../cache/index.ts";
 import { KubeClient, type LiveReader, type Resource, resourceName, type Writer } from "../kube/index.ts";
 import { type CatchUp, createCatchUp } from "./consistency/catch-up.ts";
+import { OwnCacheState } from "./consistency/own-cache-state.ts";
 import type { ManagedController } from "./controller.ts";
 import { type LeaderElectionOptions, Leadership } from "./election/leadership.ts";
 import { consistencyGate, parseFeatureGates } from "./feature-gates.ts";
@@ -234,6 +235,7 @@ export class ControllerGroup {
       writeSpans: new WriteSpans(),
       cacheOf: (resource, scope) => {
         const informer = informers.get(resource, scope);
+        OwnCacheState.follow(informer, env);
         this.#options.onCache?.(informer);
         return informer;
       },

@@ -18,6 +18,7 @@ export {
 } from "./api.ts";
 export { type ConditionUpdate, type ObjectWithConditions, setConditions, type StatusCondition } from "./conditions.ts";
 export { writeEvidenceOf } from "./consistency/missing-writes.ts";
+export { staleStateOf } from "./consistency/own-cache-state.ts";
 export {
   heldState,
   LAG_BUDGET_MS,
@@ -55,6 +56,7 @@ export {
   controllerMetrics,
   electionMetrics,
   unattributedWrites,
+  ownCacheState,
   writeMetrics,
 } from "./metrics.ts";
 export { annotationsChanged, generationChanged, labelsChanged } from "./predicates.ts";

@@ -56,6 +56,17 @@ export const cacheLateWrite: MetricDefinition<WrittenCacheLabel> = {
   stability: "ALPHA",
 };
 
+/** `ok` means that nothing shows that the cache is stale. Only the sidecar can prove that it is fresh. */
+export const OWN_CACHE_STATES = ["ok", "lagging", "stalled", "never_synced"] as const;
+
+export const ownCacheState: MetricDefinition<WrittenCacheLabel | "state"> = {
+  name: "stalewatch_own_cache_state",
+  type: "gauge",
+  help: "1 for the state that the program's own writes show for its cache, 0 for all other states.",
+  labels: { ...writtenCacheLabels, state: OWN_CACHE_STATES },
+  stability: "ALPHA",
+};
+
 /** Values of the label `result` in controller-runtime's counter. */
 export type ReconcileResult = "success" | "error" | "requeue" | "requeue_after";
 
@@ -244,7 +255,7 @@ export const slowpathTotal: MetricDefinition<"name"> = {
   stability: "ALPHA",
 };
 
-/** Families that only a controller that writes can fill. */
+/** Families about the writes of a controller, and about what they show. */
 export const writeMetrics: readonly MetricDefinition[] = [
   staleSyncSkips,
   staleSyncWait,
@@ -252,6 +263,7 @@ export const writeMetrics: readonly MetricDefinition[] = [
   staleSyncLongestWait,
   cacheMissingWrite,
   cacheLateWrite,
+  ownCacheState,
   recoveredTriggers,
   eventsTotal,
 ];
@@ -265,6 +277,7 @@ export const controllerMetrics: readonly MetricDefinition[] = [
   staleSyncLongestWait,
   cacheMissingWrite,
   cacheLateWrite,
+  ownCacheState,
   reconcileTotal,
   reconcileErrors,
   terminalErrors,

@@ -1,12 +1,6 @@
 import type { Clock } from "../base/index.ts";
 import type { Informer, InformerStatus } from "../cache/index.ts";
-import {
-  type ControllerStatus,
-  type IntervalAccount,
-  LAG_BUDGET_MS,
-  stateOfWrites,
-  writeEvidenceOf,
-} from "../controller/index.ts";
+import { type ControllerStatus, type IntervalAccount, staleStateOf, writeEvidenceOf } from "../controller/index.ts";
 import type { CacheView, IntervalView, LateRequeuesView, QueueView, RequeuesView, WaitingView } from "./answers.ts";
 
 // The JSON of the API. Unknown values are null.
@@ -16,13 +10,13 @@ export type LagView = Omit<
   "target" | "name" | "group" | "version" | "resource" | "storeResourceVersion" | "informer"
 >;
 
-/** A cache of a Manager. Without a head watch, only its own writes can show that it is stale, and nothing shows that it is fresh. */
+/** A cache of a Manager. Without a head watch, only its own writes and watches can show that it is stale, and nothing shows that it is fresh. */
 export function ownCacheView(cache: Informer, now: number): CacheView {
   const unknown = cacheView(cache.status(), unknownLag("run the sidecar to measure the lag", now));
-  const writes = writeEvidenceOf(cache);
-  const stale = writes && stateOfWrites(writes, LAG_BUDGET_MS);
+  const stale = staleStateOf(cache);
   if (!stale) return unknown;
-  return { ...unknown, ...stale, lagLowerBoundSeconds: Math.floor(writes.missingMs) / 1_000 };
+  const missingMs = writeEvidenceOf(cache)?.missingMs ?? 0;
+  return { ...unknown, ...stale, lagLowerBoundSeconds: Math.floor(missingMs) / 1_000 };
 }
 
 /** The lag of a cache that nothing measures. */

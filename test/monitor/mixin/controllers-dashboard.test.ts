@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { dashboardFiles } from "../../../src/monitor/mixin/index.ts";
-import { requeueDelaySeconds, staleSyncWait } from "../../../src/runtime/controller/metrics.ts";
+import { OWN_CACHE_STATES, requeueDelaySeconds } from "../../../src/runtime/controller/metrics.ts";
 import { panelsOf } from "./dashboard-panels.ts";
 import { type Labels, labelledResults, type Series } from "./evaluate.ts";
 import { filledIn } from "./promql.ts";
@@ -90,13 +90,19 @@ const WRITTEN = {
   resource: "jobs",
 };
 
-/** What a program knows about its cache, while a key has waited for 55 s. The version of the cache last changes in the given minute. */
-function writes(missing: number, late: number, changedAt = 20): Series[] {
+/** The state that a program exports for its cache. */
+function own(current: string): Series[] {
+  return OWN_CACHE_STATES.map((state) => {
+    return steady("stalewatch_own_cache_state", { ...WRITTEN, state }, state === current ? 1 : 0);
+  });
+}
+
+/** What the writes of a program show about its cache, while a key has waited for 55 s. */
+function writes(missing: number, late: number): Series[] {
   return [
     waiting(55),
     steady("stalewatch_cache_missing_write_seconds", WRITTEN, missing),
     steady("stalewatch_cache_late_write_seconds", WRITTEN, late),
-    { ...steady("store_resource_version", WRITTEN, 1), value: 2, from: changedAt },
   ];
 }
 
@@ -197,69 +203,42 @@ describe.skipIf(promtoolMissing)("the waits of controller-runtime's reads", () =
     expect(shown("Wait for a stale cache", reads(2))).toEqual(["operator mean of all reads: 0.4"]);
   });
 
-  it("are a lower bound of the lag", () => {
-    expect(shown("Lag", reads(45))).toEqual(["operator at least: 44.98"]);
+  it("are no all-clear for its caches", () => {
+    expect(shown("Stale caches", reads(45))).toEqual([]);
   });
 });
 
 describe.skipIf(promtoolMissing)("the state of a cache", () => {
-  const waitedUntil = (until: number): Series => ({ ...waiting(0), value: 40, until });
-  const ended = (seconds: number): Series[] => [
-    waiting(0),
-    ...histogram("stale_sync_wait_seconds", RUNNER, staleSyncWait.buckets ?? [], [seconds]),
-  ];
+  const lagging = [...own("lagging"), ...writes(40, 40)];
 
   it.each<[string, Series[], string[]]>([
     ["the sidecar says lagging", measured("kcm", "lagging", 12), ["kcm jobs lagging: 12"]],
     ["the sidecar says fresh", measured("kcm", "fresh", 12), []],
     ["the sidecar says rewind, which has no lag", measured("kcm", "rewind"), ["kcm jobs rewind: 0"]],
-    ["a write has been missing for 31 s", writes(31, 31), ["runner jobs lagging: 31"]],
-    ["a write has been missing for 30 s", writes(30, 0), []],
-    ["the state holds between two late writes", writes(5, 45), ["runner jobs lagging: 5"]],
-    ["a key waits for a bookmark", writes(0, 0), []],
-    ["a key waits before the first response", [waiting(55), steady("stalewatch_cache_scope_info", WRITTEN, 1)], []],
-    ["a write is missing for 90 s, and nothing arrives", writes(90, 90, 10), ["runner jobs stalled: 90"]],
-    ["a write is missing for 89 s, and nothing arrives", writes(89, 89, 10), ["runner jobs lagging: 89"]],
-    ["a write is missing for 90 s, and older changes arrive", writes(90, 90), ["runner jobs lagging: 90"]],
-    [
-      "only another replica has the new library",
-      [...writes(0, 0), { ...waiting(40), labels: { ...RUNNER, instance: "old:8080" } }],
-      ["runner jobs lagging: 40"],
-    ],
-    [
-      "a key waits for an informer of client-node, which need not receive a new object",
-      [waiting(55), steady("stalewatch_cache_late_write_seconds", { ...WRITTEN, name: "client-node-jobs" }, 0)],
-      ["runner jobs lagging: 55"],
-    ],
-    ["a controller of the library 0.3.0 has waited 31 s", [waiting(31)], ["runner jobs lagging: 31"]],
-    ["a controller of the library 0.3.0 has waited 30 s", [waiting(30)], []],
-    ["a long wait has just ended", [waitedUntil(20)], ["runner jobs lagging: 40"]],
-    ["a long wait ended three minutes ago", [waitedUntil(17)], []],
-    ["waits of 45 s end between scrapes", ended(45), ["runner jobs lagging: 30"]],
-    ["waits of 25 s end between scrapes", ended(25), []],
-    ["both report it", [waiting(40), ...measured("other-name", "stalled", 44)], ["other-name jobs stalled: 44"]],
-    ["the sidecar has seen it recover", [waitedUntil(20), ...measured("runner/b:8080", "fresh", 0)], []],
-    ["the sidecar cannot measure it", [waiting(40), ...measured("runner", "unknown")], ["runner jobs lagging: 40"]],
-    [
-      "the sidecar measures another program",
-      [waiting(40), ...measured("kcm", "fresh", 0)],
-      ["runner jobs lagging: 40"],
-    ],
-    ["reads wait 45 s", reads(45), ["operator lagging: 44.98"]],
-    ["reads wait 25 s", reads(25), []],
-    [
-      "reads wait, and the sidecar names the cache",
-      [...reads(45), ...measured("go", "lagging", 44)],
-      ["go jobs lagging: 44"],
-    ],
+    ["the program says lagging", [...own("lagging"), ...writes(5, 45)], ["runner jobs lagging: 5"]],
+    ["the program says stalled", [...own("stalled"), ...writes(900, 900)], ["runner jobs stalled: 900"]],
+    ["the program says stalled, and has never written", own("stalled"), ["runner jobs stalled: 0"]],
+    ["the program says never_synced", own("never_synced"), ["runner jobs never_synced: 0"]],
+    ["the program says ok", own("ok"), []],
+    ["the program says ok, and a key waits for a bookmark", [...own("ok"), ...writes(0, 0)], []],
+    ["the library 0.5.0 has a late write", writes(31, 31), ["runner jobs lagging: 31"]],
+    ["the library 0.5.0 has no late write", writes(30, 0), []],
+    ["both report it", [...lagging, ...measured("other-name", "stalled", 44)], ["other-name jobs stalled: 44"]],
+    ["the sidecar has seen it recover", [...lagging, ...measured("runner/b:8080", "fresh", 0)], []],
+    ["the sidecar cannot measure it", [...lagging, ...measured("runner", "unknown")], ["runner jobs lagging: 40"]],
+    ["the sidecar measures another program", [...lagging, ...measured("kcm", "fresh", 0)], ["runner jobs lagging: 40"]],
   ])("when %s", (_name, series, rows) => {
     expect(shown("Caches that are stale now", series)).toEqual(rows);
     expect(shown("Stale caches", series)).toEqual([String(rows.length)]);
   });
 
-  it("has the missing write as its lag, and the wait only with the library 0.3.0", () => {
+  it("has the missing write as its lag, and not the wait", () => {
     expect(shown("Lag", writes(3, 0))).toEqual(["runner at least: 3"]);
-    expect(shown("Lag", [waiting(55)])).toEqual(["runner at least: 55"]);
+  });
+
+  it.each(["Stale caches", "Caches that are stale now", "Lag"])("needs only short queries in the panel %s", (title) => {
+    const { targets } = panels.find((panel) => panel.title === title) as Panel;
+    expect(Math.max(...targets.map(({ expr }) => expr.length))).toBeLessThanOrEqual(1_000);
   });
 
   it("is not an all-clear without a sidecar or waits", () => {

@@ -1,13 +1,5 @@
-// Panels about stale caches. The state of a cache comes from the sidecar, or else from how late its program's own writes reach it.
-import { LAGGING_HOLDS_MS, STALLED_AFTER_MS } from "../../../runtime/controller/index.ts";
-import {
-  BUDGET_SECONDS,
-  LATE_WRITE,
-  LONGEST_WAIT,
-  MISSING_WRITE,
-  withoutLateWrites,
-  withSilentWatches,
-} from "../own-staleness.ts";
+// Panels about stale caches. The state of a cache comes from the sidecar, or else from its own program.
+import { BUDGET_SECONDS, LATE_WRITE, LONGEST_WAIT, MISSING_WRITE, OWN_STATE } from "../own-staleness.ts";
 import { withLabel } from "../promql.ts";
 import {
   CLUSTER,
@@ -20,17 +12,12 @@ import {
   SIDECAR,
 } from "./panels.ts";
 
-const STALLED_SECONDS = STALLED_AFTER_MS / 1_000;
-/** A wait starts from 0 with each write, so a cache stays lagging for this long. */
-const HOLD = `${LAGGING_HOLDS_MS / 60_000}m`;
-
 const CACHE = "cluster, target, group, resource";
 const STALE = `stalewatch_cache_state{${CLUSTER}, state=~"lagging|stalled|rewind|never_synced"} == 1`;
 const LOWER_BOUND = `stalewatch_cache_lag_lower_bound_seconds{${CLUSTER}}`;
 /** Omits caches in the state `following` (probably healthy), whose upper bound is only the age of the sidecar's last read. */
 const UPPER_BOUND = `stalewatch_cache_lag_upper_bound_seconds{${CLUSTER}} unless ignoring (state) stalewatch_cache_state{${CLUSTER}, state="following"} == 1`;
 
-const WAITS = `${LONGEST_WAIT}{${PROCESS}}`;
 const ENDED_WAITS = "stale_sync_wait_seconds";
 const READS = "controller_runtime_client_consistency_wait_duration_seconds";
 
@@ -66,49 +53,44 @@ function slowReads(range: string): string {
 }
 
 const MISSING = `${MISSING_WRITE}{${PROCESS}}`;
-const UNCHANGED = ["store_resource_version", "informer_store_resource_version"]
-  .map((version) => `${version}{${PROCESS}} == ${version}{${PROCESS}} offset ${STALLED_SECONDS}s`)
-  .join(" or ");
-const OF_PROCESS = "cluster, job, instance, group, resource";
-
-/** The histogram has the waits whose last seconds fell between two scrapes. The budget is one of its buckets. */
-const LONG_WAITS = `max by (${OF_PROCESS}) (max_over_time(${WAITS}[${HOLD}])) > ${BUDGET_SECONDS} or 0 * ${countAbove(BUDGET_SECONDS, ENDED_WAITS, OF_PROCESS, HOLD)} + ${BUDGET_SECONDS}`;
-const OWN_LAG = `(${MISSING} or ${withoutLateWrites(WAITS, PROCESS)})`;
-
-/** The states of `stateOfWrites`. Silent watches also show a stalled cache that the program does not write to. */
-const STALLED = `(${MISSING} >= ${STALLED_SECONDS} and (${UNCHANGED}) or ${withSilentWatches(`(${OWN_LAG} or 0 * ${WAITS})`, PROCESS)})`;
-const LAGGING = `(${MISSING} and ${LATE_WRITE}{${PROCESS}} > 0 or ${withoutLateWrites(LONG_WAITS, PROCESS)})`;
-const OF_LIBRARY = `${withLabel("state", "stalled", STALLED)} or ${withLabel("state", "lagging", `${LAGGING} unless on (cluster, job, group, resource) ${STALLED}`)}`;
+const OWN_STALE = `${OWN_STATE}{${PROCESS}, state!="ok"} == 1`;
+/** A library up to 0.5.0 exports no state. */
+const LATE = `${LATE_WRITE}{${PROCESS}} > 0`;
 
 /** The caches whose state the sidecar knows, by scrape job. With --prometheus, a target has the name JOB/INSTANCE. */
 const MEASURED = `label_replace(stalewatch_cache_state{${CLUSTER}, state!="unknown"} == 1, "target", "$1", "target", "(.+)/[^/]+")`;
 
-/** The stale caches that only their programs report. A target may have any name, so a stale cache of the same type counts as the same. */
-const OWN_STALE = [
-  `(${asTarget(OF_LIBRARY)} unless on (${CACHE}) ${MEASURED} unless on (cluster, group, resource) ${STALE})`,
-  // The histogram of reads has no label for the cache.
-  `(${asTarget(withLabel("state", "lagging", `${slowReads(HOLD)} > ${BUDGET_SECONDS}`))} unless on (cluster, target) ${MEASURED} unless on (cluster) ${STALE})`,
-].join(" or ");
+/** Joins the stale caches of the sidecar and of programs. A target may have any name, so a stale cache of the same type counts once. */
+function ofSidecarOrPrograms(ofSidecar: string, ofPrograms: string): string {
+  return `${ofSidecar} or on (cluster, group, resource) (${asTarget(ofPrograms)} unless on (${CACHE}) ${MEASURED})`;
+}
 
 /** Who can show that no cache is stale: a sidecar, or the programs themselves unless a sidecar has stopped within the last day. */
-const OBSERVERS = `${SIDECAR} or ((${WAITS} or ${READS}_count{${PROCESS}}) unless on (cluster) last_over_time(${SIDECAR}[1d]))`;
+const OBSERVERS = `${SIDECAR} or ((${OWN_STATE}{${PROCESS}} or ${LONGEST_WAIT}{${PROCESS}}) unless on (cluster) last_over_time(${SIDECAR}[1d]))`;
 
 export const staleCacheCount: PanelSpec = {
   title: "Stale caches",
-  description: `Caches that exceed --lag-budget, receive no changes or have never synced. Without the sidecar, only caches that receive the writes of their program over ${BUDGET_SECONDS} s late, or whose watches keep falling silent.`,
-  ...problemCount(`group by (${CACHE}) (${STALE} or ${OWN_STALE})`, OBSERVERS),
+  description: `Caches that exceed --lag-budget, receive no changes or have never synced. Without the sidecar, only caches of the library or the Go package that receive the writes of their program over ${BUDGET_SECONDS} s late, whose watches keep falling silent, or that have never synced.`,
+  ...problemCount(`group by (${CACHE}) (${ofSidecarOrPrograms(STALE, `${OWN_STALE} or ${LATE}`)})`, OBSERVERS),
 };
 
-/** The lag of each stale cache, or 0 if it has none, as after a restore of etcd (state `rewind`). */
-const LAG_OF_STALE = `(${STALE}) * ignoring (state) group_left () (${LOWER_BOUND} or stalewatch_cache_unsynced_seconds{${CLUSTER}}) or 0 * (${STALE})`;
+/** Gives each stale cache its lag, or 0 if it has none, as after a restore of etcd (state `rewind`). */
+function withLag(stale: string, lags: string): string {
+  return `(${stale}) * ignoring (state) group_left () (${lags}) or 0 * (${stale})`;
+}
+
+const LAG_OF_STALE = ofSidecarOrPrograms(
+  withLag(STALE, "stalewatch_cache_lag_lower_bound_seconds or stalewatch_cache_unsynced_seconds"),
+  `${withLag(OWN_STALE, MISSING_WRITE)} or ignoring (state) ${withLabel("state", "lagging", LATE)}`,
+);
 
 export const staleCaches: PanelSpec = {
   type: "table",
   title: "Caches that are stale now",
   description:
-    "The target self is the sidecar. A program that reports its own caches has the name of its scrape job, and controller-runtime does not name the cache. For details, run: stalewatch lag",
+    "The target self is the sidecar. A program that reports its own caches has the name of its scrape job. For details, run: stalewatch lag",
   unit: "s",
-  queries: [{ name: "Lag at least", expr: `max by (${CACHE}, state) (${LAG_OF_STALE} or ${OWN_STALE})` }],
+  queries: [{ name: "Lag at least", expr: `max by (${CACHE}, state) (${LAG_OF_STALE})` }],
 };
 
 export const lag: PanelSpec = {
@@ -120,7 +102,7 @@ export const lag: PanelSpec = {
   queries: [
     {
       name: "at least",
-      expr: `max by (cluster, target) (${LOWER_BOUND} or ${asTarget(`${OWN_LAG} or ${slowReads("$__rate_interval")}`)})`,
+      expr: `max by (cluster, target) (${LOWER_BOUND} or ${asTarget(MISSING)})`,
     },
     { name: "at most", expr: `max by (cluster, target) (${UPPER_BOUND})` },
   ],

@@ -1,5 +1,5 @@
 import { THROTTLED_SHARE } from "../../../runtime/tuning/index.ts";
-import { LONGEST_WAIT, silentWatches, withSilentWatches } from "../own-staleness.ts";
+import { LONGEST_WAIT, MISSING_WRITE, OWN_STATE, silentWatches, withSilentWatches } from "../own-staleness.ts";
 import { waitAlerts, waitRecords } from "./cache-waits.ts";
 import { lookUp, type RuleGroup, worstCache } from "./definition.ts";
 import { orNative } from "./histograms.ts";
@@ -49,6 +49,20 @@ const WHY_DEEP = [
   "{{ else }}The sync period is too short, there are too few workers, or the API server is slow.{{ end }}",
   "{{ else }}The sync period is too short, there are too few workers, or requests are throttled or slow.{{ end }}",
 ].join("");
+
+const STALLED = `${OWN_STATE}{state="stalled"}`;
+const STALLED_SECONDS = 300;
+
+/**
+ * The caches that stay stalled although they lack no old write: lists repair them, or the program writes nothing. The range ends when
+ * a missing write would have reached the default threshold, so such a write alone never selects a cache here.
+ */
+const STALLED_BY_SILENCE = `min_over_time(${STALLED}[270s]) == 1 unless ignoring (state) ${MISSING_WRITE} > ${STALLED_SECONDS}`;
+
+/** Selects the cache that an alert about a stalled watch names. A library up to 0.5.0 exports no state. */
+function stalledCache(otherwise: string): string {
+  return worstCache(`${OWN_STATE}{${ALERTED}, state="stalled"} == 1 or on () ${otherwise}`);
+}
 
 /**
  * Alerts for stopped, hung, overloaded or failing controllers, from the metrics of the library, controller-runtime or client-go's work
@@ -103,6 +117,10 @@ and
         `max by (${PROCESS}) (
   ${LONGEST_WAIT} > $threshold
   or
+  ${MISSING_WRITE} > $threshold and ignoring (state) ${STALLED} == 1
+  or
+  0 * (${STALLED_BY_SILENCE})
+  or
   0 * (${withSilentWatches(LONGEST_WAIT)})
   unless on (${PROCESS})
   (${firing("StalewatchEventsLost")} unless on (${PROCESS}) ${firing(WATCH_STALLED)})
@@ -110,12 +128,12 @@ and
         PROCESS,
       ),
       // A wait is never longer than the lag, so a sidecar that watches this cache raises StalewatchCacheStalled first.
-      threshold: { value: 300, unit: "seconds" },
+      threshold: { value: STALLED_SECONDS, unit: "seconds" },
       for: "5m",
-      when: "a controller of the library waits longer than the threshold for its own writes, or its watches keep falling silent",
-      summary: `{{ $labels.job }} has a stalled watch of {{ if gt $value 0.0 }}${worstCache(`${LONGEST_WAIT}{${ALERTED}} > 0`)}{{ else }}${worstCache(silentWatches(ALERTED))}{{ end }}`,
+      when: "a cache has lacked a write of its own program for longer than the threshold, or its watches keep falling silent",
+      summary: `{{ $labels.job }} has a stalled watch of {{ if gt $value 0.0 }}${stalledCache(`${LONGEST_WAIT}{${ALERTED}} > 0`)}{{ else }}${stalledCache(silentWatches(ALERTED))}{{ end }}`,
       description:
-        "{{ if gt $value 0.0 }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. Objects that wait for it are not reconciled.{{ else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ end }}",
+        "{{ if gt $value 0.0 }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ end }}",
       dashboard: "controllers",
     },
     {

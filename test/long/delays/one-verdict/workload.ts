@@ -49,6 +49,16 @@ export async function createObjects({ raw }: ClusterAccess): Promise<void> {
   await eventually("the API server has Machines", () => raw.get(machinesIn("machines")), PATIENCE);
 }
 
+export function createMachine(
+  { raw }: ClusterAccess,
+  namespace: string,
+  metadata: object,
+  driftSeconds: number,
+): Promise<Json> {
+  const machine = { apiVersion: "example.com/v1", kind: "Machine", metadata, spec: { driftSeconds } };
+  return raw.post(machinesIn(namespace), machine);
+}
+
 function generationOf({ metadata }: Json): number {
   return (metadata as Json["metadata"] & { generation: number }).generation;
 }
@@ -78,9 +88,9 @@ export class Workload implements AsyncDisposable {
 
   async start(): Promise<void> {
     const { raw } = this.#cluster;
-    for (const name of MACHINES) await this.#createMachine("machines", { name }, 30);
-    for (const name of FLEET) await this.#createMachine("fleet", { name }, 30);
-    await this.#createMachine("gold", { name: "gold", labels: GOLD }, DAY_SECONDS);
+    for (const name of MACHINES) await createMachine(this.#cluster, "machines", { name }, 30);
+    for (const name of FLEET) await createMachine(this.#cluster, "fleet", { name }, 30);
+    await createMachine(this.#cluster, "gold", { name: "gold", labels: GOLD }, DAY_SECONDS);
     await raw.post("/api/v1/namespaces/gold/configmaps", {
       metadata: { name: "gold", labels: { ...GOLD, operator: "gold-reports" } },
     });
@@ -143,8 +153,8 @@ export class Workload implements AsyncDisposable {
       await pause(Math.max(0, step * STEP_MS - Date.now()));
       const second = new Date(step * STEP_MS).getUTCSeconds();
       if (second === 25 || second === 40) await this.#suspendInvoices(second === 40);
-      if (second % 30 === 15) await this.#createMachine("machines", { generateName: "new-" }, DAY_SECONDS);
-      if (second % 30 === 20) await this.#createMachine("fleet", { generateName: "new-" }, DAY_SECONDS);
+      if (second % 30 === 15) await createMachine(this.#cluster, "machines", { generateName: "new-" }, DAY_SECONDS);
+      if (second % 30 === 20) await createMachine(this.#cluster, "fleet", { generateName: "new-" }, DAY_SECONDS);
       if (second % 30 === 0) {
         const metadata = { generateName: "report-", labels: { operator: "reports" } };
         await this.#cluster.raw.post("/api/v1/namespaces/reports/configmaps", { metadata });
@@ -154,10 +164,5 @@ export class Workload implements AsyncDisposable {
 
   #suspendInvoices(suspend: boolean): Promise<Json> {
     return this.#cluster.raw.patch(`${CRONJOBS}/invoice`, { spec: { suspend } });
-  }
-
-  #createMachine(namespace: string, metadata: object, driftSeconds: number): Promise<Json> {
-    const machine = { apiVersion: "example.com/v1", kind: "Machine", metadata, spec: { driftSeconds } };
-    return this.#cluster.raw.post(machinesIn(namespace), machine);
   }
 }

@@ -16,6 +16,15 @@ function silentWatches(changes: Changes[string] = {}): Changes {
   };
 }
 
+const CACHE = { ...OPERATOR, ...JOBS, name: "operator" };
+const stalled = series("stalewatch_own_cache_state", { ...CACHE, state: "stalled" }, 1, 0);
+const missing = series("stalewatch_cache_missing_write_seconds", CACHE, 301, 0);
+
+/** No reconcile waits for the write, or the gate has given up. */
+const missingWrite: Changes = { wait: { value: 0 }, stalled, missing };
+/** Each list brings the missing writes. */
+const relisted: Changes = { ...missingWrite, missing: { ...missing, value: 90 } };
+
 function lostEvents(from: number): Changes {
   const once = { from, until: from + 1 };
   const labels = { ...OPERATOR, ...JOBS };
@@ -41,16 +50,21 @@ export const stalledWatchCase: RuleCase = {
   minutes: [10, 35, 45],
   labels: { severity: "critical", ...OPERATOR },
   summary: "operator has a stalled watch of jobs",
-  description: `A write of the controller has not reached its cache for 5m 1s. Objects that wait for it are not reconciled. Next: stalewatch explain ${ALERT}`,
+  description: `A write of the controller has not reached its cache for 5m 1s. The controller waits for it, or acts on old objects. Next: stalewatch explain ${ALERT}`,
   silent: {
     "the wait is 300 s": { wait: { value: 300 } },
     "the write arrives after 4 more minutes": { wait: { until: 9 } },
+    "a late cache still receives changes": { ...missingWrite, stalled: { ...stalled, value: 0 } },
+    "a list repairs the cache, and the state holds for 6 minutes": { ...relisted, stalled: { ...stalled, until: 11 } },
     "two watches fall silent": silentWatches({ until: 13 }),
     "watches end normally": silentWatches({ labels: { ...RESTARTS, reason: "ended" } }),
     "the silent watches are those of the sidecar": silentWatches({ labels: { ...RESTARTS, job: "stalewatch" } }),
   },
   firing: {
     "two controllers wait for the cache": { second: { ...wait, labels: { ...wait.labels, controller: "second" } } },
+    "no reconcile waits for the missing write": missingWrite,
+    "lists bring the writes, and no watch does": relisted,
+    "the program has never written": { wait: { value: 0 }, stalled },
     "all watches fall silent": silentWatches(),
     "the sidecar notices it later": seenBySidecar("operator", 12),
     "its program stops answering later": { finding: noAnswer("operator", "critical", 12) },
@@ -61,6 +75,15 @@ export const stalledWatchCase: RuleCase = {
   },
   others: {
     "the sidecar watches the cache": [seenBySidecar("operator", 5), "StalewatchCacheStalled"],
+    "the sidecar watches a cache that reports its own stall": [
+      { ...missingWrite, ...seenBySidecar("operator", 5) },
+      "StalewatchCacheStalled",
+    ],
+    "a relist has warned of a cache that stays stalled": [
+      { ...relisted, ...lostEvents(7) },
+      "StalewatchEventsLost",
+      ALERT,
+    ],
     "the sidecar reports another program": [seenBySidecar("kueue", 5), "StalewatchCacheStalled", ALERT],
     "the API server is stale": [{ watchCache, watchCacheLag }, "StalewatchApiServerStale"],
     "its program has stopped answering before": [{ finding: noAnswer("operator", "critical", 5) }, NOT_ANSWERING],

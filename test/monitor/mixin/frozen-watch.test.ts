@@ -1,0 +1,40 @@
+import { describe, expect, it } from "vitest";
+import { ruleFile, type RuleSettings } from "../../../src/monitor/mixin/rules/rule-file.ts";
+import { firedAlerts, type Series } from "./evaluate.ts";
+import { promtoolMissing } from "./promtool.ts";
+import { OPERATOR } from "./rule-case.ts";
+
+const ALERT = "StalewatchWatchStalled";
+const MINUTES = 45;
+const THAW = 25;
+const CACHE = { ...OPERATOR, instance: "a", name: "operator", group: "batch", resource: "jobs" };
+
+/** Returns the alerts for a watch that freezes in minute 0. `missingAt` gets the seconds since then. No reconcile waits. */
+function alertsOf(missingAt: (seconds: number) => number, settings: RuleSettings = {}): string[] {
+  const sampled = (metric: string, labels: object, valueAt: (seconds: number) => number): Series => {
+    const values = Array.from({ length: MINUTES + 1 }, (_, minute) => (minute < THAW ? valueAt(minute * 60 + 1) : 0));
+    return { metric, labels: { ...CACHE, ...labels }, value: undefined, samples: values.join(" ") };
+  };
+  const series = [
+    sampled("stalewatch_cache_missing_write_seconds", {}, missingAt),
+    sampled("stalewatch_own_cache_state", { state: "stalled" }, (seconds) => Number(seconds >= 90)),
+  ];
+  const fired = firedAlerts(ruleFile({ controllerOnly: true, ...settings }), series, MINUTES);
+  return fired.map(({ labels, from, until, wasInterrupted }) => {
+    return `${labels["alertname"]} from ${from} until ${until}${wasInterrupted ? " with an interruption" : ""}`;
+  });
+}
+
+describe.skipIf(promtoolMissing)("a watch that is frozen for 25 minutes, without a sidecar", () => {
+  it("pages as soon as if a reconcile waited for the missing write", () => {
+    expect(alertsOf((seconds) => seconds)).toEqual([`${ALERT} from 10 until 35`]);
+  });
+
+  it("pages as late as the threshold says", () => {
+    expect(alertsOf((seconds) => seconds, { thresholds: [[ALERT, 900]] })).toEqual([`${ALERT} from 20 until 35`]);
+  });
+
+  it("pages although a list brings the missing write every two minutes", () => {
+    expect(alertsOf((seconds) => seconds % 120)).toEqual([`${ALERT} from 11 until 35`]);
+  });
+});
