@@ -1,13 +1,25 @@
-// Package stalewatch keeps a controller of controller-runtime from acting on a cache that lacks its own writes. It also exports metrics
-// about skips, caches and requeues, and an OpenTelemetry span for each reconcile.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package stalewatch keeps a controller of controller-runtime from acting on a cache that lacks its own writes. It also
+// exports metrics about caches, waits and requeues, and an OpenTelemetry span for each reconcile.
+//
+// The manager's client writes to the API server, but reads from informers, which learn of the write a little later. A
+// reconcile that starts in between misses what the previous one has done, and may for example create a second child.
+// This package delays that reconcile until the informers have caught up. Other objects are reconciled meanwhile.
 //
 // Create the manager with [NewManager], and put a [Gate] around each Reconciler:
 //
 //	mgr, err := stalewatch.NewManager("my-operator", ctrl.GetConfigOrDie(), ctrl.Options{})
 //
 //	gate := stalewatch.NewGate("cronjob", r)
-//	err = ctrl.NewControllerManagedBy(mgr).For(&v1.CronJob{}).WatchesRawSource(gate).Complete(gate)
+//	err = ctrl.NewControllerManagedBy(mgr).For(&v1.CronJob{}).WithOptions(gate.Options(mgr)).Complete(gate)
 //
-// To read the source, follow a write: transport.go sees its response, write.go says what a cache must then show, informer.go waits
-// for that, and gate.go skips reconciles in the meantime.
+// Pass the context of the reconcile to each write: it tells the package which object must wait.
+//
+// To read the source, follow a write. transport.go sees its response, and write.go finds out what it has done.
+// source.go and scope.go know which informers must receive it, and missing.go notices when they have. Until then,
+// queue.go and hold.go keep the object from the workers, and staleness.go reports how far the cache is behind.
+//
+// The package is meant to be copied into a program, together with the file LICENSE. [Version] names the release of
+// Stalewatch that a copy comes from.
 package stalewatch

@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
+	authorizationv1 "k8s.io/api/authorization/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
@@ -24,34 +26,43 @@ func (o *operator) expectNothingKept() {
 	})
 }
 
+func (o *operator) failAfterWrite() {
+	o.Helper()
+	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
+		return reconcile.Result{}, errors.Join(o.createChild(ctx), errors.New("failed"))
+	})
+}
+
 func TestASkipHoldsNoWorkerAndEndsWithAFreshCache(t *testing.T) {
-	o := start(t, setup{})
-	o.hold()
-	o.write(o.createChild)
-	o.expectSkip(true)
-	o.expectSkip(true)
-	if o.isSkipped("other") {
-		t.Fatal("another object was skipped")
-	}
-	if o.metric("stalewatch_longest_stale_sync_wait_seconds") <= 0 || o.metric("stalewatch_cache_missing_write_seconds") <= 0 {
-		t.Fatal("the gauges do not show the wait")
-	}
-	var read error = errors.New("no reconcile has read the cache")
-	o.next <- func(ctx context.Context) (reconcile.Result, error) {
-		read = o.Get(ctx, client.ObjectKey{Name: "child"}, &corev1.ConfigMap{})
-		return reconcile.Result{}, nil
-	}
-	o.release()
-	o.expectWake()
-	o.must(read)
-	o.expectMetric(2, "stale_sync_skips_total", "configmaps")
-	o.expectMetric(1, "stale_sync_wait_seconds", "configmaps")
-	o.expectMetric(0, "stalewatch_longest_stale_sync_wait_seconds")
-	o.expectMetric(0, "stalewatch_cache_missing_write_seconds")
-	for outcome, count := range map[string]float64{"changed": 1, "skipped": 2, "unchanged": 2, "error": 0} {
-		o.expectMetric(count, "stalewatch_reconciles_total", outcome)
-	}
-	o.expectNothingKept()
+	inEachForm(t, func(t *testing.T, form form) {
+		o := start(t, setup{form: form})
+		o.hold()
+		o.write(o.createChild)
+		o.expectSkip(true)
+		o.expectSkip(true)
+		if o.isSkipped("other") {
+			t.Fatal("another object was skipped")
+		}
+		if o.metric("stalewatch_longest_stale_sync_wait_seconds") <= 0 || o.metric("stalewatch_cache_missing_write_seconds") <= 0 {
+			t.Fatal("the gauges do not show the wait")
+		}
+		var read error = errors.New("no reconcile has read the cache")
+		o.next <- func(ctx context.Context) (reconcile.Result, error) {
+			read = o.Get(ctx, client.ObjectKey{Name: "child"}, &corev1.ConfigMap{})
+			return reconcile.Result{}, nil
+		}
+		o.release()
+		o.expectWake()
+		o.must(read)
+		o.expectMetric(2, "stale_sync_skips_total", "configmaps")
+		o.expectMetric(1, "stale_sync_wait_seconds", "configmaps")
+		o.expectMetric(0, "stalewatch_longest_stale_sync_wait_seconds")
+		o.expectMetric(0, "stalewatch_cache_missing_write_seconds")
+		for outcome, count := range map[string]float64{"changed": 1, "skipped": 2, "unchanged": 2, "error": 0} {
+			o.expectMetric(count, "stalewatch_reconciles_total", outcome)
+		}
+		o.expectNothingKept()
+	})
 }
 
 func TestAWriteThatArrivesWithoutASkipWakesNothing(t *testing.T) {
@@ -65,62 +76,66 @@ func TestAWriteThatArrivesWithoutASkipWakesNothing(t *testing.T) {
 }
 
 func TestASkipKeepsTheBackoff(t *testing.T) {
-	o := start(t, setup{})
-	o.hold()
-	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
-		return reconcile.Result{}, errors.Join(o.createChild(ctx), errors.New("failed"))
+	inEachForm(t, func(t *testing.T, form form) {
+		o := start(t, setup{form: form})
+		o.hold()
+		o.failAfterWrite()
+		o.expectSkip(true)
+		if o.queue.NumRequeues(o.request("owner")) == 0 {
+			t.Fatal("the skip has reset the backoff")
+		}
+		o.release()
+		o.expectWake()
+		o.expectNothingKept()
 	})
-	o.expectSkip(true)
-	// The only worker has then handled the result of the skip.
-	o.isSkipped("other")
-	if o.queue.NumRequeues(o.request("owner")) == 0 {
-		t.Fatal("the skip has reset the backoff")
-	}
-	o.release()
-	o.expectWake()
-	o.expectNothingKept()
 }
 
 func TestASkipKeepsTheRequeue(t *testing.T) {
-	o := start(t, setup{})
-	o.hold()
-	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
-		return RequeueAfter(ctx, "Poll", time.Millisecond), o.createChild(ctx)
+	inEachForm(t, func(t *testing.T, form form) {
+		o := start(t, setup{form: form})
+		o.hold()
+		o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
+			return RequeueAfter(ctx, "Poll", time.Millisecond), o.createChild(ctx)
+		})
+		if !receive(t, o.ended) {
+			t.Fatal("the requeue has passed the gate")
+		}
+		o.expectMetric(0, "requeues_total")
+		o.release()
+		o.expectWake()
+		o.expectMetric(1, "requeues_total", "Poll", "fired")
+		o.expectMetric(1, "requeue_lateness_seconds", "Poll")
+		o.expectMetric(0.001, "requeue_interval_seconds", "Poll")
+		o.expectNothingKept()
 	})
-	if !receive(t, o.ended) {
-		t.Fatal("the requeue has passed the gate")
-	}
-	o.expectMetric(0, "requeues_total")
-	o.release()
-	o.expectWake()
-	o.expectMetric(1, "requeues_total", "Poll", "fired")
-	o.expectMetric(1, "requeue_lateness_seconds", "Poll")
-	o.expectMetric(0.001, "requeue_interval_seconds", "Poll")
-	o.expectNothingKept()
 }
 
 func TestRequeuesAreCountedFromTheStart(t *testing.T) {
-	o := start(t, setup{})
-	o.eventually("the counter exists", func() bool { return o.metric("requeues_total") == 0 })
-	o.expectMetric(-1, "requeue_delay_seconds")
+	inEachForm(t, func(t *testing.T, form form) {
+		o := start(t, setup{form: form})
+		o.eventually("the counter exists", func() bool { return o.metric("requeues_total") == 0 })
+		o.expectMetric(-1, "requeue_delay_seconds")
+	})
 }
 
 func TestRequeuesHaveABoundedNumberOfSeries(t *testing.T) {
-	o := start(t, setup{})
-	for number := range maxNamedIntervals + 2 {
+	inEachForm(t, func(t *testing.T, form form) {
+		o := start(t, setup{form: form})
+		for number := range maxNamedIntervals + 2 {
+			o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
+				return RequeueAfter(ctx, fmt.Sprint("Name", number), time.Hour), nil
+			})
+		}
 		o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
-			return RequeueAfter(ctx, fmt.Sprint("Name", number), time.Hour), nil
+			RequeueAfter(ctx, "Name0", time.Hour)
+			return reconcile.Result{RequeueAfter: 2 * time.Hour}, nil
 		})
-	}
-	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
-		RequeueAfter(ctx, "Name0", time.Hour)
-		return reconcile.Result{RequeueAfter: 2 * time.Hour}, nil
+		o.expectMetric(1, "requeues_total", "Name0", "superseded")
+		o.expectMetric(2, "requeues_total", "UpTo1h", "superseded")
+		o.expectMetric(-1, "requeue_lateness_seconds", "Name32")
+		o.stop()
+		o.eventually("the last requeue is dropped", func() bool { return o.metric("requeues_total", "Over1h", "dropped") == 1 })
 	})
-	o.expectMetric(1, "requeues_total", "Name0", "superseded")
-	o.expectMetric(2, "requeues_total", "UpTo1h", "superseded")
-	o.expectMetric(-1, "requeue_lateness_seconds", "Name32")
-	o.stop()
-	o.eventually("the last requeue is dropped", func() bool { return o.metric("requeues_total", "Over1h", "dropped") == 1 })
 }
 
 func TestAWaitHasALimit(t *testing.T) {
@@ -135,24 +150,29 @@ func TestAWaitHasALimit(t *testing.T) {
 }
 
 func TestAWaitEndsWithItsInformer(t *testing.T) {
-	o := start(t, setup{limits: limits{wait: time.Hour, doubt: time.Hour, check: 10 * time.Millisecond}})
+	o := start(t, setup{limits: polling})
 	o.hold()
 	o.write(o.createChild)
 	o.expectSkip(true)
 	o.must(o.manager.GetCache().RemoveInformer(context.Background(), &corev1.ConfigMap{}))
 	o.expectWake()
 	o.expectMetric(-1, "store_resource_version")
+	if slices.ContainsFunc(allInformers.list(), func(each *informer) bool { return each.cluster.name == o.name }) {
+		t.Fatal("the package keeps the informer, and so its objects")
+	}
 }
 
 func TestMeasureOnlySkipsNothing(t *testing.T) {
-	o := start(t, setup{measureOnly: true})
-	o.hold()
-	o.write(o.createChild)
-	o.expectSkip(false)
-	o.release()
-	o.expectNothingKept()
-	o.expectMetric(0, "stale_sync_skips_total")
-	o.expectMetric(1, "stale_sync_wait_seconds")
+	inEachForm(t, func(t *testing.T, form form) {
+		o := start(t, setup{form: form, measureOnly: true})
+		o.hold()
+		o.write(o.createChild)
+		o.expectSkip(false)
+		o.release()
+		o.expectNothingKept()
+		o.expectMetric(0, "stale_sync_skips_total")
+		o.expectMetric(1, "stale_sync_wait_seconds")
+	})
 }
 
 func TestAPanicReachesTheControllerAndKeepsTheWrites(t *testing.T) {
@@ -187,16 +207,64 @@ func TestAWriteAfterItsReconcileBlocksNothing(t *testing.T) {
 	o.expectMetric(1, "stalewatch_unattributed_writes_total", "configmaps")
 }
 
-func TestAGateThatIsNoSourcePolls(t *testing.T) {
-	backoff := workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](50*time.Millisecond, 50*time.Millisecond)
-	o := start(t, setup{lacksSource: true, backoff: backoff})
+func TestAGateWhoseOptionsWereReplacedPolls(t *testing.T) {
+	o := start(t, setup{form: withoutQueue})
 	o.hold()
 	o.write(o.createChild)
 	o.expectSkip(true)
+	if !receive(t, o.ended) {
+		t.Fatal("the poll has passed the gate")
+	}
+	if attempts := o.queue.NumRequeues(o.request("owner")); attempts != 0 {
+		t.Fatal("the polls count as attempts:", attempts)
+	}
 	o.release()
 	for receive(t, o.ended) {
 	}
-	o.expectLog("pass it to WatchesRawSource")
+	o.expectLog("pass gate.Options to the last call of WithOptions")
+}
+
+func TestSkipsOfASourceAddAtMostOneAttempt(t *testing.T) {
+	o := start(t, setup{form: asSource})
+	o.hold()
+	o.failAfterWrite()
+	for range 10 {
+		o.expectSkip(true)
+		if attempts := o.queue.NumRequeues(o.request("owner")); attempts > 2 {
+			t.Fatalf("one failure counts as %d attempts", attempts)
+		}
+	}
+	o.release()
+	o.expectWake()
+	o.expectNothingKept()
+}
+
+func TestRenewalsOfALeaseAreNoUnattributedWrites(t *testing.T) {
+	o := start(t, setup{cached: []client.Object{&coordinationv1.Lease{}, &corev1.ConfigMap{}}})
+	o.must(o.Create(context.Background(), &coordinationv1.Lease{ObjectMeta: configMap("a").ObjectMeta}))
+	o.must(o.Create(context.Background(), configMap("a")))
+	if unattributedWrites.DeleteLabelValues("", leases.Group, leases.Resource) {
+		t.Error("the Lease counts")
+	}
+	if !unattributedWrites.DeleteLabelValues("", "", "configmaps") {
+		t.Error("the ConfigMap does not count")
+	}
+}
+
+func TestOnlyAWriteThatChangesSomethingCountsAsChanged(t *testing.T) {
+	o := start(t, existing(configMap("a")))
+	review := &authorizationv1.SelfSubjectAccessReview{}
+	review.Spec.ResourceAttributes = &authorizationv1.ResourceAttributes{Verb: "get"}
+	o.write(func(ctx context.Context) error {
+		return errors.Join(
+			patch(`{}`)(ctx, o),
+			o.manager.GetClient().Create(ctx, review),
+			o.DeleteAllOf(ctx, &corev1.ConfigMap{}, client.HasLabels{"gold"}),
+		)
+	})
+	o.expectMetric(0, "stalewatch_reconciles_total", "changed")
+	o.write(func(ctx context.Context) error { return patch(`{"data":{"a":"b"}}`)(ctx, o) })
+	o.expectMetric(1, "stalewatch_reconciles_total", "changed")
 }
 
 type byName struct{ reconciled chan string }
@@ -211,7 +279,7 @@ func TestATypedReconciler(t *testing.T) {
 	reconciler := byName{make(chan string, 1)}
 	gate := NewGate(o.name+"-typed", reconciler)
 	enqueue := handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, object client.Object) []string { return []string{object.GetName()} })
-	o.must(builder.TypedControllerManagedBy[string](o.manager).Named(o.name+"-typed").Watches(&corev1.ConfigMap{}, enqueue).WatchesRawSource(gate).Complete(gate))
+	o.must(builder.TypedControllerManagedBy[string](o.manager).Named(o.name+"-typed").Watches(&corev1.ConfigMap{}, enqueue).WithOptions(gate.Options(o.manager)).Complete(gate))
 	if name := receive(t, reconciler.reconciled); name != "a" {
 		t.Fatal("reconciled", name)
 	}

@@ -1,6 +1,7 @@
 package stalewatch
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -23,6 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
@@ -41,6 +43,7 @@ var (
 	spans        = &spanRecorder{}
 	operators    atomic.Int32
 	never        = limits{wait: time.Hour, doubt: time.Hour, check: time.Hour}
+	polling      = limits{wait: time.Hour, doubt: time.Hour, check: 10 * time.Millisecond}
 )
 
 // TestMain needs etcd and kube-apiserver, as envtest does.
@@ -120,9 +123,32 @@ type operator struct {
 	next chan work
 	// ended says of each reconcile whether it was skipped.
 	ended chan bool
+	// priorities has that of each request that has left a priority queue.
+	priorities chan int
 
 	logMu sync.Mutex
 	log   []string
+}
+
+// form is how the gate is attached to its controller.
+type form string
+
+const (
+	inQueue            form = ""
+	inPriorityQueue    form = "priority queue"
+	asSource           form = "source"
+	inQueueAndAsSource form = "queue and source"
+	withoutQueue       form = "options replaced"
+)
+
+// inEachForm runs a test with each form in which the gate can enqueue an object.
+func inEachForm(t *testing.T, test func(*testing.T, form)) {
+	for _, each := range []form{inQueue, inPriorityQueue, asSource, inQueueAndAsSource} {
+		t.Run(cmp.Or(string(each), "queue"), func(t *testing.T) {
+			t.Parallel()
+			test(t, each)
+		})
+	}
 }
 
 type setup struct {
@@ -134,8 +160,11 @@ type setup struct {
 	cached      []client.Object
 	answer      func(*http.Response) (*http.Response, error)
 	measureOnly bool
-	lacksSource bool
-	backoff     workqueue.TypedRateLimiter[reconcile.Request]
+	form        form
+	exempt      []client.Object
+	// wrap goes between the package and the network.
+	wrap    func(http.RoundTripper) http.RoundTripper
+	options func(*manager.Options)
 }
 
 func start(t *testing.T, with setup) *operator {
@@ -179,13 +208,53 @@ func (o *operator) createManager(with setup) {
 	}
 	config := rest.CopyConfig(serverConfig)
 	config.Wrap(o.wrap)
+	config.Wrap(with.wrap)
+	// The workers of the priority queue of controller-runtime 0.20 never end.
+	options.GracefulShutdownTimeout = new(time.Duration)
+	if with.options != nil {
+		with.options(&options)
+	}
 	var err error
-	o.manager, err = newManager(o.name, config, options, with.limits)
+	o.manager, err = newManager(o.name, config, options, with.limits, with.exempt)
 	o.must(err)
 	o.Client = client.NewNamespacedClient(o.manager.GetClient(), o.name)
 }
 
-func (o *operator) createController(with setup) <-chan workqueue.TypedRateLimitingInterface[reconcile.Request] {
+// spiedQueue reports each request that has left the queue, whether or not the gate has let it run.
+type spiedQueue struct {
+	workqueue.TypedRateLimitingInterface[reconcile.Request]
+	onDone func()
+}
+
+func (q spiedQueue) Done(request reconcile.Request) {
+	q.TypedRateLimitingInterface.Done(request)
+	q.onDone()
+}
+
+// spiedPriorityQueue does the same for the other kind.
+type spiedPriorityQueue struct {
+	priorityqueue.PriorityQueue[reconcile.Request]
+	onDone     func()
+	priorities chan int
+}
+
+func (q spiedPriorityQueue) GetWithPriority() (reconcile.Request, int, bool) {
+	request, priority, isShutDown := q.PriorityQueue.GetWithPriority()
+	q.priorities <- priority
+	return request, priority, isShutDown
+}
+
+func (q spiedPriorityQueue) Done(request reconcile.Request) {
+	q.PriorityQueue.Done(request)
+	q.onDone()
+}
+
+type (
+	requestQueue   = workqueue.TypedRateLimitingInterface[reconcile.Request]
+	requestLimiter = workqueue.TypedRateLimiter[reconcile.Request]
+)
+
+func (o *operator) createController(with setup) <-chan requestQueue {
 	hasRun := false
 	o.gate = NewGate(o.name, reconcile.Func(func(ctx context.Context, _ reconcile.Request) (reconcile.Result, error) {
 		hasRun = true
@@ -197,24 +266,44 @@ func (o *operator) createController(with setup) <-chan workqueue.TypedRateLimiti
 		}
 	}))
 	o.gate.MeasureOnly = with.measureOnly
-	observed := reconcile.Func(func(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
+	onDone := func() {
+		o.ended <- !hasRun
 		hasRun = false
-		defer func() { o.ended <- !hasRun }()
-		return o.gate.Reconcile(ctx, request)
-	})
-	if with.backoff == nil {
-		with.backoff = workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](time.Hour, time.Hour)
 	}
-	created, err := controller.New(o.name, o.manager, controller.Options{Reconciler: observed, RateLimiter: with.backoff, LogConstructor: func(*reconcile.Request) logr.Logger { return o.manager.GetLogger() }})
+	o.priorities = make(chan int, 1000)
+	options := controller.Options{
+		Reconciler:     o.gate,
+		RateLimiter:    workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](time.Hour, time.Hour),
+		LogConstructor: func(*reconcile.Request) logr.Logger { return o.manager.GetLogger() },
+		NewQueue: func(name string, limiter requestLimiter) requestQueue {
+			if with.form != inPriorityQueue {
+				return spiedQueue{workqueue.NewTypedRateLimitingQueue(limiter), onDone}
+			}
+			useLimiter := func(options *priorityqueue.Opts[reconcile.Request]) { options.RateLimiter = limiter }
+			return spiedPriorityQueue{priorityqueue.New(name, useLimiter), onDone, o.priorities}
+		},
+	}
+	if with.form != asSource && with.form != withoutQueue {
+		options = o.gate.Options(o.manager, options)
+	}
+	created, err := controller.New(o.name, o.manager, options)
 	o.must(err)
-	if !with.lacksSource {
+	if with.form == asSource || with.form == inQueueAndAsSource {
 		o.must(created.Watch(o.gate))
 	}
-	started := make(chan workqueue.TypedRateLimitingInterface[reconcile.Request], 1)
-	o.must(created.Watch(source.Func(func(_ context.Context, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
+	return queueOf(o.T, created)
+}
+
+// queueOf receives the queue when the controller starts.
+func queueOf(t *testing.T, of controller.Controller) <-chan requestQueue {
+	started := make(chan requestQueue, 1)
+	err := of.Watch(source.Func(func(_ context.Context, queue requestQueue) error {
 		started <- queue
 		return nil
-	})))
+	}))
+	if err != nil {
+		t.Fatal(err)
+	}
 	return started
 }
 
@@ -268,6 +357,17 @@ func (o *operator) hold() {
 
 func (o *operator) request(name string) reconcile.Request {
 	return reconcile.Request{NamespacedName: client.ObjectKey{Namespace: o.name, Name: name}}
+}
+
+// informer returns the first one of the manager.
+func (o *operator) informer() *informer {
+	all := allInformers.list()
+	return all[slices.IndexFunc(all, func(each *informer) bool { return each.cluster.name == o.name })]
+}
+
+// direct bypasses the manager.
+func (o *operator) direct() client.Client {
+	return client.NewNamespacedClient(live, o.name)
 }
 
 // isSkipped enqueues an object, and waits for its reconcile.

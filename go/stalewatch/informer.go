@@ -1,6 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+
 package stalewatch
 
 import (
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -11,244 +14,189 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 )
 
-// missingWrite is a write that one informer lacks.
-type missingWrite struct {
-	write
-	informer *informer
-	scope    *scope
-	since    time.Time
-	// isSelected means that the informer's selectors may match the object, so that its absence proves nothing.
-	isSelected bool
-	// isCertain means that the informer must receive an event.
-	isCertain bool
-
-	// These change under the mutex of the informer, and only until the write has ended.
-	hasEnded    bool
-	hasTimedOut bool
-	onEnd       func()
-}
-
-// notify returns false if the write is no longer missing. Otherwise, onEnd is called once, without a lock.
-func (m *missingWrite) notify(onEnd func()) bool {
-	m.informer.mu.Lock()
-	defer m.informer.mu.Unlock()
-	if !m.hasEnded {
-		m.onEnd = onEnd
-	}
-	return !m.hasEnded
-}
-
-// versionedStore is a store of client-go 0.36 or later.
-type versionedStore interface {
-	LastStoreSyncResourceVersion() string
-}
-
-// informer follows writes until the store of one informer contains them.
+// informer is what the package knows about one informer of the manager's cache.
+//
+// HasSynced, IsStopped and LastSyncResourceVersion take a lock that client-go also holds while it waits for event
+// handlers. So only poll and a scrape call them, and hold no mutex meanwhile. Writes and handlers read just the store.
 type informer struct {
-	toolscache.SharedIndexInformer
-	cluster    *cluster
-	source     toolscache.ListerWatcher
-	knownScope atomic.Pointer[scope]
-	// probedAt is guarded by the mutex probing of the cluster.
-	probedAt time.Time
-	isSynced atomic.Bool
+	cluster *cluster
+	// kind names the type in the log.
+	kind     string
+	isExempt bool
+	// shared is set before isFollowed.
+	shared     toolscache.SharedIndexInformer
+	isFollowed atomic.Bool
+	running    sync.Once
+
+	// scope is nil until the transport has seen a request of the informer.
+	scope atomic.Pointer[scope]
+	// server has answered the last of these requests. See serverOf.
+	server atomic.Value
+	// hasAnswer means that a list or a watch has succeeded. Before that, the informer serves no reads.
+	hasAnswer atomic.Bool
+	// isUnserved means that its requests get 404, as after the removal of a version from a CRD. It keeps running then.
+	isUnserved atomic.Bool
+	isStopped  atomic.Bool
 
 	mu sync.Mutex
-	// missing has the writes of each key, the oldest first. They end in that order: while a create is missing, the absence of the object
-	// does not show a later write.
-	missing        map[string][]*missingWrite
-	isCheckDue     bool
-	highestWritten uint64
-	lateness       lateness
-	// watched is the version that the watch had at the last check, and stored the one that it had at the check before. Unlike the
-	// store, a watch has a version in each client-go. It is ahead by a queue that has no global order, but is drained by then.
+	// missing has the writes of each key that the store lacks, the oldest first. They end in that order: while a create
+	// is missing, the absence of the object says nothing about a later write.
+	missing map[string][]*missingWrite
+	// removals has the objects that have left the store since the last poll, and olderRemovals those of the period
+	// before. An event can be faster than the response to its write, and nothing in the store would tell of it.
+	removals      map[string]removal
+	olderRemovals map[string]removal
+	// watched is the version that the watch had at the last poll, and stored the one that it had at the poll before.
+	// stored stands in for the version of a store that has none. The watch is ahead of the store by a queue that has no
+	// global order, but is drained within a period.
 	watched uint64
 	stored  uint64
+	staleness
 }
 
-func follow(cluster *cluster, shared toolscache.SharedIndexInformer, source toolscache.ListerWatcher) *informer {
-	followed := &informer{SharedIndexInformer: shared, cluster: cluster, source: source, missing: map[string][]*missingWrite{}}
+// follow starts to receive the events of the informer, and makes it known to writes and metrics.
+func (i *informer) follow(shared toolscache.SharedIndexInformer) {
+	i.shared = shared
+	i.missing = map[string][]*missingWrite{}
+	i.overdue = map[string]*missingWrite{}
 	handler := toolscache.ResourceEventHandlerFuncs{
-		AddFunc:    followed.onEvent,
-		UpdateFunc: func(_, object any) { followed.onEvent(object) },
-		DeleteFunc: followed.onEvent,
+		AddFunc:    i.onChange,
+		UpdateFunc: func(_, object any) { i.onChange(object) },
+		DeleteFunc: i.onRemoval,
 	}
 	if _, err := shared.AddEventHandlerWithResyncPeriod(handler, 0); err != nil {
-		log.Log.Error(err, "Stalewatch gets no events from an informer, so waits for it end later")
+		log.Log.Error(err, "Stalewatch gets no events from an informer, so waits for it end later", "type", i.kind)
 	}
-	return followed
+	i.isFollowed.Store(true)
+	allInformers.add(i)
 }
 
-// hasSynced spares each write the locks that an old client-go takes for HasSynced.
-func (i *informer) hasSynced() bool {
-	if !i.isSynced.Load() && i.HasSynced() {
-		i.isSynced.Store(true)
+// noteRunning is called before each list and watch. A custom NewInformer may send one before the informer exists.
+func (i *informer) noteRunning() {
+	if !i.isFollowed.Load() {
+		return
 	}
-	return i.isSynced.Load()
+	i.running.Do(func() {
+		i.mu.Lock()
+		defer i.mu.Unlock()
+		i.startedAt = time.Now()
+		i.movedAt = i.startedAt
+		time.AfterFunc(i.cluster.limits.check, i.poll)
+	})
+}
+
+// poll finds what no event tells: that a wait has reached its limit, that a bookmark or a new list has passed a write,
+// and that the informer has stopped. It repeats until then.
+func (i *informer) poll() {
+	if i.shared.IsStopped() {
+		i.isStopped.Store(true)
+		allInformers.remove(i)
+	} else {
+		defer time.AfterFunc(i.cluster.limits.check, i.poll)
+	}
+	for _, key := range i.advance(parseVersion(i.shared.LastSyncResourceVersion()), time.Now()) {
+		i.check(key, 0)
+	}
+}
+
+// advance starts the next period, and returns the keys of which the store lacks a write.
+func (i *informer) advance(watched uint64, now time.Time) []string {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.stored = i.watched
+	i.watched = watched
+	i.olderRemovals = i.removals
+	i.removals = nil
+	i.noteVersion(i.reached(), now)
+	keys := make([]string, 0, len(i.missing)+len(i.overdue))
+	for key := range i.missing {
+		keys = append(keys, key)
+	}
+	for key := range i.overdue {
+		keys = append(keys, key)
+	}
+	return keys
+}
+
+func (i *informer) onChange(item any) {
+	if object, err := meta.Accessor(item); err == nil {
+		i.check(keyOf(object), versionOf(object))
+	}
+}
+
+func (i *informer) onRemoval(item any) {
+	if tombstone, ok := item.(toolscache.DeletedFinalStateUnknown); ok {
+		item = tombstone.Obj
+	}
+	object, err := meta.Accessor(item)
+	if err != nil {
+		return
+	}
+	key := keyOf(object)
+	i.mu.Lock()
+	if i.removals == nil {
+		i.removals = map[string]removal{}
+	}
+	i.removals[key] = removal{uid: object.GetUID(), version: versionOf(object)}
+	i.mu.Unlock()
+	i.check(key, 0)
 }
 
 // get returns nil if the store lacks the key.
 func (i *informer) get(key string) metav1.Object {
-	item, _, _ := i.GetStore().GetByKey(key)
+	item, _, _ := i.shared.GetStore().GetByKey(key)
 	object, _ := item.(metav1.Object)
 	return object
 }
 
-// storeVersion is empty if the store has none.
-func (i *informer) storeVersion() string {
-	if store, ok := i.GetStore().(versionedStore); ok {
-		return store.LastStoreSyncResourceVersion()
-	}
-	return ""
-}
-
-// await returns the writes that the store lacks, and follows them.
-func (i *informer) await(writes []write) []*missingWrite {
-	scope := i.knownScope.Load()
-	now := time.Now()
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	var added []*missingWrite
-	for _, write := range writes {
-		match := noMatch
-		if write.object != nil {
-			match = scope.matches(write.object)
-		}
-		// The version comes first, so that the object is at least as new.
-		reached := i.reached()
-		cached := i.get(write.key)
-		// A write that changes nothing returns an old version, which shows no progress.
-		isProgress := write.version > i.highestWritten && match == certainMatch
-		i.highestWritten = max(i.highestWritten, write.version)
-		if len(i.missing[write.key]) == 0 && write.isShownBy(cached, reached, match != noMatch) {
-			if isProgress && len(i.missing) == 0 {
-				i.lateness.arrived(0, now)
-			}
-			continue
-		}
-		write.object = nil
-		isCertain := !write.isUnknown && (cached != nil || match != possibleMatch)
-		missing := &missingWrite{write: write, informer: i, scope: scope, since: now, isSelected: match != noMatch, isCertain: isCertain}
-		i.missing[write.key] = append(i.missing[write.key], missing)
-		added = append(added, missing)
-	}
-	i.scheduleCheck()
-	return added
-}
-
 // reached returns a version up to which the store has all changes. The caller holds the mutex.
 func (i *informer) reached() uint64 {
-	if version := i.storeVersion(); version != "" {
+	if version := storeVersion(i.shared.GetStore()); version != "" {
 		return parseVersion(version)
 	}
 	return i.stored
 }
 
-func (i *informer) onEvent(item any) {
-	if tombstone, ok := item.(toolscache.DeletedFinalStateUnknown); ok {
-		item = tombstone.Obj
+// view returns what the informer knows of a key. seen is the version of an event for that key, or 0. The caller holds
+// the mutex.
+func (i *informer) view(key string, seen uint64) cacheView {
+	removed, ok := i.removals[key]
+	if !ok {
+		removed = i.olderRemovals[key]
 	}
-	if object, err := meta.Accessor(item); err == nil {
-		i.check(toolscache.MetaObjectToName(object).String(), parseVersion(object.GetResourceVersion()))
-	}
+	// The version comes first, so that the object is at least as new.
+	reached := max(seen, removed.version, i.reached())
+	return cacheView{reached: reached, cached: i.get(key), removed: removed}
 }
 
-// check ends the writes of a key that have arrived, or have reached their limit. seen is the version of an event for that key, or 0.
-func (i *informer) check(key string, seen uint64) {
-	for _, ended := range i.endWrites(key, seen) {
-		if ended.onEnd != nil {
-			ended.onEnd()
-		}
-	}
+// isDead says that no further event is to be expected.
+func (i *informer) isDead() bool {
+	return i.isStopped.Load() || i.isUnserved.Load()
 }
 
-func (i *informer) endWrites(key string, seen uint64) []*missingWrite {
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	if len(i.missing[key]) == 0 {
-		return nil
-	}
-	now := time.Now()
-	reached := max(seen, i.reached())
-	cached := i.get(key)
-	var ended []*missingWrite
-	var remaining []*missingWrite
-	for _, missing := range i.missing[key] {
-		age := now.Sub(missing.since)
-		hasArrived := len(remaining) == 0 && missing.isShownBy(cached, reached, missing.isSelected)
-		switch {
-		case hasArrived && missing.isCertain:
-			i.lateness.arrived(age, now)
-		case hasArrived || i.IsStopped():
-		case age < i.limitOf(missing):
-			remaining = append(remaining, missing)
-			continue
-		default:
-			missing.hasTimedOut = true
-			if missing.isCertain {
-				i.lateness.lagged(age, now)
-			}
-		}
-		missing.hasEnded = true
-		ended = append(ended, missing)
-	}
-	i.missing[key] = remaining
-	if len(remaining) == 0 {
-		delete(i.missing, key)
-	}
-	if len(i.missing) == 0 && !ended[len(ended)-1].hasTimedOut {
-		i.lateness.caughtUp()
-	}
-	return ended
+// allInformers has those of each manager, because all share one registry of metrics.
+var allInformers informerList
+
+// informerList never changes a slice that it has returned.
+type informerList struct {
+	mu    sync.Mutex
+	items []*informer
 }
 
-func (i *informer) limitOf(missing *missingWrite) time.Duration {
-	if missing.isCertain {
-		return i.cluster.limits.wait
-	}
-	return i.cluster.limits.doubt
+func (l *informerList) add(added *informer) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.items = append(slices.Clone(l.items), added)
 }
 
-// scheduleCheck needs no timer while nothing is missing. The caller holds the mutex.
-func (i *informer) scheduleCheck() {
-	if len(i.missing) > 0 && !i.isCheckDue {
-		i.isCheckDue = true
-		time.AfterFunc(i.cluster.limits.check, i.checkAll)
-	}
+func (l *informerList) remove(removed *informer) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.items = slices.DeleteFunc(slices.Clone(l.items), func(each *informer) bool { return each == removed })
 }
 
-// checkAll finds what no event tells: limits, and objects that have come and gone before the response, or between two lists.
-func (i *informer) checkAll() {
-	watched := parseVersion(i.LastSyncResourceVersion())
-	i.mu.Lock()
-	i.stored = i.watched
-	i.watched = watched
-	keys := make([]string, 0, len(i.missing))
-	for key := range i.missing {
-		keys = append(keys, key)
-	}
-	i.mu.Unlock()
-	for _, key := range keys {
-		i.check(key, 0)
-	}
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	i.isCheckDue = false
-	i.scheduleCheck()
-}
-
-// lag returns the age of the oldest write that the store must receive, and the last delay while the informer counts as lagging. ok is
-// false before the first write.
-func (i *informer) lag(now time.Time) (missing, late time.Duration, ok bool) {
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	for _, writes := range i.missing {
-		for _, write := range writes {
-			if write.isCertain {
-				missing = max(missing, now.Sub(write.since))
-			}
-		}
-	}
-	i.lateness.lagged(missing, now)
-	return missing, i.lateness.held(now), i.highestWritten > 0 || missing > 0
+func (l *informerList) list() []*informer {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.items
 }

@@ -1,15 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+
 package stalewatch
 
 import "time"
 
-const (
-	lagBudget = 30 * time.Second
-	lagHolds  = 2 * time.Minute
-)
+// lagHolds is the time for which a cache counts as lagging after the last evidence.
+const lagHolds = 2 * time.Minute
 
-// lateness remembers that writes reach a cache late, by the rule of the TypeScript library. With a constant delay, the age of the oldest
-// missing write saws up and down. So a delay above the budget holds until a write arrives in time, or for lagHolds. A single delay is no
-// pattern, and also ends when the cache has caught up.
+// lateness remembers that writes reach a cache late. With a constant delay, the age of the oldest missing write falls
+// whenever one arrives, however late, and an alert on it would flap. So a delay above lagBudget is remembered until a
+// write arrives in time, or for lagHolds. A single delay is no pattern, and is also forgotten when the cache has caught
+// up.
 type lateness struct {
 	// rises counts how often the lag has risen above the budget since a write has arrived in time.
 	rises       int

@@ -1,3 +1,5 @@
+// SPDX-License-Identifier: Apache-2.0
+
 package stalewatch
 
 import (
@@ -11,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 )
 
-// Names, labels and buckets are those of the TypeScript library. Only timeouts is new.
+// The dashboards and alert rules of Stalewatch rely on these names, labels and buckets.
 var (
 	byType     = []string{"controller", "group", "resource"}
 	byInterval = []string{"controller", "interval"}
@@ -23,29 +25,42 @@ var (
 		"Time from the first skipped reconcile of a key until the cache contained the controller's writes.", byType,
 		0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300)
 	timeouts = counter("stalewatch_stale_sync_timeouts_total",
-		"Total writes whose wait has reached its limit, by whether the cache must receive them.", "controller", "group", "resource", "write")
+		"Total writes whose wait has reached its limit, by whether the cache must receive them.",
+		"controller", "group", "resource", "write")
 	unattributedWrites = counter("stalewatch_unattributed_writes_total",
-		"Total writes to a cached type that belong to no running reconcile, so that no reconcile waits for them.", byType...)
+		"Total writes to a cached type that belong to no running reconcile, so that no reconcile waits for them.",
+		byType...)
 	reconciles = counter("stalewatch_reconciles_total",
 		"Total reconciles by result: whether they changed an object, were skipped or failed.", "controller", "result")
-	syncPeriod = gauge("stalewatch_sync_period_seconds", "Configured sync period. 0 if resyncs are off.", "controller")
+	packageInfo = gauge("stalewatch_go_package_info", "Version of the package go/stalewatch, always 1.", "version")
+	syncPeriod  = gauge("stalewatch_sync_period_seconds", "Configured sync period. 0 if resyncs are off.", "controller")
 
 	requeues = counter("requeues_total",
-		"Total requeues by result: fired on time, superseded by an earlier event, or dropped at shutdown.", "controller", "interval", "outcome")
+		"Total requeues by result: fired on time, superseded by an earlier event, or dropped at shutdown.",
+		"controller", "interval", "outcome")
 	requeueInterval = gauge("requeue_interval_seconds", "Last duration of the named interval.", byInterval...)
 	requeueDelay    = histogram("requeue_delay_seconds", "Delay requested by reconciles.", byInterval,
 		0.1, 1, 5, 10, 30, 60, 120, 300, 600, 1800, 3600)
-	requeueLateness = histogram("requeue_lateness_seconds", "Time from when a requeue was due until its reconcile started.", byInterval,
+	requeueLateness = histogram("requeue_lateness_seconds",
+		"Time from when a requeue was due until its reconcile started.", byInterval,
 		0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300)
 
 	longestWait = prometheus.NewDesc("stalewatch_longest_stale_sync_wait_seconds",
-		"Longest time for which a key is now waiting until the cache contains the controller's writes. 0 if none waits.", byType, nil)
+		"Longest time for which a key is now waiting until the cache contains the controller's writes. 0 if none waits.",
+		byType, nil)
 	missingSeconds = prometheus.NewDesc("stalewatch_cache_missing_write_seconds",
-		"Time for which the cache has lacked a write of its own process, which is a lower bound of its lag.", byCache, nil)
+		"Time for which the cache has lacked a write of its own process, which is a lower bound of its lag.",
+		byCache, nil)
 	lateSeconds = prometheus.NewDesc("stalewatch_cache_late_write_seconds",
-		"Last delay above 30 s of a write on its way to the cache, while the cache counts as lagging. Otherwise 0.", byCache, nil)
-	storeVersion = prometheus.NewDesc("store_resource_version", "Last 15 digits of the cache's resourceVersion.", byCache, nil)
-	scopeInfo    = prometheus.NewDesc("stalewatch_cache_scope_info", "Namespace and selectors of the cache, always 1. An empty label means all.",
+		"Last delay above 30 s of a write on its way to the cache, while the cache counts as lagging. Otherwise 0.",
+		byCache, nil)
+	cacheState = prometheus.NewDesc("stalewatch_own_cache_state",
+		"1 for the state that the program's own writes show for its cache, 0 for all other states.",
+		[]string{"name", "group", "version", "resource", "state"}, nil)
+	cacheVersion = prometheus.NewDesc("store_resource_version",
+		"Last 15 digits of the cache's resourceVersion.", byCache, nil)
+	scopeInfo = prometheus.NewDesc("stalewatch_cache_scope_info",
+		"Namespace and selectors of the cache, always 1. An empty label means all.",
 		[]string{"name", "group", "version", "resource", "cache_namespace", "label_selector", "field_selector"}, nil)
 )
 
@@ -67,16 +82,20 @@ func histogram(name, help string, labels []string, buckets ...float64) *promethe
 	return prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: name, Help: help, Buckets: buckets}, labels)
 }
 
-// registerMetrics runs after each init function. So a program that has cacheversions.go, or a metric of the same name, keeps its own.
+// registerMetrics is not an init function, so that a program can register a metric of the same name first, and keep it.
 var registerMetrics = sync.OnceFunc(func() {
+	packageInfo.WithLabelValues(Version).Set(1)
 	for _, each := range []prometheus.Collector{
-		skips, waitSeconds, timeouts, unattributedWrites, reconciles, syncPeriod, requeues, requeueInterval, requeueDelay, requeueLateness,
+		skips, waitSeconds, timeouts, unattributedWrites, reconciles, packageInfo, syncPeriod,
+		requeues, requeueInterval, requeueDelay, requeueLateness,
 		collector{[]*prometheus.Desc{longestWait}, collectWaits},
 		collector{[]*prometheus.Desc{missingSeconds, lateSeconds}, collectLag},
-		collector{[]*prometheus.Desc{storeVersion, scopeInfo}, collectVersions},
+		collector{[]*prometheus.Desc{cacheVersion, scopeInfo}, collectVersions},
+		collector{[]*prometheus.Desc{cacheState}, collectStates},
 	} {
 		if err := metrics.Registry.Register(each); err != nil {
-			log.Log.Info("Stalewatch leaves a metric to the collector that has registered it first", "reason", err.Error())
+			log.Log.Info("Stalewatch leaves a metric to the collector that has registered it first",
+				"reason", err.Error())
 		}
 	}
 })
@@ -120,17 +139,19 @@ func createWaitSeries(controller string, resource schema.GroupResource, longest 
 func collectWaits(out chan<- prometheus.Metric) {
 	for key, longest := range longestWaits.Range {
 		of := key.(waitKey)
-		out <- gaugeValue(longestWait, longest.(func() time.Duration)().Seconds(), of.controller, of.resource.Group, of.resource.Resource)
+		seconds := longest.(func() time.Duration)().Seconds()
+		out <- gaugeValue(longestWait, seconds, of.controller, of.resource.Group, of.resource.Resource)
 	}
 }
 
-// runningCaches yields each informer with the values of byCache. A type has several informers if it is cached in several namespaces, or
-// also as unstructured objects or as metadata. They are named NAME, NAME-2, NAME-3 and so on.
+// runningCaches yields each informer with the values of byCache. A type has several informers if it is cached in
+// several namespaces, or also as unstructured objects or as metadata. They are named NAME, NAME-2, NAME-3 and so on.
 func runningCaches(yield func(*informer, []string) bool) {
 	taken := map[[4]string]bool{}
-	for _, each := range allInformers.update() {
-		scope := each.scope()
-		if scope == nil {
+	for _, each := range allInformers.list() {
+		scope := each.scope.Load()
+		// A stopped informer would look like a dead watch until its next poll.
+		if scope == nil || each.shared.IsStopped() {
 			continue
 		}
 		labels := [4]string{each.cluster.name, scope.Group, scope.Version, scope.Resource}
@@ -146,24 +167,38 @@ func runningCaches(yield func(*informer, []string) bool) {
 
 func collectLag(out chan<- prometheus.Metric) {
 	for each, labels := range runningCaches {
-		if missing, late, ok := each.lag(time.Now()); ok {
-			out <- gaugeValue(missingSeconds, missing.Seconds(), labels...)
-			out <- gaugeValue(lateSeconds, late.Seconds(), labels...)
+		if lag := each.lag(time.Now()); lag.hasWrites {
+			out <- gaugeValue(missingSeconds, lag.missing.Seconds(), labels...)
+			out <- gaugeValue(lateSeconds, lag.late.Seconds(), labels...)
+		}
+	}
+}
+
+func collectStates(out chan<- prometheus.Metric) {
+	for each, labels := range runningCaches {
+		current := each.state(time.Now())
+		for _, state := range cacheStates {
+			value := 0.0
+			if state == current {
+				value = 1
+			}
+			out <- gaugeValue(cacheState, value, append(labels, state)...)
 		}
 	}
 }
 
 func collectVersions(out chan<- prometheus.Metric) {
 	for each, labels := range runningCaches {
-		version := each.storeVersion()
-		if version == "" && each.hasSynced() {
-			version = each.LastSyncResourceVersion()
+		version := storeVersion(each.shared.GetStore())
+		if version == "" && each.shared.HasSynced() {
+			version = each.shared.LastSyncResourceVersion()
 		}
 		// The version is empty before the first list, which gives 0. A float holds 15 digits exactly.
 		if number := parseVersion(version); number > 0 || version == "" {
-			out <- gaugeValue(storeVersion, float64(number%1e15), labels...)
+			out <- gaugeValue(cacheVersion, float64(number%1e15), labels...)
 		}
-		scope := each.scope()
-		out <- gaugeValue(scopeInfo, 1, append(labels, scope.namespace, scope.labels.String(), scope.fields.String())...)
+		scope := each.scope.Load()
+		labels = append(labels, scope.namespace, scope.labels.String(), scope.fields.String())
+		out <- gaugeValue(scopeInfo, 1, labels...)
 	}
 }

@@ -54,7 +54,8 @@ func TestMetricsAreThoseOfTheLibrary(t *testing.T) {
 	}
 	for name := range actual {
 		isOurs := slices.ContainsFunc([]string{"stale", "requeue", "store_"}, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
-		if _, isKnown := expected[name]; isOurs && !isKnown && name != "stalewatch_stale_sync_timeouts_total" {
+		isOnlyInGo := name == "stalewatch_stale_sync_timeouts_total" || name == "stalewatch_go_package_info"
+		if _, isKnown := expected[name]; isOurs && !isKnown && !isOnlyInGo {
 			t.Errorf("the library has no metric %s", name)
 		}
 	}
@@ -73,6 +74,21 @@ func TestEachCacheHasAVersionAndAScope(t *testing.T) {
 	o.expectMetric(2, "stalewatch_cache_scope_info", "gold=yes")
 	o.expectMetric(1, "stalewatch_cache_scope_info", "gold=yes", o.name+"-2")
 	o.eventually("the period is exported", func() bool { return o.metric("stalewatch_sync_period_seconds") == 120 })
+}
+
+func TestTheVersionIsAMetric(t *testing.T) {
+	registerMetrics()
+	gathered, err := metrics.Registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, each := range gathered {
+		series := each.GetMetric()[0]
+		if each.GetName() == "stalewatch_go_package_info" && series.GetLabel()[0].GetValue() == Version && series.GetGauge().GetValue() == 1 {
+			return
+		}
+	}
+	t.Fatal("no metric has the version")
 }
 
 func TestLatenessHoldsOnlyAPattern(t *testing.T) {

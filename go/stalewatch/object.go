@@ -1,3 +1,5 @@
+// SPDX-License-Identifier: Apache-2.0
+
 package stalewatch
 
 import (
@@ -17,6 +19,10 @@ type object struct {
 	requeue *requeue
 	// previous is the span of a reconcile that was skipped, has failed or has asked for a requeue.
 	previous trace.SpanContext
+	retries  backoff
+	// isHeld means that the request has left the queue without a reconcile. The gate must add it again, with priority.
+	isHeld   bool
+	priority int
 }
 
 type wait struct {
@@ -24,7 +30,8 @@ type wait struct {
 	span  trace.Span
 }
 
-// startWaits returns the types whose caches lack a write.
+// startWaits returns the types whose caches lack a write. It starts a wait for each that has none yet, as a child of
+// the span in ctx.
 func (o *object) startWaits(ctx context.Context) []schema.GroupResource {
 	var stale []schema.GroupResource
 	var scopes []*scope

@@ -1,3 +1,5 @@
+// SPDX-License-Identifier: Apache-2.0
+
 package stalewatch
 
 import (
@@ -8,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
+// The values of the label "result" of stalewatch_reconciles_total.
 const (
 	outcomeChanged       = "changed"
 	outcomeUnchanged     = "unchanged"
@@ -16,13 +19,13 @@ const (
 	outcomeTerminalError = "terminal_error"
 )
 
-func outcomeOf(err error, hasWritten bool) string {
+func outcomeOf(err error, hasChanged bool) string {
 	switch {
 	case err != nil && errors.Is(err, reconcile.TerminalError(nil)):
 		return outcomeTerminalError
 	case err != nil:
 		return outcomeError
-	case hasWritten:
+	case hasChanged:
 		return outcomeChanged
 	default:
 		return outcomeUnchanged
@@ -33,7 +36,8 @@ type outcomeCounters map[string]prometheus.Counter
 
 func newOutcomeCounters(controller string) outcomeCounters {
 	counters := outcomeCounters{}
-	for _, outcome := range []string{outcomeChanged, outcomeUnchanged, outcomeSkipped, outcomeError, outcomeTerminalError} {
+	outcomes := []string{outcomeChanged, outcomeUnchanged, outcomeSkipped, outcomeError, outcomeTerminalError}
+	for _, outcome := range outcomes {
 		counters[outcome] = reconciles.WithLabelValues(controller, outcome)
 	}
 	return counters

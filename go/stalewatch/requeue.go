@@ -1,3 +1,5 @@
+// SPDX-License-Identifier: Apache-2.0
+
 package stalewatch
 
 import (
@@ -9,10 +11,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// RequeueAfter returns a result that requeues the object, and gives its interval a name in metrics and traces, such as "DriftCheck".
-// ctx is that of the reconcile.
+// RequeueAfter returns a result that requeues the object, and gives its interval a name in metrics and traces, such as
+// "DriftCheck". ctx is that of the reconcile.
 //
-// A plain RequeueAfter counts under the name of its range, such as "UpTo1m". So do the names of a controller after its first 32.
+// A plain RequeueAfter counts under the name of its range, such as "UpTo1m". So do the names of a controller after its
+// first 32.
 func RequeueAfter(ctx context.Context, interval string, after time.Duration) reconcile.Result {
 	if current := runFrom(ctx); current != nil {
 		current.nameInterval(after, interval)

@@ -1,3 +1,5 @@
+// SPDX-License-Identifier: Apache-2.0
+
 package stalewatch
 
 import (
@@ -13,7 +15,8 @@ import (
 type run struct {
 	controller string
 	follow     func(schema.GroupResource, []*missingWrite)
-	hasWritten atomic.Bool
+	// hasChanged means that a write has succeeded, and is not known to have left its object as it was.
+	hasChanged atomic.Bool
 
 	mu       sync.Mutex
 	hasEnded bool
@@ -37,7 +40,8 @@ func (r *run) controllerName() string {
 	return r.controller
 }
 
-// adopt returns false after the end of the reconcile. Otherwise, a goroutine that keeps writing could block the object for good.
+// adopt makes the next reconcile wait for the writes. After the end of this reconcile it refuses, and returns false: a
+// goroutine that keeps writing could otherwise block the object for good.
 func (r *run) adopt(resource schema.GroupResource, writes []*missingWrite) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -1,3 +1,5 @@
+// SPDX-License-Identifier: Apache-2.0
+
 package stalewatch
 
 import (
@@ -5,7 +7,6 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
@@ -13,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/selection"
 	toolscache "k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 )
 
 // target is what the path of a request names.
@@ -50,6 +50,11 @@ func parseTarget(path string) (target, bool) {
 	return parsed, true
 }
 
+// key is that of the named object in a store.
+func (t target) key() string {
+	return toolscache.NewObjectName(t.namespace, t.name).String()
+}
+
 // scope says which objects an informer holds. An empty namespace means all.
 type scope struct {
 	schema.GroupVersionResource
@@ -58,48 +63,7 @@ type scope struct {
 	fields    fields.Selector
 }
 
-// probeVersion marks a watch that the transport answers itself.
-const probeVersion = "stalewatch-probe"
-
-// probeRetry is the time after a failed probe, for example because a credential plugin has failed.
-const probeRetry = time.Minute
-
-// scope returns nil if it is not known yet, or cannot be known.
-func (i *informer) scope() *scope {
-	if known := i.knownScope.Load(); known != nil {
-		return known
-	}
-	// The source of an old controller-runtime works only after the cache has started.
-	if _, isRecent := i.GetStore().(versionedStore); !isRecent && !i.hasSynced() {
-		return nil
-	}
-	i.cluster.probing.Lock()
-	defer i.cluster.probing.Unlock()
-	if i.knownScope.Load() == nil && time.Since(i.probedAt) > probeRetry {
-		i.probedAt = time.Now()
-		probed, err := i.cluster.probe(i.source)
-		if err != nil {
-			log.Log.Error(err, "Stalewatch cannot follow an informer, so no reconcile waits for it")
-		}
-		i.knownScope.Store(probed)
-	}
-	return i.knownScope.Load()
-}
-
-// probe reads the scope from the URL of a watch, which has the result of all options of the cache. controller-runtime passes neither
-// the namespace nor the selectors to NewInformer.
-func (c *cluster) probe(source toolscache.ListerWatcher) (*scope, error) {
-	events, err := source.Watch(metav1.ListOptions{ResourceVersion: probeVersion})
-	if err == nil {
-		events.Stop()
-	}
-	address := c.probed.Swap(nil)
-	if address == nil {
-		return nil, errors.Join(errors.New("its watch has not reached the manager's transport: check the credentials, and that its cache uses mgr.GetConfig()"), err)
-	}
-	return c.parseScope(address)
-}
-
+// parseScope reads the URL of a list or a watch, which has the result of all options of the cache.
 func (c *cluster) parseScope(address *url.URL) (*scope, error) {
 	watched, ok := parseTarget(strings.TrimPrefix(address.Path, c.pathPrefix))
 	if !ok {
@@ -119,6 +83,13 @@ func (s *scope) covers(written target) bool {
 	return s.GroupResource() == written.GroupResource() && (s.namespace == "" || s.namespace == written.namespace)
 }
 
+// alwaysHolds says whether the selectors match the object with this key, whatever its labels and its content are.
+func (s *scope) alwaysHolds(key string) bool {
+	name, _ := toolscache.ParseObjectName(key)
+	return s.labels.Empty() && s.matches(&metav1.ObjectMeta{Namespace: name.Namespace, Name: name.Name}) == certainMatch
+}
+
+// match says whether the selectors of an informer let an object in.
 type match int
 
 const (
@@ -137,7 +108,10 @@ func (s *scope) matches(object metav1.Object) match {
 		known := fields.Set{"metadata.name": object.GetName(), "metadata.namespace": object.GetNamespace()}
 		if !known.Has(required.Field) {
 			result = possibleMatch
-		} else if isEqual := known[required.Field] == required.Value; isEqual == (required.Operator == selection.NotEquals) {
+			continue
+		}
+		isEqual := known[required.Field] == required.Value
+		if isEqual == (required.Operator == selection.NotEquals) {
 			return noMatch
 		}
 	}

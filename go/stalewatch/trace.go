@@ -1,3 +1,5 @@
+// SPDX-License-Identifier: Apache-2.0
+
 package stalewatch
 
 import (
@@ -23,7 +25,9 @@ import (
 var tracer = otel.Tracer("stalewatch")
 
 // startReconcileSpan starts a trace, because a reconcile can have several causes.
-func startReconcileSpan(ctx context.Context, controller string, request any, previous trace.SpanContext) (context.Context, trace.Span) {
+func startReconcileSpan(
+	ctx context.Context, controller string, request any, previous trace.SpanContext,
+) (context.Context, trace.Span) {
 	options := []trace.SpanStartOption{trace.WithNewRoot(), trace.WithSpanKind(trace.SpanKindConsumer)}
 	if previous.IsValid() {
 		options = append(options, trace.WithLinks(trace.Link{SpanContext: previous}))
@@ -39,7 +43,8 @@ func startReconcileSpan(ctx context.Context, controller string, request any, pre
 		setObject(span, "", printable.String())
 	}
 	ids := span.SpanContext()
-	return log.IntoContext(ctx, log.FromContext(ctx, "trace_id", ids.TraceID().String(), "span_id", ids.SpanID().String())), span
+	logger := log.FromContext(ctx, "trace_id", ids.TraceID().String(), "span_id", ids.SpanID().String())
+	return log.IntoContext(ctx, logger), span
 }
 
 func setObject(span trace.Span, namespace, name string) {
@@ -78,7 +83,10 @@ func setError(span trace.Span, kind string) {
 }
 
 func setRequeue(span trace.Span, interval string, after time.Duration) {
-	span.SetAttributes(attribute.String("stalewatch.requeue.interval", interval), attribute.Float64("stalewatch.requeue.delay_seconds", after.Seconds()))
+	span.SetAttributes(
+		attribute.String("stalewatch.requeue.interval", interval),
+		attribute.Float64("stalewatch.requeue.delay_seconds", after.Seconds()),
+	)
 }
 
 func setStale(ctx context.Context, scopes []*scope) {
@@ -95,7 +103,7 @@ func setStale(ctx context.Context, scopes []*scope) {
 func startWaitSpan(ctx context.Context, scope *scope, missing *missingWrite) trace.Span {
 	_, span := tracer.Start(ctx, "wait for "+scope.Resource)
 	span.SetAttributes(attribute.String("stalewatch.resource", resourceName(scope.GroupVersionResource)))
-	if missing.showsDeletion != nil {
+	if missing.isDeletion {
 		span.SetAttributes(attribute.String("stalewatch.wait.deleted_uid", string(missing.uid)))
 	} else if missing.version > 0 {
 		span.SetAttributes(attribute.String("stalewatch.wait.version", strconv.FormatUint(missing.version, 10)))

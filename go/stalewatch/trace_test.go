@@ -95,7 +95,11 @@ func (o *operator) traces() string {
 }
 
 func TestEachReconcileIsATrace(t *testing.T) {
-	o := start(t, setup{})
+	inEachForm(t, testEachReconcileIsATrace)
+}
+
+func testEachReconcileIsATrace(t *testing.T, form form) {
+	o := start(t, setup{form: form})
 	o.hold()
 	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
 		return RequeueAfter(ctx, "Poll", time.Hour), o.createChild(ctx)

@@ -1,24 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+
 package stalewatch
 
 import (
 	"bytes"
 	"io"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/types"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// transport sees the response to each write. Unlike a wrapper of client.Client, it does not depend on which methods a version has, and
-// also covers clientsets.
+// transport sees the response to each write, and the requests of informers. Unlike a wrapper of client.Client, it does
+// not depend on which methods a version of controller-runtime has, and also covers clientsets.
 type transport struct {
 	cluster *cluster
 	next    http.RoundTripper
 }
 
-// These subresources change no object.
-var connections = []string{"attach", "exec", "log", "portforward", "proxy"}
+var (
+	// connections are subresources that open a stream, and change no object.
+	connections = []string{"attach", "exec", "log", "portforward", "proxy"}
+	// reviewGroups have only types whose create asks a question, and stores nothing.
+	reviewGroups = []string{"authentication.k8s.io", "authorization.k8s.io"}
+	leases       = schema.GroupResource{Group: "coordination.k8s.io", Resource: "leases"}
+)
 
 // WrappedRoundTripper lets client-go reach the TLS configuration and the idle connections.
 func (t *transport) WrappedRoundTripper() http.RoundTripper {
@@ -26,20 +35,16 @@ func (t *transport) WrappedRoundTripper() http.RoundTripper {
 }
 
 func (t *transport) RoundTrip(request *http.Request) (*http.Response, error) {
-	target, isResource := parseTarget(strings.TrimPrefix(request.URL.Path, t.cluster.pathPrefix))
-	if !isResource || request.URL.Host != t.cluster.host || slices.Contains(connections, target.subresource) {
-		return t.next.RoundTrip(request)
-	}
 	if request.Method == http.MethodGet {
-		query := request.URL.Query()
-		if query.Get("resourceVersion") == probeVersion {
-			t.cluster.probed.Store(request.URL)
-			header := http.Header{"Content-Type": {"application/json"}}
-			return &http.Response{StatusCode: http.StatusOK, Header: header, Body: http.NoBody, Request: request}, nil
+		if sender, unmarked := t.cluster.senderOf(request); sender != nil {
+			return t.sendForInformer(unmarked, sender)
 		}
-		if query.Has("watch") {
-			return t.next.RoundTrip(request)
-		}
+	}
+	target, isResource := parseTarget(strings.TrimPrefix(request.URL.Path, t.cluster.pathPrefix))
+	isStream := slices.Contains(connections, target.subresource) ||
+		(request.Method == http.MethodGet && request.URL.Query().Has("watch"))
+	if !isResource || isStream || request.URL.Host != t.cluster.host {
+		return t.next.RoundTrip(request)
 	}
 	span := startRequestSpan(request, target)
 	response, err := t.send(request, target)
@@ -47,47 +52,128 @@ func (t *transport) RoundTrip(request *http.Request) (*http.Response, error) {
 	return response, err
 }
 
+// sendForInformer learns from a list or a watch which objects the informer holds, and where they come from.
+func (t *transport) sendForInformer(request *http.Request, sender *informer) (*http.Response, error) {
+	// An informer that keeps no scope is not followed, which observeCall logs.
+	if scope, err := t.cluster.parseScope(request.URL); err == nil && request.URL.Host == t.cluster.host {
+		sender.scope.Store(scope)
+	}
+	response, err := t.next.RoundTrip(request)
+	if err == nil {
+		sender.server.Store(serverOf(answeredURL(request, response)))
+	}
+	return response, err
+}
+
+// recipient is an informer that may receive a write.
+type recipient struct {
+	*informer
+	// before is what its store had under the name in the URL when the request was sent, or nil.
+	before metav1.Object
+}
+
 func (t *transport) send(request *http.Request, written target) (*http.Response, error) {
-	if request.Method == http.MethodGet || isDryRun(request, written) {
+	if request.Method == http.MethodGet {
 		return t.next.RoundTrip(request)
 	}
-	informers := t.cluster.informersFor(written)
-	// The response to an eviction has no UID, and by then the cache may hold a successor with the same name.
-	cachedUIDs := make([]types.UID, len(informers))
-	for index, informer := range informers {
-		if cached := informer.get(written.key()); cached != nil {
-			cachedUIDs[index] = cached.GetUID()
-		}
+	options := deleteOptionsOf(request, written)
+	if storesNothing(request, written, options) {
+		return t.next.RoundTrip(request)
+	}
+	var recipients []recipient
+	for _, informer := range t.cluster.informersFor(written) {
+		recipients = append(recipients, recipient{informer: informer, before: informer.get(written.key())})
 	}
 
+	addressed := serverOf(request.URL)
 	response, err := t.next.RoundTrip(request)
-	isSuccess := err == nil && response.StatusCode < http.StatusMultipleChoices
-	if isRefused := err == nil && !isSuccess && response.StatusCode < http.StatusInternalServerError; isRefused {
+	if err == nil && isRefusal(request, written, response.StatusCode) {
 		return response, nil
 	}
-	var body []byte
-	if isSuccess && len(informers) > 0 {
-		if body, err = bufferBody(response); err != nil {
+	// A wrapper in the rest.Config may have sent the write elsewhere. It may do the same with the informers' requests.
+	if server := serverOf(answeredURL(request, response)); server != addressed {
+		recipients = slices.DeleteFunc(recipients, func(each recipient) bool { return each.server.Load() != server })
+	}
+
+	isSuccess := err == nil && response.StatusCode < http.StatusMultipleChoices
+	writes := unknownWrite(written)
+	if isSuccess && len(recipients) > 0 {
+		var body []byte
+		if body, err = bufferBody(response); err == nil {
+			writes = parseWrites(request.Method, written, options, body)
+		} else {
 			response = nil
 		}
 	}
-
 	run := runFrom(request.Context())
-	if isSuccess && run != nil {
-		run.hasWritten.Store(true)
+	if isSuccess && run != nil && !changesNothing(writes, recipients) {
+		run.hasChanged.Store(true)
 	}
-	var missing []*missingWrite
-	for index, informer := range informers {
-		writes := unknownWrite(written)
-		if isSuccess && err == nil {
-			writes = parseWrites(request.Method, written, cachedUIDs[index], body)
-		}
-		missing = append(missing, informer.await(writes)...)
-	}
-	if len(informers) > 0 && (run == nil || !run.adopt(written.GroupResource(), missing)) {
-		unattributedWrites.WithLabelValues(run.controllerName(), written.Group, written.Resource).Inc()
+	if len(recipients) > 0 {
+		announce(run, written, writes, recipients, isSuccess)
 	}
 	return response, err
+}
+
+// announce tells the informers to expect the writes, and the reconcile to wait for them. run may be nil.
+func announce(run *run, written target, writes []write, recipients []recipient, isSuccess bool) {
+	var missing []*missingWrite
+	for _, each := range recipients {
+		// The version is served again, as after a new installation of its CRD. The informer's next retry will succeed.
+		if isSuccess && each.scope.Load().Version == written.Version {
+			each.isUnserved.Store(false)
+		}
+		missing = append(missing, each.await(writes, each.before)...)
+	}
+	resource := written.GroupResource()
+	// Leader election renews its Lease outside of any reconcile, which is no mistake of the program.
+	if run == nil && resource == leases {
+		return
+	}
+	if run == nil || !run.adopt(resource, missing) {
+		unattributedWrites.WithLabelValues(run.controllerName(), resource.Group, resource.Resource).Inc()
+	}
+}
+
+// storesNothing is true for a dry run, a review and the request for a token.
+func storesNothing(request *http.Request, written target, options *metav1.DeleteOptions) bool {
+	isDryRun := len(options.DryRun) > 0 || (request.URL.RawQuery != "" && request.URL.Query().Has("dryRun"))
+	isToken := written.Group == "" && written.subresource == "token"
+	return isDryRun || isToken || slices.Contains(reviewGroups, written.Group)
+}
+
+// isRefusal says whether a status proves that nothing has changed. The delete of a collection can fail halfway.
+func isRefusal(request *http.Request, written target, status int) bool {
+	if request.Method == http.MethodDelete && written.name == "" {
+		return status == http.StatusTooManyRequests
+	}
+	return status >= http.StatusMultipleChoices && status < http.StatusInternalServerError
+}
+
+// changesNothing is true if no object was written, or if the response has a version that was cached beforehand.
+func changesNothing(writes []write, recipients []recipient) bool {
+	if len(writes) != 1 {
+		return len(writes) == 0
+	}
+	only := writes[0]
+	return only.shows == nil && only.version > 0 && slices.ContainsFunc(recipients, func(each recipient) bool {
+		return each.before != nil && versionOf(each.before) == only.version
+	})
+}
+
+// answeredURL returns where the request has really gone, as far as the response tells. The response may be nil.
+func answeredURL(request *http.Request, response *http.Response) *url.URL {
+	if response != nil && response.Request != nil && response.Request.URL != nil {
+		return response.Request.URL
+	}
+	return request.URL
+}
+
+// serverOf returns the host, and the path before that of the API, by which a gateway may select a cluster.
+func serverOf(address *url.URL) string {
+	prefix, _, _ := strings.Cut(address.Path, "/apis/")
+	prefix, _, _ = strings.Cut(prefix, "/api/")
+	return address.Host + prefix
 }
 
 // bufferBody reads the body, and lets the client read it again.

@@ -1,51 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+
 package stalewatch
 
 import (
-	"bytes"
-	"cmp"
-	"encoding/json"
-	"io"
 	"net/http"
 	"strconv"
 
-	policyv1 "k8s.io/api/policy/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	toolscache "k8s.io/client-go/tools/cache"
 )
 
-// write is what a request has done to one object.
+// write is what a request has done to one object. Usually its version says all: a cache has the write once it has that
+// version of the object. But some responses have no version, or the one from before the write.
 type write struct {
 	key string
+	// uid is empty if the response has none.
 	uid types.UID
 	// version is 0 if the response has none, or one that is not a number.
 	version uint64
 	// object is nil unless the response has the labels of the object.
 	object metav1.Object
-	// showsDeletion is set for a deletion. It says whether an object that is still cached shows that.
-	showsDeletion func(cached metav1.Object) bool
+	// shows is set if the version is not enough. It says whether an object that is still cached shows the write.
+	shows      func(cached metav1.Object) bool
+	isDeletion bool
+	// mayNotShow means that shows reads more than metadata, which a Transform often removes.
+	mayNotShow bool
 	// isUnknown means that the request may or may not have changed something.
 	isUnknown bool
 }
 
-// isShownBy says whether a cache contains the write. cached is nil if the cache lacks the key. The cache has all changes of that key
-// up to the version reached.
-func (w *write) isShownBy(cached metav1.Object, reached uint64, isSelected bool) bool {
-	if w.isUnknown {
-		return false
-	}
-	if cached == nil {
-		return !isSelected || reached >= w.version
-	}
-	// A transform may have removed the version of the object.
-	if cmp.Or(parseVersion(cached.GetResourceVersion()), reached) < w.version {
-		return false
-	}
-	return w.showsDeletion == nil || cached.GetUID() != w.uid || w.showsDeletion(cached)
+func unknownWrite(written target) []write {
+	return []write{{key: written.key(), isUnknown: true}}
 }
 
-// parseVersion returns 0 for a version that is not a number.
+// parseWrites reads a successful response.
+func parseWrites(method string, written target, options *metav1.DeleteOptions, body []byte) []write {
+	isDelete := method == http.MethodDelete
+	switch {
+	case isDelete && written.name == "":
+		return parseDeletedList(written, options, body)
+	case written.subresource == "eviction":
+		return []write{{key: written.key(), shows: isTerminating, isDeletion: true}}
+	case written.subresource == "binding":
+		return []write{{key: written.key(), shows: isBound, mayNotShow: true}}
+	}
+	object := &metav1.PartialObjectMetadata{}
+	if decode(body, object) != nil {
+		return unknownWrite(written)
+	}
+	if object.Kind == "Status" && object.Name == "" {
+		status := &metav1.Status{}
+		if !isDelete || decode(body, status) != nil || status.Details == nil || status.Details.UID == "" {
+			return unknownWrite(written)
+		}
+		return []write{{key: written.key(), uid: status.Details.UID, shows: isTerminating, isDeletion: true}}
+	}
+	// The subresource of an aggregated API may answer with another object, whose version means nothing here.
+	if written.subresource != "" && object.Name != written.name && versionOf(object) > 0 {
+		return unknownWrite(written)
+	}
+	result := writeOf(object, isDelete)
+	// A Scale has the version of its object, but not its labels.
+	if written.subresource == "scale" {
+		result.object = nil
+	}
+	return []write{result}
+}
+
+// parseDeletedList reads the response to DeleteAllOf, which has each object as it was before.
+func parseDeletedList(written target, options *metav1.DeleteOptions, body []byte) []write {
+	list := &metav1.PartialObjectMetadataList{}
+	if decode(body, list) != nil {
+		return unknownWrite(written)
+	}
+	writes := make([]write, len(list.Items))
+	for index := range list.Items {
+		item := &list.Items[index]
+		writes[index] = writeOf(item, true)
+		// For an object that was already terminating, a delete can only shorten the grace period.
+		if grace := options.GracePeriodSeconds; grace != nil && *grace >= 0 && graceOf(item) > *grace {
+			writes[index].shows = func(cached metav1.Object) bool { return graceOf(cached) <= *grace }
+		}
+	}
+	return writes
+}
+
+func writeOf(object metav1.Object, isDelete bool) write {
+	result := write{key: keyOf(object), uid: object.GetUID(), version: versionOf(object), object: object}
+	result.isDeletion = isDelete || isFinalized(object)
+	// In both cases the object is gone, but the response may still have its last version.
+	if isFinalized(object) {
+		result.shows = isFinalized
+	} else if isDelete && (!isTerminating(object) || result.version == 0) {
+		result.shows = isTerminating
+	}
+	return result
+}
+
+func keyOf(object metav1.Object) string {
+	return toolscache.MetaObjectToName(object).String()
+}
+
+func versionOf(object metav1.Object) uint64 {
+	return parseVersion(object.GetResourceVersion())
+}
+
+// parseVersion returns 0 for a resourceVersion that is not a number.
 func parseVersion(version string) uint64 {
 	number, err := strconv.ParseUint(version, 10, 64)
 	if err != nil {
@@ -58,117 +121,28 @@ func isTerminating(object metav1.Object) bool {
 	return object.GetDeletionTimestamp() != nil
 }
 
-// isFinalized is true if nothing in the metadata keeps a terminating object. The response to the removal of the last finalizer still
-// has the old version.
+func graceOf(object metav1.Object) int64 {
+	if seconds := object.GetDeletionGracePeriodSeconds(); seconds != nil {
+		return *seconds
+	}
+	return 0
+}
+
+// isFinalized is true if nothing in the metadata keeps a terminating object, as after the removal of its last
+// finalizer.
 func isFinalized(object metav1.Object) bool {
-	grace := object.GetDeletionGracePeriodSeconds()
-	return isTerminating(object) && len(object.GetFinalizers()) == 0 && (grace == nil || *grace == 0)
+	return isTerminating(object) && len(object.GetFinalizers()) == 0 && graceOf(object) == 0
 }
 
-func (t target) key() string {
-	return toolscache.NewObjectName(t.namespace, t.name).String()
-}
-
-func unknownWrite(written target) []write {
-	return []write{{key: written.key(), isUnknown: true}}
-}
-
-// parseWrites reads a successful response. cachedUID is that of the target before the request.
-func parseWrites(method string, written target, cachedUID types.UID, body []byte) []write {
-	isDelete := method == http.MethodDelete
-	if isDelete && written.name == "" {
-		return parseDeletedList(written, body)
-	}
-	if written.subresource == "eviction" {
-		return []write{{key: written.key(), uid: cachedUID, showsDeletion: isTerminating}}
-	}
-	object := &metav1.PartialObjectMetadata{}
-	if decode(body, object) != nil {
-		return unknownWrite(written)
-	}
-	if object.Kind == "Status" && object.Name == "" {
-		status := &metav1.Status{}
-		if !isDelete || decode(body, status) != nil || status.Details == nil || status.Details.UID == "" {
-			return unknownWrite(written)
-		}
-		return []write{{key: written.key(), uid: status.Details.UID, showsDeletion: isTerminating}}
-	}
-	result := writeOf(object, isDelete)
-	// A Scale has the version of its object, but not its labels.
-	if written.subresource == "scale" {
-		result.object = nil
-	}
-	return []write{result}
-}
-
-func parseDeletedList(written target, body []byte) []write {
-	list := &metav1.PartialObjectMetadataList{}
-	if decode(body, list) != nil {
-		return unknownWrite(written)
-	}
-	writes := make([]write, len(list.Items))
-	for index := range list.Items {
-		writes[index] = writeOf(&list.Items[index], true)
-	}
-	return writes
-}
-
-func writeOf(object metav1.Object, isDelete bool) write {
-	result := write{
-		key:     toolscache.MetaObjectToName(object).String(),
-		uid:     object.GetUID(),
-		version: parseVersion(object.GetResourceVersion()),
-		object:  object,
-	}
-	if isFinalized(object) {
-		result.showsDeletion = isFinalized
-	} else if isDelete {
-		result.showsDeletion = isTerminating
-	}
-	return result
-}
-
-// isDryRun also reads the options of a delete or an eviction, which are in its body.
-func isDryRun(request *http.Request, written target) bool {
-	if request.URL.RawQuery != "" && request.URL.Query().Has("dryRun") {
+// isBound is also true for mere metadata, from which no reconcile can read the node.
+func isBound(object metav1.Object) bool {
+	switch pod := object.(type) {
+	case *corev1.Pod:
+		return pod.Spec.NodeName != ""
+	case *unstructured.Unstructured:
+		node, _, _ := unstructured.NestedString(pod.Object, "spec", "nodeName")
+		return node != ""
+	default:
 		return true
 	}
-	eviction := &policyv1.Eviction{DeleteOptions: &metav1.DeleteOptions{}}
-	var options message = eviction.DeleteOptions
-	if written.subresource == "eviction" {
-		options = eviction
-	} else if request.Method != http.MethodDelete {
-		return false
-	}
-	if request.GetBody == nil {
-		return false
-	}
-	reader, err := request.GetBody()
-	if err != nil {
-		return false
-	}
-	defer reader.Close()
-	body, err := io.ReadAll(reader)
-	return err == nil && decode(body, options) == nil && eviction.DeleteOptions != nil && len(eviction.DeleteOptions.DryRun) > 0
-}
-
-type message interface {
-	runtime.Object
-	Unmarshal([]byte) error
-}
-
-var protobufPrefix = []byte("k8s\x00")
-
-// decode reads JSON or protobuf. In both, any object can be read as its metadata.
-func decode(body []byte, into message) error {
-	content, isProtobuf := bytes.CutPrefix(body, protobufPrefix)
-	if !isProtobuf {
-		return json.Unmarshal(body, into)
-	}
-	envelope := &runtime.Unknown{}
-	if err := envelope.Unmarshal(content); err != nil {
-		return err
-	}
-	into.GetObjectKind().SetGroupVersionKind(envelope.GroupVersionKind())
-	return into.Unmarshal(envelope.Raw)
 }

@@ -20,11 +20,16 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/serializer/cbor"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
+	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 )
 
 type writeCase struct {
@@ -84,6 +89,54 @@ func inNamespaces(others ...string) func(string) cache.Options {
 }
 
 var gold = cache.Config{LabelSelector: labels.SelectorFromSet(labels.Set{"gold": "yes"})}
+
+func scheduledPod() *corev1.Pod {
+	scheduled := pod()
+	scheduled.Spec.NodeName = "node"
+	return scheduled
+}
+
+// slimmed adds a transform that drops the UID and the time of deletion.
+func slimmed(with setup) setup {
+	with.cache = selecting(cache.Config{Transform: func(item any) (any, error) {
+		if object, ok := item.(client.Object); ok {
+			object.SetUID("")
+			object.SetDeletionTimestamp(nil)
+		}
+		return item, nil
+	}}).cache
+	return with
+}
+
+func selectingInNewInformer() setup {
+	return setup{options: func(options *manager.Options) {
+		options.Cache.NewInformer = func(all toolscache.ListerWatcher, example runtime.Object, resync time.Duration, indexers toolscache.Indexers) toolscache.SharedIndexInformer {
+			return toolscache.NewSharedIndexInformer(&toolscache.ListWatch{
+				ListFunc: func(options metav1.ListOptions) (runtime.Object, error) {
+					options.LabelSelector = "gold"
+					return all.List(options)
+				},
+				WatchFunc: func(options metav1.ListOptions) (watch.Interface, error) {
+					options.LabelSelector = "gold"
+					return all.Watch(options)
+				},
+			}, example, resync, indexers)
+		}
+	}}
+}
+
+// rerouting sends some requests to another name of the API server.
+func rerouting(isRerouted func(*http.Request) bool) setup {
+	return setup{wrap: func(next http.RoundTripper) http.RoundTripper {
+		return roundTripper(func(request *http.Request) (*http.Response, error) {
+			if isRerouted(request) {
+				request = request.Clone(request.Context())
+				request.URL.Host = "localhost:" + request.URL.Port()
+			}
+			return next.RoundTrip(request)
+		})
+	}}
+}
 
 func create(object client.Object, options ...client.CreateOption) func(context.Context, *operator) error {
 	return func(ctx context.Context, o *operator) error {
@@ -154,6 +207,21 @@ func TestAReconcileWaitsFor(t *testing.T) {
 		"a create that another deletes": {setup{}, func(ctx context.Context, o *operator) error {
 			return errors.Join(o.Create(ctx, configMap("a")), client.NewNamespacedClient(live, o.name).Delete(ctx, configMap("a")))
 		}},
+		"a delete, if a transform drops the UID":           {slimmed(existing(configMap("a"))), remove(configMap("a"))},
+		"a graceful delete, if a transform drops its time": {slimmed(existing(scheduledPod())), remove(pod())},
+		"a delete of what another creates again, without a UID": {slimmed(existing(configMap("a"))), func(ctx context.Context, o *operator) error {
+			return errors.Join(o.Delete(ctx, configMap("a")), o.direct().Create(ctx, configMap("a")))
+		}},
+		"a delete of what the cache lacks yet": {setup{}, func(ctx context.Context, o *operator) error {
+			return errors.Join(o.direct().Create(ctx, configMap("a")), o.Delete(ctx, configMap("a")))
+		}},
+		"a binding": {existing(pod()), func(ctx context.Context, o *operator) error {
+			binding := &corev1.Binding{ObjectMeta: pod().ObjectMeta, Target: corev1.ObjectReference{Name: "node"}}
+			return o.SubResource("binding").Create(ctx, pod(), binding)
+		}},
+		"a selector of NewInformer":            {selectingInNewInformer(), create(configMap("a", "gold"))},
+		"a wrapper that reroutes all requests": {rerouting(func(*http.Request) bool { return true }), create(configMap("a"))},
+		"a type beside an exempt one":          {setup{exempt: []client.Object{&corev1.Pod{}}}, create(configMap("a"))},
 		"a clientset": {setup{}, func(ctx context.Context, o *operator) error {
 			_, err := kubernetes.NewForConfigOrDie(o.manager.GetConfig()).CoreV1().ConfigMaps(o.name).Create(ctx, configMap("a"), metav1.CreateOptions{})
 			return err
@@ -202,6 +270,10 @@ func TestNoReconcileWaitsFor(t *testing.T) {
 			_, err := kubernetes.NewForConfigOrDie(config).CoreV1().ConfigMaps(o.name).Create(ctx, configMap("a"), metav1.CreateOptions{})
 			return err
 		}},
+		"outside a selector of NewInformer": {selectingInNewInformer(), create(configMap("a"))},
+		"a wrapper that reroutes the write": {rerouting(func(request *http.Request) bool { return request.Method == http.MethodPost }), create(configMap("a"))},
+		"an exempt type":                    {setup{exempt: []client.Object{&corev1.ConfigMap{}}}, create(configMap("a"))},
+		"an exempt type in another form":    {setup{exempt: []client.Object{unstructuredMap("")}, cached: []client.Object{onlyMetadata()}}, create(configMap("a"))},
 		"a refused write": {existing(configMap("a")), func(ctx context.Context, o *operator) error {
 			return client.IgnoreAlreadyExists(o.Create(ctx, configMap("a")))
 		}},
@@ -242,6 +314,48 @@ func TestAReconcileWaitsForTheRemovalOfTheLastFinalizer(t *testing.T) {
 	o.expectWake()
 }
 
+func TestAReconcileWaitsForAForcedDeleteOfTerminatingPods(t *testing.T) {
+	o := start(t, existing(scheduledPod()))
+	o.must(o.direct().Delete(context.Background(), pod()))
+	o.eventually("the cache has the terminating pod", func() bool {
+		cached := pod()
+		return o.Get(context.Background(), client.ObjectKey{Name: "a"}, cached) == nil && isTerminating(cached)
+	})
+	o.hold()
+	o.write(func(ctx context.Context) error { return o.DeleteAllOf(ctx, &corev1.Pod{}) })
+	o.write(func(ctx context.Context) error {
+		return o.DeleteAllOf(ctx, &corev1.Pod{}, client.GracePeriodSeconds(0))
+	})
+	o.expectSkip(true)
+	o.release()
+	o.expectWake()
+}
+
+func TestCBORIsRead(t *testing.T) {
+	sent := configMap("a", "gold")
+	sent.ResourceVersion = "7"
+	sent.CreationTimestamp = metav1.Now()
+	sent.Data = map[string]string{"unknown": "to metadata"}
+	var body bytes.Buffer
+	if err := cbor.NewSerializer(nil, nil).Encode(sent, &body); err != nil {
+		t.Fatal(err)
+	}
+	read := parseWrites(http.MethodPost, target{}, &metav1.DeleteOptions{}, body.Bytes())[0]
+	if read.key != "a" || read.version != 7 || read.object.GetLabels()["gold"] != "yes" {
+		t.Fatalf("read %+v", read)
+	}
+}
+
+func TestASubresourceThatAnswersWithAnotherObjectIsInDoubt(t *testing.T) {
+	body := []byte(`{"metadata":{"name":"b","resourceVersion":"7"}}`)
+	for name, isUnknown := range map[string]bool{"a": true, "b": false} {
+		written := target{name: name, subresource: "clone"}
+		if read := parseWrites(http.MethodPost, written, &metav1.DeleteOptions{}, body)[0]; read.isUnknown != isUnknown {
+			t.Errorf("for %s: %+v", name, read)
+		}
+	}
+}
+
 func TestAWriteInDoubtEndsWithItsShortLimit(t *testing.T) {
 	lost := errors.New("connection lost")
 	for name, each := range map[string]writeCase{
@@ -254,6 +368,10 @@ func TestAWriteInDoubtEndsWithItsShortLimit(t *testing.T) {
 			response.Body = io.NopCloser(iotest.ErrReader(lost))
 			return response, nil
 		}}, create(configMap("a"))},
+		"a collection that is refused halfway": {setup{answer: func(response *http.Response) (*http.Response, error) {
+			response.StatusCode = http.StatusForbidden
+			return response, nil
+		}}, func(ctx context.Context, o *operator) error { return o.DeleteAllOf(ctx, &corev1.ConfigMap{}) }},
 		"a field selector": {setup{cached: []client.Object{&corev1.Pod{}}, cache: selecting(cache.Config{FieldSelector: fields.OneTermEqualSelector("spec.nodeName", "a")}).cache}, create(pod())},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -282,7 +400,7 @@ func TestAWriteInDoubtEndsWithItsShortLimit(t *testing.T) {
 
 func TestAWriteEndsIfItsObjectHasGoneBeforeTheResponse(t *testing.T) {
 	var o *operator
-	o = start(t, setup{limits: limits{wait: time.Hour, doubt: time.Hour, check: 10 * time.Millisecond}, answer: func(response *http.Response) (*http.Response, error) {
+	o = start(t, setup{answer: func(response *http.Response) (*http.Response, error) {
 		ctx := context.Background()
 		isCached := func() bool { return o.Get(ctx, client.ObjectKey{Name: "child"}, &corev1.ConfigMap{}) == nil }
 		o.eventually("the cache has the object", isCached)

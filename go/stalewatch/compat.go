@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"cmp"
+	"context"
+	"reflect"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
+	toolscache "k8s.io/client-go/tools/cache"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
+)
+
+// This file lets one source compile with controller-runtime 0.20 and later, whose exported types differ.
+
+// defaultQueue returns what controller-runtime uses if the options have no NewQueue. It does not export that function.
+func defaultQueue[request comparable](
+	mgr manager.Manager, options controller.TypedOptions[request],
+) func(string, workqueue.TypedRateLimiter[request]) workqueue.TypedRateLimitingInterface[request] {
+	return func(
+		name string, limiter workqueue.TypedRateLimiter[request],
+	) workqueue.TypedRateLimitingInterface[request] {
+		if !usesPriorityQueue(mgr, options) {
+			config := workqueue.TypedRateLimitingQueueConfig[request]{Name: name}
+			return workqueue.NewTypedRateLimitingQueueWithConfig(limiter, config)
+		}
+		return priorityqueue.New(name, func(queue *priorityqueue.Opts[request]) {
+			queue.Log = mgr.GetLogger().WithValues("controller", name)
+			queue.RateLimiter = limiter
+		})
+	}
+}
+
+func usesPriorityQueue[request comparable](mgr manager.Manager, options controller.TypedOptions[request]) bool {
+	// A single controller has this option since 0.21.
+	var ofController *bool
+	if field := reflect.ValueOf(options).FieldByName("UsePriorityQueue"); field.IsValid() {
+		ofController, _ = field.Interface().(*bool)
+	}
+	// The priority queue is the default since 0.23, which is also the first version with this method.
+	_, isDefault := reflect.TypeFor[manager.Manager]().MethodByName("GetConverterRegistry")
+	return *cmp.Or(ofController, mgr.GetControllerOptions().UsePriorityQueue, &isDefault)
+}
+
+// addWithPriority ignores the priority if the queue has none.
+func addWithPriority[request comparable](
+	queue workqueue.TypedRateLimitingInterface[request], req request, priority int,
+) {
+	prioritized, ok := queue.(priorityqueue.PriorityQueue[request])
+	if !ok {
+		queue.Add(req)
+		return
+	}
+	var options priorityqueue.AddOpts
+	// The field is a pointer since 0.22.
+	switch field := any(&options.Priority).(type) {
+	case *int:
+		*field = priority
+	case **int:
+		*field = &priority
+	}
+	prioritized.AddWithOpts(options, req)
+}
+
+// contextSource is the source of an informer since client-go 0.33, which controller-runtime 0.21 uses.
+type contextSource interface {
+	ListWithContext(context.Context, metav1.ListOptions) (runtime.Object, error)
+	WatchWithContext(context.Context, metav1.ListOptions) (watch.Interface, error)
+}
+
+// sourceWithoutContext gives an older source the same methods.
+type sourceWithoutContext struct{ toolscache.ListerWatcher }
+
+func (s sourceWithoutContext) ListWithContext(_ context.Context, options metav1.ListOptions) (runtime.Object, error) {
+	return s.List(options)
+}
+
+func (s sourceWithoutContext) WatchWithContext(_ context.Context, options metav1.ListOptions) (watch.Interface, error) {
+	return s.Watch(options)
+}
+
+// toListWatch returns the type that controller-runtime passes to NewInformer, which a program may rely on.
+func toListWatch(source contextSource) *toolscache.ListWatch {
+	converted := &toolscache.ListWatch{
+		ListFunc: func(options metav1.ListOptions) (runtime.Object, error) {
+			return source.ListWithContext(context.Background(), options)
+		},
+		WatchFunc: func(options metav1.ListOptions) (watch.Interface, error) {
+			return source.WatchWithContext(context.Background(), options)
+		},
+	}
+	fields := reflect.ValueOf(converted).Elem()
+	if list := fields.FieldByName("ListWithContextFunc"); list.IsValid() {
+		list.Set(reflect.ValueOf(source.ListWithContext))
+		fields.FieldByName("WatchFuncWithContext").Set(reflect.ValueOf(source.WatchWithContext))
+	}
+	return converted
+}
+
+// storeVersion returns the resourceVersion up to which a store has all changes. It is empty before client-go 0.36.
+func storeVersion(store toolscache.Store) string {
+	if versioned, ok := store.(interface{ LastStoreSyncResourceVersion() string }); ok {
+		return versioned.LastStoreSyncResourceVersion()
+	}
+	return ""
+}

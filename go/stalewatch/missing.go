@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"cmp"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// missingWrite is a write that one informer lacks.
+type missingWrite struct {
+	write
+	informer *informer
+	scope    *scope
+	since    time.Time
+	// after is a version that the object is known to have had before the write, or 0.
+	after uint64
+	// isSelected means that the informer's selectors may match the object, so that its absence proves nothing.
+	isSelected bool
+	// isUnseen means that the write has no version, and that the informer has yet to receive even the object itself.
+	isUnseen bool
+	// isCertain means that the informer must receive an event. Any other write is in doubt, and has a short limit.
+	isCertain bool
+
+	// These change under the mutex of the informer, and only until the wait has ended.
+	hasEnded    bool
+	hasTimedOut bool
+	onEnd       func()
+}
+
+// cacheView is what an informer knows of one key.
+type cacheView struct {
+	// cached is nil if the store lacks the key.
+	cached metav1.Object
+	// reached is a version up to which the store has all changes of the key.
+	reached uint64
+	// removed is zero unless the key has recently left the store.
+	removed removal
+}
+
+// removal is the event with which an object has left a store.
+type removal struct {
+	uid     types.UID
+	version uint64
+}
+
+// mayBeSame allows for an empty UID, which a Transform or an eviction leaves.
+func mayBeSame(one, other types.UID) bool {
+	return one == "" || other == "" || one == other
+}
+
+// isShownBy says whether the informer has received the write.
+func (m *missingWrite) isShownBy(view cacheView) bool {
+	if m.isUnknown {
+		return false
+	}
+	isRemoved := m.isDeletion && mayBeSame(view.removed.uid, m.uid) &&
+		view.removed.version > m.after && view.removed.version >= m.version
+	switch cached := view.cached; {
+	case cached == nil && m.isUnseen:
+		return isRemoved
+	case cached == nil:
+		return !m.isSelected || view.reached >= m.version
+	case cmp.Or(versionOf(cached), view.reached) < m.version: // A Transform may have removed the object's version.
+		return false
+	case m.shows == nil:
+		return true
+	case cached.GetUID() == "" || m.uid == "":
+		return isRemoved || m.shows(cached)
+	case cached.GetUID() != m.uid: // This is a successor, or a predecessor of an object that is unseen.
+		return isRemoved || !m.isUnseen
+	default:
+		return m.shows(cached)
+	}
+}
+
+// notify returns false if the wait has already ended. Otherwise, onEnd is called once, without a lock.
+func (m *missingWrite) notify(onEnd func()) bool {
+	m.informer.mu.Lock()
+	defer m.informer.mu.Unlock()
+	if !m.hasEnded {
+		m.onEnd = onEnd
+	}
+	return !m.hasEnded
+}
+
+// await returns those writes of one request that the store lacks, and follows them. before is what the store had under
+// the name in the URL when the request was sent, or nil.
+func (i *informer) await(writes []write, before metav1.Object) []*missingWrite {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	if i.isDead() {
+		return nil
+	}
+	var added []*missingWrite
+	for _, write := range writes {
+		view := i.view(write.key, 0)
+		missing := i.expect(write, before, view.cached)
+		// A write that changes nothing returns an old version, which shows no progress.
+		isProgress := write.version > i.highestWritten && missing.isSelected && missing.isCertain
+		i.highestWritten = max(i.highestWritten, write.version)
+		if len(i.missing[write.key]) > 0 || !missing.isShownBy(view) {
+			i.missing[write.key] = append(i.missing[write.key], missing)
+			added = append(added, missing)
+			continue
+		}
+		i.noteReceived(missing, view)
+		if isProgress && len(i.missing) == 0 && len(i.overdue) == 0 {
+			i.lateness.arrived(0, missing.since)
+		}
+	}
+	return added
+}
+
+// expect works out what the write means for this informer. The caller holds the mutex.
+func (i *informer) expect(write write, before, cached metav1.Object) *missingWrite {
+	missing := &missingWrite{write: write, informer: i, scope: i.scope.Load(), since: time.Now()}
+	match := noMatch
+	if write.object != nil {
+		match = missing.scope.matches(write.object)
+		missing.object = nil
+	}
+	if before != nil {
+		missing.after = versionOf(before)
+		// By now, the store may hold a successor with the same name.
+		missing.uid = cmp.Or(write.uid, before.GetUID())
+	}
+	earlier := i.missing[write.key]
+	for _, each := range earlier {
+		missing.after = max(missing.after, each.version)
+	}
+	isTarget := func(object metav1.Object) bool { return object != nil && mayBeSame(object.GetUID(), missing.uid) }
+	if write.version == 0 && write.shows != nil && len(earlier) == 0 && !isTarget(before) && !isTarget(cached) {
+		// If selectors can explain the absence of a deleted object, they are far more likely than a late event.
+		missing.isUnseen = !write.isDeletion || missing.scope.alwaysHolds(write.key)
+	}
+	missing.isSelected = match != noMatch
+	isInDoubt := write.isUnknown || write.mayNotShow || missing.isUnseen || (cached == nil && match == possibleMatch)
+	missing.isCertain = !isInDoubt
+	return missing
+}
+
+// check ends the waits for the writes of a key that have arrived, cannot come, or have reached their limit. seen is
+// the version of an event for that key, or 0.
+func (i *informer) check(key string, seen uint64) {
+	for _, onEnd := range i.endWaits(key, seen, time.Now()) {
+		if onEnd != nil {
+			onEnd()
+		}
+	}
+}
+
+// endWaits returns the callbacks of the waits that it has ended.
+func (i *informer) endWaits(key string, seen uint64, now time.Time) []func() {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	if len(i.missing[key]) == 0 && i.overdue[key] == nil {
+		return nil
+	}
+	view := i.view(key, seen)
+	i.checkOverdue(key, view, now)
+	var callbacks []func()
+	var remaining []*missingWrite
+	for _, missing := range i.missing[key] {
+		age := now.Sub(missing.since)
+		switch {
+		case len(remaining) == 0 && missing.isShownBy(view):
+			i.noteReceived(missing, view)
+			if missing.isCertain {
+				i.lateness.arrived(age, now)
+			}
+		case i.isDead():
+		case age < i.cluster.limits.of(missing):
+			remaining = append(remaining, missing)
+			continue
+		default:
+			missing.hasTimedOut = true
+			i.noteOverdue(missing)
+		}
+		callbacks = append(callbacks, missing.onEnd)
+		missing.onEnd = nil
+		missing.hasEnded = true
+	}
+	i.missing[key] = remaining
+	if len(remaining) == 0 {
+		delete(i.missing, key)
+	}
+	if len(i.missing) == 0 && len(i.overdue) == 0 {
+		i.lateness.caughtUp()
+	}
+	return callbacks
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"context"
+
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
+)
+
+// Options returns the options for the gate's controller. Their queue keeps an object from the workers while it must
+// wait, so that the wait changes neither its backoff nor its priority.
+//
+// If the controller has options of its own, pass them as own. All are kept, and the queue is the one that they and the
+// manager select. As with the builder's WithOptions, only the last ones count.
+//
+//	WithOptions(gate.Options(mgr, controller.Options{MaxConcurrentReconciles: 4})).Complete(gate)
+//
+// If a later WithOptions replaces the result, the gate still delays reconciles, but logs an error and polls.
+func (g *Gate[request]) Options(
+	mgr manager.Manager, own ...controller.TypedOptions[request],
+) controller.TypedOptions[request] {
+	var options controller.TypedOptions[request]
+	if len(own) > 0 {
+		options = own[len(own)-1]
+	}
+	newQueue := options.NewQueue
+	if newQueue == nil {
+		newQueue = defaultQueue(mgr, options)
+	}
+	options.NewQueue = func(
+		name string, limiter workqueue.TypedRateLimiter[request],
+	) workqueue.TypedRateLimitingInterface[request] {
+		return g.wrapQueue(mgr, newQueue(name, limiter))
+	}
+	return options
+}
+
+// wrapQueue returns a priority queue only for a priority queue, because event handlers ask a queue for its kind.
+func (g *Gate[request]) wrapQueue(
+	mgr manager.Manager, queue workqueue.TypedRateLimitingInterface[request],
+) workqueue.TypedRateLimitingInterface[request] {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.queue != nil {
+		mgr.GetLogger().Error(g.errShared(), "A second controller uses a gate, and polls while an object waits")
+		return queue
+	}
+	g.queue = queue
+	g.attach(clusterOf(mgr))
+	gated := gatedQueue[request]{TypedRateLimitingInterface: queue, gate: g}
+	if prioritized, ok := queue.(priorityqueue.PriorityQueue[request]); ok {
+		return &gatedPriorityQueue[request]{gatedQueue: gated, prioritized: prioritized}
+	}
+	return &gated
+}
+
+// gatedQueue hands out only the requests that need not wait.
+type gatedQueue[request comparable] struct {
+	workqueue.TypedRateLimitingInterface[request]
+	gate *Gate[request]
+}
+
+func (q *gatedQueue[request]) Get() (request, bool) {
+	req, _, isShutDown := q.next(func() (request, int, bool) {
+		req, isShutDown := q.TypedRateLimitingInterface.Get()
+		return req, 0, isShutDown
+	})
+	return req, isShutDown
+}
+
+// next calls get until a request may run. For the others it calls Done, but not Forget, so their backoff stays.
+func (q *gatedQueue[request]) next(get func() (request, int, bool)) (request, int, bool) {
+	for {
+		req, priority, isShutDown := get()
+		if isShutDown {
+			return req, priority, true
+		}
+		if highest, isHeld := q.gate.hold(context.Background(), req, priority); !isHeld {
+			return req, highest, false
+		}
+		q.Done(req)
+	}
+}
+
+func (q *gatedQueue[request]) ShutDown() {
+	q.TypedRateLimitingInterface.ShutDown()
+	q.gate.dropRequeues()
+}
+
+type gatedPriorityQueue[request comparable] struct {
+	gatedQueue[request]
+	prioritized priorityqueue.PriorityQueue[request]
+}
+
+var _ priorityqueue.PriorityQueue[string] = (*gatedPriorityQueue[string])(nil)
+
+func (q *gatedPriorityQueue[request]) AddWithOpts(options priorityqueue.AddOpts, requests ...request) {
+	q.prioritized.AddWithOpts(options, requests...)
+}
+
+func (q *gatedPriorityQueue[request]) GetWithPriority() (request, int, bool) {
+	return q.next(q.prioritized.GetWithPriority)
+}

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import "time"
+
+const (
+	// lagBudget is the delay up to which a cache counts as fresh.
+	lagBudget = 30 * time.Second
+	// stalledAfter allows for the bookmark that even an idle watch receives about once a minute.
+	stalledAfter = 90 * time.Second
+)
+
+// The values of the label "state" of stalewatch_own_cache_state.
+const (
+	stateOK          = "ok"
+	stateLagging     = "lagging"
+	stateStalled     = "stalled"
+	stateNeverSynced = "never_synced"
+)
+
+var cacheStates = []string{stateOK, stateLagging, stateStalled, stateNeverSynced}
+
+// staleness is what the program's own writes show about how far an informer is behind. The informer's mutex guards it.
+type staleness struct {
+	// overdue has the oldest write of each key that the store must receive, and for which no reconcile waits any more.
+	// Giving up does not make the cache any fresher.
+	overdue map[string]*missingWrite
+	// receivedUntil is the time of the newest write whose event has arrived.
+	receivedUntil  time.Time
+	highestWritten uint64
+	lateness       lateness
+	startedAt      time.Time
+	// version is that of the store at the last poll, and movedAt the time at which it has last changed.
+	version uint64
+	movedAt time.Time
+}
+
+func (s *staleness) noteVersion(version uint64, now time.Time) {
+	if version != s.version {
+		s.version = version
+		s.movedAt = now
+	}
+}
+
+// noteReceived counts only a write that has changed its object, and whose very result is in the store.
+func (s *staleness) noteReceived(received *missingWrite, view cacheView) {
+	isResult := view.cached != nil && versionOf(view.cached) == received.version && received.version > received.after
+	if isResult && received.since.After(s.receivedUntil) {
+		s.receivedUntil = received.since
+	}
+}
+
+func (s *staleness) noteOverdue(missing *missingWrite) {
+	if missing.isCertain && s.overdue[missing.key] == nil {
+		s.overdue[missing.key] = missing
+	}
+}
+
+// checkOverdue forgets an overdue write that has arrived, or cannot come. Events are in order, so a write that a later
+// one has overtaken went elsewhere, or has left no trace in the store. The caller holds the mutex.
+func (i *informer) checkOverdue(key string, view cacheView, now time.Time) {
+	switch overdue := i.overdue[key]; {
+	case overdue == nil:
+	case overdue.isShownBy(view):
+		i.lateness.arrived(now.Sub(overdue.since), now)
+		delete(i.overdue, key)
+	case i.isDead() || overdue.since.Before(i.receivedUntil):
+		delete(i.overdue, key)
+	}
+}
+
+// cacheLag is the evidence for the state of a cache.
+type cacheLag struct {
+	// hasWrites is false until the program has written something that concerns the cache.
+	hasWrites bool
+	// missing is the age of the oldest write that the store must receive.
+	missing time.Duration
+	// late is the last delay above the budget, for as long as lateness holds it.
+	late time.Duration
+	// unchanged is the time for which the version of the store has stood still.
+	unchanged time.Duration
+	// running is the time since the informer's first request.
+	running time.Duration
+}
+
+func (i *informer) lag(now time.Time) cacheLag {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	var lag cacheLag
+	for _, writes := range i.missing {
+		for _, write := range writes {
+			if write.isCertain {
+				lag.missing = max(lag.missing, now.Sub(write.since))
+			}
+		}
+	}
+	for _, write := range i.overdue {
+		lag.missing = max(lag.missing, now.Sub(write.since))
+	}
+	i.lateness.lagged(lag.missing, now)
+	lag.late = i.lateness.held(now)
+	lag.hasWrites = i.highestWritten > 0 || lag.missing > 0
+	if !i.startedAt.IsZero() {
+		lag.unchanged = now.Sub(i.movedAt)
+		lag.running = now.Sub(i.startedAt)
+	}
+	return lag
+}
+
+// state is for a scrape, because HasSynced may take the informer's lock.
+func (i *informer) state(now time.Time) string {
+	switch lag := i.lag(now); {
+	case i.isUnserved.Load():
+		return stateOK
+	case lag.running > stalledAfter && !i.shared.HasSynced():
+		return stateNeverSynced
+	case min(lag.missing, lag.unchanged) >= stalledAfter:
+		return stateStalled
+	case max(lag.missing, lag.late) > lagBudget:
+		return stateLagging
+	default:
+		return stateOK
+	}
+}

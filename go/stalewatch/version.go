@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+// Version is the release of Stalewatch that this package belongs to. The metric stalewatch_go_package_info has it too.
+const Version = "0.5.0"
