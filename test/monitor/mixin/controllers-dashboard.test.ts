@@ -224,7 +224,11 @@ describe.skipIf(promtoolMissing)("the state of a cache", () => {
     ["the library 0.5.0 has a late write", writes(31, 31), ["runner jobs lagging: 31"]],
     ["the library 0.5.0 has no late write", writes(30, 0), []],
     ["both report it", [...lagging, ...measured("other-name", "stalled", 44)], ["other-name jobs stalled: 44"]],
-    ["the sidecar has seen it recover", [...lagging, ...measured("runner/b:8080", "fresh", 0)], []],
+    [
+      "a list has made a cache fresh whose watches are dead",
+      [...own("stalled"), ...measured("runner", "fresh", 0)],
+      ["runner jobs stalled: 0"],
+    ],
     ["the sidecar cannot measure it", [...lagging, ...measured("runner", "unknown")], ["runner jobs lagging: 40"]],
     ["the sidecar measures another program", [...lagging, ...measured("kcm", "fresh", 0)], ["runner jobs lagging: 40"]],
   ])("when %s", (_name, series, rows) => {

@@ -57,12 +57,9 @@ const OWN_STALE = `${OWN_STATE}{${PROCESS}, state!="ok"} == 1`;
 /** A library up to 0.5.0 exports no state. */
 const LATE = `${LATE_WRITE}{${PROCESS}} > 0`;
 
-/** The caches whose state the sidecar knows, by scrape job. With --prometheus, a target has the name JOB/INSTANCE. */
-const MEASURED = `label_replace(stalewatch_cache_state{${CLUSTER}, state!="unknown"} == 1, "target", "$1", "target", "(.+)/[^/]+")`;
-
 /** Joins the stale caches of the sidecar and of programs. A target may have any name, so a stale cache of the same type counts once. */
 function ofSidecarOrPrograms(ofSidecar: string, ofPrograms: string): string {
-  return `${ofSidecar} or on (cluster, group, resource) (${asTarget(ofPrograms)} unless on (${CACHE}) ${MEASURED})`;
+  return `${ofSidecar} or on (cluster, group, resource) ${asTarget(ofPrograms)}`;
 }
 
 /** Who can show that no cache is stale: a sidecar, or the programs themselves unless a sidecar has stopped within the last day. */
@@ -80,8 +77,8 @@ function withLag(stale: string, lags: string): string {
 }
 
 const LAG_OF_STALE = ofSidecarOrPrograms(
-  withLag(STALE, "stalewatch_cache_lag_lower_bound_seconds or stalewatch_cache_unsynced_seconds"),
-  `${withLag(OWN_STALE, MISSING_WRITE)} or ignoring (state) ${withLabel("state", "lagging", LATE)}`,
+  withLag(STALE, `${LOWER_BOUND} or stalewatch_cache_unsynced_seconds{${CLUSTER}}`),
+  `${withLag(OWN_STALE, MISSING)} or ignoring (state) ${withLabel("state", "lagging", LATE)}`,
 );
 
 export const staleCaches: PanelSpec = {
