@@ -1,4 +1,5 @@
 import { catalog } from "../../src/monitor/sidecar/index.ts";
+import type { MetricDefinition } from "../../src/runtime/base/index.ts";
 import { writeMetrics } from "../../src/runtime/controller/metrics.ts";
 
 /** The families of the library that go/stalewatch exports too. */
@@ -20,7 +21,39 @@ const SHARED: readonly string[] = [
   "store_resource_version",
 ];
 
-/** Returns their types, labels and buckets, with which a test of the Go package compares its own. */
+/** The families that only go/stalewatch exports, for the reference. */
+export const GO_ONLY: readonly MetricDefinition[] = [
+  {
+    name: "stalewatch_go_package_info",
+    type: "gauge",
+    help: "Version of the package go/stalewatch, always 1.",
+    labels: { version: "open" },
+    stability: "ALPHA",
+  },
+  {
+    name: "stalewatch_stale_sync_timeouts_total",
+    type: "counter",
+    help: "Total writes whose wait has reached its limit, by whether the cache must receive them.",
+    labels: { controller: "open", group: "open", resource: "open", write: ["missing", "in_doubt"] },
+    stability: "ALPHA",
+  },
+  {
+    name: "stalewatch_sync_period_estimated_objects",
+    type: "gauge",
+    help: "Number of cached objects that the controller has reconciled, and so expects from a resync.",
+    labels: { controller: "open" },
+    stability: "ALPHA",
+  },
+  {
+    name: "stalewatch_sync_period_estimated_reconcile_seconds",
+    type: "gauge",
+    help: "Mean duration of the last reconcile of each object that the controller expects from a resync.",
+    labels: { controller: "open" },
+    stability: "ALPHA",
+  },
+];
+
+/** Returns the types, labels and buckets of `SHARED`, with which a test of the Go package compares its own. */
 export function libraryMetricsForGo(): string {
   const lines = SHARED.map((name) => {
     const found = [...catalog, ...writeMetrics].find((definition) => definition.name === name);

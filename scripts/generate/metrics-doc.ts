@@ -2,6 +2,7 @@ import type { MetricDefinition } from "../../src/runtime/base/index.ts";
 import { findingLabelsWith } from "../../src/monitor/jobs/index.ts";
 import { catalog } from "../../src/monitor/sidecar/index.ts";
 import { withBlock } from "./blocks.ts";
+import { GO_ONLY } from "./go-metrics.ts";
 
 const INTRODUCTION = `# Metrics
 
@@ -80,11 +81,12 @@ const MAX_VALUES = 20;
 /** Writes docs/reference/metrics.md from the catalog. */
 export function metricsDoc(): string {
   const groups = Map.groupBy(allMetrics(), questionOf);
-  const sections = QUESTIONS.map((question) => {
-    const rows = (groups.get(question) ?? []).map(row).join("\n");
-    return `## ${question.heading}\n\n| metric | type | labels | description |\n|---|---|---|---|\n${rows}\n`;
-  });
-  return [INTRODUCTION, ...sections, OTLP].join("\n");
+  const sections = QUESTIONS.map((question) => section(question.heading, groups.get(question) ?? []));
+  return [INTRODUCTION, ...sections, section("What does only the Go package export?", GO_ONLY), OTLP].join("\n");
+}
+
+function section(heading: string, metrics: readonly MetricDefinition[]): string {
+  return `## ${heading}\n\n| metric | type | labels | description |\n|---|---|---|---|\n${metrics.map(row).join("\n")}\n`;
 }
 
 /** Replaces the table of names in docs/metrics.md. Programs read the names of the metrics from that file of the package. */

@@ -17,8 +17,8 @@ export const LATE_WRITE: string = cacheLateWrite.name;
  * need not receive a new object. They are not a bound: in doubt, a key waits for the next bookmark. A later library exports its scopes
  * from the start, and its late writes from the first write.
  */
-export function withoutLateWrites(waits: string): string {
-  const ofOwnInformers = `name!~"${CLIENT_NODE_PREFIX}.*"`;
+export function withoutLateWrites(waits: string, matchers: string = ""): string {
+  const ofOwnInformers = [...(matchers ? [matchers] : []), `name!~"${CLIENT_NODE_PREFIX}.*"`].join(", ");
   const signs = [LATE_WRITE, "stalewatch_cache_scope_info"].map((metric) => {
     // The range outlasts the waits of a process that has ended.
     return `unless on (cluster, job, instance) last_over_time(${metric}{${ofOwnInformers}}[5m])`;

@@ -236,8 +236,9 @@ describe.skipIf(promtoolMissing)("the state of a cache", () => {
     expect(shown("Stale caches", series)).toEqual([String(rows.length)]);
   });
 
-  it("has the missing write as its lag, and not the wait", () => {
+  it("has the missing write as its lag, and the wait only if nothing better is exported", () => {
     expect(shown("Lag", writes(3, 0))).toEqual(["runner at least: 3"]);
+    expect(shown("Lag", [waiting(55)])).toEqual(["runner at least: 55"]);
   });
 
   it.each(["Stale caches", "Caches that are stale now", "Lag"])("needs only short queries in the panel %s", (title) => {

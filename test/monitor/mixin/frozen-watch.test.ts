@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { ruleFile, type RuleSettings } from "../../../src/monitor/mixin/rules/rule-file.ts";
-import { firedAlerts, type Series } from "./evaluate.ts";
+import { firedAlerts, renderedAlerts, type Series } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
-import { OPERATOR } from "./rule-case.ts";
+import { OPERATOR, series as seriesNamed } from "./rule-case.ts";
 
 const ALERT = "StalewatchWatchStalled";
 const MINUTES = 45;
@@ -36,5 +36,15 @@ describe.skipIf(promtoolMissing)("a watch that is frozen for 25 minutes, without
 
   it("pages although a list brings the missing write every two minutes", () => {
     expect(alertsOf((seconds) => seconds % 120)).toEqual([`${ALERT} from 11 until 35`]);
+  });
+
+  it.each([0, 600])("names the stalled cache, if a write is missing for %i s", (seconds) => {
+    const series = [
+      seriesNamed("stalewatch_own_cache_state", { ...CACHE, state: "stalled" }, 1, 0),
+      seriesNamed("stalewatch_own_cache_state", { ...CACHE, resource: "pods", state: "stalled" }, 0, 0),
+      seriesNamed("stalewatch_cache_missing_write_seconds", CACHE, seconds, 0),
+    ];
+    const rendered = renderedAlerts(ruleFile({ controllerOnly: true }), series, { [ALERT]: 20 });
+    expect(rendered).toMatchObject([{ summary: "operator has a stalled watch of jobs" }]);
   });
 });

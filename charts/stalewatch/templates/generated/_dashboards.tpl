@@ -1012,7 +1012,7 @@ generated: {
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "targets": [
               {
-                "expr": "max by ({{ $.clusterLabel }}, target) (stalewatch_cache_lag_lower_bound_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}} or label_replace(stalewatch_cache_missing_write_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}, \"target\", \"$1\", \"job\", \"(.*)\"))",
+                "expr": "max by ({{ $.clusterLabel }}, target) (stalewatch_cache_lag_lower_bound_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}} or label_replace(stalewatch_cache_missing_write_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} or ((stalewatch_longest_stale_sync_wait_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}) unless on ({{ $.clusterLabel }}, job, instance) last_over_time(stalewatch_cache_late_write_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", name!~\"client-node-.*\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m]) unless on ({{ $.clusterLabel }}, job, instance) last_over_time(stalewatch_cache_scope_info{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", name!~\"client-node-.*\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[5m])), \"target\", \"$1\", \"job\", \"(.*)\"))",
                 "datasource": {"type":"prometheus","uid":"${datasource}"},
                 "refId": "A",
                 "range": true,

@@ -1,5 +1,12 @@
 // Panels about stale caches. The state of a cache comes from the sidecar, or else from its own program.
-import { BUDGET_SECONDS, LATE_WRITE, LONGEST_WAIT, MISSING_WRITE, OWN_STATE } from "../own-staleness.ts";
+import {
+  BUDGET_SECONDS,
+  LATE_WRITE,
+  LONGEST_WAIT,
+  MISSING_WRITE,
+  OWN_STATE,
+  withoutLateWrites,
+} from "../own-staleness.ts";
 import { withLabel } from "../promql.ts";
 import {
   CLUSTER,
@@ -18,6 +25,7 @@ const LOWER_BOUND = `stalewatch_cache_lag_lower_bound_seconds{${CLUSTER}}`;
 /** Omits caches in the state `following` (probably healthy), whose upper bound is only the age of the sidecar's last read. */
 const UPPER_BOUND = `stalewatch_cache_lag_upper_bound_seconds{${CLUSTER}} unless ignoring (state) stalewatch_cache_state{${CLUSTER}, state="following"} == 1`;
 
+const WAITS = `${LONGEST_WAIT}{${PROCESS}}`;
 const ENDED_WAITS = "stale_sync_wait_seconds";
 const READS = "controller_runtime_client_consistency_wait_duration_seconds";
 
@@ -63,7 +71,7 @@ function ofSidecarOrPrograms(ofSidecar: string, ofPrograms: string): string {
 }
 
 /** Who can show that no cache is stale: a sidecar, or the programs themselves unless a sidecar has stopped within the last day. */
-const OBSERVERS = `${SIDECAR} or ((${OWN_STATE}{${PROCESS}} or ${LONGEST_WAIT}{${PROCESS}}) unless on (cluster) last_over_time(${SIDECAR}[1d]))`;
+const OBSERVERS = `${SIDECAR} or ((${OWN_STATE}{${PROCESS}} or ${WAITS}) unless on (cluster) last_over_time(${SIDECAR}[1d]))`;
 
 export const staleCacheCount: PanelSpec = {
   title: "Stale caches",
@@ -99,7 +107,7 @@ export const lag: PanelSpec = {
   queries: [
     {
       name: "at least",
-      expr: `max by (cluster, target) (${LOWER_BOUND} or ${asTarget(MISSING)})`,
+      expr: `max by (cluster, target) (${LOWER_BOUND} or ${asTarget(`${MISSING} or ${withoutLateWrites(WAITS, PROCESS)}`)})`,
     },
     { name: "at most", expr: `max by (cluster, target) (${UPPER_BOUND})` },
   ],

@@ -1,5 +1,5 @@
 import { type Env, formatDuration, getOrCreate } from "../../base/index.ts";
-import { cacheLabels, type Informer, type ObservedWatch } from "../../cache/index.ts";
+import { cacheLabels, CLIENT_NODE_PREFIX, type Informer, type ObservedWatch } from "../../cache/index.ts";
 import type { KubeObject, WatchEvent } from "../../kube/index.ts";
 import { OWN_CACHE_STATES, ownCacheState } from "../metrics.ts";
 import { writeEvidenceOf } from "./missing-writes.ts";
@@ -18,11 +18,20 @@ export function staleStateOf(cache: Informer): StaleState | undefined {
 }
 
 /**
+ * Lets the longest current wait of a gate count for a cache of client-node. Such a cache need not receive a new object, so no write proves
+ * its lag, and the wait is the only sign of it.
+ */
+export function countWaits(cache: Informer, longestWaitMs: () => number): void {
+  if (cache.name.startsWith(CLIENT_NODE_PREFIX)) byCache.get(cache)?.waits.push(longestWaitMs);
+}
+
+/**
  * Decides and exports the state of a cache from what its own process sees.
  *
  * A list brings a cache up to date even if its watches are dead, so a stalled cache stays stalled until a watch delivers something.
  */
 export class OwnCacheState {
+  readonly waits: (() => number)[] = [];
   readonly #cache: Informer;
   readonly #env: Env;
   #receivesBookmarks = false;
@@ -49,7 +58,7 @@ export class OwnCacheState {
   }
 
   staleState(): StaleState | undefined {
-    const ofWrites = this.#stateOfWrites();
+    const ofWrites = this.#stateOfWrites() ?? this.#stateOfWaits();
     const now = this.#env.clock.monotonic();
     if (ofWrites?.state === "stalled" || now - this.#stalledAt > STALL_HOLDS_MS) return ofWrites;
     const silentMs = Math.floor((now - this.#deliveredAt) / 1_000) * 1_000;
@@ -59,6 +68,11 @@ export class OwnCacheState {
   #stateOfWrites(): StaleState | undefined {
     const writes = writeEvidenceOf(this.#cache);
     return writes && stateOfWrites(writes, LAG_BUDGET_MS);
+  }
+
+  #stateOfWaits(): StaleState | undefined {
+    const isLate = this.waits.some((longestWaitMs) => longestWaitMs() > LAG_BUDGET_MS);
+    return isLate ? { state: "lagging", message: "a reconcile keeps waiting for a write" } : undefined;
   }
 
   #received(events: readonly WatchEvent<KubeObject>[]): void {
