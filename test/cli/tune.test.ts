@@ -278,7 +278,7 @@ describe("the page of a controller and stalewatch tune --sidecar", () => {
   it("both point to a cache that is 45 s late, and recommend no period", async () => {
     const { code, text, page } = await adviceFor(45_000);
     expect(text).toMatch(/^Limit: cache {4}\(more workers do not help\)\n {2}- \d\d% of the reconciles are skipped/);
-    expect(page).toContain("Find the stale cache with stalewatch lag");
+    expect(page).toContain("It waits for the cache of jobs.batch.");
     expect([code, rangeIn(text), rangeIn(page)]).toEqual([0, undefined, undefined]);
   });
 });

@@ -71,11 +71,13 @@ function summaryOf(changes: number, all: number, unseen: number): string {
 
 function describeRest(rest: readonly RankedController[], leftOut: number): string {
   const waiting = rest.filter(({ decision }) => decision === "not-enough-data").length;
+  const estimated = rest.filter(({ isEstimate }) => isEstimate).length;
   const least = rest[0]?.load;
   const sentences = [
     least &&
       `${pluralize(rest.length, "controller")} ${rest.length === 1 ? "keeps" : "keep"} up, with a headroom of ${rest.length > 1 && least.headroom < 1 ? "at least " : ""}${headroomOf(least).replace("≥", "")}.`,
     waiting > 0 && `For ${waiting}, there is not enough data to evaluate the period.`,
+    estimated > 0 && `For ${estimated}, the period is fine by an estimate: no resync has been measured.`,
     leftOut > 0 &&
       `${pluralize(leftOut, "queue")} of Kubernetes' libraries or of Stalewatch ${leftOut === 1 ? "is" : "are"} left out.`,
   ].filter(Boolean);
@@ -118,15 +120,21 @@ const REMEDIES: Readonly<Partial<Record<Limit, string>>> = {
   cache: "find the stale cache: stalewatch lag",
 };
 
+function remedyOf({ limit, staleCaches }: RankedController): string | undefined {
+  if (staleCaches.length > 0) return `check the cache of ${staleCaches.join(", ")}: stalewatch lag`;
+  return limit ? REMEDIES[limit] : undefined;
+}
+
 function adviceOf(answer: RankedController): string {
   const { load } = answer;
   if (load === null) return `needs: ${firstMissing(answer)}`;
   if (load.endedSecondsAgo !== null) return `not scraped for ${roundedDuration(load.endedSecondsAgo)}`;
-  const remedy = answer.limit && REMEDIES[answer.limit];
+  const remedy = remedyOf(answer);
   if (remedy) return remedy;
   if (load.hangingWorkers > 0) return `${pluralize(load.hangingWorkers, "hanging worker")}: set a timeout`;
   if (load.isBacklogged && load.busyWorkers < 0.5 * (load.workers ?? 1)) return "keys wait: check for hanging workers";
-  const advice = answer.decision === "not-enough-data" ? nextStep(answer, load) : settingOf(answer, load);
+  const step = answer.decision === "not-enough-data" ? nextStep(answer, load) : settingOf(answer, load);
+  const advice = answer.isEstimate ? `${step} (estimate)` : step;
   const isRemedy = answer.apply !== null && (answer.syncPeriodSeconds !== null || answer.recommendedSeconds === null);
   return isBusy(load) && !isRemedy ? `very busy; ${advice}` : advice;
 }

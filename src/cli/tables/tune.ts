@@ -48,7 +48,7 @@ function headline(answer: Recommendation): string {
   if (recommendedSeconds === null || !periods) return capacityHeadline(answer);
   const before = today === null ? "unknown" : today === 0 ? "off" : exactDuration(today);
   const advice = decision === "keep" ? `keep ${before}` : `${before} -> ${exactDuration(recommendedSeconds)}`;
-  return `--sync-period: ${advice}    (recommended: ${periods.range}; minimum: ${roundedDuration(periods.minimumSeconds)})`;
+  return `--sync-period: ${advice}    (${answer.isEstimate ? "estimate" : "recommended"}: ${periods.range}; minimum: ${roundedDuration(periods.minimumSeconds)})`;
 }
 
 function renderCapacity({ mostObjects, workersNeeded, recommendedSeconds, inputs }: Recommendation): string {
@@ -61,13 +61,15 @@ function renderCapacity({ mostObjects, workersNeeded, recommendedSeconds, inputs
 }
 
 /** What could change the answer, and is not known. */
-function renderGaps({ inputs, recommendedSeconds, syncPeriodSeconds }: Recommendation): string {
+function renderGaps({ inputs, isEstimate, recommendedSeconds, syncPeriodSeconds }: Recommendation): string {
   const isLonger = (recommendedSeconds ?? 0) > (syncPeriodSeconds ?? 0);
   const gaps = [
     isLonger &&
       !inputs.repairWithinSeconds &&
       inputs.externalDrift?.source === "assumed" &&
       "Whether resyncs find drift in an external system. If so, do not apply this: set --repair-within or --external-drift.",
+    isEstimate &&
+      "What a real resync enqueues (--objects). Each type in Owns or Watches enqueues the objects once more, and a predicate such as GenerationChangedPredicate drops resyncs.",
     ...estimatesOf(inputs),
     !inputs.recoveredTriggers && "How often events are lost (--recovered-triggers).",
     !inputs.kubeApiQps && inputs.resync?.value === "batch" && "Whether the client has a rate limit (--kube-api-qps).",

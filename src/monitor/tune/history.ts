@@ -9,6 +9,7 @@ import {
   ROUND_OF_REQUEUES,
   SHORTEST_SHARE,
   type Values,
+  valuesOf,
 } from "../../runtime/tuning/index.ts";
 import { measureLoad } from "./load.ts";
 import { measureCacheWaits, measurePressure } from "./pressure.ts";
@@ -37,8 +38,15 @@ const WORK = "workqueue_work_duration_seconds";
 /** Another replica takes over within this time. */
 const FAILOVER_SECONDS = 300;
 
-/** Returns the inputs and the load, or in `missing` why they are unknown. `instances` has the scrapes of each replica, oldest first. */
-export function measureHistory(instances: readonly (readonly QueueScrape[])[], known: Partial<Values>): Measurement {
+/**
+ * Returns the inputs and the load, or in `missing` why they are unknown. `instances` has the scrapes of each replica, oldest first.
+ * `estimate` has the objects and the duration of their reconciles. It counts until resyncs can be measured.
+ */
+export function measureHistory(
+  instances: readonly (readonly QueueScrape[])[],
+  known: Partial<Values>,
+  estimate?: Inputs,
+): Measurement {
   const scrapes = instances.flat();
   const idleSeconds = endOf(scrapes) - endOf(scrapes.filter(({ adds }) => adds > 0));
   if (Number.isFinite(idleSeconds) && idleSeconds > FAILOVER_SECONDS) {
@@ -55,7 +63,7 @@ export function measureHistory(instances: readonly (readonly QueueScrape[])[], k
   const pressure = measurePressure(processes, known);
   const isOverloaded = pressure?.isOverloaded ?? false;
   const least = isOverloaded ? OVERLOAD_SCRAPES : MIN_SCRAPES;
-  const { inputs, ...measurement } = measureInputs(processes, lives, rhythm, known, least);
+  const { inputs, ...measurement } = measureInputs({ processes, lives, rhythm }, known, least, estimate);
   const { resyncs, requeues } = rhythm;
   return {
     ...measurement,
@@ -75,26 +83,46 @@ export function measureHistory(instances: readonly (readonly QueueScrape[])[], k
   };
 }
 
+interface History {
+  /** The scrapes behind `lives`, including their first lists. */
+  readonly processes: readonly (readonly QueueScrape[])[];
+  readonly lives: readonly LifeSteps[];
+  readonly rhythm: Rhythm;
+}
+
+function scrapeCount({ processes }: History): { readonly scrapes: number; readonly interval: number } {
+  return {
+    scrapes: new Set(processes.flat().map(({ atSeconds }) => atSeconds)).size,
+    interval: intervalOf(processes.flatMap((life) => allStepsOf(life.slice(0, 2)))),
+  };
+}
+
 function measureInputs(
-  processes: readonly (readonly QueueScrape[])[],
-  lives: readonly LifeSteps[],
-  rhythm: Rhythm,
+  history: History,
   given: Partial<Values>,
   leastScrapes: number,
+  estimate: Inputs | undefined,
 ): Measurement {
-  const steps = lives.flat();
-  const { requeues } = rhythm;
+  const { requeues } = history.rhythm;
   const known = { ...(requeues?.ofAll && { requeueAfterSeconds: requeues.seconds }), ...given };
-  const scrapes = new Set(processes.flat().map(({ atSeconds }) => atSeconds)).size;
-  const interval = intervalOf(processes.flatMap((life) => allStepsOf(life.slice(0, 2))));
-  const historySeconds = scrapes * interval;
-  const reconciles = total(steps, "reconciles");
-  const working = steps.filter((step) => step.reconciles > 0);
+  const working = history.lives.flat().filter((step) => step.reconciles > 0);
   if (new Set(working.map(({ atSeconds }) => atSeconds)).size < 0.8 * working.length) {
     return lacking(
       `One controller: several processes work under this name. Select one with --prometheus-selector 'instance="ADDRESS"'.`,
     );
   }
+  const measured = measureResyncs(history, known, leastScrapes);
+  if (measured.missing.length === 0 || !estimate) return measured;
+  const expected = { ...valuesOf(estimate), ...known };
+  return contradictsEstimate(history, expected) ? measured : estimateResyncs(history, expected, estimate);
+}
+
+function measureResyncs(history: History, known: Partial<Values>, leastScrapes: number): Measurement {
+  const { processes, lives, rhythm } = history;
+  const { requeues } = rhythm;
+  const steps = lives.flat();
+  const { scrapes, interval } = scrapeCount(history);
+  const reconciles = total(steps, "reconciles");
   if (restartsBeforeResync(processes, known)) {
     return lacking(
       "A resync: no process was observed for a whole period. Each restart reconciles all objects, so the period may not matter. To check a shorter one, use --objects and --reconcile-time without --prometheus.",
@@ -102,20 +130,58 @@ function measureInputs(
   }
   // Requeues show the objects and their reconciles, as a resync does.
   const period = reconciles > 0 && !requeues?.ofAll ? known.syncPeriodSeconds : 0;
-  const tooShort = missingHistory(historySeconds, reconciles, period);
-  if (scrapes < leastScrapes) return tooFewScrapes(scrapes, interval, tooShort);
+  const tooShort = missingHistory(scrapes * interval, reconciles, period);
+  if (scrapes < leastScrapes) return tooFewScrapes(history, MIN_SCRAPES, tooShort);
   if (tooShort.missing.length > 0) return { inputs: {}, ...tooShort };
 
-  const errorShare = total(steps, "errors") / reconciles;
-  const { inputs, missing, drainSeconds } =
-    known.resync === "spread" ? spreadResyncs(steps, known) : batchResyncs(lives, rhythm, known);
+  const resyncs = known.resync === "spread" ? spreadResyncs(steps, known) : batchResyncs(lives, rhythm, known);
+  return withTotals(resyncs, history, known);
+}
+
+/** controller-runtime skips the first resync, and draws up to 110 % of the period. */
+const PERIODS_UNTIL_RESYNC = 2.2;
+
+function isResyncDue({ lives }: History, { syncPeriodSeconds }: Partial<Values>): boolean {
+  return lives.some((life) => total(life, "seconds") > PERIODS_UNTIL_RESYNC * (syncPeriodSeconds || Infinity));
+}
+
+/** Whether one resync per period would have shown by now, and has not: a predicate drops them, or several types bring their own. */
+function contradictsEstimate(history: History, expected: Partial<Values>): boolean {
+  const { objects = 0, syncPeriodSeconds = 0 } = expected;
+  const steps = history.lives.flat();
+  const canShow = objects > 2 * MIN_BATCH && syncPeriodSeconds >= 3 * intervalOf(steps) && !isAlwaysDeep(steps);
+  return canShow && isResyncDue(history, expected) && history.rhythm.resyncs.perPeriod !== 1;
+}
+
+/** Takes the resync from the estimate, and only the changes from the history. */
+function estimateResyncs(history: History, expected: Partial<Values>, estimate: Inputs): Measurement {
+  const { processes, lives, rhythm } = history;
+  if (scrapeCount(history).scrapes < OVERLOAD_SCRAPES) return tooFewScrapes(history, OVERLOAD_SCRAPES, { missing: [] });
+  // The estimate has only the objects that the current process has reconciled.
+  if (endOf(lives.flat()) < endOf(processes.flat().filter(({ adds }) => adds > 0)))
+    return lacking("A reconcile of each object: the controller is still in its first list. Try again after it.");
+  // Until a resync is due, none is hidden among the changes.
+  const syncPeriodSeconds = isResyncDue(history, expected) ? expected.syncPeriodSeconds : undefined;
+  const { inputs } = batchResyncs(lives, { ...rhythm, resyncs: { ...rhythm.resyncs, syncPeriodSeconds } }, expected);
+  return { ...withTotals({ inputs: { ...inputs, ...estimate }, missing: [] }, history, expected), isEstimate: true };
+}
+
+/** Adds the inputs that do not depend on resyncs. */
+function withTotals(
+  { inputs, missing, drainSeconds }: Measurement,
+  history: History,
+  known: Partial<Values>,
+): Measurement {
+  const steps = history.lives.flat();
+  const { scrapes, interval } = scrapeCount(history);
+  const errorShare = total(steps, "errors") / total(steps, "reconciles");
   const workers = workersOf(steps);
   return {
     inputs: {
       ...inputs,
       ...inputsFrom(WORK, { workers }),
       ...inputsFrom("controller_runtime_reconcile_errors_total", { errorShare }),
-      ...inputsFrom(ADDS, { historySeconds }),
+      ...inputsFrom(ADDS, { historySeconds: scrapes * interval }),
     },
     missing:
       (known.workers ?? workers)
@@ -126,10 +192,11 @@ function measureInputs(
 }
 
 /** `other` is what else the history lacks. */
-function tooFewScrapes(scrapes: number, interval: number, other: Omit<Measurement, "inputs">): Measurement {
-  const seconds = (MIN_SCRAPES - scrapes) * interval;
+function tooFewScrapes(history: History, needed: number, other: Omit<Measurement, "inputs">): Measurement {
+  const { scrapes, interval } = scrapeCount(history);
+  const seconds = (needed - scrapes) * interval;
   const when = interval > 0 ? `in ${roundedDuration(seconds)}` : "later";
-  const text = `${MIN_SCRAPES} scrapes of ${ADDS}; there are ${scrapes}. Try again ${when}, or increase --history.`;
+  const text = `${needed} scrapes of ${ADDS}; there are ${scrapes}. Try again ${when}, or increase --history.`;
   return { ...lacking(text, ...other.missing), waitSeconds: Math.max(seconds, other.waitSeconds ?? 0) || undefined };
 }
 

@@ -14,6 +14,7 @@ import {
   MAX_SCRAPES,
   type PromQuery,
   readCpu,
+  readEstimate,
   readGauges,
   readHistory,
   readKubernetesMinor,
@@ -24,6 +25,7 @@ import {
   scrapesOf,
   selectorsOf,
 } from "./series.ts";
+import { withStaleCaches } from "./stale-caches.ts";
 import { MIN_SCRAPES } from "./steps.ts";
 
 export interface QueryOptions {
@@ -155,8 +157,10 @@ async function measureTarget(
   const measured = measureHistory(
     series.adds.map((adds) => scrapesOf(adds, series, shared)),
     valuesOf(known),
+    await readEstimate(gauge, own),
   );
   const { pressure } = measured;
+  const instant: HistoryQuery = (promql) => query(promql, now);
   const cpu = pressure && (await readCpu(gauge, ofProcess, latest, pressure, exported.resync !== undefined));
   // A counter that does not exist has measured nothing.
   const unmeasured = { errorShare: series.errors, recoveredTriggers: series.recoveredTriggers } as Readonly<
@@ -166,6 +170,7 @@ async function measureTarget(
   return {
     ...measured,
     inputs: { ...Object.fromEntries(inputs), ...known },
+    cacheWaits: await withStaleCaches(measured.cacheWaits, instant, { controller, selectors: own, interval }),
     pressure: pressure && { ...pressure, process: { ...pressure.process, ...cpu } },
     load: measured.load && {
       ...measured.load,

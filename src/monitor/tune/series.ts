@@ -24,6 +24,8 @@ export const MAX_POINTS: number = MAX_SCRAPES / 2;
 const OWN_LABELS = "name, priority, result, trigger, code, method, verb, host, operation, group, resource";
 
 const TRIGGERS = "stalewatch_reconcile_triggers_total";
+const ESTIMATED_OBJECTS = "stalewatch_sync_period_estimated_objects";
+const ESTIMATED_SECONDS = "stalewatch_sync_period_estimated_reconcile_seconds";
 
 export type HistoryQuery = (promql: string) => Promise<readonly PromSeries[]>;
 export type GaugeQuery = (promql: string) => Promise<number | undefined>;
@@ -52,7 +54,7 @@ export async function readHistory(
   return [...joined.values()];
 }
 
-interface Selectors {
+export interface Selectors {
   readonly ofProcess: (metric: string, more?: string) => string;
   readonly ofQueue: (metric: string, more?: string) => string;
   readonly ofController: (metric: string, more?: string) => string;
@@ -90,6 +92,16 @@ export async function readGauges(gauge: GaugeQuery, { ofQueue, ofController }: S
       ...objects,
       ...(await input("reconcileSeconds", resyncReconcileSeconds.name)),
     }),
+  };
+}
+
+/** Reads what go/stalewatch expects of a resync. Undefined without that package, and before its first reconcile. */
+export async function readEstimate(gauge: GaugeQuery, { ofController }: Selectors): Promise<Inputs | undefined> {
+  const objects = await gauge(ofController(ESTIMATED_OBJECTS));
+  if (objects === undefined) return undefined;
+  return {
+    ...inputsFrom(ESTIMATED_OBJECTS, { objects }),
+    ...inputsFrom(ESTIMATED_SECONDS, { reconcileSeconds: await gauge(ofController(ESTIMATED_SECONDS)) }),
   };
 }
 

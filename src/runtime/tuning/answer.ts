@@ -6,8 +6,12 @@ import type { Load } from "./load.ts";
 export interface Recommendation {
   readonly controller: string;
   readonly decision: "change" | "keep" | "add-workers" | "not-enough-data";
+  /** No resync has been measured yet, so the advice rests on the last reconcile of each object. */
+  readonly isEstimate: boolean;
   /** What keeps the queue from draining. Null if nothing does, or if that is not known. */
   readonly limit: Limit | null;
+  /** For the limit `cache`: the types of the caches, such as `jobs.batch`. Empty if the metrics name none. */
+  readonly staleCaches: readonly string[];
   /** Other limits that the metrics cannot exclude. */
   readonly notRuledOut: readonly string[];
   readonly workerTime: WorkerTime | null;

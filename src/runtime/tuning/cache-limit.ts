@@ -15,6 +15,13 @@ export interface RecentWaits {
   readonly skipWaits?: number | undefined;
   /** Their mean duration. */
   readonly skipWaitSeconds?: number | undefined;
+  /** The types of the caches that the controller waits for, the worst first. */
+  readonly caches?: readonly string[];
+}
+
+/** Such as `jobs.batch` or `pods`, as kubectl accepts it. */
+export function cacheName({ group, resource }: { readonly group: string; readonly resource: string }): string {
+  return group === "" ? resource : `${resource}.${group}`;
 }
 
 const WAITING_SHARE = 0.5;
@@ -28,11 +35,15 @@ const MIN_LONG_WAITS = 3;
 export function cacheObstacle(waits: RecentWaits): Obstacle | undefined {
   const evidence = waitingReads(waits) ?? skippedReconciles(waits) ?? longWaits(waits);
   if (evidence === undefined) return undefined;
+  const { caches = [] } = waits;
+  const find =
+    caches.length === 0
+      ? "Find the stale cache with stalewatch lag"
+      : `It waits for the ${caches.length === 1 ? "cache" : "caches"} of ${caches.join(", ")}. See the lag with stalewatch lag`;
   return {
     limit: "cache",
     evidence,
-    remedy:
-      "Find the stale cache with stalewatch lag, and check the API server and the CPU of the process. More workers would wait for the same cache.",
+    remedy: `${find}, and check the API server and the CPU of the process. More workers would wait for the same cache.`,
   };
 }
 

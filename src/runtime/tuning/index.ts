@@ -1,7 +1,7 @@
 // tuning/: what the sync period of a controller should be (docs/sync-period.md).
 // Start with model.ts, then recommendation.ts and limit.ts.
 export type { Recommendation } from "./answer.ts";
-export type { RecentWaits } from "./cache-limit.ts";
+export { cacheName, type RecentWaits } from "./cache-limit.ts";
 export {
   type Inputs,
   inputsFrom,

@@ -33,6 +33,8 @@ export interface Measurement {
   readonly inputs: Inputs;
   /** Why the inputs cannot be trusted, and what to do: one entry each. With any, there is no recommendation. */
   readonly missing: readonly string[];
+  /** The objects and the duration of their reconciles do not come from a resync. */
+  readonly isEstimate?: boolean;
   /** How long recent resyncs took. Infinity if they did not end. */
   readonly drainSeconds?: number | undefined;
   /** Until there is enough history, if that can be foreseen. */

@@ -1,6 +1,7 @@
 import type { Meter } from "../base/index.ts";
 import type { ControllerStatus } from "../controller/index.ts";
 import type { Recommendation } from "./answer.ts";
+import { cacheName } from "./cache-limit.ts";
 import { inputsFrom, missingHistory } from "./inputs.ts";
 import type { Pressure } from "./limit.ts";
 import { recommendedPeriod, resyncDrain, resyncObjects, resyncReconcileSeconds, syncPeriod } from "./metrics.ts";
@@ -38,8 +39,14 @@ function recommendOne(status: ControllerStatus, all: readonly ControllerStatus[]
   const pressure = pressureOf(status, all, count);
   // Totals do not show whether a cache is stale now, so they count only while keys wait.
   const skips = status.waitingForCache > 0 ? reconciles.skipped : 0;
-  const cacheWaits = { reconciles: count, workSeconds: workSecondsOf(status), skips };
+  const cacheWaits = { reconciles: count, workSeconds: workSecondsOf(status), skips, caches: awaitedCaches(status) };
   return recommend(name, { inputs, pressure, cacheWaits, ...missingHistory(historySeconds, count, syncPeriodSeconds) });
+}
+
+function awaitedCaches({ skips = [] }: ControllerStatus): readonly string[] {
+  const awaited = skips.filter(({ longestWaitMs }) => longestWaitMs > 0);
+  const longestFirst = awaited.toSorted((a, b) => b.longestWaitMs - a.longestWaitMs);
+  return [...new Set(longestFirst.map(({ resource }) => cacheName(resource)))];
 }
 
 function workSecondsOf({ load: { resyncs, changes, firstList } }: ControllerStatus): number {

@@ -37,7 +37,8 @@ export function recommend(
   behaviorOf: typeof predict = predict,
 ): Recommendation {
   const settings = settingsOf(controller, measurement);
-  return withRemedy(byModel(controller, measurement, settings, behaviorOf), measurement, settings);
+  const modeled = byModel(controller, measurement, settings, behaviorOf);
+  return withRemedy(measurement.isEstimate ? asEstimate(modeled, settings) : modeled, measurement, settings);
 }
 
 function byModel(
@@ -53,7 +54,9 @@ function byModel(
   const unknown: Recommendation = {
     controller,
     decision: "not-enough-data",
+    isEstimate: false,
     limit: null,
+    staleCaches: [],
     notRuledOut: [],
     workerTime: pressure ? workerTimeOf(pressure) : null,
     syncPeriodSeconds: inputs.syncPeriodSeconds?.value ?? null,
@@ -110,6 +113,21 @@ function byModel(
     ...advice,
     reasons: [drainReason(situation, measurement.drainSeconds), ...reasons, ...limitReasons(values)],
   };
+}
+
+/** Marks advice for which no resync has been measured. */
+function asEstimate(answer: Recommendation, settings: Settings): Recommendation {
+  const { decision, syncPeriodSeconds: today } = answer;
+  if (decision === "not-enough-data") return answer;
+  const { objects, reconcileSeconds } = valuesOf(answer.inputs) as Values;
+  const reasons = [
+    `This is an estimate from ${pluralize(objects, "object")} and ${roundedDuration(reconcileSeconds)} per reconcile, because no resync has been measured.`,
+    ...answer.reasons,
+  ];
+  // At the default period, the program has no such line yet.
+  if (decision === "keep" && today)
+    reasons.push("Nothing needs to change. This line sets the period:", settings.period(exactDuration(today)));
+  return { ...answer, isEstimate: true, reasons };
 }
 
 function assumptions({ reconcileSeconds, kubeApiQps, callBudgetPerSecond }: Inputs, { defaults }: Settings): Inputs {

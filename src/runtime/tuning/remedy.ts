@@ -8,6 +8,7 @@ import { notRuledOut, type Obstacle, obstacleOf, type Pressure, workersToDrain }
 import { MAX_ERROR_SHARE } from "./load.ts";
 
 const NO_PERIOD = {
+  isEstimate: false,
   recommendedSeconds: null,
   rangeSeconds: null,
   requeueAfterSeconds: null,
@@ -25,7 +26,7 @@ export function withRemedy(answer: Recommendation, measurement: Measurement, set
   if (hasEnded) return modeled;
   // Waits for a cache distort all inputs of the model, and cause errors and conflicts, even if the queue drains.
   const stale = cacheWaits && cacheObstacle(cacheWaits);
-  if (stale) return blockedBy(stale, modeled, pressure, settings);
+  if (stale) return { ...blockedBy(stale, modeled, pressure, settings), staleCaches: cacheWaits.caches ?? [] };
   if (!pressure || (!pressure.isOverloaded && modeled.limit === null)) return modeled;
 
   const obstacle = firstObstacle(modeled, pressure, settings);

@@ -147,6 +147,29 @@ describe("a controller whose cache is 45 s late", () => {
     expect((await tune(skips, 20, "job")).limit).toBe("workers");
   });
 
+  const [WAITED, WAITING] = ["stale_sync_wait_seconds_sum", "stalewatch_longest_stale_sync_wait_seconds"];
+  it.each<[string, string, number, readonly string[]]>([
+    ["whose waits were long", WAITED, 0.5, ["jobs.batch"]],
+    ["for which it still waits", WAITING, 0.5, ["jobs.batch"]],
+    ["and a second one that is late too", WAITED, 300, ["jobs.batch", "pods"]],
+    ["of kube-controller-manager", "job_controller_stale_sync_skips_total", 0, ["jobs.batch"]],
+  ])("names the cache %s", async (_, metric, ofPods, staleCaches) => {
+    const byType = [
+      { labels: { resource: "pods" }, samples: [[0, ofPods] as const] },
+      { labels: { group: "batch", resource: "jobs" }, samples: [[0, 900] as const] },
+    ];
+    const others = prometheus(skipping, 20, ["job"]);
+    const query: PromQuery = (promql, at) =>
+      promql.includes("by (group, resource)")
+        ? Promise.resolve(promql.includes(`${metric}{`) ? byType : [])
+        : others(promql, at);
+    const ranking = await rankControllers({}, { query, selector: "", historySeconds: 600 });
+    const names = staleCaches.join(", ");
+    expect(ranking.controllers).toMatchObject([{ limit: "cache", staleCaches }]);
+    expect(ranking.controllers[0]?.reasons.at(-1)).toContain(` of ${names}. See the lag`);
+    expect(renderRanking(ranking)).toContain(`check the cache of ${names}: stalewatch lag`);
+  });
+
   it("is ranked with a pointer to the cache", async () => {
     const ranking = await rankControllers({}, { query: prometheus(readYourWrites), selector: "", historySeconds: 600 });
     expect(renderRanking(ranking)).toMatch(/^orders +cache .* find the stale cache: stalewatch lag$/m);
