@@ -214,6 +214,7 @@ describe("a controller", () => {
     await advance(400_000);
     expect([app.state.reconciles, jobCount()]).toEqual([1, 1]);
     expect(await registry.metrics()).toMatch(/^stalewatch_longest_stale_sync_wait_seconds\{.*"jobs".*\} 400$/m);
+    expect(await registry.metrics()).toMatch(/^stalewatch_own_cache_state\{.*"jobs".*state="lagging".*\} 1$/m);
   });
 
   it("rejects a second run, and continues the first", async () => {
