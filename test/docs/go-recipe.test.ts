@@ -1,4 +1,8 @@
-import { expect, test } from "vitest";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import { codeBlocks, read } from "./markdown.ts";
 
 const PEER = "tools/real-components/cmd/resync-peer";
@@ -33,4 +37,22 @@ test("the guide names the two versions of controller-runtime that are tested", (
     (module) => /controller-runtime v(\d+\.\d+)/.exec(read(`${module}/go.mod`))?.[1],
   );
   expect(read("docs/go.md")).toContain(`tested with controller-runtime ${oldest} and ${newest}.`);
+});
+
+test("the guide's commands copy the package, its licence and its version into a project without internal/", () => {
+  const parent = mkdtempSync(join(tmpdir(), "stalewatch-go-copy-"));
+  onTestFinished(() => rmSync(parent, { recursive: true }));
+  const project = join(parent, "operator");
+  mkdirSync(project);
+  symlinkSync(resolve("."), join(parent, "stalewatch"));
+  const commands = codeBlocks(read("docs/go.md")).find(({ language }) => language === "sh")?.text ?? "";
+  execFileSync("sh", ["-ec", commands.replace("go mod tidy", "")], { cwd: project });
+
+  const copy = join(project, "internal/stalewatch");
+  const sources = readdirSync("go/stalewatch").filter((file) => /(?<!_test)\.go$/.test(file));
+  expect(readdirSync(copy).toSorted()).toEqual([...sources, "LICENSE"].toSorted());
+  expect(read("go/stalewatch/LICENSE")).toBe(read("LICENSE"));
+  const header = "// SPDX-License-Identifier: Apache-2.0\n";
+  expect(sources.filter((file) => !read(`go/stalewatch/${file}`).startsWith(header))).toEqual([]);
+  expect(read("go/stalewatch/version.go")).toContain(`const Version = "${JSON.parse(read("package.json")).version}"`);
 });

@@ -14,7 +14,7 @@ const FIXED_NAME = "Give each child a fixed name, so that the API server refuses
 
 const GO_CURES: Readonly<Record<GoLibrary, readonly string[]>> = {
   "controller-runtime": [
-    'With controller-runtime 0.20 or later, let the package go/stalewatch skip a reconcile until the cache has its writes (docs/go.md). Create the manager with stalewatch.NewManager("NAME", config, options), add gate := stalewatch.NewGate("CONTROLLER", r), and end the builder with .WatchesRawSource(gate).Complete(gate)',
+    'With controller-runtime 0.20 or later, let the package go/stalewatch skip a reconcile until the cache has its writes (docs/go.md). Create the manager with stalewatch.NewManager("NAME", config, options), add gate := stalewatch.NewGate("CONTROLLER", r), and end the builder with .WithOptions(gate.Options(mgr)).Complete(gate)',
     "With controller-runtime 0.25, you can let reads wait for the program's own writes instead. Add to ctrl.Options: Client: client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: new(true)}}",
     "That option is experimental. It does not help if the cache has a list of several namespaces, or if a type is written and read in different forms: typed, unstructured or metadata only.",
   ],

@@ -66,7 +66,7 @@ export function describeControllerRuntime(...races: readonly Race[]): void {
       for (const call of [
         "stalewatch.NewManager(",
         "gate := stalewatch.NewGate(",
-        ".WatchesRawSource(gate).Complete(gate)",
+        ".WithOptions(gate.Options(mgr)).Complete(gate)",
       ])
         for (const text of [cures[0], readFileSync(GO_SOURCE, "utf8")]) expect(text).toContain(call);
       const [, printed] = /: (Client: .*)$/.exec(cures[1] ?? "") ?? [];

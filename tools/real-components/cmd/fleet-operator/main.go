@@ -41,7 +41,8 @@ func main() {
 	})
 	must(err)
 	gate := stalewatch.NewGate(name, reconciler{manager.GetClient()})
-	must(ctrl.NewControllerManagedBy(manager).Named(name).For(newMachine()).Owns(&batchv1.Job{}).WatchesRawSource(gate).Complete(gate))
+	builder := ctrl.NewControllerManagedBy(manager).Named(name).For(newMachine()).Owns(&batchv1.Job{})
+	must(builder.WithOptions(gate.Options(manager)).Complete(gate))
 	must(manager.Start(ctx))
 }
 

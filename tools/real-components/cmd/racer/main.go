@@ -71,7 +71,7 @@ func operate(ctx context.Context) error {
 	reconciler := reconcile.Func(func(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 		return ctrl.Result{}, run.reconcile(ctx, manager.GetClient(), request)
 	})
-	if err := complete(ctrl.NewControllerManagedBy(manager).For(&Task{}).Owns(&batchv1.Job{}), reconciler); err != nil {
+	if err := addController(manager, reconciler); err != nil {
 		return err
 	}
 	return manager.Start(ctx)
@@ -84,12 +84,13 @@ func newManager(config *rest.Config, options ctrl.Options) (ctrl.Manager, error)
 	return stalewatch.NewManager("racer", config, options)
 }
 
-func complete(builder *ctrl.Builder, reconciler reconcile.Reconciler) error {
+func addController(mgr ctrl.Manager, reconciler reconcile.Reconciler) error {
+	builder := ctrl.NewControllerManagedBy(mgr).For(&Task{}).Owns(&batchv1.Job{})
 	if !*hasGate {
 		return builder.Complete(reconciler)
 	}
 	gate := stalewatch.NewGate("task", reconciler)
-	return builder.WatchesRawSource(gate).Complete(gate)
+	return builder.WithOptions(gate.Options(mgr)).Complete(gate)
 }
 
 // requestLog shows the suite which parts of the protocol the program has used.
