@@ -39,7 +39,7 @@ test("the guide names the two versions of controller-runtime that are tested", (
   expect(read("docs/go.md")).toContain(`tested with controller-runtime ${oldest} and ${newest}.`);
 });
 
-test("the guide's commands copy the package, its licence and its version into a project without internal/", () => {
+test("the guide's commands copy the package, its license and its version into a project without internal/", () => {
   const parent = mkdtempSync(join(tmpdir(), "stalewatch-go-copy-"));
   onTestFinished(() => rmSync(parent, { recursive: true }));
   const project = join(parent, "operator");
