@@ -1,13 +1,15 @@
 import type { DashboardName } from "../rules/definition.ts";
 
-/** A dashboard that answers one question. Its first row shows the problem. The others explain it, and are folded. */
+/** A dashboard that answers one question. */
 export interface DashboardSpec {
   readonly name: DashboardName;
   readonly title: string;
   readonly question: string;
   /** In addition to the data source and the cluster. Each offers the values of a label of some series. */
   readonly variables: readonly DashboardVariable[];
-  /** Panels by the title of their row. */
+  /** The panels that show the problem. A laptop has room for 17 rows of the grid. */
+  readonly firstScreen?: readonly PanelSpec[];
+  /** The panels that explain it, by the title of their folded row. */
   readonly rows: Readonly<Record<string, readonly PanelSpec[]>>;
 }
 
@@ -20,26 +22,34 @@ export interface DashboardVariable {
 }
 
 export interface PanelSpec {
-  /** A table has a column per query, and a row per series, with the highest value of the first query on top. */
+  /** A table has a row per series. Its queries share a row if their labels agree. */
   readonly type: "stat" | "table" | "graph";
   readonly title: string;
   /** Describes the panel and which values are a problem. */
   readonly description: string;
   /** A Grafana unit such as "s", "ops" or "short". */
   readonly unit: string;
-  /** Number of the 24 columns. */
+  /** Number of the grid's 24 columns. */
   readonly width?: number;
-  /** A stat is red from this value. */
+  /** Number of the grid's rows, of 38 pixels each. */
+  readonly height?: number;
+  /** A stat is green below this value and red from it. A graph has a dashed line there. */
   readonly redFrom?: number;
-  /** What a stat shows without data. Defaults to "unknown". */
+  /** What the panel shows without data: whether that is healthy, or what is missing. */
   readonly noValue?: string;
   readonly queries: readonly PanelQuery[];
+  /** The columns of a table, after that of the cluster. Other labels are hidden, but links can use them. */
+  readonly columns?: readonly Column[];
+  /** The headings by which a table is sorted, the first one first. */
+  readonly sortBy?: Readonly<Record<string, "ascending" | "descending">>;
 }
 
 export interface PanelQuery {
   readonly expr: string;
-  /** Names the column of a table, or distinguishes the queries of a graph. Legends also show the labels of the first `by`. */
+  /** The heading of its column in a table. Several queries may fill one column. In a graph, the end of the legend. */
   readonly name?: string;
+  /** Such as "{{controller}} waits". It follows the cluster. In a graph, it defaults to the labels of the first `by`. */
+  readonly legend?: string;
   /** Overrides the unit for a column. */
   readonly unit?: string;
   /** Orders the rows of a table that the first column does not tell apart. */
@@ -47,6 +57,39 @@ export interface PanelQuery {
   /** Shows the exemplars of the series in a graph, as dots that link to traces. */
   readonly exemplars?: boolean;
 }
+
+export type Color = "red" | "orange" | "green" | "blue" | "text";
+
+export interface Column {
+  readonly heading: string;
+  /** The label that the column shows. Without one, it shows the values of the queries that are named like its heading. */
+  readonly label?: string;
+  /** In pixels. A table has 59 for each column of the grid, less 10, and the cluster takes 100 of them. */
+  readonly width: number;
+  /** Takes a share of the remaining room, so that `width` is its minimum. */
+  readonly grows?: boolean;
+  /** Overrides the unit of the panel. */
+  readonly unit?: string;
+  /** The color of each value that is a verdict, and the words that replace it. */
+  readonly verdicts?: Readonly<Record<string, { readonly color: Color; readonly text?: string }>>;
+  /** A number is red from this value. */
+  readonly redFrom?: number;
+  readonly links?: readonly Link[];
+}
+
+/** Leads from a cell to the next step. A link to the status page exists only if its address is known. */
+export type Link =
+  | {
+      readonly title: string;
+      readonly dashboard: DashboardName;
+      /** For each variable of that dashboard, the label of the row that has its value. */
+      readonly variables: Readonly<Record<string, string>>;
+    }
+  | {
+      readonly title: string;
+      /** Follows the address of the status page. Each {{label}} stands for its value in the row. */
+      readonly statusPath: string;
+    };
 
 export const CLUSTER = 'cluster=~"$cluster"';
 
@@ -119,9 +162,10 @@ export function problemCount(
   return { type: "stat", unit: "short", redFrom: 1, queries: [{ expr }] };
 }
 
-/** Marks a panel that is empty without a sidecar. */
+/** Marks a panel that is empty without a sidecar. Its own `noValue` is for a panel that can also be empty with one. */
 export function needsSidecar(panel: PanelSpec): PanelSpec {
-  return { ...panel, description: `Needs the sidecar. ${panel.description}`, noValue: "no sidecar" };
+  const noValue = panel.type === "stat" ? "no sidecar" : "Needs the sidecar";
+  return { noValue, ...panel, description: `Needs the sidecar. ${panel.description}` };
 }
 
 export const silentClusters: PanelSpec = needsSidecar({

@@ -1,0 +1,98 @@
+// Turns the description of a panel into Grafana's JSON.
+import * as common from "@grafana/grafana-foundation-sdk/common";
+import { DataqueryBuilder, PromQueryFormat } from "@grafana/grafana-foundation-sdk/prometheus";
+import { PanelBuilder as StatBuilder } from "@grafana/grafana-foundation-sdk/stat";
+import type { PanelBuilder as TableBuilder } from "@grafana/grafana-foundation-sdk/table";
+import { PanelBuilder as TimeseriesBuilder } from "@grafana/grafana-foundation-sdk/timeseries";
+import { adaptQuery, type MixinSettings, renameLabels } from "../settings.ts";
+import type { PanelQuery, PanelSpec } from "./panels.ts";
+import { groupingLabels, refIdOf, tablePanel, thresholds } from "./table-json.ts";
+
+/** The data source that the user selects. */
+export const DATASOURCE = { type: "prometheus", uid: "${datasource}" };
+
+/** A program often has the name of its controller, and PromQL cannot compare two labels. */
+const WITHOUT_REPEATED_WORD = {
+  id: "renameByRegex",
+  options: { regex: String.raw`/(^| )(\S+)((?: +\S+)*?)(?: +\2)+(?= |$)/`, renamePattern: "$1$2$3" },
+};
+
+export function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder | TableBuilder | TimeseriesBuilder {
+  const targets = spec.queries.map((query, index) => {
+    const target = new DataqueryBuilder()
+      .datasource(DATASOURCE)
+      .refId(refIdOf(index))
+      .expr(adaptQuery(query.expr, settings));
+    if (spec.type === "table") return target.instant().format(PromQueryFormat.Table);
+    if (spec.type === "graph") target.range().exemplar(query.exemplars ?? false);
+    else target.instant();
+    return spec.type === "graph" || query.legend ? target.legendFormat(legendOf(query, settings)) : target;
+  });
+  const builderOf = { stat: statPanel, table: tablePanel, graph: graphPanel }[spec.type];
+  const builder = builderOf(spec, settings)
+    .title(spec.title)
+    .description(spec.description)
+    .datasource(DATASOURCE)
+    .noValue(spec.noValue ?? "unknown")
+    .min(0)
+    .targets(targets);
+  // Otherwise Grafana repeats the text for an empty panel in each empty cell, and for each gap in a tooltip.
+  return spec.type === "stat" ? builder : builder.overrideByRegexp("/.*/", [{ id: "noValue", value: "" }]);
+}
+
+function legendOf(query: PanelQuery, settings: MixinSettings): string {
+  const labels = groupingLabels(query).map((label) => `{{${label}}}`);
+  const parts = query.legend ? ["{{cluster}}", query.legend] : [...labels, query.name ?? ""];
+  return parts
+    .join(" ")
+    .trim()
+    .replaceAll(/\{\{\w+\}\}/g, (label) => renameLabels(label, settings));
+}
+
+function statPanel({ width = 4, height = 3, redFrom, unit, queries }: PanelSpec): StatBuilder {
+  const isNamed = queries.some(({ legend }) => legend);
+  return (
+    new StatBuilder()
+      .span(width)
+      .height(height)
+      .unit(unit)
+      .graphMode(common.BigValueGraphMode.None)
+      .textMode(isNamed ? common.BigValueTextMode.ValueAndName : common.BigValueTextMode.Value)
+      .text(new common.VizTextDisplayOptionsBuilder().titleSize(14).valueSize(32))
+      .reduceOptions(new common.ReduceDataOptionsBuilder().calcs(["lastNotNull"]))
+      // The text for no data has the first color, so that must not be green.
+      .thresholds(
+        thresholds(
+          redFrom === undefined
+            ? []
+            : [
+                [0, "green"],
+                [redFrom, "red"],
+              ],
+        ),
+      )
+  );
+}
+
+function graphPanel({ width = 8, height = 8, unit, redFrom }: PanelSpec): TimeseriesBuilder {
+  const builder = new TimeseriesBuilder()
+    .span(width)
+    .height(height)
+    .unit(unit)
+    .lineWidth(1)
+    .fillOpacity(5)
+    .withTransformation(WITHOUT_REPEATED_WORD)
+    .legend(
+      new common.VizLegendOptionsBuilder()
+        .showLegend(true)
+        .displayMode(common.LegendDisplayMode.List)
+        .placement(common.LegendPlacement.Bottom),
+    )
+    .tooltip(
+      new common.VizTooltipOptionsBuilder().mode(common.TooltipDisplayMode.Multi).sort(common.SortOrder.Descending),
+    );
+  if (redFrom === undefined) return builder;
+  return builder
+    .thresholds(thresholds([[redFrom, "red"]]))
+    .thresholdsStyle(new common.GraphThresholdsStyleConfigBuilder().mode(common.GraphThresholdsStyleMode.Dashed));
+}

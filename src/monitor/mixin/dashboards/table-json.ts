@@ -1,0 +1,125 @@
+// Turns the description of a table into Grafana's JSON.
+import * as common from "@grafana/grafana-foundation-sdk/common";
+import * as grafana from "@grafana/grafana-foundation-sdk/dashboard";
+import { PanelBuilder as TableBuilder } from "@grafana/grafana-foundation-sdk/table";
+import { type MixinSettings, renameLabels } from "../settings.ts";
+import type { Color, Column, Link, PanelQuery, PanelSpec } from "./panels.ts";
+
+/** Grafana shows it only if the series have the label. */
+const CLUSTER_COLUMN: Column = { heading: "Cluster", label: "cluster", width: 100 };
+
+/** A mean is NaN if nothing was observed. */
+const NO_OBSERVATIONS = { type: "special", options: { match: "nan", result: { text: "none" } } };
+
+export function tablePanel(spec: PanelSpec, settings: MixinSettings): TableBuilder {
+  const { width = 24, height = 8, queries, sortBy = {} } = spec;
+  const labels = [...new Set(queries.flatMap(groupingLabels))];
+  const columns = [CLUSTER_COLUMN, ...(spec.columns ?? defaultColumns(spec))];
+  const builder = new TableBuilder()
+    .span(width)
+    .height(height)
+    .cellHeight(common.TableCellHeight.Sm)
+    .withTransformation({ id: "merge", options: {} })
+    .sortBy(
+      Object.entries(sortBy).map(([heading, order]) => {
+        return new common.TableSortByFieldStateBuilder().displayName(heading).desc(order === "descending");
+      }),
+    );
+  const excludeByName: Record<string, boolean> = { Time: true };
+  const indexByName: Record<string, number> = {};
+  const renameByName: Record<string, string> = {};
+  for (const [index, column] of columns.entries()) {
+    const { heading, label } = column;
+    let fields = label ? [renameLabels(label, settings)] : valueFields(queries, heading);
+    if (queries.filter(({ name }) => name === heading).length > 1) {
+      const reduce = { reducer: "lastNotNull", include: fields };
+      const options = { mode: "reduceRow", reduce, alias: heading, timeSeries: false };
+      builder.withTransformation({ id: "calculateField", options });
+      for (const field of fields) excludeByName[field] = true;
+      fields = [heading];
+    }
+    for (const field of fields) {
+      indexByName[field] = index;
+      renameByName[field] = heading;
+    }
+    builder.overrideByName(heading, propertiesOf(column, spec.unit, settings));
+  }
+  const hidden = [
+    ...labels
+      .filter((name) => !columns.some(({ label }) => label === name))
+      .map((name) => renameLabels(name, settings)),
+    ...[...new Set(queries.map(({ name }) => name))]
+      .filter((name) => !columns.some(({ heading, label }) => heading === name && !label))
+      .flatMap((name) => valueFields(queries, name)),
+  ];
+  for (const field of hidden) {
+    // Grafana 12.2 has replaced the first option with the second.
+    builder.overrideByName(field, [
+      { id: "custom.hidden", value: true },
+      { id: "custom.hideFrom.viz", value: true },
+    ]);
+  }
+  return builder.withTransformation({ id: "organize", options: { excludeByName, indexByName, renameByName } });
+}
+
+function defaultColumns({ queries }: PanelSpec): readonly Column[] {
+  const labels = groupingLabels(queries[0] as PanelQuery).filter((label) => label !== "cluster");
+  return [
+    ...labels.map((label) => ({ heading: label, label, width: 100, grows: true })),
+    ...queries.map(({ name = "", unit }) => ({ heading: name, width: 100, ...(unit && { unit }) })),
+  ];
+}
+
+/** Returns what Grafana calls the values of the queries with this name. It adds the id only if there are several. */
+function valueFields(queries: readonly PanelQuery[], name: string | undefined): readonly string[] {
+  return queries.flatMap((query, index) => {
+    return query.name === name ? [...(index === 0 ? ["Value"] : []), `Value #${refIdOf(index)}`] : [];
+  });
+}
+
+function propertiesOf(column: Column, unit: string, settings: MixinSettings): grafana.DynamicConfigValue[] {
+  const { label, verdicts, redFrom } = column;
+  const type = verdicts || redFrom !== undefined ? "color-text" : "auto";
+  const mappings = [...(verdicts ? [{ type: "value", options: verdicts }] : []), ...(label ? [] : [NO_OBSERVATIONS])];
+  const links = (column.links ?? []).flatMap((link) => linksOf(link, settings));
+  const properties = {
+    [column.grows ? "custom.minWidth" : "custom.width"]: column.width,
+    // Grafana 12.2 has moved the option to wrap out of those of the cell.
+    "custom.cellOptions": label ? { type, wrapText: true } : { type },
+    "custom.wrapText": label ? true : undefined,
+    // Without the unit "string", Grafana takes the name 1e3 for the number 1000.
+    unit: label ? "string" : (column.unit ?? unit),
+    mappings: mappings.length > 0 ? mappings : undefined,
+    thresholds: type === "auto" ? undefined : thresholds(redFrom === undefined ? [] : [[redFrom, "red"]]).build(),
+    links: links.length > 0 ? links : undefined,
+  };
+  return Object.entries(properties).flatMap(([id, value]) => (value === undefined ? [] : [{ id, value }]));
+}
+
+function linksOf(link: Link, settings: MixinSettings): readonly { title: string; url: string; targetBlank?: true }[] {
+  const cell = (label: string): string => `\${__data.fields.${renameLabels(label, settings)}:percentencode}`;
+  if ("dashboard" in link) {
+    const kept = ["${__url_time_range}", "${datasource:queryparam}", "${cluster:queryparam}"];
+    const variables = Object.entries(link.variables).map(([name, label]) => `var-${name}=${cell(label)}`);
+    return [{ title: link.title, url: `/d/stalewatch-${link.dashboard}?${[...kept, ...variables].join("&")}` }];
+  }
+  if (!settings.statusUrl) return [];
+  const path = link.statusPath.replaceAll(/\{\{(\w+)\}\}/g, (_, label: string) => cell(label));
+  return [{ title: link.title, url: settings.statusUrl + path, targetBlank: true }];
+}
+
+/** A value has the color of the last step that it reaches, and that of plain text before the first. */
+export function thresholds(steps: readonly (readonly [number, Color])[]): grafana.ThresholdsConfigBuilder {
+  return new grafana.ThresholdsConfigBuilder()
+    .mode(grafana.ThresholdsMode.Absolute)
+    .steps([{ value: null, color: "text" }, ...steps.map(([value, color]) => ({ value, color }))]);
+}
+
+/** Returns the labels of the first `by` of a query. */
+export function groupingLabels({ expr }: PanelQuery): readonly string[] {
+  return /by \((.*?)\)/.exec(expr)?.[1]?.split(", ") ?? [];
+}
+
+export function refIdOf(index: number): string {
+  return String.fromCharCode("A".charCodeAt(0) + index);
+}
