@@ -19,7 +19,17 @@ import {
 import type { ObservedState } from "../findings/index.ts";
 import { cronJobFacts, type CronJobRun, isRunOfCronJob, toRun } from "../objects/index.ts";
 import { type CronJobSummary, cronJobStates, cronJobSummary } from "./cronjob-summary.ts";
-import { type CronJobLabels, lastDuration, lastSuccess, missedRuns, results, runsTotal } from "./metrics.ts";
+import {
+  type CronJobLabels,
+  failedInARow,
+  lastDuration,
+  lastSuccess,
+  missedRuns,
+  nextRun,
+  results,
+  runsTotal,
+  stateInfo,
+} from "./metrics.ts";
 
 /** Runs to remember per CronJob. */
 const MAX_RUNS = 10;
@@ -45,7 +55,10 @@ interface TrackedCronJob {
  * changes of CronJobs and Jobs. All times are wall time in milliseconds.
  */
 export class CronJobHistory {
-  readonly #gauges: Readonly<Record<"success" | "duration" | "missed", Family<CronJobLabels, Gauge>>>;
+  readonly #gauges: Readonly<
+    Record<"success" | "duration" | "missed" | "failures" | "next", Family<CronJobLabels, Gauge>>
+  >;
+  readonly #state: Family<CronJobLabels | "state", Gauge>;
   readonly #runs: Family<CronJobLabels | "result", Counter>;
   readonly #since: number;
   /** By UID of the CronJob. */
@@ -68,7 +81,10 @@ export class CronJobHistory {
       success: meter.gauge(lastSuccess),
       duration: meter.gauge(lastDuration),
       missed: meter.gauge(missedRuns),
+      failures: meter.gauge(failedInARow),
+      next: meter.gauge(nextRun),
     };
+    this.#state = meter.gauge(stateInfo);
     this.#runs = meter.counter(runsTotal);
   }
 
@@ -183,17 +199,21 @@ export class CronJobHistory {
       },
       cronTimeZone: this.#cronTimeZone,
     });
-    const { status, changesAt } = cronJobSummary(facts, runs, now);
+    const { status, changesAt, failures } = cronJobSummary(facts, runs, now);
+    const labels = metricLabels(cronJob);
+    if (entry.status && entry.status.state !== status.state)
+      this.#state.remove({ ...labels, state: entry.status.state });
     entry.status = status;
     entry.changesAt = changesAt;
     this.#changesAt = Math.min(this.#changesAt, changesAt);
-    const labels = metricLabels(cronJob);
-    const { success, duration, missed } = this.#gauges;
+    this.#state.labels({ ...labels, state: status.state }).set(1);
+    const { success, duration, missed, next } = this.#gauges;
     missed.labels(labels).set(status.missedRuns);
     const last = runs.find(({ result }) => result === "succeeded")?.durationSeconds ?? null;
     if (last !== null) duration.labels(labels).set(last);
-    if (status.lastSuccessAt === null || status.state === "suspended") success.remove(labels);
-    else success.labels(labels).set(Date.parse(status.lastSuccessAt) / 1_000);
+    setOrRemove(success, labels, unixTime(status.state === "suspended" ? null : status.lastSuccessAt));
+    setOrRemove(next, labels, unixTime(status.nextRunAt));
+    setOrRemove(this.#gauges.failures, labels, failures);
   }
 
   #delete(cronJob: DeepReadonly<CronJob>): void {
@@ -202,12 +222,26 @@ export class CronJobHistory {
     this.#entries.delete(cronJob.metadata.uid);
     const labels = metricLabels(cronJob);
     for (const family of Object.values(this.#gauges)) family.remove(labels);
+    if (entry?.status) this.#state.remove({ ...labels, state: entry.status.state });
     for (const result of results) this.#runs.remove({ ...labels, result });
   }
 }
 
 function metricLabels({ metadata }: DeepReadonly<CronJob>): LabelValues<CronJobLabels> {
   return { namespace: metadata.namespace ?? "", name: metadata.name };
+}
+
+function setOrRemove(
+  family: Family<CronJobLabels, Gauge>,
+  labels: LabelValues<CronJobLabels>,
+  value: number | undefined,
+): void {
+  if (value === undefined) family.remove(labels);
+  else family.labels(labels).set(value);
+}
+
+function unixTime(time: string | null): number | undefined {
+  return time === null ? undefined : Date.parse(time) / 1_000;
 }
 
 function forgetOldest(runs: Map<string, CronJobRun>): void {

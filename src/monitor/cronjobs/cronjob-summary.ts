@@ -43,15 +43,19 @@ export interface CronJobSummary {
   readonly at?: string;
 }
 
+interface SummarizedCronJob {
+  readonly status: CronJobSummary;
+  /** When time alone changes the status. */
+  readonly changesAt: number;
+  /** Number of runs that have failed in a row. Undefined if the result of the last finished run is not known. */
+  readonly failures: number | undefined;
+}
+
 /**
- * Returns the summary of a CronJob, and when time alone changes it. Times are wall time in milliseconds. `runs` includes those whose Job
- * was deleted, and must be sorted, the newest first.
+ * Returns the summary of a CronJob. Times are wall time in milliseconds. `runs` includes those whose Job was deleted, and
+ * must be sorted, the newest first.
  */
-export function cronJobSummary(
-  facts: CronJobFacts,
-  runs: readonly CronJobRun[],
-  now: number,
-): { readonly status: CronJobSummary; readonly changesAt: number } {
+export function cronJobSummary(facts: CronJobFacts, runs: readonly CronJobRun[], now: number): SummarizedCronJob {
   const { cronJob, parsed } = facts;
   const { metadata, spec } = cronJob;
   const { schedule: text = "", timeZone = null, suspend = false } = spec;
@@ -61,11 +65,12 @@ export function cronJobSummary(
 
   const { durations, lastSuccessMs, failures } = historyOf(runs, cronJob);
   const lastSuccessAt = Number.isFinite(lastSuccessMs) ? rfc3339(lastSuccessMs) : null;
+  const hasFailed = failures.length > 0 || unsuccessfulRuns(facts) !== undefined;
   const state = (): CronJobSummary["state"] => {
     if (suspend) return "suspended";
     if (message !== null) return "invalid";
     if (isOverdue) return "missed";
-    if (failures.length > 0 || unsuccessfulRuns(facts)) return "failed";
+    if (hasFailed) return "failed";
     if (runs.some(({ result }) => result === "running")) return "running";
     return lastSuccessAt === null ? "waiting" : "succeeded";
   };
@@ -83,7 +88,8 @@ export function cronJobSummary(
     usualDurationSeconds: durations ? durations.usualMs / 1_000 : null,
     runs,
   };
-  return { status: described, changesAt };
+  const isResultKnown = hasFailed ? failures.length > 0 : lastSuccessAt !== null;
+  return { status: described, changesAt, failures: isResultKnown ? failures.length : undefined };
 }
 
 interface DueRuns {

@@ -1,4 +1,5 @@
 import type { MetricDefinition } from "../../runtime/base/index.ts";
+import { cronJobStates } from "./cronjob-summary.ts";
 
 export type CronJobLabels = "namespace" | "name";
 
@@ -40,4 +41,39 @@ export const runsTotal: MetricDefinition<CronJobLabels | "result"> = {
   perObject: true,
 };
 
-export const cronJobMetrics: readonly MetricDefinition[] = [lastSuccess, lastDuration, missedRuns, runsTotal];
+export const stateInfo: MetricDefinition<CronJobLabels | "state"> = {
+  name: "stalewatch_cronjob_state_info",
+  type: "gauge",
+  help: "Always 1. Has the current state of a CronJob, as the command cronjobs shows it.",
+  labels: { namespace: "open", name: "open", state: cronJobStates },
+  stability: "ALPHA",
+  perObject: true,
+};
+
+export const failedInARow: MetricDefinition<CronJobLabels> = {
+  name: "stalewatch_cronjob_consecutive_failed_runs",
+  type: "gauge",
+  help: "Number of runs of a CronJob that have failed in a row, among the last 10 that Stalewatch has seen. 0 if the last finished run has succeeded, and absent if its result is not known.",
+  labels: { namespace: "open", name: "open" },
+  stability: "ALPHA",
+  perObject: true,
+};
+
+export const nextRun: MetricDefinition<CronJobLabels> = {
+  name: "stalewatch_cronjob_next_run_timestamp_seconds",
+  type: "gauge",
+  help: "Unix time at which the next run of a CronJob is due. Absent while the CronJob is suspended or its schedule is invalid.",
+  labels: { namespace: "open", name: "open" },
+  stability: "ALPHA",
+  perObject: true,
+};
+
+export const cronJobMetrics: readonly MetricDefinition[] = [
+  lastSuccess,
+  lastDuration,
+  missedRuns,
+  runsTotal,
+  stateInfo,
+  failedInARow,
+  nextRun,
+];

@@ -14,6 +14,7 @@ export type { LiveOptions } from "./evaluation/namespace-evaluators.ts";
 export { LiveEvaluation } from "./evaluation/live.ts";
 export { OfflineEvaluation, pauseAfter } from "./evaluation/offline.ts";
 export { evaluateDump, evaluateLeases, evaluateList, type OnceOptions } from "./evaluation/once.ts";
+export { publishJobActivity } from "./job-activity.ts";
 export { Jobs } from "./jobs.ts";
 export { findingLabelsWith, jobsMetrics, stuckSince } from "./metrics.ts";
 export { isMissing, isNarrow } from "./selection.ts";

@@ -94,6 +94,26 @@ export const silencedObjects: MetricDefinition<"check" | "namespace"> = {
   stability: "BETA",
 };
 
+export const runningJobs: MetricDefinition<"namespace"> = {
+  name: "stalewatch_running_jobs",
+  type: "gauge",
+  help: "Number of Jobs that have not finished and are not suspended, including stuck ones. Present until an hour after the last Job of the namespace was deleted.",
+  labels: { namespace: "open" },
+  stability: "ALPHA",
+  perObject: true,
+};
+
+export const jobResults = ["succeeded", "failed"] as const;
+
+export const finishedJobs: MetricDefinition<"namespace" | "result"> = {
+  name: "stalewatch_finished_jobs_total",
+  type: "counter",
+  help: "Total Jobs that have finished since Stalewatch started, by result.",
+  labels: { namespace: "open", result: jobResults },
+  stability: "ALPHA",
+  perObject: true,
+};
+
 export const checkThreshold: MetricDefinition<"check" | "severity"> = {
   name: "stalewatch_check_threshold_seconds",
   type: "gauge",
@@ -125,6 +145,8 @@ export const jobsMetrics: readonly MetricDefinition[] = [
   failedDeleted,
   stuckObjects,
   silencedObjects,
+  runningJobs,
+  finishedJobs,
   checkThreshold,
   checkStart,
   lookupsTotal,

@@ -12,7 +12,7 @@ import { libraryMetrics } from "../../runtime/telemetry/index.ts";
 import { type Feature, Features } from "../answers/index.ts";
 import { controllerMetrics, publishControllers } from "../controllers/index.ts";
 import { cronJobMetrics } from "../cronjobs/index.ts";
-import { jobsMetrics, LiveEvaluation } from "../jobs/index.ts";
+import { jobsMetrics, LiveEvaluation, publishJobActivity } from "../jobs/index.ts";
 import { headMetrics, lagMetrics } from "../lag/index.ts";
 import { FollowedLogs, KeptLogs } from "../logs/index.ts";
 import { type SourceTask, type Unread, WatchedSource } from "../sources/index.ts";
@@ -58,6 +58,7 @@ export class ClusterMonitor {
     const source = (this.source = new WatchedSource({ ...options, ...needs }, env));
     const evaluation = (this.#evaluation = new LiveEvaluation(source, options, env));
     env.meter.onCollect(() => evaluation.catchUp());
+    if (only === undefined) publishJobActivity(source, env);
     const logs = options.controllerLogs ? this.#followLogs(env) : undefined;
     const features = (this.features = new Features(source, () => evaluation, { ...options, logs }, env));
     this.caches = new CacheReport(source, evaluation, features, env);

@@ -45,9 +45,14 @@ function finishRun(job: string, type: "Complete" | "Failed"): void {
 async function metricsOf(sidecar: Rig): Promise<Readonly<Record<string, number>>> {
   const { body } = await sidecar.get("metrics", "/metrics");
   const lines = body.matchAll(
-    /^stalewatch_cronjob_(?!schedule)(\w+)\{namespace="shop",name="export"(?:,result="(\w+)")?\} (\S+)$/gm,
+    /^stalewatch_cronjob_(?!schedule)(\w+)\{namespace="shop",name="export"(?:,(?:result|state)="(\w+)")?\} (\S+)$/gm,
   );
-  return Object.fromEntries([...lines].map(([, name, result, value]) => [result ?? name, Number(value)]));
+  return Object.fromEntries(
+    [...lines].map(([, name, label, value]) => [
+      name === "state_info" ? `is_${label}` : (label ?? name),
+      Number(value),
+    ]),
+  );
 }
 
 describe("CronJobs in a sidecar", () => {
@@ -88,13 +93,16 @@ describe("CronJobs in a sidecar", () => {
       missed_runs: 0,
       succeeded: 1,
       failed: 1,
+      is_failed: 1,
+      consecutive_failed_runs: 1,
+      next_run_timestamp_seconds: (cluster.clock.now() + HOUR) / 1_000,
     });
   });
 
   it("count missed runs, except during a suspension", async () => {
     addCronJob();
     await using sidecar = await startSidecar(cluster, { probeIntervalMs: 0 }); // five hours of probes are slow
-    expect(await metricsOf(sidecar)).toEqual({ missed_runs: 0, succeeded: 0, failed: 0 });
+    expect(await metricsOf(sidecar)).toMatchObject({ missed_runs: 0, succeeded: 0, failed: 0 });
     await cluster.settle({ advance: 2 * HOUR + MINUTE });
     expect(await metricsOf(sidecar)).toMatchObject({ missed_runs: 2 });
     cluster.objects.patch(resources.cronJobs, export1, { spec: { suspend: true } });
@@ -105,6 +113,37 @@ describe("CronJobs in a sidecar", () => {
     expect(await metricsOf(sidecar)).toMatchObject({ missed_runs: 0 });
     await cluster.settle({ advance: 2 * MINUTE });
     expect(await metricsOf(sidecar)).toMatchObject({ missed_runs: 1 });
+  });
+
+  it("count failures in a row until a run succeeds, and have one state", async () => {
+    const cronJob = addCronJob();
+    await using sidecar = await startSidecar(cluster);
+    const seen: unknown[] = [];
+    const look = async (): Promise<void> => {
+      await cluster.settle({ advance: MINUTE });
+      const metrics = await metricsOf(sidecar);
+      seen.push([...Object.keys(metrics).filter((key) => key.startsWith("is_")), metrics.consecutive_failed_runs]);
+    };
+    await look();
+    for (const [index, result] of (["Failed", "Failed", "Complete"] as const).entries()) {
+      startRun(cronJob, `export-${index}`);
+      finishRun(`export-${index}`, result);
+      await look();
+    }
+    expect(seen).toEqual([
+      ["is_waiting", undefined],
+      ["is_failed", 1],
+      ["is_failed", 2],
+      ["is_succeeded", 0],
+    ]);
+  });
+
+  it("have no next run while they are suspended", async () => {
+    addCronJob();
+    await using sidecar = await startSidecar(cluster);
+    cluster.objects.patch(resources.cronJobs, export1, { spec: { suspend: true } });
+    await cluster.settle();
+    expect(await metricsOf(sidecar)).toEqual({ missed_runs: 0, succeeded: 0, failed: 0, is_suspended: 1 });
   });
 
   it("lose their series when they are deleted", async () => {
@@ -119,7 +158,12 @@ describe("CronJobs in a sidecar", () => {
   it("have at most as many series as --max-series allows", async () => {
     addCronJob();
     await using sidecar = await startSidecar(cluster, { maxSeries: 1 });
-    expect(await metricsOf(sidecar)).toEqual({ missed_runs: 0, succeeded: 0 });
+    expect(await metricsOf(sidecar)).toEqual({
+      missed_runs: 0,
+      succeeded: 0,
+      is_waiting: 1,
+      next_run_timestamp_seconds: (cluster.clock.now() + HOUR) / 1_000,
+    });
     const { body } = await sidecar.get("metrics", "/metrics");
     expect(body).toContain('stalewatch_series_dropped_total{family="stalewatch_cronjob_runs_total"} 1');
   });
