@@ -19,6 +19,7 @@ import { chartFiles } from "./generate/chart.ts";
 import { controllersDoc, profilesDoc } from "./generate/controllers-doc.ts";
 import { fieldCasesDoc } from "./generate/field-cases-doc.ts";
 import { libraryMetricsForGo } from "./generate/go-metrics.ts";
+import { recommendedPeriodsForGo } from "./generate/go-periods.ts";
 import { goVersionFile } from "./generate/go-version.ts";
 import { metricNamesDoc, metricsDoc } from "./generate/metrics-doc.ts";
 import { referencePages } from "./generate/reference-doc.ts";
@@ -36,6 +37,7 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "docs/reference/metrics.md": metricsDoc,
   "docs/metrics.md": () => metricNamesDoc(read("docs/metrics.md") ?? ""),
   "go/stalewatch/testdata/library-metrics.json": libraryMetricsForGo,
+  "go/stalewatch/testdata/recommended-periods.json": recommendedPeriodsForGo,
   "go/stalewatch/version.go": goVersionFile,
   "docs/reference/flags.md": renderFlagsPage,
   "docs/reference/checks.md": checksDoc,

@@ -28,6 +28,7 @@ type Gate[request comparable] struct {
 	reconciler reconcile.TypedReconciler[request]
 	outcomes   outcomeCounters
 	intervals  intervals
+	resyncs    resyncEstimate
 	checkSetup sync.Once
 
 	mu sync.Mutex
@@ -107,7 +108,9 @@ func (g *Gate[request]) Reconcile(ctx context.Context, req request) (result reco
 	}
 	// A panic leaves this error in place, and continues to the controller.
 	err = errPanic
+	endEstimate := g.resyncs.begin(ctx, g.name, req)
 	defer func() {
+		endEstimate(err)
 		current.end()
 		g.finish(req, span, current, retries, result, err)
 	}()

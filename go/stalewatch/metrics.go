@@ -92,6 +92,7 @@ var registerMetrics = sync.OnceFunc(func() {
 		collector{[]*prometheus.Desc{missingSeconds, lateSeconds}, collectLag},
 		collector{[]*prometheus.Desc{cacheVersion, scopeInfo}, collectVersions},
 		collector{[]*prometheus.Desc{cacheState}, collectStates},
+		resyncCollector,
 	} {
 		if err := metrics.Registry.Register(each); err != nil {
 			log.Log.Info("Stalewatch leaves a metric to the collector that has registered it first",

@@ -24,7 +24,7 @@ type family struct {
 }
 
 func TestMetricsAreThoseOfTheLibrary(t *testing.T) {
-	o := start(t, setup{})
+	o := start(t, setup{existing: []client.Object{configMap("owner")}})
 	o.must(o.Create(context.Background(), configMap("unattributed")))
 	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
 		return RequeueAfter(ctx, "Poll", time.Hour), o.createChild(ctx)
@@ -54,7 +54,8 @@ func TestMetricsAreThoseOfTheLibrary(t *testing.T) {
 	}
 	for name := range actual {
 		isOurs := slices.ContainsFunc([]string{"stale", "requeue", "store_"}, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
-		isOnlyInGo := name == "stalewatch_stale_sync_timeouts_total" || name == "stalewatch_go_package_info"
+		isOnlyInGo := name == "stalewatch_stale_sync_timeouts_total" || name == "stalewatch_go_package_info" ||
+			name == objectsMetric || name == secondsMetric
 		if _, isKnown := expected[name]; isOurs && !isKnown && !isOnlyInGo {
 			t.Errorf("the library has no metric %s", name)
 		}

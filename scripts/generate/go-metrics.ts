@@ -16,6 +16,7 @@ const SHARED: readonly string[] = [
   "stalewatch_longest_stale_sync_wait_seconds",
   "stalewatch_own_cache_state",
   "stalewatch_reconciles_total",
+  "stalewatch_sync_period_recommended_seconds",
   "stalewatch_sync_period_seconds",
   "stalewatch_unattributed_writes_total",
   "store_resource_version",

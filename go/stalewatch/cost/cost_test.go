@@ -108,8 +108,14 @@ func start(t testing.TB, isGated bool, labels map[string]string, onWrite func())
 	must(t, err)
 	_, err = created.GetCache().GetInformer(ctx, &corev1.ConfigMap{})
 	must(t, err)
-	go created.GetCache().Start(ctx)
-	created.GetCache().WaitForCacheSync(ctx)
+	// The gate finds the caches through the context that the manager gives to its controllers.
+	started := make(chan context.Context, 1)
+	must(t, created.Add(manager.RunnableFunc(func(ctx context.Context) error {
+		started <- ctx
+		return nil
+	})))
+	go created.Start(ctx)
+	ctx = <-started
 
 	var reconciler reconcile.Reconciler = reconcile.Func(func(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 		object := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: request.Namespace, Name: request.Name, Labels: labels}}

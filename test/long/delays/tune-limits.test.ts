@@ -1,16 +1,18 @@
 // Overloads real controllers, asks `stalewatch tune` for the limit, and restarts them with the settings that it has printed.
 import { randomInt } from "node:crypto";
 import { afterAll, beforeAll, test } from "vitest";
-import { loadGrafana } from "../faults/alerts/grafana.ts";
-import { emptySyncPeriodPanels } from "../faults/alerts/panels.ts";
+import { computePanel, loadGrafana } from "../faults/alerts/grafana.ts";
+import { answersOf, dashboards, emptySyncPeriodPanels, lineOf } from "../faults/alerts/panels.ts";
 import {
   clusterTools,
+  Daemon,
   describeReal,
   eventually,
   freePort,
   pause,
   Prometheus,
   RealCluster,
+  requireTool,
   stalewatch,
 } from "../../real/harness/index.ts";
 import { forEach } from "../../real/jobs.ts";
@@ -28,7 +30,7 @@ const OVERLOADED_SECONDS = 60;
 const DRAINED_SECONDS = 20;
 /** Medians of the queue's depth. */
 const DEPTH = { overloaded: 10, drained: 1 };
-const TOOLS = [...clusterTools, "prometheus", "resync-peer", "grafana-data"] as const;
+const TOOLS = [...clusterTools, "prometheus", "resync-peer", "gated-peer", "grafana-data"] as const;
 const OVERLOADS = [CONTROLLER_MANAGER_RATE_LIMIT, PERIOD, WORKERS, RATE_LIMIT, SLOW_API_SERVER];
 const JOB = "shop";
 const PATIENCE = { timeoutMs: 240_000, everyMs: 5_000 };
@@ -84,6 +86,43 @@ describeReal("stalewatch tune names the limit", TOOLS, () => {
     expect(await emptySyncPeriodPanels(prometheus, JOB)).toEqual([]);
     expect(changes.perSecond()).toBeGreaterThanOrEqual(0.8 * overload.changesPerSecond);
   });
+
+  test.concurrent("and estimates on the first day of go/stalewatch", { timeout: 900_000 }, async ({ expect }) => {
+    const namespace = await cluster.namespace("first-day");
+    const collection = `/api/v1/namespaces/${namespace}/configmaps`;
+    const names = Array.from({ length: 150 }, (_, at) => `object-${at}`);
+    // The controller's predicate selects 100 of the cached objects.
+    const create = (name: string): Promise<unknown> =>
+      cluster.raw.post(collection, { metadata: { name, labels: { order: String(names.indexOf(name) < 100) } } });
+    await forEach(names, create, { atOnce: 5 });
+    const port = await freePort();
+    await using prometheus = await Prometheus.start({
+      config: { scrape_configs: [{ job_name: JOB, static_configs: [{ targets: [`127.0.0.1:${port}`] }] }] },
+    });
+    await using _peer = new Daemon({
+      name: `gated-peer-${namespace}`,
+      directory: cluster.directory,
+      env: { KUBECONFIG: cluster.kubeconfig() },
+      command: requireTool("gated-peer"),
+      args: [`--namespace=${namespace}`, `--metrics-bind-address=127.0.0.1:${port}`],
+    });
+    const tune = (...flags: string[]): ReturnType<typeof stalewatch> =>
+      stalewatch("tune", "--prometheus", prometheus.url, ...flags);
+    await eventually("an estimate", async () => (await tune("orders")).code === 0, PATIENCE);
+    const [{ stdout }, rows] = [await tune("orders"), await syncPeriodRows(prometheus)];
+    console.log([stdout, (await tune()).stdout, ...rows].join("\n"));
+    expect(stdout).toMatch(/^--sync-period: keep 10h +\(estimate: [^]* 100 objects and 2\d\dms per reconcile/);
+    expect(rows).toEqual([
+      expect.stringMatching(
+        /Period: 10 hours \| Work per resync: 1[01]\S* s \| Recommended: 10 hours \| Objects: 100 /,
+      ),
+    ]);
+
+    await forEach(names.slice(0, 40), (name) => cluster.raw.delete(`${collection}/${name}`), { atOnce: 5 });
+    await expect
+      .poll(async () => JSON.parse((await tune("orders", "--output=json")).stdout) as unknown, { timeout: 60_000 })
+      .toMatchObject({ isEstimate: true, inputs: { objects: { value: 60 } } });
+  });
 });
 
 /** Returns the first output that names any limit, which is in the second column. */
@@ -96,6 +135,14 @@ function adviceFor({ url }: Prometheus, controller: string): Promise<{ limit: st
     return { limit, output: stdout };
   };
   return eventually(`a limit of ${controller}`, ask, PATIENCE);
+}
+
+/** Returns the rows of the first table of the dashboard Sync period. */
+async function syncPeriodRows(prometheus: Prometheus): Promise<readonly string[]> {
+  const table = dashboards
+    .find(({ title }) => title.endsWith("Sync period"))
+    ?.panels.find(({ type }) => type === "table");
+  return table ? (await computePanel(table, answersOf(prometheus))).map(lineOf) : [];
 }
 
 /** NaN unless the program has exported its queue for most of this time. */

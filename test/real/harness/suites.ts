@@ -48,6 +48,7 @@ export type Tool =
   | "resync-peer"
   | "job-operator"
   | "fleet-operator"
+  | "gated-peer"
   | "promtool"
   | "git"
   | "unshare"

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// The TypeScript library exports the first two without "estimated". Those names must not be used here: older versions
+// of `stalewatch tune` conclude from them that resyncs are spread over the period, and not one burst.
+var (
+	estimatedObjects = prometheus.NewDesc("stalewatch_sync_period_estimated_objects",
+		"Number of cached objects that the controller has reconciled, and so expects from a resync.",
+		[]string{"controller"}, nil)
+	estimatedSeconds = prometheus.NewDesc("stalewatch_sync_period_estimated_reconcile_seconds",
+		"Mean duration of the last reconcile of each object that the controller expects from a resync.",
+		[]string{"controller"}, nil)
+	recommendedSeconds = prometheus.NewDesc("stalewatch_sync_period_recommended_seconds",
+		"Recommended sync period. Absent without enough data, and if no period helps.", []string{"controller"}, nil)
+
+	resyncCollector = collector{
+		[]*prometheus.Desc{estimatedObjects, estimatedSeconds, recommendedSeconds}, collectResyncs,
+	}
+)
+
+// resyncEstimates maps the name of a controller to the *resyncEstimate of the last gate with that name.
+var resyncEstimates sync.Map
+
+func collectResyncs(out chan<- prometheus.Metric) {
+	for key, estimate := range resyncEstimates.Range {
+		controller := key.(string)
+		measured, isKnown := estimate.(*resyncEstimate).workload(time.Now())
+		if !isKnown {
+			continue
+		}
+		out <- gaugeValue(estimatedObjects, measured.Objects, controller)
+		if measured.Objects > 0 {
+			out <- gaugeValue(estimatedSeconds, measured.ReconcileSeconds, controller)
+		}
+		if period := measured.recommendedPeriod(); period > 0 {
+			out <- gaugeValue(recommendedSeconds, period, controller)
+		}
+	}
+}
+
+// workload is what the recommended period depends on.
+type workload struct {
+	Objects          float64
+	ReconcileSeconds float64
+	Workers          float64
+	// ChangeLoad is the share of the workers' time that changes, requeues and retries take.
+	ChangeLoad float64
+	ErrorShare float64
+	// SyncPeriodSeconds is 0 if resyncs are off.
+	SyncPeriodSeconds float64
+	HistorySeconds    float64
+}
+
+func (e *resyncEstimate) workload(now time.Time) (workload, bool) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	cost, isKnown := e.cost()
+	if !isKnown || e.reconciles == 0 {
+		return workload{}, false
+	}
+	history := now.Sub(e.since).Seconds()
+	period := e.cluster.syncPeriod.Seconds()
+	// The first list takes the place of the first resync, which controller-runtime skips.
+	rounds := 1.0
+	if period > 0 {
+		rounds = max(1, history/period)
+	}
+	return workload{
+		Objects:           float64(cost.objects),
+		ReconcileSeconds:  cost.work.Seconds() / float64(max(1, cost.objects)),
+		Workers:           float64(e.workers),
+		ChangeLoad:        max(0, e.busy.Seconds()-rounds*cost.work.Seconds()) / (float64(e.workers) * history),
+		ErrorShare:        float64(e.failures) / float64(e.reconciles),
+		SyncPeriodSeconds: period,
+		HistorySeconds:    history,
+	}, true
+}
+
+const (
+	hour = 3600
+	day  = 24 * hour
+)
+
+// usualPeriods are in seconds.
+var usualPeriods = []float64{
+	10, 15, 20, 30, 60, 120, 180, 300, 600, 900, 1200, 1800,
+	hour, 2 * hour, 3 * hour, 4 * hour, 6 * hour, 8 * hour, 10 * hour, 12 * hour, day,
+}
+
+// recommendedPeriod returns seconds, or 0 if no period helps. It is the rule of `stalewatch tune` without any flag.
+// The tests of both compare their answers with testdata/recommended-periods.json.
+func (w workload) recommendedPeriod() float64 {
+	// The workers may be 70 % busy, and a resync may take half of a period, which informers shorten by up to a tenth.
+	free := 0.9 * min(0.7-w.ChangeLoad, (1-w.ChangeLoad)/2)
+	work := w.Objects * w.ReconcileSeconds / (1 - w.ErrorShare) / w.Workers
+	safe := max(work/free, w.ReconcileSeconds)
+	if w.Objects == 0 || w.ErrorShare > 0.2 || free <= 0 || safe > day {
+		return 0
+	}
+	// Resyncs are worth a fifth of the workers' time. A short history is a weak reason for a change.
+	shortest := max(safe, min(work/0.2, day))
+	doubt := 1.1
+	if w.HistorySeconds < day {
+		doubt = 1.5
+	} else if w.HistorySeconds < 7*day {
+		doubt = 1.2
+	}
+	today := w.SyncPeriodSeconds
+	if today >= max(safe, shortest/doubt) && today <= day*doubt {
+		return today
+	}
+	if today == 0 {
+		today = defaultSyncPeriod.Seconds()
+	}
+	for _, usual := range usualPeriods {
+		if usual >= max(shortest, today) {
+			return usual
+		}
+	}
+	return day
+}

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package stalewatch
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"os"
+	"strconv"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+)
+
+const (
+	objectsMetric     = "stalewatch_sync_period_estimated_objects"
+	secondsMetric     = "stalewatch_sync_period_estimated_reconcile_seconds"
+	recommendedMetric = "stalewatch_sync_period_recommended_seconds"
+)
+
+func secret(name string) *corev1.Secret {
+	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}}
+}
+
+// startWith caches ConfigMaps and Secrets.
+func startWith(t *testing.T, existing ...client.Object) *operator {
+	return start(t, setup{existing: existing, cached: []client.Object{&corev1.ConfigMap{}, &corev1.Secret{}}})
+}
+
+func (o *operator) reconcileEach(names ...string) {
+	o.Helper()
+	for _, name := range names {
+		o.isSkipped(name)
+	}
+}
+
+// remove returns when the cache no longer has the object.
+func (o *operator) remove(object client.Object) {
+	o.Helper()
+	o.must(o.Delete(context.Background(), object))
+	o.eventually("the cache lacks the object", func() bool {
+		return o.Get(context.Background(), client.ObjectKeyFromObject(object), object) != nil
+	})
+}
+
+func TestAResyncHasTheObjectsThatWereReconciledAndStillExist(t *testing.T) {
+	o := startWith(t, configMap("a"), configMap("b"), configMap("c"), configMap("not-selected"), secret("other"))
+	o.reconcileEach("absent")
+	o.expectMetric(-1, objectsMetric)
+
+	o.reconcileEach("a", "b", "c", "a")
+	o.expectMetric(3, objectsMetric)
+	o.eventually("the period is kept", func() bool { return o.metric(recommendedMetric) == 10*hour })
+	// Older versions of tune would take the controller for one of the TypeScript library.
+	o.expectMetric(-1, "stalewatch_sync_period_objects")
+
+	o.remove(configMap("a"))
+	o.reconcileEach("a")
+	o.expectMetric(2, objectsMetric)
+	// A predicate may drop the event of a delete.
+	o.remove(configMap("b"))
+	o.remove(configMap("c"))
+	o.expectMetric(0, objectsMetric)
+	o.expectMetric(-1, secondsMetric)
+	o.expectMetric(-1, recommendedMetric)
+}
+
+func TestANamesakeDoesNotCountForADeletedObject(t *testing.T) {
+	o := startWith(t, configMap("a"), configMap("b"), secret("a"), secret("b"))
+	o.reconcileEach("a", "b")
+	o.expectMetric(2, objectsMetric)
+	o.remove(configMap("a"))
+	o.expectMetric(1, objectsMetric)
+	o.reconcileEach("a")
+	o.expectMetric(1, objectsMetric)
+}
+
+func TestADeletedNamesakeLeavesItsObject(t *testing.T) {
+	o := startWith(t, configMap("a"), configMap("b"), secret("a"))
+	o.reconcileEach("a", "b")
+	o.remove(secret("a"))
+	o.expectMetric(2, objectsMetric)
+}
+
+func TestTheEstimateHasTheLastReconcileOfEachObject(t *testing.T) {
+	o := startWith(t, configMap("a"), configMap("b"))
+	o.reconcileEach("a", "b")
+	estimate := &o.gate.resyncs
+	took := func(name string, duration time.Duration, err error) {
+		estimate.running++
+		estimate.record(o.request(name).NamespacedName, true, duration, err)
+	}
+	took("a", 100*time.Second, errors.New("failed"))
+	took("a", time.Second, nil)
+	took("b", 3*time.Second, nil)
+	o.expectMetric(2, secondsMetric)
+
+	for period, changeLoad := range map[time.Duration]float64{time.Hour: 0.1, 0: 0.1, 100 * time.Second: 0.064} {
+		estimate.cluster.syncPeriod = period
+		measured, _ := estimate.workload(estimate.since.Add(1000 * time.Second))
+		if measured.ChangeLoad < changeLoad || measured.ChangeLoad > changeLoad+0.01 || measured.ErrorShare != 0.2 {
+			t.Errorf("at a period of %v: %+v, expected a load of %v", period, measured, changeLoad)
+		}
+	}
+}
+
+func TestTheEstimateCountsTheWorkersThatRunAtOnce(t *testing.T) {
+	o := startWith(t, configMap("owner"))
+	o.reconcile(func(ctx context.Context) (reconcile.Result, error) {
+		o.gate.resyncs.begin(ctx, o.name, o.request("second"))(nil)
+		o.gate.resyncs.begin(ctx, o.name, o.request("third"))(nil)
+		return reconcile.Result{}, nil
+	})
+	if measured, _ := o.gate.resyncs.workload(time.Now()); measured.Workers != 2 {
+		t.Errorf("%v workers, expected 2", measured.Workers)
+	}
+}
+
+func TestDeletedObjectsAreForgottenWithoutAScrape(t *testing.T) {
+	o := startWith(t, configMap("a"))
+	o.reconcileEach("a")
+	estimate := &o.gate.resyncs
+	for number := range 10 * minKept {
+		estimate.record(o.request(strconv.Itoa(number)).NamespacedName, true, 0, nil)
+		if len(estimate.last) > 2*minKept {
+			t.Fatalf("%d objects are remembered", len(estimate.last))
+		}
+	}
+	o.expectMetric(1, objectsMetric)
+}
+
+func TestRecommendedPeriodsAreThoseOfTune(t *testing.T) {
+	text, err := os.ReadFile("testdata/recommended-periods.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var cases []struct {
+		workload
+		RecommendedSeconds float64
+	}
+	if err := json.Unmarshal(text, &cases); err != nil || len(cases) == 0 {
+		t.Fatal("no cases: ", err)
+	}
+	for _, each := range cases {
+		if actual := each.recommendedPeriod(); actual != each.RecommendedSeconds {
+			t.Errorf("%+v: %v", each, actual)
+		}
+	}
+}
