@@ -11,11 +11,18 @@ export {
   type Values,
   valuesOf,
 } from "./inputs.ts";
-export { type Limit, type Pressure, type ProcessUse, THROTTLED_SHARE, type WorkerTime } from "./limit.ts";
+export {
+  type Limit,
+  type Pressure,
+  type ProcessUse,
+  REJECTED_SHARE,
+  THROTTLED_SHARE,
+  type WorkerTime,
+} from "./limit.ts";
 export { publishSyncPeriods, recommendLive } from "./live.ts";
-export { type Cause, type Load, type MeasuredLoad } from "./load.ts";
+export { type Cause, type Load, MAX_ERROR_SHARE, type MeasuredLoad } from "./load.ts";
 export { resyncObjects, resyncReconcileSeconds, syncPeriod, tuningMetrics } from "./metrics.ts";
-export { type Behavior, predict, SHORTEST_SHARE, type Workload } from "./model.ts";
+export { type Behavior, MAX_RESYNC_SHARE, predict, SHORTEST_SHARE, type Workload } from "./model.ts";
 export { shownPeriods } from "./periods.ts";
 export { recommend, WEEK_SECONDS } from "./recommendation.ts";
 export { predictOrSimulate, simulate } from "./simulation.ts";

@@ -1,14 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { dashboardFiles } from "../../../src/monitor/mixin/index.ts";
-import { panelsOf } from "./dashboard-panels.ts";
+import { inputsFrom, recommend } from "../../../src/runtime/tuning/index.ts";
 import { type Labels, queryResults, type Series } from "./evaluate.ts";
 import { filledIn } from "./promql.ts";
 import { promtoolMissing } from "./promtool.ts";
+import { NOW, panelNamed, rowsOf } from "./table-rows.ts";
 
-const dashboard = JSON.parse(dashboardFiles()["stalewatch-sync-period.json"] ?? "") as {
-  panels: { type: string; title: string; targets?: { expr: string }[] }[];
-};
-const panels = panelsOf(dashboard).filter(({ title }) => !title.endsWith("(sidecar)"));
+const table = panelNamed("sync-period", "Controllers");
 
 /** The values of counters are per minute. */
 function steady(labels: Labels, values: Readonly<Record<string, number>>): Series[] {
@@ -17,93 +14,169 @@ function steady(labels: Labels, values: Readonly<Record<string, number>>): Serie
   });
 }
 
-/** Returns the values of each query, by the title of its panel. */
-function shown(series: readonly Series[]): Record<string, number[][]> {
-  const queries = panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => filledIn(expr)));
-  const results = queryResults(queries, series, 10);
-  return Object.fromEntries(
-    panels.flatMap(({ title, targets }) => (targets ? [[title, results.splice(0, targets.length)]] : [])),
-  );
-}
-
-function queue(labels: Labels, depth: number, reconciles: number, seconds: number): Series[] {
+/** A queue with five busy workers. Each test case is a program with this name. */
+function queue(job: string, depth: number, more: Readonly<Record<string, number>> = {}): Series[] {
   return [
-    ...steady(labels, {
-      workqueue_depth: depth,
-      workqueue_adds_total: reconciles,
-      workqueue_retries_total: 0,
-      workqueue_work_duration_seconds_count: reconciles,
-      workqueue_work_duration_seconds_sum: seconds,
-    }),
-    ...steady({}, { process_cpu_seconds_total: 6 }),
-    ...steady({ code: "200" }, { rest_client_requests_total: 1_200 }),
+    ...steady(
+      { job, name: "orders" },
+      {
+        workqueue_depth: depth,
+        workqueue_adds_total: 600,
+        workqueue_work_duration_seconds_count: 600,
+        workqueue_work_duration_seconds_sum: 300,
+        ...more,
+      },
+    ),
+    ...steady({ job, code: "200" }, { rest_client_requests_total: 1_200 }),
   ];
 }
 
-describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
-  it("shows the rate limiter of kube-controller-manager", () => {
-    const client = {
-      rest_client_request_duration_seconds_sum: 288,
-      rest_client_rate_limiter_duration_seconds_sum: 270,
-    };
-    expect(shown([...queue({ name: "deployment" }, 270, 600, 300), ...steady({}, client)])).toEqual({
-      Controllers: [[], [270], [], [], [], [], [], [5]],
-      "Time of the workers": [[5], [4.8], [4.5], [0.1]],
-      "Failed requests": [[0], [0], [0]],
-      "Errors and retries": [[0], []],
-      "Queued objects": [[270]],
-      "Active workers": [[5], []],
-      "Time to drain the queue": [[27], [], []],
-      "Triggers of reconciles": [[10], [], []],
-    });
-  });
-
-  it("shows errors and 429 of controller-runtime, and no time in requests that it does not export", () => {
-    const controller = "orders";
-    const workers = {
+/** The gauges of a controller whose resync takes 25 s. */
+function resyncs(
+  job: string,
+  period: number,
+  recommended?: number,
+  prefix: string = "stalewatch_sync_period",
+): Series[] {
+  return steady(
+    { job, controller: "orders" },
+    {
       controller_runtime_max_concurrent_reconciles: 4,
-      controller_runtime_reconcile_time_seconds_sum: 120,
-    };
-    expect(
-      shown([
-        ...queue({ name: controller, controller }, 30, 600, 120),
-        ...steady({ controller }, workers),
-        ...steady({ controller, result: "error" }, { controller_runtime_reconcile_total: 60 }),
-        ...steady({ code: "429" }, { rest_client_requests_total: 180 }),
-      ]),
-    ).toEqual({
-      Controllers: [[0.5], [30], [], [], [], [], [4], [2]],
-      "Time of the workers": [[2], [], [], [0.1]],
-      "Failed requests": [[3], [0], [0]],
-      "Errors and retries": [[0], [1]],
-      "Queued objects": [[30]],
-      "Active workers": [[2], [4]],
-      "Time to drain the queue": [[3], [], []],
-      "Triggers of reconciles": [[10], [], []],
-    });
-  });
+      stalewatch_sync_period_seconds: period,
+      ...(recommended && { stalewatch_sync_period_recommended_seconds: recommended }),
+      [`${prefix}_objects`]: 400,
+      [`${prefix}_reconcile_seconds`]: 0.25,
+    },
+  );
+}
 
+function verdicts(series: readonly Series[]): Readonly<Record<string, unknown>> {
+  return Object.fromEntries(rowsOf(table, series).map((row) => [row.Program, row.Verdict]));
+}
+
+function graph(title: string, series: readonly Series[]): number[][] {
+  const queries = panelNamed("sync-period", title).targets.map(({ expr }) => filledIn(expr));
+  return queryResults(queries, series, NOW).map((values) => values.toSorted((a, b) => a - b));
+}
+
+describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
   it.each([
     ["the library", "stalewatch_sync_period"],
     ["go/stalewatch", "stalewatch_sync_period_estimated"],
-  ])("shows the period, the work of a resync, the advice and the objects of %s", (_, prefix) => {
-    const gauges = {
-      controller_runtime_max_concurrent_reconciles: 4,
-      stalewatch_sync_period_seconds: 30,
-      stalewatch_sync_period_recommended_seconds: 180,
-      [`${prefix}_objects`]: 400,
-      [`${prefix}_reconcile_seconds`]: 0.25,
+  ])("puts a period of %s that is too short on top, with what to set", (_, prefix) => {
+    const series = [
+      ...queue("calm", 0),
+      ...resyncs("calm", 600, 600, prefix),
+      ...queue("hasty", 70),
+      ...resyncs("hasty", 30, 180, prefix),
+    ];
+    const both = { Controller: "orders", "Work per resync": 25, Objects: 400, Workers: 4, Busy: 5 };
+    const change = "Period too short: set the recommended period";
+    expect(rowsOf(table, series)).toEqual([
+      { ...both, Program: "hasty", Verdict: change, Period: 30, Recommended: 180, Queued: 70 },
+      { ...both, Program: "calm", Verdict: "Fine: keep the period", Period: 600, Recommended: 600, Queued: 0 },
+    ]);
+  });
+
+  it("says about a period what tune says", () => {
+    const answers = [0, 30, 39, 41, 600, 200_000].map((syncPeriodSeconds) => {
+      const values = { objects: 400, reconcileSeconds: 0.25, workers: 4, resync: "spread", syncPeriodSeconds } as const;
+      return recommend("orders", { inputs: inputsFrom("controller", values), missing: [] });
+    });
+    const series = answers.flatMap(({ syncPeriodSeconds: period, recommendedSeconds }) => {
+      return resyncs(`${period}`, period ?? 0, recommendedSeconds ?? undefined);
+    });
+    const shown = verdicts(series);
+    expect(
+      answers.map(({ syncPeriodSeconds, decision, limit }) => [decision, limit, shown[`${syncPeriodSeconds}`]]),
+    ).toEqual([
+      ["change", null, "Resyncs are too rare: set the recommended period"],
+      ["change", "period", "Period too short: set the recommended period"],
+      ["change", "period", "Period too short: set the recommended period"],
+      ["change", null, "Resyncs waste work: set the recommended period"],
+      ["keep", null, "Fine: keep the period"],
+      ["change", null, "Resyncs are too rare: set the recommended period"],
+    ]);
+  });
+
+  it("names what limits a queue, also without Stalewatch's libraries", () => {
+    const limiter = (job: string, seconds: number): Series[] =>
+      steady({ job }, { rest_client_rate_limiter_duration_seconds_sum: seconds });
+    const results = (job: string, errors: number): Series[] => [
+      ...steady({ job, controller: "orders", result: "error" }, { controller_runtime_reconcile_total: errors }),
+      ...steady({ job, controller: "orders", result: "success" }, { controller_runtime_reconcile_total: 100 - errors }),
+    ];
+    const skips = (job: string, state: string): Series[] => [
+      ...steady({ job, controller: "orders" }, { stale_sync_skips_total: 5 }),
+      ...steady({ job, state }, { stalewatch_own_cache_state: 1 }),
+    ];
+    const KEEPS_UP = "Keeps up. The period is not rated";
+    expect(
+      verdicts([
+        ...[queue("idle", 0), limiter("idle", 270), results("idle", 19), skips("idle", "ok")].flat(),
+        ...[queue("full", 270), limiter("full", 57)].flat(),
+        ...[queue("limited", 270), limiter("limited", 63)].flat(),
+        ...[
+          queue("rejected", 270),
+          steady({ job: "rejected", code: "429" }, { rest_client_requests_total: 90 }),
+        ].flat(),
+        ...[queue("failing", 0), results("failing", 21)].flat(),
+        ...[queue("stale", 0), skips("stale", "lagging")].flat(),
+        ...[queue("unrated", 270), resyncs("unrated", 30)].flat(),
+        ...queue("draining", 270, { workqueue_adds_total: 0 }),
+        ...queue("young", 270).map((series) => ({ ...series, isScraped: (minute: number) => minute > NOW - 8 })),
+        ...queue("hung", 0, { workqueue_longest_running_processor_seconds: 301 }),
+      ]),
+    ).toEqual({
+      idle: KEEPS_UP,
+      full: "Overloaded: run tune, probably add workers",
+      limited: "Waits for its rate limiter: raise QPS and burst",
+      rejected: "Rejected with 429: check its priority level",
+      failing: "Reconciles fail: fix the errors first",
+      stale: "Waits for a stale cache: check its lag first",
+      unrated: "Period too short: lengthen it, or add workers",
+      draining: "Works off a backlog",
+      young: "Works off a backlog",
+      hung: "A reconcile has run for over 5 minutes",
+    });
+  });
+
+  it("draws each controller against its own period", () => {
+    const series = [...queue("hasty", 100), ...resyncs("hasty", 20), ...queue("calm", 0), ...resyncs("calm", 500)];
+    expect(graph("Share of its own period", series)).toEqual([[0.05, 1.25], [0.5]]);
+  });
+
+  it("shows where the workers of kube-controller-manager spend their time", () => {
+    const client = {
+      rest_client_request_duration_seconds_sum: 288,
+      rest_client_rate_limiter_duration_seconds_sum: 270,
+      process_cpu_seconds_total: 6,
     };
-    const table = shown(steady({ controller: "orders" }, gauges))["Controllers"];
-    expect(table?.slice(2, 6)).toEqual([[30], [25], [180], [400]]);
+    const series = [
+      ...queue("program", 270, { workqueue_retries_total: 60 }),
+      ...steady({}, client),
+      ...steady({ code: "429" }, { rest_client_requests_total: 180 }),
+    ];
+    const expected = {
+      "Queued objects": [[270]],
+      "Busy workers": [[5]],
+      "Time of the workers": [[5], [4.8], [4.5], [0.1]],
+      "Failed requests": [[3], [], []],
+      "Errors and retries": [[1], []],
+      "Triggers of reconciles": [[10], [], []],
+    };
+    expect(Object.fromEntries(Object.keys(expected).map((title) => [title, graph(title, series)]))).toEqual(expected);
   });
 
-  it("has no empty panel for an idle queue of client-go", () => {
-    const values = Object.entries(shown(queue({ name: "deployment" }, 0, 0, 0)));
-    expect(values.filter(([, results]) => !results.flat().includes(0))).toEqual([]);
-  });
-
-  it("shows nothing for a program that is not a controller", () => {
-    expect(Object.values(shown(steady({}, { process_cpu_seconds_total: 6 }))).flat(2)).toEqual([]);
+  it("leaves out the sidecar, and a program that is not a controller", () => {
+    const series = [
+      ...steady({ job: "other" }, { process_cpu_seconds_total: 6 }),
+      ...queue("program", 270),
+      ...resyncs("program", 30, 180),
+      ...steady({ check: "job-failed" }, { stalewatch_check_threshold_seconds: 0 }),
+    ];
+    expect(rowsOf(table, series)).toEqual([]);
+    expect(graph("Time of the workers", series).flat()).toEqual([]);
+    expect(rowsOf(panelNamed("sync-period", "Controllers (sidecar)"), series)).toMatchObject([{ Recommended: 180 }]);
   });
 });

@@ -1,22 +1,92 @@
-import { CLUSTER, type DashboardSpec, durationGraph, problemCount, silentClusters } from "./panels.ts";
+import { allProblems, FAILED, namespaceColumn, OBJECT, OBJECTS, STUCK, worstProblems } from "./jobs-problems.ts";
+import { CLUSTER, type DashboardSpec, durationGraph, type PanelSpec, problemCount, silentClusters } from "./panels.ts";
 
-const OBJECTS = `${CLUSTER}, object_namespace=~"$namespace"`;
-const OBJECT = "cluster, object_namespace, resource, name";
 const CRONJOB = "cluster, object_namespace, name";
+const NAMESPACE = "cluster, object_namespace";
 
-function stuck(matchers: string): string {
-  return `stalewatch_stuck_since_timestamp_seconds{${OBJECTS}, ${matchers}}`;
+function ofCronJobs(metric: string): string {
+  return `max by (${CRONJOB}) (stalewatch_cronjob_${metric}{${OBJECTS}})`;
 }
 
-const FAILED = `stalewatch_failed_since_timestamp_seconds{${OBJECTS}, severity!="info"}`;
-const MISSED = `max by (${CRONJOB}) (stalewatch_cronjob_missed_runs{${OBJECTS}})`;
-const DURATION = `max by (${CRONJOB}) (stalewatch_cronjob_last_duration_seconds{${OBJECTS}})`;
+const MISSED = ofCronJobs("missed_runs");
+const DURATION = ofCronJobs("last_duration_seconds");
 
-/** Returns the age of the oldest finding of each owner and check, with its message if there is one. */
-function withMessages(findings: string): string {
-  const messages = `topk by (${OBJECT}) (1, stalewatch_finding_info{${OBJECTS}})`;
-  const joined = `${findings} * on (${OBJECT}) group_left (message) ${messages} or (${findings} unless on (${OBJECT}) ${messages})`;
-  return `time() - min by (cluster, object_namespace, owner_kind, owner_name, severity, check, message) (${joined})`;
+/** `max` counts each Job once if there are several sidecars. */
+const RUNNING = `max by (${NAMESPACE}) (stalewatch_running_jobs{${OBJECTS}})`;
+
+function finished(how: "increase" | "rate", result: string, range: string): string {
+  return `max by (${NAMESPACE}) (${how}(stalewatch_finished_jobs_total{${OBJECTS}, result="${result}"}[${range}]))`;
+}
+
+const NO_JOBS = "No Jobs, or no sidecar newer than 0.5.0";
+
+/** The sidecar remembers this many runs of a CronJob. */
+const MAX_STREAK = 10;
+
+const streaks = Array.from({ length: MAX_STREAK - 1 }, (_, index) => index + 2);
+
+const cronJobs: PanelSpec = {
+  type: "table",
+  title: "CronJobs",
+  description:
+    "A streak of failures may be longer than shown: the sidecar knows the last 10 runs, and after a restart only the Jobs that still exist. For schedules and runs, run: stalewatch cronjobs -n NAMESPACE",
+  unit: "s",
+  width: 17,
+  height: 6,
+  noValue: "No CronJobs, or no sidecar",
+  queries: [
+    { name: "Known", expr: `max by (${CRONJOB}, state) (stalewatch_cronjob_state_info{${OBJECTS}})` },
+    { name: "Last result", expr: ofCronJobs("consecutive_failed_runs") },
+    { name: "Missed", expr: MISSED },
+    { name: "Succeeded ago", expr: `time() - ${ofCronJobs("last_success_timestamp_seconds")}` },
+    { name: "Next run in", expr: `clamp_min(${ofCronJobs("next_run_timestamp_seconds")} - time(), 0)` },
+  ],
+  columns: [
+    namespaceColumn,
+    {
+      heading: "Name",
+      label: "name",
+      width: 170,
+      grows: true,
+      links: [{ title: "Open the status page", statusPath: "/" }],
+    },
+    {
+      heading: "State",
+      label: "state",
+      width: 105,
+      verdicts: {
+        invalid: { color: "red", text: "Invalid" },
+        missed: { color: "red", text: "Overdue" },
+        failed: { color: "red", text: "Failing" },
+        running: { color: "text", text: "Running" },
+        waiting: { color: "text", text: "No result" },
+        succeeded: { color: "text", text: "Scheduled" },
+        suspended: { color: "orange", text: "Suspended" },
+      },
+    },
+    {
+      heading: "Last result",
+      width: 150,
+      unit: "none",
+      verdicts: {
+        0: { color: "green", text: "Succeeded" },
+        1: { color: "red", text: "Failed" },
+        ...Object.fromEntries(
+          streaks.map((count) => [count, { color: "red", text: `Failed ${count} in a row` }] as const),
+        ),
+      },
+    },
+    { heading: "Missed", width: 95, unit: "none", redFrom: 1 },
+    { heading: "Succeeded ago", width: 135 },
+    { heading: "Next run in", width: 105 },
+  ],
+  sortBy: { Missed: "descending", "Last result": "descending" },
+};
+
+/** A graph of a histogram without labels. Its quantiles are NaN while nothing happens. */
+function delays(histogram: string): Pick<PanelSpec, "type" | "unit" | "queries"> {
+  const { queries, ...graph } = durationGraph(histogram, CLUSTER, "job");
+  return { ...graph, queries: queries.map((query) => ({ ...query, expr: `(${query.expr}) >= 0` })) };
 }
 
 export const jobsDashboard: DashboardSpec = {
@@ -27,102 +97,106 @@ export const jobsDashboard: DashboardSpec = {
     {
       name: "namespace",
       title: "Namespace",
-      series: ["stuck_objects", "failed_since_timestamp_seconds", "cronjob_runs_total"].map((name) => {
+      series: ["stuck_objects", "failed_since_timestamp_seconds", "cronjob_runs_total", "running_jobs"].map((name) => {
         return `stalewatch_${name}{${CLUSTER}}`;
       }),
       label: "object_namespace",
     },
   ],
+  firstScreen: [
+    {
+      title: "Stuck",
+      description:
+        "Jobs, CronJobs and other objects that make no progress without help. Includes those that only follow from a row of the table.",
+      noValue: "no sidecar",
+      ...problemCount(`group by (${OBJECT}) (${STUCK})`),
+    },
+    {
+      title: "Failed",
+      description: "Jobs that failed in the last day, without a later successful run.",
+      noValue: "no sidecar",
+      ...problemCount(`group by (${OBJECT}) (${FAILED})`),
+    },
+    {
+      title: "Late CronJobs",
+      description: "CronJobs whose last scheduled run has not started.",
+      noValue: "no sidecar",
+      ...problemCount(`${MISSED} > 0`),
+    },
+    {
+      type: "stat",
+      title: "Unfinished Jobs",
+      description: "Jobs that run or are stuck, without suspended ones. Needs a sidecar newer than 0.5.0.",
+      unit: "short",
+      noValue: "none seen",
+      queries: [{ expr: `sum(${RUNNING})` }],
+    },
+    {
+      type: "stat",
+      title: "Succeeded in 1 hour",
+      description: "Jobs that have succeeded in the last hour. Needs a sidecar newer than 0.5.0.",
+      unit: "short",
+      noValue: "none seen",
+      queries: [{ expr: `round(sum(${finished("increase", "succeeded", "1h")}))` }],
+    },
+    silentClusters,
+    worstProblems,
+    cronJobs,
+    {
+      type: "graph",
+      title: "Jobs that run and finish",
+      description: "If the unfinished Jobs grow while none finish, they are stuck or wait for capacity.",
+      unit: "short",
+      width: 7,
+      height: 6,
+      noValue: NO_JOBS,
+      queries: [
+        ...["succeeded", "failed"].map((result) => ({
+          name: `${result}/min`,
+          expr: `60 * sum by (cluster) (${finished("rate", result, "$__rate_interval")})`,
+        })),
+        { name: "unfinished", expr: `sum by (cluster) (${RUNNING})` },
+      ],
+    },
+  ],
   rows: {
-    "Is anything wrong?": [
+    "What else has the same reason, and when did it begin?": [
+      allProblems,
       {
-        title: "Critical",
-        description: "Objects that are stuck because of the cluster or a controller.",
-        ...problemCount(`group by (${OBJECT}) (${stuck('severity="critical"')})`),
-      },
-      {
-        title: "Stuck",
-        description: "Jobs, CronJobs and other objects that make no progress without help.",
-        ...problemCount(`group by (${OBJECT}) (${stuck('severity!="info"')})`),
-      },
-      {
-        title: "Failed",
-        description: "Jobs that failed in the last day, without a later successful run.",
-        ...problemCount(`group by (${OBJECT}) (${FAILED})`),
-      },
-      {
-        title: "CronJobs with missed runs",
-        description: "CronJobs whose last scheduled run has not started.",
-        width: 8,
-        ...problemCount(`${MISSED} > 0`),
-      },
-      silentClusters,
-      {
-        type: "table",
-        title: "Stuck, by owner",
-        description: "Root causes only. For the next steps, run: stalewatch jobs -n NAMESPACE",
-        unit: "s",
-        queries: [{ name: "Stuck for", expr: withMessages(stuck('severity!="info", caused_by=""')) }],
-      },
-      {
-        type: "table",
-        title: "Failed, by owner",
-        description: "For the logs, run: stalewatch jobs -n NAMESPACE --logs",
-        unit: "s",
-        queries: [{ name: "Since the failure", expr: withMessages(FAILED) }],
-      },
-    ],
-    "Do the CronJobs run?": [
-      {
-        type: "table",
-        title: "CronJobs",
-        description: "For schedules and next runs, run: stalewatch cronjobs -n NAMESPACE",
-        unit: "s",
+        type: "graph",
+        title: "Stuck objects",
+        description: "By check, including those that follow from others.",
+        unit: "short",
+        width: 24,
+        noValue: "Nothing was stuck in this time range, or no sidecar is scraped",
         queries: [
-          { name: "Missed runs", unit: "short", expr: MISSED },
           {
-            name: "Since the last success",
-            expr: `time() - max by (${CRONJOB}) (stalewatch_cronjob_last_success_timestamp_seconds{${OBJECTS}})`,
-          },
-          { name: "Last duration", expr: DURATION },
-          {
-            name: "Failed runs",
-            unit: "short",
-            expr: `round(max by (${CRONJOB}) (increase(stalewatch_cronjob_runs_total{${OBJECTS}, result="failed"}[$__range])))`,
+            expr: `sum by (cluster, check) (max by (${NAMESPACE}, check, reason) (stalewatch_stuck_objects{${OBJECTS}}))`,
           },
         ],
       },
+    ],
+    "Do Jobs start and end on time?": [
       {
         type: "graph",
         title: "Duration of successful runs",
-        description:
-          "The 20 slowest CronJobs. A duration that approaches the schedule's interval leads to missed runs.",
+        description: "The 8 slowest CronJobs. A duration that approaches the schedule's interval leads to missed runs.",
         unit: "s",
-        width: 12,
-        queries: [{ expr: `topk(20, ${DURATION})` }],
+        noValue: "No run of a CronJob has succeeded, or no sidecar",
+        queries: [{ legend: "{{object_namespace}}/{{name}}", expr: `topk(8, ${DURATION})` }],
       },
       {
         title: "Delay of scheduled runs",
         description:
           "Time from when a run was due until its Job was created, in all namespaces. A few seconds are normal.",
-        width: 12,
-        ...durationGraph("stalewatch_cronjob_schedule_delay_seconds", CLUSTER, "job"),
-      },
-    ],
-    "When did it begin?": [
-      {
-        type: "graph",
-        title: "Stuck objects",
-        description: "By namespace and reason, including those that follow from others.",
-        unit: "short",
-        width: 12,
-        queries: [{ expr: `max by (cluster, object_namespace, check, reason) (stalewatch_stuck_objects{${OBJECTS}})` }],
+        noValue: "No CronJob has started a run, or no sidecar",
+        ...delays("stalewatch_cronjob_schedule_delay_seconds"),
       },
       {
         title: "Delay of the Job controller",
         description: "Time from the creation of a Job until it was started, in all namespaces. A second is normal.",
-        width: 12,
-        ...durationGraph("stalewatch_job_start_delay_seconds", CLUSTER, "job"),
+        noValue: "No Job has started, or no sidecar",
+        ...delays("stalewatch_job_start_delay_seconds"),
       },
     ],
   },

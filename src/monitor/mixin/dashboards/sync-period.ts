@@ -3,80 +3,114 @@ import {
   CONTROLLER,
   controllerVariables,
   type DashboardSpec,
-  type SeriesFilter,
   exceptSidecar,
   onlySidecar,
   type PanelSpec,
   PROCESS,
   rateOf,
+  type SeriesFilter,
   sidecarRow,
 } from "./panels.ts";
-import { QUEUE, queuedObjects } from "./queues.ts";
+import { QUEUE } from "./queues.ts";
+import {
+  allVerdicts,
+  BY,
+  ofResyncs,
+  PERIOD,
+  periodVerdicts,
+  RECOMMENDED,
+  RESYNC,
+  RESYNC_SHARE,
+  type Verdict,
+  verdictColumn,
+  verdictQueries,
+  WORKERS,
+} from "./sync-period-verdicts.ts";
 
-// Each panel has a query that needs only the metrics of client-go's work queues and requests, which every controller exports.
+// All panels but one work with only the metrics of client-go's work queues and requests, which every controller exports.
 
-const BY = "cluster, job, controller";
+const NO_QUEUES = "No work queue is scraped: Prometheus must scrape the controllers themselves";
+const IDLE = "All queues were empty, or none is scraped";
 
-const WORKERS = "controller_runtime_max_concurrent_reconciles";
+/** Keeps a legend readable: kube-controller-manager alone has dozens of queues. */
+function highest(expr: string): string {
+  return `topk(5, (${expr}) > 0)`;
+}
 
-function gauge(name: string, filter: SeriesFilter = exceptSidecar): string {
-  return `max by (${BY}) (${filter(`${name}{${CONTROLLER}}`)})`;
+function perController(expr: string, filter: SeriesFilter = exceptSidecar): string {
+  return `max by (${BY}) (${filter(expr)})`;
 }
 
 function activeWorkers(selector: string): string {
   return `avg_over_time(controller_runtime_active_workers{${selector}}[$__rate_interval])`;
 }
 
-function active(filter: SeriesFilter): string {
-  return `sum by (${BY}) (${filter(activeWorkers(CONTROLLER))})`;
-}
-
 function queueRate(counter: string, filter: SeriesFilter = exceptSidecar): string {
   return rateOf(counter, QUEUE, "job, controller", (series) => queueAsController(filter(series)));
 }
 
-function depths(filter: SeriesFilter): string {
-  return queueAsController(filter(`workqueue_depth{${QUEUE}}`));
-}
-
 function queued(filter: SeriesFilter): string {
-  return `sum by (${BY}) (${depths(filter)})`;
+  return `sum by (${BY}) (${queueAsController(filter(`workqueue_depth{${QUEUE}}`))})`;
 }
 
-/** Returns the average number of busy workers, which is the seconds of work per second. */
-function working(filter: SeriesFilter): string {
-  return `${queueRate("workqueue_work_duration_seconds_sum", filter)} or ${active(filter)}`;
+/** Returns the seconds of work per second. The gauge misses short reconciles, so it only stands in for the histogram. */
+function busyWorkers(filter: SeriesFilter): string {
+  const active = `sum by (${BY}) (${filter(activeWorkers(CONTROLLER))})`;
+  return `${queueRate("workqueue_work_duration_seconds_sum", filter)} or ${active}`;
 }
 
-/** The library measures its resyncs, and the Go package estimates them. No program exports both. */
-function ofResyncs(name: string, filter: SeriesFilter): string {
-  const [measured, estimated] = [`stalewatch_sync_period_${name}`, `stalewatch_sync_period_estimated_${name}`];
-  return `(${gauge(measured, filter)} or ${gauge(estimated, filter)})`;
-}
-
-function controllersTable(filter: SeriesFilter): PanelSpec {
-  const workers = gauge(WORKERS, filter);
-  const objects = ofResyncs("objects", filter);
-  const reconciling = rateOf("controller_runtime_reconcile_time_seconds_sum", CONTROLLER, "job, controller", filter);
+function controllersTable(filter: SeriesFilter, verdicts: readonly Verdict[]): PanelSpec {
   return {
     type: "table",
     title: "Controllers",
     description:
-      "A resync must be much shorter than the period. A Go controller needs go/stalewatch, which estimates the work from the last reconcile of each object. For other programs, and for the reasons, run stalewatch tune CONTROLLER --prometheus URL",
+      "The worst first. Only Stalewatch's libraries export a period and a recommendation. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It also rates other programs, checks the CPU and the API server, and prints the line to paste.",
     unit: "s",
     queries: [
-      // The number of active workers misses short reconciles between scrapes, so it is only for a Prometheus without the classic histogram.
-      { name: "Busy workers", unit: "percentunit", expr: `(${reconciling} or ${active(filter)}) / ${workers}` },
-      { name: "Queued", unit: "short", expr: queued(filter), breaksTies: true },
-      { name: "Period", expr: gauge("stalewatch_sync_period_seconds", filter) },
-      { name: "Work per resync", expr: `${objects} * ${ofResyncs("reconcile_seconds", filter)} / ${workers}` },
-      { name: "Recommended", expr: gauge("stalewatch_sync_period_recommended_seconds", filter) },
-      { name: "Objects", unit: "short", expr: objects },
-      { name: "Workers", unit: "short", expr: workers },
-      { name: "Active workers", unit: "short", expr: working(filter), breaksTies: true },
+      ...verdictQueries(verdicts, filter),
+      { name: "Period", expr: perController(PERIOD, filter) },
+      { name: "Work per resync", expr: perController(RESYNC, filter) },
+      { name: "Recommended", expr: perController(RECOMMENDED, filter) },
+      { name: "Objects", expr: perController(ofResyncs("objects"), filter) },
+      { name: "Workers", expr: perController(WORKERS, filter) },
+      { name: "Busy", expr: `round(${busyWorkers(filter)}, 0.01)` },
+      { name: "Queued", expr: queued(filter) },
     ],
+    columns: [
+      { heading: "Program", label: "job", width: 150, grows: true },
+      {
+        heading: "Controller",
+        label: "controller",
+        width: 135,
+        grows: true,
+        links: [
+          {
+            title: "Show only this controller",
+            dashboard: "sync-period",
+            variables: { job: "job", controller: "controller" },
+          },
+          {
+            title: "Show its lag and errors",
+            dashboard: "controllers",
+            variables: { job: "job", controller: "controller" },
+          },
+        ],
+      },
+      verdictColumn(verdicts),
+      { heading: "Period", width: 85, verdicts: { 0: { color: "text", text: "off" } } },
+      { heading: "Work per resync", width: 135 },
+      { heading: "Recommended", width: 125 },
+      { heading: "Objects", width: 75, unit: "short" },
+      { heading: "Workers", width: 75, unit: "short" },
+      { heading: "Busy", width: 70, unit: "none" },
+      { heading: "Queued", width: 90, unit: "short" },
+    ],
+    sortBy: { Verdict: "descending", Queued: "descending", Busy: "descending" },
   };
 }
+
+/** How long the queued objects take at the current rate of reconciles. */
+const DRAIN = `${queued(exceptSidecar)} / (${queueRate("workqueue_work_duration_seconds_count")} > 0)`;
 
 function controllerRate(counter: string, matcher: string): string {
   return rateOf(counter, `${CONTROLLER}, ${matcher}`, "job, controller", exceptSidecar);
@@ -86,10 +120,8 @@ function processRate(counter: string): string {
   return rateOf(counter, PROCESS, "job", exceptSidecar);
 }
 
-/** A status code has no series until it occurs, so its rate is 0 in a process that counts its requests. */
 function responses(codes: string): string {
-  const requests = "rest_client_requests_total";
-  return `${rateOf(requests, `${PROCESS}, code=~"${codes}"`, "job", exceptSidecar)} or 0 * ${processRate(requests)}`;
+  return highest(rateOf("rest_client_requests_total", `${PROCESS}, code=~"${codes}"`, "job", exceptSidecar));
 }
 
 export const syncPeriodDashboard: DashboardSpec = {
@@ -98,38 +130,48 @@ export const syncPeriodDashboard: DashboardSpec = {
   question:
     "Does each resync end before the next one begins, what limits the workers, and what should --sync-period be?",
   variables: controllerVariables,
+  firstScreen: [
+    { ...controllersTable(exceptSidecar, allVerdicts), height: 9, noValue: NO_QUEUES },
+    {
+      type: "graph",
+      title: "Share of its own period",
+      description:
+        "The time that a controller needs for one resync, and for what is queued now, divided by its period. From 100%, the next resync begins before the queue is empty.",
+      unit: "percentunit",
+      redFrom: 1,
+      noValue: "No period is known: only Stalewatch's libraries export it",
+      queries: [
+        { name: "resync", expr: highest(perController(RESYNC_SHARE)) },
+        { name: "queue", expr: highest(`${DRAIN} / max by (${BY}) (${PERIOD} > 0)`) },
+      ],
+    },
+    {
+      type: "graph",
+      title: "Queued objects",
+      description: "The five longest queues. One that never returns to 0 does not drain.",
+      unit: "short",
+      noValue: IDLE,
+      queries: [{ expr: highest(queued(exceptSidecar)) }],
+    },
+    {
+      type: "graph",
+      title: "Busy workers",
+      description:
+        "Average number of workers that run a reconcile, for the five busiest controllers. If all workers stay busy, objects wait in the queue. For kube-controller-manager, their number is a flag such as --concurrent-deployment-syncs.",
+      unit: "short",
+      noValue: "No worker was busy, or no work queue is scraped",
+      queries: [{ expr: highest(busyWorkers(exceptSidecar)) }],
+    },
+  ],
   rows: {
-    "Which period is too short, and what limits the workers?": [
-      controllersTable(exceptSidecar),
-      queuedObjects(depths(exceptSidecar)),
-      {
-        type: "graph",
-        title: "Active workers",
-        description:
-          "Average number of workers that run a reconcile. If it stays at the maximum, objects wait in the queue. For kube-controller-manager, the maximum is a flag such as --concurrent-deployment-syncs.",
-        unit: "short",
-        queries: [{ expr: working(exceptSidecar) }, { name: "maximum", expr: gauge(WORKERS) }],
-      },
-      {
-        type: "graph",
-        title: "Time to drain the queue",
-        description:
-          "How long the queued objects take at the current rate of reconciles. If it reaches the period, the queue never drains. Only Stalewatch's libraries export the period, and only that for TypeScript the duration of a resync.",
-        unit: "s",
-        queries: [
-          {
-            expr: `${queued(exceptSidecar)} / (${queueRate("workqueue_work_duration_seconds_count")} > 0) or ${queued(exceptSidecar)} == 0`,
-          },
-          { name: "resync", expr: gauge("stalewatch_sync_period_drain_seconds") },
-          { name: "period", expr: `${gauge("stalewatch_sync_period_seconds")} > 0` },
-        ],
-      },
+    "What limits the workers?": [
       {
         type: "graph",
         title: "Time of the workers",
         description:
           "Seconds per second, for all controllers of a program. API requests include the rate limiter. If the rate limiter is near the reconciles, raise the client's rate limit: more workers would only wait. If only the requests are, the API server is slow. A missing line is not ruled out: controller-runtime exports neither by default.",
         unit: "short",
+        noValue: NO_QUEUES,
         queries: [
           {
             name: "in reconciles",
@@ -149,6 +191,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         description:
           "With 429, the API server throttles the program, and more workers make it worse. 409 is a conflict, or an object that exists already.",
         unit: "reqps",
+        noValue: "No request has failed, or none is counted",
         queries: [
           { name: "429", expr: responses("429") },
           { name: "409", expr: responses("409") },
@@ -161,11 +204,12 @@ export const syncPeriodDashboard: DashboardSpec = {
         description:
           "Each retry is one more reconcile. A work queue also counts planned requeues as retries, and client-go counts no errors.",
         unit: "ops",
+        noValue: "No errors or retries, or no work queue is scraped",
         queries: [
-          { name: "retries", expr: queueRate("workqueue_retries_total") },
+          { name: "retries", expr: highest(queueRate("workqueue_retries_total")) },
           {
             name: "errors",
-            expr: controllerRate("controller_runtime_reconcile_total", 'result="error"'),
+            expr: highest(controllerRate("controller_runtime_reconcile_total", 'result="error"')),
           },
         ],
       },
@@ -178,18 +222,21 @@ export const syncPeriodDashboard: DashboardSpec = {
           "Regular peaks are resyncs. If they are most of the work, a longer period saves it. Stalewatch's library also tells the triggers apart, and counts resyncs that recovered a lost event: without any, a longer period loses nothing.",
         unit: "ops",
         width: 24,
+        noValue: "Nothing was enqueued, or no work queue is scraped",
         queries: [
-          { name: "enqueued", expr: queueRate("workqueue_adds_total") },
+          { name: "enqueued", expr: highest(queueRate("workqueue_adds_total")) },
           {
-            expr: `${rateOf("stalewatch_reconcile_triggers_total", CONTROLLER, "job, controller, trigger", exceptSidecar)} > 0`,
+            expr: highest(
+              rateOf("stalewatch_reconcile_triggers_total", CONTROLLER, "job, controller, trigger", exceptSidecar),
+            ),
           },
           {
             name: "recovered by a resync",
-            expr: controllerRate("stalewatch_recovered_triggers_total", 'trigger="resync"'),
+            expr: highest(controllerRate("stalewatch_recovered_triggers_total", 'trigger="resync"')),
           },
         ],
       },
     ],
-    ...sidecarRow([controllersTable(onlySidecar), { ...queuedObjects(depths(onlySidecar)), width: 24 }]),
+    ...sidecarRow([controllersTable(onlySidecar, periodVerdicts)]),
   },
 };

@@ -1,0 +1,141 @@
+// The tables of what is stuck or has failed.
+import { withLabel } from "../promql.ts";
+import { CLUSTER, type Column, onlySidecar, type PanelQuery, type PanelSpec, SIDECAR } from "./panels.ts";
+
+/** Matchers for the objects that the user has selected. */
+export const OBJECTS: string = `${CLUSTER}, object_namespace=~"$namespace"`;
+export const OBJECT = "cluster, object_namespace, resource, name";
+
+/** The labels of a row, and those that rows with the same reason share. */
+const ROW = "cluster, object_namespace, owner_kind, owner_name, severity, check, message";
+const REASON = "cluster, severity, check, message";
+
+/** One fault can stop hundreds of Jobs, which must not push another fault off the screen. */
+const ROWS_PER_REASON = 3;
+
+function stuck(moreMatchers: string = ""): string {
+  return `stalewatch_stuck_since_timestamp_seconds{${OBJECTS}, severity!="info"${moreMatchers}}`;
+}
+
+export const STUCK: string = stuck();
+export const FAILED: string = `stalewatch_failed_since_timestamp_seconds{${OBJECTS}, severity!="info"}`;
+const CAUSES = stuck(', caused_by=""');
+const MESSAGES = `stalewatch_finding_info{${OBJECTS}}`;
+
+/** Returns the age of the oldest finding of each owner and check, with its message unless the user drops those. */
+function ages(findings: string): string {
+  const explained = `${findings} * on (${OBJECT}) group_left (message) topk by (${OBJECT}) (1, ${MESSAGES})`;
+  return `time() - min by (${ROW}) (${explained} or ${findings} unless on (${OBJECT}) ${MESSAGES})`;
+}
+
+function agesOfEachState(select: (ages: string) => string): readonly PanelQuery[] {
+  return [
+    { name: "For", expr: withLabel("state", "stuck", select(ages(CAUSES))) },
+    { name: "For", expr: withLabel("state", "failed", select(ages(FAILED))) },
+  ];
+}
+
+/** A row that is about no object, and so has no age. */
+function remark(severity: string, message: string, condition: string): string {
+  return withLabel("severity", severity, withLabel("message", message, `NaN * group by (cluster) (${condition})`));
+}
+
+/** The sidecars whose view of the Jobs is out of date. */
+const BLIND = [
+  `stalewatch_api_server_unreachable_seconds{${CLUSTER}} > 0`,
+  onlySidecar(`stalewatch_own_cache_state{${CLUSTER}, resource=~"jobs|cronjobs|pods", state!="ok"} == 1`),
+].join(" or ");
+
+const remarks: readonly PanelQuery[] = [
+  remark(
+    "ok",
+    "Nothing is stuck, and no recent failure needs attention.",
+    `${SIDECAR} unless on () (${STUCK} or ${FAILED}) unless on (cluster) (${BLIND})`,
+  ),
+  remark(
+    "unknown",
+    "The sidecar cannot read the current Jobs, so problems may be missing. Run: stalewatch doctor",
+    BLIND,
+  ),
+  remark(
+    "warning",
+    "Objects are stuck because of something outside this namespace. Select all namespaces to see it.",
+    `${stuck(', caused_by!=""')} unless on (cluster) ${CAUSES}`,
+  ),
+].map((expr) => ({ name: "For", expr }));
+
+export const namespaceColumn: Column = {
+  heading: "Namespace",
+  label: "object_namespace",
+  width: 120,
+  links: [{ title: "Show only this namespace", dashboard: "jobs", variables: { namespace: "object_namespace" } }],
+};
+
+const columns: readonly Column[] = [
+  {
+    heading: "Severity",
+    label: "severity",
+    width: 100,
+    verdicts: {
+      critical: { color: "red", text: "Critical" },
+      warning: { color: "orange", text: "Warning" },
+      unknown: { color: "orange", text: "Not known" },
+      ok: { color: "green", text: "Healthy" },
+    },
+  },
+  {
+    heading: "State",
+    label: "state",
+    width: 80,
+    verdicts: { stuck: { color: "text", text: "Stuck" }, failed: { color: "text", text: "Failed" } },
+  },
+  namespaceColumn,
+  { heading: "Kind", label: "owner_kind", width: 110 },
+  {
+    heading: "Name",
+    label: "owner_name",
+    width: 190,
+    links: [
+      {
+        title: "Open the finding",
+        statusPath: "/?finding={{object_namespace}}/{{owner_kind}}/{{owner_name}}/{{check}}",
+      },
+    ],
+  },
+  { heading: "For", width: 100 },
+  { heading: "Reason", label: "message", width: 400, grows: true },
+];
+
+const sortBy = { Severity: "ascending", State: "descending", For: "descending" } as const;
+const NEXT_STEPS = "For the next steps and the logs, run: stalewatch jobs -n NAMESPACE --logs";
+
+export const worstProblems: PanelSpec = {
+  type: "table",
+  title: "Stuck or failed",
+  description: `Root causes, the worst first. Only the ${ROWS_PER_REASON} oldest with the same reason are shown: the folded row below has all. ${NEXT_STEPS}`,
+  unit: "s",
+  noValue: "Not known: no sidecar of Stalewatch is scraped",
+  queries: [
+    ...agesOfEachState((all) => `max by (${ROW}) (topk by (${REASON}) (${ROWS_PER_REASON}, ${all}))`),
+    // Grafana copies each count into all rows with its labels.
+    ...[CAUSES, FAILED].map((findings) => ({
+      name: "Same reason",
+      expr: `count by (${REASON}) (${ages(findings)}) > 1`,
+    })),
+    ...remarks,
+  ],
+  columns: [...columns, { heading: "Same reason", width: 115, unit: "none", redFrom: ROWS_PER_REASON + 1 }],
+  sortBy,
+};
+
+export const allProblems: PanelSpec = {
+  type: "table",
+  title: "All that is stuck or failed",
+  description: `Each root cause, also if many have the same reason. ${NEXT_STEPS}`,
+  unit: "s",
+  height: 14,
+  noValue: 'Nothing to list. "Stuck or failed" says whether that is healthy',
+  queries: agesOfEachState((all) => all),
+  columns: [...columns, { heading: "Check", label: "check", width: 150 }],
+  sortBy,
+};

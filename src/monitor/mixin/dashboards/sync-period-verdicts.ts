@@ -1,0 +1,141 @@
+// The verdict about each controller. It follows the limits of `stalewatch tune`, as far as a short query can.
+import { MAX_ERROR_SHARE, MAX_RESYNC_SHARE, REJECTED_SHARE, THROTTLED_SHARE } from "../../../runtime/tuning/index.ts";
+import { queueAsController } from "../rules/programs.ts";
+import { type Color, type Column, CONTROLLER, type PanelQuery, PROCESS, type SeriesFilter } from "./panels.ts";
+import { QUEUE } from "./queues.ts";
+
+export const BY = "cluster, job, controller";
+
+function gauge(name: string): string {
+  return `${name}{${CONTROLLER}}`;
+}
+
+export const PERIOD: string = gauge("stalewatch_sync_period_seconds");
+export const RECOMMENDED: string = gauge("stalewatch_sync_period_recommended_seconds");
+export const WORKERS: string = gauge("controller_runtime_max_concurrent_reconciles");
+
+/** The library measures its resyncs, and the Go package estimates them. No program exports both. */
+export function ofResyncs(name: string): string {
+  return `(${gauge(`stalewatch_sync_period_${name}`)} or ${gauge(`stalewatch_sync_period_estimated_${name}`)})`;
+}
+
+/** The seconds that all workers need for one resync. */
+export const RESYNC: string = `${ofResyncs("objects")} * ${ofResyncs("reconcile_seconds")} / ${WORKERS}`;
+export const RESYNC_SHARE: string = `${RESYNC} / (${PERIOD} > 0)`;
+
+const OF_PROCESS = "cluster, job, instance";
+const OF_QUEUE = `${OF_PROCESS}, name`;
+
+function lowestDepth(range: string): string {
+  return `min_over_time(sum by (${OF_QUEUE}) (workqueue_depth{${QUEUE}})[${range}:15s])`;
+}
+
+function increase(counter: string, matchers: string, by: string = OF_PROCESS): string {
+  return `sum by (${by}) (increase(${counter}{${matchers}}[10m]))`;
+}
+
+/** The queues that have not been empty for 10 minutes. A younger process may still work off its first list. */
+const STANDING = `${lowestDepth("10m")} > 0 and on (${OF_QUEUE}) workqueue_depth{${QUEUE}} offset 10m`;
+
+/** A long resync ends, because hardly anything is added while it lasts. */
+const DRAINING = `${increase("workqueue_adds_total", QUEUE, OF_QUEUE)} < ${increase("workqueue_work_duration_seconds_count", QUEUE, OF_QUEUE)} / 2`;
+
+/** Selects the standing queues of a process in which this condition holds. The client's metrics name no controller. */
+function standingWith(condition: string): string {
+  return queueAsController(`${STANDING} and on (${OF_PROCESS}) ${condition}`);
+}
+
+function reconciles(matcher: string = ""): string {
+  return increase("controller_runtime_reconcile_total", CONTROLLER + matcher, `${OF_PROCESS}, controller`);
+}
+
+const SKIPS = increase("stale_sync_skips_total", CONTROLLER, `${OF_PROCESS}, controller`);
+
+export interface Verdict {
+  readonly text: string;
+  readonly color: Color;
+  /** Has a series for each controller to which the verdict applies. */
+  readonly when: string;
+}
+
+const keep: Verdict = { text: "Fine: keep the period", color: "green", when: `${RECOMMENDED} == ${PERIOD}` };
+const shorten: Verdict = {
+  text: "Resyncs are too rare: set the recommended period",
+  color: "orange",
+  when: `${RECOMMENDED} < ${PERIOD} or ${RECOMMENDED} and ${PERIOD} == 0`,
+};
+const lengthen: Verdict = {
+  text: "Resyncs waste work: set the recommended period",
+  color: "orange",
+  when: `${RECOMMENDED} > (${PERIOD} > 0)`,
+};
+const tooShort: Verdict = {
+  text: "Period too short: lengthen it, or add workers",
+  color: "red",
+  when: `${RESYNC_SHARE} > ${MAX_RESYNC_SHARE}`,
+};
+const tooShortWithAdvice: Verdict = {
+  text: "Period too short: set the recommended period",
+  color: "red",
+  when: `${tooShort.when} and ${RECOMMENDED}`,
+};
+
+export const periodVerdicts: readonly Verdict[] = [keep, shorten, lengthen, tooShort, tooShortWithAdvice];
+
+/** The worst last: of those that apply, a row shows the last one. */
+export const allVerdicts: readonly Verdict[] = [
+  { text: "Keeps up. The period is not rated", color: "green", when: queueAsController(`${lowestDepth("5m")} == 0`) },
+  keep,
+  { text: "Works off a backlog", color: "blue", when: queueAsController(`${lowestDepth("5m")} > 0`) },
+  shorten,
+  lengthen,
+  {
+    text: "Overloaded: run tune, probably add workers",
+    color: "red",
+    when: queueAsController(`${STANDING} unless ${DRAINING}`),
+  },
+  tooShort,
+  tooShortWithAdvice,
+  {
+    text: "Waits for its rate limiter: raise QPS and burst",
+    color: "red",
+    when: standingWith(
+      `${increase("rest_client_rate_limiter_duration_seconds_sum", PROCESS)} > ${THROTTLED_SHARE} * ${increase("workqueue_work_duration_seconds_sum", PROCESS)}`,
+    ),
+  },
+  {
+    text: "Reconciles fail: fix the errors first",
+    color: "red",
+    when: `${reconciles(', result="error"')} > ${MAX_ERROR_SHARE} * ${reconciles()}`,
+  },
+  {
+    text: "Rejected with 429: check its priority level",
+    color: "red",
+    when: standingWith(
+      `${increase("rest_client_requests_total", `${PROCESS}, code="429"`)} > ${REJECTED_SHARE} * ${increase("rest_client_requests_total", PROCESS)}`,
+    ),
+  },
+  {
+    text: "Waits for a stale cache: check its lag first",
+    color: "red",
+    when: `${SKIPS} > 0 and on (${OF_PROCESS}) stalewatch_own_cache_state{${PROCESS}, state=~"lagging|stalled"} == 1`,
+  },
+  {
+    text: "A reconcile has run for over 5 minutes",
+    color: "red",
+    when: queueAsController(`workqueue_longest_running_processor_seconds{${QUEUE}} > 300`),
+  },
+];
+
+/** Each verdict is a query with its rank as the value. The column shows the words, and sorts by the rank. */
+export function verdictQueries(verdicts: readonly Verdict[], filter: SeriesFilter): readonly PanelQuery[] {
+  return verdicts.map(({ when }, rank) => ({
+    name: "Verdict",
+    expr: `${rank} * group by (${BY}) (${filter(`(${when})`)})`,
+  }));
+}
+
+export function verdictColumn(verdicts: readonly Verdict[]): Column {
+  const byRank = verdicts.map(({ text, color }, rank) => [rank, { text, color }] as const);
+  return { heading: "Verdict", width: 360, unit: "none", verdicts: Object.fromEntries(byRank) };
+}
