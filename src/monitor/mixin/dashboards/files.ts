@@ -6,14 +6,16 @@ import { DATASOURCE, panelOf } from "./panel-json.ts";
 import { CLUSTER, type DashboardSpec, type DashboardVariable } from "./panels.ts";
 import { syncPeriodDashboard } from "./sync-period.ts";
 
-/** Small, because `kubectl apply` keeps the ConfigMap with all dashboards in an annotation of at most 256 KiB. */
-const INDENT = 1;
+/** Indents only the outer levels, because `kubectl apply` keeps the ConfigMap with all dashboards in an annotation of at most 256 KiB. */
+function compactJson(dashboard: grafana.Dashboard): string {
+  return `${JSON.stringify(dashboard, undefined, 1).replaceAll(/\n {7,}|\n {6}(?=[\]}])/g, "")}\n`;
+}
 
 /** Returns each dashboard by the name of its file, as classic JSON: Grafana accepts no newer schema from files and ConfigMaps. */
 export function dashboardFiles(settings: MixinSettings = {}): Readonly<Record<string, string>> {
   return Object.fromEntries(
     [jobsDashboard, controllersDashboard, syncPeriodDashboard].map((spec) => {
-      return [`stalewatch-${spec.name}.json`, `${JSON.stringify(dashboardOf(spec, settings), undefined, INDENT)}\n`];
+      return [`stalewatch-${spec.name}.json`, compactJson(dashboardOf(spec, settings))];
     }),
   );
 }
@@ -66,7 +68,8 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
         .url(`${settings.statusUrl}/`),
     );
   }
-  const cluster = { name: "cluster", title: "Cluster", series: "stalewatch_build_info", label: "cluster" };
+  const series = ["stalewatch_build_info", "workqueue_adds_total"];
+  const cluster = { name: "cluster", title: "Cluster", series, label: "cluster" };
   for (const variable of [cluster, ...spec.variables]) builder.withVariable(variableOf(variable, settings));
   const rows = Object.entries(spec.rows);
   for (const panel of spec.firstScreen ?? rows.shift()?.[1] ?? []) builder.withPanel(panelOf(panel, settings));

@@ -74,7 +74,10 @@ function statPanel({ width = 4, height = 3, redFrom, unit, queries }: PanelSpec)
   );
 }
 
-function graphPanel({ width = 8, height = 8, unit, redFrom }: PanelSpec): TimeseriesBuilder {
+function graphPanel({ width = 8, height = 8, unit, redFrom, ranksLegend }: PanelSpec): TimeseriesBuilder {
+  const legend = new common.VizLegendOptionsBuilder().showLegend(true).placement(common.LegendPlacement.Bottom);
+  if (ranksLegend)
+    legend.displayMode(common.LegendDisplayMode.Table).calcs(["lastNotNull"]).sortBy("Last *").sortDesc(true);
   const builder = new TimeseriesBuilder()
     .span(width)
     .height(height)
@@ -82,12 +85,7 @@ function graphPanel({ width = 8, height = 8, unit, redFrom }: PanelSpec): Timese
     .lineWidth(1)
     .fillOpacity(5)
     .withTransformation(WITHOUT_REPEATED_WORD)
-    .legend(
-      new common.VizLegendOptionsBuilder()
-        .showLegend(true)
-        .displayMode(common.LegendDisplayMode.List)
-        .placement(common.LegendPlacement.Bottom),
-    )
+    .legend(legend)
     .tooltip(
       new common.VizTooltipOptionsBuilder().mode(common.TooltipDisplayMode.Multi).sort(common.SortOrder.Descending),
     );

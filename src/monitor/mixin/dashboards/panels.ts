@@ -35,6 +35,8 @@ export interface PanelSpec {
   readonly height?: number;
   /** A stat is green below this value and red from it. A graph has a dashed line there. */
   readonly redFrom?: number;
+  /** The legend of a graph has the last values, the highest first, so that it names the worst of many lines. */
+  readonly ranksLegend?: boolean;
   /** What the panel shows without data: whether that is healthy, or what is missing. */
   readonly noValue?: string;
   readonly queries: readonly PanelQuery[];
@@ -109,7 +111,7 @@ export const SIDECAR: string = `stalewatch_check_threshold_seconds{${CLUSTER}, c
 export type SeriesFilter = (series: string) => string;
 
 /** Matches series to the sidecar by instance, as a scrape job may cover other programs too. The range is for rates, which outlast it. */
-const OF_SIDECAR = `on (cluster, job, instance) last_over_time(${SIDECAR}[$__rate_interval])`;
+const OF_SIDECAR = `on (cluster, job, instance) last_over_time(stalewatch_check_threshold_seconds{${CLUSTER}}[$__rate_interval])`;
 
 /** Filters that separate the user's controllers from those with which the sidecar itself evaluates objects. */
 export const exceptSidecar: SeriesFilter = (series) => `(${series} unless ${OF_SIDECAR})`;
@@ -134,6 +136,11 @@ export function quantileOf(
 ): PanelQuery {
   const expr = histogramQuantile(quantile, (suffix, le) => rateOf(histogram + suffix, selector, by + le, filter));
   return { expr, name: `p${quantile * 100}` };
+}
+
+/** The mean of a histogram in its classic form. It is exact, and omits what has observed nothing. */
+export function meanOf(histogram: string, selector: string, by: string, filter?: SeriesFilter): string {
+  return `${rateOf(`${histogram}_sum`, selector, by, filter)} / (${rateOf(`${histogram}_count`, selector, by)} > 0)`;
 }
 
 /** A graph of the 99th percentile and the median of a duration. Grafana asks for exemplars only with the first query of a histogram. */

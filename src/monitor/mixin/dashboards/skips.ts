@@ -1,28 +1,32 @@
 import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
 import { withLabel } from "../promql.ts";
-import { queueAsController } from "../rules/programs.ts";
-import { CLUSTER, exceptSidecar, type PanelSpec, PROCESS } from "./panels.ts";
+import { CLUSTER, CONTROLLER, exceptSidecar, type PanelQuery, type PanelSpec, PROCESS, rateOf } from "./panels.ts";
 
-function rate(counter: string, selector: string): string {
-  return `rate(${counter}{${selector}}[$__rate_interval])`;
+/** The graph is too narrow for the name of the program. */
+const LEGEND = "{{controller}} {{resource}}";
+
+const OF_LIBRARY = "stale_sync_skips_total";
+const OF_CLUSTER_API = "capi_reconcile_stale_cache_skips_total";
+
+/** kube-controller-manager has the controller in the name of the metric, so only its queue shows whether the user has selected it. */
+function ofKubernetes([queue, counter]: readonly [string, string]): PanelQuery {
+  const notSelected = `workqueue_adds_total{${CLUSTER}, name="${queue}", name!~"$controller"}`;
+  return {
+    legend: `${queue} {{resource}}`,
+    expr: `${rateOf(counter, PROCESS, "job, resource")} unless on (cluster, job) ${notSelected}`,
+  };
 }
 
-/** The skips of the processes that Prometheus scrapes. kube-controller-manager has the controller in the name of the metric. */
-function scrapedSkips(selector: string): string {
-  return [
-    exceptSidecar(rate("stale_sync_skips_total", selector)),
-    `label_replace(${rate("capi_reconcile_stale_cache_skips_total", selector)}, "resource", "$1", "cached_kind", "(.+)")`,
-    ...Object.entries(SKIPPING_CONTROLLERS).map(([queue, counter]) =>
-      withLabel("controller", queue, rate(counter, selector)),
-    ),
-  ].join(" or ");
-}
+/** The controllers whose skips Prometheus scrapes itself. */
+const SCRAPED = [
+  ...[OF_LIBRARY, OF_CLUSTER_API].map((counter) => `${counter}{${CLUSTER}}`),
+  // The sidecar names a controller after its metric.
+  ...Object.values(SKIPPING_CONTROLLERS).map((counter) => {
+    return withLabel("controller", counter.replace(`_controller_${OF_LIBRARY}`, ""), `${counter}{${CLUSTER}}`);
+  }),
+].join(" or ");
 
-/** The controllers that the user has not selected, found by their queues, because no matcher can select a label that a query adds. */
-const NOT_SELECTED = queueAsController(`workqueue_adds_total{${PROCESS}, name!~"$controller"}`);
-
-/** The skips that the sidecar has scraped. It names a controller after its metric, which differs from the queue for the autoscaler. */
-const RELAYED = `label_replace(${rate("stalewatch_target_stale_sync_skips_total", CLUSTER)}, "controller", "horizontalpodautoscaler", "controller", "horizontal_pod_autoscaler")`;
+const RELAYED = `rate(stalewatch_target_stale_sync_skips_total{${CLUSTER}}[$__rate_interval])`;
 
 export const skippedReconciles: PanelSpec = {
   type: "graph",
@@ -30,13 +34,21 @@ export const skippedReconciles: PanelSpec = {
   description:
     "By the cache that did not yet contain the controller's latest writes. Some are normal after many writes, a steady rate is not. The sidecar adds the controllers that Prometheus does not scrape. The dots link to traces of skipped reconciles.",
   unit: "ops",
+  noValue: "No program exports stale_sync_skips_total",
   queries: [
     {
-      expr: `sum by (cluster, job, controller, resource) ((${scrapedSkips(PROCESS)}) unless on (cluster, job, controller) ${NOT_SELECTED})`,
+      legend: LEGEND,
+      expr: rateOf(OF_LIBRARY, CONTROLLER, "job, controller, resource", exceptSidecar),
       exemplars: true,
     },
     {
-      expr: `max by (cluster, target, controller, resource) (${RELAYED} unless on (cluster, controller, resource) (${scrapedSkips(CLUSTER)}))`,
+      legend: "{{controller}} {{cached_kind}}",
+      expr: rateOf(OF_CLUSTER_API, CONTROLLER, "job, controller, cached_kind"),
+    },
+    ...Object.entries(SKIPPING_CONTROLLERS).map(ofKubernetes),
+    {
+      legend: LEGEND,
+      expr: `max by (cluster, target, controller, resource) (${RELAYED}) unless on (cluster, controller) (${SCRAPED})`,
     },
   ],
 };
