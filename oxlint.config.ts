@@ -61,7 +61,8 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
   plugins: ["typescript", "unicorn", "oxc", "import", "promise", "node"],
   categories: { correctness: "error", suspicious: "error", perf: "error" },
   options: { typeAware: true },
-  ignorePatterns: ["dist/**", "node_modules/**", "test/deprecated/job-runner/**"],
+  // npm ci does not install the libraries of tools/grafana/page. The suite `dashboards` checks its types.
+  ignorePatterns: ["dist/**", "node_modules/**", "test/deprecated/job-runner/**", "tools/grafana/page/**"],
   rules: {
     "import/no-default-export": "error",
     "import/no-cycle": ["error", { ignoreTypes: false }],
