@@ -71,9 +71,8 @@ function dashboardOf(spec: DashboardSpec, settings: MixinSettings): grafana.Dash
   const series = ["stalewatch_build_info", "workqueue_adds_total"];
   const cluster = { name: "cluster", title: "Cluster", series, label: "cluster" };
   for (const variable of [cluster, ...spec.variables]) builder.withVariable(variableOf(variable, settings));
-  const rows = Object.entries(spec.rows);
-  for (const panel of spec.firstScreen ?? rows.shift()?.[1] ?? []) builder.withPanel(panelOf(panel, settings));
-  for (const [title, panels] of rows) {
+  for (const panel of spec.firstScreen) builder.withPanel(panelOf(panel, settings));
+  for (const [title, panels] of Object.entries(spec.rows)) {
     const row = new grafana.RowBuilder(title);
     for (const panel of panels) row.withPanel(panelOf(panel, settings));
     builder.withRow(row.collapsed(true));

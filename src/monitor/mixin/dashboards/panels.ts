@@ -8,7 +8,7 @@ export interface DashboardSpec {
   /** In addition to the data source and the cluster. Each offers the values of a label of some series. */
   readonly variables: readonly DashboardVariable[];
   /** The panels that show the problem. A laptop has room for 17 rows of the grid. */
-  readonly firstScreen?: readonly PanelSpec[];
+  readonly firstScreen: readonly PanelSpec[];
   /** The panels that explain it, by the title of their folded row. */
   readonly rows: Readonly<Record<string, readonly PanelSpec[]>>;
 }
@@ -52,10 +52,6 @@ export interface PanelQuery {
   readonly name?: string;
   /** Such as "{{controller}} waits". It follows the cluster. In a graph, it defaults to the labels of the first `by`. */
   readonly legend?: string;
-  /** Overrides the unit for a column. */
-  readonly unit?: string;
-  /** Orders the rows of a table that the first column does not tell apart. */
-  readonly breaksTies?: boolean;
   /** Shows the exemplars of the series in a graph, as dots that link to traces. */
   readonly exemplars?: boolean;
 }

@@ -13,6 +13,9 @@ import {
 import { BACKLOG, QUEUE } from "./queues.ts";
 import { CACHE_OBSERVERS, LAG_IN_PROGRAMS, LAG_IN_SIDECAR, STALE_CACHES } from "./stale-caches.ts";
 
+/** For a row without a time. VictoriaMetrics would drop a series with NaN. */
+const NO_AGE = -1;
+
 /** By the value of the label `state`. The table has the words, so that its queries stay short. */
 const PROBLEMS = {
   unreachable: ["red", "API server down", "The sidecar gets no answer from it, or only server errors."],
@@ -171,10 +174,10 @@ const ROWS: readonly string[] = [
   rows(lasting(`${TARGET_UP} == 0`, TARGET_UP, "> 0"), { problem: "unscraped" }),
   rows(lasting(`(${MEASURED} == 0 unless ${TARGET_UP} == 0)`, MEASURED, "> 0"), { problem: "unmeasured" }),
   rows(
-    `NaN * group by (cluster, job) (${QUEUES}) unless on (cluster, job) (${CACHE_OBSERVERS}) unless on (cluster) ${RECENT_SIDECAR}`,
+    `${NO_AGE} * group by (cluster, job) (${QUEUES}) unless on (cluster, job) (${CACHE_OBSERVERS}) unless on (cluster) ${RECENT_SIDECAR}`,
     { problem: "unobserved", programFrom: "job" },
   ),
-  rows(`NaN * absent(${QUEUES} or stalewatch_build_info{${CLUSTER}})`, { problem: "absent" }),
+  rows(`${NO_AGE} * absent(${QUEUES} or stalewatch_build_info{${CLUSTER}})`, { problem: "absent" }),
 ];
 
 export const problems: PanelSpec = {
@@ -212,13 +215,13 @@ export const problems: PanelSpec = {
         Object.entries(PROBLEMS).map(([state, [, , text]]) => [state, { color: "text", text }]),
       ),
     },
-    { heading: "For at least", width: 110 },
+    { heading: "For at least", width: 110, verdicts: { [NO_AGE]: { color: "text", text: "–" } } },
   ],
 };
 
 /** Who can show that nothing is wrong: a sidecar, or the programs themselves unless a sidecar has stopped within the last day. */
 function sidecarOr(programs: string): string {
-  return `${SIDECAR} or ((${programs}) unless on (cluster) ${RECENT_SIDECAR})`;
+  return `${SIDECAR} or (${programs}) unless on (cluster) ${RECENT_SIDECAR}`;
 }
 
 export const verdicts: readonly PanelSpec[] = [
@@ -236,7 +239,7 @@ export const verdicts: readonly PanelSpec[] = [
     width: 5,
     ...problemCount(
       `group by (cluster, controller) (${FINDING_SINCE}{${CLUSTER}, severity!="info", check="no-answer"}) or ${STOPPED} or ${DOWN}`,
-      QUEUES,
+      sidecarOr(`workqueue_depth{${CLUSTER}}`),
     ),
   },
   {
@@ -244,6 +247,7 @@ export const verdicts: readonly PanelSpec[] = [
     description:
       "Leases that no replica renews. Without the sidecar, only those of the programs that Prometheus scrapes.",
     width: 5,
+    noValue: "no Lease seen",
     ...problemCount(`${EXPIRED_LEASES} or ${WITHOUT_LEADER}`, sidecarOr(LEADERS)),
   },
   {

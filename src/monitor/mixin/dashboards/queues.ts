@@ -24,18 +24,8 @@ function busyQueues(gauge: string): string {
   return queueAsController(`${gauge}{${QUEUE}, controller!=""} or ${gauge}{${QUEUE}} > 0`);
 }
 
-export function queuedObjects(depths: string): PanelSpec {
-  const named = `label_replace(label_replace(${depths}, "priority", "changes", "priority", "0"), "priority", "resyncs", "priority", "-100")`;
-  return {
-    type: "graph",
-    title: "Queued objects",
-    description:
-      "Resyncs include the first list, and wait until no change is queued. A queue that never returns to 0 does not drain.",
-    unit: "short",
-    noValue: "No object has waited, or no program exports workqueue_depth",
-    queries: [{ expr: `sum by (cluster, ${BY}, priority) (${named})` }],
-  };
-}
+const DEPTHS = exceptSidecar(busyQueues("workqueue_depth"));
+const BY_PRIORITY = `label_replace(label_replace(${DEPTHS}, "priority", "changes", "priority", "0"), "priority", "resyncs", "priority", "-100")`;
 
 const WAIT = "workqueue_queue_duration_seconds";
 const OF_QUEUE = "job, name";
@@ -46,7 +36,16 @@ export const MEAN_QUEUE_WAIT: string = meanOf(WAIT, QUEUE, OF_QUEUE, exceptSidec
 const durations = durationGraph("controller_runtime_reconcile_time_seconds", CONTROLLER, BY, exceptSidecar);
 
 export const queuePanels: readonly PanelSpec[] = [
-  { ...queuedObjects(exceptSidecar(busyQueues("workqueue_depth"))), width: 12 },
+  {
+    type: "graph",
+    title: "Queued objects",
+    description:
+      "Resyncs include the first list, and wait until no change is queued. A queue that never returns to 0 does not drain.",
+    unit: "short",
+    width: 12,
+    noValue: "No object has waited, or no program exports workqueue_depth",
+    queries: [{ expr: `sum by (cluster, ${BY}, priority) (${BY_PRIORITY})` }],
+  },
   {
     type: "graph",
     title: "Time in the queue",

@@ -34,7 +34,7 @@ export const skippedReconciles: PanelSpec = {
   description:
     "By the cache that did not yet contain the controller's latest writes. Some are normal after many writes, a steady rate is not. The sidecar adds the controllers that Prometheus does not scrape. The dots link to traces of skipped reconciles.",
   unit: "ops",
-  noValue: "No program exports stale_sync_skips_total",
+  noValue: "Needs a program that exports stale_sync_skips_total",
   queries: [
     {
       legend: LEGEND,

@@ -49,7 +49,7 @@ export const LAG_IN_PROGRAMS: string = unlessInSidecar(
 export const lag: PanelSpec = {
   type: "graph",
   title: "Lag",
-  description: `The lag of each program's worst cache. If it grows steadily, a watch is dead. The upper bound shows above ${BUDGET_SECONDS} s. Without the sidecar, the lag is the time for which a cache has lacked a write of its own program. If nothing measures caches, it shows only the mean wait in each queue.`,
+  description: `The lag of each program's worst cache. If it grows steadily, a watch is dead. The upper bound shows if only it exceeds ${BUDGET_SECONDS} s. Without the sidecar, the lag is the time for which a cache has lacked a write of its own program. If nothing measures caches, it shows only the mean wait in each queue.`,
   unit: "s",
   noValue: "Needs the sidecar, or a write of a controller with Stalewatch",
   queries: [
@@ -57,7 +57,10 @@ export const lag: PanelSpec = {
       name: "at least",
       expr: `max by (cluster, target) (${LOWER_BOUND} or label_replace(${MISSING} or ${withoutLateWrites(WAITS, PROCESS)}, "target", "$1", "job", "(.*)"))`,
     },
-    { name: "at most", expr: `max by (cluster, target) (${UPPER_BOUND}) > ${BUDGET_SECONDS}` },
+    {
+      name: "at most",
+      expr: `max by (cluster, target) (${UPPER_BOUND}) > ${BUDGET_SECONDS} unless on (cluster, target) ${LOWER_BOUND} > ${BUDGET_SECONDS}`,
+    },
     {
       legend: "queue of {{name}}",
       expr: `${MEAN_QUEUE_WAIT} unless on (cluster) (${LOWER_BOUND} or ${WAITS})`,
@@ -81,7 +84,7 @@ export const cacheVersions: PanelSpec = {
   description:
     "With the sidecar, how far the resourceVersion of each cache is behind the head. Peaks are normal, but a cache that does not return to 0 is stale, or watches only some objects. For other types, its increase per minute: a cache that stays at 0 while its objects change has lost its watch.",
   unit: "short",
-  noValue: "No program exports store_resource_version",
+  noValue: "Needs a program that exports store_resource_version",
   queries: [
     {
       legend: "{{job}} {{resource}} behind",
@@ -89,7 +92,7 @@ export const cacheVersions: PanelSpec = {
     },
     {
       legend: "{{job}} {{resource}} per minute",
-      expr: `60 * max by (${CACHE}) (${exceptSidecar(`(${growthOf("store_resource_version")} or ${growthOf("informer_store_resource_version")})`)}) unless on (${TYPE}) ${HEAD}`,
+      expr: `60 * max by (${CACHE}) (${exceptSidecar(`(${growthOf("store_resource_version")} or ${growthOf("informer_store_resource_version")})`)}) unless on (${TYPE}) last_over_time(${HEAD}[15m])`,
     },
   ],
 };

@@ -14,7 +14,7 @@ const NO_OBSERVATIONS = { type: "special", options: { match: "nan", result: { te
 export function tablePanel(spec: PanelSpec, settings: MixinSettings): TableBuilder {
   const { width = 24, height = 8, queries, sortBy = {} } = spec;
   const labels = [...new Set(queries.flatMap(groupingLabels))];
-  const columns = [CLUSTER_COLUMN, ...(spec.columns ?? defaultColumns(spec))];
+  const columns = [CLUSTER_COLUMN, ...(spec.columns ?? [])];
   const builder = new TableBuilder()
     .span(width)
     .height(height)
@@ -62,14 +62,6 @@ export function tablePanel(spec: PanelSpec, settings: MixinSettings): TableBuild
   return builder.withTransformation({ id: "organize", options: { excludeByName, indexByName, renameByName } });
 }
 
-function defaultColumns({ queries }: PanelSpec): readonly Column[] {
-  const labels = groupingLabels(queries[0] as PanelQuery).filter((label) => label !== "cluster");
-  return [
-    ...labels.map((label) => ({ heading: label, label, width: 100, grows: true })),
-    ...queries.map(({ name = "", unit }) => ({ heading: name, width: 100, ...(unit && { unit }) })),
-  ];
-}
-
 /** Returns what Grafana calls the values of the queries with this name. It adds the id only if there are several. */
 function valueFields(queries: readonly PanelQuery[], name: string | undefined): readonly string[] {
   return queries.flatMap((query, index) => {
@@ -87,6 +79,8 @@ function propertiesOf(column: Column, unit: string, settings: MixinSettings): gr
     // Grafana 12.2 has moved the option to wrap out of those of the cell.
     "custom.cellOptions": label ? { type, wrapText: true } : { type },
     "custom.wrapText": label ? true : undefined,
+    // A number without a unit that has verdicts only stands for their words.
+    "custom.align": verdicts && column.unit === "none" ? "left" : undefined,
     // Without the unit "string", Grafana takes the name 1e3 for the number 1000.
     unit: label ? "string" : (column.unit ?? unit),
     mappings: mappings.length > 0 ? mappings : undefined,
