@@ -37,8 +37,10 @@ export interface Drawing {
 
 /** No request leaves the browser: the tool answers all of them. */
 const ORIGIN = "http://dashboards.test";
+/** Chromium would neither lay out nor paint a table that is out of view. */
+const STYLE = "body { margin: 0 } * { content-visibility: visible !important }";
 const HTML = `<!doctype html><meta charset="utf-8"><link rel="stylesheet" href="main.css">
-<body style="margin: 0"><main></main><script src="main.js"></script>`;
+<style>${STYLE}</style><body><main></main><script src="main.js"></script>`;
 
 /** A tab that draws one dashboard at a time. */
 export class Easel implements AsyncDisposable {
