@@ -42,7 +42,7 @@ describe.skipIf(promtoolMissing)('the table "Stuck or failed"', () => {
       ...finding("stuck", "report", 600, "", { caused_by: "image-pull" }),
       ...finding("stuck", "terse", 100, ""),
     ];
-    expect(rowsOf(table, series).map(({ "Same reason": _, ...row }) => row)).toEqual([
+    expect(rowsOf(table, series)).toEqual([
       { Severity: "Critical", State: "Stuck", ...job, Name: "import", For: 60, Reason: "no webhook" },
       { Severity: "Warning", State: "Stuck", ...job, Name: "export", For: 300, Reason: "no image" },
       { Severity: "Warning", State: "Stuck", ...job, Name: "terse", For: 100 },
@@ -51,15 +51,23 @@ describe.skipIf(promtoolMissing)('the table "Stuck or failed"', () => {
   });
 
   it("shows another fault beside 200 Jobs with one reason, and lists all in the folded row", () => {
-    const many = Array.from({ length: 200 }, (_, at) => finding("stuck", `export-${at}`, 300 + at, "no image"));
+    const many = Array.from({ length: 200 }, (_, at) =>
+      finding("stuck", `export-${at}`, 300 + at, "no image", { namespace: `team-${at % 5}` }),
+    );
     const series = [SIDECAR, ...many.flat(), ...finding("failed", "migrate", 60, "OOMKilled")];
-    expect(rowsOf(table, series).map((row) => [row.Name, row["Same reason"]])).toEqual([
-      ["export-199", 200],
-      ["export-198", 200],
-      ["export-197", 200],
-      ["migrate", undefined],
+    expect(rowsOf(table, series).map((row) => [row.Name, row["Same reason"], row["Spread over"]])).toEqual([
+      ["export-199", 200, 5],
+      ["migrate", undefined, undefined],
     ]);
     expect(rowsOf(panelNamed("jobs", "All that is stuck or failed"), series)).toHaveLength(201);
+  });
+
+  it.each([
+    [3, 3],
+    [4, 1],
+  ])("shows %i Jobs with one reason in %i rows", (jobs, rows) => {
+    const series = Array.from({ length: jobs }, (_, at) => finding("failed", `export-${at}`, 300, "OOMKilled"));
+    expect(rowsOf(table, series.flat()).map((row) => row["Same reason"])).toEqual(Array(rows).fill(jobs));
   });
 
   it.each([
@@ -68,12 +76,12 @@ describe.skipIf(promtoolMissing)('the table "Stuck or failed"', () => {
     ["a sidecar without an API server", [SIDECAR, steady("api_server_unreachable_seconds", {}, 90)], ["Not known"]],
     [
       "a sidecar with a stalled cache",
-      [SIDECAR, steady("own_cache_state", { resource: "jobs", state: "stalled" }, 1)],
+      [SIDECAR, steady("cache_state", { target: "self", resource: "jobs", state: "stalled" }, 1)],
       ["Not known"],
     ],
     [
       "another program with a stalled cache",
-      [SIDECAR, steady("own_cache_state", { resource: "jobs", state: "stalled", instance: "b" }, 1)],
+      [SIDECAR, steady("cache_state", { target: "billing", resource: "jobs", state: "stalled" }, 1)],
       ["Healthy"],
     ],
   ])("with %s", (_, series, severities) => {

@@ -71,7 +71,7 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
       ...resyncs("hasty", 30, 180, prefix),
     ];
     const both = { Controller: "orders", "Work per resync": 25, Objects: 400, Workers: 4, Busy: 5 };
-    const change = "Period too short: set the recommended period";
+    const change = "Period too short: set as recommended";
     expect(rowsOf(table, series)).toEqual([
       { ...both, Program: "hasty", Verdict: change, Period: 30, Recommended: 180, Queued: 70 },
       { ...both, Program: "calm", Verdict: "Fine: keep the period", Period: 600, Recommended: 600, Queued: 0 },
@@ -90,12 +90,12 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
     expect(
       answers.map(({ syncPeriodSeconds, decision, limit }) => [decision, limit, shown[`${syncPeriodSeconds}`]]),
     ).toEqual([
-      ["change", null, "Resyncs are too rare: set the recommended period"],
-      ["change", "period", "Period too short: set the recommended period"],
-      ["change", "period", "Period too short: set the recommended period"],
-      ["change", null, "Resyncs waste work: set the recommended period"],
+      ["change", null, "Resyncs too rare: set as recommended"],
+      ["change", "period", "Period too short: set as recommended"],
+      ["change", "period", "Period too short: set as recommended"],
+      ["change", null, "Wasteful period: set as recommended"],
       ["keep", null, "Fine: keep the period"],
-      ["change", null, "Resyncs are too rare: set the recommended period"],
+      ["change", null, "Resyncs too rare: set as recommended"],
     ]);
   });
 
@@ -129,21 +129,27 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
       ]),
     ).toEqual({
       idle: KEEPS_UP,
-      full: "Overloaded: run tune, probably add workers",
-      limited: "Waits for its rate limiter: raise QPS and burst",
-      rejected: "Rejected with 429: check its priority level",
+      full: "Overloaded: tune says what to set",
+      limited: "Rate-limited: raise QPS and burst",
+      rejected: "Gets 429: check its priority level",
       failing: "Reconciles fail: fix the errors first",
-      stale: "Waits for a stale cache: check its lag first",
-      unrated: "Period too short: lengthen it, or add workers",
+      stale: "Stale cache: check its lag first",
+      unrated: "Period too short, or too few workers",
       draining: "Works off a backlog",
       young: "Works off a backlog",
-      hung: "A reconcile has run for over 5 minutes",
+      hung: "A reconcile takes over 5 minutes",
     });
   });
 
   it("draws each controller against its own period", () => {
     const series = [...queue("hasty", 100), ...resyncs("hasty", 20), ...queue("calm", 0), ...resyncs("calm", 500)];
-    expect(graph("Share of its own period", series)).toEqual([[0.05, 1.25], [0.5]]);
+    expect(graph("Share of its own period", series)).toEqual([[1.25], [0.05], [0.5]]);
+  });
+
+  it("draws quiet controllers as one line, so that a healthy graph is not empty", () => {
+    const series = ["a", "b"].flatMap((job) => queue(job, 0, { workqueue_work_duration_seconds_sum: 3 }));
+    expect(graph("Queued objects", series)).toEqual([[], [0]]);
+    expect(graph("Busy workers", series)).toEqual([[], [0.05]]);
   });
 
   it("shows where the workers of kube-controller-manager spend their time", () => {
@@ -158,8 +164,8 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
       ...steady({ code: "429" }, { rest_client_requests_total: 180 }),
     ];
     const expected = {
-      "Queued objects": [[270]],
-      "Busy workers": [[5]],
+      "Queued objects": [[270], []],
+      "Busy workers": [[5], []],
       "Time of the workers": [[5], [4.8], [4.5], [0.1]],
       "Failed requests": [[3], [], []],
       "Errors and retries": [[1], []],

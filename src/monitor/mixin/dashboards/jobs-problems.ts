@@ -1,6 +1,6 @@
 // The tables of what is stuck or has failed.
 import { withLabel } from "../promql.ts";
-import { CLUSTER, type Column, onlySidecar, type PanelQuery, type PanelSpec, SIDECAR } from "./panels.ts";
+import { CLUSTER, type Column, type PanelQuery, type PanelSpec, SIDECAR } from "./panels.ts";
 
 /** Matchers for the objects that the user has selected. */
 export const OBJECTS: string = `${CLUSTER}, object_namespace=~"$namespace"`;
@@ -8,7 +8,7 @@ export const OBJECT = "cluster, object_namespace, resource, name";
 
 /** The labels of a row, and those that rows with the same reason share. */
 const ROW = "cluster, object_namespace, owner_kind, owner_name, severity, check, message";
-const REASON = "cluster, severity, check, message";
+const REASON = "cluster, check, message";
 
 /** One fault can stop hundreds of Jobs, which must not push another fault off the screen. */
 const ROWS_PER_REASON = 3;
@@ -21,6 +21,13 @@ export const STUCK: string = stuck();
 export const FAILED: string = `stalewatch_failed_since_timestamp_seconds{${OBJECTS}, severity!="info"}`;
 const CAUSES = stuck(', caused_by=""');
 const MESSAGES = `stalewatch_finding_info{${OBJECTS}}`;
+
+/** Counts the different values of some labels for each reason. */
+function countOf(labels: string): string {
+  return `count by (${REASON}) (group by (${labels}, ${REASON}) (${MESSAGES}))`;
+}
+
+const OWNERS = countOf("object_namespace, owner_kind, owner_name");
 
 /** Returns the age of the oldest finding of each owner and check, with its message unless the user drops those. */
 function ages(findings: string): string {
@@ -43,7 +50,7 @@ function remark(severity: string, message: string, condition: string): string {
 /** The sidecars whose view of the Jobs is out of date. */
 const BLIND = [
   `stalewatch_api_server_unreachable_seconds{${CLUSTER}} > 0`,
-  onlySidecar(`stalewatch_own_cache_state{${CLUSTER}, resource=~"jobs|cronjobs|pods", state!="ok"} == 1`),
+  `stalewatch_cache_state{${CLUSTER}, target="self", resource=~"jobs|cronjobs|pods", state=~"lagging|stalled|never_synced"} == 1`,
 ].join(" or ");
 
 const remarks: readonly PanelQuery[] = [
@@ -67,7 +74,7 @@ const remarks: readonly PanelQuery[] = [
 export const namespaceColumn: Column = {
   heading: "Namespace",
   label: "object_namespace",
-  width: 120,
+  width: 140,
   links: [{ title: "Show only this namespace", dashboard: "jobs", variables: { namespace: "object_namespace" } }],
 };
 
@@ -86,15 +93,15 @@ const columns: readonly Column[] = [
   {
     heading: "State",
     label: "state",
-    width: 80,
+    width: 75,
     verdicts: { stuck: { color: "text", text: "Stuck" }, failed: { color: "text", text: "Failed" } },
   },
   namespaceColumn,
-  { heading: "Kind", label: "owner_kind", width: 110 },
+  { heading: "Kind", label: "owner_kind", width: 100 },
   {
     heading: "Name",
     label: "owner_name",
-    width: 190,
+    width: 180,
     links: [
       {
         title: "Open the finding",
@@ -102,8 +109,8 @@ const columns: readonly Column[] = [
       },
     ],
   },
-  { heading: "For", width: 100 },
-  { heading: "Reason", label: "message", width: 400, grows: true },
+  { heading: "For", width: 95 },
+  { heading: "Reason", label: "message", width: 330, grows: true },
 ];
 
 const sortBy = { Severity: "ascending", State: "descending", For: "descending" } as const;
@@ -112,19 +119,22 @@ const NEXT_STEPS = "For the next steps and the logs, run: stalewatch jobs -n NAM
 export const worstProblems: PanelSpec = {
   type: "table",
   title: "Stuck or failed",
-  description: `Root causes, the worst first. Only the ${ROWS_PER_REASON} oldest with the same reason are shown: the folded row below has all. ${NEXT_STEPS}`,
+  description: `Root causes, the worst first. If more than ${ROWS_PER_REASON} have the same reason, only the oldest is shown, and the folded row below has all. ${NEXT_STEPS}`,
   unit: "s",
   noValue: "Not known: no sidecar of Stalewatch is scraped",
   queries: [
-    ...agesOfEachState((all) => `max by (${ROW}) (topk by (${REASON}) (${ROWS_PER_REASON}, ${all}))`),
+    ...agesOfEachState((all) => `${all} unless on (${REASON}) ${OWNERS} > ${ROWS_PER_REASON}`),
+    ...agesOfEachState((all) => `max by (${ROW}) (topk by (severity, ${REASON}) (1, ${all}))`),
     // Grafana copies each count into all rows with its labels.
-    ...[CAUSES, FAILED].map((findings) => ({
-      name: "Same reason",
-      expr: `count by (${REASON}) (${ages(findings)}) > 1`,
-    })),
+    { name: "Same reason", expr: `${OWNERS} > 1` },
+    { name: "Spread over", expr: `${countOf("object_namespace")} > 1` },
     ...remarks,
   ],
-  columns: [...columns, { heading: "Same reason", width: 115, unit: "none", redFrom: ROWS_PER_REASON + 1 }],
+  columns: [
+    ...columns,
+    { heading: "Same reason", width: 110, unit: "suffix: in all", redFrom: ROWS_PER_REASON + 1 },
+    { heading: "Spread over", width: 125, unit: "suffix: namespaces" },
+  ],
   sortBy,
 };
 
@@ -136,6 +146,6 @@ export const allProblems: PanelSpec = {
   height: 14,
   noValue: 'Nothing to list. "Stuck or failed" says whether that is healthy',
   queries: agesOfEachState((all) => all),
-  columns: [...columns, { heading: "Check", label: "check", width: 150 }],
+  columns: [...columns, { heading: "Check", label: "check", width: 115 }],
   sortBy,
 };

@@ -33,7 +33,7 @@ const cronJobs: PanelSpec = {
   unit: "s",
   width: 17,
   height: 6,
-  noValue: "No CronJobs, or no sidecar",
+  noValue: "No sidecar reports a CronJob",
   queries: [
     { name: "Known", expr: `max by (${CRONJOB}, state) (stalewatch_cronjob_state_info{${OBJECTS}})` },
     { name: "Last result", expr: ofCronJobs("consecutive_failed_runs") },
@@ -46,7 +46,7 @@ const cronJobs: PanelSpec = {
     {
       heading: "Name",
       label: "name",
-      width: 170,
+      width: 140,
       grows: true,
       links: [{ title: "Open the status page", statusPath: "/" }],
     },
@@ -78,7 +78,7 @@ const cronJobs: PanelSpec = {
     },
     { heading: "Missed", width: 95, unit: "none", redFrom: 1 },
     { heading: "Succeeded ago", width: 135 },
-    { heading: "Next run in", width: 105 },
+    { heading: "Next run in", width: 105, verdicts: { 0: { color: "text", text: "due now" } } },
   ],
   sortBy: { Missed: "descending", "Last result": "descending" },
 };
@@ -182,20 +182,20 @@ export const jobsDashboard: DashboardSpec = {
         title: "Duration of successful runs",
         description: "The 8 slowest CronJobs. A duration that approaches the schedule's interval leads to missed runs.",
         unit: "s",
-        noValue: "No run of a CronJob has succeeded, or no sidecar",
+        noValue: "No sidecar reports a successful run",
         queries: [{ legend: "{{object_namespace}}/{{name}}", expr: `topk(8, ${DURATION})` }],
       },
       {
         title: "Delay of scheduled runs",
         description:
           "Time from when a run was due until its Job was created, in all namespaces. A few seconds are normal.",
-        noValue: "No CronJob has started a run, or no sidecar",
+        noValue: "No sidecar has seen a run start",
         ...delays("stalewatch_cronjob_schedule_delay_seconds"),
       },
       {
         title: "Delay of the Job controller",
         description: "Time from the creation of a Job until it was started, in all namespaces. A second is normal.",
-        noValue: "No Job has started, or no sidecar",
+        noValue: "No sidecar has seen a Job start",
         ...delays("stalewatch_job_start_delay_seconds"),
       },
     ],

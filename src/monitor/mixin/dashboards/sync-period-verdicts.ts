@@ -60,22 +60,22 @@ export interface Verdict {
 
 const keep: Verdict = { text: "Fine: keep the period", color: "green", when: `${RECOMMENDED} == ${PERIOD}` };
 const shorten: Verdict = {
-  text: "Resyncs are too rare: set the recommended period",
+  text: "Resyncs too rare: set as recommended",
   color: "orange",
   when: `${RECOMMENDED} < ${PERIOD} or ${RECOMMENDED} and ${PERIOD} == 0`,
 };
 const lengthen: Verdict = {
-  text: "Resyncs waste work: set the recommended period",
+  text: "Wasteful period: set as recommended",
   color: "orange",
   when: `${RECOMMENDED} > (${PERIOD} > 0)`,
 };
 const tooShort: Verdict = {
-  text: "Period too short: lengthen it, or add workers",
+  text: "Period too short, or too few workers",
   color: "red",
   when: `${RESYNC_SHARE} > ${MAX_RESYNC_SHARE}`,
 };
 const tooShortWithAdvice: Verdict = {
-  text: "Period too short: set the recommended period",
+  text: "Period too short: set as recommended",
   color: "red",
   when: `${tooShort.when} and ${RECOMMENDED}`,
 };
@@ -90,14 +90,14 @@ export const allVerdicts: readonly Verdict[] = [
   shorten,
   lengthen,
   {
-    text: "Overloaded: run tune, probably add workers",
+    text: "Overloaded: tune says what to set",
     color: "red",
     when: queueAsController(`${STANDING} unless ${DRAINING}`),
   },
   tooShort,
   tooShortWithAdvice,
   {
-    text: "Waits for its rate limiter: raise QPS and burst",
+    text: "Rate-limited: raise QPS and burst",
     color: "red",
     when: standingWith(
       `${increase("rest_client_rate_limiter_duration_seconds_sum", PROCESS)} > ${THROTTLED_SHARE} * ${increase("workqueue_work_duration_seconds_sum", PROCESS)}`,
@@ -109,19 +109,19 @@ export const allVerdicts: readonly Verdict[] = [
     when: `${reconciles(', result="error"')} > ${MAX_ERROR_SHARE} * ${reconciles()}`,
   },
   {
-    text: "Rejected with 429: check its priority level",
+    text: "Gets 429: check its priority level",
     color: "red",
     when: standingWith(
       `${increase("rest_client_requests_total", `${PROCESS}, code="429"`)} > ${REJECTED_SHARE} * ${increase("rest_client_requests_total", PROCESS)}`,
     ),
   },
   {
-    text: "Waits for a stale cache: check its lag first",
+    text: "Stale cache: check its lag first",
     color: "red",
     when: `${SKIPS} > 0 and on (${OF_PROCESS}) stalewatch_own_cache_state{${PROCESS}, state=~"lagging|stalled"} == 1`,
   },
   {
-    text: "A reconcile has run for over 5 minutes",
+    text: "A reconcile takes over 5 minutes",
     color: "red",
     when: queueAsController(`workqueue_longest_running_processor_seconds{${QUEUE}} > 300`),
   },
@@ -137,5 +137,5 @@ export function verdictQueries(verdicts: readonly Verdict[], filter: SeriesFilte
 
 export function verdictColumn(verdicts: readonly Verdict[]): Column {
   const byRank = verdicts.map(({ text, color }, rank) => [rank, { text, color }] as const);
-  return { heading: "Verdict", width: 360, unit: "none", verdicts: Object.fromEntries(byRank) };
+  return { heading: "Verdict", width: 280, unit: "none", verdicts: Object.fromEntries(byRank) };
 }

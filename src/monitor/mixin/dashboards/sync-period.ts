@@ -5,6 +5,7 @@ import {
   type DashboardSpec,
   exceptSidecar,
   onlySidecar,
+  type PanelQuery,
   type PanelSpec,
   PROCESS,
   rateOf,
@@ -29,12 +30,19 @@ import {
 
 // All panels but one work with only the metrics of client-go's work queues and requests, which every controller exports.
 
-const NO_QUEUES = "No work queue is scraped: Prometheus must scrape the controllers themselves";
-const IDLE = "All queues were empty, or none is scraped";
+const NO_QUEUES = "Not known: Prometheus scrapes no work queue of a controller";
 
 /** Keeps a legend readable: kube-controller-manager alone has dozens of queues. */
-function highest(expr: string): string {
-  return `topk(5, (${expr}) > 0)`;
+function highest(expr: string, floor: number = 0): string {
+  return `topk(5, (${expr}) > ${floor})`;
+}
+
+/** A line for each controller that stands out, and one for the highest of those up to the floor. */
+function linesOf(expr: string, floor: number, name: string = ""): readonly PanelQuery[] {
+  return [
+    { name, expr: highest(expr, floor) },
+    { name: "quiet controllers", expr: `max by (cluster) ((${expr}) <= ${floor})` },
+  ];
 }
 
 function perController(expr: string, filter: SeriesFilter = exceptSidecar): string {
@@ -64,7 +72,7 @@ function controllersTable(filter: SeriesFilter, verdicts: readonly Verdict[]): P
     type: "table",
     title: "Controllers",
     description:
-      "The worst first. Only Stalewatch's libraries export a period and a recommendation. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It also rates other programs, checks the CPU and the API server, and prints the line to paste.",
+      "The worst first. Busy is the average number of workers in a reconcile. Only Stalewatch's libraries export a period and a recommendation. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It also rates other programs, checks the CPU and the API server, and prints the line to paste.",
     unit: "s",
     queries: [
       ...verdictQueries(verdicts, filter),
@@ -77,12 +85,11 @@ function controllersTable(filter: SeriesFilter, verdicts: readonly Verdict[]): P
       { name: "Queued", expr: queued(filter) },
     ],
     columns: [
-      { heading: "Program", label: "job", width: 150, grows: true },
+      { heading: "Program", label: "job", width: 120, grows: true },
       {
         heading: "Controller",
         label: "controller",
-        width: 135,
-        grows: true,
+        width: 270,
         links: [
           {
             title: "Show only this controller",
@@ -98,12 +105,12 @@ function controllersTable(filter: SeriesFilter, verdicts: readonly Verdict[]): P
       },
       verdictColumn(verdicts),
       { heading: "Period", width: 85, verdicts: { 0: { color: "text", text: "off" } } },
-      { heading: "Work per resync", width: 135 },
-      { heading: "Recommended", width: 125 },
-      { heading: "Objects", width: 75, unit: "short" },
+      { heading: "Work per resync", width: 130 },
+      { heading: "Recommended", width: 122 },
+      { heading: "Objects", width: 70, unit: "short" },
       { heading: "Workers", width: 75, unit: "short" },
-      { heading: "Busy", width: 70, unit: "none" },
-      { heading: "Queued", width: 90, unit: "short" },
+      { heading: "Busy", width: 68, unit: "locale" },
+      { heading: "Queued", width: 86, unit: "short" },
     ],
     sortBy: { Verdict: "descending", Queued: "descending", Busy: "descending" },
   };
@@ -136,31 +143,32 @@ export const syncPeriodDashboard: DashboardSpec = {
       type: "graph",
       title: "Share of its own period",
       description:
-        "The time that a controller needs for one resync, and for what is queued now, divided by its period. From 100%, the next resync begins before the queue is empty.",
+        "The time that a controller needs for one resync, and for what is queued now, divided by its period. From 100%, the next resync begins before the queue is empty. One line has the highest of the quiet controllers, which are at 10% or less.",
       unit: "percentunit",
       redFrom: 1,
-      noValue: "No period is known: only Stalewatch's libraries export it",
+      noValue: "No resync is known yet. Only Stalewatch's libraries measure it",
       queries: [
-        { name: "resync", expr: highest(perController(RESYNC_SHARE)) },
-        { name: "queue", expr: highest(`${DRAIN} / max by (${BY}) (${PERIOD} > 0)`) },
+        ...linesOf(perController(RESYNC_SHARE), 0.1, "resync"),
+        { name: "queue", expr: highest(`${DRAIN} / max by (${BY}) (${PERIOD} > 0)`, 0.1) },
       ],
     },
     {
       type: "graph",
       title: "Queued objects",
-      description: "The five longest queues. One that never returns to 0 does not drain.",
+      description:
+        "The five longest queues. One that never returns to 0 does not drain. Quiet controllers have an empty queue.",
       unit: "short",
-      noValue: IDLE,
-      queries: [{ expr: highest(queued(exceptSidecar)) }],
+      noValue: NO_QUEUES,
+      queries: linesOf(queued(exceptSidecar), 0),
     },
     {
       type: "graph",
       title: "Busy workers",
       description:
-        "Average number of workers that run a reconcile, for the five busiest controllers. If all workers stay busy, objects wait in the queue. For kube-controller-manager, their number is a flag such as --concurrent-deployment-syncs.",
+        "Average number of workers that run a reconcile, for the five busiest controllers. One line has the highest of the quiet ones, which are at 0.1 or less. If all workers stay busy, objects wait in the queue. For kube-controller-manager, their number is a flag such as --concurrent-deployment-syncs.",
       unit: "short",
-      noValue: "No worker was busy, or no work queue is scraped",
-      queries: [{ expr: highest(busyWorkers(exceptSidecar)) }],
+      noValue: NO_QUEUES,
+      queries: linesOf(busyWorkers(exceptSidecar), 0.1),
     },
   ],
   rows: {
