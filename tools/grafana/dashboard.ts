@@ -100,6 +100,8 @@ export interface Reading {
   /** Beyond the edge of the table, or in a frame that it does not show. */
   readonly hiddenColumns: readonly string[];
   readonly legends: readonly string[];
+  /** The entries of the legend that end in an ellipsis. */
+  readonly shortenedLegends: readonly string[];
   /** The rows of a table, or the entries of a legend. */
   readonly rows: number;
   readonly rowsInView: number;

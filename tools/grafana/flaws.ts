@@ -23,13 +23,14 @@ export function emptyShareOf(firstScreen: readonly Reading[]): number {
   return firstScreen.reduce((rest, { isEmpty, shareOfScreen }) => (isEmpty ? rest : rest - shareOfScreen), 1);
 }
 
-/** The flaws, and what is none but worth a look: empty panels, and rows that need scrolling. */
+/** The flaws, and what is none but worth a look: empty panels, shortened legends, and rows that need scrolling. */
 export function reportOf(readings: readonly Reading[]): string {
   const empty = readings.filter(({ isEmpty }) => isEmpty);
   const scrolling = readings.filter(({ rows, rowsInView }) => rowsInView < rows);
   return [
     ...flawsOf(readings).map((flaw) => `flaw   ${flaw}`),
     ...empty.map(({ text }) => `empty  ${text.trim().replaceAll(/\n+/g, ": ")}`),
+    ...readings.flatMap(({ title, shortenedLegends }) => lineOf(`legend ${title}: shortens`, shortenedLegends)),
     ...scrolling.map(({ title, rows, rowsInView }) => `scroll ${title}: shows ${rowsInView} of ${rows} rows`),
     `${Math.round(100 * emptyShareOf(readings))}% of the first screen has no data`,
   ].join("\n");

@@ -27,6 +27,7 @@ export function readPanel(element: HTMLElement, { panel, box }: PlacedPanel, fra
     cutTexts: [...new Set(all(TEXTS).filter(isCut).map(textOf))],
     hiddenColumns: [...beyondEdge.map(textOf), ...otherFrames.flatMap(namesOf)],
     legends: panel.type === "timeseries" ? frames.flatMap(namesOf) : [],
+    shortenedLegends: isTable ? [] : rows.filter(hasEllipsis).map(textOf),
     rows: rows.length,
     rowsInView: rows.filter((row) => bottomOf(row) <= edges.bottom + TOLERANCE).length,
     links: [...new Set(all("a[href]").map((link) => link.getAttribute("href") ?? ""))],
@@ -65,6 +66,10 @@ function isCut(element: HTMLElement): boolean {
     const isTooWide = text.left < edges.left - TOLERANCE || text.right > edges.right + TOLERANCE;
     if (text.width > 0 && (isTooHigh || isTooWide)) return true;
   }
+  return hasEllipsis(element);
+}
+
+function hasEllipsis(element: HTMLElement): boolean {
   return [element, ...element.querySelectorAll("*")].some(
     (part) => part.scrollWidth > part.clientWidth && getComputedStyle(part).overflowX !== "visible",
   );

@@ -1,4 +1,5 @@
 // A bad day in a large cluster: 200 stuck Jobs, and 30 controllers in ten programs, of which two receive no events.
+// Its series have the label `cluster`, which takes room in tables and legends.
 import { DelayedEvents } from "../../../../src/demo/external-controller.ts";
 import { createJob, type Work } from "../../../../src/demo/jobs.ts";
 import { RunningSidecar } from "../../../../src/demo/running-sidecar.ts";
@@ -62,7 +63,8 @@ export async function startCrowd(stack: AsyncDisposableStack): Promise<object[]>
   const { metrics } = await sidecar.start({ cluster: cluster.connect(), targets, version, env: { log: noopLog } });
   await pause(CHANGE_EVERY_MS / 2);
   for (const { events } of programs.slice(0, FROZEN_PROGRAMS)) events.pause();
-  return [sidecarJob(metrics), ...programs.map(({ name, url }) => scrapeJob(name, url))];
+  const jobs = [sidecarJob(metrics), ...programs.map(({ name, url }) => scrapeJob(name, url))];
+  return jobs.map((job) => ({ ...job, relabel_configs: [{ target_label: "cluster", replacement: "prod-eu-west-1" }] }));
 }
 
 async function createStuckJobs(cluster: EmbeddedCluster): Promise<void> {
