@@ -69,6 +69,7 @@ export const SLOW_FILES: readonly string[] = [
   "monitor/lag/cache-feed",
   "monitor/lag/head-table",
   "monitor/sidecar/cronjobs",
+  "monitor/sidecar/job-activity",
   "monitor/sidecar/late-api-server",
   "monitor/sidecar/logs",
   "monitor/sidecar/ordinary-cluster",

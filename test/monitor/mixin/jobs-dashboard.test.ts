@@ -95,7 +95,7 @@ describe.skipIf(promtoolMissing)('the table "Stuck or failed"', () => {
       ...finding("stuck", "export", 300, "", { caused_by: "stale-lock" }),
     ];
     expect(rowsOf(table, series, "shop")).toEqual([
-      { Severity: "Warning", Reason: expect.stringContaining("Select all namespaces") },
+      { Severity: "Warning", For: "–", Reason: expect.stringContaining("Select all namespaces") },
     ]);
   });
 });

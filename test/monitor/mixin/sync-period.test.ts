@@ -183,6 +183,5 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
     ];
     expect(rowsOf(table, series)).toEqual([]);
     expect(graph("Time of the workers", series).flat()).toEqual([]);
-    expect(rowsOf(panelNamed("sync-period", "Controllers (sidecar)"), series)).toMatchObject([{ Recommended: 180 }]);
   });
 });

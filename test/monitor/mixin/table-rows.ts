@@ -58,7 +58,7 @@ function withHeadings({ transformations }: Table, row: Row): Row {
     const sources = (reduce?.include ?? []).map((field) => [field, alias ?? ""] as const);
     for (const [field, heading] of [...sources, ...Object.entries(renameByName)]) {
       const cell = row[field];
-      if (cell !== undefined && !Number.isNaN(cell)) cells[heading] = cell;
+      if (cell !== undefined) cells[heading] = cell;
     }
   }
   return cells;

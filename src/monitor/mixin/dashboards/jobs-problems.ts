@@ -1,6 +1,6 @@
 // The tables of what is stuck or has failed.
 import { withLabel } from "../promql.ts";
-import { CLUSTER, type Column, type PanelQuery, type PanelSpec, SIDECAR } from "./panels.ts";
+import { CLUSTER, type Column, type Link, type PanelQuery, type PanelSpec, SIDECAR } from "./panels.ts";
 
 /** Matchers for the objects that the user has selected. */
 export const OBJECTS: string = `${CLUSTER}, object_namespace=~"$namespace"`;
@@ -42,9 +42,9 @@ function agesOfEachState(select: (ages: string) => string): readonly PanelQuery[
   ];
 }
 
-/** A row that is about no object, and so has no age. */
+/** A row that is about no object, and so has no age. Its value is not NaN, because VictoriaMetrics drops that. */
 function remark(severity: string, message: string, condition: string): string {
-  return withLabel("severity", severity, withLabel("message", message, `NaN * group by (cluster) (${condition})`));
+  return withLabel("severity", severity, withLabel("message", message, `-1 * group by (cluster) (${condition})`));
 }
 
 /** The sidecars whose view of the Jobs is out of date. */
@@ -71,11 +71,12 @@ const remarks: readonly PanelQuery[] = [
   ),
 ].map((expr) => ({ name: "For", expr }));
 
-export const namespaceColumn: Column = {
-  heading: "Namespace",
-  label: "object_namespace",
-  width: 140,
-  links: [{ title: "Show only this namespace", dashboard: "jobs", variables: { namespace: "object_namespace" } }],
+export const namespaceColumn: Column = { heading: "Namespace", label: "object_namespace", width: 140 };
+
+export const namespaceLink: Link = {
+  title: "Show only its namespace",
+  dashboard: "jobs",
+  variables: { namespace: "object_namespace" },
 };
 
 const columns: readonly Column[] = [
@@ -103,13 +104,14 @@ const columns: readonly Column[] = [
     label: "owner_name",
     width: 180,
     links: [
+      namespaceLink,
       {
         title: "Open the finding",
         statusPath: "/?finding={{object_namespace}}/{{owner_kind}}/{{owner_name}}/{{check}}",
       },
     ],
   },
-  { heading: "For", width: 95 },
+  { heading: "For", width: 95, verdicts: { "-1": { color: "text", text: "–" } } },
   { heading: "Reason", label: "message", width: 330, grows: true },
 ];
 

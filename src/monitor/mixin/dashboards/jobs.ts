@@ -1,5 +1,22 @@
-import { allProblems, FAILED, namespaceColumn, OBJECT, OBJECTS, STUCK, worstProblems } from "./jobs-problems.ts";
-import { CLUSTER, type DashboardSpec, durationGraph, type PanelSpec, problemCount, silentClusters } from "./panels.ts";
+import {
+  allProblems,
+  FAILED,
+  namespaceColumn,
+  namespaceLink,
+  OBJECT,
+  OBJECTS,
+  STUCK,
+  worstProblems,
+} from "./jobs-problems.ts";
+import {
+  CLUSTER,
+  type DashboardSpec,
+  durationGraph,
+  type PanelQuery,
+  type PanelSpec,
+  problemCount,
+  silentClusters,
+} from "./panels.ts";
 
 const CRONJOB = "cluster, object_namespace, name";
 const NAMESPACE = "cluster, object_namespace";
@@ -16,6 +33,10 @@ const RUNNING = `max by (${NAMESPACE}) (stalewatch_running_jobs{${OBJECTS}})`;
 
 function finished(how: "increase" | "rate", result: string, range: string): string {
   return `max by (${NAMESPACE}) (${how}(stalewatch_finished_jobs_total{${OBJECTS}, result="${result}"}[${range}]))`;
+}
+
+function perMinute(result: string): PanelQuery {
+  return { name: `${result}/min`, expr: `60 * sum by (cluster) (${finished("rate", result, "$__rate_interval")})` };
 }
 
 const NO_JOBS = "No Jobs, or no sidecar newer than 0.5.0";
@@ -48,7 +69,7 @@ const cronJobs: PanelSpec = {
       label: "name",
       width: 140,
       grows: true,
-      links: [{ title: "Open the status page", statusPath: "/" }],
+      links: [namespaceLink, { title: "Open the status page", statusPath: "/" }],
     },
     {
       heading: "State",
@@ -70,7 +91,7 @@ const cronJobs: PanelSpec = {
       unit: "none",
       verdicts: {
         0: { color: "green", text: "Succeeded" },
-        1: { color: "red", text: "Failed" },
+        1: { color: "red", text: "Failed once" },
         ...Object.fromEntries(
           streaks.map((count) => [count, { color: "red", text: `Failed ${count} in a row` }] as const),
         ),
@@ -151,11 +172,9 @@ export const jobsDashboard: DashboardSpec = {
       height: 6,
       noValue: NO_JOBS,
       queries: [
-        ...["succeeded", "failed"].map((result) => ({
-          name: `${result}/min`,
-          expr: `60 * sum by (cluster) (${finished("rate", result, "$__rate_interval")})`,
-        })),
-        { name: "unfinished", expr: `sum by (cluster) (${RUNNING})` },
+        { ...perMinute("succeeded"), color: "green" },
+        { ...perMinute("failed"), color: "red" },
+        { name: "unfinished", color: "blue", expr: `sum by (cluster) (${RUNNING})` },
       ],
     },
   ],

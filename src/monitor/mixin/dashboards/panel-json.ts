@@ -74,7 +74,7 @@ function statPanel({ width = 4, height = 3, redFrom, unit, queries }: PanelSpec)
   );
 }
 
-function graphPanel({ width = 8, height = 8, unit, redFrom, ranksLegend }: PanelSpec): TimeseriesBuilder {
+function graphPanel({ width = 8, height = 8, unit, redFrom, ranksLegend, queries }: PanelSpec): TimeseriesBuilder {
   const legend = new common.VizLegendOptionsBuilder().showLegend(true).placement(common.LegendPlacement.Bottom);
   if (ranksLegend)
     legend.displayMode(common.LegendDisplayMode.Table).calcs(["lastNotNull"]).sortBy("Last *").sortDesc(true);
@@ -89,6 +89,9 @@ function graphPanel({ width = 8, height = 8, unit, redFrom, ranksLegend }: Panel
     .tooltip(
       new common.VizTooltipOptionsBuilder().mode(common.TooltipDisplayMode.Multi).sort(common.SortOrder.Descending),
     );
+  for (const [index, { color }] of queries.entries()) {
+    if (color) builder.overrideByQuery(refIdOf(index), [{ id: "color", value: { mode: "fixed", fixedColor: color } }]);
+  }
   if (redFrom === undefined) return builder;
   return builder
     .thresholds(thresholds([[redFrom, "red"]]))

@@ -52,6 +52,8 @@ export interface PanelQuery {
   readonly name?: string;
   /** Such as "{{controller}} waits". It follows the cluster. In a graph, it defaults to the labels of the first `by`. */
   readonly legend?: string;
+  /** The color of its lines in a graph. */
+  readonly color?: Color;
   /** Shows the exemplars of the series in a graph, as dots that link to traces. */
   readonly exemplars?: boolean;
 }

@@ -1,7 +1,7 @@
 // The verdict about each controller. It follows the limits of `stalewatch tune`, as far as a short query can.
 import { MAX_ERROR_SHARE, MAX_RESYNC_SHARE, REJECTED_SHARE, THROTTLED_SHARE } from "../../../runtime/tuning/index.ts";
 import { queueAsController } from "../rules/programs.ts";
-import { type Color, type Column, CONTROLLER, type PanelQuery, PROCESS, type SeriesFilter } from "./panels.ts";
+import { type Color, type Column, CONTROLLER, exceptSidecar, type PanelQuery, PROCESS } from "./panels.ts";
 import { QUEUE } from "./queues.ts";
 
 export const BY = "cluster, job, controller";
@@ -51,51 +51,33 @@ function reconciles(matcher: string = ""): string {
 
 const SKIPS = increase("stale_sync_skips_total", CONTROLLER, `${OF_PROCESS}, controller`);
 
-export interface Verdict {
+interface Verdict {
   readonly text: string;
   readonly color: Color;
   /** Has a series for each controller to which the verdict applies. */
   readonly when: string;
 }
 
-const keep: Verdict = { text: "Fine: keep the period", color: "green", when: `${RECOMMENDED} == ${PERIOD}` };
-const shorten: Verdict = {
-  text: "Resyncs too rare: set as recommended",
-  color: "orange",
-  when: `${RECOMMENDED} < ${PERIOD} or ${RECOMMENDED} and ${PERIOD} == 0`,
-};
-const lengthen: Verdict = {
-  text: "Wasteful period: set as recommended",
-  color: "orange",
-  when: `${RECOMMENDED} > (${PERIOD} > 0)`,
-};
-const tooShort: Verdict = {
-  text: "Period too short, or too few workers",
-  color: "red",
-  when: `${RESYNC_SHARE} > ${MAX_RESYNC_SHARE}`,
-};
-const tooShortWithAdvice: Verdict = {
-  text: "Period too short: set as recommended",
-  color: "red",
-  when: `${tooShort.when} and ${RECOMMENDED}`,
-};
-
-export const periodVerdicts: readonly Verdict[] = [keep, shorten, lengthen, tooShort, tooShortWithAdvice];
+const TOO_SHORT = `${RESYNC_SHARE} > ${MAX_RESYNC_SHARE}`;
 
 /** The worst last: of those that apply, a row shows the last one. */
-export const allVerdicts: readonly Verdict[] = [
+const verdicts: readonly Verdict[] = [
   { text: "Keeps up. The period is not rated", color: "green", when: queueAsController(`${lowestDepth("5m")} == 0`) },
-  keep,
+  { text: "Fine: keep the period", color: "green", when: `${RECOMMENDED} == ${PERIOD}` },
   { text: "Works off a backlog", color: "blue", when: queueAsController(`${lowestDepth("5m")} > 0`) },
-  shorten,
-  lengthen,
+  {
+    text: "Resyncs too rare: set as recommended",
+    color: "orange",
+    when: `${RECOMMENDED} < ${PERIOD} or ${RECOMMENDED} and ${PERIOD} == 0`,
+  },
+  { text: "Wasteful period: set as recommended", color: "orange", when: `${RECOMMENDED} > (${PERIOD} > 0)` },
   {
     text: "Overloaded: tune says what to set",
     color: "red",
     when: queueAsController(`${STANDING} unless ${DRAINING}`),
   },
-  tooShort,
-  tooShortWithAdvice,
+  { text: "Period too short, or too few workers", color: "red", when: TOO_SHORT },
+  { text: "Period too short: set as recommended", color: "red", when: `${TOO_SHORT} and ${RECOMMENDED}` },
   {
     text: "Rate-limited: raise QPS and burst",
     color: "red",
@@ -128,14 +110,14 @@ export const allVerdicts: readonly Verdict[] = [
 ];
 
 /** Each verdict is a query with its rank as the value. The column shows the words, and sorts by the rank. */
-export function verdictQueries(verdicts: readonly Verdict[], filter: SeriesFilter): readonly PanelQuery[] {
-  return verdicts.map(({ when }, rank) => ({
-    name: "Verdict",
-    expr: `${rank} * group by (${BY}) (${filter(`(${when})`)})`,
-  }));
-}
+export const verdictQueries: readonly PanelQuery[] = verdicts.map(({ when }, rank) => ({
+  name: "Verdict",
+  expr: `${rank} * group by (${BY}) (${exceptSidecar(`(${when})`)})`,
+}));
 
-export function verdictColumn(verdicts: readonly Verdict[]): Column {
-  const byRank = verdicts.map(({ text, color }, rank) => [rank, { text, color }] as const);
-  return { heading: "Verdict", width: 280, unit: "none", verdicts: Object.fromEntries(byRank) };
-}
+export const verdictColumn: Column = {
+  heading: "Verdict",
+  width: 280,
+  unit: "none",
+  verdicts: Object.fromEntries(verdicts.map(({ text, color }, rank) => [rank, { text, color }] as const)),
+};

@@ -4,25 +4,19 @@ import {
   controllerVariables,
   type DashboardSpec,
   exceptSidecar,
-  onlySidecar,
   type PanelQuery,
   type PanelSpec,
   PROCESS,
   rateOf,
-  type SeriesFilter,
-  sidecarRow,
 } from "./panels.ts";
 import { QUEUE } from "./queues.ts";
 import {
-  allVerdicts,
   BY,
   ofResyncs,
   PERIOD,
-  periodVerdicts,
   RECOMMENDED,
   RESYNC,
   RESYNC_SHARE,
-  type Verdict,
   verdictColumn,
   verdictQueries,
   WORKERS,
@@ -45,79 +39,76 @@ function linesOf(expr: string, floor: number, name: string = ""): readonly Panel
   ];
 }
 
-function perController(expr: string, filter: SeriesFilter = exceptSidecar): string {
-  return `max by (${BY}) (${filter(expr)})`;
+function perController(expr: string): string {
+  return `max by (${BY}) (${exceptSidecar(expr)})`;
 }
 
 function activeWorkers(selector: string): string {
   return `avg_over_time(controller_runtime_active_workers{${selector}}[$__rate_interval])`;
 }
 
-function queueRate(counter: string, filter: SeriesFilter = exceptSidecar): string {
-  return rateOf(counter, QUEUE, "job, controller", (series) => queueAsController(filter(series)));
+function queueRate(counter: string): string {
+  return rateOf(counter, QUEUE, "job, controller", (series) => queueAsController(exceptSidecar(series)));
 }
 
-function queued(filter: SeriesFilter): string {
-  return `sum by (${BY}) (${queueAsController(filter(`workqueue_depth{${QUEUE}}`))})`;
-}
+const QUEUED = `sum by (${BY}) (${queueAsController(exceptSidecar(`workqueue_depth{${QUEUE}}`))})`;
 
-/** Returns the seconds of work per second. The gauge misses short reconciles, so it only stands in for the histogram. */
-function busyWorkers(filter: SeriesFilter): string {
-  const active = `sum by (${BY}) (${filter(activeWorkers(CONTROLLER))})`;
-  return `${queueRate("workqueue_work_duration_seconds_sum", filter)} or ${active}`;
-}
+const ACTIVE = `sum by (${BY}) (${exceptSidecar(activeWorkers(CONTROLLER))})`;
 
-function controllersTable(filter: SeriesFilter, verdicts: readonly Verdict[]): PanelSpec {
-  return {
-    type: "table",
-    title: "Controllers",
-    description:
-      "The worst first. Busy is the average number of workers in a reconcile. Only Stalewatch's libraries export a period and a recommendation. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It also rates other programs, checks the CPU and the API server, and prints the line to paste.",
-    unit: "s",
-    queries: [
-      ...verdictQueries(verdicts, filter),
-      { name: "Period", expr: perController(PERIOD, filter) },
-      { name: "Work per resync", expr: perController(RESYNC, filter) },
-      { name: "Recommended", expr: perController(RECOMMENDED, filter) },
-      { name: "Objects", expr: perController(ofResyncs("objects"), filter) },
-      { name: "Workers", expr: perController(WORKERS, filter) },
-      { name: "Busy", expr: `round(${busyWorkers(filter)}, 0.01)` },
-      { name: "Queued", expr: queued(filter) },
-    ],
-    columns: [
-      { heading: "Program", label: "job", width: 120, grows: true },
-      {
-        heading: "Controller",
-        label: "controller",
-        width: 270,
-        links: [
-          {
-            title: "Show only this controller",
-            dashboard: "sync-period",
-            variables: { job: "job", controller: "controller" },
-          },
-          {
-            title: "Show its lag and errors",
-            dashboard: "controllers",
-            variables: { job: "job", controller: "controller" },
-          },
-        ],
-      },
-      verdictColumn(verdicts),
-      { heading: "Period", width: 85, verdicts: { 0: { color: "text", text: "off" } } },
-      { heading: "Work per resync", width: 130 },
-      { heading: "Recommended", width: 122 },
-      { heading: "Objects", width: 70, unit: "short" },
-      { heading: "Workers", width: 75, unit: "short" },
-      { heading: "Busy", width: 68, unit: "locale" },
-      { heading: "Queued", width: 86, unit: "short" },
-    ],
-    sortBy: { Verdict: "descending", Queued: "descending", Busy: "descending" },
-  };
-}
+/** The seconds of work per second. The gauge misses short reconciles, so it only stands in for the histogram. */
+const BUSY = `${queueRate("workqueue_work_duration_seconds_sum")} or ${ACTIVE}`;
+
+const controllers: PanelSpec = {
+  type: "table",
+  title: "Controllers",
+  description:
+    "The worst first. Busy is the average number of workers in a reconcile. Only Stalewatch's libraries export a period and a recommendation. Before you change a setting, run: stalewatch tune CONTROLLER --prometheus URL. It also rates other programs, checks the CPU and the API server, and prints the line to paste.",
+  unit: "s",
+  height: 9,
+  noValue: NO_QUEUES,
+  queries: [
+    ...verdictQueries,
+    { name: "Period", expr: perController(PERIOD) },
+    { name: "Work per resync", expr: perController(RESYNC) },
+    { name: "Recommended", expr: perController(RECOMMENDED) },
+    { name: "Objects", expr: perController(ofResyncs("objects")) },
+    { name: "Workers", expr: perController(WORKERS) },
+    { name: "Busy", expr: `round(${BUSY}, 0.01)` },
+    { name: "Queued", expr: QUEUED },
+  ],
+  columns: [
+    { heading: "Program", label: "job", width: 120, grows: true },
+    {
+      heading: "Controller",
+      label: "controller",
+      width: 270,
+      links: [
+        {
+          title: "Show only this controller",
+          dashboard: "sync-period",
+          variables: { job: "job", controller: "controller" },
+        },
+        {
+          title: "Show its lag and errors",
+          dashboard: "controllers",
+          variables: { job: "job", controller: "controller" },
+        },
+      ],
+    },
+    verdictColumn,
+    { heading: "Period", width: 85, verdicts: { 0: { color: "text", text: "off" } } },
+    { heading: "Work per resync", width: 130 },
+    { heading: "Recommended", width: 122 },
+    { heading: "Objects", width: 70, unit: "short" },
+    { heading: "Workers", width: 75, unit: "short" },
+    { heading: "Busy", width: 68, unit: "locale" },
+    { heading: "Queued", width: 86, unit: "short" },
+  ],
+  sortBy: { Verdict: "descending", Queued: "descending", Busy: "descending" },
+};
 
 /** How long the queued objects take at the current rate of reconciles. */
-const DRAIN = `${queued(exceptSidecar)} / (${queueRate("workqueue_work_duration_seconds_count")} > 0)`;
+const DRAIN = `${QUEUED} / (${queueRate("workqueue_work_duration_seconds_count")} > 0)`;
 
 function controllerRate(counter: string, matcher: string): string {
   return rateOf(counter, `${CONTROLLER}, ${matcher}`, "job, controller", exceptSidecar);
@@ -138,7 +129,7 @@ export const syncPeriodDashboard: DashboardSpec = {
     "Does each resync end before the next one begins, what limits the workers, and what should --sync-period be?",
   variables: controllerVariables,
   firstScreen: [
-    { ...controllersTable(exceptSidecar, allVerdicts), height: 9, noValue: NO_QUEUES },
+    controllers,
     {
       type: "graph",
       title: "Share of its own period",
@@ -159,7 +150,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         "The five longest queues. One that never returns to 0 does not drain. Quiet controllers have an empty queue.",
       unit: "short",
       noValue: NO_QUEUES,
-      queries: linesOf(queued(exceptSidecar), 0),
+      queries: linesOf(QUEUED, 0),
     },
     {
       type: "graph",
@@ -168,7 +159,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         "Average number of workers that run a reconcile, for the five busiest controllers. One line has the highest of the quiet ones, which are at 0.1 or less. If all workers stay busy, objects wait in the queue. For kube-controller-manager, their number is a flag such as --concurrent-deployment-syncs.",
       unit: "short",
       noValue: NO_QUEUES,
-      queries: linesOf(busyWorkers(exceptSidecar), 0.1),
+      queries: linesOf(BUSY, 0.1),
     },
   ],
   rows: {
@@ -245,6 +236,5 @@ export const syncPeriodDashboard: DashboardSpec = {
         ],
       },
     ],
-    ...sidecarRow([controllersTable(onlySidecar, periodVerdicts)]),
   },
 };
