@@ -174,7 +174,7 @@ describe("stalewatch dashboards", () => {
     expect(out.replaceAll("\\", "")).toContain(
       '{site=~"$cluster", exported_namespace=~"$namespace", job="stalewatch", env=~"a|b"}',
     );
-    expect(out).not.toMatch(/object_namespace|[({]cluster\b/);
+    expect(out).not.toMatch(/object_namespace|[({]cluster\b(?!:queryparam)/);
   });
 
   it("rejects an unknown dashboard", async () => {

@@ -71,13 +71,13 @@ async function startControllers(
 async function read(prometheus: Prometheus, frozenAt: number, minute: number): Promise<Reading> {
   const ask = answersOf(prometheus, frozenAt + minute * MINUTE_MS);
   const panels = panelsOf(JSON.parse(installed("dashboards/stalewatch-controllers.json")) as Dashboard);
-  const shown = (title: string): ReturnType<typeof ask> => {
-    const expr = panels.find((panel) => panel.title === title)?.targets?.[0]?.expr;
-    if (expr === undefined) throw new Error(`the dashboard has no panel ${title}`);
-    return ask(expr, false);
+  const shown = async (title: string): ReturnType<typeof ask> => {
+    const targets = panels.find((panel) => panel.title === title)?.targets;
+    if (targets === undefined) throw new Error(`the dashboard has no panel ${title}`);
+    return (await Promise.all(targets.map(({ expr }) => ask(expr, false)))).flat();
   };
   const [count] = await shown("Stale caches");
-  const rows = await shown("Caches that are stale now");
+  const rows = (await shown("Problems")).filter(({ metric }) => metric["resource"] === "jobs");
   const lags = await shown("Lag");
   const alerts = await ask('ALERTS{alertstate="firing"}', false);
   return {

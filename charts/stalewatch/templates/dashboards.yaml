@@ -10,6 +10,6 @@ metadata:
 data:
   {{- range $name, $dashboard := include "stalewatch.mixin" (dict "root" . "name" "dashboards") | fromJson }}
   {{ $name }}: |
-    {{- toPrettyJson $dashboard | nindent 4 }}
+    {{- toJson $dashboard | nindent 4 }}
   {{- end }}
 {{- end }}

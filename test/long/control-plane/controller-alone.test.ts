@@ -103,22 +103,24 @@ describeReal("a controller without a sidecar", TOOLS, () => {
     return cluster.raw.post(`/apis/example.com/v1/namespaces/${namespace}/reports`, report);
   }
 
-  /** Waits until each panel in the first row has this text. Panels that say that they need the sidecar may be empty instead. */
+  /** Waits until each panel of the first screen has this text. Panels that say that they need the sidecar may be empty instead. */
   async function expectFirstRow(expected: Readonly<Record<string, unknown>>): Promise<void> {
     const { panels } = JSON.parse(installed("dashboards/stalewatch-controllers.json")) as Dashboard;
-    const end = panels.findIndex(({ type }, index) => type === "row" && index > 0);
     const read = async (): Promise<object> => {
       const shown: Record<string, string> = {};
-      for (const panel of panels.slice(1, end)) {
+      for (const panel of panels.filter(({ type }) => type !== "row")) {
         const text = (await computePanel(panel, answersOf(monitoring.prometheus))).map(lineOf).join("\n");
         if (text !== "" || !panel.description?.startsWith("Needs the sidecar.")) shown[panel.title] = text;
       }
       expect(shown).toEqual({
         "Targets down": "no sidecar",
-        "Silent clusters": "no sidecar",
+        "Stopped controllers": "0",
+        "Missing leaders": expect.stringMatching(/^(0|no Lease seen)$/),
+        Lag: expect.stringMatching(/reports at least: \d/),
+        "Cache versions": expect.stringMatching(/per minute: reports jobs: \d/),
         "Deepest queue": "0",
         "Skipped reconciles": expect.stringMatching(/^(?=.*reports report jobs: \d)(?=.*settings configmaps: \d)/s),
-        "Lateness of requeues per interval": expect.stringMatching(/settings settings \S+ p99: \d/),
+        "Requeues by interval": expect.stringMatching(/^settings \S+: \d/m),
         ...expected,
       });
       return shown;
@@ -141,7 +143,7 @@ describeReal("a controller without a sidecar", TOOLS, () => {
     await createReport("sales");
     const jobs = `/apis/batch/v1/namespaces/${namespace}/jobs`;
     await eventually("it has its Job", async () => (await cluster.raw.get(jobs)).items?.length === 1, WAIT);
-    await expectFirstRow({ "Stale caches": "0", "Caches that are stale now": "" });
+    await expectFirstRow({ "Stale caches": "0", Problems: "" });
     await pause(Math.max(0, quietSince + QUIET_MS - Date.now()));
     expect(monitoring.notifications.map(textOf)).toEqual([]);
   }, 400_000);
@@ -155,7 +157,7 @@ describeReal("a controller without a sidecar", TOOLS, () => {
     expect(textOf(first)).toMatch(/^reports has a stalled watch of jobs\nA write of the controller has not reached /);
     await expectFirstRow({
       "Stale caches": "1",
-      "Caches that are stale now": expect.stringMatching(/^reports \| batch \| jobs \| lagging \| Lag at least: \d.*$/),
+      Problems: expect.stringMatching(/^Cache (lagging|stalled) \| reports \| jobs \| .* \| For at least: \d/),
     });
     proxy.delayMs = 0;
     proxy.cut();

@@ -3,7 +3,8 @@ import { beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
 import { loadGrafana } from "../faults/alerts/grafana.ts";
 import { headOf, scrapeJobs, shortened, startMonitoring, textOf } from "../../real/alerts/monitoring.ts";
-import { firstRows, queriesOf, resultsOf } from "../faults/alerts/panels.ts";
+import { panelsOf } from "../../monitor/mixin/dashboard-panels.ts";
+import { dashboards, firstRows, resultsOf } from "../faults/alerts/panels.ts";
 import {
   type ClusterAccess,
   clusterTools,
@@ -129,10 +130,11 @@ describeReal(
         expect(await prometheus.query(classic)).toHaveLength(2);
         const finished = await prometheus.query("queue:workqueue_finished:total > 0");
         expect(finished.map(({ metric }) => metric["job"])).toEqual(["busy"]);
-        const quantiles = queriesOf(/./, true).filter((query) =>
-          /(queue_duration|reconcile_time)_seconds_bucket/.test(query),
-        );
-        expect(quantiles).toHaveLength(4);
+        const quantiles = dashboards
+          .flatMap(panelsOf)
+          .flatMap(({ targets = [] }) => targets.map(({ expr }) => expr))
+          .filter((query) => /^histogram_quantile.*(queue_duration|reconcile_time)_seconds/.test(query));
+        expect(quantiles).toHaveLength(3);
         for (const query of quantiles) expect(await resultsOf(prometheus, query), query).not.toEqual([]);
       },
     );

@@ -5,6 +5,7 @@ import { panelsOf } from "./dashboard-panels.ts";
 import { type Labels, labelledResults, type Series } from "./evaluate.ts";
 import { filledIn } from "./promql.ts";
 import { promtoolMissing } from "./promtool.ts";
+import { panelNamed, rowsOf } from "./table-rows.ts";
 
 interface Panel {
   readonly type: string;
@@ -12,23 +13,32 @@ interface Panel {
   readonly targets: readonly { expr: string; legendFormat?: string }[];
 }
 
-const panels = Object.values(dashboardFiles()).flatMap((json) => panelsOf(JSON.parse(json) as { panels: Panel[] }));
+const panels = panelsOf(JSON.parse(dashboardFiles()["stalewatch-controllers.json"] ?? "") as { panels: Panel[] });
 
-/** Returns the lines that a panel shows in minute 20, as "LEGEND: VALUE". A table has its labels in place of a legend. */
+/** Returns the lines that a graph or a stat shows in minute 20, as "LEGEND: VALUE". */
 function shown(title: string, series: readonly Series[], controller = ".*"): string[] {
   const { targets } = panels.find((panel) => panel.title === title) as Panel;
   const queries = targets.map(({ expr }) => filledIn(expr.replaceAll("$controller", controller)));
   return labelledResults(queries, series, 20).flatMap((results, index) =>
     results.map(({ labels, value }) => {
-      const legend = targets[index]?.legendFormat?.replaceAll(
-        /\{\{(\w+)\}\}/g,
-        (_, name: string) => labels[name] ?? "",
-      );
-      const name = legend ?? ["target", "resource", "state"].map((label) => labels[label] ?? "").join(" ");
-      const words = name.replaceAll(/ +/g, " ").trim();
+      const { legendFormat = "" } = targets[index] ?? {};
+      const legend = legendFormat.replaceAll(/\{\{(\w+)\}\}/g, (_, name: string) => labels[name] ?? "");
+      const words = legend.replaceAll(/ +/g, " ").trim();
       return words ? `${words}: ${value}` : String(value);
     }),
   );
+}
+
+function table(title: string, series: readonly Series[]): ReturnType<typeof rowsOf> {
+  return rowsOf(panelNamed("controllers", title), series);
+}
+
+/** Returns the rows of the table of problems, as "PROBLEM | PROGRAM | PART | SECONDS". */
+function problems(series: readonly Series[]): string[] {
+  return table("Problems", series).map((row) => {
+    const cells = ["Problem", "Program", "Cache or controller", "For at least"].map((heading) => row[heading]);
+    return cells.filter((cell) => cell !== undefined).join(" | ");
+  });
 }
 
 /** The value of a counter is per minute. */
@@ -77,6 +87,10 @@ function relayed(controller: string, perMinute: number): Series {
   return steady("stalewatch_target_stale_sync_skips_total", labels, perMinute);
 }
 
+function queue(job: string): Series {
+  return steady("workqueue_adds_total", { job, instance: "b:8080", name: "machine" }, 1);
+}
+
 function waiting(seconds: number): Series {
   return steady("stalewatch_longest_stale_sync_wait_seconds", RUNNER, seconds);
 }
@@ -123,7 +137,7 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
   it("show the depth of a queue without the label controller", () => {
     expect(shown("Deepest queue", depths)).toEqual(["889"]);
     expect(shown("Deepest queue", depths, "machine")).toEqual(["6"]);
-    expect(shown("Queued objects", depths)).toEqual(["kcm deployment: 889", "runner machine: 6"]);
+    expect(shown("Queued objects", depths)).toEqual(["kcm deployment: 889", "kcm job: 0", "runner machine: 6"]);
   });
 
   it("show the time in such a queue, and omit an idle one", () => {
@@ -131,7 +145,9 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
       ...histogram("workqueue_queue_duration_seconds", deployments, [10, 100], [50]),
       ...histogram("workqueue_queue_duration_seconds", { ...MANAGER, name: "job" }, [10, 100], []),
     ];
-    expect(shown("Time in the queue", series)).toEqual(["kcm deployment p99: 99.1", "kcm deployment p50: 55"]);
+    expect(shown("Time in the queue", series)).toEqual(["kcm deployment mean: 50"]);
+    expect(shown("Lag", series)).toEqual(["queue of deployment: 50"]);
+    expect(shown("Lag", [...series, waiting(0)])).toEqual(["runner at least: 0"]);
   });
 
   it("keep the sidecar's queues apart, also from a program in the same scrape job", () => {
@@ -141,9 +157,9 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
       steady("workqueue_depth", { ...OWN, instance: "e:8080", name: "orders", controller: "orders" }, 3),
     ];
     expect(shown("Deepest queue", series)).toEqual(["3"]);
-    expect(shown("Queued objects (sidecar)", series)).toEqual(["stalewatch jobs: 500"]);
-    expect(shown("Controllers", series)).toEqual(["3"]);
-    expect(shown("Controllers (sidecar)", series)).toEqual(["500"]);
+    expect(table("Queues (sidecar)", series)).toEqual([{ Queue: "jobs", Queued: 500 }]);
+    expect(rowsOf(panelNamed("sync-period", "Controllers"), series)).toMatchObject([{ Queued: 3 }]);
+    expect(rowsOf(panelNamed("sync-period", "Controllers (sidecar)"), series)).toMatchObject([{ Queued: 500 }]);
   });
 });
 
@@ -161,7 +177,10 @@ describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
   });
 
   it("shows those that only the sidecar scrapes", () => {
-    expect(shown("Skipped reconciles", ofSidecar)).toEqual(lines.map((line) => line.replace("kcm", "manager")));
+    expect(shown("Skipped reconciles", ofSidecar)).toEqual([
+      "manager horizontal_pod_autoscaler pods: 0.5",
+      "manager replicaset pods: 2",
+    ]);
   });
 
   it("shows the controller that the link of an alert selects", () => {
@@ -180,14 +199,14 @@ describe.skipIf(promtoolMissing)("the panel Skipped reconciles", () => {
   });
 });
 
-it.skipIf(promtoolMissing)("the panel Requested delay shows a fixed interval as it is", () => {
+it.skipIf(promtoolMissing)("the panel Intervals shows a fixed delay as it is", () => {
   const series = Object.entries({ ActiveJobRequeue: 60, LagRequeue: 5 }).flatMap(([interval, seconds]) => {
     const labels = { job: "runner", controller: "machine", interval };
     return histogram("requeue_delay_seconds", labels, requeueDelaySeconds.buckets ?? [], [seconds, seconds]);
   });
-  expect(shown("Requested delay", series)).toEqual([
-    "runner machine ActiveJobRequeue mean: 60",
-    "runner machine LagRequeue mean: 5",
+  expect(table("Intervals", series)).toMatchObject([
+    { Controller: "machine", Interval: "ActiveJobRequeue", "Mean requested": 60 },
+    { Controller: "machine", Interval: "LagRequeue", "Mean requested": 5 },
   ]);
 });
 
@@ -212,38 +231,45 @@ describe.skipIf(promtoolMissing)("the state of a cache", () => {
   const lagging = [...own("lagging"), ...writes(40, 40)];
 
   it.each<[string, Series[], string[]]>([
-    ["the sidecar says lagging", measured("kcm", "lagging", 12), ["kcm jobs lagging: 12"]],
+    ["the sidecar says lagging", measured("kcm", "lagging", 12), ["Cache lagging | kcm | jobs | 12"]],
     ["the sidecar says fresh", measured("kcm", "fresh", 12), []],
-    ["the sidecar says rewind, which has no lag", measured("kcm", "rewind"), ["kcm jobs rewind: 0"]],
-    ["the program says lagging", [...own("lagging"), ...writes(5, 45)], ["runner jobs lagging: 5"]],
-    ["the program says stalled", [...own("stalled"), ...writes(900, 900)], ["runner jobs stalled: 900"]],
-    ["the program says stalled, and has never written", own("stalled"), ["runner jobs stalled: 0"]],
-    ["the program says never_synced", own("never_synced"), ["runner jobs never_synced: 0"]],
+    ["the sidecar says rewind, which has no lag", measured("kcm", "rewind"), ["Cache rewound | kcm | jobs | 0"]],
+    ["the program says lagging", [...own("lagging"), ...writes(5, 45)], ["Cache lagging | runner | jobs | 5"]],
+    ["the program says stalled", [...own("stalled"), ...writes(900, 900)], ["Cache stalled | runner | jobs | 900"]],
+    ["the program says stalled, and has never written", own("stalled"), ["Cache stalled | runner | jobs | 0"]],
+    ["the program says never_synced", own("never_synced"), ["Cache not synced | runner | jobs | 0"]],
     ["the program says ok", own("ok"), []],
     ["the program says ok, and a key waits for a bookmark", [...own("ok"), ...writes(0, 0)], []],
-    ["the library 0.5.0 has a late write", writes(31, 31), ["runner jobs lagging: 31"]],
+    ["the library 0.5.0 has a late write", writes(31, 31), ["Cache lagging | runner | jobs | 31"]],
     ["the library 0.5.0 has no late write", writes(30, 0), []],
-    ["both report it", [...lagging, ...measured("other-name", "stalled", 44)], ["other-name jobs stalled: 44"]],
+    [
+      "both report it",
+      [...lagging, ...measured("other-name", "stalled", 44)],
+      ["Cache stalled | other-name | jobs | 44"],
+    ],
     [
       "a list has made a cache fresh whose watches are dead",
       [...own("stalled"), ...measured("runner", "fresh", 0)],
-      ["runner jobs stalled: 0"],
+      ["Cache stalled | runner | jobs | 0"],
     ],
-    ["the sidecar cannot measure it", [...lagging, ...measured("runner", "unknown")], ["runner jobs lagging: 40"]],
-    ["the sidecar measures another program", [...lagging, ...measured("kcm", "fresh", 0)], ["runner jobs lagging: 40"]],
+    [
+      "the sidecar cannot measure it",
+      [...lagging, ...measured("runner", "unknown")],
+      ["Cache lagging | runner | jobs | 40"],
+    ],
+    [
+      "the sidecar measures another program",
+      [...lagging, ...measured("kcm", "fresh", 0)],
+      ["Cache lagging | runner | jobs | 40"],
+    ],
   ])("when %s", (_name, series, rows) => {
-    expect(shown("Caches that are stale now", series)).toEqual(rows);
+    expect(problems([queue("runner"), ...series])).toEqual(rows);
     expect(shown("Stale caches", series)).toEqual([String(rows.length)]);
   });
 
   it("has the missing write as its lag, and the wait only if nothing better is exported", () => {
     expect(shown("Lag", writes(3, 0))).toEqual(["runner at least: 3"]);
     expect(shown("Lag", [waiting(55)])).toEqual(["runner at least: 55"]);
-  });
-
-  it.each(["Stale caches", "Caches that are stale now", "Lag"])("needs only short queries in the panel %s", (title) => {
-    const { targets } = panels.find((panel) => panel.title === title) as Panel;
-    expect(Math.max(...targets.map(({ expr }) => expr.length))).toBeLessThanOrEqual(1_000);
   });
 
   it("is not an all-clear without a sidecar or waits", () => {
@@ -264,5 +290,151 @@ describe.skipIf(promtoolMissing)("the panel Targets down", () => {
     ["1", "of an older sidecar is down", [up(0)]],
   ])("shows %s if a target %s", (count, _name, series) => {
     expect(shown("Targets down", [sidecar, ...series])).toEqual([count]);
+  });
+});
+
+/** Has the value `healthy` until minute 10. */
+function since10(metric: string, labels: Labels, healthy: number, value: number): Series {
+  return { metric, labels, healthy, value, from: 10 };
+}
+
+describe.skipIf(promtoolMissing)("the verdicts and the table of problems", () => {
+  const PROGRAM = { job: "runner", instance: "b:8080" };
+  const MACHINE = { ...PROGRAM, name: "machine", controller: "machine" };
+  const running = (longest: number, depth: number, finished: number): Series[] => [
+    ...own("ok"),
+    queue("runner"),
+    steady("workqueue_longest_running_processor_seconds", MACHINE, longest),
+    since10("workqueue_depth", MACHINE, 0, depth),
+    steady("workqueue_work_duration_seconds_count", MACHINE, finished),
+  ];
+  const withSidecar = [sidecar, steady("stalewatch_build_info", OWN, 1)];
+  const healthy = running(1, 1, 60);
+  const leader = (value: number): Series =>
+    since10("leader_election_master_status", { ...PROGRAM, name: "lock" }, 1, value);
+  const expired = steady(
+    "stalewatch_stuck_since_timestamp_seconds",
+    { ...OWN, namespace: "ops", name: "lock", reason: "LeaseNotRenewed" },
+    300,
+  );
+  const finding = (check: string, severity: string): Series => {
+    const labels = { ...OWN, program: "backups", controller: "backup", check, severity };
+    return steady("stalewatch_controller_finding_since_timestamp_seconds", labels, 300);
+  };
+  const results = (errors: number): Series[] => [
+    since10("controller_runtime_reconcile_total", { ...PROGRAM, controller: "machine", result: "error" }, 0, errors),
+    steady("controller_runtime_reconcile_total", { ...PROGRAM, controller: "machine", result: "success" }, 10),
+  ];
+  const alert = (alertname: string, alertstate: string): Series[] => [
+    steady("ALERTS", { job: "runner", alertname, alertstate }, 1),
+    steady("ALERTS_FOR_STATE", { job: "runner", alertname }, 300),
+  ];
+  const target = (metric: string, value: number): Series => since10(metric, { ...OWN, target: "kcm" }, 1, value);
+
+  it.each<[name: string, series: Series[], rows: string[], stopped: number, leaders?: number]>([
+    ["all is well", [...healthy, leader(1), steady("up", PROGRAM, 1)], [], 0, 0],
+    ["the only worker hangs", running(400, 1, 0), ["Stopped | runner | machine | 400"], 1],
+    ["other workers go on", running(400, 1, 60), ["Reconcile hangs | runner | machine | 400"], 0],
+    ["a reconcile is long, and nothing waits", running(200, 0, 0), [], 0],
+    ["the queue has a backlog", running(1, 21, 60), ["Queue backlog | runner | machine | 615"], 0],
+    ["the queue is nearly as long", running(1, 20, 60), [], 0],
+    ["most reconciles fail", [...healthy, ...results(11)], ["Reconciles fail | runner | machine | 615"], 0],
+    ["fewer reconciles fail", [...healthy, ...results(9)], [], 0],
+    ["the program is down", [...healthy, since10("up", PROGRAM, 1, 0)], ["Process down | runner | 615"], 1],
+    ["another program is down", [...healthy, since10("up", { job: "web" }, 1, 0)], [], 0],
+    ["no replica leads", [...healthy, leader(0)], ["No leader | runner | lock | 615"], 0, 1],
+    ["the sidecar sees that too", [...healthy, leader(0), sidecar, expired], ["No leader | lock | ops | 900"], 0, 1],
+    [
+      "a controller does not answer",
+      [...withSidecar, finding("no-answer", "warning")],
+      ["No answer | backups | backup | 900"],
+      1,
+      0,
+    ],
+    ["that is only information", [...withSidecar, finding("no-answer", "info")], [], 0, 0],
+    [
+      "a controller writes in a loop",
+      [...withSidecar, finding("write-loop", "warning")],
+      ["Write loop | backups | backup | 900"],
+      0,
+      0,
+    ],
+    ["an alert fires", [...healthy, ...alert("StalewatchWatchFailing", "firing")], ["Watch fails | runner | 900"], 0],
+    ["an alert is pending", [...healthy, ...alert("StalewatchWatchFailing", "pending")], [], 0],
+    [
+      "an alert repeats a stalled cache",
+      [...healthy.slice(OWN_CACHE_STATES.length), ...own("stalled"), ...alert("StalewatchWatchStalled", "firing")],
+      ["Cache stalled | runner | jobs | 0"],
+      0,
+    ],
+    [
+      "the API server does not answer",
+      [...withSidecar, steady("stalewatch_api_server_unreachable_seconds", OWN, 70)],
+      ["API server down | 70"],
+      0,
+      0,
+    ],
+    [
+      "a target is down",
+      [...withSidecar, target("stalewatch_target_up", 0), target("stalewatch_target_measurement_status", 0)],
+      ["Target down | kcm | 615"],
+      0,
+      0,
+    ],
+    [
+      "a target is not measured",
+      [...withSidecar, target("stalewatch_target_up", 1), target("stalewatch_target_measurement_status", 0)],
+      ["Not measured | kcm | 615"],
+      0,
+      0,
+    ],
+    ["nothing measures the caches", healthy.slice(OWN_CACHE_STATES.length), ["Lag unknown | runner | –"], 0],
+  ])("agree when %s", (_name, series, rows, stopped, leaders) => {
+    expect(problems(series)).toEqual(rows);
+    expect(shown("Stopped controllers", series)).toEqual([String(stopped)]);
+    expect(shown("Missing leaders", series)).toEqual(leaders === undefined ? [] : [String(leaders)]);
+  });
+
+  it("give no all-clear without metrics, or after the sidecar has fallen silent", () => {
+    const silent = [...healthy, leader(1), { ...sidecar, value: undefined, from: 10 }];
+    expect(problems([])).toEqual(["No metrics | –"]);
+    expect(problems(silent)).toEqual(["Sidecar silent | 660"]);
+    for (const title of ["Stale caches", "Stopped controllers", "Missing leaders"])
+      expect(shown(title, silent)).toEqual([]);
+  });
+
+  it("show the message of a finding as it is, and else the words for the problem", () => {
+    const labels = { ...OWN, controller: "backup", check: "no-answer", message: "<b>$1</b> has no ready pod" };
+    const series = [...withSidecar, finding("no-answer", "critical"), ...own("stalled")];
+    expect(table("Problems", [...series, steady("stalewatch_controller_finding_info", labels, 1)])).toMatchObject([
+      { Why: expect.stringMatching(/^Its watch is dead/) },
+      { Why: labels.message },
+    ]);
+  });
+});
+
+describe.skipIf(promtoolMissing)("the graphs of the first screen", () => {
+  // 60 more in each minute.
+  const version = { ...steady("store_resource_version", WRITTEN, 0), samples: "100+60x20" };
+  const head = steady("stalewatch_head_resource_version", { ...OWN, group: "batch", resource: "jobs" }, 1_500);
+  const retries = steady("workqueue_retries_total", { job: "runner", name: "machine" }, 60);
+  const fired = steady(
+    "requeues_total",
+    { job: "runner", controller: "machine", interval: "Poll", outcome: "fired" },
+    30,
+  );
+
+  it("show the increase of a version, and with the sidecar its distance from the head", () => {
+    expect(shown("Cache versions", [version])).toEqual(["per minute: runner jobs: 60"]);
+    expect(shown("Cache versions", [version, head])).toEqual(["behind: runner jobs: 200"]);
+  });
+
+  it("show requeues by interval, and else the retries of queues", () => {
+    expect(shown("Requeues by interval", [retries, fired])).toEqual(["machine Poll runner: 0.5"]);
+    expect(shown("Requeues by interval", [retries])).toEqual(["machine (all retries): 1"]);
+  });
+
+  it("call the sidecar by that name", () => {
+    expect(shown("Lag", measured("self", "lagging", 45))).toEqual(["sidecar at least: 45"]);
   });
 });

@@ -7,8 +7,8 @@ import { PORTABLE, shippedQueries } from "./shipped-queries.ts";
 /** Functions and aggregations from before Prometheus 2.27. Before you add one, check that the engines in docs/alerts.md have it. */
 const SHARED = new Set(
   `abs absent absent_over_time avg avg_over_time bottomk ceil changes clamp_max clamp_min count count_over_time deriv floor group
-  histogram_quantile increase label_join label_replace last_over_time max max_over_time min min_over_time rate resets round scalar sum
-  sum_over_time time timestamp topk vector`.split(/\s+/),
+  histogram_quantile increase label_join label_replace last_over_time max max_over_time min min_over_time rate resets round scalar
+  sort_desc sum sum_over_time time timestamp topk vector`.split(/\s+/),
 );
 
 /** Returns what another engine may reject. */

@@ -42,7 +42,8 @@ export function parseQuery(query: string): ParsedQuery {
 export function unknownIn(query: string, families: ReadonlyMap<string, MetricDefinition["labels"]>): string[] {
   const { errors, selectors, grouping } = parseQuery(query);
   const unknown = [...errors];
-  const known = new Set(TARGET_LABELS);
+  const added = Array.from(query.matchAll(/, "(\w+)", "[^"]*", "\w*", "[^"]*"\)/g), ([, label]) => label);
+  const known = new Set([...TARGET_LABELS, ...added]);
   for (const { metric, matchers } of selectors) {
     const labels = families.get(metric);
     if (!labels) unknown.push(`metric ${metric}`);
@@ -85,7 +86,8 @@ export const foreignFamilies: readonly (readonly [string, MetricDefinition["labe
   ...["daemonset", "horizontal_pod_autoscaler", "job", "replicaset", "statefulset"].map((name) => {
     return [`${name}_controller_stale_sync_skips_total`, SERVED] as const;
   }),
-  // Only go/stalewatch exports these two.
+  // Only go/stalewatch exports these three.
+  ["stalewatch_stale_sync_timeouts_total", { ...SERVED, controller: "open", write: ["missing", "in_doubt"] }],
   ["stalewatch_sync_period_estimated_objects", { controller: "open" }],
   ["stalewatch_sync_period_estimated_reconcile_seconds", { controller: "open" }],
   ["capi_reconcile_stale_cache_skips_total", { controller: "open", cached_kind: "open" }],

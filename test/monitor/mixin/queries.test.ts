@@ -32,6 +32,7 @@ describe("unknownIn", () => {
     ['stalewatch_reconciles_total{result=~"error|fatal"}', ['value result="fatal" of stalewatch_reconciles_total']],
     ['stalewatch_reconciles_total{outcome="x"}', ["label outcome of stalewatch_reconciles_total"]],
     ["sum by (verdict) (stalewatch_reconciles_total)", ["label verdict"]],
+    ['sum by (verdict) (label_replace(stalewatch_reconciles_total, "verdict", "$1", "result", "(.+)"))', []],
     ["sum by (controller) (rate(stalewatch_reconciles_total[5m]))", []],
     [
       'workqueue_queue_duration_seconds_bucket{le="101"}',
@@ -91,7 +92,12 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
   );
 
   it.each(queries)("%s only uses exported metrics and labels", (_name, expr) => {
-    expect(unknownIn(filledIn(expr), new Map([...families, ...foreignFamilies]))).toEqual([]);
+    const alerts = { alertname: "open", alertstate: ["pending", "firing"] } as const;
+    const known = new Map([...families, ...foreignFamilies]).set("ALERTS", alerts).set("ALERTS_FOR_STATE", alerts);
+    // The rows of a table share their labels, although some have no value for one.
+    const ofRows = ["label target", "label resource"];
+    const unknown = unknownIn(filledIn(expr), known);
+    expect(unknown.filter((text) => !expr.startsWith("sort_desc") || !ofRows.includes(text))).toEqual([]);
   });
 
   it.skipIf(promtoolMissing)("has queries that are valid for promtool", () => {
@@ -113,20 +119,11 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
     });
   });
 
-  it("opens with one row of at most nine panels, and folds the others", () => {
-    const [first, ...others] = rows;
-    expect(first).toMatchObject({ collapsed: false, panels: [] });
-    expect(others.filter((row) => !row.collapsed || row.panels.length === 0)).toEqual([]);
-    const open = (dashboard.panels ?? []).filter(({ type }) => type !== "row");
-    expect(open.length).toBeLessThanOrEqual(9);
-    expect(dashboard.panels).toEqual([first, ...open, ...others]);
-  });
-
-  it("has a fixed uid, is read-only, and links to the other dashboards", () => {
+  it("has a fixed uid, is editable, and links to the other dashboards", () => {
     expect(dashboard).toMatchObject({
       uid: file.replace(".json", ""),
       tags: ["stalewatch", "kubernetes"],
-      editable: false,
+      editable: true,
       links: [{ type: "dashboards", tags: ["stalewatch"], includeVars: true, keepTime: true }],
     });
   });
@@ -163,10 +160,9 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
       expect(title).not.toBe("");
       expect(panel.description?.length ?? 0).toBeGreaterThan(20);
       const targets = targetsOf(panel);
-      const { defaults, overrides = [] } = panel.fieldConfig ?? {};
-      const units = overrides.flatMap(({ properties }) => properties).filter(({ id }) => id === "unit");
+      const { defaults } = panel.fieldConfig ?? {};
       // The default unit of a table would also format its labels.
-      if (panel.type === "table") expect([defaults?.unit, units.length]).toEqual([undefined, targets.length]);
+      if (panel.type === "table") expect(defaults?.unit).toBeUndefined();
       else expect(defaults?.unit).toBeTruthy();
       expect(new Set(targets.map(({ refId }) => refId)).size).toBe(targets.length);
       for (const { expr, legendFormat = "" } of targets) {

@@ -24,14 +24,15 @@ const failures: PanelSpec = {
   description:
     "After a failed watch or list, the cache is stale until a retry succeeds. Lost events are changes that a relist found and the watch had not delivered. After a timeout, a Go controller stops waiting for its write. A number is the status code of requests other than 404, and <error> means no response.",
   unit: "ops",
-  noValue: "Nothing has failed, or no program exports its requests",
+  ranksLegend: true,
+  noValue: "No request has failed, or no program counts them",
   queries: [
     { name: "watch", expr: rateOf("stalewatch_watch_restarts_total", `${PROCESS}, reason!~"ended|relist"`, CACHE) },
     { name: "list", expr: rateOf("stalewatch_list_failures_total", PROCESS, CACHE) },
     { name: "lost events", expr: rateOf("stalewatch_missed_watch_events_total", PROCESS, CACHE) },
     { name: "timeouts", expr: rateOf("stalewatch_stale_sync_timeouts_total", PROCESS, CACHE) },
-    { expr: rateOf("rest_client_requests_total", `${PROCESS}, code!~"[23]..|404"`, "job, code") },
-  ].map((query) => ({ ...query, expr: `${query.expr} > 0` })),
+    { expr: rateOf("rest_client_requests_total", `${PROCESS}, code!~"2..|3..|404"`, "job, code") },
+  ],
 };
 
 const REQUESTS = "rest_client_request_duration_seconds";
@@ -42,6 +43,7 @@ const latency: PanelSpec = {
   description:
     "Requests include waits for the client's rate limiter and retries, but no watches. If the event loop of Node.js is over 50 ms late, the process needs more CPU.",
   unit: "s",
+  ranksLegend: true,
   noValue: "No program exports the duration of its requests",
   queries: [
     quantileOf(0.99, REQUESTS, PROCESS, "job"),

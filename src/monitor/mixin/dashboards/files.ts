@@ -6,9 +6,14 @@ import { DATASOURCE, panelOf } from "./panel-json.ts";
 import { CLUSTER, type DashboardSpec, type DashboardVariable } from "./panels.ts";
 import { syncPeriodDashboard } from "./sync-period.ts";
 
-/** Indents only the outer levels, because `kubectl apply` keeps the ConfigMap with all dashboards in an annotation of at most 256 KiB. */
+/** Options that the builders write, although Grafana assumes them. */
+const DEFAULTS: Readonly<Record<string, unknown>> = { transparent: false, repeatDirection: "h", exemplar: false };
+
+/** Small, because `kubectl apply` keeps the ConfigMap with all dashboards in an annotation of at most 256 KiB. */
 function compactJson(dashboard: grafana.Dashboard): string {
-  return `${JSON.stringify(dashboard, undefined, 1).replaceAll(/\n {7,}|\n {6}(?=[\]}])/g, "")}\n`;
+  const indented = JSON.stringify(dashboard, (key, value: unknown) => (DEFAULTS[key] === value ? undefined : value), 1);
+  // Only the outer levels keep their lines. A string of JSON contains no line break.
+  return `${indented.replaceAll(/(?<=^ +"[^"]+":) /gm, "").replaceAll(/\n {5,}|\n {4}(?=[\]}])/g, "")}\n`;
 }
 
 /** Returns each dashboard by the name of its file, as classic JSON: Grafana accepts no newer schema from files and ConfigMaps. */

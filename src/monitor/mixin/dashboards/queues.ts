@@ -19,12 +19,7 @@ export const BACKLOG = 20;
 /** Selects work queues by their name: those of kube-controller-manager and old controller-runtime have no label `controller`. */
 export const QUEUE: string = `${PROCESS}, name=~"$controller"`;
 
-/** Selects a gauge of work queues. Those of client-go are so many that idle ones are left out. */
-function busyQueues(gauge: string): string {
-  return queueAsController(`${gauge}{${QUEUE}, controller!=""} or ${gauge}{${QUEUE}} > 0`);
-}
-
-const DEPTHS = exceptSidecar(busyQueues("workqueue_depth"));
+const DEPTHS = queueAsController(exceptSidecar(`workqueue_depth{${QUEUE}}`));
 const BY_PRIORITY = `label_replace(label_replace(${DEPTHS}, "priority", "changes", "priority", "0"), "priority", "resyncs", "priority", "-100")`;
 
 const WAIT = "workqueue_queue_duration_seconds";
@@ -43,7 +38,8 @@ export const queuePanels: readonly PanelSpec[] = [
       "Resyncs include the first list, and wait until no change is queued. A queue that never returns to 0 does not drain.",
     unit: "short",
     width: 12,
-    noValue: "No object has waited, or no program exports workqueue_depth",
+    ranksLegend: true,
+    noValue: "No program exports workqueue_depth",
     queries: [{ expr: `sum by (cluster, ${BY}, priority) (${BY_PRIORITY})` }],
   },
   {
@@ -53,6 +49,7 @@ export const queuePanels: readonly PanelSpec[] = [
       "Mean time that objects wait for a worker. Changes take effect this much later. With only native histograms, the median.",
     unit: "s",
     width: 12,
+    ranksLegend: true,
     noValue: "No object has left a queue, or no program exports its queues",
     queries: [
       { name: "mean", expr: MEAN_QUEUE_WAIT },
@@ -69,6 +66,7 @@ export const queuePanels: readonly PanelSpec[] = [
       "Errors are retried with backoff. Skipped reconciles count as requeue_after, and in Go as success or requeue.",
     unit: "ops",
     width: 12,
+    ranksLegend: true,
     noValue: "Needs controller-runtime or the library",
     queries: [{ expr: rateOf("controller_runtime_reconcile_total", CONTROLLER, `${BY}, result`, exceptSidecar) }],
   },
@@ -77,12 +75,13 @@ export const queuePanels: readonly PanelSpec[] = [
     title: "Duration of reconciles",
     description: "If the longest in progress grows steadily, it hangs. The dots link to traces of single reconciles.",
     width: 12,
+    ranksLegend: true,
     noValue: "No reconcile has run, or no program exports their duration",
     queries: [
       ...durations.queries,
       {
         name: "in progress",
-        expr: `max by (cluster, ${OF_QUEUE}) (${exceptSidecar(`workqueue_longest_running_processor_seconds{${QUEUE}}`)}) > 0`,
+        expr: `max by (cluster, ${OF_QUEUE}) (${exceptSidecar(`workqueue_longest_running_processor_seconds{${QUEUE}}`)})`,
       },
     ],
   },

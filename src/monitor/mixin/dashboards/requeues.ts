@@ -14,7 +14,7 @@ export const requeues: PanelSpec = {
   unit: "ops",
   noValue: "No program exports requeues_total, and no queue has had a retry",
   queries: [
-    { legend: "{{controller}} {{interval}}", expr: rateOf("requeues_total", CONTROLLER, BY, exceptSidecar) },
+    { legend: "{{controller}} {{interval}} {{job}}", expr: rateOf("requeues_total", CONTROLLER, BY, exceptSidecar) },
     {
       legend: "{{name}} (all retries)",
       expr: `${rateOf("workqueue_retries_total", QUEUE, "job, name", exceptSidecar)} unless on (cluster, job) requeues_total{${CLUSTER}}`,
@@ -26,6 +26,7 @@ export const latenessOfRequeues: PanelSpec = {
   title: "Lateness of requeues",
   description:
     "Time from when a requeue was due until its reconcile started. The dots link to traces of the reconciles that requested the requeues.",
+  ranksLegend: true,
   noValue: "No requeue has fired, or no program exports their lateness",
   ...durationGraph(LATENESS, CONTROLLER, BY, exceptSidecar),
 };

@@ -2,9 +2,6 @@ import { SKIPPING_CONTROLLERS } from "../../targets/index.ts";
 import { withLabel } from "../promql.ts";
 import { CLUSTER, CONTROLLER, exceptSidecar, type PanelQuery, type PanelSpec, PROCESS, rateOf } from "./panels.ts";
 
-/** The graph is too narrow for the name of the program. */
-const LEGEND = "{{controller}} {{resource}}";
-
 const OF_LIBRARY = "stale_sync_skips_total";
 const OF_CLUSTER_API = "capi_reconcile_stale_cache_skips_total";
 
@@ -12,7 +9,7 @@ const OF_CLUSTER_API = "capi_reconcile_stale_cache_skips_total";
 function ofKubernetes([queue, counter]: readonly [string, string]): PanelQuery {
   const notSelected = `workqueue_adds_total{${CLUSTER}, name="${queue}", name!~"$controller"}`;
   return {
-    legend: `${queue} {{resource}}`,
+    legend: `{{job}} ${queue} {{resource}}`,
     expr: `${rateOf(counter, PROCESS, "job, resource")} unless on (cluster, job) ${notSelected}`,
   };
 }
@@ -37,17 +34,14 @@ export const skippedReconciles: PanelSpec = {
   noValue: "Needs a program that exports stale_sync_skips_total",
   queries: [
     {
-      legend: LEGEND,
       expr: rateOf(OF_LIBRARY, CONTROLLER, "job, controller, resource", exceptSidecar),
       exemplars: true,
     },
     {
-      legend: "{{controller}} {{cached_kind}}",
       expr: rateOf(OF_CLUSTER_API, CONTROLLER, "job, controller, cached_kind"),
     },
     ...Object.entries(SKIPPING_CONTROLLERS).map(ofKubernetes),
     {
-      legend: LEGEND,
       expr: `max by (cluster, target, controller, resource) (${RELAYED}) unless on (cluster, controller) (${SCRAPED})`,
     },
   ],

@@ -1,12 +1,5 @@
 // Queries and graphs about stale caches. The state of a cache comes from the sidecar, or else from its own program.
-import {
-  BUDGET_SECONDS,
-  LATE_WRITE,
-  LONGEST_WAIT,
-  MISSING_WRITE,
-  OWN_STATE,
-  withoutLateWrites,
-} from "../own-staleness.ts";
+import { LATE_WRITE, LONGEST_WAIT, MISSING_WRITE, OWN_STATE, withoutLateWrites } from "../own-staleness.ts";
 import { withLabel } from "../promql.ts";
 import { CLUSTER, CONTROLLER, exceptSidecar, type PanelSpec, PROCESS, quantileOf } from "./panels.ts";
 import { MEAN_QUEUE_WAIT } from "./queues.ts";
@@ -35,12 +28,19 @@ export const STALE_CACHES: string = `group by (cluster, target, resource) (${STA
 /** The programs that would report a stale cache of their own. */
 export const CACHE_OBSERVERS: string = `${OWN_STATE}{${PROCESS}} or ${WAITS}`;
 
+/** The sidecar calls its own caches those of the target `self`. */
+function withSidecarNamed(caches: string): string {
+  return `label_replace(${caches}, "target", "sidecar", "target", "self")`;
+}
+
 /** Gives each stale cache its lag, or 0 if it has none, as after a restore of etcd (state `rewind`). */
 function withLag(stale: string, lags: string): string {
   return `(${stale}) * ignoring (state) group_left () (${lags}) or 0 * (${stale})`;
 }
 
-export const LAG_IN_SIDECAR: string = withLag(STALE, `${LOWER_BOUND} or stalewatch_cache_unsynced_seconds{${CLUSTER}}`);
+export const LAG_IN_SIDECAR: string = withSidecarNamed(
+  withLag(STALE, `${LOWER_BOUND} or stalewatch_cache_unsynced_seconds{${CLUSTER}}`),
+);
 
 export const LAG_IN_PROGRAMS: string = unlessInSidecar(
   `${withLag(OWN_STALE, MISSING)} or ${withLabel("state", "lagging", `${LATE} unless ignoring (state) ${OWN_STALE}`)}`,
@@ -49,17 +49,14 @@ export const LAG_IN_PROGRAMS: string = unlessInSidecar(
 export const lag: PanelSpec = {
   type: "graph",
   title: "Lag",
-  description: `The lag of each program's worst cache. If it grows steadily, a watch is dead. The upper bound shows if only it exceeds ${BUDGET_SECONDS} s. Without the sidecar, the lag is the time for which a cache has lacked a write of its own program. If nothing measures caches, it shows only the mean wait in each queue.`,
+  description:
+    "A lower bound of the lag of each program's worst cache. If it grows steadily, a watch is dead. Without the sidecar, the lag is the time for which a cache has lacked a write of its own program. If nothing measures caches, it shows only the mean wait in each queue.",
   unit: "s",
   noValue: "Needs the sidecar, or a write of a controller with Stalewatch",
   queries: [
     {
       name: "at least",
-      expr: `max by (cluster, target) (${LOWER_BOUND} or label_replace(${MISSING} or ${withoutLateWrites(WAITS, PROCESS)}, "target", "$1", "job", "(.*)"))`,
-    },
-    {
-      name: "at most",
-      expr: `max by (cluster, target) (${UPPER_BOUND}) > ${BUDGET_SECONDS} unless on (cluster, target) ${LOWER_BOUND} > ${BUDGET_SECONDS}`,
+      expr: `max by (cluster, target) (${withSidecarNamed(LOWER_BOUND)} or label_replace(${MISSING} or ${withoutLateWrites(WAITS, PROCESS)}, "target", "$1", "job", "(.*)"))`,
     },
     {
       legend: "queue of {{name}}",
@@ -87,11 +84,11 @@ export const cacheVersions: PanelSpec = {
   noValue: "Needs a program that exports store_resource_version",
   queries: [
     {
-      legend: "{{job}} {{resource}} behind",
+      legend: "behind: {{job}} {{resource}}",
       expr: `clamp_min(-min by (${CACHE}) (${exceptSidecar(VERSIONS)}) + on (${TYPE}) group_left () max by (${TYPE}) (${HEAD}), 0)`,
     },
     {
-      legend: "{{job}} {{resource}} per minute",
+      legend: "per minute: {{job}} {{resource}}",
       expr: `60 * max by (${CACHE}) (${exceptSidecar(`(${growthOf("store_resource_version")} or ${growthOf("informer_store_resource_version")})`)}) unless on (${TYPE}) last_over_time(${HEAD}[15m])`,
     },
   ],
@@ -122,14 +119,16 @@ export const waitForCache: PanelSpec = {
   type: "graph",
   title: "Wait for a stale cache",
   description:
-    "Time from the first skipped reconcile of an object until the cache contains the controller's writes. With controller-runtime's read-your-writes, reads wait instead: slow reads are those that took over 10 s.",
+    "Time from the first skipped reconcile of an object until the cache contains the controller's writes. With controller-runtime's read-your-writes, reads wait instead: slow reads are those that took over 10 s. The sidecar adds an upper bound of the lag of each program.",
   unit: "s",
+  ranksLegend: true,
   noValue: "No wait has ended, or no controller exports its waits",
   queries: [
     {
       ...quantileOf(0.99, "stale_sync_wait_seconds", CONTROLLER, "job, controller, resource"),
       exemplars: true,
     },
+    { name: "lag at most", expr: `max by (cluster, target) (${withSidecarNamed(UPPER_BOUND)})` },
     { name: "slow reads", expr: `clamp_min(${MEAN_OF_SLOW_READS}, 10)` },
     { name: "slowest of the reads", expr: `histogram_quantile(1, ${increaseOf("")}) > 10` },
     { name: "mean of all reads", expr: `${increaseOf("_sum")} / ${increaseOf("_count", CLUSTER)}` },

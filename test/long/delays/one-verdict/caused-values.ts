@@ -47,32 +47,29 @@ const DELAY = "the watch is 45 s late";
 const FREEZE = "the watch has delivered nothing that is younger than three minutes";
 const NOTHING = "nothing is wrong yet";
 
-const SILENT_CLUSTERS = [stat("no twin", 0, "the sidecar runs"), stat("no sidecar", 1, "the sidecar has stopped")];
 const NO_METRONOME = "the sidecar has little to do, unlike the metronome";
-const SIDECAR_QUEUES = [value("quiet", /^/, [0, 1], NO_METRONOME)];
 const QUEUED_OBJECTS = [value("quiet", /^metronome beat/, [5, 7], QUEUED)];
+const FINDINGS = [
+  value("quiet", /^Critical Stuck kube-system Lease kube-scheduler .*For$/, [135, 170], "it has expired after 15 s"),
+  value("healthy", /^Warning Failed shop Job migrate .*For$/, [125, 155], "it has failed at the start of the phase"),
+];
 
 /** By the title of a dashboard, and that of its panel. */
 export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, readonly CausedValue[]>>>> = {
   "Jobs and CronJobs": {
-    Critical: [stat("healthy", 0, NOTHING), stat("quiet", 1, "nobody renews the scheduler's Lease")],
     Stuck: [stat("quiet", 3, "the Lease, the CronJob backup and its Job are stuck")],
     Failed: [stat("quiet", 1, "the Job migrate has failed")],
-    "CronJobs with missed runs": [stat("quiet", 1, "the first run of backup blocks the others")],
-    "Silent clusters": SILENT_CLUSTERS,
-    "Stuck, by owner": [
-      value("quiet", /^kube-system Lease kube-scheduler critical stale-lock/, [135, 170], "it has expired after 15 s"),
-    ],
-    "Failed, by owner": [
-      value("healthy", /^shop Job migrate warning job-failed/, [125, 155], "it has failed at the start of the phase"),
-    ],
-    CronJobs: [
-      value("healthy", /^shop invoice Last duration$/, [12, 18], "its pod runs for 12 s"),
-      value("healthy", /^shop backup Missed runs$/, [1, 2], "its first run has not ended"),
-    ],
-    "Duration of successful runs": [value("healthy", /^shop invoice$/, [12, 18], "its pod runs for 12 s")],
+    "Late CronJobs": [stat("quiet", 1, "the first run of backup blocks the others")],
+    "Unfinished Jobs": [value("quiet", undefined, [1, Infinity], "the Job of backup cannot pull its image")],
+    "Succeeded in 1 hour": [value("quiet", undefined, [1, Infinity], "runs of invoice have succeeded")],
+    "Silent clusters": [stat("no twin", 0, "the sidecar runs"), stat("no sidecar", 1, "the sidecar has stopped")],
+    "Stuck or failed": FINDINGS,
+    "All that is stuck or failed": FINDINGS,
+    CronJobs: [value("healthy", /^shop backup .*Missed$/, [1, 2], "its first run has not ended")],
+    "Jobs that run and finish": [value("quiet", /^failed/, [0, 0], "only migrate has failed, long before")],
+    "Duration of successful runs": [value("healthy", /^shop\/invoice$/, [12, 18], "its pod runs for 12 s")],
     "Delay of scheduled runs": [value("invoiced", /p50$/, [20, 30], LATE_INVOICES)],
-    "Stuck objects": [value("quiet", /^shop image-pull/, [1, 1], "the Job of backup cannot pull its image")],
+    "Stuck objects": [value("quiet", /^image-pull$/, [1, 1], "the Job of backup cannot pull its image")],
     "Delay of the Job controller": [value("late", /p50$/, [2, 5], JOB_CONTROLLER)],
   },
   Controllers: {
@@ -84,34 +81,36 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     ],
     "Missing leaders": [stat("healthy", 0, NOTHING), stat("quiet", 1, "nobody renews the scheduler's Lease")],
     "Targets down": [stat("quiet", 0, "all programs run"), stat("no twin", 1, "gold-reports has stopped")],
-    "Silent clusters": SILENT_CLUSTERS,
+    "Stopped controllers": [stat("healthy", 0, NOTHING)],
     "Deepest queue": [value("quiet", undefined, [5, 7], QUEUED)],
-    "Lateness of requeues": [value("quiet", undefined, [6, 10], QUEUE_TIME)],
     "Skipped reconciles": [
       value("late", /^machines machine jobs/, SKIPS_OF_MACHINES, "1 to 11 Machines wait for their Jobs"),
       value("late", /^kube-controller-manager job pods/, [0.02, 5], "the Job controller waits for its pods"),
       value(
         "late",
-        /^fleet fleet jobs/,
+        /^fleet jobs/,
         [0.02, 0.5],
         "each of 1 to 7 new Jobs is followed by a skip, and a resync adds some",
       ),
       value("quiet", /^machines machine jobs/, [0, 0], "nothing is written"),
-      value("quiet", /^fleet fleet jobs/, [0, 0], "nothing is written"),
+      value("quiet", /^fleet jobs/, [0, 0], "nothing is written"),
     ],
-    "Cache versions behind the head": [
-      value("frozen", /^reports .*jobs/, [20, 2_000], FREEZE),
-      value("quiet", /^reports .*jobs/, [0, 0], "no Job changes"),
+    "Cache versions": [
+      value("frozen", /^behind: reports jobs/, [20, 2_000], FREEZE),
+      value("quiet", /^behind: reports jobs/, [0, 0], "no Job changes"),
     ],
-    "Lateness of requeues per interval": [
+    "Requeues by interval": [value("quiet", /^beat Beat metronome$/, ONE_PER_SECOND, BEATS)],
+    "Lateness of requeues": [
+      value("quiet", /^metronome beat Beat p99$/, [6, 10], QUEUE_TIME),
       value("quiet", /^metronome beat Beat p50$/, [5, 10], QUEUE_TIME),
-      value("healthy", /^fleet fleet DriftCheck p50$/, [0, 0.5], "its worker is idle"),
+      value("healthy", /^fleet DriftCheck p50$/, [0, 0.5], "its worker is idle"),
     ],
     "Do the controllers answer?": [value("late", /^job .*Response time$/, [2, 5], JOB_CONTROLLER)],
-    "Lateness per interval": [value("invoiced", /^cronjob schedule p50$/, [20, 30], LATE_INVOICES)],
-    "Caches that are stale now": [
-      value("frozen", /^reports batch jobs /, [120, 230], FREEZE),
-      value("frozen", /^fleet batch jobs /, [120, 230], FREEZE),
+    Problems: [
+      value("frozen", /^Cache \w+ reports jobs /, [120, 230], FREEZE),
+      value("frozen", /^Cache \w+ fleet jobs /, [120, 230], FREEZE),
+      value("quiet", /^No leader kube-scheduler /, [135, 170], "its Lease has expired after 15 s"),
+      value("no sidecar", /^Sidecar silent /, [0, 300], "the sidecar has just stopped"),
     ],
     Lag: [
       value("late", /^reports at least$/, [15, LONGEST_LAG_SECONDS], DELAY),
@@ -121,46 +120,48 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
     "Wait for a stale cache": [
       value("reports waited", /^reports slow reads$/, [30, LONGEST_LAG_SECONDS], DELAY),
       value("machines waited", /^machines machine jobs p99$/, [30, 120], DELAY),
-      value("fleet waited", /^fleet fleet jobs p99$/, [30, 120], DELAY),
+      value("fleet waited", /^fleet jobs p99$/, [30, 120], DELAY),
     ],
-    "Increase of resourceVersion": [
-      value("healthy", /^machines jobs$/, [1, 20], "about 15 Jobs per minute cause about 15 writes each"),
+    "Failed watches and requests": [
+      value("cut", /^machines jobs watch$/, [0.01, 0.05], "one watch was cut"),
+      value("relisted", /^machines jobs lost events$/, [0.01, 2], "the gate relists the frozen cache"),
+      value("quiet", /^metronome 409$/, ONE_PER_SECOND, "each beat has one conflict"),
     ],
-    "Failed watches and lists": [value("cut", /^machines jobs watch$/, [0.01, 0.05], "one watch was cut")],
-    "Lost watch events": [value("relisted", /^machines jobs$/, [0.01, 2], "the gate relists the frozen cache")],
-    "Requeues by result": [
-      value("quiet", /^metronome beat Beat fired$/, ONE_PER_SECOND, BEATS),
+    "Latency of requests and the event loop": [
+      value("quiet", /^metronome mean$/, [0.25, 0.6], "each answer is 300 ms late"),
+      value("no twin", /^metronome event loop$/, [0.9, 3.5], "it is halted for 3 s, and sampled every 2 s"),
+    ],
+    Intervals: [
+      value("invoiced", /^cronjob schedule Runs are late by$/, [20, 30], LATE_INVOICES),
+      value("quiet", /^metronome beat Beat Fired$/, ONE_PER_SECOND, BEATS),
       value(
         "healthy",
-        /^fleet fleet DriftCheck fired$/,
+        /^fleet fleet DriftCheck Fired$/,
         [0.08, 0.19],
         "each of four Machines drifts once or twice in 45 s",
       ),
-    ],
-    "Requested delay": [
-      value("quiet", /^metronome beat Beat mean$/, [4.99, 5.01], "the interval is 5 s"),
-      value("healthy", /^machines machine ActiveJobRequeue mean$/, [59.9, 60.1], "the interval is 60 s"),
-      value("healthy", /^fleet fleet ActiveJobRequeue mean$/, [59.9, 60.1], "the interval is 60 s"),
+      value("quiet", /^metronome beat Beat Mean requested$/, [4.99, 5.01], "the interval is 5 s"),
+      value("healthy", /^machines machine ActiveJobRequeue Mean requested$/, [59.9, 60.1], "the interval is 60 s"),
+      value("healthy", /^fleet fleet ActiveJobRequeue Mean requested$/, [59.9, 60.1], "the interval is 60 s"),
     ],
     "Queued objects": QUEUED_OBJECTS,
-    "Time in the queue": [value("quiet", /^metronome beat p50$/, [1, 10], QUEUE_TIME)],
-    "Longest reconcile in progress": [value("frozen", /^reports reports$/, [115, 230], "its read waits for the cache")],
+    "Time in the queue": [value("quiet", /^metronome beat mean$/, [1, 10], QUEUE_TIME)],
     "Reconciles by result": [value("quiet", /^metronome beat requeue_after$/, ONE_PER_SECOND, BEATS)],
-    "Duration of reconciles": [value("quiet", /^metronome beat p50$/, [0.9, 1.25], "a beat takes a second")],
-    Requests: [value("quiet", /^metronome 409$/, ONE_PER_SECOND, "each beat has one conflict")],
-    "Request latency": [value("quiet", /^metronome p50$/, [0.25, 0.5], "each answer is 300 ms late")],
-    "Event loop delay": [value("no twin", /^metronome$/, [0.9, 3.5], "it is halted for 3 s, and sampled every 2 s")],
-    "Queued objects (sidecar)": SIDECAR_QUEUES,
-    "Time in the queue (sidecar)": [value("healthy", /p50$/, [0, 1], NO_METRONOME)],
-    "Longest reconcile in progress (sidecar)": [value("frozen", /^/, [0, 1], "the Go operator hangs, not the sidecar")],
-    "Reconciles by result (sidecar)": [
-      value("reconciled", /^stalewatch jobs success$/, [0.01, 2], "only a Job with a problem needs a reconcile"),
+    "Duration of reconciles": [
+      value("quiet", /^metronome beat p50$/, [0.9, 1.25], "a beat takes a second"),
+      value("frozen", /^reports in progress$/, [115, 230], "its read waits for the cache"),
     ],
-    "Duration of reconciles (sidecar)": [value("healthy", / (jobs|beat) p50$/, [0, 0.1], NO_METRONOME)],
+    "Queues (sidecar)": [
+      value("quiet", /^jobs Queued$/, [0, 1], NO_METRONOME),
+      value("reconciled", /^(jobs|beat) Mean wait$/, [0, 1], NO_METRONOME),
+      value("reconciled", /^(jobs|beat) Mean duration$/, [0, 0.1], NO_METRONOME),
+      value("frozen", /Longest in progress$/, [0, 1], "the Go operator hangs, not the sidecar"),
+      value("reconciled", /^jobs Reconciles$/, [0.01, 2], "only a Job with a problem needs a reconcile"),
+    ],
   },
   "Sync period": {
     Controllers: [
-      value("quiet", /^metronome beat Busy workers$/, [0.9, 1.05], "its only worker never rests"),
+      value("quiet", /^metronome beat Busy$/, [0.9, 1.05], "its only worker never rests"),
       value("quiet", /^metronome beat Objects$/, [12, 12], "there are twelve beats"),
       value("healthy", /^machines machine Period$/, [120, 120], "its period is two minutes"),
       value("healthy", /^fleet fleet Period$/, [120, 120], "its period is two minutes"),
@@ -169,20 +170,20 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("quiet", /^metronome in reconciles$/, [0.9, 1.05], "its only worker never rests"),
       value("quiet", /^metronome in API requests$/, [0.28, 0.58], "each beat waits for the server and 300 ms, once"),
     ],
+    // A line that is 0 is left out, so these match only one line each.
     "Failed requests": [
-      value("quiet", /^metronome 409$/, ONE_PER_SECOND, "each beat has one conflict"),
-      value("quiet", /^metronome 429$/, [0, 0], "nothing throttles it"),
+      value("quiet", /^metronome (409|429)$/, ONE_PER_SECOND, "each beat has one conflict, and no 429"),
     ],
     "Errors and retries": [
-      value("quiet", /^metronome beat retries$/, ONE_PER_SECOND, "each beat is requeued"),
-      value("quiet", /^metronome beat errors$/, [0, 0], "no beat fails"),
+      value("quiet", /^metronome beat (retries|errors)$/, ONE_PER_SECOND, "each beat is requeued, and none fails"),
     ],
     "Queued objects": QUEUED_OBJECTS,
-    "Active workers": [value("quiet", /^metronome beat$/, [0.9, 1.05], "its only worker never rests")],
-    "Time to drain the queue": [value("quiet", /^metronome beat$/, [5, 7.5], "six beats take a second each")],
+    "Busy workers": [value("quiet", /^metronome beat$/, [0.9, 1.05], "its only worker never rests")],
+    "Share of its own period": [
+      value("quiet", /^quiet controllers$/, [0, 0.1], "the Machines need little of two minutes"),
+    ],
     "Triggers of reconciles": [value("quiet", /^metronome beat enqueued$/, ONE_PER_SECOND, BEATS)],
     "Controllers (sidecar)": [value("quiet", /^stalewatch cronjobs Objects$/, [2, 2], "there are two CronJobs")],
-    "Queued objects (sidecar)": SIDECAR_QUEUES,
   },
 };
 

@@ -30,7 +30,7 @@ export interface Sample {
   readonly ownPages: Readonly<Record<string, string>>;
   readonly sidecarPage: string;
   readonly lag: readonly Cache[];
-  /** The rows of the table of stale caches. */
+  /** The rows of the table of problems. */
   readonly dashboard: readonly string[];
   readonly alerts: readonly Alert[];
 }
@@ -40,7 +40,7 @@ export async function takeSample({ running, sidecar, monitoring: { prometheus } 
   const ownPages: Record<string, string> = {};
   for (const [name, { page }] of Object.entries(running)) if (page) ownPages[name] = await textOfPage(page);
   const sidecarPage = await textOfPage(sidecar.urls.status);
-  const rows = await computePanel(staleCachesPanel(), answersOf(prometheus));
+  const rows = await computePanel(problemsPanel(), answersOf(prometheus));
   const { data } = (await (await fetch(`${prometheus.url}/api/v1/alerts`)).json()) as { data: { alerts: Alert[] } };
   const { stdout } = await stalewatch("lag", `--sidecar=${sidecar.urls.status}`, "--all", "--output=json");
   const { caches } = JSON.parse(stdout) as { caches: Cache[] };
@@ -53,9 +53,9 @@ async function textOfPage(url: string): Promise<string> {
   return (await response.text()).replaceAll(/(?:<[^>]*>|\s)+/g, " ");
 }
 
-function staleCachesPanel(): Panel {
-  const panel = dashboards.flatMap(panelsOf).find(({ title }) => title === "Caches that are stale now");
-  if (!panel) throw new Error("no dashboard has the table of stale caches");
+function problemsPanel(): Panel {
+  const panel = dashboards.flatMap(panelsOf).find(({ title }) => title === "Problems");
+  if (!panel) throw new Error("no dashboard has the table of problems");
   return panel;
 }
 
@@ -83,7 +83,7 @@ export function saysStale(sample: Sample, place: Place, { name }: Program, resou
     "own page": [sample.ownPages[name] ?? "", String.raw` ${resource}[\w.]* ${STALE}`],
     "sidecar's page": [sample.sidecarPage, String.raw` ${resource}[\w.]* in ${name} ${STALE}`],
     lag: [lag.join("\n"), `^${name} ${resource} ${STALE}`],
-    dashboard: [sample.dashboard.join("\n"), String.raw`^${name} \| (\S+ \| )?${resource} \| ${STALE}`],
+    dashboard: [sample.dashboard.join("\n"), String.raw`^Cache ${STALE} \| ${name} \| ${resource} `],
   } as const;
   const [text, row] = rows[place];
   return new RegExp(row, "m").test(text);

@@ -26,7 +26,7 @@ export const oldJobs: Fault = {
   name: "200 old stuck Jobs",
   notifies: "platform StalewatchOldFindings",
   text: /before Stalewatch was installed: 200\nBy check: 200 image-pull\./,
-  shows: /Critical: 0\n {2}Stuck: 200\n/,
+  shows: /Stuck: 200\n.*Stuck or failed\n {4}Warning /s,
   inject() {},
   fix: ({ cluster }) => cluster.raw.delete(`${BATCH}/legacy/jobs`, background),
 };
@@ -35,7 +35,7 @@ const fullQuota: Fault = {
   name: "full quota",
   notifies: "team-data StalewatchJobsBlocked",
   text: /ResourceQuota compute in namespace data rejects the pods: each needs more than its limit of pods=0\nAffected \(8\): CronJob data\/backup, Job data\/load-1, .*CronJob data\/report\./,
-  shows: /CronJobs with missed runs: 2\n.*ResourceQuota compute/s,
+  shows: /Late CronJobs: 2\n.*ResourceQuota compute/s,
   async inject(monitored) {
     const { cluster } = monitored;
     await cluster.raw.post(QUOTAS, { metadata: { name: "compute" }, spec: { hard: { pods: "0" } } });
@@ -73,7 +73,7 @@ const webhookDown: Fault = {
   name: "webhook down",
   notifies: "on-call StalewatchJobsBlocked",
   text: /Webhook policy.example.com does not answer: [^\n]+\nAffected \(5\): Job shop\/mail-1, Job shop-eu\/mail-2/,
-  shows: /Critical: 5\n.*Webhook policy.example.com does not answer/s,
+  shows: /Stuck: 5\n.*Critical \| .*Webhook policy.example.com does not answer/s,
   async inject(monitored) {
     const { cluster } = monitored;
     const webhook = {
@@ -97,7 +97,7 @@ const staleCache: Fault = {
   name: "stale cache",
   notifies: "platform StalewatchCacheLagging",
   text: /^kube-controller-manager has a stale cache of pods\n/,
-  shows: /Stale caches: 1\n.*kube-controller-manager \| pods \| lagging/s,
+  shows: /Stale caches: 1\n.*Cache lagging \| kube-controller-manager \| pods /s,
   inject: ({ proxy }) => (proxy.delayMs = 8_000),
   fix: ({ proxy }) => (proxy.delayMs = 0),
 };
@@ -106,7 +106,7 @@ const deadWatch: Fault = {
   name: "dead watch",
   notifies: "on-call StalewatchCacheStalled",
   text: /^kube-controller-manager has a stalled cache of pods\n/,
-  shows: /Stale caches: 1\n.*kube-controller-manager \| pods \| \w+/s,
+  shows: /Stale caches: 1\n.*Cache \w+ \| kube-controller-manager \| pods /s,
   inject: ({ proxy }) => proxy.halfOpen(),
   fix: ({ proxy }) => proxy.cut(),
 };
@@ -130,7 +130,7 @@ const shortSyncPeriod: Fault = {
   notifies: "platform StalewatchQueueNotDraining",
   text: /^Controller orders of shop-operator cannot drain its queue\n.*Next: stalewatch tune orders/,
   shows:
-    /Controllers\n {4}shop-operator \| orders \| Busy workers: (10|9)\d\S* .*Period: 1 s .*Recommended: (\d\d s|[\d.]+ min)/,
+    /Controllers\n {4}shop-operator \| orders \| Verdict: Period too short.*Period: 1 s .*Recommended: (\d\d s|[\d.]+ min).*Busy: (3\.[6-9]|4)/,
   inject: (monitored) => monitored.startOrders("1s"),
   fix: (monitored) => monitored.startOrders("20s"),
 };
@@ -151,7 +151,7 @@ const stoppedSidecar: Fault = {
   name: "stopped sidecar",
   notifies: "on-call StalewatchDown",
   text: /^Stalewatch is not running or not scraped\n/,
-  shows: /Stuck: unknown\n.*Silent clusters: 1\n/s,
+  shows: /Stuck: no sidecar\n.*Silent clusters: 1\n/s,
   inject: ({ sidecar }) => sidecar.stop(),
   fix: (monitored) => monitored.startSidecar(),
 };

@@ -16,8 +16,8 @@ export interface Panel {
     legendFormat?: string;
     exemplar?: boolean;
   }[];
-  transformations?: object[];
-  fieldConfig?: object;
+  transformations?: { id: string; options: { reduce?: { include: string[] } } }[];
+  fieldConfig?: { overrides?: { matcher: { options?: string }; properties: { id: string }[] }[] };
   options?: { reduceOptions?: object; sortBy?: { displayName: string; desc: boolean }[] };
 }
 
@@ -37,6 +37,8 @@ export interface Cell {
   /** What Prometheus has answered. */
   readonly value: unknown;
   readonly text: string;
+  /** Whether the dashboard has words of its own for the value. */
+  readonly isReworded?: boolean;
   readonly isRed: boolean;
   readonly links: readonly string[];
 }
@@ -48,7 +50,9 @@ interface Display {
 }
 
 interface Field {
+  readonly name: string;
   readonly type: string;
+  readonly config: { readonly mappings?: readonly { options: Readonly<Record<string, { text?: string }>> }[] };
   readonly values: readonly unknown[];
   display(value: unknown): Display;
   getLinks(row: { valueRowIndex: number }): readonly { href: string }[];
@@ -131,11 +135,13 @@ export async function computePanel(panel: Panel, ask: Ask): Promise<readonly (re
   if (panel.type === "table") {
     const [frame] = data;
     if (!frame || data.length > 1) throw new Error(`the table ${panel.title} has ${data.length} frames, and shows one`);
+    const visible = frame.fields.filter(({ name }) => !isHidden(panel, name));
     return rowsOf(panel, frame).map((row) =>
-      frame.fields.map((field) => ({
+      visible.map((field) => ({
         name: grafana.getFieldDisplayName(field, frame),
         isLabel: field.type === "string",
         value: field.values[row],
+        isReworded: field.config.mappings?.[0]?.options[String(field.values[row])]?.text !== undefined,
         links: field.getLinks({ valueRowIndex: row }).map(({ href }) => href),
         ...shown(field.display(field.values[row])),
       })),
@@ -149,6 +155,11 @@ export async function computePanel(panel: Panel, ask: Ask): Promise<readonly (re
     const name = isStat ? "" : (display.title ?? "").replaceAll(/ +/g, " ").trim();
     return [{ name, isLabel: false, value: isEmpty ? undefined : display.numeric, links: [], ...shown(display) }];
   });
+}
+
+function isHidden({ fieldConfig }: Panel, field: string): boolean {
+  const overrides = (fieldConfig?.overrides ?? []).filter(({ matcher }) => matcher.options === field);
+  return overrides.some(({ properties }) => properties.some(({ id }) => id === "custom.hidden"));
 }
 
 /** As in Grafana, a query without a result has an empty frame. */
@@ -202,8 +213,8 @@ function rowsOf({ options }: Panel, frame: Frame): readonly number[] {
 /** A link gets the text of a cell as it is shown, and nothing for a column that does not exist. */
 function replaceVariables(text: string, { __dataContext: context }: Scope = {}): string {
   const grafana = loadGrafana();
-  return text.replaceAll(/\$\{__data\.fields\.(\w+)\}/g, (_, name: string) => {
+  return text.replaceAll(/\$\{__data\.fields\.(\w+):percentencode\}/g, (_, name: string) => {
     const display = context && grafana.getFieldDisplayValuesProxy(context.value)[name];
-    return display ? encodeURI(grafana.formattedValueToString(display)) : "";
+    return display ? encodeURIComponent(grafana.formattedValueToString(display)) : "";
   });
 }

@@ -17,20 +17,32 @@ export const dashboards: readonly Dashboard[] = Object.values(dashboardFiles({ s
   (text) => JSON.parse(text) as Dashboard,
 );
 
-/**
- * The queries of the dashboards with such a title, without those that only controller-runtime's read-your-writes fills. `alone` also
- * leaves out what needs the sidecar.
- */
+/** Matches the queries that stand in for a missing metric, or need one that only some programs have. Quick tests cover them. */
+const OF_OTHER_PROGRAMS =
+  /consistency_wait|_controller_stale_sync|capi_|_timeouts_total|_period_objects.* <= | unless on \(cluster(?:, job)?\) \(?(?:stalewatch_cache_lag|requeues_total|workqueue_queue)/;
+
+/** Matches the queries that show a line only for failures. */
+const OF_FAILURES = /rest_client_requests_total\{[^}]*code|^topk.*(?:result="error"|_recovered_)/;
+
+/** The queries of a panel, without those that each give one verdict in a column. Quick tests cause each verdict. */
+function measurementsOf({ targets = [], transformations = [] }: Panel): readonly string[] {
+  const verdicts = new Set(transformations.flatMap(({ options }) => options.reduce?.include ?? []));
+  return targets.filter(({ refId }) => !verdicts.has(`Value #${refId}`)).map(({ expr }) => expr);
+}
+
+/** The queries of the dashboards with such a title that the library and the sidecar fill. `alone` leaves out what needs the sidecar. */
 export function queriesOf(title: RegExp, alone = false): readonly string[] {
   return dashboards
     .filter((dashboard) => title.test(dashboard.title))
     .flatMap(panelsOf)
     .filter(({ description }) => !alone || !description?.startsWith("Needs the sidecar."))
-    .flatMap(({ targets = [] }) => targets)
-    .filter(({ legendFormat = "" }) => !legendFormat.endsWith(" reads"))
-    .map(({ expr }) => expr)
-    .filter((expr) => !alone || !/stalewatch_(?:target_stale|cache_lag_upper|cache_unsynced)/.test(expr));
+    .flatMap(measurementsOf)
+    .filter((expr) => !OF_OTHER_PROGRAMS.test(expr) && !OF_FAILURES.test(expr))
+    .filter((expr) => !alone || !/cache_lag_upper|^clamp_min.*_head_|run_lateness|LeaseNotRenewed/.test(expr));
 }
+
+/** The panels that are empty, and say so, while nothing fails. */
+const EMPTY_IF_HEALTHY = new Set(["Failed requests", "Errors and retries"]);
 
 export const panelQueries: readonly string[] = queriesOf(/./);
 
@@ -53,7 +65,7 @@ export async function panelsWithoutData(prometheus: Prometheus): Promise<readonl
   const titles: string[] = [];
   for (const { title, targets = [] } of dashboards.flatMap(panelsOf)) {
     const results = await Promise.all(targets.map(({ expr }) => resultsOf(prometheus, expr)));
-    if (results.flat().length === 0) titles.push(title);
+    if (results.flat().length === 0 && !EMPTY_IF_HEALTHY.has(title)) titles.push(title);
   }
   return titles;
 }
@@ -80,7 +92,8 @@ export async function emptySyncPeriodPanels(prometheus: Prometheus, job: string)
   if (!dashboard) throw new Error("there is no dashboard Sync period");
   const ask = answersOf(prometheus, Date.now(), undefined, job);
   const titles: string[] = [];
-  for (const panel of panelsOf(dashboard).filter(({ title }) => !title.endsWith(OF_SIDECAR))) {
+  const exempt = new Set([...EMPTY_IF_HEALTHY, "Share of its own period"]); // only the libraries export a period
+  for (const panel of panelsOf(dashboard).filter(({ title }) => !title.endsWith(OF_SIDECAR) && !exempt.has(title))) {
     const cells = (await computePanel(panel, ask)).flat();
     if (!cells.some(({ isLabel, value }) => !isLabel && Number.isFinite(value))) titles.push(panel.title);
   }
@@ -100,26 +113,28 @@ export async function graphsWithTraces(prometheus: Prometheus): Promise<readonly
   return titles;
 }
 
-/** Such as "shop | Job | export <https://...> | Stuck for: 2 mins". Empty cells are left out. */
+/** Such as "shop | Job | export <https://...> | For: 2 mins". It has only the links to findings, and no empty cells. */
 export function lineOf(row: readonly Cell[]): string {
   return row
     .filter(({ text }) => text !== "")
     .map(({ name, isLabel, text, links }) =>
-      [isLabel || name === "" ? text : `${name}: ${text}`, ...links.map((href) => `<${href}>`)].join(" "),
+      [
+        isLabel || name === "" ? text : `${name}: ${text}`,
+        ...links.filter((href) => href.includes("?finding=")).map((href) => `<${href}>`),
+      ].join(" "),
     )
     .join(" | ");
 }
 
 const VISIBLE_ROWS = 8;
 
-/** Returns what the first row of each dashboard shows. */
+/** Returns what the first screen of each dashboard shows. */
 export async function firstRows(prometheus: Prometheus, cluster?: string): Promise<string> {
   const ask = answersOf(prometheus, Date.now(), cluster);
   const lines: string[] = [];
   for (const { title, panels } of dashboards) {
     lines.push(title);
-    const end = panels.findIndex(({ type }, index) => type === "row" && index > 0);
-    for (const panel of panels.slice(1, end)) {
+    for (const panel of panels.filter(({ type }) => type !== "row")) {
       const rows = (await computePanel(panel, ask)).slice(0, VISIBLE_ROWS).map(lineOf);
       if (panel.type === "stat") lines.push(`  ${panel.title}: ${rows.join(", ")}`);
       else lines.push(`  ${panel.title}`, ...rows.map((row) => `    ${row}`));

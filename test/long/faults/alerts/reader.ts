@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { panelsOf } from "../../../monitor/mixin/dashboard-panels.ts";
 import { eventually, type Prometheus } from "../../../real/harness/index.ts";
 import { oldJobs } from "./faults.ts";
 import type { Ask, Series } from "./grafana.ts";
@@ -43,9 +44,10 @@ export class DashboardReader {
   }
 }
 
-/** Reads the dashboard of Jobs as it was with the old Jobs, as if their namespace were 2024, and with a change of its JSON. */
+/** Reads the table of all findings as it was with the old Jobs, as if their namespace were 2024, and with a change of its JSON. */
 function readOldJobs(reader: DashboardReader, text = "", replacement = ""): Promise<string[]> {
-  const dashboard = JSON.parse(JSON.stringify(dashboards[0]).replace(text, replacement)) as Dashboard;
+  const panels = dashboards.flatMap(panelsOf).filter(({ title }) => title === "All that is stuck or failed");
+  const dashboard = JSON.parse(JSON.stringify({ title: "Jobs", panels }).replaceAll(text, replacement)) as Dashboard;
   const ask: Ask = async (expr, isRange) => {
     const answer = JSON.stringify(await reader.answersIn(oldJobs.name)(expr, isRange));
     return JSON.parse(answer.replaceAll('"legacy"', '"2024"')) as Series[];
@@ -59,7 +61,7 @@ export function testDashboards(reader: DashboardReader): void {
 
   test("the graphs of skips, lateness and durations have exemplars", async () => {
     expect(await graphsWithTraces(reader.prometheus())).toEqual(
-      expect.arrayContaining(["Skipped reconciles", "Lateness of requeues per interval", "Duration of reconciles"]),
+      expect.arrayContaining(["Skipped reconciles", "Lateness of requeues", "Duration of reconciles"]),
     );
   });
 
@@ -69,13 +71,8 @@ export function testDashboards(reader: DashboardReader): void {
 
   test.each([
     ["a wrong unit", '{"id":"unit","value":"s"}', '{"id":"unit","value":"ms"}', / shows [\d.]+ as [\d.]+ ms$/],
-    [
-      "a unit for labels",
-      '"defaults":{"custom":{"align"',
-      '"defaults":{"unit":"s","custom":{"align"',
-      / shows 2024 as 33.7 mins$/,
-    ],
-    ["a lost column", '"excludeByName":{', '"excludeByName":{"severity":true,', / has the row: .*> \| image-pull/],
+    ["a unit for labels", '{"id":"unit","value":"string"}', '{"id":"unit","value":"s"}', / shows 2024 as 33.7 mins$/],
+    ["a lost column", '"excludeByName":{', '"excludeByName":{"severity":true,', / has the row: Stuck /],
     ["a broken link", "fields.owner_kind", "fields.kind", / has the row: .*finding=2024\/\/export/],
   ])("%s in a table is noticed", async (_name, text, replacement, problem) => {
     expect(await readOldJobs(reader, text, replacement)).toEqual([expect.stringMatching(problem)]);

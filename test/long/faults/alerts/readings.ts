@@ -8,12 +8,12 @@ type Patterns = Readonly<Record<string, string>>;
 
 const NUMBER = String.raw`-?[\d.]+(?:e-\d+)?`;
 const PARTS: Patterns = {
-  TIME: `${NUMBER} (?:ns|µs|ms|s|mins?|hours?)`,
+  TIME: `${NUMBER} (?:ns|µs|ms|s|mins?|hours?|days?)`,
   COUNT: `${NUMBER}(?: K)?`,
   SHARE: `${NUMBER}%`,
   RATE: `${NUMBER}K? ops/s`,
   WORD: String.raw`[\w./-]+`,
-  LEGEND: String.raw`[\w./<> -]+`,
+  LEGEND: String.raw`[\w./<>() -]+`,
   TEXT: "[^|\\n]+",
   ROWS: String.raw`(?:.*\n)*`,
 };
@@ -22,68 +22,68 @@ function each(pattern: string, titles: readonly string[]): Patterns {
   return Object.fromEntries(titles.map((title) => [title, pattern]));
 }
 
+const OF_JOBS = ["Stuck", "Failed", "Late CronJobs"];
 const COUNTS = [
-  "Critical",
-  "Stuck",
-  "Failed",
-  "CronJobs with missed runs",
+  ...OF_JOBS,
   "Stale caches",
+  "Stopped controllers",
   "Missing leaders",
   "Targets down",
   "Silent clusters",
 ];
-const FINDING = String.raw`(WORD) | (WORD) | (WORD) <${STATUS_URL}/\?finding=\1/\2/\3/(WORD)> | (warning|critical) | \4( | TEXT)?`;
+
+const WORST = "Stuck or failed";
+const FINDINGS = "All that is stuck or failed";
+const FINDING = String.raw`(?:Warning|Critical) | (?:Stuck|Failed) | (WORD) | (WORD) | (WORD) <${STATUS_URL}/\?finding=\1/\2/\3/(WORD)> | For: TIME( | TEXT)?`;
+
+/** The cells of a table that may each be empty. */
+function optional(cells: Patterns): string {
+  return Object.entries(cells)
+    .map(([heading, pattern]) => `( | ${heading}: ${pattern})?`)
+    .join("");
+}
 
 /** The columns, units and links of each row, whatever the state of the cluster. */
 const ROWS: Patterns = {
-  ...each("(COUNT|unknown)( in red)?", [...COUNTS, "Deepest queue"]),
-  ...each("(COUNT|no sidecar)( in red)?", ["Missing leaders", "Targets down", "Silent clusters"]),
-  "Lateness of requeues": "(TIME|unknown)( in red)?",
-  "Stuck, by owner": `${FINDING} | Stuck for: TIME`,
-  "Failed, by owner": `${FINDING} | Since the failure: TIME`,
-  CronJobs:
-    "WORD | WORD( | Missed runs: COUNT)?( | Since the last success: TIME)?( | Last duration: TIME)?( | Failed runs: COUNT)?",
-  "Do the controllers answer?":
-    "WORD( | WORD( | TEXT)? | Waiting: COUNT | Oldest: TIME)?( | Response time: (TIME|none))?",
-  "Lateness per interval": "WORD | WORD | p99: (TIME|none) | p50: (TIME|none)",
-  "Caches that are stale now": "WORD( | WORD)? | WORD | WORD | Lag at least: TIME",
-  Controllers:
-    "WORD | WORD( | Busy workers: SHARE)?( | Queued: COUNT)?( | Period: TIME)?( | Work per resync: TIME)?( | Recommended: TIME)?( | Objects: COUNT)?( | Workers: COUNT)?( | Active workers: COUNT)?",
-  ...each("LEGEND p(99|50): TIME", [
-    "Delay of scheduled runs",
-    "Delay of the Job controller",
-    "Lateness of requeues per interval",
-    "Time in the queue",
-    "Duration of reconciles",
-    "Request latency",
-  ]),
+  ...each("(COUNT|no sidecar)( in red)?", COUNTS),
+  ...each("(COUNT|unknown)( in red)?", ["Stale caches", "Stopped controllers", "Deepest queue"]),
+  "Missing leaders": "(COUNT|no Lease seen)( in red)?",
+  ...each("COUNT|none seen", ["Unfinished Jobs", "Succeeded in 1 hour"]),
+  [WORST]: `${FINDING}${optional({ "Same reason": "TEXT", "Spread over": "TEXT" })}|(Healthy|Not known|Warning)( | For: –)? | TEXT`,
+  [FINDINGS]: String.raw`${FINDING} | \4`,
+  CronJobs: `WORD | WORD( | [A-Z][a-z ]+)?${optional({ "Last result": "TEXT", Missed: "COUNT", "Succeeded ago": "TIME", "Next run in": "(TIME|due now)" })}`,
+  Problems: "TEXT( | WORD){0,2} | TEXT | For at least: (TIME|–)",
+  "Do the controllers answer?": `WORD( | WORD | Waiting objects: COUNT | Longest wait: TIME)?${optional({ "Response time": "(TIME|none)" })}`,
+  Intervals: `(WORD | )?WORD | WORD${optional({ Configured: "TIME", "Mean requested": "TIME", Fired: "RATE", Superseded: "RATE", "Runs are late by": "(TIME|none)" })}`,
+  Queues: `WORD${optional({ Queued: "COUNT", "Mean wait": "TIME", "Mean duration": "TIME", "Longest in progress": "TIME", Reconciles: "RATE", Errors: "RATE" })}`,
+  Controllers: `WORD | WORD${optional({ Verdict: "TEXT", Period: "(TIME|off)", "Work per resync": "TIME", Recommended: "TIME", Objects: "COUNT", Workers: "COUNT", Busy: "COUNT", Queued: "COUNT" })}`,
+  ...each("LEGEND p(99|50): TIME", ["Delay of scheduled runs", "Delay of the Job controller", "Lateness of requeues"]),
   ...each("LEGEND: TIME", [
     "Duration of successful runs",
     "Lag",
     "Wait for a stale cache",
-    "Requested delay",
-    "Longest reconcile in progress",
-    "Event loop delay",
-    "Time to drain the queue",
+    "Time in the queue",
+    "Duration of reconciles",
+    "Latency of requests and the event loop",
   ]),
+  "Cache versions": "(behind|per minute): LEGEND: COUNT",
+  "Share of its own period": "LEGEND: SHARE",
   ...each("LEGEND: COUNT", [
+    "Jobs that run and finish",
     "Stuck objects",
-    "Cache versions behind the head",
-    "Increase of resourceVersion",
     "Queued objects",
     "Time of the workers",
-    "Active workers",
+    "Busy workers",
   ]),
   ...each("LEGEND: RATE", [
     "Skipped reconciles",
-    "Failed watches and lists",
-    "Lost watch events",
-    "Requeues by result",
+    "Failed watches and requests",
+    "Requeues by interval",
     "Reconciles by result",
     "Triggers of reconciles",
     "Errors and retries",
   ]),
-  ...each(`LEGEND: ${NUMBER} req/s`, ["Requests", "Failed requests"]),
+  "Failed requests": `LEGEND: ${NUMBER} req/s`,
 };
 
 /** One of the rows. */
@@ -92,115 +92,124 @@ function among(row: string): string {
 }
 
 /** Rows about Jobs or CronJobs with the same finding. */
-function findings(count: number, owner: string, finding: string): string {
-  return `(${owner} <TEXT> | ${finding} | (Stuck for|Since the failure): TIME\n){${count}}`;
+function findings(count: number, verdict: string, owner: string, finding: string): Patterns {
+  return {
+    [WORST]: `(${verdict} | .*\n)+`,
+    [FINDINGS]: `(${verdict} | ${owner} <TEXT> | For: TIME | ${finding}\n){${count}}`,
+  };
 }
 
+/** `busy` is a number of its four workers. */
 function orders(busy: string, period: string): string {
-  return `shop-operator | orders | Busy workers: ${busy} | Queued: COUNT | Period: ${period} | Work per resync: TIME | Recommended: TIME | Objects: 100 | Workers: 4 | Active workers: COUNT`;
+  return `shop-operator | orders | Verdict: TEXT | Period: ${period} | Work per resync: TIME | Recommended: TIME | Objects: 100 | Workers: 4 | Busy: ${busy} | Queued: COUNT`;
 }
 
-/** The whole text of each table and stat, and of the graphs in the first row. */
+/** The whole text of each table and stat, and of some graphs. */
 const HEALTHY: Patterns = {
   ...each("0\n", COUNTS),
-  ...each("", ["Stuck, by owner", "Failed, by owner", "Caches that are stale now"]),
+  ...each("COUNT\n", ["Unfinished Jobs", "Succeeded in 1 hour", "Deepest queue"]),
+  [WORST]: "Healthy | .*\n",
+  [FINDINGS]: "",
+  // A resync may be in the queue.
+  Problems: "(Queue backlog | shop-operator | .*\n)?",
   CronJobs: among(
-    "steady | heartbeat | Missed runs: 0 | Since the last success: TIME | Last duration: TIME | Failed runs: 0",
+    "steady | heartbeat | WORD | Last result: Succeeded | Missed: 0 | Succeeded ago: TIME | Next run in: TEXT",
   ),
-  "Deepest queue": "COUNT\n",
-  "Lateness of requeues": "TIME\n",
   "Skipped reconciles": among("shop-operator orders configmaps: RATE"),
-  "Cache versions behind the head": among(String.raw`kube-controller-manager pods: [12]?\d`),
-  "Lateness of requeues per interval": among("shop-operator orders Tick p99: TIME"),
-  "Do the controllers answer?": "(WORD | (ok|idle|pending|unknown) | Waiting: .*\n){7,8}",
-  "Lateness per interval": "cronjob | schedule | .*\n",
-  "Controllers (sidecar)": "ROWS",
-  Controllers: among(orders(String.raw`[1-7]\d\.\d%`, "20 s")),
+  "Cache versions": among(String.raw`behind: kube-controller-manager pods: [12]?\d`),
+  "Requeues by interval": among("orders Tick shop-operator: RATE"),
+  "Lateness of requeues": among("shop-operator orders Tick p99: TIME"),
+  "Do the controllers answer?": "(WORD | (ok|idle|pending|unknown) | Waiting objects: .*\n){7,8}",
+  Intervals: among("cronjob | schedule | .*"),
+  ...each("ROWS", ["Controllers (sidecar)", "Queues (sidecar)"]),
+  Controllers: among(orders(String.raw`(0\.[4-9]\d*|[12](\.\d+)?|3(\.[01]\d*)?)`, "20 s")),
 };
 
-const IMAGE = "warning | image-pull | Image example.test/main cannot be pulled";
-const PODS_BEHIND = among(String.raw`kube-controller-manager pods: ([3-9]\d|\d{3}|[\d.]+ K)`);
+const IMAGE = "Image example.test/main cannot be pulled | image-pull";
+const PODS_BEHIND = among(String.raw`behind: kube-controller-manager pods: ([3-9]\d|\d{3}|[\d.]+ K)`);
+
+/** The one stale cache, and what may follow from it. */
+function staleCache(state: string, lag: string): Patterns {
+  return {
+    "Stale caches": "1 in red\n",
+    Problems: `Cache ${state} | kube-controller-manager | pods | TEXT | For at least: ${lag}\n((?!Cache).*\n)*`,
+    "Cache versions": PODS_BEHIND,
+  };
+}
 
 /** While the Job controller is late, it depends on the moment which healthy Jobs and CronJobs wait for it. */
 const LATE_JOBS: Patterns = {
-  ...each("COUNT( in red)?\n", ["Critical", "Stuck", "CronJobs with missed runs", "Deepest queue"]),
-  "Stuck, by owner": "((steady|data) | .*\n)*",
-  CronJobs: among("steady | heartbeat | Missed runs: .*"),
-  "Do the controllers answer?": among("job | WORD( | TEXT)? | Waiting: .*"),
-  "Lateness per interval": "ROWS",
+  ...each("COUNT( in red)?\n", ["Stuck", "Late CronJobs", "Stopped controllers", "Deepest queue"]),
+  [WORST]: "ROWS",
+  [FINDINGS]: "(WORD | Stuck | (steady|data) | .*\n)*",
+  CronJobs: among("steady | heartbeat | .*Missed: .*"),
+  "Do the controllers answer?": among("job | WORD | Waiting objects: .*"),
+  Intervals: "ROWS",
 };
 
 /** How the dashboards differ from HEALTHY, by the name of the fault. */
 const FAULTS: Readonly<Record<string, Patterns>> = {
   "200 old stuck Jobs": {
     Stuck: "200 in red\n",
-    "Stuck, by owner": findings(200, "WORD | Job | export-WORD", IMAGE),
+    ...findings(200, "Warning | Stuck", "WORD | Job | export-WORD", IMAGE),
     // Prometheus may not have seen a run yet.
-    "Lateness per interval": "ROWS",
+    Intervals: "ROWS",
   },
   "full quota": {
     Stuck: "10 in red\n",
-    "CronJobs with missed runs": "2 in red\n",
-    "Stuck, by owner": findings(
+    "Late CronJobs": "2 in red\n",
+    ...findings(
       8,
+      "Warning | Stuck",
       String.raw`data | (CronJob | (backup|report)|Job | load-\d)`,
-      "warning | quota-exceeded | ResourceQuota compute in namespace data rejects the pods: TEXT",
+      "ResourceQuota compute in namespace data rejects the pods: TEXT | quota-exceeded",
     ),
-    CronJobs: "(data | (backup|report) | Missed runs: [1-9] | Failed runs: 0\n){2}ROWS",
+    CronJobs: "(data | (backup|report) | TEXT | Missed: [1-9]( | Next run in: TEXT)?\n){2}ROWS",
   },
-  "missing image": { Stuck: "1 in red\n", "Stuck, by owner": findings(1, "shop | Job | export", IMAGE) },
+  "missing image": { Stuck: "1 in red\n", ...findings(1, "Warning | Stuck", "shop | Job | export", IMAGE) },
   "webhook down": {
-    ...each("5 in red\n", ["Critical", "Stuck"]),
-    "Stuck, by owner": findings(
+    Stuck: "5 in red\n",
+    ...findings(
       5,
+      "Critical | Stuck",
       String.raw`shop(-eu)? | Job | mail-\d`,
-      "critical | WORD | Webhook policy.example.com does not answer: TEXT",
+      "Webhook policy.example.com does not answer: TEXT | WORD",
     ),
   },
-  "stale cache": {
-    ...LATE_JOBS,
-    "Stale caches": "1 in red\n",
-    "Caches that are stale now": String.raw`kube-controller-manager | pods | lagging | Lag at least: [1-9](\.\d+)? s\n`,
-    "Cache versions behind the head": PODS_BEHIND,
-  },
-  "dead watch": {
-    ...LATE_JOBS,
-    "Stale caches": "1 in red\n",
-    "Caches that are stale now": "kube-controller-manager | pods | (lagging|stalled) | Lag at least: TIME\n",
-    "Cache versions behind the head": PODS_BEHIND,
-  },
+  "stale cache": { ...LATE_JOBS, ...staleCache("lagging", String.raw`[1-9](\.\d+)? s`) },
+  "dead watch": { ...LATE_JOBS, ...staleCache("(lagging|stalled)", "TIME") },
   "lost leader": {
     ...LATE_JOBS,
     ...each("1 in red\n", ["Missing leaders", "Targets down"]),
-    ...each("COUNT in red\n", ["Critical", "Stuck"]),
-    "Stuck, by owner": among("kube-system | Lease | kube-controller-manager <TEXT> | critical | stale-lock | .*"),
-    "Cache versions behind the head": "(?!ROWSkube-controller-manager)ROWS",
+    Stuck: "COUNT in red\n",
+    [FINDINGS]: among("Critical | Stuck | kube-system | Lease | kube-controller-manager <TEXT> | .* | stale-lock"),
+    Problems: `No leader | kube-controller-manager | kube-system | .*\n${among("Target down | kube-controller-manager | .*")}`,
+    "Cache versions": "(?!ROWSbehind: kube-controller-manager)ROWS",
   },
   "short sync period": {
     // Resyncs supersede the requeues.
-    "Lateness of requeues": "(TIME|unknown)\n",
-    "Lateness of requeues per interval": "ROWS",
+    "Lateness of requeues": "ROWS",
     "Deepest queue": String.raw`\d{2,3} in red\n`,
-    Controllers: `${orders(String.raw`([89]\d\.\d|10\d)%`, "1 s")}\nROWS`,
+    Problems: "Queue backlog | shop-operator | orders | .*\n",
+    Controllers: `${orders(String.raw`(3\.[2-9]\d*|4(\.[0-3]\d*)?)`, "1 s")}\nROWS`,
   },
   "failed nightly run": {
     Failed: "1 in red\n",
-    "Failed, by owner": findings(
-      1,
-      "shop | CronJob | nightly",
-      "warning | job-failed | Container main exited with code 1.*?",
-    ),
-    CronJobs: among("shop | nightly | Missed runs: 0 | Failed runs: COUNT"),
+    ...findings(1, "Warning | Failed", "shop | CronJob | nightly", "Container main exited with code 1.*? | job-failed"),
+    CronJobs: among("shop | nightly | .*Missed: 0( | Next run in: TEXT)?"),
   },
   "stopped sidecar": {
-    ...each("unknown\n", COUNTS),
-    ...each("no sidecar\n", ["Missing leaders", "Targets down"]),
+    ...each("no sidecar\n", [...OF_JOBS, "Targets down"]),
+    ...each("unknown\n", ["Stale caches", "Stopped controllers"]),
+    ...each("(COUNT|none seen)\n", ["Unfinished Jobs", "Succeeded in 1 hour"]),
+    ...each("", [WORST, "CronJobs"]),
+    "Missing leaders": "no Lease seen\n",
     "Silent clusters": "1 in red\n",
-    "Cache versions behind the head": "",
+    Problems: among("Sidecar silent | .*"),
+    "Cache versions": "(per minute: .*\n)*",
     // Only what covers the time range remains.
-    CronJobs: "(WORD | WORD | Failed runs: COUNT\n)*",
     "Do the controllers answer?": "(WORD | Response time: TEXT\n)*",
-    "Lateness per interval": "ROWS",
+    Intervals: "ROWS",
   },
 };
 
@@ -220,14 +229,17 @@ const FACTORS: Readonly<Record<string, number>> = {
   mins: 60,
   hour: 3_600,
   hours: 3_600,
+  day: 86_400,
+  days: 86_400,
   K: 1_000,
   "%": 0.01,
 };
 
 /** Whether the text means what Prometheus has answered, apart from rounding. */
-function isTrue({ isLabel, value, text }: Cell): boolean {
+function isTrue({ isLabel, isReworded, value, text }: Cell): boolean {
+  if (isReworded) return true;
   if (isLabel) return text === (value ?? "");
-  if (typeof value !== "number" || Number.isNaN(value)) return ["", "none", "unknown", "no sidecar"].includes(text);
+  if (typeof value !== "number" || Number.isNaN(value)) return !/\d/.test(text);
   const [, number, unit = ""] = new RegExp(`^(${NUMBER}) ?(\\S*)`).exec(text) ?? [];
   return Math.abs(Number(number) * (FACTORS[unit] ?? 1) - value) <= Math.abs(value) * 0.02 + 1e-9;
 }

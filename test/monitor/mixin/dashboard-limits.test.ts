@@ -1,0 +1,145 @@
+// What keeps every dashboard readable on a laptop, and editable.
+import { describe, expect, it } from "vitest";
+import { dashboardFiles } from "../../../src/monitor/mixin/index.ts";
+import { panelsOf } from "./dashboard-panels.ts";
+import { filledIn, parseQuery } from "./promql.ts";
+
+interface Panel {
+  readonly type: string;
+  readonly title: string;
+  readonly gridPos: { x: number; y: number; w: number; h: number };
+  readonly targets: readonly { expr: string }[];
+  readonly transformations?: readonly { id: string; options: Readonly<Record<string, unknown>> }[];
+  readonly fieldConfig: {
+    defaults: { noValue?: string; thresholds?: { steps: readonly { color: string }[] } };
+    overrides: readonly { matcher: { options: string }; properties: readonly { id: string; value: unknown }[] }[];
+  };
+}
+
+type Column = Readonly<Record<string, unknown>> & { readonly heading: string };
+
+/** What a window of 1440×790 has room for. */
+const GRID_ROWS = 17;
+const PIXELS_PER_GRID_COLUMN = 59;
+
+const STATUS_URL = "https://status.test";
+const files = dashboardFiles({ statusUrl: STATUS_URL });
+
+function dashboardIn(json = ""): { panels: Panel[]; templating: { list: { name: string }[] } } {
+  return JSON.parse(json) as ReturnType<typeof dashboardIn>;
+}
+
+function optionsOf({ transformations = [] }: Panel, id: string): Readonly<Record<string, unknown>> {
+  return transformations.find((one) => one.id === id)?.options ?? {};
+}
+
+function columnsOf(table: Panel): Column[] {
+  const headings = new Set(Object.values(optionsOf(table, "organize")["renameByName"] as Record<string, string>));
+  return Array.from(headings, (heading) => {
+    const { properties = [] } = table.fieldConfig.overrides.find(({ matcher }) => matcher.options === heading) ?? {};
+    return { ...Object.fromEntries(properties.map(({ id, value }) => [id, value])), heading };
+  });
+}
+
+describe.each(Object.entries(files))("%s", (_file, json) => {
+  const dashboard = dashboardIn(json);
+  const panels = panelsOf(dashboard);
+  const titlesWhere = (test: (panel: Panel) => boolean): string[] => panels.filter(test).map(({ title }) => title);
+
+  it("fills the first screen of a laptop, and folds all else", () => {
+    const open = dashboard.panels.filter(({ type }) => type !== "row");
+    expect(dashboard.panels.slice(0, open.length)).toEqual(open);
+    expect(Math.max(...open.map(({ gridPos: { y, h } }) => y + h))).toBe(GRID_ROWS);
+    expect(open.reduce((cells, { gridPos: { w, h } }) => cells + w * h, 0)).toBe(24 * GRID_ROWS);
+    for (const row of dashboard.panels.slice(open.length)) expect(row).toMatchObject({ collapsed: true });
+  });
+
+  it("has no query of over 1,000 characters", () => {
+    expect(titlesWhere(({ targets }) => targets.some(({ expr }) => expr.length > 1_000))).toEqual([]);
+  });
+
+  it("needs no recording rule", () => {
+    const selectors = panels.flatMap(({ targets }) =>
+      targets.flatMap(({ expr }) => parseQuery(filledIn(expr)).selectors),
+    );
+    expect(selectors.filter(({ metric }) => metric.includes(":"))).toEqual([]);
+  });
+
+  it("has no row whose value is NaN, which VictoriaMetrics drops", () => {
+    expect(titlesWhere(({ targets }) => targets.some(({ expr }) => expr.includes("NaN")))).toEqual([]);
+  });
+
+  it("says in a sentence what an empty table or graph means", () => {
+    const isSilent = ({ type, fieldConfig: { defaults } }: Panel): boolean =>
+      !(type === "stat" ? /\w/ : /^[A-Z]\S* \S+ \S/).test(defaults.noValue ?? "");
+    expect(titlesWhere(isSilent)).toEqual([]);
+  });
+
+  it("shows no stat without data in green", () => {
+    expect(titlesWhere(({ fieldConfig }) => fieldConfig.defaults.thresholds?.steps[0]?.color === "green")).toEqual([]);
+  });
+
+  it("takes no quantile from the tenfold buckets of work queues", () => {
+    expect(titlesWhere(({ targets }) => targets.some(({ expr }) => /workqueue_\w+_bucket/.test(expr)))).toEqual([]);
+  });
+
+  describe.each(panels.filter(({ type }) => type === "table"))("the table $title", (table) => {
+    const columns = columnsOf(table);
+
+    it("has room for all columns, including that of the cluster", () => {
+      const widths = columns.map((column) => Number(column["custom.width"] ?? column["custom.minWidth"]));
+      const total = widths.reduce((sum, width) => sum + width);
+      expect(total).toBeLessThanOrEqual(table.gridPos.w * PIXELS_PER_GRID_COLUMN - 10);
+    });
+
+    it("has headings in words, units, wrapped texts and a color", () => {
+      for (const column of columns) {
+        expect(column).toMatchObject({ heading: expect.stringMatching(/^[A-Z][a-z ]+$/), unit: expect.any(String) });
+        if (column["unit"] === "string") expect(column).toMatchObject({ "custom.wrapText": true });
+      }
+      expect(JSON.stringify(columns)).toContain('"type":"color-text"');
+    });
+
+    it("encodes each cell in its links, which set only variables that exist", () => {
+      for (const { url } of columns.flatMap((column) => (column["links"] ?? []) as { url: string }[])) {
+        expect(url).not.toMatch(/\$\{__data[^:}]*\}/);
+        if (url.startsWith(`${STATUS_URL}/`)) continue;
+        const { list } = dashboardIn(files[`${/^\/d\/([\w-]+)\?/.exec(url)?.[1]}.json`]).templating;
+        for (const [, name] of url.matchAll(/var-(\w+)=/g))
+          expect(list).toContainEqual(expect.objectContaining({ name }));
+      }
+    });
+  });
+});
+
+describe("the first screen of Controllers", () => {
+  const graphs = dashboardIn(files["stalewatch-controllers.json"]).panels.filter(({ type }) => type === "timeseries");
+
+  it.each([
+    "stalewatch_cache_lag_lower_bound_seconds",
+    "stalewatch_cache_missing_write_seconds",
+    "stale_sync_skips_total",
+    "store_resource_version",
+    "requeues_total",
+  ])("has a graph of %s", (metric) => {
+    const selectors = graphs.flatMap(({ targets }) =>
+      targets.flatMap(({ expr }) => parseQuery(filledIn(expr)).selectors),
+    );
+    expect(selectors).toContainEqual(expect.objectContaining({ metric }));
+  });
+
+  it.each([
+    [" orders orders p99", " orders p99"],
+    ["eu orders Tick orders", "eu orders Tick"],
+    ["orders order jobs", "orders order jobs"],
+    ["job-runner job jobs", "job-runner job jobs"],
+  ])("shows the legend %j as %j", (legend, shown) => {
+    const { regex, renamePattern } = optionsOf(graphs[0] as Panel, "renameByRegex") as Record<string, string>;
+    expect(legend.replace(new RegExp(regex?.slice(1, -1) ?? ""), renamePattern ?? "")).toBe(shown);
+  });
+});
+
+it("links to the status page only if its address is known", () => {
+  expect(Object.values(files).join("")).toContain(`${STATUS_URL}/?finding=`);
+  expect(Object.values(dashboardFiles()).join("")).not.toContain("finding=");
+});
