@@ -23,10 +23,12 @@ type informer struct {
 	// kind names the type in the log.
 	kind     string
 	isExempt bool
+	source   *observedSource
 	// shared is set before isFollowed.
 	shared     toolscache.SharedIndexInformer
 	isFollowed atomic.Bool
 	running    sync.Once
+	revealing  sync.Once
 
 	// scope is nil until the transport has seen a request of the informer.
 	scope atomic.Pointer[scope]
@@ -69,6 +71,7 @@ func (i *informer) follow(shared toolscache.SharedIndexInformer) {
 	}
 	i.isFollowed.Store(true)
 	allInformers.add(i)
+	time.AfterFunc(i.cluster.limits.check, i.poll)
 }
 
 // noteRunning is called before each list and watch. A custom NewInformer may send one before the informer exists.
@@ -81,7 +84,6 @@ func (i *informer) noteRunning() {
 		defer i.mu.Unlock()
 		i.startedAt = time.Now()
 		i.movedAt = i.startedAt
-		time.AfterFunc(i.cluster.limits.check, i.poll)
 	})
 }
 
@@ -93,6 +95,10 @@ func (i *informer) poll() {
 		allInformers.remove(i)
 	} else {
 		defer time.AfterFunc(i.cluster.limits.check, i.poll)
+	}
+	// An informer that has synced without a call of its source has another one.
+	if !i.hasAnswer.Load() && i.shared.HasSynced() {
+		i.revealing.Do(func() { go i.source.revealScope() })
 	}
 	for _, key := range i.advance(parseVersion(i.shared.LastSyncResourceVersion()), time.Now()) {
 		i.check(key, 0)

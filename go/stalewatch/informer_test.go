@@ -3,6 +3,7 @@ package stalewatch
 import (
 	"context"
 	"net/http"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -10,11 +11,14 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -236,4 +240,47 @@ func TestACacheWithItsOwnConfigurationIsNotWaitedFor(t *testing.T) {
 	if requests.Load() > 0 {
 		t.Error("the package has sent a request of its own")
 	}
+}
+
+func TestAnInformerWithItsOwnSourceIsFollowedAndFreed(t *testing.T) {
+	var clients atomic.Pointer[kubernetes.Clientset]
+	own := &toolscache.ListWatch{
+		ListFunc: func(options metav1.ListOptions) (runtime.Object, error) {
+			return clients.Load().CoreV1().ConfigMaps("").List(context.Background(), options)
+		},
+		WatchFunc: func(options metav1.ListOptions) (watch.Interface, error) {
+			return clients.Load().CoreV1().ConfigMaps("").Watch(context.Background(), options)
+		},
+	}
+	o := start(t, setup{
+		limits: polling,
+		wrap: func(next http.RoundTripper) http.RoundTripper {
+			return roundTripper(func(request *http.Request) (*http.Response, error) {
+				if request.URL.Query().Get("resourceVersion") == scopeOnlyVersion {
+					t.Error("the package has sent a request:", request.URL)
+				}
+				return next.RoundTrip(request)
+			})
+		},
+		options: func(options *manager.Options) {
+			options.NewCache = func(config *rest.Config, options cache.Options) (cache.Cache, error) {
+				clients.Store(kubernetes.NewForConfigOrDie(config))
+				return cache.New(config, options)
+			}
+			options.Cache.NewInformer = func(
+				_ toolscache.ListerWatcher, example runtime.Object, resync time.Duration, indexers toolscache.Indexers,
+			) toolscache.SharedIndexInformer {
+				return toolscache.NewSharedIndexInformer(own, example, resync, indexers)
+			}
+		},
+	})
+	followed := o.informer()
+	o.eventually("the informer is followed", followed.hasAnswer.Load)
+	o.hold()
+	o.write(o.createChild)
+	o.expectSkip(true)
+	o.release()
+	o.expectWake()
+	o.stop()
+	o.eventually("the informer is forgotten", func() bool { return !slices.Contains(allInformers.list(), followed) })
 }

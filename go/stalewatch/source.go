@@ -32,7 +32,23 @@ func observeSource(informer *informer, source toolscache.ListerWatcher) toolscac
 	if !hasContext {
 		next = sourceWithoutContext{source}
 	}
-	return toListWatch(&observedSource{informer: informer, next: next, dropsContext: !hasContext})
+	informer.source = &observedSource{informer: informer, next: next, dropsContext: !hasContext}
+	return toListWatch(informer.source)
+}
+
+// scopeOnlyVersion marks a watch that the transport answers itself, without a request to the API server.
+const scopeOnlyVersion = "stalewatch-scope"
+
+// revealScope is for a NewInformer that lists and watches by itself, and never calls this source. The package then
+// assumes the namespace and the selectors of the cache's options, which a watch of this source shows to the transport.
+func (s *observedSource) revealScope() {
+	events, err := s.WatchWithContext(context.Background(), metav1.ListOptions{ResourceVersion: scopeOnlyVersion})
+	if err != nil {
+		log.Log.Error(err, "No reconcile waits for an informer, because Stalewatch does not see its requests: "+
+			"let NewInformer use the ListerWatcher that it gets", "type", s.informer.kind)
+		return
+	}
+	events.Stop()
 }
 
 func (s *observedSource) ListWithContext(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {

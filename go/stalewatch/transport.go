@@ -58,6 +58,10 @@ func (t *transport) sendForInformer(request *http.Request, sender *informer) (*h
 	if scope, err := t.cluster.parseScope(request.URL); err == nil && request.URL.Host == t.cluster.host {
 		sender.scope.Store(scope)
 	}
+	if request.URL.Query().Get("resourceVersion") == scopeOnlyVersion {
+		header := http.Header{"Content-Type": {"application/json"}}
+		return &http.Response{StatusCode: http.StatusOK, Header: header, Body: http.NoBody, Request: request}, nil
+	}
 	response, err := t.next.RoundTrip(request)
 	if err == nil {
 		sender.server.Store(serverOf(answeredURL(request, response)))
