@@ -159,7 +159,6 @@ describe.skipIf(promtoolMissing)("the panels of queues", () => {
     expect(shown("Deepest queue", series)).toEqual(["3"]);
     expect(table("Queues (sidecar)", series)).toEqual([{ Queue: "jobs", Queued: 500 }]);
     expect(rowsOf(panelNamed("sync-period", "Controllers"), series)).toMatchObject([{ Queued: 3 }]);
-    expect(rowsOf(panelNamed("sync-period", "Controllers (sidecar)"), series)).toMatchObject([{ Queued: 500 }]);
   });
 });
 
@@ -393,6 +392,18 @@ describe.skipIf(promtoolMissing)("the verdicts and the table of problems", () =>
     expect(problems(series)).toEqual(rows);
     expect(shown("Stopped controllers", series)).toEqual([String(stopped)]);
     expect(shown("Missing leaders", series)).toEqual(leaders === undefined ? [] : [String(leaders)]);
+  });
+
+  it("list the worst cache of each program before its other caches", () => {
+    const pods = measured("kcm", "stalled", 200).slice(1);
+    const series = [
+      ...measured("kcm", "stalled", 300),
+      ...pods.map((one) => ({ ...one, labels: { ...one.labels, group: "", resource: "pods" } })),
+      ...measured("runner", "lagging", 40).slice(1),
+      queue("runner"),
+    ];
+    expect(problems(series).at(-1)).toBe("Cache stalled | kcm | pods | 200");
+    expect(problems(series)).toHaveLength(3);
   });
 
   it("give no all-clear without metrics, or after the sidecar has fallen silent", () => {

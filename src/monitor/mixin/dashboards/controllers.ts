@@ -8,7 +8,6 @@ import {
   type PanelSpec,
   PROCESS,
   rateOf,
-  sidecarRow,
 } from "./panels.ts";
 import { problems, verdicts } from "./problems.ts";
 import { queuePanels, sidecarQueues } from "./queues.ts";
@@ -69,6 +68,6 @@ export const controllersDashboard: DashboardSpec = {
     "Why is a cache stale?": [waitForCache, failures, latency],
     "Do the controllers answer, and on time?": [{ ...needsSidecar(answers), width: 16 }, latenessOfRequeues, intervals],
     "Do the queues drain?": queuePanels,
-    ...sidecarRow([sidecarQueues]),
+    "Does the sidecar keep up?": [needsSidecar(sidecarQueues)],
   },
 };

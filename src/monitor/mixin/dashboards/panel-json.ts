@@ -24,9 +24,11 @@ export function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder |
       .refId(refIdOf(index))
       .expr(adaptQuery(query.expr, settings));
     if (spec.type === "table") return target.instant().format(PromQueryFormat.Table);
-    if (spec.type === "graph") target.range().exemplar(query.exemplars ?? false);
-    else target.instant();
-    return spec.type === "graph" || query.legend ? target.legendFormat(legendOf(query, settings)) : target;
+    if (spec.type === "stat") return target.instant();
+    return target
+      .range()
+      .exemplar(query.exemplars ?? false)
+      .legendFormat(legendOf(query, settings));
   });
   const builderOf = { stat: statPanel, table: tablePanel, graph: graphPanel }[spec.type];
   const builder = builderOf(spec, settings)
@@ -41,24 +43,23 @@ export function panelOf(spec: PanelSpec, settings: MixinSettings): StatBuilder |
 }
 
 function legendOf(query: PanelQuery, settings: MixinSettings): string {
-  const labels = groupingLabels(query).map((label) => `{{${label}}}`);
-  const parts = query.legend ? ["{{cluster}}", query.legend] : [...labels, query.name ?? ""];
-  return parts
+  const labels = groupingLabels(query).flatMap((label) => (label === "cluster" ? [] : `{{${label}}}`));
+  // Grafana shortens a long legend at its end, and most lines have the same cluster.
+  return [...(query.legend ? [query.legend] : [...labels, query.name ?? []].flat()), "{{cluster}}"]
     .join(" ")
     .trim()
     .replaceAll(/\{\{\w+\}\}/g, (label) => renameLabels(label, settings));
 }
 
-function statPanel({ width = 4, height = 3, redFrom, unit, queries }: PanelSpec): StatBuilder {
-  const isNamed = queries.some(({ legend }) => legend);
+function statPanel({ width = 4, height = 3, redFrom, unit }: PanelSpec): StatBuilder {
   return (
     new StatBuilder()
       .span(width)
       .height(height)
       .unit(unit)
       .graphMode(common.BigValueGraphMode.None)
-      .textMode(isNamed ? common.BigValueTextMode.ValueAndName : common.BigValueTextMode.Value)
-      .text(new common.VizTextDisplayOptionsBuilder().titleSize(14).valueSize(32))
+      .textMode(common.BigValueTextMode.Value)
+      .text(new common.VizTextDisplayOptionsBuilder().valueSize(32))
       .reduceOptions(new common.ReduceDataOptionsBuilder().calcs(["lastNotNull"]))
       // The text for no data has the first color, so that must not be green.
       .thresholds(

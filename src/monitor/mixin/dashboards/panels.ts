@@ -50,7 +50,7 @@ export interface PanelQuery {
   readonly expr: string;
   /** The heading of its column in a table. Several queries may fill one column. In a graph, the end of the legend. */
   readonly name?: string;
-  /** Such as "{{controller}} waits". It follows the cluster. In a graph, it defaults to the labels of the first `by`. */
+  /** Such as "{{controller}} waits". The cluster follows it. Defaults to the labels of the first `by`. */
   readonly legend?: string;
   /** The color of its lines in a graph. */
   readonly color?: Color;
@@ -64,7 +64,7 @@ export interface Column {
   readonly heading: string;
   /** The label that the column shows. Without one, it shows the values of the queries that are named like its heading. */
   readonly label?: string;
-  /** In pixels. A table has 59 for each column of the grid, less 10, and the cluster takes 100 of them. */
+  /** In pixels. A table has 59 for each column of the grid, less 10, and the cluster takes at least 100 of them. */
   readonly width: number;
   /** Takes a share of the remaining room, so that `width` is its minimum. */
   readonly grows?: boolean;
@@ -181,10 +181,3 @@ export const silentClusters: PanelSpec = needsSidecar({
     `group by (cluster) (last_over_time(${SIDECAR}[1d])) unless on (cluster) stalewatch_check_threshold_seconds{${CLUSTER}}`,
   ),
 });
-
-/** The last row of a dashboard, with panels that `onlySidecar` filters. */
-export function sidecarRow(panels: readonly PanelSpec[]): DashboardSpec["rows"] {
-  return {
-    "Does the sidecar keep up?": panels.map((panel) => needsSidecar({ ...panel, title: `${panel.title} (sidecar)` })),
-  };
-}

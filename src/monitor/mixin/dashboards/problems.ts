@@ -145,14 +145,14 @@ const STALLED = withLabel(
 const QUEUES = `workqueue_adds_total{${PROCESS}}`;
 const IN_QUEUE: Row = { programFrom: "job", partFrom: "name" };
 
-/** Causes come before their effects, and what cannot be seen comes last. */
+/** Causes come before their effects. */
 const ROWS: readonly string[] = [
   rows(`stalewatch_api_server_unreachable_seconds{${CLUSTER}} > 0`, { problem: "unreachable" }),
   rows(`time() - ${EXPIRED_LEASES}`, { problem: "leaderless", programFrom: "name", partFrom: "object_namespace" }),
   rows(lasting(WITHOUT_LEADER, LEADERS, "> 0"), { problem: "leaderless", ...IN_QUEUE }),
   rows(lasting(DOWN, UP, "> 0"), { problem: "down", programFrom: "job" }),
-  rows(LAG_IN_SIDECAR),
-  rows(LAG_IN_PROGRAMS, { programFrom: "job" }),
+  rows(`topk by (cluster, target) (1, ${LAG_IN_SIDECAR})`),
+  rows(`topk by (cluster, job) (1, ${LAG_IN_PROGRAMS})`, { programFrom: "job" }),
   rows(STOPPED, { problem: "stopped", ...IN_QUEUE }),
   byRow(
     copied(
@@ -177,6 +177,9 @@ const ROWS: readonly string[] = [
     `${NO_AGE} * group by (cluster, job) (${QUEUES}) unless on (cluster, job) (${CACHE_OBSERVERS}) unless on (cluster) ${RECENT_SIDECAR}`,
     { problem: "unobserved", programFrom: "job" },
   ),
+  // The other caches of a program must not push other problems off the screen. Grafana merges the repeated rows.
+  rows(LAG_IN_SIDECAR),
+  rows(LAG_IN_PROGRAMS, { programFrom: "job" }),
   rows(`${NO_AGE} * absent(${QUEUES} or stalewatch_build_info{${CLUSTER}})`, { problem: "absent" }),
 ];
 
@@ -184,7 +187,7 @@ export const problems: PanelSpec = {
   type: "table",
   title: "Problems",
   description:
-    "Causes come before their effects. For a cache, the time is its lag. A program that reports for itself has the name of its scrape job.",
+    "Causes come before their effects, and the other stale caches of a program come last. For a cache, the time is its lag. A program that reports for itself has the name of its scrape job.",
   unit: "s",
   height: 6,
   noValue: "No problem found in the caches, controllers, leaders and queues that report",

@@ -93,7 +93,7 @@ function ofSidecar(aggregation: string, series: string): string {
 
 export const sidecarQueues: PanelSpec = {
   type: "table",
-  title: "Queues",
+  title: "Queues (sidecar)",
   description: "The sidecar checks objects with controllers of its own. If they fall behind, its findings are late.",
   unit: "s",
   queries: [

@@ -5,8 +5,11 @@ import { PanelBuilder as TableBuilder } from "@grafana/grafana-foundation-sdk/ta
 import { type MixinSettings, renameLabels } from "../settings.ts";
 import type { Color, Column, Link, PanelQuery, PanelSpec } from "./panels.ts";
 
-/** Grafana shows it only if the series have the label. */
-const CLUSTER_COLUMN: Column = { heading: "Cluster", label: "cluster", width: 100 };
+/** Grafana shows this column only if the series have the label. It is wider if the others leave room, so that names do not wrap. */
+function clusterColumn({ width = 24, columns = [] }: PanelSpec): Column {
+  const room = width * 59 - 10 - columns.reduce((sum, column) => sum + column.width, 0);
+  return { heading: "Cluster", label: "cluster", width: Math.max(100, Math.min(room, 140)) };
+}
 
 /** A mean is NaN if nothing was observed. */
 const NO_OBSERVATIONS = { type: "special", options: { match: "nan", result: { text: "none" } } };
@@ -14,7 +17,7 @@ const NO_OBSERVATIONS = { type: "special", options: { match: "nan", result: { te
 export function tablePanel(spec: PanelSpec, settings: MixinSettings): TableBuilder {
   const { width = 24, height = 8, queries, sortBy = {} } = spec;
   const labels = [...new Set(queries.flatMap(groupingLabels))];
-  const columns = [CLUSTER_COLUMN, ...(spec.columns ?? [])];
+  const columns = [clusterColumn(spec), ...(spec.columns ?? [])];
   const builder = new TableBuilder()
     .span(width)
     .height(height)

@@ -183,7 +183,6 @@ export const CAUSED_VALUES: Readonly<Record<string, Readonly<Record<string, read
       value("quiet", /^quiet controllers$/, [0, 0.1], "the Machines need little of two minutes"),
     ],
     "Triggers of reconciles": [value("quiet", /^metronome beat enqueued$/, ONE_PER_SECOND, BEATS)],
-    "Controllers (sidecar)": [value("quiet", /^stalewatch cronjobs Objects$/, [2, 2], "there are two CronJobs")],
   },
 };
 

@@ -10,9 +10,6 @@ export interface Dashboard {
 
 export const STATUS_URL = "https://status.test";
 
-/** Ends the title of a panel that shows the sidecar's own queues. */
-export const OF_SIDECAR = " (sidecar)";
-
 export const dashboards: readonly Dashboard[] = Object.values(dashboardFiles({ statusUrl: STATUS_URL })).map(
   (text) => JSON.parse(text) as Dashboard,
 );
@@ -93,7 +90,7 @@ export async function emptySyncPeriodPanels(prometheus: Prometheus, job: string)
   const ask = answersOf(prometheus, Date.now(), undefined, job);
   const titles: string[] = [];
   const exempt = new Set([...EMPTY_IF_HEALTHY, "Share of its own period"]); // only the libraries export a period
-  for (const panel of panelsOf(dashboard).filter(({ title }) => !title.endsWith(OF_SIDECAR) && !exempt.has(title))) {
+  for (const panel of panelsOf(dashboard).filter(({ title }) => !exempt.has(title))) {
     const cells = (await computePanel(panel, ask)).flat();
     if (!cells.some(({ isLabel, value }) => !isLabel && Number.isFinite(value))) titles.push(panel.title);
   }

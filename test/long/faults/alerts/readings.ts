@@ -1,7 +1,7 @@
 // What a person must read on the dashboards, when all is well and during each fault.
 import { panelsOf } from "../../../monitor/mixin/dashboard-panels.ts";
 import { type Ask, type Cell, computePanel } from "./grafana.ts";
-import { type Dashboard, dashboards, lineOf, OF_SIDECAR, STATUS_URL } from "./panels.ts";
+import { type Dashboard, dashboards, lineOf, STATUS_URL } from "./panels.ts";
 
 /** Patterns by the title of a panel. They may use the names in PARTS, and `|` between spaces separates cells. */
 type Patterns = Readonly<Record<string, string>>;
@@ -55,7 +55,7 @@ const ROWS: Patterns = {
   Problems: "TEXT( | WORD){0,2} | TEXT | For at least: (TIME|–)",
   "Do the controllers answer?": `WORD( | WORD | Waiting objects: COUNT | Longest wait: TIME)?${optional({ "Response time": "(TIME|none)" })}`,
   Intervals: `(WORD | )?WORD | WORD${optional({ Configured: "TIME", "Mean requested": "TIME", Fired: "RATE", Superseded: "RATE", "Runs are late by": "(TIME|none)" })}`,
-  Queues: `WORD${optional({ Queued: "COUNT", "Mean wait": "TIME", "Mean duration": "TIME", "Longest in progress": "TIME", Reconciles: "RATE", Errors: "RATE" })}`,
+  "Queues (sidecar)": `WORD${optional({ Queued: "COUNT", "Mean wait": "TIME", "Mean duration": "TIME", "Longest in progress": "TIME", Reconciles: "RATE", Errors: "RATE" })}`,
   Controllers: `WORD | WORD${optional({ Verdict: "TEXT", Period: "(TIME|off)", "Work per resync": "TIME", Recommended: "TIME", Objects: "COUNT", Workers: "COUNT", Busy: "COUNT", Queued: "COUNT" })}`,
   ...each("LEGEND p(99|50): TIME", ["Delay of scheduled runs", "Delay of the Job controller", "Lateness of requeues"]),
   ...each("LEGEND: TIME", [
@@ -121,7 +121,7 @@ const HEALTHY: Patterns = {
   "Lateness of requeues": among("shop-operator orders Tick p99: TIME"),
   "Do the controllers answer?": "(WORD | (ok|idle|pending|unknown) | Waiting objects: .*\n){7,8}",
   Intervals: among("cronjob | schedule | .*"),
-  ...each("ROWS", ["Controllers (sidecar)", "Queues (sidecar)"]),
+  "Queues (sidecar)": "ROWS",
   Controllers: among(orders(String.raw`(0\.[4-9]\d*|[12](\.\d+)?|3(\.[01]\d*)?)`, "20 s")),
 };
 
@@ -259,7 +259,7 @@ export async function misreadings(
       .map((row) => lineOf(row) + (type === "stat" && row[0]?.isRed ? " in red" : ""))
       .filter((line) => line !== "");
     const text = lines.map((line) => `${line}\n`).join("");
-    const [ofRow, whole] = [ROWS[title.replace(OF_SIDECAR, "")], expected[title]];
+    const [ofRow, whole] = [ROWS[title], expected[title]];
     const untrue = rows.flat().find((cell) => !isTrue(cell));
     const odd = lines.find((line) => !matches(line, ofRow ?? ""));
     if (ofRow === undefined || (type !== "timeseries" && !(title in HEALTHY))) problems.push(`${title} has no pattern`);
