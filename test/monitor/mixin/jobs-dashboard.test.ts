@@ -29,6 +29,17 @@ function finding(state: "stuck" | "failed", name: string, age: number, message: 
   return message === "" ? [since] : [since, steady("finding_info", { ...labels, message }, 1)];
 }
 
+function cronJob(name: string, state: string, failures: number): Series[] {
+  const labels = { namespace: "shop", name };
+  return [
+    steady("cronjob_state_info", { ...labels, state }, 1),
+    steady("cronjob_consecutive_failed_runs", labels, failures),
+    steady("cronjob_missed_runs", labels, 0),
+    steady("cronjob_last_success_timestamp_seconds", labels, ago(600)),
+    steady("cronjob_next_run_timestamp_seconds", labels, ago(-45)),
+  ];
+}
+
 describe.skipIf(promtoolMissing)('the table "Stuck or failed"', () => {
   const table = panelNamed("jobs", "Stuck or failed");
   const job = { Namespace: "shop", Kind: "Job" };
@@ -102,16 +113,6 @@ describe.skipIf(promtoolMissing)('the table "Stuck or failed"', () => {
 
 describe.skipIf(promtoolMissing)("the dashboard Jobs", () => {
   it("shows the last result, the streak and the next run of each CronJob, the failing one first", () => {
-    const cronJob = (name: string, state: string, failures: number): Series[] => {
-      const labels = { namespace: "shop", name };
-      return [
-        steady("cronjob_state_info", { ...labels, state }, 1),
-        steady("cronjob_consecutive_failed_runs", labels, failures),
-        steady("cronjob_missed_runs", labels, 0),
-        steady("cronjob_last_success_timestamp_seconds", labels, ago(600)),
-        steady("cronjob_next_run_timestamp_seconds", labels, ago(-45)),
-      ];
-    };
     const both = { Namespace: "shop", Missed: 0, "Succeeded ago": 600, "Next run in": 45 };
     const series = [...cronJob("backup", "succeeded", 0), ...cronJob("report", "failed", 3)];
     expect(rowsOf(panelNamed("jobs", "CronJobs"), series)).toEqual([
