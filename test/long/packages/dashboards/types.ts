@@ -11,7 +11,7 @@ const PLUGINS = "@grafana/schema/dist/esm/raw/composable";
 
 /**
  * @grafana/schema publishes the schema as types. JSON has the values of their enums. The types lack what the data source for Prometheus adds
- * to variables and annotations, three defaults that Grafana's SDK writes, and the footer of the table before Grafana 12.2.
+ * to variables and annotations, three defaults that Grafana's SDK writes, and three options of the table of older versions of Grafana.
  */
 const SCHEMA = `
 import type { AnnotationQuery, Dashboard, Panel, RowPanel, VariableModel } from "@grafana/schema";
@@ -24,12 +24,17 @@ type Variable = VariableModel & { definition?: string; auto?: boolean; auto_min?
 type Annotation = AnnotationQuery & { expr: string; titleFormat?: string; textFormat?: string; tagKeys?: string };
 type Lists = { templating: { list: Variable[] }; annotations?: { list: Annotation[] } };
 type Table = table.Options & { footer?: { show: boolean; countRows: boolean; reducer: string[] } };
+type Column = Omit<TableFieldOptions, "cellOptions" | "hideFrom"> & {
+  cellOptions: TableFieldOptions["cellOptions"] & { wrapText?: boolean };
+  hidden: boolean;
+  hideFrom: Partial<TableFieldOptions["hideFrom"]>;
+};
 export interface Schema {
   dashboard: Json<Omit<Dashboard, keyof Lists> & Lists>;
   row: Json<RowPanel>;
   panel: Json<Panel>;
   options: Json<{ stat: stat.Options; table: Table; timeseries: timeseries.Options }>;
-  custom: Json<{ table: Partial<TableFieldOptions>; timeseries: GraphFieldConfig }>;
+  custom: Json<{ table: Partial<Column>; timeseries: GraphFieldConfig }>;
 }
 `;
 
