@@ -33,6 +33,10 @@ function optionsOf({ transformations = [] }: Panel, id: string): Readonly<Record
   return transformations.find((one) => one.id === id)?.options ?? {};
 }
 
+function isSilent({ type, fieldConfig: { defaults } }: Panel): boolean {
+  return !(type === "stat" ? /\w/ : /^[A-Z]\S* \S+ \S/).test(defaults.noValue ?? "");
+}
+
 function columnsOf(table: Panel): Column[] {
   const headings = new Set(Object.values(optionsOf(table, "organize")["renameByName"] as Record<string, string>));
   return Array.from(headings, (heading) => {
@@ -70,8 +74,6 @@ describe.each(Object.entries(files))("%s", (_file, json) => {
   });
 
   it("says in a sentence what an empty table or graph means", () => {
-    const isSilent = ({ type, fieldConfig: { defaults } }: Panel): boolean =>
-      !(type === "stat" ? /\w/ : /^[A-Z]\S* \S+ \S/).test(defaults.noValue ?? "");
     expect(titlesWhere(isSilent)).toEqual([]);
   });
 

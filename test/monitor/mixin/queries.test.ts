@@ -95,9 +95,9 @@ describe.each(Object.entries(dashboardFiles()))("%s", (file, json) => {
     const alerts = { alertname: "open", alertstate: ["pending", "firing"] } as const;
     const known = new Map([...families, ...foreignFamilies]).set("ALERTS", alerts).set("ALERTS_FOR_STATE", alerts);
     // The rows of a table share their labels, although some have no value for one.
-    const ofRows = ["label target", "label resource"];
+    const ofRows = new Set(["label target", "label resource"]);
     const unknown = unknownIn(filledIn(expr), known);
-    expect(unknown.filter((text) => !expr.startsWith("sort_desc") || !ofRows.includes(text))).toEqual([]);
+    expect(unknown.filter((text) => !expr.startsWith("sort_desc") || !ofRows.has(text))).toEqual([]);
   });
 
   it.skipIf(promtoolMissing)("has queries that are valid for promtool", () => {

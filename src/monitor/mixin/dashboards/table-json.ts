@@ -75,7 +75,6 @@ function valueFields(queries: readonly PanelQuery[], name: string | undefined): 
 function propertiesOf(column: Column, unit: string, settings: MixinSettings): grafana.DynamicConfigValue[] {
   const { label, verdicts, redFrom } = column;
   const type = verdicts || redFrom !== undefined ? "color-text" : "auto";
-  const mappings = [...(verdicts ? [{ type: "value", options: verdicts }] : []), ...(label ? [] : [NO_OBSERVATIONS])];
   const links = (column.links ?? []).flatMap((link) => linksOf(link, settings));
   const properties = {
     [column.grows ? "custom.minWidth" : "custom.width"]: column.width,
@@ -86,11 +85,16 @@ function propertiesOf(column: Column, unit: string, settings: MixinSettings): gr
     "custom.align": verdicts && column.unit === "none" ? "left" : undefined,
     // Without the unit "string", Grafana takes the name 1e3 for the number 1000.
     unit: label ? "string" : (column.unit ?? unit),
-    mappings: mappings.length > 0 ? mappings : undefined,
+    mappings: mappingsOf(column),
     thresholds: type === "auto" ? undefined : thresholds(redFrom === undefined ? [] : [[redFrom, "red"]]).build(),
     links: links.length > 0 ? links : undefined,
   };
   return Object.entries(properties).flatMap(([id, value]) => (value === undefined ? [] : [{ id, value }]));
+}
+
+function mappingsOf({ label, verdicts }: Column): readonly object[] | undefined {
+  const mappings = [...(verdicts ? [{ type: "value", options: verdicts }] : []), ...(label ? [] : [NO_OBSERVATIONS])];
+  return mappings.length > 0 ? mappings : undefined;
 }
 
 function linksOf(link: Link, settings: MixinSettings): readonly { title: string; url: string; targetBlank?: true }[] {
