@@ -7,7 +7,15 @@ import { parse } from "yaml";
 import type { Dashboard, Panel } from "../../../tools/grafana/dashboard.ts";
 import { type Drawing, type DrawOptions, Easel } from "../../../tools/grafana/draw.ts";
 import { emptyShareOf, flawsOf } from "../../../tools/grafana/flaws.ts";
-import { clusterTools, describeReal, packedProduct, pause, Prometheus, requireTool } from "../../real/harness/index.ts";
+import {
+  clusterTools,
+  describeReal,
+  eventually,
+  packedProduct,
+  pause,
+  Prometheus,
+  requireTool,
+} from "../../real/harness/index.ts";
 import { startCrowd, STUCK_JOBS } from "./dashboards/crowd.ts";
 import { startControlPlane, startFaults, startHealthy } from "./dashboards/setups.ts";
 import { schemaErrorsOf, typeErrorsOfPage } from "./dashboards/types.ts";
@@ -30,6 +38,7 @@ type Setup = keyof typeof SETUPS;
 const MINUTES = 3;
 const SCRAPE_SECONDS = 10;
 const MOSTLY = 0.5;
+const PATIENCE = { timeoutMs: 600_000, everyMs: 5_000 };
 
 function installed(path: string): string {
   return readFileSync(join(packedProduct().project, "node_modules/stalewatch", path), "utf8");
@@ -105,6 +114,13 @@ describeReal("drawn dashboards", [...clusterTools, "prometheus", "fleet-operator
     return easel.draw(dashboard, { prometheus, to, minutes: MINUTES, scrapeSeconds: SCRAPE_SECONDS, ...more });
   }
 
+  async function endOfCleanMinute(): Promise<number | undefined> {
+    const end = Math.floor(Date.now() / 1_000) - SCRAPE_SECONDS;
+    const failed = `min_over_time(up[1m] @ ${end}) == 0`;
+    const answers = await Promise.all(Array.from(servers.values(), (server) => server.query(failed)));
+    return answers.flat().length === 0 ? end : undefined;
+  }
+
   async function sumInCrowd(selector: string): Promise<number> {
     const answer = await servers.get("crowd")?.query(`sum(${selector} @ ${to})`);
     return Number(answer?.[0]?.value[1]);
@@ -136,9 +152,10 @@ describeReal("drawn dashboards", [...clusterTools, "prometheus", "fleet-operator
       watch("typescript", "controller", programs),
       watch("kube-controller-manager", "controller", manager),
     ]);
-    await pause((MINUTES * 60 + SCRAPE_SECONDS) * 1_000);
-    to = Math.floor(Date.now() / 1_000);
-  }, 900_000);
+    await pause((MINUTES * 60 + 2 * SCRAPE_SECONDS) * 1_000);
+    // A busy machine makes scrapes time out, and the dashboards would show that instead of the setups.
+    to = await eventually("all scrapes of a minute have succeeded", endOfCleanMinute, PATIENCE);
+  }, 1_800_000);
   afterAll(() => stack.disposeAsync());
 
   describe.each(Object.keys(SETUPS) as Setup[])("%s", (setup) => {
