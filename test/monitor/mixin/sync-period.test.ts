@@ -152,6 +152,12 @@ describe.skipIf(promtoolMissing)("the dashboard Sync period", () => {
     expect(graph("Busy workers", series)).toEqual([[], [0.05]]);
   });
 
+  it("keeps the line of a queue that has drained", () => {
+    const labels = { job: "a", name: "orders" };
+    const series = [{ metric: "workqueue_depth", labels, value: 0, healthy: 90, from: NOW - 2 }];
+    expect(graph("Queued objects", series)).toEqual([[0], [0]]);
+  });
+
   it("shows where the workers of kube-controller-manager spend their time", () => {
     const client = {
       rest_client_request_duration_seconds_sum: 288,

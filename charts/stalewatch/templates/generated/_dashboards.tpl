@@ -3137,7 +3137,7 @@ generated: {
         "datasource": {"type":"prometheus","uid":"${datasource}"},
         "targets": [
           {
-            "expr": "topk(5, (sum by ({{ $.clusterLabel }}, job, controller) (label_replace((workqueue_depth{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} unless on ({{ $.clusterLabel }}, job, instance) last_over_time(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}}[$__rate_interval])), \"controller\", \"$1\", \"name\", \"(.+)\"))) > 0)",
+            "expr": "topk(5, sum by ({{ $.clusterLabel }}, job, controller) (label_replace(((workqueue_depth{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} and max_over_time(workqueue_depth{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\", job=~\"$job\", name=~\"$controller\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[$__range]) > 0) unless on ({{ $.clusterLabel }}, job, instance) last_over_time(stalewatch_check_threshold_seconds{{ "{" }}{{ $.clusterLabel }}=~\"$cluster\"{{ with $.selector }}, {{ . }}{{ end }}}[$__rate_interval])), \"controller\", \"$1\", \"name\", \"(.+)\")))",
             "datasource": {"type":"prometheus","uid":"${datasource}"},
             "refId": "A",
             "range": true,

@@ -33,10 +33,11 @@ function highest(expr: string, floor: number = 0): string {
 
 /** A line for each controller that stands out, and one for the highest of those up to the floor. */
 function linesOf(expr: string, floor: number, name: string = ""): readonly PanelQuery[] {
-  return [
-    { name, expr: highest(expr, floor) },
-    { name: "quiet controllers", expr: `max by (cluster) ((${expr}) <= ${floor})` },
-  ];
+  return [{ name, expr: highest(expr, floor) }, quietLine(expr, floor)];
+}
+
+function quietLine(expr: string, floor: number): PanelQuery {
+  return { name: "quiet controllers", expr: `max by (cluster) ((${expr}) <= ${floor})` };
 }
 
 function perController(expr: string): string {
@@ -51,7 +52,14 @@ function queueRate(counter: string): string {
   return rateOf(counter, QUEUE, "job, controller", (series) => queueAsController(exceptSidecar(series)));
 }
 
-const QUEUED = `sum by (${BY}) (${queueAsController(exceptSidecar(`workqueue_depth{${QUEUE}}`))})`;
+function perQueue(series: string): string {
+  return `sum by (${BY}) (${queueAsController(exceptSidecar(series))})`;
+}
+
+const DEPTH = `workqueue_depth{${QUEUE}}`;
+const QUEUED = perQueue(DEPTH);
+/** A queue that has had objects keeps its line at 0. Otherwise two peaks would look like one long backlog. */
+const ONCE_QUEUED = perQueue(`(${DEPTH} and max_over_time(${DEPTH}[$__range]) > 0)`);
 
 const ACTIVE = `sum by (${BY}) (${exceptSidecar(activeWorkers(CONTROLLER))})`;
 
@@ -150,7 +158,7 @@ export const syncPeriodDashboard: DashboardSpec = {
         "The five longest queues. One that never returns to 0 does not drain. Quiet controllers have an empty queue.",
       unit: "short",
       noValue: NO_QUEUES,
-      queries: linesOf(QUEUED, 0),
+      queries: [{ name: "", expr: `topk(5, ${ONCE_QUEUED})` }, quietLine(QUEUED, 0)],
     },
     {
       type: "graph",
