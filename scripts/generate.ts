@@ -14,6 +14,7 @@ import { pagesWithOutputs, withOutputs } from "../test/docs/outputs.ts";
 import { DOCUMENTED, recordingFiles } from "../test/field/recordings.ts";
 import { apiModel, entryPoints } from "./generate/api-model.ts";
 import { alertsDoc } from "./generate/alerts-doc.ts";
+import { allAlertsDoc } from "./generate/all-alerts-doc.ts";
 import { architectureDoc } from "./generate/architecture-doc.ts";
 import { chartFiles } from "./generate/chart.ts";
 import { controllersDoc, profilesDoc } from "./generate/controllers-doc.ts";
@@ -33,6 +34,7 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   "alerts/alertmanager.yaml": () => yaml(alertmanagerFile(), alertmanagerNotes.file),
   ...Object.fromEntries(Object.entries(dashboardFiles()).map(([name, text]) => [`dashboards/${name}`, () => text])),
   "docs/reference/alerts.md": () => alertsDoc(read("docs/reference/alerts.md") ?? ""),
+  "docs/reference/all-alerts.md": allAlertsDoc,
   "test/field/README.md": fieldCasesDoc,
   "docs/reference/metrics.md": metricsDoc,
   "docs/metrics.md": () => metricNamesDoc(read("docs/metrics.md") ?? ""),
