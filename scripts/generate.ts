@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stringify } from "yaml";
+import { yamlOf } from "../src/cli/rules-yaml.ts";
 import { renderFlagsPage } from "./generate/flags-doc.ts";
 import {
   alertmanagerFile,
@@ -26,11 +27,13 @@ import { metricNamesDoc, metricsDoc } from "./generate/metrics-doc.ts";
 import { referencePages } from "./generate/reference-doc.ts";
 import { checksDoc } from "./generate/checks-doc.ts";
 
+const HEADER = "# Generated from src/monitor/mixin: npm run generate. Changes made here are lost.\n";
+
 /** Every generated file by its path, as its whole text. */
 const files: Readonly<Record<string, () => string | Promise<string>>> = {
-  "alerts/stalewatch.rules.yaml": () => yaml(ruleFile()),
-  "alerts/controller.rules.yaml": () => yaml(ruleFile({ controllerOnly: true })),
-  "alerts/stalewatch.prometheusrule.yaml": () => yaml(operatorRules()),
+  "alerts/stalewatch.rules.yaml": () => HEADER + yamlOf(ruleFile()),
+  "alerts/controller.rules.yaml": () => HEADER + yamlOf(ruleFile({ controllerOnly: true })),
+  "alerts/stalewatch.prometheusrule.yaml": () => HEADER + yamlOf(operatorRules()),
   "alerts/alertmanager.yaml": () => yaml(alertmanagerFile(), alertmanagerNotes.file),
   ...Object.fromEntries(Object.entries(dashboardFiles()).map(([name, text]) => [`dashboards/${name}`, () => text])),
   "docs/reference/alerts.md": () => alertsDoc(read("docs/reference/alerts.md") ?? ""),
@@ -70,9 +73,9 @@ for (const path of drifted)
   console.log(check ? `${path} is not what the sources say: npm run generate` : `wrote ${path}`);
 if (check && drifted.length > 0) process.exitCode = 1;
 
-function yaml(value: object, notes: readonly string[] = []): string {
+function yaml(value: object, notes: readonly string[]): string {
   const comment = notes.map((line) => `# ${line}\n`).join("");
-  return `# Generated from src/monitor/mixin: npm run generate. Changes made here are lost.\n${comment}${stringify(value, { lineWidth: 0 })}`;
+  return `${HEADER}${comment}${stringify(value, { lineWidth: 0 })}`;
 }
 
 function read(path: string): string | undefined {

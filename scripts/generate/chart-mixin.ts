@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import {
   dashboardFiles,
   operatorAlertmanagerConfig,
+  ruleComments,
   ruleFile,
   type RuleSettings,
   testAlertGroup,
@@ -36,7 +37,8 @@ const OF_RULES: Switches = {
 };
 
 export function rulesTemplate(): string {
-  return template("rules", { ...OF_RULES, ...SHARED }, ruleFile);
+  const comments = template("ruleComments", {}, () => Object.fromEntries(ruleComments()));
+  return template("rules", { ...OF_RULES, ...SHARED }, ruleFile) + comments;
 }
 
 export function dashboardsTemplate(): string {

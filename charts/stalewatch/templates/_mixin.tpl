@@ -66,5 +66,16 @@
   {{- range $test.generated.rules }}{{ $_ := merge .labels $labels $own }}{{ end }}
   {{- $_ := set $file "groups" (append $file.groups $test.generated) }}
 {{- end }}
-{{- toYaml $file }}
+{{- $comments := include "stalewatch.mixin" (dict "root" . "name" "ruleComments") | fromJson -}}
+groups:
+{{- range $file.groups }}
+- name: {{ .name }}
+  rules:{{ if not .rules }} []{{ end }}
+  {{- range .rules }}
+  {{- range get $comments (.alert | default .record) | default list }}
+  {{ . }}
+  {{- end }}
+  {{- list . | toYaml | nindent 2 }}
+  {{- end }}
+{{- end }}
 {{- end }}

@@ -1,4 +1,3 @@
-import { Document, isScalar, visit } from "yaml";
 import {
   alertmanagerFile,
   alertmanagerNotes,
@@ -12,6 +11,7 @@ import { EXIT, UsageError } from "../errors.ts";
 import { toggle } from "../flags/definition.ts";
 import { ruleFlags } from "../flags/mixin.ts";
 import { refuseLabelCollisions } from "../flags/owner-labels.ts";
+import { yamlOf } from "../rules-yaml.ts";
 
 /** The Operator copies the rules into a ConfigMap, which cannot be larger. */
 const MAX_OBJECT_BYTES = 1 << 20;
@@ -50,28 +50,3 @@ export const command: Command<RuleSettings & { readonly operator: boolean; reado
     return EXIT.success;
   },
 };
-
-/** Prometheus and kubectl read YAML 1.1, in which these may be a boolean, a number, a time or null. */
-const AMBIGUOUS = /^(?:y|n|yes|no|on|off|<<|=|[-+.\d][-+.:\w]*|\d{4}-.*)$/i;
-/** Their parser takes these for line breaks, or rejects them. */
-const SPECIAL = /[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g;
-
-function yamlOf(rules: object): string {
-  const document = new Document(rules);
-  visit(document, {
-    Seq(_, list) {
-      if (!list.items.every((item) => isScalar<string>(item))) return;
-      list.flow = true;
-      for (const item of list.items) if (AMBIGUOUS.test(item.value)) item.type = "QUOTE_DOUBLE";
-    },
-    Pair(_, { key, value }) {
-      if (!isScalar<string>(key) || !isScalar<string>(value)) return;
-      if (AMBIGUOUS.test(key.value)) key.type = "QUOTE_DOUBLE";
-      const isAmbiguous = AMBIGUOUS.test(value.value) && !/^\d+[hms]$/.test(value.value);
-      if (isAmbiguous || /[\t\n]/.test(value.value) || value.value.search(SPECIAL) >= 0) value.type = "QUOTE_DOUBLE";
-    },
-  });
-  return document
-    .toString({ lineWidth: 0, doubleQuotedAsJSON: true })
-    .replaceAll(SPECIAL, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
-}

@@ -1,46 +1,82 @@
-import { listTemplate, lookUp, type RuleGroup } from "./definition.ts";
-import { firing, NOT_ANSWERING, otherAlerts, PROGRAM_ALERTS, programAlerts, withSeverity } from "./programs.ts";
+import { promql, relabel } from "../promql.ts";
+import { listTemplate, type RuleGroup } from "./definition.ts";
+import {
+  CAUSES,
+  CONTROLLER,
+  CONTROLLER_DOWN,
+  controllerAsProgram,
+  firing,
+  IN_JOB,
+  KNOWN_PROGRAMS,
+  NOT_ANSWERING,
+  PROCESS,
+  PROGRAM_ALERTS,
+  PROGRAM_OF_CAUSE,
+  WATCH_STALLED,
+  withSeverity,
+} from "./programs.ts";
 
 const FINDING = "stalewatch_controller_finding_since_timestamp_seconds";
 const SINCE = "program:stalewatch_no_answer_since:min";
 const OTHERS = "program:stalewatch_other_alerts:group";
+const ACTIVE = "controller:stalewatch_active_alerts:group";
+const ABOUT_PROGRAMS = `StalewatchJobsBlocked|StalewatchCacheLagging|StalewatchCacheStalled|StalewatchStaleReads|${WATCH_STALLED}`;
 const UNANSWERED = "controller:stalewatch_no_answer_since:min";
 
 /** The command to run next. It omits a name that a shell would not take as one plain word, and then lists all controllers. */
 const SHOW_PROGRAM =
-  'stalewatch controllers{{ if match "^[0-9A-Za-z][-./:_0-9A-Za-z]*$" $labels.program }} {{ $labels.program }}{{ end }}';
+  'stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\\\w]*$" $labels.program }} {{ $labels.program }}{{ end }}';
 
 /** Returns a template that lists the messages of a program's findings. It is empty if users drop the metric with the messages. */
 function findingMessages(check: string): string {
   const query = `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="${check}"})`;
-  return `{{ if ${lookUp(query)} }}${listTemplate(query, "controller", "{{ $s.Labels.controller }}: {{ $s.Labels.message }}")}. {{ end }}`;
+  return listTemplate(query, "controller", { item: "{{ .Labels.controller }}: {{ .Labels.message }}", after: ". " });
 }
 
 /** Alerts for controllers in any language that do not react to their objects, or rewrite them in a loop. There is one per program. */
 export const answerRules: RuleGroup = {
   name: "stalewatch.answers",
   records: {
-    [UNANSWERED]: `min by (cluster, program, controller, severity) (${FINDING}{check="no-answer", caused_by="", severity!="info"})`,
-    // A critical alert stays critical while several objects wait: a new sidecar has less evidence, and a backlog takes time.
-    [SINCE]: `min by (cluster, program, severity) (
+    [UNANSWERED]: `# Since when each controller has not answered, unless that is the effect of another finding.
+min by (cluster, program, controller, severity) (
+  ${FINDING}{check="no-answer", caused_by="", severity!="info"}
+)`,
+    [SINCE]: promql`# The same for each program. A critical alert stays critical while several objects wait, because a new sidecar
+# has less evidence and a backlog takes time.
+min by (cluster, program, severity) (
   ${withSeverity(
     "critical",
-    `(${UNANSWERED} unless on (cluster, controller) stalewatch_controller_waiting_objects == 1)
-  and on (cluster, program) ${firing(NOT_ANSWERING, "critical")}`,
+    `
+  (${UNANSWERED} unless on (cluster, controller) stalewatch_controller_waiting_objects == 1)
+  and on (cluster, program) ${firing(NOT_ANSWERING, "critical")}\n`,
   )}
-  or
-  ${UNANSWERED}
+  or ${UNANSWERED}
 )`,
-    [PROGRAM_ALERTS]: programAlerts,
-    [OTHERS]: otherAlerts,
+    [PROGRAM_ALERTS]: promql`# The alerts that fire for a program as a whole, so that no second alert reports it. Each names the program
+# in its scrape job, its target or its cause.
+group by (cluster, program, severity) (${relabel(firing(ABOUT_PROGRAMS), ["program", "$1", "job", IN_JOB], ["program", "$1", "target", "(.+)"], ...PROGRAM_OF_CAUSE)}
+)`,
+    [ACTIVE]: promql`# The pending and firing alerts about one controller. Its program may be named after the job or the controller.
+group by (alertname, ${CONTROLLER}, program, severity) (
+  ${controllerAsProgram(`ALERTS{alertname=~"${CAUSES}|StalewatchQueueNotDraining"}`)}
+)`,
+    [OTHERS]: promql`# All alerts that fire for a program or one of its controllers, apart from the next one.
+group by (cluster, program, severity) (
+  ${PROGRAM_ALERTS}
+  or ${ACTIVE}
+    and on (alertname, ${CONTROLLER}) ALERTS{alertstate="firing"}
+  or ${withSeverity("critical", `\n  ${KNOWN_PROGRAMS}\n  and on (${PROCESS}) ${firing(CONTROLLER_DOWN, "critical")}\n`)}
+)`,
   },
   alerts: [
     {
       name: NOT_ANSWERING,
-      expr: `time() - min by (cluster, program, severity) (
-  (${SINCE}{severity="critical"} or (${SINCE} unless on (cluster, program) ${SINCE}{severity="critical"}))
-  unless on (cluster, program, severity)
+      expr: promql`time() - min by (cluster, program, severity) (
   (
+    ${SINCE}{severity="critical"}
+    or ${SINCE} unless on (cluster, program) ${SINCE}{severity="critical"}
+  )
+  unless on (cluster, program, severity) (
     (${OTHERS} or ${withSeverity("warning", `${OTHERS}{severity="critical"}`)})
     unless on (cluster, program, severity) ${firing(NOT_ANSWERING)}
   )
@@ -48,6 +84,7 @@ export const answerRules: RuleGroup = {
       // A warning that becomes critical within this time sends nothing.
       for: "1m",
       when: "a controller has no leader or no ready pod, or objects wait for it",
+      why: "It stays silent if an alert of at least the same severity has reported the program first.",
       summary: "{{ $labels.program }} does not answer",
       description: `${findingMessages("no-answer")}This has lasted for {{ $value | humanizeDuration }} or more.`,
       next: SHOW_PROGRAM,
@@ -57,11 +94,14 @@ export const answerRules: RuleGroup = {
     {
       name: "StalewatchWriteLoop",
       severity: "warning",
-      expr: `time() - min by (cluster, program) (${FINDING}{check="write-loop", severity!="info"})`,
+      expr: `time() - min by (cluster, program) (
+  ${FINDING}{check="write-loop", severity!="info"}
+)`,
       for: "2m",
       when: "an object is rewritten every second or more often",
+      why: "There is one alert for each program, because a loop often affects many objects.",
       summary: "An object of {{ $labels.program }} is rewritten in a loop",
-      description: `${findingMessages("write-loop")}This began {{ $value | humanizeDuration }} ago. Each write puts load on etcd and on every client that watches the object.`,
+      description: `${findingMessages("write-loop")}This began {{ $value | humanizeDuration }} ago. Each write loads etcd and its watchers.`,
       next: SHOW_PROGRAM,
       dashboard: "controllers",
       page: "show=controllers",

@@ -1,6 +1,6 @@
 import { WATCH_CACHE } from "../../../runtime/status/index.ts";
-import { withLabel } from "../promql.ts";
-import { listTemplate, lookUp, type RuleGroup } from "./definition.ts";
+import { promql, relabel } from "../promql.ts";
+import { listTemplate, type RuleGroup } from "./definition.ts";
 
 export const API_SERVER_STALE = "StalewatchApiServerStale";
 export const API_SERVER_UNREACHABLE = "StalewatchApiServerUnreachable";
@@ -12,54 +12,60 @@ const STALE = "resource:apiserver_stale_cache:group";
 const READS = "apiserver_watch_cache_consistent_read_total";
 const CHECKS = "apiserver_storage_consistency_checks_total";
 const FAILED = `${CHECKS}{status="failure"}`;
-const LAG = `max(stalewatch_cache_lag_lower_bound_seconds{cluster=%q, name="${WATCH_CACHE.name}"})`;
-
-/** Counts reads per replica of the API server, because one can be stale while the others answer most reads. */
-function readsOf(selector: string): string {
-  return `sum by (cluster, instance, resource) (increase(${selector}[2m]))`;
-}
+const LATE_READS = "resource:apiserver_late_reads:group";
+const FAILED_CHECKS = "resource:apiserver_failed_checks:group";
 
 /** Alerts for an API server that is unreachable, or whose watch cache, which feeds all other caches, is stale. */
 export const apiServerRules: RuleGroup = {
   name: "stalewatch.apiserver",
   records: {
-    // A consistent read falls back to etcd, or is rejected, after it has waited 3 s for the cache. The counter of failed checks appears
-    // with the value 1, which is not an increase.
-    [STALE]: `group by (cluster, resource, problem) (
-  ${withLabel("problem", "lags", LAGGING_API_SERVER)}
-  or
-  ${withLabel("problem", "lags", `(${readsOf(`${READS}{fallback=~"true|skipped"}`)} > 5) / ${readsOf(READS)} > 0.5`)}
-  or
-  ${withLabel(
-    "problem",
-    "differs from etcd",
-    `increase(${FAILED}[10m]) > 0
-  or
-  (${FAILED} unless last_over_time(${CHECKS}[1h] offset 10m)) and ignoring (status) ${CHECKS} offset 10m`,
-  )}
+    [LATE_READS]: `# The types for which most consistent reads gave up on the watch cache after 3 s. It counts per replica of the
+# API server, because one can be stale while the others answer most reads.
+group by (cluster, resource) (
+  (sum by (cluster, instance, resource) (increase(${READS}{fallback=~"true|skipped"}[2m])) > 5)
+  / sum by (cluster, instance, resource) (increase(${READS}[2m]))
+  > 0.5
+)`,
+    [FAILED_CHECKS]: `# The types whose watch cache has failed a comparison with etcd. The counter appears with the value 1, which is
+# not an increase, so a new series counts too.
+group by (cluster, resource) (
+  increase(${FAILED}[10m]) > 0
+  or ${FAILED}
+    unless last_over_time(${CHECKS}[1h] offset 10m)
+    and ignoring (status) ${CHECKS} offset 10m
+)`,
+    [STALE]: promql`# The types whose watch cache is stale, according to the sidecar or to the API server itself.
+group by (cluster, resource, problem) (
+  ${relabel(`${LAGGING_API_SERVER} or ${LATE_READS}`, ["problem", "lags", "", ""])}
+  or ${relabel(FAILED_CHECKS, ["problem", "differs from etcd", "", ""])}
 )`,
   },
   alerts: [
     {
       name: API_SERVER_STALE,
       severity: "critical",
-      expr: `group by (cluster) (${STALE})`,
+      expr: `max by (cluster) (
+  stalewatch_cache_lag_lower_bound_seconds{name="${WATCH_CACHE.name}"} and on (cluster) ${STALE}
+  or 0 * ${STALE}
+)`,
       // Fires before the alerts that it inhibits, and ends after them.
       for: "2m",
       keepFiringFor: "20m",
       when: "the watch cache of the API server lags, or differs from etcd",
-      summary: `The API server has a stale cache of ${listTemplate(`group by (resource) (${STALE}{cluster=%q})`, "resource")}`,
-      description: `Its cache of ${listTemplate(`${STALE}{cluster=%q}`, "resource", "{{ $s.Labels.resource }} {{ $s.Labels.problem }}")}.{{ with ${lookUp(LAG)} }} Changes arrive at least {{ . | first | value | humanizeDuration }} late.{{ end }} All controllers that watch these objects are affected, and restarting them does not help.`,
+      why: "That cache feeds all others, so there is one alert for the cluster, whose value is the lag or 0.",
+      summary: `The API server has a stale cache${listTemplate(`max_over_time(${STALE}{cluster=%q}[2m])`, "resource", { before: " of ", item: '{{ .Labels.resource }}{{ if ne .Labels.problem "lags" }} ({{ .Labels.problem }}){{ end }}' })}`,
+      description:
+        "{{ if $value }}Changes arrive at least {{ $value | humanizeDuration }} late. {{ end }}All controllers that watch these objects are affected, and restarting them does not help.",
       dashboard: "controllers",
       page: "show=caches",
     },
     {
       name: API_SERVER_UNREACHABLE,
       severity: "critical",
-      // One replica of the sidecar that gets answers is enough.
       expr: "min by (cluster) (stalewatch_api_server_unreachable_seconds) > 0",
       for: "5m",
       when: "the sidecar gets no answers from the API server, or only server errors",
+      why: "One replica of the sidecar that gets answers is enough to keep it silent.",
       summary: "The API server does not answer Stalewatch",
       description:
         "Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, no controller works and no Job starts. You get no alerts about Jobs or controllers until it answers.",

@@ -3,10 +3,13 @@ import type { RuleGroup } from "./definition.ts";
 
 /** Keeps the alerts that read no metric of the sidecar, not even through a recording rule, and the recording rules that they read. */
 export function withoutSidecar(groups: readonly RuleGroup[]): readonly RuleGroup[] {
-  const records = new Map(groups.flatMap((group) => Object.entries(group.records ?? {})));
+  const records = new Map(
+    groups.flatMap((group) => [group, ...group.alerts]).flatMap((part) => Object.entries(part.records ?? {})),
+  );
+  const readBy = (expr: string = ""): readonly string[] => metricsIn(expr.replaceAll("$threshold", "0"));
   const sourcesOf = (expr: string): readonly string[] => {
-    const names = new Set(metricsIn(expr.replaceAll("$threshold", "0")));
-    for (const name of names) for (const source of metricsIn(records.get(name) ?? "")) names.add(source);
+    const names = new Set(readBy(expr));
+    for (const name of names) for (const source of readBy(records.get(name))) names.add(source);
     return [...names];
   };
   const kept = groups

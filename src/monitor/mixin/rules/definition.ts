@@ -3,6 +3,9 @@ import type { Severity } from "../../findings/index.ts";
 /** Part of each dashboard's URL, so a name must never change. */
 export type DashboardName = "jobs" | "controllers" | "sync-period";
 
+/** Recording rules by name, in the order of evaluation. Each text is a comment, in lines that begin with #, and PromQL. */
+export type Records = Readonly<Record<string, string>>;
+
 /** The definition of a Prometheus alert. Its name must not change, and is also that of its runbook. */
 export interface AlertRule {
   readonly name: `Stalewatch${string}`;
@@ -10,17 +13,21 @@ export interface AlertRule {
   readonly severity?: Severity;
   /** Keeps the alert in the rules for users without a sidecar, because it reads the sidecar's metrics only to leave something out. */
   readonly needsNoSidecar?: true;
+  /** Come right before the alert. Each step of a chain of rules delays vmalert by one interval, so keep chains short. */
+  readonly records?: Records;
   /** PromQL. It drops the labels of instances, so that a new pod or a second replica raises no second alert. */
   readonly expr: string;
-  /** Replaces `$threshold` in `expr`. */
+  /** Replaces `$threshold` in `expr` and `records`. */
   readonly threshold?: { readonly value: number; readonly unit: "seconds" | "count" | "share" };
   /** How long `expr` must be true before the alert fires. */
   readonly for: string;
   /** How long the alert keeps firing after that. The default bridges a restart. */
   readonly keepFiringFor?: string;
-  /** When it fires, for docs/reference/alerts.md. */
+  /** When it fires, for docs/reference/alerts.md and the comment above the rule. */
   readonly when: string;
-  /** The problem in one line. A template, like `description` and `next`. */
+  /** The second sentence of that comment: why the rule is as it is. */
+  readonly why: string;
+  /** The problem in one line. A template, like `description` and `next`. Together they have at most one `lookUp`. */
   readonly summary: string;
   /** The effects of the problem. */
   readonly description: string;
@@ -33,34 +40,37 @@ export interface AlertRule {
 
 export interface RuleGroup {
   readonly name: string;
-  /** Expressions of recording rules by name. Prometheus evaluates them in this order, before the alerts. */
-  readonly records?: Readonly<Record<string, string>>;
+  /** Come before all alerts of the group. */
+  readonly records?: Records;
   readonly alerts: readonly AlertRule[];
 }
 
+/** Labels that an alert may lack. In vmalert they are then nil, which is not a string, and a failed query drops the alert. */
+const OPTIONAL = new Set(["cluster", "namespace", "job", "controller"]);
+
 /**
- * Returns a template pipeline that runs a query. Each `%q` becomes the alert's value of the label before it. Details that change come from
- * such queries: as labels, they would end the alert and raise a new one.
+ * Returns a template pipeline that runs a query. Each `%q` becomes the alert's value of the label before it, and after
+ * `=~` a missing label matches everything. Details that change come from such queries: as labels, they would end the
+ * alert and raise a new one. Some engines return nothing, so the text around it must be whole without a result.
  */
 export function lookUp(query: string): string {
-  // In vmalert, a label that the alert lacks is nil, which is not a string. A failed query would drop the alert.
-  const labels = Array.from(query.matchAll(/(?:object_)?(\w+)=%q/g), ([, label]) => `(or $labels.${label} "")`);
+  const labels = Array.from(query.matchAll(/(?:object_)?(\w+)=(~?)%q/g), ([, label = "", isPattern]) => {
+    return OPTIONAL.has(label) ? `(or $labels.${label} "${isPattern ? ".*" : ""}")` : `$labels.${label}`;
+  });
   return `printf \`${query}\` ${labels.join(" ")} | query`;
 }
 
-/**
- * Returns a template that lists the first eight results of a query, sorted by a label. `item` may use `$s.Labels`.
- *
- * A template runs after the expression of its alert, and may see a newer scrape in which the problem has ended. Its text stays for as
- * long as the alert keeps firing, so a query without results falls back to those of the last minute.
- */
-export function listTemplate(query: string, label: string, item: string = `{{ $s.Labels.${label} }}`): string {
+/** Returns a template that lists up to eight results, sorted by a label. Without results, it omits `before` and `after`. */
+export function listTemplate(
+  query: string,
+  label: string,
+  { before = "", item = `{{ .Labels.${label} }}`, after = "" }: { before?: string; item?: string; after?: string },
+): string {
   const each = `{{ if lt $i 8 }}{{ if $i }}, {{ end }}${item}{{ else if eq $i 8 }} and more{{ end }}`;
-  const latest = `(${query}) or (last_over_time((${query})[1m:30s]) unless on () (${query}))`;
-  return `{{ range $i, $s := ${lookUp(latest)} | sortByLabel "${label}" }}${each}{{ end }}`;
+  return `{{ with ${lookUp(query)} }}${before}{{ range $i, $_ := sortByLabel "${label}" . }}${each}{{ end }}${after}{{ end }}`;
 }
 
-/** Returns a template that names the resource type of the series with the highest value. */
-export function worstCache(query: string): string {
-  return listTemplate(`topk(1, ${query})`, "resource");
+/** Returns a template that adds " of" and the resource type to "a cache". The query has at most one result. */
+export function ofResource(query: string): string {
+  return `{{ range ${lookUp(query)} }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end }}`;
 }

@@ -3,19 +3,19 @@
  * and must not call `histogram_count` or `histogram_sum`: an engine that lacks them rejects the whole file.
  */
 export function orNative(classic: string, native: string): string {
-  return `${classic} or (${native})`;
+  return `${classic}\nor (${native})`;
 }
 
-const NATIVE = " or (histogram_quantile(";
+const NATIVE = /\n *or \(histogram_quantile\(/;
 
 /** Removes the second part of each `orNative` in a query. */
 export function withoutNative(query: string): string {
-  const start = query.indexOf(NATIVE);
-  if (start < 0) return query;
-  let end = start + NATIVE.length;
+  const found = NATIVE.exec(query);
+  if (!found) return query;
+  let end = found.index + found[0].length;
   for (let depth = 2; depth > 0 && end < query.length; end++) {
     if (query[end] === "(") depth++;
     if (query[end] === ")") depth--;
   }
-  return query.slice(0, start) + withoutNative(query.slice(end));
+  return query.slice(0, found.index) + withoutNative(query.slice(end));
 }

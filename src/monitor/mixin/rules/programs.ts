@@ -6,8 +6,7 @@ import {
   schedulerCause,
   type Severity,
 } from "../../findings/index.ts";
-import { withLabel } from "../promql.ts";
-import { API_SERVER_STALE } from "./api-server.ts";
+import { promql, relabel, type Relabeling } from "../promql.ts";
 import type { AlertRule } from "./definition.ts";
 
 // PromQL that keeps several alerts from reporting the same broken program. The first that fires suppresses the others, unless they are
@@ -17,34 +16,23 @@ export const NOT_ANSWERING = "StalewatchControllerNotAnswering";
 export const WATCH_STALLED = "StalewatchWatchStalled";
 export const CONTROLLER_DOWN = "StalewatchControllerDown";
 
-/** Adds the label `program` to the series of an alert. */
-type ProgramLabeler = (expr: string) => string;
+/** The program behind the `cause` of blocked Jobs. A later step overrides an earlier one. */
+export const PROGRAM_OF_CAUSE: readonly Relabeling[] = [
+  ["program", "$1", "cause", schedulerCause("(.+)")],
+  ["program", "kube-scheduler", "cause", schedulerCause(DEFAULT_SCHEDULER)],
+  ["program", "kube-controller-manager", "cause", Object.values(controllerCause).join("|")],
+  ["program", KUEUE, "cause", KUEUE_CAUSE],
+];
 
-function programFrom(label: string, pattern: string, program: string = "$1"): ProgramLabeler {
-  return (expr) => `label_replace(${expr}, "program", "${program}", "${label}", "${pattern}")`;
+/** Finds the program in a scrape job. Prometheus Operator names a job after a Service, or NAMESPACE/NAME after a PodMonitor. */
+export const IN_JOB = "(?:.+/)?(.+?)(?:-metrics)?";
+
+export function jobAsProgram(expr: string): string {
+  return relabel(expr, ["program", "$1", "job", IN_JOB]);
 }
 
-const managerAsProgram = programFrom("cause", Object.values(controllerCause).join("|"), "kube-controller-manager");
-const schedulerAsProgram = programFrom("cause", schedulerCause("(.+)"));
-const defaultSchedulerAsProgram = programFrom("cause", schedulerCause(DEFAULT_SCHEDULER), "kube-scheduler");
-const kueueAsProgram = programFrom("cause", KUEUE_CAUSE, KUEUE);
-
-// Prometheus Operator names a job after a Service, or NAMESPACE/NAME after a PodMonitor.
-export const jobAsProgram: ProgramLabeler = programFrom("job", "(?:.+/)?(.+?)(?:-metrics)?");
-
-type ProgramAlertName = `Stalewatch${"JobsBlocked" | "CacheLagging" | "CacheStalled"}`;
-
-/** How the labels of an alert name a program. */
-const LINKS: Readonly<Record<ProgramAlertName, ProgramLabeler>> = {
-  StalewatchJobsBlocked: (expr) =>
-    kueueAsProgram(managerAsProgram(defaultSchedulerAsProgram(schedulerAsProgram(expr)))),
-  StalewatchCacheLagging: programFrom("target", "(.+)"),
-  StalewatchCacheStalled: programFrom("target", "(.+)"),
-};
-
 /** The alerts about one controller that name a cause. A deep queue is an effect of each. */
-const CAUSES =
-  "StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors" as const;
+export const CAUSES = "StalewatchControllerStopped|StalewatchWorkerHung|StalewatchStaleSkips|StalewatchReconcileErrors";
 
 /** The labels of one process, and of one of its controllers. */
 export const PROCESS = "cluster, namespace, job";
@@ -69,86 +57,30 @@ export function queueAsController(expr: string): string {
 export const PROGRAM_ALERTS = "program:stalewatch_alerts:group";
 export const REPORTED = "controller:stalewatch_reported:group";
 
-/** Recorded series: the controllers of each process, and the `name` of its leases, also while it is down. */
-export const KNOWN_CONTROLLERS = "controller:stalewatch_known:group";
+/** Recorded series: the controllers of each process with the names of their program, also while it is down. */
+export const KNOWN_PROGRAMS = "controller:stalewatch_known_program:group";
 
-/** Selects the series of firing alerts. `alerts` is one name, or several with `|` between them. */
-export function firing(alerts: AlertRule["name"], severity?: Severity): string {
-  const operator = alerts.includes("|") ? "=~" : "=";
-  return `ALERTS{alertname${operator}"${alerts}", alertstate="firing"${severity ? `, severity="${severity}"` : ""}}`;
+/** Selects the series of firing alerts. Each argument is one value, or several with `|` between them. */
+export function firing(alerts: AlertRule["name"], severity?: Severity | "warning|critical"): string {
+  const is = (values: string): string => `${values.includes("|") ? "=~" : "="}"${values}"`;
+  return `ALERTS{alertname${is(alerts)}, alertstate="firing"${severity ? `, severity${is(severity)}` : ""}}`;
 }
 
 /** Adds the label `program`, once from the scrape job and once from the controller, because a program may have either name. */
 export function controllerAsProgram(expr: string): string {
-  return `(${jobAsProgram(expr)} or ${programFrom("controller", "(.+)")(expr)})`;
+  return `${jobAsProgram(expr)}\nor ${relabel(expr, ["program", "$1", "controller", "(.+)"])}`;
 }
 
-function anyOf(labels: string, exprs: readonly string[]): string {
-  return `group by (${labels}, severity) (\n  ${exprs.join("\n  or\n  ")}\n)`;
-}
-
-/** The alerts that fire for a program as a whole, except StalewatchControllerNotAnswering. */
-export const programAlerts: string = anyOf("cluster, program", [
-  ...Object.entries(LINKS).map(([alert, withProgram]) => withProgram(firing(alert as ProgramAlertName))),
-  jobAsProgram(firing(`StalewatchStaleReads|${WATCH_STALLED}`)),
-]);
-
-/** The other alerts that fire for each program. */
-export const otherAlerts: string = anyOf("cluster, program", [
-  PROGRAM_ALERTS,
-  controllerAsProgram(firing(`${CAUSES}|StalewatchQueueNotDraining`)),
-  controllerAsProgram(
-    `${KNOWN_CONTROLLERS} * ignoring (controller, name, severity) group_left (severity) ${anyOf(PROCESS, [firing(CONTROLLER_DOWN, "critical")])}`,
-  ),
-]);
-
-/** Returns the severities of the alerts that fire for each of these controllers, for its program or for the API server. */
-export function reportedAmong(controllers: string): string {
-  return anyOf(CONTROLLER, [
-    `${firing(CAUSES)} unless ALERTS{severity="info"}`,
-    ...(["critical", "warning"] as const).map((severity) =>
-      withLabel(
-        "severity",
-        severity,
-        `${controllerAsProgram(controllers)} and on (cluster, program) (${firing(NOT_ANSWERING, severity)} or ${PROGRAM_ALERTS}{severity="${severity}"})`,
-      ),
-    ),
-    withLabel("severity", "critical", `${controllers} and on (cluster) ${firing(API_SERVER_STALE, "critical")}`),
-  ]);
-}
-
-/** Drops the controllers, or with `PROCESS` the processes, that another alert of at least this severity covers. */
-export function unlessReported(
-  alert: AlertRule["name"],
-  severity: "critical" | "warning",
-  expr: string,
-  labels: string = CONTROLLER,
-): string {
-  const reported = severity === "critical" ? `${REPORTED}{severity="critical"}` : REPORTED;
-  return `(${expr})
-unless on (${labels})
-(${reported} unless on (${labels}) ${firing(alert)})`;
+/** Drops the series that `others` cover, unless the alert already fires for them. */
+export function unlessCovered(alert: AlertRule["name"], expr: string, labels: string, others: string): string {
+  return promql`${expr}
+unless on (${labels}) (
+  ${others}
+  unless on (${labels}) ${firing(alert)}
+)`;
 }
 
 /** Returns one series per program, with this severity. */
 export function withSeverity(severity: Severity, expr: string): string {
-  return withLabel("severity", severity, `min by (cluster, program) (${expr})`);
-}
-
-/**
- * Drops the programs that StalewatchControllerNotAnswering reports. With a `severity`, as the alerts about caches have, it also drops those
- * that report a stalled watch themselves. Without one, the series of `expr` must have that label.
- */
-export function unlessNotAnswering(alert: ProgramAlertName, severity: Severity | undefined, expr: string): string {
-  const [any, critical] = [firing(NOT_ANSWERING), firing(NOT_ANSWERING, "critical")];
-  const ofSeverity = severity === "critical" ? critical : `(${firing(NOT_ANSWERING, "warning")} or ${critical})`;
-  const reported = severity
-    ? `(${ofSeverity} or ${jobAsProgram(firing(WATCH_STALLED, "critical"))})`
-    : `(${any} or ${withSeverity("warning", critical)})`;
-  const withProgram = LINKS[alert];
-  return `max without (program) (
-${withProgram(expr)}
-unless on (cluster, program${severity ? "" : ", severity"})
-(${reported} unless on (cluster, program) ${withProgram(firing(alert))})
-)`;
+  return relabel(`min by (cluster, program) (${expr})`, ["severity", severity, "", ""]);
 }

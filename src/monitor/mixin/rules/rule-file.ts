@@ -4,10 +4,11 @@ import { type AlertLinks, annotationsOf } from "./annotations.ts";
 import { answerRules } from "./answers.ts";
 import { apiServerRules } from "./api-server.ts";
 import { availabilityRules } from "./availability.ts";
+import { waitRules } from "./cache-waits.ts";
 import { cacheRules } from "./caches.ts";
 import { withoutSidecar } from "./controller-only.ts";
 import { controllerRules } from "./controllers.ts";
-import type { AlertRule, RuleGroup } from "./definition.ts";
+import type { AlertRule, Records, RuleGroup } from "./definition.ts";
 import { withoutNative } from "./histograms.ts";
 import { jobRules } from "./jobs.ts";
 import { ownerLabelRecords, withOwnerLabels } from "./owner-labels.ts";
@@ -20,6 +21,7 @@ const groups: readonly RuleGroup[] = [
   answerRules,
   availabilityRules,
   controllerRules,
+  waitRules,
   selfRules,
 ];
 
@@ -67,10 +69,17 @@ export function ruleFile(settings: RuleSettings = {}): RuleFile {
     groups: (settings.controllerOnly ? withoutSidecar(groups) : groups).map((group) => ({
       name: group.name,
       rules: [
-        ...Object.entries({ ...group.records, ...(group === jobRules && ownerLabelRecords(settings.ownerLabels)) }).map(
-          ([record, expr]) => ({ record, expr: adaptRule(expr, settings) }),
+        ...recordingRules(
+          { ...group.records, ...(group === jobRules && ownerLabelRecords(settings.ownerLabels)) },
+          settings,
         ),
-        ...group.alerts.flatMap((alert) => prometheusAlert(alert, settings)),
+        ...group.alerts.flatMap((alert) => {
+          const threshold = new Map(settings.thresholds).get(alert.name) ?? alert.threshold?.value;
+          return [
+            ...recordingRules(alert.records, settings, threshold),
+            ...prometheusAlert(alert, settings, threshold),
+          ];
+        }),
       ],
     })),
   };
@@ -86,18 +95,36 @@ export function operatorRules(settings: RuleSettings = {}): object {
   };
 }
 
-function prometheusAlert(rule: AlertRule, settings: RuleSettings): PrometheusRule | [] {
+const COMMENT = /^(?:# .*\n)+/;
+
+/** Returns the comment of each rule by its name, as lines of YAML. */
+export function ruleComments(): ReadonlyMap<string, readonly string[]> {
+  const records = [ownerLabelRecords(["any"]), ...[...groups, ...alerts].map((part) => part.records ?? {})];
+  const texts = [
+    ...records
+      .flatMap((all) => Object.entries(all))
+      .map(([name, text]) => [name, COMMENT.exec(text)?.[0] ?? ""] as const),
+    ...alerts.map(({ name, when, why }) => [name, `Fires if ${when}. ${why}`] as const),
+  ];
+  const linesOf = (text: string): string[] => text.replaceAll(/\s*^# /gm, " ").match(/\S.{0,105}(?=\s|$)/g) ?? [];
+  return new Map(texts.map(([name, text]) => [name, linesOf(text).map((line) => `# ${line}`)]));
+}
+
+function recordingRules(records: Records | undefined, settings: RuleSettings, threshold?: number): PrometheusRule[] {
+  return Object.entries(records ?? {}).map(([record, text]) => {
+    return { record, expr: adaptRule(text.replace(COMMENT, ""), settings, threshold) };
+  });
+}
+
+function prometheusAlert(rule: AlertRule, settings: RuleSettings, threshold?: number): PrometheusRule[] {
   const setting = <T>(entries: NamedValues<T> | undefined): T | undefined => new Map(entries).get(rule.name);
   const severity = setting(settings.severities) ?? rule.severity;
   if (severity === "off") return [];
-  const expr = withOwnerLabels(rule, settings.ownerLabels).replaceAll(
-    "$threshold",
-    String(setting(settings.thresholds) ?? rule.threshold?.value),
-  );
-  return {
+  const expr = withOwnerLabels(rule, settings.ownerLabels);
+  const alert: PrometheusRule = {
     alert: rule.name,
     // Findings that differ only in their severity would otherwise be duplicates.
-    expr: adaptRule(severity && !rule.severity ? `max without (severity) (${expr})` : expr, settings),
+    expr: adaptRule(severity && !rule.severity ? `max without (severity) (${expr})` : expr, settings, threshold),
     for: setting(settings.durations) ?? rule.for,
     ...(settings.keepFiringFor !== false && { keep_firing_for: rule.keepFiringFor ?? "10m" }),
     labels: { ...Object.fromEntries(settings.labels ?? []), severity: severity ?? "{{ $labels.severity }}" },
@@ -107,8 +134,10 @@ function prometheusAlert(rule: AlertRule, settings: RuleSettings): PrometheusRul
       }),
     ),
   };
+  return [alert];
 }
 
-function adaptRule(expr: string, settings: RuleSettings): string {
-  return adaptQuery(settings.nativeHistograms === false ? withoutNative(expr) : expr, settings);
+function adaptRule(expr: string, settings: RuleSettings, threshold?: number): string {
+  const filled = expr.replaceAll("$threshold", String(threshold));
+  return adaptQuery(settings.nativeHistograms === false ? withoutNative(filled) : filled, settings);
 }

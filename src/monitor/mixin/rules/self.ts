@@ -7,19 +7,15 @@ export const selfRules: RuleGroup = {
     {
       name: "StalewatchDown",
       severity: "critical",
-      // Does not use `up`: a cluster that writes to a remote Prometheus may send nothing at all.
-      expr: `(
-  group by (cluster) (last_over_time(cluster:stalewatch_installed:timestamp[1d]))
-  unless on (cluster)
-  cluster:stalewatch_installed:timestamp
-)
-or
-absent_over_time(cluster:stalewatch_installed:timestamp[1d])`,
+      expr: `group by (cluster) (last_over_time(cluster:stalewatch_installed:timestamp[1d]))
+  unless on (cluster) cluster:stalewatch_installed:timestamp
+or absent_over_time(cluster:stalewatch_installed:timestamp[1d])`,
       // Fires before the other alerts end for lack of data, and inhibits them.
       for: "5m",
       // Longer than `group_interval` of Alertmanager, which would otherwise send an alert that has just ended as resolved.
       keepFiringFor: "6m",
       when: "no metrics of a cluster's sidecar have arrived for 3 minutes",
+      why: "It does not read `up`, because a cluster that writes to a remote Prometheus may send nothing at all.",
       summary: "Stalewatch is not running or not scraped",
       description: "You get no alerts about stuck Jobs or stale caches until Prometheus receives its metrics again.",
       next: "kubectl get pods -A -l app.kubernetes.io/name=stalewatch",
@@ -28,16 +24,15 @@ absent_over_time(cluster:stalewatch_installed:timestamp[1d])`,
     {
       name: "StalewatchTargetDown",
       severity: "warning",
-      // The last value bridges the time until StalewatchDown fires. A longer `keepFiringFor` would outlast StalewatchLeaderMissing, which
-      // inhibits this alert.
       expr: `(
   max by (cluster, target) (stalewatch_target_up)
-  or
-  max by (cluster, target) (last_over_time(stalewatch_target_up[5m]))
+  or max by (cluster, target) (last_over_time(stalewatch_target_up[5m]))
 ) == 0`,
       for: "15m",
+      // Any longer would outlast StalewatchLeaderMissing, which inhibits this alert.
       keepFiringFor: "5m",
       when: "the sidecar cannot scrape a target",
+      why: "If the sidecar itself ends, the last value bridges the time until StalewatchDown fires.",
       summary: "Stalewatch cannot scrape {{ $labels.target }}",
       description: "You get no alerts about stale caches of this target until the scrape works again.",
       dashboard: "controllers",
@@ -47,9 +42,9 @@ absent_over_time(cluster:stalewatch_installed:timestamp[1d])`,
       name: "StalewatchSeriesDropped",
       severity: "warning",
       expr: "sum by (cluster) (increase(stalewatch_series_dropped_total[15m])) > 0",
-      // Shorter than the range, because the counter increases only once for a dropped finding.
       for: "5m",
       when: "there are more findings or CronJobs than `--max-series`",
+      why: "It waits for less than the range, because the counter increases only once for a dropped finding.",
       summary: "Stalewatch exports only some objects",
       description:
         "Stalewatch has reached the limit of --max-series. You get no alerts about the objects that it leaves out.",
