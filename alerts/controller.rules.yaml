@@ -16,8 +16,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} cannot list or watch its resources{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: '{{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty. The log of the process has the error. Next: stalewatch explain StalewatchWatchFailing'
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} cannot list or watch its resources{{ range
+            query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            {{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty.
+            The log of the process has the error. Next: stalewatch explain StalewatchWatchFailing
       # Fires if a watch that looked healthy has missed changes. Only a relist for verification counts, because
       # any other follows a known gap.
       - alert: StalewatchEventsLost
@@ -31,8 +35,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Watches of {{ $labels.job }} have lost events{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: 'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing. Next: stalewatch explain StalewatchEventsLost'
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Watches of {{ $labels.job }} have lost events{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is
+            correct again. Other controllers may have lost events too, without noticing. Next: stalewatch explain
+            StalewatchEventsLost
   - name: stalewatch.answers
     rules:
       # The alerts that fire for a program as a whole, so that no second alert reports it. Each names the program
@@ -98,8 +107,14 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} {{ if gt $value 0.0 }}has no leader{{ else }}is down{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "{{ if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can scrape none of its replicas.{{ end }} Changes to its objects have no effect until one works again. Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} {{ if gt $value 0.0 }}has no leader{{ else
+            }}is down{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s"
+            }} UTC){{ end }}
+          description: >-
+            {{ if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can scrape
+            none of its replicas.{{ end }} Changes to its objects have no effect until one works again. Next: kubectl
+            get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
   - name: stalewatch.controllers
     rules:
       # The finished reconciles of each queue. With a native histogram, it counts the objects that workers have
@@ -164,8 +179,13 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "") (or $labels.controller "") }} of {{ $labels.job }}{{ end }} has stopped working{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes. Next: stalewatch explain StalewatchControllerStopped"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "")
+            (or $labels.controller "") }} of {{ $labels.job }}{{ end }} has stopped working{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            {{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes. Next:
+            stalewatch explain StalewatchControllerStopped
       # The processes with a cache that stays stalled although it lacks no old write. The range ends when a
       # missing write would have reached the default threshold, so such a write alone never counts here.
       - record: job:stalewatch_frozen_cache:group
@@ -215,8 +235,16 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} has a stalled watch{{ range printf `job:stalewatch_worst_watch:max{cluster=%q, namespace=%q, job=%q}` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") | query }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "{{ if $value }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ end }} Next: stalewatch explain StalewatchWatchStalled"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} has a stalled watch{{ range printf
+            `job:stalewatch_worst_watch:max{cluster=%q, namespace=%q, job=%q}` (or $labels.cluster "") (or
+            $labels.namespace "") (or $labels.job "") | query }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end
+            }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            {{ if $value }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. The
+            controller waits for it, or acts on old objects.{{ else }}One watch after another has received neither
+            events nor bookmarks. The controller sees changes minutes late, or never.{{ end }} Next: stalewatch explain
+            StalewatchWatchStalled
       # Fires if one reconcile has run for longer than the threshold. It waits for longer than the last worker
       # needs to raise StalewatchControllerStopped.
       - alert: StalewatchWorkerHung
@@ -233,8 +261,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "") (or $labels.controller "") }} of {{ $labels.job }}{{ end }} has a hung worker{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the controller stops when all workers hang. Next: stalewatch explain StalewatchWorkerHung"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "")
+            (or $labels.controller "") }} of {{ $labels.job }}{{ end }} has a hung worker{{ range query "vector(time())"
+            }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the
+            controller stops when all workers hang. Next: stalewatch explain StalewatchWorkerHung
       # The programs whose workers spend much of their time in the client's rate limiter, where more workers would
       # only wait. The next alert then names that as the cause.
       - record: job:workqueue_throttled:ratio2h
@@ -258,8 +291,17 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} cannot drain its queue{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes are late. {{ if printf `job:workqueue_throttled:ratio2h{cluster=%q, namespace=%q, job=%q}` (or $labels.cluster \"\") (or $labels.namespace \"\") (or $labels.job \"\") | query }}The program is throttled: raise its client's rate limit.{{ else }}The sync period is too short, workers are too few, or requests are slow.{{ end }} Next: stalewatch tune {{ reReplaceAll \"(?s)^-.*|.*[^-./:_0-9A-Za-z].*\" \"INVALID_NAME\" $labels.controller }} --prometheus URL"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} cannot
+            drain its queue{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
+            UTC){{ end }}
+          description: >-
+            The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes are late. {{ if
+            printf `job:workqueue_throttled:ratio2h{cluster=%q, namespace=%q, job=%q}` (or $labels.cluster "") (or
+            $labels.namespace "") (or $labels.job "") | query }}The program is throttled: raise its client's rate
+            limit.{{ else }}The sync period is too short, workers are too few, or requests are slow.{{ end }} Next:
+            stalewatch tune {{ reReplaceAll "(?s)^-.*|.*[^-./:_0-9A-Za-z].*" "INVALID_NAME" $labels.controller }}
+            --prometheus URL
       # The conflicts of each process. controller-runtime counts them as errors, but they are normal.
       - record: job:rest_client_conflicts:increase15m
         expr: |-
@@ -302,8 +344,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "") (or $labels.controller "") }} of {{ $labels.job }}{{ end }} keeps failing{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "{{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds. Next: stalewatch explain StalewatchReconcileErrors"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "")
+            (or $labels.controller "") }} of {{ $labels.job }}{{ end }} keeps failing{{ range query "vector(time())" }}
+            (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            {{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect
+            until a retry succeeds. Next: stalewatch explain StalewatchReconcileErrors
   - name: stalewatch.waits
     rules:
       # The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of
@@ -460,8 +507,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} keeps waiting for its stale cache{{ range printf `topk(1, sum by (resource) (increase(controller:stale_sync_skips:total{cluster=%q, namespace=%q, job=%q, controller=%q}[15m])))` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") | query }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "Its own writes reach the cache late. Controller {{ $labels.controller }} skips {{ if $value }}{{ $value | humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed. Next: stalewatch explain StalewatchStaleSkips"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} keeps waiting for its stale cache{{ range
+            printf `topk(1, sum by (resource) (increase(controller:stale_sync_skips:total{cluster=%q, namespace=%q,
+            job=%q, controller=%q}[15m])))` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or
+            $labels.controller "") | query }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end }}{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            Its own writes reach the cache late. Controller {{ $labels.controller }} skips {{ if $value }}{{ $value |
+            humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.
+            Next: stalewatch explain StalewatchStaleSkips
       # Fires if reads of controller-runtime wait longer for their cache than the threshold, on average. The long
       # range needs 16 minutes: longer than one slow moment lasts in it, but before StalewatchReconcileErrors.
       - alert: StalewatchStaleReads
@@ -482,5 +537,9 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Reads of {{ $labels.job }} keep waiting for a stale cache{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest writes. Its work is delayed. Next: stalewatch explain StalewatchStaleReads"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Reads of {{ $labels.job }} keep waiting for a stale cache{{
+            range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest
+            writes. Its work is delayed. Next: stalewatch explain StalewatchStaleReads

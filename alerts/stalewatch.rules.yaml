@@ -68,8 +68,16 @@ groups:
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }} is stuck{{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name $labels.check | query }}: {{ sortByLabel "name" . | first | label "message" }}{{ else }}: {{ $labels.check }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "It has made no progress for {{ $value | humanizeDuration }}, and does not recover without help. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{
+            end }}{{ $labels.owner_name }} is stuck{{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q,
+            owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
+            $labels.owner_kind $labels.owner_name $labels.check | query }}: {{ sortByLabel "name" . | first | label
+            "message" }}{{ else }}: {{ $labels.check }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
+            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            It has made no progress for {{ $value | humanizeDuration }}, and does not recover without help. Next:
+            stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
       # Fires if the last run of a CronJob or another Job has failed. There is one alert for each owner, so the
       # next failed run raises no new one.
       - alert: StalewatchJobFailed
@@ -82,8 +90,17 @@ groups:
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }} has failed{{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name $labels.check | query }}: {{ sortByLabel "name" . | first | label "message" }}{{ else }}: {{ $labels.check }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "It failed {{ $value | humanizeDuration }} ago, and no later run has succeeded. If the Job is gone, see stalewatch explain StalewatchJobFailed. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }} --logs"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{
+            end }}{{ $labels.owner_name }} has failed{{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q,
+            owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
+            $labels.owner_kind $labels.owner_name $labels.check | query }}: {{ sortByLabel "name" . | first | label
+            "message" }}{{ else }}: {{ $labels.check }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
+            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            It failed {{ $value | humanizeDuration }} ago, and no later run has succeeded. If the Job is gone, see
+            stalewatch explain StalewatchJobFailed. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end
+            }} --logs
       # Fires if a CronJob or another owner of Jobs is overdue or blocked. A cause that several owners share is
       # left to StalewatchJobsBlocked.
       - alert: StalewatchJobOwnerStuck
@@ -96,8 +113,16 @@ groups:
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }} is stuck{{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q, owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "") $labels.owner_kind $labels.owner_name $labels.check | query }}: {{ sortByLabel "name" . | first | label "message" }}{{ else }}: {{ $labels.check }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "This began {{ $value | humanizeDuration }} ago. Its Jobs do not start, or do not finish. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{
+            end }}{{ $labels.owner_name }} is stuck{{ with printf `stalewatch_finding_info{cluster=%q, namespace=%q,
+            owner_kind=%q, owner_name=%q, check=%q}` (or $labels.cluster "") (or $labels.namespace "")
+            $labels.owner_kind $labels.owner_name $labels.check | query }}: {{ sortByLabel "name" . | first | label
+            "message" }}{{ else }}: {{ $labels.check }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
+            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            This began {{ $value | humanizeDuration }} ago. Its Jobs do not start, or do not finish. Next: stalewatch
+            jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}
       # How many owners of Jobs each cause blocks. A warning counts per namespace, for its team, and a critical
       # cause or kube-scheduler once for the cluster.
       - record: cause:stalewatch_blocked_owners:count
@@ -142,8 +167,14 @@ groups:
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}{{ with printf `stalewatch_finding_info{cluster=%q, cause=%q, namespace=~%q}` (or $labels.cluster "") $labels.cause (or $labels.namespace ".*") | query }}: {{ sortByLabel "name" . | first | label "message" }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "Affected Jobs and CronJobs: {{ $value }}. They raise no alerts of their own. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}{{ with printf
+            `stalewatch_finding_info{cluster=%q, cause=%q, namespace=~%q}` (or $labels.cluster "") $labels.cause (or
+            $labels.namespace ".*") | query }}: {{ sortByLabel "name" . | first | label "message" }}{{ end }}{{ range
+            query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            Affected Jobs and CronJobs: {{ $value }}. They raise no alerts of their own. Next: stalewatch jobs{{ with
+            $labels.namespace }} -n {{ . }}{{ end }}
       # Fires if no replica of a controller renews its lease. It also fires for a lease that expired before the
       # installation, because nothing works without a leader.
       - alert: StalewatchLeaderMissing
@@ -156,8 +187,16 @@ groups:
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.namespace }}/{{ $labels.owner_name }} has no leader{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: 'Its lease expired {{ $value | humanizeDuration }} ago. Its controllers do nothing until a replica acquires it.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ range printf `count(group by (namespace, resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q, caused_by="stale-lock"}))` (or $labels.cluster "") | query }} Jobs and CronJobs that are waiting for a leader: {{ .Value }}.{{ end }}{{ end }} Next: kubectl -n {{ $labels.namespace }} get pods'
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.namespace }}/{{ $labels.owner_name }} has no
+            leader{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end
+            }}
+          description: >-
+            Its lease expired {{ $value | humanizeDuration }} ago. Its controllers do nothing until a replica acquires
+            it.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ range printf `count(group by (namespace,
+            resource, name) (stalewatch_stuck_since_timestamp_seconds{cluster=%q, caused_by="stale-lock"}))` (or
+            $labels.cluster "") | query }} Jobs and CronJobs that are waiting for a leader: {{ .Value }}.{{ end }}{{ end
+            }} Next: kubectl -n {{ $labels.namespace }} get pods
       # Fires if Jobs were stuck or had failed before Stalewatch was installed. They share one warning, so that an
       # installation causes no flood of alerts.
       - alert: StalewatchOldFindings
@@ -168,8 +207,15 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs and CronJobs with problems from before Stalewatch was installed: {{ $value }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: '{{ with printf `count by (check) (owner:stalewatch_old_finding:group{cluster=%q})` (or $labels.cluster "") | query }}By check: {{ range $i, $_ := sortByLabel "check" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Value }} {{ .Labels.check }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}They raise no alerts of their own. Next: stalewatch jobs'
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs and CronJobs with problems from before Stalewatch was
+            installed: {{ $value }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf
+            "%.16s" }} UTC){{ end }}
+          description: >-
+            {{ with printf `count by (check) (owner:stalewatch_old_finding:group{cluster=%q})` (or $labels.cluster "") |
+            query }}By check: {{ range $i, $_ := sortByLabel "check" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Value
+            }} {{ .Labels.check }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}They raise no alerts of
+            their own. Next: stalewatch jobs
   - name: stalewatch.apiserver
     rules:
       # The types for which most consistent reads gave up on the watch cache after 3 s. It counts per replica of
@@ -213,8 +259,17 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}The API server has a stale cache{{ with printf `max_over_time(resource:apiserver_stale_cache:group{cluster=%q}[2m])` (or $labels.cluster "") | query }} of {{ range $i, $_ := sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{ if ne .Labels.problem "lags" }} ({{ .Labels.problem }}){{ end }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "{{ if $value }}Changes arrive at least {{ $value | humanizeDuration }} late. {{ end }}All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}The API server has a stale cache{{ with printf
+            `max_over_time(resource:apiserver_stale_cache:group{cluster=%q}[2m])` (or $labels.cluster "") | query }} of
+            {{ range $i, $_ := sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{
+            if ne .Labels.problem "lags" }} ({{ .Labels.problem }}){{ end }}{{ else if eq $i 8 }} and more{{ end }}{{
+            end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
+            UTC){{ end }}
+          description: >-
+            {{ if $value }}Changes arrive at least {{ $value | humanizeDuration }} late. {{ end }}All controllers that
+            watch these objects are affected, and restarting them does not help. Next: stalewatch explain
+            StalewatchApiServerStale
       # Fires if the sidecar gets no answers from the API server, or only server errors. One replica of the
       # sidecar that gets answers is enough to keep it silent.
       - alert: StalewatchApiServerUnreachable
@@ -225,8 +280,13 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}The API server does not answer Stalewatch{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, no controller works and no Job starts. You get no alerts about Jobs or controllers until it answers. Next: kubectl get --raw '/readyz?verbose'"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}The API server does not answer Stalewatch{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, no controller works and
+            no Job starts. You get no alerts about Jobs or controllers until it answers. Next: kubectl get --raw
+            '/readyz?verbose'
   - name: stalewatch.caches
     rules:
       # 1 while any cache of a target lags, and otherwise 0. The next rule counts how often that ends.
@@ -264,8 +324,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ reReplaceAll "^self$" "Stalewatch" $labels.target }} has a stale cache{{ with printf `group by (resource) (max_over_time(stalewatch_cache_state{cluster=%q, target=%q, state=~"lagging|stalled"}[5m]) == 1)` (or $labels.cluster "") $labels.target | query }} of {{ range $i, $_ := sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers act on old objects, and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ reReplaceAll "^self$" "Stalewatch" $labels.target }} has a
+            stale cache{{ with printf `group by (resource) (max_over_time(stalewatch_cache_state{cluster=%q, target=%q,
+            state=~"lagging|stalled"}[5m]) == 1)` (or $labels.cluster "") $labels.target | query }} of {{ range $i, $_
+            := sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8
+            }} and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
+            humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers act on old objects, and may
+            create a Job twice. Next: stalewatch explain StalewatchCacheLagging
       # A lag above the threshold of StalewatchCacheStalled, unless the API server itself is the cause.
       - record: target:stalewatch_high_lag_seconds:max
         expr: |-
@@ -303,8 +371,16 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ reReplaceAll "^self$" "Stalewatch" $labels.target }} has a stalled cache{{ with printf `cache:stalewatch_stalled:group{cluster=%q, target=%q}` (or $labels.cluster "") $labels.target | query }} of {{ range $i, $_ := sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "It {{ if lt $value 0.0 }}predates a restore of etcd{{ else if $value }}has missed all changes for at least {{ $value | humanizeDuration }}{{ else }}has stopped moving{{ end }}. Controllers act on old objects, usually until a restart. Next: stalewatch explain StalewatchCacheStalled"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ reReplaceAll "^self$" "Stalewatch" $labels.target }} has a
+            stalled cache{{ with printf `cache:stalewatch_stalled:group{cluster=%q, target=%q}` (or $labels.cluster "")
+            $labels.target | query }} of {{ range $i, $_ := sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{
+            end }}{{ .Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            It {{ if lt $value 0.0 }}predates a restore of etcd{{ else if $value }}has missed all changes for at least
+            {{ $value | humanizeDuration }}{{ else }}has stopped moving{{ end }}. Controllers act on old objects,
+            usually until a restart. Next: stalewatch explain StalewatchCacheStalled
       # Fires if a cache cannot complete its first list. It leaves the caches of Stalewatch itself to
       # StalewatchWatchFailing.
       - alert: StalewatchCacheNeverSynced
@@ -315,7 +391,13 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.target }} has never synced its cache{{ with printf `group by (resource) (max_over_time(stalewatch_cache_state{cluster=%q, target=%q, state=~"never_synced"}[2m]) == 1)` (or $labels.cluster "") $labels.target | query }} of {{ range $i, $_ := sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.target }} has never synced its cache{{ with printf
+            `group by (resource) (max_over_time(stalewatch_cache_state{cluster=%q, target=%q,
+            state=~"never_synced"}[2m]) == 1)` (or $labels.cluster "") $labels.target | query }} of {{ range $i, $_ :=
+            sortByLabel "resource" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.resource }}{{ else if eq $i 8 }}
+            and more{{ end }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp |
+            printf "%.16s" }} UTC){{ end }}
           description: "Controllers that need the cache do nothing, often without an error. Next: stalewatch doctor"
       # Fires if more lists or watches of a cache fail in 10 minutes than the threshold. It waits for longer than
       # that range, so that one restart of the API server raises no alert.
@@ -331,8 +413,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} cannot list or watch its resources{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: '{{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty. The log of the process has the error. Next: stalewatch explain StalewatchWatchFailing'
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} cannot list or watch its resources{{ range
+            query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            {{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty.
+            The log of the process has the error. Next: stalewatch explain StalewatchWatchFailing
       # Fires if a watch that looked healthy has missed changes. Only a relist for verification counts, because
       # any other follows a known gap.
       - alert: StalewatchEventsLost
@@ -346,8 +432,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Watches of {{ $labels.job }} have lost events{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: 'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing. Next: stalewatch explain StalewatchEventsLost'
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Watches of {{ $labels.job }} have lost events{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is
+            correct again. Other controllers may have lost events too, without noticing. Next: stalewatch explain
+            StalewatchEventsLost
   - name: stalewatch.answers
     rules:
       # Since when each controller has not answered, unless that is the effect of another finding.
@@ -429,8 +520,16 @@ groups:
         labels:
           severity: "{{ $labels.severity }}"
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }} does not answer{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: '{{ with printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="no-answer"})` (or $labels.cluster "") $labels.program | query }}{{ range $i, $_ := sortByLabel "controller" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{ .Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This has lasted for {{ $value | humanizeDuration }} or more. Next: stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }}'
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.program }} does not answer{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            {{ with printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q,
+            check="no-answer"})` (or $labels.cluster "") $labels.program | query }}{{ range $i, $_ := sortByLabel
+            "controller" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{ .Labels.message }}{{
+            else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This has lasted for {{ $value | humanizeDuration }}
+            or more. Next: stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{
+            $labels.program }}{{ end }}
       # Fires if an object is rewritten every second or more often. There is one alert for each program, because a
       # loop often affects many objects.
       - alert: StalewatchWriteLoop
@@ -443,8 +542,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}An object of {{ $labels.program }} is rewritten in a loop{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: '{{ with printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q, check="write-loop"})` (or $labels.cluster "") $labels.program | query }}{{ range $i, $_ := sortByLabel "controller" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{ .Labels.message }}{{ else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value | humanizeDuration }} ago. Each write loads etcd and its watchers. Next: stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$" $labels.program }} {{ $labels.program }}{{ end }}'
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}An object of {{ $labels.program }} is rewritten in a loop{{
+            range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            {{ with printf `group by (controller, message) (stalewatch_controller_finding_info{cluster=%q, program=%q,
+            check="write-loop"})` (or $labels.cluster "") $labels.program | query }}{{ range $i, $_ := sortByLabel
+            "controller" . }}{{ if lt $i 8 }}{{ if $i }}, {{ end }}{{ .Labels.controller }}: {{ .Labels.message }}{{
+            else if eq $i 8 }} and more{{ end }}{{ end }}. {{ end }}This began {{ $value | humanizeDuration }} ago. Each
+            write loads etcd and its watchers. Next: stalewatch controllers{{ if match "^[0-9A-Za-z][-./:\\w]*$"
+            $labels.program }} {{ $labels.program }}{{ end }}
   - name: stalewatch.availability
     rules:
       # The controllers and leases of each process but the sidecar. A process that is down exports nothing, so the
@@ -495,8 +602,14 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} {{ if gt $value 0.0 }}has no leader{{ else }}is down{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "{{ if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can scrape none of its replicas.{{ end }} Changes to its objects have no effect until one works again. Next: kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} {{ if gt $value 0.0 }}has no leader{{ else
+            }}is down{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s"
+            }} UTC){{ end }}
+          description: >-
+            {{ if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can scrape
+            none of its replicas.{{ end }} Changes to its objects have no effect until one works again. Next: kubectl
+            get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}
   - name: stalewatch.controllers
     rules:
       # The finished reconciles of each queue. With a native histogram, it counts the objects that workers have
@@ -561,8 +674,13 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "") (or $labels.controller "") }} of {{ $labels.job }}{{ end }} has stopped working{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes. Next: stalewatch explain StalewatchControllerStopped"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "")
+            (or $labels.controller "") }} of {{ $labels.job }}{{ end }} has stopped working{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            {{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes. Next:
+            stalewatch explain StalewatchControllerStopped
       # The processes with a cache that stays stalled although it lacks no old write. The range ends when a
       # missing write would have reached the default threshold, so such a write alone never counts here.
       - record: job:stalewatch_frozen_cache:group
@@ -612,8 +730,16 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} has a stalled watch{{ range printf `job:stalewatch_worst_watch:max{cluster=%q, namespace=%q, job=%q}` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") | query }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "{{ if $value }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ end }} Next: stalewatch explain StalewatchWatchStalled"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} has a stalled watch{{ range printf
+            `job:stalewatch_worst_watch:max{cluster=%q, namespace=%q, job=%q}` (or $labels.cluster "") (or
+            $labels.namespace "") (or $labels.job "") | query }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end
+            }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            {{ if $value }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. The
+            controller waits for it, or acts on old objects.{{ else }}One watch after another has received neither
+            events nor bookmarks. The controller sees changes minutes late, or never.{{ end }} Next: stalewatch explain
+            StalewatchWatchStalled
       # Fires if one reconcile has run for longer than the threshold. It waits for longer than the last worker
       # needs to raise StalewatchControllerStopped.
       - alert: StalewatchWorkerHung
@@ -630,8 +756,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "") (or $labels.controller "") }} of {{ $labels.job }}{{ end }} has a hung worker{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the controller stops when all workers hang. Next: stalewatch explain StalewatchWorkerHung"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "")
+            (or $labels.controller "") }} of {{ $labels.job }}{{ end }} has a hung worker{{ range query "vector(time())"
+            }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the
+            controller stops when all workers hang. Next: stalewatch explain StalewatchWorkerHung
       # The programs whose workers spend much of their time in the client's rate limiter, where more workers would
       # only wait. The next alert then names that as the cause.
       - record: job:workqueue_throttled:ratio2h
@@ -655,8 +786,17 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} cannot drain its queue{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes are late. {{ if printf `job:workqueue_throttled:ratio2h{cluster=%q, namespace=%q, job=%q}` (or $labels.cluster \"\") (or $labels.namespace \"\") (or $labels.job \"\") | query }}The program is throttled: raise its client's rate limit.{{ else }}The sync period is too short, workers are too few, or requests are slow.{{ end }} Next: stalewatch tune {{ reReplaceAll \"(?s)^-.*|.*[^-./:_0-9A-Za-z].*\" \"INVALID_NAME\" $labels.controller }} --prometheus URL"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }} of {{ $labels.job }} cannot
+            drain its queue{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }}
+            UTC){{ end }}
+          description: >-
+            The queue was deep in {{ $value | humanizePercentage }} of the last 2 hours, so changes are late. {{ if
+            printf `job:workqueue_throttled:ratio2h{cluster=%q, namespace=%q, job=%q}` (or $labels.cluster "") (or
+            $labels.namespace "") (or $labels.job "") | query }}The program is throttled: raise its client's rate
+            limit.{{ else }}The sync period is too short, workers are too few, or requests are slow.{{ end }} Next:
+            stalewatch tune {{ reReplaceAll "(?s)^-.*|.*[^-./:_0-9A-Za-z].*" "INVALID_NAME" $labels.controller }}
+            --prometheus URL
       # The conflicts of each process. controller-runtime counts them as errors, but they are normal.
       - record: job:rest_client_conflicts:increase15m
         expr: |-
@@ -699,8 +839,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "") (or $labels.controller "") }} of {{ $labels.job }}{{ end }} keeps failing{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "{{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds. Next: stalewatch explain StalewatchReconcileErrors"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Controller {{ $labels.controller }}{{ if ne (or $labels.job "")
+            (or $labels.controller "") }} of {{ $labels.job }}{{ end }} keeps failing{{ range query "vector(time())" }}
+            (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            {{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect
+            until a retry succeeds. Next: stalewatch explain StalewatchReconcileErrors
   - name: stalewatch.waits
     rules:
       # The skipped reconciles of all known programs. kube-controller-manager has the controller in the name of
@@ -857,8 +1002,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} keeps waiting for its stale cache{{ range printf `topk(1, sum by (resource) (increase(controller:stale_sync_skips:total{cluster=%q, namespace=%q, job=%q, controller=%q}[15m])))` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or $labels.controller "") | query }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "Its own writes reach the cache late. Controller {{ $labels.controller }} skips {{ if $value }}{{ $value | humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed. Next: stalewatch explain StalewatchStaleSkips"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}{{ $labels.job }} keeps waiting for its stale cache{{ range
+            printf `topk(1, sum by (resource) (increase(controller:stale_sync_skips:total{cluster=%q, namespace=%q,
+            job=%q, controller=%q}[15m])))` (or $labels.cluster "") (or $labels.namespace "") (or $labels.job "") (or
+            $labels.controller "") | query }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end }}{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            Its own writes reach the cache late. Controller {{ $labels.controller }} skips {{ if $value }}{{ $value |
+            humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.
+            Next: stalewatch explain StalewatchStaleSkips
       # Fires if reads of controller-runtime wait longer for their cache than the threshold, on average. The long
       # range needs 16 minutes: longer than one slow moment lasts in it, but before StalewatchReconcileErrors.
       - alert: StalewatchStaleReads
@@ -879,8 +1032,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Reads of {{ $labels.job }} keep waiting for a stale cache{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest writes. Its work is delayed. Next: stalewatch explain StalewatchStaleReads"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Reads of {{ $labels.job }} keep waiting for a stale cache{{
+            range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest
+            writes. Its work is delayed. Next: stalewatch explain StalewatchStaleReads
   - name: stalewatch.self
     rules:
       # Fires if no metrics of a cluster's sidecar have arrived for 3 minutes. It does not read `up`, because a
@@ -895,8 +1052,12 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is not running or not scraped{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "You get no alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Next: kubectl get pods -A -l app.kubernetes.io/name=stalewatch"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch is not running or not scraped{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            You get no alerts about stuck Jobs or stale caches until Prometheus receives its metrics again. Next:
+            kubectl get pods -A -l app.kubernetes.io/name=stalewatch
       # Fires if the sidecar cannot scrape a target. If the sidecar itself ends, the last value bridges the time
       # until StalewatchDown fires.
       - alert: StalewatchTargetDown
@@ -910,8 +1071,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch cannot scrape {{ $labels.target }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "You get no alerts about stale caches of this target until the scrape works again. Next: stalewatch explain StalewatchTargetDown"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch cannot scrape {{ $labels.target }}{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            You get no alerts about stale caches of this target until the scrape works again. Next: stalewatch explain
+            StalewatchTargetDown
       # Fires if there are more findings or CronJobs than `--max-series`. It waits for less than the range,
       # because the counter increases only once for a dropped finding.
       - alert: StalewatchSeriesDropped
@@ -922,5 +1087,9 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch exports only some objects{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}'
-          description: "Stalewatch has reached the limit of --max-series. You get no alerts about the objects that it leaves out. Next: stalewatch jobs"
+          summary: >-
+            {{ with $labels.cluster }}[{{ . }}] {{ end }}Stalewatch exports only some objects{{ range query
+            "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+          description: >-
+            Stalewatch has reached the limit of --max-series. You get no alerts about the objects that it leaves out.
+            Next: stalewatch jobs

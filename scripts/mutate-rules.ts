@@ -80,7 +80,9 @@ function survives(rule: PrometheusRule, expr: string): boolean {
   return detecting === undefined;
 }
 
-const selected = rules.filter((rule) => new RegExp(process.argv[2] ?? "").test(nameOf(rule)));
+// Like the queries of templates, a recording rule that only a text reads decides no alert.
+const deciding = new Set(cases.flatMap(rulesOf));
+const selected = rules.filter((rule) => deciding.has(rule) && new RegExp(process.argv[2] ?? "").test(nameOf(rule)));
 if (selected.length === 0) throw new Error(`unknown rule ${process.argv[2]}`);
 const failing = cases.find((ruleCase) => !passes(ruleCase, rulesOf(ruleCase)));
 if (failing)

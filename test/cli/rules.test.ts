@@ -58,8 +58,11 @@ describe("stalewatch rules", () => {
   it("applies the settings of a file", async () => {
     const { out } = await stalewatch("rules", "--config", fileOf(CONFIG));
     const rules = (parse(out) as RuleFile).groups.flatMap((group) => group.rules);
-    expect(rules.find(({ alert }) => alert === "StalewatchCacheStalled")).toMatchObject({
+    expect(rules.find(({ record }) => record === "target:stalewatch_high_lag_seconds:max")).toMatchObject({
       expr: containing('{job="stalewatch", env=~"a|b"} > 600'),
+    });
+    expect(rules.find(({ alert }) => alert === "StalewatchCacheStalled")).toMatchObject({
+      expr: containing("target:stalewatch_high_lag_seconds:max"),
       for: "90s",
       labels: { severity: "warning", team: "platform" },
       annotations: {

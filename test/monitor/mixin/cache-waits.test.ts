@@ -207,7 +207,7 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
     ]);
   });
 
-  it("names the program, the cache and the wait", () => {
+  it("names the program, the cache and the share of skips", () => {
     const all = [
       ...withLabels(library(69.36, 40), { cluster: "a" }),
       ...withLabels(manager, { cluster: "b" }),
@@ -215,7 +215,7 @@ describe.skipIf(promtoolMissing)("a cache that is 45 s late", () => {
     ];
     const rendered = renderedAlerts(ruleFile(), all, { [SKIPS]: 12, [LAGGING]: 12 });
     expect(rendered.map(({ summary, description = "" }) => `${summary}. ${description.split(" Next")[0]}`)).toEqual([
-      "[a] machine keeps waiting for its stale cache of jobs. Its own writes take 40s or more to reach the cache. Controller machine skips 69% of its reconciles to wait for them, so its work is delayed.",
+      "[a] machine keeps waiting for its stale cache of jobs. Its own writes reach the cache late. Controller machine skips 69% of its reconciles to wait for them, so its work is delayed.",
       "[b] kcm keeps waiting for its stale cache of pods. Its own writes reach the cache late. Controller replicaset skips 69% of its reconciles to wait for them, so its work is delayed.",
       expect.stringMatching(/^\[c\] machine has a stale cache of jobs\. Changes arrive at least 44s late\. /),
     ]);

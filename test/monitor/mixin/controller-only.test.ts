@@ -45,15 +45,22 @@ describe("the rules for a controller without a sidecar", () => {
       "WatchStalled",
       "WorkerHung",
       "QueueNotDraining",
+      "ReconcileErrors",
       "StaleSkips",
       "StaleReads",
-      "ReconcileErrors",
     ]);
     expect(ruleFile().groups.flatMap((group) => group.rules)).toEqual(expect.arrayContaining(rules));
   });
 
   it("record exactly the series that they read", () => {
-    const read = rules.flatMap(({ expr }) => parseQuery(expr).selectors.map(({ metric }) => metric));
+    const queries = rules.flatMap(({ expr, annotations = {} }) => {
+      const lookups =
+        Object.values(annotations)
+          .join("")
+          .match(/(?<=printf `)[^`]+/g) ?? [];
+      return [expr, ...lookups.map((query) => query.replaceAll("%q", '""'))];
+    });
+    const read = queries.flatMap((query) => parseQuery(query).selectors.map(({ metric }) => metric));
     const recorded = rules.flatMap(({ record }) => record ?? []);
     expect(new Set(recorded)).toEqual(new Set(read.filter((metric) => metric.includes(":"))));
   });

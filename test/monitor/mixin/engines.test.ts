@@ -59,11 +59,12 @@ describe("rules and dashboards", () => {
   });
 });
 
-it("gives no label to a query without a default, because vmalert has nil for a label that an alert lacks", () => {
+it("gives a query no label that an alert may lack without a default, because vmalert has nil for a label that an alert lacks", () => {
   const rules = ruleFile().groups.flatMap((group) => group.rules);
   const templates = rules.flatMap(({ annotations = {} }) => Object.values(annotations)).join("");
+  const safe = /\(or \$labels\.\w+ "(?:\.\*)?"\)|\$labels\.(?:owner_kind|owner_name|check|cause|target|program)\b/g;
   const values = templates.match(/(?<=printf `[^`]*`).*?(?=\| query)/g) ?? [];
-  expect(new Set(values.map((text) => text.replaceAll(/\(or \$labels\.\w+ ""\)/g, "").trim()))).toEqual(new Set([""]));
+  expect(new Set(values.map((text) => text.replaceAll(safe, "").trim()))).toEqual(new Set([""]));
 });
 
 it("compares no recorded series with its last minute, because in vmalert both are the same sample", () => {

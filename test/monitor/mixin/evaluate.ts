@@ -78,9 +78,9 @@ export function labelledResults(
   });
 }
 
-/** Removes the times that every summary and description has. */
+/** Removes the time that every summary has. */
 export function withoutTimes(text: string): string {
-  return text.replaceAll(/ \(as of [-\d :]+ UTC\)| (?:First seen [-\d :]+, l|L)ast seen [-\d :]+ UTC\./g, "");
+  return text.replaceAll(/ \(as of [-\d :]+ UTC\)/g, "");
 }
 
 /** Like `datedAlerts`, without the times. */

@@ -59,10 +59,9 @@ describe("rules", () => {
       program: "open",
       controller: "open",
     });
-    const identity = ["alertname", "owner_kind", "owner_name", "check", "cause", "program", "target", "controller"];
-    known.set("ALERTS_FOR_STATE", Object.fromEntries(identity.map((label) => [label, "open"])));
-    // The rules about the API server and about skips add these labels.
+    // The rules about the API server, about skips and about queues add these labels.
     known.set("stalewatch_cache_state", { ...known.get("stalewatch_cache_state"), problem: "open", program: "open" });
+    known.set("workqueue_depth", { ...known.get("workqueue_depth"), severity: "open" });
     for (const { record, expr } of rules) {
       // A recorded series has at most the labels of its sources.
       const labels = parseQuery(expr).selectors.flatMap(({ metric }) => Object.entries(known.get(metric) ?? {}));

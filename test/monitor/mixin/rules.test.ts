@@ -93,9 +93,9 @@ describe.skipIf(promtoolMissing)("notifications", () => {
       /late\. (.*) Next/.exec(description)?.[1],
     ]);
     expect(Object.fromEntries(causes)).toEqual({
-      a: "The program is throttled: its workers waited for the client's rate limiter for 90% of their time. Raise that limit, because more workers would only wait.",
-      b: "The sync period is too short, there are too few workers, or the API server is slow.",
-      c: "The sync period is too short, there are too few workers, or requests are throttled or slow.",
+      a: "The program is throttled: raise its client's rate limit.",
+      b: "The sync period is too short, workers are too few, or requests are slow.",
+      c: "The sync period is too short, workers are too few, or requests are slow.",
     });
   });
 
@@ -121,13 +121,12 @@ describe.skipIf(promtoolMissing)("notifications", () => {
     expectAll(settings, [...selected, ...others], { severity: "info", team: "platform" });
   });
 
-  it("say when their problem was first and last seen", () => {
+  it("say when their problem was last seen", () => {
     const rendered = datedAlerts(ruleFile(), inClusters("cluster"), minutes);
     expect(rendered).toHaveLength(cases.length);
-    for (const { alertname = "", summary, description } of rendered) {
+    for (const { alertname = "", summary } of rendered) {
       const now = new Date((minutes[alertname] ?? 0) * 60_000).toISOString().slice(0, 16).replace("T", " ");
       expect.soft(summary).toContain(` (as of ${now} UTC)`);
-      expect.soft(description).toMatch(new RegExp(` First seen 1970-01-01 \\S+, last seen ${now} UTC\\. Next: `));
     }
   });
 
@@ -136,8 +135,8 @@ describe.skipIf(promtoolMissing)("notifications", () => {
     const outage = { ...seriesNamed("stalewatch_api_server_unreachable_seconds", {}, 310, 0), until: 12 };
     const [{ summary, description = "" } = {}] = datedAlerts(file, [outage], { StalewatchApiServerUnreachable: 20 });
     expect(summary).toBe("The API server does not answer Stalewatch (as of 1970-01-01 00:11 UTC)");
-    expect(description.slice(description.indexOf("First")).split("\n")).toEqual([
-      "First seen 1970-01-01 00:05, last seen 1970-01-01 00:11 UTC. Next: kubectl get --raw '/readyz?verbose'",
+    expect(description.slice(description.indexOf("Next")).split("\n")).toEqual([
+      "Next: kubectl get --raw '/readyz?verbose'",
       "Status: https://status.test/?show=caches",
       "Runbook: https://wiki.test/StalewatchApiServerUnreachable.md",
     ]);
@@ -192,8 +191,7 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
       {
         severity: "critical",
         summary: "Jobs are blocked by webhook policy: timeout",
-        description:
-          "Affected (10): Job a/a, Job b/b, Job c/c, Job d/d, Job e/e, Job f/f, Job g/g, Job h/h and more. They raise no alerts of their own. Next: stalewatch jobs",
+        description: "Affected Jobs and CronJobs: 10. They raise no alerts of their own. Next: stalewatch jobs",
       },
     ]);
   });
@@ -206,11 +204,11 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
       seriesNamed("apiserver_storage_consistency_checks_total", { resource: "jobs", status: "failure" }, 1, 0),
     ];
     const at = { StalewatchApiServerStale: 8, StalewatchCacheStalled: 8 };
-    expect(renderedAlerts(ruleFile(), stalled, at).map(({ description }) => description)).toEqual([
-      expect.stringMatching(/^Its cache of jobs differs from etcd\. All controllers /),
-      expect.stringMatching(
-        /^The version of the cache has stopped moving, although objects of this type have changed\. The /,
-      ),
+    expect(
+      renderedAlerts(ruleFile(), stalled, at).map(({ summary, description }) => `${summary}. ${description}`),
+    ).toEqual([
+      expect.stringMatching(/^The API server has a stale cache of jobs \(differs from etcd\)\. All controllers /),
+      expect.stringMatching(/^capi has a stalled cache of machines\. It has stopped moving\. Controllers /),
     ]);
   });
 
@@ -228,7 +226,7 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     expect(renderedAlerts(ruleFile(), series, at)).toMatchObject([
       {
         summary: "kueue has a stalled cache of jobs",
-        description: expect.stringMatching(/^The cache may still contain changes that a restore /) as string,
+        description: expect.stringMatching(/^It predates a restore of etcd\. /) as string,
       },
       {
         summary: "capi has a stale cache of machines",
@@ -270,36 +268,29 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     ]);
   });
 
-  it.each([
-    ["in a pod", { pod: "stalewatch-a" }, {}, "kubectl -n monitoring exec stalewatch-a -c stalewatch -- "],
-    [
-      "without honorLabels",
-      { pod: "stalewatch-a" },
-      { namespaceLabel: "exported_namespace" },
-      "kubectl -n monitoring exec stalewatch-a -c stalewatch -- ",
-    ],
-    ["outside a pod", {}, {}, ""],
-  ])("says that a failed Job is gone, and how to ask a sidecar %s", (_, pod: Labels, settings: RuleSettings, exec) => {
-    const target = { job: "stalewatch", instance: "a", namespace: "monitoring", ...pod };
-    const job = { ...target, [settings.namespaceLabel ?? "namespace"]: "shop", owner_kind: "CronJob", name: "run-1" };
-    const failed = (owner_name: string): Series => ({
-      ...stuck({ ...job, owner_name, check: "job-failed" }),
-      metric: "stalewatch_failed_since_timestamp_seconds",
+  it("lists the first eight stalled caches of a target", () => {
+    const stalled = "abcdefghi"
+      .split("")
+      .flatMap((resource) => [
+        seriesNamed("stalewatch_cache_state", { target: "self", resource, state: "stalled" }, 1),
+        seriesNamed("stalewatch_cache_lag_lower_bound_seconds", { target: "self", resource }, 90),
+      ]);
+    expect(renderedAlerts(ruleFile(), stalled, { StalewatchCacheStalled: 6 })).toMatchObject([
+      { summary: "Stalewatch has a stalled cache of a, b, c, d, e, f, g, h and more" },
+    ]);
+  });
+
+  it("takes the reason of a warning about blocked Jobs from its own namespace", () => {
+    const blocked = ["a", "b"].flatMap((namespace) => {
+      return Object.values(
+        withMessage(stuck({ ...WEBHOOK, severity: "warning", namespace }), `denied in ${namespace}`),
+      );
     });
-    const series = [
-      sidecar,
-      seriesNamed("stalewatch_check_start_timestamp_seconds", target, 0, 0),
-      seriesNamed("stalewatch_check_start_timestamp_seconds", { ...target, instance: "b", pod: "other" }, 0, 0),
-      seriesNamed("stalewatch_failed_job_deleted_info", { ...job, owner_name: "gone" }, 1),
-      failed("gone"),
-      failed("kept"),
-    ];
-    const failure = "It failed 2m 0s ago, and no later run has succeeded.";
-    const rendered = renderedAlerts(ruleFile(settings), series, { StalewatchJobFailed: 7 });
-    expect(Object.fromEntries(rendered.map(({ owner_name, description }) => [owner_name, description]))).toEqual({
-      gone: `${failure} Job run-1 is gone: its TTL has deleted it, and only the sidecar still knows it. Next: ${exec}stalewatch jobs -n shop --logs --sidecar 127.0.0.1:8083`,
-      kept: `${failure} Next: stalewatch jobs -n shop --logs`,
-    });
+    const rendered = renderedAlerts(ruleFile(), [sidecar, ...blocked], { StalewatchJobsBlocked: 7 });
+    expect(rendered.map(({ namespace, summary }) => `${namespace}: ${summary}`).toSorted()).toEqual([
+      "a: Jobs are blocked by webhook policy: denied in a",
+      "b: Jobs are blocked by webhook policy: denied in b",
+    ]);
   });
 
   it("merges findings of two severities if the user overrides the severity", () => {

@@ -16,7 +16,7 @@ export function annotationsOf(
   rule: AlertRule,
   { grafanaUrl, runbookUrl, statusUrl }: AlertLinks,
 ): Readonly<Record<string, string>> {
-  const { name, summary, description, dashboard, next = `stalewatch explain ${name}` } = rule;
+  const { name, summary, description, dashboard = "controllers", next = `stalewatch explain ${name}` } = rule;
   const variables = ["cluster", dashboard === "jobs" ? "namespace" : "controller"].map((label) => {
     return `{{ with $labels.${label} }}&var-${label}={{ . | urlquery }}{{ end }}`;
   });

@@ -88,7 +88,6 @@ group by (cluster, program, severity) (
       summary: "{{ $labels.program }} does not answer",
       description: `${findingMessages("no-answer")}This has lasted for {{ $value | humanizeDuration }} or more.`,
       next: SHOW_PROGRAM,
-      dashboard: "controllers",
       page: "show=controllers",
     },
     {
@@ -103,7 +102,6 @@ group by (cluster, program, severity) (
       summary: "An object of {{ $labels.program }} is rewritten in a loop",
       description: `${findingMessages("write-loop")}This began {{ $value | humanizeDuration }} ago. Each write loads etcd and its watchers.`,
       next: SHOW_PROGRAM,
-      dashboard: "controllers",
       page: "show=controllers",
     },
   ],

@@ -56,7 +56,6 @@ group by (cluster, resource, problem) (
       summary: `The API server has a stale cache${listTemplate(`max_over_time(${STALE}{cluster=%q}[2m])`, "resource", { before: " of ", item: '{{ .Labels.resource }}{{ if ne .Labels.problem "lags" }} ({{ .Labels.problem }}){{ end }}' })}`,
       description:
         "{{ if $value }}Changes arrive at least {{ $value | humanizeDuration }} late. {{ end }}All controllers that watch these objects are affected, and restarting them does not help.",
-      dashboard: "controllers",
       page: "show=caches",
     },
     {
@@ -70,7 +69,6 @@ group by (cluster, resource, problem) (
       description:
         "Requests have failed for {{ $value | humanizeDuration }}. If the API server is down, no controller works and no Job starts. You get no alerts about Jobs or controllers until it answers.",
       next: "kubectl get --raw '/readyz?verbose'",
-      dashboard: "controllers",
       page: "show=caches",
     },
   ],

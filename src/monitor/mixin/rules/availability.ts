@@ -10,7 +10,6 @@ import {
   controllerAsProgram,
   PROCESS,
   PROGRAM_ALERTS,
-  unlessCovered,
 } from "./programs.ts";
 
 /** The controllers that Prometheus scrapes, except those of the sidecar, which StalewatchDown reports. */
@@ -49,16 +48,15 @@ group by (${PROCESS}) (
       severity: "critical",
       needsNoSidecar: true,
       // The value is the number of replicas that answer.
-      expr: unlessCovered(
-        CONTROLLER_DOWN,
-        `sum by (${PROCESS}) (up and on (${PROCESS}) ${KNOWN})
+      expr: `sum by (${PROCESS}) (up and on (${PROCESS}) ${KNOWN})
 and (max by (${PROCESS}) (${LEADER}) or max by (${PROCESS}) (up)) == 0`,
-        PROCESS,
+      coveredBy: [
         `(${EXPLAINED} or ${KNOWN_PROGRAMS} and on (cluster, program) (
   ${firing(NOT_ANSWERING, "warning|critical")}
   or ${PROGRAM_ALERTS}{severity!="info"}
 ))`,
-      ),
+        PROCESS,
+      ],
       // Longer than a rollout, and than the sidecar needs to report the same program.
       for: "10m",
       when: "Prometheus can scrape no replica of a controller, or none is the leader",
@@ -67,7 +65,6 @@ and (max by (${PROCESS}) (${LEADER}) or max by (${PROCESS}) (up)) == 0`,
       description:
         "{{ if gt $value 0.0 }}No replica that Prometheus can scrape holds the lease.{{ else }}Prometheus can scrape none of its replicas.{{ end }} Changes to its objects have no effect until one works again.",
       next: "kubectl get pods {{ with $labels.namespace }}-n {{ . }}{{ else }}-A{{ end }}",
-      dashboard: "controllers",
     },
   ],
 };

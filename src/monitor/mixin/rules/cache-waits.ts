@@ -14,7 +14,6 @@ import {
   PROCESS,
   RECONCILES,
   REPORTED,
-  unlessCovered,
   WATCH_STALLED,
 } from "./programs.ts";
 
@@ -156,19 +155,15 @@ group by (${PROCESS}) (
         [LASTING_SKIPS]: `# The controllers without a measured cache whose share has been high for 15 minutes. This finds recurring waits.
 ${aboveThresholdFor(SKIPPED_SHARE, 15)}\nand ${UNMEASURED}`,
       },
-      expr: unlessCovered(
-        "StalewatchStaleSkips",
-        eitherRange(
-          `${RECENT_SHARE} and (
+      expr: eitherRange(
+        `${RECENT_SHARE} and (
   ${WRITE_DELAY} > ${BUDGET_SECONDS}
   or (${RECENT_SHARE} > $threshold or ${LAST_MINUTE_SHARE} > $threshold)
   and ${SKIPPED_SHARE} and ${UNMEASURED}
 )`,
-          `${SKIPPED_SHARE} > $threshold and ${LASTING_SKIPS}`,
-        ),
-        CONTROLLER,
-        REPORTED,
+        `${SKIPPED_SHARE} > $threshold and ${LASTING_SKIPS}`,
       ),
+      coveredBy: [REPORTED, CONTROLLER],
       // docs/evidence.md has the shares of kube-controller-manager, with a healthy and with a stale cache.
       threshold: { value: 0.55, unit: "share" },
       for: FOR,
@@ -177,20 +172,15 @@ ${aboveThresholdFor(SKIPPED_SHARE, 15)}\nand ${UNMEASURED}`,
       summary: `{{ $labels.job }} keeps waiting for its stale cache${ofResource(`topk(1, sum by (resource) (increase(${SKIPS}{${ALERTED}, controller=%q}[15m])))`)}`,
       description:
         "Its own writes reach the cache late. Controller {{ $labels.controller }} skips {{ if $value }}{{ $value | humanizePercentage }}{{ else }}some{{ end }} of its reconciles to wait for them, so its work is delayed.",
-      dashboard: "controllers",
     },
     {
       name: "StalewatchStaleReads",
       severity: "warning",
-      expr: unlessCovered(
-        "StalewatchStaleReads",
-        eitherRange(
-          `${RECENT_READ_WAIT} > $threshold`,
-          `${USUAL_READ_WAIT} > $threshold\n  and ${aboveThresholdFor(USUAL_READ_WAIT, 11)}`,
-        ),
-        PROCESS,
-        REPORTED,
+      expr: eitherRange(
+        `${RECENT_READ_WAIT} > $threshold`,
+        `${USUAL_READ_WAIT} > $threshold\n  and ${aboveThresholdFor(USUAL_READ_WAIT, 11)}`,
       ),
+      coveredBy: [REPORTED, PROCESS],
       threshold: { value: 0.25, unit: "seconds" },
       for: FOR,
       when: "reads of controller-runtime wait longer for their cache than the threshold, on average",
@@ -198,7 +188,6 @@ ${aboveThresholdFor(SKIPPED_SHARE, 15)}\nand ${UNMEASURED}`,
       summary: "Reads of {{ $labels.job }} keep waiting for a stale cache",
       description:
         "A read waits {{ $value | humanizeDuration }} on average until the cache contains the program's latest writes. Its work is delayed.",
-      dashboard: "controllers",
     },
   ],
 };

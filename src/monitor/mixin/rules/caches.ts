@@ -2,8 +2,8 @@ import { LAG_BUDGET_MS } from "../../../runtime/controller/index.ts";
 import { WATCH_CACHE } from "../../../runtime/status/index.ts";
 import { relabel } from "../promql.ts";
 import { API_SERVER_UNREACHABLE, LAGGING_API_SERVER } from "./api-server.ts";
-import { type AlertRule, listTemplate, type RuleGroup } from "./definition.ts";
-import { firing, IN_JOB, NOT_ANSWERING, unlessCovered, WATCH_STALLED } from "./programs.ts";
+import { listTemplate, type RuleGroup } from "./definition.ts";
+import { firing, IN_JOB, NOT_ANSWERING, WATCH_STALLED } from "./programs.ts";
 
 const TARGET = '{{ reReplaceAll "^self$" "Stalewatch" $labels.target }}';
 const LAG = "stalewatch_cache_lag_lower_bound_seconds";
@@ -21,11 +21,11 @@ function ofCaches(states: string, range: string): string {
   return listTemplate(`group by (resource) (${recent} == 1)`, "resource", { before: " of " });
 }
 
-/** Drops the targets that do not answer with such a severity, or that report a stalled watch themselves. */
-function unlessReported(alert: AlertRule["name"], severity: "critical" | "warning|critical", expr: string): string {
+/** Selects the targets that do not answer with such a severity, or that report a stalled watch themselves. */
+function reportedTargets(severity: "critical" | "warning|critical"): string {
   const silent = relabel(firing(NOT_ANSWERING, severity), ["target", "$1", "program", "(.+)"]);
   const stalled = relabel(firing(WATCH_STALLED, "critical"), ["target", "$1", "job", IN_JOB]);
-  return unlessCovered(alert, expr, "cluster, target", `(${silent}\nor ${stalled})`);
+  return `(${silent}\nor ${stalled})`;
 }
 
 /** Alerts for stale caches and failing watches. One alert covers all caches of a process, because they share their connection. */
@@ -45,15 +45,12 @@ unless on (cluster, target) ${firing("StalewatchCacheLagging")}`,
     {
       name: "StalewatchCacheLagging",
       severity: "warning",
-      expr: unlessReported(
-        "StalewatchCacheLagging",
-        "warning|critical",
-        `max by (cluster, target) (
+      expr: `max by (cluster, target) (
   ${RECENT_LAG}
     and ignoring (state) ${LAGGING} == 1
   or ${RECURRING_LAG}
 )`,
-      ),
+      coveredBy: [reportedTargets("warning|critical"), "cluster, target"],
       // Longer than a dead watch needs to raise StalewatchCacheStalled. The notification still arrives within 10 minutes.
       for: "6m",
       when: "the lag of a cache exceeds `--lag-budget`, all the time or again and again",
@@ -61,7 +58,6 @@ unless on (cluster, target) ${firing("StalewatchCacheLagging")}`,
       summary: `${TARGET} has a stale cache${ofCaches("lagging|stalled", "5m")}`,
       description:
         "Changes arrive at least {{ $value | humanizeDuration }} late. Its controllers act on old objects, and may create a Job twice.",
-      dashboard: "controllers",
       page: "show=caches",
     },
     {
@@ -78,15 +74,12 @@ group by (cluster, target, resource) (
 )`,
       },
       // Stalewatch relists its own caches in the state `rewind`.
-      expr: unlessReported(
-        "StalewatchCacheStalled",
-        "critical",
-        `max by (cluster, target) (
+      expr: `max by (cluster, target) (
   ${HIGH_LAG}
   or ${LAG} and ignoring (state) stalewatch_cache_state{state="stalled"} == 1
   or -(stalewatch_cache_state{target!="self", state="rewind"} == 1)
 )`,
-      ),
+      coveredBy: [reportedTargets("critical"), "cluster, target"],
       threshold: { value: 300, unit: "seconds" },
       for: "1m",
       // After a restart, the sidecar measures the lag from 0.
@@ -97,7 +90,6 @@ group by (cluster, target, resource) (
       // Without a known scope, the changes that a cache has missed may be outside its filter, so its lower bound is 0.
       description:
         "It {{ if lt $value 0.0 }}predates a restore of etcd{{ else if $value }}has missed all changes for at least {{ $value | humanizeDuration }}{{ else }}has stopped moving{{ end }}. Controllers act on old objects, usually until a restart.",
-      dashboard: "controllers",
       page: "show=caches",
     },
     {
@@ -110,7 +102,6 @@ group by (cluster, target, resource) (
       summary: `{{ $labels.target }} has never synced its cache${ofCaches("never_synced", "2m")}`,
       description: "Controllers that need the cache do nothing, often without an error.",
       next: "stalewatch doctor",
-      dashboard: "controllers",
       page: "show=caches",
     },
     {
@@ -128,7 +119,6 @@ unless on (cluster) ${firing(API_SERVER_UNREACHABLE, "critical")}`,
       summary: "{{ $labels.job }} cannot list or watch its resources",
       description:
         '{{ $value | printf "%.0f" }} requests of one cache have failed in 10 minutes. The cache is stale or empty. The log of the process has the error.',
-      dashboard: "controllers",
     },
     {
       name: "StalewatchEventsLost",
@@ -143,7 +133,6 @@ unless on (cluster) ${firing(API_SERVER_UNREACHABLE, "critical")}`,
       summary: "Watches of {{ $labels.job }} have lost events",
       description:
         'A relist found {{ $value | printf "%.0f" }} changes that an open watch had not delivered. The cache is correct again. Other controllers may have lost events too, without noticing.',
-      dashboard: "controllers",
     },
   ],
 };

@@ -1,5 +1,6 @@
 import { metricsIn, SIDECAR_METRIC } from "../settings.ts";
 import type { RuleGroup } from "./definition.ts";
+import { expressionOf } from "./programs.ts";
 
 /** Keeps the alerts that read no metric of the sidecar, not even through a recording rule, and the recording rules that they read. */
 export function withoutSidecar(groups: readonly RuleGroup[]): readonly RuleGroup[] {
@@ -14,8 +15,8 @@ export function withoutSidecar(groups: readonly RuleGroup[]): readonly RuleGroup
   };
   const kept = groups
     .flatMap(({ alerts }) => alerts)
-    .filter(({ expr, needsNoSidecar }) => needsNoSidecar ?? !sourcesOf(expr).some((name) => SIDECAR_METRIC.test(name)));
-  const read = new Set(kept.flatMap(({ expr }) => sourcesOf(expr)));
+    .filter((one) => one.needsNoSidecar ?? !sourcesOf(expressionOf(one)).some((name) => SIDECAR_METRIC.test(name)));
+  const read = new Set(kept.flatMap((alert) => sourcesOf(expressionOf(alert))));
   return groups
     .map((group) => ({
       name: group.name,

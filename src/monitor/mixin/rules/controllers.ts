@@ -85,24 +85,19 @@ group by (${CONTROLLER}, severity) (
     {
       name: "StalewatchControllerStopped",
       severity: "critical",
-      expr: unlessCovered(
-        "StalewatchControllerStopped",
-        `${DEPTH} > 0
+      expr: `${DEPTH} > 0
 and (
   ${increaseOf(RECONCILES, "10m")}
   or sum by (${CONTROLLER}) (
     ${queueAsController(`increase(${FINISHED}[10m]) and ${FINISHED} > 0`)}
   )
 ) == 0`,
-        CONTROLLER,
-        CRITICAL,
-      ),
+      coveredBy: [CRITICAL, CONTROLLER],
       for: "10m",
       when: "objects wait, and no reconcile has finished for 10 minutes",
       why: "A queue of client-go counts only once it has finished something, because some never get a worker.",
       summary: `${NAME} has stopped working`,
       description: "{{ $value }} objects are waiting, and no reconcile finishes. The controller ignores all changes.",
-      dashboard: "controllers",
     },
     {
       name: WATCH_STALLED,
@@ -125,17 +120,13 @@ topk by (${PROCESS}) (1, max by (${PROCESS}, resource) (
   or ${silentWatches()} > 0
 ))`,
       },
-      expr: unlessCovered(
-        WATCH_STALLED,
-        `max by (${PROCESS}) (
+      expr: `max by (${PROCESS}) (
   ${LONGEST_WAIT} > $threshold
   or ${MISSING_WRITE} > $threshold and ignoring (state) ${STALLED} == 1
   or 0 * ${FROZEN}
   or 0 * ${SILENT}
 )`,
-        PROCESS,
-        CRITICAL,
-      ),
+      coveredBy: [CRITICAL, PROCESS],
       // A wait is never longer than the lag, so a sidecar that watches this cache raises StalewatchCacheStalled first.
       threshold: { value: STALLED_SECONDS, unit: "seconds" },
       for: "5m",
@@ -144,17 +135,12 @@ topk by (${PROCESS}) (1, max by (${PROCESS}, resource) (
       summary: `{{ $labels.job }} has a stalled watch${ofResource(`${WORST_WATCH}{${ALERTED}}`)}`,
       description:
         "{{ if $value }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ end }}",
-      dashboard: "controllers",
     },
     {
       name: "StalewatchWorkerHung",
       severity: "warning",
-      expr: unlessCovered(
-        "StalewatchWorkerHung",
-        `max by (${CONTROLLER}) (\n  ${queueAsController("workqueue_longest_running_processor_seconds > $threshold")}\n)`,
-        CONTROLLER,
-        REPORTED,
-      ),
+      expr: `max by (${CONTROLLER}) (\n  ${queueAsController("workqueue_longest_running_processor_seconds > $threshold")}\n)`,
+      coveredBy: [REPORTED, CONTROLLER],
       threshold: { value: 900, unit: "seconds" },
       for: "10m",
       when: "one reconcile has run for longer than the threshold",
@@ -162,7 +148,6 @@ topk by (${PROCESS}) (1, max by (${PROCESS}, resource) (
       summary: `${NAME} has a hung worker`,
       description:
         "One reconcile has run for {{ $value | humanizeDuration }}. Changes to its object have no effect, and the controller stops when all workers hang.",
-      dashboard: "controllers",
     },
     {
       name: "StalewatchQueueNotDraining",
@@ -212,12 +197,8 @@ ${increaseOf(`${RECONCILES}{result="error"}`, "18m")}
 / ${increaseOf(RECONCILES, "18m")} == 1
 unless on (${PROCESS}) ${CONFLICTS}`,
       },
-      expr: unlessCovered(
-        "StalewatchReconcileErrors",
-        `(${ERROR_SHARE} > $threshold or ${ONLY_ERRORS})`,
-        CONTROLLER,
-        REPORTED,
-      ),
+      expr: `(${ERROR_SHARE} > $threshold or ${ONLY_ERRORS})`,
+      coveredBy: [REPORTED, CONTROLLER],
       threshold: { value: 0.1, unit: "share" },
       for: "20m",
       when: "a larger share of reconciles than the threshold fails",
@@ -225,7 +206,6 @@ unless on (${PROCESS}) ${CONFLICTS}`,
       summary: `${NAME} keeps failing`,
       description:
         "{{ $value | humanizePercentage }} of its reconciles fail. Changes to the affected objects have no effect until a retry succeeds.",
-      dashboard: "controllers",
     },
   ],
 };

@@ -13,10 +13,12 @@ export interface AlertRule {
   readonly severity?: Severity;
   /** Keeps the alert in the rules for users without a sidecar, because it reads the sidecar's metrics only to leave something out. */
   readonly needsNoSidecar?: true;
-  /** Come right before the alert. Each step of a chain of rules delays vmalert by one interval, so keep chains short. */
+  /** Come right before the alert. Each step of a chain of rules delays vmalert by one interval, so keep it short. */
   readonly records?: Records;
   /** PromQL. It drops the labels of instances, so that a new pod or a second replica raises no second alert. */
   readonly expr: string;
+  /** What other alerts have reported, and the labels to match. It keeps the alert silent, unless that already fires. */
+  readonly coveredBy?: readonly [others: string, labels: string];
   /** Replaces `$threshold` in `expr` and `records`. */
   readonly threshold?: { readonly value: number; readonly unit: "seconds" | "count" | "share" };
   /** How long `expr` must be true before the alert fires. */
@@ -33,7 +35,8 @@ export interface AlertRule {
   readonly description: string;
   /** The command to run next. Defaults to the one that prints the runbook. */
   readonly next?: string;
-  readonly dashboard: DashboardName;
+  /** Defaults to `controllers`. */
+  readonly dashboard?: DashboardName;
   /** Query that selects the problem on the status page. A template. */
   readonly page?: string;
 }

@@ -167,7 +167,6 @@ group by (cluster, cause, program) (${relabel(`${FINDING} or ${firing("Stalewatc
       summary: "{{ $labels.namespace }}/{{ $labels.owner_name }} has no leader",
       description: `Its lease expired {{ $value | humanizeDuration }} ago. Its controllers do nothing until a replica acquires it.{{ if eq $labels.owner_name "kube-controller-manager" }}{{ range ${lookUp(WITHOUT_LEADER)} }} Jobs and CronJobs that are waiting for a leader: {{ .Value }}.{{ end }}{{ end }}`,
       next: "kubectl -n {{ $labels.namespace }} get pods",
-      dashboard: "controllers",
       page: "finding={{ $labels.namespace }}/Lease/{{ $labels.owner_name }}/stale-lock",
     },
     {

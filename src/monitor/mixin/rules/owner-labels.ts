@@ -43,7 +43,7 @@ topk by (${OWNER}) (1, ${OF_OWNERS})`)}
 const PER_OWNER = new Set(["StalewatchJobStuck", "StalewatchJobFailed", "StalewatchJobOwnerStuck"]);
 
 /** Returns the expression of an alert with the labels. An alert that fires without a label never gets it: that would be a second alert. */
-export function withOwnerLabels({ name: alert, expr }: AlertRule, keys: readonly string[] = []): string {
+export function withOwnerLabels(alert: AlertRule["name"], expr: string, keys: readonly string[] = []): string {
   const isPerOwner = PER_OWNER.has(alert);
   if (keys.length === 0 || !(isPerOwner || alert === "StalewatchJobsBlocked")) return expr;
   const [identity, on, record] = isPerOwner ? [OWNER, OWNER, OF_OWNERS] : [CAUSE, `${CAUSE}, severity`, OF_CAUSES];

@@ -80,6 +80,11 @@ unless on (${labels}) (
 )`;
 }
 
+/** Returns the expression of an alert with what `coveredBy` adds. */
+export function expressionOf({ name, expr, coveredBy }: AlertRule): string {
+  return coveredBy ? unlessCovered(name, expr, coveredBy[1], coveredBy[0]) : expr;
+}
+
 /** Returns one series per program, with this severity. */
 export function withSeverity(severity: Severity, expr: string): string {
   return relabel(`min by (cluster, program) (${expr})`, ["severity", severity, "", ""]);

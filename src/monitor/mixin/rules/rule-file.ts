@@ -12,6 +12,7 @@ import type { AlertRule, Records, RuleGroup } from "./definition.ts";
 import { withoutNative } from "./histograms.ts";
 import { jobRules } from "./jobs.ts";
 import { ownerLabelRecords, withOwnerLabels } from "./owner-labels.ts";
+import { expressionOf } from "./programs.ts";
 import { selfRules } from "./self.ts";
 
 const groups: readonly RuleGroup[] = [
@@ -66,22 +67,14 @@ export interface RuleFile {
 /** Returns the rules for `rule_files` of Prometheus 2.42 or newer. */
 export function ruleFile(settings: RuleSettings = {}): RuleFile {
   return {
-    groups: (settings.controllerOnly ? withoutSidecar(groups) : groups).map((group) => ({
-      name: group.name,
-      rules: [
-        ...recordingRules(
-          { ...group.records, ...(group === jobRules && ownerLabelRecords(settings.ownerLabels)) },
-          settings,
-        ),
-        ...group.alerts.flatMap((alert) => {
-          const threshold = new Map(settings.thresholds).get(alert.name) ?? alert.threshold?.value;
-          return [
-            ...recordingRules(alert.records, settings, threshold),
-            ...prometheusAlert(alert, settings, threshold),
-          ];
-        }),
-      ],
-    })),
+    groups: (settings.controllerOnly ? withoutSidecar(groups) : groups).map((group) => {
+      const records = { ...group.records, ...(group === jobRules && ownerLabelRecords(settings.ownerLabels)) };
+      const ofAlerts = group.alerts.flatMap((alert) => {
+        const threshold = new Map(settings.thresholds).get(alert.name) ?? alert.threshold?.value;
+        return recordingRules(alert.records, settings, threshold).concat(prometheusAlert(alert, settings, threshold));
+      });
+      return { name: group.name, rules: [...recordingRules(records, settings), ...ofAlerts] };
+    }),
   };
 }
 
@@ -99,15 +92,12 @@ const COMMENT = /^(?:# .*\n)+/;
 
 /** Returns the comment of each rule by its name, as lines of YAML. */
 export function ruleComments(): ReadonlyMap<string, readonly string[]> {
-  const records = [ownerLabelRecords(["any"]), ...[...groups, ...alerts].map((part) => part.records ?? {})];
-  const texts = [
-    ...records
-      .flatMap((all) => Object.entries(all))
-      .map(([name, text]) => [name, COMMENT.exec(text)?.[0] ?? ""] as const),
-    ...alerts.map(({ name, when, why }) => [name, `Fires if ${when}. ${why}`] as const),
-  ];
+  const parts = [ownerLabelRecords(["any"]), ...[...groups, ...alerts].map(({ records = {} }) => records)];
+  const texts = new Map(alerts.map(({ name, when, why }): [string, string] => [name, `Fires if ${when}. ${why}`]));
+  for (const [name, text] of parts.flatMap((part) => Object.entries(part)))
+    texts.set(name, COMMENT.exec(text)?.[0] ?? "");
   const linesOf = (text: string): string[] => text.replaceAll(/\s*^# /gm, " ").match(/\S.{0,105}(?=\s|$)/g) ?? [];
-  return new Map(texts.map(([name, text]) => [name, linesOf(text).map((line) => `# ${line}`)]));
+  return new Map(Array.from(texts, ([name, text]) => [name, linesOf(text).map((line) => `# ${line}`)]));
 }
 
 function recordingRules(records: Records | undefined, settings: RuleSettings, threshold?: number): PrometheusRule[] {
@@ -116,12 +106,12 @@ function recordingRules(records: Records | undefined, settings: RuleSettings, th
   });
 }
 
-function prometheusAlert(rule: AlertRule, settings: RuleSettings, threshold?: number): PrometheusRule[] {
+function prometheusAlert(rule: AlertRule, settings: RuleSettings, threshold?: number): PrometheusRule | [] {
   const setting = <T>(entries: NamedValues<T> | undefined): T | undefined => new Map(entries).get(rule.name);
   const severity = setting(settings.severities) ?? rule.severity;
   if (severity === "off") return [];
-  const expr = withOwnerLabels(rule, settings.ownerLabels);
-  const alert: PrometheusRule = {
+  const expr = withOwnerLabels(rule.name, expressionOf(rule), settings.ownerLabels);
+  return {
     alert: rule.name,
     // Findings that differ only in their severity would otherwise be duplicates.
     expr: adaptRule(severity && !rule.severity ? `max without (severity) (${expr})` : expr, settings, threshold),
@@ -134,7 +124,6 @@ function prometheusAlert(rule: AlertRule, settings: RuleSettings, threshold?: nu
       }),
     ),
   };
-  return [alert];
 }
 
 function adaptRule(expr: string, settings: RuleSettings, threshold?: number): string {

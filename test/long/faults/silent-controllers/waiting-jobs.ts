@@ -77,7 +77,9 @@ export function describeWaitingJobs(stage: Stage, observer: () => Observer): voi
         "firing platform StalewatchJobsBlocked",
         "resolved platform StalewatchJobsBlocked",
       ]);
-      expect(textOf(first)).toMatch(/^Jobs are blocked by scheduler default-scheduler: .*\nAffected \(20\): Job /);
+      expect(textOf(first)).toMatch(
+        /^Jobs are blocked by scheduler default-scheduler: .*\nAffected Jobs and CronJobs: 20\./,
+      );
     });
   });
 }

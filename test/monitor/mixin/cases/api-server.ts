@@ -42,7 +42,7 @@ export const apiServerCases: readonly RuleCase[] = [
     labels: { severity: "critical" },
     summary: "The API server has a stale cache of pods",
     description:
-      "Its cache of pods lags. Changes arrive at least 6m 40s late. All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale",
+      "Changes arrive at least 6m 40s late. All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale",
     silent: {
       "the lag is within the budget": { state: { labels: { state: "fresh" } }, lag: { value: 9 } },
       "the cache of a controller lags for 5 minutes": {

@@ -33,7 +33,7 @@ export const cacheCases: readonly RuleCase[] = [
     labels: { severity: "warning", target },
     summary: "kube-controller-manager has a stale cache of jobs, pods",
     description:
-      "Changes arrive at least 1m 30s late. The controllers of this process act on old objects, so they may create a Job twice or do nothing. Next: stalewatch explain StalewatchCacheLagging",
+      "Changes arrive at least 1m 30s late. Its controllers act on old objects, and may create a Job twice. Next: stalewatch explain StalewatchCacheLagging",
     silent: {
       "the lag is within the budget": { state: { labels: { state: "fresh" } } },
       "the cache recovers after 6 minutes": { state: { until: 11 } },
@@ -69,7 +69,7 @@ export const cacheCases: readonly RuleCase[] = [
     labels: { severity: "critical", target },
     summary: "kube-controller-manager has a stalled cache of pods",
     description:
-      "The cache has missed all changes for at least 1m 30s. The controllers act on old objects, usually until the process restarts. Next: stalewatch explain StalewatchCacheStalled",
+      "It has missed all changes for at least 1m 30s. Controllers act on old objects, usually until a restart. Next: stalewatch explain StalewatchCacheStalled",
     silent: {
       "the cache is fresh": { state: { labels: { state: "fresh" } } },
       "a cache of the sidecar is from before a restore": {

@@ -141,7 +141,7 @@ export const controllerCases: readonly RuleCase[] = [
     labels: { severity: "warning", ...RUNNER },
     summary: "Controller runner of operator cannot drain its queue",
     description:
-      "The queue was deep in 55% of the last 2 hours, so changes and requeues may be late. The sync period is too short, there are too few workers, or requests are throttled or slow. Next: stalewatch tune runner --prometheus URL",
+      "The queue was deep in 55% of the last 2 hours, so changes are late. The sync period is too short, workers are too few, or requests are slow. Next: stalewatch tune runner --prometheus URL",
     silent: {
       "the replica is a standby": { standby },
       "20 objects wait": { depth: { value: 20 } },

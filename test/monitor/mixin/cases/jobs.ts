@@ -52,7 +52,7 @@ export const jobCases: readonly RuleCase[] = [
     minutes: [7, 20, 30],
     labels: { severity: "warning", namespace: "shop", cause: "quota shop/compute" },
     summary: "Jobs are blocked by quota shop/compute: exceeded quota: compute",
-    description: "Affected (1): CronJob shop/report. They raise no alerts of their own. Next: stalewatch jobs -n shop",
+    description: "Affected Jobs and CronJobs: 1. They raise no alerts of their own. Next: stalewatch jobs -n shop",
     silent: {
       "the finding is an effect": { finding: { labels: { caused_by: "stale-lock" } } },
       "kube-controller-manager had a stale cache of Jobs": ignoredWith({ resource: "jobs" }),
@@ -117,8 +117,7 @@ export const jobCases: readonly RuleCase[] = [
     minutes: [7, 20, 30],
     labels: { ...OWNER, check: "image-pull" },
     summary: 'CronJob shop/report is stuck: cannot pull image "report:v2"',
-    description:
-      "It has made no progress for 2m 0s, and does not recover without help. Later runs are blocked or stuck too. Next: stalewatch jobs -n shop",
+    description: "It has made no progress for 2m 0s, and does not recover without help. Next: stalewatch jobs -n shop",
     silent: {
       "the severity is info": { finding: { labels: { severity: "info" } } },
       "the Job recovers after two minutes": { finding: { until: 7 } },
@@ -162,7 +161,8 @@ export const jobCases: readonly RuleCase[] = [
     minutes: [7, 20, 30],
     labels: { ...OWNER, check: "job-failed" },
     summary: "CronJob shop/report has failed: container main was OOMKilled",
-    description: "It failed 2m 0s ago, and no later run has succeeded. Next: stalewatch jobs -n shop --logs",
+    description:
+      "It failed 2m 0s ago, and no later run has succeeded. If the Job is gone, see stalewatch explain StalewatchJobFailed. Next: stalewatch jobs -n shop --logs",
     silent: { "the severity is info": { finding: { labels: { severity: "info" } } } },
     others: { "the Job is stuck": [{ finding: stuck({}) }, "StalewatchJobStuck"] },
   },
@@ -191,7 +191,7 @@ export const jobCases: readonly RuleCase[] = [
     labels: MANAGER,
     summary: "kube-system/kube-controller-manager has no leader",
     description:
-      "Its lease expired 2m 0s ago. The controllers of this program do nothing until a replica acquires the lease. Jobs and CronJobs that are waiting for a leader: 1. Next: kubectl -n kube-system get pods",
+      "Its lease expired 2m 0s ago. Its controllers do nothing until a replica acquires it. Jobs and CronJobs that are waiting for a leader: 1. Next: kubectl -n kube-system get pods",
     silent: { "a replica acquires the lease after two minutes": { finding: { until: 7 } } },
     others: { "the lease is a lock": [{ finding: { labels: { reason: "HolderFinished" } } }, "StalewatchJobsBlocked"] },
   },

@@ -1,0 +1,82 @@
+// The limits that keep the rules short enough to review, and cheap enough for an engine that sends each query by HTTP.
+import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { yamlOf } from "../../../src/cli/rules-yaml.ts";
+import { type RuleFile, ruleFile, type RuleSettings } from "../../../src/monitor/mixin/index.ts";
+import { datedAlerts } from "./evaluate.ts";
+import { promtoolMissing } from "./promtool.ts";
+import { cases, seriesOf, withLabels } from "./scenarios.ts";
+
+const SETTINGS: readonly RuleSettings[] = [{}, { ownerLabels: ["team"] }, { controllerOnly: true }];
+
+describe.each(SETTINGS)("the rules with the settings %j", (settings) => {
+  const file = ruleFile(settings);
+  const rules = file.groups.flatMap((group) => group.rules);
+  const templates = rules.map(({ alert, annotations = {} }) => ({ alert, text: Object.values(annotations).join("") }));
+
+  it("have at most 700 characters in an expression", () => {
+    // Only this alert has no room for the join that each owner label adds, so its parts count one by one.
+    const parts = rules.flatMap(({ alert, expr }) =>
+      alert === "StalewatchJobsBlocked" ? expr.split("\n* on ") : expr,
+    );
+    expect(parts.filter(({ length }) => length > 700)).toEqual([]);
+  });
+
+  it("have at most 800 characters of templates and two queries in an alert", () => {
+    expect(templates.filter(({ text }) => text.length > 800)).toEqual([]);
+    expect(templates.filter(({ text }) => (text.match(/\bquery\b/g) ?? []).length > 2)).toEqual([]);
+  });
+
+  it("have at most 20 rules in a group, as Mimir requires", () => {
+    expect(file.groups.filter((group) => group.rules.length > 20).map(({ name }) => name)).toEqual([]);
+  });
+
+  it("empty no label of an alert, because older vmalert keeps its value", () => {
+    expect(rules.filter(({ labels = {} }) => Object.values(labels).includes(""))).toEqual([]);
+  });
+
+  it("are printed with a comment above each, and with a block as expression", () => {
+    const text = yamlOf(file);
+    const commented = text.matchAll(/# .*\.\n *- (?:alert|record): (\S+)\n *expr: \|-\n/g);
+    expect(Array.from(commented, ([, name]) => name)).toEqual(rules.map(({ alert, record }) => alert ?? record));
+    expect(parse(text)).toEqual(file);
+  });
+});
+
+/** The end of a text that lacks its last part, or a gap where a part is missing. */
+const BROKEN = /\b(?:of|by|for)(?:$|[.:])|: ?(?:$|\.)| $|^[ .]| {2}| [.,]|\(\)|<no value>|<error|%!/;
+
+it.each([
+  ["a has a stalled cache of ", true],
+  ["a has a stalled cache of", true],
+  ["By check: . They raise no alerts.", true],
+  ["a has a stalled cache", false],
+  ["By check: 1 image-pull. They raise no alerts.", false],
+])("tells whether %j breaks off", (text, isBroken) => {
+  expect(BROKEN.test(text)).toBe(isBroken);
+});
+
+/** Lets each query of a template return nothing, as in the rules that Grafana manages. */
+function withoutResults(file: RuleFile): RuleFile {
+  const json = JSON.stringify(file, (key, value: unknown) => {
+    if (typeof value !== "string" || !["summary", "description"].includes(key)) return value;
+    return value.replaceAll("vector(time())", "vector(1) < 0").replaceAll(/printf `([^`]*)`/g, "printf `($1) > Inf`");
+  });
+  return JSON.parse(json) as RuleFile;
+}
+
+it.skipIf(promtoolMissing)(
+  "has whole texts that name the object if no query returns anything",
+  { timeout: 60_000 },
+  () => {
+    const series = cases.flatMap((one) => withLabels(seriesOf(one), { cluster: one.alert }));
+    const minutes = Object.fromEntries(cases.map(({ alert, minutes: [fires] }) => [alert, fires]));
+    const rendered = datedAlerts(withoutResults(ruleFile({ ownerLabels: ["team"] })), series, minutes);
+    expect(rendered).toHaveLength(cases.length);
+    for (const { summary = "", description = "", owner_name, check, cause, target, program, job } of rendered) {
+      for (const text of [summary, description]) expect.soft(text).not.toMatch(BROKEN);
+      for (const name of [owner_name, check, cause, target, program, job]) expect.soft(summary).toContain(name ?? "");
+      expect.soft(summary).not.toMatch(/as of|(?:cache|watch) of /);
+    }
+  },
+);
