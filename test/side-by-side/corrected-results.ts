@@ -5,3 +5,8 @@ export const LAST_RELEASE = "952157e7980cb5e091b4c676cca71a34ae1830d5";
 
 /** What that release got wrong. An entry should match as little as it can, and must match something. */
 export const CORRECTED_RESULTS: readonly CorrectedResult[] = [];
+
+/** Metrics from which only the rules of the checkout raise alerts. The scenarios of `rules-side-by-side` leave them out. */
+export const NEW_EVIDENCE: readonly string[] = [
+  "stalewatch_own_cache_state", // a frozen cache for which no reconcile waits
+];

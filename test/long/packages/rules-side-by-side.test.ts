@@ -1,0 +1,112 @@
+// Evaluates the rules of the last release and of the checkout in the same scenarios, and compares the labels and minutes of their alerts.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { PrometheusRule, RuleFile } from "../../../src/monitor/mixin/index.ts";
+import type { Series } from "../../monitor/mixin/evaluate.ts";
+import { cases, disruptionsOf, seriesOf, variantsOf } from "../../monitor/mixin/scenarios.ts";
+import { describeReal } from "../../real/harness/index.ts";
+import { root } from "../../released/workspace.ts";
+import { LAST_RELEASE, NEW_EVIDENCE } from "../../side-by-side/corrected-results.ts";
+import { buildRelease } from "../../side-by-side/history.ts";
+import { alertLines, changedLines, type NamedSeries, rulesIn } from "../../side-by-side/rules.ts";
+
+interface Setup {
+  readonly name: string;
+  readonly flags: readonly string[];
+  readonly clusterLabel?: string;
+  /** Part of an alert that the setup must raise, so that two empty results do not pass. */
+  readonly raises: RegExp;
+}
+
+const SETUPS: readonly Setup[] = [
+  { name: "the defaults", flags: [], raises: /StalewatchJobStuck/ },
+  {
+    name: "--owner-labels and another --cluster-label",
+    flags: ["--owner-labels=team", "--cluster-label=site"],
+    clusterLabel: "site",
+    raises: /StalewatchJobsBlocked.*"site":.*"team":"report"/,
+  },
+  { name: "--controller-only", flags: ["--controller-only"], raises: /StalewatchStaleSkips/ },
+];
+
+// Each minute costs time for every case, and few cases need more than 80.
+const byLength = Map.groupBy(cases, ({ minutes }) => Math.ceil((minutes[2] + 5) / 80) * 80);
+
+/** Gives the owner of each finding a team of its own name. */
+function withTeam(series: Series): Series[] {
+  if (!/^stalewatch_(?:stuck|failed)_since_timestamp_seconds$/.test(series.metric)) return [series];
+  const owner = Object.entries(series.labels).filter(([name]) => /^(?:check|instance|namespace|owner_\w+)$/.test(name));
+  const labels = { ...Object.fromEntries(owner), name: series.labels["name"] ?? "" };
+  const team = { label_team: series.labels["owner_name"] ?? "" };
+  const info = { ...series, metric: "stalewatch_finding_labels_info", labels: { ...labels, ...team } };
+  return [series, { ...info, value: series.value === undefined ? undefined : 1 }];
+}
+
+function scenariosOf(group: typeof cases): NamedSeries[] {
+  return group
+    .flatMap((one) => [...variantsOf(one), ...disruptionsOf(one)])
+    .map(({ name, series }) => ({
+      name,
+      series: series.filter(({ metric }) => !NEW_EVIDENCE.includes(metric)).flatMap(withTeam),
+    }));
+}
+
+describeReal("the rules of the checkout", ["promtool"], () => {
+  let folder: string;
+  let release: string;
+
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), "stalewatch-rules-"));
+    release = join(folder, "release");
+    await buildRelease(LAST_RELEASE, release);
+  });
+
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+  it.for(SETUPS)("raise the alerts of the last release with $name", async (setup, { annotate }) => {
+    const before = await rulesIn(release, setup.flags);
+    const after = await rulesIn(root, setup.flags);
+    const linesOf = (file: RuleFile): string[] =>
+      [...byLength].flatMap(([minutes, group]) => alertLines(file, scenariosOf(group), minutes, setup.clusterLabel));
+    const expected = linesOf(before);
+    await annotate(`${scenariosOf(cases).length} scenarios, ${expected.length} alerts`);
+    expect(expected).toContainEqual(expect.stringMatching(setup.raises));
+    expect(changedLines(expected, linesOf(after))).toEqual([]);
+  });
+
+  it("read each metric that is left out of the scenarios, unlike those of the release", async () => {
+    const readBy = async (version: string): Promise<string[]> => {
+      const rules = (await rulesIn(version, [])).groups.flatMap((group) => group.rules);
+      return NEW_EVIDENCE.filter((metric) => rules.some(({ expr }) => expr.includes(metric)));
+    };
+    expect(await readBy(root)).toEqual(NEW_EVIDENCE);
+    expect(await readBy(release)).toEqual([]);
+  });
+
+  describe("the comparison", () => {
+    const ALERT = "StalewatchJobStuck";
+    const scenarios = cases.filter(({ alert }) => alert === ALERT).map((one) => ({ name: "a", series: seriesOf(one) }));
+    let file: RuleFile;
+
+    beforeAll(async () => {
+      file = await rulesIn(release, []);
+    });
+
+    it.for<readonly [string, Partial<PrometheusRule>, RegExp]>([
+      ["starts a minute later", { for: "3m" }, /^new a: from 8 /],
+      ["ends a minute later", { keep_firing_for: "11m" }, /^new a: from 7 /],
+      ["has another label", { labels: { tier: "batch" } }, /^new a: from 7 .*"tier":"batch"/],
+    ])("finds an alert that %s", ([, change, line]) => {
+      const groups = file.groups.map(({ name, rules }) => ({
+        name,
+        rules: rules.map((rule) => (rule.alert === ALERT ? { ...rule, ...change } : rule)),
+      }));
+      expect(changedLines(alertLines(file, scenarios, 60), alertLines({ groups }, scenarios, 60))).toEqual([
+        expect.stringMatching(/^lost a: from 7 /),
+        expect.stringMatching(line),
+      ]);
+    });
+  });
+});
