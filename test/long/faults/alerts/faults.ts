@@ -34,7 +34,7 @@ export const oldJobs: Fault = {
 const fullQuota: Fault = {
   name: "full quota",
   notifies: "team-data StalewatchJobsBlocked",
-  text: /ResourceQuota compute in namespace data rejects the pods: each needs more than its limit of pods=0\nAffected \(8\): CronJob data\/backup, Job data\/load-1, .*CronJob data\/report\./,
+  text: /ResourceQuota compute in namespace data rejects the pods: each needs more than its limit of pods=0\nAffected Jobs and CronJobs: 8\. .*Next: stalewatch jobs -n data$/,
   shows: /Late CronJobs: 2\n.*ResourceQuota compute/s,
   async inject(monitored) {
     const { cluster } = monitored;
@@ -72,7 +72,7 @@ const missingImage: Fault = {
 const webhookDown: Fault = {
   name: "webhook down",
   notifies: "on-call StalewatchJobsBlocked",
-  text: /Webhook policy.example.com does not answer: [^\n]+\nAffected \(5\): Job shop\/mail-1, Job shop-eu\/mail-2/,
+  text: /Webhook policy.example.com does not answer: [^\n]+\nAffected Jobs and CronJobs: 5\. .*Next: stalewatch jobs$/,
   shows: /Stuck: 5\n.*Critical \| .*Webhook policy.example.com does not answer/s,
   async inject(monitored) {
     const { cluster } = monitored;
