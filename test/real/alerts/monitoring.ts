@@ -12,11 +12,11 @@ export const SPEED = 20;
 
 const UNIT_MS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
-/** Shortens every duration in a text. */
+/** Shortens every duration in a text. A format of a template, such as `%.16s`, is no duration. */
 export function shortened(text: string, speed: number = SPEED): string {
   return text
     .replaceAll(
-      /\b(\d+)([smhd])\b/g,
+      /(?<!%\.)\b(\d+)([smhd])\b/g,
       (_, count: string, unit: string) => `${(Number(count) * (UNIT_MS[unit] ?? 0)) / speed}ms`,
     )
     .replaceAll(/(?<=time\(\) \+ |_seconds > )\d+/g, (seconds) => String(Number(seconds) / speed));
