@@ -310,19 +310,15 @@ groups:
       - record: controller:reconcile_errors:increase15m
         expr: |-
           sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total{result="error"}[15m]))
-      # The share of reconciles that fail, if more than 5 do. The library counts real errors itself, and for
-      # controller-runtime this subtracts the conflicts of the whole process.
-      - record: controller:reconcile_errors:ratio15m
+      # The failed reconciles of the library, which leaves out conflicts itself.
+      - record: controller:stalewatch_reconcile_errors:increase15m
         expr: |-
-          ((
-            sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m]))
-            or controller:reconcile_errors:increase15m - on (cluster, namespace, job) group_left () job:rest_client_conflicts:increase15m
-            or controller:reconcile_errors:increase15m
-          ) > 5)
-          / (
-            sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total[15m]))
-            or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[15m]))
-          )
+          sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m]))
+      # All reconciles of each controller.
+      - record: controller:reconciles:increase15m
+        expr: |-
+          sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total[15m]))
+          or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[15m]))
       # The controllers in which nothing succeeds. With few objects they have few errors, because an object is
       # retried as rarely as every 1000 s.
       - record: controller:reconcile_errors:only18m
@@ -334,7 +330,15 @@ groups:
       # reported the controller first.
       - alert: StalewatchReconcileErrors
         expr: |-
-          (controller:reconcile_errors:ratio15m > 0.1 or controller:reconcile_errors:only18m)
+          (
+            ((
+              controller:stalewatch_reconcile_errors:increase15m
+              or controller:reconcile_errors:increase15m - on (cluster, namespace, job) group_left () job:rest_client_conflicts:increase15m
+              or controller:reconcile_errors:increase15m
+            ) > 5)
+            / controller:reconciles:increase15m > 0.1
+            or controller:reconcile_errors:only18m
+          )
           unless on (cluster, namespace, job, controller) (
             controller:stalewatch_reported:group
             unless on (cluster, namespace, job, controller) ALERTS{alertname="StalewatchReconcileErrors", alertstate="firing"}
@@ -522,10 +526,12 @@ groups:
       - alert: StalewatchStaleReads
         expr: |-
           round(
-            job:consistency_wait_seconds:usual3m > 0.25
+            ((sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[3m])) > 30)
+            / (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[3m])) > 0)
+            or job:consistency_wait_seconds:usual3m) > 0.25
             unless on (cluster, namespace, job) job:stalewatch_cause_pending:group
             or job:consistency_wait_seconds:usual15m > 0.25
-              and count_over_time((job:consistency_wait_seconds:usual15m > 0.25)[11m:1m]) >= 11,
+            and count_over_time((job:consistency_wait_seconds:usual15m > 0.25)[11m:1m]) >= 11,
             0.01
           )
           unless on (cluster, namespace, job) (

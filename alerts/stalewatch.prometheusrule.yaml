@@ -134,26 +134,25 @@ spec:
         # cause or kube-scheduler once for the cluster.
         - record: cause:stalewatch_blocked_owners:count
           expr: |-
-            count by (cluster, namespace, cause, severity) (label_replace(label_replace(label_replace(
+            count by (cluster, namespace, cause, severity) (label_replace(label_join(
               group by (cluster, namespace, owner_kind, owner_name, cause, severity) (
                 owner:stalewatch_finding_since:min{reason!="LeaseNotRenewed", cause!=""}
                 and on (cluster) cluster:stalewatch_installed:timestamp
                 unless on (cluster, namespace, owner_kind, owner_name, check) owner:stalewatch_old_finding:group
               ),
-              "owner_namespace", "$1", "namespace", "(.*)"),
-              "namespace", "", "severity", "critical"),
-              "namespace", "", "cause", "scheduler default-scheduler")
+              "scope", ",", "severity", "cause", "namespace"),
+              "namespace", "", "scope", "critical,.*|[^,]*,scheduler default-scheduler,.*")
             )
-        # The program behind each cause, if there is one, so that no two alerts report the same program.
+        # The program behind the cause of each finding or lingering alert, so that no two alerts report the same
+        # program.
         - record: cause:stalewatch_program:group
           expr: |-
-            group by (cluster, cause, program) (label_replace(label_replace(label_replace(label_replace(
-              owner:stalewatch_finding_since:min or ALERTS{alertname="StalewatchJobsBlocked", alertstate="firing"},
+            label_replace(label_replace(label_replace(label_replace(
+              group by (cluster, cause) (owner:stalewatch_finding_since:min or ALERTS),
               "program", "$1", "cause", "scheduler (.+)"),
               "program", "kube-scheduler", "cause", "scheduler default-scheduler"),
               "program", "kube-controller-manager", "cause", "Job controller|CronJob controller|TTL controller"),
               "program", "kueue", "cause", "manager Kueue")
-            )
         # Fires if a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs. It stays silent if
         # the program behind the cause has first been reported for not answering, at least as severely.
         - alert: StalewatchJobsBlocked
@@ -813,19 +812,15 @@ spec:
         - record: controller:reconcile_errors:increase15m
           expr: |-
             sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total{result="error"}[15m]))
-        # The share of reconciles that fail, if more than 5 do. The library counts real errors itself, and for
-        # controller-runtime this subtracts the conflicts of the whole process.
-        - record: controller:reconcile_errors:ratio15m
+        # The failed reconciles of the library, which leaves out conflicts itself.
+        - record: controller:stalewatch_reconcile_errors:increase15m
           expr: |-
-            ((
-              sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m]))
-              or controller:reconcile_errors:increase15m - on (cluster, namespace, job) group_left () job:rest_client_conflicts:increase15m
-              or controller:reconcile_errors:increase15m
-            ) > 5)
-            / (
-              sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total[15m]))
-              or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[15m]))
-            )
+            sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total{result=~"error|terminal_error"}[15m]))
+        # All reconciles of each controller.
+        - record: controller:reconciles:increase15m
+          expr: |-
+            sum by (cluster, namespace, job, controller) (increase(stalewatch_reconciles_total[15m]))
+            or sum by (cluster, namespace, job, controller) (increase(controller_runtime_reconcile_total[15m]))
         # The controllers in which nothing succeeds. With few objects they have few errors, because an object is
         # retried as rarely as every 1000 s.
         - record: controller:reconcile_errors:only18m
@@ -837,7 +832,15 @@ spec:
         # reported the controller first.
         - alert: StalewatchReconcileErrors
           expr: |-
-            (controller:reconcile_errors:ratio15m > 0.1 or controller:reconcile_errors:only18m)
+            (
+              ((
+                controller:stalewatch_reconcile_errors:increase15m
+                or controller:reconcile_errors:increase15m - on (cluster, namespace, job) group_left () job:rest_client_conflicts:increase15m
+                or controller:reconcile_errors:increase15m
+              ) > 5)
+              / controller:reconciles:increase15m > 0.1
+              or controller:reconcile_errors:only18m
+            )
             unless on (cluster, namespace, job, controller) (
               controller:stalewatch_reported:group
               unless on (cluster, namespace, job, controller) ALERTS{alertname="StalewatchReconcileErrors", alertstate="firing"}
@@ -1025,10 +1028,12 @@ spec:
         - alert: StalewatchStaleReads
           expr: |-
             round(
-              job:consistency_wait_seconds:usual3m > 0.25
+              ((sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[3m])) > 30)
+              / (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[3m])) > 0)
+              or job:consistency_wait_seconds:usual3m) > 0.25
               unless on (cluster, namespace, job) job:stalewatch_cause_pending:group
               or job:consistency_wait_seconds:usual15m > 0.25
-                and count_over_time((job:consistency_wait_seconds:usual15m > 0.25)[11m:1m]) >= 11,
+              and count_over_time((job:consistency_wait_seconds:usual15m > 0.25)[11m:1m]) >= 11,
               0.01
             )
             unless on (cluster, namespace, job) (

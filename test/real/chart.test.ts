@@ -64,6 +64,9 @@ function fileWith(text: string): string {
 
 const jsonFile = (value: object): string => fileWith(JSON.stringify(value));
 
+/** Returns the last line of the comment above each rule. */
+const commentsIn = (yaml: string): string[] => yaml.match(/# .*(?=\n *- (?:alert|record|expr):)/g) ?? [];
+
 describeReal("the templates of the chart", ["helm"], () => {
   test.each(MODES)("pass the linter and match the snapshot in mode %s", async (mode) => {
     await helm("lint", "--strict", CHART, "-f", valuesOf(mode));
@@ -75,13 +78,15 @@ describeReal("the templates of the chart", ["helm"], () => {
   test.each(Object.entries(MIXIN_CONFIGS))("yield what the commands print with %s", async (_, config) => {
     const { "owner-labels": owners, ...others } = config;
     const values = { config: { "owner-labels": owners }, monitoring: { enabled: true, config: others } };
-    const objects = objectsOf(await template("-f", jsonFile(values)));
+    const text = await template("-f", jsonFile(values));
+    const objects = objectsOf(text);
     expect(parse(objects.find(({ data }) => data?.["config.yaml"])?.["data"]["config.yaml"])["owner-labels"]).toEqual(
       owners,
     );
     const rules = await stalewatch("rules", `--config=${jsonFile(config)}`);
     expect(rules.stderr).toBe("");
     expect(ofKind(objects, "PrometheusRule")?.["spec"]).toEqual(parse(rules.stdout));
+    expect(commentsIn(text)).toEqual(commentsIn(rules.stdout));
 
     const shared = Object.fromEntries(Object.entries(config).filter(([flag]) => !ONLY_OF_RULES.has(flag)));
     const dashboards = await stalewatch("dashboards", `--config=${jsonFile(shared)}`);

@@ -35,7 +35,8 @@ export function adaptQuery(query: string, settings: MixinSettings): string {
 
 /** Returns the names of the metrics and recorded series that a query of a rule reads. */
 export function metricsIn(query: string): readonly string[] {
-  return nodesOf(query, "Identifier").map(({ from, to }) => query.slice(from, to));
+  const parsable = query.replaceAll("$threshold", "0");
+  return nodesOf(parsable, "Identifier").map(({ from, to }) => parsable.slice(from, to));
 }
 
 /** Renames the labels in a query, a legend or an action of a template. Keeps Grafana's variable `$cluster` and the names of rules. */

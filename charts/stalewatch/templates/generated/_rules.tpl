@@ -36,7 +36,7 @@ generated: {
         },
         {
           "record": "cause:stalewatch_labels:group",
-          "expr": "group by ({{ $.clusterLabel }}, namespace, cause, severity, label_{{ join ", label_" $.ownerLabels }}) (label_replace(label_replace(label_replace(\n  last_over_time(owner:stalewatch_new_finding_since:min{cause!=\"\"}[5m])\n  * on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) group_left (label_{{ join ", label_" $.ownerLabels }})\n  topk by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (1, owner:stalewatch_labels:timestamp),\n  \"owner_namespace\", \"$1\", \"namespace\", \"(.*)\"),\n  \"namespace\", \"\", \"severity\", \"critical\"),\n  \"namespace\", \"\", \"cause\", \"scheduler default-scheduler\")\n)",
+          "expr": "group by ({{ $.clusterLabel }}, namespace, cause, severity, label_{{ join ", label_" $.ownerLabels }}) (label_replace(label_join(\n  last_over_time(owner:stalewatch_new_finding_since:min{cause!=\"\"}[5m])\n  * on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) group_left (label_{{ join ", label_" $.ownerLabels }})\n  topk by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) (1, owner:stalewatch_labels:timestamp),\n  \"scope\", \",\", \"severity\", \"cause\", \"namespace\"),\n  \"namespace\", \"\", \"scope\", \"critical,.*|[^,]*,scheduler default-scheduler,.*\")\n)",
         },
         {
           "alert": "StalewatchJobStuck",
@@ -142,11 +142,11 @@ generated: {
         },
         {
           "record": "cause:stalewatch_blocked_owners:count",
-          "expr": "count by ({{ $.clusterLabel }}, namespace, cause, severity) (label_replace(label_replace(label_replace(\n  group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (\n    owner:stalewatch_finding_since:min{reason!=\"LeaseNotRenewed\", cause!=\"\"}\n    and on ({{ $.clusterLabel }}) cluster:stalewatch_installed:timestamp\n    unless on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) owner:stalewatch_old_finding:group\n  ),\n  \"owner_namespace\", \"$1\", \"namespace\", \"(.*)\"),\n  \"namespace\", \"\", \"severity\", \"critical\"),\n  \"namespace\", \"\", \"cause\", \"scheduler default-scheduler\")\n)",
+          "expr": "count by ({{ $.clusterLabel }}, namespace, cause, severity) (label_replace(label_join(\n  group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (\n    owner:stalewatch_finding_since:min{reason!=\"LeaseNotRenewed\", cause!=\"\"}\n    and on ({{ $.clusterLabel }}) cluster:stalewatch_installed:timestamp\n    unless on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) owner:stalewatch_old_finding:group\n  ),\n  \"scope\", \",\", \"severity\", \"cause\", \"namespace\"),\n  \"namespace\", \"\", \"scope\", \"critical,.*|[^,]*,scheduler default-scheduler,.*\")\n)",
         },
         {
           "record": "cause:stalewatch_program:group",
-          "expr": "group by ({{ $.clusterLabel }}, cause, program) (label_replace(label_replace(label_replace(label_replace(\n  owner:stalewatch_finding_since:min or ALERTS{alertname=\"StalewatchJobsBlocked\", alertstate=\"firing\"},\n  \"program\", \"$1\", \"cause\", \"scheduler (.+)\"),\n  \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"),\n  \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"),\n  \"program\", \"kueue\", \"cause\", \"manager Kueue\")\n)",
+          "expr": "label_replace(label_replace(label_replace(label_replace(\n  group by ({{ $.clusterLabel }}, cause) (owner:stalewatch_finding_since:min or ALERTS),\n  \"program\", \"$1\", \"cause\", \"scheduler (.+)\"),\n  \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"),\n  \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"),\n  \"program\", \"kueue\", \"cause\", \"manager Kueue\")",
         },
         {
           "alert": "StalewatchJobsBlocked",
@@ -377,11 +377,11 @@ generated: {
         },
         {
           "record": "cause:stalewatch_blocked_owners:count",
-          "expr": "count by ({{ $.clusterLabel }}, namespace, cause, severity) (label_replace(label_replace(label_replace(\n  group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (\n    owner:stalewatch_finding_since:min{reason!=\"LeaseNotRenewed\", cause!=\"\"}\n    and on ({{ $.clusterLabel }}) cluster:stalewatch_installed:timestamp\n    unless on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) owner:stalewatch_old_finding:group\n  ),\n  \"owner_namespace\", \"$1\", \"namespace\", \"(.*)\"),\n  \"namespace\", \"\", \"severity\", \"critical\"),\n  \"namespace\", \"\", \"cause\", \"scheduler default-scheduler\")\n)",
+          "expr": "count by ({{ $.clusterLabel }}, namespace, cause, severity) (label_replace(label_join(\n  group by ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, cause, severity) (\n    owner:stalewatch_finding_since:min{reason!=\"LeaseNotRenewed\", cause!=\"\"}\n    and on ({{ $.clusterLabel }}) cluster:stalewatch_installed:timestamp\n    unless on ({{ $.clusterLabel }}, namespace, owner_kind, owner_name, check) owner:stalewatch_old_finding:group\n  ),\n  \"scope\", \",\", \"severity\", \"cause\", \"namespace\"),\n  \"namespace\", \"\", \"scope\", \"critical,.*|[^,]*,scheduler default-scheduler,.*\")\n)",
         },
         {
           "record": "cause:stalewatch_program:group",
-          "expr": "group by ({{ $.clusterLabel }}, cause, program) (label_replace(label_replace(label_replace(label_replace(\n  owner:stalewatch_finding_since:min or ALERTS{alertname=\"StalewatchJobsBlocked\", alertstate=\"firing\"},\n  \"program\", \"$1\", \"cause\", \"scheduler (.+)\"),\n  \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"),\n  \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"),\n  \"program\", \"kueue\", \"cause\", \"manager Kueue\")\n)",
+          "expr": "label_replace(label_replace(label_replace(label_replace(\n  group by ({{ $.clusterLabel }}, cause) (owner:stalewatch_finding_since:min or ALERTS),\n  \"program\", \"$1\", \"cause\", \"scheduler (.+)\"),\n  \"program\", \"kube-scheduler\", \"cause\", \"scheduler default-scheduler\"),\n  \"program\", \"kube-controller-manager\", \"cause\", \"Job controller|CronJob controller|TTL controller\"),\n  \"program\", \"kueue\", \"cause\", \"manager Kueue\")",
         },
         {
           "alert": "StalewatchJobsBlocked",
@@ -1012,8 +1012,12 @@ generated: {
           "expr": "sum by ({{ $.clusterLabel }}, namespace, job, controller) (increase(controller_runtime_reconcile_total{result=\"error\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]))",
         },
         {
-          "record": "controller:reconcile_errors:ratio15m",
-          "expr": "((\n  sum by ({{ $.clusterLabel }}, namespace, job, controller) (increase(stalewatch_reconciles_total{result=~\"error|terminal_error\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]))\n  or controller:reconcile_errors:increase15m - on ({{ $.clusterLabel }}, namespace, job) group_left () job:rest_client_conflicts:increase15m\n  or controller:reconcile_errors:increase15m\n) > 5)\n/ (\n  sum by ({{ $.clusterLabel }}, namespace, job, controller) (increase(stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]))\n  or sum by ({{ $.clusterLabel }}, namespace, job, controller) (increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]))\n)",
+          "record": "controller:stalewatch_reconcile_errors:increase15m",
+          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, controller) (increase(stalewatch_reconciles_total{result=~\"error|terminal_error\"{{ with $.controllerSelector }}, {{ . }}{{ end }}}[15m]))",
+        },
+        {
+          "record": "controller:reconciles:increase15m",
+          "expr": "sum by ({{ $.clusterLabel }}, namespace, job, controller) (increase(stalewatch_reconciles_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]))\nor sum by ({{ $.clusterLabel }}, namespace, job, controller) (increase(controller_runtime_reconcile_total{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[15m]))",
         },
         {
           "record": "controller:reconcile_errors:only18m",
@@ -1021,7 +1025,7 @@ generated: {
         },
         {
           "alert": "StalewatchReconcileErrors",
-          "expr": "(controller:reconcile_errors:ratio15m > 0.1 or controller:reconcile_errors:only18m)\nunless on ({{ $.clusterLabel }}, namespace, job, controller) (\n  controller:stalewatch_reported:group\n  unless on ({{ $.clusterLabel }}, namespace, job, controller) ALERTS{alertname=\"StalewatchReconcileErrors\", alertstate=\"firing\"}\n)",
+          "expr": "(\n  ((\n    controller:stalewatch_reconcile_errors:increase15m\n    or controller:reconcile_errors:increase15m - on ({{ $.clusterLabel }}, namespace, job) group_left () job:rest_client_conflicts:increase15m\n    or controller:reconcile_errors:increase15m\n  ) > 5)\n  / controller:reconciles:increase15m > 0.1\n  or controller:reconcile_errors:only18m\n)\nunless on ({{ $.clusterLabel }}, namespace, job, controller) (\n  controller:stalewatch_reported:group\n  unless on ({{ $.clusterLabel }}, namespace, job, controller) ALERTS{alertname=\"StalewatchReconcileErrors\", alertstate=\"firing\"}\n)",
           "for": "20m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
@@ -1129,7 +1133,7 @@ generated: {
         },
         {
           "alert": "StalewatchStaleReads",
-          "expr": "round(\n  job:consistency_wait_seconds:usual3m > 0.25\n  unless on ({{ $.clusterLabel }}, namespace, job) job:stalewatch_cause_pending:group\n  or job:consistency_wait_seconds:usual15m > 0.25\n    and count_over_time((job:consistency_wait_seconds:usual15m > 0.25)[11m:1m]) >= 11,\n  0.01\n)\nunless on ({{ $.clusterLabel }}, namespace, job) (\n  controller:stalewatch_reported:group\n  unless on ({{ $.clusterLabel }}, namespace, job) ALERTS{alertname=\"StalewatchStaleReads\", alertstate=\"firing\"}\n)",
+          "expr": "round(\n  ((sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])) > 30)\n  / (sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])) > 0)\n  or job:consistency_wait_seconds:usual3m) > 0.25\n  unless on ({{ $.clusterLabel }}, namespace, job) job:stalewatch_cause_pending:group\n  or job:consistency_wait_seconds:usual15m > 0.25\n  and count_over_time((job:consistency_wait_seconds:usual15m > 0.25)[11m:1m]) >= 11,\n  0.01\n)\nunless on ({{ $.clusterLabel }}, namespace, job) (\n  controller:stalewatch_reported:group\n  unless on ({{ $.clusterLabel }}, namespace, job) ALERTS{alertname=\"StalewatchStaleReads\", alertstate=\"firing\"}\n)",
           "for": "6m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
@@ -1243,6 +1247,53 @@ generated: {
 {{/* Generated from src/monitor/mixin: npm run generate. Changes made here are lost. */}}
 {{- define "stalewatch.generated.ruleComments" -}}
 generated: {
+  "StalewatchJobStuck": ["# Fires if a Job makes no progress. There is one alert for each owner and check, so the next run of a","# CronJob raises no new one."],
+  "StalewatchJobFailed": ["# Fires if the last run of a CronJob or another Job has failed. There is one alert for each owner, so the","# next failed run raises no new one."],
+  "StalewatchJobOwnerStuck": ["# Fires if a CronJob or another owner of Jobs is overdue or blocked. A cause that several owners share is","# left to StalewatchJobsBlocked."],
+  "StalewatchJobsBlocked": [
+    "# Fires if a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs. It stays silent if",
+    "# the program behind the cause has first been reported for not answering, at least as severely.",
+  ],
+  "StalewatchLeaderMissing": ["# Fires if no replica of a controller renews its lease. It also fires for a lease that expired before the","# installation, because nothing works without a leader."],
+  "StalewatchOldFindings": ["# Fires if Jobs were stuck or had failed before Stalewatch was installed. They share one warning, so that an","# installation causes no flood of alerts."],
+  "StalewatchApiServerStale": ["# Fires if the watch cache of the API server lags, or differs from etcd. That cache feeds all others, so","# there is one alert for the cluster, whose value is the lag or 0."],
+  "StalewatchApiServerUnreachable": ["# Fires if the sidecar gets no answers from the API server, or only server errors. One replica of the","# sidecar that gets answers is enough to keep it silent."],
+  "StalewatchCacheLagging": ["# Fires if the lag of a cache exceeds `--lag-budget`, all the time or again and again. It stays silent if","# the program has first been reported for not answering, or for a stalled watch."],
+  "StalewatchCacheStalled": [
+    "# Fires if a cache receives no changes, lags by more than the threshold, or is from before a restore of",
+    "# etcd. Its value is the lag, or -1 after a restore, and it stays silent if a critical alert has reported",
+    "# the program first.",
+  ],
+  "StalewatchCacheNeverSynced": ["# Fires if a cache cannot complete its first list. It leaves the caches of Stalewatch itself to","# StalewatchWatchFailing."],
+  "StalewatchWatchFailing": ["# Fires if more lists or watches of a cache fail in 10 minutes than the threshold. It waits for longer than","# that range, so that one restart of the API server raises no alert."],
+  "StalewatchEventsLost": ["# Fires if a watch that looked healthy has missed changes. Only a relist for verification counts, because","# any other follows a known gap."],
+  "StalewatchControllerNotAnswering": ["# Fires if a controller has no leader or no ready pod, or objects wait for it. It stays silent if an alert","# of at least the same severity has reported the program first."],
+  "StalewatchWriteLoop": ["# Fires if an object is rewritten every second or more often. There is one alert for each program, because a","# loop often affects many objects."],
+  "StalewatchControllerDown": ["# Fires if Prometheus can scrape no replica of a controller, or none is the leader. It stays silent if even","# a warning has reported the program first, because that one knows the cause."],
+  "StalewatchControllerStopped": ["# Fires if objects wait, and no reconcile has finished for 10 minutes. A queue of client-go counts only once","# it has finished something, because some never get a worker."],
+  "StalewatchWatchStalled": [
+    "# Fires if a cache has lacked a write of its own program for longer than the threshold, or its watches keep",
+    "# falling silent. There is one alert for each process, whose controllers share their caches, and its value",
+    "# is the wait or 0.",
+  ],
+  "StalewatchWorkerHung": ["# Fires if one reconcile has run for longer than the threshold. It waits for longer than the last worker","# needs to raise StalewatchControllerStopped."],
+  "StalewatchQueueNotDraining": [
+    "# Fires if more objects than the threshold were waiting in over half of the last 2 hours. The minutes that",
+    "# another alert covers do not count, so that this one does not follow when that one ends.",
+  ],
+  "StalewatchReconcileErrors": ["# Fires if a larger share of reconciles than the threshold fails. It stays silent if another alert has","# reported the controller first."],
+  "StalewatchStaleSkips": [
+    "# Fires if reconciles are skipped for a cache that receives the program's writes over 30 s late or, if",
+    "# nothing measures the cache, a larger share of them than the threshold. A healthy controller also skips",
+    "# whenever an event overtakes its own write, so time is the better sign.",
+  ],
+  "StalewatchStaleReads": [
+    "# Fires if reads of controller-runtime wait longer for their cache than the threshold, on average. The long",
+    "# range needs 16 minutes: longer than one slow moment lasts in it, but before StalewatchReconcileErrors.",
+  ],
+  "StalewatchDown": ["# Fires if no metrics of a cluster's sidecar have arrived for 3 minutes. It does not read `up`, because a","# cluster that writes to a remote Prometheus may send nothing at all."],
+  "StalewatchTargetDown": ["# Fires if the sidecar cannot scrape a target. If the sidecar itself ends, the last value bridges the time","# until StalewatchDown fires."],
+  "StalewatchSeriesDropped": ["# Fires if there are more findings or CronJobs than `--max-series`. It waits for less than the range,","# because the counter increases only once for a dropped finding."],
   "owner:stalewatch_exported_labels:group": ["# The labels of each owner that the sidecars export now. Replicas may disagree for a while."],
   "owner:stalewatch_labels:timestamp": [
     "# One set of labels for each owner, with the last time at which a sidecar exported it, or 0. The sum lets",
@@ -1294,7 +1345,7 @@ generated: {
   "job:consistency_wait_seconds:usual3m": ["# The same in 3 minutes. One read that has waited for 30 s is enough, so the number of reads does not","# matter."],
   "job:stalewatch_cause_pending:group": ["# The waiting processes for which an alert that names the cause is pending. That one fires later, and would","# be a second notification."],
   "cause:stalewatch_blocked_owners:count": ["# How many owners of Jobs each cause blocks. A warning counts per namespace, for its team, and a critical","# cause or kube-scheduler once for the cluster."],
-  "cause:stalewatch_program:group": ["# The program behind each cause, if there is one, so that no two alerts report the same program."],
+  "cause:stalewatch_program:group": ["# The program behind the cause of each finding or lingering alert, so that no two alerts report the same","# program."],
   "target:stalewatch_high_lag_seconds:max": ["# A lag above the threshold of StalewatchCacheStalled, unless the API server itself is the cause."],
   "cache:stalewatch_stalled:group": ["# The caches that the summary of the next alert names. With a high --lag-budget, the worst may still be","# fresh."],
   "job:stalewatch_frozen_cache:group": [
@@ -1306,55 +1357,9 @@ generated: {
   "job:workqueue_throttled:ratio2h": ["# The programs whose workers spend much of their time in the client's rate limiter, where more workers would","# only wait. The next alert then names that as the cause."],
   "job:rest_client_conflicts:increase15m": ["# The conflicts of each process. controller-runtime counts them as errors, but they are normal."],
   "controller:reconcile_errors:increase15m": ["# The failed reconciles of each controller, including conflicts."],
-  "controller:reconcile_errors:ratio15m": ["# The share of reconciles that fail, if more than 5 do. The library counts real errors itself, and for","# controller-runtime this subtracts the conflicts of the whole process."],
+  "controller:stalewatch_reconcile_errors:increase15m": ["# The failed reconciles of the library, which leaves out conflicts itself."],
+  "controller:reconciles:increase15m": ["# All reconciles of each controller."],
   "controller:reconcile_errors:only18m": ["# The controllers in which nothing succeeds. With few objects they have few errors, because an object is","# retried as rarely as every 1000 s."],
   "controller:stale_sync_skips:lasting": ["# The controllers without a measured cache whose share has been high for 15 minutes. This finds recurring","# waits."],
-  "StalewatchJobStuck": ["# Fires if a Job makes no progress. There is one alert for each owner and check, so the next run of a","# CronJob raises no new one."],
-  "StalewatchJobFailed": ["# Fires if the last run of a CronJob or another Job has failed. There is one alert for each owner, so the","# next failed run raises no new one."],
-  "StalewatchJobOwnerStuck": ["# Fires if a CronJob or another owner of Jobs is overdue or blocked. A cause that several owners share is","# left to StalewatchJobsBlocked."],
-  "StalewatchJobsBlocked": [
-    "# Fires if a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs. It stays silent if",
-    "# the program behind the cause has first been reported for not answering, at least as severely.",
-  ],
-  "StalewatchLeaderMissing": ["# Fires if no replica of a controller renews its lease. It also fires for a lease that expired before the","# installation, because nothing works without a leader."],
-  "StalewatchOldFindings": ["# Fires if Jobs were stuck or had failed before Stalewatch was installed. They share one warning, so that an","# installation causes no flood of alerts."],
-  "StalewatchApiServerStale": ["# Fires if the watch cache of the API server lags, or differs from etcd. That cache feeds all others, so","# there is one alert for the cluster, whose value is the lag or 0."],
-  "StalewatchApiServerUnreachable": ["# Fires if the sidecar gets no answers from the API server, or only server errors. One replica of the","# sidecar that gets answers is enough to keep it silent."],
-  "StalewatchCacheLagging": ["# Fires if the lag of a cache exceeds `--lag-budget`, all the time or again and again. It stays silent if","# the program has first been reported for not answering, or for a stalled watch."],
-  "StalewatchCacheStalled": [
-    "# Fires if a cache receives no changes, lags by more than the threshold, or is from before a restore of",
-    "# etcd. Its value is the lag, or -1 after a restore, and it stays silent if a critical alert has reported",
-    "# the program first.",
-  ],
-  "StalewatchCacheNeverSynced": ["# Fires if a cache cannot complete its first list. It leaves the caches of Stalewatch itself to","# StalewatchWatchFailing."],
-  "StalewatchWatchFailing": ["# Fires if more lists or watches of a cache fail in 10 minutes than the threshold. It waits for longer than","# that range, so that one restart of the API server raises no alert."],
-  "StalewatchEventsLost": ["# Fires if a watch that looked healthy has missed changes. Only a relist for verification counts, because","# any other follows a known gap."],
-  "StalewatchControllerNotAnswering": ["# Fires if a controller has no leader or no ready pod, or objects wait for it. It stays silent if an alert","# of at least the same severity has reported the program first."],
-  "StalewatchWriteLoop": ["# Fires if an object is rewritten every second or more often. There is one alert for each program, because a","# loop often affects many objects."],
-  "StalewatchControllerDown": ["# Fires if Prometheus can scrape no replica of a controller, or none is the leader. It stays silent if even","# a warning has reported the program first, because that one knows the cause."],
-  "StalewatchControllerStopped": ["# Fires if objects wait, and no reconcile has finished for 10 minutes. A queue of client-go counts only once","# it has finished something, because some never get a worker."],
-  "StalewatchWatchStalled": [
-    "# Fires if a cache has lacked a write of its own program for longer than the threshold, or its watches keep",
-    "# falling silent. There is one alert for each process, whose controllers share their caches, and its value",
-    "# is the wait or 0.",
-  ],
-  "StalewatchWorkerHung": ["# Fires if one reconcile has run for longer than the threshold. It waits for longer than the last worker","# needs to raise StalewatchControllerStopped."],
-  "StalewatchQueueNotDraining": [
-    "# Fires if more objects than the threshold were waiting in over half of the last 2 hours. The minutes that",
-    "# another alert covers do not count, so that this one does not follow when that one ends.",
-  ],
-  "StalewatchReconcileErrors": ["# Fires if a larger share of reconciles than the threshold fails. It stays silent if another alert has","# reported the controller first."],
-  "StalewatchStaleSkips": [
-    "# Fires if reconciles are skipped for a cache that receives the program's writes over 30 s late or, if",
-    "# nothing measures the cache, a larger share of them than the threshold. A healthy controller also skips",
-    "# whenever an event overtakes its own write, so time is the better sign.",
-  ],
-  "StalewatchStaleReads": [
-    "# Fires if reads of controller-runtime wait longer for their cache than the threshold, on average. The long",
-    "# range needs 16 minutes: longer than one slow moment lasts in it, but before StalewatchReconcileErrors.",
-  ],
-  "StalewatchDown": ["# Fires if no metrics of a cluster's sidecar have arrived for 3 minutes. It does not read `up`, because a","# cluster that writes to a remote Prometheus may send nothing at all."],
-  "StalewatchTargetDown": ["# Fires if the sidecar cannot scrape a target. If the sidecar itself ends, the last value bridges the time","# until StalewatchDown fires."],
-  "StalewatchSeriesDropped": ["# Fires if there are more findings or CronJobs than `--max-series`. It waits for less than the range,","# because the counter increases only once for a dropped finding."],
 }
 {{- end }}

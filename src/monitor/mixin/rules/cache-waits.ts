@@ -71,6 +71,8 @@ function readWaits(suffix: "_sum" | "_count" | "", range: string): string {
   return `sum by (${PROCESS}) (increase(${READ_WAITS}${suffix}[${range}]))`;
 }
 
+const RECENT_MEAN = `(${readWaits("_sum", SHORT)} > ${BUDGET_SECONDS})\n/ (${readWaits("_count", SHORT)} > 0)`;
+
 /** Joins the expressions of the two ranges. */
 function eitherRange(recent: string, lasting: string): string {
   return promql`round(
@@ -135,7 +137,7 @@ ${orNative(
 )}`,
     [RECENT_READ_WAIT]: `# The same in 3 minutes. One read that has waited for ${BUDGET_SECONDS} s is enough, so the number of reads does not matter.
 ${orNative(
-  `(${readWaits("_sum", SHORT)} > ${BUDGET_SECONDS})\n/ (${readWaits("_count", SHORT)} > 0)`,
+  RECENT_MEAN,
   `histogram_quantile(0.5, ${readWaits("", SHORT)})\n  and histogram_quantile(1, ${readWaits("", SHORT)}) > ${BUDGET_SECONDS}`,
 )}`,
     [CAUSE_PENDING]: `# The waiting processes for which an alert that names the cause is pending. That one fires later, and would be a
@@ -176,9 +178,10 @@ ${aboveThresholdFor(SKIPPED_SHARE, 15)}\nand ${UNMEASURED}`,
     {
       name: "StalewatchStaleReads",
       severity: "warning",
+      // It reads the classic histogram itself, because vmalert stores the recorded wait an interval later.
       expr: eitherRange(
-        `${RECENT_READ_WAIT} > $threshold`,
-        `${USUAL_READ_WAIT} > $threshold\n  and ${aboveThresholdFor(USUAL_READ_WAIT, 11)}`,
+        `(${RECENT_MEAN}\nor ${RECENT_READ_WAIT}) > $threshold`,
+        `${USUAL_READ_WAIT} > $threshold\nand ${aboveThresholdFor(USUAL_READ_WAIT, 11)}`,
       ),
       coveredBy: [REPORTED, PROCESS],
       threshold: { value: 0.25, unit: "seconds" },

@@ -7,10 +7,9 @@ export function withoutSidecar(groups: readonly RuleGroup[]): readonly RuleGroup
   const records = new Map(
     groups.flatMap((group) => [group, ...group.alerts]).flatMap((part) => Object.entries(part.records ?? {})),
   );
-  const readBy = (expr: string = ""): readonly string[] => metricsIn(expr.replaceAll("$threshold", "0"));
   const sourcesOf = (expr: string): readonly string[] => {
-    const names = new Set(readBy(expr));
-    for (const name of names) for (const source of readBy(records.get(name))) names.add(source);
+    const names = new Set(metricsIn(expr));
+    for (const name of names) for (const source of metricsIn(records.get(name) ?? "")) names.add(source);
     return [...names];
   };
   const kept = groups

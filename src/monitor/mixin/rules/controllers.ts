@@ -29,7 +29,8 @@ const DEPTH = "controller:workqueue_depth:sum";
 const FINISHED = "queue:workqueue_finished:total";
 const CONFLICTS = "job:rest_client_conflicts:increase15m";
 const ERRORS = "controller:reconcile_errors:increase15m";
-const ERROR_SHARE = "controller:reconcile_errors:ratio15m";
+const LIBRARY_ERRORS = "controller:stalewatch_reconcile_errors:increase15m";
+const ALL_RECONCILES = "controller:reconciles:increase15m";
 const ONLY_ERRORS = "controller:reconcile_errors:only18m";
 const PROGRAMS = "controller:workqueue_program:group";
 const THROTTLED = "job:workqueue_throttled:ratio2h";
@@ -41,10 +42,7 @@ const STALLED = `${OWN_STATE}{state="stalled"}`;
 const STALLED_SECONDS = 300;
 const CRITICAL = `${REPORTED}{severity="critical"}`;
 
-/**
- * Alerts for stopped, hung, overloaded or failing controllers, from the metrics of the library, controller-runtime or client-go's work
- * queues. A rule that reads a histogram reads both forms, because a Prometheus may store only the classic or only the native one.
- */
+/** Alerts for stopped, hung, overloaded or failing controllers: of the library, controller-runtime or client-go. */
 export const controllerRules: RuleGroup = {
   name: "stalewatch.controllers",
   records: {
@@ -180,24 +178,27 @@ sum by (${PROCESS}) (increase(rest_client_rate_limiter_duration_seconds_sum[2h])
 sum by (${PROCESS}) (increase(rest_client_requests_total{code="409", method=~"PUT|PATCH"}[15m])) > 0`,
         [ERRORS]: `# The failed reconciles of each controller, including conflicts.
 ${increaseOf(`${RECONCILES}{result="error"}`)}`,
-        [ERROR_SHARE]: `# The share of reconciles that fail, if more than 5 do. The library counts real errors itself, and for
-# controller-runtime this subtracts the conflicts of the whole process.
-((
-  ${increaseOf('stalewatch_reconciles_total{result=~"error|terminal_error"}')}
-  or ${ERRORS} - on (${PROCESS}) group_left () ${CONFLICTS}
-  or ${ERRORS}
-) > 5)
-/ (
-  ${increaseOf("stalewatch_reconciles_total")}
-  or ${increaseOf(RECONCILES)}
-)`,
+        [LIBRARY_ERRORS]: `# The failed reconciles of the library, which leaves out conflicts itself.
+${increaseOf('stalewatch_reconciles_total{result=~"error|terminal_error"}')}`,
+        [ALL_RECONCILES]: `# All reconciles of each controller.
+${increaseOf("stalewatch_reconciles_total")}
+or ${increaseOf(RECONCILES)}`,
         [ONLY_ERRORS]: `# The controllers in which nothing succeeds. With few objects they have few errors, because an object is retried
 # as rarely as every 1000 s.
 ${increaseOf(`${RECONCILES}{result="error"}`, "18m")}
 / ${increaseOf(RECONCILES, "18m")} == 1
 unless on (${PROCESS}) ${CONFLICTS}`,
       },
-      expr: `(${ERROR_SHARE} > $threshold or ${ONLY_ERRORS})`,
+      // No recording rule has the share, because vmalert would need one more interval for it.
+      expr: `(
+  ((
+    ${LIBRARY_ERRORS}
+    or ${ERRORS} - on (${PROCESS}) group_left () ${CONFLICTS}
+    or ${ERRORS}
+  ) > 5)
+  / ${ALL_RECONCILES} > $threshold
+  or ${ONLY_ERRORS}
+)`,
       coveredBy: [REPORTED, CONTROLLER],
       threshold: { value: 0.1, unit: "share" },
       for: "20m",

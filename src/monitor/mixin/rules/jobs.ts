@@ -43,14 +43,13 @@ function newFindings(matchers: string): string {
   return `${FINDING}{${matchers}}\nand on (cluster) ${INSTALLED}\nunless on (${OWNER}) ${OLD}`;
 }
 
-/** Removes the namespace from findings whose cause raises one alert for the whole cluster. Its copy keeps the series apart. */
+/** Removes the namespace where a cause raises one alert for the cluster. The label `scope` keeps the series apart. */
 export function inScopeOfCause(findings: string): string {
-  return relabel(
-    findings,
-    ["owner_namespace", "$1", "namespace", "(.*)"],
-    ["namespace", "", "severity", "critical"],
-    ["namespace", "", "cause", schedulerCause(DEFAULT_SCHEDULER)],
-  );
+  // In VictoriaMetrics 1.79, a second label_replace that does not match would bring the removed label back.
+  return promql`label_replace(label_join(
+  ${findings},
+  "scope", ",", "severity", "cause", "namespace"),
+  "namespace", "", "scope", "critical,.*|[^,]*,${schedulerCause(DEFAULT_SCHEDULER)},.*")`;
 }
 
 const WITHOUT_LEADER =
@@ -136,9 +135,8 @@ count by (cluster, namespace, cause, severity) (${inScopeOfCause(promql`group by
   ${newFindings('reason!="LeaseNotRenewed", cause!=""')}
 )`)}
 )`,
-        [PROGRAMS]: promql`# The program behind each cause, if there is one, so that no two alerts report the same program.
-group by (cluster, cause, program) (${relabel(`${FINDING} or ${firing("StalewatchJobsBlocked")}`, ...PROGRAM_OF_CAUSE)}
-)`,
+        [PROGRAMS]: `# The program behind the cause of each finding or lingering alert, so that no two alerts report the same program.
+${relabel(`group by (cluster, cause) (${FINDING} or ALERTS)`, ...PROGRAM_OF_CAUSE)}`,
       },
       expr: promql`max without (program) (
   ${BLOCKED} * on (cluster, cause) group_left (program) ${PROGRAMS}

@@ -60,9 +60,10 @@ export const REPORTED = "controller:stalewatch_reported:group";
 /** Recorded series: the controllers of each process with the names of their program, also while it is down. */
 export const KNOWN_PROGRAMS = "controller:stalewatch_known_program:group";
 
+const is = (values: string): string => `${values.includes("|") ? "=~" : "="}"${values}"`;
+
 /** Selects the series of firing alerts. Each argument is one value, or several with `|` between them. */
 export function firing(alerts: AlertRule["name"], severity?: Severity | "warning|critical"): string {
-  const is = (values: string): string => `${values.includes("|") ? "=~" : "="}"${values}"`;
   return `ALERTS{alertname${is(alerts)}, alertstate="firing"${severity ? `, severity${is(severity)}` : ""}}`;
 }
 

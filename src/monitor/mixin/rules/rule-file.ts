@@ -89,6 +89,7 @@ export function operatorRules(settings: RuleSettings = {}): object {
 }
 
 const COMMENT = /^(?:# .*\n)+/;
+const linesOf = (text: string): string[] => text.replaceAll(/\s*^# /gm, " ").match(/\S.{0,105}(?=\s|$)/g) ?? [];
 
 /** Returns the comment of each rule by its name, as lines of YAML. */
 export function ruleComments(): ReadonlyMap<string, readonly string[]> {
@@ -96,7 +97,6 @@ export function ruleComments(): ReadonlyMap<string, readonly string[]> {
   const texts = new Map(alerts.map(({ name, when, why }): [string, string] => [name, `Fires if ${when}. ${why}`]));
   for (const [name, text] of parts.flatMap((part) => Object.entries(part)))
     texts.set(name, COMMENT.exec(text)?.[0] ?? "");
-  const linesOf = (text: string): string[] => text.replaceAll(/\s*^# /gm, " ").match(/\S.{0,105}(?=\s|$)/g) ?? [];
   return new Map(Array.from(texts, ([name, text]) => [name, linesOf(text).map((line) => `# ${line}`)]));
 }
 
