@@ -464,11 +464,11 @@ groups:
           / (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[15m])) > 10)
           or (histogram_quantile(0.5, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[15m])))
             and sum by (cluster, namespace, job) (increase(controller_runtime_reconcile_total[15m])) > 10)
-      # The same in 3 minutes. One read that has waited for 30 s is enough, so the number of reads does not
-      # matter.
+      # The processes whose reads have waited for 30 s in 3 minutes, with the median of a native histogram. It is
+      # 0 for a classic one, whose mean the alert computes itself.
       - record: job:consistency_wait_seconds:usual3m
         expr: |-
-          (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[3m])) > 30)
+          0 * (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum[3m])) > 30)
           / (sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count[3m])) > 0)
           or (histogram_quantile(0.5, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m])))
             and histogram_quantile(1, sum by (cluster, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds[3m]))) > 30)

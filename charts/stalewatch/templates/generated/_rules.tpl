@@ -1098,9 +1098,9 @@ generated: {
         {
           "record": "job:consistency_wait_seconds:usual3m",
           {{- if $.noNativeHistograms }}
-          "expr": "(sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])) > 30)\n/ (sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])) > 0)",
+          "expr": "0 * (sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])) > 30)\n/ (sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])) > 0)",
           {{- else }}
-          "expr": "(sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])) > 30)\n/ (sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])) > 0)\nor (histogram_quantile(0.5, sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])))\n  and histogram_quantile(1, sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m]))) > 30)",
+          "expr": "0 * (sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_sum{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])) > 30)\n/ (sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds_count{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])) > 0)\nor (histogram_quantile(0.5, sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m])))\n  and histogram_quantile(1, sum by ({{ $.clusterLabel }}, namespace, job) (increase(controller_runtime_client_consistency_wait_duration_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }}[3m]))) > 30)",
           {{- end }}
         },
         {
@@ -1342,7 +1342,7 @@ generated: {
     "# resources.",
   ],
   "job:consistency_wait_seconds:usual15m": ["# The mean wait of more than 10 reads of controller-runtime for its cache. With a native histogram, the","# median replaces the mean, and the number of reconciles that of the reads."],
-  "job:consistency_wait_seconds:usual3m": ["# The same in 3 minutes. One read that has waited for 30 s is enough, so the number of reads does not","# matter."],
+  "job:consistency_wait_seconds:usual3m": ["# The processes whose reads have waited for 30 s in 3 minutes, with the median of a native histogram. It is","# 0 for a classic one, whose mean the alert computes itself."],
   "job:stalewatch_cause_pending:group": ["# The waiting processes for which an alert that names the cause is pending. That one fires later, and would","# be a second notification."],
   "cause:stalewatch_blocked_owners:count": ["# How many owners of Jobs each cause blocks. A warning counts per namespace, for its team, and a critical","# cause or kube-scheduler once for the cluster."],
   "cause:stalewatch_program:group": ["# The program behind the cause of each finding or lingering alert, so that no two alerts report the same","# program."],

@@ -135,9 +135,10 @@ ${orNative(
   `${readWaits("_sum", "15m")}\n/ (${readWaits("_count", "15m")} > 10)`,
   `histogram_quantile(0.5, ${readWaits("", "15m")})\n  and sum by (${PROCESS}) (increase(${RECONCILES}[15m])) > 10`,
 )}`,
-    [RECENT_READ_WAIT]: `# The same in 3 minutes. One read that has waited for ${BUDGET_SECONDS} s is enough, so the number of reads does not matter.
+    [RECENT_READ_WAIT]: `# The processes whose reads have waited for ${BUDGET_SECONDS} s in 3 minutes, with the median of a native histogram. It is 0
+# for a classic one, whose mean the alert computes itself.
 ${orNative(
-  RECENT_MEAN,
+  `0 * ${RECENT_MEAN}`,
   `histogram_quantile(0.5, ${readWaits("", SHORT)})\n  and histogram_quantile(1, ${readWaits("", SHORT)}) > ${BUDGET_SECONDS}`,
 )}`,
     [CAUSE_PENDING]: `# The waiting processes for which an alert that names the cause is pending. That one fires later, and would be a
