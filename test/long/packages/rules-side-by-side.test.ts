@@ -53,6 +53,11 @@ function scenariosOf(group: typeof cases): NamedSeries[] {
     }));
 }
 
+async function newEvidenceOf(version: string): Promise<string[]> {
+  const rules = (await rulesIn(version, [])).groups.flatMap((group) => group.rules);
+  return NEW_EVIDENCE.filter((metric) => rules.some(({ expr }) => expr.includes(metric)));
+}
+
 describeReal("the rules of the checkout", ["promtool"], () => {
   let folder: string;
   let release: string;
@@ -77,12 +82,8 @@ describeReal("the rules of the checkout", ["promtool"], () => {
   });
 
   it("read each metric that is left out of the scenarios, unlike those of the release", async () => {
-    const readBy = async (version: string): Promise<string[]> => {
-      const rules = (await rulesIn(version, [])).groups.flatMap((group) => group.rules);
-      return NEW_EVIDENCE.filter((metric) => rules.some(({ expr }) => expr.includes(metric)));
-    };
-    expect(await readBy(root)).toEqual(NEW_EVIDENCE);
-    expect(await readBy(release)).toEqual([]);
+    expect(await newEvidenceOf(root)).toEqual(NEW_EVIDENCE);
+    expect(await newEvidenceOf(release)).toEqual([]);
   });
 
   describe("the comparison", () => {
