@@ -42,7 +42,9 @@ describe.each(alerts)("the runbook of $name", ({ name, expr }) => {
     const [, alert, matchers = ""] = /^amtool silence add alertname=(\w+) (.*)/m.exec(runbookOf(name)) ?? [];
     expect(alert).toBe(name);
     const records = ruleFile().groups.flatMap(({ rules }) => rules);
-    const source = expr.includes(" by (") ? expr : records.find(({ record }) => record && expr.includes(record))?.expr;
+    // The first operand has the labels of the alert: an aggregation, or a recorded series.
+    const [first] = / by \(|\w+:\w+:\w+/.exec(expr) ?? [];
+    const source = records.find(({ record }) => record !== undefined && record === first)?.expr ?? expr;
     const labels = / by \((.*?)\)/.exec(source ?? "")?.[1]?.split(", ");
     expect(labels).toEqual(expect.arrayContaining(["cluster", ...(matchers.match(/\w+(?==)/g) ?? [])]));
   });
