@@ -20,12 +20,12 @@ interface NamespaceJobs {
 
 /** Publishes how many Jobs run and finish in each namespace. */
 export function publishJobActivity(source: Pick<ObjectSource, "follow" | "startedAt">, env: Env): void {
-  const activity = new JobActivity(source.startedAt, env);
+  const activity = new RunCounter(source.startedAt, env);
   source.follow(resources.jobs, (event) => activity.onEvent(event));
   env.meter.onCollect(() => activity.publish());
 }
 
-class JobActivity {
+class RunCounter {
   readonly #clock: Clock;
   readonly #running: Family<"namespace", Gauge>;
   readonly #finished: Family<"namespace" | "result", Counter>;

@@ -409,7 +409,7 @@ describe("a link to a finding", () => {
     for (const template of templates) {
       const url = template
         .replaceAll(/\{\{ \$labels\.(\w+) \| urlquery \}\}/g, labelOf)
-        .replaceAll(/\$\{__data\.fields\.(\w+)\}/g, labelOf);
+        .replaceAll(/\$\{__data\.fields\.(\w+):percentencode\}/g, labelOf);
       expect(await (await fetch(url)).text()).toContain("<h2>Objects with this cause</h2>");
     }
   });

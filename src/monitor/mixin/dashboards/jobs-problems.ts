@@ -1,6 +1,6 @@
 // The tables of what is stuck or has failed.
 import { withLabel } from "../promql.ts";
-import { CLUSTER, type Column, type Link, type PanelQuery, type PanelSpec, SIDECAR } from "./panels.ts";
+import { CLUSTER, type ColumnSpec, type Link, type PanelQuery, type PanelSpec, SIDECAR } from "./panels.ts";
 
 /** Matchers for the objects that the user has selected. */
 export const OBJECTS: string = `${CLUSTER}, object_namespace=~"$namespace"`;
@@ -71,7 +71,7 @@ const remarks: readonly PanelQuery[] = [
   ),
 ].map((expr) => ({ name: "For", expr }));
 
-export const namespaceColumn: Column = { heading: "Namespace", label: "object_namespace", width: 140 };
+export const namespaceColumn: ColumnSpec = { heading: "Namespace", label: "object_namespace", width: 140 };
 
 export const namespaceLink: Link = {
   title: "Show only its namespace",
@@ -79,7 +79,7 @@ export const namespaceLink: Link = {
   variables: { namespace: "object_namespace" },
 };
 
-const columns: readonly Column[] = [
+const columns: readonly ColumnSpec[] = [
   {
     heading: "Severity",
     label: "severity",

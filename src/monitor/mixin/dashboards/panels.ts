@@ -41,7 +41,7 @@ export interface PanelSpec {
   readonly noValue?: string;
   readonly queries: readonly PanelQuery[];
   /** The columns of a table, after that of the cluster. Other labels are hidden, but links can use them. */
-  readonly columns?: readonly Column[];
+  readonly columns?: readonly ColumnSpec[];
   /** The headings by which a table is sorted, the first one first. */
   readonly sortBy?: Readonly<Record<string, "ascending" | "descending">>;
 }
@@ -60,7 +60,7 @@ export interface PanelQuery {
 
 export type Color = "red" | "orange" | "green" | "blue" | "text";
 
-export interface Column {
+export interface ColumnSpec {
   readonly heading: string;
   /** The label that the column shows. Without one, it shows the values of the queries that are named like its heading. */
   readonly label?: string;

@@ -71,7 +71,7 @@ const PROBLEMS = {
 } as const satisfies Readonly<Record<string, readonly [color: Color, what: string, why: string]>>;
 
 /** The labels of a series that become the cells of its row. */
-interface Row {
+interface ProblemRow {
   /** Sets the label `state`, if the series do not have it. */
   readonly problem?: keyof typeof PROBLEMS;
   readonly stateFrom?: string;
@@ -84,7 +84,7 @@ function copied(from: string | undefined, to: string, expr: string): string {
 }
 
 /** Turns series whose value is the age of a problem into rows. Without a message, they get their state in its place. */
-function rows(seconds: string, { problem, stateFrom, programFrom, partFrom }: Row = {}): string {
+function rows(seconds: string, { problem, stateFrom, programFrom, partFrom }: ProblemRow = {}): string {
   const named = copied(partFrom, "resource", copied(programFrom, "target", seconds));
   const withState = problem ? withLabel("state", problem, named) : copied(stateFrom, "state", named);
   return byRow(copied("state", "message", withState));
@@ -143,7 +143,7 @@ const STALLED = withLabel(
 );
 
 const QUEUES = `workqueue_adds_total{${PROCESS}}`;
-const IN_QUEUE: Row = { programFrom: "job", partFrom: "name" };
+const IN_QUEUE: ProblemRow = { programFrom: "job", partFrom: "name" };
 
 /** Causes come before their effects. */
 const ROWS: readonly string[] = [

@@ -1,7 +1,7 @@
 // The verdict about each controller. It follows the limits of `stalewatch tune`, as far as a short query can.
 import { MAX_ERROR_SHARE, MAX_RESYNC_SHARE, REJECTED_SHARE, THROTTLED_SHARE } from "../../../runtime/tuning/index.ts";
 import { queueAsController } from "../rules/programs.ts";
-import { type Color, type Column, CONTROLLER, exceptSidecar, type PanelQuery, PROCESS } from "./panels.ts";
+import { type Color, type ColumnSpec, CONTROLLER, exceptSidecar, type PanelQuery, PROCESS } from "./panels.ts";
 import { QUEUE } from "./queues.ts";
 
 export const BY = "cluster, job, controller";
@@ -51,7 +51,7 @@ function reconciles(matcher: string = ""): string {
 
 const SKIPS = increase("stale_sync_skips_total", CONTROLLER, `${OF_PROCESS}, controller`);
 
-interface Verdict {
+interface PeriodVerdict {
   readonly text: string;
   readonly color: Color;
   /** Has a series for each controller to which the verdict applies. */
@@ -61,7 +61,7 @@ interface Verdict {
 const TOO_SHORT = `${RESYNC_SHARE} > ${MAX_RESYNC_SHARE}`;
 
 /** The worst last: of those that apply, a row shows the last one. */
-const verdicts: readonly Verdict[] = [
+const verdicts: readonly PeriodVerdict[] = [
   { text: "Keeps up. The period is not rated", color: "green", when: queueAsController(`${lowestDepth("5m")} == 0`) },
   { text: "Fine: keep the period", color: "green", when: `${RECOMMENDED} == ${PERIOD}` },
   { text: "Works off a backlog", color: "blue", when: queueAsController(`${lowestDepth("5m")} > 0`) },
@@ -115,7 +115,7 @@ export const verdictQueries: readonly PanelQuery[] = verdicts.map(({ when }, ran
   expr: `${rank} * group by (${BY}) (${exceptSidecar(`(${when})`)})`,
 }));
 
-export const verdictColumn: Column = {
+export const verdictColumn: ColumnSpec = {
   heading: "Verdict",
   width: 280,
   unit: "none",

@@ -3,10 +3,10 @@ import * as common from "@grafana/grafana-foundation-sdk/common";
 import * as grafana from "@grafana/grafana-foundation-sdk/dashboard";
 import { PanelBuilder as TableBuilder } from "@grafana/grafana-foundation-sdk/table";
 import { type MixinSettings, renameLabels } from "../settings.ts";
-import type { Color, Column, Link, PanelQuery, PanelSpec } from "./panels.ts";
+import type { Color, ColumnSpec, Link, PanelQuery, PanelSpec } from "./panels.ts";
 
 /** Grafana shows this column only if the series have the label. It is wider if the others leave room, so that names do not wrap. */
-function clusterColumn({ width = 24, columns = [] }: PanelSpec): Column {
+function clusterColumn({ width = 24, columns = [] }: PanelSpec): ColumnSpec {
   const room = width * 59 - 10 - columns.reduce((sum, column) => sum + column.width, 0);
   return { heading: "Cluster", label: "cluster", width: Math.max(100, Math.min(room, 140)) };
 }
@@ -72,7 +72,7 @@ function valueFields(queries: readonly PanelQuery[], name: string | undefined): 
   });
 }
 
-function propertiesOf(column: Column, unit: string, settings: MixinSettings): grafana.DynamicConfigValue[] {
+function propertiesOf(column: ColumnSpec, unit: string, settings: MixinSettings): grafana.DynamicConfigValue[] {
   const { label, verdicts, redFrom } = column;
   const type = verdicts || redFrom !== undefined ? "color-text" : "auto";
   const links = (column.links ?? []).flatMap((link) => linksOf(link, settings));
@@ -92,7 +92,7 @@ function propertiesOf(column: Column, unit: string, settings: MixinSettings): gr
   return Object.entries(properties).flatMap(([id, value]) => (value === undefined ? [] : [{ id, value }]));
 }
 
-function mappingsOf({ label, verdicts }: Column): readonly object[] | undefined {
+function mappingsOf({ label, verdicts }: ColumnSpec): readonly object[] | undefined {
   const mappings = [...(verdicts ? [{ type: "value", options: verdicts }] : []), ...(label ? [] : [NO_OBSERVATIONS])];
   return mappings.length > 0 ? mappings : undefined;
 }
