@@ -1,9 +1,9 @@
 // A folder of the pod holds nothing of the machine. If that broke, a test that empties one would delete real files,
 // so these tests only list, and remove single files that they have created.
 import { spawnSync } from "node:child_process";
-import { chmodSync, existsSync, readdirSync, realpathSync, symlinkSync } from "node:fs";
+import { chmodSync, cpSync, existsSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { neededPaths } from "../../src/race/local/install/needed-paths.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { deployment } from "./installations.ts";
@@ -12,9 +12,12 @@ const NOBODY = 65_534;
 const NO_NAMESPACE = 77;
 const PATH = "/usr/bin:/bin";
 
-/** Any user may remove its files, so only the product protects them. */
+/** Any user may remove its files, so only the product protects them. TMPDIR may be closed to other users. */
 function newHome(): string {
-  const home = realpathSync(folderOf({ marker: "", "project/own.txt": "own\n", "notes/named.txt": "named\n" }));
+  const home = realpathSync(mkdtempSync("/tmp/stalewatch-home-"));
+  onTestFinished(() => rmSync(home, { recursive: true }));
+  const files = { marker: "", "project/own.txt": "own\n", "notes/named.txt": "named\n" };
+  cpSync(folderOf(files), home, { recursive: true });
   for (const folder of ["", "project", "notes"]) chmodSync(join(home, folder), 0o777);
   return home;
 }
