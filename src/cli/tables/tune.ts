@@ -69,7 +69,7 @@ function renderGaps({ inputs, isEstimate, recommendedSeconds, syncPeriodSeconds 
       inputs.externalDrift?.source === "assumed" &&
       "Whether resyncs find drift in an external system. If so, do not apply this: set --repair-within or --external-drift.",
     isEstimate &&
-      "What a real resync enqueues (--objects). Each type in Owns or Watches enqueues the objects once more, and a predicate such as GenerationChangedPredicate drops resyncs.",
+      "The number of objects that a real resync enqueues (--objects). Each type in Owns or Watches enqueues the objects once more, and a predicate such as GenerationChangedPredicate drops resyncs.",
     ...estimatesOf(inputs),
     !inputs.recoveredTriggers && "How often events are lost (--recovered-triggers).",
     !inputs.kubeApiQps && inputs.resync?.value === "batch" && "Whether the client has a rate limit (--kube-api-qps).",

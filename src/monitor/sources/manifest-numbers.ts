@@ -7,7 +7,7 @@ const FLOAT = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?$/i;
 /** Node has this, but TypeScript does not declare it. `JSON.stringify` writes the text of the result as it is. */
 const { rawJSON } = JSON as unknown as { readonly rawJSON: (text: string) => object };
 
-/** Returns a bigint for an integer of Kubernetes that a number would round, and the word itself if it is no number. */
+/** Returns a bigint for an integer of Kubernetes that a number would round, and the word if it is not a number. */
 export function readNumber(word: string): number | bigint | string {
   const plain = word.replaceAll("_", "");
   const [, sign, digits] = INTEGER.exec(plain) ?? [];

@@ -39,7 +39,7 @@ export function countsOfReport(example: Fact, run: CountedRun, usual: readonly C
   return { ...(isTelling ? ofType : ofGroup), extraNames: names.length <= surplus ? names : [] };
 }
 
-/** Adds the excused writes only of objects that count in the `deviating` run: `*` also stands for unrelated ones. */
+/** Adds the excused writes only of objects that count in the `deviating` run: `*` also matches unrelated ones. */
 function fullCount({ counted, excused }: CountedRun, deviating: CountedRun): number {
   const names = new Set(deviating.counted.map(({ name }) => name));
   return counted.length + excused.filter(({ name, field }) => field === undefined && names.has(name)).length;

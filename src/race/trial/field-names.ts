@@ -1,5 +1,5 @@
 // The rules that read the name of a field: which fields are not compared, and which values are not printed.
-// Each matches whole words, so `runtime` is no time. A test demands an innocent name for each rule.
+// Each matches whole words, so `runtime` is not a time. A test demands an innocent name for each rule.
 
 /** Matches the words of a name, in lower case with spaces between them, such as `last sync time`. */
 function words(source: string): RegExp {

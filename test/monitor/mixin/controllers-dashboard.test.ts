@@ -221,7 +221,7 @@ describe.skipIf(promtoolMissing)("the waits of controller-runtime's reads", () =
     expect(shown("Wait for a stale cache", reads(2))).toEqual(["operator mean of all reads: 0.4"]);
   });
 
-  it("are no all-clear for its caches", () => {
+  it("are not an all-clear for its caches", () => {
     expect(shown("Stale caches", reads(45))).toEqual([]);
   });
 });
@@ -297,7 +297,7 @@ function since10(metric: string, labels: Labels, healthy: number, value: number)
   return { metric, labels, healthy, value, from: 10 };
 }
 
-describe.skipIf(promtoolMissing)("the verdicts and the table of problems", () => {
+describe.skipIf(promtoolMissing)("the counts at the top and the table of problems", () => {
   const PROGRAM = { job: "runner", instance: "b:8080" };
   const MACHINE = { ...PROGRAM, name: "machine", controller: "machine" };
   const running = (longest: number, depth: number, finished: number): Series[] => [

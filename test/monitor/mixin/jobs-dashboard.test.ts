@@ -61,7 +61,7 @@ describe.skipIf(promtoolMissing)('the table "Stuck or failed"', () => {
     ]);
   });
 
-  it("shows another fault beside 200 Jobs with one reason, and lists all in the folded row", () => {
+  it("shows another fault next to 200 Jobs with one reason, and lists all in the folded row", () => {
     const many = Array.from({ length: 200 }, (_, at) =>
       finding("stuck", `export-${at}`, 300 + at, "no image", { namespace: `team-${at % 5}` }),
     );

@@ -5,7 +5,7 @@ const FIELD = String.raw`\b(?:data|stringData)(?:${QUOTE})?: ?`;
 
 /** The second group is the quote of the value. An error may end before the value does. */
 const QUOTED_PAIR = String.raw`([\w.-]{1,253}${QUOTE}: ?(${QUOTE}))(?:(?!\2)\\?.)*`;
-/** A value that is no string is the usual reason why the API server quotes a Secret. The pairs go on after it. */
+/** A value that is not a string is the usual reason why the API server quotes a Secret. The pairs continue after it. */
 const OTHER_PAIR = String.raw`[\w.-]{1,253}${QUOTE}: ?[\w.*+-]{1,64}`;
 const PAIRS_IN_JSON = new RegExp(String.raw`${FIELD}\{(?:,? ?${QUOTE}(?:${QUOTED_PAIR}(?:\2|$)|${OTHER_PAIR}))+`, "g");
 const NUMBER_IN_JSON = new RegExp(String.raw`((${QUOTE}): ?)-?\d[\d.e+-]*`, "g");

@@ -70,7 +70,7 @@ export interface ColumnSpec {
   readonly grows?: boolean;
   /** Overrides the unit of the panel. */
   readonly unit?: string;
-  /** The color of each value that is a verdict, and the words that replace it. */
+  /** The color of each value that is a rating, and the words that replace it. */
   readonly verdicts?: Readonly<Record<string, { readonly color: Color; readonly text?: string }>>;
   /** A number is red from this value. */
   readonly redFrom?: number;
@@ -87,7 +87,7 @@ export type Link =
     }
   | {
       readonly title: string;
-      /** Follows the address of the status page. Each {{label}} stands for its value in the row. */
+      /** Follows the address of the status page. Each {{label}} is replaced by its value in the row. */
       readonly statusPath: string;
     };
 

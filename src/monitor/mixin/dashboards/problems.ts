@@ -1,4 +1,4 @@
-// The verdicts and the table of problems. Both use the same conditions, so that they agree.
+// The counts at the top, and the table of problems. Both use the same conditions, so that they agree.
 import { withLabel } from "../promql.ts";
 import {
   CLUSTER,

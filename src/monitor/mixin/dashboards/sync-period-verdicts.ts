@@ -1,4 +1,4 @@
-// The verdict about each controller. It follows the limits of `stalewatch tune`, as far as a short query can.
+// The rating of each controller. It follows the limits of `stalewatch tune`, as far as a short query can.
 import { MAX_ERROR_SHARE, MAX_RESYNC_SHARE, REJECTED_SHARE, THROTTLED_SHARE } from "../../../runtime/tuning/index.ts";
 import { queueAsController } from "../rules/programs.ts";
 import { type Color, type ColumnSpec, CONTROLLER, exceptSidecar, type PanelQuery, PROCESS } from "./panels.ts";
@@ -54,7 +54,7 @@ const SKIPS = increase("stale_sync_skips_total", CONTROLLER, `${OF_PROCESS}, con
 interface PeriodVerdict {
   readonly text: string;
   readonly color: Color;
-  /** Has a series for each controller to which the verdict applies. */
+  /** Has a series for each controller to which the rating applies. */
   readonly when: string;
 }
 
@@ -109,7 +109,7 @@ const verdicts: readonly PeriodVerdict[] = [
   },
 ];
 
-/** Each verdict is a query with its rank as the value. The column shows the words, and sorts by the rank. */
+/** Each rating is a query with its rank as the value. The column shows the words, and sorts by the rank. */
 export const verdictQueries: readonly PanelQuery[] = verdicts.map(({ when }, rank) => ({
   name: "Verdict",
   expr: `${rank} * group by (${BY}) (${exceptSidecar(`(${when})`)})`,

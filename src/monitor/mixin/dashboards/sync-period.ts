@@ -63,7 +63,7 @@ const ONCE_QUEUED = perQueue(`(${DEPTH} and max_over_time(${DEPTH}[$__range]) > 
 
 const ACTIVE = `sum by (${BY}) (${exceptSidecar(activeWorkers(CONTROLLER))})`;
 
-/** The seconds of work per second. The gauge misses short reconciles, so it only stands in for the histogram. */
+/** The seconds of work per second. The gauge misses short reconciles, so the histogram comes first. */
 const BUSY = `${queueRate("workqueue_work_duration_seconds_sum")} or ${ACTIVE}`;
 
 const controllers: PanelSpec = {

@@ -81,7 +81,7 @@ function propertiesOf(column: ColumnSpec, unit: string, settings: MixinSettings)
     // Grafana 12.2 has moved the option to wrap out of those of the cell.
     "custom.cellOptions": label ? { type, wrapText: true } : { type },
     "custom.wrapText": label ? true : undefined,
-    // A number without a unit that has verdicts only stands for their words.
+    // A number without a unit may be only a rank, for which the cell shows words.
     "custom.align": verdicts && column.unit === "none" ? "left" : undefined,
     // Without the unit "string", Grafana takes the name 1e3 for the number 1000.
     unit: label ? "string" : (column.unit ?? unit),
