@@ -300,7 +300,7 @@ spec:
           expr: |-
             max by (cluster, target) (stalewatch_cache_state{name!="watch-cache", state="lagging"})
         # A lag that has returned twice, so that pauses of up to 5 minutes do not restart "for" of the next alert.
-        # Once that fires, keep_firing_for bridges them.
+        # Once that fires, it outlasts them by itself.
         - record: target:stalewatch_recurring_lag_seconds:max
           expr: |-
             max by (cluster, target) (floor(max_over_time(stalewatch_cache_lag_lower_bound_seconds[5m])))

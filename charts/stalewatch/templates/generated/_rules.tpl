@@ -1312,7 +1312,7 @@ generated: {
   "resource:apiserver_failed_checks:group": ["# The types whose watch cache has failed a comparison with etcd. The counter appears with the value 1, which","# is not an increase, so a new series counts too."],
   "resource:apiserver_stale_cache:group": ["# The types whose watch cache is stale, according to the sidecar or to the API server itself."],
   "target:stalewatch_cache_lagging:max": ["# 1 while any cache of a target lags, and otherwise 0. The next rule counts how often that ends."],
-  "target:stalewatch_recurring_lag_seconds:max": ["# A lag that has returned twice, so that pauses of up to 5 minutes do not restart \"for\" of the next alert.","# Once that fires, keep_firing_for bridges them."],
+  "target:stalewatch_recurring_lag_seconds:max": ["# A lag that has returned twice, so that pauses of up to 5 minutes do not restart \"for\" of the next alert.","# Once that fires, it outlasts them by itself."],
   "controller:stalewatch_no_answer_since:min": ["# Since when each controller has not answered, unless that is the effect of another finding."],
   "program:stalewatch_no_answer_since:min": ["# The same for each program. A critical alert stays critical while several objects wait, because a new","# sidecar has less evidence and a backlog takes time."],
   "program:stalewatch_alerts:group": ["# The alerts that fire for a program as a whole, so that no second alert reports it. Each names the program","# in its scrape job, its target or its cause."],

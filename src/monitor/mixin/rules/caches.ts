@@ -35,7 +35,7 @@ export const cacheRules: RuleGroup = {
     [HAS_LAG]: `# 1 while any cache of a target lags, and otherwise 0. The next rule counts how often that ends.
 max by (cluster, target) (${LAGGING})`,
     [RECURRING_LAG]: `# A lag that has returned twice, so that pauses of up to 5 minutes do not restart "for" of the next alert. Once
-# that fires, keep_firing_for bridges them.
+# that fires, it outlasts them by itself.
 max by (cluster, target) (${RECENT_LAG})
 and on (cluster, target) max_over_time(${HAS_LAG}[5m]) == 1
 and on (cluster, target) resets(${HAS_LAG}[30m] offset 5m) > 1
