@@ -1,7 +1,7 @@
 // Copies the Kubernetes labels that `--owner-labels` names, such as a team, to the alerts about Jobs and their owners, for routing. The
 // right side of each PromQL join has exactly one series for each alert, so a join neither fails nor loses an alert.
 import { exportedLabelName, ownerLabelName } from "../../findings/index.ts";
-import { promql, relabel, withLabel } from "../promql.ts";
+import { promql, withLabel } from "../promql.ts";
 import type { AlertRule, Records } from "./definition.ts";
 import { inScopeOfCause, NEW, OWNER } from "./jobs.ts";
 
@@ -53,7 +53,9 @@ export function withOwnerLabels(alert: AlertRule["name"], expr: string, keys: re
     // The series without the label is negative, so it is the last choice. The power turns the chosen one into 1.
     return promql`* on (${on}) group_left (${name})
 topk by (${on}) (1,
-  ${relabel(isPerOwner ? record : agreed, [name, "$1", exported, "(.*)"])}
+  label_replace(
+    ${isPerOwner ? record : agreed},
+    "${name}", "$1", "${exported}", "(.*)")
   unless on (${identity})
     ALERTS{alertname="${alert}", alertstate="firing", ${name}=""}
   or -group by (${on}) (${record})
