@@ -366,6 +366,8 @@ describe("stalewatch jobs", () => {
     });
     const kubeconfig = fileOf(kubeconfigText({ server: server.url, cluster: { "insecure-skip-tls-verify": true } }));
     const terminal = { ...memoryTerminal(), isOutputTerminal: flags.includes("TERMINAL") };
+    // The command reads the real clock, by which a yearly run is overdue. This day never comes.
+    cluster.objects.patch(resources.cronJobs, "export", { spec: { schedule: "0 0 30 2 *" } });
     const argv = ["jobs", `--kubeconfig=${kubeconfig}`, "--request-timeout=2m"];
     const { out, err } = await runCommand([...argv, ...flags.filter((flag) => flag !== "TERMINAL")], terminal);
     expect(err + out).toMatch(expected);
