@@ -105,9 +105,9 @@ spec:
               "message" }}{{ else }}: {{ $labels.check }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
               humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
-              It failed {{ $value | humanizeDuration }} ago, and no later run has succeeded. If the Job is gone, see
-              stalewatch explain StalewatchJobFailed. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end
-              }} --logs
+              It first failed {{ $value | humanizeDuration }} ago, and no run has succeeded since. If the Job is gone,
+              see stalewatch explain StalewatchJobFailed. Next: stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{
+              end }} --logs
         # Fires if a CronJob or another owner of Jobs is overdue or blocked. A cause that several owners share is
         # left to StalewatchJobsBlocked.
         - alert: StalewatchJobOwnerStuck
@@ -176,8 +176,10 @@ spec:
             summary: >-
               {{ with $labels.cluster }}[{{ . }}] {{ end }}Jobs are blocked by {{ $labels.cause }}{{ with printf
               `stalewatch_finding_info{cluster=%q, cause=%q, namespace=~%q}` (or $labels.cluster "") $labels.cause (or
-              $labels.namespace ".*") | query }}: {{ sortByLabel "name" . | first | label "message" }}{{ end }}{{ range
-              query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
+              $labels.namespace ".*") | query }}{{ if not $labels.namespace }}, among them {{ sortByLabel "name" . |
+              first | label "namespace" }}/{{ sortByLabel "name" . | first | label "name" }}{{ end }}: {{ sortByLabel
+              "name" . | first | label "message" }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value |
+              humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
             description: >-
               Affected Jobs and CronJobs: {{ $value }}. They raise no alerts of their own. Next: stalewatch jobs{{ with
               $labels.namespace }} -n {{ . }}{{ end }}

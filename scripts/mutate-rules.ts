@@ -88,9 +88,12 @@ const failing = cases.find((ruleCase) => !passes(ruleCase, rulesOf(ruleCase)));
 if (failing)
   throw new Error(`the case of ${failing.alert} fails without a mutation: run npm test -- test/monitor/mixin`);
 
-const results = selected.map((rule) => {
+const results = selected.map((rule, index) => {
   const mutants = mutantsOf(rule.expr);
-  return { name: nameOf(rule), mutants, survived: mutants.filter(({ expr }) => survives(rule, expr)) };
+  const survived = mutants.filter(({ expr }) => survives(rule, expr));
+  const progress = `${index + 1} of ${selected.length}: ${nameOf(rule)}`;
+  console.error([progress, ...survived.map(({ change }) => `  survived: ${change}`)].join("\n"));
+  return { name: nameOf(rule), mutants, survived };
 });
 const rows = results.map(({ name, mutants, survived }) => [name, `${mutants.length}`, `${survived.length}`]);
 const survivors = results.flatMap(({ name, survived }) => survived.map(({ change }) => `survived: ${name}, ${change}`));

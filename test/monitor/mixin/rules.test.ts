@@ -190,7 +190,7 @@ describe.skipIf(promtoolMissing)("a Prometheus without a cluster label or upstre
     expect(renderedAlerts(ruleFile(), [sidecar, ...blocked], allAt(10))).toMatchObject([
       {
         severity: "critical",
-        summary: "Jobs are blocked by webhook policy: timeout",
+        summary: expect.stringMatching(/^Jobs are blocked by webhook policy, among them [a-j]\/[\w-]+: timeout$/),
         description: "Affected Jobs and CronJobs: 10. They raise no alerts of their own. Next: stalewatch jobs",
       },
     ]);

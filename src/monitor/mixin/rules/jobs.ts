@@ -18,11 +18,15 @@ const PROGRAMS = "cause:stalewatch_program:group";
 const OWNER_NAME = "{{ $labels.owner_kind }} {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.owner_name }}";
 const LIST_JOBS = "stalewatch jobs{{ with $labels.namespace }} -n {{ . }}{{ end }}";
 
-/** Returns a template that adds the message of the first matching finding. Users may drop the metric with the messages. */
-function messageTemplate(matchers: string, otherwise: string = ""): string {
-  const findings = lookUp(`stalewatch_finding_info{cluster=%q, ${matchers}}`);
-  return `{{ with ${findings} }}: {{ sortByLabel "name" . | first | label "message" }}${otherwise}{{ end }}`;
+/** Returns a template that has `text` if a finding matches. Users may drop the metric with the messages. */
+function withFindings(matchers: string, text: string): string {
+  return `{{ with ${lookUp(`stalewatch_finding_info{cluster=%q, ${matchers}}`)} }}${text}{{ end }}`;
 }
+
+const FIRST = 'sortByLabel "name" . | first';
+const MESSAGE = `: {{ ${FIRST} | label "message" }}`;
+/** An alert for the whole cluster has no other word about where the Jobs are. */
+const EXAMPLE = `{{ if not $labels.namespace }}, among them {{ ${FIRST} | label "object_namespace" }}/{{ ${FIRST} | label "name" }}{{ end }}`;
 
 function perOwner(
   matchers: string,
@@ -31,7 +35,7 @@ function perOwner(
   return {
     expr: `time() - min by (${OWNER}, severity) (\n  ${NEW}{${matchers}}\n)`,
     for: "2m",
-    summary: `${OWNER_NAME} ${state}${messageTemplate("object_namespace=%q, owner_kind=%q, owner_name=%q, check=%q", "{{ else }}: {{ $labels.check }}")}`,
+    summary: `${OWNER_NAME} ${state}${withFindings("object_namespace=%q, owner_kind=%q, owner_name=%q, check=%q", `${MESSAGE}{{ else }}: {{ $labels.check }}`)}`,
     next: LIST_JOBS,
     dashboard: "jobs",
     page: `finding=${["namespace", "owner_kind", "owner_name", "check"].map((label) => `{{ $labels.${label} | urlquery }}`).join("/")}`,
@@ -115,7 +119,7 @@ ${newFindings('reason!="LeaseNotRenewed"')}`,
       when: "the last run of a CronJob or another Job has failed",
       why: "There is one alert for each owner, so the next failed run raises no new one.",
       description:
-        "It failed {{ $value | humanizeDuration }} ago, and no later run has succeeded. If the Job is gone, see stalewatch explain StalewatchJobFailed.",
+        "It first failed {{ $value | humanizeDuration }} ago, and no run has succeeded since. If the Job is gone, see stalewatch explain StalewatchJobFailed.",
       next: `${LIST_JOBS} --logs`,
     },
     {
@@ -150,7 +154,7 @@ ${relabel(`group by (cluster, cause) (${FINDING} or ALERTS)`, ...PROGRAM_OF_CAUS
       for: "2m",
       when: "a quota, a webhook, a node, a scheduler or a stopped controller blocks Jobs",
       why: "It stays silent if the program behind the cause has first been reported for not answering, at least as severely.",
-      summary: `Jobs are blocked by {{ $labels.cause }}${messageTemplate("cause=%q, object_namespace=~%q")}`,
+      summary: `Jobs are blocked by {{ $labels.cause }}${withFindings("cause=%q, object_namespace=~%q", EXAMPLE + MESSAGE)}`,
       description: "Affected Jobs and CronJobs: {{ $value }}. They raise no alerts of their own.",
       next: LIST_JOBS,
       dashboard: "jobs",

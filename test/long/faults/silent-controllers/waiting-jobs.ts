@@ -78,7 +78,7 @@ export function describeWaitingJobs(stage: Stage, observer: () => Observer): voi
         "resolved platform StalewatchJobsBlocked",
       ]);
       expect(textOf(first)).toMatch(
-        /^Jobs are blocked by scheduler default-scheduler: .*\nAffected Jobs and CronJobs: 20\./,
+        /^Jobs are blocked by scheduler default-scheduler, among them \S+: .*\nAffected Jobs and CronJobs: 20\./,
       );
     });
   });

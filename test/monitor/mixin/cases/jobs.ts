@@ -162,7 +162,7 @@ export const jobCases: readonly RuleCase[] = [
     labels: { ...OWNER, check: "job-failed" },
     summary: "CronJob shop/report has failed: container main was OOMKilled",
     description:
-      "It failed 2m 0s ago, and no later run has succeeded. If the Job is gone, see stalewatch explain StalewatchJobFailed. Next: stalewatch jobs -n shop --logs",
+      "It first failed 2m 0s ago, and no run has succeeded since. If the Job is gone, see stalewatch explain StalewatchJobFailed. Next: stalewatch jobs -n shop --logs",
     silent: { "the severity is info": { finding: { labels: { severity: "info" } } } },
     others: { "the Job is stuck": [{ finding: stuck({}) }, "StalewatchJobStuck"] },
   },
