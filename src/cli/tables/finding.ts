@@ -19,6 +19,12 @@ function causeOf(finding: Finding): string {
   return withOutput(finding);
 }
 
+/** The same for two objects that have the same problem, whatever their containers have said. */
+export function problemKeyOf(finding: Finding): string {
+  const { object, check, reason, node, suspect, causedBy, message, symptom = message } = finding;
+  return JSON.stringify([object.kind, check, reason, node, suspect, causedBy, symptom]);
+}
+
 export function statusOf({ state, severity, silencedUntil }: Finding): string {
   if (silencedUntil !== undefined) return "silenced";
   return state === "stuck" || state === "failed" ? severity : state;

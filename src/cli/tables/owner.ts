@@ -7,6 +7,7 @@ import type { Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 import { aligned, renderFinding, renderOwnLog, stateOf, stillRuns } from "./job.ts";
 import { jobsListing } from "./jobs.ts";
+import { problemKeyOf } from "./finding.ts";
 
 const MAX_JOBS = 10;
 const MAX_FINDINGS = 5;
@@ -92,11 +93,10 @@ export function renderOwned(
 
 /** Runs have the same cause if only their names, their counts and the numbers in their logs differ. */
 function causeKeyOf(finding: Finding): string {
-  const { object, check, reason, message, terminationMessage = "", log, causedBy } = finding;
-  const withoutNames = message.replaceAll(/[-.a-z0-9]+/g, (word) => (word.startsWith(object.name) ? "" : word));
-  const why = withoutNames.replaceAll(/\d+ (?=restarts|pods|times)/g, "");
+  const { object, message, symptom = message, terminationMessage = "", log } = finding;
+  const withoutNames = symptom.replaceAll(/[-.a-z0-9]+/g, (word) => (word.startsWith(object.name) ? "" : word));
   const said = `${terminationMessage} ${log?.line?.text ?? ""}`.replaceAll(/\d+/g, "");
-  return JSON.stringify([object.kind, check, reason, finding.silencedUntil, causedBy, why, said]);
+  return JSON.stringify([problemKeyOf({ ...finding, symptom: withoutNames }), finding.silencedUntil, said]);
 }
 
 /** Describes the first finding, which is the worst, and names the objects of the others. */

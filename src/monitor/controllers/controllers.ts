@@ -75,7 +75,7 @@ export class Controllers {
   /** Returns the logs that `views` would use, so that the caller can read them first. */
   wantedLogs(query: ControllersQuery, findings: readonly Finding[]): readonly WantedLog[] {
     const wanted: WantedLog[] = [];
-    this.#views({ ...this.#contextOf(query, findings), onWantedLog: (wish) => void wanted.push(wish) });
+    this.#views({ ...this.#contextOf(query, findings), onWantedLog: (log) => void wanted.push(log) });
     return wanted;
   }
 

@@ -80,7 +80,7 @@ export interface QueryContext {
   /** Undefined unless the command or the sidecar reads logs. */
   readonly logs: ControllerLogs | undefined;
   /** Called with each log that a row needs, whether it has been read or not. */
-  readonly onWantedLog?: (wish: WantedLog) => void;
+  readonly onWantedLog?: (wanted: WantedLog) => void;
   readonly thresholds: ThresholdRules;
   /** When the API server was last seen to be unavailable. */
   readonly lastOutageAt: number;

@@ -15,7 +15,9 @@ export interface NextStep {
 
 /** The result of a check, before its age decides how severe it is. */
 export interface RawFinding
-  extends Since, Pick<Finding, "terminationMessage" | "log" | "noLog" | "detail" | "node" | "suspect"> {
+  extends
+    Since,
+    Pick<Finding, "terminationMessage" | "log" | "noLog" | "detail" | "node" | "suspect" | "symptom" | "activeJobs"> {
   /** A key of the check's `reasons`; a label of metrics. */
   readonly reason: string;
   /** The cause, with names and values. One sentence without a full stop. Contains no ages: it must not change while the objects do not. */
@@ -102,6 +104,15 @@ export interface Finding extends FindingCore {
   readonly node?: string;
   /** A scheduler or webhook that rejected the pod. It becomes the `cause` only if the messages about it agree: see `SharedCauses`. */
   readonly suspect?: string;
+  /**
+   * The part of `message` that objects with the same problem share, such as the kubelet's error or how a container has
+   * ended. Findings are compared by it. Missing if there is no such part.
+   */
+  readonly symptom?: string;
+  /** Of a blocked CronJob: the names in `status.active`. */
+  readonly activeJobs?: readonly string[];
+  /** Set if `message` begins with that of `causedBy`: the rest of it. */
+  readonly ownMessage?: string;
   /** Why entries of the object's annotation silence nothing. `evidence` has these lines too. */
   readonly silenceMistakes?: readonly string[];
   /** The failed Job no longer exists, so only a process that has seen it before has this finding. */

@@ -14,7 +14,6 @@ export {
   blamesController,
   causeOfController,
   explainByKueue,
-  activeRunLine,
   explainByRuns,
   explainByServer,
   leaderCause,

@@ -9,7 +9,6 @@ import {
   KUEUE_CAUSE,
   kueueSteps,
   LEFT_BY_KUEUE,
-  quoted,
   schedulerCause,
 } from "./text.ts";
 
@@ -141,11 +140,6 @@ export function explainByKueue(finding: Finding): Finding {
   };
 }
 
-/** The evidence of a blocked CronJob for one of its runs. */
-export function activeRunLine(job: string): string {
-  return `Job ${quoted(job)} is active`;
-}
-
 /** Gives each blocked CronJob the cause and the steps of the Job that blocks it. `findings` include the pending ones. */
 export function explainByRuns(findings: readonly Finding[]): readonly Finding[] {
   const names = new Set(findings.map((finding) => blockingJobOf(finding)?.name));
@@ -158,15 +152,13 @@ export function explainByRuns(findings: readonly Finding[]): readonly Finding[] 
     if (!run) return finding;
     const own = finding.next.filter((step) => !run.next.some((other) => isSameStep(step, other)));
     const message = `${run.message.replace(/\.$/, "")}. ${finding.message}`;
-    return { ...finding, message, next: [...run.next, ...own] };
+    return { ...finding, message, ownMessage: finding.message, next: [...run.next, ...own] };
   });
 }
 
 /** Returns the stuck Job that blocks a CronJob. It must be in `status.active`: a Job that a user has created blocks nothing. */
-function blockingJobOf({ reason, causedBy, evidence }: Finding): Finding["causedBy"] {
-  return reason === "JobAlreadyActive" && causedBy && evidence.includes(activeRunLine(causedBy.name))
-    ? causedBy
-    : undefined;
+function blockingJobOf({ causedBy, activeJobs }: Finding): Finding["causedBy"] {
+  return causedBy && activeJobs?.includes(causedBy.name) ? causedBy : undefined;
 }
 
 function isSameStep(a: NextStep, b: NextStep): boolean {

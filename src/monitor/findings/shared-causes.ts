@@ -52,10 +52,11 @@ function suspectedCause({ node, suspect }: Finding): string | undefined {
   return node === undefined ? suspect : nodeCause(node);
 }
 
-/** Returns what Kubernetes said, which follows the first colon of the message, without the names and IDs that differ by pod. */
-function comparableSymptom({ check, reason, message, object }: Finding): string {
-  const quote = /: (.*?)(?:\. Also: |$)/.exec(message)?.[1] ?? "";
-  const general = quote.replaceAll(/[a-z\d]+(?:[.-][a-z\d]+)*/gi, (word) => (differsByPod(word, object) ? "*" : word));
+/** Returns the symptom without the names and IDs that differ by pod. */
+function comparableSymptom({ check, reason, symptom = "", object }: Finding): string {
+  const general = symptom.replaceAll(/[a-z\d]+(?:[.-][a-z\d]+)*/gi, (word) =>
+    differsByPod(word, object) ? "*" : word,
+  );
   return `${check} ${reason} ${general.slice(-COMPARED_LENGTH)}`;
 }
 

@@ -161,3 +161,4 @@ export { hasWaitedForRoom, allowForQueue } from "./job/scheduling-wait.ts";
 export { type EndedRun, failedRunIn, mainContainerOf, runningLogIn, stoppedRunIn, unfinishedLog } from "./pod/logs.ts";
 export { isMissingReference, LACKS_OBJECT, missingObjectIn } from "./causes/references.ts";
 export { parseQuantity } from "./pod/quantity.ts";
+export { atOrigin, unitOf } from "./causes/rule.ts";

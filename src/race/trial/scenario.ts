@@ -37,24 +37,24 @@ const SUCCESSOR_MS = 1_000;
 export class Scenario {
   readonly shortLives: ShortLivedCopy[] = [];
   readonly notTried: NotTried[] = [];
-  readonly #stage: RunParts;
+  readonly #parts: RunParts;
   #finishedSteps = 0;
   #touchesLeft = 0;
   #isTouchDue = false;
   #mayRaiseGeneration = false;
 
-  constructor(stage: RunParts) {
-    this.#stage = stage;
-    stage.recorder.onWrite(({ actor, verb, resource }) => {
+  constructor(parts: RunParts) {
+    this.#parts = parts;
+    parts.recorder.onWrite(({ actor, verb, resource }) => {
       if (actor !== "program") return;
       if (verb !== "changed") this.#touchSoon();
-      if (stage.scene.child === undefined || (resource === stage.scene.child && verb !== "changed"))
+      if (parts.scene.child === undefined || (resource === parts.scene.child && verb !== "changed"))
         this.#raiseGenerationSoon();
     });
   }
 
   async play(): Promise<void> {
-    const { setup, scene, samples } = this.#stage;
+    const { setup, scene, samples } = this.#parts;
     const { startScenario } = setup;
     for (const [index, sample] of setup.samples.entries()) {
       const isLast = index === setup.samples.length - 1 && !startScenario;
@@ -73,15 +73,15 @@ export class Scenario {
   }
 
   async #step(name: string, change: () => Promise<void>, completesSamples = false): Promise<void> {
-    this.#touchesLeft = this.#stage.setup.startScenario ? 0 : MAX_TOUCHES;
-    await this.#stage.step(name, change, completesSamples);
+    this.#touchesLeft = this.#parts.setup.startScenario ? 0 : MAX_TOUCHES;
+    await this.#parts.step(name, change, completesSamples);
     this.#touchesLeft = 0;
     this.#finishedSteps++;
   }
 
   /** Deletes the objects. Those with a finalizer go first and one by one, because their cleanup may need the others, such as a Secret. */
   async #delete(objects: readonly AppliedObject[]): Promise<void> {
-    const { samples, pace } = this.#stage;
+    const { samples, pace } = this.#parts;
     const guarded = objects.filter((applied) => this.#hadFinalizer(applied));
     const refused: AppliedObject[] = [];
     for (const applied of new Set([...guarded, ...objects])) {
@@ -96,17 +96,17 @@ export class Scenario {
   }
 
   async #deleteOrNote(object: Deletable): Promise<void> {
-    const refusal = await this.#stage.samples.delete(object);
+    const refusal = await this.#parts.samples.delete(object);
     if (refusal)
       this.notTried.push({ what: `deleting ${typeName(object.type)}`, reason: `it was refused: ${refusal}` });
   }
 
   #hadFinalizer({ uid }: AppliedObject): boolean {
-    return this.#stage.mirror.entries.get(uid)?.hadFinalizer === true;
+    return this.#parts.mirror.entries.get(uid)?.hadFinalizer === true;
   }
 
   async #runScript(start: NonNullable<TrialSetup["startScenario"]>): Promise<void> {
-    const { recorder, namespace, pace } = this.#stage;
+    const { recorder, namespace, pace } = this.#parts;
     this.notTried.push({
       what: "touching the samples while events are late, and deleting a copy early",
       reason: "the scenario replaces both, so also run a trial without it",
@@ -118,7 +118,7 @@ export class Scenario {
 
   /** Copies a sample of each kind with a finalizer, and deletes the copy at its first child: a stale cache lets the finalizer go early. */
   async #deleteCopiesEarly(): Promise<void> {
-    const { recorder, samples, pace } = this.#stage;
+    const { recorder, samples, pace } = this.#parts;
     const guarded = samples.applied.filter((applied) => this.#hadFinalizer(applied));
     for (const [kind, [original]] of Map.groupBy(guarded, ({ type }) => type.kind)) {
       const from = recorder.writes.length;
@@ -139,7 +139,7 @@ export class Scenario {
 
   /** Deletes a child, and then its replacement. Chooses it by name, because the order of creation differs between runs. */
   async #deleteChild(): Promise<void> {
-    const { setup, scene, mirror, recorder } = this.#stage;
+    const { setup, scene, mirror, recorder } = this.#parts;
     const isChild = ({ actor, verb, resource }: RunWrite): boolean =>
       actor === "program" && verb === "created" && resource === scene.child;
     const children = recorder.writes.filter(isChild).flatMap(({ uid }) => mirror.entries.get(uid) ?? []);
@@ -163,7 +163,7 @@ export class Scenario {
 
   /** Creates two copies of a sample of each custom kind, so close together that a stale cache lacks what the first has taken. */
   async #addCopies(): Promise<void> {
-    const kinds = Map.groupBy(this.#stage.samples.custom, ({ type }) => type.kind);
+    const kinds = Map.groupBy(this.#parts.samples.custom, ({ type }) => type.kind);
     if (kinds.size === 0) this.notTried.push({ what: "copies that compete", reason: "no sample is of a custom type" });
     for (const suffix of COPY_SUFFIXES) {
       for (const [kind, [original]] of kinds)
@@ -174,7 +174,7 @@ export class Scenario {
 
   /** Returns undefined if the API server refuses the copy, and notes that the `purpose` was not tried. */
   async #copy(original: AppliedObject, suffix: string, purpose: string): Promise<AppliedObject | undefined> {
-    const copy = await this.#stage.samples.copy(original, suffix);
+    const copy = await this.#parts.samples.copy(original, suffix);
     if (!("refusal" in copy)) return copy;
     this.notTried.push({ what: purpose, reason: `the API server has refused a copy of the sample: ${copy.refusal}` });
     return undefined;
@@ -186,7 +186,7 @@ export class Scenario {
     this.#isTouchDue = true;
     this.#touchesLeft--;
     this.#inBackground(async () => {
-      if (await this.#awaitHealthyCache()) await this.#stage.samples.touch(this.#stage.number);
+      if (await this.#awaitHealthyCache()) await this.#parts.samples.touch(this.#parts.number);
       this.#isTouchDue = false;
     });
   }
@@ -194,7 +194,7 @@ export class Scenario {
   /** Raises the generation once per sample, so that all runs have the same generations: a correct program may act on each, or skip one. */
   #raiseGenerationSoon(): void {
     if (!this.#mayRaiseGeneration) return;
-    const { samples } = this.#stage;
+    const { samples } = this.#parts;
     this.#mayRaiseGeneration = false;
     this.#inBackground(async () => {
       for (const applied of (await this.#awaitHealthyCache()) ? samples.custom : []) {
@@ -206,13 +206,13 @@ export class Scenario {
   }
 
   #inBackground(work: () => Promise<unknown>): void {
-    work().catch((error: unknown) => (this.#stage.mirror.failure ??= error));
+    work().catch((error: unknown) => (this.#parts.mirror.failure ??= error));
   }
 
   /** Waits until a healthy cache has the last write: any sooner, the baseline would race too. Returns false if the run has ended. */
   #awaitHealthyCache(): Promise<boolean> {
-    const { clock, delayMs, signal } = this.#stage.setup;
-    return pause(clock, Math.min(this.#stage.pace.slowness * TOUCH_MS, delayMs / 2), signal);
+    const { clock, delayMs, signal } = this.#parts.setup;
+    return pause(clock, Math.min(this.#parts.pace.slowness * TOUCH_MS, delayMs / 2), signal);
   }
 }
 

@@ -116,8 +116,8 @@ describe("words that a user may have chosen", () => {
 
   it("do not make a watch stop", () => {
     const stopped = "Fatal error in informer";
-    expect(errorIn(stopped)).toMatchObject({ isLasting: true, isClaim: false });
-    expect(errorIn(reconcile(stopped))).toMatchObject({ isLasting: false, isClaim: true, subjects: [] });
+    expect(errorIn(stopped)).toMatchObject({ trust: "final" });
+    expect(errorIn(reconcile(stopped))).toMatchObject({ trust: "claim", subjects: [] });
   });
 
   it("do not end an error", () => {
@@ -130,13 +130,13 @@ describe("words that a user may have chosen", () => {
     ["a missing type", 'no matches for kind "Gadget" in version "example.com/v1"'],
   ])("make a refusal by %s a claim if its quotes are escaped", (_, refusal) => {
     const escaped = JSON.stringify(refusal);
-    expect(errorIn(reconcile(refusal))).toMatchObject({ activity: "request", isClaim: false, subjects: ["shop/a"] });
-    expect(errorIn(reconcile(`bad note ${escaped}`))).toMatchObject({ activity: "request", isClaim: true });
+    expect(errorIn(reconcile(refusal))).toMatchObject({ activity: "request", trust: "attempt", subjects: ["shop/a"] });
+    expect(errorIn(reconcile(`bad note ${escaped}`))).toMatchObject({ activity: "request", trust: "claim" });
   });
 
   it.each(["Status", "ErrorResponse"])("are not suspected in the escaped quotes of a %s", (type) => {
     const line = `Api(${type} { message: ${JSON.stringify(FORBIDDEN)} })`;
-    expect(errorIn(line)).toMatchObject({ refusal: { verb: "create" }, isClaim: false });
+    expect(errorIn(line)).toMatchObject({ refusal: { verb: "create" }, trust: "attempt" });
   });
 });
 
@@ -145,7 +145,7 @@ describe("a refusal in another field", () => {
     expect(errorIn(json({ msg: "not saved", ...OBJECT, body: FORBIDDEN, id: "7" }))).toMatchObject({
       activity: "request",
       refusal: { verb: "create" },
-      isClaim: true,
+      trust: "claim",
       text: `not saved: ${FORBIDDEN}`,
     });
   });
@@ -156,8 +156,8 @@ describe("a refusal in another field", () => {
 
   it("is the reason of a failed watch, but not of a request that has its own", () => {
     const [watch, request] = [WATCH, INVALID].map((msg) => errorIn(json({ msg, body: FORBIDDEN })));
-    expect(watch).toMatchObject({ refusal: { verb: "create" }, isClaim: false });
-    expect(request).toMatchObject({ refusal: undefined, obstacle: "invalid", isClaim: false });
+    expect(watch).toMatchObject({ refusal: { verb: "create" }, trust: "attempt" });
+    expect(request).toMatchObject({ refusal: undefined, obstacle: "invalid", trust: "attempt" });
   });
 });
 
@@ -172,7 +172,7 @@ describe("the reason of an error", () => {
     ["reconcile", reconcile("dial tcp"), undefined],
     ["panic", "Observed a panic: dial tcp", undefined],
   ])("is read only from the words of a client: for the activity %s, %s", (activity, line, obstacle) => {
-    expect(errorIn(line)).toMatchObject({ activity, obstacle, isClaim: false });
+    expect(errorIn(line)).toMatchObject({ activity, obstacle, trust: "attempt" });
   });
 
   it.each([
@@ -181,7 +181,7 @@ describe("the reason of an error", () => {
     ["Failed to watch bucket reports: Unauthorized", true],
     ["Failed to watch bucket reports: APIUnauthorizedError", false],
   ])("in %s may be the 401 of another service: %s", (line, isClaim) => {
-    expect(errorIn(line)).toMatchObject({ isClaim });
+    expect(errorIn(line)).toMatchObject({ trust: isClaim ? "claim" : "attempt" });
   });
 });
 

@@ -13,7 +13,7 @@ const KOPF = `Request attempt #1/9 failed; will retry: PATCH ${API}/widgets/a ->
 const JAVA_OBJECT = "ResourceID{name='a', namespace='shop'}";
 const RUST_OBJECT = "object.ref=Widget.v1.example.com/a.shop";
 
-const PLAIN = { isLasting: false, isRecovery: false, isUnrelated: false };
+const PLAIN = { trust: "attempt" };
 
 // prettier-ignore
 describe.each<[string, Partial<ClientError>, string[]]>([
@@ -39,10 +39,10 @@ describe.each<[string, Partial<ClientError>, string[]]>([
     "No permission to lease resource.",
     "Stopped leading for identity: op-1. Exiting.",
   ]],
-  ["an election that has stopped", { activity: "lease", isLasting: true }, [
+  ["an election that has stopped", { activity: "lease", trust: "final" }, [
     "Peering keep-alive for default@shop has failed: timeout",
   ]],
-  ["a won election", { activity: "lease", isRecovery: true }, [
+  ["a won election", { activity: "lease", trust: "recovery" }, [
     "successfully acquired lease ops/widgets",
     '{"level":"info","msg":"Successfully acquired lease","lock":"ops/widgets"}',
   ]],
@@ -87,14 +87,14 @@ describe.each<[string, Partial<ClientError>, string[]]>([
     "There was an error while watching the resource Widget",
     `Failure executing: GET at: ${API}/widgets. Message: Not Found.`,
   ]],
-  ["a watch that has stopped", { activity: "watch", isLasting: true }, [
+  ["a watch that has stopped", { activity: "watch", trust: "final" }, [
     "Cannot watch resource types",
     "listSyncAndWatch failed for example.com/v1/widgets, will stop",
     "Fatal error in informer: widgets",
     "Watcher for widgets.v1.example.com@none has failed: timeout",
     "The watch loop for V1Widget exited unexpectedly and stopped watching.",
   ]],
-  ["a watch that works again", { activity: "watch", isRecovery: true }, [
+  ["a watch that works again", { activity: "watch", trust: "recovery" }, [
     "Watching resource types again",
   ]],
   ["a panic", { activity: "panic" }, [
@@ -106,7 +106,7 @@ describe.each<[string, Partial<ClientError>, string[]]>([
     '{"level":"fatal","msg":"panic: assignment to entry in nil map"}',
     "thread 'tokio-runtime-worker' panicked at src/main.rs:9:5",
   ]],
-  ["a panic outside the controllers", { activity: "panic", isUnrelated: true }, [
+  ["a panic outside the controllers", { activity: "panic", trust: "unrelated" }, [
     "http: panic serving 10.0.0.7:51234: runtime error",
     "http2: panic serving 10.0.0.7:51234: runtime error",
   ]],
@@ -131,7 +131,7 @@ describe.each<[string, Partial<ClientError>, string[]]>([
     'no matches for kind "gadgets" in version "example.com/v1"',
     'Skipping {"count":1,"resources":["gadgets.v1.example.com"],"reason":"not_found"}',
   ]],
-  ["a token that the API server rejects", { activity: "request", obstacle: "unauthorized", isClaim: false }, [
+  ["a token that the API server rejects", { activity: "request", obstacle: "unauthorized", trust: "attempt" }, [
     '(401) {"status":"Failure","reason":"Unauthorized"}',
     'Api(Status { status: Some(Failure), code: 401, reason: "Unauthorized" })',
     "Status(reason=Unauthorized, status=Failure)",
@@ -141,7 +141,7 @@ describe.each<[string, Partial<ClientError>, string[]]>([
     "the server has asked for the client to provide credentials (get pods)",
     "LoginError: Ran out of valid credentials.",
   ]],
-  ["a token that any service may have rejected", { activity: "request", obstacle: "unauthorized", isClaim: true }, [
+  ["a token that any service may have rejected", { activity: "request", obstacle: "unauthorized", trust: "claim" }, [
     "cannot update status: Unauthorized",
     '{"level":"warn","msg":"cannot update status: Unauthorized"}',
     "billing: Message: Unauthorized.",
@@ -193,7 +193,7 @@ describe.each<[string, Partial<ClientError>, string[]]>([
     `${RUST_OBJECT} failed to reconcile`,
     `${RUST_OBJECT} Unable to reconcile`,
   ]],
-  ["an error in unknown words", { activity: "other", isUnrelated: true }, [
+  ["an error in unknown words", { activity: "other", trust: "unrelated" }, [
     "ERROR cannot send the report",
     "FATAL billing has failed",
     "SEVERE billing has thrown an exception",

@@ -14,7 +14,7 @@ import { logAt, ordinaryLine, refusedLine, type Writer } from "./operators.ts";
 const MINUTE = 60_000;
 const MIB = 2 ** 20;
 
-function wishFor(pod: string, more: Partial<WantedLog> = {}): WantedLog {
+function wantedLog(pod: string, more: Partial<WantedLog> = {}): WantedLog {
   const log = { pod, container: "manager", previous: false, isUnfinished: true } as const;
   return { namespace: "ops", log, startedAt: 1, changes: [], isTroubled: false, ...more };
 }
@@ -63,11 +63,11 @@ describe("the logs that a command reads", () => {
   const clock = new VirtualClock();
   const now = clock.now();
 
-  async function read(wishes: readonly WantedLog[], source: LogFiles | ((pod: string, path: string) => Answer)) {
+  async function read(wantedLogs: readonly WantedLog[], source: LogFiles | ((pod: string, path: string) => Answer)) {
     const logs = new CommandLogs();
     const transport = typeof source === "function" ? withLogs(source) : source;
-    const ask = () => wishes.map((wish) => logs.logOf(wish));
-    await logs.read(wishes, { transport, clock, timeoutMs: MINUTE, signal: undefined, now });
+    const ask = () => wantedLogs.map((wanted) => logs.logOf(wanted));
+    await logs.read(wantedLogs, { transport, clock, timeoutMs: MINUTE, signal: undefined, now });
     return { results: ask(), first: ask()[0] as ProgramLog, paths: "paths" in transport ? transport.paths : [] };
   }
 
@@ -75,9 +75,9 @@ describe("the logs that a command reads", () => {
 
   it("go back 20 minutes, and for a troubled program to the start", async () => {
     const log = writer(now - 60 * MINUTE, 1_000, now - 50 * MINUTE, now - 19 * MINUTE);
-    const healthy = await read([wishFor("a")], served(log));
+    const healthy = await read([wantedLog("a")], served(log));
     expect(healthy.first).toMatchObject({ coveredFrom: now - 20 * MINUTE, errors: [{ at: now - 19 * MINUTE }] });
-    const troubled = await read([wishFor("a", { isTroubled: true, startedAt: log.from })], served(log));
+    const troubled = await read([wantedLog("a", { isTroubled: true, startedAt: log.from })], served(log));
     expect(troubled.first).toMatchObject({ coveredFrom: 0, errors: [{ at: now - 50 * MINUTE }, {}], endsAt: now });
   });
 
@@ -85,13 +85,13 @@ describe("the logs that a command reads", () => {
     ["since its start", now - MINUTE, 0],
     ["that was rotated", now - 60 * MINUTE, now - MINUTE],
   ])("need one request for a short log %s", async (_, startedAt, coveredFrom) => {
-    const wish = wishFor("a", { isTroubled: true, startedAt });
-    const { first, paths } = await read([wish], served(writer(now - MINUTE, 1_000)));
+    const wanted = wantedLog("a", { isTroubled: true, startedAt });
+    const { first, paths } = await read([wanted], served(writer(now - MINUTE, 1_000)));
     expect([first.coveredFrom, paths.length]).toEqual([coveredFrom, 1]);
   });
 
   it("have the newest lines of a huge log, and say from when", async () => {
-    const { first } = await read([wishFor("a")], served(writer(now - 60 * MINUTE, 10, now)));
+    const { first } = await read([wantedLog("a")], served(writer(now - 60 * MINUTE, 10, now)));
     expect(first.errors).toMatchObject([{ at: now }]);
     expect(first.coveredFrom).toBeGreaterThan(now - 6 * MINUTE);
     expect(first.coveredFrom).toBeLessThan(now - 3 * MINUTE);
@@ -99,23 +99,26 @@ describe("the logs that a command reads", () => {
 
   it("keep the last lines if the request for more fails", async () => {
     const log = served(writer(now - 60 * MINUTE, 1_000));
-    const { first } = await read([wishFor("a")], (pod, path) => (path.includes("limitBytes") ? 500 : log(pod, path)));
+    const { first } = await read([wantedLog("a")], (pod, path) => (path.includes("limitBytes") ? 500 : log(pod, path)));
     expect(first.coveredFrom).toBe(now - 299_000);
   });
 
   it("are at most 50, those of troubled programs first", async () => {
-    const wishes = Array.from({ length: 52 }, (_, index) => wishFor(`p${index}`, { isTroubled: index === 51 }));
-    const { results } = await read(wishes, () => "");
+    const wantedLogs = Array.from({ length: 52 }, (_, index) => wantedLog(`p${index}`, { isTroubled: index === 51 }));
+    const { results } = await read(wantedLogs, () => "");
     expect(results.flatMap((result, index) => (result === "Skipped" ? index : []))).toEqual([49, 50]);
   });
 
   it("cover no time if their format is unknown", async () => {
-    expect((await read([wishFor("a")], inFile("one\ntwo"))).first).toMatchObject({ coveredFrom: undefined, endsAt: 0 });
+    expect((await read([wantedLog("a")], inFile("one\ntwo"))).first).toMatchObject({
+      coveredFrom: undefined,
+      endsAt: 0,
+    });
   });
 
   it("are the last 8 MiB of a file", async () => {
     const chunks = Array.from({ length: 12 }, (_, index) => chunkAt(now - (11 - index) * MINUTE));
-    expect((await read([wishFor("a")], inFile(...chunks))).first.coveredFrom).toBe(now - 8 * MINUTE);
+    expect((await read([wantedLog("a")], inFile(...chunks))).first.coveredFrom).toBe(now - 8 * MINUTE);
   });
 
   it.each([
@@ -126,8 +129,10 @@ describe("the logs that a command reads", () => {
     [3_000, 'widget="shop/web-2"', []],
     [3_000, "webhook", []],
   ])("mention a change %d ms before %s: %j", async (afterMs, text, mentioned) => {
-    const wish = wishFor("a", { changes: [{ name: "web", at: now - afterMs }] });
-    expect((await read([wish], inFile(`${new Date(now).toISOString()} ${text}\n`))).first.mentioned).toEqual(mentioned);
+    const wanted = wantedLog("a", { changes: [{ name: "web", at: now - afterMs }] });
+    expect((await read([wanted], inFile(`${new Date(now).toISOString()} ${text}\n`))).first.mentioned).toEqual(
+      mentioned,
+    );
   });
 });
 
@@ -138,7 +143,7 @@ describe("the logs that a sidecar follows", () => {
     readonly bytes: number;
   }
 
-  function follow(wishes: WantedLog[], namespaces: readonly string[] = []) {
+  function follow(wantedLogs: WantedLog[], namespaces: readonly string[] = []) {
     const clock = new VirtualClock();
     const answers = new Map<string, Writer | Answer>();
     const requests: Request[] = [];
@@ -149,12 +154,12 @@ describe("the logs that a sidecar follows", () => {
       requests.push({ pod, at: clock.now(), bytes: typeof answer === "string" ? answer.length : 0 });
       return answer;
     });
-    const ask = () => wishes.map((wish) => logs.logOf(wish));
+    const ask = () => wantedLogs.map((wanted) => logs.logOf(wanted));
     const logs = new FollowedLogs({
       transport,
       clock,
       namespaces,
-      wantedLogs: () => wishes,
+      wantedLogs: () => wantedLogs,
       onOutdatedPod: (_, pod) => outdated.push(pod),
     });
     const stop = new AbortController();
@@ -175,23 +180,23 @@ describe("the logs that a sidecar follows", () => {
   }
 
   it("are read from where the last request has ended, and each error counts once", async () => {
-    await using rig = follow([wishFor("a")]);
+    await using rig = follow([wantedLog("a")]);
     const { start } = rig;
     const times = [start - 5 * MINUTE, start + 30_000, start + 60_000, start + 60_250];
     rig.answers.set("a", writer(start - 10 * MINUTE, 250, ...times));
     await rig.pass(2 * MINUTE);
     expect(rig.first().errors).toMatchObject(times.map((at) => ({ at, attempts: 1 })));
     expect(rig.first()).toMatchObject({ coveredFrom: start - 10 * MINUTE, readAt: start + 2 * MINUTE });
-    expect(rig.first().log).toEqual(wishFor("a").log);
+    expect(rig.first().log).toEqual(wantedLog("a").log);
     expect(rig.requests.at(-1)?.bytes).toBeLessThan(125 * 270);
     expect(rig.outdated).toEqual([]);
   });
 
   it("keep to the budget with 50 programs that write 100 lines a second, and are read fairly", async () => {
     const random = seededRandom(7);
-    const wishes = Array.from({ length: 50 }, (_, index) => wishFor(`p${index}`, { isTroubled: index >= 45 }));
-    await using rig = follow(wishes);
-    for (const { log } of wishes) {
+    const wantedLogs = Array.from({ length: 50 }, (_, index) => wantedLog(`p${index}`, { isTroubled: index >= 45 }));
+    await using rig = follow(wantedLogs);
+    for (const { log } of wantedLogs) {
       const text = "x".repeat(100 + Math.floor(random() * 900));
       rig.answers.set(log.pod, { from: rig.start - 60 * MINUTE, everyMs: 10, textAt: () => text });
     }
@@ -203,14 +208,14 @@ describe("the logs that a sidecar follows", () => {
     const end = rig.start + 2 * MINUTE;
     for (const [index, result] of rig.ask().entries()) {
       const { endsAt, coveredFrom } = result as ProgramLog;
-      expect(end - endsAt).toBeLessThanOrEqual(wishes[index]?.isTroubled ? 0 : 30_000);
+      expect(end - endsAt).toBeLessThanOrEqual(wantedLogs[index]?.isTroubled ? 0 : 30_000);
       expect(coveredFrom).toBeGreaterThan(rig.start - MINUTE);
     }
   });
 
   it("starve none of more programs than a round has requests", async () => {
     await using rig = follow(
-      Array.from({ length: 150 }, (_, index) => wishFor(`p${index}`, { isTroubled: index < 100 })),
+      Array.from({ length: 150 }, (_, index) => wantedLog(`p${index}`, { isTroubled: index < 100 })),
     );
     await rig.pass(5 * MINUTE);
     const late = rig.requests.filter(({ at }) => at > rig.start + 3 * MINUTE);
@@ -218,8 +223,8 @@ describe("the logs that a sidecar follows", () => {
   });
 
   it("go back for a change that becomes known late", async () => {
-    const wishes = [wishFor("a")];
-    await using rig = follow(wishes);
+    const wantedLogs = [wantedLog("a")];
+    await using rig = follow(wantedLogs);
     const at = rig.start + 20_000;
     rig.answers.set("a", {
       from: rig.start,
@@ -227,28 +232,28 @@ describe("the logs that a sidecar follows", () => {
       textAt: (time) => (time === at ? "Reconciling web" : "idle"),
     });
     await rig.pass(MINUTE);
-    wishes[0] = wishFor("a", { changes: ["web", "other"].map((name) => ({ name, at })) });
+    wantedLogs[0] = wantedLog("a", { changes: ["web", "other"].map((name) => ({ name, at })) });
     await rig.pass(2 * MINUTE);
     expect(rig.first()).toMatchObject({ mentioned: ["web"], coveredFrom: rig.start });
   });
 
   it("keep their errors after a rotation, but not after a restart", async () => {
-    const wishes = [wishFor("a")];
-    await using rig = follow(wishes);
+    const wantedLogs = [wantedLog("a")];
+    await using rig = follow(wantedLogs);
     rig.answers.set("a", writer(rig.start, 1_000, rig.start));
     await rig.pass(40_000);
     rig.answers.set("a", writer(rig.start + 40_000, 1_000));
     await rig.pass(MINUTE);
     expect(rig.first()).toMatchObject({ errors: [{ at: rig.start }], coveredFrom: rig.start + 40_000 });
     expect(rig.outdated).toEqual(["a"]);
-    wishes[0] = wishFor("a", { startedAt: rig.start + 40_000 });
+    wantedLogs[0] = wantedLog("a", { startedAt: rig.start + 40_000 });
     await rig.pass(MINUTE);
     expect(rig.first()).toMatchObject({ errors: [], coveredFrom: 0 });
   });
 
   it("have the masked cause of a crash, and no other line", async () => {
     const log = { pod: "a", container: "manager", previous: true };
-    await using rig = follow([wishFor("a", { log, startedAt: undefined })]);
+    await using rig = follow([wantedLog("a", { log, startedAt: undefined })]);
     rig.answers.set("a", "starting\npanic: cannot log in with password=hunter2\n");
     await rig.pass(MINUTE);
     expect(rig.first().log).toEqual({
@@ -258,7 +263,7 @@ describe("the logs that a sidecar follows", () => {
   });
 
   it("are asked for once in ten minutes while they are forbidden", async () => {
-    await using rig = follow([wishFor("a", { isTroubled: true })]);
+    await using rig = follow([wantedLog("a", { isTroubled: true })]);
     rig.answers.set("a", 403);
     await rig.pass(10 * MINUTE);
     expect([rig.ask(), rig.requests.length]).toEqual([["Forbidden"], 1]);
@@ -268,7 +273,7 @@ describe("the logs that a sidecar follows", () => {
   });
 
   it("outlast a slow request, but not a kubelet that stays slow, which delays no other", async () => {
-    await using rig = follow([wishFor("a", { isTroubled: true }), wishFor("b")]);
+    await using rig = follow([wantedLog("a", { isTroubled: true }), wantedLog("b")]);
     rig.answers.set("a", writer(rig.start, 1_000, rig.start));
     await rig.pass(30_000);
     rig.answers.set("a", "hangs");
@@ -279,7 +284,7 @@ describe("the logs that a sidecar follows", () => {
   });
 
   it("are not asked for in other namespaces than the named ones", async () => {
-    await using rig = follow([wishFor("a"), wishFor("b", { namespace: "shop" })], ["shop"]);
+    await using rig = follow([wantedLog("a"), wantedLog("b", { namespace: "shop" })], ["shop"]);
     await rig.pass(30_000);
     expect([rig.ask()[0], rig.requests.map(({ pod }) => pod)]).toEqual(["Excluded", ["b"]]);
   });

@@ -26,7 +26,7 @@ describe.each(SIGNATURES)("the signature $pattern", (row) => {
 
   it.each(FORMATS)("leaves its innocent text to no other signature of a client, in %s", (_, format) => {
     const errors = errorsIn(format(row.innocent));
-    expect(errors.filter(({ activity, isClaim }) => activity !== "other" && !isClaim)).toEqual([]);
+    expect(errors.filter(({ activity, trust }) => activity !== "other" && trust !== "claim")).toEqual([]);
   });
 
   it("passes the fast filter inside JSON and after a prefix", () => {
@@ -80,7 +80,9 @@ describe("a refusal", () => {
     ["in any other field", [json({ ...kopf, details: { body: `${frames}${FORBIDDEN}` } })], true],
   ])("%s belongs to the object of that line", (_, lines, isClaim) => {
     const text = expect.stringContaining("cannot create");
-    expect(errorsIn(...lines)).toMatchObject([{ refusal: { verb: "create" }, subjects: ["shop/a"], isClaim, text }]);
+    expect(errorsIn(...lines)).toMatchObject([
+      { refusal: { verb: "create" }, subjects: ["shop/a"], trust: isClaim ? "claim" : "attempt", text },
+    ]);
   });
 
   it("that comes two seconds later names no object", () => {
@@ -93,7 +95,7 @@ it.each([
   ["error retrieving resource lock ops/widget-reconciler: dial tcp", false],
   ["Reconciler error: error retrieving resource lock ops/widget: dial tcp", true],
 ])("%s may repeat the text of an object: %s", (line, isClaim) => {
-  expect(errorsIn(line)).toMatchObject([{ activity: "lease", isClaim }]);
+  expect(errorsIn(line)).toMatchObject([{ activity: "lease", trust: isClaim ? "claim" : "attempt" }]);
 });
 
 it.each([
@@ -110,7 +112,7 @@ it.each([
   'E0310 11:59:00.000000 1 main.go:1] "cannot update status" err="Unauthorized"',
   json({ level: "warn", msg: "cannot update status", err: "Unauthorized" }),
 ])("a 401 in a field of its own passes the fast filter: %s", (line) => {
-  expect(errorsIn(line)).toMatchObject([{ activity: "request", obstacle: "unauthorized", isClaim: true }]);
+  expect(errorsIn(line)).toMatchObject([{ activity: "request", obstacle: "unauthorized", trust: "claim" }]);
 });
 
 it("an exception does not belong to a line that reports no error", () => {

@@ -2,7 +2,7 @@
 import { omitUndefined } from "../../../runtime/base/index.ts";
 import type { Finding } from "../../../monitor/findings/index.ts";
 import type { YoungProblem } from "../../../monitor/jobs/index.ts";
-import { statusOf, whyOf } from "../finding.ts";
+import { problemKeyOf, statusOf } from "../finding.ts";
 import { byStatus, byTrouble } from "./order.ts";
 
 /** Findings with the same cause. The first one speaks for all. */
@@ -78,11 +78,10 @@ function isPlain({ silencedUntil, silenceMistakes }: Finding): boolean {
 /** Without a common cause, the runs of one owner form a group if nothing but their names, ages and counts differs. */
 function groupKeyOf(finding: Finding): string | Finding {
   if (finding.state === "pending" || !isPlain(finding)) return finding;
-  const { cause, object, owner, check } = finding;
-  const { log, ...withoutLog } = finding;
-  const why = whyOf(withoutLog).replaceAll(/\d+ (?=restarts|pods)/g, "");
-  const said = log?.line?.isCause ? log.line.text.replaceAll(/\d+/g, "") : "";
-  return cause ?? JSON.stringify([object.namespace, object.kind, owner, check, statusOf(finding), why, said]);
+  const { cause, object, owner, terminationMessage, log } = finding;
+  const logged = log?.line?.isCause ? log.line.text.replaceAll(/\d+/g, "") : "";
+  const said = [terminationMessage, logged];
+  return cause ?? JSON.stringify([object.namespace, owner, statusOf(finding), problemKeyOf(finding), said]);
 }
 
 function relatedKeyOf({ object, check, reason }: Finding): string {

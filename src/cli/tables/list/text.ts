@@ -67,7 +67,7 @@ function causeOf({ youngCause }: Problem, finding: Finding): string {
   if (!youngCause) return whyOf(finding);
   const { causedBy: _, ...unlinked } = finding;
   const { message, check, object } = youngCause;
-  const effect = whyOf({ ...unlinked, message: withoutCause(finding, youngCause) });
+  const effect = whyOf({ ...unlinked, message: finding.ownMessage ?? finding.message });
   return `${message.replace(/\.$/, "")} (${check} of ${object.kind}/${object.name}). ${effect}`;
 }
 
@@ -79,18 +79,12 @@ function remarksOf({ main, related }: Problem): readonly string[] {
     const [first] = group;
     const owners = ownersOf(group);
     const name = owners.length > 1 ? `${nameOf([first])} and ${group.length - 1} more` : nameOf(group);
-    return `Also ${name} (${first.check}): ${withoutCause(first, main[0])}`;
+    return `Also ${name} (${first.check}): ${first.ownMessage ?? first.message}`;
   });
   const owners = ownersOf(main);
   if (owners.length === 1) return remarks;
   const more = owners.length > MAX_OWNERS ? ` and ${owners.length - MAX_OWNERS} more (see -o wide)` : "";
   return [`Affects ${owners.slice(0, MAX_OWNERS).join(", ")}${more}`, ...remarks];
-}
-
-/** The message of an effect may begin with that of its cause, which the row already has. */
-function withoutCause(effect: Finding, cause: Pick<Finding, "message">): string {
-  const start = `${withFullStop(cause.message)} `;
-  return effect.message.startsWith(start) ? effect.message.slice(start.length) : effect.message;
 }
 
 /** An object without a controller is its own owner. */

@@ -2,7 +2,6 @@ import { formatDuration, omitUndefined } from "../../../runtime/base/index.ts";
 import type { CronJob, DeepReadonly, Job } from "../../../runtime/kube/index.ts";
 import type { Check, CheckInfo } from "../definition.ts";
 import {
-  activeRunLine,
   changes,
   firstLines,
   kubectl,
@@ -77,13 +76,15 @@ export const runBlocked: Check<CronJob> = {
       ? "no earlier run exists"
       : "no earlier run is known";
     const job = runs[0]?.job;
+    const activeJobs = runs.map(({ entry }) => entry.name ?? "");
     return {
       reason: "JobAlreadyActive",
       ...overdueTimes(overdue),
+      activeJobs,
       message: `Job ${quoted(runs[0]?.entry.name)} is still active, so the run that was due at ${rfc3339(since.sinceMs)} has not started`,
       evidence: [
         `${nameOf("CronJob", cronJob)}: schedule "${quoted(cronJob.spec.schedule)}", lastScheduleTime ${quoted(cronJob.status.lastScheduleTime) || "not set"}`,
-        ...firstLines(runs.map(({ entry }) => activeRunLine(entry.name ?? ""))),
+        ...firstLines(activeJobs.map((name) => `Job ${quoted(name)} is active`)),
         longest === undefined ? noEarlierRun : `longest earlier run: ${formatDuration(longest)}`,
       ],
       next: [

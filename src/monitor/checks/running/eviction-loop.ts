@@ -49,6 +49,7 @@ export const evictionLoop: Check<Job> = {
       sinceSource: `event ${quoted(oldest.reason)}`,
       untilMs: lastMs(oldest) + WINDOW_MS,
       message: `${index ? `The pod of index ${index} was` : "Pods were"} evicted ${evictions.length} times within an hour, and the work restarts each time: ${gistOf(latest.message)}`,
+      symptom: gistOf(latest.message),
       evidence: firstLines(evictions.map((event) => `Pod ${quoted(event.involvedObject?.name)}: ${eventLine(event)}`)),
       next: [
         {
@@ -68,7 +69,7 @@ function protection(job: DeepReadonly<Job>, { reason, message = "" }: DeepReadon
     reason === "ScaleDown"
       ? "cluster-autoscaler.kubernetes.io/safe-to-evict=false"
       : /^Evicted pod\b/.test(message) && "karpenter.sh/do-not-disrupt=true";
-  return annotation ? changes.protectPods(job, annotation) : { text: remedyForEviction({ message }) };
+  return annotation ? changes.protectPods(job, annotation) : { text: remedyForEviction({ message }, { job }) };
 }
 
 /** Returns when a pod was last stopped or replaced, or -Infinity. Without a recent one, the events are not worth a lookup. */

@@ -14,6 +14,8 @@ import {
   warningAfter,
 } from "../../findings/index.ts";
 import {
+  atOrigin,
+  unitOf,
   exitOf,
   explainExit,
   type FailedRun,
@@ -95,12 +97,12 @@ export const sidecarNotExiting: Check<Job> = {
       next: [
         ...(explanation?.next ?? []),
         {
-          text: `Make ${oneLine(sidecar)} a native sidecar where the Job comes from, or turn off its injection for Jobs.`,
+          text: `Make ${oneLine(sidecar)} a native sidecar ${atOrigin({ pod })}, or turn off its injection for ${unitOf({ pod })}s.`,
           command: `${kubectl(job)`get pod ${pod.metadata.name}`} -o jsonpath='${CONTAINER_STATES}'`,
         },
         readLog,
         {
-          text: "To end this run, let the sidecar exit with code 0, such as through its endpoint to quit. Any other code fails the pod, and the Job repeats the work.",
+          text: `To end this run, let the sidecar exit with code 0, such as through its endpoint to quit. Any other code fails the pod${unitOf({ pod }) === "Job" ? ", and the Job repeats the work" : ""}.`,
         },
       ],
       ...(explanation?.log && { log: explanation.log }),

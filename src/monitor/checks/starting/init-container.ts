@@ -20,6 +20,7 @@ import {
   warningAfter,
 } from "../../findings/index.ts";
 import {
+  unitOf,
   type ClusterView,
   containerOf,
   currentInitContainer,
@@ -81,7 +82,7 @@ export const initContainer: Check<Job> = {
       ...pickSince(first),
       message: `${PROBLEMS[first.reason](oneLine(container))}${what && `: it ${what}`}`,
       ...(first.reason === "InitContainerRunning" && {
-        headline: `Job ${oneLine(job.metadata.name)} waits for its init container, which still runs`,
+        headline: `${unitOf({ pod: first.pod }) === "Job" ? "Job" : "Pod"} ${oneLine(job.metadata.name)} waits for its init container, which still runs`,
       }),
       pods: blocked.map(({ pod }) => pod),
       evidence: firstLines(blocked.map(({ line }) => line)),
@@ -99,7 +100,7 @@ function whileRunning({ pod, status, reason }: BlockedPod, cluster: ClusterView)
     podTimeline(pod, cluster.eventsAbout(pod)).entries.findLast(
       ({ step, container }) => step === "probes" && container === status.name,
     );
-  const probe = failure && stepAfterKill(pod, name, failure.message);
+  const probe = failure && stepAfterKill({ pod }, name, failure.message);
   const log = unfinishedLog(pod, status.name);
   return probe
     ? { what: "fails its startup probe", next: [probe, read], log }

@@ -49,12 +49,12 @@ export function gatherEvidence(
     evidenceInObjects(one.objects, one.waits.filter(isPending), { process, startedAt: listed?.startedAt }, context),
   );
   const pods = listed ?? (inObjects.length > 0 ? podsOf(process, details, now) : {});
-  const wish = logToRead({ process, pods, waits }, isUrgent || inObjects.length > 0);
-  if (wish) context.onWantedLog?.(wish);
+  const wanted = logToRead({ process, pods, waits }, isUrgent || inObjects.length > 0);
+  if (wanted) context.onWantedLog?.(wanted);
   const program: ProgramFacts = {
     process,
     pods,
-    log: wish && logs?.logOf(wish),
+    log: wanted && logs?.logOf(wanted),
     metrics: metricsOf(row, context),
     waits,
     byType: row.byType,

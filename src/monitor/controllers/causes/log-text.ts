@@ -68,7 +68,7 @@ function describeRequest(obstacle: ClientError["obstacle"], steps: CauseText["ne
 }
 
 export function describeError(error: ClientError, workload: AppsWorkload, pods: ProgramPods): CauseText {
-  const { activity, obstacle, isLasting, isClaim } = error;
+  const { activity, obstacle, trust } = error;
   const read = (text: string): CauseText["next"][number] => logStep(workload, pods, text);
   if (activity === "panic") {
     const step = "Read the panic, and the object that it names. Correct that object, or upgrade the program.";
@@ -84,7 +84,7 @@ export function describeError(error: ClientError, workload: AppsWorkload, pods: 
     return { cause: "reconcile-errors", text, next: [read("Read the error of that reconcile.")] };
   }
   if (activity === "other") return { text: "its log keeps repeating an error", next: [read("Read that error.")] };
-  if (obstacle === "unauthorized" && isClaim) {
+  if (obstacle === "unauthorized" && trust === "claim") {
     const text = "its log says Unauthorized, which may come from the API server or from another service";
     return {
       cause: "unauthorized",
@@ -93,12 +93,12 @@ export function describeError(error: ClientError, workload: AppsWorkload, pods: 
     };
   }
   const { why, step } = obstacle ? OBSTACLES[obstacle] : UNKNOWN;
-  const when = isLasting ? "After the repair" : "If it does not recover after the repair";
+  const when = trust === "final" ? "After the repair" : "If it does not recover after the repair";
   // The kubelet restarts a program that has ended.
   const restart = pods.failure ? [] : [restartStep(workload, when)];
   const next = [read(`Read why its requests fail. ${step}`), ...restart];
   if (activity === "request") return describeRequest(obstacle, next);
   if (activity === "lease") return { cause: "lease-failed", text: `it cannot get or renew its Lease${why}`, next };
-  const text = isLasting ? "it has stopped watching its objects" : "it cannot list or watch its objects";
+  const text = trust === "final" ? "it has stopped watching its objects" : "it cannot list or watch its objects";
   return { cause: "watch-failed", text: `${text}${why}`, next };
 }

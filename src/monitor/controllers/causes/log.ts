@@ -48,16 +48,17 @@ function isVague({ refusal, obstacle }: ClientError): boolean {
   return !refusal && (obstacle === undefined || obstacle === "unsynced");
 }
 
-function isAboutProgram({ refusal, isRecovery }: ClientError, { process }: ProgramFacts): boolean {
-  if (isRecovery || (refusal?.cause === "forbidden" && REVIEWS.has(refusal.resource))) return false;
+function isAboutProgram({ refusal, trust }: ClientError, { process }: ProgramFacts): boolean {
+  if (trust === "recovery" || (refusal?.cause === "forbidden" && REVIEWS.has(refusal.resource))) return false;
   return !refusal || isOwnRefusal(refusal, process);
 }
 
 /** Whether the error may have ended the container. A program survives a refused request, unless that is the last thing that it logs. */
 function isFatal(error: ClientError, { endsAt, log }: ProgramLog): boolean {
-  const { activity, obstacle, at, isLasting, isUnrelated, text } = error;
-  if (activity === "throttled" || isUnrelated || (isOfOneObject(error) && error.subjects.length > 0)) return false;
-  if (isLasting || text === log.line?.text) return true;
+  const { activity, obstacle, at, trust, text } = error;
+  if (activity === "throttled" || trust === "unrelated" || (isOfOneObject(error) && error.subjects.length > 0))
+    return false;
+  if (trust === "final" || text === log.line?.text) return true;
   if (activity === "watch" || activity === "lease" || obstacle === "unauthorized") return at >= endsAt - FATAL_MS;
   return !log.isUnfinished && endsAt > 0 && at >= endsAt - SLACK_MS;
 }
@@ -81,9 +82,9 @@ function fatalEvidence(
 }
 
 function mayExplain(error: ClientError, logged: LoggedProgram, context: QueryContext): boolean {
-  const { activity, refusal, at, isLasting } = error;
+  const { activity, refusal, at, trust } = error;
   const { log, waits } = logged;
-  if (isLasting) return true;
+  if (trust === "final") return true;
   if (at < context.now - longestRetryOf(error) || (affectedBy(error) === "unknown" && error.attempts < 2)) return false;
   // An object may name a type that does not exist.
   if (refusal) return activity !== "request" || refusal.cause !== "type-not-served";
@@ -113,7 +114,7 @@ function hasBegunWithWait({ subjects, firstAt }: ClientError, waits: ProgramFact
 
 function affectedBy(error: ClientError): CauseEvidence["about"] {
   if (error.subjects.length > 0) return error.subjects;
-  return error.isUnrelated || isOfOneObject(error) ? "unknown" : "program";
+  return error.trust === "unrelated" || isOfOneObject(error) ? "unknown" : "program";
 }
 
 function runEvidence(error: ClientError, logged: LoggedProgram, { now }: QueryContext): CauseEvidence {
@@ -125,7 +126,7 @@ function runEvidence(error: ClientError, logged: LoggedProgram, { now }: QueryCo
     about: error.obstacle === "unreachable" ? "program" : affectedBy(error),
     firstAt: error.firstAt,
     mayBeOlder: !isStartKnown(error, log, now),
-    lastAt: error.isLasting ? now : error.at,
+    lastAt: error.trust === "final" ? now : error.at,
     alone: isStrong(error, logged) ? raisedFinding(error, logged) : undefined,
     ...(report ? { report } : { explanation: describeError(error, workload, pods) }),
     line: { text: error.text, isCause: true },
@@ -137,8 +138,8 @@ function isStartKnown(error: ClientError, { coveredFrom }: ProgramLog, now: numb
   return (coveredFrom ?? now) < error.firstAt - nextRetryWithin(error);
 }
 
-function evidenceKind({ activity, refusal, obstacle, isClaim }: ClientError): EvidenceKind {
-  if (obstacle === "unauthorized" && isClaim && activity !== "panic") return "unclear-401";
+function evidenceKind({ activity, refusal, obstacle, trust }: ClientError): EvidenceKind {
+  if (obstacle === "unauthorized" && trust === "claim" && activity !== "panic") return "unclear-401";
   if (activity === "watch" || activity === "lease") return refusal ? "refused-client" : "failing-client";
   if (activity === "request") return "refused-request";
   if (activity === "other") return "repeated-error";
@@ -146,19 +147,19 @@ function evidenceKind({ activity, refusal, obstacle, isClaim }: ClientError): Ev
 }
 
 function onlyExplains(error: ClientError): boolean {
-  const { activity, obstacle, isClaim } = error;
+  const { activity, obstacle, trust } = error;
   // A watch of a type that is gone misses nothing. Many programs watch the types that objects name.
-  if (isClaim || isOfOneObject(error) || activity === "other" || obstacle === "not-found") return true;
+  if (trust === "claim" || isOfOneObject(error) || activity === "other" || obstacle === "not-found") return true;
   // A program may also talk to other clusters.
   return activity === "request" && (obstacle === "unreachable" || obstacle === "untrusted");
 }
 
 function isStrong(error: ClientError, logged: LoggedProgram): boolean {
   const { log, lastAnswerAt, process } = logged;
-  const { activity, isLasting, at } = error;
+  const { activity, trust, at } = error;
   if (onlyExplains(error)) return false;
   // A program that answers may have replaced the watch.
-  if (isLasting) return at > lastAnswerAt;
+  if (trust === "final") return at > lastAnswerAt;
   if (activity === "throttled" && !hasBacklog(logged)) return false;
   // Any program can panic, and a guessed one may not be a controller.
   if (activity === "panic" && process.link?.isGuess) return false;
@@ -189,17 +190,14 @@ function isCurrent(error: ClientError, { readAt }: ProgramLog): boolean {
 }
 
 function raisedFinding(error: ClientError, logged: LoggedProgram): StandaloneFinding {
-  const { activity, isLasting, firstAt } = error;
+  const { activity, trust, firstAt } = error;
   const since = failsAgain(error, logged) ? (logged.pods.failedRunFrom ?? firstAt) : firstAt;
   if (activity === "request") return { reason: "RequestRefused", message: "Its requests keep failing", since };
-  return { reason: "ErrorInLog", message: isLasting ? "It has given up" : "It keeps failing", since };
+  return { reason: "ErrorInLog", message: trust === "final" ? "It has given up" : "It keeps failing", since };
 }
 
-function reportOf(
-  { refusal, activity, isClaim }: ClientError,
-  namespace: string | undefined,
-): RefusalReport | undefined {
+function reportOf({ refusal, activity, trust }: ClientError, namespace: string | undefined): RefusalReport | undefined {
   if (refusal?.cause !== "forbidden") return refusal && { refusal, source: "log", namespace };
   const fitsActivity = (activity === "watch" && isOfCache(refusal)) || (activity === "lease" && isOfElection(refusal));
-  return { refusal, source: "log", namespace, isOfClient: fitsActivity && !isClaim };
+  return { refusal, source: "log", namespace, isOfClient: fitsActivity && trust !== "claim" };
 }

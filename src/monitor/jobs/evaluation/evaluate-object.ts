@@ -131,7 +131,8 @@ function firstFinding<T extends KubeObject>(stage: CheckStage<T>, context: Check
         ? silenceOfJob(object as DeepReadonly<KubeObject> as DeepReadonly<Job>, check.id, cluster, now)
         : silenceOf(raw.silencedBy ?? object, check.id, now);
     times.push(silence.untilMs, raw.untilMs, raw.infoFromMs, raw.pendingUntilMs);
-    return { check, raw, thresholds, finding: toFinding({ check, raw, thresholds }, silence, context) };
+    const finding = toFinding({ check, raw, thresholds }, silence, context);
+    return { check, raw, thresholds, finding, finalHeadline: headlineOf({ check, raw }, finding.object, "stuck") };
   }
   return undefined;
 }
@@ -198,8 +199,17 @@ const HEADLINES: Readonly<Record<FindingState, string>> = {
   failed: "has failed",
 };
 
+function headlineOf(
+  { check, raw }: Pick<CheckMatch, "check" | "raw">,
+  { kind, name }: Finding["owner"],
+  state: FindingState,
+): string {
+  const problem = check.reasons[raw.reason] ?? raw.reason;
+  return raw.headline ?? `${kind} ${oneLine(name)} ${HEADLINES[raw.state ?? state]}: ${problem}`;
+}
+
 function toFinding<T extends KubeObject>(
-  { check, raw, thresholds }: Omit<CheckMatch, "finding">,
+  { check, raw, thresholds }: Pick<CheckMatch, "check" | "raw" | "thresholds">,
   silence: Silence,
   { subject, cluster, now }: CheckContext<T>,
 ): Finding {
@@ -217,9 +227,7 @@ function toFinding<T extends KubeObject>(
     reason: raw.reason,
     severity: isOutdated ? "info" : (severity ?? pendingSeverity(thresholds)),
     state,
-    headline:
-      raw.headline ??
-      `${kind} ${oneLine(name)} ${HEADLINES[raw.state ?? state]}: ${check.reasons[raw.reason] ?? raw.reason}`,
+    headline: headlineOf({ check, raw }, { kind, name }, state),
     object: { apiVersion: versionRead(resource, object), kind, namespace, name, uid },
     owner: { kind: owner.kind, name: owner.name },
     since: rfc3339(raw.sinceMs),
@@ -235,6 +243,7 @@ function toFinding<T extends KubeObject>(
     ],
     next: raw.next,
     ...omitUndefined({ cause: raw.cause, node: raw.node, suspect: raw.suspect, detail: raw.detail }),
+    ...omitUndefined({ symptom: raw.symptom || undefined, activeJobs: raw.activeJobs }),
     ...omitUndefined({ terminationMessage: raw.terminationMessage, log: raw.log, noLog: raw.noLog }),
     ...silenceFields(silence),
   };

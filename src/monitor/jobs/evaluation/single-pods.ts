@@ -21,7 +21,7 @@ import {
   unschedulable,
   volumeMount,
 } from "../../checks/index.ts";
-import { nameOf, type RawFinding, readEvents } from "../../findings/index.ts";
+import { nameOf, readEvents } from "../../findings/index.ts";
 import {
   type ClusterView,
   createdMs,
@@ -128,38 +128,16 @@ const podFailed: Check<Pod> = {
     };
     const failure = describePodFailure(pod, standInJob(pod), cluster) ?? unknown;
     const terminationMessage = failureOf(pod)?.container?.terminationMessage;
-    return withoutJob(pod, {
+    return {
       ...failure,
       ...since,
       state: "failed",
       ...(isOfJob(pod) && cronRunOf(pod).minute === 0 && { infoFromMs: since.sinceMs + INFO_AFTER_MS }),
       evidence: [`${nameOf("Pod", pod)}: phase Failed`],
       ...(terminationMessage && { terminationMessage }),
-    });
+    };
   },
 };
-
-/** The texts of the checks are about a Job. These rules remove the clauses that need one, and rename it in the others. */
-const REWORDINGS: readonly (readonly [RegExp, string])[] = [
-  [/, with a podFailurePolicy [^,]*, or|, (?:or let a podFailurePolicy|and the Job repeats) [^,.]*/g, ""],
-  [/(?<=\b(?:[Tt]he|this|for) )Job(?=s?\b)/g, "pod"],
-  [/^Job\b/, "Pod"],
-];
-
-function aboutPod(text: string): string {
-  return REWORDINGS.reduce((reworded, [pattern, words]) => reworded.replace(pattern, words), text);
-}
-
-/** Rewords the finding of a pod that belongs to no Job, such as one of Tekton or Airflow. */
-function withoutJob(pod: DeepReadonly<Pod>, finding: RawFinding | undefined): RawFinding | undefined {
-  if (!finding || isOfJob(pod)) return finding;
-  return {
-    ...finding,
-    message: aboutPod(finding.message),
-    ...(finding.headline && { headline: aboutPod(finding.headline) }),
-    next: finding.next.map((step) => ({ ...step, text: aboutPod(step.text) })),
-  };
-}
 
 function isOfJob(pod: DeepReadonly<Pod>): boolean {
   return controllerOf(pod)?.kind === resources.jobs.kind;
@@ -180,8 +158,7 @@ const jobChecks = [
 function forPod(check: Check<Job>): Check<Pod> {
   return {
     ...check,
-    evaluate: (pod, cluster, now, pending) =>
-      withoutJob(pod, check.evaluate(standInJob(pod), viewOf(pod, cluster), now, pending)),
+    evaluate: (pod, cluster, now, pending) => check.evaluate(standInJob(pod), viewOf(pod, cluster), now, pending),
     startsAt: (pod, cluster, now) => check.startsAt?.(standInJob(pod), viewOf(pod, cluster), now),
   };
 }

@@ -5,16 +5,18 @@ import { bySeverity, type Finding, type RawFinding } from "../../findings/index.
 export interface JobProblem {
   readonly raw: RawFinding;
   readonly finding: Finding;
+  /** The headline that `finding` has once it is no longer pending. */
+  readonly finalHeadline: string;
 }
 
 /** Times have whole seconds, and the scheduler needs a moment to answer. */
 const SCHEDULER_SLACK_MS = 10_000;
 
-/** Whether `other` is reported too: it concerns other pods, has another message, and has reached its threshold or may cause `first`. */
+/** Whether `other` is reported too: it concerns other pods, has another symptom, and has reached its threshold or may cause `first`. */
 export function isSecondProblem(first: JobProblem, other: JobProblem): boolean {
   const { raw, finding } = other;
   if (finding.silencedUntil !== undefined || raw.pods?.some((pod) => first.raw.pods?.includes(pod))) return false;
-  if (first.raw.message.endsWith(raw.message.slice(raw.message.indexOf(": ") + 1))) return false;
+  if (raw.symptom && raw.symptom === first.raw.symptom) return false;
   return finding.state === "stuck" || (mayCause(other, first) && raw.pendingUntilMs === undefined);
 }
 
@@ -32,13 +34,14 @@ export function joinProblems(first: JobProblem, second: JobProblem): Finding {
   const isWorse = second.finding.state === "stuck" && bySeverity(second.finding.severity, first.finding.severity) < 0;
   const isSilenced = first.finding.silencedUntil !== undefined && second.finding.state === "stuck";
   const main = isWorse || isSilenced ? second : first;
-  const [leading, following] =
-    main === second || mayCause(second, first) ? [second.finding, first.finding] : [first.finding, second.finding];
-  const { cause: _, suspect: __, ...finding } = main.finding;
+  const cause = main === second || mayCause(second, first) ? second : first;
+  const leading = cause.finding;
+  const following = (cause === first ? second : first).finding;
+  const { cause: _, suspect: __, symptom: ___, ...finding } = main.finding;
   return {
     ...finding,
-    ...omitUndefined({ cause: leading.cause, suspect: leading.suspect }),
-    headline: finding.state === "stuck" ? leading.headline.replace(" may be stuck: ", " is stuck: ") : leading.headline,
+    ...omitUndefined({ cause: leading.cause, suspect: leading.suspect, symptom: leading.suspect && leading.symptom }),
+    headline: finding.state === "stuck" ? cause.finalHeadline : leading.headline,
     message: `${leading.message.replace(/\.$/, "")}. Also: ${following.message}`,
     evidence: [...leading.evidence, ...following.evidence],
     next: [...leading.next, ...following.next],

@@ -8,6 +8,7 @@ import {
   FAILED_RECONCILES,
   FAST_FILTER,
   type ClientObstacle,
+  type LineTrust,
   OBSTACLES,
   type Signature,
   SIGNATURES,
@@ -25,14 +26,7 @@ export interface ClientError extends TimedLine {
   readonly activity: ClientActivity;
   readonly refusal: ApiRefusal | undefined;
   readonly obstacle: ClientObstacle | undefined;
-  /** The client writes this once, and does not try again. */
-  readonly isLasting: boolean;
-  /** The line reports a recovery: the earlier errors of this activity are over. */
-  readonly isRecovery: boolean;
-  /** The line is unreliable: it may only repeat the text of an object, or the answer of another service. */
-  readonly isClaim: boolean;
-  /** Unless it names an object, the line may have nothing to do with the controllers of the program. */
-  readonly isUnrelated: boolean;
+  readonly trust: LineTrust;
   /** The latest objects whose reconcile has logged it, as NAMESPACE/NAME or NAME. */
   readonly subjects: readonly string[];
   readonly firstAt: number;
@@ -127,18 +121,17 @@ function errorIn(entry: LogEntry): ClientError | undefined {
   const parts = searchedTexts(entry);
   const row = matchSignature(entry, parts);
   if (!row) return undefined;
-  const { isLasting = false, isRecovery = false, isUnrelated = false } = row;
-  const activity = row.activity === "other" && subject !== undefined ? "reconcile" : row.activity;
+  const isOfReconcile = row.activity === "other" && subject !== undefined;
+  const activity = isOfReconcile ? "reconcile" : row.activity;
   const isOfCache = activity === "watch" || activity === "lease";
-  const { isQuotation, ...failure } = isOfCache || activity === "request" ? failureIn(entry, parts, row) : NO_FAILURE;
-  if (isQuotation && isRecovery) return undefined;
+  const trust = isOfReconcile ? "attempt" : (row.trust ?? "attempt");
+  const failure = isOfCache || activity === "request" ? failureIn(entry, parts, row) : NO_FAILURE;
+  if (trust === "recovery" && failure.trust === "claim") return undefined;
   return {
     text: quoteOf(entry),
+    trust,
     ...failure,
     activity,
-    isLasting: isLasting && !isQuotation,
-    isRecovery,
-    isUnrelated,
     at,
     subjects: subject === undefined || isOfCache ? [] : [subject],
     firstAt: at,
@@ -147,14 +140,15 @@ function errorIn(entry: LogEntry): ClientError | undefined {
   };
 }
 
-/** Why a request, a watch or an election has failed. `text` is set if that is in another field than the message. */
-interface ClientFailure extends Pick<ClientError, "refusal" | "obstacle" | "isClaim"> {
+/** Why a request, a watch or an election has failed. */
+interface ClientFailure extends Pick<ClientError, "refusal" | "obstacle"> {
+  /** Set if the reason is in another field than the message. */
   readonly text?: string;
-  /** The words may be those of an object. */
-  readonly isQuotation: boolean;
+  /** Set if the words may not be the client's own. */
+  readonly trust?: "claim";
 }
 
-const NO_FAILURE: ClientFailure = { refusal: undefined, obstacle: undefined, isClaim: false, isQuotation: false };
+const NO_FAILURE: ClientFailure = { refusal: undefined, obstacle: undefined };
 
 function failureIn(entry: LogEntry, parts: readonly string[], { activity, needs }: Signature): ClientFailure {
   const words = parts.join(": ");
@@ -163,12 +157,12 @@ function failureIn(entry: LogEntry, parts: readonly string[], { activity, needs 
   const refusal = refusalAmong(isRequest ? parts : [...parts, entry.line]);
   if (!refusal && needs === "refusal") {
     const text = quoteOf({ ...entry, exceptions: [...entry.values] });
-    return { refusal: refusalAmong(entry.values), obstacle: undefined, isClaim: true, isQuotation: true, text };
+    return { refusal: refusalAmong(entry.values), obstacle: undefined, trust: "claim", text };
   }
   const obstacle = refusal ? undefined : OBSTACLES.find(([, pattern]) => pattern.test(words))?.[0];
   const isQuotation = isRequest ? isQuoted(words) : FAILED_RECONCILES.some(({ pattern }) => pattern.test(words));
   const isClaim = isQuotation || (obstacle === "unauthorized" && mayBeOfOtherService(words, activity));
-  return { refusal, obstacle, isClaim, isQuotation };
+  return { refusal, obstacle, ...(isClaim && { trust: "claim" }) };
 }
 
 /** The message, and the exception with a refusal or else the last one. */
@@ -192,7 +186,8 @@ function isQuoted(words: string): boolean {
 export function keptErrors(errors: readonly ClientError[]): readonly ClientError[] {
   const kept = new Map<string, ClientError>();
   for (const error of errors) {
-    if (error.isRecovery) for (const [key, { activity }] of kept) if (activity === error.activity) kept.delete(key);
+    if (error.trust === "recovery")
+      for (const [key, { activity }] of kept) if (activity === error.activity) kept.delete(key);
     const key = errorKey(error);
     const earlier = kept.get(key);
     kept.delete(key);
@@ -211,11 +206,11 @@ export function isOfOneObject({ activity, obstacle }: ClientError): boolean {
 }
 
 function errorKey(error: ClientError): string {
-  const { activity, refusal, obstacle, isLasting, isRecovery, isClaim, isUnrelated, subjects, text } = error;
+  const { activity, refusal, obstacle, trust, subjects, text } = error;
   const subject = isOfOneObject(error) ? subjects[0] : undefined;
   // Only its start, because the text of a kept error is shortened.
   const shape = activity === "other" ? lineShape(text.slice(0, SHAPE_LENGTH)).split(" ").slice(0, -1) : undefined;
-  return JSON.stringify([activity, refusal, obstacle, isLasting, isRecovery, isClaim, subject ?? isUnrelated, shape]);
+  return JSON.stringify([activity, refusal, obstacle, trust, subject, shape]);
 }
 
 /** A webhook or a connection also fails for a moment in a healthy cluster, so two such failures may have nothing in common. */

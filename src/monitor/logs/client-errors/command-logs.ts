@@ -40,46 +40,46 @@ export class CommandLogs implements ControllerLogs {
   readonly #logs: Map<string, ProgramLog | NoLog> = new Map();
   #hasRead = false;
 
-  logOf(wish: WantedLog): ProgramLog | NoLog | undefined {
-    return this.#hasRead ? (this.#logs.get(keyOfRun(wish)) ?? "Skipped") : undefined;
+  logOf(wanted: WantedLog): ProgramLog | NoLog | undefined {
+    return this.#hasRead ? (this.#logs.get(keyOfRun(wanted)) ?? "Skipped") : undefined;
   }
 
   /** Reads the logs for `logOf`. `timeoutMs` is for all of them together. Never rejects. */
-  async read(wanted: readonly WantedLog[], options: CommandLogOptions): Promise<void> {
-    const all = [...wantedByRun(wanted).values()];
+  async read(logs: readonly WantedLog[], options: CommandLogOptions): Promise<void> {
+    const all = [...wantedByRun(logs).values()];
     const troubled = all.filter(({ isTroubled }) => isTroubled);
-    const wishes = [...troubled, ...all.filter(({ isTroubled }) => !isTroubled)].slice(0, MAX_LOGS);
+    const wantedLogs = [...troubled, ...all.filter(({ isTroubled }) => !isTroubled)].slice(0, MAX_LOGS);
     const { transport, now } = options;
-    if ("copyLog" in transport) await Promise.all(wishes.map((wish) => this.#readFile(wish, transport, now)));
-    else await this.#readCluster(wishes, { ...options, transport });
+    if ("copyLog" in transport) await Promise.all(wantedLogs.map((wanted) => this.#readFile(wanted, transport, now)));
+    else await this.#readCluster(wantedLogs, { ...options, transport });
     this.#hasRead = true;
   }
 
-  async #readFile(wish: WantedLog, files: LogFiles, now: number): Promise<void> {
+  async #readFile(wanted: WantedLog, files: LogFiles, now: number): Promise<void> {
     const end = new LastBytes();
-    const noLog = await copyLog(wish, end, files);
-    this.#logs.set(keyOfRun(wish), noLog ?? end.scan(wish, now));
+    const noLog = await copyLog(wanted, end, files);
+    this.#logs.set(keyOfRun(wanted), noLog ?? end.scan(wanted, now));
   }
 
   /** The last lines of all logs come first, so that each has them if the time does not suffice for more. */
-  async #readCluster(wishes: readonly WantedLog[], options: ClusterLogOptions): Promise<void> {
+  async #readCluster(wantedLogs: readonly WantedLog[], options: ClusterLogOptions): Promise<void> {
     const { clock, now } = options;
     const deadline = clock.monotonic() + options.timeoutMs;
     const inTime = (): ClusterLogOptions => ({ ...options, timeoutMs: deadline - clock.monotonic() });
-    const healthyBytes = Math.min(MAX_BYTES, Math.floor(HEALTHY_BYTES / wishes.length));
+    const healthyBytes = Math.min(MAX_BYTES, Math.floor(HEALTHY_BYTES / wantedLogs.length));
     const bytesFor = ({ isTroubled }: WantedLog): number => (isTroubled ? MAX_BYTES : healthyBytes);
     const lineBytesOf = new Map<WantedLog, number>();
-    await forEachLimited(wishes, CONCURRENT_READS, async (wish) => {
-      const { result, lineBytes } = await readLines(wish, LAST_LINES, bytesFor(wish), inTime());
-      this.#logs.set(keyOfRun(wish), result);
-      if (lineBytes !== undefined && needsMore(wish, result, now)) lineBytesOf.set(wish, lineBytes);
+    await forEachLimited(wantedLogs, CONCURRENT_READS, async (wanted) => {
+      const { result, lineBytes } = await readLines(wanted, LAST_LINES, bytesFor(wanted), inTime());
+      this.#logs.set(keyOfRun(wanted), result);
+      if (lineBytes !== undefined && needsMore(wanted, result, now)) lineBytesOf.set(wanted, lineBytes);
     });
-    await forEachLimited(wishes, CONCURRENT_READS, async (wish) => {
-      const lineBytes = lineBytesOf.get(wish);
+    await forEachLimited(wantedLogs, CONCURRENT_READS, async (wanted) => {
+      const lineBytes = lineBytesOf.get(wanted);
       if (lineBytes === undefined) return;
-      const range = newestLines(bytesFor(wish), lineBytes, wish.isTroubled ? undefined : now - LOOK_BACK_MS);
-      const { result } = await readLines(wish, range, bytesFor(wish), inTime());
-      if (typeof result === "object") this.#logs.set(keyOfRun(wish), result);
+      const range = newestLines(bytesFor(wanted), lineBytes, wanted.isTroubled ? undefined : now - LOOK_BACK_MS);
+      const { result } = await readLines(wanted, range, bytesFor(wanted), inTime());
+      if (typeof result === "object") this.#logs.set(keyOfRun(wanted), result);
     });
   }
 }
@@ -90,14 +90,14 @@ function needsMore({ isTroubled }: WantedLog, result: ProgramLog | NoLog, now: n
 }
 
 async function readLines(
-  wish: WantedLog,
+  wanted: WantedLog,
   range: LineRange,
   maxBytes: number,
   options: ClusterLogOptions,
 ): Promise<LinesRead> {
   if (options.timeoutMs <= 0) return { result: "Skipped" };
-  const scan = new LogScan(wish, options.now);
-  const { bytes, noLog } = await requestLog({ ...wish, query: range.query, maxBytes }, scan, options);
+  const scan = new LogScan(wanted, options.now);
+  const { bytes, noLog } = await requestLog({ ...wanted, query: range.query, maxBytes }, scan, options);
   if (noLog === undefined) scan.end();
   const hasMore = noLog === undefined ? scan.lineCount >= range.count : bytes >= maxBytes;
   const result = noLog ?? scan.result(!hasMore && !("sinceTime" in range.query));
@@ -124,8 +124,8 @@ class LastBytes implements LogSink {
     this.#hasStart = false;
   }
 
-  scan(wish: WantedLog, now: number): ProgramLog {
-    const scan = new LogScan(wish, now);
+  scan(wanted: WantedLog, now: number): ProgramLog {
+    const scan = new LogScan(wanted, now);
     const bytes = Buffer.concat(this.#chunks);
     // Half a line may have half a credential.
     scan.add(this.#isWhole ? bytes : bytes.subarray(bytes.indexOf("\n") + 1));

@@ -4,7 +4,7 @@ import type { ClientError } from "./client-errors.ts";
 
 export interface ControllerLogs {
   /** Returns what was read of the log, or why it is missing. Undefined if it has not been read yet. */
-  logOf(wish: WantedLog): ProgramLog | NoLog | undefined;
+  logOf(wanted: WantedLog): ProgramLog | NoLog | undefined;
 }
 
 export interface WantedLog {
@@ -46,12 +46,16 @@ export function keyOfRun({ namespace, log, startedAt }: WantedLog): string {
 }
 
 /** Merges the entries with the same `keyOfRun`, because one program may run several controllers. */
-export function wantedByRun(wishes: readonly WantedLog[]): ReadonlyMap<string, WantedLog> {
+export function wantedByRun(wantedLogs: readonly WantedLog[]): ReadonlyMap<string, WantedLog> {
   const byRun = new Map<string, WantedLog>();
-  for (const wish of wishes) {
-    const key = keyOfRun(wish);
+  for (const wanted of wantedLogs) {
+    const key = keyOfRun(wanted);
     const { changes = [], isTroubled = false } = byRun.get(key) ?? {};
-    byRun.set(key, { ...wish, changes: [...changes, ...wish.changes], isTroubled: isTroubled || wish.isTroubled });
+    byRun.set(key, {
+      ...wanted,
+      changes: [...changes, ...wanted.changes],
+      isTroubled: isTroubled || wanted.isTroubled,
+    });
   }
   return byRun;
 }

@@ -14,7 +14,7 @@ const OUTDATED_MS = 150_000;
 
 /** Reads the log of one run of a container incrementally, for the sidecar. It keeps only the errors and its position. */
 export class FollowedLog {
-  wish: WantedLog;
+  wanted: WantedLog;
   /** The size of the last response. */
   bytes = 0;
   /** The last response suggests that the container has restarted, or that its pod is gone. */
@@ -27,8 +27,8 @@ export class FollowedLog {
   /** For each change that the log was searched for, whether it is mentioned. */
   #mentions: ReadonlyMap<string, boolean> = new Map();
 
-  constructor(wish: WantedLog) {
-    this.wish = wish;
+  constructor(wanted: WantedLog) {
+    this.wanted = wanted;
   }
 
   /** What is known of the log, or why it is missing. Undefined before the first response. */
@@ -38,14 +38,14 @@ export class FollowedLog {
 
   /** Sends one request for the new lines, of at most `share` bytes. Never rejects. */
   async read(share: number, options: LogReadOptions<Transport>): Promise<void> {
-    const { wish } = this;
+    const { wanted } = this;
     const now = options.clock.now();
     // After the next crash, the same request returns another run, so the end of an ended run is read again.
-    const isRunning = wish.startedAt !== undefined;
+    const isRunning = wanted.startedAt !== undefined;
     const maxBytes = isRunning ? share : Math.min(share, Math.ceil(2 * MAX_LINES * this.#lineBytes));
     const { count, query } = newestLines(maxBytes, this.#lineBytes, this.#since(now));
-    const scan = new LogScan(wish, now, this.#position);
-    const { bytes, noLog } = await requestLog({ ...wish, query, maxBytes }, scan, options);
+    const scan = new LogScan(wanted, now, this.#position);
+    const { bytes, noLog } = await requestLog({ ...wanted, query, maxBytes }, scan, options);
     if (noLog === undefined) scan.end();
     this.bytes = bytes;
     if (scan.lineCount > 0 || bytes >= maxBytes) this.#lineBytes = bytes / Math.max(1, scan.lineCount);
@@ -55,14 +55,14 @@ export class FollowedLog {
     const isPartial = noLog === "Unavailable" && isRunning && scan.startsAt > 0;
     if (noLog !== undefined && !isPartial) return this.#fail(noLog, now);
     this.#noLog = undefined;
-    if (isRunning) this.#append(scan, wish, isWhole && !isPartial, isPartial ? scan.position.at : now);
+    if (isRunning) this.#append(scan, wanted, isWhole && !isPartial, isPartial ? scan.position.at : now);
     else this.#known = withOnlyCause(scan.result(isWhole));
   }
 
   /** Returns the time to read from. It goes back for the lines around a change that became known only after they were read. */
   #since(now: number): number | undefined {
     const from = Math.max(now - LOOK_BACK_MS, this.#known?.coveredFrom ?? 0);
-    const unseen = this.wish.changes.filter((change) => change.at >= from && !this.#mentions.has(changeKey(change)));
+    const unseen = this.wanted.changes.filter((change) => change.at >= from && !this.#mentions.has(changeKey(change)));
     return this.#position && unseen.reduce((since, { at }) => Math.min(since, at - HABIT_MS), this.#position.at);
   }
 

@@ -48,9 +48,9 @@ export class FollowedLogs implements ControllerLogs {
     this.#options = options;
   }
 
-  logOf(wish: WantedLog): ProgramLog | NoLog | undefined {
-    if (this.#isExcluded(wish)) return "Excluded";
-    const slot = this.#slots.get(keyOfRun(wish));
+  logOf(wanted: WantedLog): ProgramLog | NoLog | undefined {
+    if (this.#isExcluded(wanted)) return "Excluded";
+    const slot = this.#slots.get(keyOfRun(wanted));
     return !slot && this.#slots.size >= MAX_LOGS ? "Skipped" : slot?.log.result;
   }
 
@@ -72,27 +72,27 @@ export class FollowedLogs implements ControllerLogs {
   }
 
   #updateSlots(): void {
-    const wishes = wantedByRun(this.#options.wantedLogs().filter((wish) => !this.#isExcluded(wish)));
+    const wantedLogs = wantedByRun(this.#options.wantedLogs().filter((wanted) => !this.#isExcluded(wanted)));
     for (const [key, { wantedIn }] of this.#slots) {
-      if (!wishes.has(key) && this.#round - wantedIn > FORGET_AFTER_ROUNDS) this.#slots.delete(key);
+      if (!wantedLogs.has(key) && this.#round - wantedIn > FORGET_AFTER_ROUNDS) this.#slots.delete(key);
     }
-    for (const [key, wish] of wishes) {
+    for (const [key, wanted] of wantedLogs) {
       const slot = this.#slots.get(key);
       if (slot) {
-        slot.log.wish = wish;
+        slot.log.wanted = wanted;
         slot.wantedIn = this.#round;
       } else if (this.#slots.size < MAX_LOGS) {
-        this.#slots.set(key, { log: new FollowedLog(wish), wantedIn: this.#round, readIn: 0 });
+        this.#slots.set(key, { log: new FollowedLog(wanted), wantedIn: this.#round, readIn: 0 });
       }
     }
   }
 
   /** Returns this round's logs, most overdue first so that none starves. Healthy logs alternate, which uses the bytes of both rounds. */
   #due(): readonly PolledLog[] {
-    const wanted = [...this.#slots.values()].filter(({ wantedIn }) => wantedIn === this.#round);
-    const allowed = wanted.filter((slot) => slot.log.result !== "Forbidden" || dueIn(slot) <= this.#round);
+    const current = [...this.#slots.values()].filter(({ wantedIn }) => wantedIn === this.#round);
+    const allowed = current.filter((slot) => slot.log.result !== "Forbidden" || dueIn(slot) <= this.#round);
     const routine = allowed.filter(
-      ({ log, readIn }) => readIn > 0 && !log.wish.isTroubled && log.result !== "Forbidden",
+      ({ log, readIn }) => readIn > 0 && !log.wanted.isTroubled && log.result !== "Forbidden",
     );
     const count = Math.min(REQUESTS_PER_ROUND, allowed.length - Math.floor(routine.length / 2));
     return allowed.toSorted((a, b) => dueIn(a) - dueIn(b) || weightOf(b) - weightOf(a)).slice(0, count);
@@ -113,7 +113,7 @@ export class FollowedLogs implements ControllerLogs {
       slot.readIn = this.#round;
       await log.read(share, { transport, clock, timeoutMs: TIMEOUT_MS, signal });
       bytesLeft += share - log.bytes;
-      if (log.mayHaveEnded) onOutdatedPod(log.wish.namespace, log.wish.log.pod);
+      if (log.mayHaveEnded) onOutdatedPod(log.wanted.namespace, log.wanted.log.pod);
     });
   }
 }
@@ -122,9 +122,9 @@ export class FollowedLogs implements ControllerLogs {
 function dueIn({ log, readIn }: PolledLog): number {
   if (readIn === 0) return 0;
   if (log.result === "Forbidden") return readIn + ROUNDS.forbidden;
-  return readIn + (log.wish.isTroubled ? ROUNDS.troubled : ROUNDS.healthy);
+  return readIn + (log.wanted.isTroubled ? ROUNDS.troubled : ROUNDS.healthy);
 }
 
 function weightOf({ log }: PolledLog): number {
-  return log.wish.isTroubled ? TROUBLED_WEIGHT : 1;
+  return log.wanted.isTroubled ? TROUBLED_WEIGHT : 1;
 }

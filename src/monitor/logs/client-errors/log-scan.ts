@@ -27,7 +27,7 @@ export class LogScan implements LogSink {
   startsAt = 0;
   position: LogPosition = START;
   readonly mentioned: Mentions;
-  readonly #wish: WantedLog;
+  readonly #wanted: WantedLog;
   readonly #now: number;
   readonly #lines: Lines = new Lines();
   readonly #tail: Tail = new Tail();
@@ -35,9 +35,9 @@ export class LogScan implements LogSink {
   #known: LogPosition | undefined;
   #errors: readonly ClientError[] = [];
 
-  constructor(wish: WantedLog, now: number, known?: LogPosition) {
-    this.#wish = wish;
-    this.mentioned = new Mentions(wish.changes);
+  constructor(wanted: WantedLog, now: number, known?: LogPosition) {
+    this.#wanted = wanted;
+    this.mentioned = new Mentions(wanted.changes);
     this.#now = now;
     this.#known = known;
   }
@@ -60,7 +60,7 @@ export class LogScan implements LogSink {
   coveredFrom(isWhole: boolean): number | undefined {
     if (this.lineCount === 0) return 0;
     if (this.startsAt === 0) return undefined;
-    const isFromStart = this.startsAt <= (this.#wish.startedAt ?? 0) + FIRST_LINE_MS;
+    const isFromStart = this.startsAt <= (this.#wanted.startedAt ?? 0) + FIRST_LINE_MS;
     // A log that starts later may have been rotated by the kubelet, or cut by the collector of a dump.
     return isWhole && isFromStart ? 0 : this.startsAt;
   }
@@ -68,14 +68,14 @@ export class LogScan implements LogSink {
   /** The result if this scan is all that is known of the log. */
   result(isWhole: boolean): ProgramLog {
     // The errors say more about a controller than an excerpt.
-    const { excerpt: _, ...log } = withText(this.#wish.log, this.#tail.end());
+    const { excerpt: _, ...log } = withText(this.#wanted.log, this.#tail.end());
     return {
       log,
       errors: this.errors(),
       endsAt: this.position.at,
       readAt: this.#now,
       coveredFrom: this.coveredFrom(isWhole),
-      mentioned: changedNames(this.#wish.changes.filter((change) => this.mentioned.has(change))),
+      mentioned: changedNames(this.#wanted.changes.filter((change) => this.mentioned.has(change))),
     };
   }
 

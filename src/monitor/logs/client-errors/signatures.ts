@@ -22,6 +22,16 @@ export type ClientObstacle =
   | "not-found"
   | "unsynced";
 
+/**
+ * What a line proves, from the least to the most.
+ * unrelated: it may have nothing to do with the controllers of the program.
+ * claim: it may only repeat the text of an object, or the answer of another service.
+ * attempt: one attempt of the program has failed, and it will try again.
+ * final: the client has given up, and writes this only once.
+ * recovery: the client works again, so the earlier errors of this activity are over.
+ */
+export type LineTrust = "unrelated" | "claim" | "attempt" | "final" | "recovery";
+
 export interface Signature {
   readonly activity: ClientActivity;
   /** Searches the program's own words. For a watch, a Lease, a panic and throttling, these lack the quotations. */
@@ -36,12 +46,8 @@ export interface Signature {
   readonly except?: RoutinePattern;
   /** What the line must have besides the words: a refusal that `refusalIn` reads, the name of an object, or the level of an error. */
   readonly needs?: "refusal" | "object" | "level";
-  /** The client writes this once, and does not try again. */
-  readonly isLasting?: true;
-  /** The earlier errors of this activity are over. */
-  readonly isRecovery?: true;
-  /** The line may have nothing to do with the controllers of the program. */
-  readonly isUnrelated?: true;
+  /** Defaults to `attempt`. */
+  readonly trust?: LineTrust;
 }
 
 interface RoutinePattern {
@@ -93,8 +99,8 @@ const OF_ELECTION = new RegExp(String.raw`\bleaderelection\.go:\d|${field("lock"
 /** The refusal of a list or a watch also shows that the line is about Kubernetes. */
 const OF_REFLECTOR = new RegExp(String.raw`\breflector\.go:\d|${field("reflector")}| cannot (?:list|watch) resource `);
 
-const LASTING = { isLasting: true } as const;
-const RECOVERY = { isRecovery: true } as const;
+const FINAL = { trust: "final" } as const;
+const RECOVERY = { trust: "recovery" } as const;
 
 // prettier-ignore
 const LEASES = rows({ activity: "lease", except: CONFLICT }, [
@@ -136,7 +142,7 @@ const LEASES = rows({ activity: "lease", except: CONFLICT }, [
     "Stopped leading for identity provider sync"],
   // Kopf
   [whole(/Peering keep-alive for \S+ has failed/), "Peering keep-alive for default@shop has failed: timeout",
-    "Peering keep-alive for 10.0.0.9 has failed twice", LASTING],
+    "Peering keep-alive for 10.0.0.9 has failed twice", FINAL],
 ]);
 
 /** client-go names a type of Go, or the group, version and kind. */
@@ -154,7 +160,7 @@ const WATCHES = rows({ activity: "watch", except: RELIST }, [
   [whole(/Watching resource types again/), "Watching resource types again",
     "Watching resource types again is not needed", RECOVERY],
   [whole(/Cannot watch resource types/), "Cannot watch resource types",
-    "Cannot watch resource types of the cloud account", LASTING],
+    "Cannot watch resource types of the cloud account", FINAL],
   // client-go and controller-runtime
   [new RegExp(`Failed to watch (?:${TYPE_OF_REFLECTOR})`), "Failed to watch *v1.Widget: EOF",
     "Failed to watch directory /etc/plugins: EOF"],
@@ -178,9 +184,9 @@ const WATCHES = rows({ activity: "watch", except: RELIST }, [
   // fabric8, the Java Operator SDK and the official Java client
   [new RegExp(`[Ww]atch failed for ${COLLECTION}, will stop`),
     "listSyncAndWatch failed for example.com/v1/widgets, will stop",
-    "watch failed for /etc/plugins, will stop", LASTING],
+    "watch failed for /etc/plugins, will stop", FINAL],
   [whole(/Fatal error in informer/), "Fatal error in informer: widgets. Stopping the operator",
-    "Fatal error in informer plugin for the newsletter", LASTING],
+    "Fatal error in informer plugin for the newsletter", FINAL],
   [new RegExp(`[Ww]atch failed for ${COLLECTION}, will retry|listSyncAndWatch failed for`),
     "watch failed for example.com/v1/widgets, will retry",
     "watch failed for /etc/plugins, will retry"],
@@ -203,7 +209,7 @@ const WATCHES = rows({ activity: "watch", except: RELIST }, [
     "the mailbox is in the state InitialListFailed"],
   // Kopf
   [/[Ww]atcher for [\w.-]{1,400}@\S{1,63} has failed/, "Watcher for widgets.v1.example.com@none has failed: timeout",
-    "Watcher for /etc/plugins has failed: timeout", LASTING],
+    "Watcher for /etc/plugins has failed: timeout", FINAL],
   [new RegExp(String.raw`${KOPF_ATTEMPT}GET \S{1,400}[?&]watch=true`),
     "Request attempt #1/9 failed; will retry: GET https://10.0.0.1/api/v1/pods?watch=true -> TimeoutError()",
     "Request attempt 1 failed: GET https://tv.example.com/shows?watch=true -> TimeoutError()"],
@@ -213,7 +219,7 @@ const WATCHES = rows({ activity: "watch", except: RELIST }, [
   // KubeOps
   [/watch loop for \S* exited unexpectedly and stopped watching/,
     "The watch loop for Widget exited unexpectedly and stopped watching.",
-    "The reloader exited unexpectedly and stopped watching.", LASTING],
+    "The reloader exited unexpectedly and stopped watching.", FINAL],
   [whole(/There was an error while watching the resource(?: [A-Z]\w*)?/),
     "There was an error while watching the resource Widget",
     "There was an error while watching the resource folder"],
@@ -230,7 +236,7 @@ const PROCESS: readonly Signature[] = [
     [/^(?:Reconciler error: )?panic: /, "panic: runtime error",
       "loaded the guide to panic: runtime errors"],
     [/http2?: panic serving \S+: /, "http: panic serving 10.0.0.7:51234: runtime error",
-      "http: panic serving is handled by the middleware", { isUnrelated: true }],
+      "http: panic serving is handled by the middleware", { trust: "unrelated" }],
     [/^thread (?:'[^']{0,80}')? (?:\(\d+\) )?panicked at/, "thread 'tokio-runtime-worker' panicked at src/main.rs:9:5",
       "thread about users who panicked at the outage"],
   ]),
@@ -343,7 +349,7 @@ export const SIGNATURES: readonly Signature[] = [
   ...REQUESTS,
   ...FAILED_RECONCILES,
   // A healthy log is full of these, so they raise nothing.
-  ...rows({ activity: "other", except: CONFLICT, needs: "level", isUnrelated: true }, [
+  ...rows({ activity: "other", except: CONFLICT, needs: "level", trust: "unrelated" }, [
     [/error|fail|exception/i, "ERROR cannot send the report: billing has failed",
       "INFO sent the report: nothing has failed"],
   ]),

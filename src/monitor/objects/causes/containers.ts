@@ -2,10 +2,20 @@
 import type { DeepReadonly, Pod } from "../../../runtime/kube/index.ts";
 import { type NextStep, quoted } from "../../findings/index.ts";
 import { REFERENCES } from "./references.ts";
-import { changeTemplate, inNamespace, onNode, podsOnNode, printSpec, type MessageRule, type PodOrJob } from "./rule.ts";
+import {
+  atOrigin,
+  unitOf,
+  changeTemplate,
+  inNamespace,
+  onNode,
+  podsOnNode,
+  printSpec,
+  type MessageRule,
+  type PodOrJob,
+} from "./rule.ts";
 
 function securityContext(subject: PodOrJob, change: string): readonly NextStep[] {
-  const text = `${change} in the securityContext where the Job comes from, and create the Job again.`;
+  const text = `${change} in the securityContext ${atOrigin(subject)}, and create the ${unitOf(subject)} again.`;
   return [printSpec(subject, text, "securityContext", "containers[*].securityContext")];
 }
 
@@ -14,7 +24,7 @@ export const MEMORY_TOO_LOW: RegExp =
   /OOM-killed|memory limit too low|[Mm]inimum memory limit|memory limit \d+ too low/;
 
 export function raiseMemory(subject: PodOrJob): readonly NextStep[] {
-  const text = "Raise the pod's memory limit where the Job comes from. Check its unit: 500m is half a byte.";
+  const text = `Raise the pod's memory limit ${atOrigin(subject)}. Check its unit: 500m is half a byte.`;
   return [printSpec(subject, text, "containers[*].resources")];
 }
 
@@ -80,7 +90,7 @@ export const CONTAINERS: readonly MessageRule[] = [
     (subject) => [
       printSpec(
         subject,
-        "Correct the command or the args where the Job comes from, so that the image can run them.",
+        `Correct the command or the args ${atOrigin(subject)}, so that the image can run them.`,
         "containers[*].command",
         "containers[*].args",
       ),
@@ -89,7 +99,7 @@ export const CONTAINERS: readonly MessageRule[] = [
   [
     /subPath|error mounting|not a directory/,
     (subject) => [
-      printSpec(subject, "Correct the mountPath or subPath where the Job comes from.", "containers[*].volumeMounts"),
+      printSpec(subject, `Correct the mountPath or subPath ${atOrigin(subject)}.`, "containers[*].volumeMounts"),
     ],
   ],
   ...RUNTIME_ERRORS,

@@ -1,6 +1,15 @@
 // Classifies the error of a failed image pull, and chooses the next steps for it.
 import { type Finding, type NextStep, quoted } from "../../findings/index.ts";
-import { inNamespace, onNode, printNode, printSpec, type MessageRule, stepsByRules, type PodOrJob } from "./rule.ts";
+import {
+  atOrigin,
+  inNamespace,
+  onNode,
+  printNode,
+  printSpec,
+  type MessageRule,
+  stepsByRules,
+  type PodOrJob,
+} from "./rule.ts";
 
 function image(subject: PodOrJob, text: string): NextStep {
   return printSpec(subject, text, "initContainers[*].image", "containers[*].image");
@@ -68,17 +77,17 @@ const PROBLEMS: readonly (readonly [...MessageRule, why?: string, detail?: Findi
   ],
   [
     /manifest unknown|name unknown|[:"] not found$|404 Not Found|code = NotFound/i,
-    (subject) => [image(subject, "Push the image, or change its name or tag where the Job comes from.")],
+    (subject) => [image(subject, `Push the image, or change its name or tag ${atOrigin(subject)}.`)],
     "it is not found in the registry",
     "NotFound",
   ],
   [
     /invalid reference format|couldn't parse image|InvalidImageName|short.name/i,
-    (subject) => [image(subject, "Correct the name of the image where the Job comes from.")],
+    (subject) => [image(subject, `Correct the name of the image ${atOrigin(subject)}.`)],
   ],
   [
     /pull policy of Never|ErrImageNeverPull/,
-    (subject) => [onNode(subject, "Load the image onto the node, or change imagePullPolicy where the Job comes from.")],
+    (subject) => [onNode(subject, `Load the image onto the node, or change imagePullPolicy ${atOrigin(subject)}.`)],
   ],
   [
     /x509:|HTTP response to HTTPS client/,

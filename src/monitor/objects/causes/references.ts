@@ -1,6 +1,6 @@
 // Recognizes messages about a missing object or key that a pod refers to, such as a Secret or ConfigMap, and chooses the next steps.
 import { type NextStep, quoted } from "../../findings/index.ts";
-import { inNamespace, printSpec, type MessageRule, type PodOrJob } from "./rule.ts";
+import { atOrigin, inNamespace, printSpec, type MessageRule, type PodOrJob } from "./rule.ts";
 
 /** Prints keys without values. `kubectl describe` would print the token of a ServiceAccount's Secret. */
 const ONLY_KEYS = "-o go-template='{{range $key, $_ := .data}}{{println $key}}{{end}}'";
@@ -47,13 +47,13 @@ export function missingObjectIn(message: string): MissingObject | undefined {
 }
 
 export function stepForMissing({ type, name }: MissingObject, subject: PodOrJob): NextStep {
-  const text = `If the pod names ${quoted(type)} ${quoted(name)}, create it, or correct the name where the Job comes from.`;
+  const text = `If the pod names ${quoted(type)} ${quoted(name)}, create it, or correct the name ${atOrigin(subject)}.`;
   return { text, command: inNamespace(subject)`get ${type.toLowerCase()}` };
 }
 
 function createStep(subject: PodOrJob, kind: "Secret" | "ConfigMap", name: string): NextStep {
   return {
-    text: `Create ${kind} ${quoted(name)} in the pod's namespace, or correct its name where the Job comes from.`,
+    text: `Create ${kind} ${quoted(name)} in the pod's namespace, or correct its name ${atOrigin(subject)}.`,
     command: inNamespace(subject)`get ${`${kind.toLowerCase()}s`}`,
   };
 }

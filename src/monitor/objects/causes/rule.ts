@@ -1,4 +1,4 @@
-import type { DeepReadonly, Job, Pod } from "../../../runtime/kube/index.ts";
+import { controllerOf, type DeepReadonly, type Job, type Pod, resources } from "../../../runtime/kube/index.ts";
 import { kubectl, type NextStep, printObject, shell, showEvents } from "../../findings/index.ts";
 import { isDeleting } from "../job/job.ts";
 
@@ -6,6 +6,16 @@ import { isDeleting } from "../job/job.ts";
 export type PodOrJob =
   | { readonly pod: DeepReadonly<Pod>; readonly job?: undefined }
   | { readonly job: DeepReadonly<Job>; readonly pod?: undefined };
+
+/** What the user has created: a Job, or a pod that belongs to none, such as one of Tekton or Airflow. */
+export function unitOf({ pod }: PodOrJob): "Job" | "pod" {
+  return pod && controllerOf(pod)?.kind !== resources.jobs.kind ? "pod" : "Job";
+}
+
+/** Says where to change a pod's spec, which cannot be changed in place. */
+export function atOrigin(subject: PodOrJob): string {
+  return `where the ${unitOf(subject)} comes from`;
+}
 
 /** A pattern for a message of Kubernetes, and the next steps for it. `names` are the groups of the pattern, and not safe to print. */
 export type MessageRule = readonly [
@@ -48,8 +58,9 @@ export function printSpec({ pod, job }: PodOrJob, text: string, ...fields: reado
 }
 
 /** A step that asks to change the pod template and recreate the Job, because the template of an existing Job cannot change. */
-export function changeTemplate({ pod, job }: PodOrJob, change: string): NextStep {
-  const text = `${change} in the pod template where the Job comes from, and create the Job again.`;
+export function changeTemplate(subject: PodOrJob, change: string): NextStep {
+  const { pod, job } = subject;
+  const text = `${change} in the pod template ${atOrigin(subject)}, and create the ${unitOf(subject)} again.`;
   if (pod) return printObject("pod", pod, text);
   return isDeleting(job) ? { text } : printObject("job", job, text);
 }

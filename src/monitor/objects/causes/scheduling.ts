@@ -4,7 +4,7 @@ import type { DeepReadonly, Event } from "../../../runtime/kube/index.ts";
 import { type NextStep, quoted } from "../../findings/index.ts";
 import type { ClusterView } from "../cluster/cluster-view.ts";
 import { eventLine, latestFirst } from "../pod/events.ts";
-import { inNamespace, printSpec, type MessageRule, stepsByRules, type PodOrJob } from "./rule.ts";
+import { atOrigin, inNamespace, printSpec, type MessageRule, stepsByRules, type PodOrJob } from "./rule.ts";
 import { CLAIMS, claimSteps } from "./volumes.ts";
 
 /** Matches the scheduler's note on why preemption does not help. In a shortened message, it would displace the reasons before it. */
@@ -227,7 +227,7 @@ function placementSteps(why: string, subject: PodOrJob, isExplained: boolean): r
   const keys = quoted((own.length === 0 && isOnlyObstacle ? all : own).join(" or "));
   const hasTaint = keys !== "" || (all.length === 0 && !isExplained && /had (?:untolerated )?taint/.test(why));
   const taint = keys ? `taint ${keys}` : "the taints";
-  const advice = keys ? `Tolerate ${taint} where the Job comes from, or add a node without it.` : UNKNOWN_TAINTS;
+  const advice = keys ? `Tolerate ${taint} ${atOrigin(subject)}, or add a node without it.` : UNKNOWN_TAINTS;
   const tolerate = hasTaint ? [{ text: advice, command: TAINTS }] : [];
   if (!hasSelector || isExplained) return tolerate;
   const text = `Check that a node has the labels that the pod selects${hasTaint ? `, and that the pod tolerates ${taint}` : ""}.`;

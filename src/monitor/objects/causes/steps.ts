@@ -4,7 +4,17 @@ import { admissionSteps } from "./admission.ts";
 import { CONTAINERS, deviceSteps, raiseMemory, SANDBOXES, uselessMemoryLimit } from "./containers.ts";
 import { checkImage, imageSteps } from "./images.ts";
 import { missingObjectIn, stepForMissing } from "./references.ts";
-import { changeTemplate, onNode, podsOnNode, printNode, printSpec, stepsByRules, type PodOrJob } from "./rule.ts";
+import {
+  atOrigin,
+  unitOf,
+  changeTemplate,
+  onNode,
+  podsOnNode,
+  printNode,
+  printSpec,
+  stepsByRules,
+  type PodOrJob,
+} from "./rule.ts";
 import { schedulingSteps } from "./scheduling.ts";
 import { checkVolume, VOLUMES } from "./volumes.ts";
 
@@ -36,8 +46,6 @@ const IMAGE_REASON = /Image|^(?:InspectFailed|RegistryUnavailable|SignatureValid
 
 /** A message that no rule knows does not prove that the node is at fault. */
 const UNKNOWN = "Read the kubelet's whole message. It does not show whether the pod's spec or the node is at fault.";
-const DEVICES = "Check the device plugins on the node, and run the Job again.";
-const SYSCTL = "Remove the sysctl where the Job comes from, or allow it in the kubelet's allowedUnsafeSysctls.";
 const REFUSED =
   "Check the node's free resources and labels: its kubelet refused the pod. Leave nodeName to the scheduler.";
 
@@ -63,8 +71,22 @@ const BY_REASON: readonly (readonly [RegExp, (message: string, subject: PodOrJob
     (message, subject) => stepsByRules(CONTAINERS, message, subject) ?? [onNode(subject, UNKNOWN)],
   ],
   [/^Killing$/, (_, subject) => [printSpec(subject, "Check what the init container waits for.", "initContainers")]],
-  [/^UnexpectedAdmissionError$/, (_, subject) => [podsOnNode(subject, DEVICES)]],
+  [
+    /^UnexpectedAdmissionError$/,
+    (_, subject) => [
+      podsOnNode(subject, `Check the device plugins on the node, and run the ${unitOf(subject)} again.`),
+    ],
+  ],
   [/^NodeAffinity$/, (_, subject) => [printNode(subject, REFUSED, ".metadata.labels")]],
-  [/^SysctlForbidden$/, (_, subject) => [printSpec(subject, SYSCTL, "securityContext")]],
+  [
+    /^SysctlForbidden$/,
+    (_, subject) => [
+      printSpec(
+        subject,
+        `Remove the sysctl ${atOrigin(subject)}, or allow it in the kubelet's allowedUnsafeSysctls.`,
+        "securityContext",
+      ),
+    ],
+  ],
   [/^OutOf\w/, (_, subject) => [printNode(subject, REFUSED, ".status.allocatable")]],
 ];

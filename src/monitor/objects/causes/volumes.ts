@@ -1,7 +1,16 @@
 // Next steps for a volume that cannot be bound, attached or mounted, chosen by the message. In each list, the first match counts.
 import { type NextStep, quoted, shell } from "../../findings/index.ts";
 import { REFERENCES } from "./references.ts";
-import { inNamespace, onNode, podsOnNode, printSpec, type MessageRule, type PodOrJob } from "./rule.ts";
+import {
+  atOrigin,
+  unitOf,
+  inNamespace,
+  onNode,
+  podsOnNode,
+  printSpec,
+  type MessageRule,
+  type PodOrJob,
+} from "./rule.ts";
 
 /** Returns the steps for a message that is about the pod's claims, but does not name them. */
 export function claimSteps(subject: PodOrJob, text: string, command?: string): readonly NextStep[] {
@@ -21,7 +30,7 @@ export const CLAIMS: readonly MessageRule[] = [
     /persistentvolumeclaims? "([a-z0-9.-]+)" not found/,
     (subject, name) => [
       {
-        text: `Create PersistentVolumeClaim ${quoted(name)}, or correct its name where the Job comes from.`,
+        text: `Create PersistentVolumeClaim ${quoted(name)}, or correct its name ${atOrigin(subject)}.`,
         command: inNamespace(subject)`get persistentvolumeclaims`,
       },
     ],
@@ -94,7 +103,7 @@ export const VOLUMES: readonly MessageRule[] = [
     /(?:Multi-Attach error|Waiting for detach).* used by pod\(s\) ([a-z0-9.-]*[a-z0-9])/,
     (subject, other) => [
       {
-        text: `Run the Job on the node of pod ${quoted(other)}, which holds the volume, or use a ReadWriteMany volume.`,
+        text: `Run the ${unitOf(subject)} on the node of pod ${quoted(other)}, which holds the volume, or use a ReadWriteMany volume.`,
         command: inNamespace(subject)`get pod ${other} -o wide`,
       },
     ],

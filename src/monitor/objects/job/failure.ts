@@ -11,7 +11,7 @@ import {
   showEvents,
 } from "../../findings/index.ts";
 import { withHookOrder } from "../causes/hooks.ts";
-import type { PodOrJob } from "../causes/rule.ts";
+import { atOrigin, type PodOrJob, unitOf } from "../causes/rule.ts";
 import { stepsForCause } from "../causes/steps.ts";
 import type { ClusterView, ContainerFailure, FailureEvent, PodFailure } from "../cluster/cluster-view.ts";
 import {
@@ -103,11 +103,11 @@ function afterDeadline({ job, failure, words }: JobFailure): FailureText {
   const { activeDeadlineSeconds: seconds } = job.spec;
   const exceeded = `The Job exceeded its deadline${seconds ? ` of ${formatDuration(seconds * 1_000)}` : ""}`;
   if (!words || words.fate === "killed" || words.fate === "deleted") {
-    const raise = { ...readJob(job), text: RAISE_DEADLINE };
+    const raise = { ...readJob(job), text: raiseDeadline({ job }) };
     const container = failure?.container;
     if (container?.reason !== "OOMKilled") return { reason, message: exceeded, next: [raise] };
     const message = `${exceeded} after container ${container.name} ${describeExit(container)}`;
-    return { reason, message, next: [{ ...raise, text: RAISE_MEMORY }, { text: RAISE_DEADLINE }] };
+    return { reason, message, next: [{ ...raise, text: RAISE_MEMORY }, { text: raise.text }] };
   }
   const fate = {
     evicted: "after its pod was evicted",
@@ -116,7 +116,11 @@ function afterDeadline({ job, failure, words }: JobFailure): FailureText {
   }[words.fate];
   const message = `${exceeded} ${fate}: ${words.message}`;
   if (words.fate === "evicted")
-    return { reason, message, next: [{ ...readEventsAbout(job, words.about), text: remedyForEviction(words) }] };
+    return {
+      reason,
+      message,
+      next: [{ ...readEventsAbout(job, words.about), text: remedyForEviction(words, { job }) }],
+    };
   const futile = words.reason === "Killing" ? "" : " A longer deadline does not help.";
   return {
     reason,
@@ -138,8 +142,8 @@ function stepsAfterStop(
   subject: PodOrJob,
   read: NextStep,
 ): readonly NextStep[] {
-  if (stopped.reason.startsWith("Evict")) return [{ ...read, text: remedyForEviction(stopped) }];
-  if (DISRUPTED.test(stopped.reason)) return [{ ...read, text: RETRY_DISRUPTED }];
+  if (stopped.reason.startsWith("Evict")) return [{ ...read, text: remedyForEviction(stopped, subject) }];
+  if (DISRUPTED.test(stopped.reason)) return [{ ...read, text: retryDisrupted(subject) }];
   return [...stepsForCause(stopped, subject), read];
 }
 
@@ -150,22 +154,23 @@ function afterPodFailure(
 ): FailureText {
   const { stopped, container } = failure;
   const why = whyPodFailed(failure);
+  const subject = pod ? { pod } : { job };
   const read = pod ? readEvents("Pod", pod) : readEventsAbout(job, failure.pod);
   const log = pod && container && hasProcess(container) && { log: unfinishedLog(pod, container.name) };
-  if (why.reason === "DeadlineExceeded") return { ...why, ...log, next: [{ ...read, text: RAISE_DEADLINE }] };
-  if (stopped) return { ...why, ...log, next: stepsAfterStop(stopped, pod ? { pod } : { job }, read) };
+  if (why.reason === "DeadlineExceeded") return { ...why, ...log, next: [{ ...read, text: raiseDeadline(subject) }] };
+  if (stopped) return { ...why, ...log, next: stepsAfterStop(stopped, subject, read) };
   if (!container) return { ...why, next: [read] };
   if (pod) {
     const { what, ...steps } = explainExit(failedRunOf(pod, container), said);
     return { ...why, message: `Container ${container.name} ${what}`, ...steps };
   }
-  const next = stepAfterKill(job, failure.pod, said) ?? { ...readJob(job), text: remedyWithoutLog(job, container) };
+  const next = stepAfterKill({ job }, failure.pod, said) ?? { ...readJob(job), text: remedyWithoutLog(job, container) };
   return { ...why, message: `Container ${container.name} ${describeExit(container, said)}`, next: [next] };
 }
 
 function withoutPod({ job, condition, words, laterPods }: JobFailure): FailureText {
   if (words?.fate === "evicted") {
-    const next = [{ ...readEventsAbout(job, words.about), text: remedyForEviction(words) }];
+    const next = [{ ...readEventsAbout(job, words.about), text: remedyForEviction(words, { job }) }];
     return { reason: "Evicted", message: `The pod was evicted: ${words.message}`, next };
   }
   const { reason } = condition;
@@ -178,7 +183,7 @@ function withoutPod({ job, condition, words, laterPods }: JobFailure): FailureTe
   }
   if (words?.fate === "killed") {
     const message = `The Job reached its backoff limit, because the kubelet killed its container: ${words.message}`;
-    return { reason, message, next: [stepAfterKill(job, words.about, words.message) ?? readJob(job)] };
+    return { reason, message, next: [stepAfterKill({ job }, words.about, words.message) ?? readJob(job)] };
   }
   const later = lastCrashIn(laterPods());
   if (later) {
@@ -192,7 +197,7 @@ function withoutPod({ job, condition, words, laterPods }: JobFailure): FailureTe
   if (words?.fate === "deleted") {
     const message =
       "The pod was removed while it ran, and not by the Job controller: by a drain, an eviction or a user";
-    return { reason, message, next: [showEvents(job, words.about, RETRY_DISRUPTED, "Killing")] };
+    return { reason, message, next: [showEvents(job, words.about, retryDisrupted({ job }), "Killing")] };
   }
   const pods = pluralize(job.status.failed ?? 0, "failed pod");
   const message = `The Job reached its backoff limit with ${pods}; no pod shows the exit code`;
@@ -228,13 +233,17 @@ export function describePodFailure(
 
 const RAISE_MEMORY = "Raise the container's memory limit where the Job comes from.";
 
-const RAISE_DEADLINE = "Find out why the work took so long, or raise activeDeadlineSeconds where the Job comes from.";
+function raiseDeadline(subject: PodOrJob): string {
+  return `Find out why the work took so long, or raise activeDeadlineSeconds ${atOrigin(subject)}.`;
+}
 
 /** Reasons of a pod that lost its node, or had to make room. */
 const DISRUPTED = /^(?:Preempt|DeletionBy|Terminat|Shutdown|NodeShutdown|NodeLost)/;
 
-const RETRY_DISRUPTED =
-  "Run the Job again, with a podFailurePolicy that ignores DisruptionTarget, or on nodes that stay.";
+function retryDisrupted(subject: PodOrJob): string {
+  if (unitOf(subject) === "pod") return "Run the pod again on nodes that stay.";
+  return "Run the Job again, with a podFailurePolicy that ignores DisruptionTarget, or on nodes that stay.";
+}
 
 const RUN_WITH_NEVER = "Run the Job again with restartPolicy Never, which keeps the failed pod and its log.";
 
@@ -252,10 +261,11 @@ function remedyWithoutLog(job: DeepReadonly<Job>, container: ContainerFailure): 
   return `The log was deleted with the pod. Look in your log store, or run the Job again${ttl}.`;
 }
 
-export function remedyForEviction({ message }: Pick<FailureEvent, "message">): string {
+export function remedyForEviction({ message }: Pick<FailureEvent, "message">, subject: PodOrJob): string {
   const [, resource] = /low on resource: ([\w-]+)/.exec(message) ?? [];
   if (resource) return `Request as much ${resource} as the container uses, or make it use less.`;
   if (/exceed(?:s|ed) .*limit/.test(message)) return "Raise the pod's storage limit, or write to a persistent volume.";
+  if (unitOf(subject) === "pod") return "Protect the pod from eviction.";
   return "Protect the pod from eviction, or let a podFailurePolicy ignore DisruptionTarget.";
 }
 

@@ -1,7 +1,7 @@
 // Explains how a container ended. `classifyExit` picks a row of `ENDS`, which has the sentence, the next steps and whether a log helps.
-import type { ContainerStatus, DeepReadonly, KubeObject, Pod, PodContainer } from "../../../runtime/kube/index.ts";
+import type { ContainerStatus, DeepReadonly, Pod, PodContainer } from "../../../runtime/kube/index.ts";
 import { CONTAINERS } from "../causes/containers.ts";
-import { stepsByRules } from "../causes/rule.ts";
+import { atOrigin, type PodOrJob, stepsByRules } from "../causes/rule.ts";
 import type { ClusterView, ContainerExit } from "../cluster/cluster-view.ts";
 import {
   kubectl,
@@ -70,13 +70,15 @@ const ENDS = {
   },
   "out-of-memory": {
     describe: (exit) => `ran out of memory${limitClause(exit)} (exit code ${exit.exitCode ?? 0})`,
-    steps: ({ pod }) => [{ ...readEvents("Pod", pod), text: RAISE_MEMORY }],
+    steps: ({ pod }) => [
+      { ...readEvents("Pod", pod), text: `Read the container's memory limit, and raise it ${atOrigin({ pod })}.` },
+    ],
     log: "unfinished",
   },
   "failed-check": {
     describe: (_, words) => `was killed because it failed its ${fatalCheckIn(words)}`,
     steps: (run, words): NextStep[] =>
-      [stepAfterKill(run.pod, run.pod.metadata.name, words) ?? [], readLogOf(run)].flat(),
+      [stepAfterKill({ pod: run.pod }, run.pod.metadata.name, words) ?? [], readLogOf(run)].flat(),
     log: "unfinished",
   },
   signaled: { describe: describeCode, steps: stepsAfterProcess, log: "unfinished" },
@@ -85,7 +87,6 @@ const ENDS = {
 
 const FIND_RESTART_RULE =
   "Find the container whose restartPolicyRules have the action RestartAllContainers: its exit is the cause.";
-const RAISE_MEMORY = "Read the container's memory limit, and raise it where the Job comes from.";
 
 /** The kind of exit for a reason of the kubelet. A rule with the action `RestartAllContainers` may have matched for another container. */
 const KINDS: ReadonlyMap<string, ExitKind> = new Map([
@@ -232,15 +233,11 @@ export function logOfRun(run: FailedRun, words: string = ""): Pick<RawFinding, "
 }
 
 /** The step for a container that was killed for a probe or a hook. Undefined if `words` name neither. The pod may be gone. */
-export function stepAfterKill(
-  inNamespaceOf: DeepReadonly<KubeObject>,
-  pod: string,
-  words: string,
-): NextStep | undefined {
+export function stepAfterKill(subject: PodOrJob, pod: string, words: string): NextStep | undefined {
   const check = fatalCheckIn(words);
-  return check === undefined
-    ? undefined
-    : showEvents(inNamespaceOf, pod, `Read why the ${check} fails, and correct or remove it where the Job comes from.`);
+  if (check === undefined) return undefined;
+  const text = `Read why the ${check} fails, and correct or remove it ${atOrigin(subject)}.`;
+  return showEvents(subject.pod ?? subject.job, pod, text);
 }
 
 function readLogOf({ pod, container, previous }: FailedRun): NextStep {

@@ -133,10 +133,9 @@ export interface ErrorShape extends Partial<Omit<ClientError, "at" | "firstAt">>
 
 /** By default, a watch that has failed twice, most recently ten seconds ago. */
 export function clientError({ last = "10s", first = last, ...fields }: ErrorShape = {}): ClientError {
-  const flags = { isLasting: false, isRecovery: false, isClaim: false, isUnrelated: false };
   const reason = { activity: "watch", refusal: undefined, obstacle: undefined, text: "an error" } as const;
   const times = { at: ago(last), firstAt: ago(first), attempts: 2, longestPauseMs: 0 };
-  return { ...flags, ...reason, ...times, subjects: [], ...fields };
+  return { trust: "attempt", ...reason, ...times, subjects: [], ...fields };
 }
 
 export const RUNNING_LOG = { pod: "pod-1", container: "manager", previous: false, isUnfinished: true } as const;

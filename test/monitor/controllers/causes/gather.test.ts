@@ -58,7 +58,7 @@ function gather({ objects = [], waits = [], problems = [], process, row, context
     process: processOf(process),
     ...row,
   } as ControllerRow;
-  const onWantedLog = (wish: WantedLog): number => wanted.push(wish);
+  const onWantedLog = (one: WantedLog): number => wanted.push(one);
   return {
     ...gatherEvidence(whole, examined, contextOf({ details, onWantedLog, ...context })),
     lists: details.lists,
@@ -100,7 +100,7 @@ it.each<[string, Scene, readonly string[], boolean?]>([
 ])("lists only what it needs for %s", (_, scene, expected, isTroubled) => {
   const { lists, wanted } = gather(scene);
   expect(lists).toEqual(expected);
-  expect(wanted.map((wish) => wish.isTroubled)).toEqual(isTroubled === undefined ? [] : [isTroubled]);
+  expect(wanted.map((one) => one.isTroubled)).toEqual(isTroubled === undefined ? [] : [isTroubled]);
 });
 
 it("searches the log for the names of the 20 oldest waits", () => {

@@ -82,16 +82,16 @@ describe("whether an error of a running program may explain a problem", () => {
     ["one panic", true, { activity: "panic", attempts: 1 }],
     ["one rejected token", true, { obstacle: "unauthorized", attempts: 1 }],
     ["one invalid status", true, { activity: "request", obstacle: "invalid-status", attempts: 1 }],
-    ["a recovery", false, { isRecovery: true }],
+    ["a recovery", false, { trust: "recovery" }],
     ["a watch that last failed 3m ago", true, { last: "3m" }],
     ["a watch that last failed 181s ago", false, { last: "181s" }],
-    ["a watch that gave up hours ago", true, { isLasting: true, attempts: 1, last: "5h" }],
+    ["a watch that gave up hours ago", true, { trust: "final", attempts: 1, last: "5h" }],
     ["one refusal", true, { refusal: denial(), attempts: 1 }],
     ["a refusal of another account", false, { refusal: denial({ account: "shop/tenant" }) }],
     ["a refused TokenReview", false, { refusal: denial({ resource: "tokenreviews" }) }],
     ["a refused SubjectAccessReview", false, { refusal: denial({ resource: "subjectaccessreviews" }) }],
-    ["one refusal that may be unrelated", false, { refusal: denial(), isUnrelated: true, attempts: 1 }],
-    ["two refusals that may be unrelated", true, { refusal: denial(), isUnrelated: true }],
+    ["one refusal that may be unrelated", false, { refusal: denial(), trust: "unrelated", attempts: 1 }],
+    ["two refusals that may be unrelated", true, { refusal: denial(), trust: "unrelated" }],
     ["a watch of a missing type", true, { refusal: UNSERVED }],
     ["a request for a missing type", false, { activity: "request", refusal: UNSERVED }],
     ["a request with a failing webhook", true, { activity: "request", refusal: WEBHOOK }],
@@ -134,7 +134,7 @@ describe("whether an error raises a finding by itself", () => {
     ["three attempts in 119s", false, { ...repeated, first: "129s" }],
     ["repetitions until 90s ago", true, { ...repeated, first: "10m", last: "90s" }],
     ["repetitions until 91s ago", false, { ...repeated, first: "10m", last: "91s" }],
-    ["a line that may quote an object", false, { ...repeated, isClaim: true }],
+    ["a line that may quote an object", false, { ...repeated, trust: "claim" }],
     ["failed reconciles", false, { ...repeated, activity: "reconcile" }],
     ["an unknown error", false, { ...repeated, activity: "other" }],
     ["a watch of a type that is gone", false, { ...repeated, obstacle: "not-found" }],
@@ -142,8 +142,8 @@ describe("whether an error raises a finding by itself", () => {
     ["requests that cannot connect", false, { ...repeated, activity: "request", obstacle: "unreachable" }],
     ["requests to an untrusted server", false, { ...repeated, activity: "request", obstacle: "untrusted" }],
     ["requests that get a 429", true, { ...repeated, activity: "request", obstacle: "overloaded" }],
-    ["giving up after the last answer", true, { isLasting: true, last: "5m" }, { lastAnswerAt: ago("301s") }],
-    ["giving up, and then an answer", false, { isLasting: true, last: "5m" }, { lastAnswerAt: ago("5m") }],
+    ["giving up after the last answer", true, { trust: "final", last: "5m" }, { lastAnswerAt: ago("301s") }],
+    ["giving up, and then an answer", false, { trust: "final", last: "5m" }, { lastAnswerAt: ago("5m") }],
     ["throttling with a backlog", true, { ...repeated, activity: "throttled" }, waiting(5)],
     ["throttling without a backlog", false, { ...repeated, activity: "throttled" }, waiting(4)],
     ["panics", true, { ...repeated, activity: "panic" }],
@@ -163,7 +163,7 @@ describe("whether an error raises a finding by itself", () => {
     [repeated, {}, "ErrorInLog", "It keeps failing", "130s"],
     [repeated, { pods: { startedAt: ago("9m"), failedRunFrom: ago("10m") } }, "ErrorInLog", "It keeps failing", "130s"],
     [brief, afterCrash("160s"), "ErrorInLog", "It keeps failing", "10m"],
-    [{ isLasting: true, last: "5m" }, {}, "ErrorInLog", "It has given up", "5m"],
+    [{ trust: "final", last: "5m" }, {}, "ErrorInLog", "It has given up", "5m"],
     [{ ...repeated, activity: "request" }, {}, "RequestRefused", "Its requests keep failing", "130s"],
   ])("the finding for %j with %j is %s: %s, for %s", (error, scene, reason, message, age) => {
     expect(evidenceOf([error], scene)[0]?.alone).toEqual({ reason, message, since: ago(age) });
@@ -171,7 +171,7 @@ describe("whether an error raises a finding by itself", () => {
 });
 
 describe("the evidence for an error of a running program", () => {
-  const unclear = { obstacle: "unauthorized", isClaim: true } as const;
+  const unclear = { obstacle: "unauthorized", trust: "claim" } as const;
 
   it.each<[ErrorShape, string]>([
     [{ activity: "watch" }, "failing-client"],
@@ -183,7 +183,7 @@ describe("the evidence for an error of a running program", () => {
     [{ activity: "throttled" }, "throttled"],
     [unclear, "unclear-401"],
     [{ ...unclear, activity: "panic" }, "panic"],
-    [{ ...unclear, isClaim: false }, "failing-client"],
+    [{ ...unclear, trust: "attempt" }, "failing-client"],
     [{ ...unclear, obstacle: "overloaded" }, "failing-client"],
   ])("%j is of the kind %s", (error, kind) => {
     expect(kindsOf(evidenceOf([error], waiting(5)))).toEqual([kind]);
@@ -191,7 +191,7 @@ describe("the evidence for an error of a running program", () => {
 
   it.each<[ErrorShape, CauseEvidence["about"]]>([
     [{ activity: "request" }, "program"],
-    [{ activity: "request", isUnrelated: true }, "unknown"],
+    [{ activity: "request", trust: "unrelated" }, "unknown"],
     [{ activity: "reconcile" }, "unknown"],
     [{ activity: "request", subjects: ["shop/a"] }, ["shop/a"]],
     [{ activity: "request", subjects: ["shop/a"], obstacle: "unreachable" }, "program"],
@@ -209,7 +209,7 @@ describe("the evidence for an error of a running program", () => {
   });
 
   it("lasts until now if the client has given up", () => {
-    expect(evidenceOf([{ isLasting: true, last: "5m" }])[0]?.lastAt).toBe(NOW);
+    expect(evidenceOf([{ trust: "final", last: "5m" }])[0]?.lastAt).toBe(NOW);
   });
 
   it("reports a refusal for the namespace of the oldest wait", () => {
@@ -219,7 +219,7 @@ describe("the evidence for an error of a running program", () => {
 
   it.each<Case>([
     ["a watch that cannot list", true, { refusal: denial({ verb: "list" }) }],
-    ["a watch that cannot list, in a quotation", false, { refusal: denial({ verb: "list" }), isClaim: true }],
+    ["a watch that cannot list, in a quotation", false, { refusal: denial({ verb: "list" }), trust: "claim" }],
     ["a request that cannot list", false, { activity: "request", refusal: denial({ verb: "list" }) }],
     ["a watch that cannot get a Lease", false, { refusal: LEASE }],
     ["an election that cannot get a Lease", true, { activity: "lease", refusal: LEASE }],
@@ -243,11 +243,11 @@ describe("the log of a container that has ended", () => {
     ["an old request in the quoted line", true, { ...request, last: "1h" }, { log: { ...ended, line: LINE } }],
     ["a watch a minute before the end", true, { last: "60s" }],
     ["a watch 61s before the end", false, { last: "61s" }],
-    ["a watch that gave up long before the end", true, { last: "1h", isLasting: true }],
+    ["a watch that gave up long before the end", true, { last: "1h", trust: "final" }],
     ["a Lease a minute before the end", true, { activity: "lease", last: "60s" }],
     ["a rejected token a minute before the end", true, { ...request, obstacle: "unauthorized", last: "60s" }],
     ["throttling", false, { ...request, activity: "throttled" }],
-    ["a line that may be unrelated", false, { ...request, isUnrelated: true }],
+    ["a line that may be unrelated", false, { ...request, trust: "unrelated" }],
     ["a failed reconcile of an object", false, { ...request, activity: "reconcile", subjects: ["shop/a"] }],
     ["a failed reconcile without a name", true, { ...request, activity: "reconcile" }],
     ["a request for an object", true, { ...request, subjects: ["shop/a"] }],
@@ -292,7 +292,7 @@ describe("the description of an error", () => {
     [{ activity: "other" }, undefined, "its log keeps repeating an error", false],
     [request("unauthorized"), "unauthorized", "the API server does not accept its token", true],
     [
-      { ...request("unauthorized"), isClaim: true },
+      { ...request("unauthorized"), trust: "claim" },
       "unauthorized",
       "its log says Unauthorized, which may come from the API server or from another service",
       false,
@@ -313,9 +313,9 @@ describe("the description of an error", () => {
     [request("unreachable"), "api-errors", "its requests fail, because it cannot reach the API server", false],
     [request(undefined), "api-errors", "its requests fail", false],
     [{ activity: "lease" }, "lease-failed", "it cannot get or renew its Lease", true],
-    [{ isClaim: true }, "watch-failed", WATCH, true],
+    [{ trust: "claim" }, "watch-failed", WATCH, true],
     [{ obstacle: "unsynced" }, "watch-failed", `${WATCH}, so its cache does not fill`, true],
-    [{ isLasting: true }, "watch-failed", "it has stopped watching its objects", true],
+    [{ trust: "final" }, "watch-failed", "it has stopped watching its objects", true],
   ])("%j is %s: %s (restart: %s)", (error, cause, text, restarts) => {
     const described = describeError(clientError(error), workload(), {});
     expect([described.cause, described.text]).toEqual([cause, text]);
@@ -326,6 +326,8 @@ describe("the description of an error", () => {
     [true, /^After the repair, restart it/],
     [false, /^If it does not recover after the repair, restart it/],
   ])("says when to restart, if the client has given up: %s", (isLasting, text) => {
-    expect(describeError(clientError({ isLasting }), workload(), {}).next[1]?.text).toMatch(text);
+    expect(
+      describeError(clientError({ trust: isLasting ? "final" : "attempt" }), workload(), {}).next[1]?.text,
+    ).toMatch(text);
   });
 });
