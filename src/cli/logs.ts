@@ -2,7 +2,7 @@
 import { compareText, pluralize, systemClock } from "../runtime/base/index.ts";
 import { type Finding, WHY_NO_LOG } from "../monitor/findings/index.ts";
 import type { JobsAnswer, JobView } from "../monitor/jobs/index.ts";
-import { type LogSource, withLogs, withoutLogLines, withProgress } from "../monitor/logs/index.ts";
+import { type LogSource, repeatedErrorIn, withLogs, withoutLogLines, withProgress } from "../monitor/logs/index.ts";
 import { UsageError } from "./errors.ts";
 import { DEFAULT_REQUEST_TIMEOUT_MS, type SidecarSettings } from "./flags/common.ts";
 import { type Flags, toggle } from "./flags/definition.ts";
@@ -46,17 +46,36 @@ export interface LogRequest {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Adds the logs of the findings, and that of the newest named Job in each namespace unless a finding has it. */
-export async function readLogs(answer: JobsAnswer, request: LogRequest): Promise<JobsAnswer> {
+/**
+ * Adds the logs of the findings, and that of the newest named Job in each namespace unless a finding has it. Only if
+ * `isRequested`, that may be a Job that has succeeded.
+ */
+export async function readLogs(answer: JobsAnswer, request: LogRequest, isRequested: boolean): Promise<JobsAnswer> {
   const timeoutMs = "copyLog" in request.transport ? Number.POSITIVE_INFINITY : request.timeoutMs;
   const deadline = systemClock.monotonic() + timeoutMs;
   const options = { ...request, clock: systemClock, timeoutMs };
-  const subjects = jobsWithOwnLog(answer).map((job) => ({ ...job, object: job }));
-  const [found, named] = await Promise.all([withLogs(answer.findings, options), withLogs(subjects, options)]);
+  const { repeating: candidates = [], ...rest } = answer;
+  const named = jobsWithOwnLog(answer).filter(({ state }) => isRequested || state !== "succeeded");
+  const subjects = [...named, ...candidates].map((job) => ({ ...job, object: job }));
+  const [found, withOwn] = await Promise.all([withLogs(answer.findings, options), withLogs(subjects, options)]);
   const leftMs = deadline - systemClock.monotonic();
   const findings = await withProgress(found, Date.parse(answer.at), { ...options, timeoutMs: leftMs });
-  const read = new Map(named.map(({ object, ...job }) => [object, job]));
-  return { ...answer, findings, ...(answer.jobs && { jobs: answer.jobs.map((job) => read.get(job) ?? job) }) };
+  const read = new Map(withOwn.map(({ object, ...job }) => [object, job]));
+  const repeating = candidates.flatMap((job) => withRepeatedError(read.get(job) ?? job) ?? []);
+  return {
+    ...rest,
+    findings,
+    ...(answer.jobs && { jobs: answer.jobs.map((job) => read.get(job) ?? job) }),
+    ...(repeating.length > 0 && { repeating }),
+  };
+}
+
+/** Keeps only that error of the log. */
+function withRepeatedError(job: JobView): JobView | undefined {
+  const text = repeatedErrorIn(job.log);
+  if (!job.log || text === undefined) return undefined;
+  const { lines: _, excerpt: __, ...log } = job.log;
+  return { ...job, log: { ...log, line: { text, isCause: false } } };
 }
 
 function jobsWithOwnLog({ jobs = [], findings }: JobsAnswer): readonly JobView[] {

@@ -34,8 +34,8 @@ function lacksLog({ workload, log }: ShownController): boolean {
 }
 
 function withoutLog(row: ShownController): ShownController {
-  const { log: _, ...rest } = row;
-  return rest;
+  const { log, ...rest } = row;
+  return log?.line && row.finding ? { ...rest, why: row.finding.message } : rest;
 }
 
 /** The sidecar has watched for longer, so its row stays unless the log names a cause. */

@@ -372,7 +372,7 @@ web (web-operator):
 
   it("says which types it has checked, without another exit code", async () => {
     const { sidecar } = await sidecarWith({ ...mixed, controllers: [calm] });
-    const covered = "5 types checked, 2 forbidden, 1 unreadable, 1 without a convention";
+    const covered = "5 types checked, 1 forbidden, 1 of Kubernetes left out, 1 unreadable, 1 without a convention";
     const { code, out } = await controllers([sidecar, "--exit-code"]);
     expect([code, out.split("\n").at(-2)]).toEqual([
       0,
@@ -384,9 +384,11 @@ web (web-operator):
   example.com   policies, widgets
   example.org   ingresses
 
-2 types forbidden (stalewatch doctor prints the rules to add):
-  core          services
+1 type forbidden (stalewatch doctor prints the rules to add):
   example.org   restores
+
+1 type of Kubernetes left out (nothing is needed: the role omits them, and other types show whether the control plane works):
+  core   services
 
 1 type unreadable:
   gadgets.example.org   its webhook is down

@@ -90,7 +90,7 @@ describe("stalewatch cronjobs -f", () => {
       shop        backup   suspended   0/0    <none>         <none>   <none>
 
       RUNS: successful and finished runs, of the last 10.
-      Runs before 2026-01-09T10:30:00Z are missing if their Job was deleted.
+      Runs before 2026-01-09T10:30:00Z are missing if their Job was deleted, except in a streak of failures.
       To see what is wrong, use stalewatch jobs.
       "
     `);

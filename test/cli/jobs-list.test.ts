@@ -81,9 +81,11 @@ describe.each([80, 120, 160])("30 faults at %i columns", (width) => {
     expect(shown).toMatch(/\n\d+ of \d+ Jobs healthy, \d+ failed\.\n$/);
   });
 
-  it("begin a cause with the line of its log, and do not repeat that", () => {
+  it("put the line of the log after the reason, and do not repeat it", () => {
     const alone = page({ findings: [java] }, width);
-    expect(alone).toMatch(/^NAMESPACE .*\nshop .* job-failed\s+From its log: Caused by: \S+ Connection refused\n/);
+    expect(alone).toMatch(
+      /^NAMESPACE .*\nshop .* job-failed\s+Container main exited with code 1\s+From its log: Caused by: \S+ Connection refused\n/,
+    );
     expect(timesIn(alone, java.log?.line?.text ?? "")).toBe(1);
   });
 });

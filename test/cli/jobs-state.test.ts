@@ -124,11 +124,11 @@ describe("runs that are stuck", () => {
   it.each([
     [withoutImage("export-1"), { count: 1, job: "export-1", check: "image-pull" }],
     [runWith("export-1", WORKING), undefined],
-  ])("are a field of cronjobs, whose state stays (%#)", async (objects, stuckRuns) => {
+  ])("are a field of cronjobs, and its state (%#)", async (objects, stuckRuns) => {
     const files = bundle([cronJob(), ...objects]);
     const [status] = (JSON.parse((await stalewatch("cronjobs", "-o", "json", ...files)).out) as CronJobsAnswer)
       .cronJobs;
-    expect(status?.state).toBe("running");
+    expect(status?.state).toBe(stuckRuns ? "stuck" : "running");
     expect(status?.stuckRuns).toEqual(stuckRuns && expect.objectContaining(stuckRuns));
     expect(/STUCK RUNS\n.* 1 \(image-pull\)\n/.test((await stalewatch("cronjobs", ...files)).out)).toBe(
       stuckRuns !== undefined,

@@ -190,7 +190,10 @@ describe("stalewatch jobs -f", () => {
 
   it.each([
     [[], "error: no Jobs or related objects in standard input: create a dump with kubectl get "],
-    [["-f", "/no/such"], "error: cannot read /no/such: ENOENT: no such file or directory\n"],
+    [
+      ["-f", "/no/such"],
+      "error: cannot read /no/such: ENOENT: no such file or directory: check its path and its permissions\n",
+    ],
   ])("fails if files contain no objects: %j", async (argv, err) => {
     const failed = await jobs("hello\n", ...argv);
     expect(failed).toMatchObject({ code: 1, out: "" });

@@ -112,7 +112,9 @@ kcm      kube-controller-manager   jobs.batch   lagging   2m-3m   1        the l
     const terminal = memoryTerminal();
     expect(await main(["replay"], { terminal })).toBe(2);
     expect(await main(["replay", "/no/such"], { terminal })).toBe(1);
-    expect(terminal.stderr()).toMatch(/^error: cannot read \/no\/such: ENOENT: no such file or directory$/m);
+    expect(terminal.stderr()).toMatch(
+      /^error: cannot read \/no\/such: ENOENT: no such file or directory: check its path/m,
+    );
     expect(await main(["replay", folderOf({ "a.json": jsonList([job]) })], { terminal })).toBe(1);
     expect(terminal.stderr()).toMatch(/ contains no recording: use stalewatch jobs -f for files with objects\n$/);
     expect(terminal.stdout()).toBe("");

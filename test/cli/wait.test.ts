@@ -403,7 +403,7 @@ describe("waiting for Jobs", () => {
       finish("a", "Failed");
       remove("a");
       expect(await wait.after(2 * SECOND)).toBe(10);
-      expect(wait.out()).toMatch(/Why: .*code 3 .* Its log says: FATAL: no such table\n[^]*default\/a \(deleted\)/);
+      expect(wait.out()).toMatch(/Why: .*code 3\. Its log says: FATAL: no such table\n[^]*default\/a \(deleted\)/);
     });
   });
 });

@@ -103,12 +103,13 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsAnswe
   const lookups = argument === undefined ? [] : lookupsOf(argument);
   const [first = {}, second] = lookups;
   const logs = wantsLogs(request, terminal);
+  const readsLogs = logs && !request.watch;
   return {
     feature: "jobs",
     types: [first.pod === undefined ? resources.jobs : resources.pods],
     options: { ...owners, thresholds, terminationMessages, cronTimeZone, pod: first.pod, lookups },
     ask(answers, namespaces) {
-      const answer = answers.jobs({ all, selector, namespaces, ...first });
+      const answer = answers.jobs({ all, selector, namespaces, readsLogs, ...first });
       return !second || isFound(answer) ? answer : orFound(answers.jobs({ all, namespaces, ...second }), answer);
     },
     async askSidecar() {
@@ -123,8 +124,13 @@ function questionOf(request: JobsSettings, context: Context): Question<JobsAnswe
     },
     async complete(answer, transport) {
       if (!transport && request.logs) note(terminal, NO_LOGS_IN_FILES);
-      if (!logs || !transport) return answer;
-      const read = await readLogs(answer, { transport, timeoutMs: logsTimeoutOf(request), signal });
+      const { repeating: _, ...withoutLogs } = answer;
+      if (!logs || !transport) return withoutLogs;
+      const read = await readLogs(
+        answer,
+        { transport, timeoutMs: logsTimeoutOf(request), signal },
+        request.logs === true,
+      );
       return { ...read, findings: showingLogs(read.findings, request, context) };
     },
     check(answer, namespaces) {

@@ -45,7 +45,9 @@ export function controllerListing(
             listing.paint,
           ),
         ];
-    const notable = controllers.filter(({ status }) => isOne || (status !== "ok" && status !== "idle"));
+    const notable = controllers.filter(
+      ({ status, observations }) => isOne || observations || (status !== "ok" && status !== "idle"),
+    );
     const described = joinStopped(notable).map((one) =>
       describe(one, controllers.includes(one), Date.parse(answer.at), terminal),
     );
@@ -100,7 +102,7 @@ function describe(
         renderRows([row], { widths, ...(row[0] === "Status:" && { header, paint: paintStatus(terminal) }) }),
       )
       .join(""),
-    titled("Evidence", [...evidence, ...remarksOf(controller)]),
+    titled("Evidence", [...(controller.observations?.slice(1) ?? []), ...evidence, ...remarksOf(controller)]),
     indented(objectLines(controller, SHOWN), ""),
     titled("Next", stepLines(finding?.next ?? [])),
   ];

@@ -1,8 +1,9 @@
-import { logSentence, type NextStep } from "../../monitor/findings/index.ts";
+import type { NextStep } from "../../monitor/findings/index.ts";
 import { aligned, stepLines } from "./job.ts";
-import { renderLog } from "./log.ts";
+import { excerptLines, renderLog } from "./log.ts";
 import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts";
 import {
+  quoteOfLog,
   ruledOutLines,
   hasProblem,
   type TypeCoverage,
@@ -70,7 +71,8 @@ export function paintStatus(terminal: Pick<Terminal, "color">): Paint {
 
 function shortened(controllers: readonly ShownController[]): readonly ShownController[] {
   return ["idle", "ok"].reduce(
-    (rest, calm) => (rest.length > SHORT_TABLE ? rest.filter(({ status }) => status !== calm) : rest),
+    (rest, calm) =>
+      rest.length > SHORT_TABLE ? rest.filter(({ status, observations }) => status !== calm || observations) : rest,
     controllers,
   );
 }
@@ -132,10 +134,13 @@ export function logOf({ workload, log }: ShownController): string {
   return workload && log ? renderLog({ object: workload, log }) : "";
 }
 
-export function remarksOf({ finding, log }: ShownController): readonly string[] {
+export function remarksOf(controller: ShownController): readonly string[] {
+  const { finding, log } = controller;
+  const quote = quoteOfLog(controller);
   const { causedBy, silencedUntil } = finding ?? {};
   return [
-    ...(log?.line ? [logSentence(log.line)] : []),
+    ...(quote === undefined ? [] : [quote]),
+    ...(log?.lines || (log?.excerpt?.length ?? 0) <= 1 ? [] : excerptLines(log)),
     ...ruledOutLines(finding),
     ...(causedBy ? [`Caused by ${causedBy.check} of ${nameOf(causedBy)}.`] : []),
     ...(silencedUntil === undefined ? [] : [`Silenced until ${silencedUntil}.`]),
@@ -199,8 +204,8 @@ function coverageOf({ controllers, checked, unchecked = [], unread }: ShownAnswe
   if (checked) return typeCoverage({ checked, unchecked, controllers });
   const types = new Set(controllers.flatMap(({ resources }) => resources));
   for (const { what } of unread) types.delete(what);
-  const { summary, lists } = typeCoverage({ checked: [...types].toSorted(), unchecked });
-  return { summary: `${summary}: upgrade the sidecar to check those without a profile`, lists };
+  const { summary, brief, lists } = typeCoverage({ checked: [...types].toSorted(), unchecked });
+  return { summary: `${summary}: upgrade the sidecar to check those without a profile`, brief, lists };
 }
 
 function renderTypes({ title, meaning, entries }: TypeCoverage["lists"][number]): string {

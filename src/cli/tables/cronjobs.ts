@@ -6,8 +6,9 @@ import type { Style, Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 
 const HEADER = ["NAMESPACE", "NAME", "STATUS", "RUNS", "LAST SUCCESS", "TAKES", "NEXT"];
-const COLORS: Readonly<Record<string, Style>> = { invalid: "red", missed: "red", failed: "red" };
+const COLORS: Readonly<Record<string, Style>> = { invalid: "red", missed: "red", failed: "red", stuck: "red" };
 const NONE = "<none>";
+const COUNTED_RUNS = 10;
 
 /** A row per CronJob. */
 export function cronJobsListing(
@@ -16,16 +17,21 @@ export function cronJobsListing(
   terminal: Pick<Terminal, "color">,
 ): Listing {
   const { at, cronJobs } = answer;
-  const header = [...HEADER, ...(isWide ? ["LAST RUN", "TIME ZONE", "SCHEDULE"] : []), "STUCK RUNS"];
+  const header = [...HEADER, ...(isWide ? ["LAST RUN", "TIME ZONE", "SCHEDULE"] : []), "STUCK RUNS", "STREAK"];
   const rows = cronJobs.map((cronJob) => {
     const now = Date.parse(cronJob.at ?? at);
-    const cells = [...rowOf(cronJob, now), ...(isWide ? wideCellsOf(cronJob, now) : []), stuckCellOf(cronJob)];
+    const cells = [
+      ...rowOf(cronJob, now),
+      ...(isWide ? wideCellsOf(cronJob, now) : []),
+      stuckCellOf(cronJob),
+      streakCellOf(cronJob),
+    ];
     return { key: `${cronJob.namespace}/${cronJob.name}`, name: `cronjob.batch/${cronJob.name}`, cells };
   });
   const paint = colored(terminal, "STATUS", COLORS);
   const summary = renderSummary(answer, namespaces);
-  // A watch prints its header before it knows whether a run will be stuck.
-  const columns = cronJobs.some(({ stuckRuns }) => stuckRuns) ? header.length : header.length - 1;
+  // A watch prints its header before it knows whether the last two columns will stay empty.
+  const columns = Math.max(header.length - 2, ...rows.map(({ cells }) => cells.findLastIndex(Boolean) + 1));
   const table = (): string =>
     renderTable(
       header.slice(0, columns),
@@ -46,8 +52,8 @@ function renderSummary({ cronJobs, unread, selector }: CronJobsAnswer, namespace
 
 function renderLegend({ observedSince, cronJobs, unread }: CronJobsAnswer): string {
   const isUrgent = cronJobs.some(({ state, stuckRuns }) => COLORS[state] !== undefined || stuckRuns !== undefined);
-  return `RUNS: successful and finished runs, of the last 10.
-Runs before ${observedSince} are missing if their Job was deleted.
+  return `RUNS: successful and finished runs, of the last ${COUNTED_RUNS}.
+Runs before ${observedSince} are missing if their Job was deleted, except in a streak of failures.
 ${unread.length > 0 ? `This list may be wrong or incomplete.${notRead(unread)}\n` : ""}${isUrgent ? "To see what is wrong, use stalewatch jobs.\n" : ""}`;
 }
 
@@ -56,19 +62,32 @@ function stuckCellOf({ stuckRuns }: CronJobSummary): string {
   return stuckRuns ? `${stuckRuns.count} (${stuckRuns.check})` : "";
 }
 
+function streakCellOf({ failedInARow }: CronJobSummary): string {
+  return (failedInARow ?? 0) > 1 ? `${failedInARow} failed` : "";
+}
+
+/** Kubernetes keeps three successes and one failure by default, so the runs of a streak count even if their Jobs are gone. */
+function runsCellOf({ runs, failedInARow }: CronJobSummary): string {
+  const results = runs.map(({ result }) => result).filter((result) => result === "succeeded" || result === "failed");
+  const lastSuccess = results.indexOf("succeeded");
+  const before = lastSuccess < 0 ? [] : results.slice(lastSuccess);
+  const streak = Math.max(failedInARow ?? 0, results.length - before.length);
+  const counted = before.slice(0, Math.max(0, COUNTED_RUNS - streak));
+  const succeeded = counted.filter((result) => result === "succeeded").length;
+  return `${succeeded}/${Math.min(COUNTED_RUNS, streak + counted.length)}`;
+}
+
 function wideCellsOf({ lastScheduleAt, timeZone, schedule }: CronJobSummary, now: number): readonly string[] {
   return [lastScheduleAt === null ? NONE : formatAge(now - Date.parse(lastScheduleAt)), timeZone ?? NONE, schedule];
 }
 
 function rowOf(cronJob: CronJobSummary, now: number): readonly string[] {
-  const { namespace, name, state, missedRuns, lastSuccessAt, usualDurationSeconds, nextRunAt, runs } = cronJob;
-  const succeeded = runs.filter(({ result }) => result === "succeeded").length;
-  const finished = succeeded + runs.filter(({ result }) => result === "failed").length;
+  const { namespace, name, state, missedRuns, lastSuccessAt, usualDurationSeconds, nextRunAt } = cronJob;
   return [
     namespace,
     name,
     state === "missed" ? `missed ${missedRuns}` : state,
-    `${succeeded}/${finished}`,
+    runsCellOf(cronJob),
     lastSuccessAt === null ? NONE : formatAge(now - Date.parse(lastSuccessAt)),
     usualDurationSeconds === null ? NONE : formatAge(usualDurationSeconds * 1_000),
     nextRunAt === null ? NONE : formatAge(Date.parse(nextRunAt) - now),

@@ -8,7 +8,7 @@ import type { Terminal } from "../terminal.ts";
 import { mayHideFindings, notRead } from "../unread.ts";
 import { paintFindings, whyOf } from "./finding.ts";
 import { problemsOf } from "./list/problems.ts";
-import { renderNext, renderProblems, renderYoungProblems, unlistedYoung } from "./list/render.ts";
+import { renderNext, renderProblems, renderRepeating, renderYoungProblems, unlistedYoung } from "./list/render.ts";
 import { cellsOf, HEADER } from "./list/text.ts";
 import { excerptLines, renderLog } from "./log.ts";
 
@@ -50,14 +50,14 @@ export function renderJobs(
   const { findings } = answer;
   const summary = renderSummary(answer, namespaces);
   const problems = problemsOf(findings, answer.youngProblems);
-  const young = renderYoungProblems(answer, isWide ? [] : problems, terminal);
-  if (findings.length === 0) return young + summary;
+  const unlisted = renderYoungProblems(answer, isWide ? [] : problems, terminal) + renderRepeating(answer, terminal);
+  if (findings.length === 0) return unlisted + summary;
   const table = isWide
     ? renderTable(WIDE_HEADER, findings.map(wideRowOf), paintFindings(terminal))
     : renderProblems(problems, unlistedYoung(answer), terminal);
   const hasExcerpts = !isWide && terminal.width !== undefined;
   const logs = findings.map((finding) => renderLog(finding) || (hasExcerpts ? "" : renderExcerpt(finding)));
-  return `${table}${renderNext(problems, terminal)}${logs.join("")}\n${young}${summary}`;
+  return `${table}${renderNext(problems, terminal)}${logs.join("")}\n${unlisted}${summary}`;
 }
 
 /** Renders the rows and the next step. */

@@ -7,7 +7,7 @@ import {
   type ControllerView,
   type ProgramMetrics,
 } from "../controllers/index.ts";
-import { CronJobs, type CronJobsAnswer, withStuckRuns } from "../cronjobs/index.ts";
+import { CronJobs, type CronJobsAnswer } from "../cronjobs/index.ts";
 import {
   explainByKueue,
   explainByRuns,
@@ -90,7 +90,8 @@ export class Features implements AnswersWithLogs {
   }
 
   useCronJobs(): CronJobs {
-    return (this.#cronJobs ??= new CronJobs(this.#source, this.#options));
+    const findings = (): readonly Finding[] => this.useJobs().findings({ areAged: false });
+    return (this.#cronJobs ??= new CronJobs(this.#source, { ...this.#options, findings }));
   }
 
   useControllers(): Controllers {
@@ -103,8 +104,7 @@ export class Features implements AnswersWithLogs {
   }
 
   cronJobs(query: ObjectFilter): CronJobsAnswer {
-    const answer = this.useCronJobs().answer(query);
-    return { ...answer, cronJobs: withStuckRuns(answer.cronJobs, this.useJobs().findings({ areAged: false })) };
+    return this.useCronJobs().answer(query);
   }
 
   controllers(query: ControllersQuery): ControllersAnswer {

@@ -56,8 +56,13 @@ export interface ControllerView {
   /** The Deployment, StatefulSet or DaemonSet that runs it. Null if that is not known. */
   readonly workload: (ObjectName & { readonly isGuess: boolean }) | null;
   readonly status: (typeof CONTROLLER_STATUSES)[number];
-  /** One sentence without a full stop and without ages. Empty if it is `ok` and nothing has waited for ten seconds. */
+  /**
+   * Without a full stop and without ages. Empty if it is `ok` and nothing stands out. If the program has crashed and
+   * its log was read, it ends with a line of that log, which may hold secrets. The `message` of the finding never does.
+   */
   readonly why: string;
+  /** Only without a finding: what stands out about its objects. The first is its `why`. They may quote a condition. */
+  readonly observations?: readonly string[];
   /** Whether its profile was tested against the real program. */
   readonly tested: boolean;
   /** The types that it reconciles, such as `deployments.apps`. */

@@ -21,6 +21,7 @@ import { isTested, isUninstalled, missingAcknowledgement } from "./problems/seve
 import type { QueryContext, ControllerRow, ControllerObjects } from "./row.ts";
 import { aliasesOf } from "./rows.ts";
 import { baseStatus, loopView, responseView, timeOrNull, waitingObject, workloadView } from "./views.ts";
+import { withObservations } from "./observations.ts";
 
 interface ViewContext extends QueryContext {
   readonly times: ResponseTimes;
@@ -63,7 +64,7 @@ function controllerView(given: ControllerRow, context: ViewContext): ControllerV
   const row = withStartOfLoop(given, context);
   const { name, program, byType, process, unreadable = [], unchecked } = row;
   const examined = byType.map((objects) => examine(objects, row, context));
-  const { problem, pending, facts, ...log } = investigate(row, examined, context, context.keptCauses);
+  const { problem, why, pending, facts, ...log } = investigate(row, examined, context, context.keptCauses);
   const worst = worstOf([problem, ...unreadable.map((one) => conversionProblem(one, row, context))]);
   const waiting = examined
     .flatMap(({ objects, waits }) => waits.map((wait) => ({ kind: objects.waits.type.kind, wait })))
@@ -78,7 +79,9 @@ function controllerView(given: ControllerRow, context: ViewContext): ControllerV
     program,
     aliases: aliasesOf(row),
     workload: workloadView(process),
-    ...(isShown ? { status: worst.severity, why: worst.message } : withDeadline(calm, row, examined, context)),
+    ...(isShown
+      ? { status: worst.severity, why: (worst === problem && why) || worst.message }
+      : withObservations(withDeadline(calm, row, examined, context), byType, context)),
     tested: profiled.length > 0 && profiled.every(isTested),
     resources: [...new Set([...byType.map(({ waits }) => waits), ...unreadable].map(({ type }) => pluralOf(type)))],
     ...(unchecked && { uncheckedTypes: unchecked.map(({ type }) => type) }),

@@ -12,7 +12,7 @@ export { Delays } from "./delays/delays.ts";
 export { controllerMetrics } from "./metrics.ts";
 export { type ControllersState, controllersState, MAX_CONTROLLER_OBJECTS } from "./page-state.ts";
 export { withShownName } from "./shown-name.ts";
-export { ruledOutLines } from "./page/stopped.ts";
+export { quoteOfLog, ruledOutLines } from "./page/stopped.ts";
 export { publishControllers } from "./publish.ts";
 export { FollowedObjects } from "./followed/followed-objects.ts";
 export { splitType, type TypeCoverage, typeCoverage } from "./type-coverage.ts";

@@ -1,6 +1,6 @@
 // Picks the worst problem of one controller and explains it: waiting objects, a stopped process, or what evidence raises by itself.
 import { omitUndefined, oneLine } from "../../runtime/base/index.ts";
-import type { QuotedLogLine } from "../findings/index.ts";
+import { type QuotedLogLine, withLogLine } from "../findings/index.ts";
 import type { ControllerView } from "./answer.ts";
 import { explainCause, isSameRefusal } from "./causes/cause.ts";
 import { whyLogIsUnread } from "./causes/ruled-out.ts";
@@ -18,12 +18,17 @@ import { type ControllerProblem, worstOf } from "./problems/problem.ts";
 import { stopProblem } from "./problems/stopped-process.ts";
 import { type ExplainedProblem, needsCause, withCause } from "./problems/with-cause.ts";
 import type { QueryContext, ControllerRow } from "./row.ts";
+import { writeLoop } from "../checks/index.ts";
+import { explainLoop } from "./problems/write-loop.ts";
 
 /** An error that is not yet a finding keeps its row pending for this long. */
 const EARLY_MS = 90_000;
 
 /** Kinds of errors that healthy programs log too, so they do not make a row pending. */
 const COMMON: ReadonlySet<EvidenceKind> = new Set(["failed-reconcile", "unclear-401", "repeated-error"]);
+
+/** Kinds of evidence that say how a program has ended, but not why. */
+const ONLY_LOG_EXPLAINS: ReadonlySet<EvidenceKind> = new Set(["pod-down", "fatal-panic"]);
 
 /** The state of one type of a row, with its problems. */
 export interface ExaminedType extends TypeState {
@@ -33,6 +38,8 @@ export interface ExaminedType extends TypeState {
 
 interface Investigation extends Pick<ControllerView, "log" | "noLog"> {
   readonly problem: ControllerProblem | undefined;
+  /** The message of `problem`. After a crash that nothing else explains, the line of the log follows it. */
+  readonly why: string | undefined;
   /** Without a problem: an error that its log has not repeated for long enough. A sentence without a full stop. */
   readonly pending: string | undefined;
   /** Lines for the `evidence` of the JSON. */
@@ -50,19 +57,28 @@ export function investigate(
   const { program, evidence } = gatherEvidence(row, examined, context);
   const seen = worstOf([...examined.flatMap(({ problems }) => problems), stopProblem(process, context)]);
   const raised = problemsOfEvidence(evidence, process, context);
-  const ofSeen = seen && explainProblem(seen, keptCauses.add(row.name, evidence, program, now), program, context);
-  const candidates = [ofSeen, lostTypeProblem(row, evidence, context), ...raised].filter((one) => one !== undefined);
+  const known = seen ? keptCauses.add(row.name, evidence, program, now) : [];
+  const isLoop = seen?.check === writeLoop.id;
+  const loops = examined.flatMap((one) => one.loops);
+  const ofSeen =
+    seen && (isLoop ? explainLoop(seen, loops, known, process, now) : explainProblem(seen, known, program, context));
+  const ofProgram = [lostTypeProblem(row, evidence, context), ...raised];
+  // Of equally severe problems, the first counts. A loop is often the effect of another.
+  const candidates = (isLoop ? [...ofProgram, ofSeen] : [ofSeen, ...ofProgram]).filter((one) => one !== undefined);
   const problem = worstOf(candidates.map((one) => one.problem));
   const worst = candidates.find((one) => one.problem === problem);
-  keptCauses.keep(row.name, worst?.cause);
+  keptCauses.keep(row.name, worst?.cause, loops.length > 0);
   const { pending, line, facts } = worst
     ? { pending: undefined, line: worst.line, facts: otherProblem(raised, worst) }
     : beforeFinding(evidence, program, now);
   const whyUnread = whyLogIsUnread(program) ?? whyNoContainer(program, context);
+  const shown = shownLog(program, line);
+  const quote = worst?.cause && ONLY_LOG_EXPLAINS.has(worst.cause.kind) ? shown.log?.line : undefined;
   return {
     problem,
+    why: problem && oneLine(withLogLine(problem.message, quote)),
     pending,
-    ...shownLog(program, line),
+    ...shown,
     facts: [
       ...facts,
       ...(program.metrics ? factsInMetrics(program.metrics) : []),

@@ -23,7 +23,17 @@ export interface ControllersState {
 
 export interface PageController extends Pick<
   ControllerView,
-  "name" | "program" | "status" | "why" | "resources" | "waiting" | "finding" | "evidence" | "log" | "noLog"
+  | "name"
+  | "program"
+  | "status"
+  | "why"
+  | "resources"
+  | "waiting"
+  | "finding"
+  | "evidence"
+  | "log"
+  | "noLog"
+  | "observations"
 > {
   readonly hasProblem: boolean;
   readonly usuallySeconds: number | null;
@@ -68,7 +78,8 @@ function unreadLogs(controllers: readonly ControllerView[]): readonly string[] {
 
 /** Drops ages and rates, which would change the state all the time. */
 function pageController(view: ControllerView): PageController {
-  const { name, program, status, why, resources, waiting, finding, evidence, log, noLog } = withShownName(view);
+  const { name, program, status, why, resources, waiting, finding, evidence, log, noLog, observations } =
+    withShownName(view);
   return {
     name,
     program,
@@ -80,6 +91,7 @@ function pageController(view: ControllerView): PageController {
     // The page shows it only next to a finding or to objects.
     evidence: finding || waiting + view.loops.length > 0 ? evidence : [],
     ...(finding && omitUndefined({ log, noLog })),
+    ...omitUndefined({ observations }),
     hasProblem: hasProblem(view),
     usuallySeconds: view.response?.usuallySeconds ?? null,
     waitingObjects: view.waitingObjects.map((object) => {

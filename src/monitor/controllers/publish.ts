@@ -21,7 +21,6 @@ export function publishControllers(meter: Meter, read: () => readonly Controller
       waiting,
       waitingObjects: [oldest],
       finding,
-      why,
     } of read()) {
       const [controller, program] = [causeLabel(name), causeLabel(programName)];
       for (const one of CONTROLLER_STATUSES)
@@ -36,7 +35,7 @@ export function publishControllers(meter: Meter, read: () => readonly Controller
         { ...labels, severity, cause: cause ?? "", caused_by: causedBy?.check ?? "" },
         Date.parse(since) / 1_000,
       );
-      set(findingInfo, { ...labels, message: messageLabel(finding.messageWithoutLog ?? why) }, 1);
+      set(findingInfo, { ...labels, message: messageLabel(finding.messageWithoutLog ?? finding.message) }, 1);
     }
   });
 }

@@ -9,6 +9,8 @@ export interface TypeCoverage {
   readonly summary: string;
   /** A sentence without a full stop, if most custom types are forbidden. It comes before an all-clear. */
   readonly caveat?: string;
+  /** For an all-clear: how many types were checked, and what to do about any others. Without a full stop. */
+  readonly brief: string;
   /** The checked types, then the others by their reason. None is empty. */
   readonly lists: readonly TypeList[];
 }
@@ -28,8 +30,12 @@ interface ReasonWording {
   readonly meaning?: string;
 }
 
-const REASONS: Readonly<Record<Unchecked["reason"], ReasonWording>> = {
+const REASONS: Readonly<Record<Unchecked["reason"] | "forbidden-built-in", ReasonWording>> = {
   forbidden: { words: "forbidden", meaning: "stalewatch doctor prints the rules to add" },
+  "forbidden-built-in": {
+    words: "of Kubernetes left out",
+    meaning: "nothing is needed: the role omits them, and other types show whether the control plane works",
+  },
   unreadable: { words: "unreadable" },
   "too-many-objects": { words: "with too many objects" },
   limit: { words: "over the limit" },
@@ -49,7 +55,9 @@ type CoveredTypes = Pick<ControllersAnswer, "checked" | "unchecked"> & {
 };
 
 export function typeCoverage({ checked, unchecked, controllers = [] }: CoveredTypes): TypeCoverage {
-  const byReason = Map.groupBy(unchecked, ({ reason }): string => reason);
+  const byReason = Map.groupBy(unchecked, ({ type, reason }): string => {
+    return reason === "forbidden" && !isCustom(type) ? "forbidden-built-in" : reason;
+  });
   const wordings = new Map(Object.entries(REASONS));
   // A later release of the sidecar may have more reasons.
   const others = [...new Set([...wordings.keys(), ...byReason.keys()])].flatMap((reason) => {
@@ -61,16 +69,18 @@ export function typeCoverage({ checked, unchecked, controllers = [] }: CoveredTy
   const counts = [title, ...others.map(({ types, words }) => `${types.length} ${words}`)].join(", ");
   const names = controllers.filter(({ uncheckedTypes }) => uncheckedTypes).map(({ name }) => oneLine(name));
   const more = names.length > SHOWN_PROGRAMS ? ` and ${names.length - SHOWN_PROGRAMS} more` : "";
+  const forbidden = byReason.get("forbidden") ?? [];
   const programs = `. No object is checked for ${names.slice(0, SHOWN_PROGRAMS).join(", ")}${more}`;
   return {
     summary: names.length > 0 ? `${counts}${programs}` : counts,
-    ...caveatOf(checked, byReason.get("forbidden") ?? []),
+    brief: forbidden.length > 0 ? `${title}. To check ${forbidden.length} more, run stalewatch doctor` : title,
+    ...caveatOf(checked, forbidden),
     lists: [...(checked.length > 0 ? [{ title, meaning: "", entries: byGroup(checked) }] : []), ...lists],
   };
 }
 
 function caveatOf(checked: readonly string[], forbidden: readonly Unchecked[]): Pick<TypeCoverage, "caveat"> {
-  const missing = forbidden.filter(({ type }) => isCustom(type)).length;
+  const missing = forbidden.length;
   const all = missing + checked.filter(isCustom).length;
   if (missing <= all / 2) return {};
   return { caveat: `Operators are not checked: ${missing} of ${pluralize(all, "custom type")} may not be read` };

@@ -18,7 +18,7 @@ import {
 } from "../../runtime/kube/index.ts";
 import type { ObservedState } from "../findings/index.ts";
 import { cronJobFacts, type CronJobRun, isRunOfCronJob, toRun } from "../objects/index.ts";
-import { type CronJobSummary, cronJobStates, cronJobSummary } from "./cronjob-summary.ts";
+import { type CronJobSummary, cronJobSummary } from "./cronjob-summary.ts";
 import {
   type CronJobLabels,
   failedInARow,
@@ -28,7 +28,6 @@ import {
   nextRun,
   results,
   runsTotal,
-  stateInfo,
 } from "./metrics.ts";
 
 /** Runs to remember per CronJob. */
@@ -58,7 +57,6 @@ export class CronJobHistory {
   readonly #gauges: Readonly<
     Record<"success" | "duration" | "missed" | "failures" | "next", Family<CronJobLabels, Gauge>>
   >;
-  readonly #state: Family<CronJobLabels | "state", Gauge>;
   readonly #runs: Family<CronJobLabels | "result", Counter>;
   readonly #since: number;
   /** By UID of the CronJob. */
@@ -84,7 +82,6 @@ export class CronJobHistory {
       failures: meter.gauge(failedInARow),
       next: meter.gauge(nextRun),
     };
-    this.#state = meter.gauge(stateInfo);
     this.#runs = meter.counter(runsTotal);
   }
 
@@ -159,19 +156,12 @@ export class CronJobHistory {
     }
   }
 
-  /** Updates the CronJobs whose runs have changed. Call it before the metrics are read. */
-  catchUp(now: number): void {
-    for (const entry of this.#outdated) this.#update(entry, now);
-  }
-
-  /** Returns all CronJobs: the most urgent state first, then by namespace and name. */
+  /** Updates the CronJobs whose runs have changed, with their metrics. Returns all, by namespace and name. */
   list(now: number): readonly CronJobSummary[] {
-    this.catchUp(now);
+    for (const entry of this.#outdated) this.#update(entry, now);
     return [...this.#entries.values()]
       .flatMap(({ status }) => status ?? [])
-      .toSorted(
-        (a, b) => cronJobStates.indexOf(a.state) - cronJobStates.indexOf(b.state) || compareText(keyOf(a), keyOf(b)),
-      );
+      .toSorted((a, b) => compareText(keyOf(a), keyOf(b)));
   }
 
   #entryOf(uid: string): TrackedCronJob {
@@ -199,21 +189,18 @@ export class CronJobHistory {
       },
       cronTimeZone: this.#cronTimeZone,
     });
-    const { status, changesAt, failures } = cronJobSummary(facts, runs, now);
+    const { status, changesAt } = cronJobSummary(facts, runs, now);
     const labels = metricLabels(cronJob);
-    if (entry.status && entry.status.state !== status.state)
-      this.#state.remove({ ...labels, state: entry.status.state });
     entry.status = status;
     entry.changesAt = changesAt;
     this.#changesAt = Math.min(this.#changesAt, changesAt);
-    this.#state.labels({ ...labels, state: status.state }).set(1);
     const { success, duration, missed, next } = this.#gauges;
     missed.labels(labels).set(status.missedRuns);
     const last = runs.find(({ result }) => result === "succeeded")?.durationSeconds ?? null;
     if (last !== null) duration.labels(labels).set(last);
     setOrRemove(success, labels, unixTime(status.state === "suspended" ? null : status.lastSuccessAt));
     setOrRemove(next, labels, unixTime(status.nextRunAt));
-    setOrRemove(this.#gauges.failures, labels, failures);
+    setOrRemove(this.#gauges.failures, labels, status.failedInARow ?? undefined);
   }
 
   #delete(cronJob: DeepReadonly<CronJob>): void {
@@ -222,7 +209,6 @@ export class CronJobHistory {
     this.#entries.delete(cronJob.metadata.uid);
     const labels = metricLabels(cronJob);
     for (const family of Object.values(this.#gauges)) family.remove(labels);
-    if (entry?.status) this.#state.remove({ ...labels, state: entry.status.state });
     for (const result of results) this.#runs.remove({ ...labels, result });
   }
 }

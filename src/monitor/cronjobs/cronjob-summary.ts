@@ -3,6 +3,7 @@ import {
   CONTROLLER_GRACE_MS,
   type CronJobFacts,
   type CronJobRun,
+  failureStreak,
   historyOf,
   missedFrom,
   overdueRun,
@@ -11,7 +12,16 @@ import {
 } from "../objects/index.ts";
 
 /** The most urgent state first. */
-export const cronJobStates = ["invalid", "missed", "failed", "running", "waiting", "succeeded", "suspended"] as const;
+export const cronJobStates = [
+  "invalid",
+  "missed",
+  "failed",
+  "stuck",
+  "running",
+  "waiting",
+  "succeeded",
+  "suspended",
+] as const;
 
 /** The schedule of a CronJob, and what became of it. An entry of `/api/v1/cronjobs` and `stalewatch cronjobs -o json`. */
 export interface CronJobSummary {
@@ -21,7 +31,8 @@ export interface CronJobSummary {
   readonly timeZone: string | null;
   /**
    * invalid: the schedule or time zone is invalid. missed: a run is overdue. failed: no run has succeeded since the last one that
-   * failed, or that was deleted because of the CronJob's settings. waiting: no run has finished yet. The others describe the last run.
+   * failed, or that was deleted because of the CronJob's settings. stuck: a run that has not finished is stuck.
+   * waiting: no run has finished yet. The others describe the last run.
    */
   readonly state: (typeof cronJobStates)[number];
   /** Why the state is `invalid`. Null for other states. */
@@ -33,11 +44,13 @@ export interface CronJobSummary {
   readonly nextRunAt: string | null;
   /** Number of runs that were due since the last one and have not started, at most 100. Runs during a suspension do not count. */
   readonly missedRuns: number;
+  /** Runs whose Job was deleted count too. Null if the result of the last finished run is not known. */
+  readonly failedInARow: number | null;
   /** Median duration of the successful runs in `runs`. */
   readonly usualDurationSeconds: number | null;
   /** The newest first, at most 10. */
   readonly runs: readonly CronJobRun[];
-  /** Only if runs are known to be stuck: how many, and the finding of the worst one. `state` does not depend on it. */
+  /** Only if runs are known to be stuck: how many, and the finding of the worst one. */
   readonly stuckRuns?: Pick<Finding, "check" | "reason" | "message"> & { readonly count: number; readonly job: string };
   /** The time of this entry, if it comes from an older file of a dump than the time of the answer. */
   readonly at?: string;
@@ -47,8 +60,6 @@ interface SummarizedCronJob {
   readonly status: CronJobSummary;
   /** When time alone changes the status. */
   readonly changesAt: number;
-  /** Number of runs that have failed in a row. Undefined if the result of the last finished run is not known. */
-  readonly failures: number | undefined;
 }
 
 /**
@@ -74,6 +85,9 @@ export function cronJobSummary(facts: CronJobFacts, runs: readonly CronJobRun[],
     if (runs.some(({ result }) => result === "running")) return "running";
     return lastSuccessAt === null ? "waiting" : "succeeded";
   };
+  const lastFailure = failures.at(-1);
+  const streak = Math.max(failures.length, (lastFailure && failureStreak(lastFailure, facts)?.count) ?? 0);
+  const isResultKnown = hasFailed ? failures.length > 0 : lastSuccessAt !== null;
   const described: CronJobSummary = {
     namespace: metadata.namespace ?? "",
     name: metadata.name,
@@ -85,11 +99,11 @@ export function cronJobSummary(facts: CronJobFacts, runs: readonly CronJobRun[],
     lastSuccessAt,
     nextRunAt: suspend || nextMs === undefined ? null : rfc3339(nextMs),
     missedRuns,
+    failedInARow: isResultKnown ? streak : null,
     usualDurationSeconds: durations ? durations.usualMs / 1_000 : null,
     runs,
   };
-  const isResultKnown = hasFailed ? failures.length > 0 : lastSuccessAt !== null;
-  return { status: described, changesAt, failures: isResultKnown ? failures.length : undefined };
+  return { status: described, changesAt };
 }
 
 interface DueRuns {

@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { type Clock, type Env, pauseUntilTick } from "../../runtime/base/index.ts";
+import { type Clock, type Env, type Meter, pauseUntilTick } from "../../runtime/base/index.ts";
 import {
   type CronJob,
   type DeepReadonly,
@@ -8,7 +8,7 @@ import {
   type Resource,
   resources,
 } from "../../runtime/kube/index.ts";
-import { rfc3339 } from "../findings/index.ts";
+import { type Finding, rfc3339 } from "../findings/index.ts";
 import {
   type AnswerBase,
   answerFrom,
@@ -19,6 +19,8 @@ import {
 } from "../sources/index.ts";
 import { CronJobHistory } from "./cronjob-history.ts";
 import type { CronJobSummary } from "./cronjob-summary.ts";
+import { stateInfo } from "./metrics.ts";
+import { withStuckRuns } from "./stuck-runs.ts";
 
 /** `/api/v1/cronjobs` and `stalewatch cronjobs -o json`. */
 export interface CronJobsAnswer extends AnswerBase {
@@ -31,6 +33,8 @@ export interface CronJobsAnswer extends AnswerBase {
 export interface CronJobsOptions {
   /** The zone of CronJobs without `timeZone`. Defaults to what their runs show. */
   readonly cronTimeZone?: string | undefined;
+  /** Returns the findings of Jobs, the worst first. */
+  readonly findings: () => readonly Finding[];
   readonly env: Env;
 }
 
@@ -45,14 +49,31 @@ export class CronJobs {
   readonly #source: ObjectSource;
   readonly #clock: Clock;
   readonly #history: CronJobHistory;
+  readonly #findings: CronJobsOptions["findings"];
 
-  constructor(source: ObjectSource, { cronTimeZone, env }: CronJobsOptions) {
+  constructor(source: ObjectSource, { cronTimeZone, findings, env }: CronJobsOptions) {
     const history = (this.#history = new CronJobHistory(source.startedAt, env, cronTimeZone));
     this.#source = source;
     this.#clock = env.clock;
     source.follow(resources.jobs, (event) => history.onJob(event));
     source.follow(resources.cronJobs, (event) => history.onCronJob(event, this.#knownUntil(event.object)));
-    env.meter.onCollect(() => history.catchUp(this.#knownUntil()));
+    this.#findings = findings;
+    this.#publishStates(env.meter);
+  }
+
+  #publishStates(meter: Meter): void {
+    const gauge = meter.gauge(stateInfo);
+    let published: readonly Pick<CronJobSummary, "namespace" | "name" | "state">[] = [];
+    meter.onCollect(() => {
+      for (const labels of published) gauge.remove(labels);
+      published = this.#summaries().map(({ namespace, name, state }) => ({ namespace, name, state }));
+      for (const labels of published) gauge.labels(labels).set(1);
+    });
+  }
+
+  /** The most urgent state first. */
+  #summaries(): readonly CronJobSummary[] {
+    return withStuckRuns(this.#history.list(this.#knownUntil()), this.#findings());
   }
 
   /** Returns the time to use as "now": when the data was last current. Runs that began after that must not look missed. */
@@ -82,7 +103,7 @@ export class CronJobs {
     });
     const objects = new Map(selected.map((cronJob) => [keyOf(cronJob.metadata), cronJob]));
     this.advance();
-    const cronJobs = this.#history.list(this.#knownUntil()).flatMap((status) => {
+    const cronJobs = this.#summaries().flatMap((status) => {
       const object = objects.get(keyOf(status));
       if (!object) return [];
       if (!source.isOnce) return status;

@@ -4,4 +4,3 @@
 export type { CronJobSummary } from "./cronjob-summary.ts";
 export { CronJobs, type CronJobsAnswer, cronJobTypes } from "./cronjobs.ts";
 export { cronJobMetrics } from "./metrics.ts";
-export { withStuckRuns } from "./stuck-runs.ts";

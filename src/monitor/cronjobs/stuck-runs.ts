@@ -2,7 +2,7 @@ import { keyOf } from "../../runtime/kube/index.ts";
 import type { Finding } from "../findings/index.ts";
 import { type CronJobSummary, cronJobStates } from "./cronjob-summary.ts";
 
-/** Adds `stuckRuns` to CronJobs with stuck Jobs, and lists them first within their state. `findings` must have the worst first. */
+/** Marks the CronJobs with stuck Jobs, and sorts all by urgency. `findings` must have the worst first. */
 export function withStuckRuns(
   cronJobs: readonly CronJobSummary[],
   findings: readonly Finding[],
@@ -10,19 +10,24 @@ export function withStuckRuns(
   const byCronJob = Map.groupBy(findings.filter(isOfStuckRun), ({ object, owner }) => {
     return keyOf({ namespace: object.namespace, name: owner.name });
   });
-  if (byCronJob.size === 0) return cronJobs;
   const described = cronJobs.map((cronJob): CronJobSummary => {
     const own = byCronJob.get(keyOf(cronJob)) ?? [];
     const [worst] = own;
     if (!worst) return cronJob;
     const { object, check, reason, message } = worst;
-    return { ...cronJob, stuckRuns: { count: own.length, job: object.name, check, reason, message } };
+    const state = cronJob.state === "running" && own.some((one) => holdsUp(cronJob, one)) ? "stuck" : cronJob.state;
+    return { ...cronJob, state, stuckRuns: { count: own.length, job: object.name, check, reason, message } };
   });
   return described.toSorted(
     (a, b) =>
       cronJobStates.indexOf(a.state) - cronJobStates.indexOf(b.state) ||
       Number(b.stuckRuns !== undefined) - Number(a.stuckRuns !== undefined),
   );
+}
+
+/** A run that has finished holds up nothing, and neither does one whose work a later run has done. */
+function holdsUp({ runs }: CronJobSummary, { object, severity }: Finding): boolean {
+  return severity !== "info" && runs.some(({ job, result }) => job === object.name && result === "running");
 }
 
 function isOfStuckRun({ object, owner, state, silencedUntil }: Finding): boolean {

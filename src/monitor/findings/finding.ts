@@ -17,13 +17,18 @@ export interface NextStep {
 export interface RawFinding
   extends
     Since,
-    Pick<Finding, "terminationMessage" | "log" | "noLog" | "detail" | "node" | "suspect" | "symptom" | "activeJobs"> {
+    Pick<
+      Finding,
+      "terminationMessage" | "log" | "noLog" | "detail" | "node" | "suspect" | "symptom" | "activeJobs" | "failedInARow"
+    > {
   /** A key of the check's `reasons`; a label of metrics. */
   readonly reason: string;
   /** The cause, with names and values. One sentence without a full stop. Contains no ages: it must not change while the objects do not. */
   readonly message: string;
   /** Replaces the usual headline, "KIND NAME is stuck: …", where that would be wrong. */
   readonly headline?: string;
+  /** Replaces the check's words for `reason` in the usual headline. */
+  readonly problem?: string;
   /** The observed facts, one line per object. */
   readonly evidence: readonly string[];
   readonly next: readonly NextStep[];
@@ -109,6 +114,8 @@ export interface Finding extends FindingCore {
    * ended. Findings are compared by it. Missing if there is no such part.
    */
   readonly symptom?: string;
+  /** Of a failed Job, if the runs before it have failed too. `since` is then the time of the first failure. */
+  readonly failedInARow?: number;
   /** Of a blocked CronJob: the names in `status.active`. */
   readonly activeJobs?: readonly string[];
   /** Set if `message` begins with that of `causedBy`: the rest of it. */

@@ -68,5 +68,5 @@ export function withLogLine(message: string, line: QuotedLogLine | undefined): s
 }
 
 export function logSentence({ text, isCause }: QuotedLogLine): string {
-  return isCause ? `Its log says: ${text}` : `Only the last line of its log: ${text}`;
+  return isCause ? `Its log says: ${text}` : `Its log ends with: ${text}`;
 }

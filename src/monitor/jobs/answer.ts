@@ -25,6 +25,11 @@ export interface JobsAnswer extends AnswerBase, JobCounts {
   readonly lastEvents?: readonly LastEvent[];
   /** The pods with the name in the request, if it had one. */
   readonly pods?: readonly PodView[];
+  /**
+   * Only from a command that reads logs: the Jobs that have no finding, but have run for 15 minutes and only repeat an
+   * error in their log. Before the logs are read, it has the 20 that have run the longest.
+   */
+  readonly repeating?: readonly JobView[];
   /** Set if the request has asked a sidecar for logs, and the sidecar keeps them. */
   readonly keepsLogs?: true;
 }
@@ -84,7 +89,7 @@ export interface JobView {
   readonly hasLostLeader?: true;
   /** How its containers have failed, one line each. Only if there are any. */
   readonly failures?: readonly string[];
-  /** The log of its work if it runs, or of its last failure if it has failed. Only the command reads the text, on request. */
+  /** The log of its work, or of its last failure if it has failed. Only the command reads the text, on request. */
   readonly log?: ContainerLog;
   readonly noLog?: NoLog;
   /** The counts in its status. Null if it cannot be decoded. */
@@ -101,6 +106,8 @@ export interface JobsQuery extends ObjectFilter {
   readonly pod?: string | undefined;
   /** Include pending findings. */
   readonly all?: boolean;
+  /** The caller reads logs, and needs the candidates for `repeating`. */
+  readonly readsLogs?: boolean;
   /** UIDs of Jobs that cannot be called healthy, although the source has read them. */
   readonly doubtful?: ReadonlySet<string>;
 }

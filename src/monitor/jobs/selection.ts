@@ -2,6 +2,7 @@ import { compareText } from "../../runtime/base/index.ts";
 import {
   controllerOf,
   type DeepReadonly,
+  isFinishedJob,
   isUndecodable,
   type Job,
   type KubeObject,
@@ -74,7 +75,33 @@ function selectAll(source: ObjectSource, evaluated: EvaluatedJobs, query: JobsQu
   const counts = namespaces.length === 0 ? cached?.count(findings) : undefined;
   if (counts) return { objects, ...counts, findings };
   const jobs = source.list(resources.jobs).filter(({ metadata }) => isInNamespaces(namespaces, metadata.namespace));
-  return { objects, ...countJobs(jobs, findings, isUnread), findings };
+  return { objects, ...countJobs(jobs, findings, isUnread), findings, ...longRunning(jobs, source, evaluated, query) };
+}
+
+/** As long as an init container may run. */
+const LONG_RUN_MS = 15 * 60_000;
+const MAX_LONG_RUNNING = 20;
+
+/** Returns the Jobs of which only the log can tell whether they work. */
+function longRunning(
+  jobs: readonly DeepReadonly<Job>[],
+  source: ObjectSource,
+  { findings, isUnread }: EvaluatedJobs,
+  { readsLogs, name }: JobsQuery,
+): Pick<JobsAnswer, "repeating"> {
+  if (!readsLogs || name !== undefined) return {};
+  const listed = new Set(findings.map(({ object }) => object.uid));
+  const startMs = (job: DeepReadonly<Job>): number => Date.parse(job.status.startTime ?? "");
+  const repeating = jobs
+    .filter((job) => !isUndecodable(job) && !isFinishedJob(job) && !listed.has(job.metadata.uid))
+    .filter((job) => source.now() - startMs(job) >= LONG_RUN_MS)
+    .toSorted((a, b) => startMs(a) - startMs(b))
+    .values()
+    .map((job) => jobViewOf(job, source, [], isUnread))
+    .filter(({ log }) => log?.isUnfinished)
+    .take(MAX_LONG_RUNNING)
+    .toArray();
+  return repeating.length > 0 ? { repeating } : {};
 }
 
 /** Counts the objects of each type. Types that only explain others are left out if they have no objects. */
@@ -88,11 +115,8 @@ export function countObjects(source: ObjectSource, namespaces: readonly string[]
 }
 
 /** Selects by labels or by the name of a Job. What a Job controls, such as its pods, is selected with it. */
-function selectObjects(
-  source: ObjectSource,
-  evaluated: EvaluatedJobs,
-  { namespaces = [], selector, name }: JobsQuery,
-): MatchedObjects {
+function selectObjects(source: ObjectSource, evaluated: EvaluatedJobs, query: JobsQuery): MatchedObjects {
+  const { namespaces = [], selector, name } = query;
   const { findings: all, isUnread, keptJobs } = evaluated;
   const hasLabels = parseLabelSelector(selector ?? "");
   const matches = ({ metadata }: DeepReadonly<KubeObject>): boolean =>
@@ -121,6 +145,7 @@ function selectObjects(
   const findings = all.filter(({ object }) => uids.has(object.uid) || isNamed(object));
   return {
     ...(name !== undefined && { jobs: jobs.map((job) => jobViewOf(job, source, findings, isUnread)) }),
+    ...longRunning(jobs, source, evaluated, query),
     objects: counts.byPlural(),
     ...countJobs(jobs, findings, isUnread),
     findings,

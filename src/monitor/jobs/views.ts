@@ -25,6 +25,7 @@ import {
   isSuspended,
   runningLogIn,
   runsOf,
+  succeededLogIn,
   type TimelineEntry,
   podTimeline,
   timeOf,
@@ -71,7 +72,8 @@ function openFieldsOf(job: DeepReadonly<Job>): Pick<JobView, "suspended" | "want
 }
 
 function logField(job: DeepReadonly<Job>, pods: readonly DeepReadonly<Pod>[]): Pick<JobView, "log"> {
-  if (!conditionOf(job, "Failed", "FailureTarget")) return isFinishedJob(job) ? {} : runningLogIn(pods);
+  if (!conditionOf(job, "Failed", "FailureTarget"))
+    return isFinishedJob(job) ? succeededLogIn(pods) : runningLogIn(pods);
   const [last] = pods.flatMap((pod) => failedRunIn(pod) ?? []).toSorted((a, b) => b.atMs - a.atMs);
   return last ? { log: last.log } : {};
 }

@@ -1,12 +1,13 @@
 import type { CheckId, ContainerLog, Finding, NoLog } from "../findings/index.ts";
 import { forEachLimited } from "./reading/for-each-limited.ts";
+import { stepsForMissingToken } from "./missing-token.ts";
 import { type LogReadOptions, readLog } from "./read-log.ts";
 
 const MAX_LOGS = 50;
 const CONCURRENT_READS = 10;
 
 /** A finding, or something else that names a container. */
-export interface LogSubject extends Partial<Pick<Finding, "check" | "log" | "noLog">> {
+export interface LogSubject extends Partial<Pick<Finding, "check" | "log" | "noLog" | "next">> {
   readonly object: Pick<Finding["object"], "namespace">;
 }
 
@@ -44,7 +45,8 @@ export async function withLogs<T extends LogSubject>(
 
 export function withResult<T extends LogSubject>(subject: T, result: ContainerLog | NoLog): T {
   if (typeof result === "string") return { ...subject, noLog: result };
-  const { noLog: _, ...others } = subject;
+  const next = subject.next && [...stepsForMissingToken(subject.object.namespace, result), ...subject.next];
+  const { noLog: _, ...others } = next ? { ...subject, next } : subject;
   return { ...others, log: result } as T;
 }
 

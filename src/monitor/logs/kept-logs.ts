@@ -127,7 +127,7 @@ export class KeptLogs {
     if (typeof result === "string") return withResult(kept, result);
     if (wasStopped) return withResult(kept, withoutCause(result));
     const lackedOnlyLog = !log && finding.reason === "Error" && result.isUnfinished !== true;
-    return { ...withResult(kept, result), ...(lackedOnlyLog && { next: [READ_KEPT_LOG] }) };
+    return withResult(lackedOnlyLog ? { ...kept, next: [READ_KEPT_LOG] } : kept, result);
   }
 }
 

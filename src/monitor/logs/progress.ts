@@ -4,7 +4,9 @@ import { bySeverity, type ContainerLog, type Finding } from "../findings/index.t
 import { forEachLimited } from "./reading/for-each-limited.ts";
 import { kubeletTime, withoutKubeletTime } from "./reading/line-times.ts";
 import { type LogReadOptions, requestLog } from "./read-log.ts";
-import { Tail } from "./excerpt/tail.ts";
+import { complaintInWords } from "./excerpt/line-kinds.ts";
+import { asQuote, Tail } from "./excerpt/tail.ts";
+import { parseLogLine } from "./reading/log-record.ts";
 
 const BY_AGE: ReadonlySet<string> = new Set(["InitContainerRunning", "LongerThanUsual"]);
 
@@ -27,6 +29,18 @@ export function repeatsItself(log: ContainerLog | undefined): boolean {
   const lines = log?.lines ?? [];
   const distinct = new Set(lines.map((line) => line.replaceAll(TIME, "")));
   return lines.length >= MIN_LINES && distinct.size * MIN_REPEATS <= lines.length;
+}
+
+/** Returns the error if the last lines only repeat it. A worker that waits for messages repeats itself too, but does not complain. */
+export function repeatedErrorIn(log: ContainerLog | undefined): string | undefined {
+  const errors = repeatsItself(log) ? (log?.lines ?? []).filter(isComplaint) : [];
+  const last = errors.at(-1);
+  return last !== undefined && errors.length >= MIN_REPEATS ? asQuote(parseLogLine(last).text) : undefined;
+}
+
+function isComplaint(line: string): boolean {
+  const { text, level } = parseLogLine(line);
+  return level === "error" || complaintInWords(text) !== undefined;
 }
 
 /**

@@ -158,7 +158,15 @@ export { describeStep } from "./pod/waiting-text.ts";
 export { ttlOf, type UnsuccessfulRuns, unsuccessfulRuns } from "./cronjob/unsuccessful-runs.ts";
 export { type WaitingContainer, waitingContainers, waitingLine } from "./pod/waiting-containers.ts";
 export { hasWaitedForRoom, allowForQueue } from "./job/scheduling-wait.ts";
-export { type EndedRun, failedRunIn, mainContainerOf, runningLogIn, stoppedRunIn, unfinishedLog } from "./pod/logs.ts";
+export {
+  type EndedRun,
+  failedRunIn,
+  mainContainerOf,
+  runningLogIn,
+  succeededLogIn,
+  stoppedRunIn,
+  unfinishedLog,
+} from "./pod/logs.ts";
 export { isMissingReference, LACKS_OBJECT, missingObjectIn } from "./causes/references.ts";
 export { parseQuantity } from "./pod/quantity.ts";
 export { atOrigin, unitOf } from "./causes/rule.ts";

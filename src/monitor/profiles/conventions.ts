@@ -139,6 +139,23 @@ export function reportedErrorIn(json: Json): ReportedError | undefined {
   return structuredClone({ condition: nameOfCondition(found), message, at: found.at });
 }
 
+/** The message of the condition that makes an object failing. */
+export function failureIn(json: Json): string | undefined {
+  const conditions = conditionsIn(json);
+  const { message } = conditions.find(isError) ?? conditions.find(isUnhealthy) ?? {};
+  // The copy does not keep the whole message in memory.
+  return message ? structuredClone(shortened(masked(message), MAX_MESSAGE_LENGTH)) : undefined;
+}
+
+const ENDED = /^(?:Succeeded|Completed?|Finished)$/;
+
+/** Whether an object that runs once says that it has ended, in its phase, a condition or the time of its end. */
+export function isFinishedIn(json: Json): boolean {
+  const { completionTime, finishedAt } = mapIn(json, "status");
+  if ((timestampMs(completionTime ?? finishedAt) ?? 0) > 0 || ENDED.test(phaseIn(json))) return true;
+  return conditionsIn(json).some(({ type, status }) => status === "True" && ENDED.test(type));
+}
+
 function hasErrorReason({ type, status, reason }: ParsedCondition): boolean {
   return status === "False" && !isErrorType(type) && isErrorType(reason);
 }

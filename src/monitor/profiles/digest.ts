@@ -53,6 +53,10 @@ export interface Digest extends KubeObject, LatestWrites {
   readonly counts?: ReplicaCounts;
   /** Only for an object without a spec, in which a controller reports on itself. */
   readonly error?: ReportedError;
+  /** Only for a failing custom object: the message of its condition. Masked and shortened, and never in a metric. */
+  readonly failure?: string;
+  /** Only for a custom object that runs once, like a Job: its status says that it has ended. */
+  readonly isFinished?: boolean;
 }
 
 /** `spec.replicas`, `status.replicas` and `status.readyReplicas`. */

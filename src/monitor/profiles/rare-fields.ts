@@ -1,7 +1,14 @@
 import { type Json, omitUndefined, recordsIn } from "../../runtime/base/index.ts";
 import { isOfKubernetes } from "../../runtime/kube/index.ts";
 import { scalarText, timestampMs } from "../language/index.ts";
-import { hasInactivePauseSwitch, mapIn, namedControllerIn, reportedErrorIn } from "./conventions.ts";
+import {
+  failureIn,
+  hasInactivePauseSwitch,
+  isFinishedIn,
+  mapIn,
+  namedControllerIn,
+  reportedErrorIn,
+} from "./conventions.ts";
 import { copiesIn } from "./copies.ts";
 import type { ReplicaCounts, Digest } from "./digest.ts";
 import { lastRunIn } from "./last-run.ts";
@@ -11,7 +18,16 @@ import { type DatedRefusal, refusalIn } from "./refusal.ts";
 
 type RareFields = Pick<
   Digest,
-  "refusal" | "lastRun" | "copies" | "isUnfinished" | "mayBeResumed" | "namedController" | "counts" | "error"
+  | "refusal"
+  | "lastRun"
+  | "copies"
+  | "isUnfinished"
+  | "mayBeResumed"
+  | "namedController"
+  | "counts"
+  | "error"
+  | "failure"
+  | "isFinished"
 >;
 
 /** Reads the fields of a digest that most objects lack, and omits the unset ones to save memory. `isAssumed`: the conventions apply. */
@@ -23,6 +39,8 @@ export function rareFieldsIn(json: Json, digest: Digest, { group }: Profile, isA
   return omitUndefined({
     copies,
     refusal: isActive || state === "failing" ? refusalOfConditions(json) : undefined,
+    failure: state === "failing" ? failureIn(json) : undefined,
+    isFinished: isFinishedIn(json) || undefined,
     isUnfinished: (isActive && isUnfinishedIn(json, digest)) || undefined,
     mayBeResumed: (!isReconciled && wanted !== 1 && hasInactivePauseSwitch(json)) || undefined,
     ...(isAssumed && assumedFieldsIn(json, digest)),

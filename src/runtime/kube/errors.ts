@@ -128,6 +128,8 @@ const REASONS: Readonly<Record<number, string>> = {
 };
 
 const MAX_MESSAGE_LENGTH = 600;
+/** The status is 500, although the API server works. */
+const FAILED_WEBHOOK = /failed calling webhook |conversion webhook /;
 
 /** Converts the Status in a response or in an ERROR event into an error. */
 export function statusError(
@@ -139,11 +141,12 @@ export function statusError(
   const reason = reasonOf(status, code);
   const seconds = status.details?.retryAfterSeconds;
   const text = oneLine(status.message || reason).slice(0, MAX_MESSAGE_LENGTH);
+  const remedy = code >= 500 && FAILED_WEBHOOK.test(text) ? "repair that webhook" : remedyFor(reason, subject);
   return errorAbout(subject, {
     status: code,
     reason,
     message: `${text} (${code} ${reason})`,
-    remedy: (code === 403 && admissionRemedy(subject.verb, text)) || remedyFor(reason, subject),
+    remedy: (code === 403 && admissionRemedy(subject.verb, text)) || remedy,
     retryAfterMs: seconds ? seconds * 1_000 : response.retryAfterMs,
   });
 }
@@ -170,18 +173,37 @@ function remedyFor(reason: string, { verb, name, resource, subresource, namespac
     case "Unauthorized":
       return "renew the token or client certificate of this user";
     case "NotFound":
-      return isRead ? `check that the API server serves ${name}` : "";
+      return isRead ? `check that the API server serves ${name}` : "check the name and the namespace";
     case "Conflict":
-      return verb === "update" ? "read the object again and repeat the change" : "";
+      return "read the object again and repeat the change";
     case "FieldManagerConflict":
       return "omit these fields, or take them from their managers with { force: true }";
     case "Expired":
     case "Gone":
-      return isRead ? "list again without a resourceVersion" : "";
+      return "list again without a resourceVersion";
     default:
-      return "";
+      return REMEDIES[reason] ?? "";
   }
 }
+
+const CHECK_SERVER = "check the logs of the API server and of etcd";
+
+/** The remedies that are the same for each request. */
+const REMEDIES: Readonly<Record<string, string>> = {
+  AlreadyExists: "patch the object that exists, or use generateName",
+  BadRequest: "correct the request",
+  Invalid: "correct the fields that the message names",
+  MethodNotAllowed: "use a verb that this resource supports",
+  NotAcceptable: "check that the address is that of an API server",
+  UnsupportedMediaType: "for a custom resource, use a merge patch or a JSON patch",
+  RequestEntityTooLarge: "split the object",
+  TooManyRequests: "send fewer requests, or raise the priority level of this user",
+  Timeout: "check the load of the API server",
+  ResourceVersionTooLarge: "try again, because this replica of the API server is behind",
+  InternalError: CHECK_SERVER,
+  ServiceUnavailable: CHECK_SERVER,
+  Unknown: "check any proxy between this process and the API server",
+};
 
 /** The error for a 2xx response with unusable content. */
 export function invalidResponse(subject: Subject, what: string, remedy = ""): ApiError {

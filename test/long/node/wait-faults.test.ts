@@ -29,7 +29,7 @@ const CASES: readonly (readonly [string, string, number, RegExp])[] = [
     "emptydir-limit",
     "--logs",
     10,
-    /Why: +The pod was evicted: .*"5Mi"\.(?:\n +No log: +it was deleted| Only the last line of its log: 20\+0)/,
+    /Why: +The pod was evicted: .*"5Mi"\.(?:\n +No log: +it was deleted| Its log ends with: 20\+0)/,
   ],
   ["exit-log-only", "--timeout=120s", 1, /Why: +4 pods have failed: Container main exited with code 1[^]*tried again/],
   ["secret-volume", "--timeout=100s", 10, /Why: .*secret "tls" not found[^]*1\. Create Secret tls/],

@@ -116,7 +116,7 @@ describe("an exit code that no process has chosen", () => {
     expect(lost).toMatchObject({ message: expect.stringContaining("was lost"), log: { isUnfinished: true } });
     expect(lost?.next[0]?.command).toBe("kubectl describe node worker-1");
     const own = failedJob("BackoffLimitExceeded", failedPods(1, { exitCode: 255, reason: "Error" }));
-    expect(own?.message).toContain("application error");
+    expect(own?.message).toBe("Container main exited with code 255");
   });
 
   it("is not a kill, and has no log, if a rule restarts all containers", () => {

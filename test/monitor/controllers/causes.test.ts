@@ -42,9 +42,7 @@ describe("a process that is down, while nothing waits", () => {
   it("has run out of memory", async () => {
     const row = await inspected([...HEALTHY, ...operator("10m"), crashing({ exitCode: 137, reason: "OOMKilled" })]);
     expect(row).toMatchObject({ status: "warning", finding: { cause: "not-running" } });
-    expect(row.why).toMatch(
-      /no ready pod: container manager keeps restarting, and last ran out of memory with a limit of 200Mi/,
-    );
+    expect(row.why).toMatch(/no ready pod: container manager ran out of memory with a limit of 200Mi/);
     expect(commandsOf(row)).toEqual([
       `kubectl -n ops describe pod ${POD}`,
       "kubectl -n ops set resources deployment/widget-operator -c manager --limits=memory=400Mi",
@@ -64,9 +62,22 @@ describe("a process that is down, while nothing waits", () => {
   it("exits, and its log has the line, which stays out of the message", async () => {
     const log = logOf(["65s", "starting"], ["1m", "panic: assignment to entry in nil map"]);
     const row = await inspected([...HEALTHY, ...operator("10m"), crashing({ exitCode: 2, reason: "Error" })], { log });
-    expect(row.why).toMatch(/exited with code 2 \(application error\), after a panic$/);
+    expect(row.finding?.message).toMatch(/exited with code 2, after a panic$/);
+    expect(row.why).toBe(`${row.finding?.message}. Its log says: panic: assignment to entry in nil map`);
     expect(row.log?.line).toEqual({ text: "panic: assignment to entry in nil map", isCause: true });
     expect(commandsOf(row)[0]).toBe("kubectl -n ops logs deployment/widget-operator -c manager --previous --tail=100");
+  });
+
+  it.each([
+    [{ exitCode: 3, reason: "Error" }, true],
+    [{ exitCode: 3, reason: "OOMKilled" }, false],
+  ])("ends with %j, and its why quotes any error at the end of its log: %s", async (exit, isQuoted) => {
+    const line = "Terminating due to java.lang.OutOfMemoryError: Java heap space";
+    const log = logOf(["65s", "starting"], ["1m", line]);
+    const row = await inspected([...HEALTHY, ...operator("10m"), crashing(exit)], { log });
+    expect(row.why.endsWith(`. Its log says: ${line}`)).toBe(isQuoted);
+    expect(row.log?.excerpt).toEqual(isQuoted ? ["starting", line] : undefined);
+    expect(JSON.stringify(row.finding)).not.toContain("heap");
   });
 
   it.each([

@@ -104,7 +104,7 @@ describe.each([
   it("gives a rule for Secrets as text, and says why", async () => {
     const row = await rowOf([...objectsWith(refusal({ verb: "list", resource: "secrets" })), ...BY_ROLE]);
     expect(adviceIn(row)).toBe(RULE);
-    expect(row?.finding?.next[1]?.text).toMatch(/because Secrets hold .*\["secrets"\], verbs: \["list", "watch"\]/);
+    expect(row?.finding?.next[1]?.text).toMatch(/\["secrets"\], verbs: \["list", "watch"\].* Be careful: Secrets hold/);
   });
 
   it("gets the command for the cluster if the log confirms it", async () => {

@@ -121,7 +121,8 @@ describe("the life of a CronJob", () => {
         for (const type of cronJobTypes) for (const object of cluster.list(type)) dump.snapshot.set(type, object);
         const [status] = cronJobsInDump(dump, {}).cronJobs;
         const isMissed = checks.includes("run-overdue") || checks.includes("run-blocked");
-        const expected = isMissed ? /missed/ : checks.length > 0 ? /failed/ : /running|waiting|succeeded/;
+        // The dump has no pods, so a run that lasts is stuck.
+        const expected = isMissed ? /missed/ : checks.length > 0 ? /failed/ : /stuck|running|waiting|succeeded/;
         expect(status?.state).toMatch(expected);
       }),
       RUNS,

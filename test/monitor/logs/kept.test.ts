@@ -81,7 +81,7 @@ async function failed({ keepLogs = true, reason = "BackoffLimitExceeded" } = {})
 describe("a sidecar with --keep-logs", () => {
   it("shows the line after the pod and its Job are gone, on a terminal and on request", async () => {
     await failed();
-    expect(await jobs(true)).toContain(`(application error). Its log says: ${LINE}\n`);
+    expect(await jobs(true)).toContain(`code 1. Its log says: ${LINE}\n`);
     expect(await jobs(true)).toContain("Next: Read the end of the log, which was saved");
     expect(await jobs(true)).toContain(`From its log:\n  starting\n  ${LINE}\n`);
     expect(await jobs(true)).not.toContain("Log of");
@@ -140,7 +140,7 @@ describe("a sidecar with --keep-logs", () => {
     cluster.objects.delete(resources.pods, "a-x");
     await second();
     await failAndRemove("a", "DeadlineExceeded");
-    expect(await jobs(true)).toContain(`deadline. Only the last line of its log: ${LINE}`);
+    expect(await jobs(true)).toContain(`deadline. Its log ends with: ${LINE}`);
   });
 
   it.each([

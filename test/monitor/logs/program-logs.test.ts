@@ -251,13 +251,14 @@ describe("the logs that a sidecar follows", () => {
     expect(rig.first()).toMatchObject({ errors: [], coveredFrom: 0 });
   });
 
-  it("have the masked cause of a crash, and no other line", async () => {
+  it("have the masked cause and excerpt of a crash, and no other line", async () => {
     const log = { pod: "a", container: "manager", previous: true };
     await using rig = follow([wantedLog("a", { log, startedAt: undefined })]);
     rig.answers.set("a", "starting\npanic: cannot log in with password=hunter2\n");
     await rig.pass(MINUTE);
     expect(rig.first().log).toEqual({
       ...log,
+      excerpt: ["starting", "panic: cannot log in with password=***"],
       line: { text: "panic: cannot log in with password=***", isCause: true },
     });
   });

@@ -6,8 +6,25 @@ const NOISE = ["ERROR cannot reach the cache: connection refused", "INFO connect
 const pick = (log: string, hasFailed = true) => excerptOf([...NOISE, ...log.split("\n")], hasFailed)?.line;
 const json = (fields: object): string => JSON.stringify({ ts: 1.5, ...fields });
 
+const CURL = "curl: (60) SSL certificate problem: self-signed certificate";
+
 describe("the cause in a log", () => {
   it.each([
+    [
+      "the line above the usage",
+      `flag provided but not defined: -config\nUsage of /manager:\n${"  -port int\n    \tThe port.\n".repeat(30)}`,
+      "flag provided but not defined: -config",
+    ],
+    [
+      "a numbered error before its advice",
+      `${CURL}\n\nThe client could not make sure that this is the right server, so it has not\nconnected. Read the manual\nto learn more.`,
+      CURL,
+    ],
+    [
+      "a stack trace behind the name of a task",
+      "     [java] Caused by: java.net.ConnectException: Connection refused\n     [java] \tat A.f(A.java:5)\n\nBUILD FAILED\nbuild.xml:57: Java returned: 1",
+      "Caused by: java.net.ConnectException: Connection refused",
+    ],
     [
       "the last line of chained Python tracebacks",
       'Traceback (most recent call last):\n  File "a.py", line 2, in f\n    g()\nOSError: first\n\nDuring handling of the above exception, another exception occurred:\n\nTraceback (most recent call last):\n  File "a.py", line 4, in <module>\n    f()\n    ~^^\napp.Missing: table orders\n[SQL: select 1]\n(Background on this at a page)',
@@ -151,7 +168,14 @@ describe("the cause in a log", () => {
     ["an error many lines ago", `error: slow disk\n${"copying\n".repeat(6)}copying`, "copying"],
     ["an error that is retried", "error: connection refused, retrying", "error: connection refused, retrying"],
     ["an error before a success", "ERROR: no lock\nmigration succeeded", "migration succeeded"],
-    ["the result of a wrapper", "Command ended with error: exit status 1", "Command ended with error: exit status 1"],
+    ["the result of a wrapper", "Command ended with error: exit status 1", "row 2"],
+    ["what a build tool has returned", "build.xml:57: Java returned: 1\nThe installer ended with status 1", "row 2"],
+    ["a number of rows that a query has returned", "the query returned 0 rows", "the query returned 0 rows"],
+    ["a step with a number", "copy: (3/5) orders", "copy: (3/5) orders"],
+    ["the line above a usage without flags", "memory is fine\nUsage: 40% of the disk", "Usage: 40% of the disk"],
+    ["a line of progress above a usage", "INFO starting\nUsage of /manager:\n  -v", "-v"],
+    ["an error before a success in a short line", `${CURL}\nThe client has\nconnected to it`, "connected to it"],
+    ["an indented error with a level", " [warn] open a: no such file", "[warn] open a: no such file"],
     [
       "a warning with a letter as its level",
       "2026-01-02 03:04:05 W | open a: no such file",

@@ -81,7 +81,7 @@ describe("a failed Job", () => {
       failedWith(ended(137), { reason: "Evicted", message: "low on disk" }),
     ],
     ["PodFailed", "The pod failed with OutOfcpu", failedWith({}, { reason: "OutOfcpu" })],
-    ["Error", "Container a-proxy exited with code 143 (stopped by SIGTERM)", failedWith(ended(127), proxy)],
+    ["Error", "Init container a-proxy exited with code 143 (stopped by SIGTERM)", failedWith(ended(127), proxy)],
     [
       "Error",
       "Container main exited with code 127 (command not found)",
@@ -175,11 +175,9 @@ describe("a failed Job", () => {
     const url = `--sidecar=${sidecar.urls.status}`;
     const { code, out } = await jobs(url, "--exit-code");
     expect(code).toBe(10);
-    expect(out).toContain("code 3 (application error): wrong password hunter2\\x1b[2J\n");
+    expect(out).toContain("code 3: wrong password hunter2\\x1b[2J\n");
     expect(await reported(without)).toEqual(["a failed warning"]);
-    expect(await metrics()).toMatch(
-      /^stalewatch_finding_info\{.*message="Container main exited with code 3 \(application error\)"\} 1$/m,
-    );
+    expect(await metrics()).toMatch(/^stalewatch_finding_info\{.*message="Container main exited with code 3"\} 1$/m);
     const others = [
       await metrics(),
       sidecar.lines,
@@ -214,7 +212,7 @@ describe("a failed Job with a TTL", () => {
     run("a", "Failed");
     await remove("a");
     expect((await answer()).findings).toMatchObject([
-      { message: "Container main exited with code 3 (application error)", owner: { name: "export" } },
+      { message: "Container main exited with code 3", owner: { name: "export" } },
     ]);
     run("b", "Failed");
     await remove("b");
@@ -305,7 +303,7 @@ describe("a failed Job with a TTL", () => {
       expect(readFileSync(join(stateDir, "observed-states.json"), "utf8")).not.toContain("hunter2");
       await using second = await startSidecar(cluster, { stateDir });
       expect((await answer(second)).findings).toMatchObject([
-        { severity: "warning", message: "Container main exited with code 3 (application error)" },
+        { severity: "warning", message: "Container main exited with code 3" },
       ]);
     },
   );

@@ -239,7 +239,7 @@ describe.each([
     cluster.faults.failRequests({ match: widgets, status: 500, message: "conversion webhook failed" });
     const seen = await once();
     expect(stateOf(seen)).toEqual({ widgets: "unreadable", gadgets: 2 });
-    expect(messageOf(seen)).toBe("its list fails: conversion webhook failed (500 InternalError)");
+    expect(messageOf(seen)).toBe("its list fails: conversion webhook failed (500 InternalError): repair that webhook");
   });
 
   it("continue if one does not respond", async () => {

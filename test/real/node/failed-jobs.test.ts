@@ -103,10 +103,7 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
     const isGone = async (): Promise<boolean> =>
       (await namespace.jobs()).map(endOf).includes("Failed") && (await namespace.pods()).length === 0;
     await eventually("the pod is gone", isGone, PATIENCE);
-    await expectOutput(
-      namespace,
-      /job-failed +Container main exited with code 3 \(application error\): table orders is missing\n/,
-    );
+    await expectOutput(namespace, /job-failed +Container main exited with code 3: table orders is missing\n/);
     expect((await sidecar.metrics()) + sidecar.log).not.toContain("table orders");
     await namespace.deleteJob("job");
     await expectOutput(namespace, /^No (stuck )?Jobs/);

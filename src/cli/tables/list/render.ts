@@ -84,6 +84,12 @@ export function renderYoungProblems(
   return `Young problems:\n${lines.join("")}${omitted > 0 ? `  and ${omitted} more\n` : ""}\n`;
 }
 
+/** One line for each Job that has no finding, but whose log only repeats an error. */
+export function renderRepeating({ repeating = [] }: JobsAnswer, { width }: Pick<Terminal, "width">): string {
+  const lines = repeating.map((job) => fitted(`  Job ${keyOf(job)}: ${job.log?.line?.text}`, width));
+  return lines.length > 0 ? `These still run, but their logs only repeat an error:\n${lines.join("")}\n` : "";
+}
+
 /** The same exit code is the same cause only for runs of one CronJob. A young problem has no owner, but a run has its name. */
 function hasSameCause(young: YoungProblem, { cause, message, object, owner }: Finding): boolean {
   const { namespace, name } = young.object;

@@ -37,7 +37,7 @@ export function whyInOneLine(problem: Problem): string {
   return sentences.reduce((text, sentence) => `${withFullStop(text)} ${sentence}`);
 }
 
-/** The lines for a terminal. The line that a log gives as the cause comes first, and is not repeated in its excerpt. */
+/** The lines for a terminal. The reason comes first. The line that a log gives as the cause is not repeated in its excerpt. */
 export function whyInLines(problem: Problem): readonly string[] {
   const log = logOf(problem);
   const { log: _, terminationMessage, ...bare } = problem.main[0];
@@ -46,7 +46,7 @@ export function whyInLines(problem: Problem): readonly string[] {
   const cause = causeOf(problem, isInLog || terminationMessage === undefined ? bare : { ...bare, terminationMessage });
   if (!log?.line) return [cause, ...remarksOf(problem)];
   const { line, excerpt = [] } = log;
-  if (line.isCause) return [...aroundLine(line.text, excerpt), cause, ...remarksOf(problem)];
+  if (line.isCause) return [cause, ...aroundLine(line.text, excerpt), ...remarksOf(problem)];
   return [cause, ...(excerpt.length > 1 ? excerptLines(log) : aroundLine(line.text, [])), ...remarksOf(problem)];
 }
 

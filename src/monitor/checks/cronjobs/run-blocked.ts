@@ -55,7 +55,7 @@ const info: CheckInfo = {
   ],
   reasons: {
     JobAlreadyActive: "an unfinished run blocks the next one",
-    BlocksNextRun: "it still runs, and blocks the next run of its CronJob",
+    BlocksNextRun: "it blocks the next run of its CronJob",
   },
 };
 

@@ -21,6 +21,7 @@ import {
   runsOf,
   seriesOf,
   startedSince,
+  toRun,
 } from "../../objects/index.ts";
 import type { Check } from "../definition.ts";
 
@@ -73,13 +74,17 @@ export const jobFailed: Check<Job> = {
         .filter((run) => !isFinishedJob(run) && createdMs(run) > createdMs(job))
         .flatMap((run) => cluster.podsOf(run.metadata.uid));
     const described = describeFailure({ job, condition, failure, pod, words, laterPods });
-    const streak = cronJob ? failureStreak(job, presentFacts(cronJob, cluster, now)) : ownerFailureStreak(job, cluster);
+    const streak = cronJob
+      ? failureStreak(toRun(job), presentFacts(cronJob, cluster, now))
+      : ownerFailureStreak(job, cluster);
     const awaitsSuccess = isRunOfCronJob(job) && cronJob?.spec.suspend !== true;
     return {
       ...described,
       ...since,
       ...(streak && {
         ...streak.since,
+        failedInARow: streak.count,
+        symptom: described.message,
         message: `No success in ${streak.runs}: ${described.message}`,
         evidence: [
           ...described.evidence,

@@ -82,7 +82,7 @@ export const initContainer: Check<Job> = {
       ...pickSince(first),
       message: `${PROBLEMS[first.reason](oneLine(container))}${what && `: it ${what}`}`,
       ...(first.reason === "InitContainerRunning" && {
-        headline: `${unitOf({ pod: first.pod }) === "Job" ? "Job" : "Pod"} ${oneLine(job.metadata.name)} waits for its init container, which still runs`,
+        headline: `${unitOf({ pod: first.pod }) === "Job" ? "Job" : "Pod"} ${oneLine(job.metadata.name)} still waits for its init container`,
       }),
       pods: blocked.map(({ pod }) => pod),
       evidence: firstLines(blocked.map(({ line }) => line)),

@@ -80,15 +80,24 @@ export const admissionDenied: Check<Job> = {
   },
 };
 
-type DenialText = Pick<RawFinding, "reason" | "message" | "cause" | "suspect">;
+type DenialText = Pick<RawFinding, "reason" | "problem" | "message" | "cause" | "suspect">;
 
 /** Returns undefined for rejections that other checks report. */
-function describeDenial({ by, name }: PodRejection, job: DeepReadonly<Job>): DenialText | undefined {
+function describeDenial({ by, name, words }: PodRejection, job: DeepReadonly<Job>): DenialText | undefined {
   const { namespace = "" } = job.metadata;
   const [printed, where] = [oneLine(name), oneLine(namespace)];
   const cause = `webhook ${printed}`;
   switch (by) {
     case "webhookFailed":
+      if (words.includes("x509: ")) {
+        const problem = "the certificate of an admission webhook is not trusted";
+        return {
+          reason: "WebhookFailed",
+          problem,
+          message: `The certificate of webhook ${printed} is not trusted`,
+          cause,
+        };
+      }
       return { reason: "WebhookFailed", message: `Webhook ${printed} does not answer`, cause };
     case "webhookDenied":
       return { reason: "WebhookDenied", message: `Webhook ${printed} rejects the pods`, cause, suspect: cause };

@@ -33,7 +33,7 @@ function adviceFor(report: RefusalReport<RbacDenial>, process: ControllerProcess
   const rule = `{apiGroups: ${yamlList([group])}, resources: ${yamlList([resource])}, verbs: ${yamlList(verbs)}}`;
   const objection = dangerOf(refusal) ?? doubtAboutScope(report);
   if (objection !== undefined) {
-    const text = `No command is printed, because ${objection}. Only if the program's own manifests have this rule, restore it: ${rule}.`;
+    const text = `Restore this rule only if the program's own manifests have it: ${rule}. Be careful: ${objection}.`;
     return { report, gives: "rule", steps: [{ text }] };
   }
   const [home = "", name = ""] = refusal.account.split("/");
@@ -69,8 +69,8 @@ function doubtAboutScope({ refusal, source, namespace, isOfClient }: RefusalRepo
   if (source === "roles") return "someone may have removed the rule on purpose";
   if (isOfClient || (namespace !== undefined && refusal.namespace === namespace)) return undefined;
   return source === "log"
-    ? "a log can repeat the text of any object, and the permission reaches beyond the namespace of the one that waits"
-    : `the users of an object can choose what ${SOURCES[source]} says, and the permission is not limited to the object's namespace`;
+    ? "a user may have put this error into the log"
+    : `a user may have put this error into ${SOURCES[source]}`;
 }
 
 const CACHE_VERBS: readonly string[] = ["list", "watch"];

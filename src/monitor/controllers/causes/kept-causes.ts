@@ -24,8 +24,13 @@ export class KeptCauses {
     return current;
   }
 
-  /** Remembers a cause that has a log line; others are read again each time. A kept cause explains a finding, but raises none. */
-  keep(row: string, cause: CauseEvidence | undefined): void {
-    if (cause?.line && cause.kind !== "frozen-watch") this.#causes.set(row, { ...cause, alone: undefined });
+  /**
+   * Remembers a cause that has a log line. Others are read again each time, unless the program `isLooping`: it then
+   * overwrites the condition that quotes a refusal. A kept cause explains a finding, but raises none.
+   */
+  keep(row: string, cause: CauseEvidence | undefined, isLooping: boolean): void {
+    const isFleeting = cause?.line !== undefined || (isLooping && cause?.report !== undefined);
+    if (cause && isFleeting && cause.kind !== "frozen-watch" && cause.kind !== "other-namespace")
+      this.#causes.set(row, { ...cause, alone: undefined });
   }
 }

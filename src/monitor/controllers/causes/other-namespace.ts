@@ -1,15 +1,47 @@
 import { kubectl } from "../../findings/index.ts";
 import { namesSelection, type NamespaceScope, type Wait } from "../../profiles/index.ts";
+import { instancesOf } from "../process/processes.ts";
 import { settingThatExcludes } from "../process/scope.ts";
-import { kubectlKind } from "../process/workloads.ts";
+import { type AppsWorkload, kubectlKind } from "../process/workloads.ts";
 import { type CauseEvidence, stateEvidence } from "./evidence.ts";
 import type { ProgramFacts } from "./program.ts";
 
 /** After a rollout, the pod with the earlier settings may still answer for this long. */
 const HANDOVER_MS = 2 * 60_000;
+/** A word of a log that lifts the limit. */
+const ALL = /^(?:all|any|every|cluster-?wide|\w*all_namespaces)$/i;
 
-/** Returns evidence if a setting of the program limits it to namespaces that contain none of the waiting objects. */
+/** Returns evidence if the program is limited to namespaces that contain none of the waiting objects. */
 export function otherNamespace(waits: readonly Wait[], program: ProgramFacts, now: number): readonly CauseEvidence[] {
+  return [...limitInSettings(waits, program, now), ...limitInLog(waits, program, now)];
+}
+
+/** Takes from the log only names that the cluster has: that of the program's own namespace, or of one with its objects. */
+function limitInLog(waits: readonly Wait[], program: ProgramFacts, now: number): readonly CauseEvidence[] {
+  const { log, process, pods, byType } = program;
+  const { workload } = process;
+  // Another instance may watch the other namespaces.
+  if (typeof log !== "object" || !workload || waits.length === 0 || instancesOf(process).length > 1) return [];
+  const words = new Set(log.scope.flatMap((line) => line.words));
+  if (words.size === 0 || words.values().some((word) => ALL.test(word))) return [];
+  if (waits.some(({ object: { metadata } }) => metadata.namespace === undefined || words.has(metadata.namespace)))
+    return [];
+  if (lastAnswerIn(program, (namespace) => !words.has(namespace)) > (pods.startedAt ?? 0) + HANDOVER_MS) return [];
+  const objects = [workload.object, ...byType.flatMap((one) => [...one.waits.objects()])];
+  const known = new Set(objects.map(({ metadata }) => metadata.namespace));
+  const namespaces = [...words].filter((word) => known.has(word));
+  const said = log.scope.find((line) => line.words.some((word) => known.has(word)));
+  if (!said) return [];
+  const text = `its log says that it watches only ${namespacesText(namespaces)}`;
+  const next = [
+    { text: "Find the setting with its namespaces. It may be in a ConfigMap.", command: describeCommand(workload) },
+    { text: "Move the objects, or change that setting. A restart does not help." },
+  ];
+  const evidence = stateEvidence("other-namespace", { cause: "other-namespace", text, next }, now);
+  return [{ ...evidence, line: { text: said.text, isCause: true } }];
+}
+
+function limitInSettings(waits: readonly Wait[], program: ProgramFacts, now: number): readonly CauseEvidence[] {
   const { process } = program;
   const { workload } = process;
   const [scope, ...others] = waits.map(({ object }) => settingThatExcludes(process, object.metadata.namespace ?? ""));
@@ -21,9 +53,8 @@ export function otherNamespace(waits: readonly Wait[], program: ProgramFacts, no
   const ofWaits = new Set(waits.map(({ object }) => object.metadata.namespace));
   const answeredAt = lastAnswerIn(program, (namespace) => ofWaits.has(namespace));
   if (answeredAt > startedAt + HANDOVER_MS) return [];
-  const where = `namespace${namespaces.length > 1 ? "s" : ""} ${namespaces.join(", ")}`;
-  const command = kubectl(workload.object)`describe ${kubectlKind(workload)}/${workload.object.metadata.name}`;
-  const read = { text: `Read ${setting} in its pod template.`, command };
+  const where = namespacesText(namespaces);
+  const read = { text: `Read ${setting} in its pod template.`, command: describeCommand(workload) };
   if (answeredAt > startedAt) {
     const doubt = `${setting} may limit it to ${where}, if the answers right after its start came from an earlier pod`;
     return [stateEvidence("possible-namespace", { text: doubt, next: [read] }, now)];
@@ -37,6 +68,14 @@ export function otherNamespace(waits: readonly Wait[], program: ProgramFacts, no
   };
   const text = `it ${isAmbiguous ? "probably " : ""}watches only ${where}, because of ${setting}`;
   return [stateEvidence("other-namespace", { cause: "other-namespace", text, next: [read, cure] }, now)];
+}
+
+function namespacesText(namespaces: readonly string[]): string {
+  return `namespace${namespaces.length > 1 ? "s" : ""} ${namespaces.join(", ")}`;
+}
+
+function describeCommand(workload: AppsWorkload): string {
+  return kubectl(workload.object)`describe ${kubectlKind(workload)}/${workload.object.metadata.name}`;
 }
 
 function mayHaveAnsweredOutside({ namespaces }: NamespaceScope, program: ProgramFacts): boolean {

@@ -44,7 +44,7 @@ const LABEL = "[a-z0-9](?:[a-z0-9-]*[a-z0-9])?";
 const RESOURCE = new RegExp(`^${LABEL}(?:/${LABEL})?$`);
 const GROUP = new RegExp(`^(?:${LABEL}(?:\\.${LABEL})*)?$`);
 
-/** Returns why granting the permission is dangerous, as a clause after "because". Undefined for an ordinary permission. */
+/** Returns why granting the permission is dangerous, as a clause. Undefined for an ordinary permission. */
 export function dangerOf({ verb, resource, group }: RbacDenial): string | undefined {
   if (!RESOURCE.test(resource) || !GROUP.test(group)) return "this is not the name of exactly one resource type";
   const [plural = "", subresource] = resource.split("/");

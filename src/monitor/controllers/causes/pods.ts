@@ -130,8 +130,7 @@ function crashedPod(pod: DeepReadonly<Pod>, place: PodContext, now: number): Pro
   if (!run) return undefined;
   const words = exitEventMessage(run, place);
   const { log } = logOfRun(run, words);
-  const again = run.restarts > 1 ? " keeps restarting, and last" : "";
-  const text = `container ${quoted(run.container)}${again} ${describeExit(run.exit, words)}`;
+  const text = `container ${quoted(run.container)} ${describeExit(run.exit, words)}`;
   const read = log
     ? [logStep(place.workload, { log, isOnlyPod: place.isOnlyPod }, "Read the log of the run that has failed.")]
     : [];

@@ -65,10 +65,8 @@ export function evidenceOfNoAnswer(
 
 /** Whether the objects wait as they do for a controller that receives no events. */
 function looksUnseen({ assessment: { pattern, due } }: OverdueWaits): boolean {
-  const unseen = due.filter(({ reason, isHeld, isRemark }) => FROM_WATCH.has(reason) && !isHeld && !isRemark);
-  // One new object may be meant for another controller, and one deletion may wait for something else.
-  const isEnough = unseen.length > 1 || unseen[0]?.reason === "ChangeNotAcknowledged";
-  return pattern === "silent" && isEnough && !due.some(({ reason }) => reason === "WorkOverdue");
+  const hasUnseen = due.some(({ reason, isHeld, isRemark }) => FROM_WATCH.has(reason) && !isHeld && !isRemark);
+  return pattern === "silent" && hasUnseen && !due.some(({ reason }) => reason === "WorkOverdue");
 }
 
 /** Blames the objects if each has a Warning Event, the only answer of some controllers to an invalid one. Not if they are `MANY`. */

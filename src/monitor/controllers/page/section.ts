@@ -17,10 +17,10 @@ import {
   type Tone,
   UNKNOWN,
 } from "../../../runtime/status/page/index.ts";
-import { logSentence, WHY_NO_LOG } from "../../findings/page/index.ts";
+import { logLines, WHY_NO_LOG } from "../../findings/page/index.ts";
 import type { ControllersState, PageController } from "../page-state.ts";
 import { controllerHeadline } from "./headline.ts";
-import { ruledOutLines, isStopped, joinStopped } from "./stopped.ts";
+import { quoteOfLog, ruledOutLines, isStopped, joinStopped } from "./stopped.ts";
 
 type ControllersPage = Page<PageState & ControllersState>;
 type PageWaitingObject = PageController["waitingObjects"][number];
@@ -55,6 +55,15 @@ export const controllersSection: Section<ControllersPage["state"]> = {
   },
 };
 
+/** A broken controller harms more than one Job, so its answer comes first, unless it only sums up the findings of Jobs. */
+export const brokenControllersSection: Section<ControllersPage["state"]> = {
+  answers: ({ controllers }) => problemSummaries(controllers.listed.filter(isBroken)),
+};
+
+function isBroken({ hasProblem, finding }: PageController): boolean {
+  return hasProblem && finding?.check === "no-answer" && (finding.causedBy?.kind ?? "Lease") === "Lease";
+}
+
 function toneOf({ status, hasProblem }: PageController): Tone {
   if (status === "ok") return status;
   if (hasProblem && status === "critical") return status;
@@ -75,11 +84,17 @@ function problemSummary(controller: PageController): Answer {
     tone: toneOf(controller),
     headline: controllerHeadline(controller),
     why,
+    quote: excerptOf(controller.log),
     next: finding?.next[0],
     since: finding?.since ?? null,
     more: () =>
       html`<a href="?show=${ID}">${link}</a><span class="soft">${typesOf(resources) || name}, check ${finding?.check}</span>`,
   };
+}
+
+/** An excerpt of one line is quoted in a sentence. */
+function excerptOf(log: PageController["log"]): Content {
+  return log?.excerpt !== undefined && log.excerpt.length > 1 && logLines(log.excerpt);
 }
 
 /** A program may have a hundred types. */
@@ -93,7 +108,7 @@ function renderControllers(page: ControllersPage, answer?: Answer): Content {
     const objects = [...lists.waitingObjects, ...lists.loops].map(objectLabel);
     return matches(page, name, program, status, why, ...resources, ...objects);
   });
-  const foldable = page.view.show || page.view.q ? [] : all;
+  const foldable = page.view.show || page.view.q ? [] : all.filter(({ observations }) => !observations);
   const idle = foldable.filter(({ status }) => status === "idle");
   const answering = foldable.filter(({ status }) => status === "ok");
   const ok = answer?.tone === "ok" && answering.length <= SHOWN_OK ? [] : answering;
@@ -165,8 +180,8 @@ function details({ now, view }: ControllersPage, controller: PageController): Co
   ];
   if (items.length === 0 && !finding) return false;
   const unlisted = waiting - waitingObjects.length;
-  const said = log?.line ? logSentence(log.line) : noLog && `No log: ${WHY_NO_LOG[noLog]}.`;
-  const content = html`${said && html`<p class="after">${said}</p>`}${finding?.next.map((step) => html`<div class="next"><p>${step.text}</p>${command(step.command)}</div>`)}
+  const said = noLog ? `No log: ${WHY_NO_LOG[noLog]}.` : quoteOfLog(controller);
+  const content = html`${said && html`<p class="after">${said}</p>`}${excerptOf(log)}${finding?.next.map((step) => html`<div class="next"><p>${step.text}</p>${command(step.command)}</div>`)}
     ${items.length > 0 && html`<ul class="after">${items}</ul>`}${unlisted > 0 && html`<p class="after">And ${unlisted} more. Run <code>stalewatch controllers -o json</code> to list them.</p>`}
     ${ruledOutLines(finding).map((line) => html`<p class="soft">${line}</p>`)}
     ${evidence.length > 0 && html`<div class="next"><p>Evidence</p><ul class="after">${evidence.map((line) => html`<li>${line}</li>`)}</ul></div>`}`;

@@ -1,3 +1,4 @@
+import { logSentence } from "../../findings/page/index.ts";
 import type { PageController } from "../page-state.ts";
 
 type JoinableRow = Pick<PageController, "name" | "program" | "status" | "why" | "resources" | "waiting" | "finding"> & {
@@ -30,4 +31,10 @@ export function joinStopped<R extends JoinableRow>(rows: readonly R[]): readonly
 export function ruledOutLines(finding: JoinableRow["finding"]): readonly string[] {
   const lists = { "Ruled out": finding?.ruledOut ?? [], "Not checked": finding?.notChecked ?? [] };
   return Object.entries(lists).flatMap(([title, items]) => (items.length > 0 ? `${title}: ${items.join("; ")}.` : []));
+}
+
+/** Returns the sentence that quotes the log, unless `why` ends with it. */
+export function quoteOfLog({ why, finding, log }: Pick<PageController, "why" | "finding" | "log">): string | undefined {
+  const isInWhy = finding !== null && why !== finding.message;
+  return log?.line && !isInWhy ? logSentence(log.line) : undefined;
 }

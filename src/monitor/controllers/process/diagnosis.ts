@@ -33,11 +33,11 @@ export function diagnose(process: ControllerProcess, inside: ProcessDiagnosis | 
   return { cause: null, remark, ...inside, next: [...(inside?.next ?? []), ...steps] };
 }
 
-/** Says that the Lease has no leader or the workload no ready pod, in a sentence without a full stop. */
+/** Says that the workload has no ready pod, or else that the Lease has no leader, in a sentence without a full stop. */
 export function describeStop({ lease, workload, link }: ControllerProcess): string {
-  const noPod = workload?.object.downSince === undefined ? [] : `${nameOfWorkload(workload)} has no ready pod`;
-  const facts = [lease ? `Lease ${keyOf(lease.metadata)} has no leader` : [], noPod].flat().join(", and ");
-  return `${facts}${guessRemark(link)}`;
+  const noLeader = lease ? `Lease ${keyOf(lease.metadata)} has no leader` : "";
+  const fact = workload?.object.downSince === undefined ? noLeader : `${nameOfWorkload(workload)} has no ready pod`;
+  return `${fact}${guessRemark(link)}`;
 }
 
 function guessRemark(link: ControllerProcess["link"]): string {

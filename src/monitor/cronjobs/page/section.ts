@@ -14,7 +14,6 @@ import {
   spacedDuration,
   UNKNOWN,
 } from "../../../runtime/status/page/index.ts";
-import { type FindingsState, ownerIdOf } from "../../findings/page/index.ts";
 import type { CronJobSummary } from "../cronjob-summary.ts";
 
 const MAX_CRONJOBS = 100;
@@ -24,7 +23,7 @@ export interface CronJobsState {
   readonly cronJobs: { readonly total: number; readonly listed: readonly CronJobSummary[] };
 }
 
-type CronJobsPage = Page<PageState & FindingsState & CronJobsState>;
+type CronJobsPage = Page<PageState & CronJobsState>;
 
 export function cronJobsState(cronJobs: readonly CronJobSummary[]): CronJobsState {
   return { cronJobs: { total: cronJobs.length, listed: cronJobs.slice(0, MAX_CRONJOBS) } };
@@ -36,7 +35,7 @@ export const cronJobsSection: Section<CronJobsPage["state"]> = { place: "wide", 
 function renderCronJobs(page: CronJobsPage): Content {
   const { total, listed } = page.state.cronJobs;
   const all = listed.filter(({ namespace, name }) => matches(page, `${namespace}/${name}`));
-  const bad = all.filter((cronJob) => problemBadge(page, cronJob));
+  const bad = all.filter((cronJob) => problemBadge(cronJob) ?? cronJob.stuckRuns);
   const sorted = [...new Set([...bad, ...all])];
   const rest = sorted.splice(Math.max(FIRST_ROWS, bad.length));
   const content = [
@@ -51,18 +50,8 @@ function renderCronJobs(page: CronJobsPage): Content {
   );
 }
 
-function problemBadge(
-  { state: { findings } }: CronJobsPage,
-  { namespace, name, state }: CronJobSummary,
-): string | undefined {
-  if (state === "invalid" || state === "missed" || state === "failed") return state;
-  const isStuck = findings.problems.some(({ list, finding, members }) => {
-    return (
-      list === "stuck" &&
-      [ownerIdOf(finding), ...members.map(({ id }) => id)].some((id) => id.startsWith(`${namespace}/CronJob/${name}/`))
-    );
-  });
-  return isStuck ? "stuck" : undefined;
+function problemBadge({ state }: CronJobSummary): string | undefined {
+  return state === "invalid" || state === "missed" || state === "failed" || state === "stuck" ? state : undefined;
 }
 
 function cronJobTable(page: CronJobsPage, cronJobs: readonly CronJobSummary[]): Html {
@@ -75,11 +64,12 @@ function cronJobTable(page: CronJobsPage, cronJobs: readonly CronJobSummary[]): 
       lastSuccessAt,
       usualDurationSeconds: usual,
       missedRuns,
+      failedInARow,
       nextRunAt,
       stuckRuns,
     } = cronJob;
-    const problem = problemBadge(page, cronJob);
-    return html`<tr><td><b>${name}</b> ${problem && badge("warning", problem)}<span class="under">in ${namespace}, ${schedule}</span>${stuckRuns && html`<span class="under">${pluralize(stuckRuns.count, "stuck run")}: ${stuckRuns.check}</span>`}</td>
+    const problem = problemBadge(cronJob);
+    return html`<tr><td><b>${name}</b> ${problem && badge("warning", problem)}<span class="under">in ${namespace}, ${schedule}</span>${(failedInARow ?? 0) > 1 && html`<span class="under">${failedInARow} failed runs in a row</span>`}${stuckRuns && html`<span class="under">${pluralize(stuckRuns.count, "stuck run")}: ${stuckRuns.check}</span>`}</td>
       <td data-label="Last 10 runs">${runChart(cronJob)}</td>
       <td class="num" data-label="Last success">${lastSuccessAt ? html`${age(lastSuccessAt, page.now)} ago` : "none"}</td>
       <td class="num" data-label="Usual duration">${usual === null ? UNKNOWN : spacedDuration(usual)}</td>

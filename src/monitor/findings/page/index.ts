@@ -1,5 +1,6 @@
 // Exports for the status page. Unlike the folder's own index, they also work in a browser.
 export { logSentence, WHY_NO_LOG, withLogLine, withOutput } from "../log.ts";
+export { logLines } from "./log-lines.ts";
 export { packFindings, unpackFindings } from "./packing.ts";
 export {
   type FindingsState,

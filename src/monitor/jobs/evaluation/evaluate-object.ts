@@ -204,7 +204,7 @@ function headlineOf(
   { kind, name }: Finding["owner"],
   state: FindingState,
 ): string {
-  const problem = check.reasons[raw.reason] ?? raw.reason;
+  const problem = raw.problem ?? check.reasons[raw.reason] ?? raw.reason;
   return raw.headline ?? `${kind} ${oneLine(name)} ${HEADLINES[raw.state ?? state]}: ${problem}`;
 }
 
@@ -243,7 +243,7 @@ function toFinding<T extends KubeObject>(
     ],
     next: raw.next,
     ...omitUndefined({ cause: raw.cause, node: raw.node, suspect: raw.suspect, detail: raw.detail }),
-    ...omitUndefined({ symptom: raw.symptom || undefined, activeJobs: raw.activeJobs }),
+    ...omitUndefined({ symptom: raw.symptom || undefined, activeJobs: raw.activeJobs, failedInARow: raw.failedInARow }),
     ...omitUndefined({ terminationMessage: raw.terminationMessage, log: raw.log, noLog: raw.noLog }),
     ...silenceFields(silence),
   };

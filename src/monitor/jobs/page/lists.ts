@@ -16,7 +16,14 @@ import {
   type Tone,
   type View,
 } from "../../../runtime/status/page/index.ts";
-import { logSentence, type PageProblem, type ProblemList, WHY_NO_LOG, withLogLine } from "../../findings/page/index.ts";
+import {
+  logLines,
+  logSentence,
+  type PageProblem,
+  type ProblemList,
+  WHY_NO_LOG,
+  withLogLine,
+} from "../../findings/page/index.ts";
 import type { JobsPage as Page } from "./state.ts";
 
 /** Rows of a list on the first page. A link leads to all of them. */
@@ -43,7 +50,10 @@ function countOf({ size, members }: PageProblem): string {
 }
 
 function rowTitle(problem: PageProblem): string {
-  return problem.size > 1 ? `${countOf(problem)} with one cause` : problem.finding.object.name;
+  const { object, owner, cause } = problem.finding;
+  if (problem.size === 1) return object.name;
+  const hasOneOwner = cause === undefined && object.kind !== "Lease";
+  return `${countOf(problem)} ${hasOneOwner ? `of ${owner.kind} ${owner.name}` : "with one cause"}`;
 }
 
 export function problemHeadline(problem: PageProblem): string {
@@ -142,13 +152,18 @@ export function failedList(page: Page, answered?: PageProblem): Content {
 
 function failures(page: Page, problems: readonly PageProblem[]): Content {
   const items = problems.map((problem) => {
-    const { since, message, terminationMessage, log, next } = problem.finding;
+    const { message, terminationMessage, log, next } = problem.finding;
     const line = log?.line && logSentence(log.line);
     const said = log?.line?.isCause ? line : (terminationMessage ?? line);
-    return html`<li data-copy="${next[0]?.command}">${icon("failed", "critical")}<b>${openLink(page.view, problem, rowTitle(problem))}</b><span class="soft nowrap">${age(since, page.now)} ago</span>
-      <span class="under">${message}, in ${namespacesText(problem)}</span>${said && html`<code class="said">${said}</code>`}</li>`;
+    return html`<li data-copy="${next[0]?.command}">${icon("failed", "critical")}<b>${openLink(page.view, problem, rowTitle(problem))}</b><span class="soft nowrap">${failedSince(problem, page.now)}</span>
+      <span class="under">${whereOf(problem)}</span><span class="under">${message}</span>${said && html`<code class="said">${said}</code>`}</li>`;
   });
   return items.length > 0 && html`<ul class="notes">${items}</ul>`;
+}
+
+/** A streak is as old as its first failure. */
+function failedSince({ finding: { since, failedInARow } }: PageProblem, now: Page["now"]): Html {
+  return failedInARow ? html`failing for ${age(since, now)}` : html`failed ${age(since, now)} ago`;
 }
 
 /** Renders the details of one problem, next to the others of its list. */
@@ -208,10 +223,6 @@ function logSection({ finding: { log, noLog } }: PageProblem): Content {
     ${log.excerpt && folded("log-end", "The end of the log", logLines(log.lines))}`;
 }
 
-export function logLines(lines: readonly string[]): Html {
-  return html`<pre class="log">${lines.map((line) => html`<span>${line}</span>`)}</pre>`;
-}
-
 function withCode(markdown = ""): Content {
   return markdown.split("`").map((part, index) => (index % 2 === 0 ? part : html`<code>${part}</code>`));
 }
@@ -225,7 +236,7 @@ function timeline({ now }: Page, problem: PageProblem): Html {
     const label = html`<b>${STEPS[step]}</b><span>${clockText(at, now)}</span>`;
     if (next)
       return html`<li><span class="dot done"></span><span class="took">${spacedDuration((Date.parse(next.at) - Date.parse(at)) / 1_000)}</span>${label}</li>`;
-    const took = state === "failed" ? html`failed ${age(since, now)} ago` : html`${state} for ${age(since, now)}`;
+    const took = state === "failed" ? failedSince(problem, now) : html`${state} for ${age(since, now)}`;
     return html`<li class="stuck">${icon(toneOf(problem), toneOf(problem))}<span class="took">${took}</span>${label}</li>`;
   });
   return html`<ol class="time">${items}<li><span class="dot"></span><b>Now</b></li></ol>`;

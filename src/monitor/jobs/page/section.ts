@@ -1,10 +1,9 @@
 import { type Answer, html, type PageState, pluralize, type Section } from "../../../runtime/status/page/index.ts";
-import { type PageProblem, type ProblemList, withOutput } from "../../findings/page/index.ts";
+import { logLines, type PageProblem, type ProblemList, withOutput } from "../../findings/page/index.ts";
 import {
   failedList,
   foldedProblems,
   problemHeadline,
-  logLines,
   openLink,
   queuedList,
   stuckList,

@@ -1,6 +1,7 @@
 // The interface through which controllers/ gets the errors in a log. CommandLogs implements it for commands, FollowedLogs for the sidecar.
 import type { ContainerLog, NoLog } from "../../findings/index.ts";
 import type { ClientError } from "./client-errors.ts";
+import type { ScopeLine } from "./scope-lines.ts";
 
 export interface ControllerLogs {
   /** Returns what was read of the log, or why it is missing. Undefined if it has not been read yet. */
@@ -28,6 +29,8 @@ export interface ProgramLog {
   readonly log: ContainerLog;
   /** Oldest first. Their text is masked and shortened. */
   readonly errors: readonly ClientError[];
+  /** What it has said at its start about the namespaces that it watches. Empty if the start was not read. */
+  readonly scope: readonly ScopeLine[];
   /** The time of the last line. 0 if the lines have no times. */
   readonly endsAt: number;
   /** The log is known up to this time. */

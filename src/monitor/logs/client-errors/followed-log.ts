@@ -1,11 +1,12 @@
 import type { Transport } from "../../../runtime/base/index.ts";
-import type { ContainerLog, NoLog } from "../../findings/index.ts";
+import type { NoLog } from "../../findings/index.ts";
 import { keptErrors } from "./client-errors.ts";
 import { type WaitingChange, LOOK_BACK_MS, type WantedLog, type ProgramLog } from "./controller-logs.ts";
 import { LogScan, changedNames, newestLines, type LogPosition } from "./log-scan.ts";
 import { HABIT_MS } from "./mentions.ts";
 import { type LogReadOptions, requestLog } from "../read-log.ts";
 import { MAX_LINES } from "../excerpt/tail.ts";
+import { MAX_SCOPE_LINES } from "./scope-lines.ts";
 
 /** The assumed length of a line until one was seen. The kubelet's time and a line of JSON fit. */
 const USUAL_LINE_BYTES = 400;
@@ -56,7 +57,7 @@ export class FollowedLog {
     if (noLog !== undefined && !isPartial) return this.#fail(noLog, now);
     this.#noLog = undefined;
     if (isRunning) this.#append(scan, wanted, isWhole && !isPartial, isPartial ? scan.position.at : now);
-    else this.#known = withOnlyCause(scan.result(isWhole));
+    else this.#known = withoutLines(scan.result(isWhole));
   }
 
   /** Returns the time to read from. It goes back for the lines around a change that became known only after they were read. */
@@ -85,6 +86,7 @@ export class FollowedLog {
     this.#known = {
       log,
       errors: keptErrors([...(before?.errors ?? []), ...scan.errors()]),
+      scope: [...(before?.scope ?? []), ...scan.scope].slice(0, MAX_SCOPE_LINES),
       endsAt: this.#position?.at ?? 0,
       readAt,
       coveredFrom: before ? laterCoverage : scan.coveredFrom(isWhole),
@@ -97,9 +99,8 @@ function changeKey({ name, at }: WaitingChange): string {
   return `${name} ${at}`;
 }
 
-/** Keeps the line that says why a run has ended, and copies it, because a part of a string keeps the whole one in memory. */
-function withOnlyCause(read: ProgramLog): ProgramLog {
-  const { lines: _, line, ...where } = read.log;
-  const log: ContainerLog = line?.isCause ? { ...where, line: structuredClone(line) } : where;
-  return { ...read, log };
+/** Keeps the lines that say why a run has ended, and copies them, because a part of a string keeps the whole one in memory. */
+function withoutLines(read: ProgramLog): ProgramLog {
+  const { lines: _, line, ...rest } = read.log;
+  return { ...read, log: structuredClone(line && !rest.isUnfinished ? { ...rest, line } : rest) };
 }

@@ -3,6 +3,7 @@ import type { WaitingChange, WantedLog, ProgramLog } from "./controller-logs.ts"
 import { kubeletTime, loggerTime, withoutKubeletTime } from "../reading/line-times.ts";
 import { asDisplayed, Lines } from "../reading/lines.ts";
 import { Mentions } from "./mentions.ts";
+import { withScopeLines } from "./scope-lines.ts";
 import type { LogSink } from "../read-log.ts";
 import { asQuote, Tail, withText } from "../excerpt/tail.ts";
 
@@ -26,6 +27,7 @@ export class LogScan implements LogSink {
   /** The time of the first line that has one, or 0. */
   startsAt = 0;
   position: LogPosition = START;
+  scope: ProgramLog["scope"] = [];
   readonly mentioned: Mentions;
   readonly #wanted: WantedLog;
   readonly #now: number;
@@ -67,10 +69,12 @@ export class LogScan implements LogSink {
 
   /** The result if this scan is all that is known of the log. */
   result(isWhole: boolean): ProgramLog {
-    // The errors say more about a controller than an excerpt.
-    const { excerpt: _, ...log } = withText(this.#wanted.log, this.#tail.end());
+    const whole = withText(this.#wanted.log, this.#tail.end());
+    const { excerpt: _, ...withoutExcerpt } = whole;
     return {
-      log,
+      // Unless a controller has ended by itself, its errors say more than an excerpt.
+      log: whole.isUnfinished ? withoutExcerpt : whole,
+      scope: this.scope,
       errors: this.errors(),
       endsAt: this.position.at,
       readAt: this.#now,
@@ -91,6 +95,7 @@ export class LogScan implements LogSink {
     this.lineCount += all.length;
     this.#tail.addLines(all.map(({ text }) => text));
     this.mentioned.add(all);
+    this.scope = withScopeLines(this.scope, fresh, this.#wanted.startedAt);
     const errors = clientErrorsIn(fresh);
     if (errors.length > 0) this.#errors = keptErrors([...this.#errors, ...errors]);
   }

@@ -1,5 +1,5 @@
 // Picks the line that says why a container has failed: the strongest error after the last sign that the program went on.
-import { COMPLAINTS, type LineKind } from "./line-kinds.ts";
+import { COMPLAINTS, type LineKind, USAGE } from "./line-kinds.ts";
 import type { LogRecord } from "../reading/log-record.ts";
 
 /** After so many other lines, a complaint may be about something that the program has survived. An exception can have a long message. */
@@ -24,7 +24,17 @@ export function indexOfCause(records: readonly LogRecord[], kinds: readonly Line
     const endsComplaints = best > strengthOf("summary") && level !== undefined;
     if (others > MAX_LINES_AFTER_CRASH || endsComplaints || wentOn(kind, index === records.length - 1)) break;
   }
-  return cause;
+  return cause ?? indexAboveUsage(records);
+}
+
+/** A program that refuses its arguments says why, in any words, and then prints its help. */
+function indexAboveUsage(records: readonly LogRecord[]): number | undefined {
+  const usage = records.findLastIndex(({ text }) => USAGE.test(text));
+  const isHelp = ({ text }: LogRecord): boolean => /^\s+-/.test(text);
+  const rest = records.slice(usage + 1);
+  if (usage < 0 || !rest.some(isHelp) || rest.some(({ level }) => level === "info")) return undefined;
+  const above = records.findLastIndex(({ text }, index) => index < usage && text.trim() !== "");
+  return above < 0 || records[above]?.level === "info" ? undefined : above;
 }
 
 /** Negative for a line that does not complain. */

@@ -30,6 +30,8 @@ const WITHOUT_WORDS = /^[^\p{L}\d]*$/u;
 const METER = /^[\s\d.,:%=kKMGms-]{50,}$|^\s+(?:% Total +% Received|Dload +Upload)/;
 /** curl does not end the line of its meter before an error. */
 const METER_BEFORE_ERROR = /^[ \d.:kMG-]{50,100}(?=curl: )/;
+/** Ant indents the output of each task behind its name, which would hide a stack trace. */
+const TASK_TAG = /^ {1,9}\[[a-z]{2,9}\] /;
 const HELP_OF_FLAG = /^\s+(?:-\w, )?--?\w[\w=-]*(?: \S+)? {2}/;
 const SHELL_TRACE = /^\+{1,9} /;
 
@@ -40,7 +42,7 @@ export interface PlacedRecord extends LogRecord {
 
 export function recordsOf(lines: readonly string[]): readonly PlacedRecord[] {
   return lines.flatMap((whole, line) => {
-    const { text, level } = parseLogLine(whole.replace(METER_BEFORE_ERROR, ""));
+    const { text, level } = parseLogLine(withoutTaskTag(whole.replace(METER_BEFORE_ERROR, "")));
     if (!whole.includes(String.raw`\n`)) return { text, level, line };
     // A credential may span lines, and is recognized only while they are together.
     const parts = masked(text).split("\n");
@@ -50,6 +52,12 @@ export function recordsOf(lines: readonly string[]): readonly PlacedRecord[] {
     const opened = trace.toSpliced(MAX_TRACE_LINES / 2, trace.length - MAX_TRACE_LINES);
     return [{ text: head, level, line }, ...opened.map((part) => ({ text: part, level: undefined, line }))];
   });
+}
+
+function withoutTaskTag(line: string): string {
+  const [tag = ""] = TASK_TAG.exec(line) ?? [];
+  const isLevel = parseLogLine(tag).level !== undefined;
+  return isLevel ? line : line.slice(tag.length);
 }
 
 export function isFrame(text: string): boolean {

@@ -11,6 +11,9 @@ export const COMPLAINTS = ["vague", "summary", "complaint", "error", "fatal", "c
 /** `detail` belongs to another line. `progress` and `success` show that the program went on. */
 export type LineKind = (typeof COMPLAINTS)[number] | "detail" | "progress" | "success" | "other";
 
+/** The first line of the help that a program prints for wrong arguments. */
+export const USAGE: RegExp = /^[Uu]sage(?: of \S{1,300})?:/;
+
 /** Lines that belong to another one: details, and the help of a command. */
 const DETAIL = startOfAny({
   emptyLine: /$/,
@@ -25,7 +28,7 @@ const DETAIL = startOfAny({
   heading: /[A-Z][\w ]{1,24}:$/,
   detailOfPostgres: /(?:DETAIL|HINT|CONTEXT|LINE \d+):/,
   noteOfRust: /note:/,
-  usage: /Usage:/,
+  usage: USAGE,
 });
 /** npm puts this before each line of its report, whatever the line says. */
 const NPM_PREFIX = /^npm (?:ERR!|error|notice) ?/;
@@ -48,6 +51,8 @@ const FRAME = /^(?:\s+(?:at|from) |\/\S{1,300}:\d+:in )/;
 
 /** Programs without a logger mark an error like this. */
 const MARKED_ERROR = /(?:^|[:\]│] ?)(?:error|fatal)(?: [\w ()]{1,40}| ?\[\w{1,20}\])?: \S/i;
+/** curl and others put the number of the error after their name. */
+const NUMBERED_ERROR = /^[\w.-]{1,40}: \(\d{1,3}\) \S/;
 /** A failed test with `[` does not end a script. */
 const OF_SHELL = /^\S{1,200}: (?:line )?\d{1,6}: (?!\[)/;
 const COMPLAINT =
@@ -62,9 +67,14 @@ const SURVIVED = /\b(?:retrying|will retry|retry in|trying again|ignor(?:ed|ing)
 const HAS_REASON = /\w.{0,200}: \S|because|denied|refused|not found|no such|does not exist|not set|timed out/i;
 const NAMES_OBJECT = /["`]|\s'/;
 const LEVEL_PREFIX = /^.{0,100}?\b(?:error|fatal)\b\W{1,4}/i;
-const ONLY_RESULT = /(?:\bexit(?:ed with)?(?: status| code| with code)?:? \d+|\] Error \d+|\bfailed)\W*$/i;
+/** How a program has ended, as its wrapper says it. */
+const EXIT_STATUS =
+  /(?:\b(?:exit(?:ed with)?|(?:ended|finished|terminated) with)(?: status| code| with code)?|\breturned|\] Error):? \d+\W*$/i;
 const NAMES_OPERATION = /\b(?:failed|failure|exiting|aborting|giving up)\b/i;
 const ENDS_PROGRAM = /\b(?:aborting|giving up)\b/i;
+
+/** A full line of only words that ends within a sentence, as in the advice after an error. */
+const WRAPPED_PROSE = /^[A-Za-z ,.']{60,100}[a-z,]$/;
 
 const WINDS_DOWN =
   /shut|stop|clos|exit|terminat|clean|delet|remov|releas|disconnect|destroy|roll(?:ing|ed) back|flush|fail|error|abort|elapsed|total time|finished at|^\W*\w*\W*$/i;
@@ -85,8 +95,9 @@ export function classifyLine(records: readonly LogRecord[], index: number, isFra
   const complaint = complaintInRecord(record);
   if (complaint) return complaint;
   if (DETAIL.test(text)) return "detail";
-  // A program that has begun to shut down makes no more progress.
   const before = records[index - 1];
+  if (level === undefined && /^[a-z]/.test(text) && WRAPPED_PROSE.test(before?.text ?? "")) return "detail";
+  // A program that has begun to shut down makes no more progress.
   if (WINDS_DOWN.test(text) || (before?.level === "info" && WINDS_DOWN.test(before.text))) return "other";
   if (SUCCESS.test(text)) return "success";
   return level === "info" ? "progress" : "other";
@@ -106,7 +117,7 @@ export function complaintInWords(line: string): LineKind | undefined {
 }
 
 function isMarked(text: string): boolean {
-  return MARKED_ERROR.test(text) || EXCEPTION.test(text);
+  return MARKED_ERROR.test(text) || NUMBERED_ERROR.test(text) || EXCEPTION.test(text);
 }
 
 /** "ERROR: failed to back up" often follows the line with the reason. */
@@ -128,10 +139,12 @@ function plainComplaintIn(text: string): LineKind | undefined {
 
 /** "authentication failed" is a reason, unlike "Job failed". */
 function isOnlyResult(message: string): boolean {
-  return (
-    ONLY_RESULT.test(message) &&
-    !/\b(?:authentication|login|verif\w{1,9}|allocation|resolution|lookup|check) failed/i.test(message)
-  );
+  const isReason = /\b(?:authentication|login|verif\w{1,9}|allocation|resolution|lookup|check) failed/i.test(message);
+  return (isExitStatus(message) || /\bfailed\W*$/i.test(message)) && !isReason;
+}
+
+export function isExitStatus(text: string): boolean {
+  return EXIT_STATUS.test(text);
 }
 
 function isCrash(records: readonly LogRecord[], index: number): boolean {

@@ -79,6 +79,7 @@ const cronJobs: PanelSpec = {
         invalid: { color: "red", text: "Invalid" },
         missed: { color: "red", text: "Overdue" },
         failed: { color: "red", text: "Failing" },
+        stuck: { color: "red", text: "Stuck" },
         running: { color: "text", text: "Running" },
         waiting: { color: "text", text: "No result" },
         succeeded: { color: "text", text: "Scheduled" },

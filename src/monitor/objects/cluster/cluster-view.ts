@@ -242,6 +242,7 @@ export interface ContainerFailure extends ContainerExit {
   readonly terminationMessage: string;
   /** The container has started again since then. */
   readonly previous: boolean;
+  readonly isInit?: true;
 }
 
 /** The event that explains the end of a failed Job's pod. Small enough to keep after the event expires. All strings are safe to print. */

@@ -11,17 +11,18 @@ import { hasOnlyRandomName } from "../job/series.ts";
 export interface FailureStreak {
   /** When the first one failed or, if its Job no longer exists, was due. */
   readonly since: Since;
-  /** Such as "7 runs". Runs whose Jobs no longer exist are counted from the schedule. */
+  /** Runs whose Jobs no longer exist are counted from the schedule. */
+  readonly count: number;
+  /** Such as "7 runs", or "over 100 runs". */
   readonly runs: string;
   /** Wall time in milliseconds. -Infinity if no run has succeeded. */
   readonly lastSuccessMs: number;
 }
 
-/** Returns the streak of a CronJob that ends with this failed Job, including deleted runs. Undefined if this is the first failure. */
-export function failureStreak(job: DeepReadonly<Job>, facts: CronJobFacts): FailureStreak | undefined {
+/** Returns the streak of a CronJob that ends with this failed run, including deleted runs. Undefined if this is the first failure. */
+export function failureStreak(own: CronJobRun, facts: CronJobFacts): FailureStreak | undefined {
   const { cronJob, schedule } = facts;
   const { failures: existing, lastSuccessMs } = historyOf(facts.runs(), cronJob);
-  const own = toRun(job);
   // Its TTL may have removed the Job.
   const failures = [...existing.filter((run) => run.job !== own.job), own];
   const [first = own] = failures;
@@ -43,7 +44,7 @@ export function failureStreak(job: DeepReadonly<Job>, facts: CronJobFacts): Fail
     hasDeletedRuns ? times.length + failures.filter(({ manual }) => manual).length : 0,
   );
   if (!since || count < 2) return undefined;
-  return { since, runs: `${more && hasDeletedRuns ? `over ${times.length}` : count} runs`, lastSuccessMs };
+  return { since, count, runs: `${more && hasDeletedRuns ? `over ${times.length}` : count} runs`, lastSuccessMs };
 }
 
 /** The failed runs with their end times, the newest first. Many Jobs that have failed concurrently need the same list. */
@@ -63,7 +64,9 @@ export function ownerFailureStreak(job: DeepReadonly<Job>, cluster: ClusterView)
     count += 1;
   }
   const since = sinceOf(first.finishedAt ?? undefined, "condition Failed of the first failed run");
-  return since && count > 1 && !hasOnlyRandomName(job) ? { since, runs: `${count} runs`, lastSuccessMs } : undefined;
+  return since && count > 1 && !hasOnlyRandomName(job)
+    ? { since, count, runs: `${count} runs`, lastSuccessMs }
+    : undefined;
 }
 
 /** After a suspension, the controller starts the last missed run immediately. The runs before it were never due. */

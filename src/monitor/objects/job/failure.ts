@@ -106,7 +106,7 @@ function afterDeadline({ job, failure, words }: JobFailure): FailureText {
     const raise = { ...readJob(job), text: raiseDeadline({ job }) };
     const container = failure?.container;
     if (container?.reason !== "OOMKilled") return { reason, message: exceeded, next: [raise] };
-    const message = `${exceeded} after container ${container.name} ${describeExit(container)}`;
+    const message = `${exceeded} after ${kindOfContainer(container)} ${container.name} ${describeExit(container)}`;
     return { reason, message, next: [{ ...raise, text: RAISE_MEMORY }, { text: raise.text }] };
   }
   const fate = {
@@ -162,10 +162,10 @@ function afterPodFailure(
   if (!container) return { ...why, next: [read] };
   if (pod) {
     const { what, ...steps } = explainExit(failedRunOf(pod, container), said);
-    return { ...why, message: `Container ${container.name} ${what}`, ...steps };
+    return { ...why, message: `${nameOfContainer(container)} ${what}`, ...steps };
   }
   const next = stepAfterKill({ job }, failure.pod, said) ?? { ...readJob(job), text: remedyWithoutLog(job, container) };
-  return { ...why, message: `Container ${container.name} ${describeExit(container, said)}`, next: [next] };
+  return { ...why, message: `${nameOfContainer(container)} ${describeExit(container, said)}`, next: [next] };
 }
 
 function withoutPod({ job, condition, words, laterPods }: JobFailure): FailureText {
@@ -212,7 +212,16 @@ export function lastCrashIn(pods: readonly DeepReadonly<Pod>[]): ExitExplanation
   const container = failure?.stopped ? undefined : failure?.container;
   if (!pod || !container) return undefined;
   const explanation = explainExit(failedRunOf(pod, container));
-  return { ...explanation, what: `container ${container.name} ${explanation.what}` };
+  return { ...explanation, what: `${kindOfContainer(container)} ${container.name} ${explanation.what}` };
+}
+
+function kindOfContainer({ isInit }: ContainerFailure): string {
+  return isInit ? "init container" : "container";
+}
+
+/** Begins a sentence. */
+function nameOfContainer({ name, isInit }: ContainerFailure): string {
+  return `${isInit ? "Init container" : "Container"} ${name}`;
 }
 
 function failedRunOf(pod: DeepReadonly<Pod>, failure: ContainerFailure): FailedRun {
@@ -292,7 +301,7 @@ export function conditionText({ reason, message }: DeepReadonly<Condition>): str
 export function whyPodFailed({ stopped, container }: PodFailure): FailureSummary {
   if (container && !stopped) {
     const reason = container.reason === "OOMKilled" ? container.reason : "Error";
-    return { reason, message: `Container ${container.name} ${describeExit(container)}` };
+    return { reason, message: `${nameOfContainer(container)} ${describeExit(container)}` };
   }
   const { reason = "", message = "" } = stopped ?? {};
   if (reason === "DeadlineExceeded") return { reason, message: "The pod exceeded its own activeDeadlineSeconds" };

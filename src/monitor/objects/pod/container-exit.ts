@@ -141,7 +141,8 @@ export function describeExit(exit: ContainerExit, words = ""): string {
 }
 
 function describeCode({ exitCode = 0 }: ContainerExit): string {
-  return `exited with code ${exitCode} (${EXIT_CODES[exitCode] ?? "application error"})`;
+  const meaning = EXIT_CODES[exitCode];
+  return `exited with code ${exitCode}${meaning === undefined ? "" : ` (${meaning})`}`;
 }
 
 function limitClause({ memoryLimit }: ContainerExit): string {

@@ -68,6 +68,7 @@ function containerFailure(
     reason: quoted(ended.reason),
     terminationMessage: isLost ? "" : quotedTerminationMessage(ended.message),
     previous: ended !== state?.terminated,
+    ...(pod.status.initContainerStatuses?.some((status) => status.name === name) && { isInit: true }),
   };
 }
 

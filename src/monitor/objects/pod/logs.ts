@@ -2,7 +2,7 @@
 import type { DeepReadonly, Pod } from "../../../runtime/kube/index.ts";
 import type { ContainerLog, RawFinding } from "../../findings/index.ts";
 import type { PodFailure } from "../cluster/cluster-view.ts";
-import { isDeleting } from "../job/job.ts";
+import { createdMs, isDeleting } from "../job/job.ts";
 import { logOfRun } from "./container-exit.ts";
 import { failureOf } from "./failure.ts";
 import { byPodName, isNativeSidecar } from "./pod.ts";
@@ -24,6 +24,14 @@ export function unfinishedLog(pod: DeepReadonly<Pod>, container: string): Contai
 export function runningLogIn(pods: readonly DeepReadonly<Pod>[]): Pick<RawFinding, "log"> {
   const [log] = pods.toSorted(byPodName).flatMap((pod) => runningLogOf(pod) ?? []);
   return log ? { log } : {};
+}
+
+/** The log of the last of these pods that has succeeded. */
+export function succeededLogIn(pods: readonly DeepReadonly<Pod>[]): Pick<RawFinding, "log"> {
+  const succeeded = pods.filter(({ status }) => status.phase === "Succeeded");
+  const pod = succeeded.toSorted((a, b) => createdMs(a) - createdMs(b) || byPodName(a, b)).at(-1);
+  const container = pod && (mainContainerOf(pod) ?? pod.spec.containers?.[0]?.name);
+  return pod && container ? { log: { pod: pod.metadata.name, container, previous: false } } : {};
 }
 
 function runningLogOf(pod: DeepReadonly<Pod>): ContainerLog | undefined {

@@ -11,7 +11,7 @@ import {
   syncPeriodSection,
 } from "../../../runtime/status/page/index.ts";
 import type { ControllersState } from "../../controllers/index.ts";
-import { controllersSection } from "../../controllers/page/index.ts";
+import { brokenControllersSection, controllersSection } from "../../controllers/page/index.ts";
 import { cronJobsSection, type CronJobsState } from "../../cronjobs/page/index.ts";
 import { openProblem, packFindings, unpackFindings } from "../../findings/page/index.ts";
 import { detail, failedSection, problemHeadline, type JobsState, stuckList } from "../../jobs/page/index.ts";
@@ -58,16 +58,19 @@ function allClear({
   controllers: { listed, coverage },
 }: SidecarPageState): ReturnType<Layout["allClear"]> {
   const { jobs = 0, pods = 0, cronjobs = 0 } = objects;
-  const healthy = caches.filter(isHealthyCache).length;
+  const ofTargets = caches.filter(({ target, isServer }) => target !== "self" && !isServer);
+  const healthy = ofTargets.filter(isHealthyCache).length;
+  const following =
+    ofTargets.length > 0 ? `${healthy} of ${ofTargets.length} caches of targets follow the API server. ` : "";
   const checked = `${pluralize(jobs, "Job")}, ${pluralize(pods, "pod")} and ${pluralize(cronjobs, "CronJob")}`;
   const unlisted = young > 0 ? `Run stalewatch jobs --all to see ${pluralize(young, "young problem")}. ` : "";
   const ok = listed.filter(({ status }) => status === "ok").length;
   const unknown = listed.filter(({ status }) => status === "unknown").length;
   const answering = `${ok} of ${listed.length} controllers are known to answer${unknown > 0 ? `, and ${unknown} cannot be checked` : ""}`;
-  const caveat = coverage.caveat === undefined ? "" : `${coverage.caveat}. Run stalewatch doctor. `;
+  const caveat = coverage.caveat === undefined ? "" : `${coverage.caveat}. `;
   return {
     headline: jobs + cronjobs === 0 ? "There are no Jobs" : "Nothing is stuck",
-    why: `${caveat}Stalewatch has checked ${checked}. ${unlisted}${healthy} of ${caches.length} caches follow the API server. ${answering}. ${coverage.summary}.`,
+    why: `${caveat}Stalewatch has checked ${checked}. ${unlisted}${following}${answering}. ${coverage.brief}.`,
   };
 }
 
@@ -76,6 +79,7 @@ export const monitorLayout: Layout<SidecarPageState> = {
   name: "Stalewatch",
   sections: [
     apiServerSection,
+    brokenControllersSection,
     stuckObjectsSection,
     controllersSection,
     cachesSection,

@@ -12,7 +12,7 @@ import type { ClusterSnapshot } from "../../objects/index.ts";
 /** Reads the Events and pods that explain a controller's problem. In a cluster, a first call only requests the list that later ones get. */
 export interface DetailReader {
   events(subject: EventSubject): DetailList<Event>;
-  /** Returns a controller's pods. `isRoutine`: it is healthy, and only its log is needed, so the list may be old and delays no other. */
+  /** Returns a controller's pods, or all without a selector. `isRoutine`: it has no finding, so the list may be old and delays no other. */
   pods(namespace: string, selector: string, isRoutine?: boolean): DetailList<Pod>;
 }
 

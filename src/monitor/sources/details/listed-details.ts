@@ -143,7 +143,9 @@ export class ListedDetails implements DetailReader {
         }
       }
       list.detail = { items };
-      list.isSteady = list.resource === resources.pods && areSteady(items);
+      // All pods of a namespace are many, and always change.
+      const hasAllPods = list.scopes.every(({ labelSelector }) => labelSelector === "");
+      list.isSteady = list.resource === resources.pods && (hasAllPods || areSteady(items));
     } catch (error) {
       const problem = isForbidden(error) ? "they may not be listed" : `their list fails: ${whyFailed(error)}`;
       list.detail = { items: [], problem };

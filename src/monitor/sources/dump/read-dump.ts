@@ -91,7 +91,7 @@ async function filesIn(path: string, dump: Dump, { stdin, paths }: DumpOptions):
     return await Promise.all(names.map(async (name) => fileAt(name, await stat(name))));
   } catch (error) {
     const message = `cannot read ${oneLine(path)}: ${fileProblem(error)}`;
-    throw new StalewatchError("FILE_UNREADABLE", message, "", { cause: error });
+    throw new StalewatchError("FILE_UNREADABLE", message, "check its path and its permissions", { cause: error });
   }
 }
 

@@ -19,13 +19,13 @@ export function cacheTransformOf<T extends KubeObject>(resource: Resource<T>): C
   return (resource as Resource) === resources.pods ? (summarizePod as unknown as CacheTransform<T>) : undefined;
 }
 
-/** Summaries with the same images share one spec, and those with the same finish time share one status. */
+/** Summaries with the same containers share one spec, and those with the same finish time share one status. */
 const specs: Map<string, CachedPod["spec"]> = new Map();
 const statuses: Map<string, CachedPod["status"]> = new Map();
 const MAX_SHARED = 4_000;
 
 /**
- * Most cached pods have succeeded, and their Job has counted them. Checks and answers then read only their metadata, their images, their
+ * Most cached pods have succeeded, and their Job has counted them. Checks and answers then read only their metadata, the names and images of their containers, their
  * finish time, and a long wait for a node. Returns any other pod as it is.
  */
 function summarizePod(pod: CachedPod): CachedPod {
@@ -35,8 +35,8 @@ function summarizePod(pod: CachedPod): CachedPod {
     pod.metadata;
   // An object literal needs less memory than a copy without some fields.
   const metadata = { name, namespace, uid, resourceVersion, creationTimestamp, labels, annotations, ownerReferences };
-  const images = pod.spec.containers?.map(({ image = "" }) => image) ?? [];
-  const spec = shared(specs, images.join(" "), () => ({ containers: images.map((image) => ({ name: "", image })) }));
+  const containers = pod.spec.containers?.map((one) => ({ name: one.name, image: one.image ?? "" })) ?? [];
+  const spec = shared(specs, containers.map((one) => `${one.name} ${one.image}`).join(" "), () => ({ containers }));
   const status = shared(statuses, finishedAt, () => ({
     phase: "Succeeded",
     containerStatuses: [{ name: "", state: { terminated: { finishedAt } } }],

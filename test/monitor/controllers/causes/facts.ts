@@ -143,7 +143,7 @@ export const RUNNING_LOG = { pod: "pod-1", container: "manager", previous: false
 /** By default, the whole log of a running container. */
 export function logOf(errors: readonly ErrorShape[] = [], fields: object = {}): ProgramLog {
   const extent = { endsAt: NOW, readAt: NOW, coveredFrom: 0 };
-  return { log: RUNNING_LOG, errors: errors.map(clientError), mentioned: [], ...extent, ...fields };
+  return { log: RUNNING_LOG, errors: errors.map(clientError), mentioned: [], scope: [], ...extent, ...fields };
 }
 
 export function metricsOf(fields: Partial<ProgramMetrics> = {}): ProgramMetrics {

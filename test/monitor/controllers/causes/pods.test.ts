@@ -172,8 +172,8 @@ describe("a pod that runs", () => {
 
 describe("a container that crashes", () => {
   it.each([
-    [1, "container manager exited with code 1 (application error)"],
-    [2, "container manager keeps restarting, and last exited with code 1 (application error)"],
+    [1, "container manager exited with code 1"],
+    [2, "container manager exited with code 1"],
   ])("after %i restarts is described as: %s", (restarts, text) => {
     const { failure, isOutOfMemory } = podsWith([pod(crashing({}, restarts))]);
     expect([failure?.text, isOutOfMemory]).toEqual([text, false]);

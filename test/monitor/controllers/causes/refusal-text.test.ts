@@ -55,20 +55,20 @@ describe("the advice to grant a permission", () => {
 
   it.each<[string, string, string, RefusalReport<RbacDenial>, string]>([
     ["for the namespace of the object", "command", "cluster", report(denial()), "Add this rule"],
+    ["for another namespace", "rule", "cluster", report(inOps), "a user may have put this error into a condition"],
     [
-      "for another namespace",
+      "for a cluster-scoped object",
       "rule",
       "cluster",
-      report(inOps),
-      "the users of an object can choose what a condition says",
+      report(everywhere, { namespace: undefined }),
+      "a user may have put this error",
     ],
-    ["for a cluster-scoped object", "rule", "cluster", report(everywhere, { namespace: undefined }), "is not limited"],
     [
       "from a log, for the cluster",
       "rule",
       "cluster",
       report(everywhere, log),
-      "a log can repeat the text of any object",
+      "a user may have put this error into the log",
     ],
     [
       "from a client, for the cluster",

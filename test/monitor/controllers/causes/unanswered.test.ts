@@ -65,7 +65,7 @@ it.each<[string, boolean, Scene]>([
   ["a leader without a workload", false, { process: processOf({ state: "leading", workload: undefined }) }],
   ["a workload without a ready pod", false, { process: processOf({ workload: workload({ downSince: NOW }) }) }],
   ["a program that answers others", false, { pattern: "overtaken" }],
-  ["one new object", false, { due: [a({ reason: "NeverReconciled" })] }],
+  ["one new object", true, { due: [a({ reason: "NeverReconciled" })] }],
   ["a new object and a deletion", true, { due: [a({ reason: "NeverReconciled" }), b({ reason: "DeletionWaiting" })] }],
   ["runs that are overdue", false, { due: [a({ reason: "RunOverdue" }), b({ reason: "RunOverdue" })] }],
   ["a change that something may block", false, { due: [a({ isHeld: true })] }],

@@ -13,10 +13,17 @@ export const cachesSection: Section = {
     const caches = withOneServer(state.caches);
     const stale = staleCaches(caches);
     const unknown = caches.filter((cache) => !isHealthyCache(cache)).length - stale.length;
-    const note = `of ${caches.length}${unknown > 0 ? `, ${unknown} unknown` : ""}`;
+    const note = `of ${whoseCaches(caches)}${unknown > 0 ? `, ${unknown} unknown` : ""}`;
     return [["caches", "Stale caches", stale.length, stale[0]?.tone ?? "ok", note]];
   },
 };
+
+/** Counts caches, and says whose they are. Those of this process say nothing about any controller. */
+function whoseCaches(caches: readonly PageCache[]): string {
+  const own = caches.filter(({ target, isServer }) => target === "self" && !isServer).length;
+  if (own === caches.length) return `Stalewatch's own ${own}`;
+  return own === 0 ? `${caches.length}` : `${caches.length}, ${own} of them Stalewatch's own`;
+}
 
 export function isHealthyCache({ state }: Pick<PageCache, "state">): boolean {
   return state === "fresh" || state === "following";

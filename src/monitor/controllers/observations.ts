@@ -1,0 +1,80 @@
+// What stands out about the objects of a controller that has no finding. Users' mistakes look the same, so it raises no alert.
+import { oneLine } from "../../runtime/base/index.ts";
+import { controllerOf, type DeepReadonly, isFinishedPod, type Pod } from "../../runtime/kube/index.ts";
+import { endOf } from "../objects/index.ts";
+import type { Digest } from "../profiles/index.ts";
+import type { ControllerView, StatusAndWhy } from "./answer.ts";
+import { objectText } from "./followed/object-text.ts";
+import type { ControllerObjects, QueryContext } from "./row.ts";
+
+/** Fewer objects can share a message by chance. */
+const MIN_OBJECTS = 3;
+/** A controller notes the end of a pod within seconds. */
+const UNFINISHED_MS = 5 * 60_000;
+/** What has not changed for longer is left over, and not worth a list of pods. */
+const RECENT_MS = 3 * 3_600_000;
+const MAX_NAMESPACES = 3;
+const SHOWN_OWNERS = 3;
+
+/** Adds the observations to a row that is `ok` or `idle`, and makes the first one its `why`. */
+export function withObservations<S extends StatusAndWhy>(
+  calm: S,
+  byType: readonly ControllerObjects[],
+  context: QueryContext,
+): S & Pick<ControllerView, "observations"> {
+  if (calm.status !== "ok" && calm.status !== "idle") return calm;
+  const observations = byType.flatMap(({ waits }) => {
+    const { kind } = waits.type;
+    const objects = [...waits.objects()].filter((object) => object.isReconciled && context.isSelected(object));
+    return [sharedFailure(kind, objects, context.now) ?? [], unfinishedOwners(kind, objects, context) ?? []].flat();
+  });
+  const [why] = observations;
+  return why === undefined ? calm : { ...calm, why, observations };
+}
+
+/** Quotes the message with which all of the newest objects fail. */
+function sharedFailure(kind: string, objects: readonly Digest[], now: number): string | undefined {
+  if (!objects.some(({ failure }) => failure)) return undefined;
+  const newestFirst = objects
+    .filter(({ state, createdAt = 0 }) => (state === "active" || state === "failing") && now - createdAt < RECENT_MS)
+    .toSorted((a, b) => (b.createdAt ?? 0) - (a.createdAt ?? 0));
+  const [newest] = newestFirst;
+  if (!newest?.failure) return undefined;
+  const other = newestFirst.findIndex((object) => generalFailureOf(object) !== generalFailureOf(newest));
+  const count = other < 0 ? newestFirst.length : other;
+  if (count < MIN_OBJECTS) return undefined;
+  return oneLine(`The ${count} newest ${kind} objects fail alike. ${objectText(kind, newest)} says: ${newest.failure}`);
+}
+
+/** Returns the message without the name of its object, and without the words that have a digit. */
+function generalFailureOf({ failure, metadata: { name } }: Digest): string | undefined {
+  return failure?.replaceAll(/[\w.-]+/g, (word) => (word.startsWith(name) || /\d/.test(word) ? "*" : word));
+}
+
+/** Names the objects that are not finished although their pods have ended, if objects of this type do finish. */
+function unfinishedOwners(
+  kind: string,
+  objects: readonly Digest[],
+  { details, now }: QueryContext,
+): string | undefined {
+  if (!objects.some(({ isFinished }) => isFinished)) return undefined;
+  const silent = objects.filter(({ isFinished, state, deletedAt, statusWrite }) => {
+    const silentMs = now - (statusWrite?.at ?? 0);
+    const isOpen = !isFinished && state === "active" && deletedAt === undefined;
+    return isOpen && silentMs >= UNFINISHED_MS && silentMs < RECENT_MS;
+  });
+  const namespaces = new Set(silent.flatMap(({ metadata }) => metadata.namespace ?? []));
+  const pods = [...namespaces].slice(0, MAX_NAMESPACES).flatMap((namespace) => details.pods(namespace, "", true).items);
+  const byOwner = Map.groupBy(pods, (pod) => controllerOf(pod)?.uid);
+  const owners = silent.filter((object) => haveEndedUnseen(byOwner.get(object.metadata.uid) ?? [], object, now));
+  if (owners.length === 0) return undefined;
+  const names = owners.slice(0, SHOWN_OWNERS).map((object) => objectText(kind, object));
+  const more = owners.length > SHOWN_OWNERS ? ` and ${owners.length - SHOWN_OWNERS} more` : "";
+  return `The pods of ${names.join(", ")}${more} have ended, but no status says so. It may have missed their end`;
+}
+
+function haveEndedUnseen(pods: readonly DeepReadonly<Pod>[], { statusWrite }: Digest, now: number): boolean {
+  if (pods.length === 0 || !pods.every(isFinishedPod)) return false;
+  const endMs = Math.max(...pods.map((pod) => endOf(pod)?.sinceMs ?? now));
+  return (statusWrite?.at ?? 0) <= endMs && now - endMs >= UNFINISHED_MS;
+}

@@ -1,0 +1,14 @@
+import { type ContainerLog, type NextStep, shell } from "../findings/index.ts";
+
+/** Without a token, kubectl falls back to this address, and other clients miss the file. */
+const WITHOUT_TOKEN =
+  /\bThe connection to the server localhost:8080 was refused|"http:\/\/localhost:8080\/(?:api|version|openapi)|\/kubernetes\.io\/serviceaccount\/token'?: no such file/i;
+
+/** Returns the step for a container that has ended because it had no credentials for the API server. */
+export function stepsForMissingToken(namespace: string, { pod, line }: ContainerLog): readonly NextStep[] {
+  if (!line || !WITHOUT_TOKEN.test(line.text)) return [];
+  const fields = "jsonpath='{.spec.serviceAccountName} {.spec.automountServiceAccountToken}'";
+  const text =
+    "The pod seems to have no token. Check automountServiceAccountToken in the pod and in its ServiceAccount.";
+  return [{ text, command: `${shell`kubectl -n ${namespace} get pod ${pod}`} -o ${fields}` }];
+}
