@@ -579,7 +579,7 @@ describeReal(
     );
 
     test("needs no type of Prometheus Operator with the guide's command for a cluster without it", async () => {
-      const [, ...args] = installArguments("## Without Prometheus");
+      const [, ...args] = installArguments("## Without Prometheus Operator");
       const manifests = await helm("template", ...args);
       expect(manifests).toContain("pods/log");
       expect(manifests).not.toContain("monitoring.coreos.com");

@@ -58,7 +58,9 @@ export async function examineCoverage(
     const all = `${pluralize(types.length, "other type")} with a status`;
     if (denied.size === 0) return { message: `can list and watch ${all}` };
     const advice = adviceFor([...denied], namespaces);
-    const message = `cannot list or watch ${denied.size} of ${all}. To check their controllers too, ${advice} to your Helm values:`;
+    const isOptional = [...denied].every(({ group }) => isOfKubernetes(group));
+    const optional = isOptional ? " Nothing is needed, because other types show whether the control plane works." : "";
+    const message = `cannot list or watch ${denied.size} of ${all}.${optional} To check their controllers too, ${advice} to your Helm values:`;
     return { message, values: helmValues([...denied]) };
   } catch (error) {
     return { message: `skipped the types without a profile: ${messageOf(error)}`, skipped: true };
