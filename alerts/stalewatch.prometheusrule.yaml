@@ -255,12 +255,12 @@ spec:
               or label_replace(resource:apiserver_failed_checks:group, "problem", "differs from etcd", "", "")
             )
         # Fires if the watch cache of the API server lags, or differs from etcd. That cache feeds all others, so
-        # there is one alert for the cluster, whose value is the lag or 0.
+        # there is one alert for the cluster, whose value is the lag, or 1 if that is not known.
         - alert: StalewatchApiServerStale
           expr: |-
             max by (cluster) (
               stalewatch_cache_lag_lower_bound_seconds{name="watch-cache"} and on (cluster) resource:apiserver_stale_cache:group
-              or 0 * resource:apiserver_stale_cache:group
+              or resource:apiserver_stale_cache:group
             )
           for: 2m
           keep_firing_for: 20m
@@ -275,9 +275,9 @@ spec:
               }}{{ end }}{{ end }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf
               "%.16s" }} UTC){{ end }}
             description: >-
-              {{ if $value }}Changes arrive at least {{ $value | humanizeDuration }} late. {{ end }}All controllers that
-              watch these objects are affected, and restarting them does not help. Next: stalewatch explain
-              StalewatchApiServerStale
+              {{ if gt $value 1.0 }}Changes arrive at least {{ $value | humanizeDuration }} late. {{ end }}All
+              controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch
+              explain StalewatchApiServerStale
         # Fires if the sidecar gets no answers from the API server, or only server errors. One replica of the
         # sidecar that gets answers is enough to keep it silent.
         - alert: StalewatchApiServerUnreachable

@@ -4,8 +4,9 @@ import { parser } from "@prometheus-io/lezer-promql";
 import { isDeepStrictEqual } from "node:util";
 import { renderTable } from "../src/cli/output.ts";
 import { type PrometheusRule, ruleFile } from "../src/monitor/mixin/index.ts";
+import { renderedAlerts } from "../test/monitor/mixin/evaluate.ts";
 import type { RuleCase } from "../test/monitor/mixin/rule-case.ts";
-import { alertsIn, cases, variantsOf } from "../test/monitor/mixin/scenarios.ts";
+import { alertsIn, cases, seriesOf, variantsOf } from "../test/monitor/mixin/scenarios.ts";
 
 const COMPARISONS: Readonly<Record<string, readonly string[]>> = {
   Gtr: [">=", "<"],
@@ -19,9 +20,14 @@ const COMPARISONS: Readonly<Record<string, readonly string[]>> = {
 const rules = ruleFile().groups.flatMap((group) => group.rules);
 const nameOf = ({ alert, record }: PrometheusRule): string => alert ?? record ?? "";
 
-function replacementsOf(node: string, parent: string | undefined, text: string): readonly string[] {
-  if (node === "NumberDurationLiteral" && Number.isFinite(Number(text))) {
-    return (text === "0" ? [-1, 1] : [Number(text) * 0.8, Number(text) * 1.2]).map((value) => value.toPrecision(3));
+/** A limit for a count means the same until it has moved by one. */
+const AFTER_COUNT = /\b(?:resets|changes)\([^()]*\) [<>]=? $/;
+
+function replacementsOf(node: string, parent: string | undefined, text: string, before: string): readonly string[] {
+  const number = Number(text);
+  if (node === "NumberDurationLiteral" && Number.isFinite(number)) {
+    const step = number === 0 || AFTER_COUNT.test(before) ? 1 : number * 0.2;
+    return [number - step, number + step].map((value) => value.toPrecision(3));
   }
   if (node === "UnquotedLabelMatcher") return brokenMatchers(text);
   return parent === "BinaryExpr" ? (COMPARISONS[node] ?? []) : [];
@@ -40,7 +46,7 @@ function mutantsOf(expr: string): readonly { change: string; expr: string }[] {
   parser.parse(expr).iterate({
     enter({ name, node, from, to }) {
       const [before, text] = [expr.slice(0, from), expr.slice(from, to)];
-      for (const replacement of replacementsOf(name, node.parent?.name, text)) {
+      for (const replacement of replacementsOf(name, node.parent?.name, text, before)) {
         const change = `line ${before.split("\n").length}: ${replacement} instead of ${text}`;
         mutants.push({ change, expr: before + replacement + expr.slice(to) });
       }
@@ -67,6 +73,16 @@ function passes(ruleCase: RuleCase, evaluated: readonly PrometheusRule[]): boole
   return isDeepStrictEqual(alertsIn(scenarios, file, ruleCase.minutes[2]), expected);
 }
 
+/** The value of an alert shows only in its text. */
+function keepsText(rule: PrometheusRule, expr: string): boolean {
+  const own = cases.find(({ alert }) => alert === rule.alert);
+  if (!own) return true;
+  const mutated = rules.with(rules.indexOf(rule), { ...rule, expr });
+  const file = { groups: [{ name: "mutant", rules: mutated }] };
+  const [rendered] = renderedAlerts(file, seriesOf(own), { [own.alert]: own.minutes[0] });
+  return rendered?.["description"] === own.description;
+}
+
 /** The case that has detected the last mutant comes first, because it often detects the next one too. */
 let ordered: readonly RuleCase[] = cases;
 
@@ -77,18 +93,20 @@ function survives(rule: PrometheusRule, expr: string): boolean {
     return needed.includes(rule) && !passes(ruleCase, needed.with(needed.indexOf(rule), { ...rule, expr }));
   });
   if (detecting) ordered = [...new Set([detecting, ...ordered])];
-  return detecting === undefined;
+  return detecting === undefined && keepsText(rule, expr);
 }
 
 // Like the queries of templates, a recording rule that only a text reads decides no alert.
 const deciding = new Set(cases.flatMap(rulesOf));
 const selected = rules.filter((rule) => deciding.has(rule) && new RegExp(process.argv[2] ?? "").test(nameOf(rule)));
 if (selected.length === 0) throw new Error(`unknown rule ${process.argv[2]}`);
-const failing = cases.find((ruleCase) => !passes(ruleCase, rulesOf(ruleCase)));
+const concerned = cases.filter((ruleCase) => rulesOf(ruleCase).some((rule) => selected.includes(rule)));
+const failing = concerned.find((ruleCase) => !passes(ruleCase, rulesOf(ruleCase)));
 if (failing)
   throw new Error(`the case of ${failing.alert} fails without a mutation: run npm test -- test/monitor/mixin`);
 
 const results = selected.map((rule, index) => {
+  if (!keepsText(rule, rule.expr)) throw new Error(`the text of ${nameOf(rule)} differs without a mutation`);
   const mutants = mutantsOf(rule.expr);
   const survived = mutants.filter(({ expr }) => survives(rule, expr));
   const progress = `${index + 1} of ${selected.length}: ${nameOf(rule)}`;

@@ -431,8 +431,8 @@ describe("the types without a profile", () => {
   });
 
   it.each([
-    ["example.com", "too, set rbac.installedTypes=true, or add these to"],
-    ["policy", "too, add these to"],
+    ["example.com", "status. To check their controllers too, set rbac.installedTypes=true, or add these to"],
+    ["policy", "whether the control plane works. To check their controllers too, add these to"],
   ])("suggests rbac.installedTypes only if it would add a type, for the group %s", async (denied, advice) => {
     register("poddisruptionbudgets", { group: denied });
     cluster.forbid({ group: denied });

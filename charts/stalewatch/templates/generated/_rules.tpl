@@ -505,7 +505,7 @@ generated: {
         },
         {
           "alert": "StalewatchApiServerStale",
-          "expr": "max by ({{ $.clusterLabel }}) (\n  stalewatch_cache_lag_lower_bound_seconds{name=\"watch-cache\"{{ with $.selector }}, {{ . }}{{ end }}} and on ({{ $.clusterLabel }}) resource:apiserver_stale_cache:group\n  or 0 * resource:apiserver_stale_cache:group\n)",
+          "expr": "max by ({{ $.clusterLabel }}) (\n  stalewatch_cache_lag_lower_bound_seconds{name=\"watch-cache\"{{ with $.selector }}, {{ . }}{{ end }}} and on ({{ $.clusterLabel }}) resource:apiserver_stale_cache:group\n  or resource:apiserver_stale_cache:group\n)",
           "for": "2m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "20m",
@@ -515,15 +515,15 @@ generated: {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}The API server has a stale cache{{ "{{" }} with printf `max_over_time(resource:apiserver_stale_cache:group{{ "{" }}{{ $.clusterLabel }}=%q}[2m])` (or $labels.{{ $.clusterLabel }} \"\") | query }} of {{ "{{" }} range $i, $_ := sortByLabel \"resource\" . }}{{ "{{" }} if lt $i 8 }}{{ "{{" }} if $i }}, {{ "{{" }} end }}{{ "{{" }} .Labels.resource }}{{ "{{" }} if ne .Labels.problem \"lags\" }} ({{ "{{" }} .Labels.problem }}){{ "{{" }} end }}{{ "{{" }} else if eq $i 8 }} and more{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
             {{- if $.statusUrl }}
-            "description": "{{ "{{" }} if $value }}Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. {{ "{{" }} end }}All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale\nStatus: {{ $.statusUrl }}/?show=caches\nRunbook: {{ $.runbookUrl }}/StalewatchApiServerStale.md",
+            "description": "{{ "{{" }} if gt $value 1.0 }}Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. {{ "{{" }} end }}All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale\nStatus: {{ $.statusUrl }}/?show=caches\nRunbook: {{ $.runbookUrl }}/StalewatchApiServerStale.md",
             {{- else }}
-            "description": "{{ "{{" }} if $value }}Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. {{ "{{" }} end }}All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale\nRunbook: {{ $.runbookUrl }}/StalewatchApiServerStale.md",
+            "description": "{{ "{{" }} if gt $value 1.0 }}Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. {{ "{{" }} end }}All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale\nRunbook: {{ $.runbookUrl }}/StalewatchApiServerStale.md",
             {{- end }}
             {{- else }}
             {{- if $.statusUrl }}
-            "description": "{{ "{{" }} if $value }}Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. {{ "{{" }} end }}All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale\nStatus: {{ $.statusUrl }}/?show=caches",
+            "description": "{{ "{{" }} if gt $value 1.0 }}Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. {{ "{{" }} end }}All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale\nStatus: {{ $.statusUrl }}/?show=caches",
             {{- else }}
-            "description": "{{ "{{" }} if $value }}Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. {{ "{{" }} end }}All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale",
+            "description": "{{ "{{" }} if gt $value 1.0 }}Changes arrive at least {{ "{{" }} $value | humanizeDuration }} late. {{ "{{" }} end }}All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale",
             {{- end }}
             {{- end }}
             {{- if $.statusUrl }}
@@ -1256,7 +1256,7 @@ generated: {
   ],
   "StalewatchLeaderMissing": ["# Fires if no replica of a controller renews its lease. It also fires for a lease that expired before the","# installation, because nothing works without a leader."],
   "StalewatchOldFindings": ["# Fires if Jobs were stuck or had failed before Stalewatch was installed. They share one warning, so that an","# installation causes no flood of alerts."],
-  "StalewatchApiServerStale": ["# Fires if the watch cache of the API server lags, or differs from etcd. That cache feeds all others, so","# there is one alert for the cluster, whose value is the lag or 0."],
+  "StalewatchApiServerStale": ["# Fires if the watch cache of the API server lags, or differs from etcd. That cache feeds all others, so","# there is one alert for the cluster, whose value is the lag, or 1 if that is not known."],
   "StalewatchApiServerUnreachable": ["# Fires if the sidecar gets no answers from the API server, or only server errors. One replica of the","# sidecar that gets answers is enough to keep it silent."],
   "StalewatchCacheLagging": ["# Fires if the lag of a cache exceeds `--lag-budget`, all the time or again and again. It stays silent if","# the program has first been reported for not answering, or for a stalled watch."],
   "StalewatchCacheStalled": [

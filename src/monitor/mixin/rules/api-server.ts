@@ -46,16 +46,16 @@ group by (cluster, resource, problem) (
       severity: "critical",
       expr: `max by (cluster) (
   stalewatch_cache_lag_lower_bound_seconds{name="${WATCH_CACHE.name}"} and on (cluster) ${STALE}
-  or 0 * ${STALE}
+  or ${STALE}
 )`,
       // Fires before the alerts that it inhibits, and ends after them.
       for: "2m",
       keepFiringFor: "20m",
       when: "the watch cache of the API server lags, or differs from etcd",
-      why: "That cache feeds all others, so there is one alert for the cluster, whose value is the lag or 0.",
+      why: "That cache feeds all others, so there is one alert for the cluster, whose value is the lag, or 1 if that is not known.",
       summary: `The API server has a stale cache${listTemplate(`max_over_time(${STALE}{cluster=%q}[2m])`, "resource", { before: " of ", item: '{{ .Labels.resource }}{{ if ne .Labels.problem "lags" }} ({{ .Labels.problem }}){{ end }}' })}`,
       description:
-        "{{ if $value }}Changes arrive at least {{ $value | humanizeDuration }} late. {{ end }}All controllers that watch these objects are affected, and restarting them does not help.",
+        "{{ if gt $value 1.0 }}Changes arrive at least {{ $value | humanizeDuration }} late. {{ end }}All controllers that watch these objects are affected, and restarting them does not help.",
       page: "show=caches",
     },
     {

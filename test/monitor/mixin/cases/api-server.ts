@@ -8,6 +8,13 @@ const SERVER = { job: "apiserver", resource: "jobs" };
 export const watchCache: Series = series("stalewatch_cache_state", { ...WATCH_CACHE, state: "lagging" }, 1);
 export const watchCacheLag: Series = series("stalewatch_cache_lag_lower_bound_seconds", WATCH_CACHE, 400);
 
+/** A cache that follows the API server lags even more. */
+const followerLag: Series = {
+  ...watchCacheLag,
+  labels: { ...WATCH_CACHE, target: "self", name: "self" },
+  value: 210,
+};
+
 const unseen: Changes = { state: { value: undefined }, lag: { value: undefined } };
 
 /** Consistent reads per minute that the cache was too late for, and that it answered. */
@@ -37,12 +44,12 @@ const APPEARS = { from: 12, until: Infinity, healthy: undefined };
 export const apiServerCases: readonly RuleCase[] = [
   {
     alert: "StalewatchApiServerStale",
-    series: { state: watchCache, lag: watchCacheLag },
+    series: { state: watchCache, lag: { ...watchCacheLag, value: 200 }, follower: followerLag },
     minutes: [7, 20, 40],
     labels: { severity: "critical" },
     summary: "The API server has a stale cache of pods",
     description:
-      "Changes arrive at least 6m 40s late. All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale",
+      "Changes arrive at least 3m 20s late. All controllers that watch these objects are affected, and restarting them does not help. Next: stalewatch explain StalewatchApiServerStale",
     silent: {
       "the lag is within the budget": { state: { labels: { state: "fresh" } }, lag: { value: 9 } },
       "the cache of a controller lags for 5 minutes": {
@@ -76,6 +83,7 @@ export const apiServerCases: readonly RuleCase[] = [
       "it answers another replica": { replica: series(UNREACHABLE, { instance: "b" }, 0, 0) },
     },
     firing: {
+      "each outage is a second old when it is scraped": { outage: { value: 1 } },
       "the lists of the sidecar fail meanwhile": {
         lists: series("stalewatch_list_failures_total", { purpose: "cache", reason: "unreachable" }, 10, 0),
       },

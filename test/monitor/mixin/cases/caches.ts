@@ -24,9 +24,9 @@ export const cacheCases: readonly RuleCase[] = [
     alert: "StalewatchCacheLagging",
     series: {
       lag,
-      // The pause does not delay the end of the alert.
-      state: { ...cacheState({}), isScraped: (minute) => minute !== 20 },
-      second: { ...cacheState({ resource: "jobs" }), isScraped: (minute) => minute !== 20 },
+      // The pauses do not delay the end of the alert.
+      state: { ...cacheState({}), isScraped: (minute) => minute !== 14 && minute !== 20 },
+      second: { ...cacheState({ resource: "jobs" }), until: 12 },
       fresh: { ...cacheState({ resource: "nodes" }), value: 0 },
     },
     minutes: [11, 30, 40],
