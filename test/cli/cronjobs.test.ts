@@ -69,6 +69,20 @@ describe("stalewatch cronjobs -f", () => {
     expect(out).toMatch(/ 0s +job-failed /);
   });
 
+  it.each([
+    ["09", ["1/2"], 1],
+    ["06", ["1/5", "4 failed"], 4],
+  ])("counts the failures since a success at %s:00, although only the last Job is kept", async (hour, cells, count) => {
+    const objects = [
+      wireCronJob("export", { failedJobsHistoryLimit: 1 }, { lastSuccessfulTime: `2026-01-09T${hour}:05:00Z` }),
+      wireRun("export", `2026-01-09T${hour}:00:00Z`, "Complete"),
+      wireRun("export", "2026-01-09T10:00:00Z", "Failed"),
+    ];
+    const { out } = await run(["cronjobs", "--no-headers"], jsonList(objects));
+    expect(out.match(/\d+\/\d+|\d+ failed/g)).toEqual(cells);
+    expect(await cronJobsOf(...objects)).toMatchObject([{ state: "failed", failedInARow: count }]);
+  });
+
   it("prints a table, the most urgent CronJob first", async () => {
     const dump = jsonList([
       wireCronJob("backup", { suspend: true }),

@@ -110,6 +110,51 @@ describe("jobs NAME without a finding", () => {
   });
 });
 
+describe("the logs of Jobs without a finding", () => {
+  const REFUSED = "ERROR cannot connect to db: connection refused";
+
+  it.each([
+    ["repeats an error", () => REFUSED, true],
+    ["repeats that it is idle", () => "waiting for messages", false],
+    ["has an error now and then", (index: number) => (index === 20 ? REFUSED : tableLine(index)), false],
+  ])("name a running Job in the list if its log %s: %s", async (_, line, isNamed) => {
+    const files = bundle([cronJob(), ...runWith("export-1", WORKING)], { "export-1-x/main": linesOf(line) });
+    const { code, out } = await stalewatch("jobs", "--logs", "--exit-code", ...files);
+    expect([code, /only repeat an error:\n {2}Job shop\/export-1: .*connection refused/.test(out)]).toEqual([
+      0,
+      isNamed,
+    ]);
+    expect((await stalewatch("jobs", "-o", "json", ...files)).out).not.toContain("repeating");
+  });
+
+  it("are printed for a Job that has succeeded", async () => {
+    const ended = [{ name: "main", state: { terminated: { exitCode: 0, finishedAt: START } } }];
+    const [job, pod] = runWith("export-1", { ...WORKING, phase: "Succeeded", containerStatuses: ended });
+    const conditions = [{ type: "Complete", status: "True", lastTransitionTime: START }];
+    const succeeded = { ...job, status: { startTime: START, completionTime: START, succeeded: 1, conditions } };
+    const files = bundle([cronJob(), succeeded, pod], { "export-1-x/main": linesOf(tableLine) });
+    expect((await stalewatch("jobs", "export-1", "--logs", ...files)).out).toContain("dumped table 21");
+    expect((await stalewatch("jobs", "export-1", ...files)).out).not.toContain("dumped table");
+  });
+});
+
+describe("a Job that has failed to reach a server", () => {
+  it.each([
+    ["The connection to the server localhost:8080 was refused - did you specify the right host or port?", true],
+    ["open /var/run/secrets/kubernetes.io/serviceaccount/token: no such file or directory", true],
+    ["The connection to the server 10.0.0.1:6443 was refused - did you specify the right host or port?", false],
+    ['Get "http://localhost:8080/orders": connection refused', false],
+  ])("with the line %s is told to check its token: %s", async (line, isTold) => {
+    const ended = [{ name: "main", state: { terminated: { exitCode: 1, finishedAt: START } } }];
+    const [job, pod] = runWith("export-1", { ...WORKING, phase: "Failed", containerStatuses: ended });
+    const conditions = [{ type: "Failed", status: "True", reason: "BackoffLimitExceeded", lastTransitionTime: START }];
+    const failed = { ...job, status: { startTime: START, failed: 1, conditions } };
+    const files = bundle([cronJob(), failed, pod], { "export-1-x/main": [line] });
+    const { out } = await stalewatch("jobs", "export-1", "--logs", ...files);
+    expect([out.includes(line), out.includes("automountServiceAccountToken")]).toEqual([true, isTold]);
+  });
+});
+
 describe("runs that are stuck", () => {
   it.each([
     ["app:1", 1],

@@ -121,6 +121,17 @@ describe("a Job whose pods are rejected", () => {
     expect(found?.evidence[0]).toContain(message.slice(0, 40));
   });
 
+  it.each([
+    ["tls: failed to verify certificate: x509: certificate signed by unknown authority", /is not trusted/],
+    ["context deadline exceeded", /does not answer/],
+  ])("says why a webhook has failed with %s", (error, words) => {
+    const found = seen(
+      [rejectedWith(`Internal error occurred: failed calling webhook "a.example.com": ${error}`)],
+      610,
+    );
+    expect([found?.headline, found?.message]).toEqual([expect.stringMatching(words), expect.stringMatching(words)]);
+  });
+
   it("ignores what a webhook quotes", () => {
     const text = 'admission webhook "a.example.com" denied the request: exceeded quota: faked';
     expect(seen([rejectedWith(text)], 610)).toMatchObject({

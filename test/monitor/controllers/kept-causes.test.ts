@@ -23,6 +23,6 @@ it.each([
   ["an answer", { pods: { startedAt: 2_000 }, lastAnswerAt: 2_500 }, []],
 ])("the cause of an earlier crash, after %s", (_, program, expected) => {
   const causes = new KeptCauses();
-  causes.keep("row", CAUSE);
+  causes.keep("row", CAUSE, false);
   expect(causes.add("row", [], { lastAnswerAt: 0, ...program } as ProgramFacts, 3_000)).toEqual(expected);
 });

@@ -68,6 +68,26 @@ describe("an object of a type without a profile", () => {
   });
 
   it.each([
+    [
+      "a refusal",
+      'User "system:serviceaccount:ops:sprocketd" cannot create resource "services" in API group "" in the namespace "shop"',
+      "RequestRefused",
+    ],
+    ["another error", "the database is down", "WriteLoop"],
+  ])("whose status flips between %s and a new attempt keeps one reason", async (_, message, expected) => {
+    await using sidecar = await startSidecar(cluster);
+    const reasons = new Set<string | undefined>();
+    for (let second = 0; second < 120; second += 1) {
+      const lastTransitionTime = `${new Date(cluster.clock.now()).toISOString().slice(0, 19)}Z`;
+      const attempt = second % 2 === 0 ? { reason: "ReconcileError", message } : { reason: "Reconciling" };
+      await writeStatus({ conditions: [{ type: "Ready", status: "False", lastTransitionTime, ...attempt }] });
+      await advance(1_000);
+      if (second >= 60 && second % 5 === 0) reasons.add((await rowOf(sidecar))?.finding?.reason);
+    }
+    expect([...reasons]).toEqual([expected]);
+  });
+
+  it.each([
     [1, "warning", 12],
     [2, "ok", 0],
   ])(

@@ -124,6 +124,23 @@ describe("a sidecar with --controller-logs", () => {
     });
   });
 
+  it("quotes the last line of a crash on the page and on request, but not in a pipe or a metric", async () => {
+    log = { from: cluster.clock.now(), everyMs: 20_000, textAt: () => "fatal: the marker is missing" };
+    await start();
+    await cluster.settle({ advance: MINUTE });
+    operator.crash();
+    await cluster.settle({ advance: 12 * MINUTE });
+    expect((await row())?.why).toMatch(/exited with code 3.*Its log says: fatal: the marker is missing$/);
+    expect((await sidecar.get("status", "/")).body).toContain("the marker is missing");
+    expect(await printed("--logs")).toContain("the marker is missing");
+    const others = [await printed(), await printed("-o", "json"), (await sidecar.get("metrics", "/metrics")).body];
+    expect(others.map((text) => [text.includes("exited with code 3"), text.includes("marker")])).toEqual([
+      [true, false],
+      [true, false],
+      [true, false],
+    ]);
+  });
+
   it("keeps the finding if the log is forbidden, and says so", async () => {
     log = 403;
     await waited();

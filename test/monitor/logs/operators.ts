@@ -20,6 +20,8 @@ export interface Operator {
   change(): Promise<unknown>;
   /** Restarts its container. */
   restart(): void;
+  /** Lets its container fail, and wait for the next attempt. */
+  crash(): void;
 }
 
 /** Adds a healthy operator in the namespace `ops`, with a type of its own and the object `shop/first`. */
@@ -51,6 +53,15 @@ export function addOperator(cluster: EmbeddedCluster, name: string): Operator {
     objects.patch(resources.pods, pod, { status: { phase: "Running", containerStatuses } });
   };
   restart();
+  const crash = (): void => {
+    const state = { waiting: { reason: "CrashLoopBackOff" } };
+    const lastState = { terminated: { exitCode: 3, reason: "Error", startedAt: now(), finishedAt: now() } };
+    const containerStatuses = [{ name: "manager", ready: false, restartCount: 5, state, lastState }];
+    objects.patch(resources.pods, pod, { status: { containerStatuses: null } });
+    objects.patch(resources.pods, pod, { status: { containerStatuses } });
+    const unavailable = [{ type: "Available", status: "False", lastTransitionTime: now() }];
+    objects.patch(resources.deployments, workload, { status: { readyReplicas: 0, conditions: unavailable } });
+  };
 
   const object = { namespace: "shop", name: "first" };
   objects.create(type, { metadata: object, spec: { size: 1 }, status: { observedGeneration: 1 } });
@@ -64,7 +75,7 @@ export function addOperator(cluster: EmbeddedCluster, name: string): Operator {
       pool: "requests",
       signal: new AbortController().signal,
     });
-  return { pod: pod.name, restart, change };
+  return { pod: pod.name, restart, crash, change };
 }
 
 /** A container that has written lines at a fixed rate. */

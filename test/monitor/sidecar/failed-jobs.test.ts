@@ -110,6 +110,17 @@ describe("a failed Job", () => {
     expect(await metrics()).not.toMatch(/^stalewatch_failed_/m);
   });
 
+  it("is dated by its failure on the page, and a streak by its start", async () => {
+    const page = async (): Promise<string> => (await sidecar.get("status", "/?show=failed")).body;
+    await start("a", WITH_MESSAGE);
+    await finish("a");
+    expect(await page()).toMatch(/>failed <time.*?<\/time> ago/);
+    expect(await page()).not.toContain("failing for");
+    await start("b", WITH_MESSAGE);
+    await finish("b");
+    expect(await page()).toContain(">failing for <time");
+  });
+
   it("is replaced by a later failure, but not by an earlier run that succeeds later", async () => {
     for (const name of ["a", "b", "c"]) await start(name);
     await finish("b");

@@ -214,6 +214,16 @@ describe("the controllers on the status page", () => {
     }
   });
 
+  it.each([
+    [false, /^Controller deployment /],
+    [true, /^Job import /],
+  ])("with a failed Job, and a controller that answers: %s, has the headline %s", async (isAnswered, headline) => {
+    await using sidecar = await startSidecar(cluster);
+    addFailedJob();
+    await changeDeployments({ isAnswered });
+    expect(headlineOf(await pageOf(sidecar))).toMatch(headline);
+  });
+
   it("shows a controller as idle until it has answered", async () => {
     await using sidecar = await startSidecar(cluster);
     expect(statusOf(await pageOf(sidecar))).toBe("calm idle");
@@ -320,7 +330,7 @@ describe("the targets on the status page", () => {
       target.store({ group: "", resource: "pods", value: cluster.currentVersion() }),
     );
     expect([rowOf(page), countOf(page, "targets")]).toEqual(["ok: up", 0]);
-    expect(page).toContain("All clear");
+    expect(page).toMatch(/All clear.*1 of 1 caches of targets follow the API server/s);
     expect(sectionsOf(page).slice(0, 2)).toEqual(["controllers", "caches"]);
   });
 

@@ -70,6 +70,14 @@ describe("a rejected request", () => {
     expect(thrown).toMatchObject({ message: expect.stringMatching(/^get jobs\.v1\.batch shop\/a: /) });
   });
 
+  it.each([400, 404, 405, 406, 409, 410, 413, 415, 422, 429, 500, 502, 503, 504])(
+    "with only the status %i ends with a remedy",
+    async (code) => {
+      const { client } = clientFor([status(code, "")]);
+      await expect(client.get(jobs, ref)).rejects.toThrow(new RegExp(String.raw`\(${code} \w+\): \w.+$`));
+    },
+  );
+
   it("with a resourceVersion that is too large is recognized by its cause", async () => {
     const details = {
       causes: [{ reason: "ResourceVersionTooLarge", message: "Too large resource version" }],

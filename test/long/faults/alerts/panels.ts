@@ -21,6 +21,9 @@ const OF_OTHER_PROGRAMS =
 /** Matches the queries that show a line only for failures. */
 const OF_FAILURES = /rest_client_requests_total\{[^}]*code|^topk.*(?:result="error"|_recovered_)/;
 
+/** Matches the line for the quiet controllers, which is missing if each one is busy. */
+const OF_QUIET_CONTROLLERS = /^max by \(cluster\) .* <= [\d.]+\)$/;
+
 /** The queries of a panel, without those that each give one verdict in a column. Quick tests cause each verdict. */
 function measurementsOf({ targets = [], transformations = [] }: Panel): readonly string[] {
   const verdicts = new Set(transformations.flatMap(({ options }) => options.reduce?.include ?? []));
@@ -34,7 +37,7 @@ export function queriesOf(title: RegExp, alone = false): readonly string[] {
     .flatMap(panelsOf)
     .filter(({ description }) => !alone || !description?.startsWith("Needs the sidecar."))
     .flatMap(measurementsOf)
-    .filter((expr) => !OF_OTHER_PROGRAMS.test(expr) && !OF_FAILURES.test(expr))
+    .filter((expr) => !OF_OTHER_PROGRAMS.test(expr) && !OF_FAILURES.test(expr) && !OF_QUIET_CONTROLLERS.test(expr))
     .filter((expr) => !alone || !/cache_lag_upper|^clamp_min.*_head_|run_lateness|LeaseNotRenewed/.test(expr));
 }
 

@@ -166,7 +166,7 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
     ),
     CronJobs: "(data | (backup|report) | TEXT | Missed: [1-9]( | Next run in: TEXT)?\n){2}ROWS",
   },
-  "missing image": { Stuck: "1 in red\n", ...findings(1, "Warning | Stuck", "shop | Job | export", IMAGE) },
+  "missing image": { Stuck: "1 in red\n" },
   "webhook down": {
     Stuck: "5 in red\n",
     ...findings(
@@ -195,7 +195,12 @@ const FAULTS: Readonly<Record<string, Patterns>> = {
   },
   "failed nightly run": {
     Failed: "1 in red\n",
-    ...findings(1, "Warning | Failed", "shop | CronJob | nightly", "Container main exited with code 1.*? | job-failed"),
+    // The round also has the missing image.
+    [WORST]: "Warning | Stuck | .*\nWarning | Failed | .*\n",
+    [FINDINGS]: [
+      `Warning | Stuck | shop | Job | export <TEXT> | For: TIME | ${IMAGE}\n`,
+      "Warning | Failed | shop | CronJob | nightly <TEXT> | For: TIME | Container main exited with code 1 | job-failed\n",
+    ].join(""),
     CronJobs: among("shop | nightly | .*Missed: 0( | Next run in: TEXT)?"),
   },
   "stopped sidecar": {
