@@ -44,7 +44,7 @@ export const cacheCases: readonly RuleCase[] = [
     },
     firing: {
       "the cache recovers after 7 minutes": { state: { until: 12 } },
-      "the lag returns every 4 minutes": laggingIn([5, 9, 13, 17, 21]),
+      "the lag returns every 4 minutes": laggingIn([5, 9, 13, 17]),
       "it flaps while an alert of the user fires": {
         ...laggingIn([5, 9, 13, 17, 21]),
         foreign: series("ALERTS", { alertname: "OfTheUser", alertstate: "firing", target }, 1),

@@ -179,6 +179,7 @@ export const jobCases: readonly RuleCase[] = [
       "a Job is stuck": [{ finding: { labels: { resource: "jobs" } } }, "StalewatchJobStuck"],
       "a pod is stuck": [{ finding: { labels: { resource: "pods" } } }, "StalewatchJobStuck"],
       "it has a cause": [{ finding: { labels: { cause: "CronJob controller" } } }, "StalewatchJobsBlocked"],
+      "it is an expired Lease": [{ finding: { labels: { ...LEASE, cause: "" } } }, "StalewatchLeaderMissing"],
     },
   },
   {
@@ -193,7 +194,6 @@ export const jobCases: readonly RuleCase[] = [
     description:
       "Its lease expired 2m 0s ago. Its controllers do nothing until a replica acquires it. Jobs and CronJobs that are waiting for a leader: 1. Next: kubectl -n kube-system get pods",
     silent: { "a replica acquires the lease after two minutes": { finding: { until: 7 } } },
-    firing: { "the finding names no cause": { finding: { labels: { cause: "" } }, effect: { value: undefined } } },
     others: { "the lease is a lock": [{ finding: { labels: { reason: "HolderFinished" } } }, "StalewatchJobsBlocked"] },
   },
   {
