@@ -19,6 +19,19 @@ function laggingIn(minutes: readonly number[], labels: Labels = {}): Changes {
   return { second, state: { labels, isScraped }, between: { ...cacheState({ ...labels, instance: "b" }), value: 0 } };
 }
 
+/** Only a critical alert of the program itself that already fires holds `alert` back. */
+function withStalledWatch(alert: string): NonNullable<RuleCase["others"]> {
+  const alertname = "StalewatchWatchStalled";
+  const reported = (alertstate: string, severity: string): Changes => ({
+    own: series("ALERTS", { alertname, alertstate, severity, job: target }, 1),
+  });
+  return {
+    "the program reports a stalled watch": [reported("firing", "critical"), alertname],
+    "that report is pending": [reported("pending", "critical"), alert],
+    "that report is only a warning": [reported("firing", "warning"), alert, alertname],
+  };
+}
+
 export const cacheCases: readonly RuleCase[] = [
   {
     alert: "StalewatchCacheLagging",
@@ -59,6 +72,7 @@ export const cacheCases: readonly RuleCase[] = [
       },
     },
     others: {
+      ...withStalledWatch("StalewatchCacheLagging"),
       "the cache is that of the API server": [{ state: watchCache, lag: watchCacheLag }, "StalewatchApiServerStale"],
     },
   },
@@ -87,6 +101,7 @@ export const cacheCases: readonly RuleCase[] = [
       },
     },
     others: {
+      ...withStalledWatch("StalewatchCacheStalled"),
       "the API server is as far behind": [
         { state: cacheState({ state: "unknown" }), lag: { value: 400 }, watchCache, watchCacheLag },
         "StalewatchApiServerStale",
