@@ -217,14 +217,14 @@ groups:
           ))
       # Fires if a cache has lacked a write of its own program for longer than the threshold, or its watches keep
       # falling silent. There is one alert for each process, whose controllers share their caches, and its value
-      # is the wait or 0.
+      # is the wait, or 1 without one.
       - alert: StalewatchWatchStalled
         expr: |-
           max by (cluster, namespace, job) (
             stalewatch_longest_stale_sync_wait_seconds > 300
             or stalewatch_cache_missing_write_seconds > 300 and ignoring (state) stalewatch_own_cache_state{state="stalled"} == 1
-            or 0 * job:stalewatch_frozen_cache:group
-            or 0 * job:stalewatch_silent_watches:group
+            or job:stalewatch_frozen_cache:group
+            or job:stalewatch_silent_watches:group
           )
           unless on (cluster, namespace, job) (
             controller:stalewatch_reported:group{severity="critical"}
@@ -241,10 +241,10 @@ groups:
             $labels.namespace "") (or $labels.job "") | query }}{{ with .Labels.resource }} of {{ . }}{{ end }}{{ end
             }}{{ range query "vector(time())" }} (as of {{ .Value | humanizeTimestamp | printf "%.16s" }} UTC){{ end }}
           description: >-
-            {{ if $value }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. The
-            controller waits for it, or acts on old objects.{{ else }}One watch after another has received neither
-            events nor bookmarks. The controller sees changes minutes late, or never.{{ end }} Next: stalewatch explain
-            StalewatchWatchStalled
+            {{ if gt $value 1.0 }}A write of the controller has not reached its cache for {{ $value | humanizeDuration
+            }}. The controller waits for it, or acts on old objects.{{ else }}One watch after another has received
+            neither events nor bookmarks. The controller sees changes minutes late, or never.{{ end }} Next: stalewatch
+            explain StalewatchWatchStalled
       # Fires if one reconcile has run for longer than the threshold. It waits for longer than the last worker
       # needs to raise StalewatchControllerStopped.
       - alert: StalewatchWorkerHung

@@ -6,7 +6,8 @@ import { renderTable } from "../src/cli/output.ts";
 import { type PrometheusRule, ruleFile } from "../src/monitor/mixin/index.ts";
 import { renderedAlerts } from "../test/monitor/mixin/evaluate.ts";
 import type { RuleCase } from "../test/monitor/mixin/rule-case.ts";
-import { alertsIn, cases, seriesOf, variantsOf } from "../test/monitor/mixin/scenarios.ts";
+import { alertsIn, cases, seriesOf, timedVariantsOf, variantsOf } from "../test/monitor/mixin/scenarios.ts";
+import { UNDETECTABLE_MUTANTS } from "../test/monitor/mixin/undetectable-mutants.ts";
 
 const COMPARISONS: Readonly<Record<string, readonly string[]>> = {
   Gtr: [">=", "<"],
@@ -66,7 +67,7 @@ function rulesOf({ alert }: RuleCase): readonly PrometheusRule[] {
 
 /** Throws if the rules are invalid, so that a syntax error does not count as a detected mutant. */
 function passes(ruleCase: RuleCase, evaluated: readonly PrometheusRule[]): boolean {
-  const scenarios = variantsOf(ruleCase);
+  const scenarios = [...variantsOf(ruleCase), ...timedVariantsOf(ruleCase)];
   const names = new Set(evaluated.map(nameOf));
   const expected = scenarios.map((one) => one.expected.filter((alert) => names.has(alert.split(" ")[0] ?? "")));
   const file = { groups: [{ name: "mutant", rules: evaluated }] };
@@ -105,16 +106,32 @@ const failing = concerned.find((ruleCase) => !passes(ruleCase, rulesOf(ruleCase)
 if (failing)
   throw new Error(`the case of ${failing.alert} fails without a mutation: run npm test -- test/monitor/mixin`);
 
+const unused = UNDETECTABLE_MUTANTS.find(({ rule, change }) => {
+  const { expr = "" } = rules.find((one) => nameOf(one) === rule) ?? {};
+  return !mutantsOf(expr).some((mutant) => change.test(mutant.change));
+});
+if (unused) throw new Error(`no mutant of ${unused.rule} matches ${unused.change}: correct undetectable-mutants.ts`);
+
+function isUndetectable(rule: PrometheusRule, change: string): boolean {
+  return UNDETECTABLE_MUTANTS.some((entry) => entry.rule === nameOf(rule) && entry.change.test(change));
+}
+
 const results = selected.map((rule, index) => {
   if (!keepsText(rule, rule.expr)) throw new Error(`the text of ${nameOf(rule)} differs without a mutation`);
   const mutants = mutantsOf(rule.expr);
-  const survived = mutants.filter(({ expr }) => survives(rule, expr));
+  const tried = mutants.filter(({ change }) => !isUndetectable(rule, change));
+  const survived = tried.filter(({ expr }) => survives(rule, expr));
   const progress = `${index + 1} of ${selected.length}: ${nameOf(rule)}`;
   console.error([progress, ...survived.map(({ change }) => `  survived: ${change}`)].join("\n"));
-  return { name: nameOf(rule), mutants, survived };
+  return { name: nameOf(rule), mutants, skipped: mutants.length - tried.length, survived };
 });
-const rows = results.map(({ name, mutants, survived }) => [name, `${mutants.length}`, `${survived.length}`]);
+const rows = results.map(({ name, mutants, skipped, survived }) => [
+  name,
+  `${mutants.length}`,
+  `${skipped}`,
+  `${survived.length}`,
+]);
 const survivors = results.flatMap(({ name, survived }) => survived.map(({ change }) => `survived: ${name}, ${change}`));
 const total = `${results.flatMap(({ mutants }) => mutants).length} mutants, ${survivors.length} survived`;
-console.log([renderTable(["RULE", "MUTANTS", "SURVIVED"], rows), ...survivors, total].join("\n"));
+console.log([renderTable(["RULE", "MUTANTS", "UNDETECTABLE", "SURVIVED"], rows), ...survivors, total].join("\n"));
 process.exitCode = survivors.length > 0 ? 1 : 0;

@@ -17,6 +17,8 @@ export interface RuleCase {
   readonly firing?: Readonly<Record<string, Changes>>;
   /** Variants with all alerts that they raise. */
   readonly others?: Readonly<Record<string, readonly [Changes, ...alerts: string[]]>>;
+  /** Variants in which a part of the rule only moves the alert by a minute or two. Other engines may differ by as much. */
+  readonly timed?: Readonly<Record<string, readonly [Changes, fires: number, resolves: number]>>;
 }
 
 /** Changes or adds series by name. Labels are merged. */

@@ -4,7 +4,7 @@ import { stuck, withMessage } from "./cases/jobs.ts";
 import { datedAlerts, firedAlerts, type Labels, renderedAlerts, type Series } from "./evaluate.ts";
 import { promtoolMissing } from "./promtool.ts";
 import { OPERATOR, series as seriesNamed, sidecar } from "./rule-case.ts";
-import { alertsIn, cases, disruptionsOf, seriesOf, variantsOf, withLabels } from "./scenarios.ts";
+import { timedVariantsOf, alertsIn, cases, disruptionsOf, seriesOf, variantsOf, withLabels } from "./scenarios.ts";
 
 const inClusters = (label: string): Series[] =>
   cases.flatMap((one) => withLabels(seriesOf(one), { [label]: one.alert }));
@@ -19,7 +19,7 @@ it("has a case for each alert, and keeps its name", () => {
 const byLength = Map.groupBy(cases, ({ minutes }) => Math.ceil((minutes[2] + 5) / 80) * 80);
 
 describe.skipIf(promtoolMissing).each([...byLength])("all rules together for %i minutes", (minutes, group) => {
-  const scenarios = group.flatMap((one) => [...variantsOf(one), ...disruptionsOf(one)]);
+  const scenarios = group.flatMap((one) => [...variantsOf(one), ...timedVariantsOf(one), ...disruptionsOf(one)]);
   let fired: string[][];
 
   beforeAll(() => {

@@ -72,14 +72,26 @@ export function variantsOf(ruleCase: RuleCase): Scenario[] {
     describe: nameOf,
   });
   return [
-    {
-      ...variant("fires and resolves", {}, [`${alert} from ${minutes[0]} until ${minutes[2]}`]),
-      describe: (fired) => `${nameOf(fired)} from ${fired.from} until ${fired.until}`,
-    },
+    withMinutes(ruleCase, "fires and resolves", [{}, minutes[0], minutes[2]]),
     ...Object.entries(silent).map(([name, changes]) => variant(`does not fire if ${name}`, changes, [])),
     ...Object.entries(firing).map(([name, changes]) => variant(`fires if ${name}`, changes, [alert])),
     ...Object.entries(others).map(([name, [changes, ...all]]) => variant(`differs if ${name}`, changes, all)),
   ];
+}
+
+/** Returns the variants whose minutes hold only in Prometheus. */
+export function timedVariantsOf(ruleCase: RuleCase): Scenario[] {
+  return Object.entries(ruleCase.timed ?? {}).map(([name, one]) => withMinutes(ruleCase, `is on time if ${name}`, one));
+}
+
+function withMinutes(ruleCase: RuleCase, name: string, timed: NonNullable<RuleCase["timed"]>[string]): Scenario {
+  const [changes, fires, resolves] = timed;
+  return {
+    name: `${ruleCase.alert} ${name}`,
+    series: seriesOf(ruleCase, changes),
+    expected: [`${ruleCase.alert} from ${fires} until ${resolves}`],
+    describe: (fired) => `${nameOf(fired)} from ${fired.from} until ${fired.until}`,
+  };
 }
 
 /** Returns disruptions that neither interrupt the alert nor raise a second one. */

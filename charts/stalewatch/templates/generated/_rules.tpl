@@ -932,7 +932,7 @@ generated: {
         },
         {
           "alert": "StalewatchWatchStalled",
-          "expr": "max by ({{ $.clusterLabel }}, namespace, job) (\n  stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 300\n  or stalewatch_cache_missing_write_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 300 and ignoring (state) stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} == 1\n  or 0 * job:stalewatch_frozen_cache:group\n  or 0 * job:stalewatch_silent_watches:group\n)\nunless on ({{ $.clusterLabel }}, namespace, job) (\n  controller:stalewatch_reported:group{severity=\"critical\"}\n  unless on ({{ $.clusterLabel }}, namespace, job) ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\"}\n)",
+          "expr": "max by ({{ $.clusterLabel }}, namespace, job) (\n  stalewatch_longest_stale_sync_wait_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 300\n  or stalewatch_cache_missing_write_seconds{{ with $.controllerSelector }}{{ printf "{%s}" . }}{{ end }} > 300 and ignoring (state) stalewatch_own_cache_state{state=\"stalled\"{{ with $.controllerSelector }}, {{ . }}{{ end }}} == 1\n  or job:stalewatch_frozen_cache:group\n  or job:stalewatch_silent_watches:group\n)\nunless on ({{ $.clusterLabel }}, namespace, job) (\n  controller:stalewatch_reported:group{severity=\"critical\"}\n  unless on ({{ $.clusterLabel }}, namespace, job) ALERTS{alertname=\"StalewatchWatchStalled\", alertstate=\"firing\"}\n)",
           "for": "5m",
           {{- if not $.noKeepFiringFor }}
           "keep_firing_for": "10m",
@@ -941,9 +941,9 @@ generated: {
           "annotations": {
             "summary": "{{ "{{" }} with $labels.{{ $.clusterLabel }} }}[{{ "{{" }} . }}] {{ "{{" }} end }}{{ "{{" }} $labels.job }} has a stalled watch{{ "{{" }} range printf `job:stalewatch_worst_watch:max{{ "{" }}{{ $.clusterLabel }}=%q, namespace=%q, job=%q}` (or $labels.{{ $.clusterLabel }} \"\") (or $labels.namespace \"\") (or $labels.job \"\") | query }}{{ "{{" }} with .Labels.resource }} of {{ "{{" }} . }}{{ "{{" }} end }}{{ "{{" }} end }}{{ "{{" }} range query \"vector(time())\" }} (as of {{ "{{" }} .Value | humanizeTimestamp | printf \"%.16s\" }} UTC){{ "{{" }} end }}",
             {{- if $.runbookUrl }}
-            "description": "{{ "{{" }} if $value }}A write of the controller has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ "{{" }} else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: stalewatch explain StalewatchWatchStalled\nRunbook: {{ $.runbookUrl }}/StalewatchWatchStalled.md",
+            "description": "{{ "{{" }} if gt $value 1.0 }}A write of the controller has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ "{{" }} else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: stalewatch explain StalewatchWatchStalled\nRunbook: {{ $.runbookUrl }}/StalewatchWatchStalled.md",
             {{- else }}
-            "description": "{{ "{{" }} if $value }}A write of the controller has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ "{{" }} else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: stalewatch explain StalewatchWatchStalled",
+            "description": "{{ "{{" }} if gt $value 1.0 }}A write of the controller has not reached its cache for {{ "{{" }} $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ "{{" }} else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ "{{" }} end }} Next: stalewatch explain StalewatchWatchStalled",
             {{- end }}
             {{- if $.runbookUrl }}
             "runbook_url": "{{ $.runbookUrl }}/StalewatchWatchStalled.md",
@@ -1274,7 +1274,7 @@ generated: {
   "StalewatchWatchStalled": [
     "# Fires if a cache has lacked a write of its own program for longer than the threshold, or its watches keep",
     "# falling silent. There is one alert for each process, whose controllers share their caches, and its value",
-    "# is the wait or 0.",
+    "# is the wait, or 1 without one.",
   ],
   "StalewatchWorkerHung": ["# Fires if one reconcile has run for longer than the threshold. It waits for longer than the last worker","# needs to raise StalewatchControllerStopped."],
   "StalewatchQueueNotDraining": [

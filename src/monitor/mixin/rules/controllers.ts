@@ -121,18 +121,18 @@ topk by (${PROCESS}) (1, max by (${PROCESS}, resource) (
       expr: `max by (${PROCESS}) (
   ${LONGEST_WAIT} > $threshold
   or ${MISSING_WRITE} > $threshold and ignoring (state) ${STALLED} == 1
-  or 0 * ${FROZEN}
-  or 0 * ${SILENT}
+  or ${FROZEN}
+  or ${SILENT}
 )`,
       coveredBy: [CRITICAL, PROCESS],
       // A wait is never longer than the lag, so a sidecar that watches this cache raises StalewatchCacheStalled first.
       threshold: { value: STALLED_SECONDS, unit: "seconds" },
       for: "5m",
       when: "a cache has lacked a write of its own program for longer than the threshold, or its watches keep falling silent",
-      why: "There is one alert for each process, whose controllers share their caches, and its value is the wait or 0.",
+      why: "There is one alert for each process, whose controllers share their caches, and its value is the wait, or 1 without one.",
       summary: `{{ $labels.job }} has a stalled watch${ofResource(`${WORST_WATCH}{${ALERTED}}`)}`,
       description:
-        "{{ if $value }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ end }}",
+        "{{ if gt $value 1.0 }}A write of the controller has not reached its cache for {{ $value | humanizeDuration }}. The controller waits for it, or acts on old objects.{{ else }}One watch after another has received neither events nor bookmarks. The controller sees changes minutes late, or never.{{ end }}",
     },
     {
       name: "StalewatchWorkerHung",

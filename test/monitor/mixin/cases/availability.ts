@@ -4,6 +4,8 @@ import { stuck } from "./jobs.ts";
 import { given, noAnswer, NOT_ANSWERING, RUNNER } from "./rivals.ts";
 
 const ALERT = "StalewatchControllerDown";
+const UNREACHABLE = "StalewatchApiServerUnreachable";
+const STALLED = "StalewatchCacheStalled";
 const LEADER_MISSING = "StalewatchLeaderMissing";
 
 function up(instance: string, value: number | undefined, healthy?: number): Series {
@@ -78,6 +80,9 @@ export const downCase: RuleCase = {
     "other alerts are pending or belong to the user": {
       foreign: given("OfTheUser", "firing", "critical"),
       answer: given(NOT_ANSWERING, "pending", "critical"),
+      server: given(UNREACHABLE, "pending", "critical"),
+      leader: leader("a", undefined, 1),
+      lease: series("ALERTS", { alertname: LEADER_MISSING, alertstate: "pending", owner_name: "lock" }, 1),
     },
   },
   others: {
@@ -95,13 +100,34 @@ export const downCase: RuleCase = {
       ALERT,
       LEADER_MISSING,
     ],
-    "the sidecar has reported its cache": [
-      { stalled: given("StalewatchCacheStalled", "firing", "critical") },
-      "StalewatchCacheStalled",
-    ],
+    "the sidecar has reported its cache": [{ stalled: given(STALLED, "firing", "critical") }, STALLED],
     "the API server is unreachable": [
       { outage: series("stalewatch_api_server_unreachable_seconds", {}, 310, 0) },
-      "StalewatchApiServerUnreachable",
+      UNREACHABLE,
+    ],
+    "the user has lowered that alert to a warning": [
+      { server: given(UNREACHABLE, "firing", "warning") },
+      ALERT,
+      UNREACHABLE,
+    ],
+    "the user has lowered the alert of its cache to info": [
+      { stalled: given(STALLED, "firing", "info") },
+      ALERT,
+      STALLED,
+    ],
+    "its cache is reported later, for a while": [
+      { stalled: { ...given(STALLED, "firing", "critical"), from: 16, until: 28 } },
+      ALERT,
+      STALLED,
+    ],
+    "it runs without answering, and an alert of the user fires": [
+      { ...RUNS, foreign: given("OfTheUser", "firing", "critical"), finding: noAnswer("operator", "critical", 8) },
+      NOT_ANSWERING,
+    ],
+    "the user has lowered it to a warning, and the sidecar reports its job": [
+      { ...RUNS, own: given(ALERT, "firing", "warning"), finding: noAnswer("operator", "critical", 8) },
+      ALERT,
+      NOT_ANSWERING,
     ],
     "the user has lowered the alert of the sidecar to info": [
       { answer: given(NOT_ANSWERING, "firing", "info") },

@@ -54,6 +54,52 @@ function upstream(name: string, skips: number, prefix: string = name): RuleCase[
   };
 }
 
+const JOBS = { ...RUNNER, resource: "jobs" };
+const FEW_SKIPS: Changes = { skips: { value: 2 } };
+
+/** The library skips few reconciles, and says how late the writes arrive in its cache. */
+function lateWrites(seconds: number, labels: Labels = {}): Changes {
+  const cache = { ...OPERATOR, name: "operator", resource: "jobs", ...labels };
+  return { ...FEW_SKIPS, late: series("stalewatch_cache_late_write_seconds", cache, seconds, 0) };
+}
+
+/** The library 0.3.0 skips few reconciles, and knows only how long they wait. Scrapes see a half of each wait. */
+function waits(seconds: number, perMinute: number = 2): Changes {
+  return {
+    ...FEW_SKIPS,
+    count: series("stale_sync_wait_seconds_count", JOBS, perMinute, 0),
+    sum: series("stale_sync_wait_seconds_sum", JOBS, perMinute * seconds, 0),
+    longest: series("stalewatch_longest_stale_sync_wait_seconds", JOBS, seconds / 2, 0),
+  };
+}
+
+function scope(name: string): Series {
+  return series("stalewatch_cache_scope_info", { ...OPERATOR, name }, 1, 1);
+}
+
+/** One long read in 3 minutes, which is too few for the range of 15 minutes. */
+const RARE_READS: Changes = { waited: { value: 11 }, reads: { value: 1 / 3, healthy: 0 } };
+
+function lagging(alertstate: string): Series {
+  return series("ALERTS", { alertname: "StalewatchCacheLagging", alertstate, severity: "warning", target: "other" }, 1);
+}
+
+/** One reconcile per minute is skipped all the time. From minute 20 the queue gets nothing, and from `from` one object per minute. */
+function nearlyIdle(from: number): Changes {
+  return {
+    skips: { value: 1, healthy: 1 },
+    adds: { value: 0, from: 20 },
+    few: { ...series("workqueue_adds_total", { ...QUEUE, instance: "b" }, 1, 0), from },
+  };
+}
+
+/** Only the range of 15 minutes counts. */
+const STALL_PENDING: Changes = {
+  stalled: { ...given("StalewatchWatchStalled", "pending", "critical"), from: 0, until: 60 },
+};
+/** The share of the last minute is not known. */
+const SPARSE_QUEUE: Changes = { adds: { isScraped: (minute) => minute % 2 === 0 } };
+
 export const controllerCases: readonly RuleCase[] = [
   {
     alert: "StalewatchControllerStopped",
@@ -190,9 +236,27 @@ export const controllerCases: readonly RuleCase[] = [
       "10 of 15 are skipped": { skips: { value: 10 / 15 }, adds: { value: 1, healthy: 1 } },
       "the skips end after 5 minutes": { skips: { until: 10 } },
       "Prometheus does not store the queue": { adds: { isScraped: () => false } },
+      "55% are skipped": { skips: { value: 55 } },
+      "writes are 30 s late": lateWrites(30),
+      "the writes to a cache without skips are late": {
+        ...lateWrites(31, { resource: "pods" }),
+        none: series("stale_sync_skips_total", { ...RUNNER, resource: "pods" }, 0, 0),
+      },
+      "reconciles wait for 30 s": waits(30),
+      "they wait for longer, although the writes arrive in time": { ...waits(31), ...lateWrites(0) },
+      "they wait for longer, before any write has had a response": { ...waits(31), scope: scope("operator") },
     },
     firing: {
       "56% are skipped": { skips: { value: 56 } },
+      "writes are 31 s late": lateWrites(31),
+      "they are, and one reconcile is skipped in 3 minutes": { ...lateWrites(31), skips: { value: 1 / 3 } },
+      "reconciles wait for 31 s": waits(31),
+      "they do, next to informers of client-node": {
+        ...waits(31),
+        ...lateWrites(0, { name: "client-node-a" }),
+        scope: scope("client-node-a"),
+      },
+      "one wait ends in 3 minutes": waits(33, 1 / 3),
       "11 of 15 are skipped": { skips: { value: 11 / 15 }, adds: { value: 1, healthy: 1 } },
       "the HPA controller skips": {
         skips: { value: 0 },
@@ -219,11 +283,23 @@ export const controllerCases: readonly RuleCase[] = [
         "StalewatchStaleSkips",
       ],
     },
+    timed: {
+      "56% are skipped": [{ skips: { value: 56 } }, 11, 55],
+      "they are, and the queue is scraped every other minute": [{ ...SPARSE_QUEUE, skips: { value: 56 } }, 13, 55],
+      "the only reconcile of each minute is skipped": [nearlyIdle(20), 26, 55],
+      "the queue has had no object for two minutes before": [nearlyIdle(22), 28, 55],
+      "the alert for a stalled watch stays pending": [STALL_PENDING, 36, 58],
+      "it does, and 55% are always skipped": [
+        { ...STALL_PENDING, skips: { healthy: 55, from: 16, until: 30 } },
+        36,
+        54,
+      ],
+    },
   },
   {
     alert: "StalewatchStaleReads",
     series: {
-      waited: series(`${WAITS}_sum`, OPERATOR, 200, 0),
+      waited: series(`${WAITS}_sum`, OPERATOR, 205, 0),
       reads: series(`${WAITS}_count`, OPERATOR, 100, 100),
       depth: emptyQueue,
     },
@@ -231,20 +307,46 @@ export const controllerCases: readonly RuleCase[] = [
     labels: { severity: "warning", ...OPERATOR },
     summary: "Reads of operator keep waiting for a stale cache",
     description:
-      "A read waits 2s on average until the cache contains the program's latest writes. Its work is delayed. Next: stalewatch explain StalewatchStaleReads",
+      "A read waits 2.05s on average until the cache contains the program's latest writes. Its work is delayed. Next: stalewatch explain StalewatchStaleReads",
     silent: {
       "a read waits 250 ms": { waited: { value: 25 } },
       "there are 10 reads": { waited: { value: 2 }, reads: { value: 10 / 15, healthy: 0 } },
+      "reads are rare, and the alert for a lagging cache is pending": { ...RARE_READS, cause: lagging("pending") },
+      "reads are rare, and the alert for a stalled watch is pending": { ...RARE_READS, ...STALL_PENDING },
+      "reads wait for 30 s in 3 minutes": { ...RARE_READS, waited: { value: 10 } },
       "reads wait for one minute": { waited: { value: 5_000, until: 6 } },
     },
     firing: {
       "a read waits 260 ms": { waited: { value: 26 } },
+      "reads are rare, and wait for 33 s in 3 minutes": RARE_READS,
       "there are 11 reads": { waited: { value: 2 }, reads: { value: 11 / 15, healthy: 0 } },
       "reads time out, so that reconciles fail": {
         errors: series("controller_runtime_reconcile_total", { ...RUNNER, result: "error" }, 50, 0),
       },
     },
-    others: withNoAnswer("StalewatchStaleReads", 11),
+    others: {
+      ...withNoAnswer("StalewatchStaleReads", 11),
+      "the cache of another program is reported": [
+        { ...RARE_READS, cause: lagging("firing") },
+        "StalewatchCacheLagging",
+        "StalewatchStaleReads",
+      ],
+      "the user has lowered the alert for a stalled watch to info": [
+        { ...RARE_READS, cause: given("StalewatchWatchStalled", "firing", "info") },
+        "StalewatchStaleReads",
+        "StalewatchWatchStalled",
+      ],
+    },
+    timed: {
+      "a read waits 260 ms": [{ waited: { value: 26 } }, 13, 50],
+      "the alert for a stalled watch stays pending": [STALL_PENDING, 21, 63],
+      "it does, and a read waits 260 ms": [{ ...STALL_PENDING, waited: { value: 26 } }, 35, 50],
+      "it does, and a read always waits 250 ms": [
+        { ...STALL_PENDING, waited: { healthy: 25, from: 16, until: 30 } },
+        32,
+        54,
+      ],
+    },
   },
   {
     alert: "StalewatchReconcileErrors",

@@ -1,9 +1,10 @@
 import { type Changes, OPERATOR, type RuleCase, series } from "../rule-case.ts";
 import { watchCache, watchCacheLag } from "./api-server.ts";
 import { cacheState } from "./caches.ts";
-import { noAnswer, NOT_ANSWERING, RUNNER } from "./rivals.ts";
+import { given, noAnswer, NOT_ANSWERING, RUNNER } from "./rivals.ts";
 
 const ALERT = "StalewatchWatchStalled";
+const EVENTS_LOST = "StalewatchEventsLost";
 const JOBS = { group: "batch", resource: "jobs" };
 const wait = series("stalewatch_longest_stale_sync_wait_seconds", { ...RUNNER, ...JOBS }, 301, 0);
 const RESTARTS = { ...OPERATOR, ...JOBS, purpose: "cache", reason: "idle_timeout" };
@@ -56,7 +57,13 @@ export const stalledWatchCase: RuleCase = {
     "the write arrives after 4 more minutes": { wait: { until: 9 } },
     "a late cache still receives changes": { ...missingWrite, stalled: { ...stalled, value: 0 } },
     "a list repairs the cache, and the state holds for 6 minutes": { ...relisted, stalled: { ...stalled, until: 11 } },
+    "the cache reports that it is fresh": {
+      wait: { value: 0 },
+      fresh: { ...stalled, labels: { ...CACHE, state: "fresh" } },
+    },
+    "the silent watches fill no cache": silentWatches({ labels: { ...RESTARTS, purpose: "probe" } }),
     "two watches fall silent": silentWatches({ until: 13 }),
+    "they do, and increase() extrapolates": silentWatches({ until: 13, isScraped: (minute) => minute % 2 === 0 }),
     "watches end normally": silentWatches({ labels: { ...RESTARTS, reason: "ended" } }),
     "the silent watches are those of the sidecar": silentWatches({ labels: { ...RESTARTS, job: "stalewatch" } }),
   },
@@ -64,8 +71,14 @@ export const stalledWatchCase: RuleCase = {
     "two controllers wait for the cache": { second: { ...wait, labels: { ...wait.labels, controller: "second" } } },
     "no reconcile waits for the missing write": missingWrite,
     "lists bring the writes, and no watch does": relisted,
+    "they bring them after 300 s": { ...relisted, missing: { ...missing, value: 300 } },
     "the program has never written": { wait: { value: 0 }, stalled },
     "all watches fall silent": silentWatches(),
+    "three do, while other alerts are pending or belong to the user": {
+      ...silentWatches({ until: 16 }),
+      foreign: given("OfTheUser", "firing", "critical"),
+      lost: given(EVENTS_LOST, "pending", "warning"),
+    },
     "the sidecar notices it later": seenBySidecar("operator", 12),
     "its program stops answering later": { finding: noAnswer("operator", "critical", 12) },
     "its reconciles are skipped all the time": {
@@ -79,14 +92,35 @@ export const stalledWatchCase: RuleCase = {
       { ...missingWrite, ...seenBySidecar("operator", 5) },
       "StalewatchCacheStalled",
     ],
-    "a relist has warned of a cache that stays stalled": [
-      { ...relisted, ...lostEvents(7) },
-      "StalewatchEventsLost",
-      ALERT,
-    ],
+    "a relist has warned of a cache that stays stalled": [{ ...relisted, ...lostEvents(7) }, EVENTS_LOST, ALERT],
     "the sidecar reports another program": [seenBySidecar("kueue", 5), "StalewatchCacheStalled", ALERT],
     "the API server is stale": [{ watchCache, watchCacheLag }, "StalewatchApiServerStale"],
     "its program has stopped answering before": [{ finding: noAnswer("operator", "critical", 5) }, NOT_ANSWERING],
-    "a relist has reported the silent watches": [{ ...silentWatches(), ...lostEvents(7) }, "StalewatchEventsLost"],
+    "it has, and an alert of the user fires": [
+      { finding: noAnswer("operator", "critical", 5), foreign: given("OfTheUser", "firing", "critical") },
+      NOT_ANSWERING,
+    ],
+    "a warning has reported its controller": [
+      { hung: given("StalewatchWorkerHung", "firing", "warning") },
+      ALERT,
+      "StalewatchWorkerHung",
+    ],
+    "lost events are reported while it is pending": [
+      { ...silentWatches(), lost: { ...given(EVENTS_LOST, "firing", "warning"), from: 16, until: 60 } },
+      EVENTS_LOST,
+    ],
+    "a relist has reported the silent watches": [{ ...silentWatches(), ...lostEvents(7) }, EVENTS_LOST],
+    "lost events are reported later, for a while": [
+      { ...silentWatches(), lost: { ...given(EVENTS_LOST, "firing", "warning"), from: 22, until: 33 } },
+      ALERT,
+      EVENTS_LOST,
+    ],
+  },
+  timed: {
+    "a write is missing for 300 s, so that only the state counts": [
+      { ...missingWrite, missing: { ...missing, value: 300 } },
+      14,
+      45,
+    ],
   },
 };
