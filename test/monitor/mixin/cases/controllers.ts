@@ -140,6 +140,10 @@ export const controllerCases: readonly RuleCase[] = [
         { foreign: given("OfTheUser", "firing", "critical"), finding: noAnswer("operator", "critical", 8) },
         NOT_ANSWERING,
       ],
+      "its program stops answering while it is pending": [
+        { finding: noAnswer("operator", "critical", 18) },
+        NOT_ANSWERING,
+      ],
       "a warning about the program came first": [
         { lagging: given("StalewatchCacheLagging", "firing", "warning") },
         "StalewatchCacheLagging",
@@ -364,6 +368,7 @@ export const controllerCases: readonly RuleCase[] = [
       "10% fail": { errors: { value: 10 } },
       "5 of 20 fail": { errors: { value: 5 / 15 }, rest: { value: 1, healthy: 1 } },
       "the reconciles are skipped": { errors: { labels: { result: "skipped" } } },
+      "1% fail in controller-runtime": ofRuntime(1, 99, 0),
       "controller-runtime fails only with conflicts of updates": ofRuntime(30, 90, 30),
       "every reconcile has a conflict of a patch": ofRuntime(30, 0, 30, { method: "PATCH" }),
       "the only object has a conflict every 15 minutes": ofRuntime(1 / 15, 0, 1 / 15),
