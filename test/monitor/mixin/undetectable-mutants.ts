@@ -6,7 +6,14 @@ export interface UndetectableMutant {
   readonly reason: string;
 }
 
+const NEVER_EXACT = "Rounding keeps a quotient of two rates over 15 minutes off its exact threshold.";
+
 export const UNDETECTABLE_MUTANTS: readonly UndetectableMutant[] = [
+  {
+    rule: "controller:stalewatch_reported:group",
+    change: /^line 6: severity=~/,
+    reason: "What is reported as critical holds back the warnings too.",
+  },
   {
     rule: "job:stalewatch_frozen_cache:group",
     change: /^line 3: 360 /,
@@ -22,6 +29,8 @@ export const UNDETECTABLE_MUTANTS: readonly UndetectableMutant[] = [
     change: /^line 1: (?:>=|-1.00) /,
     reason: "The comparison only saves series: a share of 0 is below each threshold.",
   },
+  { rule: "controller:stale_sync_skips:lasting", change: /^line 1: >= instead of >$/, reason: NEVER_EXACT },
+  { rule: "StalewatchStaleSkips", change: /^line 8: >= /, reason: NEVER_EXACT },
   {
     rule: "cache:stale_sync_wait_seconds:max3m",
     change: /^line 1: (?:>=|-1.00) |^line 2: >= /,

@@ -19,6 +19,7 @@ function silentWatches(changes: Changes[string] = {}): Changes {
 
 const CACHE = { ...OPERATOR, ...JOBS, name: "operator" };
 const stalled = series("stalewatch_own_cache_state", { ...CACHE, state: "stalled" }, 1, 0);
+const fresh = { ...stalled, labels: { ...CACHE, state: "fresh" } };
 const missing = series("stalewatch_cache_missing_write_seconds", CACHE, 301, 0);
 
 /** No reconcile waits for the write, or the gate has given up. */
@@ -57,13 +58,11 @@ export const stalledWatchCase: RuleCase = {
     "the write arrives after 4 more minutes": { wait: { until: 9 } },
     "a late cache still receives changes": { ...missingWrite, stalled: { ...stalled, value: 0 } },
     "a list repairs the cache, and the state holds for 6 minutes": { ...relisted, stalled: { ...stalled, until: 11 } },
-    "the cache reports that it is fresh": {
-      wait: { value: 0 },
-      fresh: { ...stalled, labels: { ...CACHE, state: "fresh" } },
-    },
+    "the cache reports that it is fresh": { wait: { value: 0 }, fresh },
+    "it does, although a write is missing": { wait: { value: 0 }, fresh, missing },
     "the silent watches fill no cache": silentWatches({ labels: { ...RESTARTS, purpose: "probe" } }),
     "two watches fall silent": silentWatches({ until: 13 }),
-    "they do, and increase() extrapolates": silentWatches({ until: 13, isScraped: (minute) => minute % 2 === 0 }),
+    "they do, and increase() extrapolates": silentWatches({ until: 13, isScraped: (minute) => minute < 14 }),
     "watches end normally": silentWatches({ labels: { ...RESTARTS, reason: "ended" } }),
     "the silent watches are those of the sidecar": silentWatches({ labels: { ...RESTARTS, job: "stalewatch" } }),
   },
