@@ -31,6 +31,7 @@ import type { ControllerProcess } from "../process/processes.ts";
 import { kubectlKind, type AppsWorkload } from "../process/workloads.ts";
 import { type CauseEvidence, stateEvidence } from "./evidence.ts";
 import type { CauseText } from "./cause-text.ts";
+import { timestampMs } from "../../language/index.ts";
 
 /** The pods of a program at one moment. Times are wall time in milliseconds. */
 export interface ProgramPods {
@@ -160,18 +161,22 @@ const MAX_BACKOFF_MS = 5 * 60_000;
 
 /** Estimates the start of a crash loop from its backoff. The workload's condition shows only the last failure if the pod gets ready. */
 function loopStartOf(run: RestartingContainer): number | undefined {
-  const backoffMs = backoffOf(run);
-  if (backoffMs === undefined || !run.ended) return undefined;
+  const { pod, container } = run;
+  const { state, lastState } = pod.status.containerStatuses?.find(({ name }) => name === container) ?? {};
+  const endedMs = timestampMs(lastState?.terminated?.finishedAt);
+  if (endedMs === undefined || (state?.terminated && runLengthMs(run) >= LONG_RUN_MS)) return undefined;
+  // The kubelet may show the next run as terminated for the whole of its backoff.
+  const nextRun = state?.running ?? state?.terminated;
+  const nextMs = timestampMs(nextRun?.startedAt);
+  const backoffMs =
+    nextMs === undefined ? backoffIn(state?.waiting?.message) : Math.min(MAX_BACKOFF_MS, nextMs - endedMs);
+  if (backoffMs === undefined) return undefined;
   // The first restart is immediate, so a backoff proves a failure before the last run.
-  if (backoffMs < FIRST_BACKOFF_MS) return run.ended.sinceMs;
-  return (run.exit.startedMs ?? run.ended.sinceMs) - (backoffMs - FIRST_BACKOFF_MS);
+  if (backoffMs < FIRST_BACKOFF_MS) return endedMs;
+  return (timestampMs(lastState?.terminated?.startedAt) || endedMs) - (backoffMs - FIRST_BACKOFF_MS);
 }
 
-/** Returns the kubelet's backoff: from its message while the container waits, and then from the time between the two runs. */
-function backoffOf({ pod, container, ended }: RestartingContainer): number | undefined {
-  const startedAt = runningSince(pod, container);
-  if (startedAt !== undefined) return ended && Math.min(MAX_BACKOFF_MS, startedAt - ended.sinceMs);
-  const message = pod.status.containerStatuses?.find(({ name }) => name === container)?.state?.waiting?.message ?? "";
+function backoffIn(message: string = ""): number | undefined {
   const [, minutes = "0", seconds] = /^back-off (?:(\d)m)?(\d\d?)s /.exec(message) ?? [];
   return seconds === undefined ? undefined : (Number(minutes) * 60 + Number(seconds)) * 1_000;
 }

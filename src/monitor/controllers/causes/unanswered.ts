@@ -69,12 +69,12 @@ function looksUnseen({ assessment: { pattern, due } }: OverdueWaits): boolean {
   return pattern === "silent" && hasUnseen && !due.some(({ reason }) => reason === "WorkOverdue");
 }
 
-/** Blames the objects if each has a Warning Event, the only answer of some controllers to an invalid one. Not if they are `MANY`. */
+/** Makes the waits a remark if each object has a Warning Event, the only answer of some controllers to an invalid one. Not if they are `MANY`. */
 function reportedErrors(silent: SilentProgram, context: QueryContext): readonly CauseEvidence[] {
   const { type, assessment } = silent.waiting;
   const isAll = assessment.due.length < MANY && unreported(silent, context).length === 0;
   if (!isAll || type.policy.hasProfile) return [];
-  const text = "its Warning Event shows that the fault is probably in the object";
+  const text = "it has written a Warning Event instead, which may say why";
   return [stateEvidence("reported-error", { text, next: [], isRemark: true }, context.now)];
 }
 

@@ -27,6 +27,9 @@ function lastRun(from: string, to: string, restartCount = 2, exit: object = {}):
   return { restartCount, lastState: { terminated } };
 }
 
+const ended = (from: string, to: string): object => ({
+  state: { terminated: { exitCode: 1, reason: "Error", startedAt: timestamp(from), finishedAt: timestamp(to) } },
+});
 const backoff = (length: string): object =>
   waiting("CrashLoopBackOff", `back-off ${length} restarting failed container`);
 const crashing = (exit: object = {}, restarts = 2): object => ({
@@ -221,6 +224,8 @@ describe("a container that crashes", () => {
     ["a restart after 9s", { ...running("1s"), ...lastRun("30s", "10s") }, ago("10s")],
     ["a restart after 20s", { ...running("1s"), ...lastRun("30s", "21s") }, ago("40s")],
     ["a restart after more than the longest backoff", { ...running("1s"), ...lastRun("20m", "19m") }, ago("24m50s")],
+    ["a run that has begun after 2m40s and ended", { ...ended("20s", "5s"), ...lastRun("190s", "3m") }, ago("5m40s")],
+    ["a run that has ended after a long time", { ...ended("20m", "5s"), ...lastRun("22m50s", "22m40s") }, undefined],
     ["no backoff in the message", { ...waiting("CrashLoopBackOff"), ...lastRun("30s", "5s") }, undefined],
     ["no last run", backoff("40s"), undefined],
     [
