@@ -253,7 +253,6 @@ export const controllerCases: readonly RuleCase[] = [
     firing: {
       "56% are skipped": { skips: { value: 56 } },
       "writes are 31 s late": lateWrites(31),
-      "they are, and one reconcile is skipped in 3 minutes": { ...lateWrites(31), skips: { value: 1 / 3 } },
       "reconciles wait for 31 s": waits(31),
       "they do, next to informers of client-node": {
         ...waits(31),
@@ -288,6 +287,11 @@ export const controllerCases: readonly RuleCase[] = [
       ],
     },
     timed: {
+      "writes are late, and one reconcile is skipped in 3 minutes": [
+        { ...lateWrites(31), skips: { value: 1 / 3 } },
+        13,
+        56,
+      ],
       "56% are skipped": [{ skips: { value: 56 } }, 11, 55],
       "they are, and the queue is scraped every other minute": [{ ...SPARSE_QUEUE, skips: { value: 56 } }, 13, 55],
       "the only reconcile of each minute is skipped": [nearlyIdle(20), 26, 55],
@@ -303,7 +307,7 @@ export const controllerCases: readonly RuleCase[] = [
   {
     alert: "StalewatchStaleReads",
     series: {
-      waited: series(`${WAITS}_sum`, OPERATOR, 205, 0),
+      waited: series(`${WAITS}_sum`, OPERATOR, 225, 0),
       reads: series(`${WAITS}_count`, OPERATOR, 100, 100),
       depth: emptyQueue,
     },
@@ -311,7 +315,7 @@ export const controllerCases: readonly RuleCase[] = [
     labels: { severity: "warning", ...OPERATOR },
     summary: "Reads of operator keep waiting for a stale cache",
     description:
-      "A read waits 2.05s on average until the cache contains the program's latest writes. Its work is delayed. Next: stalewatch explain StalewatchStaleReads",
+      "A read waits 2.25s on average until the cache contains the program's latest writes. Its work is delayed. Next: stalewatch explain StalewatchStaleReads",
     silent: {
       "a read waits 250 ms": { waited: { value: 25 } },
       "there are 10 reads": { waited: { value: 2 }, reads: { value: 10 / 15, healthy: 0 } },
