@@ -75,6 +75,7 @@ function describe(
     response,
     finding,
     evidence = [],
+    observations = [],
   } = controller;
   const ago = (time: string): string => `${time} (${formatAgo(time, now)})`;
   const counts = `${objects.total} total, ${waiting} waiting, ${objects.failing} failing, ${objects.paused} paused`;
@@ -102,7 +103,7 @@ function describe(
         renderRows([row], { widths, ...(row[0] === "Status:" && { header, paint: paintStatus(terminal) }) }),
       )
       .join(""),
-    titled("Evidence", [...(controller.observations?.slice(1) ?? []), ...evidence, ...remarksOf(controller)]),
+    titled("Evidence", [...observations.slice(1), ...evidence, ...remarksOf(controller)]),
     indented(objectLines(controller, SHOWN), ""),
     titled("Next", stepLines(finding?.next ?? [])),
   ];

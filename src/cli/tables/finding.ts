@@ -21,8 +21,8 @@ function causeOf(finding: Finding): string {
 
 /** The same for two objects that have the same problem, whatever their containers have said. */
 export function problemKeyOf(finding: Finding): string {
-  const { object, check, reason, node, suspect, causedBy, message, symptom = message } = finding;
-  return JSON.stringify([object.kind, check, reason, node, suspect, causedBy, symptom]);
+  const { object, check, reason, node, suspect, causedBy, message, sharedText = message } = finding;
+  return JSON.stringify([object.kind, check, reason, node, suspect, causedBy, sharedText]);
 }
 
 export function statusOf({ state, severity, silencedUntil }: Finding): string {

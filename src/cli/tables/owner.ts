@@ -93,10 +93,10 @@ export function renderOwned(
 
 /** Runs have the same cause if only their names, their counts and the numbers in their logs differ. */
 function causeKeyOf(finding: Finding): string {
-  const { object, message, symptom = message, terminationMessage = "", log } = finding;
-  const withoutNames = symptom.replaceAll(/[-.a-z0-9]+/g, (word) => (word.startsWith(object.name) ? "" : word));
+  const { object, message, sharedText = message, terminationMessage = "", log } = finding;
+  const withoutNames = sharedText.replaceAll(/[-.a-z0-9]+/g, (word) => (word.startsWith(object.name) ? "" : word));
   const said = `${terminationMessage} ${log?.line?.text ?? ""}`.replaceAll(/\d+/g, "");
-  return JSON.stringify([problemKeyOf({ ...finding, symptom: withoutNames }), finding.silencedUntil, said]);
+  return JSON.stringify([problemKeyOf({ ...finding, sharedText: withoutNames }), finding.silencedUntil, said]);
 }
 
 /** Describes the first finding, which is the worst, and names the objects of the others. */

@@ -57,14 +57,11 @@ export function investigate(
   const { program, evidence } = gatherEvidence(row, examined, context);
   const seen = worstOf([...examined.flatMap(({ problems }) => problems), stopProblem(process, context)]);
   const raised = problemsOfEvidence(evidence, process, context);
-  const known = seen ? keptCauses.add(row.name, evidence, program, now) : [];
-  const isLoop = seen?.check === writeLoop.id;
   const loops = examined.flatMap((one) => one.loops);
-  const ofSeen =
-    seen && (isLoop ? explainLoop(seen, loops, known, process, now) : explainProblem(seen, known, program, context));
-  const ofProgram = [lostTypeProblem(row, evidence, context), ...raised];
-  // Of equally severe problems, the first counts. A loop is often the effect of another.
-  const candidates = (isLoop ? [...ofProgram, ofSeen] : [ofSeen, ...ofProgram]).filter((one) => one !== undefined);
+  const ofProgram = [lostTypeProblem(row, evidence, context), ...raised].filter((one) => one !== undefined);
+  const candidates = seen
+    ? withSeen(seen, ofProgram, { evidence: keptCauses.add(row.name, evidence, program, now), loops, program }, context)
+    : ofProgram;
   const problem = worstOf(candidates.map((one) => one.problem));
   const worst = candidates.find((one) => one.problem === problem);
   keptCauses.keep(row.name, worst?.cause, loops.length > 0);
@@ -85,6 +82,23 @@ export function investigate(
       ...(whyUnread === undefined || problem?.notChecked ? [] : [`Its log was not checked: ${whyUnread}`]),
     ],
   };
+}
+
+interface KnownFacts {
+  readonly evidence: readonly CauseEvidence[];
+  readonly loops: readonly WriteLoop[];
+  readonly program: ProgramFacts;
+}
+
+/** Explains `seen`, and adds it to `others`. Among equally severe problems the first counts, and a loop is often an effect. */
+function withSeen(
+  seen: ControllerProblem,
+  others: readonly ExplainedProblem[],
+  { evidence, loops, program }: KnownFacts,
+  context: QueryContext,
+): readonly ExplainedProblem[] {
+  if (seen.check === writeLoop.id) return [...others, explainLoop(seen, loops, evidence, program.process, context.now)];
+  return [explainProblem(seen, evidence, program, context), ...others];
 }
 
 /** What is known about a row that has no finding yet: a recent error, and what would explain its waits. */

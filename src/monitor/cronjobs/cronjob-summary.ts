@@ -85,8 +85,6 @@ export function cronJobSummary(facts: CronJobFacts, runs: readonly CronJobRun[],
     if (runs.some(({ result }) => result === "running")) return "running";
     return lastSuccessAt === null ? "waiting" : "succeeded";
   };
-  const lastFailure = failures.at(-1);
-  const streak = Math.max(failures.length, (lastFailure && failureStreak(lastFailure, facts)?.count) ?? 0);
   const isResultKnown = hasFailed ? failures.length > 0 : lastSuccessAt !== null;
   const described: CronJobSummary = {
     namespace: metadata.namespace ?? "",
@@ -99,11 +97,17 @@ export function cronJobSummary(facts: CronJobFacts, runs: readonly CronJobRun[],
     lastSuccessAt,
     nextRunAt: suspend || nextMs === undefined ? null : rfc3339(nextMs),
     missedRuns,
-    failedInARow: isResultKnown ? streak : null,
+    failedInARow: isResultKnown ? countStreak(failures, facts) : null,
     usualDurationSeconds: durations ? durations.usualMs / 1_000 : null,
     runs,
   };
   return { status: described, changesAt };
+}
+
+/** `failures` are the known runs since the last success, the newest first. */
+function countStreak(failures: readonly CronJobRun[], facts: CronJobFacts): number {
+  const oldest = failures.at(-1);
+  return Math.max(failures.length, (oldest && failureStreak(oldest, facts)?.count) ?? 0);
 }
 
 interface DueRuns {

@@ -15,7 +15,7 @@ export function withStuckRuns(
     const [worst] = own;
     if (!worst) return cronJob;
     const { object, check, reason, message } = worst;
-    const state = cronJob.state === "running" && own.some((one) => holdsUp(cronJob, one)) ? "stuck" : cronJob.state;
+    const state = cronJob.state === "running" && own.some((one) => blocks(cronJob, one)) ? "stuck" : cronJob.state;
     return { ...cronJob, state, stuckRuns: { count: own.length, job: object.name, check, reason, message } };
   });
   return described.toSorted(
@@ -25,8 +25,8 @@ export function withStuckRuns(
   );
 }
 
-/** A run that has finished holds up nothing, and neither does one whose work a later run has done. */
-function holdsUp({ runs }: CronJobSummary, { object, severity }: Finding): boolean {
+/** A run that has finished blocks nothing, and neither does one whose work a later run has done. */
+function blocks({ runs }: CronJobSummary, { object, severity }: Finding): boolean {
   return severity !== "info" && runs.some(({ job, result }) => job === object.name && result === "running");
 }
 

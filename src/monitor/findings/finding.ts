@@ -19,7 +19,15 @@ export interface RawFinding
     Since,
     Pick<
       Finding,
-      "terminationMessage" | "log" | "noLog" | "detail" | "node" | "suspect" | "symptom" | "activeJobs" | "failedInARow"
+      | "terminationMessage"
+      | "log"
+      | "noLog"
+      | "detail"
+      | "node"
+      | "suspect"
+      | "sharedText"
+      | "activeJobs"
+      | "failedInARow"
     > {
   /** A key of the check's `reasons`; a label of metrics. */
   readonly reason: string;
@@ -113,7 +121,7 @@ export interface Finding extends FindingCore {
    * The part of `message` that objects with the same problem share, such as the kubelet's error or how a container has
    * ended. Findings are compared by it. Missing if there is no such part.
    */
-  readonly symptom?: string;
+  readonly sharedText?: string;
   /** Of a failed Job, if the runs before it have failed too. `since` is then the time of the first failure. */
   readonly failedInARow?: number;
   /** Of a blocked CronJob: the names in `status.active`. */

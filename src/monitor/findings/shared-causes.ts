@@ -23,8 +23,8 @@ export class SharedCauses {
       const { state, object, owner } = finding;
       const suspect = suspectedCause(finding);
       if (suspect === undefined || state === "pending") continue;
-      const bySymptom = getOrCreate(this.#owners, suspect, () => new Map<string, Set<string>>());
-      const owners = getOrCreate(bySymptom, comparableSymptom(finding), () => new Set<string>());
+      const byText = getOrCreate(this.#owners, suspect, () => new Map<string, Set<string>>());
+      const owners = getOrCreate(byText, comparableText(finding), () => new Set<string>());
       owners.add(`${object.namespace} ${owner.kind} ${owner.name}`);
     }
   }
@@ -40,10 +40,10 @@ export class SharedCauses {
   }
 
   #isCause(suspect: string, finding: Finding): boolean {
-    const bySymptom = this.#owners.get(suspect);
-    const agreeing = bySymptom?.get(comparableSymptom(finding))?.size ?? 0;
+    const byText = this.#owners.get(suspect);
+    const agreeing = byText?.get(comparableText(finding))?.size ?? 0;
     // A denial names its webhook, so it needs no second owner. But one webhook may enforce many unrelated rules.
-    const isUncontested = finding.reason === "WebhookDenied" && (bySymptom?.size ?? 0) <= 1;
+    const isUncontested = finding.reason === "WebhookDenied" && (byText?.size ?? 0) <= 1;
     return agreeing >= MIN_OWNERS || isUncontested;
   }
 }
@@ -52,9 +52,9 @@ function suspectedCause({ node, suspect }: Finding): string | undefined {
   return node === undefined ? suspect : nodeCause(node);
 }
 
-/** Returns the symptom without the names and IDs that differ by pod. */
-function comparableSymptom({ check, reason, symptom = "", object }: Finding): string {
-  const general = symptom.replaceAll(/[a-z\d]+(?:[.-][a-z\d]+)*/gi, (word) =>
+/** Returns `sharedText` without the names and IDs that differ by pod. */
+function comparableText({ check, reason, sharedText = "", object }: Finding): string {
+  const general = sharedText.replaceAll(/[a-z\d]+(?:[.-][a-z\d]+)*/gi, (word) =>
     differsByPod(word, object) ? "*" : word,
   );
   return `${check} ${reason} ${general.slice(-COMPARED_LENGTH)}`;

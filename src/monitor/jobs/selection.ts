@@ -82,7 +82,11 @@ function selectAll(source: ObjectSource, evaluated: EvaluatedJobs, query: JobsQu
 const LONG_RUN_MS = 15 * 60_000;
 const MAX_LONG_RUNNING = 20;
 
-/** Returns the Jobs of which only the log can tell whether they work. */
+function startMs(job: DeepReadonly<Job>): number {
+  return Date.parse(job.status.startTime ?? "");
+}
+
+/** Returns the Jobs of which only the log shows whether they work. */
 function longRunning(
   jobs: readonly DeepReadonly<Job>[],
   source: ObjectSource,
@@ -91,7 +95,6 @@ function longRunning(
 ): Pick<JobsAnswer, "repeating"> {
   if (!readsLogs || name !== undefined) return {};
   const listed = new Set(findings.map(({ object }) => object.uid));
-  const startMs = (job: DeepReadonly<Job>): number => Date.parse(job.status.startTime ?? "");
   const repeating = jobs
     .filter((job) => !isUndecodable(job) && !isFinishedJob(job) && !listed.has(job.metadata.uid))
     .filter((job) => source.now() - startMs(job) >= LONG_RUN_MS)

@@ -38,12 +38,19 @@ export function rareFieldsIn(json: Json, digest: Digest, { group }: Profile, isA
   if (isOfKubernetes(group)) return omitUndefined({ copies, counts: digest.workload?.owner && countsIn(json) });
   return omitUndefined({
     copies,
-    refusal: isActive || state === "failing" ? refusalOfConditions(json) : undefined,
-    failure: state === "failing" ? failureIn(json) : undefined,
+    ...errorsIn(json, state),
     isFinished: isFinishedIn(json) || undefined,
     isUnfinished: (isActive && isUnfinishedIn(json, digest)) || undefined,
     mayBeResumed: (!isReconciled && wanted !== 1 && hasInactivePauseSwitch(json)) || undefined,
     ...(isAssumed && assumedFieldsIn(json, digest)),
+  });
+}
+
+function errorsIn(json: Json, state: Digest["state"]): RareFields {
+  if (state !== "active" && state !== "failing") return {};
+  return omitUndefined({
+    refusal: refusalOfConditions(json),
+    failure: state === "failing" ? failureIn(json) : undefined,
   });
 }
 

@@ -10,11 +10,28 @@ async function observed(...items: readonly object[]) {
   return observations;
 }
 
+function failing(name: string, created: string, message = `pods "${name}-0" is forbidden: exceeded quota: cpu`) {
+  const conditions = [{ ...condition("Ready", "False", created, "PodRejected"), message }];
+  return widget(name, { created, status: { observedGeneration: 1, conditions } });
+}
+
+const owner = (shape: Shape = {}) => widget("run", { created: "20m", ...shape });
+
+function podOfRun(ended: string | undefined, name = "run-0") {
+  const ownerReferences = [
+    { apiVersion: "example.com/v1", kind: "Widget", name: "run", uid: "Widget-run", controller: true },
+  ];
+  const state = ended ? { terminated: { exitCode: 0, finishedAt: ago(ended) } } : { running: {} };
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name, namespace: "shop", uid: name, creationTimestamp: ago("20m"), ownerReferences },
+    spec: { containers: [{ name: "main" }] },
+    status: { phase: ended ? "Succeeded" : "Running", containerStatuses: [{ name: "main", state }] },
+  };
+}
+
 describe("objects that fail alike", () => {
-  function failing(name: string, created: string, message = `pods "${name}-0" is forbidden: exceeded quota: cpu`) {
-    const conditions = [{ ...condition("Ready", "False", created, "PodRejected"), message }];
-    return widget(name, { created, status: { observedGeneration: 1, conditions } });
-  }
   const others = [widget("old"), failing("first", "30m"), failing("second", "20m")];
 
   it("are quoted", async () => {
@@ -40,21 +57,6 @@ describe("objects that fail alike", () => {
 
 describe("an owner whose pods have ended", () => {
   const finished = widget("earlier", { created: "2h", status: { ...READY, completionTime: ago("110m") } });
-  const owner = (shape: Shape = {}) => widget("run", { created: "20m", ...shape });
-
-  function podOfRun(ended: string | undefined, name = "run-0") {
-    const ownerReferences = [
-      { apiVersion: "example.com/v1", kind: "Widget", name: "run", uid: "Widget-run", controller: true },
-    ];
-    const state = ended ? { terminated: { exitCode: 0, finishedAt: ago(ended) } } : { running: {} };
-    return {
-      apiVersion: "v1",
-      kind: "Pod",
-      metadata: { name, namespace: "shop", uid: name, creationTimestamp: ago("20m"), ownerReferences },
-      spec: { containers: [{ name: "main" }] },
-      status: { phase: ended ? "Succeeded" : "Running", containerStatuses: [{ name: "main", state }] },
-    };
-  }
 
   it("is named", async () => {
     expect(await observed(finished, owner(), podOfRun("10m"))).toEqual([

@@ -119,11 +119,11 @@ describe("a webhook", () => {
   });
 });
 
-it("compares the symptoms of findings, however their messages are worded", () => {
+it("compares the shared texts of findings, however their messages are worded", () => {
   const finding = findingAt(sandbox(NO_ADDRESS), 3_600) as Finding;
   const other = { ...finding, owner: { kind: "Job", name: "sync" } };
   const causeWith = (changes: Partial<Finding>) =>
     new SharedCauses([finding, { ...other, ...changes }]).link(finding).cause;
   expect(causeWith({ message: "Other words: with a colon. Also: more" })).toBe("node worker-1");
-  expect(causeWith({ symptom: "hypervisor says no" })).toBeUndefined();
+  expect(causeWith({ sharedText: "hypervisor says no" })).toBeUndefined();
 });

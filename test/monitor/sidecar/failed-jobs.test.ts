@@ -57,6 +57,8 @@ const reported = async (rig = sidecar): Promise<string[]> =>
   (await answer(rig)).findings.map(({ object, state, severity }) => `${object.name} ${state} ${severity}`);
 const metrics = async (): Promise<string> => (await sidecar.get("metrics", "/metrics")).body;
 
+const page = async (): Promise<string> => (await sidecar.get("status", "/?show=failed")).body;
+
 const jobs = (...argv: string[]) => stalewatch("jobs", ...argv);
 
 /** Returns the line below the table. Like the command of an alert, it gives an address without a scheme. */
@@ -111,7 +113,6 @@ describe("a failed Job", () => {
   });
 
   it("is dated by its failure on the page, and a streak by its start", async () => {
-    const page = async (): Promise<string> => (await sidecar.get("status", "/?show=failed")).body;
     await start("a", WITH_MESSAGE);
     await finish("a");
     expect(await page()).toMatch(/>failed <time.*?<\/time> ago/);

@@ -51,7 +51,7 @@ export const jobDeletionBlocked: Check<Job> = {
     return {
       reason: custom === undefined ? "ForegroundDeletion" : "CustomFinalizer",
       ...since,
-      symptom: finalizer,
+      sharedText: finalizer,
       message: `Finalizer ${finalizer} keeps the deleted Job${pods.length > 0 ? `, which still has ${pluralize(pods.length, "pod")}` : ""}`,
       evidence: [
         `${nameOf("Job", job)}: deletionTimestamp ${oneLine(deletionTimestamp ?? "")}, finalizers ${oneLine(finalizers.join(" "))}`,

@@ -84,7 +84,7 @@ export const jobFailed: Check<Job> = {
       ...(streak && {
         ...streak.since,
         failedInARow: streak.count,
-        symptom: described.message,
+        sharedText: described.message,
         message: `No success in ${streak.runs}: ${described.message}`,
         evidence: [
           ...described.evidence,

@@ -64,7 +64,7 @@ export const trackingFinalizer: Check<Job> = {
       reason: "JobFinished",
       ...since,
       message: `The finalizer ${TRACKING_FINALIZER} remains on ${pluralize(pods.length, "pod")}`,
-      symptom: TRACKING_FINALIZER,
+      sharedText: TRACKING_FINALIZER,
       evidence: firstLines(pods.map(podLine)),
       next: stepsFor(first),
     };

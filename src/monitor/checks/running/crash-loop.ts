@@ -110,7 +110,7 @@ function crashingContainer(job: DeepReadonly<Job>, cluster: ClusterView, now: nu
     ...pickSince(first),
     untilMs: crashing.reduce((ms, run) => Math.min(ms, crashExpiry(run)), Number.POSITIVE_INFINITY),
     message,
-    symptom: `${name} ${what}`,
+    sharedText: `${name} ${what}`,
     ...warnOfRestarts(job, crashing, message),
     pods: crashing.map(({ pod }) => pod),
     evidence: firstLines(crashing.map(restartLine)),
@@ -168,7 +168,7 @@ function retryFinding(
     ...(endless && pickSince(endless)),
     untilMs: retries.untilMs,
     message,
-    symptom: why,
+    sharedText: why,
     ...warnOfFailedPods(job, retries, message),
     evidence: [
       `${nameOf("Job", job)}: failed ${failed}, succeeded ${succeeded}, backoffLimit ${job.spec.backoffLimit ?? "not set"}`,
@@ -193,7 +193,7 @@ function endlessFailures(job: DeepReadonly<Job>): RawFinding | undefined {
     reason: "PodsFailing",
     ...since,
     message: `No pod has succeeded, ${failed} pods have failed, and backoffLimit is ${backoffLimit}`,
-    symptom: `backoffLimit is ${backoffLimit}`,
+    sharedText: `backoffLimit is ${backoffLimit}`,
     evidence: [`${nameOf("Job", job)}: failed ${failed}, succeeded 0`],
     next: [readLog(job), readEvents("Job", job), KEEP_NEXT_LOG],
   };

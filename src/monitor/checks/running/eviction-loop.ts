@@ -49,7 +49,7 @@ export const evictionLoop: Check<Job> = {
       sinceSource: `event ${quoted(oldest.reason)}`,
       untilMs: lastMs(oldest) + WINDOW_MS,
       message: `${index ? `The pod of index ${index} was` : "Pods were"} evicted ${evictions.length} times within an hour, and the work restarts each time: ${gistOf(latest.message)}`,
-      symptom: gistOf(latest.message),
+      sharedText: gistOf(latest.message),
       evidence: firstLines(evictions.map((event) => `Pod ${quoted(event.involvedObject?.name)}: ${eventLine(event)}`)),
       next: [
         {

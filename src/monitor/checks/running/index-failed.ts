@@ -48,7 +48,7 @@ export const indexFailed: Check<Job> = {
       ...(ends.toSorted(bySince)[0] ?? cluster.unchangedSince(job, "failed index", "failed", now)),
       headline: `Job ${oneLine(job.metadata.name)} cannot succeed: a required index has failed for good`,
       message: `${failed} failed for good: ${described?.message ?? "no pod shows why"}`,
-      ...(described && { symptom: described.message }),
+      ...(described && { sharedText: described.message }),
       evidence: [`${nameOf("Job", job)}: failedIndexes "${quoted(indexes)}", active ${job.status.active ?? 0}`],
     };
   },

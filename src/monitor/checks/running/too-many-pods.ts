@@ -42,7 +42,7 @@ export const tooManyPods: Check<Job> = {
       reason: "TooManyPods",
       ...since,
       message: `The Job has ${unsuccessful.length} pods that have not succeeded, with parallelism ${parallelism} and backoffLimit ${backoffLimit}`,
-      symptom: `parallelism ${parallelism} and backoffLimit ${backoffLimit}`,
+      sharedText: `parallelism ${parallelism} and backoffLimit ${backoffLimit}`,
       evidence: [`${nameOf("Job", job)}: ${unsuccessful.length} pods, active ${active}, failed ${failed}`],
       next: [
         {

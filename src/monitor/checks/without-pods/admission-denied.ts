@@ -73,7 +73,7 @@ export const admissionDenied: Check<Job> = {
       ...finding,
       ...rejectionFacts(rejection),
       message: `${missingPodsClause(job)}${message}${why && `: ${why}`}`,
-      symptom: why,
+      sharedText: why,
       next: [...stepsForCause({ reason: "FailedCreate", message: rejection.text }, { job }), readEvents("Job", job)],
       ...(rejection.by === "webhookFailed" ? {} : { thresholds: DENIED, mayFollowFromPods: true }),
     };

@@ -1,6 +1,7 @@
 // Picks the pod that represents a controller (the leader, a working one, or the newest), and says why it is down and which log to read.
 import { compareText } from "../../../runtime/base/index.ts";
 import {
+  type ContainerStatus,
   type DeepReadonly,
   type Event,
   isFinishedPod,
@@ -161,22 +162,25 @@ const MAX_BACKOFF_MS = 5 * 60_000;
 
 /** Estimates the start of a crash loop from its backoff. The workload's condition shows only the last failure if the pod gets ready. */
 function loopStartOf(run: RestartingContainer): number | undefined {
-  const { pod, container } = run;
-  const { state, lastState } = pod.status.containerStatuses?.find(({ name }) => name === container) ?? {};
-  const endedMs = timestampMs(lastState?.terminated?.finishedAt);
-  if (endedMs === undefined || (state?.terminated && runLengthMs(run) >= LONG_RUN_MS)) return undefined;
-  // The kubelet may show the next run as terminated for the whole of its backoff.
-  const nextRun = state?.running ?? state?.terminated;
-  const nextMs = timestampMs(nextRun?.startedAt);
-  const backoffMs =
-    nextMs === undefined ? backoffIn(state?.waiting?.message) : Math.min(MAX_BACKOFF_MS, nextMs - endedMs);
+  const { state = {}, lastState } = run.pod.status.containerStatuses?.find(({ name }) => name === run.container) ?? {};
+  const { startedAt, finishedAt } = lastState?.terminated ?? {};
+  const endedMs = timestampMs(finishedAt);
+  if (endedMs === undefined || (state.terminated && runLengthMs(run) >= LONG_RUN_MS)) return undefined;
+  const backoffMs = backoffAfter(endedMs, state);
   if (backoffMs === undefined) return undefined;
   // The first restart is immediate, so a backoff proves a failure before the last run.
   if (backoffMs < FIRST_BACKOFF_MS) return endedMs;
-  return (timestampMs(lastState?.terminated?.startedAt) || endedMs) - (backoffMs - FIRST_BACKOFF_MS);
+  return (timestampMs(startedAt) || endedMs) - (backoffMs - FIRST_BACKOFF_MS);
 }
 
-function backoffIn(message: string = ""): number | undefined {
+/**
+ * Returns the kubelet's backoff: from its message while the container waits, and then from the time until the next run.
+ * The kubelet may show that run as terminated for the whole of the next backoff.
+ */
+function backoffAfter(endedMs: number, state: DeepReadonly<NonNullable<ContainerStatus["state"]>>): number | undefined {
+  const nextMs = timestampMs((state.running ?? state.terminated)?.startedAt);
+  if (nextMs !== undefined) return Math.min(MAX_BACKOFF_MS, nextMs - endedMs);
+  const message = state.waiting?.message ?? "";
   const [, minutes = "0", seconds] = /^back-off (?:(\d)m)?(\d\d?)s /.exec(message) ?? [];
   return seconds === undefined ? undefined : (Number(minutes) * 60 + Number(seconds)) * 1_000;
 }

@@ -47,9 +47,9 @@ export function explainLoop(
   process: ControllerProcess,
   now: number,
 ): ExplainedProblem {
-  const keys = loops.filter(({ isFight }) => !isFight).map(({ object }) => keyOf(object.metadata));
+  const keys = new Set(loops.filter(({ isFight }) => !isFight).map(({ object }) => keyOf(object.metadata)));
   const refusals = rankEvidence(evidence).filter(({ report, about, lastAt }) => {
-    const namesObject = typeof about !== "string" && about.some((key) => keys.includes(key));
+    const namesObject = typeof about !== "string" && about.some((key) => keys.has(key));
     return report !== undefined && namesObject && now - lastAt <= REFUSED_WITHIN_MS;
   });
   const [cause] = refusals;

@@ -243,7 +243,11 @@ function toFinding<T extends KubeObject>(
     ],
     next: raw.next,
     ...omitUndefined({ cause: raw.cause, node: raw.node, suspect: raw.suspect, detail: raw.detail }),
-    ...omitUndefined({ symptom: raw.symptom || undefined, activeJobs: raw.activeJobs, failedInARow: raw.failedInARow }),
+    ...omitUndefined({
+      sharedText: raw.sharedText || undefined,
+      activeJobs: raw.activeJobs,
+      failedInARow: raw.failedInARow,
+    }),
     ...omitUndefined({ terminationMessage: raw.terminationMessage, log: raw.log, noLog: raw.noLog }),
     ...silenceFields(silence),
   };

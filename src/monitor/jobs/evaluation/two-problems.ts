@@ -12,11 +12,11 @@ export interface JobProblem {
 /** Times have whole seconds, and the scheduler needs a moment to answer. */
 const SCHEDULER_SLACK_MS = 10_000;
 
-/** Whether `other` is reported too: it concerns other pods, has another symptom, and has reached its threshold or may cause `first`. */
+/** Whether `other` is reported too: it concerns other pods, has another `sharedText`, and has reached its threshold or may cause `first`. */
 export function isSecondProblem(first: JobProblem, other: JobProblem): boolean {
   const { raw, finding } = other;
   if (finding.silencedUntil !== undefined || raw.pods?.some((pod) => first.raw.pods?.includes(pod))) return false;
-  if (raw.symptom && raw.symptom === first.raw.symptom) return false;
+  if (raw.sharedText && raw.sharedText === first.raw.sharedText) return false;
   return finding.state === "stuck" || (mayCause(other, first) && raw.pendingUntilMs === undefined);
 }
 
@@ -37,10 +37,14 @@ export function joinProblems(first: JobProblem, second: JobProblem): Finding {
   const cause = main === second || mayCause(second, first) ? second : first;
   const leading = cause.finding;
   const following = (cause === first ? second : first).finding;
-  const { cause: _, suspect: __, symptom: ___, ...finding } = main.finding;
+  const { cause: _, suspect: __, sharedText: ___, ...finding } = main.finding;
   return {
     ...finding,
-    ...omitUndefined({ cause: leading.cause, suspect: leading.suspect, symptom: leading.suspect && leading.symptom }),
+    ...omitUndefined({
+      cause: leading.cause,
+      suspect: leading.suspect,
+      sharedText: leading.suspect && leading.sharedText,
+    }),
     headline: finding.state === "stuck" ? cause.finalHeadline : leading.headline,
     message: `${leading.message.replace(/\.$/, "")}. Also: ${following.message}`,
     evidence: [...leading.evidence, ...following.evidence],

@@ -14,7 +14,7 @@ const START_MS = 2 * 60_000;
 export const MAX_SCOPE_LINES = 20;
 const MAX_EXAMINED = 1_000;
 
-/** No type stands between the verb and "namespace": a program may also watch its settings in its own namespace. */
+/** No type may come between the verb and "namespace": a program may also watch its settings in its own namespace. */
 const FILLER = "only|just|the|following|a|single|one|these|multiple|specified|in|on|for|custom|resources|objects";
 const WATCHES = String.raw`\bwatch(?:ing|ed|es)?(?: (?:${FILLER})){0,5}[ _.-]?`;
 /** The Java Operator SDK writes this for each of its controllers. */

@@ -30,9 +30,9 @@ export function indexOfCause(records: readonly LogRecord[], kinds: readonly Line
 /** A program that refuses its arguments says why, in any words, and then prints its help. */
 function indexAboveUsage(records: readonly LogRecord[]): number | undefined {
   const usage = records.findLastIndex(({ text }) => USAGE.test(text));
-  const isHelp = ({ text }: LogRecord): boolean => /^\s+-/.test(text);
   const rest = records.slice(usage + 1);
-  if (usage < 0 || !rest.some(isHelp) || rest.some(({ level }) => level === "info")) return undefined;
+  const hasFlags = rest.some(({ text }) => /^\s+-/.test(text));
+  if (usage < 0 || !hasFlags || rest.some(({ level }) => level === "info")) return undefined;
   const above = records.findLastIndex(({ text }, index) => index < usage && text.trim() !== "");
   return above < 0 || records[above]?.level === "info" ? undefined : above;
 }

@@ -88,14 +88,15 @@ function startOfAny(patterns: Readonly<Record<string, RegExp>>): RegExp {
 
 export function classifyLine(records: readonly LogRecord[], index: number, isFrame: boolean): LineKind {
   const record = records[index] as LogRecord;
-  const { text, level } = record;
+  const { text } = record;
   if (isCrash(records, index)) return /^panic: exit status \d+$/.test(text) ? "vague" : "crash";
   if (isFrame) return "detail";
   if (NPM_PREFIX.test(text)) return complaintInWords(text) ?? "detail";
-  const complaint = complaintInRecord(record);
-  if (complaint) return complaint;
+  return complaintInRecord(record) ?? kindWithoutComplaint(record, records[index - 1]);
+}
+
+function kindWithoutComplaint({ text, level }: LogRecord, before: LogRecord | undefined): LineKind {
   if (DETAIL.test(text)) return "detail";
-  const before = records[index - 1];
   if (level === undefined && /^[a-z]/.test(text) && WRAPPED_PROSE.test(before?.text ?? "")) return "detail";
   // A program that has begun to shut down makes no more progress.
   if (WINDS_DOWN.test(text) || (before?.level === "info" && WINDS_DOWN.test(before.text))) return "other";

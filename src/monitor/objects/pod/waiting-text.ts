@@ -24,7 +24,7 @@ import { containerOf } from "./pod.ts";
 import type { PodTimeline } from "./timeline.ts";
 import { isUntouched, podCondition, type WaitingPod, type AwaitedStep } from "./waiting.ts";
 
-type StepText = Pick<RawFinding, "reason" | "message" | "symptom" | "next" | "cause" | "node" | "suspect">;
+type StepText = Pick<RawFinding, "reason" | "message" | "sharedText" | "next" | "cause" | "node" | "suspect">;
 
 /** Describes the step that a pod waits for, who must take it, and the last message. `timeline` is undefined if events are unknown. */
 export function describeStep(
@@ -88,7 +88,7 @@ function plainText(waiting: WaitingPod, last: TimelineEntry | undefined): StepTe
   const text = hasSchedulerAnswered(waiting, last)
     ? schedulerErrorText(pod)
     : TEXTS[step](pod, quoted(container?.name));
-  return words ? { ...text, message: `${text.message}: ${words}`, symptom: words } : text;
+  return words ? { ...text, message: `${text.message}: ${words}`, sharedText: words } : text;
 }
 
 /** The steps that the kubelet's events explain. At the others, a warning is from an earlier step, or its sender has stopped. */
@@ -125,7 +125,7 @@ function failureText(waiting: WaitingPod, said: KubeMessage, last: TimelineEntry
   const words = gistOf(said.message || said.reason);
   if (last?.step !== "sandbox") return { reason: "SandboxNotReady", message: `The pod does not start: ${words}`, next };
   const message = `The pod's sandbox does not start${memoryClause(pod)}: ${words}`;
-  return { reason: "SandboxNotReady", message, symptom: words, next, ...suspectNode(pod) };
+  return { reason: "SandboxNotReady", message, sharedText: words, next, ...suspectNode(pod) };
 }
 
 function pullText(pod: DeepReadonly<Pod>, image: string): StepText {
