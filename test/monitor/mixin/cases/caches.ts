@@ -39,7 +39,7 @@ export const cacheCases: readonly RuleCase[] = [
       lag,
       // The pauses do not delay the end of the alert.
       state: { ...cacheState({}), isScraped: (minute) => minute !== 14 && minute !== 20 },
-      second: { ...cacheState({ resource: "jobs" }), until: 12 },
+      second: { ...cacheState({ resource: "jobs" }), isScraped: (minute) => minute < 12 || minute === 29 },
       fresh: { ...cacheState({ resource: "nodes" }), value: 0 },
     },
     minutes: [11, 30, 40],
