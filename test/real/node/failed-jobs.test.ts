@@ -158,7 +158,7 @@ describe("failed Jobs on a real node", { concurrent: true }, () => {
     const first = await namespace.podIn("Running");
     await namespace.exit(first, 1);
     const retry = await namespace.podIn("Running", { except: first });
-    await expectOutput(namespace, /1 pod has failed: Container main exited with code 1 [^]*^No stuck Jobs/m);
+    await expectOutput(namespace, /1 pod has failed: Container main exited with code 1\b[^]*^No stuck Jobs/m);
     await namespace.exit(retry, 0);
     await eventually(
       "the Job is Complete",

@@ -143,7 +143,7 @@ describe("stalewatch wait", () => {
       release.setHook({ script: FATAL, spec: { backoffLimit: 1 } }, { deletePolicy: "hook-failed" });
       using wait = release.upgrade(["--logs"]);
       const output = expect.stringMatching(
-        /job-failed.*\n.*\n +Why: .*exited with code 1 .* Its log says: FATAL: password/,
+        /job-failed.*\n.*\n +Why: .*exited with code 1\. Its log says: FATAL: password/,
       );
       expect(await wait.result()).toEqual({ exit: 1, output });
       expect(await namespace.jobs()).toEqual([]);

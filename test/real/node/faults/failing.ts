@@ -19,7 +19,7 @@ export const failing: readonly Fault[] = [
     main: { ...mounting({}).main, command: ["/v/app"] },
     pod: { volumes: [{ name: "v", configMap: { name: "bin", defaultMode: 0o755 } }] },
     spec: NO_RETRY,
-    answer: /^job-failed: Container main exited with code (1|255) .* Next: .* logs work-\S+ -c main/,
+    answer: /^job-failed: Container main exited with code (1|255) Next: .* logs work-\S+ -c main/,
     shows: /exec format error/,
   },
   {
@@ -27,7 +27,7 @@ export const failing: readonly Fault[] = [
     script: "echo x > /tmp/out",
     main: { securityContext: { readOnlyRootFilesystem: true } },
     spec: NO_RETRY,
-    answer: /^job-failed: Container main exited with code 1 .* Next: .* logs work-\S+ -c main/,
+    answer: /^job-failed: Container main exited with code 1\b.* Next: .* logs work-\S+ -c main/,
     shows: /Read-only file system/,
   },
   {
@@ -42,7 +42,7 @@ export const failing: readonly Fault[] = [
     name: "oom-init",
     pod: { initContainers: [container("load", `sleep 3; exec ${ALLOCATES}`, SMALL)] },
     spec: NO_RETRY,
-    answer: /^job-failed: Container load ran out of memory .* Next: .*memory limit/,
+    answer: /^job-failed: Init container load ran out of memory .* Next: .*memory limit/,
     shows: /OOMKilled[^]*32Mi/,
   },
   {
@@ -81,14 +81,15 @@ export const failing: readonly Fault[] = [
     name: "failure-policy",
     script: "echo invalid input; exit 42",
     spec: { podFailurePolicy: { rules: [{ action: "FailJob", onExitCodes: { operator: "In", values: [42] } }] } },
-    answer: /^job-failed: Container main exited with code 42 .* Next: .* logs work-\S+ -c main/,
+    answer: /^job-failed: Container main exited with code 42 Next: .* logs work-\S+ -c main/,
     shows: /invalid input/,
   },
   {
     name: "sidecar-main-failed",
     script: FATAL,
     others: [container("proxy", WORKS)],
-    answer: /^sidecar-not-exiting: Container main exited with code 1 .*proxy still runs Next: .* logs work-\S+ -c main/,
+    answer:
+      /^sidecar-not-exiting: Container main exited with code 1, but proxy still runs Next: .* logs work-\S+ -c main/,
     shows: /FATAL/,
   },
   {
@@ -104,13 +105,13 @@ export const failing: readonly Fault[] = [
     script: "echo 'ERROR: relation orders does not exist'; exit 3",
     main: { terminationMessagePolicy: "FallbackToLogsOnError" },
     spec: NO_RETRY,
-    answer: /^job-failed: Container main exited with code 3 .* Next: .* logs work-/,
+    answer: /^job-failed: Container main exited with code 3 Next: .* logs work-/,
     shows: /relation orders/,
   },
   {
     name: "exit-log-only",
     script: FATAL,
-    answer: /^crash-loop: \d pods? ha(s|ve) failed: Container main exited with code 1 .* Next: .* logs work-/,
+    answer: /^crash-loop: \d pods? ha(s|ve) failed: Container main exited with code 1\b.* Next: .* logs work-/,
     shows: /FATAL/,
   },
   {
@@ -118,14 +119,14 @@ export const failing: readonly Fault[] = [
     script: FATAL,
     pod: { restartPolicy: "OnFailure" },
     spec: { backoffLimit: 1000 },
-    answer: /^crash-loop: Container main .*exited with code 1 .* Next: .* logs work-/,
+    answer: /^crash-loop: Container main .*exited with code 1 Next: .* logs work-/,
     shows: /FATAL/,
   },
   {
     name: "policy-ignores-forever",
     script: "echo lock is held; exit 75",
     spec: { podFailurePolicy: { rules: [{ action: "Ignore", onExitCodes: { operator: "In", values: [75] } }] } },
-    answer: /^crash-loop: .*podFailurePolicy ignores: Container main exited with code 75 /,
+    answer: /^crash-loop: .*podFailurePolicy ignores: Container main exited with code 75\b/,
     shows: /lock is held/,
   },
   {
@@ -134,7 +135,7 @@ export const failing: readonly Fault[] = [
     pod: {
       initContainers: [container("proxy", "sleep 10; echo bad credentials; exit 2", { restartPolicy: "Always" })],
     },
-    answer: /^crash-loop: Container proxy .*exited with code 2 .* logs work-\S+ -c proxy/,
+    answer: /^crash-loop: Container proxy .*exited with code 2\b.* logs work-\S+ -c proxy/,
     shows: /bad credentials/,
   },
   {
@@ -172,14 +173,14 @@ export const failing: readonly Fault[] = [
     name: "failed-indexes",
     script: `case $JOB_COMPLETION_INDEX in 1|3) echo bad shard; exit 5;; 4) ${WORKS};; esac`,
     spec: { completionMode: "Indexed", completions: 5, parallelism: 3, backoffLimitPerIndex: 0, maxFailedIndexes: 1 },
-    answer: /^job-failed: Container main exited with code 5 .*failed indexes: 1,3 Next: .* logs work-[13]-/,
+    answer: /^job-failed: Container main exited with code 5; failed indexes: 1,3 Next: .* logs work-[13]-/,
     shows: /bad shard/,
   },
   {
     name: "needed-index",
     script: `[ $JOB_COMPLETION_INDEX = 0 ] && { echo bad shard; exit 5; }; ${WORKS}`,
     spec: { completionMode: "Indexed", completions: 2, parallelism: 2, backoffLimitPerIndex: 0 },
-    answer: /^index-failed: Index 0 has failed for good: Container main exited with code 5 /,
+    answer: /^index-failed: Index 0 has failed for good: Container main exited with code 5\b/,
     shows: /bad shard/,
   },
   {
@@ -198,7 +199,7 @@ export const failing: readonly Fault[] = [
     script: FATAL,
     spec: { ...NO_RETRY, ttlSecondsAfterFinished: 0 },
     needsSidecar: true,
-    answer: /^job-failed: Container main exited with code 1 (?!.* logs )/,
+    answer: /^job-failed: Container main exited with code 1\b(?!.* logs )/,
     shows: /BackoffLimitExceeded/,
   },
 ];

@@ -111,7 +111,7 @@ export const slow: readonly Fault[] = [
     script: FATAL,
     spec: NO_RETRY,
     cronJob: { concurrencyPolicy: "Forbid" },
-    answer: /^job-failed: No success in (?:[2-9]|\d\d) runs: Container main exited with code 1 .* Next: .* logs work-/,
+    answer: /^job-failed: No success in (?:[2-9]|\d\d) runs: Container main exited with code 1 Next: .* logs work-/,
     shows: /FATAL/,
   },
   {
