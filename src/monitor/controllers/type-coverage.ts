@@ -48,6 +48,9 @@ const REASONS: Readonly<Record<Unchecked["reason"] | "forbidden-built-in", Reaso
   skipped: { words: "skipped" },
 };
 
+/** The reasons that an all-clear must not leave out, besides a missing permission. */
+const FAILURES: ReadonlySet<Unchecked["reason"]> = new Set(["unreadable", "too-many-objects", "limit"]);
+
 const SHOWN_PROGRAMS = 5;
 
 type CoveredTypes = Pick<ControllersAnswer, "checked" | "unchecked"> & {
@@ -71,9 +74,11 @@ export function typeCoverage({ checked, unchecked, controllers = [] }: CoveredTy
   const more = names.length > SHOWN_PROGRAMS ? ` and ${names.length - SHOWN_PROGRAMS} more` : "";
   const forbidden = byReason.get("forbidden") ?? [];
   const programs = `. No object is checked for ${names.slice(0, SHOWN_PROGRAMS).join(", ")}${more}`;
+  const failed = unchecked.filter(({ reason }) => FAILURES.has(reason)).length;
+  const result = failed > 0 ? `${title}, and ${failed} could not be read` : title;
   return {
     summary: names.length > 0 ? `${counts}${programs}` : counts,
-    brief: forbidden.length > 0 ? `${title}. To check ${forbidden.length} more, run stalewatch doctor` : title,
+    brief: forbidden.length > 0 ? `${result}. To check ${forbidden.length} more, run stalewatch doctor` : result,
     ...caveatOf(checked, forbidden),
     lists: [...(checked.length > 0 ? [{ title, meaning: "", entries: byGroup(checked) }] : []), ...lists],
   };

@@ -121,8 +121,11 @@ describe("the life of a CronJob", () => {
         for (const type of cronJobTypes) for (const object of cluster.list(type)) dump.snapshot.set(type, object);
         const [status] = cronJobsInDump(dump, {}).cronJobs;
         const isMissed = checks.includes("run-overdue") || checks.includes("run-blocked");
-        // The dump has no pods, so a run that lasts is stuck.
-        const expected = isMissed ? /missed/ : checks.length > 0 ? /failed/ : /stuck|running|waiting|succeeded/;
+        // The dump has no pods, so a run that lasts is stuck, unless the dump has a later success.
+        const lastSuccess = runs.findLastIndex(({ result, isKept }) => result === "Complete" && isKept);
+        const isStuck = listed.findIndex(({ metadata }) => metadata.name === status?.stuckRuns?.job) > lastSuccess;
+        const otherwise = isStuck ? /stuck/ : /running|waiting|succeeded/;
+        const expected = isMissed ? /missed/ : checks.length > 0 ? /failed/ : otherwise;
         expect(status?.state).toMatch(expected);
       }),
       RUNS,

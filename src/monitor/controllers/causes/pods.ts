@@ -170,7 +170,9 @@ function loopStartOf(run: RestartingContainer): number | undefined {
   if (backoffMs === undefined) return undefined;
   // The first restart is immediate, so a backoff proves a failure before the last run.
   if (backoffMs < FIRST_BACKOFF_MS) return endedMs;
-  return (timestampMs(startedAt) || endedMs) - (backoffMs - FIRST_BACKOFF_MS);
+  const startedMs = timestampMs(startedAt) || endedMs;
+  // A long run has reset the backoff, so the loop has begun with its end.
+  return endedMs - startedMs >= LONG_RUN_MS ? endedMs : startedMs - (backoffMs - FIRST_BACKOFF_MS);
 }
 
 /**

@@ -226,6 +226,7 @@ describe("a container that crashes", () => {
     ["a restart after more than the longest backoff", { ...running("1s"), ...lastRun("20m", "19m") }, ago("24m50s")],
     ["a run that has begun after 2m40s and ended", { ...ended("20s", "5s"), ...lastRun("190s", "3m") }, ago("5m40s")],
     ["a run that has ended after a long time", { ...ended("20m", "5s"), ...lastRun("22m50s", "22m40s") }, undefined],
+    ["a short run after a long one", { ...ended("20s", "5s"), ...lastRun("72h", "30s") }, ago("30s")],
     ["no backoff in the message", { ...waiting("CrashLoopBackOff"), ...lastRun("30s", "5s") }, undefined],
     ["no last run", backoff("40s"), undefined],
     [
