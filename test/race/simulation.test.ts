@@ -5,7 +5,7 @@ import { findOwnersThatWentFirst } from "../../src/race/trial/facts.ts";
 import { Mirror } from "../../src/race/trial/mirror.ts";
 import { parsePath } from "../../src/race/trial/paths.ts";
 import { RunRecorder } from "../../src/race/trial/recorder.ts";
-import { simulate } from "../../src/race/trial/simulation.ts";
+import { simulate } from "../../src/race/trial/simulation/index.ts";
 import { VirtualClock } from "../../src/runtime/base/index.ts";
 import { openEmbedded } from "../../src/testing/index.ts";
 

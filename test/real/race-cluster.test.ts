@@ -6,7 +6,7 @@ import { ControlPlane } from "../../src/race/local/control-plane.ts";
 import { UNROUTED_RANGE } from "../../src/race/local/service-range.ts";
 import { Api } from "../../src/race/trial/index.ts";
 import { Mirror } from "../../src/race/trial/mirror.ts";
-import { simulate } from "../../src/race/trial/simulation.ts";
+import { simulate } from "../../src/race/trial/simulation/index.ts";
 import { systemClock } from "../../src/runtime/base/index.ts";
 import { definitionOf, TASK } from "../race/controllers.ts";
 import { PLATFORM } from "../race/envtest-store.ts";

@@ -9,8 +9,7 @@ import type { MirrorEntry, Mirror } from "./mirror.ts";
 import { typeName } from "./paths.ts";
 import type { RunWrite } from "./recorder.ts";
 import { secretValueTest } from "./copied-secrets.ts";
-import { isSimulated } from "./simulation.ts";
-import { isFromSimulation } from "./workload-pods.ts";
+import { isFromSimulation, isSimulated } from "./simulation/index.ts";
 
 /** A step of the scenario. `position` identifies it, because two samples may have the same name. */
 export interface RunStep {

@@ -38,6 +38,6 @@ export {
   type TrialCluster,
   type TrialSetup,
 } from "./setup.ts";
-export { addNode } from "./simulation.ts";
+export { addNode, NODE_NAME } from "./simulation/index.ts";
 export { bodyOf, delayed, EventReader } from "./streams.ts";
 export { runTrial, type TrialListener } from "./trial.ts";

@@ -4,7 +4,7 @@ import type { Mirror } from "./mirror.ts";
 import { typeName } from "./paths.ts";
 import type { RunRecorder } from "./recorder.ts";
 import { DEFAULT_SETTLE_MS, type StartedProgram, type TrialSetup } from "./setup.ts";
-import { isFromSimulation } from "./workload-pods.ts";
+import { isFromSimulation } from "./simulation/index.ts";
 
 export const POLL_MS = 200;
 /** A step that lasts longer than this, and than twenty times the delay, continues without the delay. */

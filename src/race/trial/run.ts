@@ -12,7 +12,7 @@ import { hasTriedToCreate, type RunPlan, type RunRecord, programWrites } from ".
 import { Samples } from "./samples.ts";
 import { Scenario } from "./scenario.ts";
 import type { RunAccess, TrialCluster, TrialSetup } from "./setup.ts";
-import { mayEnd, simulate } from "./simulation.ts";
+import { mayEnd, simulate } from "./simulation/index.ts";
 
 /** What a run learns from the earlier ones. */
 export interface RunConditions {

@@ -3,7 +3,7 @@ import type { SceneName } from "./result.ts";
 import { COPY_SUFFIXES } from "./facts.ts";
 import { LATENESSES, type Lateness } from "./perturbations.ts";
 import type { RunRecord, Scene } from "./run-record.ts";
-import { isSimulated } from "./simulation.ts";
+import { isSimulated } from "./simulation/index.ts";
 import { hasProgramWritten, type TypeSelection } from "./type-selection.ts";
 
 /** A kind of lateness for a type. */

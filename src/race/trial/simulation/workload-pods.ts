@@ -1,9 +1,9 @@
 // Simulates the pods of Deployments and other workloads. Their names depend on neither time nor chance, so each run has the same.
 import { createHash } from "node:crypto";
-import { type Json, recordsIn } from "../../runtime/base/index.ts";
-import { type Api, fieldsAt, type WholeObject } from "./api.ts";
-import type { MirrorEntry, Mirror } from "./mirror.ts";
-import { pathOf } from "./paths.ts";
+import { type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { type Api, fieldsAt, type WholeObject } from "../api.ts";
+import type { MirrorEntry, Mirror } from "../mirror.ts";
+import { pathOf } from "../paths.ts";
 
 const PODS = { group: "", version: "v1", resource: "pods" };
 const REVISION = "simulation.stalewatch.dev/revision";
