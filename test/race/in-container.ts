@@ -19,6 +19,6 @@ const ofTrial = { KUBECONFIG: scratch.write("kubeconfig", "kubeconfig\n"), HOME:
 const access = { scratch, url: "https://127.0.0.1:1", certificate: "", token: "" };
 const mirror = { entries: new Map(), onChange() {} };
 const workload = chooseWorkload([deployment], words, undefined);
-const launch = launchAsContainer(workload, mirror, unshare, { words, env: { ...env, ...ofTrial }, ...access });
+const launch = launchAsContainer(workload, mirror, unshare, { words, env: { ...env, ...ofTrial }, ...access })();
 const [program = "", ...args] = launch.words;
 spawnSync(program, args, { env: launch.env, stdio: "inherit" });

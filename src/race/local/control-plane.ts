@@ -38,15 +38,13 @@ const WITHOUT_CACHES = "--watch-cache=false";
 
 /** Runs etcd and kube-apiserver on loopback, as envtest does. Between runs, resets etcd to the state that the first run has found. */
 export class ControlPlane implements AsyncDisposable {
-  readonly #binaries: Binaries;
-  readonly #serviceRange: string;
+  readonly #settings: ServerSettings;
   readonly #parts: DisposalStack = new DisposalStack();
   #servers: Servers | undefined;
 
-  /** Throws `RACE_CLUSTER` unless both programs can be run. */
-  constructor(binaries: Binaries, serviceRange: string) {
-    this.#binaries = binaries;
-    this.#serviceRange = serviceRange;
+  /** Throws `RACE_CLUSTER` unless both programs can be run. The API server calls its webhooks through `proxyUrl`. */
+  constructor(binaries: Binaries, serviceRange: string, proxyUrl?: string) {
+    this.#settings = { binaries, serviceRange, proxyUrl };
     for (const path of Object.values(binaries)) {
       try {
         accessSync(path, constants.X_OK);
@@ -64,7 +62,7 @@ export class ControlPlane implements AsyncDisposable {
     for (let attempt = 1; !servers; attempt++) {
       await this.#parts[Symbol.asyncDispose]();
       try {
-        servers = await startServers(this.#binaries, this.#serviceRange, types, this.#parts, signal);
+        servers = await startServers(this.#settings, types, this.#parts, signal);
       } catch (error) {
         if (attempt === START_ATTEMPTS || !messageOf(error).includes(PORT_TAKEN)) throw error;
       }
@@ -79,13 +77,18 @@ export class ControlPlane implements AsyncDisposable {
   }
 }
 
+interface ServerSettings {
+  readonly binaries: Binaries;
+  readonly serviceRange: string;
+  readonly proxyUrl: string | undefined;
+}
+
 interface Servers extends Pick<TrialCluster, "transport"> {
   readonly reset: () => Promise<boolean>;
 }
 
 async function startServers(
-  binaries: Binaries,
-  serviceRange: string,
+  { binaries, serviceRange, proxyUrl }: ServerSettings,
   types: readonly Json[],
   parts: DisposalStack,
   signal: AbortSignal,
@@ -106,7 +109,7 @@ async function startServers(
   const users = `--token-auth-file=${scratch.write("tokens.csv", `${token},admin,admin,system:masters\n`)}`;
   // It starts sooner if it collects less garbage.
   const start = (name: keyof Binaries, args: readonly string[]): Subprocess =>
-    parts.use(new Subprocess([binaries[name], ...args], { GOGC: "400" }, token));
+    parts.use(new Subprocess([binaries[name], ...args], { GOGC: "400", HTTPS_PROXY: proxyUrl }, token));
   const servers = {
     etcd: start("etcd", etcdArguments(join(scratch.path, "etcd"), etcdPort, peerPort)),
     "kube-apiserver": start("kube-apiserver", [

@@ -12,6 +12,7 @@ import { startBehindProxy } from "./program.ts";
 import { keepingSecrets } from "./secret-traffic.ts";
 import type { SecretValues } from "./secret-values.ts";
 import { ENVTEST_RANGE, serviceRangeFor } from "./service-range.ts";
+import { ServiceRouter } from "./service-router.ts";
 import { accessNotes, type EnvVars } from "./variables.ts";
 
 /** Where the runs take place. */
@@ -40,7 +41,9 @@ export interface LocalTrialOptions
 /** Runs a trial of a program on this machine. Leaves no process and no file, also after an abort. */
 export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceResult> {
   const { program, scenario, types, place, variables, artifacts, secrets, signal } = options;
-  await using controlPlane = place.kind === "control-plane" ? controlPlaneFor(options, place.binaries) : undefined;
+  await using router = options.installation?.workload && (await ServiceRouter.start());
+  await using controlPlane =
+    place.kind === "control-plane" ? controlPlaneFor(options, place.binaries, router) : undefined;
   if (artifacts !== undefined) prepareArtifacts(artifacts);
   await using existing =
     place.kind === "existing" ? await ExistingCluster.open(place.context, options.note) : undefined;
@@ -52,8 +55,9 @@ export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceRes
   const setup: TrialSetup = {
     ...options,
     openCluster,
+    installed: options.installation?.objects,
     startProgram: options.installation
-      ? startInstalled(options.installation, program, variables, options.note)
+      ? startInstalled(options.installation, program, variables, options.note, router)
       : (access) => startBehindProxy(program, variables, access),
     startScenario:
       scenario === undefined ? undefined : (access) => startBehindProxy(["sh", "-c", scenario], variables, access),
@@ -67,9 +71,13 @@ export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceRes
   });
 }
 
-function controlPlaneFor({ samples, installation, note }: LocalTrialOptions, binaries: Binaries): ControlPlane {
+function controlPlaneFor(
+  { samples, installation, note }: LocalTrialOptions,
+  binaries: Binaries,
+  router: ServiceRouter | undefined,
+): ControlPlane {
   const range = serviceRangeFor([...samples.map(({ objects }) => objects), installation?.objects]);
   if (range === ENVTEST_RANGE)
     note(`a file has a clusterIP in ${range}, so all Services get addresses there. They may exist in your network`);
-  return new ControlPlane(binaries, range);
+  return new ControlPlane(binaries, range, router?.url);
 }

@@ -1,10 +1,12 @@
 import { hash, randomBytes } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { systemClock } from "../../runtime/base/index.ts";
 import { selfSignedPair } from "../../runtime/server/index.ts";
 import type { RunAccess, StartedProgram } from "../trial/index.ts";
 import { ApiProxy } from "./proxy.ts";
 import { DisposalStack } from "./disposal-stack.ts";
+import { RestartingProgram } from "./restarts.ts";
 import { Scratch } from "./scratch.ts";
 import { Subprocess } from "./subprocess.ts";
 import { safeVariables, type EnvVars } from "./variables.ts";
@@ -28,7 +30,7 @@ export async function startBehindProxy(
   words: readonly string[],
   variables: EnvVars,
   access: RunAccess,
-  adapt: (launch: LaunchSpec & ProxyAccess) => LaunchSpec = (launch) => launch,
+  adapt: (launch: LaunchSpec & ProxyAccess) => () => LaunchSpec = (launch) => () => launch,
 ): Promise<StartedProgram> {
   const token = randomBytes(32).toString("hex");
   const identity = selfSignedPair(Date.now());
@@ -37,27 +39,27 @@ export async function startBehindProxy(
   const isAuthorized = (authorization = ""): boolean => hash("sha256", authorization) === expected;
   await using parts = new DisposalStack();
   const scratch = parts.use(new Scratch());
+  const child = new RestartingProgram(access.transport, systemClock);
   const proxy = parts.use(
-    await ApiProxy.start({ upstream: access.transport, identity, isAuthorized, onRefusal: access.onRefusal }),
+    await ApiProxy.start({ upstream: child.transport, identity, isAuthorized, onRefusal: access.onRefusal }),
   );
   const kubeconfig = scratch.writeKubeconfig(proxy.url, identity.cert, token, access.namespace);
   const home = join(scratch.path, "home");
   mkdirSync(home);
   const env = { ...safeVariables(variables), KUBECONFIG: kubeconfig, HOME: home, USERPROFILE: home };
   const launch = adapt({ words, env, scratch, url: proxy.url, certificate: identity.cert, token });
-  const child = parts.use(
-    new Subprocess(
-      launch.words.map((word) => word.replaceAll(KUBECONFIG_PLACEHOLDER, kubeconfig)),
-      launch.env,
-      token,
-      access.mask,
-    ),
-  );
+  const start = (): Subprocess => {
+    const command = launch();
+    const filled = command.words.map((word) => word.replaceAll(KUBECONFIG_PLACEHOLDER, kubeconfig));
+    return new Subprocess(filled, command.env, token, access.mask);
+  };
+  void parts.use(child).run(start, access.onRestart);
   const started = parts.move();
   return {
     get end() {
       return child.end;
     },
+    stopRestarts: () => child.stopRestarts(),
     log: () => child.log(),
     output: () => child.output(),
     [Symbol.asyncDispose]: () => started[Symbol.asyncDispose](),

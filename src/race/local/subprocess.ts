@@ -9,9 +9,12 @@ import { KILL_SESSION, startWatchdog } from "./watchdog.ts";
 /** The pipes close after the exit, unless a process that has left the group holds them. */
 const LAST_OUTPUT_MS = 1_000;
 
+type ProcessEnd = NonNullable<StartedProgram["end"]>;
+
 /** A program in a session of its own, which ends with all processes that it has started. Keeps the end of its output in memory. */
 export class Subprocess implements StartedProgram {
   end: StartedProgram["end"];
+  readonly #ending: PromiseWithResolvers<ProcessEnd> = Promise.withResolvers();
   readonly #child: ChildProcess | undefined;
   readonly #closed: Promise<void> = Promise.resolve();
   readonly #watchdog: Disposable | undefined;
@@ -40,10 +43,14 @@ export class Subprocess implements StartedProgram {
     this.#child.once("error", (error) => this.#noteFailure(error));
     this.#child.once("exit", (code, signal) => {
       const end = { isSuccess: code === 0, text: signal ? `was killed by ${signal}` : `has exited with code ${code}` };
-      void endsWithin(this.#closed, LAST_OUTPUT_MS, systemClock).then(() => (this.end = end));
+      void endsWithin(this.#closed, LAST_OUTPUT_MS, systemClock).then(() => this.#noteEnd(end));
     });
     // Processes end before their folders are removed.
     process.prependListener("exit", this.#kill);
+  }
+
+  get ended(): Promise<ProcessEnd> {
+    return this.#ending.promise;
   }
 
   log(): readonly string[] {
@@ -63,7 +70,12 @@ export class Subprocess implements StartedProgram {
   }
 
   #noteFailure(error: unknown): void {
-    this.end = { isSuccess: false, text: `cannot be run (${fileProblem(error)})` };
+    this.#noteEnd({ isSuccess: false, text: `cannot be run (${fileProblem(error)})` });
+  }
+
+  #noteEnd(end: ProcessEnd): void {
+    this.end = end;
+    this.#ending.resolve(end);
   }
 
   readonly #kill = (): void => {

@@ -47,9 +47,17 @@ export class RunPacer {
 
   /** Waits until the program has opened its watches and serves its webhooks. Each further `attempt` to start it gets more time. */
   async awaitStart(attempt: number): Promise<void> {
+    const factor = this.slowness * attempt;
+    // A program that is started again has lost its watches.
+    do await this.#awaitProcess(factor);
+    while (this.#recorder.watched.size === 0);
+    this.program?.stopRestarts?.();
+    this.#recorder.noteChangesFromNow();
+  }
+
+  async #awaitProcess(factor: number): Promise<void> {
     const recorder = this.#recorder;
     const startedAt = this.now();
-    const factor = this.slowness * attempt;
     if (!(await this.until(() => recorder.headers !== undefined, factor * NO_REQUEST_MS)))
       throw new RunProblemError({ kind: "silent", limitMs: factor * NO_REQUEST_MS });
     if (!(await this.until(() => recorder.watched.size > 0, factor * START_MS)))
@@ -60,7 +68,8 @@ export class RunPacer {
     // A watch that starts with the list is late too. Runs without a delay wait as long, so that timers are at the same point.
     const waitMs = Math.max(this.slowness * WATCHES_MS, this.#setup.delayMs);
     await this.until(() => this.now() - recorder.lastWatchAt >= waitMs, START_MS + waitMs);
-    recorder.noteChangesFromNow();
+    // It may have registered a webhook meanwhile.
+    await this.#awaitWebhooks(factor * START_MS);
   }
 
   /** Waits until the writes stop, and lifts the delay if they do not: what is wrong only while events are late is not a race. */

@@ -68,7 +68,8 @@ class TrialRun implements Disposable {
     const upstream = isShared ? cluster.transport : withLeaseNamespaces(api);
     const delay = plan.purpose === "delayed" ? plan.delay : undefined;
     const recorder = new RunRecorder(upstream, mirror, delay, clock, signal);
-    const samples = new Samples(new Api(recorder.transportFor("scenario"), clock, signal), cluster, setup.note);
+    const ofScenario = new Api(recorder.transportFor("scenario"), clock, signal);
+    const samples = new Samples(ofScenario, cluster, setup.note, setup.installed);
     const pace = new RunPacer(setup, mirror, recorder, conditions.slowness);
     const endsPods = plan.scene.name === "ending-pods";
     if (!isShared) simulate(api, mirror, { endsPods, managedTypes: conditions.managedTypes, clock, signal });
@@ -99,6 +100,7 @@ class TrialRun implements Disposable {
       transport: recorder.transportFor("program"),
       namespace: this.#cluster.namespace,
       onRefusal: (request, message) => recorder.refusals.add({ ...request, headers: {} }, 405, { message }),
+      onRestart: () => recorder.watched.clear(),
     };
     await using program = await this.#setup.startProgram(access, { api: this.#api, mirror: this.#mirror });
     this.#pace.program = program;

@@ -1,6 +1,15 @@
 import { isRecord, type Json, messageWithoutRemedy, StalewatchError } from "../../runtime/base/index.ts";
 import { isOfKubernetes } from "../../runtime/kube/index.ts";
-import { type Api, fieldsAt, isObject, isSuccess, statusMessage, type ApiResource, type WholeObject } from "./api.ts";
+import {
+  type Api,
+  fieldsAt,
+  isObject,
+  isSuccess,
+  statusMessage,
+  type ApiResource,
+  type ApiResponse,
+  type WholeObject,
+} from "./api.ts";
 import { type ApiType, pathOf, typeName } from "./paths.ts";
 import type { SampleFile, TrialCluster } from "./setup.ts";
 
@@ -25,21 +34,25 @@ export class Samples {
   readonly #api: Api;
   readonly #cluster: TrialCluster;
   readonly #note: ((message: string) => void) | undefined;
+  readonly #installed: readonly Json[];
   /** By `sampleKey`. */
   readonly #applied: Map<string, AppliedObject> = new Map();
+  /** The last drafts of objects that the samples have only changed, by `sampleKey`. They are not deleted. */
+  readonly #changed: Map<string, Json> = new Map();
   #touches = 0;
 
-  constructor(api: Api, cluster: TrialCluster, note?: (message: string) => void) {
+  constructor(api: Api, cluster: TrialCluster, note?: (message: string) => void, installed: readonly Json[] = []) {
     this.#api = api;
     this.#cluster = cluster;
     this.#note = note;
+    this.#installed = installed;
   }
 
   get applied(): readonly AppliedObject[] {
     return [...this.#applied.values()];
   }
 
-  /** Creates the objects of a file, or patches those that an earlier file has created, in any API version. Rejects with `RACE_SAMPLE`. */
+  /** Creates the objects of a file, or patches those that exist already, in any API version. Rejects with `RACE_SAMPLE`. */
   async apply(sample: SampleFile): Promise<void> {
     for (const object of sample.objects) {
       await this.#applyObject(object, sample.name).catch((error: unknown) => {
@@ -89,10 +102,8 @@ export class Samples {
     const { name, namespace: written, uid: _, resourceVersion: __, ...others } = fieldsAt(object, "metadata");
     const namespace = type.namespaced ? await this.#namespaceFor(written) : undefined;
     const draft = { ...object, metadata: { ...others, name, namespace } };
-    const before = typeof name === "string" ? this.#applied.get(sampleKey(type, namespace, name)) : undefined;
-    const answer = before
-      ? await this.#api.send("PATCH", pathOf(type, namespace, String(name)), mergePatch(before.draft, draft))
-      : await this.#api.send("POST", pathOf(type, namespace), draft);
+    const key = sampleKey(type, namespace, String(name));
+    const answer = await this.#createOrChange(type, draft, key);
     if (type.kind === "Namespace" && answer.status === 409) return;
     if (!isSuccess(answer) || !isObject(answer.body)) {
       const message = `the API server has refused the ${type.kind} in ${file}: ${statusMessage(answer)}`;
@@ -104,7 +115,22 @@ export class Samples {
     }
     for (const warning of answer.warnings.filter((text) => text.startsWith("unknown field ")))
       this.#note?.(`the API server has dropped the ${warning} of the ${type.kind} in ${file}`);
-    this.#applied.set(sampleKey(type, namespace, answer.body.metadata.name), appliedOf(type, draft, answer.body));
+    if (this.#changed.has(key)) this.#changed.set(key, draft);
+    else this.#applied.set(sampleKey(type, namespace, answer.body.metadata.name), appliedOf(type, draft, answer.body));
+  }
+
+  async #createOrChange(type: ApiResource, draft: Json, key: string): Promise<ApiResponse> {
+    const { name, namespace } = fieldsAt(draft, "metadata") as { name?: string; namespace?: string };
+    const patch = (before: Json): Promise<ApiResponse> =>
+      this.#api.send("PATCH", pathOf(type, namespace, name), mergePatch(before, draft));
+    const before = this.#applied.get(key)?.draft ?? this.#changed.get(key);
+    if (before) return await patch(before);
+    const answer = await this.#api.send("POST", pathOf(type, namespace), draft);
+    const exists = answer.body["reason"] === "AlreadyExists" && name !== undefined;
+    if (!exists || this.#cluster.isShared || type.kind === "Namespace") return answer;
+    // The program may not survive the deletion of its own settings.
+    if (isOfKubernetes(type.group)) this.#changed.set(key, draft);
+    return await patch(this.#installed.find((each) => isSame(each, draft)) ?? {});
   }
 
   async #typeOf({ apiVersion, kind }: Json, file: string): Promise<ApiResource> {
@@ -126,6 +152,16 @@ export class Samples {
 /** Returns a key without the API version, because all versions of a type have the same objects. */
 function sampleKey(type: ApiResource, namespace: string | undefined, name: string): string {
   return [typeName(type), namespace, name].join("/");
+}
+
+function isSame(installed: Json, draft: Json): boolean {
+  const { name, namespace } = fieldsAt(draft, "metadata");
+  const metadata = fieldsAt(installed, "metadata");
+  return (
+    installed["kind"] === draft["kind"] &&
+    metadata["name"] === name &&
+    (metadata["namespace"] ?? namespace) === namespace
+  );
 }
 
 function appliedOf(type: ApiResource, draft: Json, { metadata }: WholeObject): AppliedObject {

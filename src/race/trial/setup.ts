@@ -22,6 +22,8 @@ export interface RunAccess {
   readonly namespace: string;
   /** Gets each request that cannot be passed to the transport, such as an `exec`. */
   readonly onRefusal?: (request: Pick<ExchangeRequest, "method" | "path">, message: string) => void;
+  /** Called when the program has exited, and is started again. Without it, that does not happen. */
+  readonly onRestart?: () => void;
   /** Hides credentials in the output of a process. Defaults to hiding what is plainly one. */
   readonly mask?: (text: string) => string;
 }
@@ -48,6 +50,8 @@ export interface StartedProgram extends AsyncDisposable {
   output(): readonly OutputLine[];
   /** Says which of its webhooks does not answer yet, and why. The samples wait until it returns undefined. */
   readonly silentWebhook?: () => Promise<string | undefined>;
+  /** Called before the first sample. From then on, an exit is its end. */
+  readonly stopRestarts?: () => void;
   /** The parts of its installation that were left out. */
   readonly notTried?: readonly NotTried[];
 }
@@ -67,6 +71,8 @@ export interface TrialSetup {
   readonly openCluster: () => Promise<TrialCluster>;
   readonly startProgram: (access: RunAccess, direct: DirectAccess) => Promise<StartedProgram>;
   readonly samples: readonly SampleFile[];
+  /** The objects that `startProgram` creates. A sample may change one. */
+  readonly installed?: readonly Json[] | undefined;
   /** Runs after the samples are applied, instead of the trial's own changes to them. */
   readonly startScenario?: ((access: RunAccess) => Promise<StartedProgram>) | undefined;
   readonly delayMs: number;

@@ -1,12 +1,25 @@
 // Turns the manifests of --install into the objects that each run creates. start.ts creates them, and starts the program.
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
-import { type KeyPair, selfSignedPair } from "../../../runtime/server/index.ts";
+import { selfSignedPair } from "../../../runtime/server/index.ts";
 import { fieldsAt, type NotTried, notTriedIfAny } from "../../trial/index.ts";
 import { isType, readObjects } from "../manifests.ts";
+import { certificateSecrets, withKeystores } from "./certificates.ts";
 import { clusterFlagsIn } from "./cluster-flags.ts";
-import { badInstallation, readName, namespaceOf, textAt, wordsAt } from "./objects.ts";
-import { hostOf, isConfiguration, localPort, webhooksIn, withLocalWebhooks } from "./webhooks.ts";
-import { chooseWorkload, containerArguments, type OperatorPod } from "./workload.ts";
+import { referencedNamespace } from "./namespace.ts";
+import { badInstallation, readName, namespaceOf, textAt, valueAt, wordsAt } from "./objects.ts";
+import { withBundles } from "./olm.ts";
+import {
+  addressOf,
+  authorityOf,
+  changeWebhooks,
+  isConfiguration,
+  localTarget,
+  servicesOf,
+  trusting,
+  type Webhook,
+  webhooksIn,
+} from "./webhooks.ts";
+import { chooseWorkload, containerArguments, type OperatorPod, workloadAdvice, workloadsIn } from "./workload.ts";
 
 export interface Installation {
   /** The CustomResourceDefinitions. */
@@ -14,10 +27,14 @@ export interface Installation {
   /** All other objects, in the order of their creation. */
   readonly objects: readonly Json[];
   readonly workload: OperatorPod | undefined;
+  /** The containers that do not run. */
+  readonly others: readonly OperatorPod[];
+  /** The certificate of the Secrets that were generated, if any were. */
+  readonly certificate: string | undefined;
   readonly notTried: readonly NotTried[];
 }
 
-/** Reads the manifests, chooses the container to replace, and redirects its webhooks. Rejects with `RACE_SAMPLE` or `RACE_INSTALL`. */
+/** Reads the manifests, chooses the container to replace, and keeps only its webhooks. Rejects with `RACE_SAMPLE` or `RACE_INSTALL`. */
 export async function readInstallation(
   { installPaths, workload: wanted }: { readonly installPaths: readonly string[]; readonly workload?: string },
   program: readonly string[],
@@ -31,21 +48,22 @@ export async function readInstallation(
     for (const object of found)
       byTitle.set([object["apiVersion"], object["kind"], namespaceOf(object, ""), readName(object)].join("/"), object);
   }
-  const written = [...byTitle.values()];
-  const workload = chooseWorkload(written, program, wanted);
-  if (workload) note(`the program replaces the container ${workload.title}`);
-  if (workload && !containerArguments(workload.container, program))
-    note("that container runs a shell, so the program gets only the arguments of the command line");
-  const containerWords = ["command", "args"].flatMap((field) => wordsAt(workload?.container ?? {}, field));
-  for (const name of clusterFlagsIn(containerWords))
-    note(`leaving out --${name} of that container, which chooses a cluster. The program gets that of the trial`);
-  const webhooks = written.flatMap(webhooksIn);
-  const own = webhooks.filter(({ clientConfig }) => localPort(clientConfig, written, workload) !== undefined);
-  const hosts = new Set(own.map(({ clientConfig }) => hostOf(clientConfig)));
-  const pair = selfSignedPair(Date.now(), [...hosts]);
-  const secrets = workload ? certificateSecrets(written, workload).map((name) => tlsSecret(name, pair)) : [];
-  const all = withLocalWebhooks([...written, ...secrets], workload, secrets.length > 0 ? pair.cert : undefined);
-  const foreign = webhooks.filter((webhook) => !own.includes(webhook)).map(({ name }) => name);
+  const hooks = [...byTitle.values()].filter(isLaterHook);
+  const written = withBundles([...byTitle.values()].filter((object) => !hooks.includes(object)));
+  const workload = placedWorkload(written, program, wanted, note);
+  const containers = workloadsIn(written, workload?.namespace ?? "default");
+  for (const message of workloadNotes(workload, containers, program)) note(message);
+  const isOwn = (webhook: Webhook): boolean => localTarget(addressOf(webhook), written, workload) !== undefined;
+  const foreign = written
+    .flatMap(webhooksIn)
+    .filter((webhook) => !isOwn(webhook))
+    .map(({ name }) => name);
+  const pair = selfSignedPair(Date.now(), workload ? [...servicesOf(written, workload).keys()] : []);
+  const secrets = workload ? certificateSecrets(written, workload, pair) : [];
+  const certificate = secrets.length > 0 ? pair.cert : undefined;
+  const keepOwn = (webhook: Webhook): Json | undefined =>
+    isOwn(webhook) ? trusting(webhook, authorityOf(webhook) ?? certificate ?? "") : undefined;
+  const all = [...written, ...secrets].map((object) => changeWebhooks(object, keepOwn));
   // An APIService that does not answer breaks discovery for every client.
   const services = all.filter(({ kind }) => kind === "APIService");
   const initContainers = recordsIn(fieldsAt(workload?.pod ?? {}, "spec")["initContainers"]).map((each) =>
@@ -58,10 +76,14 @@ export async function readInstallation(
     types: all.filter(isType),
     objects: objects.toSorted((first, second) => createOrder(first) - createOrder(second)),
     workload,
+    others: containers.filter(({ container }) => container !== workload?.container),
+    certificate,
     notTried: [
       ...notTriedIfAny("calling the webhook", foreign, "no Service leads from there to the program"),
       ...notTriedIfAny("serving the APIService", services.map(readName), "the trial has no aggregated APIs"),
       ...notTriedIfAny("running the init container", initContainers, "only the program runs"),
+      ...notTriedIfAny("creating the Helm hook", [...new Set(hooks.map(readName))], "helm install does not create it"),
+      ...notTriedIfAny("generating the keystore of", withKeystores(written).map(readName), "the trial writes only PEM"),
     ],
   };
 }
@@ -73,18 +95,45 @@ function createOrder(object: Json): number {
   return object["kind"] === "Pod" ? 2 : 1;
 }
 
-/** Returns the missing Secrets that cert-manager would create, and the mounted certificates that a Job or the platform would. */
-function certificateSecrets(objects: readonly Json[], { pod, namespace }: OperatorPod): readonly string[] {
-  const ofKind = (kind: string): readonly Json[] =>
-    objects.filter((object) => object["kind"] === kind && namespaceOf(object, namespace) === namespace);
-  const issued = ofKind("Certificate").map((certificate) => textAt(fieldsAt(certificate, "spec"), "secretName"));
-  const mounted = recordsIn(fieldsAt(pod, "spec")["volumes"]).map((volume) => fieldsAt(volume, "secret"));
-  const required = mounted.filter(({ optional }) => optional !== true).map((secret) => textAt(secret, "secretName"));
-  const expected = required.filter((name) => /cert|tls/.test(name));
-  return [...new Set([...issued, ...expected])].filter((name) => !ofKind("Secret").map(readName).includes(name));
+/** Whether Helm creates the object only for a test, an upgrade, a rollback or a deletion. */
+function isLaterHook(object: Json): boolean {
+  const events = valueAt(object, "metadata", "annotations", "helm.sh/hook");
+  return typeof events === "string" && !events.includes("install");
 }
 
-function tlsSecret(name: string, { cert, key }: KeyPair): Json {
-  const data = { "tls.crt": btoa(cert), "tls.key": btoa(key), "ca.crt": btoa(cert) };
-  return { apiVersion: "v1", kind: "Secret", metadata: { name }, type: "kubernetes.io/tls", data };
+/** Chooses the container, and puts its pod into the namespace that the installation refers to if it has none. */
+function placedWorkload(
+  objects: readonly Json[],
+  program: readonly string[],
+  wanted: string | undefined,
+  note: (message: string) => void,
+): OperatorPod | undefined {
+  const workload = chooseWorkload(objects, program, wanted);
+  if (!workload || namespaceOf(workload.owner, "") !== "") return workload;
+  const namespace = referencedNamespace(objects, workload) ?? workload.namespace;
+  if (namespace === workload.namespace) return workload;
+  note(`the objects of --install that have no namespace go into ${namespace}, because others refer to them there`);
+  return chooseWorkload(objects, program, wanted, namespace);
+}
+
+function workloadNotes(
+  workload: OperatorPod | undefined,
+  all: readonly OperatorPod[],
+  program: readonly string[],
+): readonly string[] {
+  if (!workload) {
+    const advice = workloadAdvice(all) ?? "add the manifest of its pod";
+    return [
+      `the program replaces no container of --install, so it gets no arguments, variables, files or webhooks from there. For those, ${advice}`,
+    ];
+  }
+  const { title, container } = workload;
+  const ofShell = "that container runs a shell, so the program gets only the arguments of the command line";
+  return [
+    `the program replaces the container ${title}`,
+    ...(containerArguments(container, program) ? [] : [ofShell]),
+    ...clusterFlagsIn([...wordsAt(container, "command"), ...wordsAt(container, "args")]).map(
+      (name) => `leaving out --${name} of that container, which chooses a cluster. The program gets that of the trial`,
+    ),
+  ];
 }

@@ -2,17 +2,30 @@ import { availableParallelism, totalmem } from "node:os";
 import { posix } from "node:path";
 import { parseQuantity } from "../../../monitor/objects/index.ts";
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
-import { type DirectAccess, fieldsAt } from "../../trial/index.ts";
-import { badInstallation, textAt } from "./objects.ts";
+import { type DirectAccess, fieldsAt, NODE_NAME } from "../../trial/index.ts";
+import type { ProxyAccess } from "../program.ts";
+import { badInstallation, liveObjects, namespaceOf, readName, textAt, valueAt, volumeSources } from "./objects.ts";
+import { serviceVariables } from "./service-variables.ts";
 import type { OperatorPod } from "./workload.ts";
 
-type FileEntries = readonly (readonly [name: string, content: Buffer])[];
+type FileEntries = readonly (readonly [name: string, content: Buffer, mode?: unknown])[];
+
+export interface PodFile {
+  readonly content: Buffer;
+  readonly mode: number;
+}
+
+const DEFAULT_MODE = 0o644;
+/** What an `fsGroup` adds to the mode of a file that the pod cannot change. */
+const GROUP_MODE = 0o440;
+const CLUSTER_AUTHORITY = "kube-root-ca.crt";
 
 /** The values of the downward API that a pod gets only on a node. The program may listen on its address, so that is loopback. */
 const ON_NODE: Readonly<Record<string, string>> = {
-  "spec.nodeName": "localhost",
+  "spec.nodeName": NODE_NAME,
   "spec.serviceAccountName": "default",
   "status.hostIP": "127.0.0.1",
+  "status.hostIPs": "127.0.0.1",
   "status.podIP": "127.0.0.1",
   "status.podIPs": "127.0.0.1",
 };
@@ -21,16 +34,30 @@ const ON_NODE: Readonly<Record<string, string>> = {
 export class Kubelet {
   readonly #workload: OperatorPod;
   readonly #mirror: DirectAccess["mirror"];
+  readonly #credentials: Pick<ProxyAccess, "certificate" | "token">;
 
-  /** `mirror` is the trial's cache of the cluster. It must watch pods, ConfigMaps and Secrets. */
-  constructor(workload: OperatorPod, mirror: DirectAccess["mirror"]) {
+  /** `mirror` is the trial's cache of the cluster. It must watch pods, Services, ConfigMaps and Secrets. */
+  constructor(
+    workload: OperatorPod,
+    mirror: DirectAccess["mirror"],
+    credentials: Pick<ProxyAccess, "certificate" | "token">,
+  ) {
     this.#workload = workload;
     this.#mirror = mirror;
+    this.#credentials = credentials;
   }
 
-  variables(): ReadonlyMap<string, string> {
+  /** Returns the variables for the Services of the namespace, except that of the API server. */
+  serviceLinks(): ReadonlyMap<string, string> {
+    const hasLinks = valueAt(this.#workload.pod, "spec", "enableServiceLinks") !== false;
+    const services = hasLinks ? this.#inNamespace("Service") : [];
+    return new Map(services.filter((service) => readName(service) !== "kubernetes").flatMap(serviceVariables));
+  }
+
+  /** Returns the container's own variables. Their values can refer to `links`. */
+  variables(links: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
     const { envFrom, env } = this.#workload.container;
-    const variables = new Map([["HOSTNAME", this.#field("metadata.name")]]);
+    const variables = new Map([["HOSTNAME", this.#field("spec.hostname") || this.#field("metadata.name")]]);
     for (const source of recordsIn(envFrom)) {
       const entries = [
         ...this.#entries("ConfigMap", source["configMapRef"]),
@@ -41,28 +68,35 @@ export class Kubelet {
     for (const entry of recordsIn(env)) {
       const value = entry["valueFrom"]
         ? this.#value(fieldsAt(entry, "valueFrom"))
-        : expand(textAt(entry, "value"), variables);
+        : expand(textAt(entry, "value"), new Map([...links, ...variables]));
       if (value !== undefined) variables.set(textAt(entry, "name"), value);
     }
     return variables;
   }
 
-  /** Returns the files by their path in the container. Any volume but a ConfigMap, a Secret or the downward API is empty. */
-  files(mount: Json): FileEntries {
-    const volumes = recordsIn(fieldsAt(this.#workload.pod, "spec")["volumes"]);
-    const volume = volumes.find(({ name }) => name === mount["name"]) ?? {};
-    const entries = [volume, ...recordsIn(fieldsAt(volume, "projected")["sources"])].flatMap((source): FileEntries => [
+  /** Returns the files by their path in the container. Only ConfigMaps, Secrets, tokens and the downward API give any. */
+  files(mount: Json, variables: ReadonlyMap<string, string>): readonly (readonly [path: string, file: PodFile])[] {
+    const { pod } = this.#workload;
+    const volume = recordsIn(valueAt(pod, "spec", "volumes")).find(({ name }) => name === mount["name"]) ?? {};
+    const entries = volumeSources(volume).flatMap((source): FileEntries => [
       ...this.#entries("ConfigMap", source["configMap"]),
       ...this.#entries("Secret", source["secret"]),
-      ...recordsIn(fieldsAt(source, "downwardAPI")["items"]).map(
-        (item) => [textAt(item, "path"), Buffer.from(this.#value(item) ?? "")] as const,
+      ...recordsIn(valueAt(source, "downwardAPI", "items")).map(
+        (item) => [textAt(item, "path"), Buffer.from(this.#value(item) ?? ""), item["mode"]] as const,
+      ),
+      ...recordsIn([source["serviceAccountToken"]]).map(
+        (token) => [textAt(token, "path"), Buffer.from(this.#credentials.token)] as const,
       ),
     ]);
-    return entries.flatMap(([path, content]): FileEntries => {
+    const [{ defaultMode } = {}] = recordsIn(Object.values(volume));
+    const ofGroup = valueAt(pod, "spec", "securityContext", "fsGroup") === undefined ? 0 : GROUP_MODE;
+    const subPath = textAt(mount, "subPath") || expand(textAt(mount, "subPathExpr"), variables);
+    return entries.flatMap(([path, content, mode]) => {
       if (path.split("/").includes(".."))
         throw badInstallation(`the path ${path} leaves the volume ${textAt(mount, "name")}`, "correct it");
-      const inMount = posix.relative(`/${textAt(mount, "subPath")}`, `/${path}`);
-      return inMount.startsWith("..") ? [] : [[posix.join("/", textAt(mount, "mountPath"), inMount), content]];
+      const inMount = posix.relative(`/${subPath}`, `/${path}`);
+      const file = { content, mode: (Number(mode ?? defaultMode ?? DEFAULT_MODE) & 0o777) | ofGroup };
+      return inMount.startsWith("..") ? [] : [[posix.join("/", textAt(mount, "mountPath"), inMount), file] as const];
     });
   }
 
@@ -82,13 +116,19 @@ export class Kubelet {
     const [, part = "", field = "", key] = /^(\w+)\.(\w+)(?:\['(.*)'\])?$/.exec(path) ?? [];
     const fields = fieldsAt(this.#find("Pod", textAt(fieldsAt(pod, "metadata"), "name")) ?? pod, part);
     if (key !== undefined) return textAt(fieldsAt(fields, field), key);
-    const lines = Object.entries(fieldsAt(fields, field)).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
+    const map = fieldsAt(fields, field);
+    const lines = Object.keys(map)
+      .toSorted()
+      .map((name) => `${name}=${JSON.stringify(map[name])}`);
     return (part !== "status" && textAt(fields, field)) || (ON_NODE[path] ?? lines.join("\n"));
   }
 
   #resource(reference: Json): string {
     const [bound = "", name = ""] = textAt(reference, "resource").split(".");
-    const resources = fieldsAt(this.#workload.container, "resources");
+    const { pod, container } = this.#workload;
+    const containers = ["containers", "initContainers"].flatMap((field) => recordsIn(valueAt(pod, "spec", field)));
+    const named = containers.find((each) => each["name"] === reference["containerName"]);
+    const resources = fieldsAt(named ?? container, "resources");
     const written = textAt(fieldsAt(resources, bound), name) || textAt(fieldsAt(resources, "limits"), name);
     const ofMachine = name === "cpu" ? availableParallelism() : totalmem();
     const unset = bound === "limits" ? ofMachine : 0;
@@ -105,9 +145,11 @@ export class Kubelet {
       const message = `the container ${this.#workload.title} needs ${what} ${kind} ${this.#workload.namespace}/${name}`;
       throw badInstallation(message, "add it to a file of --install");
     };
-    const object = this.#find(kind, name);
+    // The program reaches the cluster through the proxy, so that is whom it must trust.
+    const isAuthority = kind === "ConfigMap" && name === CLUSTER_AUTHORITY;
+    const object = isAuthority ? { data: { "ca.crt": this.#credentials.certificate } } : this.#find(kind, name);
     if (!object) return missing("the");
-    const decode = (field: string, encoding: BufferEncoding): FileEntries =>
+    const decode = (field: string, encoding: BufferEncoding): readonly (readonly [string, Buffer])[] =>
       Object.entries(fieldsAt(object, field)).map(([key, value]) => [key, Buffer.from(String(value), encoding)]);
     const data = decode("data", kind === "Secret" ? "base64" : "utf8");
     const contents = new Map([...data, ...decode("binaryData", "base64"), ...decode("stringData", "utf8")]);
@@ -115,17 +157,18 @@ export class Kubelet {
     if (items.length === 0) return [...contents];
     return items.flatMap((item) => {
       const content = contents.get(textAt(item, "key"));
-      return content ? [[textAt(item, "path"), content]] : missing(`the key ${textAt(item, "key")} of the`);
+      return content
+        ? [[textAt(item, "path"), content, item["mode"]]]
+        : missing(`the key ${textAt(item, "key")} of the`);
     });
   }
 
   #find(kind: string, name: string): Json | undefined {
-    const { namespace } = this.#workload;
-    return [...this.#mirror.entries.values()].find(({ type, object: { metadata }, removedAt }) => {
-      return (
-        type.kind === kind && metadata.namespace === namespace && metadata.name === name && removedAt === undefined
-      );
-    })?.object;
+    return this.#inNamespace(kind).find((object) => readName(object) === name);
+  }
+
+  #inNamespace(kind: string): readonly Json[] {
+    return liveObjects(this.#mirror, kind).filter((object) => namespaceOf(object, "") === this.#workload.namespace);
   }
 }
 

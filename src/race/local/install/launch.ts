@@ -1,13 +1,15 @@
 // Gives the program the arguments, the environment variables and the mounted files of the container that it replaces.
+import { existsSync } from "node:fs";
 import { basename, isAbsolute, join, resolve } from "node:path";
-import { recordsIn, StalewatchError } from "../../../runtime/base/index.ts";
+import { type Json, recordsIn, StalewatchError } from "../../../runtime/base/index.ts";
 import type { DirectAccess } from "../../trial/index.ts";
 import { KUBECONFIG_PLACEHOLDER, type LaunchSpec, type ProxyAccess } from "../program.ts";
 import { SERVICE_ACCOUNT } from "../variables.ts";
-import { expand, Kubelet } from "./kubelet.ts";
+import { expand, Kubelet, type PodFile } from "./kubelet.ts";
 import { neededPaths } from "./needed-paths.ts";
 import { textAt } from "./objects.ts";
 import { isWithin, PodRoot } from "./pod-root.ts";
+import { serviceVariables } from "./service-variables.ts";
 import { containerArguments, type OperatorPod } from "./workload.ts";
 
 /** The variables that are not taken from the container: the program would not be found, or would look for another cluster. */
@@ -17,53 +19,92 @@ const LEADER_ELECTION = /^(--?(?:leader-elect|enable-leader-election))(?:=true)?
 const NOT_MOUNTED = /^\/(?:proc|sys|dev(?!\/shm(?:\/|$)))(?:\/|$)|\/kubernetes\.io\/serviceaccount(?:\/|$)/;
 /** Each container has these for itself, also without a volume. */
 const TEMPORARY_FOLDERS: readonly string[] = ["/tmp", "/var/tmp"];
+const SHELL_NAME = /^[A-Za-z_]\w*$/;
+/** A whole value, or that of a flag. A word without a dot or a slash is more likely a subcommand or a setting. */
+const RELATIVE_PATH = /(?<=^|^-[^=]*=)(?=.*[./])[\w.][\w./-]*$/;
 
-/** Returns the command to start. Without `unshare` (a mount namespace), it rewrites the paths of volumes and turns leader election off. */
+/**
+ * Writes the files of the pod. Returns a function that gives the command for each start, with the variables of that moment.
+ * Without `unshare` (a mount namespace), it rewrites the paths of volumes and turns leader election off.
+ */
 export function launchAsContainer(
   workload: OperatorPod,
   mirror: DirectAccess["mirror"],
   unshare: readonly string[] | undefined,
   { words: program, env, scratch, url, certificate, token }: LaunchSpec & ProxyAccess,
-): LaunchSpec {
-  const kubelet = new Kubelet(workload, mirror);
+): () => LaunchSpec {
+  const { container } = workload;
+  const kubelet = new Kubelet(workload, mirror, { certificate, token });
   const root = new PodRoot(scratch);
-  const variables = kubelet.variables();
-  const args = (containerArguments(workload.container, program) ?? []).map((word) => expand(word, variables));
+  // With a token, kopf calls kubernetes.default.svc, whatever the variables say.
+  const hasToken = unshare !== undefined && !program.some((word) => basename(word) === "kopf");
+  const ofCluster = hasToken ? serviceVariables(proxyAsService(url)) : [];
+  // A Service of the trial leads nowhere, so a variable of the user with such a name stays.
+  const links = new Map([...[...kubelet.serviceLinks()].filter(([name]) => !(name in env)), ...ofCluster]);
+  let variables = kubelet.variables(links);
   const temporary = temporaryFolder(variables.get("TMPDIR"));
-  // controller-runtime looks for the certificate of its webhooks below TMPDIR.
-  const passed = [...new Map(variables).set("TMPDIR", temporary)].filter(([name]) => !OF_TRIAL.test(name));
-  const ownPaths = [...mountVolumes(workload, kubelet, root, mirror), ...TEMPORARY_FOLDERS, temporary];
+  const mountPaths = mountVolumes(workload, (mount) => kubelet.files(mount, variables), root, mirror);
+  const ownPaths = [...mountPaths, ...TEMPORARY_FOLDERS, temporary];
   for (const path of ownPaths) root.own(path);
+
+  /** The program starts in the user's folder, so a path from the container's own must become absolute. */
+  const anchor = (text: string): string =>
+    text.replace(RELATIVE_PATH, (relative) => {
+      const path = resolve("/", textAt(container, "workingDir"), relative);
+      const isMounted = root.hasWritten(path) || (relative.includes("/") && mountPaths.includes(path));
+      return isMounted && !existsSync(relative) ? path : relative;
+    });
+  const ofContainer = (): { args: readonly string[]; passed: readonly (readonly [string, string])[] } => {
+    unlessMissing(() => (variables = kubelet.variables(links)));
+    const known = new Map([...links, ...variables]);
+    const args = (containerArguments(container, program) ?? []).map((word) => anchor(expand(word, known)));
+    // controller-runtime looks for the certificate of its webhooks below TMPDIR.
+    const own = [...known.set("TMPDIR", temporary)].filter(([name]) => !OF_TRIAL.test(name));
+    return { args, passed: [...own.map(([name, value]) => [name, anchor(value)] as const), ...ofCluster] };
+  };
+
   if (!unshare) {
     const relocate = (text: string): string =>
       text.replaceAll(/(?<=^|[=,:\s])\/[^,:\s]*/g, (path) =>
         ownPaths.some((own) => isWithin(path, own)) ? root.locate(path) : path,
       );
-    const relocated = Object.fromEntries(passed.map(([name, value]) => [name, relocate(value)]));
-    return {
-      words: [...program, ...args.map((word) => relocate(word).replace(LEADER_ELECTION, "$1=false"))],
-      env: { ...env, ...relocated, TMPDIR: root.locate(temporary) },
+    return () => {
+      const { args, passed } = ofContainer();
+      const relocated = Object.fromEntries(passed.map(([name, value]) => [name, relocate(value)]));
+      return {
+        words: [...program, ...args.map((word) => relocate(word).replace(LEADER_ELECTION, "$1=false"))],
+        env: { ...env, ...relocated, TMPDIR: root.locate(temporary) },
+      };
     };
   }
   root.own(SERVICE_ACCOUNT);
   root.write(join(SERVICE_ACCOUNT, "namespace"), Buffer.from(workload.namespace));
   root.write(join(SERVICE_ACCOUNT, "ca.crt"), Buffer.from(certificate));
-  // With a token, kopf calls kubernetes.default.svc, whatever the variables say.
-  const hasToken = !program.some((word) => basename(word) === "kopf");
   if (hasToken) root.write(join(SERVICE_ACCOUNT, "token"), Buffer.from(token));
-  const { hostname, port } = new URL(url);
-  const address = hasToken && { KUBERNETES_SERVICE_HOST: hostname, KUBERNETES_SERVICE_PORT: port };
   // The files of the trial stay out of the pod's folders, so the program still has them after it has emptied /tmp.
   const { KUBECONFIG = "", HOME = "", ...others } = env;
   const home = root.reach(HOME);
   const ofTrial = { KUBECONFIG: root.reach(KUBECONFIG), HOME: home, USERPROFILE: home };
-  const words = [...program, ...args].map((word) => word.replaceAll(KUBECONFIG_PLACEHOLDER, ofTrial.KUBECONFIG));
   const ofUser = { ...others, USERPROFILE: undefined, TMPDIR: undefined };
   root.link(neededPaths({ words: program, env: ofUser }, process.cwd()));
-  return {
-    words: [...root.enter(unshare, process.cwd()), ...words],
-    env: { ...ofUser, ...ofTrial, ...Object.fromEntries(passed), ...address },
+  const entry = root.enter(unshare, process.cwd());
+  return () => {
+    const { args, passed } = ofContainer();
+    const words = [...program, ...args].map((word) => word.replaceAll(KUBECONFIG_PLACEHOLDER, ofTrial.KUBECONFIG));
+    const all = { ...ofUser, ...ofTrial, ...Object.fromEntries(passed) };
+    return { words: [...entry, ...restoring(all), ...words], env: all };
   };
+}
+
+function proxyAsService(url: string): Json {
+  const { hostname, port } = new URL(url);
+  return { metadata: { name: "kubernetes" }, spec: { clusterIP: hostname, ports: [{ name: "https", port }] } };
+}
+
+/** Returns the words that set variables such as `log.level` again, which the shell that enters the pod has dropped. */
+function restoring(variables: LaunchSpec["env"]): readonly string[] {
+  const dropped = Object.entries(variables).filter(([name]) => !SHELL_NAME.test(name));
+  return dropped.length > 0 ? ["env", "--", ...dropped.map(([name, value = ""]) => `${name}=${value}`)] : [];
 }
 
 /** The root and a relative path would lead to files of the machine. */
@@ -74,24 +115,31 @@ function temporaryFolder(ofContainer: string = ""): string {
 /** Writes the files, and again when their object changes. Returns the paths of the mounts. */
 function mountVolumes(
   { container }: OperatorPod,
-  kubelet: Kubelet,
+  filesOf: (mount: Json) => ReturnType<Kubelet["files"]>,
   root: PodRoot,
   mirror: DirectAccess["mirror"],
 ): readonly string[] {
   const mounts = recordsIn(container["volumeMounts"]).filter((mount) => !NOT_MOUNTED.test(textAt(mount, "mountPath")));
   const mountPaths = mounts.map((mount) => resolve("/", textAt(mount, "mountPath")));
+  let files = new Map<string, PodFile>();
   const writeFiles = (): void => {
-    for (const [path, content] of mounts.flatMap((mount) => kubelet.files(mount))) root.write(path, content);
+    const earlier = files;
+    files = new Map(mounts.flatMap(filesOf));
+    for (const path of earlier.keys()) if (!files.has(path)) root.remove(path);
+    for (const [path, { content, mode }] of files) root.write(path, content, mode);
   };
   writeFiles();
   mirror.onChange(({ type }) => {
-    if (type.kind !== "ConfigMap" && type.kind !== "Secret") return;
-    try {
-      writeFiles();
-    } catch (error) {
-      // The kubelet also keeps the files of an object that is gone.
-      if (!(error instanceof StalewatchError)) throw error;
-    }
+    if (type.kind === "ConfigMap" || type.kind === "Secret") unlessMissing(writeFiles);
   });
   return mountPaths;
+}
+
+/** The kubelet also keeps the files of an object that is gone. */
+function unlessMissing(update: () => unknown): void {
+  try {
+    update();
+  } catch (error) {
+    if (!(error instanceof StalewatchError)) throw error;
+  }
 }

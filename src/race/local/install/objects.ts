@@ -1,6 +1,6 @@
 // Reads names and fields from the manifests of --install, which are not validated, so any field may be missing.
-import { type Json, oneLine, StalewatchError } from "../../../runtime/base/index.ts";
-import { fieldsAt } from "../../trial/index.ts";
+import { isRecord, type Json, oneLine, recordsIn, StalewatchError } from "../../../runtime/base/index.ts";
+import { type DirectAccess, fieldsAt } from "../../trial/index.ts";
 
 export function readName(object: Json): string {
   const metadata = fieldsAt(object, "metadata");
@@ -15,6 +15,21 @@ export function namespaceOf(object: Json, fallback: string): string {
 export function textAt(object: Json, field: string): string {
   const value = object[field];
   return typeof value === "string" || typeof value === "number" ? String(value) : "";
+}
+
+export function valueAt(object: Json, ...path: readonly string[]): unknown {
+  return path.reduce<unknown>((value, field) => (isRecord(value) ? value[field] : undefined), object);
+}
+
+/** Returns a volume and what it projects. Each may have a field such as `secret` or `configMap`. */
+export function volumeSources(volume: Json): readonly Json[] {
+  return [volume, ...recordsIn(valueAt(volume, "projected", "sources"))];
+}
+
+/** Returns the objects of a kind that the cluster of a run has now. The items of a list lack their `kind`, so it is added. */
+export function liveObjects(mirror: DirectAccess["mirror"], kind: string): readonly Json[] {
+  const entries = [...mirror.entries.values()].filter(({ type }) => type.kind === kind);
+  return entries.filter(({ removedAt }) => removedAt === undefined).map(({ object }) => ({ ...object, kind }));
 }
 
 export function wordsAt(object: Json, field: string): readonly string[] {

@@ -42,17 +42,29 @@ export class PodRoot {
   }
 
   /** The program never reads half of a file, and sees no change unless there is one. */
-  write(path: string, content: Buffer): void {
+  write(path: string, content: Buffer, mode: number = 0o644): void {
     if (this.#contents.get(path)?.equals(content)) return;
     this.#contents.set(path, content);
     const draft = join(this.#scratch.path, "draft");
+    fs.rmSync(draft, { force: true });
     fs.writeFileSync(draft, content);
+    fs.chmodSync(draft, mode);
     try {
       fs.mkdirSync(this.locate(dirname(path)), { recursive: true });
       fs.renameSync(draft, join(this.locate(dirname(path)), basename(path)));
     } catch (error) {
       throw badInstallation(`cannot mount ${path}: ${fileProblem(error)}`, "correct the volumes of the container");
     }
+  }
+
+  /** Removes a file that `write` has written. */
+  remove(path: string): void {
+    if (this.#contents.delete(path))
+      fs.rmSync(join(this.locate(dirname(path)), basename(path)), { force: true, recursive: true });
+  }
+
+  hasWritten(path: string): boolean {
+    return this.#contents.has(path);
   }
 
   /** Makes a path one of the pod's own, below which the program sees nothing of the machine. */

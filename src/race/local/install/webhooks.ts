@@ -1,19 +1,27 @@
-// Points the webhooks of an installation at the program on loopback, and leaves out all others.
-import { once } from "node:events";
-import { connect } from "node:tls";
-import { type Json, messageOf, recordsIn } from "../../../runtime/base/index.ts";
+// Reads and changes the webhooks of an object, and finds the port of the program to which one leads.
+import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
-import { readName, namespaceOf, textAt } from "./objects.ts";
+import { namespaceOf, readName, textAt, valueAt } from "./objects.ts";
 import type { OperatorPod } from "./workload.ts";
 
 /** A webhook for admission or for conversion. */
-interface Webhook {
+export interface Webhook {
   readonly name: string;
   readonly clientConfig: Json;
 }
 
-const LOOPBACK = "127.0.0.1";
-const HANDSHAKE_MS = 5_000;
+/** A port of a Service. `host` is the name that the API server expects in the certificate. */
+export interface ServiceAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface LocalTarget {
+  readonly service: Json;
+  readonly port: number;
+  /** Whether the container lists the port. It need not, so an unlisted one may also be that of another container. */
+  readonly isDeclared: boolean;
+}
 
 export function webhooksIn(object: Json): readonly Webhook[] {
   const { webhook } = fieldsAt(fieldsAt(object, "spec"), "conversion");
@@ -26,92 +34,64 @@ export function isConfiguration({ kind }: Json): boolean {
   return kind === "MutatingWebhookConfiguration" || kind === "ValidatingWebhookConfiguration";
 }
 
-/** Returns the name that the API server expects in the certificate. */
-export function hostOf(clientConfig: Json): string {
-  const service = fieldsAt(clientConfig, "service");
-  return `${textAt(service, "name")}.${textAt(service, "namespace")}.svc`;
+/** Gives each webhook of an object the `clientConfig` that `change` returns, and removes one that gets none. */
+export function changeWebhooks(object: Json, change: (webhook: Webhook) => Json | undefined): Json {
+  const configs = webhooksIn(object).map(change);
+  if (configs.length === 0) return object;
+  const changed = (webhooks: unknown): readonly Json[] =>
+    recordsIn(webhooks).flatMap((each, index) => (configs[index] ? { ...each, clientConfig: configs[index] } : []));
+  if (isConfiguration(object)) return { ...object, webhooks: changed(object["webhooks"]) };
+  const spec = fieldsAt(object, "spec");
+  const [webhook] = changed([valueAt(spec, "conversion", "webhook")]);
+  return { ...object, spec: { ...spec, conversion: webhook && { strategy: "Webhook", webhook } } };
 }
 
-/** Returns the port of the program that a webhook leads to. A webhook with a URL has none. */
-export function localPort(
-  clientConfig: Json,
+/** A webhook with a URL has no address. */
+export function addressOf({ clientConfig }: Webhook): ServiceAddress | undefined {
+  const service = fieldsAt(clientConfig, "service");
+  const host = `${textAt(service, "name")}.${textAt(service, "namespace")}.svc`;
+  return "url" in clientConfig ? undefined : { host, port: Number(service["port"] ?? 443) };
+}
+
+/** Returns the Services among the objects that select a pod, by their hosts. */
+export function servicesOf(objects: readonly Json[], { pod, namespace }: OperatorPod): ReadonlyMap<string, Json> {
+  const labels = fieldsAt(fieldsAt(pod, "metadata"), "labels");
+  const services = objects.filter((object) => {
+    if (object["kind"] !== "Service" || namespaceOf(object, namespace) !== namespace) return false;
+    const selector = Object.entries(fieldsAt(fieldsAt(object, "spec"), "selector"));
+    return selector.length > 0 && selector.every(([key, value]) => labels[key] === value);
+  });
+  return new Map(services.map((service) => [`${readName(service)}.${namespace}.svc`, service]));
+}
+
+/** Returns undefined unless the address leads to the pod, and to a port that no other container of it declares. */
+export function localTarget(
+  address: ServiceAddress | undefined,
   objects: readonly Json[],
   workload: OperatorPod | undefined,
-): number | undefined {
-  const service = objects.find((object) => workload && serviceHost(object, workload) === hostOf(clientConfig));
-  if (!workload || !service || "url" in clientConfig) return undefined;
-  const labels = fieldsAt(fieldsAt(workload.pod, "metadata"), "labels");
-  const selector = Object.entries(fieldsAt(fieldsAt(service, "spec"), "selector"));
-  if (selector.length === 0 || selector.some(([key, value]) => labels[key] !== value)) return undefined;
-  const { port = 443 } = fieldsAt(clientConfig, "service");
-  const entry = recordsIn(fieldsAt(service, "spec")["ports"]).find((each) => each["port"] === port);
-  return entry && ownPort(entry["targetPort"] ?? port, workload);
-}
-
-/** Resolves the `targetPort` of a Service. Returns undefined if another container of the pod has that port. */
-function ownPort(target: unknown, workload: OperatorPod): number | undefined {
-  for (const container of recordsIn(fieldsAt(workload.pod, "spec")["containers"])) {
+): LocalTarget | undefined {
+  const service = address && workload && servicesOf(objects, workload).get(address.host);
+  if (!service) return undefined;
+  const entry = recordsIn(valueAt(service, "spec", "ports")).find(({ port }) => port === address.port);
+  if (!entry) return undefined;
+  const target = entry["targetPort"] ?? address.port;
+  for (const container of recordsIn(valueAt(workload.pod, "spec", "containers"))) {
     const declared = recordsIn(container["ports"]).find((port) =>
       [port["name"], port["containerPort"]].includes(target),
     );
-    if (declared) return container === workload.container ? Number(declared["containerPort"]) : undefined;
+    if (!declared) continue;
+    const port = Number(declared["containerPort"]);
+    return container === workload.container ? { service, port, isDeclared: true } : undefined;
   }
-  return typeof target === "number" ? target : undefined;
-}
-
-function serviceHost(object: Json, { namespace }: OperatorPod): string | undefined {
-  const isOwn = object["kind"] === "Service" && namespaceOf(object, namespace) === namespace;
-  return isOwn ? `${readName(object)}.${namespace}.svc` : undefined;
-}
-
-/** Turns the Services of the program's webhooks into ExternalNames for loopback. These map no ports, so webhooks get the program's port. */
-export function withLocalWebhooks(
-  objects: readonly Json[],
-  workload: OperatorPod | undefined,
-  certificate: string | undefined,
-): readonly Json[] {
-  const hosts = new Set<string | undefined>();
-  const redirect = (webhook: Json): readonly Json[] => {
-    const clientConfig = fieldsAt(webhook, "clientConfig");
-    const port = localPort(clientConfig, objects, workload);
-    if (port === undefined) return [];
-    hosts.add(hostOf(clientConfig));
-    const caBundle = Buffer.from(authorityOf(clientConfig) ?? certificate ?? "").toString("base64");
-    return [{ ...webhook, clientConfig: { service: { ...fieldsAt(clientConfig, "service"), port }, caBundle } }];
-  };
-  const redirected = objects.map((object) => {
-    if (webhooksIn(object).length === 0) return object;
-    if (isConfiguration(object)) return { ...object, webhooks: recordsIn(object["webhooks"]).flatMap(redirect) };
-    const spec = fieldsAt(object, "spec");
-    const [webhook] = redirect(fieldsAt(fieldsAt(spec, "conversion"), "webhook"));
-    return { ...object, spec: { ...spec, conversion: webhook && { strategy: "Webhook", webhook } } };
-  });
-  const alias = { type: "ExternalName", externalName: LOOPBACK };
-  return redirected.map((object) =>
-    workload && hosts.has(serviceHost(object, workload)) ? { ...object, spec: alias } : object,
-  );
+  return typeof target === "number" ? { service, port: target, isDeclared: false } : undefined;
 }
 
 /** Returns the certificate in `caBundle`, or undefined for a placeholder such as a line break, which many manifests have. */
-function authorityOf(clientConfig: Json): string | undefined {
+export function authorityOf({ clientConfig }: Webhook): string | undefined {
   const text = Buffer.from(textAt(clientConfig, "caBundle"), "base64").toString();
   return text.includes("BEGIN CERTIFICATE") ? text : undefined;
 }
 
-/** Connects as the API server would. Returns the first webhook that it could not call, with the reason. */
-export async function firstUnreachable(webhooks: readonly Webhook[]): Promise<string | undefined> {
-  for (const { name, clientConfig } of webhooks.filter((webhook) => webhook.clientConfig["service"])) {
-    const port = Number(fieldsAt(clientConfig, "service")["port"]);
-    const ca = authorityOf(clientConfig);
-    if (ca === undefined) return `the webhook ${name} (it has no caBundle)`;
-    const socket = connect({ host: LOOPBACK, port, servername: hostOf(clientConfig), ca });
-    try {
-      await once(socket, "secureConnect", { signal: AbortSignal.timeout(HANDSHAKE_MS) });
-    } catch (error) {
-      return `the webhook ${name} on port ${port} (${messageOf(error)})`;
-    } finally {
-      socket.on("error", () => {}).destroySoon();
-    }
-  }
-  return undefined;
+export function trusting({ clientConfig }: Webhook, certificate: string): Json {
+  return { ...clientConfig, caBundle: Buffer.from(certificate).toString("base64") };
 }

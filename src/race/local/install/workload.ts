@@ -1,47 +1,103 @@
 // Chooses the container that the program replaces, and merges its arguments with the command line.
 import { basename } from "node:path";
-import { type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { isRecord, type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
 import { clusterFlagsIn } from "./cluster-flags.ts";
-import { badInstallation, readName, namespaceOf, textAt, wordsAt } from "./objects.ts";
+import { badInstallation, readName, namespaceOf, textAt, valueAt, wordsAt } from "./objects.ts";
+import { isOfBundle } from "./olm.ts";
 
 export interface OperatorPod {
-  /** `DEPLOYMENT/CONTAINER`, as `--workload` takes it. */
+  /** `NAME/CONTAINER`, as `--workload` takes it. */
   readonly title: string;
   readonly namespace: string;
-  /** A pod from the template of the Deployment. */
+  /** The object that has the pod template, such as a Deployment. */
+  readonly owner: Json;
+  /** A pod from that template. */
   readonly pod: Json;
   readonly container: Json;
 }
 
 const SHELL = /^(?:ba|da|a)?sh$/;
 
-/** Returns the container that is `wanted`, or named like the program. Throws unless just one fits, or none exists and none is `wanted`. */
+/**
+ * Returns the container that is `wanted`, or else the one that the program most likely is. Deployments come first.
+ * Throws if `wanted` or the Deployments leave a choice, or if nothing is called `wanted`.
+ */
 export function chooseWorkload(
   objects: readonly Json[],
   program: readonly string[],
   wanted: string | undefined,
+  namespace: string = "default",
 ): OperatorPod | undefined {
-  const all = objects.filter(({ kind }) => kind === "Deployment").flatMap(workloadsIn);
+  const all = workloadsIn(objects, namespace);
   const named = all.filter(({ title }) => wanted === undefined || `${title}/`.startsWith(`${wanted}/`));
-  const fitting = named.length > 1 ? named.filter((workload) => fitsProgram(workload, program)) : named;
-  if (fitting.length === 1 || (all.length === 0 && wanted === undefined)) return fitting[0];
+  const deployments = named.filter(({ owner }) => owner["kind"] === "Deployment" && !isOfBundle(owner));
+  const possible = wanted === undefined ? named.filter(keepsRunning) : named;
+  const fitting = (some: readonly OperatorPod[]): readonly OperatorPod[] =>
+    some.filter((workload) => fitsProgram(workload, program));
+  // The only StatefulSet may be a database, but that needs no permissions.
+  const withRole = possible.filter((each) => isOfBundle(each.owner) || subjectsFor(objects, each).length > 0);
+  const rankings = [
+    deployments,
+    fitting(deployments),
+    fitting(possible),
+    wanted === undefined ? [] : named,
+    deployments.length === 0 ? withRole : [],
+  ];
+  const [chosen] = rankings.find(({ length }) => length === 1) ?? [];
+  if (chosen || (deployments.length === 0 && wanted === undefined)) return chosen;
   const problem = named.length === 0 ? `has no workload ${wanted}` : "has several containers that the program may be";
-  const titles = all.map(({ title }) => title).join(", ");
-  throw badInstallation(
-    `the installation ${problem}`,
-    titles ? `pass --workload with one of ${titles}` : "remove --workload",
+  throw badInstallation(`the installation ${problem}`, workloadAdvice(all) ?? "remove --workload");
+}
+
+export function workloadAdvice(all: readonly OperatorPod[]): string | undefined {
+  const lasting = all.filter(keepsRunning);
+  const titles = (lasting.length > 0 ? lasting : all).map(({ title }) => title).join(", ");
+  return titles ? `pass --workload with one of ${titles}` : undefined;
+}
+
+/** Returns each container of each pod template. An object without a namespace is in `fallback`. */
+export function workloadsIn(objects: readonly Json[], fallback: string): readonly OperatorPod[] {
+  // The Deployments of a bundle are among the objects, and a schema only describes pods.
+  const owners = objects.filter(({ kind }) => kind !== "ClusterServiceVersion" && kind !== "CustomResourceDefinition");
+  return owners.flatMap((owner) =>
+    templatesIn(owner).flatMap((template) => {
+      const namespace = namespaceOf(owner, fallback);
+      const pod = podFrom(template, owner, namespace);
+      return recordsIn(valueAt(pod, "spec", "containers")).map((container) => {
+        return { title: `${readName(owner)}/${textAt(container, "name")}`, namespace, owner, pod, container };
+      });
+    }),
   );
 }
 
-function workloadsIn(deployment: Json): readonly OperatorPod[] {
-  const template = fieldsAt(fieldsAt(deployment, "spec"), "template");
-  const namespace = namespaceOf(deployment, "default");
-  const metadata = { ...fieldsAt(template, "metadata"), name: `${readName(deployment)}-local`, namespace };
-  const pod = { apiVersion: "v1", kind: "Pod", metadata, spec: template["spec"] };
-  return recordsIn(fieldsAt(pod, "spec")["containers"]).map((container) => {
-    return { title: `${readName(deployment)}/${textAt(container, "name")}`, namespace, pod, container };
-  });
+/** Returns the subjects of role bindings that name the account of the pod. */
+export function subjectsFor(objects: readonly Json[], { pod }: OperatorPod): readonly Json[] {
+  const account = valueAt(pod, "spec", "serviceAccountName");
+  const subjects = objects.flatMap((object) => recordsIn(object["subjects"]));
+  return subjects.filter(({ kind, name }) => kind === "ServiceAccount" && name === account);
+}
+
+function templatesIn(value: unknown): readonly Json[] {
+  if (Array.isArray(value)) return value.flatMap(templatesIn);
+  if (!isRecord(value)) return [];
+  return Array.isArray(valueAt(value, "spec", "containers")) ? [value] : Object.values(value).flatMap(templatesIn);
+}
+
+function podFrom(template: Json, owner: Json, namespace: string): Json {
+  const metadata = { ...fieldsAt(template, "metadata"), name: `${readName(owner)}-local`, namespace };
+  const spec = fieldsAt(template, "spec");
+  if (owner["kind"] !== "StatefulSet") return { apiVersion: "v1", kind: "Pod", metadata, spec };
+  const labels = { ...fieldsAt(metadata, "labels"), "apps.kubernetes.io/pod-index": "0" };
+  const claims = recordsIn(valueAt(owner, "spec", "volumeClaimTemplates")).map(readName);
+  const others = recordsIn(spec["volumes"]).filter((volume) => !claims.includes(textAt(volume, "name")));
+  const volumes = [...others, ...claims.map((name) => ({ name, emptyDir: {} }))];
+  return { apiVersion: "v1", kind: "Pod", metadata: { ...metadata, labels }, spec: { ...spec, volumes } };
+}
+
+/** A Job of an installation often has the image of the operator. */
+function keepsRunning({ pod }: OperatorPod): boolean {
+  return (valueAt(pod, "spec", "restartPolicy") ?? "Always") === "Always";
 }
 
 function fitsProgram({ container }: OperatorPod, program: readonly string[]): boolean {
@@ -57,9 +113,18 @@ export function containerArguments(container: Json, program: readonly string[]):
   // The entrypoint of an image, or one such as `tini --`, may run the first of `args`.
   const executables = command.length === 0 || command.at(-1) === "--" ? words.slice(0, command.length + 1) : command;
   const names = new Set(program.map((word) => basename(word)));
-  const own = executables.findIndex((word) => !word.startsWith("-") && names.has(basename(word)));
+  const own = executables.findIndex(
+    (word) => isStartScript(word, container) || (!word.startsWith("-") && names.has(basename(word))),
+  );
   const rest = words.slice(own >= 0 ? own + 1 : Math.min(command.length, 1));
   return SHELL.test(basename(words[0] ?? "")) ? undefined : withoutRepeats(rest, program);
+}
+
+/** Whether the first of `args` is a script of the image, which would start the program. */
+function isStartScript(word: string, container: Json): boolean {
+  const mounts = recordsIn(container["volumeMounts"]).map((mount) => textAt(mount, "mountPath"));
+  const isFirst = wordsAt(container, "command").length === 0 && word === wordsAt(container, "args")[0];
+  return isFirst && /^\/.*\.sh$/.test(word) && !mounts.some((path) => word.startsWith(path));
 }
 
 /** Leaves out the subcommands, files and flags that the command line has, and the flags for another cluster. */

@@ -1,0 +1,47 @@
+// Finds the namespace of an installation whose objects have none, as in the output of `helm template --namespace`.
+import { type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { fieldsAt } from "../../trial/index.ts";
+import { namespaceOf, readName, textAt, valueAt, volumeSources } from "./objects.ts";
+import { webhooksIn } from "./webhooks.ts";
+import { type OperatorPod, subjectsFor } from "./workload.ts";
+
+type Reference = readonly [kind: string, name: unknown];
+
+/** Returns the namespace in which the installation expects the pod, or undefined if nothing refers to one. */
+export function referencedNamespace(objects: readonly Json[], workload: OperatorPod): string | undefined {
+  const namespacesOf = (kind: string, name: unknown): readonly string[] =>
+    objects.filter((each) => each["kind"] === kind && readName(each) === name).map((each) => namespaceOf(each, ""));
+  const services = [
+    ...objects.flatMap(webhooksIn).map(({ clientConfig }) => fieldsAt(clientConfig, "service")),
+    ...objects.filter(({ kind }) => kind === "APIService").map((each) => fieldsAt(fieldsAt(each, "spec"), "service")),
+  ];
+  const ofServices = services.filter(({ name }) => namespacesOf("Service", name).includes(""));
+  const used = objectsUsedBy(workload).map(([kind, name]) => namespacesOf(kind, name));
+  const ofUsed = used.filter((found) => found.length === 1).flat();
+  // A binding has no effect in a trial, so it must not take a program that may watch only its own namespace away from the samples.
+  const subjects = readsNamespace(workload) ? [] : subjectsFor(objects, workload);
+  return [...ofServices.map(namespaceIn), ...ofUsed, ...subjects.map(namespaceIn)].find(Boolean);
+}
+
+function namespaceIn(reference: Json): string {
+  return textAt(reference, "namespace");
+}
+
+function objectsUsedBy({ pod, container }: OperatorPod): readonly Reference[] {
+  const values = recordsIn(container["env"]).map((entry) => fieldsAt(entry, "valueFrom"));
+  const volumes = recordsIn(valueAt(pod, "spec", "volumes")).flatMap(volumeSources);
+  const references = [...values, ...recordsIn(container["envFrom"]), ...volumes].flatMap((source) =>
+    Object.entries(source).flatMap(([field, value]): readonly Reference[] => {
+      const [{ name, secretName = name } = {}] = recordsIn([value]);
+      if (field.startsWith("secret")) return [["Secret", secretName]];
+      return field.startsWith("configMap") ? [["ConfigMap", name]] : [];
+    }),
+  );
+  return [...references, ["ServiceAccount", valueAt(pod, "spec", "serviceAccountName")]];
+}
+
+function readsNamespace({ container }: OperatorPod): boolean {
+  return recordsIn(container["env"]).some(
+    (entry) => valueAt(entry, "valueFrom", "fieldRef", "fieldPath") === "metadata.namespace",
+  );
+}

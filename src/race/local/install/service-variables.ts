@@ -1,0 +1,37 @@
+import { type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { fieldsAt } from "../../trial/index.ts";
+import { readName, textAt } from "./objects.ts";
+
+type Variable = readonly [name: string, value: string];
+
+/** Returns the variables by which the kubelet announces a Service. One without an address has none. */
+export function serviceVariables(service: Json): readonly Variable[] {
+  const spec = fieldsAt(service, "spec");
+  const address = textAt(spec, "clusterIP");
+  if (address === "" || address === "None") return [];
+  const prefix = variableName(readName(service));
+  const ofPorts = recordsIn(spec["ports"]).flatMap((entry, index): readonly Variable[] => {
+    const port = textAt(entry, "port");
+    const name = textAt(entry, "name");
+    const protocol = (textAt(entry, "protocol") || "TCP").toLowerCase();
+    const url = `${protocol}://${address}:${port}`;
+    const link = `${prefix}_PORT_${port}_${protocol.toUpperCase()}`;
+    const ofFirst: readonly Variable[] = [
+      [`${prefix}_SERVICE_PORT`, port],
+      [`${prefix}_PORT`, url],
+    ];
+    return [
+      ...(index === 0 ? ofFirst : []),
+      ...(name ? [[`${prefix}_SERVICE_PORT_${variableName(name)}`, port] as const] : []),
+      [link, url],
+      [`${link}_PROTO`, protocol],
+      [`${link}_PORT`, port],
+      [`${link}_ADDR`, address],
+    ];
+  });
+  return [[`${prefix}_SERVICE_HOST`, address], ...ofPorts];
+}
+
+function variableName(name: string): string {
+  return name.toUpperCase().replaceAll("-", "_");
+}

@@ -1,0 +1,155 @@
+// Leads the API server's calls to the program during a run, and says when the samples can rely on them.
+import { type Clock, type Json, recordsIn } from "../../../runtime/base/index.ts";
+import { type ApiType, type DirectAccess, type NotTried, notTriedIfAny, pathOf } from "../../trial/index.ts";
+import { DEFINITIONS } from "../custom-types.ts";
+import { shakeHands } from "./handshake.ts";
+import type { Installation } from "./installation.ts";
+import { liveObjects, readName, valueAt } from "./objects.ts";
+import {
+  addressOf,
+  authorityOf,
+  changeWebhooks,
+  type LocalTarget,
+  localTarget,
+  servicesOf,
+  trusting,
+  type Webhook,
+  webhooksIn,
+} from "./webhooks.ts";
+
+/** How long the first run waits for a webhook before it doubts that the program will serve it. */
+const DOUBT_MS = 15_000;
+
+const ADMISSION = { group: "admissionregistration.k8s.io", version: "v1" };
+export const MUTATING: ApiType = { ...ADMISSION, resource: "mutatingwebhookconfigurations" };
+const CONFIGURATION_TYPES: Readonly<Record<string, ApiType>> = {
+  MutatingWebhookConfiguration: MUTATING,
+  ValidatingWebhookConfiguration: { ...ADMISSION, resource: "validatingwebhookconfigurations" },
+};
+
+/**
+ * What a run has found out about a webhook, so that later runs do the same at once. It `answers`. It is `foreign`, as another container
+ * serves it. It is `untrusted`, as someone else would set its caBundle. Or the program has registered it, but it is `unserved`.
+ */
+export type WebhookFinding = "answers" | "foreign" | "untrusted" | "unserved";
+
+export class WebhookCalls {
+  readonly #installation: Installation;
+  readonly #direct: DirectAccess;
+  readonly #findings: Map<string, WebhookFinding>;
+  readonly #clock: Clock;
+  /** The reasons, by the names of webhooks. */
+  readonly #leftOut: Map<string, string> = new Map();
+  readonly #unrouted: Set<string> = new Set();
+  #silentSince: number | undefined;
+
+  /** All runs of a trial share `findings`. The mirror must watch Services. */
+  constructor(installation: Installation, direct: DirectAccess, findings: Map<string, WebhookFinding>, clock: Clock) {
+    this.#installation = installation;
+    this.#direct = direct;
+    this.#findings = findings;
+    this.#clock = clock;
+  }
+
+  get notTried(): readonly NotTried[] {
+    const byReason = Map.groupBy(this.#leftOut, ([, reason]) => reason);
+    return [
+      ...[...byReason].flatMap(([reason, entries]) =>
+        notTriedIfAny("calling the webhook", [...new Map(entries).keys()], reason),
+      ),
+      ...notTriedIfAny("calling the webhook at", [...this.#unrouted], "no Service leads from there to the program"),
+    ];
+  }
+
+  route(host: string, port: number): number | undefined {
+    const target = localTarget({ host, port }, this.#services(), this.#installation.workload);
+    if (!target) this.#unrouted.add(`${host}:${port}`);
+    return target?.port;
+  }
+
+  /** Returns the first webhook of the program that the API server could not call, with the reason. */
+  async firstSilent(): Promise<string | undefined> {
+    for (const [path, object] of await this.#objectsWithWebhooks()) {
+      const changes = new Map<string, Json | undefined>();
+      let silent: string | undefined;
+      for (const webhook of webhooksIn(object)) {
+        const text = await this.#examine(webhook, changes);
+        silent ??= text;
+      }
+      const change = ({ name, clientConfig }: Webhook): Json | undefined =>
+        changes.has(name) ? changes.get(name) : clientConfig;
+      // After a conflict with the program, the next call tries again.
+      if (changes.size > 0) await this.#direct.api.send("PUT", path, changeWebhooks(object, change));
+      if (silent !== undefined) return silent;
+    }
+    return undefined;
+  }
+
+  /** Returns why the samples must wait. Adds the new `clientConfig` to `changes`, or none to remove the webhook. */
+  async #examine(webhook: Webhook, changes: Map<string, Json | undefined>): Promise<string | undefined> {
+    const { name } = webhook;
+    const address = addressOf(webhook);
+    const target = localTarget(address, this.#services(), this.#installation.workload);
+    if (!address || !target) return undefined;
+    const { problem, certificate } = await shakeHands(target.port, address.host, authorityOf(webhook));
+    if (problem === undefined) {
+      this.#findings.set(name, this.#findings.get(name) ?? "answers");
+      return undefined;
+    }
+    const finding = this.#findings.get(name) ?? this.#doubt(webhook, target, certificate);
+    if (finding) this.#findings.set(name, finding);
+    if (finding === "unserved") {
+      this.#leftOut.set(name, `the program has registered it, but does not answer on port ${target.port} (${problem})`);
+      return undefined;
+    }
+    if (finding === "foreign") {
+      const others = this.#otherContainers(target).join(" or ");
+      this.#leftOut.set(name, `the program does not listen on port ${target.port}, which may be that of ${others}`);
+      changes.set(name, undefined);
+    }
+    if (finding === "untrusted" && certificate) changes.set(name, trusting(webhook, certificate));
+    return `the webhook ${name} on port ${target.port} (${problem})`;
+  }
+
+  /** Returns undefined while only waiting can help. */
+  #doubt(webhook: Webhook, target: LocalTarget, served: string | undefined): WebhookFinding | undefined {
+    this.#silentSince ??= this.#clock.monotonic();
+    if (this.#clock.monotonic() - this.#silentSince < DOUBT_MS) return undefined;
+    const { types, objects, certificate } = this.#installation;
+    if (![...types, ...objects].flatMap(webhooksIn).some(({ name }) => name === webhook.name)) return "unserved";
+    if (served) return [undefined, certificate].includes(authorityOf(webhook)) ? "untrusted" : undefined;
+    return !target.isDeclared && this.#otherContainers(target).length > 0 ? "foreign" : undefined;
+  }
+
+  #otherContainers({ service }: LocalTarget): readonly string[] {
+    const selected = this.#installation.others.filter((other) => servicesOf([service], other).size > 0);
+    return selected.map(({ title }) => title);
+  }
+
+  #services(): readonly Json[] {
+    return liveObjects(this.#direct.mirror, "Service");
+  }
+
+  /** Reads them again each time, because the program may register webhooks, and write their caBundle. */
+  async #objectsWithWebhooks(): Promise<ReadonlyMap<string, Json>> {
+    const { api, mirror } = this.#direct;
+    const found = new Map<string, Json>();
+    for (const [kind, type] of Object.entries(CONFIGURATION_TYPES)) {
+      const { body } = await api.send("GET", pathOf(type));
+      const typeFields = { apiVersion: body["apiVersion"], kind };
+      for (const item of recordsIn(body["items"]))
+        found.set(pathOf(type, undefined, readName(item)), { ...typeFields, ...item });
+    }
+    const types = [...this.#installation.types, ...liveObjects(mirror, "CustomResourceDefinition")];
+    for (const name of new Set(types.filter(isConverted).map(readName))) {
+      const path = `${DEFINITIONS}/${encodeURIComponent(name)}`;
+      found.set(path, (await api.send("GET", path)).body);
+    }
+    return found;
+  }
+}
+
+/** A type with one version is never converted, so its webhook may lack a caBundle for good. */
+export function isConverted(type: Json): boolean {
+  return webhooksIn(type).length > 0 && recordsIn(valueAt(type, "spec", "versions")).length > 1;
+}

@@ -1,0 +1,63 @@
+import { hash, randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type Server } from "node:http";
+import { type AddressInfo, connect } from "node:net";
+import { type Duplex, pipeline } from "node:stream";
+
+export const LOOPBACK = "127.0.0.1";
+
+/** Returns the port on loopback for a port of `NAME.NAMESPACE.svc`, or undefined if nothing on this machine serves it. */
+export type ServiceRoute = (host: string, port: number) => number | undefined;
+
+/**
+ * Does the work of kube-proxy for the API server, which has it as its HTTPS_PROXY. So a webhook reaches the program
+ * whoever registers it and whenever, and neither its configuration nor its Service must change.
+ */
+export class ServiceRouter implements AsyncDisposable {
+  /** Each run sets its own. */
+  route: ServiceRoute = () => undefined;
+  readonly #server: Server = createServer((_, outgoing) => outgoing.writeHead(405).end());
+  readonly #login: string = `race:${randomBytes(32).toString("hex")}`;
+  readonly #clients: Set<Duplex> = new Set();
+
+  static async start(): Promise<ServiceRouter> {
+    const router = new ServiceRouter();
+    router.#server.on("connect", (request, client) => router.#tunnel(request, client));
+    await once(router.#server.listen(0, LOOPBACK), "listening");
+    return router;
+  }
+
+  /** Has the credentials, without which no other user of the machine gets through. */
+  get url(): string {
+    return `http://${this.#login}@${LOOPBACK}:${(this.#server.address() as AddressInfo).port}`;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const closed = once(this.#server.close(), "close");
+    this.#server.closeAllConnections();
+    for (const client of this.#clients) client.destroy();
+    await closed;
+  }
+
+  #tunnel({ url = "", headers }: IncomingMessage, client: Duplex): void {
+    this.#clients.add(client);
+    client.on("error", () => {}).once("close", () => this.#clients.delete(client));
+    // The API server quotes the reason in its error.
+    const refuse = (status: string): void => void client.end(`HTTP/1.1 ${status}\r\n\r\n`);
+    if (hash("sha256", headers["proxy-authorization"] ?? "") !== hash("sha256", `Basic ${btoa(this.#login)}`))
+      return refuse("407 Proxy Authentication Required");
+    const [, host = "", wanted] = /^\[?(.+?)\]?:(\d+)$/.exec(url) ?? [];
+    // A webhook with a URL is called as it would be without a proxy.
+    const isService = host.endsWith(".svc");
+    const port = isService ? this.route(host, Number(wanted)) : Number(wanted);
+    if (!port || port > 65_535) return refuse("502 its Service does not lead to the program");
+    const server = connect(port, isService ? LOOPBACK : host);
+    const onError = (): void => refuse(`502 nothing listens on port ${port}`);
+    client.once("close", () => server.destroy());
+    server.once("error", onError).once("connect", () => {
+      server.off("error", onError);
+      client.write("HTTP/1.1 200 OK\r\n\r\n");
+      pipeline(client, server, client, () => client.destroy());
+    });
+  }
+}
