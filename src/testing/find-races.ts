@@ -35,7 +35,7 @@ export interface FindRacesOptions {
   readonly resource?: string;
   /** The kinds of lateness, as for `--try`. Defaults to all. */
   readonly try?: readonly Lateness[];
-  /** How long nothing must change for a step to end. Defaults to 2 seconds. */
+  /** How long nothing must change for a step to end. Defaults to 2 seconds, or more if the program continues after pauses. */
   readonly settleMs?: number;
 }
 

@@ -19,6 +19,7 @@ export type {
   RaceDifference,
   RaceMoment,
   RaceResult,
+  SampleState,
   SceneName,
 } from "../race/trial/index.ts";
 export { LOG_ANNOTATION, OUTCOME_ANNOTATION, type PodOutcome } from "./simulation/pod-outcome.ts";

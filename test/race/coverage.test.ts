@@ -74,10 +74,12 @@ describe("a pass", () => {
         "No race found in 3 runs. Delayed by 1s, one at a time: jobs.batch.",
         "Without a delay, the program:",
         "- created 1 jobs.batch",
+        "The samples got this far:",
+        "- tasks.example.com/a: no phase and no conditions",
         "Not tried:",
         "- the lateness together, answers: another kind was chosen",
         "- delaying tasks.example.com: another type was chosen",
-        "- what follows a pause of over 2s: if the program proceeds by RequeueAfter or another timer, set --settle above its interval",
+        "- what follows a pause of over 15s: if the program proceeds by RequeueAfter or another timer, set --settle above its interval",
         "The trial covers only this scenario, and sees no effect outside the cluster.\n",
       ].join("\n"),
     );
@@ -188,7 +190,7 @@ describe("time", () => {
 
   it.each([
     [45_000, true],
-    [1_000, false],
+    [10_000, false],
   ])("is saved by leaving out the further runs if the first create comes after %i ms: %s", async (ms, isLeftOut) => {
     const { alsoTried, notTried } = await trial(correctAfter(ms), { resource: undefined, try: undefined });
     expect(alsoTried.length === 0).toBe(isLeftOut);
@@ -196,7 +198,8 @@ describe("time", () => {
   });
 
   it.each([
-    ["not by default", {}, 0, 0],
+    ["by default", {}, 0, 1],
+    ["not with a shorter settleMs", { settleMs: 2_000 }, 0, 0],
     ["with settleMs", { settleMs: 7_000 }, 0, 1],
     ["with a program that starts slowly", {}, 20_000, 1],
   ])("is given to a second stage after 5 seconds %s: %j", async (_, more, startMs, races) => {

@@ -118,6 +118,9 @@ describe("findRaces", () => {
       alsoTried: expect.arrayContaining([expect.stringMatching(/^the answers to writes of jobs.batch/)]),
       runs: expect.toSatisfy((runs: number) => runs === 11 || runs === 12),
       exercised: expect.arrayContaining([expect.objectContaining({ resource: "jobs.batch" })]),
+      samples: [expect.objectContaining({ name: "a", failed: false })],
+      lastingErrors: [],
+      provesNothing: false,
       notTried: name === "twice" ? [expect.objectContaining({ what: "deleting a child" })] : [],
     });
   });

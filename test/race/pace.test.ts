@@ -9,7 +9,7 @@ function start({ slowness = 1, delayMs = 1_000, settleMs } = {}) {
   const clock = new VirtualClock();
   const startedAt = clock.monotonic();
   const listeners = {};
-  const mirror = { onChange: (listener) => (listeners.change = listener) };
+  const mirror = { entries: new Map(), onChange: (listener) => (listeners.change = listener) };
   const recorder = {
     watched: new Map(),
     creates: 0,

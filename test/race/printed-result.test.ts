@@ -24,6 +24,8 @@ const RESULT = {
   unconfirmed: [TITLE],
   runs: 5,
   exercised: [],
+  samples: [{ resource: "tasks", name: "a", status: ["phase=Failed"], message: VALUE, failed: true }],
+  lastingErrors: [VALUE],
   notTried: [{ what: TITLE, reason: VALUE }],
 };
 const unfinished = { reason: `the program has exited with ${VALUE}`, log: ["cannot start"] };
@@ -44,6 +46,8 @@ describe.each(["table", "json"])("with -o %s", (output) => {
     [{}, [TITLE], 0],
     [{ unfinished }, [TITLE], 1],
     [{ unfinished }, [], 10],
+    [{ provesNothing: true, races: [] }, [], 1],
+    [{ provesNothing: false, races: [] }, [], 0],
   ])("%j with the patterns %j exits with %i, and has no value of a Secret", async (result, accept, expected) => {
     const { code, stdout, stderr } = await print(result, { accept, output });
     expect(code).toBe(expected);

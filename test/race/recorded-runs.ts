@@ -39,6 +39,7 @@ export function record(more = {}) {
     headers: {},
     durations: [3_000],
     stepEnds: [],
+    samples: [],
     waitedMs: 0,
     notTried: [],
     log: [],

@@ -47,7 +47,7 @@ async function play(actions, { plan, conditions, cluster, program, startProgram 
   const running = runOnce(
     setup,
     { scene: { name: "samples" }, purpose: "baseline", ...plan },
-    { ...defaults, patienceFor: () => 0, onWait: (text) => waits.push(text), ...conditions },
+    { ...defaults, patienceFor: () => 0, onBreak: () => {}, onWait: (text) => waits.push(text), ...conditions },
   );
   const [run] = await Promise.all([running, clock.advance(300_000)]);
   return { ...run, waits, stepEnds: run.stepEnds.map((at) => at - startedAt) };
@@ -175,7 +175,8 @@ describe("the step of the last sample", () => {
     ["a create that follows a change", { 1_100: change, 2_100: create }, 4_600, 2_500, false, []],
     ["a first write that takes long", { 15_100: create }, 17_400, 2_300, false, []],
     ["a create that is refused", { 5_100: createInvalid }, 5_400, 200, false, []],
-    ["a create from a timer", { 1_100: change, 10_100: create }, 12_400, 2_300, true, TIMER],
+    ["a create after a pause", { 1_100: change, 10_100: create }, 12_400, 2_300, false, TIMER],
+    ["a create from a timer", { 1_100: change, 20_100: create }, 22_400, 2_300, true, TIMER],
     ["a timer for 65 s", { 1_100: change }, 68_400, 200, false, TIMER],
   ])("waits for %s, and its duration begins there", async (_, actions, ...expected) => {
     const { stepEnds, durations, hasWaitedForTimer, waits } = await play(actions);

@@ -204,6 +204,9 @@ describe("the result", () => {
       unconfirmed: [],
       runs: 5,
       exercised: [{ resource: "pods", created: 1, changed: 0, deleted: 0 }],
+      samples: [],
+      lastingErrors: [],
+      provesNothing: false,
       notTried: [{ what: "delaying tasks", reason: "they are watched, but had no event" }],
     });
   });

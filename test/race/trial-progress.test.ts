@@ -1,5 +1,6 @@
 // What the main loop of a trial reports while it plays its runs, and how it ends after a failure.
 import { describe, expect, it } from "vitest";
+import { renderTrial } from "../../src/cli/tables/race.ts";
 import { Api, runTrial } from "../../src/race/trial/index.ts";
 import { sleep, StalewatchError, VirtualClock } from "../../src/runtime/base/index.ts";
 import { openEmbedded } from "../../src/testing/index.ts";
@@ -45,7 +46,8 @@ async function play(act, { before = () => undefined, signal = new AbortControlle
       seen.runs.push(`run ${number}: ${description}`);
       seen.waits.push(`${plan.purpose} ${waitedMs}`);
     },
-    onRace: (type, { runs }) => seen.races.push(`${type} after ${runs} runs`),
+    onRace: (type) => seen.races.push(`${type} after ${seen.runs.length} runs`),
+    onInterrupt: (soFar) => (seen.soFar = soFar),
   };
   const trial = runTrial(setup, listener)
     .catch((error) => error)
@@ -104,6 +106,30 @@ it("waits for the correction of a state only in a delayed run", async () => {
     return api.send("POST", `${CORE}/secrets`, { metadata: { name: "a" }, data });
   });
   expect(waits).toEqual(["baseline 0", "baseline 0", "delayed 5000", "delayed 0", "delayed 0"]);
+});
+
+describe("an interrupted trial", () => {
+  function interruptIn(run) {
+    const stop = new AbortController();
+    const act = (api, description) => (description.startsWith(`run ${run}:`) ? stop.abort() : createSecret(api));
+    return play(act, { signal: stop.signal });
+  }
+
+  it.each([
+    [2, [], "delaying any type"],
+    [4, ["secrets"], "delaying configmaps"],
+  ])("reports in run %i what it has", async (run, delayed, what) => {
+    const { soFar } = await interruptIn(run);
+    expect(soFar).toMatchObject({ races: [], runs: run - 1, delayed, unfinished: { reason: "it was interrupted" } });
+    expect(soFar.exercised).toEqual([{ resource: "secrets", created: 1, changed: 0, deleted: 0 }]);
+    expect(soFar.notTried[0]).toEqual({ what, reason: "the trial has ended early: it was interrupted" });
+    expect(renderTrial(soFar)).toMatch(/^The trial is unfinished, with no race so far in \d runs?\./);
+  });
+
+  it("has no result in its first run, but passes on what there is of that", async () => {
+    const { soFar, runs } = await interruptIn(1);
+    expect([soFar, runs]).toEqual([undefined, ["run 1: without a delay, unfinished"]]);
+  });
 });
 
 async function outcomeOf(error, isInterrupted = false) {

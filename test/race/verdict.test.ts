@@ -37,6 +37,7 @@ function record(plan, { pods = 1, isReady = true, ...more } = {}) {
     startMs: 0,
     durations: [plan.leastDurations?.[0] ?? (plan.delay ? 10_000 : 3_000)],
     stepEnds: [0],
+    samples: [],
     waitedMs: !isReady && plan.isPatient ? 65_000 : 0,
     notTried: [],
     problem: undefined,

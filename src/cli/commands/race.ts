@@ -13,7 +13,7 @@ import { errorText, EXIT, UsageError } from "../errors.ts";
 import { raceFlags, type RaceSettings } from "../race/flags.ts";
 import { watchSignals } from "../race/interruption.ts";
 import { downloadedPlace, placeOf } from "../race/place.ts";
-import { endOfLog, report } from "../race/report.ts";
+import { endOfLog, printResult, report } from "../race/report.ts";
 import { note } from "../terminal.ts";
 
 export const command: Command<RaceSettings> = {
@@ -56,10 +56,8 @@ export const command: Command<RaceSettings> = {
         secrets,
         note: remark,
         onProgress: (description) => terminal.err(`${oneLine(description)}\n`),
-        onRace(delayed, confirmed) {
-          note(terminal, `found a race with ${delayed} delayed`);
-          soFar = confirmed;
-        },
+        onRace: (delayed) => note(terminal, `found a race with ${delayed} delayed`),
+        onInterrupt: (result) => (soFar = result),
       });
     try {
       const result = await trial().catch((error: unknown) => {
@@ -71,7 +69,7 @@ export const command: Command<RaceSettings> = {
       return await report(result, place, started);
     } catch (error) {
       if (interruption.signal.aborted) {
-        if (soFar && settings.output === "table") await report(soFar, place, started);
+        if (soFar) await printResult(soFar, place, started);
         return interruption.exitCode();
       }
       const isInconclusive = error instanceof InconclusiveError;

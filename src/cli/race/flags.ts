@@ -53,7 +53,7 @@ export const raceFlags: Flags<RaceSettings> = {
   ),
   settleMs: flag("--settle DURATION", "how long nothing must change for a step to end", duration, {
     ...ONLY_FLAG,
-    defaultHelp: "2s, or up to 8s if the program starts slowly",
+    defaultHelp: "2s, or more if the program starts slowly or continues after pauses",
   }),
   context: flag("--context NAME", "kubeconfig context of an existing cluster to write to", text, {
     ...ONLY_FLAG,

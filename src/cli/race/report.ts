@@ -23,8 +23,21 @@ export interface RaceInvocation {
 /** The fields of a result that have one of a few fixed words. */
 const FIXED_FIELDS: ReadonlySet<string> = new Set(["kind", "lateness", "scenario"]);
 
-/** Masks what comes from the cluster. Resolves with the exit code. */
+/** Prints the result, and what its exit code needs to be understood. Resolves with that code. */
 export async function report(result: RaceResult, place: TrialPlace, started: RaceInvocation): Promise<number> {
+  const { settings, terminal, secrets } = started;
+  await printResult(result, place, started);
+  const unfinished = withMaskedTexts(result.unfinished, secrets);
+  // A pattern may be for a race that the trial has not reached.
+  for (const pattern of unfinished ? [] : unmatchedPatterns(result.races, settings.accept))
+    note(terminal, `--accept ${shellQuoted(pattern)} matches no race of this trial: remove it if that race is fixed`);
+  if (result.races.some((race) => !isAccepted(race, settings.accept))) return EXIT.found;
+  if (unfinished) terminal.err(`error: the trial has ended early: ${unfinished.reason}\n${endOfLog(unfinished.log)}`);
+  return unfinished || result.provesNothing ? EXIT.failure : EXIT.success;
+}
+
+/** Masks what comes from the cluster. */
+export async function printResult(result: RaceResult, place: TrialPlace, started: RaceInvocation): Promise<void> {
   const { settings, terminal, secrets } = started;
   const races = result.races.map((race) => ({
     ...withMaskedTexts(race, secrets),
@@ -36,14 +49,6 @@ export async function report(result: RaceResult, place: TrialPlace, started: Rac
   await print(terminal, settings, answer, () => reports.join("") + renderTrial(answer, settings.settleMs));
   for (const { delayed, differences } of races.filter(({ accepted }) => accepted))
     note(terminal, `accepting a known race with ${delayed} delayed: ${differences[0]?.message}`);
-  const { unfinished } = answer;
-  // A pattern may be for a race that the trial has not reached.
-  for (const pattern of unfinished ? [] : unmatchedPatterns(result.races, settings.accept))
-    note(terminal, `--accept ${shellQuoted(pattern)} matches no race of this trial: remove it if that race is fixed`);
-  if (reports.length > 0) return EXIT.found;
-  if (!unfinished) return EXIT.success;
-  terminal.err(`error: the trial has ended early: ${unfinished.reason}\n${endOfLog(unfinished.log)}`);
-  return EXIT.failure;
 }
 
 export function endOfLog(log: readonly string[]): string {

@@ -2,7 +2,8 @@ import { formatDuration, oneLine, pluralize } from "../../runtime/base/index.ts"
 import { shellQuoted } from "../../monitor/findings/index.ts";
 import {
   causesOf,
-  DEFAULT_SETTLE_MS,
+  LISTEN_MS,
+  type SampleState,
   describeAttempt,
   type Exercised,
   type Race,
@@ -14,8 +15,9 @@ import { aligned } from "./job.ts";
 
 const MAX_LISTED = 8;
 const MAX_WHAT_LENGTH = 300;
+const MAX_QUOTE_LENGTH = 200;
 /** No request shows that a program waits for a timer, so a result without a race names this gap until the user has chosen a time. */
-const AFTER_PAUSE = `what follows a pause of over ${formatDuration(DEFAULT_SETTLE_MS)}: if the program proceeds by RequeueAfter or another timer, set --settle above its interval`;
+const AFTER_PAUSE = `what follows a pause of over ${formatDuration(LISTEN_MS)}: if the program proceeds by RequeueAfter or another timer, set --settle above its interval`;
 
 /** A race with what only the command knows. */
 export interface ReportedRace extends Race {
@@ -49,25 +51,61 @@ export function renderTrial(
   result: RaceResult & { readonly races: readonly ReportedRace[] },
   settleMs?: number,
 ): string {
-  const { delayed, alsoTried, delaySeconds, unconfirmed, exercised, notTried, runs } = result;
+  const { alsoTried, unconfirmed, exercised, samples, lastingErrors, notTried, pauseSeconds } = result;
   const races: readonly ReportedRace[] = result.races;
-  const accepted = races.filter((race) => race.accepted).length;
-  const found = races.length > 0 ? `Found ${pluralize(races.length, "race")}` : "No race found";
-  const known = accepted > 0 ? `, ${accepted} accepted,` : "";
   const gaps = notTried.map(({ what, reason }) => `${shortened(what)}: ${reason}`);
-  if (races.length === accepted && settleMs === undefined) gaps.push(AFTER_PAUSE);
-  const limit = exercised.some(({ created }) => created > 0)
-    ? "The trial covers only this scenario, and sees no effect outside the cluster."
-    : "The program has created nothing, so the trial says little. If it should create objects, read its log with --artifacts DIR.";
+  if (races.every((race) => race.accepted) && settleMs === undefined) gaps.push(AFTER_PAUSE);
   const lines = [
-    `${found}${known} in ${runs} runs. Delayed by ${formatDuration(delaySeconds * 1_000)}, one at a time: ${delayed.join(", ")}.`,
+    headlineOf(result),
+    ...(pauseSeconds === undefined
+      ? []
+      : [`The program continues after pauses, so a step ended after ${pauseSeconds}s without work.`]),
     ...listed("Also tried", alsoTried),
     ...listed("Seen, but not confirmed", firstOf(unconfirmed)),
     ...listed("Without a delay, the program", deedsOf(exercised)),
+    ...listed("The samples got this far", firstOf(samples.map(describeSample))),
+    ...listed("Errors that last in each run without a delay", lastingErrors.map(quoted)),
     ...listed("Not tried", gaps),
-    limit,
+    lastLineOf(result),
   ];
   return indented(lines, "");
+}
+
+function headlineOf(result: RaceResult & { readonly races: readonly ReportedRace[] }): string {
+  const { delayed, delaySeconds, runs, unfinished } = result;
+  const races: readonly ReportedRace[] = result.races;
+  const accepted = races.filter((race) => race.accepted).length;
+  const none = unfinished ? "The trial is unfinished, with no race so far" : "No race found";
+  const found = races.length > 0 ? `Found ${pluralize(races.length, "race")}` : none;
+  const known = accepted > 0 ? `, ${accepted} accepted,` : "";
+  const delays = `Delayed by ${formatDuration(delaySeconds * 1_000)}, one at a time: ${delayed.join(", ")}.`;
+  return `${found}${known} in ${pluralize(runs, "run")}. ${delayed.length > 0 ? delays : "Nothing was delayed."}`;
+}
+
+/** Says how much the trial is worth. */
+function lastLineOf({ samples, exercised, provesNothing, advice }: RaceResult): string {
+  const stuck = samples.filter(({ failed, hasLastingError }) => failed || hasLastingError);
+  const [first] = stuck;
+  const help = advice === undefined ? "Read the program's log with --artifacts DIR." : `It seems that ${advice}.`;
+  if (first) {
+    const others = stuck.length > 1 ? `, like ${pluralize(stuck.length - 1, "other sample")}` : "";
+    const problem = `${first.resource}/${first.name} ${first.failed ? "has failed" : "has a lasting error"}${others}`;
+    const worth = provesNothing ? "proves nothing" : "covers only what the program does until then";
+    return `Even without a delay, ${problem}, so the trial ${worth}. ${help}`;
+  }
+  if (exercised.some(({ created }) => created > 0))
+    return "The trial covers only this scenario, and sees no effect outside the cluster.";
+  const hint = advice === undefined ? "If it should create objects, read its log with --artifacts DIR." : help;
+  return `The program has created nothing, so the trial says little. ${hint}`;
+}
+
+function describeSample({ resource, name, status, message }: SampleState): string {
+  const state = status.length > 0 ? quoted(status.join(", ")) : "no phase and no conditions";
+  return `${resource}/${name}: ${state}${message === "" ? "" : ` (${quoted(message)})`}`;
+}
+
+function quoted(text: string): string {
+  return text.length > MAX_QUOTE_LENGTH ? `${text.slice(0, MAX_QUOTE_LENGTH)}...` : text;
 }
 
 function deedsOf(exercised: readonly Exercised[]): readonly string[] {

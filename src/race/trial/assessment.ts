@@ -4,7 +4,7 @@ import { Baseline } from "./compare.ts";
 import { InconclusiveError, noProofError } from "./inconclusive.ts";
 import { type DelayResult, evaluateDelay } from "./evaluation.ts";
 import { LATENESSES, type Lateness } from "./perturbations.ts";
-import { isFailedStart, longestDurations, type RunPlan, type RunRecord, type Scene } from "./run-record.ts";
+import { hasResumed, isFailedStart, longestDurations, type RunPlan, type RunRecord, type Scene } from "./run-record.ts";
 import { type Attempt, chooseChild, hasStalled, isSameScene, MAX_FURTHER_ATTEMPTS, rankAttempts } from "./scenes.ts";
 import type { TrialSetup } from "./setup.ts";
 import { selectTypes, type TypeSelection } from "./type-selection.ts";
@@ -132,7 +132,7 @@ function assessCompetitions(
 
 function assessBaseline(scene: Scene, all: readonly RunRecord[], { resource }: TrialRules): SceneStatus {
   const runs = all.filter(({ plan }) => isSameScene(plan.scene, scene));
-  const undelayed = runs.filter(({ plan, problem }) => plan.purpose !== "delayed" && !problem);
+  const undelayed = runs.filter((run) => run.plan.purpose !== "delayed" && !run.problem && !hasResumed(run));
   const types = selectTypes(undelayed.slice(0, 2), resource);
   const error = noProofError({
     last: runs.at(-1),

@@ -1,5 +1,5 @@
 // Builds the parts of the result that say how much a trial proves: what the program has written, and what was not tried, and why.
-import { messageOf, messageWithoutRemedy } from "../../runtime/base/index.ts";
+import { formatDuration, messageOf, messageWithoutRemedy } from "../../runtime/base/index.ts";
 import type { Exercised, NotTried, Race, RaceResult } from "./result.ts";
 import {
   type SceneStatus,
@@ -10,6 +10,7 @@ import {
 } from "./assessment.ts";
 import { typeAndField, valuesKey } from "./compare.ts";
 import { factTitle } from "./explain.ts";
+import { RESUMING_MS } from "./limits.ts";
 import { LATENESSES } from "./perturbations.ts";
 import type { RunWrite } from "./recorder.ts";
 import type { FailedRequest } from "./refusals.ts";
@@ -96,6 +97,12 @@ function skippedFields({ undelayed, evaluations }: SceneStatus): readonly string
   return [...fields].filter((field) => new Set(runs.map((run) => valuesKey(run.get(field)))).size > 1);
 }
 
+export function endlessTimerIn(runs: readonly RunRecord[]): readonly NotTried[] {
+  const reason = `it still worked after ${formatDuration(RESUMING_MS)}, as on a timer that never ends. --settle sets a longer quiet time`;
+  const isEndless = runs.some(({ pauses }) => pauses?.haveEnded === false);
+  return isEndless ? [{ what: "what the program does after its pauses", reason }] : [];
+}
+
 export function notTriedIfAny(action: string, subjects: readonly string[], reason: string): readonly NotTried[] {
   return subjects.length > 0 ? [{ what: `${action} ${subjects.join(", ")}`, reason }] : [];
 }
@@ -131,7 +138,7 @@ function attemptsNotTried(
         reason: `with that, ${messageWithoutRemedy(error)}`,
       },
     ];
-  if (needsBaselineRun(undelayed)) return [{ what: title, reason: ended }];
+  if (needsBaselineRun(undelayed)) return [{ what: title || "delaying any type", reason: ended }];
   const open = evaluations.filter(({ state }) => state === "open").map(({ delay }) => delay.resource);
   const action = title ? `${title}, while delaying` : "delaying";
   return [

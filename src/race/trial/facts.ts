@@ -1,6 +1,9 @@
 // Extracts the facts of a run from its writes and its objects, free of UIDs, times and generated names, so that runs can be compared.
 // Each `find…` function returns one kind of fact for the table in comparisons.ts.
 import { recordsIn } from "../../runtime/base/index.ts";
+import { isOfKubernetes } from "../../runtime/kube/index.ts";
+import { stateOf } from "./object-state.ts";
+import type { RecordedSample } from "./run-record.ts";
 import type { FactKind } from "./result.ts";
 import { fieldsAt, type WholeObject } from "./api.ts";
 import { type LeafValue, leavesOf, metadataKeysOf, regeneratedFields } from "./contents.ts";
@@ -173,6 +176,18 @@ function findWrites(
     if (isDuringShortLife && owners.some(isCopy)) return [];
     const isExcused = isDuringShortLife || owners.some((owner) => excuses(owner, entry));
     return { ...subjectOf(entry, history), write, ...(isExcused && { isExcused }) };
+  });
+}
+
+/** Returns the state of each object of the scenario that is custom, or whose status the program may write. */
+export function sampleStates(history: RunState): readonly RecordedSample[] {
+  return writtenObjects(history).flatMap(({ entry, writes }) => {
+    const state = stateOf(entry.object);
+    const isSample = writes[0]?.actor === "scenario" && entry.removedAt === undefined;
+    const hasAnswer = state.status.length > 0 && writes.some(({ actor }) => actor === "program");
+    return isSample && (hasAnswer || !isOfKubernetes(entry.type.group))
+      ? { ...subjectOf(entry, history), ...state }
+      : [];
   });
 }
 

@@ -106,6 +106,6 @@ export function namesCredential(path: string): boolean {
 }
 
 /** Splits at punctuation, digits and capitals: `podUIDRange` has the words `pod uid range`. */
-function wordsOf(name: string): string {
+export function wordsOf(name: string): string {
   return (name.match(/[A-Z]+s?(?![a-z])|[A-Z]?[a-z]+/g) ?? []).join(" ").toLowerCase();
 }

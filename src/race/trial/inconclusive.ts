@@ -143,7 +143,7 @@ function describeProblem(
         "read its log. If you have turned its webhooks off, remove them from the installation",
       ];
     case "idle":
-      return ["has written nothing", "read its log, and apply a sample that it acts on"];
+      return ["has written nothing", run.namespaceAdvice ?? "read its log, and apply a sample that it acts on"];
     case "prolific":
       return [
         `was stopped at the limit of ${MAX_CREATES} created objects, in a run without a delay`,

@@ -14,12 +14,14 @@ export type {
   RaceDifference,
   RaceMoment,
   RaceResult,
+  SampleState,
   SceneName,
 } from "./result.ts";
 export { Api, fieldsAt, isObject, isSuccess, jsonIn, MAX_BODY_BYTES, statusMessage, type WholeObject } from "./api.ts";
 export { notTriedIfAny } from "./coverage.ts";
 export { describeAttempt } from "./explain.ts";
 export { InconclusiveError, MissingFeatureError } from "./inconclusive.ts";
+export { LISTEN_MS } from "./limits.ts";
 export { type ApiPath, type ApiType, isAmbiguous, isWatch, parsePath, pathOf, typeName } from "./paths.ts";
 export { type Lateness, LATENESSES } from "./perturbations.ts";
 export { GENERATION_FIELD } from "./samples.ts";
@@ -29,7 +31,6 @@ export type { RunRecord } from "./run-record.ts";
 export {
   type RunAccess,
   DEFAULT_DELAY_MS,
-  DEFAULT_SETTLE_MS,
   type DirectAccess,
   type GoLibrary,
   type OutputLine,

@@ -15,6 +15,11 @@ export const FIRST_PATIENCE_MS = 5_000;
 /** The same wait in a run that repeats the difference. Many programs retry after a minute, and many timers fire by then. */
 export const LAST_PATIENCE_MS = 65_000;
 
+/** How long one run listens after the samples, for work that follows a pause, as after a `RequeueAfter`. */
+export const LISTEN_MS = 15_000;
+/** Work that continues after pauses for longer than this is taken for a timer that never ends. */
+export const RESUMING_MS = 60_000;
+
 /** A program that needs longer until its first watch is taken to be slower at everything. */
 const USUAL_START_MS = 5_000;
 const MAX_SLOWNESS = 4;

@@ -12,17 +12,18 @@ export function linesOnlyIn(
   usual: readonly (readonly OutputLine[])[],
   at: number,
 ): readonly string[] {
-  const racyShapes = racy.map((log) => new Set(log.map(wording)));
-  const usualShapes = new Set(usual.flat().map(wording));
+  const racyShapes = racy.map((log) => new Set(log.map(shapeOf)));
+  const usualShapes = new Set(usual.flat().map(shapeOf));
   const isTelling = (shape: string): boolean => !usualShapes.has(shape) && racyShapes.every((all) => all.has(shape));
-  const lines = (racy.at(-1) ?? []).filter((line) => !isStackFrame(line) && isTelling(wording(line)));
+  const lines = (racy.at(-1) ?? []).filter((line) => !isStackFrame(line) && isTelling(shapeOf(line)));
   const nearestFirst = lines.toSorted((a, b) => Math.abs(a.at - at) - Math.abs(b.at - at));
-  const oneOfEachShape = Array.from(Map.groupBy(nearestFirst, wording).values(), ([nearest]) => nearest);
+  const oneOfEachShape = Array.from(Map.groupBy(nearestFirst, shapeOf).values(), ([nearest]) => nearest);
   const chosen = new Set(oneOfEachShape.slice(0, MAX_LINES));
   return lines.filter((line) => chosen.has(line)).map(({ text }) => text.slice(0, MAX_LINE_LENGTH));
 }
 
-function wording({ text }: OutputLine): string {
+/** Returns the line without what differs between runs. */
+export function shapeOf({ text }: OutputLine): string {
   return text.replace(VARYING, "").replace(/\s+/g, " ");
 }
 

@@ -1,4 +1,4 @@
-import { getOrCreate, recordsIn } from "../../runtime/base/index.ts";
+import { getOrCreate, type Json, recordsIn } from "../../runtime/base/index.ts";
 import {
   type Api,
   fieldsAt,
@@ -130,7 +130,8 @@ export class Mirror {
   }
 }
 
-function withoutTimes(object: WholeObject): string {
+/** Returns the object as JSON, without its timestamps and without what each write changes. */
+export function withoutTimes(object: Json): string {
   return JSON.stringify(object, (key, value: unknown) => (BOOKKEEPING.has(key) ? undefined : value)).replace(TIMES, "");
 }
 

@@ -5,12 +5,21 @@ import { typeName } from "./paths.ts";
 import type { RunRecorder } from "./recorder.ts";
 import { DEFAULT_SETTLE_MS, type StartedProgram, type TrialSetup } from "./setup.ts";
 import { isFromSimulation } from "./simulation/index.ts";
+import { workDoneOn } from "./work.ts";
 
 export const POLL_MS = 200;
 /** A step that lasts longer than this, and than twenty times the delay, continues without the delay. */
 const LIFT_AFTER_MS = 20_000;
 /** The program has started when it has begun no further watch for this long. */
 const WATCHES_MS = 1_000;
+
+/** How the program has continued its work after its writes had stopped. */
+export interface Pauses {
+  /** Zero if it has not continued. */
+  readonly longestMs: number;
+  /** Whether it has stopped for good. */
+  readonly haveEnded: boolean;
+}
 
 /** Does all the waiting of a run: for the program to start, and for its writes to stop. Throws a `RunProblemError` to end the run. */
 export class RunPacer {
@@ -24,6 +33,8 @@ export class RunPacer {
   readonly #recorder: RunRecorder;
   /** The time at which the program sees the latest change, with the delay included. */
   #activeUntil = 0;
+  /** The same for the latest change that is more than a heartbeat. */
+  #workedUntil = 0;
 
   /** The signal of `setup` must abort at the end of the run. */
   constructor(setup: TrialSetup, mirror: Mirror, recorder: RunRecorder, slowness: number) {
@@ -32,12 +43,23 @@ export class RunPacer {
     this.#recorder = recorder;
     this.slowness = slowness;
     const written = new Set<string>();
-    mirror.onChange(({ type, object }) => {
-      if (written.has(object.metadata.uid) || isFromSimulation(object)) this.#noteChange(typeName(type));
+    const work = new Map<string, string>();
+    mirror.onChange((entry) => {
+      const { uid } = entry.object.metadata;
+      if (!written.has(uid) && !isFromSimulation(entry.object)) return;
+      this.#noteChange(typeName(entry.type));
+      const done = workDoneOn(entry);
+      if (work.get(uid) !== done) this.#noteWork(typeName(entry.type));
+      work.set(uid, done);
     });
     recorder.onWrite(({ uid, resource }) => {
-      if (!written.has(uid)) this.#noteChange(resource);
+      if (written.has(uid)) return;
       written.add(uid);
+      this.#noteChange(resource);
+      this.#noteWork(resource);
+      // The mirror may have been faster than the answer.
+      const entry = mirror.entries.get(uid);
+      if (entry) work.set(uid, workDoneOn(entry));
     });
   }
 
@@ -94,6 +116,21 @@ export class RunPacer {
     return this.until(() => this.now() >= earliestEnd && this.#isQuietFor(quietMs), limitMs);
   }
 
+  /** Waits until the program has done no work for `pauseMs`, and settles after each further piece. Gives up after `limitMs`. */
+  async outlastPauses(pauseMs: number, limitMs: number, onPause: () => void): Promise<Pauses> {
+    const deadline = this.now() + limitMs;
+    let longestMs = 0;
+    while (this.now() < deadline) {
+      const pausedAt = this.#workedUntil;
+      onPause();
+      if (!(await this.until(() => this.#workedUntil > pausedAt, pausedAt + pauseMs - this.now())))
+        return { longestMs, haveEnded: true };
+      longestMs = Math.max(longestMs, this.now() - pausedAt);
+      await this.settle();
+    }
+    return { longestMs, haveEnded: false };
+  }
+
   /** Polls until `isDone`, or returns false after `limitMs`. Throws if the program has ended or has created too many objects. */
   async until(isDone: () => boolean, limitMs: number, everyMs: number = POLL_MS): Promise<boolean> {
     const deadline = this.now() + limitMs;
@@ -119,6 +156,10 @@ export class RunPacer {
 
   #isQuietFor(ms: number): boolean {
     return this.#recorder.writesInProgress === 0 && this.now() >= this.#activeUntil + ms;
+  }
+
+  #noteWork(resource: string): void {
+    this.#workedUntil = Math.max(this.#workedUntil, this.now() + this.#recorder.delayOf(resource));
   }
 
   #noteChange(resource: string): void {

@@ -2,6 +2,7 @@ import {
   type Clock,
   type ExchangeRequest,
   type ExchangeResponse,
+  getOrCreate,
   type Json,
   recordsIn,
   sleep,
@@ -28,6 +29,8 @@ export interface RunWrite {
   readonly uid: string;
   /** Unknown for most deletions. */
   readonly version: string | undefined;
+  /** What a change has changed, such as `status.phase`. Known only in the record of a run. */
+  readonly fields?: readonly string[];
   readonly sentAt: number;
   readonly answeredAt: number;
   /** When the writer got the response, which is later than `answeredAt` if responses are delayed. */
@@ -57,6 +60,8 @@ export class RunRecorder {
   readonly refusals: FailedRequests = new FailedRequests();
   /** The types that the program watches, and whether a watch has sent a change since `noteChangesFromNow`. */
   readonly watched: Map<string, boolean> = new Map();
+  /** The namespaces in which the program watches each type. An empty name means all. */
+  readonly watchedNamespaces: Map<string, Set<string>> = new Map();
   /** The headers of the program's first request. */
   headers: ExchangeRequest["headers"] | undefined;
   /** When the program last began to watch a further type. */
@@ -124,6 +129,7 @@ export class RunRecorder {
     const response = await this.#upstream.exchange({ ...request, pool: "watches" });
     if (!isSuccess(response)) return response;
     const resource = typeName(path);
+    getOrCreate(this.watchedNamespaces, resource, () => new Set()).add(path.namespace ?? "");
     if (!this.watched.has(resource)) {
       this.watched.set(resource, false);
       this.lastWatchAt = this.#clock.monotonic();

@@ -37,10 +37,34 @@ export interface RaceResult {
   readonly runs: number;
   /** What the program has done for the samples without a delay, by resource type. */
   readonly exercised: readonly Exercised[];
+  /** How far the program has got with each sample, without a delay. */
+  readonly samples: readonly SampleState[];
+  /** The errors that the program repeats, and still logs after its last change in each run without a delay. At most three. */
+  readonly lastingErrors: readonly string[];
+  /** Whether each sample has failed or has a lasting error, the program has written only their status, and no race is confirmed. */
+  readonly provesNothing: boolean;
+  /** Which line the samples seem to lack, if the program has created nothing for them. */
+  readonly advice?: string;
+  /** How long the program had to do no work for a step to end, if it continues after pauses. */
+  readonly pauseSeconds?: number;
   /** What the trial has left out, or has not compared. */
   readonly notTried: readonly NotTried[];
-  /** Why the trial has broken off after a race, and the last lines of the program. It may have missed other races. */
+  /** Why the trial has broken off, and the last lines of the program. It may have missed other races. */
   readonly unfinished?: { readonly reason: string; readonly log: readonly string[] };
+}
+
+/** A sample after the program's work, before the trial copies or deletes it. */
+export interface SampleState {
+  readonly resource: string;
+  readonly name: string;
+  /** Its phase and its conditions, such as `phase=Running` and `Ready=False`. Empty if it has neither. */
+  readonly status: readonly string[];
+  /** What the status says about a failure, or about what is still missing. Empty if it says nothing. */
+  readonly message: string;
+  /** Whether its status says so in each run without a delay. */
+  readonly failed: boolean;
+  /** Whether a lasting error names it. */
+  readonly hasLastingError: boolean;
 }
 
 /** How many objects of one type the program has written. */

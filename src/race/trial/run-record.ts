@@ -5,7 +5,9 @@ import type { RunProblem } from "./limits.ts";
 import type { Delay } from "./perturbations.ts";
 import type { RunEvent, RunWrite } from "./recorder.ts";
 import type { FailedRequest } from "./refusals.ts";
-import type { OutputLine } from "./setup.ts";
+import { DEFAULT_SETTLE_MS, type OutputLine } from "./setup.ts";
+import type { ObjectState } from "./object-state.ts";
+import type { Pauses } from "./pace.ts";
 
 /** A variant of the scenario, with a baseline of its own. */
 export interface Scene {
@@ -29,6 +31,11 @@ export interface RunPlan {
   readonly isPatient?: boolean;
 }
 
+export interface RecordedSample extends ObjectState {
+  readonly resource: string;
+  readonly name: string;
+}
+
 export interface RunRecord extends RunFacts {
   readonly plan: RunPlan;
   readonly writes: readonly RunWrite[];
@@ -46,7 +53,15 @@ export interface RunRecord extends RunFacts {
   readonly stepEnds: readonly number[];
   /** The longest time that a step has waited for the program to correct a state. */
   readonly waitedMs: number;
-  /** Whether the program's first create came only after the step would have ended, as from a timer. */
+  /** What the run has heard after the samples. Undefined if it has not listened. */
+  readonly pauses: Pauses | undefined;
+  /** When the program had finished with the samples, before any was copied or deleted. */
+  readonly samplesEndedAt: number;
+  /** The state of the samples at that time. */
+  readonly samples: readonly RecordedSample[];
+  /** Which line the samples seem to lack, if the program has created nothing. */
+  readonly namespaceAdvice: string | undefined;
+  /** Whether the program's first create came after more than a pause, as on a schedule. */
   readonly hasWaitedForTimer: boolean;
   /** Whether the run had a pod with `restartPolicy: Never`. It may be a server or a task, so only the scene `ending-pods` ends it. */
   readonly hasEndlessTask: boolean;
@@ -65,6 +80,17 @@ export interface RunRecord extends RunFacts {
 /** Whether the run has ended before the program's first watch or before its webhooks answered, so that no delay has had an effect. */
 export function isFailedStart({ problem, watched }: RunRecord): boolean {
   return problem !== undefined && (watched.size === 0 || problem.kind === "webhook");
+}
+
+/** Whether the program has continued its work while the run listened. Its steps then have other lengths than those of any other run. */
+export function hasResumed({ pauses }: RunRecord): boolean {
+  return pauses !== undefined && pauses.longestMs > 0;
+}
+
+/** Returns how long the program must do no work for a step to end, or undefined if no run has heard it pause and then finish. */
+export function pauseToOutlast(runs: readonly RunRecord[]): number | undefined {
+  const pauses = runs.find(hasResumed)?.pauses;
+  return pauses?.haveEnded ? Math.round(pauses.longestMs / 1_000) * 1_000 + DEFAULT_SETTLE_MS : undefined;
 }
 
 /** Whether the program has tried to create an object, even without success. */

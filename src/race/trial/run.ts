@@ -2,17 +2,26 @@ import { formatDuration } from "../../runtime/base/index.ts";
 import { Api } from "./api.ts";
 import type { RunFacts } from "./compare.ts";
 import { findFacts } from "./comparisons.ts";
-import type { Fact, RunState, RunStep } from "./facts.ts";
+import { sampleStates, type Fact, type RunState, type RunStep } from "./facts.ts";
 import { withLeaseNamespaces } from "./lease-namespaces.ts";
-import { FIRST_PATIENCE_MS, LAST_PATIENCE_MS, type RunProblem, RunProblemError } from "./limits.ts";
+import {
+  LISTEN_MS,
+  RESUMING_MS,
+  FIRST_PATIENCE_MS,
+  LAST_PATIENCE_MS,
+  type RunProblem,
+  RunProblemError,
+} from "./limits.ts";
 import { Mirror } from "./mirror.ts";
-import { RunPacer, POLL_MS } from "./pace.ts";
+import { type Pauses, RunPacer, POLL_MS } from "./pace.ts";
 import { RunRecorder } from "./recorder.ts";
 import { hasTriedToCreate, type RunPlan, type RunRecord, programWrites } from "./run-record.ts";
 import { Samples } from "./samples.ts";
 import { Scenario } from "./scenario.ts";
-import type { RunAccess, TrialCluster, TrialSetup } from "./setup.ts";
+import type { RunAccess, StartedProgram, TrialCluster, TrialSetup } from "./setup.ts";
 import { mayEnd, simulate } from "./simulation/index.ts";
+import { withChangedFields } from "./changed-fields.ts";
+import { namespaceAdvice } from "./sample-namespace.ts";
 
 /** What a run learns from the earlier ones. */
 export interface RunConditions {
@@ -22,11 +31,17 @@ export interface RunConditions {
   readonly attempt: number;
   /** Whether to wait for the program's first create, which may come on a timer. False once a run has waited for it without success. */
   readonly awaitsCreate: boolean;
+  /** Whether to listen after the samples for work that follows a pause. */
+  readonly listens: boolean;
+  /** How long the program must do no work for a step to end, if an earlier run has heard it pause. */
+  readonly pauseMs: number | undefined;
   /** Returns how long a step waits for the program to correct this outcome. */
   readonly patienceFor: (outcome: RunFacts) => number;
   /** The workload types that the program manages itself, so that they get no simulated pods. The simulation of each run adds to it. */
   readonly managedTypes: Set<string>;
   readonly onWait: (description: string) => void;
+  /** Gets what there is of a run that ends with an error, or is interrupted. */
+  readonly onBreak: (run: RunRecord) => void;
 }
 
 /** Some programs take long from their first watch to their first reconcile. */
@@ -48,11 +63,15 @@ class TrialRun implements Disposable {
   readonly #api: Api;
   readonly #mirror: Mirror;
   readonly #recorder: RunRecorder;
+  readonly #samples: Samples;
   readonly #pace: RunPacer;
   readonly #scenario: Scenario;
   readonly #states: Fact[] = [];
   readonly #stepEnds: number[] = [];
   readonly #durations: number[] = [];
+  #samplesAtEnd: Pick<RunRecord, "samples" | "samplesEndedAt"> = { samples: [], samplesEndedAt: 0 };
+  #pauses: Pauses | undefined;
+  #namespaceAdvice: string | undefined;
   #waitedMs = 0;
   #hasWaitedForTimer = false;
   /** The longest wait that has not corrected a state. Later steps do not wait that long again. */
@@ -80,6 +99,7 @@ class TrialRun implements Disposable {
     this.#api = api;
     this.#mirror = mirror;
     this.#recorder = recorder;
+    this.#samples = samples;
     this.#pace = pace;
     this.#scenario = new Scenario({
       setup,
@@ -106,14 +126,27 @@ class TrialRun implements Disposable {
     this.#pace.program = program;
     // A program may wait for its requests before it ends.
     using _requests = { [Symbol.dispose]: (): void => this.#stop.abort() };
-    const problem = await this.#playToEnd();
+    try {
+      return this.#record(program, await this.#playToEnd());
+    } catch (error) {
+      this.#conditions.onBreak(this.#record(program, undefined));
+      throw error;
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#stop.abort();
+  }
+
+  #record(program: StartedProgram, problem: RunProblem | undefined): RunRecord {
+    const recorder = this.#recorder;
     const log = program.log();
     return {
       plan: this.#plan,
       facts: [...findFacts({ ...this.#history(), problem }), ...this.#states],
       finishedSteps: [...this.#stepEnds.keys()],
       stepEnds: this.#stepEnds,
-      writes: [...recorder.writes],
+      writes: withChangedFields(recorder.writes, this.#mirror),
       events: [...recorder.events],
       refusals: recorder.refusals.all,
       watched: new Map(recorder.watched),
@@ -121,6 +154,9 @@ class TrialRun implements Disposable {
       startMs: this.#pace.startMs,
       durations: this.#durations,
       waitedMs: this.#waitedMs,
+      ...this.#samplesAtEnd,
+      pauses: this.#pauses,
+      namespaceAdvice: this.#namespaceAdvice,
       hasWaitedForTimer: this.#hasWaitedForTimer,
       hasEndlessTask: !this.#cluster.isShared && [...this.#mirror.entries.values()].some(mayEnd),
       notTried: [...(program.notTried ?? []), ...this.#scenario.notTried],
@@ -130,10 +166,6 @@ class TrialRun implements Disposable {
       isEmbedded: this.#cluster.lacks !== undefined,
       lacks: this.#cluster.lacks?.(log),
     };
-  }
-
-  [Symbol.dispose](): void {
-    this.#stop.abort();
   }
 
   async #playToEnd(): Promise<RunProblem | undefined> {
@@ -158,10 +190,33 @@ class TrialRun implements Disposable {
     // The wait for a timer differs between runs, and must not make the next one longer.
     const startedAt = Math.max(changedAt, firstCreateAt ?? 0);
     await pace.settle(startedAt + (this.#plan.leastDurations?.[step.position] ?? 0));
+    if (completesSamples || this.#hasCustomSample()) await this.#outlastPauses();
+    const listenedMs = completesSamples ? await this.#listen() : 0;
     await this.#awaitCorrection(step);
+    if (completesSamples) this.#samplesAtEnd = { samples: sampleStates(this.#history()), samplesEndedAt: pace.now() };
     this.#states.push(...findFacts(this.#history(), step));
     this.#stepEnds.push(pace.now());
-    this.#durations.push(pace.now() - startedAt);
+    this.#durations.push(pace.now() - startedAt - listenedMs);
+  }
+
+  #hasCustomSample(): boolean {
+    return this.#samples.custom.some(({ uid }) => this.#mirror.entries.get(uid)?.removedAt === undefined);
+  }
+
+  async #outlastPauses(): Promise<void> {
+    const { pauseMs } = this.#conditions;
+    // A delay can add further pauses.
+    if (pauseMs !== undefined)
+      await this.#pace.outlastPauses(pauseMs, 2 * RESUMING_MS, () => this.#scenario.renewTouches());
+  }
+
+  /** Returns how long it has listened. */
+  async #listen(): Promise<number> {
+    if (!this.#conditions.listens) return 0;
+    const from = this.#pace.now();
+    this.#conditions.onWait(`listening for ${formatDuration(LISTEN_MS)}, in case the program continues after a pause`);
+    this.#pauses = await this.#pace.outlastPauses(LISTEN_MS, RESUMING_MS, () => this.#scenario.renewTouches());
+    return this.#pace.now() - from;
   }
 
   /** Returns the time of the program's first create, or the end of the wait for it. */
@@ -170,15 +225,25 @@ class TrialRun implements Disposable {
     const hasTried = (): boolean =>
       hasTriedToCreate({ writes: this.#recorder.writes, refusals: this.#recorder.refusals.all });
     await pace.until(() => programWrites(this.#recorder).length > 0 || hasTried(), pace.slowness * FIRST_WRITE_MS);
+    if (!hasTried()) this.#adviseOnNamespace();
     if (!this.#conditions.awaitsCreate) return undefined;
     if (!hasTried()) await pace.settle();
     if (!hasTried()) {
       this.#conditions.onWait(
         `nothing is created yet, so waiting up to ${formatDuration(LAST_PATIENCE_MS)} for a timer`,
       );
-      this.#hasWaitedForTimer = await pace.until(hasTried, LAST_PATIENCE_MS);
+      if (this.#namespaceAdvice !== undefined) this.#setup.note?.(this.#namespaceAdvice);
+      const from = pace.now();
+      this.#hasWaitedForTimer = (await pace.until(hasTried, LAST_PATIENCE_MS)) && pace.now() - from > LISTEN_MS;
     }
     return programWrites(this.#recorder).find(({ verb }) => verb === "created")?.sentAt ?? pace.now();
+  }
+
+  #adviseOnNamespace(): void {
+    // In an existing cluster, each sample goes into the namespace of the run.
+    if (this.#cluster.isShared) return;
+    const scope = { namespace: this.#pace.program?.namespace, watched: this.#recorder.watchedNamespaces };
+    this.#namespaceAdvice = namespaceAdvice(this.#samples.custom, this.#cluster.namespace, scope);
   }
 
   /** Lifts the delay while the state differs from that of the baseline, and gives the program time to correct it. */

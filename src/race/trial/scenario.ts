@@ -72,8 +72,13 @@ export class Scenario {
     if (deleted.length > 0) await this.#step("the deletion", () => this.#delete(deleted));
   }
 
-  async #step(name: string, change: () => Promise<void>, completesSamples = false): Promise<void> {
+  /** Each step gets its touches, and so does the work after each pause. */
+  renewTouches(): void {
     this.#touchesLeft = this.#parts.setup.startScenario ? 0 : MAX_TOUCHES;
+  }
+
+  async #step(name: string, change: () => Promise<void>, completesSamples = false): Promise<void> {
+    this.renewTouches();
     await this.#parts.step(name, change, completesSamples);
     this.#touchesLeft = 0;
     this.#finishedSteps++;

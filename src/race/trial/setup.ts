@@ -50,6 +50,8 @@ export interface StartedProgram extends AsyncDisposable {
   output(): readonly OutputLine[];
   /** Says which of its webhooks does not answer yet, and why. The samples wait until it returns undefined. */
   readonly silentWebhook?: () => Promise<string | undefined>;
+  /** The namespace of the pod that it replaces. */
+  readonly namespace?: string | undefined;
   /** Called before the first sample. From then on, an exit is its end. */
   readonly stopRestarts?: () => void;
   /** The parts of its installation that were left out. */
@@ -80,7 +82,7 @@ export interface TrialSetup {
   readonly resource?: string | undefined;
   /** The kinds of lateness to try. Defaults to all. `late` alone also leaves out the further scenes. */
   readonly latenesses?: readonly Lateness[] | undefined;
-  /** How long nothing must change for a step to end. Defaults to 2 seconds, or more if the program starts slowly. */
+  /** How long nothing must change for a step to end. Defaults to 2 seconds, or more if the program starts slowly or pauses. */
   readonly settleMs?: number | undefined;
   /** The Go library that the program's binary contains. It selects the advice for a race. */
   readonly goLibrary?: GoLibrary | undefined;

@@ -1,5 +1,5 @@
 // The main loop of a trial: plays the runs that `nextRun` asks for, one at a time, and returns the result.
-import { messageOf, StalewatchError } from "../../runtime/base/index.ts";
+import { formatDuration, messageOf, StalewatchError } from "../../runtime/base/index.ts";
 import type { RaceResult } from "./result.ts";
 import { assess, failedStartsInRow, nextRun } from "./assessment.ts";
 import { describeAttempt } from "./explain.ts";
@@ -7,19 +7,30 @@ import { patienceFor } from "./evaluation.ts";
 import { InconclusiveError } from "./inconclusive.ts";
 import { slownessAfter } from "./limits.ts";
 import { type RunConditions, runOnce } from "./run.ts";
-import { hasTriedToCreate, isFailedStart, type RunPlan, type RunRecord } from "./run-record.ts";
+import {
+  hasResumed,
+  hasTriedToCreate,
+  isFailedStart,
+  pauseToOutlast,
+  type RunPlan,
+  type RunRecord,
+} from "./run-record.ts";
 import { isSameScene } from "./scenes.ts";
 import type { TrialSetup } from "./setup.ts";
-import { verdict } from "./verdict.ts";
+import { resultSoFar, verdict } from "./verdict.ts";
 
 export interface TrialListener {
   /** Called when a run begins, or begins a long wait. */
   readonly onProgress?: (description: string) => void;
-  /** Called when a run has ended. `number` starts at 1. */
+  /** Called when a run has ended, also with an error or an interruption. `number` starts at 1. */
   readonly onRun?: (run: RunRecord, number: number, description: string) => void;
   /** Called when a run has confirmed a race, once per delayed type. A later run without a delay can still refute it. */
-  readonly onRace?: (delayed: string, soFar: RaceResult) => void;
+  readonly onRace?: (delayed: string) => void;
+  /** Gets what the finished runs show, before an interrupted trial rejects. Not called if no run has finished. */
+  readonly onInterrupt?: (soFar: RaceResult) => void;
 }
+
+const INTERRUPTED = "it was interrupted";
 
 /** Runs the program without a delay, and with each type delayed. Rejects with `RACE_INCONCLUSIVE`, `RACE_SAMPLE` or `RACE_CLUSTER`. */
 export async function runTrial(original: TrialSetup, listener: TrialListener = {}): Promise<RaceResult> {
@@ -32,16 +43,26 @@ export async function runTrial(original: TrialSetup, listener: TrialListener = {
       const description = describeRun(plan, runs);
       const report = (text: string): void => listener.onProgress?.(`run ${runs.length + 1}: ${text}`);
       report(description);
-      const run = await runOnce(setup, plan, { ...conditionsAfter(runs, plan, setup), managedTypes, onWait: report });
+      const run = await runOnce(setup, plan, {
+        ...conditionsAfter(runs, plan, setup),
+        managedTypes,
+        onWait: report,
+        onBreak: (part) => listener.onRun?.(part, runs.length + 1, `${description}, unfinished`),
+      });
       runs.push(run);
       listener.onRun?.(run, runs.length, description);
       for (const { state, delay } of assess(runs, setup).scenes.flatMap(({ evaluations }) => evaluations)) {
         if (state !== "race" || announced.has(delay.resource)) continue;
         announced.add(delay.resource);
-        listener.onRace?.(delay.resource, verdict(runs, setup, "it was interrupted"));
+        listener.onRace?.(delay.resource);
       }
     }
   } catch (error) {
+    if (setup.signal.aborted && runs.length > 0)
+      listener.onInterrupt?.({
+        ...resultSoFar(runs, setup, INTERRUPTED),
+        unfinished: { reason: INTERRUPTED, log: [] },
+      });
     if (setup.signal.aborted || !(error instanceof StalewatchError)) throw error;
     return unfinished(verdict(runs, setup, error), error);
   }
@@ -58,7 +79,7 @@ function conditionsAfter(
   runs: readonly RunRecord[],
   plan: RunPlan,
   setup: TrialSetup,
-): Omit<RunConditions, "managedTypes" | "onWait"> {
+): Omit<RunConditions, "managedTypes" | "onWait" | "onBreak"> {
   const { scenes } = assess(runs, setup);
   const [first] = scenes[0].undelayed;
   const { baseline } = scenes.find(({ scene }) => isSameScene(scene, plan.scene)) ?? scenes[0];
@@ -67,6 +88,8 @@ function conditionsAfter(
     slowness: slownessAfter(first?.startMs ?? 0),
     attempt: failedStartsInRow(runs) + 1,
     awaitsCreate: first === undefined || hasTriedToCreate(first),
+    listens: setup.settleMs === undefined && runs.every(({ pauses }) => pauses === undefined),
+    pauseMs: pauseToOutlast(runs),
     patienceFor: (outcome) => (plan.purpose === "delayed" ? patienceFor(plan, baseline.deviationsOf(outcome)) : 0),
   };
 }
@@ -75,9 +98,15 @@ function describeRun({ scene, purpose, delay, suspects }: RunPlan, earlier: read
   const last = earlier.at(-1);
   const attempt = describeAttempt(purpose === "delayed" ? delay : undefined, scene.name);
   if (last && isFailedStart(last)) return `${attempt}, again, because the program did not start`;
+  if (last && hasResumed(last)) return `${attempt}, again, ${describePauses(pauseToOutlast(earlier))}`;
   if (purpose === "control") return `${attempt}, for longer than the delayed runs`;
   if (suspects) return `${attempt}, to repeat a difference`;
   return purpose === "baseline" && last?.plan.scene.name === scene.name ? `${attempt}, again` : attempt;
+}
+
+function describePauses(pauseMs: number | undefined): string {
+  if (pauseMs === undefined) return "without listening, because the program's timer never ends";
+  return `with steps that wait for ${formatDuration(pauseMs)}, because the program continues after pauses`;
 }
 
 function oncePerMessage(note: TrialSetup["note"]): (message: string) => void {

@@ -1,22 +1,31 @@
 import type { RaceResult, SceneName } from "./result.ts";
 import { assess, type TrialRules } from "./assessment.ts";
-import { countExercised, listNotTried, unstableTitles } from "./coverage.ts";
+import { countExercised, endlessTimerIn, listNotTried, unstableTitles } from "./coverage.ts";
 import type { DelayResult } from "./evaluation.ts";
 import { describeAttempt, differenceOf, describeRace } from "./explain.ts";
 import { nothingToDelayError } from "./inconclusive.ts";
-import type { RunRecord } from "./run-record.ts";
+import { describeReach } from "./reach.ts";
+import { hasCreated, pauseToOutlast, type RunRecord } from "./run-record.ts";
 import type { TrialSetup } from "./setup.ts";
+
+type VerdictRules = TrialRules & Pick<TrialSetup, "goLibrary">;
 
 /**
  * Turns the recorded runs of a trial into its result. `failure` is what has ended the trial early, if the runs do not show that.
  * After a failure, it returns the confirmed races, and throws the failure if there are none. It also throws if nothing was delayed.
  */
-export function verdict(
-  runs: readonly RunRecord[],
-  rules: TrialRules & Pick<TrialSetup, "goLibrary">,
-  failure?: unknown,
-): RaceResult {
+export function verdict(runs: readonly RunRecord[], rules: VerdictRules, failure?: unknown): RaceResult {
   const { scenes, error } = assess(runs, rules);
+  const stop = failure ?? error;
+  const result = resultSoFar(runs, rules, stop);
+  if (stop !== undefined && result.races.length === 0) throw stop;
+  if (result.delayed.length === 0) throw nothingToDelayError(scenes[0].types);
+  return result;
+}
+
+/** Returns what the runs show, however few they are. `stop` is why no further run follows, unless the trial is complete. */
+export function resultSoFar(runs: readonly RunRecord[], rules: VerdictRules, stop: unknown): RaceResult {
+  const { scenes } = assess(runs, rules);
   const [main] = scenes;
   const races = scenes.flatMap(({ evaluations, undelayed, baseline }) =>
     evaluations
@@ -26,13 +35,15 @@ export function verdict(
         return describeRace(race, usual, rules.goLibrary);
       }),
   );
-  const stop = failure ?? error;
-  if (stop !== undefined && races.length === 0) throw stop;
-
   const tried = scenes.flatMap(({ scene, evaluations }) =>
     evaluations.filter(({ state }) => state !== "open").map(({ delay }) => ({ delay, scene: scene.name })),
   );
-  if (tried.length === 0) throw nothingToDelayError(main.types);
+  const baseline = runs.filter(
+    ({ plan, problem }) => plan.scene.name === "samples" && plan.purpose === "baseline" && !problem,
+  );
+  const reach = describeReach(baseline);
+  const advice = baseline.some(hasCreated) ? undefined : baseline.at(-1)?.namespaceAdvice;
+  const pauseMs = pauseToOutlast(runs);
   const delayed = [...new Set(tried.map(({ delay }) => delay.resource))];
   return {
     races,
@@ -48,7 +59,11 @@ export function verdict(
     ),
     runs: runs.length,
     exercised: countExercised(main),
-    notTried: listNotTried(scenes, rules, { races, delayed }, stop),
+    ...reach,
+    provesNothing: reach.provesNothing && races.length === 0,
+    ...(advice !== undefined && { advice }),
+    ...(pauseMs !== undefined && { pauseSeconds: pauseMs / 1_000 }),
+    notTried: [...listNotTried(scenes, rules, { races, delayed }, stop), ...endlessTimerIn(runs)],
   };
 }
 

@@ -64,6 +64,7 @@ export function startInstalled(
       ...notTriedIfAny("calling the webhook", callsWebhooks ? [] : webhookNames, "that needs a real API server"),
       ...notTriedIfAny("installing", [...unserved].toSorted(), "the API server lacks such a type"),
     ];
+    Object.assign(started, { namespace });
     const withWebhooks = callsWebhooks ? Object.assign(started, { silentWebhook: () => calls.firstSilent() }) : started;
     return Object.defineProperty(withWebhooks, "notTried", { get: notTried });
   };
