@@ -1,7 +1,7 @@
 // Reads the manifests of --crd, --apply and --install from files and folders. It reads only the list of resources from a kustomization.
 import { readdir, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { itemsOfList, parseManifests } from "../../monitor/sources/index.ts";
+import { itemsOfList, parseManifests } from "../../formats/manifests/index.ts";
 import {
   fileProblem,
   isRecord,

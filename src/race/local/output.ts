@@ -1,5 +1,5 @@
 import { withoutEscapes } from "../../runtime/base/index.ts";
-import { masked } from "../../monitor/findings/index.ts";
+import { masked } from "../../formats/mask/index.ts";
 import type { OutputLine } from "../trial/index.ts";
 
 /** How much output is kept. Up to this length, masking keeps the lines of a text. */

@@ -5,9 +5,15 @@ import { type AddressInfo, connect } from "node:net";
 import { type Duplex, pipeline } from "node:stream";
 
 export const LOOPBACK = "127.0.0.1";
+const MAX_PORT = 65_535;
 
-/** Returns the port on loopback for a port of `NAME.NAMESPACE.svc`, or undefined if nothing on this machine serves it. */
-export type ServiceRoute = (host: string, port: number) => number | undefined;
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Returns where a call goes, or undefined if it is for a Service that nothing on this machine serves. */
+export type ServiceRoute = (called: Address) => Address | undefined;
 
 /**
  * Does the work of kube-proxy for the API server, which has it as its HTTPS_PROXY. So a webhook reaches the program
@@ -47,12 +53,10 @@ export class ServiceRouter implements AsyncDisposable {
     if (hash("sha256", headers["proxy-authorization"] ?? "") !== hash("sha256", `Basic ${btoa(this.#login)}`))
       return refuse("407 Proxy Authentication Required");
     const [, host = "", wanted] = /^\[?(.+?)\]?:(\d+)$/.exec(url) ?? [];
-    // A webhook with a URL is called as it would be without a proxy.
-    const isService = host.endsWith(".svc");
-    const port = isService ? this.route(host, Number(wanted)) : Number(wanted);
-    if (!port || port > 65_535) return refuse("502 its Service does not lead to the program");
-    const server = connect(port, isService ? LOOPBACK : host);
-    const onError = (): void => refuse(`502 nothing listens on port ${port}`);
+    const target = Number(wanted) <= MAX_PORT ? this.route({ host, port: Number(wanted) }) : undefined;
+    if (!target) return refuse("502 its Service does not lead to the program");
+    const server = connect(target);
+    const onError = (): void => refuse(`502 nothing listens on port ${target.port}`);
     client.once("close", () => server.destroy());
     server.once("error", onError).once("connect", () => {
       server.off("error", onError);

@@ -54,16 +54,17 @@ export async function readInstallation(
   const containers = workloadsIn(written, workload?.namespace ?? "default");
   for (const message of workloadNotes(workload, containers, program)) note(message);
   const isOwn = (webhook: Webhook): boolean => localTarget(addressOf(webhook), written, workload) !== undefined;
-  const foreign = written
-    .flatMap(webhooksIn)
-    .filter((webhook) => !isOwn(webhook))
-    .map(({ name }) => name);
+  const webhooks = written.flatMap(webhooksIn);
+  const foreign = webhooks.filter((webhook) => !isOwn(webhook)).map(({ name }) => name);
   const pair = selfSignedPair(Date.now(), workload ? [...servicesOf(written, workload).keys()] : []);
   const secrets = workload ? certificateSecrets(written, workload, pair) : [];
   const certificate = secrets.length > 0 ? pair.cert : undefined;
   const keepOwn = (webhook: Webhook): Json | undefined =>
     isOwn(webhook) ? trusting(webhook, authorityOf(webhook) ?? certificate ?? "") : undefined;
-  const all = [...written, ...secrets].map((object) => changeWebhooks(object, keepOwn));
+  const called = new Set(webhooks.map((webhook) => localTarget(addressOf(webhook), written, workload)?.service));
+  const all = [...written, ...secrets].map((object) =>
+    called.has(object) ? withAnyAddress(object) : changeWebhooks(object, keepOwn),
+  );
   // An APIService that does not answer breaks discovery for every client.
   const services = all.filter(({ kind }) => kind === "APIService");
   const initContainers = recordsIn(fieldsAt(workload?.pod ?? {}, "spec")["initContainers"]).map((each) =>
@@ -93,6 +94,11 @@ function createOrder(object: Json): number {
   if (object["kind"] === "Namespace") return 0;
   if (isConfiguration(object)) return 3;
   return object["kind"] === "Pod" ? 2 : 1;
+}
+
+/** The API server cannot call a headless Service. */
+function withAnyAddress(service: Json): Json {
+  return { ...service, spec: { ...fieldsAt(service, "spec"), clusterIP: undefined, clusterIPs: undefined } };
 }
 
 /** Whether Helm creates the object only for a test, an upgrade, a rollback or a deletion. */

@@ -1,6 +1,6 @@
 import { availableParallelism, totalmem } from "node:os";
 import { posix } from "node:path";
-import { parseQuantity } from "../../../monitor/objects/index.ts";
+import { parseQuantity } from "../../../runtime/kube/index.ts";
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { type DirectAccess, fieldsAt, NODE_NAME } from "../../trial/index.ts";
 import type { ProxyAccess } from "../program.ts";

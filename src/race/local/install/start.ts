@@ -48,7 +48,7 @@ export function startInstalled(
     const unserved = new Set<string>();
     const callsWebhooks = (await direct.api.served(MUTATING)) !== undefined;
     const calls = new WebhookCalls(installation, direct, findings, systemClock);
-    if (router) router.route = (host, port) => calls.route(host, port);
+    if (router) router.route = (called) => calls.route(called);
     // A pod runs on a node, so an operator may rely on finding one.
     if (workload) await addNode(direct.api);
     for (const object of objects) {

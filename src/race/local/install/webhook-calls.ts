@@ -2,9 +2,10 @@
 import { type Clock, type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { type ApiType, type DirectAccess, type NotTried, notTriedIfAny, pathOf } from "../../trial/index.ts";
 import { DEFINITIONS } from "../custom-types.ts";
+import { type Address, LOOPBACK } from "../service-router.ts";
 import { shakeHands } from "./handshake.ts";
 import type { Installation } from "./installation.ts";
-import { liveObjects, readName, valueAt } from "./objects.ts";
+import { liveObjects, namespaceOf, readName, valueAt } from "./objects.ts";
 import {
   addressOf,
   authorityOf,
@@ -61,10 +62,16 @@ export class WebhookCalls {
     ];
   }
 
-  route(host: string, port: number): number | undefined {
-    const target = localTarget({ host, port }, this.#services(), this.#installation.workload);
-    if (!target) this.#unrouted.add(`${host}:${port}`);
-    return target?.port;
+  /** The API server calls a Service by its name, or since Kubernetes 1.37 by its IP address. */
+  route(called: Address): Address | undefined {
+    const services = this.#services();
+    const service = services.find((each) => valueAt(each, "spec", "clusterIP") === called.host);
+    const host = service ? `${readName(service)}.${namespaceOf(service, "")}.svc` : called.host;
+    // A webhook with a URL is called as it would be without a proxy.
+    if (!host.endsWith(".svc")) return called;
+    const target = localTarget({ ...called, host }, services, this.#installation.workload);
+    if (!target) this.#unrouted.add(`${host}:${called.port}`);
+    return target && { host: LOOPBACK, port: target.port };
   }
 
   /** Returns the first webhook of the program that the API server could not call, with the reason. */

@@ -1,6 +1,7 @@
 // Reads and changes the webhooks of an object, and finds the port of the program to which one leads.
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { fieldsAt } from "../../trial/index.ts";
+import type { Address } from "../service-router.ts";
 import { namespaceOf, readName, textAt, valueAt } from "./objects.ts";
 import type { OperatorPod } from "./workload.ts";
 
@@ -8,12 +9,6 @@ import type { OperatorPod } from "./workload.ts";
 export interface Webhook {
   readonly name: string;
   readonly clientConfig: Json;
-}
-
-/** A port of a Service. `host` is the name that the API server expects in the certificate. */
-export interface ServiceAddress {
-  readonly host: string;
-  readonly port: number;
 }
 
 export interface LocalTarget {
@@ -46,8 +41,8 @@ export function changeWebhooks(object: Json, change: (webhook: Webhook) => Json 
   return { ...object, spec: { ...spec, conversion: webhook && { strategy: "Webhook", webhook } } };
 }
 
-/** A webhook with a URL has no address. */
-export function addressOf({ clientConfig }: Webhook): ServiceAddress | undefined {
+/** Returns the port of its Service, and the name that the API server expects in the certificate. One with a URL has none. */
+export function addressOf({ clientConfig }: Webhook): Address | undefined {
   const service = fieldsAt(clientConfig, "service");
   const host = `${textAt(service, "name")}.${textAt(service, "namespace")}.svc`;
   return "url" in clientConfig ? undefined : { host, port: Number(service["port"] ?? 443) };
@@ -66,7 +61,7 @@ export function servicesOf(objects: readonly Json[], { pod, namespace }: Operato
 
 /** Returns undefined unless the address leads to the pod, and to a port that no other container of it declares. */
 export function localTarget(
-  address: ServiceAddress | undefined,
+  address: Address | undefined,
   objects: readonly Json[],
   workload: OperatorPod | undefined,
 ): LocalTarget | undefined {
