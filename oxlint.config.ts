@@ -40,13 +40,17 @@ function layerRule(folder: string, allowed: readonly string[]): OxlintOverride {
 }
 
 const outsideLibrary = {
-  regex: "^\\.\\.?/(cli|demo|race|monitor|testing|examples)/",
+  regex: "^\\.\\.?/(cli|demo|race|monitor|formats|testing|examples)/",
   message: "the entry points of the library import only from runtime/",
 };
 
 const layerRules: OxlintOverride[] = [
   ...layers.map(({ folder, isFeature }, level) => {
-    const below = layers.slice(level + 1).filter((other) => !(isFeature && other.isFeature));
+    const below = layers
+      .slice(level + 1)
+      .filter((other) => !(isFeature && other.isFeature))
+      // The race detector and the monitor share only what is below both.
+      .filter((other) => !(folder.startsWith("race/") && other.folder.startsWith("monitor/")));
     return layerRule(folder, [
       ...below.map((other) => other.folder),
       ...(["demo", "race/local"].includes(folder) ? ["testing"] : []),

@@ -42,7 +42,9 @@ const outsideLibrary = (loaded: string[]): string[] =>
   loaded.filter(
     (url) =>
       url.startsWith(new URL("src/", root).href) &&
-      !/\/src\/(runtime\/|testing\/|race\/trial\/|index\.ts|client-node\.ts|patterns\.ts)/.test(url),
+      !/\/src\/(runtime\/|testing\/|race\/trial\/|formats\/(?:mask|log-lines)\/|index\.ts|client-node\.ts|patterns\.ts)/.test(
+        url,
+      ),
   );
 
 test("a Manager that reconciles and serves all its routes loads nothing of the monitor", async () => {

@@ -108,13 +108,13 @@ it("waits for the correction of a state only in a delayed run", async () => {
   expect(waits).toEqual(["baseline 0", "baseline 0", "delayed 5000", "delayed 0", "delayed 0"]);
 });
 
-describe("an interrupted trial", () => {
-  function interruptIn(run) {
-    const stop = new AbortController();
-    const act = (api, description) => (description.startsWith(`run ${run}:`) ? stop.abort() : createSecret(api));
-    return play(act, { signal: stop.signal });
-  }
+function interruptIn(run) {
+  const stop = new AbortController();
+  const act = (api, description) => (description.startsWith(`run ${run}:`) ? stop.abort() : createSecret(api));
+  return play(act, { signal: stop.signal });
+}
 
+describe("an interrupted trial", () => {
   it.each([
     [2, [], "delaying any type"],
     [4, ["secrets"], "delaying configmaps"],

@@ -1,6 +1,8 @@
 import { isRecord, oneLine } from "../../runtime/base/index.ts";
-import { type ContainerLog, masked, rfc3339 } from "../../monitor/findings/index.ts";
-import { jsonRecordOf, loggerTime, type LogSubject } from "../../monitor/logs/index.ts";
+import { type ContainerLog, rfc3339 } from "../../monitor/findings/index.ts";
+import { masked } from "../../formats/mask/index.ts";
+import { loggerTime, type LogSubject } from "../../monitor/logs/index.ts";
+import { jsonRecordOf } from "../../formats/log-lines/index.ts";
 
 /** The end of a log, if that was asked for. */
 export function renderLog({ object, log }: LogSubject): string {

@@ -1,5 +1,5 @@
 // Finds the names of Jobs in what the users of kubectl type and pipe.
-import { itemsOfList, parseManifests } from "../../monitor/sources/index.ts";
+import { itemsOfList, parseManifests } from "../../formats/manifests/index.ts";
 import {
   decodeText,
   fileProblem,

@@ -1,6 +1,7 @@
 import { pluralize } from "../../runtime/base/index.ts";
 import type { DeepReadonly, Job, Pod } from "../../runtime/kube/index.ts";
-import { type ContainerLog, type Finding, masked, withLogLine } from "../../monitor/findings/index.ts";
+import { type ContainerLog, type Finding, withLogLine } from "../../monitor/findings/index.ts";
+import { masked } from "../../formats/mask/index.ts";
 import {
   conditionOf,
   finishedSince,

@@ -1,14 +1,12 @@
 // findings/: a finding is what a check (../checks/) reports about one object: what is wrong, since when, and the next steps for the user.
 // It is "pending", and raises no alert, until its age reaches a threshold. A "silence" is an annotation that mutes it. Its "cause" names a
 // fault that several findings may share, such as `node worker-3`. Its "owner" is the object's controller, such as the CronJob of a "run".
-// Start with finding.ts. mask/ hides credentials in text from the cluster, and page/ has what the status page needs in the browser.
+// Start with finding.ts. page/ has what the status page needs in the browser.
 export * as changes from "./changes.ts";
 export type { CheckId } from "./check-ids.ts";
 export * from "./finding.ts";
 export { causeLabel, exportedLabelName, messageLabel, ownerLabelName, ownerLabelValue } from "./labels.ts";
 export * from "./log.ts";
-export { masked, withMaskedMessages } from "./mask/mask.ts";
-export { MASK } from "./mask/shapes.ts";
 export { nodeCause, SharedCauses } from "./shared-causes.ts";
 export {
   blamesController,

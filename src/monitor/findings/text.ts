@@ -3,7 +3,7 @@ import { oneLine } from "../../runtime/base/index.ts";
 import { type DeepReadonly, type Job, keyOf, type KubeObject } from "../../runtime/kube/index.ts";
 import type { CheckId } from "./check-ids.ts";
 import type { NextStep } from "./finding.ts";
-import { masked } from "./mask/mask.ts";
+import { masked } from "../../formats/mask/index.ts";
 import { identifier, kubectl, shell } from "./shell.ts";
 
 /** Returns `Job shop/export-1`, safe to print. */

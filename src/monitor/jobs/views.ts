@@ -11,7 +11,8 @@ import {
   type Pod,
   resources,
 } from "../../runtime/kube/index.ts";
-import { countJobs, type Finding, firstLines, masked, quoted, rfc3339 } from "../findings/index.ts";
+import { countJobs, type Finding, firstLines, quoted, rfc3339 } from "../findings/index.ts";
+import { masked } from "../../formats/mask/index.ts";
 import {
   byPodName,
   conditionOf,

@@ -18,5 +18,4 @@ export type { ControllerLogs, WantedLog, ProgramLog } from "./client-errors/cont
 export { FollowedLogs } from "./client-errors/followed-logs.ts";
 export type { LogFiles, LogSink, LogSource } from "./read-log.ts";
 export { loggerTime } from "./reading/line-times.ts";
-export { jsonRecordOf, parseLogLine } from "./reading/log-record.ts";
 export { repeatedErrorIn, repeatsItself, withProgress } from "./progress.ts";

@@ -6,7 +6,7 @@ import { kubeletTime, withoutKubeletTime } from "./reading/line-times.ts";
 import { type LogReadOptions, requestLog } from "./read-log.ts";
 import { complaintInWords } from "./excerpt/line-kinds.ts";
 import { asQuote, Tail } from "./excerpt/tail.ts";
-import { parseLogLine } from "./reading/log-record.ts";
+import { parseLogLine } from "../../formats/log-lines/index.ts";
 
 const BY_AGE: ReadonlySet<string> = new Set(["InitContainerRunning", "LongerThanUsual"]);
 

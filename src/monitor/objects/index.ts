@@ -168,5 +168,4 @@ export {
   unfinishedLog,
 } from "./pod/logs.ts";
 export { isMissingReference, LACKS_OBJECT, missingObjectIn } from "./causes/references.ts";
-export { parseQuantity } from "./pod/quantity.ts";
 export { atOrigin, unitOf } from "./causes/rule.ts";

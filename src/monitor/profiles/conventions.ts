@@ -1,5 +1,6 @@
 import { isRecord, type Json, recordsIn } from "../../runtime/base/index.ts";
-import { masked, shortened } from "../findings/index.ts";
+import { shortened } from "../findings/index.ts";
+import { masked } from "../../formats/mask/index.ts";
 import { scalarText, timestampMs } from "../language/index.ts";
 import type { Digest, ReportedError } from "./digest.ts";
 import { isErrorType, isPauseKey, isReconcileKey, mentionsError, saysDone, saysPaused } from "./meanings.ts";

@@ -20,7 +20,6 @@ export { dumpName, type DumpOptions, type DumpProgress, readDump } from "./dump/
 export { linkKey, type RbacLinks, type TypeLinks } from "./links/links.ts";
 export { lacksAllStatusRights, lacksStatusRight } from "./links/status-rights.ts";
 export { type ListedOptions, ListedSource, apiTimeout } from "./listed/listed-source.ts";
-export { itemsOfList, parseManifests } from "./manifests.ts";
 export { OwnerDiscovery } from "./owner-discovery.ts";
 export { findProfiledTypes, mayHideProfiledTypes } from "./profiled-types.ts";
 export { StatusSchemas } from "./status-schemas.ts";

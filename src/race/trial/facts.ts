@@ -2,8 +2,7 @@
 // Each `find…` function returns one kind of fact for the table in comparisons.ts.
 import { recordsIn } from "../../runtime/base/index.ts";
 import { isOfKubernetes } from "../../runtime/kube/index.ts";
-import { stateOf } from "./object-state.ts";
-import type { RecordedSample } from "./run-record.ts";
+import { type RecordedSample, stateOf } from "./object-state.ts";
 import type { FactKind } from "./result.ts";
 import { fieldsAt, type WholeObject } from "./api.ts";
 import { type LeafValue, leavesOf, metadataKeysOf, regeneratedFields } from "./contents.ts";

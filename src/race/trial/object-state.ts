@@ -1,5 +1,6 @@
 // Reads from the status of any object how far it is, and whether it has failed.
 import { type Json, recordsIn } from "../../runtime/base/index.ts";
+import { masked } from "../../formats/mask/index.ts";
 import { fieldsAt } from "./api.ts";
 import { wordsOf } from "./field-names.ts";
 
@@ -9,6 +10,11 @@ export interface ObjectState {
   /** What the status says about a failure, or about what is still missing. Empty if it says nothing. */
   readonly message: string;
   readonly failed: boolean;
+}
+
+export interface RecordedSample extends ObjectState {
+  readonly resource: string;
+  readonly name: string;
 }
 
 /** The last word of a field that says how far an object is, as in `phase`, `lifecycleState` or `PostgresClusterStatus`. */
@@ -30,7 +36,7 @@ export function stateOf(object: Json): ObjectState {
       ...phases.map(([field, value]) => `${field}=${value}`),
       ...conditions.map((condition) => `${String(condition["type"])}=${String(condition["status"])}`),
     ],
-    message: messages.find(isText) ?? "",
+    message: masked(messages.find(isText) ?? ""),
     failed: failure !== undefined || phases.some(([, value]) => namesFailure(value)),
   };
 }

@@ -1,5 +1,5 @@
 // Says how far the program has got with the samples without a delay. A trial of a program that is stuck proves little.
-import { parseLogLine } from "../../monitor/logs/index.ts";
+import { parseLogLine } from "../../formats/log-lines/index.ts";
 import { hasEffect } from "./changed-fields.ts";
 import { shapeOf } from "./log-evidence.ts";
 import type { RaceResult, SampleState } from "./result.ts";

@@ -6,7 +6,7 @@ import type { Delay } from "./perturbations.ts";
 import type { RunEvent, RunWrite } from "./recorder.ts";
 import type { FailedRequest } from "./refusals.ts";
 import { DEFAULT_SETTLE_MS, type OutputLine } from "./setup.ts";
-import type { ObjectState } from "./object-state.ts";
+import type { RecordedSample } from "./object-state.ts";
 import type { Pauses } from "./pace.ts";
 
 /** A variant of the scenario, with a baseline of its own. */
@@ -29,11 +29,6 @@ export interface RunPlan {
   readonly suspects?: readonly string[];
   /** Whether the run gives the program over a minute to correct a suspect state. */
   readonly isPatient?: boolean;
-}
-
-export interface RecordedSample extends ObjectState {
-  readonly resource: string;
-  readonly name: string;
 }
 
 export interface RunRecord extends RunFacts {

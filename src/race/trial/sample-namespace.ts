@@ -1,4 +1,5 @@
 // Finds out why a program ignores the samples, if they have only landed in the wrong namespace.
+import type { Json } from "../../runtime/base/index.ts";
 import { fieldsAt } from "./api.ts";
 import { typeName } from "./paths.ts";
 import type { AppliedObject } from "./samples.ts";
@@ -31,6 +32,7 @@ export function namespaceAdvice(
 }
 
 /** A label that has the name of the project is no reference, although the namespace often has that name too. */
-function refersTo({ metadata: _, ...content }: AppliedObject["draft"], namespace: string): boolean {
+function refersTo(sample: Json, namespace: string): boolean {
+  const content = { ...sample, metadata: undefined };
   return JSON.stringify(content).toLowerCase().includes(`namespace":"${namespace}"`);
 }

@@ -110,3 +110,4 @@ export { parseWarnings } from "./warnings.ts";
 export { readBody } from "./responses.ts";
 export { TransportFailure } from "./transport/failure.ts";
 export type { ClientUsage } from "./request-executor.ts";
+export { parseQuantity } from "./quantity.ts";

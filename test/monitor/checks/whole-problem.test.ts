@@ -1,6 +1,6 @@
 // Two problems of one Job, the history of its failures, and what was in force.
 import { describe, expect, it } from "vitest";
-import { parseLogLine } from "../../../src/monitor/logs/reading/log-record.ts";
+import { parseLogLine } from "../../../src/formats/log-lines/index.ts";
 import { stepsForCause } from "../../../src/monitor/objects/index.ts";
 import type { Event, Job, Pod } from "../../../src/runtime/kube/index.ts";
 import { CREATED, job, waitingPod } from "../builders.ts";

@@ -13,7 +13,6 @@ import {
 import {
   bySince,
   firstSeen,
-  masked,
   nameOf,
   printObject,
   quoted,
@@ -21,6 +20,7 @@ import {
   pickSince,
   warningAfter,
 } from "../../findings/index.ts";
+import { masked } from "../../../formats/mask/index.ts";
 
 /** Also delays the lookup of events, which an owner that has just become unready is not worth. */
 const WARNING_MS = 5 * 60_000;

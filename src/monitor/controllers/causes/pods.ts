@@ -7,6 +7,7 @@ import {
   isFinishedPod,
   type KubeObject,
   type Pod,
+  parseQuantity,
 } from "../../../runtime/kube/index.ts";
 import { changes, type ContainerLog, kubectl, type NextStep, quoted, readEvents, shell } from "../../findings/index.ts";
 import {
@@ -16,7 +17,6 @@ import {
   isLeaving,
   logOfRun,
   mainContainerOf,
-  parseQuantity,
   PULL_REASONS,
   pullProblem,
   type RestartingContainer,

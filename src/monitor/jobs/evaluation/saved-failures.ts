@@ -1,6 +1,6 @@
 import { isRecord } from "../../../runtime/base/index.ts";
 import { JsonObjects, resources } from "../../../runtime/kube/index.ts";
-import { withMaskedMessages } from "../../findings/index.ts";
+import { withMaskedMessages } from "../../../formats/mask/index.ts";
 import { annotationNames, type FailureEvent, type PodFailure } from "../../objects/index.ts";
 import type { KeptFailure } from "./run-memory.ts";
 

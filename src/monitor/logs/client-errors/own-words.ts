@@ -1,6 +1,6 @@
 // Separates the message and error of a log line from the objects that it prints, whose text users choose and could imitate an error.
 import { isRecord, parseJson } from "../../../runtime/base/index.ts";
-import { type LineFields, type LogRecord, parseLogLine, traceIn } from "../reading/log-record.ts";
+import { type LineFields, type LogRecord, parseLogLine, traceIn } from "../../../formats/log-lines/index.ts";
 
 export interface OwnWords {
   /** The message and its error. For a line without fields, all of it. */

@@ -1,6 +1,6 @@
 // Picks the line that says why a container has failed: the strongest error after the last sign that the program went on.
 import { COMPLAINTS, type LineKind, USAGE } from "./line-kinds.ts";
-import type { LogRecord } from "../reading/log-record.ts";
+import type { LogRecord } from "../../../formats/log-lines/index.ts";
 
 /** After so many other lines, a complaint may be about something that the program has survived. An exception can have a long message. */
 const MAX_LINES_AFTER = 5;

@@ -2,7 +2,7 @@
 import type { QuotedLogLine } from "../../findings/index.ts";
 import { fold, framesIn, MAX_EXAMINED, recordsOf, lineShape } from "./folding.ts";
 import { complaintInWords, classifyLine, isExitStatus, type LineKind, ONLY_EXCEPTION } from "./line-kinds.ts";
-import type { LogRecord } from "../reading/log-record.ts";
+import type { LogRecord } from "../../../formats/log-lines/index.ts";
 import { indexOfCause } from "./cause-line.ts";
 
 const MAX_EXCERPT_LINES = 5;

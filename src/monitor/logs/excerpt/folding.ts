@@ -1,6 +1,6 @@
 // Turns the lines of a log into records, and "folds" away those that a reader skips: stack frames, progress meters, help and repetitions.
-import { masked } from "../../findings/index.ts";
-import { type LogRecord, parseLogLine, traceIn } from "../reading/log-record.ts";
+import { masked } from "../../../formats/mask/index.ts";
+import { type LogRecord, parseLogLine, traceIn } from "../../../formats/log-lines/index.ts";
 
 /** The patterns look only at this much of a line. */
 export const MAX_EXAMINED = 600;

@@ -1,6 +1,6 @@
 // Classifies one line of a failed container's log by its words and the lines next to it. A "complaint" is any line that reports a failure.
 import { PYTHON_FRAME } from "./folding.ts";
-import type { LogRecord } from "../reading/log-record.ts";
+import type { LogRecord } from "../../../formats/log-lines/index.ts";
 
 /**
  * The complaints, from the weakest to the strongest. `vague` does not even say what has failed, and `summary` not why. `complaint` has no

@@ -1,5 +1,6 @@
 import { parseJson } from "../../../runtime/base/index.ts";
-import { type ContainerLog, masked, shortened } from "../../findings/index.ts";
+import { type ContainerLog, shortened } from "../../findings/index.ts";
+import { masked } from "../../../formats/mask/index.ts";
 import { excerptOf } from "./excerpt.ts";
 import { asDisplayed, bounded, Lines, MAX_LINE_LENGTH } from "../reading/lines.ts";
 

@@ -1,5 +1,5 @@
 import { oneLine } from "../../../runtime/base/index.ts";
-import { masked } from "../../findings/index.ts";
+import { masked } from "../../../formats/mask/index.ts";
 
 /** How much of the end is kept. With `terminationMessagePolicy: FallbackToLogsOnError`, the message is a log, whose last lines matter. */
 const MAX_LENGTH = 250;

@@ -20,7 +20,7 @@ import {
   resources,
   type Scope,
 } from "../../../runtime/kube/index.ts";
-import { withMaskedMessages } from "../../findings/index.ts";
+import { withMaskedMessages } from "../../../formats/mask/index.ts";
 import {
   annotationNames,
   isTracked,

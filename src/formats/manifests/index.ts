@@ -1,0 +1,2 @@
+// manifests/: reads YAML and JSON as kubectl does.
+export { itemsOfList, parseManifests } from "./manifests.ts";
