@@ -28,12 +28,17 @@ function repeatable(usage: string, help: string): Flag<readonly string[]> {
 export const raceFlags: Flags<RaceSettings> = {
   installPaths: repeatable(
     "--install PATH",
-    "manifests to apply before the program starts, which replaces their Deployment",
+    "manifests to apply before the program starts, which replaces one of their containers",
   ),
-  workload: flag("--workload NAME[/CONTAINER]", "the Deployment of --install that the program replaces", text, {
-    ...ONLY_FLAG,
-    defaultHelp: "the one that fits the program's name",
-  }),
+  workload: flag(
+    "--workload NAME[/CONTAINER]",
+    "the Deployment or other workload of --install that the program replaces",
+    text,
+    {
+      ...ONLY_FLAG,
+      defaultHelp: "the one that fits the program's name",
+    },
+  ),
   typePaths: repeatable("--crd PATH", "file or folder with the CustomResourceDefinitions to install"),
   samplePaths: repeatable("--apply PATH", "file or folder with samples, which are applied in this order"),
   scenario: flag("--scenario COMMAND", "shell command that changes the cluster, with KUBECONFIG set", text, ONLY_FLAG),
