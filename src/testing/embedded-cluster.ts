@@ -46,6 +46,13 @@ export interface Commit {
   readonly at: number;
 }
 
+const backends: WeakMap<EmbeddedCluster, Backend> = new WeakMap();
+
+/** For the cluster of a trial, which needs more than the public methods. */
+export function backendOf(cluster: EmbeddedCluster): Backend {
+  return backends.get(cluster) as Backend;
+}
+
 /**
  * A Kubernetes API server for tests, without a process or etcd. Clients use it through HTTP on loopback or through an in-process transport.
  * It runs on a real or virtual clock and can inject faults. The contract suite compares it with kube-apiserver 1.37.
@@ -69,6 +76,7 @@ export class EmbeddedCluster implements AsyncDisposable {
     this.clock = clock;
     this.#activity = activity;
     this.#backend = createBackend(clock, activity, options);
+    backends.set(this, this.#backend);
     this.#faults = new FaultControl(this.#backend);
     this.#objects = new ClusterObjects(this.#backend);
     if (clock instanceof VirtualClock) this.#stopProbe = clock.addBusyProbe(() => activity.hasBusyReaders);

@@ -1,9 +1,10 @@
 import type { Clock, Transport } from "../runtime/base/index.ts";
 import { isOfKubernetes } from "../runtime/kube/index.ts";
 import { parsePath, type TrialCluster, typeName } from "../race/trial/index.ts";
-import { EmbeddedCluster } from "./embedded-cluster.ts";
+import { backendOf, EmbeddedCluster } from "./embedded-cluster.ts";
 import { builtInResources } from "./resources/built-in.ts";
-import type { ResourceDefinition } from "./storage/served-resource.ts";
+import { fieldsOf } from "./resources/fields.ts";
+import { NAMESPACES, type ResourceDefinition } from "./storage/served-resource.ts";
 
 /** A program can do its work if a type of these built-in groups is missing, such as the review of a token. */
 const OPTIONAL_GROUP =
@@ -28,6 +29,7 @@ export async function openEmbedded(types: readonly ResourceDefinition[], clock: 
       // A program works on without its Events.
       if (!path || path.resource === "events") return response;
       const type = typeName(path);
+      if (type === "namespaces" && path.name && request.method !== "GET") removeIfFinalized(cluster, path.name);
       const isServed = builtInResources.some(({ id }) => id === type);
       if (response.status === 415) lacking ??= `${type} in the format ${request.headers["content-type"]}`;
       if (response.status === 404 && !isServed && isNeededBuiltIn(path.group)) lacking ??= type;
@@ -42,6 +44,16 @@ export async function openEmbedded(types: readonly ResourceDefinition[], clock: 
     lacks: (log) => lacking ?? builtInTypeMissedIn(log.join("\n")),
     [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
   };
+}
+
+/** Removes a deleted namespace with its last finalizer, as kube-apiserver does. The simulation of the trial has emptied it. */
+function removeIfFinalized(cluster: EmbeddedCluster, name: string): void {
+  const { resources, store } = backendOf(cluster);
+  const namespaces = resources.require(NAMESPACES);
+  const namespace = store.table(namespaces).get(name);
+  if (namespace?.metadata.deletionTimestamp === undefined) return;
+  const finalizers = [namespace.metadata.finalizers ?? [], fieldsOf(namespace["spec"])["finalizers"] ?? []].flat();
+  if (finalizers.length === 0) store.remove(namespaces, namespace);
 }
 
 function builtInTypeMissedIn(log: string): string | undefined {

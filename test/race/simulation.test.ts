@@ -1,61 +1,23 @@
-import { describe, expect, it, onTestFinished } from "vitest";
-import { Api } from "../../src/race/trial/api.ts";
+import { describe, expect, it } from "vitest";
 import { findFacts } from "../../src/race/trial/comparisons.ts";
 import { findOwnersThatWentFirst } from "../../src/race/trial/facts.ts";
-import { Mirror } from "../../src/race/trial/mirror.ts";
-import { parsePath } from "../../src/race/trial/paths.ts";
-import { RunRecorder } from "../../src/race/trial/recorder.ts";
-import { simulate } from "../../src/race/trial/simulation/index.ts";
-import { VirtualClock } from "../../src/runtime/base/index.ts";
-import { openEmbedded } from "../../src/testing/index.ts";
-
-const CORE = "/api/v1/namespaces/default";
-const PODS = `${CORE}/pods`;
-const MAPS = `${CORE}/configmaps`;
-const APPS = "/apis/apps/v1/namespaces/default";
-const JOBS = "/apis/batch/v1/namespaces/default/jobs";
-const containers = [{ name: "main", image: "a" }];
-const labels = { app: "web" };
-const NEW_IMAGE = { spec: { template: { spec: { containers: [{ name: "main", image: "b" }] } } } };
-
-const pod = (name, spec = {}, metadata = {}) => ({ metadata: { name, ...metadata }, spec: { containers, ...spec } });
-const workload = (spec = {}) => ({
-  metadata: { name: "web" },
-  spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } }, ...spec },
-});
-const ownedBy = ({ apiVersion, kind, metadata: { name, uid } }, blockOwnerDeletion = true) => ({
-  ownerReferences: [{ apiVersion, kind, name, uid, blockOwnerDeletion }],
-});
-
-async function start(options = {}) {
-  const clock = new VirtualClock();
-  const stop = new AbortController();
-  const cluster = await openEmbedded([], clock);
-  const api = new Api(cluster.transport, clock, stop.signal);
-  const mirror = new Mirror(api, undefined, stop.signal);
-  const recorder = new RunRecorder(cluster.transport, mirror, undefined, clock, stop.signal);
-  const program = new Api(recorder.transportFor("program"), clock, stop.signal);
-  simulate(api, mirror, { clock, signal: stop.signal, endsPods: false, managedTypes: new Set(), ...options });
-  onTestFinished(async () => {
-    const { failure } = mirror;
-    stop.abort();
-    await cluster[Symbol.asyncDispose]();
-    expect(failure).toBeUndefined();
-  });
-  const send = async (method, path, body?, waitMs = 3_000) => {
-    const answer = program.require(method, path, body);
-    await clock.advance(waitMs);
-    return await answer;
-  };
-  const get = (path) => send("GET", path, undefined, 0);
-  const names = async (path) => (await get(path)).items.map(({ metadata }) => metadata.name);
-  const life = (path) => {
-    const { resource, name } = parsePath(path);
-    return [...mirror.entries.values()].find((it) => it.type.resource === resource && it.object.metadata.name === name);
-  };
-  const history = { mirror, writes: recorder.writes, shortLives: [], namespace: "default" };
-  return { send, get, names, life, history };
-}
+import {
+  APPS,
+  conditionsOf,
+  containers,
+  CORE,
+  JOB,
+  JOBS,
+  labels,
+  MAPS,
+  NEW_IMAGE,
+  NOW,
+  ownedBy,
+  pod,
+  PODS,
+  start,
+  workload,
+} from "./simulated-cluster.ts";
 
 async function addresses(order) {
   const { send, get } = await start();
@@ -297,10 +259,6 @@ describe("a deletion in the foreground", () => {
   });
 });
 
-const NOW = "2026-01-01T00:00:00Z";
-const JOB = { metadata: { name: "a" }, spec: { template: { spec: { containers, restartPolicy: "Never" } } } };
-const conditionsOf = ({ conditions }) => conditions.map(({ type, status }) => `${type}=${status}`);
-
 describe("the status", () => {
   const READY = { replicas: 2, readyReplicas: 2, availableReplicas: 2, observedGeneration: 1 };
   const AVAILABLE = ["Available", "Progressing"].map((type) => ({ type, status: "True" }));
@@ -332,7 +290,13 @@ describe("the status", () => {
     expect(running.containerStatuses).toMatchObject([
       { name: "main", ready: true, started: true, state: { running: { startedAt: NOW } } },
     ]);
-    expect(conditionsOf(ended)).toEqual(["Ready=False"]);
+    expect(conditionsOf(ended)).toEqual([
+      "PodReadyToStartContainers=False",
+      "Initialized=True",
+      "Ready=False",
+      "ContainersReady=False",
+      "PodScheduled=True",
+    ]);
     expect(ended.containerStatuses).toMatchObject([
       { name: "main", ready: false, started: false, state: { terminated: { exitCode: 0 } } },
     ]);
@@ -438,12 +402,6 @@ it("a pod gets a node although the program writes the status of another pod", as
   await send("PATCH", `${PODS}/a/status?fieldManager=other`, { status: { message: "mine" } });
   await send("POST", PODS, pod("b"));
   expect(await get(`${PODS}/b`)).toMatchObject({ spec: { nodeName: "stalewatch-race" } });
-});
-
-it("a Job gets no pods, and a pod that the program creates for it gets a node", async () => {
-  const { send, get } = await start();
-  await send("POST", PODS, pod("own", {}, ownedBy(await send("POST", JOBS, JOB))));
-  expect((await get(PODS)).items).toMatchObject([{ spec: { nodeName: "stalewatch-race" } }]);
 });
 
 it.each([

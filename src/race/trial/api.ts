@@ -88,16 +88,20 @@ export class Api {
     version: string,
     fits: (type: ApiResource) => boolean,
   ): Promise<ApiResource | undefined> {
+    const known = this.#types.get(versionPathOf(group, version))?.find(fits);
+    return known ?? (await this.typesOf(group, version)).find(fits);
+  }
+
+  /** Returns the resource types that the API server serves now in an API version. */
+  async typesOf(group: string, version: string): Promise<readonly ApiResource[]> {
     const path = versionPathOf(group, version);
-    const known = this.#types.get(path)?.find(fits);
-    if (known) return known;
     const { body } = await this.send("GET", path);
     const types = recordsIn(body["resources"]).flatMap(({ name, kind, namespaced }) => {
       if (typeof name !== "string" || name.includes("/")) return [];
       return { group, version, resource: name, kind: String(kind), namespaced: namespaced === true };
     });
     this.#types.set(path, types);
-    return types.find(fits);
+    return types;
   }
 
   served({ group, version, resource }: ApiType): Promise<ApiResource | undefined> {

@@ -11,7 +11,7 @@ import type { MirrorEntry, Mirror } from "./mirror.ts";
 import { typeName } from "./paths.ts";
 import type { RunWrite } from "./recorder.ts";
 import { secretValueTest } from "./copied-secrets.ts";
-import { isFromSimulation, isSimulated } from "./simulation/index.ts";
+import { isFromSimulation, isNeverCompared, isSimulated } from "./simulation/index.ts";
 
 /** A step of the scenario. `position` identifies it, because two samples may have the same name. */
 export interface RunStep {
@@ -197,7 +197,7 @@ export function endOfRun(problem: RunProblem, writes: readonly RunWrite[]): Fact
 /** Returns the owners with a finalizer that the program has let go while a child was neither finished nor being deleted. */
 export function findOwnersThatWentFirst(history: RunState): readonly FactBody[] {
   const { mirror, writes, shortLives } = history;
-  const entries = [...mirror.entries.values()].filter(({ object }) => !isFromSimulation(object));
+  const entries = [...mirror.entries.values()].filter((one) => !isFromSimulation(one.object) && !isNeverCompared(one));
   return entries.flatMap((owner): readonly FactBody[] => {
     const { uid } = owner.object.metadata;
     const write = writes.findLast((each) => each.uid === uid && each.actor === "program");
@@ -225,7 +225,7 @@ function writtenObjects({ mirror, writes, shortLives }: RunState): readonly Writ
   const leftOut = createdIn(shortLives, writes);
   return [...Map.groupBy(writes, ({ uid }) => uid)].flatMap(([uid, own]) => {
     const entry = mirror.entries.get(uid);
-    return entry && !leftOut.has(uid) ? { entry, writes: own } : [];
+    return entry && !leftOut.has(uid) && !isNeverCompared(entry) ? { entry, writes: own } : [];
   });
 }
 

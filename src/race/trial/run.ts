@@ -19,7 +19,7 @@ import { hasTriedToCreate, type RunPlan, type RunRecord, programWrites } from ".
 import { Samples } from "./samples.ts";
 import { Scenario } from "./scenario.ts";
 import type { RunAccess, StartedProgram, TrialCluster, TrialSetup } from "./setup.ts";
-import { mayEnd, simulate } from "./simulation/index.ts";
+import { addNamespaceDefaults, mayEnd, simulate, withNamespaceDefaults } from "./simulation/index.ts";
 import { withChangedFields } from "./changed-fields.ts";
 import { namespaceAdvice } from "./sample-namespace.ts";
 
@@ -54,6 +54,10 @@ export async function runOnce(setup: TrialSetup, plan: RunPlan, conditions: RunC
   return await run.play();
 }
 
+function getsDefaults({ hasBareNamespaces }: TrialSetup, { isShared }: TrialCluster): boolean {
+  return !isShared && !hasBareNamespaces;
+}
+
 class TrialRun implements Disposable {
   readonly #setup: TrialSetup;
   readonly #plan: RunPlan;
@@ -82,7 +86,8 @@ class TrialRun implements Disposable {
     const setup = { ...ofTrial, signal };
     const { clock } = setup;
     const { namespace, isShared } = cluster;
-    const api = new Api(cluster.transport, clock, signal);
+    const plain = new Api(cluster.transport, clock, signal);
+    const api = getsDefaults(setup, cluster) ? new Api(withNamespaceDefaults(plain), clock, signal) : plain;
     const mirror = new Mirror(api, isShared ? namespace : undefined, signal);
     const upstream = isShared ? cluster.transport : withLeaseNamespaces(api);
     const delay = plan.purpose === "delayed" ? plan.delay : undefined;
@@ -115,6 +120,7 @@ class TrialRun implements Disposable {
   }
 
   async play(): Promise<RunRecord> {
+    if (getsDefaults(this.#setup, this.#cluster)) await addNamespaceDefaults(this.#api);
     const recorder = this.#recorder;
     const access: RunAccess = {
       transport: recorder.transportFor("program"),

@@ -1,14 +1,84 @@
 // What the simulated controllers share.
-import type { Json } from "../../../runtime/base/index.ts";
-import type { WholeObject } from "../api.ts";
+import { type Clock, formatTime, type Json, pause, recordsIn } from "../../../runtime/base/index.ts";
+import { type Api, fieldsAt, type WholeObject } from "../api.ts";
+import type { Mirror, MirrorEntry } from "../mirror.ts";
+import { type ApiType, pathOf } from "../paths.ts";
 
+/** How long a controller takes to react. */
 export const START_MS = 200;
-/** Shorter than the quiet time that ends a step. */
-export const JOB_MS = 1_000;
+/** How long a task works. Shorter than the quiet time that ends a step. */
+export const TASK_MS = 1_000;
 
-/** Returns the statuses that an object goes through, each with the time before it. `now` is in RFC 3339. */
-export type StatusPlan = (object: WholeObject, now: string) => readonly (readonly [afterMs: number, status: Json])[];
+export interface SimulatorOptions {
+  readonly endsPods: boolean;
+  /** The types of which the program is the controller. All runs add to one set, because a delayed program comes too late. */
+  readonly managedTypes: Set<string>;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
 
-export function condition(type: string, now: string, reason?: string): Json {
-  return { type, status: "True", reason, lastTransitionTime: now };
+/** Is called for each change that the mirror sees. */
+export type Controller = (entry: MirrorEntry) => void;
+
+/** The cluster of a run, as its controllers use it. */
+export class Simulation {
+  readonly api: Api;
+  readonly mirror: Mirror;
+  readonly options: SimulatorOptions;
+  readonly #started: Set<string> = new Set();
+
+  constructor(api: Api, mirror: Mirror, options: SimulatorOptions) {
+    this.api = api;
+    this.mirror = mirror;
+    this.options = options;
+  }
+
+  /** In RFC 3339. */
+  now(): string {
+    return formatTime(this.options.clock.now());
+  }
+
+  /** Returns false if the run has ended. */
+  pause(ms: number): Promise<boolean> {
+    return pause(this.options.clock, ms, this.options.signal);
+  }
+
+  /** Does the work in the background. Its error ends the run. */
+  start(work: () => Promise<unknown>): void {
+    work().catch((error: unknown) => (this.mirror.failure ??= error));
+  }
+
+  /** Starts the work, unless some with the same key was started before. */
+  once(key: string, work: () => Promise<unknown>): void {
+    if (this.#started.has(key)) return;
+    this.#started.add(key);
+    this.start(work);
+  }
+
+  async writeStatus(type: ApiType, object: WholeObject, status: Json): Promise<void> {
+    // The program may have deleted the object, or written a status that this one does not fit.
+    await this.api.require("PATCH", `${pathTo(type, object)}/status`, { status }, 404, 409, 422);
+  }
+}
+
+export function pathTo(type: ApiType, { metadata }: WholeObject): string {
+  return pathOf(type, metadata.namespace, metadata.name);
+}
+
+export function condition(type: string, now: string, reason?: string, status: string = "True"): Json {
+  return { type, status, reason, lastTransitionTime: now };
+}
+
+export function conditionsOf(object: WholeObject): readonly Json[] {
+  return recordsIn(fieldsAt(object, "status")["conditions"]);
+}
+
+export function hasCondition(object: WholeObject, type: unknown): boolean {
+  return conditionsOf(object).some((each) => each["type"] === type && each["status"] === "True");
+}
+
+/** Returns these conditions, and those of other types that the object has: a patch replaces the whole list. */
+export function withOtherConditions(object: WholeObject, conditions: readonly Json[]): readonly Json[] {
+  const others = conditionsOf(object).filter(({ type }) => !conditions.some((each) => each["type"] === type));
+  return [...others, ...conditions];
 }

@@ -1,54 +1,54 @@
-// Simulates the garbage collector.
-import { type Clock, pause } from "../../../runtime/base/index.ts";
-import type { Api } from "../api.ts";
-import { isOfGarbageCollector, type Mirror, type MirrorEntry } from "../mirror.ts";
-import { pathOf, typeName } from "../paths.ts";
-import { START_MS } from "./controller.ts";
+// Simulates the garbage collector, and the kubelet's last word on a deleted pod.
+import { isOfGarbageCollector, type MirrorEntry } from "../mirror.ts";
+import { typeName } from "../paths.ts";
+import { type Controller, pathTo, type Simulation, START_MS } from "./controller.ts";
 
-export function garbageCollector(
-  api: Api,
-  mirror: Mirror,
-  once: (key: string, work: () => Promise<unknown>) => void,
-  clock: Clock,
-  signal: AbortSignal,
-): () => void {
+/** Deletes the objects whose owners are gone, and finishes deletions in the foreground and those that leave orphans. */
+export function garbageCollector(simulation: Simulation): Controller {
+  const { api, mirror } = simulation;
+  /** The UIDs of the owners that were deleted without their children. */
+  const orphaning = new Set<string>();
+  const isGarbage = (entry: MirrorEntry): boolean => {
+    const owners = entry.object.metadata.ownerReferences ?? [];
+    return owners.length > 0 && owners.every(({ uid }) => isLeaving(mirror.entries.get(uid)) && !orphaning.has(uid));
+  };
   const remove = (entry: MirrorEntry): void => {
-    const { namespace, name, uid } = entry.object.metadata;
+    const { uid } = entry.object.metadata;
     const isAwaited = mirror.ownersOf(entry).some((owner) => isLeaving(owner) && owner.removedAt === undefined);
     const propagationPolicy = isAwaited ? "Foreground" : "Background";
     const options = { gracePeriodSeconds: 0, propagationPolicy, preconditions: { uid } };
-    const path = pathOf(entry.type, namespace, name);
+    const path = pathTo(entry.type, entry.object);
     // Without the pause, a program that restores the object would do so hundreds of times.
-    once(
+    simulation.once(
       `${uid} removal`,
-      async () => (await pause(clock, START_MS, signal)) && api.require("DELETE", path, options, 404, 409),
+      async () => (await simulation.pause(START_MS)) && api.require("DELETE", path, options, 404, 409),
     );
   };
-  /** The UIDs of the owners that were deleted without their children. */
-  const orphaning = new Set<string>();
   const release = (entry: MirrorEntry): void => {
-    const { namespace, name, uid, resourceVersion, finalizers: all = [] } = entry.object.metadata;
+    const { uid, resourceVersion, finalizers: all = [] } = entry.object.metadata;
     const finalizers = all.filter((each) => !isOfGarbageCollector(each));
     if (all.includes("orphan")) orphaning.add(uid);
     if (finalizers.length === all.length) return;
     const blocks = ({ object }: MirrorEntry): boolean =>
       (object.metadata.ownerReferences ?? []).some((owner) => owner.uid === uid && owner.blockOwnerDeletion === true);
-    if (mirror.dependentsOf(entry).some((each) => each.removedAt === undefined && isOrphan(each) && blocks(each)))
-      return;
-    const path = pathOf(entry.type, namespace, name);
-    once(`${uid} ${resourceVersion} release`, () =>
-      api.require("PATCH", path, { metadata: { resourceVersion, finalizers } }, 404, 409),
-    );
-  };
-  const isOrphan = (entry: MirrorEntry): boolean => {
-    const owners = entry.object.metadata.ownerReferences ?? [];
-    return owners.length > 0 && owners.every(({ uid }) => isLeaving(mirror.entries.get(uid)) && !orphaning.has(uid));
+    const dependents = mirror.dependentsOf(entry).filter(({ removedAt }) => removedAt === undefined);
+    if (dependents.some((each) => isGarbage(each) && blocks(each))) return;
+    simulation.once(`${uid} ${resourceVersion} release`, async () => {
+      if (orphaning.has(uid)) await Promise.all(dependents.map((each) => disown(simulation, each, uid)));
+      await api.require(
+        "PATCH",
+        pathTo(entry.type, entry.object),
+        { metadata: { resourceVersion, finalizers } },
+        404,
+        409,
+      );
+    });
   };
   return () => {
     for (const each of mirror.entries.values()) {
       if (each.removedAt !== undefined) continue;
       if (each.deletedAt !== undefined) release(each);
-      if (each.deletedAt === undefined ? isOrphan(each) : typeName(each.type) === "pods") remove(each);
+      if (each.deletedAt === undefined ? isGarbage(each) : typeName(each.type) === "pods") remove(each);
     }
   };
 }
@@ -57,4 +57,14 @@ export function garbageCollector(
 function isLeaving(entry: MirrorEntry | undefined): boolean {
   const isInForeground = entry?.object.metadata.finalizers?.includes("foregroundDeletion") === true;
   return entry?.removedAt !== undefined || (entry?.deletedAt !== undefined && isInForeground);
+}
+
+/** Removes an owner from the references of a dependent. If a webhook refuses that, the dependent still stays. */
+async function disown(simulation: Simulation, dependent: MirrorEntry, owner: string): Promise<void> {
+  do {
+    const { resourceVersion, ownerReferences = [] } = dependent.object.metadata;
+    const metadata = { resourceVersion, ownerReferences: ownerReferences.filter(({ uid }) => uid !== owner) };
+    const { status } = await simulation.api.send("PATCH", pathTo(dependent.type, dependent.object), { metadata });
+    if (status !== 409) return;
+  } while ((await simulation.pause(START_MS)) && dependent.removedAt === undefined);
 }

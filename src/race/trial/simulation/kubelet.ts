@@ -1,24 +1,67 @@
 // Simulates the scheduler and the kubelet of the only node.
-import { createHash } from "node:crypto";
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
 import { type Api, fieldsAt, type WholeObject } from "../api.ts";
 import type { MirrorEntry } from "../mirror.ts";
-import { pathOf, typeName } from "../paths.ts";
-import { condition, JOB_MS, START_MS, type StatusPlan } from "./controller.ts";
+import { typeName } from "../paths.ts";
+import {
+  condition,
+  conditionsOf,
+  type Controller,
+  hasCondition,
+  pathTo,
+  type Simulation,
+  START_MS,
+  TASK_MS,
+  withOtherConditions,
+} from "./controller.ts";
+import { COMPLETION, digestOf, isPodOfJob, PODS } from "./pods.ts";
 
 export const NODE_NAME = "stalewatch-race";
+/** It is reserved for documentation. */
+const NODE_ADDRESS = "192.0.2.1";
 const NODE = {
   metadata: { name: NODE_NAME },
-  // The address is reserved for documentation.
   status: {
     conditions: [{ type: "Ready", status: "True" }],
-    addresses: [{ type: "InternalIP", address: "192.0.2.1" }],
+    addresses: [{ type: "InternalIP", address: NODE_ADDRESS }],
   },
 };
 
+/** Runs each pod without a scheduling gate. The pods of a Job start and end when jobs.ts says so. */
+export function kubelet(simulation: Simulation): Controller {
+  const run = async (entry: MirrorEntry): Promise<void> => {
+    const { generation } = entry.object.metadata;
+    const isDue = (): boolean => entry.endedAt === undefined && entry.object.metadata.generation === generation;
+    if (!(await simulation.pause(START_MS)) || !isDue()) return;
+    await startPod(simulation, entry.object);
+    if (!simulation.options.endsPods || !mayEnd(entry)) return;
+    if ((await simulation.pause(TASK_MS)) && isDue()) await endPod(simulation, entry.object);
+  };
+  return (entry) => {
+    if (typeName(entry.type) !== "pods" || entry.endedAt !== undefined) return;
+    const pod = entry.object;
+    const { uid, generation, resourceVersion } = pod.metadata;
+    if (isGated(pod)) return simulation.once(`${uid} gated`, () => explainGates(simulation, pod));
+    if (!isPodOfJob(pod)) simulation.once(`${uid} ${generation}`, () => run(entry));
+    if (hasOutdatedReadiness(pod))
+      simulation.once(`${uid} ${resourceVersion} readiness`, () =>
+        writeCondition(simulation, pod, readiness(pod, simulation.now())),
+      );
+  };
+}
+
 /** Whether the object is a pod with `restartPolicy: Never`. It may be a task or a server, so it ends only with `endsPods`. */
 export function mayEnd({ type, object }: MirrorEntry): boolean {
-  return typeName(type) === "pods" && fieldsAt(object, "spec")["restartPolicy"] === "Never";
+  return typeName(type) === "pods" && fieldsAt(object, "spec")["restartPolicy"] === "Never" && !isPodOfJob(object);
+}
+
+export function isGated(pod: WholeObject): boolean {
+  return recordsIn(fieldsAt(pod, "spec")["schedulingGates"]).length > 0;
+}
+
+/** Whether the pod cannot become ready until someone opens a gate. */
+export function isHeld(pod: WholeObject): boolean {
+  return isGated(pod) || !readinessGatesOf(pod).every(({ conditionType }) => hasCondition(pod, conditionType));
 }
 
 /** Creates the only node of the cluster, unless it exists. */
@@ -26,42 +69,115 @@ export async function addNode(api: Api): Promise<void> {
   await api.send("POST", "/api/v1/nodes", NODE);
 }
 
-export async function bind(api: Api, { type, object }: MirrorEntry): Promise<void> {
-  if (fieldsAt(object, "spec")["nodeName"]) return;
-  const path = pathOf(type, object.metadata.namespace, object.metadata.name);
+export async function startPod(simulation: Simulation, pod: WholeObject): Promise<void> {
+  // A program that replaces kube-controller-manager would evict the pods of a node without a kubelet.
+  const isBound = ![...simulation.options.managedTypes].some((type) => type.endsWith(".apps"));
+  if (isBound) await bind(simulation.api, pod);
+  // The program may have answered a readiness gate meanwhile.
+  const latest = simulation.mirror.entries.get(pod.metadata.uid)?.object ?? pod;
+  await simulation.writeStatus(PODS, pod, runningStatus(latest, simulation.now()));
+}
+
+export function endPod(simulation: Simulation, pod: WholeObject): Promise<void> {
+  const now = simulation.now();
+  const ended = (container: Json): Json => endedContainer(container, now);
+  const conditions = [
+    condition("PodReadyToStartContainers", now, undefined, "False"),
+    condition("Initialized", now, "PodCompleted"),
+    condition("Ready", now, "PodCompleted", "False"),
+    condition("ContainersReady", now, "PodCompleted", "False"),
+    condition("PodScheduled", now),
+  ];
+  return simulation.writeStatus(PODS, pod, {
+    phase: "Succeeded",
+    conditions: withOtherConditions(pod, conditions),
+    ...containerStatuses(pod, ended, now),
+  });
+}
+
+async function bind(api: Api, pod: WholeObject): Promise<void> {
+  if (fieldsAt(pod, "spec")["nodeName"]) return;
+  const path = pathTo(PODS, pod);
   await addNode(api);
-  const binding = { metadata: { name: object.metadata.name }, target: NODE.metadata };
+  const binding = { metadata: { name: pod.metadata.name }, target: NODE.metadata };
   const { status } = await api.send("POST", `${path}/binding`, binding);
   // The embedded API server has no bindings.
   if (status === 404) await api.send("PATCH", path, { spec: { nodeName: NODE_NAME } });
 }
 
-export function runningPod(pod: WholeObject, now: string): Json {
-  const running = { imageID: "", ready: true, started: true, restartCount: 0, state: { running: { startedAt: now } } };
-  const containers = recordsIn(fieldsAt(pod, "spec")["containers"]);
+/** A real API server has done that already. */
+async function explainGates(simulation: Simulation, pod: WholeObject): Promise<void> {
+  if (conditionsOf(pod).length === 0)
+    await writeCondition(simulation, pod, condition("PodScheduled", simulation.now(), "SchedulingGated", "False"));
+}
+
+/** Writes nothing if the pod has changed, because the program may have written another condition. */
+async function writeCondition({ api }: Simulation, pod: WholeObject, written: Json): Promise<void> {
+  const { resourceVersion } = pod.metadata;
+  const patch = { metadata: { resourceVersion }, status: { conditions: withOtherConditions(pod, [written]) } };
+  await api.require("PATCH", `${pathTo(PODS, pod)}/status`, patch, 404, 409, 422);
+}
+
+function readinessGatesOf(pod: WholeObject): readonly Json[] {
+  return recordsIn(fieldsAt(pod, "spec")["readinessGates"]);
+}
+
+function hasOutdatedReadiness(pod: WholeObject): boolean {
+  const dependsOnGates = readinessGatesOf(pod).length > 0 && hasCondition(pod, "ContainersReady");
+  return dependsOnGates && hasCondition(pod, "Ready") === isHeld(pod);
+}
+
+function readiness(pod: WholeObject, now: string): Json {
+  return isHeld(pod) ? condition("Ready", now, "ReadinessGatesNotReady", "False") : condition("Ready", now);
+}
+
+function runningStatus(pod: WholeObject, now: string): Json {
+  const reached = ["PodReadyToStartContainers", "PodScheduled", "Initialized", "ContainersReady"];
+  const running = (container: Json): Json => ({
+    ...containerStatus(container),
+    ready: true,
+    started: true,
+    state: { running: { startedAt: now } },
+  });
+  const address = podAddress(pod);
   return {
     phase: "Running",
     startTime: now,
-    podIP: podAddress(pod),
-    conditions: ["PodScheduled", "Initialized", "ContainersReady", "Ready"].map((type) => condition(type, now)),
-    containerStatuses: containers.map(({ name, image }) => ({ name, image, ...running })),
+    podIP: address,
+    podIPs: [{ ip: address }],
+    hostIP: NODE_ADDRESS,
+    hostIPs: [{ ip: NODE_ADDRESS }],
+    conditions: withOtherConditions(pod, [...reached.map((type) => condition(type, now)), readiness(pod, now)]),
+    ...containerStatuses(pod, running, now),
   };
 }
 
-/** Returns an IP address in a network that is reserved for documentation. The pods of a workload get consecutive addresses. */
-function podAddress({ metadata: { namespace, name } }: WholeObject): string {
-  const [, stem = name, ordinal = 0] = /^(.*)-(\d{1,9})$/.exec(name) ?? [];
-  const first = createHash("sha256").update(`${namespace}/${stem}`).digest().readUInt32BE();
-  return `198.51.100.${1 + ((first + Number(ordinal)) % 254)}`;
+/** Init containers have ended, except sidecars, which are in the same state as the main containers. */
+function containerStatuses(pod: WholeObject, statusOf: (container: Json) => Json, now: string): Json {
+  const spec = fieldsAt(pod, "spec");
+  const initContainerStatuses = recordsIn(spec["initContainers"]).map((container) =>
+    container["restartPolicy"] === "Always" ? statusOf(container) : { ...endedContainer(container, now), ready: true },
+  );
+  return {
+    containerStatuses: recordsIn(spec["containers"]).map(statusOf),
+    ...(initContainerStatuses.length > 0 && { initContainerStatuses }),
+  };
 }
 
-export function taskPlan(pod: WholeObject, now: string): ReturnType<StatusPlan> {
-  const running = runningPod(pod, now);
-  const ended = { ready: false, started: false, state: { terminated: { exitCode: 0, finishedAt: now } } };
-  const containerStatuses = recordsIn(running["containerStatuses"]).map((status) => ({ ...status, ...ended }));
-  const conditions = [{ ...condition("Ready", now, "PodCompleted"), status: "False" }];
-  return [
-    [START_MS, running],
-    [JOB_MS, { phase: "Succeeded", conditions, containerStatuses }],
-  ];
+function containerStatus({ name, image }: Json): Json {
+  return { name, image, imageID: "", restartCount: 0 };
+}
+
+function endedContainer(container: Json, now: string): Json {
+  const terminated = { exitCode: 0, reason: "Completed", startedAt: now, finishedAt: now };
+  return { ...containerStatus(container), ready: false, started: false, state: { terminated } };
+}
+
+/** Returns an IP address in a network that is reserved for documentation. The pods of a workload or a Job get consecutive ones. */
+function podAddress({ metadata: { namespace, name, labels, ownerReferences } }: WholeObject): string {
+  const completion = labels?.[COMPLETION];
+  const numbered = completion === undefined ? name : `${ownerReferences?.[0]?.name}-${completion}`;
+  const [, stem = name, ordinal = 0] = /^(.*)-(\d{1,9})$/.exec(numbered) ?? [];
+  const first = digestOf(`${namespace}/${stem}`).readUInt32BE();
+  return `198.51.100.${1 + ((first + Number(ordinal)) % 254)}`;
 }

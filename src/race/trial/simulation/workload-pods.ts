@@ -1,49 +1,114 @@
-// Simulates the pods of Deployments and other workloads. Their names depend on neither time nor chance, so each run has the same.
-import { createHash } from "node:crypto";
+// Simulates the pods of Deployments and other workloads.
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
-import { type Api, fieldsAt, type WholeObject } from "../api.ts";
-import type { MirrorEntry, Mirror } from "../mirror.ts";
+import { fieldsAt, type WholeObject } from "../api.ts";
+import type { MirrorEntry } from "../mirror.ts";
 import { pathOf } from "../paths.ts";
+import { pathTo, type Simulation } from "./controller.ts";
+import { isGated, isHeld } from "./kubelet.ts";
+import { controlledBy, digestOf, isFromSimulation, MAX_PODS, PODS, REVISION } from "./pods.ts";
 
-const PODS = { group: "", version: "v1", resource: "pods" };
-const REVISION = "simulation.stalewatch.dev/revision";
-/** The limit per workload. Its status still counts all replicas. */
-const MAX_PODS = 100;
-
-export function isFromSimulation({ metadata }: WholeObject): boolean {
-  return metadata.labels?.[REVISION] !== undefined;
+/** How many pods of a workload stay behind. */
+export interface Shortfall {
+  /** Those that a gate keeps from being ready. */
+  readonly held: number;
+  /** Those that keep an earlier template. */
+  readonly outdated: number;
 }
 
 export function templateRevision(workload: WholeObject): string {
-  // An import of `hash` would fail on an old Node, before the package can say which version it needs.
-  const template = JSON.stringify(fieldsAt(workload, "spec")["template"]);
-  return createHash("sha256").update(template).digest("hex").slice(0, 10);
+  return digestOf(fieldsAt(fieldsAt(workload, "spec"), "template"))
+    .toString("hex")
+    .slice(0, 10);
 }
 
-/** Creates the missing pods of a workload, and deletes surplus or outdated ones. Returns whether a pod is still starting or leaving. */
-export async function syncPods(api: Api, mirror: Mirror, workload: MirrorEntry, count: number): Promise<boolean> {
+/** Returns the latest version of a workload that is not paused. A Deployment that has always been paused has none, and no pods. */
+export function rolledOut({ object, versions }: MirrorEntry): WholeObject | undefined {
+  return [...versions, object].findLast((version) => fieldsAt(version, "spec")["paused"] !== true);
+}
+
+/** Returns the version of a StatefulSet that all of its pods had last. */
+export function currentVersion({ object, versions }: MirrorEntry): WholeObject {
+  const { currentRevision } = fieldsAt(object, "status");
+  return versions.findLast((version) => templateRevision(version) === currentRevision) ?? versions[0] ?? object;
+}
+
+/** Creates the missing pods of a workload, and deletes surplus or outdated ones. Returns undefined while a pod is starting or leaving. */
+export async function syncPods(
+  simulation: Simulation,
+  workload: MirrorEntry,
+  count: number,
+): Promise<Shortfall | undefined> {
+  const { api, mirror } = simulation;
   await mirror.follow(PODS);
   const { type, object } = workload;
   const pods = mirror.dependentsOf(workload).filter((pod) => isFromSimulation(pod.object));
-  const missing = new Set(podNames(workload, pods, Math.min(count, MAX_PODS)));
-  const strategy = fieldsAt(fieldsAt(object, "spec"), "updateStrategy")["type"];
-  const isRolling = type.kind !== "ReplicaSet" && strategy !== "OnDelete";
+  const missing = wantedPods(workload, pods, Math.min(count, MAX_PODS));
+  const isRolling = type.kind !== "ReplicaSet" && updateStrategyOf(object)["type"] !== "OnDelete";
+  const rolling = new Set(isRolling ? [...missing.keys()].slice(partitionOf(object)) : []);
+  const kept = pods.filter(({ deletedAt }) => deletedAt === undefined).map((pod) => pod.object);
   let isWaiting = pods.some(({ deletedAt, removedAt }) => deletedAt !== undefined && removedAt === undefined);
-  for (const pod of pods.filter(({ deletedAt }) => deletedAt === undefined)) {
-    const { namespace, name, uid, labels } = pod.object.metadata;
-    const isWanted = missing.delete(name) && (!isRolling || labels?.[REVISION] === templateRevision(object));
-    if (!isWanted) await api.send("DELETE", pathOf(PODS, namespace, name), { preconditions: { uid } });
-    isWaiting ||= !isWanted || fieldsAt(pod.object, "status")["phase"] === "Pending";
+  for (const pod of kept) {
+    const { name, uid } = pod.metadata;
+    const version = missing.get(name);
+    const isWanted = version !== undefined && (!rolling.has(name) || hasTemplateOf(version, pod));
+    missing.delete(name);
+    if (!isWanted) await api.send("DELETE", pathTo(PODS, pod), { preconditions: { uid } });
+    isWaiting ||= !isWanted || isStarting(pod);
   }
-  for (const name of missing) {
-    const { status } = await api.send("POST", pathOf(PODS, object.metadata.namespace), newPod(workload, name));
-    // A workload does not wait for a pod that is refused, because this cluster may lack what the pod needs.
-    isWaiting ||= status === 201;
-  }
-  return isWaiting;
+  for (const [name, version] of missing) if (await addPod(simulation, workload, version, name)) isWaiting = true;
+  if (isWaiting) return undefined;
+  return { held: kept.filter(isHeld).length, outdated: kept.filter((pod) => !hasTemplateOf(object, pod)).length };
 }
 
-/** Returns the names that the pods of a workload should have. Only a StatefulSet reuses the name of a deleted pod. */
+/** Returns false if the pod is refused. A workload does not wait for it, because this cluster may lack what the pod needs. */
+async function addPod(
+  { api, mirror }: Simulation,
+  workload: MirrorEntry,
+  version: WholeObject,
+  name: string,
+): Promise<boolean> {
+  const { namespace } = workload.object.metadata;
+  const { status } = await api.send("POST", pathOf(PODS, namespace), newPod(workload, version, name));
+  if (status !== 409) return status === 201;
+  const orphan = [...mirror.entries.values()].find(
+    (pod) => pod.object.metadata.name === name && pod.object.metadata.namespace === namespace && isLeftBehind(pod),
+  );
+  if (!orphan) return false;
+  const adoption = { metadata: { ownerReferences: controlledBy(workload) } };
+  return (await api.send("PATCH", pathTo(PODS, orphan.object), adoption)).status === 200;
+}
+
+function isLeftBehind({ object, deletedAt }: MirrorEntry): boolean {
+  return deletedAt === undefined && isFromSimulation(object) && !object.metadata.ownerReferences?.length;
+}
+
+function isStarting(pod: WholeObject): boolean {
+  return fieldsAt(pod, "status")["phase"] === "Pending" && !isGated(pod);
+}
+
+function hasTemplateOf(workload: WholeObject, pod: WholeObject): boolean {
+  return pod.metadata.labels?.[REVISION] === templateRevision(workload);
+}
+
+function updateStrategyOf(workload: WholeObject): Json {
+  return fieldsAt(fieldsAt(workload, "spec"), "updateStrategy");
+}
+
+/** Returns how many pods of a StatefulSet a rolling update leaves out. */
+function partitionOf(workload: WholeObject): number {
+  return Number(fieldsAt(updateStrategyOf(workload), "rollingUpdate")["partition"] ?? 0);
+}
+
+/** Returns the names that the pods of a workload should have, each with the version of the workload whose template it gets. */
+function wantedPods(workload: MirrorEntry, pods: readonly MirrorEntry[], count: number): Map<string, WholeObject> {
+  const latest = rolledOut(workload);
+  if (!latest) return new Map();
+  const partition = partitionOf(workload.object);
+  const earlier = partition > 0 ? currentVersion(workload) : latest;
+  return new Map(podNames(workload, pods, count).map((name, index) => [name, index < partition ? earlier : latest]));
+}
+
+/** Only a StatefulSet reuses the name of a deleted pod. */
 function podNames({ type, object }: MirrorEntry, pods: readonly MirrorEntry[], count: number): readonly string[] {
   const start = Number(fieldsAt(fieldsAt(object, "spec"), "ordinals")["start"] ?? 0);
   const isStateful = type.kind === "StatefulSet";
@@ -53,18 +118,25 @@ function podNames({ type, object }: MirrorEntry, pods: readonly MirrorEntry[], c
   return names.filter((name) => !used.includes(name)).slice(0, count);
 }
 
-function newPod({ type: { kind }, object }: MirrorEntry, name: string): Json {
-  const template = fieldsAt(fieldsAt(object, "spec"), "template");
+function newPod(workload: MirrorEntry, version: WholeObject, name: string): Json {
+  const { serviceName, volumeClaimTemplates } = fieldsAt(version, "spec");
+  const template = fieldsAt(fieldsAt(version, "spec"), "template");
   const metadata = fieldsAt(template, "metadata");
   const spec = fieldsAt(template, "spec");
-  const revision = templateRevision(object);
-  const identity = { "controller-revision-hash": revision, "statefulset.kubernetes.io/pod-name": name };
-  const labels = { ...fieldsAt(metadata, "labels"), ...(kind === "StatefulSet" && identity), [REVISION]: revision };
-  const owner = { apiVersion: "apps/v1", kind, name: object.metadata.name, uid: object.metadata.uid };
-  const ownerReferences = [{ ...owner, controller: true, blockOwnerDeletion: true }];
+  const revision = templateRevision(version);
+  const isStateful = workload.type.kind === "StatefulSet";
+  const identity = {
+    "controller-revision-hash": revision,
+    "statefulset.kubernetes.io/pod-name": name,
+    "apps.kubernetes.io/pod-index": name.slice(name.lastIndexOf("-") + 1),
+  };
+  const labels = { ...fieldsAt(metadata, "labels"), ...(isStateful && identity), [REVISION]: revision };
   // The API server refuses a mount without a volume.
-  const claims = recordsIn(fieldsAt(object, "spec")["volumeClaimTemplates"]);
+  const claims = recordsIn(volumeClaimTemplates);
   const ofClaims = claims.map((claim) => ({ name: fieldsAt(claim, "metadata")["name"], emptyDir: {} }));
   const volumes = [...new Map([...recordsIn(spec["volumes"]), ...ofClaims].map((each) => [each.name, each])).values()];
-  return { metadata: { ...metadata, name, labels, ownerReferences }, spec: { ...spec, volumes } };
+  return {
+    metadata: { ...metadata, name, labels, ownerReferences: controlledBy(workload) },
+    spec: { ...spec, volumes, ...(isStateful && { hostname: name, subdomain: serviceName }) },
+  };
 }
