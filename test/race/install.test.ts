@@ -1,20 +1,16 @@
 // What `--install` creates, and what the program gets from its container. test/real/race.test.ts has the calls of webhooks.
 import { X509Certificate } from "node:crypto";
-import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { createServer } from "node:tls";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { readInstallation, readTrialFiles } from "../../src/race/local/index.ts";
 import { findUnshare } from "../../src/race/local/install/pod-root.ts";
 import { startInstalled } from "../../src/race/local/install/start.ts";
-import { firstUnreachable, webhooksIn } from "../../src/race/local/install/webhooks.ts";
+import { addressOf, localTarget, webhooksIn } from "../../src/race/local/install/webhooks.ts";
 import { containerArguments } from "../../src/race/local/install/workload.ts";
-import { Api, runTrial } from "../../src/race/trial/index.ts";
+import { Api, NODE_NAME, runTrial } from "../../src/race/trial/index.ts";
 import { Mirror } from "../../src/race/trial/mirror.ts";
 import { systemClock, VirtualClock } from "../../src/runtime/base/index.ts";
-import { selfSignedPair } from "../../src/runtime/server/index.ts";
 import { openEmbedded } from "../../src/testing/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 import { TASK } from "./controllers.ts";
@@ -87,6 +83,19 @@ const field = (fieldPath: string) => ({ valueFrom: { fieldRef: { fieldPath } } }
 const resource = (name: string, divisor?: string) => ({
   valueFrom: { resourceFieldRef: { resource: name, divisor } },
 });
+const other = (kind: string, name: string, spec: object = {}, container: object = {}) => ({
+  ...deployment(container, spec, name),
+  kind,
+});
+const bare = (object) => ({ ...object, metadata: { name: object.metadata.name } });
+const job = (name: string, container: object) => ({
+  ...namespaced("Job", name, "batch/v1"),
+  spec: { template: { spec: { restartPolicy: "Never", containers: [{ name: "main", ...container }] } } },
+});
+const keystores = (create: boolean) => ({
+  ...namespaced("Certificate", "a"),
+  spec: { keystores: { jks: { create } } },
+});
 
 describe("the workload", () => {
   const two = [deployment(), deployment({ name: "main", image: "example.com/tasks-webhook:1" }, {}, "hooks")];
@@ -129,9 +138,83 @@ describe("the workload", () => {
     [{ args: ["--server=https://a.example:8200"] }, "manager", "--server=https://a.example:8200"],
     [{ args: ["--master", "--write-kubeconfig=true"] }, "manager", "--master --write-kubeconfig=true"],
     [{ args: ["--master-name=a", "--kube-api-qps=5"] }, "manager", "--master-name=a --kube-api-qps=5"],
+    [{ args: ["/opt/run.sh", "-v=2"] }, "java -jar a.jar", "-v=2"],
+    [{ args: ["/opt/run.sh"], volumeMounts: [{ mountPath: "/opt" }] }, "java -jar a.jar", "/opt/run.sh"],
     [{ command: ["/bin/sh", "-c", "exec /manager"] }, "manager", undefined],
   ])("with %j gives %s the arguments %s", (container, program, expected) => {
     expect(containerArguments(container, program.split(" "))?.join(" ")).toBe(expected);
+  });
+});
+
+describe("a workload that is no Deployment", () => {
+  const binding = { ...namespaced("RoleBinding", "a"), subjects: [{ kind: "ServiceAccount", name: "ops" }] };
+  const database = other("StatefulSet", "db", { serviceAccountName: "ops" }, { name: "db" });
+  const task = other("Job", "once", { restartPolicy: "Never" });
+
+  it.each([
+    ["is replaced if it fits", [other("DaemonSet", "a"), database, task], undefined, "a/manager"],
+    ["may be of any type", [other("Rollout", "a")], undefined, "a/manager"],
+    ["is replaced if only it has a role", [database, binding], undefined, "db/db"],
+    ["stays without a sign that it is the operator", [database], undefined, undefined],
+    ["stays if it ends", [task], undefined, undefined],
+    ["is replaced if it is named", [deployment(), task], "once", "once/manager"],
+    ["comes after a Deployment", [other("DaemonSet", "a"), deployment({ name: "b" })], undefined, "tasks/b"],
+  ])("%s", async (_, objects, wanted, title) => {
+    expect((await read(objects, ["./bin/manager"], wanted)).workload?.title).toBe(title);
+  });
+
+  it("is offered in a note if none is replaced", async () => {
+    const notes: string[] = [];
+    await readInstallation({ installPaths: [fileOf([database, task])] }, ["manager"], (note) => notes.push(note));
+    expect(notes).toEqual([expect.stringMatching(/replaces no container .* --workload with one of db\/db$/)]);
+  });
+
+  it("has a volume for each claim of a StatefulSet", async () => {
+    const set = other("StatefulSet", "a");
+    const { workload } = await read([
+      { ...set, spec: { ...set.spec, volumeClaimTemplates: [{ metadata: { name: "data" } }] } },
+    ]);
+    expect(workload?.pod["spec"]).toMatchObject({ volumes: [{ name: "data", emptyDir: {} }] });
+  });
+
+  it("may be in a bundle, whose webhooks get a Service and a certificate", async () => {
+    const definition = { deploymentName: "tasks", containerPort: 443, targetPort: 9443, webhookPath: "/a" };
+    const webhookdefinitions = [
+      { ...definition, type: "ValidatingAdmissionWebhook", generateName: "a.example.com" },
+      { ...definition, type: "ConversionWebhook", conversionCRDs: ["tasks.example.com"] },
+    ];
+    const install = { spec: { deployments: [{ name: "tasks", spec: deployment().spec }] } };
+    const bundle = { ...namespaced("ClusterServiceVersion", "tasks.v1"), spec: { install, webhookdefinitions } };
+    const { types, objects, workload, notTried } = await read([bundle, converted()], ["./bin/other"]);
+    const webhooks = [...types, ...objects].flatMap(webhooksIn);
+    expect(webhooks.map((webhook) => localTarget(addressOf(webhook), objects, workload)?.port)).toEqual([9443, 9443]);
+    expect(objects.filter(({ kind }) => kind === "Secret")).toMatchObject([
+      { metadata: { name: "tasks-service-cert" } },
+    ]);
+    expect(notTried).toEqual([]);
+  });
+});
+
+describe("a workload without a namespace", () => {
+  const subjects = [{ kind: "ServiceAccount", name: "tasks", namespace: NAMESPACE }];
+  const binding = { ...bare(namespaced("RoleBinding", "a")), subjects };
+  const envFrom = [{ configMapRef: { name: "settings" } }];
+
+  it.each([
+    ["the Service of its webhook", {}, [bare(service(9443)), webhookConfiguration()], NAMESPACE],
+    ["no webhook of another Service", {}, [webhookConfiguration()], "default"],
+    ["its settings", { envFrom }, [SETTINGS], NAMESPACE],
+    ["no settings of others", {}, [SETTINGS], "default"],
+    ["the binding of its account", {}, [binding], NAMESPACE],
+    [
+      "no binding if it may watch only its own",
+      { env: [{ name: "A", ...field("metadata.namespace") }] },
+      [binding],
+      "default",
+    ],
+  ])("follows %s", async (_, container, others, namespace) => {
+    const { workload } = await read([bare(deployment(container, { serviceAccountName: "tasks" })), ...others]);
+    expect(workload?.pod).toMatchObject({ metadata: { namespace } });
   });
 });
 
@@ -141,15 +224,19 @@ describe("webhooks", () => {
 
   it.each([9443, "hooks"])("lead to the program's port %s, and trust a generated certificate", async (port) => {
     const placeholder = webhookConfiguration({ ...toService("/a"), caBundle: "Cg==" });
-    const { types, objects } = await read([placeholder, converted(), deployment(ports), service(port), certificate]);
+    const { types, objects, workload } = await read([
+      placeholder,
+      converted(),
+      deployment(ports),
+      service(port),
+      certificate,
+    ]);
     const { data } = objects.find(({ kind }) => kind === "Secret") as { data: { "tls.crt": string } };
-    const clientConfig = { service: { port: 9443 }, caBundle: data["tls.crt"] };
+    const clientConfig = { caBundle: data["tls.crt"] };
     expect([...types, ...objects].flatMap(webhooksIn)).toMatchObject([{ clientConfig }, { clientConfig }]);
     expect(new X509Certificate(atob(data["tls.crt"])).checkHost(HOST)).toBe(HOST);
-    expect(objects.find(({ kind }) => kind === "Service")?.["spec"]).toEqual({
-      type: "ExternalName",
-      externalName: "127.0.0.1",
-    });
+    const targets = objects.flatMap(webhooksIn).map((webhook) => localTarget(addressOf(webhook), objects, workload));
+    expect(targets).toMatchObject([{ port: 9443 }]);
     expect(objects.at(-1)?.["kind"]).toBe("MutatingWebhookConfiguration");
   });
 
@@ -160,6 +247,28 @@ describe("webhooks", () => {
     const workload = mounting({ mountPath: "/certs" }, { secret: { secretName: "hook-cert" } });
     const { objects } = await read([workload, service(9443), webhookConfiguration(), ...secrets]);
     expect(objects.filter(({ kind }) => kind === "Secret").map((secret) => "data" in secret)).toEqual([isGenerated]);
+  });
+
+  const reads = { env: [{ name: "A", valueFrom: { secretKeyRef: { name: "admission", key: "a" } } }] };
+
+  it.each([
+    ["that a Job for certificates names", job("certgen", { args: ["--secret-name=admission"] }), true],
+    ["that another Job names", job("passwords", { args: ["--secret-name=admission"] }), false],
+    ["that such a Job only reads", job("certgen", reads), false],
+  ])("get a Secret %s, with the keys that the container names: %j, %s", async (_, creator, isGenerated) => {
+    const args = ["--cert=/certs/cert", "--key=/certs/key", "--login=/certs/login", "/other/a.pem"];
+    const workload = mounting({ mountPath: "/certs" }, { secret: { secretName: "admission" } }, { args });
+    const { objects } = await read([workload, creator]);
+    const entries = objects.filter(({ kind }) => kind === "Secret").flatMap(({ data }) => Object.entries(data));
+    const keys = entries.map(([key, value]) => (atob(value).includes("PRIVATE") ? `${key}!` : key));
+    expect(keys).toEqual(isGenerated ? ["tls.crt", "tls.key!", "ca.crt", "cert", "key!"] : []);
+  });
+
+  it("get no keystore, and that is said", async () => {
+    expect((await read([deployment(), keystores(true)])).notTried).toMatchObject([
+      { what: "generating the keystore of a" },
+    ]);
+    expect((await read([deployment(), keystores(false)])).notTried).toEqual([]);
   });
 
   const withSidecar = deployment({}, { containers: [{ name: "manager" }, { name: "sidecar", ...ports }] });
@@ -214,22 +323,6 @@ describe("webhooks", () => {
     await clock.advance(300_000);
     expect(await trial).toEqual({ message: expect.stringMatching(message), isLate: true });
   });
-
-  it("answer only with the certificate of their caBundle", async () => {
-    const pair = selfSignedPair(Date.now(), [HOST]);
-    const server = createServer(pair, (socket) => socket.end()).listen(0, "127.0.0.1");
-    await once(server, "listening");
-    const { port } = server.address() as AddressInfo;
-    const silent = (cert: string) =>
-      firstUnreachable([
-        { name: "a", clientConfig: { service: { name: "hooks", namespace: NAMESPACE, port }, caBundle: btoa(cert) } },
-      ]);
-    expect(await silent(pair.cert)).toBeUndefined();
-    expect(await silent("")).toBe("the webhook a (it has no caBundle)");
-    expect(await silent(selfSignedPair(Date.now(), [HOST]).cert)).toMatch(/^the webhook a on port .*certificate/);
-    await once(server.close(), "close");
-    expect(await silent(pair.cert)).toContain("ECONNREFUSED");
-  });
 });
 
 describe("the objects", () => {
@@ -237,6 +330,18 @@ describe("the objects", () => {
     const { api, output, notes } = await start([SETTINGS, { ...SETTINGS, data: { color: "red" } }], 'echo "$COLOR $#"');
     const { body } = await api.send("GET", `/api/v1/namespaces/${NAMESPACE}/configmaps/settings`);
     expect([body["data"], await output(), notes]).toEqual([{ color: "red" }, ["mine 0"], []]);
+  });
+
+  it.each([
+    ["test", false],
+    ["pre-delete,pre-upgrade", false],
+    ["pre-install,pre-upgrade", true],
+  ])("include the Helm hook %s: %s", async (events, isCreated) => {
+    const hook = { ...SETTINGS, metadata: { name: "hook", annotations: { "helm.sh/hook": events } } };
+    const { objects, notTried } = await read([hook]);
+    expect([objects.length, notTried.map(({ what }) => what)]).toEqual(
+      isCreated ? [1, []] : [0, ["creating the Helm hook hook"]],
+    );
   });
 
   it("are named if they are left out", async () => {
@@ -300,6 +405,32 @@ describe("the variables", () => {
     ]);
     expect(await api.send("GET", `/api/v1/namespaces/${NAMESPACE}/pods/tasks-local`)).toMatchObject({ status: 200 });
   });
+
+  it("name the node, and the resources of another container", async () => {
+    const memory = { resourceFieldRef: { containerName: "other", resource: "limits.memory" } };
+    const env = [
+      { name: "A", ...field("spec.nodeName") },
+      { name: "B", ...field("status.hostIPs") },
+      { name: "C", valueFrom: memory },
+    ];
+    const containers = [
+      { name: "manager", env },
+      { name: "other", resources: { limits: { memory: "1Ki" } } },
+    ];
+    const { output } = await start([deployment({}, { containers })], "echo $A $B $C");
+    expect(await output()).toEqual([`${NODE_NAME} 127.0.0.1 1024`]);
+  });
+
+  it.each([
+    [true, "192.0.2.7 80 192.0.2.7:80"],
+    [false, "$(MY_DB_SERVICE_HOST):80"],
+  ])("announce Services if enableServiceLinks is %s", async (enableServiceLinks, expected) => {
+    const spec = { clusterIP: "192.0.2.7", ports: [{ name: "web", port: 80 }] };
+    const workload = deployment({ args: ["$(MY_DB_SERVICE_HOST):80"] }, { enableServiceLinks });
+    const script = "echo $MY_DB_SERVICE_HOST $MY_DB_SERVICE_PORT_WEB $1";
+    const { output } = await start([workload, { ...namespaced("Service", "my-db"), spec }], script);
+    expect(await output()).toEqual([expected]);
+  });
 });
 
 describe.for([false, true])("with a mount namespace: %s, the files", { timeout: 120_000 }, (inNamespace) => {
@@ -341,6 +472,46 @@ describe.for([false, true])("with a mount namespace: %s, the files", { timeout: 
     await expect.poll(() => program.log(), { timeout: 60_000 }).toEqual(["started"]);
     await api.require("PATCH", `/api/v1/namespaces/${NAMESPACE}/secrets/empty`, { data: { "tls.crt": btoa("made") } });
     expect(await output()).toEqual(["started", "made"]);
+  });
+
+  test("have their mode, and may be a token or the CA of the cluster", async () => {
+    const sources = [
+      { configMap: { name: "settings", items: [{ key: "color", path: "a", mode: 0o755 }] } },
+      { configMap: { name: "kube-root-ca.crt" } },
+      { serviceAccountToken: { path: "token" } },
+    ];
+    const workload = mounting(
+      { mountPath: "/all" },
+      { projected: { defaultMode: 0o600, sources } },
+      { args: ["/all"] },
+    );
+    const { output } = await start([workload, SETTINGS], "cd $1; /usr/bin/stat -c '%n %a' *; cat token", inNamespace);
+    expect(await output()).toEqual(["a 755", "ca.crt 600", "token 600", "***"]);
+  });
+
+  test("are found by a path from the container's working folder, unless the user has such a file", async () => {
+    const data = { "a.yaml": "found", "package.json": "hidden", serve: "" };
+    const args = ["a.yaml", "package.json", "serve", "b.yaml"];
+    const workload = mounting({ mountPath: "/app" }, settings, { workingDir: "/app", args });
+    const { output } = await start([workload, { ...SETTINGS, data }], 'cat $1; shift; echo " $*"', inNamespace);
+    expect(await output()).toEqual(["found package.json serve b.yaml"]);
+  });
+
+  test("may be chosen by a variable, whose name may have dots", async () => {
+    const env = [{ name: "the.key", value: "color" }];
+    const workload = mounting({ mountPath: "/a.txt", subPathExpr: "$(the.key)" }, settings, { env, args: ["/a.txt"] });
+    const script = `cat $1; /bin/grep -ao the.key=color /proc/$$/environ`;
+    const { output } = await start([workload, SETTINGS], script, inNamespace);
+    expect(await output()).toEqual(["brownthe.key=color"]);
+  });
+
+  test("go with their key", async () => {
+    const workload = mounting({ mountPath: "/app" }, settings, { args: ["/app"] });
+    const script = "echo started; while test -f $1/size; do /bin/sleep 0.05; done; ls $1";
+    const { api, program, output } = await start([workload, SETTINGS], script, inNamespace);
+    await expect.poll(() => program.log(), { timeout: 60_000 }).toEqual(["started"]);
+    await api.require("PATCH", `/api/v1/namespaces/${NAMESPACE}/configmaps/settings`, { data: { size: null } });
+    expect(await output()).toEqual(["started", "color"]);
   });
 
   test("stay in the folder of the run", async () => {

@@ -1,6 +1,8 @@
 // Usage: node installed-program.ts COLOR_FILE CERTIFICATE_FOLDER. Its webhooks convert Tasks and give them a color, which names their Job.
+// With REGISTERS, it creates the configuration in that variable itself, and exits to be started again.
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { createServer } from "node:https";
+import { createServer, request as send } from "node:https";
 import { json } from "node:stream/consumers";
 import { resources, stopOnSignals } from "stalewatch";
 import { JOB_SPEC, managerOf, type Reconcile } from "./controllers.ts";
@@ -8,6 +10,18 @@ import { JOB_SPEC, managerOf, type Reconcile } from "./controllers.ts";
 const [colorFile = "", folder] = process.argv.slice(2);
 const patch = [{ op: "add", path: "/metadata/labels", value: { color: readFileSync(colorFile, "utf8") } }];
 const pair = { cert: readFileSync(`${folder}/tls.crt`), key: readFileSync(`${folder}/tls.key`) };
+
+if (process.env["REGISTERS"]) {
+  const { clusters, users } = JSON.parse(readFileSync(process.env["KUBECONFIG"] ?? "", "utf8"));
+  const [{ cluster }] = clusters;
+  const configuration = JSON.parse(process.env["REGISTERS"]);
+  configuration.webhooks[0].clientConfig.caBundle = pair.cert.toString("base64");
+  const headers = { authorization: `Bearer ${users[0].user.token}`, "content-type": "application/json" };
+  const url = `${cluster.server}/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations`;
+  const options = { method: "POST", headers, ca: atob(cluster["certificate-authority-data"]) };
+  const [response] = await once(send(url, options).end(JSON.stringify(configuration)), "response");
+  if (response.resume().statusCode === 201) process.exit(0);
+}
 
 interface Review {
   readonly request: { readonly uid: string; readonly objects?: object[]; readonly desiredAPIVersion?: string };

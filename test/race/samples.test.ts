@@ -10,14 +10,14 @@ const SETTINGS = { apiVersion: "settings.example.com/v1", kind: "Settings" };
 /** `change` stands in for what only a real API server does. */
 async function open(
   change: (inner: Transport) => Transport["exchange"] = (inner) => (request) => inner.exchange(request),
-  { isShared = false, type = TASKS } = {},
+  { isShared = false, type = TASKS, installed = [] } = {},
 ) {
   const clock = new VirtualClock();
   const cluster = await openEmbedded([type], clock);
   onTestFinished(async () => await cluster[Symbol.asyncDispose]());
   const api = new Api({ exchange: change(cluster.transport), close: () => Promise.resolve() }, clock);
   const notes: string[] = [];
-  return { api, notes, samples: new Samples(api, { ...cluster, isShared }, (note) => notes.push(note)) };
+  return { api, notes, samples: new Samples(api, { ...cluster, isShared }, (note) => notes.push(note), installed) };
 }
 
 describe("a sample", () => {
@@ -42,6 +42,28 @@ describe("a sample", () => {
     const { samples } = await open(undefined, { type: { ...TASKS, group } });
     await samples.apply({ name: "a.yaml", objects: [{ ...TASK, apiVersion: `${group}/v1` }] });
     expect(samples.custom).toHaveLength(count);
+  });
+
+  it("changes an installed object as kubectl apply does, and leaves one of a built-in type in place", async () => {
+    const settings = {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: "a" },
+      data: { color: "red", size: "1" },
+    };
+    const path = "/api/v1/namespaces/default/configmaps";
+    const { api, samples } = await open(undefined, { installed: [settings] });
+    await api.require("POST", path, { ...settings, data: { ...settings.data, ofProgram: "1" } });
+    await api.require("POST", "/apis/example.com/v1/namespaces/default/tasks", TASK);
+    await samples.apply({ name: "a.yaml", objects: [{ ...settings, data: { color: "blue" } }, TASK] });
+    expect((await api.require("GET", `${path}/a`))["data"]).toEqual({ color: "blue", ofProgram: "1" });
+    expect(samples.applied).toMatchObject([{ type: { kind: "Task" } }]);
+  });
+
+  it("changes no object that a shared cluster has", async () => {
+    const { api, samples } = await open(undefined, { isShared: true });
+    await api.require("POST", "/apis/example.com/v1/namespaces/default/tasks", TASK);
+    await expect(samples.apply({ name: "a.yaml", objects: [TASK] })).rejects.toThrow("already exists");
   });
 
   it("replaces a large integer as a whole", async () => {

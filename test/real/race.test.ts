@@ -82,7 +82,11 @@ describeReal("stalewatch race", ["etcd", "kube-apiserver"], () => {
       const port = await freePort();
       const container = {
         args: ["/etc/tasks/color", "/etc/hooks"],
-        env: [{ name: "WEBHOOK_PORT", value: String(port) }],
+        // Each way to register a webhook is tried once.
+        env: [
+          { name: "WEBHOOK_PORT", value: String(port) },
+          { name: "REGISTERS", value: inNamespace ? "" : JSON.stringify(webhookConfiguration()) },
+        ],
         volumeMounts: [
           { name: "settings", mountPath: "/etc/tasks" },
           { name: "certs", mountPath: "/etc/hooks" },
@@ -94,7 +98,7 @@ describeReal("stalewatch race", ["etcd", "kube-apiserver"], () => {
       ];
       const items = [
         convertedType("Task", ["v1", "v2"]),
-        webhookConfiguration(),
+        ...(inNamespace ? [webhookConfiguration()] : []),
         service(port),
         deployment(container, { volumes }),
         { ...namespaced("ConfigMap", "settings"), data: { color: "brown" } },

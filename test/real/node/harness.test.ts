@@ -6,6 +6,7 @@ import { eventually } from "../harness/index.ts";
 import { RealNode, REGISTRIES, useNode } from "../harness/node/index.ts";
 import { machineState, nodesOf } from "./machine-state.ts";
 import { NodeNamespace, PATIENCE } from "./node-namespace.ts";
+import { expectSameContainers } from "./race-container.ts";
 
 const before = machineState();
 
@@ -33,6 +34,8 @@ describe("a real node", () => {
     await namespace.podIn("Succeeded");
     expect(await reasons()).not.toContain("Failed");
   });
+
+  test("gives a container the same as race --install gives its program", () => expectSameContainers(node()));
 });
 
 test("a component that exits ends the start with its last lines, and leaves nothing", async () => {

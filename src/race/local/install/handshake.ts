@@ -12,7 +12,7 @@ export interface Handshake {
   readonly certificate?: string | undefined;
 }
 
-/** Connects to a port of the program as the API server would, which trusts each certificate of `ca`, and not only a root. */
+/** Connects to the program as the API server would, which trusts each certificate of `ca`, and not only a root. */
 export async function shakeHands(port: number, host: string, ca: string | undefined): Promise<Handshake> {
   // Nothing is sent, and the verdict on the certificate is read below.
   const trust = { ca: ca ?? [], allowPartialTrustChain: true, rejectUnauthorized: false };

@@ -34,7 +34,7 @@ export interface Installation {
   readonly notTried: readonly NotTried[];
 }
 
-/** Reads the manifests, chooses the container to replace, and keeps only its webhooks. Rejects with `RACE_SAMPLE` or `RACE_INSTALL`. */
+/** Reads the manifests, and chooses the container to replace. Rejects with `RACE_SAMPLE` or `RACE_INSTALL`. */
 export async function readInstallation(
   { installPaths, workload: wanted }: { readonly installPaths: readonly string[]; readonly workload?: string },
   program: readonly string[],
@@ -129,9 +129,8 @@ function workloadNotes(
 ): readonly string[] {
   if (!workload) {
     const advice = workloadAdvice(all) ?? "add the manifest of its pod";
-    return [
-      `the program replaces no container of --install, so it gets no arguments, variables, files or webhooks from there. For those, ${advice}`,
-    ];
+    const loss = "so it gets no arguments, variables, files or webhooks from there";
+    return [`the program replaces no container of --install, ${loss}. For those, ${advice}`];
   }
   const { title, container } = workload;
   const ofShell = "that container runs a shell, so the program gets only the arguments of the command line";

@@ -74,7 +74,7 @@ export class Kubelet {
     return variables;
   }
 
-  /** Returns the files by their path in the container. Only ConfigMaps, Secrets, tokens and the downward API give any. */
+  /** Returns the files by their path in the container. A volume such as an `emptyDir` has none. */
   files(mount: Json, variables: ReadonlyMap<string, string>): readonly (readonly [path: string, file: PodFile])[] {
     const { pod } = this.#workload;
     const volume = recordsIn(valueAt(pod, "spec", "volumes")).find(({ name }) => name === mount["name"]) ?? {};
@@ -85,19 +85,37 @@ export class Kubelet {
         (item) => [textAt(item, "path"), Buffer.from(this.#value(item) ?? ""), item["mode"]] as const,
       ),
       ...recordsIn([source["serviceAccountToken"]]).map(
-        (token) => [textAt(token, "path"), Buffer.from(this.#credentials.token)] as const,
+        (token) => [textAt(token, "path"), Buffer.from(this.#credentials.token), this.#privateMode()] as const,
       ),
     ]);
     const [{ defaultMode } = {}] = recordsIn(Object.values(volume));
-    const ofGroup = valueAt(pod, "spec", "securityContext", "fsGroup") === undefined ? 0 : GROUP_MODE;
     const subPath = textAt(mount, "subPath") || expand(textAt(mount, "subPathExpr"), variables);
     return entries.flatMap(([path, content, mode]) => {
       if (path.split("/").includes(".."))
         throw badInstallation(`the path ${path} leaves the volume ${textAt(mount, "name")}`, "correct it");
       const inMount = posix.relative(`/${subPath}`, `/${path}`);
-      const file = { content, mode: (Number(mode ?? defaultMode ?? DEFAULT_MODE) & 0o777) | ofGroup };
+      const file = { content, mode: this.#withGroup(mode ?? defaultMode) };
       return inMount.startsWith("..") ? [] : [[posix.join("/", textAt(mount, "mountPath"), inMount), file] as const];
     });
+  }
+
+  /** Returns the mode of the service account's token. */
+  tokenMode(): number {
+    return this.#withGroup(this.#privateMode());
+  }
+
+  /** A token is closed to others if the pod says who runs it. */
+  #privateMode(): number | undefined {
+    const { pod, container } = this.#workload;
+    const { fsGroup, runAsUser } = fieldsAt(fieldsAt(pod, "spec"), "securityContext");
+    return (fsGroup ?? runAsUser ?? valueAt(container, "securityContext", "runAsUser")) === undefined
+      ? undefined
+      : 0o600;
+  }
+
+  #withGroup(mode: unknown): number {
+    const hasGroup = valueAt(this.#workload.pod, "spec", "securityContext", "fsGroup") !== undefined;
+    return (Number(mode ?? DEFAULT_MODE) & 0o777) | (hasGroup ? GROUP_MODE : 0);
   }
 
   #value(source: Json): string | undefined {

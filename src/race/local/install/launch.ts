@@ -24,7 +24,7 @@ const SHELL_NAME = /^[A-Za-z_]\w*$/;
 const RELATIVE_PATH = /(?<=^|^-[^=]*=)(?=.*[./])[\w.][\w./-]*$/;
 
 /**
- * Writes the files of the pod. Returns a function that gives the command for each start, with the variables of that moment.
+ * Writes the files of the pod. The result gives the command for each start, with the variables of that moment.
  * Without `unshare` (a mount namespace), it rewrites the paths of volumes and turns leader election off.
  */
 export function launchAsContainer(
@@ -80,7 +80,7 @@ export function launchAsContainer(
   root.own(SERVICE_ACCOUNT);
   root.write(join(SERVICE_ACCOUNT, "namespace"), Buffer.from(workload.namespace));
   root.write(join(SERVICE_ACCOUNT, "ca.crt"), Buffer.from(certificate));
-  if (hasToken) root.write(join(SERVICE_ACCOUNT, "token"), Buffer.from(token));
+  if (hasToken) root.write(join(SERVICE_ACCOUNT, "token"), Buffer.from(token), kubelet.tokenMode());
   // The files of the trial stay out of the pod's folders, so the program still has them after it has emptied /tmp.
   const { KUBECONFIG = "", HOME = "", ...others } = env;
   const home = root.reach(HOME);

@@ -18,7 +18,7 @@ export function referencedNamespace(objects: readonly Json[], workload: Operator
   const ofServices = services.filter(({ name }) => namespacesOf("Service", name).includes(""));
   const used = objectsUsedBy(workload).map(([kind, name]) => namespacesOf(kind, name));
   const ofUsed = used.filter((found) => found.length === 1).flat();
-  // A binding has no effect in a trial, so it must not take a program that may watch only its own namespace away from the samples.
+  // A binding has no effect in a trial, and a program that may watch only its own namespace would lose the samples.
   const subjects = readsNamespace(workload) ? [] : subjectsFor(objects, workload);
   return [...ofServices.map(namespaceIn), ...ofUsed, ...subjects.map(namespaceIn)].find(Boolean);
 }

@@ -26,7 +26,7 @@ export function volumeSources(volume: Json): readonly Json[] {
   return [volume, ...recordsIn(valueAt(volume, "projected", "sources"))];
 }
 
-/** Returns the objects of a kind that the cluster of a run has now. The items of a list lack their `kind`, so it is added. */
+/** Returns the objects of a kind that exist now. The items of a list lack their `kind`, so it is added. */
 export function liveObjects(mirror: DirectAccess["mirror"], kind: string): readonly Json[] {
   const entries = [...mirror.entries.values()].filter(({ type }) => type.kind === kind);
   return entries.filter(({ removedAt }) => removedAt === undefined).map(({ object }) => ({ ...object, kind }));

@@ -22,7 +22,7 @@ import { findUnshare } from "./pod-root.ts";
 import { isConverted, MUTATING, WebhookCalls, type WebhookFinding } from "./webhook-calls.ts";
 import { webhooksIn } from "./webhooks.ts";
 
-/** The types that the trial's cache always watches: the container reads the first four, and the simulation must see the workloads. */
+/** The trial's cache always watches these: the container reads the first four, and the simulation the workloads. */
 const FOLLOWED: readonly ApiType[] = [
   ...["configmaps", "secrets", "services", "pods"].map((resource) => ({ group: "", version: "v1", resource })),
   ...["deployments", "statefulsets", "daemonsets"].map((resource) => ({ group: "apps", version: "v1", resource })),

@@ -29,8 +29,8 @@ const CONFIGURATION_TYPES: Readonly<Record<string, ApiType>> = {
 };
 
 /**
- * What a run has found out about a webhook, so that later runs do the same at once. It `answers`. It is `foreign`, as another container
- * serves it. It is `untrusted`, as someone else would set its caBundle. Or the program has registered it, but it is `unserved`.
+ * What a run has found out about a webhook, so that later runs do the same at once. `foreign`: another container serves
+ * it. `untrusted`: someone else would set its caBundle. `unserved`: the program has registered it, but does not answer.
  */
 export type WebhookFinding = "answers" | "foreign" | "untrusted" | "unserved";
 

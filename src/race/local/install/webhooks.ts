@@ -41,7 +41,7 @@ export function changeWebhooks(object: Json, change: (webhook: Webhook) => Json 
   return { ...object, spec: { ...spec, conversion: webhook && { strategy: "Webhook", webhook } } };
 }
 
-/** Returns the port of its Service, and the name that the API server expects in the certificate. One with a URL has none. */
+/** The host is also the name that the API server expects in the certificate. A webhook with a URL has no address. */
 export function addressOf({ clientConfig }: Webhook): Address | undefined {
   const service = fieldsAt(clientConfig, "service");
   const host = `${textAt(service, "name")}.${textAt(service, "namespace")}.svc`;
