@@ -7,6 +7,7 @@ import { RealNode, REGISTRIES, useNode } from "../harness/node/index.ts";
 import { machineState, nodesOf } from "./machine-state.ts";
 import { NodeNamespace, PATIENCE } from "./node-namespace.ts";
 import { expectSameContainers } from "./race-container.ts";
+import { describeSimulationContract } from "./simulation-contract.ts";
 
 const before = machineState();
 
@@ -36,6 +37,8 @@ describe("a real node", () => {
   });
 
   test("gives a container the same as race --install gives its program", () => expectSameContainers(node()));
+
+  describeSimulationContract(node);
 });
 
 test("a component that exits ends the start with its last lines, and leaves nothing", async () => {

@@ -17,7 +17,10 @@ import { isFromSimulation, MAX_PODS } from "./pods.ts";
 
 const JOBS = "jobs.batch";
 
-/** Gives each Job its pods and completes it. If the program is the controller of Jobs, they complete without pods of the simulation. */
+/**
+ * Gives each Job its pods and completes it. If the program is the controller of Jobs, they complete without pods of the
+ * simulation.
+ */
 export function jobController(simulation: Simulation): Controller {
   return (entry) => {
     if (showsController(entry, simulation.mirror)) simulation.options.managedTypes.add(JOBS);
@@ -30,7 +33,9 @@ function isOwnJob({ type, object }: MirrorEntry): boolean {
   return typeName(type) === JOBS && managedBy === "kubernetes.io/job-controller";
 }
 
-/** Whether a Job controller has written the object. Any status would be no evidence: queues and tests write that too. */
+/**
+ * Whether a Job controller has written the object. Any status would be no evidence: queues and tests write that too.
+ */
 function showsController(entry: MirrorEntry, mirror: Mirror): boolean {
   if (isOwnJob(entry)) return fieldsAt(entry.object, "status")["uncountedTerminatedPods"] !== undefined;
   if (typeName(entry.type) !== "pods" || isFromSimulation(entry.object)) return false;

@@ -50,7 +50,10 @@ export function kubelet(simulation: Simulation): Controller {
   };
 }
 
-/** Whether the object is a pod with `restartPolicy: Never`. It may be a task or a server, so it ends only with `endsPods`. */
+/**
+ * Whether the object is a pod with `restartPolicy: Never`. It may be a task or a server, so it ends only with
+ * `endsPods`.
+ */
 export function mayEnd({ type, object }: MirrorEntry): boolean {
   return typeName(type) === "pods" && fieldsAt(object, "spec")["restartPolicy"] === "Never" && !isPodOfJob(object);
 }
@@ -173,7 +176,10 @@ function endedContainer(container: Json, now: string): Json {
   return { ...containerStatus(container), ready: false, started: false, state: { terminated } };
 }
 
-/** Returns an IP address in a network that is reserved for documentation. The pods of a workload or a Job get consecutive ones. */
+/**
+ * Returns an IP address in a network that is reserved for documentation. The pods of a workload or a Job get
+ * consecutive ones.
+ */
 function podAddress({ metadata: { namespace, name, labels, ownerReferences } }: WholeObject): string {
   const completion = labels?.[COMPLETION];
   const numbered = completion === undefined ? name : `${ownerReferences?.[0]?.name}-${completion}`;

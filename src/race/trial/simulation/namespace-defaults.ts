@@ -6,7 +6,9 @@ import type { MirrorEntry } from "../mirror.ts";
 import { type ApiPath, parsePath, pathOf, typeName } from "../paths.ts";
 import { bodyOf } from "../streams.ts";
 
-/** It has signed nothing, and nobody has its key. Each run gets the same, because programs copy it into their objects. */
+/**
+ * It has signed nothing, and nobody has its key. Each run gets the same, because programs copy it into their objects.
+ */
 const ROOT_CA = `-----BEGIN CERTIFICATE-----
 MIIBjDCCATGgAwIBAgIUdRM0VXt/z7zZrQranSbGgJj4V3AwCgYIKoZIzj0EAwIw
 GjEYMBYGA1UEAwwPc3RhbGV3YXRjaC1yYWNlMCAXDTI3MDEwMTA0MjEzOVoYDzIx
@@ -39,8 +41,8 @@ export async function addNamespaceDefaults(api: Api): Promise<void> {
 }
 
 /**
- * Returns a transport on which a new namespace has its default objects before its creator gets the answer, so that no run is without
- * them by chance. Whoever creates such an object, as setups for envtest do, replaces the one of the simulation.
+ * Returns a transport on which a new namespace has its default objects before its creator gets the answer, so that no
+ * run is without them by chance. Whoever creates such an object, as setups for envtest do, replaces the simulated one.
  */
 export function withNamespaceDefaults(api: Api): Transport {
   const { transport } = api;

@@ -36,7 +36,10 @@ async function finish(simulation: Simulation, namespace: MirrorEntry): Promise<v
   }
 }
 
-/** Deletes the youngest first. Children then go before their owner, so a program's own cleanup finds the same in each run. */
+/**
+ * Deletes the youngest first. Children then go before their owner, so a program's own cleanup finds the same in each
+ * run.
+ */
 async function deleteAll({ api, mirror }: Simulation, content: readonly Content[]): Promise<void> {
   const createdAt = ({ object }: Content): bigint => mirror.entries.get(object.metadata.uid)?.createdAt ?? 0n;
   const remaining = content.filter(({ object }) => object.metadata.deletionTimestamp === undefined);

@@ -21,7 +21,10 @@ export function templateRevision(workload: WholeObject): string {
     .slice(0, 10);
 }
 
-/** Returns the latest version of a workload that is not paused. A Deployment that has always been paused has none, and no pods. */
+/**
+ * Returns the latest version of a workload that is not paused. A Deployment that has always been paused has none, and
+ * no pods.
+ */
 export function rolledOut({ object, versions }: MirrorEntry): WholeObject | undefined {
   return [...versions, object].findLast((version) => fieldsAt(version, "spec")["paused"] !== true);
 }
@@ -32,7 +35,10 @@ export function currentVersion({ object, versions }: MirrorEntry): WholeObject {
   return versions.findLast((version) => templateRevision(version) === currentRevision) ?? versions[0] ?? object;
 }
 
-/** Creates the missing pods of a workload, and deletes surplus or outdated ones. Returns undefined while a pod is starting or leaving. */
+/**
+ * Creates the missing pods of a workload, and deletes surplus or outdated ones. Returns undefined while a pod is
+ * starting or leaving.
+ */
 export async function syncPods(
   simulation: Simulation,
   workload: MirrorEntry,
@@ -60,7 +66,10 @@ export async function syncPods(
   return { held: kept.filter(isHeld).length, outdated: kept.filter((pod) => !hasTemplateOf(object, pod)).length };
 }
 
-/** Returns false if the pod is refused. A workload does not wait for it, because this cluster may lack what the pod needs. */
+/**
+ * Returns false if the pod is refused. A workload does not wait for it, because this cluster may lack what the pod
+ * needs.
+ */
 async function addPod(
   { api, mirror }: Simulation,
   workload: MirrorEntry,
@@ -99,7 +108,10 @@ function partitionOf(workload: WholeObject): number {
   return Number(fieldsAt(updateStrategyOf(workload), "rollingUpdate")["partition"] ?? 0);
 }
 
-/** Returns the names that the pods of a workload should have, each with the version of the workload whose template it gets. */
+/**
+ * Returns the names that the pods of a workload should have, each with the version of the workload whose template it
+ * gets.
+ */
 function wantedPods(workload: MirrorEntry, pods: readonly MirrorEntry[], count: number): Map<string, WholeObject> {
   const latest = rolledOut(workload);
   if (!latest) return new Map();
