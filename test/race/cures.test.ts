@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { curesOfFramework } from "../../src/race/trial/cures.ts";
+import { curesOfFramework } from "../../src/race/trial/report/cures.ts";
 
 const CLIENT_GO = ["client-go alone", "client-go 0.36 alone"];
 const CONTROLLER_RUNTIME = ["controller-runtime 0.20 or later", "controller-runtime 0.25"];

@@ -1,6 +1,6 @@
 // Which runs a delay needs until it is a race or cleared.
 import { describe, expect, it } from "vitest";
-import { evaluateDelay, patienceFor } from "../../src/race/trial/evaluation.ts";
+import { evaluateDelay, patienceFor } from "../../src/race/trial/judge/suspects.ts";
 import { record, STEP, times } from "./recorded-runs.ts";
 
 const DELAY = { lateness: "late", resource: "pods", ms: 1_000 };

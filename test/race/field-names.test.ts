@@ -1,6 +1,6 @@
 // Each rule of a trial that reads a name has a name that it must match, and a similar innocent one that it must not.
 import { describe, expect, it } from "vitest";
-import { curesOfFramework, FRAMEWORK_CURES } from "../../src/race/trial/cures.ts";
+import { curesOfFramework, FRAMEWORK_CURES } from "../../src/race/trial/report/cures.ts";
 import {
   ATTEMPT_KEYS,
   CREDENTIAL_NAMES,
@@ -10,7 +10,7 @@ import {
   namesCredential,
   SKIP_RULES,
   TRIAL_NAMES,
-} from "../../src/race/trial/field-names.ts";
+} from "../../src/race/trial/play/facts/field-names.ts";
 
 /** `examples` has a matching and an innocent name for each of the `rules`. Both must contain the name of their rule. */
 function describeRules(title, rules, matches, examples) {

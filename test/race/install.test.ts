@@ -9,7 +9,7 @@ import { startInstalled } from "../../src/race/local/install/start.ts";
 import { addressOf, localTarget, webhooksIn } from "../../src/race/local/install/webhooks.ts";
 import { containerArguments } from "../../src/race/local/install/workload.ts";
 import { Api, NODE_NAME, runTrial } from "../../src/race/trial/index.ts";
-import { Mirror } from "../../src/race/trial/mirror.ts";
+import { Mirror } from "../../src/race/trial/cluster/mirror.ts";
 import { systemClock, VirtualClock } from "../../src/runtime/base/index.ts";
 import { openEmbedded } from "../../src/testing/index.ts";
 import { folderOf } from "../monitor/sources/files.ts";

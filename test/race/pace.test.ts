@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { RunPacer } from "../../src/race/trial/pace.ts";
+import { RunPacer } from "../../src/race/trial/play/pace.ts";
 import { VirtualClock } from "../../src/runtime/base/index.ts";
 
 const SIMULATED = { "simulation.stalewatch.dev/revision": "1" };

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { isAmbiguous, isWatch, parsePath, pathOf, typeName } from "../../src/race/trial/paths.ts";
+import { isAmbiguous, isWatch, parsePath, pathOf, typeName } from "../../src/race/trial/cluster/paths.ts";
 
 const PODS = { group: "", version: "v1", resource: "pods" };
 const JOBS = { group: "batch", version: "v1", resource: "jobs" };

@@ -1,9 +1,9 @@
 // What the report of a race says: its differences, its evidence and its advice.
 import { describe, expect, it } from "vitest";
-import { causesOf } from "../../src/race/trial/accepted.ts";
-import { curesFor } from "../../src/race/trial/cures.ts";
-import { describeAttempt, describeRace, differenceOf } from "../../src/race/trial/explain.ts";
-import { linesOnlyIn } from "../../src/race/trial/log-evidence.ts";
+import { causesOf } from "../../src/race/trial/report/accepted.ts";
+import { curesFor } from "../../src/race/trial/report/cures.ts";
+import { describeAttempt, describeRace, differenceOf } from "../../src/race/trial/report/race.ts";
+import { linesOnlyIn } from "../../src/race/trial/report/log-evidence.ts";
 import { created, record, state, write } from "./recorded-runs.ts";
 
 const DELAY = { lateness: "late", resource: "pods", ms: 1_000 };

@@ -2,10 +2,10 @@
 import { findRaces } from "stalewatch/testing";
 import { describe, expect, it } from "vitest";
 import { renderTrial } from "../../src/cli/tables/race.ts";
-import { changedFields } from "../../src/race/trial/changed-fields.ts";
-import { stateOf } from "../../src/race/trial/object-state.ts";
-import { describeReach } from "../../src/race/trial/reach.ts";
-import { namespaceAdvice } from "../../src/race/trial/sample-namespace.ts";
+import { changedFields } from "../../src/race/trial/play/changed-fields.ts";
+import { stateOf } from "../../src/race/trial/play/facts/object-state.ts";
+import { describeReach } from "../../src/race/trial/report/reach.ts";
+import { namespaceAdvice } from "../../src/race/trial/play/sample-namespace.ts";
 import { record, write } from "./recorded-runs.ts";
 import { programOf, RED, TEAMS } from "./teams.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { FailedRequests } from "../../src/race/trial/refusals.ts";
+import { FailedRequests } from "../../src/race/trial/play/refusals.ts";
 
 const CORE = "/api/v1/namespaces/shop";
 const PODS = `${CORE}/pods`;

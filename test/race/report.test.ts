@@ -6,7 +6,7 @@ import { prepareArtifacts, saveRun } from "../../src/race/local/artifacts.ts";
 import { readTraits, SecretValues } from "../../src/race/local/index.ts";
 import { ProcessOutput } from "../../src/race/local/output.ts";
 import { isAccepted, unmatchedPatterns } from "../../src/race/trial/index.ts";
-import { linesOnlyIn } from "../../src/race/trial/log-evidence.ts";
+import { linesOnlyIn } from "../../src/race/trial/report/log-evidence.ts";
 import { folderOf } from "../monitor/sources/files.ts";
 
 const logOf = (...texts) => texts.map((text, at) => ({ at, text }));

@@ -1,5 +1,10 @@
 import { expect, it } from "vitest";
-import { hasTriedToCreate, isFailedStart, longestDurations, programWrites } from "../../src/race/trial/run-record.ts";
+import {
+  hasTriedToCreate,
+  isFailedStart,
+  longestDurations,
+  programWrites,
+} from "../../src/race/trial/play/run-record.ts";
 
 const write = (actor, verb, sentAt = 0) => ({ actor, verb, sentAt });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { Api } from "../../src/race/trial/api.ts";
-import { runOnce } from "../../src/race/trial/run.ts";
+import { Api } from "../../src/race/trial/cluster/api.ts";
+import { runOnce } from "../../src/race/trial/play/run.ts";
 import { VirtualClock } from "../../src/runtime/base/index.ts";
 import { openEmbedded } from "../../src/testing/trial-cluster.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Scenario } from "../../src/race/trial/scenario.ts";
+import { Scenario } from "../../src/race/trial/play/scenario.ts";
 import { sleep, VirtualClock } from "../../src/runtime/base/index.ts";
 
 const PODS = { group: "", version: "v1", resource: "pods" };

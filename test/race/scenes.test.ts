@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { chooseChild, hasStalled, isSameScene, rankAttempts } from "../../src/race/trial/scenes.ts";
+import { chooseChild, hasStalled, isSameScene, rankAttempts } from "../../src/race/trial/judge/attempts.ts";
 
 /** Parses a text such as `program created pods/a`. */
 function writeOf(text) {

@@ -1,9 +1,9 @@
 // The simulation of a trial on an embedded API server, in virtual time.
 import { expect, onTestFinished } from "vitest";
-import { Api } from "../../src/race/trial/api.ts";
-import { Mirror } from "../../src/race/trial/mirror.ts";
-import { parsePath } from "../../src/race/trial/paths.ts";
-import { RunRecorder } from "../../src/race/trial/recorder.ts";
+import { Api } from "../../src/race/trial/cluster/api.ts";
+import { Mirror } from "../../src/race/trial/cluster/mirror.ts";
+import { parsePath } from "../../src/race/trial/cluster/paths.ts";
+import { RunRecorder } from "../../src/race/trial/play/recorder.ts";
 import { simulate, withNamespaceDefaults } from "../../src/race/trial/simulation/index.ts";
 import { VirtualClock } from "../../src/runtime/base/index.ts";
 import { openEmbedded } from "../../src/testing/index.ts";

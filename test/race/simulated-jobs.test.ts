@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { findFacts } from "../../src/race/trial/comparisons.ts";
+import { findFacts } from "../../src/race/trial/play/facts/kinds.ts";
 import { mayEnd } from "../../src/race/trial/simulation/index.ts";
 import { conditionsOf, JOB, JOBS, ownedBy, pod, PODS, start } from "./simulated-cluster.ts";
 

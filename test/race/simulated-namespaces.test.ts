@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { findFacts } from "../../src/race/trial/comparisons.ts";
+import { findFacts } from "../../src/race/trial/play/facts/kinds.ts";
 import { start, workload } from "./simulated-cluster.ts";
 
 const NAMESPACES = "/api/v1/namespaces";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { findFacts } from "../../src/race/trial/comparisons.ts";
-import { findOwnersThatWentFirst } from "../../src/race/trial/facts.ts";
+import { findFacts } from "../../src/race/trial/play/facts/kinds.ts";
+import { findOwnersThatWentFirst } from "../../src/race/trial/play/facts/facts.ts";
 import {
   APPS,
   conditionsOf,

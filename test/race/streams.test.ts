@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { bodyOf, delayed, EventReader } from "../../src/race/trial/streams.ts";
+import { bodyOf, delayed, EventReader } from "../../src/race/trial/cluster/streams.ts";
 import { sleep, VirtualClock } from "../../src/runtime/base/index.ts";
 
 /** Sends `a`, `b` and the end, 100 ms apart and from one buffer. Returns what the reader gets, and when. */

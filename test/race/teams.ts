@@ -1,6 +1,6 @@
 // A small operator without the library, with one fault for each kind of race. Each Team has ConfigMaps as its children.
 import { Api } from "../../src/race/trial/index.ts";
-import { EventReader } from "../../src/race/trial/streams.ts";
+import { EventReader } from "../../src/race/trial/cluster/streams.ts";
 import { sleep } from "../../src/runtime/base/index.ts";
 
 export const TEAMS = { group: "example.com", version: "v1", kind: "Team", resource: "teams", subresources: ["status"] };

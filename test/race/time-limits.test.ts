@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { scenarioFailed, slownessAfter } from "../../src/race/trial/limits.ts";
+import { scenarioFailed, slownessAfter } from "../../src/race/trial/play/limits.ts";
 
 it.each([
   [0, 1],

@@ -1,9 +1,9 @@
 // The trial's own client, and its mirror of the cluster, against scripted answers.
 import { PassThrough, Readable } from "node:stream";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { Api, isObject, isSuccess, jsonIn } from "../../src/race/trial/api.ts";
-import { withLeaseNamespaces } from "../../src/race/trial/lease-namespaces.ts";
-import { Mirror } from "../../src/race/trial/mirror.ts";
+import { Api, isObject, isSuccess, jsonIn } from "../../src/race/trial/cluster/api.ts";
+import { withLeaseNamespaces } from "../../src/race/trial/play/lease-namespaces.ts";
+import { Mirror } from "../../src/race/trial/cluster/mirror.ts";
 import { VirtualClock, whenAborted } from "../../src/runtime/base/index.ts";
 
 const PODS = { group: "", version: "v1", resource: "pods" };

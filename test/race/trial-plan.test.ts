@@ -1,7 +1,7 @@
 // Which scenes and kinds of lateness a trial plays, and what its result says about the rest.
 import { describe, expect, it } from "vitest";
-import { assess, nextRun } from "../../src/race/trial/assessment.ts";
-import { verdict } from "../../src/race/trial/verdict.ts";
+import { assess, nextRun } from "../../src/race/trial/judge/next-run.ts";
+import { verdict } from "../../src/race/trial/report/trial-result.ts";
 import { created, FAILED_START, record, state, times, watching, write } from "./recorded-runs.ts";
 
 const POD = created("pods");

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { selectTypes } from "../../src/race/trial/type-selection.ts";
+import { selectTypes } from "../../src/race/trial/judge/type-selection.ts";
 
 const run = (watched, facts = []) => ({ watched: new Map(Object.entries(watched)), facts });
 

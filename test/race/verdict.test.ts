@@ -1,8 +1,8 @@
 // The choice of the next run and the verdict, for recorded runs that are written by hand.
 import { describe, expect, it } from "vitest";
-import { nextRun } from "../../src/race/trial/assessment.ts";
-import { patienceFor } from "../../src/race/trial/evaluation.ts";
-import { verdict } from "../../src/race/trial/verdict.ts";
+import { nextRun } from "../../src/race/trial/judge/next-run.ts";
+import { patienceFor } from "../../src/race/trial/judge/suspects.ts";
+import { verdict } from "../../src/race/trial/report/trial-result.ts";
 import { StalewatchError } from "../../src/runtime/base/index.ts";
 
 const RULES = { delayMs: 1_000, latenesses: ["late"] };

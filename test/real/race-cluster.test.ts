@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { ControlPlane } from "../../src/race/local/control-plane.ts";
 import { UNROUTED_RANGE } from "../../src/race/local/service-range.ts";
 import { Api } from "../../src/race/trial/index.ts";
-import { Mirror } from "../../src/race/trial/mirror.ts";
+import { Mirror } from "../../src/race/trial/cluster/mirror.ts";
 import { simulate } from "../../src/race/trial/simulation/index.ts";
 import { systemClock } from "../../src/runtime/base/index.ts";
 import { definitionOf, TASK } from "../race/controllers.ts";

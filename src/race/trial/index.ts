@@ -5,7 +5,7 @@
 // A fact is an action of a run (it created a pod) or a state at the end of a step (an object is Ready). A deviation is a fact that differs
 // from the baseline, and a race is a deviation that repeats. The mirror is the trial's own cache of the cluster, which is never delayed.
 // Start with trial.ts: it plays the runs (run.ts) that assessment.ts asks for, and `verdict.ts` turns their records into the result.
-export { causesOf, isAccepted, unmatchedPatterns } from "./accepted.ts";
+export { causesOf, isAccepted, unmatchedPatterns } from "./report/accepted.ts";
 export type {
   Exercised,
   FactKind,
@@ -17,17 +17,26 @@ export type {
   SampleState,
   SceneName,
 } from "./result.ts";
-export { Api, fieldsAt, isObject, isSuccess, jsonIn, MAX_BODY_BYTES, statusMessage, type WholeObject } from "./api.ts";
-export { notTriedIfAny } from "./coverage.ts";
-export { describeAttempt } from "./explain.ts";
-export { InconclusiveError, MissingFeatureError } from "./inconclusive.ts";
-export { LISTEN_MS } from "./limits.ts";
-export { type ApiPath, type ApiType, isAmbiguous, isWatch, parsePath, pathOf, typeName } from "./paths.ts";
-export { type Lateness, LATENESSES } from "./perturbations.ts";
-export { GENERATION_FIELD } from "./samples.ts";
-export { inJson } from "./recorder.ts";
-export { PROXY_NAME } from "./refusals.ts";
-export type { RunRecord } from "./run-record.ts";
+export {
+  Api,
+  fieldsAt,
+  isObject,
+  isSuccess,
+  jsonIn,
+  MAX_BODY_BYTES,
+  statusMessage,
+  type WholeObject,
+} from "./cluster/api.ts";
+export { notTriedIfAny } from "./report/coverage.ts";
+export { describeAttempt } from "./report/race.ts";
+export { InconclusiveError, MissingFeatureError } from "./judge/inconclusive.ts";
+export { LISTEN_MS } from "./play/limits.ts";
+export { type ApiPath, type ApiType, isAmbiguous, isWatch, parsePath, pathOf, typeName } from "./cluster/paths.ts";
+export { type Lateness, LATENESSES } from "./delays.ts";
+export { GENERATION_FIELD } from "./play/samples.ts";
+export { inJson } from "./play/recorder.ts";
+export { PROXY_NAME } from "./play/refusals.ts";
+export type { RunRecord } from "./play/run-record.ts";
 export {
   type RunAccess,
   DEFAULT_DELAY_MS,
@@ -40,5 +49,5 @@ export {
   type TrialSetup,
 } from "./setup.ts";
 export { addNode, NODE_NAME } from "./simulation/index.ts";
-export { bodyOf, delayed, EventReader } from "./streams.ts";
+export { bodyOf, delayed, EventReader } from "./cluster/streams.ts";
 export { runTrial, type TrialListener } from "./trial.ts";

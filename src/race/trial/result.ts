@@ -1,5 +1,5 @@
 // The result of a trial, as `stalewatch race -o json` prints it.
-import type { Lateness } from "./perturbations.ts";
+import type { Lateness } from "./delays.ts";
 
 /**
  * `remains`, `status`, `key` and `value` describe the end of a step, and `key` is that of a label or an annotation. `replaced`: the program has

@@ -1,9 +1,9 @@
 // The input of `runTrial`: the cluster of each run, a way to start the program, the samples and the options.
 import type { Clock, ExchangeRequest, Json, Transport } from "../../runtime/base/index.ts";
 import type { NotTried } from "./result.ts";
-import type { Api } from "./api.ts";
-import type { Mirror } from "./mirror.ts";
-import type { Lateness } from "./perturbations.ts";
+import type { Api } from "./cluster/api.ts";
+import type { Mirror } from "./cluster/mirror.ts";
+import type { Lateness } from "./delays.ts";
 
 /** The cluster of one run, with the custom resource types installed. */
 export interface TrialCluster extends AsyncDisposable {

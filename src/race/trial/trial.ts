@@ -1,12 +1,12 @@
 // The main loop of a trial: plays the runs that `nextRun` asks for, one at a time, and returns the result.
 import { formatDuration, messageOf, StalewatchError } from "../../runtime/base/index.ts";
 import type { RaceResult } from "./result.ts";
-import { assess, failedStartsInRow, nextRun } from "./assessment.ts";
-import { describeAttempt } from "./explain.ts";
-import { patienceFor } from "./evaluation.ts";
-import { InconclusiveError } from "./inconclusive.ts";
-import { slownessAfter } from "./limits.ts";
-import { type RunConditions, runOnce } from "./run.ts";
+import { assess, failedStartsInRow, nextRun } from "./judge/next-run.ts";
+import { describeAttempt } from "./report/race.ts";
+import { patienceFor } from "./judge/suspects.ts";
+import { InconclusiveError } from "./judge/inconclusive.ts";
+import { slownessAfter } from "./play/limits.ts";
+import { type RunConditions, runOnce } from "./play/run.ts";
 import {
   hasResumed,
   hasTriedToCreate,
@@ -14,10 +14,10 @@ import {
   pauseToOutlast,
   type RunPlan,
   type RunRecord,
-} from "./run-record.ts";
-import { isSameScene } from "./scenes.ts";
+} from "./play/run-record.ts";
+import { isSameScene } from "./judge/attempts.ts";
 import type { TrialSetup } from "./setup.ts";
-import { resultSoFar, verdict } from "./verdict.ts";
+import { resultSoFar, verdict } from "./report/trial-result.ts";
 
 export interface TrialListener {
   /** Called when a run begins, or begins a long wait. */

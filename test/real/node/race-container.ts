@@ -6,7 +6,7 @@ import { expect, onTestFinished } from "vitest";
 import { readInstallation } from "../../../src/race/local/index.ts";
 import { startInstalled } from "../../../src/race/local/install/start.ts";
 import { Api } from "../../../src/race/trial/index.ts";
-import { Mirror } from "../../../src/race/trial/mirror.ts";
+import { Mirror } from "../../../src/race/trial/cluster/mirror.ts";
 import { systemClock } from "../../../src/runtime/base/index.ts";
 import { openEmbedded } from "../../../src/testing/index.ts";
 import { eventually } from "../harness/index.ts";

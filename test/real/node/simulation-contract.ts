@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { ControlPlane } from "../../../src/race/local/control-plane.ts";
 import { UNROUTED_RANGE } from "../../../src/race/local/service-range.ts";
 import { Api, pathOf, type TrialCluster } from "../../../src/race/trial/index.ts";
-import { Mirror } from "../../../src/race/trial/mirror.ts";
+import { Mirror } from "../../../src/race/trial/cluster/mirror.ts";
 import { simulate, withNamespaceDefaults } from "../../../src/race/trial/simulation/index.ts";
 import { systemClock } from "../../../src/runtime/base/index.ts";
 import { loadCluster } from "../../../src/runtime/kube/index.ts";

@@ -1,7 +1,7 @@
 // Simulates the controllers of volumes.
-import { fieldsAt } from "../api.ts";
-import type { MirrorEntry } from "../mirror.ts";
-import { typeName } from "../paths.ts";
+import { fieldsAt } from "../cluster/api.ts";
+import type { MirrorEntry } from "../cluster/mirror.ts";
+import { typeName } from "../cluster/paths.ts";
 import { type Controller, type Simulation, START_MS } from "./controller.ts";
 
 /** Binds each claim with the capacity that it asks for, also when it asks for more. */

@@ -1,8 +1,8 @@
 // What the simulated controllers share.
 import { type Clock, formatTime, type Json, pause, recordsIn } from "../../../runtime/base/index.ts";
-import { type Api, fieldsAt, type WholeObject } from "../api.ts";
-import type { Mirror, MirrorEntry } from "../mirror.ts";
-import { type ApiType, pathOf } from "../paths.ts";
+import { type Api, fieldsAt, type WholeObject } from "../cluster/api.ts";
+import type { Mirror, MirrorEntry } from "../cluster/mirror.ts";
+import { type ApiType, pathOf } from "../cluster/paths.ts";
 
 /** How long a controller takes to react. */
 export const START_MS = 200;

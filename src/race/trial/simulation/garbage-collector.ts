@@ -1,6 +1,6 @@
 // Simulates the garbage collector, and the kubelet's last word on a deleted pod.
-import { isOfGarbageCollector, type MirrorEntry } from "../mirror.ts";
-import { typeName } from "../paths.ts";
+import { isOfGarbageCollector, type MirrorEntry } from "../cluster/mirror.ts";
+import { typeName } from "../cluster/paths.ts";
 import { type Controller, pathTo, type Simulation, START_MS } from "./controller.ts";
 
 /** Deletes the objects whose owners are gone, and finishes deletions in the foreground and those that leave orphans. */

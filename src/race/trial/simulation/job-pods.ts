@@ -1,8 +1,8 @@
 // Simulates the pods of a Job.
 import type { Json } from "../../../runtime/base/index.ts";
-import { fieldsAt, isObject, type WholeObject } from "../api.ts";
-import type { MirrorEntry } from "../mirror.ts";
-import { pathOf, typeName } from "../paths.ts";
+import { fieldsAt, isObject, type WholeObject } from "../cluster/api.ts";
+import type { MirrorEntry } from "../cluster/mirror.ts";
+import { pathOf, typeName } from "../cluster/paths.ts";
 import { pathTo, type Simulation } from "./controller.ts";
 import { endPod, isGated, startPod } from "./kubelet.ts";
 import { COMPLETION, controlledBy, digestOf, PODS } from "./pods.ts";

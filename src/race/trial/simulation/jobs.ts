@@ -1,8 +1,8 @@
 // Simulates the Job controller.
 import type { Json } from "../../../runtime/base/index.ts";
-import { fieldsAt, type WholeObject } from "../api.ts";
-import type { Mirror, MirrorEntry } from "../mirror.ts";
-import { typeName } from "../paths.ts";
+import { fieldsAt, type WholeObject } from "../cluster/api.ts";
+import type { Mirror, MirrorEntry } from "../cluster/mirror.ts";
+import { typeName } from "../cluster/paths.ts";
 import {
   condition,
   type Controller,

@@ -1,8 +1,8 @@
 // Simulates the scheduler and the kubelet of the only node.
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
-import { type Api, fieldsAt, type WholeObject } from "../api.ts";
-import type { MirrorEntry } from "../mirror.ts";
-import { typeName } from "../paths.ts";
+import { type Api, fieldsAt, type WholeObject } from "../cluster/api.ts";
+import type { MirrorEntry } from "../cluster/mirror.ts";
+import { typeName } from "../cluster/paths.ts";
 import {
   condition,
   conditionsOf,

@@ -1,10 +1,10 @@
 // Simulates the controllers that give each namespace the ServiceAccount `default` and the ConfigMap `kube-root-ca.crt`.
 import { type Json, recordsIn, type Transport } from "../../../runtime/base/index.ts";
 import { readBody } from "../../../runtime/kube/index.ts";
-import { type Api, fieldsAt, isObject, jsonIn, MAX_BODY_BYTES } from "../api.ts";
-import type { MirrorEntry } from "../mirror.ts";
-import { type ApiPath, parsePath, pathOf, typeName } from "../paths.ts";
-import { bodyOf } from "../streams.ts";
+import { type Api, fieldsAt, isObject, jsonIn, MAX_BODY_BYTES } from "../cluster/api.ts";
+import type { MirrorEntry } from "../cluster/mirror.ts";
+import { type ApiPath, parsePath, pathOf, typeName } from "../cluster/paths.ts";
+import { bodyOf } from "../cluster/streams.ts";
 
 /**
  * It has signed nothing, and nobody has its key. Each run gets the same, because programs copy it into their objects.

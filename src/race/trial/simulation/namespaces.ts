@@ -1,8 +1,8 @@
 // Simulates the namespace controller.
 import { recordsIn } from "../../../runtime/base/index.ts";
-import { type Api, fieldsAt, isObject, type WholeObject } from "../api.ts";
-import type { MirrorEntry } from "../mirror.ts";
-import { type ApiType, pathOf, typeName } from "../paths.ts";
+import { type Api, fieldsAt, isObject, type WholeObject } from "../cluster/api.ts";
+import type { MirrorEntry } from "../cluster/mirror.ts";
+import { type ApiType, pathOf, typeName } from "../cluster/paths.ts";
 import { type Controller, pathTo, type Simulation, START_MS } from "./controller.ts";
 
 const NAMESPACES = "namespaces";

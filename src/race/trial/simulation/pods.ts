@@ -2,9 +2,9 @@
 import { createHash } from "node:crypto";
 import type { Json } from "../../../runtime/base/index.ts";
 import type { OwnerReference } from "../../../runtime/kube/index.ts";
-import type { WholeObject } from "../api.ts";
-import type { MirrorEntry } from "../mirror.ts";
-import type { ApiType } from "../paths.ts";
+import type { WholeObject } from "../cluster/api.ts";
+import type { MirrorEntry } from "../cluster/mirror.ts";
+import type { ApiType } from "../cluster/paths.ts";
 
 export const PODS: ApiType = { group: "", version: "v1", resource: "pods" };
 /** The limit per workload or Job. Its status still counts all that it asks for. */

@@ -1,5 +1,5 @@
-import type { Api } from "../api.ts";
-import type { Mirror, MirrorEntry } from "../mirror.ts";
+import type { Api } from "../cluster/api.ts";
+import type { Mirror, MirrorEntry } from "../cluster/mirror.ts";
 import { claimController } from "./claims.ts";
 import { Simulation, type SimulatorOptions } from "./controller.ts";
 import { garbageCollector } from "./garbage-collector.ts";

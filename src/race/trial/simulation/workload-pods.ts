@@ -1,8 +1,8 @@
 // Simulates the pods of Deployments and other workloads.
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
-import { fieldsAt, type WholeObject } from "../api.ts";
-import type { MirrorEntry } from "../mirror.ts";
-import { pathOf } from "../paths.ts";
+import { fieldsAt, type WholeObject } from "../cluster/api.ts";
+import type { MirrorEntry } from "../cluster/mirror.ts";
+import { pathOf } from "../cluster/paths.ts";
 import { pathTo, type Simulation } from "./controller.ts";
 import { isGated, isHeld } from "./kubelet.ts";
 import { controlledBy, digestOf, isFromSimulation, MAX_PODS, PODS, REVISION } from "./pods.ts";

@@ -1,8 +1,8 @@
 // Simulates the controllers of the group `apps`.
 import { type Json, recordsIn } from "../../../runtime/base/index.ts";
-import { fieldsAt, USER_AGENT, type WholeObject } from "../api.ts";
-import type { MirrorEntry } from "../mirror.ts";
-import { typeName } from "../paths.ts";
+import { fieldsAt, USER_AGENT, type WholeObject } from "../cluster/api.ts";
+import type { MirrorEntry } from "../cluster/mirror.ts";
+import { typeName } from "../cluster/paths.ts";
 import { condition, type Controller, type Simulation, START_MS, TASK_MS } from "./controller.ts";
 import { isFromSimulation } from "./pods.ts";
 import { currentVersion, rolledOut, type Shortfall, syncPods, templateRevision } from "./workload-pods.ts";

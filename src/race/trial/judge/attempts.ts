@@ -1,0 +1,67 @@
+// Chooses what a trial tries after its first delays. Each scene has its own baseline, so a further one cannot change what the first shows.
+import type { SceneName } from "../result.ts";
+import { COPY_SUFFIXES } from "../play/facts/facts.ts";
+import { LATENESSES, type Lateness } from "../delays.ts";
+import type { RunRecord, Scene } from "../play/run-record.ts";
+import { isSimulated } from "../simulation/index.ts";
+import { hasProgramWritten, type TypeSelection } from "./type-selection.ts";
+
+/** A kind of lateness for a type. */
+export type Attempt = readonly [lateness: Lateness, resource: string];
+
+/** The limit of attempts per scene, which keeps a trial short. Those with late events in the first scene do not count. */
+export const MAX_FURTHER_ATTEMPTS = 6;
+
+export const SCENE_TITLES: Readonly<Record<SceneName, string>> = {
+  samples: "",
+  "ending-pods": "pods that end",
+  competition: "copies and a deleted child",
+};
+
+export function isSameScene(first: Scene, second: Scene): boolean {
+  return first.name === second.name && first.raisesGeneration === second.raisesGeneration;
+}
+
+/** Returns the type of the main child. Of those that the program creates and watches, prefers generated names, workloads, then A to Z. */
+export function chooseChild({ facts, watched }: RunRecord): string | undefined {
+  const remaining = new Set(facts.filter(({ kind }) => kind === "remains").map(({ resource }) => resource));
+  const children = facts.filter(
+    ({ kind, resource = "", isExcused }) => kind === "created" && !isExcused && watched.has(resource),
+  );
+  const lasting = children.filter(({ resource }) => remaining.has(resource));
+  const candidates = lasting.length > 0 ? lasting : children;
+  const types = candidates.map(({ resource = "" }) => resource).toSorted();
+  const isGenerated = (type: string): boolean =>
+    candidates.some(({ resource, name }) => resource === type && name?.endsWith("*"));
+  return types.find(isGenerated) ?? types.find(isSimulated) ?? types[0];
+}
+
+/** Returns the attempts that can have an effect, the most promising first: the main child, the samples, and what else the program writes. */
+export function rankAttempts(
+  baseline: readonly RunRecord[],
+  { changed }: TypeSelection,
+  latenesses: readonly Lateness[],
+  child: string | undefined,
+): readonly Attempt[] {
+  const isSample = (type: string): boolean =>
+    baseline.some(({ writes }) => writes.some((one) => one.resource === type && one.actor === "scenario"));
+  const rank = (type: string): number => {
+    if (type === child) return 0;
+    if (!hasProgramWritten(baseline, type)) return isSample(type) ? 3 : 4;
+    return isSample(type) ? 1 : 2;
+  };
+  return changed
+    .toSorted((a, b) => rank(a) - rank(b))
+    .flatMap((type) => LATENESSES.map((lateness): Attempt => [lateness, type]))
+    .filter(([lateness]) => latenesses.includes(lateness))
+    .filter(([lateness, type]) => lateness !== "answers" || hasProgramWritten(baseline, type));
+}
+
+/** Whether a run with a raised generation has ignored all that came after it, as one does whose client cannot decode the new field. */
+export function hasStalled({ writes }: RunRecord): boolean {
+  const firstDisturbance = writes.findIndex(
+    ({ actor, verb, name }) =>
+      actor === "scenario" && (verb === "deleted" || COPY_SUFFIXES.some((suffix) => name.endsWith(suffix))),
+  );
+  return firstDisturbance >= 0 && !writes.slice(firstDisturbance).some(({ actor }) => actor === "program");
+}

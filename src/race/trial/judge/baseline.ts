@@ -1,0 +1,254 @@
+import type { FactKind } from "../result.ts";
+import { hasCountedUp } from "../play/facts/contents.ts";
+import { type CountedRun, countsOfReport, exceedsInFull, type ReportedCounts } from "./counts.ts";
+import type { Fact } from "../play/facts/facts.ts";
+import { usuallyLeft, withoutUsuallyLeft } from "./left-children.ts";
+
+/** The facts of a run. A run that has crashed or was stopped lacks those of its later steps. */
+export interface RunFacts {
+  readonly facts: readonly Fact[];
+  /** The positions of the steps that the run has finished. Only their states are compared. */
+  readonly finishedSteps: readonly number[];
+}
+
+/** A fact that a run has more or less often than the runs without a delay, or a field with another value. */
+export interface Deviation {
+  /** Identifies the deviation across runs. Too many and too few of one fact have different keys. */
+  readonly key: string;
+  /** The first fact too many, or else the first that is missing. */
+  readonly fact: Fact;
+  readonly expected: number;
+  readonly actual: number;
+  /** Whether the runs without a delay disagree on the count, so that the deviation may be chance. */
+  readonly isDisputed: boolean;
+  /** What the runs without a delay have instead of the value of the fact. */
+  readonly usual?: Fact | undefined;
+  /** What the report says. `expected` and `actual` lack excused writes, and for the name `*` all stable names. */
+  readonly reported?: ReportedCounts;
+}
+
+/** Whether the deviation is in a state, which the program may still correct. Any other is an action, which cannot be undone. */
+export function isState({ fact }: Deviation): boolean {
+  return fact.step !== undefined;
+}
+
+/** Creates deviate if they exceed the baseline's maximum by this factor, even if it varies: a busy machine delays its watches too. */
+const BEYOND_NOISE = 2;
+/** Among this many runs without a delay, two exceptions are as rare as one among fewer. */
+const MANY_RUNS = 8;
+
+type FactGroups = ReadonlyMap<string, readonly Fact[]>;
+
+/** The facts of the runs without a delay. Finds how another run deviates, and ignores what they disagree on, unless that is rare. */
+export class Baseline {
+  /** The fields on whose values the runs without a delay disagree, such as `secrets data.password`. */
+  readonly randomFields: ReadonlySet<string>;
+  /** The types of children that outlive their owner without a delay, such as `configmaps of kilns.example.com`. */
+  readonly leftChildren: ReadonlySet<string>;
+  readonly #outcomes: readonly RunFacts[];
+  readonly #runs: readonly FactGroups[];
+  /** One fact for each key of any run. */
+  readonly #examples: ReadonlyMap<string, Fact>;
+  readonly #stableNames: ReadonlySet<string>;
+
+  constructor(outcomes: readonly RunFacts[]) {
+    // A name is stable if the first two runs have it. Later runs do not count, so that they change no key.
+    const [first = [], second] = outcomes.map(({ facts }) => new Set(facts.filter(isCompared).map(objectOf)));
+    this.#stableNames = new Set([...first].filter((name) => second?.has(name)));
+    this.leftChildren = usuallyLeft(outcomes.map(({ facts }) => facts));
+    this.#outcomes = outcomes;
+    this.#runs = outcomes.map(({ facts }) => this.#group(facts));
+    this.#examples = new Map(this.#runs.flatMap(examplesIn));
+    const random = [...this.#examples].filter(
+      ([key, { kind }]) => kind === "value" && new Set(this.#runs.map((run) => valuesKey(run.get(key)))).size > 1,
+    );
+    this.randomFields = new Set(random.map(([, fact]) => typeAndField(fact)));
+  }
+
+  /** What differs between the runs without a delay, other than their contents. */
+  get unstable(): readonly Fact[] {
+    const differing = [...this.#examples].filter(([key]) => !this.#isStable(key)).map(([, fact]) => fact);
+    const isConsequence = (fact: Fact): boolean =>
+      differing.some((other) => other.kind === "remains" && isSameTypeAndStep(other, fact));
+    return differing.filter((fact) => fact.field === undefined || (fact.kind === "key" && !isConsequence(fact)));
+  }
+
+  /** Whether the runs agree on at least one fact that a write of the program has caused, other than contents. */
+  get provesSomething(): boolean {
+    return [...this.#examples].some(([key, { write, field }]) => write && field === undefined && this.#isStable(key));
+  }
+
+  deviationsOf({ facts, finishedSteps }: RunFacts): readonly Deviation[] {
+    const groups = this.#group(facts);
+    const examples = [...new Map([...this.#examples, ...examplesIn(groups)])];
+    const compared = examples.filter(([, { step }]) => step === undefined || finishedSteps.includes(step.position));
+    const all = compared.flatMap(([key, example]) => {
+      const own = groups.get(key) ?? [];
+      return (
+        (example.kind === "value"
+          ? this.#valueDeviation(key, example, own)
+          : this.#countDeviation(key, example, own, facts)) ?? []
+      );
+    });
+    // The contents of an object that is missing or extra add nothing.
+    const counted = compared.filter(([key]) =>
+      this.#countsOf(key).some((count) => count !== (groups.get(key)?.length ?? 0)),
+    );
+    const otherObjects = counted.map(([, fact]) => fact).filter(({ kind }) => kind === "remains");
+    const ahead = all.filter(isFurtherAlong).map(({ fact }) => fact);
+    return all
+      .filter(({ fact }) => fact.field === undefined || !otherObjects.some((other) => isSameTypeAndStep(other, fact)))
+      .filter(
+        ({ fact }) => !fact.field?.startsWith("status.") || !ahead.some((other) => isSameTypeAndStep(other, fact)),
+      );
+  }
+
+  shows(outcome: RunFacts, { key }: Deviation): boolean {
+    return this.deviationsOf(outcome).some((deviation) => deviation.key === key);
+  }
+
+  #countDeviation(key: string, example: Fact, own: readonly Fact[], all: readonly Fact[]): Deviation | undefined {
+    const actual = own.length;
+    const counts = this.#countsOf(key);
+    const usual = usualCount(this.#isStable(key) ? [Math.max(...counts)] : counts, actual, example.kind);
+    if (!usual || usual.expected === actual) return undefined;
+    // Correct programs rewrite a child on their way, but not with a value that is new in each run.
+    if (example.kind === "replaced" && (usual.expected > 0 || !this.randomFields.has(typeAndField(example))))
+      return undefined;
+    const others = this.#runs.map((run) => run.get(key) ?? []).find(({ length }) => length === usual.expected) ?? [];
+    const run = this.#counted(key, all);
+    const usualRuns = this.#outcomes
+      .map(({ facts }) => this.#counted(key, facts))
+      .filter(({ counted }) => !usual.isDisputed || counted.length === usual.expected);
+    const reported = countsOfReport(example, run, usualRuns);
+    if (actual > usual.expected) {
+      const fact = without(own, others, objectOf)[0] as Fact;
+      return exceedsInFull(run, usualRuns) ? { ...usual, key: `more ${key}`, actual, fact, reported } : undefined;
+    }
+    // A program that skips a state creates and deletes less, which is harmless. If that leaves something undone, a state shows it.
+    if (example.step === undefined) return undefined;
+    return {
+      ...usual,
+      key: `less ${key}`,
+      actual,
+      reported,
+      fact: { ...(without(others, own, objectOf)[0] as Fact), write: undefined },
+    };
+  }
+
+  #valueDeviation(key: string, example: Fact, own: readonly Fact[]): Deviation | undefined {
+    const usual = this.#runs[0]?.get(key) ?? [];
+    if (this.randomFields.has(typeAndField(example)) || valuesKey(own) === valuesKey(usual)) return undefined;
+    // An object that has the same value in both runs is not the one to name.
+    const changed = without(own, usual, objectWithValue);
+    const original = without(usual, own, objectWithValue);
+    const [extra] = without(changed, original, valueText);
+    const [missing] = without(original, changed, valueText);
+    // A counter of attempts rightly gets further with a delay.
+    if (extra && hasCountedUp(extra.course ?? []) && Number(extra.value) > Number(missing?.value ?? 0))
+      return undefined;
+    const fact = extra ?? { ...(missing as Fact), value: undefined, write: undefined };
+    const count = (facts: readonly Fact[]): number =>
+      facts.filter(({ value }) => value === (extra ?? missing)?.value).length;
+    return { key, fact, expected: count(usual), actual: count(own), isDisputed: false, usual: missing };
+  }
+
+  /** Whether the runs agree on a count, or differ only in which of their writes are excused. */
+  #isStable(key: string): boolean {
+    if (new Set(this.#countsOf(key)).size === 1) return true;
+    const runs = this.#outcomes.map(({ facts }) => this.#counted(key, facts));
+    return new Set(runs.map(({ counted, excused }) => counted.length + excused.length)).size === 1;
+  }
+
+  #countsOf(key: string): readonly number[] {
+    return this.#runs.map((run) => run.get(key)?.length ?? 0);
+  }
+
+  #counted(key: string, facts: readonly Fact[]): CountedRun {
+    const ofKey = this.#withoutLeftChildren(facts).filter((fact) => keyOfGroup(this.#named(fact)) === key);
+    return { facts, counted: ofKey.filter(isCompared), excused: ofKey.filter((fact) => !isCompared(fact)) };
+  }
+
+  /** Groups the facts that are counted together. */
+  #group(facts: readonly Fact[]): FactGroups {
+    const compared = this.#withoutLeftChildren(facts).filter(isCompared);
+    return Map.groupBy(
+      compared.map((fact) => this.#named(fact)),
+      keyOfGroup,
+    );
+  }
+
+  #withoutLeftChildren(facts: readonly Fact[]): readonly Fact[] {
+    return facts.flatMap((fact) => withoutUsuallyLeft(fact, this.leftChildren) ?? []);
+  }
+
+  /** Names that differ between runs count as one name, `*`. */
+  #named(fact: Fact): Fact {
+    return this.#stableNames.has(objectOf(fact)) || !fact.name ? fact : { ...fact, name: "*" };
+  }
+}
+
+function isCompared({ isExcused }: Fact): boolean {
+  return !isExcused;
+}
+
+function keyOfGroup({ kind, resource, name, status, field, step }: Fact): string {
+  return JSON.stringify([kind, resource, field ?? name, status, step?.position]);
+}
+
+function examplesIn(groups: FactGroups): readonly (readonly [key: string, fact: Fact])[] {
+  return Array.from(groups, ([key, [fact]]) => [key, fact as Fact] as const);
+}
+
+function valueText({ value }: Fact): string {
+  return value ?? "";
+}
+
+function objectWithValue({ name, value }: Fact): string {
+  return `${name} ${value}`;
+}
+
+export function valuesKey(facts: readonly Fact[] = []): string {
+  return JSON.stringify(facts.map(valueText).toSorted());
+}
+
+export function typeAndField({ resource, field }: Fact): string {
+  return `${resource} ${field}`;
+}
+
+function isSameTypeAndStep(first: Fact, second: Fact): boolean {
+  return first.resource === second.resource && first.step?.position === second.step?.position;
+}
+
+/** Whether a status field has only got further than in the baseline, where the program still waits for its next resync. */
+function isFurtherAlong({ fact, usual }: Deviation): boolean {
+  if (!usual || fact.value === undefined) return false;
+  return fact.course?.includes(valueText(usual)) === true && usual.course?.includes(fact.value) === false;
+}
+
+/** Returns the facts that remain when each of the others has removed the first one with its key. */
+function without(facts: readonly Fact[], others: readonly Fact[], keyOf: (fact: Fact) => string): readonly Fact[] {
+  const left = Map.groupBy(others, keyOf);
+  return facts.filter((fact) => left.get(keyOf(fact))?.pop() === undefined);
+}
+
+/** Returns the count of the runs without a delay that `actual` can be compared with, if they agree well enough on one. */
+function usualCount(
+  counts: readonly number[],
+  actual: number,
+  kind: FactKind,
+): Pick<Deviation, "expected" | "isDisputed"> | undefined {
+  const least = Math.min(...counts);
+  const most = Math.max(...counts);
+  const isFarMore = kind === "created" && least > 0 && actual > BEYOND_NOISE * most;
+  if (least === most || isFarMore) return { expected: most, isDisputed: false };
+  // A race can also happen without a delay, but only rarely.
+  const median = counts.toSorted((a, b) => a - b)[counts.length >> 1] ?? most;
+  const exceptions = counts.filter((count) => count !== median).length;
+  const isRare = counts.length > 2 && exceptions <= (counts.length < MANY_RUNS ? 1 : 2);
+  return isRare ? { expected: median, isDisputed: true } : undefined;
+}
+
+function objectOf({ resource, name }: Fact): string {
+  return `${resource}/${name}`;
+}

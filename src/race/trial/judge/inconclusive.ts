@@ -1,0 +1,160 @@
+// Decides when a trial proves nothing, and says why: without any delay, the program crashes, is blocked, or acts at random.
+import { formatDuration, StalewatchError } from "../../../runtime/base/index.ts";
+import { Baseline } from "./baseline.ts";
+import { MAX_CREATES, type RunProblem } from "../play/limits.ts";
+import type { FailedRequest } from "../play/refusals.ts";
+import { hasCreated, isFailedStart, type RunRecord } from "../play/run-record.ts";
+import type { TypeSelection } from "./type-selection.ts";
+
+/** The trial shows neither a race nor that there is none. */
+export class InconclusiveError extends StalewatchError {
+  override readonly name: string = "InconclusiveError";
+  /** The last lines of the program, or of the scenario if that has failed. */
+  readonly log: readonly string[];
+
+  constructor(message: string, remedy: string, log: readonly string[]) {
+    super("RACE_INCONCLUSIVE", message, remedy);
+    this.log = log;
+  }
+}
+
+/** The program needs a feature that the embedded API server lacks, and a real one has. */
+export class MissingFeatureError extends InconclusiveError {}
+
+interface SceneSoFar {
+  readonly last: RunRecord | undefined;
+  /** Whether the program has sent a request in any run. */
+  readonly hasConnected: boolean;
+  readonly undelayed: readonly RunRecord[];
+  readonly mayStartAgain: boolean;
+  /** Whether the baseline has all of its runs. */
+  readonly isComplete: boolean;
+}
+
+const GET_ASSETS = "use a real API server: export KUBEBUILDER_ASSETS=$(setup-envtest use -p path)";
+const USE_KUBECONFIG = "let it read the variable KUBECONFIG, or pass {kubeconfig} in an argument";
+/** A program that asks this often for a missing path is not just probing for it. */
+const RETRIES = 3;
+
+/** Returns why the runs of a scene cannot prove anything, or undefined while they can continue. */
+export function noProofError(trial: SceneSoFar): InconclusiveError | undefined {
+  const { last, hasConnected, undelayed, mayStartAgain, isComplete } = trial;
+  if (!last) return undefined;
+  if (last.lacks !== undefined && last.plan.purpose !== "delayed") return lackError(last.lacks, last);
+  if (isFailedStart(last) && mayStartAgain) return undefined;
+  if (last.problem && (isFailedStart(last) || last.plan.purpose !== "delayed"))
+    return problemError(last.problem, last, hasConnected);
+  const [first, second] = undelayed;
+  const blocked = first && second && blockedError(first, second);
+  const baseline = undelayed.filter(({ plan }) => plan.purpose === "baseline");
+  return blocked ?? (isComplete ? chanceError(baseline) : undefined);
+}
+
+function lackError(what: string, { log }: RunRecord): InconclusiveError {
+  return new MissingFeatureError(`the program needs ${what}, which the embedded API server lacks`, GET_ASSETS, log);
+}
+
+/** Returns an error if the same missing path or rejected create has blocked the program in both runs, so that its work was not tried. */
+function blockedError(first: RunRecord, second: RunRecord): InconclusiveError | undefined {
+  const inBoth = (find: (run: RunRecord) => readonly FailedRequest[]): FailedRequest | undefined =>
+    find(second).find(({ subject }) => find(first).some((other) => other.subject === subject));
+  const path = inBoth(missingPaths);
+  if (path) return lackError(path.request, second);
+  const create = inBoth(blockedCreates);
+  if (!create) return undefined;
+  const message = `the API server has refused each create of ${create.subject}: ${create.message}`;
+  const remedy = create.isUnserved
+    ? "pass the CustomResourceDefinition of that type with --crd"
+    : "correct the sample. Only the webhooks of --install set defaults";
+  return new InconclusiveError(message, remedy, second.log);
+}
+
+function missingPaths(run: RunRecord): readonly FailedRequest[] {
+  const missing = run.refusals.filter(({ isUnserved, isForType }) => run.isEmbedded && isUnserved && !isForType);
+  return missing.filter(({ count }) => count >= RETRIES || !hasCreated(run));
+}
+
+/** Returns the creates that never succeeded. One of an unserved type only probes for it, unless the program creates nothing else. */
+function blockedCreates(run: RunRecord): readonly FailedRequest[] {
+  // Server-side apply does not tell a create from a change until it succeeds.
+  const hasSucceeded = ({ subject, request }: FailedRequest): boolean =>
+    run.writes
+      .filter(({ actor, resource }) => actor === "program" && resource === subject)
+      .some(({ verb }) => verb === "created" || (verb === "changed" && request.startsWith("PATCH")));
+  // The writes of Leases are not recorded, and a program without its Lease does nothing else.
+  const creates = run.refusals.filter(
+    ({ isCreate, isOfProxy, subject }) => isCreate && !isOfProxy && !subject.startsWith("leases."),
+  );
+  return creates.filter((refusal) => !hasSucceeded(refusal) && !(refusal.isUnserved && hasCreated(run)));
+}
+
+function chanceError(baseline: readonly RunRecord[]): InconclusiveError | undefined {
+  if (new Baseline(baseline).provesSomething) return undefined;
+  const remedy = "use a scenario whose result does not depend on chance or on time";
+  const log = baseline.at(-1)?.log ?? [];
+  return new InconclusiveError("the runs without a delay agree on nothing that the program has done", remedy, log);
+}
+
+/** Returns the error for a trial that has found no type to delay. */
+export function nothingToDelayError({ wanted, changed, unchanged, unwanted }: TypeSelection): InconclusiveError {
+  if (changed.length > 0)
+    return new InconclusiveError(
+      `the program writes no ${changed.join(" or ")}, so no answer can be late`,
+      "try another kind of lateness",
+      [],
+    );
+  const message =
+    unchanged.length > 0 ? `the scenario changes no ${unchanged.join(" or ")}` : `the program does not watch ${wanted}`;
+  const watched = [...unchanged, ...unwanted].toSorted().join(", ");
+  return new InconclusiveError(`${message}, so there is nothing to delay`, `it watches ${watched}`, []);
+}
+
+function problemError(problem: RunProblem, run: RunRecord, hasConnected: boolean): InconclusiveError {
+  if (problem.kind === "scenario")
+    return new InconclusiveError(`the scenario ${problem.text}`, "correct it, so that it exits with 0", problem.log);
+  const [message, remedy] = describeProblem(problem, run, hasConnected);
+  // A program that watches has got past a missing object, such as its first Lease.
+  const refusal = run.refusals.findLast(({ status }) => problem.kind !== "webhook" || status !== 404);
+  const mayExplain = refusal && problem.kind !== "prolific" && problem.kind !== "restless";
+  const refused = mayExplain ? `. Its last refused request was ${refusal.request} (${refusal.message})` : "";
+  return new InconclusiveError(`the program ${message}${refused}`, remedy, run.log);
+}
+
+function describeProblem(
+  problem: Exclude<RunProblem, { kind: "scenario" }>,
+  run: RunRecord,
+  hasConnected: boolean,
+): readonly [message: string, remedy: string] {
+  switch (problem.kind) {
+    case "ended":
+      if (!isFailedStart(run)) return [`${problem.text} in a run without a delay`, "read its log"];
+      if (hasConnected) return [`${problem.text} before its first watch`, "read its log"];
+      return [`${problem.text} before its first request`, `read its log. If it finds no cluster, ${USE_KUBECONFIG}`];
+    case "silent": {
+      const message = `has sent no request in ${formatDuration(problem.limitMs)}`;
+      if (hasConnected) return [`${message}, although it has in another run`, "read its log, and check the load"];
+      return [`${message}, so it seems to ignore KUBECONFIG`, USE_KUBECONFIG];
+    }
+    case "unwatched":
+      return [`watches nothing after ${formatDuration(problem.limitMs)}`, "read its log"];
+    case "webhook":
+      return [
+        `has not answered for ${formatDuration(problem.limitMs)} as ${problem.text}`,
+        "read its log. If you have turned its webhooks off, remove them from the installation",
+      ];
+    case "idle":
+      return ["has written nothing", run.namespaceAdvice ?? "read its log, and apply a sample that it acts on"];
+    case "prolific":
+      return [
+        `was stopped at the limit of ${MAX_CREATES} created objects, in a run without a delay`,
+        "use a smaller sample, or find out why it does not stop",
+      ];
+    default: {
+      const last = run.writes.findLast(({ actor }) => actor === "program");
+      return [
+        `never settles: it still writes after more than ${formatDuration(problem.limitMs)}, in a run without a delay`,
+        `find out why it keeps changing ${last ? `${last.resource}/${last.name}` : "objects"}. Times alone do not count`,
+      ];
+    }
+  }
+}

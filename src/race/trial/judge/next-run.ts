@@ -1,0 +1,180 @@
+// Works out what the recorded runs of a trial show so far, and which run comes next. It keeps no state: all follows from the records.
+// The order is the baseline, then late events for each type, then the other kinds of lateness and the further scenes.
+import { Baseline } from "./baseline.ts";
+import { InconclusiveError, noProofError } from "./inconclusive.ts";
+import { type DelayResult, evaluateDelay } from "./suspects.ts";
+import { LATENESSES, type Lateness } from "../delays.ts";
+import {
+  hasResumed,
+  isFailedStart,
+  longestDurations,
+  type RunPlan,
+  type RunRecord,
+  type Scene,
+} from "../play/run-record.ts";
+import { type Attempt, chooseChild, hasStalled, isSameScene, MAX_FURTHER_ATTEMPTS, rankAttempts } from "./attempts.ts";
+import type { TrialSetup } from "../setup.ts";
+import { selectTypes, type TypeSelection } from "./type-selection.ts";
+
+/** The choices of the user that decide which runs a trial has. */
+export type TrialRules = Pick<TrialSetup, "delayMs" | "resource" | "latenesses" | "startScenario">;
+
+/** What the runs of one scene show. */
+export interface SceneStatus {
+  readonly scene: Scene;
+  /** The complete runs without a delay, the controls too. */
+  readonly undelayed: readonly RunRecord[];
+  readonly baseline: Baseline;
+  readonly types: TypeSelection;
+  /** The result of each delay. Empty until the baseline is complete. */
+  readonly evaluations: readonly DelayResult[];
+  /** What the scene leaves out to keep the trial short. */
+  readonly leftOut: readonly Attempt[];
+  /** Why the scene cannot continue. */
+  readonly error: InconclusiveError | undefined;
+}
+
+export interface TrialAssessment {
+  /** The scene `samples` comes first. */
+  readonly scenes: readonly [SceneStatus, ...SceneStatus[]];
+  /** Why the whole trial cannot continue. */
+  readonly error: InconclusiveError | undefined;
+}
+
+/** How many starts may fail in a row. A program that has never started is more likely broken than slow. */
+const STARTS = { first: 2, later: 3 };
+
+export function assess(runs: readonly RunRecord[], rules: TrialRules): TrialAssessment {
+  const first = assessBaseline({ name: "samples" }, runs, rules);
+  if (needsBaselineRun(first.undelayed)) return { scenes: [first], error: first.error };
+  const triesLate = (rules.latenesses ?? LATENESSES).includes("late");
+  const evaluations: DelayResult[] = [];
+  for (const type of triesLate ? first.types.changed : [])
+    evaluations.push(evaluateAttempt(["late", type], { ...first, evaluations }, runs, rules));
+  const scenes = withFurtherAttempts({ ...first, evaluations }, runs, rules);
+  // A further scene may fail, but a program that no longer starts ends the trial.
+  const last = runs.at(-1);
+  const ofLast = scenes.find(({ scene }) => last && isFailedStart(last) && isSameScene(scene, last.plan.scene));
+  return { scenes, error: first.error ?? ofLast?.error };
+}
+
+/** Whether further scenes and kinds of lateness are skipped: runs wait for a timer of the program, and the user has not narrowed them. */
+export function isTooSlowForMore(
+  { undelayed }: SceneStatus,
+  { resource, latenesses = LATENESSES }: TrialRules,
+): boolean {
+  const isNarrowed = resource !== undefined || latenesses.length < LATENESSES.length;
+  return !isNarrowed && undelayed.slice(0, 2).some(({ hasWaitedForTimer }) => hasWaitedForTimer);
+}
+
+/** Adds the other kinds of lateness and the further scenes. */
+function withFurtherAttempts(
+  main: SceneStatus,
+  runs: readonly RunRecord[],
+  rules: TrialRules,
+): TrialAssessment["scenes"] {
+  const { latenesses = LATENESSES } = rules;
+  const others = latenesses.filter((lateness) => lateness !== "late");
+  const [example] = main.undelayed;
+  if (!example || others.length === 0 || isTooSlowForMore(main, rules)) return [main];
+  const child = chooseChild(example);
+  const racy = new Set(racyTypes(main));
+  const extend = (scene: SceneStatus, kinds: readonly Lateness[]): SceneStatus => {
+    const ranked = rankAttempts(scene.undelayed.slice(0, 2), scene.types, kinds, child);
+    const attempts = needsBaselineRun(scene.undelayed) ? [] : ranked;
+    const evaluations = [...scene.evaluations];
+    for (const attempt of attempts.slice(0, MAX_FURTHER_ATTEMPTS)) {
+      const [, type] = attempt;
+      // One race of a type would show in each of its other runs too.
+      if (racy.has(type)) continue;
+      const evaluation = evaluateAttempt(attempt, { ...scene, evaluations }, runs, rules);
+      if (evaluation.state === "race") racy.add(type);
+      evaluations.push(evaluation);
+    }
+    return { ...scene, evaluations, leftOut: attempts.slice(MAX_FURTHER_ATTEMPTS) };
+  };
+  // A scene can show nothing new if each of its types has a race.
+  const isNeeded = (scene: SceneStatus, types: readonly string[]): boolean =>
+    scene.undelayed.length > 0 || types.some((type) => !racy.has(type));
+
+  const { changed, unchanged } = main.types;
+  const competitions = rules.startScenario ? [] : assessCompetitions(child, runs, rules);
+  // The competition includes the samples, so these need no runs of their own with the other kinds of lateness.
+  const competes = competitions.some(({ error }) => !error);
+  const scenes: [SceneStatus, ...SceneStatus[]] = [extend(main, competes ? [] : others)];
+  const ending = assessBaseline({ name: "ending-pods" }, runs, rules);
+  if (example.hasEndlessTask && isNeeded(ending, [...changed, ...unchanged]))
+    scenes.push(extend(ending, latenesses.slice(0, 1)));
+  for (const scene of competitions) if (isNeeded(scene, changed)) scenes.push(extend(scene, latenesses));
+  return scenes;
+}
+
+/** Returns the plan of the next run, or undefined when the trial is finished. */
+export function nextRun(runs: readonly RunRecord[], rules: TrialRules): RunPlan | undefined {
+  const { scenes, error } = assess(runs, rules);
+  for (const { scene, undelayed, evaluations } of error ? [] : scenes.filter((each) => !each.error)) {
+    if (needsBaselineRun(undelayed)) return { scene, purpose: "baseline", leastDurations: longestDurations(undelayed) };
+    const open = evaluations.find((evaluation) => evaluation.state === "open");
+    if (open) return { scene, ...open.next };
+  }
+  return undefined;
+}
+
+/** Assesses the scene `competition`, which raises the generation of samples. If the program fails with that, adds the scene without it. */
+function assessCompetitions(
+  child: string | undefined,
+  runs: readonly RunRecord[],
+  rules: TrialRules,
+): readonly SceneStatus[] {
+  const raising = assessBaseline({ name: "competition", child, raisesGeneration: true }, runs, rules);
+  const stalled = new InconclusiveError(
+    "the program has done nothing more, so it may not be able to read the added field",
+    "",
+    [],
+  );
+  const error = raising.error ?? (raising.undelayed.slice(0, 1).some(hasStalled) ? stalled : undefined);
+  if (!error) return [raising];
+  return [{ ...raising, error }, assessBaseline({ name: "competition", child }, runs, rules)];
+}
+
+function assessBaseline(scene: Scene, all: readonly RunRecord[], { resource }: TrialRules): SceneStatus {
+  const runs = all.filter(({ plan }) => isSameScene(plan.scene, scene));
+  const undelayed = runs.filter((run) => run.plan.purpose !== "delayed" && !run.problem && !hasResumed(run));
+  const types = selectTypes(undelayed.slice(0, 2), resource);
+  const error = noProofError({
+    last: runs.at(-1),
+    hasConnected: all.some(({ headers }) => headers !== undefined),
+    undelayed,
+    mayStartAgain: failedStartsInRow(runs) < (all.every(isFailedStart) ? STARTS.first : STARTS.later),
+    isComplete: !needsBaselineRun(undelayed),
+  });
+  return { scene, undelayed, baseline: new Baseline(undelayed), types, evaluations: [], leftOut: [], error };
+}
+
+function evaluateAttempt(
+  [lateness, resource]: Attempt,
+  scene: SceneStatus,
+  runs: readonly RunRecord[],
+  rules: TrialRules,
+): DelayResult {
+  const delayed = runs.filter(
+    (run) => run.plan.purpose === "delayed" && isSameScene(run.plan.scene, scene.scene) && !isFailedStart(run),
+  );
+  const own = [...scene.undelayed, ...delayed].filter(
+    ({ plan }) => plan.delay?.lateness === lateness && plan.delay.resource === resource,
+  );
+  return evaluateDelay({ lateness, resource, ms: rules.delayMs }, own, scene.baseline, scene.evaluations);
+}
+
+function racyTypes({ evaluations }: SceneStatus): readonly string[] {
+  return evaluations.filter(({ state }) => state === "race").map(({ delay }) => delay.resource);
+}
+
+/** Whether the baseline needs another run. It has two, and a third if these disagree, to show which result is the usual one. */
+export function needsBaselineRun(undelayed: readonly RunRecord[]): boolean {
+  return undelayed.length < 2 || (undelayed.length === 2 && new Baseline(undelayed).unstable.length > 0);
+}
+
+export function failedStartsInRow(runs: readonly RunRecord[]): number {
+  return runs.length - 1 - runs.findLastIndex((run) => !isFailedStart(run));
+}

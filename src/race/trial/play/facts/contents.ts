@@ -1,0 +1,91 @@
+// Flattens objects into fields and values that can be compared between runs, without those that differ even for a correct program.
+import { isRecord, type Json } from "../../../../runtime/base/index.ts";
+import type { WholeObject } from "../../cluster/api.ts";
+import { isAttemptKey, isIncidental, isOfTrial, namesCredential } from "./field-names.ts";
+
+/** A value, and its path such as `spec.containers[].image`. The items of a list share a path, so their order does not count. */
+export interface LeafValue {
+  readonly field: string;
+  readonly value: string;
+  /** Set if the field is not compared, because it records how a result was reached. */
+  readonly isExcused?: true;
+  /** Set if the value must not be printed, although the name of its field does not say so. */
+  readonly isSecret?: true;
+}
+
+const DURATION = /^(?:\d+(?:\.\d+)?[mµn]?[hms])+$/;
+/** A generated suffix, a hash or a long number in a key. */
+const GENERATED = /(?<=-)[bcdfghjklmnpqrstvwxz2-9]{5,10}\b|\b(?=[a-f]*\d)[\da-f]{5,}\b/g;
+/** Programs keep their notes in these fields, also in a template. The rules for a status apply below them. */
+const NOTES: ReadonlySet<string> = new Set(["status", "annotations", "labels", "matchLabels"]);
+
+/** Returns the values below the top-level fields `parts`, such as `spec`. An empty value, `false` and 0 count as unset. */
+export function leavesOf(object: WholeObject, parts: readonly string[]): readonly LeafValue[] {
+  return parts.flatMap((part) => leavesAt(part, object[part], NOTES.has(part)));
+}
+
+function leavesAt(field: string, value: unknown, isInStatus: boolean): readonly LeafValue[] {
+  if (Array.isArray(value)) return value.flatMap((item) => leavesAt(`${field}[]`, item, isInStatus));
+  if (isRecord(value)) return leavesOfRecord(field, value, isInStatus);
+  const text = textOf(value);
+  if (!value || text === undefined) return [];
+  const isDuration = field.startsWith("status.") && DURATION.test(text);
+  return [{ field, value: text, ...(isDuration && { isExcused: true }) }];
+}
+
+function leavesOfRecord(parent: string, record: Json, isInStatus: boolean): readonly LeafValue[] {
+  // A variable of a container has its name next to its value.
+  const isCredential = typeof record["name"] === "string" && namesCredential(record["name"]);
+  return Object.entries(record).flatMap(([key, item]): readonly LeafValue[] => {
+    const field = `${parent}.${key.replace(GENERATED, "*")}`;
+    // The conditions of an object have a comparison of their own.
+    if (isOfTrial(key) || field === "status.conditions") return [];
+    const leaves = leavesAt(field, item, isInStatus || NOTES.has(key));
+    if (isIncidental(key, textOf(item), isInStatus)) return leaves.map((leaf) => ({ ...leaf, field, isExcused: true }));
+    return isCredential && key !== "name" ? leaves.map((leaf) => ({ ...leaf, isSecret: true })) : leaves;
+  });
+}
+
+/** Returns undefined for a list or an object. */
+function textOf(value: unknown): string | undefined {
+  if (typeof value === "object") return undefined;
+  return typeof value === "string" ? value : JSON.stringify(value);
+}
+
+/** Returns the keys of its labels and annotations as fields, such as `annotation example.com/ready`. */
+export function metadataKeysOf({ metadata }: WholeObject): readonly Omit<LeafValue, "value">[] {
+  return Object.entries({ label: metadata.labels, annotation: metadata.annotations }).flatMap(([what, entries]) => {
+    const keys = Object.keys(entries ?? {}).filter((key) => !key.startsWith("stalewatch.dev/"));
+    return keys.map((key) => ({
+      field: `${what} ${key.replace(GENERATED, "*")}`,
+      ...(isAttemptKey(key) && { isExcused: true }),
+    }));
+  });
+}
+
+/** Whether the values of a field, the oldest first, have only ever counted up. */
+export function hasCountedUp(values: readonly string[]): boolean {
+  const rises = values.every((value, index) => Number(value) >= Number(values[index - 1] ?? 0));
+  return rises && (new Set(values).size > 1 || values[0] === "1");
+}
+
+/** Returns the fields in which a change has put one random value in the place of another. */
+export function regeneratedFields(before: WholeObject, after: WholeObject): readonly string[] {
+  const [olds = [], news = []] = [before, after].map((object) =>
+    leavesOf(object, ["spec", "data"]).filter(({ isExcused }) => !isExcused),
+  );
+  const gone = olds.filter((old) => !news.some(({ value }) => value === old.value));
+  return gone.flatMap(({ field, value }) =>
+    news.some((leaf) => leaf.field === field && isUnrelated(value, leaf.value)) ? field : [],
+  );
+}
+
+/** Whether two values look randomly generated: about as long, with little in common. An edited file keeps most of its start and its end. */
+function isUnrelated(first: string, second: string): boolean {
+  const length = Math.min(first.length, second.length);
+  let start = 0;
+  let end = 0;
+  while (start < length && first[start] === second[start]) start++;
+  while (end < length && first.at(-1 - end) === second.at(-1 - end)) end++;
+  return length >= 0.9 * Math.max(first.length, second.length) && start + end < length / 2;
+}

@@ -1,0 +1,270 @@
+// Extracts the facts of a run from its writes and its objects, free of UIDs, times and generated names, so that runs can be compared.
+// Each `find…` function returns one kind of fact for the table in comparisons.ts.
+import { recordsIn } from "../../../../runtime/base/index.ts";
+import { isOfKubernetes } from "../../../../runtime/kube/index.ts";
+import { type RecordedSample, stateOf } from "./object-state.ts";
+import type { FactKind } from "../../result.ts";
+import { fieldsAt, type WholeObject } from "../../cluster/api.ts";
+import { type LeafValue, leavesOf, metadataKeysOf, regeneratedFields } from "./contents.ts";
+import type { RunProblem } from "../limits.ts";
+import type { MirrorEntry, Mirror } from "../../cluster/mirror.ts";
+import { typeName } from "../../cluster/paths.ts";
+import type { RunWrite } from "../recorder.ts";
+import { secretValueTest } from "./copied-secrets.ts";
+import { isFromSimulation, isNeverCompared, isSimulated } from "../../simulation/index.ts";
+
+/** A step of the scenario. `position` identifies it, because two samples may have the same name. */
+export interface RunStep {
+  readonly position: number;
+  readonly name: string;
+}
+
+export interface Fact {
+  readonly kind: FactKind;
+  readonly resource?: string;
+  /** A generated name ends in `*`. */
+  readonly name?: string;
+  /** Such as `Ready=True` or `phase=Failed`. */
+  readonly status?: string;
+  /** Such as `spec.replicas` or `label app`. Facts with a field are compared for the whole type, because objects may swap their roles. */
+  readonly field?: string;
+  readonly value?: string | undefined;
+  /** All values that a field of the status has had, the oldest first. */
+  readonly course?: readonly string[];
+  /** Set if the value must not be printed, although the name of its field does not say so. */
+  readonly isSecret?: true;
+  /** Set if the fact is no sign of a race: a field that is skipped, or a write that any stale controller may send. */
+  readonly isExcused?: true;
+  /** The children that were still there when their owner went. */
+  readonly children?: readonly LeftChild[];
+  readonly problem?: RunProblem;
+  readonly step?: RunStep;
+  /** The write of the program that is most to blame. Not compared. */
+  readonly write?: RunWrite | undefined;
+}
+
+export interface LeftChild {
+  readonly resource: string;
+  readonly name: string;
+  /** Whether it has an owner reference, without which the garbage collector does not remove it. */
+  readonly isOwned: boolean;
+}
+
+interface WrittenObject {
+  readonly entry: MirrorEntry;
+  readonly writes: readonly RunWrite[];
+}
+
+type FactBody = Omit<Fact, "kind">;
+
+/** The name endings of the copies of a sample. Copies compete, and either may win, so facts do not tell them apart. */
+export const COPY_SUFFIXES: readonly string[] = ["-copy1", "-copy2"];
+
+/** A copy of a sample that is deleted while the program creates its children. How far it gets is chance, so these are not compared. */
+export interface ShortLivedCopy {
+  readonly owner: string;
+  /** The objects that `writes.slice(from, to)` has created count as the children of the copy, whose UID is `owner`. */
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface RunState {
+  readonly mirror: Mirror;
+  readonly writes: readonly RunWrite[];
+  readonly shortLives: readonly ShortLivedCopy[];
+  /** The namespace of the run. In an existing cluster it differs between runs, and names may contain it. */
+  readonly namespace: string;
+  /** What has ended the run early. */
+  readonly problem?: RunProblem | undefined;
+}
+
+/** The fields in which programs without conditions say how far an object is. */
+const PHASE_FIELDS: readonly string[] = ["phase", "state"];
+
+const SUFFIX_LENGTH = 5;
+/** What the API server assigns by chance: a UID, or the end of a generated name. */
+const ASSIGNED = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[b-z2-9]{5}\b/g;
+
+/** Returns the facts that `describe` finds in each object that still exists, except the pods of the simulation. */
+function inEachObject(
+  history: RunState,
+  describe: (entry: MirrorEntry) => readonly FactBody[],
+  entries: readonly WrittenObject[] = writtenObjects(history),
+): readonly FactBody[] {
+  return entries.flatMap(({ entry, writes }) => {
+    if (entry.removedAt !== undefined || isFromSimulation(entry.object)) return [];
+    const write = writes.findLast(({ actor }) => actor === "program");
+    return describe(entry).map((found) => ({ ...subjectOf(entry, history), ...found, write }));
+  });
+}
+
+export function findRemaining(history: RunState): readonly FactBody[] {
+  return inEachObject(history, () => [{}]);
+}
+
+export function findStatuses(history: RunState): readonly FactBody[] {
+  return inEachObject(history, (entry) => statusesOf(entry).map((status) => ({ status })));
+}
+
+export function findKeys(history: RunState): readonly FactBody[] {
+  const describe = ({ object }: MirrorEntry): readonly FactBody[] =>
+    metadataKeysOf(object).map((key) => ({ ...key, field: normalize(key.field, history) }));
+  return inEachObject(history, describe, createdObjects(history));
+}
+
+export function findValues(history: RunState): readonly FactBody[] {
+  const all = Array.from(history.mirror.entries.values(), ({ object }) => object.metadata);
+  const assigned = new Set(
+    all.flatMap((one) => (isGenerated(one) ? [one.uid, one.name.slice(-SUFFIX_LENGTH)] : [one.uid])),
+  );
+  const withoutAssigned = (text: string): string => text.replace(ASSIGNED, (part) => (assigned.has(part) ? "*" : part));
+  const hasSecretValue = secretValueTest(history.mirror);
+  const stableValues = (object: WholeObject, parts: readonly string[]): readonly LeafValue[] =>
+    leavesOf(object, parts).map((leaf) => ({
+      ...leaf,
+      field: normalize(leaf.field, history),
+      value: normalize(withoutAssigned(leaf.value), history),
+      ...(hasSecretValue(leaf.value) && { isSecret: true }),
+    }));
+  const describe = ({ type, object, versions }: MirrorEntry): readonly FactBody[] => {
+    const status = isSimulated(typeName(type)) ? [] : ["status"];
+    const courses = Map.groupBy(
+      versions.flatMap((version) => stableValues(version, status)).filter(({ isExcused }) => !isExcused),
+      ({ field }) => field,
+    );
+    return stableValues(object, ["spec", "data", ...status])
+      .filter(({ field }) => !PHASE_FIELDS.some((name) => field === `status.${name}`))
+      .map((leaf) => ({ ...leaf, course: courses.get(leaf.field)?.map(({ value }) => value) ?? [] }));
+  };
+  return inEachObject(history, describe, createdObjects(history));
+}
+
+export function findReplaced(history: RunState): readonly FactBody[] {
+  return createdObjects(history).flatMap(({ entry, writes }) =>
+    entry.versions.flatMap((after, index) => {
+      const before = entry.versions[index - 1];
+      const write = writes.find(({ version }) => version === after.metadata.resourceVersion);
+      const fields = before && write?.actor === "program" ? regeneratedFields(before, after) : [];
+      return fields.map((field) => ({ ...subjectOf(entry, history), field: normalize(field, history), write }));
+    }),
+  );
+}
+
+/** Returns the program's creates. Excuses those for an owner that is gone: any stale controller sends them. */
+export function findCreated(history: RunState): readonly FactBody[] {
+  return findWrites(history, "created", (owner, entry) => isBefore(owner.removedAt, entry.createdAt));
+}
+
+export function findDeleted(history: RunState): readonly FactBody[] {
+  return findWrites(history, "deleted", (owner, entry) => isBefore(owner.deletedAt, entry.deletedAt));
+}
+
+function findWrites(
+  history: RunState,
+  verb: RunWrite["verb"],
+  excuses: (owner: MirrorEntry, entry: MirrorEntry) => boolean,
+): FactBody[] {
+  const { mirror, shortLives } = history;
+  const duringShortLives = createdIn(shortLives, history.writes);
+  const isCopy = ({ object }: MirrorEntry): boolean => shortLives.some(({ owner }) => owner === object.metadata.uid);
+  return writtenObjects({ ...history, shortLives: [] }).flatMap(({ entry, writes }) => {
+    const write = writes.find((each) => each.verb === verb);
+    if (write?.actor !== "program") return [];
+    const owners = mirror.ancestorsOf(entry);
+    const isDuringShortLife = duringShortLives.has(write.uid);
+    if (isDuringShortLife && owners.some(isCopy)) return [];
+    const isExcused = isDuringShortLife || owners.some((owner) => excuses(owner, entry));
+    return { ...subjectOf(entry, history), write, ...(isExcused && { isExcused }) };
+  });
+}
+
+/** Returns the state of each object of the scenario that is custom, or whose status the program may write. */
+export function sampleStates(history: RunState): readonly RecordedSample[] {
+  return writtenObjects(history).flatMap(({ entry, writes }) => {
+    const state = stateOf(entry.object);
+    const isSample = writes[0]?.actor === "scenario" && entry.removedAt === undefined;
+    const hasAnswer = state.status.length > 0 && writes.some(({ actor }) => actor === "program");
+    return isSample && (hasAnswer || !isOfKubernetes(entry.type.group))
+      ? { ...subjectOf(entry, history), ...state }
+      : [];
+  });
+}
+
+export function endOfRun(problem: RunProblem, writes: readonly RunWrite[]): FactBody {
+  return { problem, write: writes.findLast(({ actor }) => actor === "program") };
+}
+
+/** Returns the owners with a finalizer that the program has let go while a child was neither finished nor being deleted. */
+export function findOwnersThatWentFirst(history: RunState): readonly FactBody[] {
+  const { mirror, writes, shortLives } = history;
+  const entries = [...mirror.entries.values()].filter((one) => !isFromSimulation(one.object) && !isNeverCompared(one));
+  return entries.flatMap((owner): readonly FactBody[] => {
+    const { uid } = owner.object.metadata;
+    const write = writes.findLast((each) => each.uid === uid && each.actor === "program");
+    if (!owner.hadFinalizer || owner.removedAt === undefined || !write) return [];
+    const shortLife = shortLives.find((each) => each.owner === uid);
+    const adopted = createdIn(shortLife ? [shortLife] : [], writes);
+    const isAdopted = ({ object }: MirrorEntry): boolean => adopted.has(object.metadata.uid);
+    // The child of a child goes with that one.
+    const isChild = (entry: MirrorEntry): boolean =>
+      mirror.ownersOf(entry).includes(owner) || (isAdopted(entry) && !mirror.ownersOf(entry).some(isAdopted));
+    const wasAtWork = ({ createdAt, endedAt }: MirrorEntry): boolean =>
+      isBefore(createdAt, owner.removedAt) && !isBefore(endedAt, owner.removedAt);
+    const children = entries
+      .filter((entry) => entry !== owner && isChild(entry) && wasAtWork(entry))
+      .map((entry) => ({
+        ...subjectOf(entry, history),
+        isOwned: Boolean(entry.object.metadata.ownerReferences?.length),
+      }));
+    return children.length > 0 ? [{ ...subjectOf(owner, history), children, write }] : [];
+  });
+}
+
+/** Returns the objects that the program or the scenario has written, in the order of their first write, without short-lived copies. */
+function writtenObjects({ mirror, writes, shortLives }: RunState): readonly WrittenObject[] {
+  const leftOut = createdIn(shortLives, writes);
+  return [...Map.groupBy(writes, ({ uid }) => uid)].flatMap(([uid, own]) => {
+    const entry = mirror.entries.get(uid);
+    return entry && !leftOut.has(uid) && !isNeverCompared(entry) ? { entry, writes: own } : [];
+  });
+}
+
+/** Returns the objects that the run has created. When the program first writes to older ones, as of its installation, is chance. */
+function createdObjects(history: RunState): readonly WrittenObject[] {
+  return writtenObjects(history).filter(({ writes }) => writes.some(({ verb }) => verb === "created"));
+}
+
+function createdIn(shortLives: readonly ShortLivedCopy[], writes: readonly RunWrite[]): ReadonlySet<string> {
+  const during = shortLives.flatMap(({ from, to }) => writes.slice(from, to));
+  return new Set(during.filter(({ verb }) => verb === "created").map(({ uid }) => uid));
+}
+
+function isBefore(first: bigint | undefined, second: bigint | undefined): boolean {
+  return first !== undefined && second !== undefined && first < second;
+}
+
+function subjectOf({ type, object: { metadata } }: MirrorEntry, history: RunState): Omit<LeftChild, "isOwned"> {
+  const name = isGenerated(metadata) ? `${metadata.generateName}*` : metadata.name;
+  return { resource: typeName(type), name: normalize(name, history) };
+}
+
+function isGenerated({ name, generateName }: WholeObject["metadata"]): boolean {
+  return generateName !== undefined && name.length === generateName.length + SUFFIX_LENGTH;
+}
+
+/** Returns the text without the namespace of the run, and without the number of a copy. */
+function normalize(text: string, { namespace }: RunState): string {
+  const ofAnyCopy = COPY_SUFFIXES.reduce((rest, suffix) => rest.replaceAll(suffix, "-copy"), text);
+  return namespace === "default" ? ofAnyCopy : ofAnyCopy.replaceAll(namespace, "NAMESPACE");
+}
+
+/** Returns the true conditions and the phase. A false condition equals an unset one, and reasons often depend on the way to the result. */
+function statusesOf({ type, object }: MirrorEntry): readonly string[] {
+  if (isSimulated(typeName(type))) return [];
+  const status = fieldsAt(object, "status");
+  const conditions = recordsIn(status["conditions"]).filter((condition) => condition["status"] === "True");
+  const phases = PHASE_FIELDS.flatMap((field) =>
+    typeof status[field] === "string" ? `${field}=${status[field]}` : [],
+  );
+  return [...conditions.map((condition) => `${String(condition["type"])}=True`), ...phases];
+}

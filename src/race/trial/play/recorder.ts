@@ -1,0 +1,207 @@
+import {
+  type Clock,
+  type ExchangeRequest,
+  type ExchangeResponse,
+  getOrCreate,
+  type Json,
+  recordsIn,
+  sleep,
+  type Transport,
+  whenAborted,
+} from "../../../runtime/base/index.ts";
+import { readBody } from "../../../runtime/kube/index.ts";
+import { fieldsAt, isObject, isSuccess, jsonIn, MAX_BODY_BYTES } from "../cluster/api.ts";
+import { MAX_CREATES } from "./limits.ts";
+import type { Mirror } from "../cluster/mirror.ts";
+import { type ApiPath, isWatch, parsePath, typeName } from "../cluster/paths.ts";
+import { type Delay, PERTURBATIONS } from "../delays.ts";
+import { FailedRequests } from "./refusals.ts";
+import { bodyOf, delayed, EventReader } from "../cluster/streams.ts";
+
+type Actor = "program" | "scenario";
+
+/** A write that the API server has accepted. Times are monotonic. */
+export interface RunWrite {
+  readonly actor: Actor;
+  readonly verb: "created" | "changed" | "deleted";
+  readonly resource: string;
+  readonly name: string;
+  readonly uid: string;
+  /** Unknown for most deletions. */
+  readonly version: string | undefined;
+  /** What a change has changed, such as `status.phase`. Known only in the record of a run. */
+  readonly fields?: readonly string[];
+  readonly sentAt: number;
+  readonly answeredAt: number;
+  /** When the writer got the response, which is later than `answeredAt` if responses are delayed. */
+  readonly deliveredAt: number;
+}
+
+/** A change that a watch of the program has delivered. */
+export interface RunEvent extends Pick<RunWrite, "verb" | "resource" | "name" | "uid" | "version"> {
+  readonly arrivedAt: number;
+  readonly deliveredAt: number;
+}
+
+/** The types whose writes are not recorded, because each program writes them in its own rhythm. */
+const IGNORED: ReadonlySet<string> = new Set(["events", "events.events.k8s.io", "leases.coordination.k8s.io"]);
+/** The subresources whose writes are recorded. Others, such as `token` and `eviction`, do not respond with the object. */
+const OWN_SUBRESOURCES: ReadonlySet<string | undefined> = new Set([undefined, "status", "scale"]);
+const EVENT_VERBS: Readonly<Record<string, RunWrite["verb"]>> = {
+  ADDED: "created",
+  MODIFIED: "changed",
+  DELETED: "deleted",
+};
+
+/** Passes the requests of a run to the API server. Records writes, watch events and failures, and delays one type for the program. */
+export class RunRecorder {
+  readonly writes: RunWrite[] = [];
+  readonly events: RunEvent[] = [];
+  readonly refusals: FailedRequests = new FailedRequests();
+  /** The types that the program watches, and whether a watch has sent a change since `noteChangesFromNow`. */
+  readonly watched: Map<string, boolean> = new Map();
+  /** The namespaces in which the program watches each type. An empty name means all. */
+  readonly watchedNamespaces: Map<string, Set<string>> = new Map();
+  /** The headers of the program's first request. */
+  headers: ExchangeRequest["headers"] | undefined;
+  /** When the program last began to watch a further type. */
+  lastWatchAt = 0;
+  writesInProgress = 0;
+  /** Suspends the delay while it is true, so that the late watches catch up. */
+  isDelayLifted = false;
+  /** How many objects the program has created. */
+  creates = 0;
+  readonly #upstream: Transport;
+  readonly #mirror: Mirror;
+  readonly #delay: Delay | undefined;
+  readonly #clock: Clock;
+  readonly #signal: AbortSignal;
+  readonly #listeners: ((write: RunWrite) => Promise<void> | void)[] = [];
+
+  constructor(upstream: Transport, mirror: Mirror, delay: Delay | undefined, clock: Clock, signal: AbortSignal) {
+    this.#upstream = upstream;
+    this.#mirror = mirror;
+    this.#delay = delay;
+    this.#clock = clock;
+    this.#signal = signal;
+  }
+
+  /** Calls the listener for each accepted write. The writer gets its response only after the listener has finished. */
+  onWrite(listener: (write: RunWrite) => Promise<void> | void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Resets the flags of `watched`, because the events until now have only synced the program's caches. */
+  noteChangesFromNow(): void {
+    for (const resource of this.watched.keys()) this.watched.set(resource, false);
+  }
+
+  delayOf(resource: string): number {
+    return this.#delay?.resource === resource && !this.isDelayLifted ? this.#delay.ms : 0;
+  }
+
+  transportFor(actor: Actor): Transport {
+    return { exchange: (request) => this.#exchange(actor, request), close: () => Promise.resolve() };
+  }
+
+  async #exchange(actor: Actor, original: ExchangeRequest): Promise<ExchangeResponse> {
+    if (actor !== "program") return await this.#pass(actor, original);
+    this.headers ??= original.headers;
+    // The trial must be able to read why a write is refused.
+    const request = original.method === "GET" ? original : inJson(original);
+    const response = await this.#pass(actor, request);
+    if (response.status < 400) return response;
+    const bytes = await readBody(response.body, MAX_BODY_BYTES);
+    this.refusals.add(request, response.status, jsonIn(bytes));
+    return { ...response, body: bodyOf(bytes) };
+  }
+
+  async #pass(actor: Actor, original: ExchangeRequest): Promise<ExchangeResponse> {
+    const signal = original.signal ? AbortSignal.any([original.signal, this.#signal]) : this.#signal;
+    const request = { ...original, signal };
+    const path = parsePath(request.path);
+    if (path && request.method !== "GET" && isCompared(path)) return await this.#write(actor, inJson(request), path);
+    if (path && actor === "program" && isWatch(path)) return await this.#watch({ ...inJson(request), signal }, path);
+    return await this.#upstream.exchange(request);
+  }
+
+  async #watch(request: ExchangeRequest & { signal: AbortSignal }, path: ApiPath): Promise<ExchangeResponse> {
+    const response = await this.#upstream.exchange({ ...request, pool: "watches" });
+    if (!isSuccess(response)) return response;
+    const resource = typeName(path);
+    getOrCreate(this.watchedNamespaces, resource, () => new Set()).add(path.namespace ?? "");
+    if (!this.watched.has(resource)) {
+      this.watched.set(resource, false);
+      this.lastWatchAt = this.#clock.monotonic();
+    }
+    const reader = new EventReader();
+    const schedule = this.#delay && PERTURBATIONS[this.#delay.lateness].scheduleEvents?.(this.#delay.ms);
+    const delayMs = (chunk: Uint8Array | undefined): number => {
+      const now = this.#clock.monotonic();
+      const ms = schedule && this.delayOf(resource) > 0 ? schedule(now) - now : 0;
+      for (const event of chunk ? reader.read(chunk) : []) this.#noteEvent(resource, event, ms);
+      return ms;
+    };
+    return { ...response, body: delayed(response.body, { clock: this.#clock, delayMs, signal: request.signal }) };
+  }
+
+  #noteEvent(resource: string, { type, object }: Json, delayMs: number): void {
+    const verb = EVENT_VERBS[String(type)];
+    if (verb === undefined || !isObject(object)) return;
+    this.watched.set(resource, true);
+    const { name, uid, resourceVersion: version } = object.metadata;
+    const arrivedAt = this.#clock.monotonic();
+    this.events.push({ verb, resource, name, uid, version, arrivedAt, deliveredAt: arrivedAt + delayMs });
+  }
+
+  async #write(actor: Actor, request: ExchangeRequest, path: ApiPath): Promise<ExchangeResponse> {
+    // The run is over, and the program must not fill the cluster until it is stopped.
+    if (actor === "program" && this.creates >= MAX_CREATES) await whenAborted(this.#signal);
+    this.#signal.throwIfAborted();
+    const sentAt = this.#clock.monotonic();
+    this.writesInProgress++;
+    try {
+      await this.#mirror.follow(path);
+      const response = await this.#upstream.exchange(request);
+      const bytes = await readBody(response.body, MAX_BODY_BYTES);
+      const changedVerb = response.status === 201 ? "created" : "changed";
+      const verb = request.method === "DELETE" ? "deleted" : changedVerb;
+      const resource = typeName(path);
+      const answeredAt = this.#clock.monotonic();
+      const isLate = actor === "program" && this.#delay && PERTURBATIONS[this.#delay.lateness].delaysAnswers;
+      const deliveredAt = answeredAt + (isLate && isSuccess(response) ? this.delayOf(resource) : 0);
+      const common = { actor, verb, resource, sentAt, answeredAt, deliveredAt } as const;
+      for (const subject of isSuccess(response) ? subjectsOf(jsonIn(bytes)) : []) {
+        const write = { ...common, ...subject };
+        this.writes.push(write);
+        if (actor === "program" && verb === "created") this.creates++;
+        for (const listener of this.#listeners) await listener(write);
+      }
+      if (deliveredAt > answeredAt) await sleep(this.#clock, deliveredAt - answeredAt, this.#signal);
+      return { ...response, body: bodyOf(bytes) };
+    } finally {
+      this.writesInProgress--;
+    }
+  }
+}
+
+function isCompared(path: ApiPath): boolean {
+  return !IGNORED.has(typeName(path)) && OWN_SUBRESOURCES.has(path.subresource) && !path.query.has("dryRun");
+}
+
+/** Returns the objects that the response to a write names. For a deletion, that is the object, a list, or a Status. */
+function subjectsOf(answer: Json): readonly Pick<RunWrite, "name" | "uid" | "version">[] {
+  const { name, uid } = fieldsAt(answer, "details");
+  if (answer["kind"] === "Status" && typeof uid === "string") return [{ name: String(name), uid, version: undefined }];
+  const objects = [answer, ...recordsIn(answer["items"])].filter(isObject);
+  return objects.map(({ metadata }) => ({ name: metadata.name, uid: metadata.uid, version: metadata.resourceVersion }));
+}
+
+/** Makes a request accept only uncompressed JSON, keeping parameters as for metadata only. Clients decode by Content-Type, so they cope. */
+export function inJson(request: ExchangeRequest): ExchangeRequest {
+  const accept = request.headers["accept"]?.replaceAll(
+    /application\/(?:vnd\.kubernetes\.protobuf|cbor(?:-seq)?)/g,
+    "application/json",
+  );
+  return { ...request, headers: { ...request.headers, ...(accept && { accept }), "accept-encoding": "identity" } };
+}

@@ -1,0 +1,284 @@
+import { formatDuration } from "../../../runtime/base/index.ts";
+import { Api } from "../cluster/api.ts";
+import type { RunFacts } from "../judge/baseline.ts";
+import { findFacts } from "./facts/kinds.ts";
+import { sampleStates, type Fact, type RunState, type RunStep } from "./facts/facts.ts";
+import { withLeaseNamespaces } from "./lease-namespaces.ts";
+import {
+  LISTEN_MS,
+  RESUMING_MS,
+  FIRST_PATIENCE_MS,
+  LAST_PATIENCE_MS,
+  type RunProblem,
+  RunProblemError,
+} from "./limits.ts";
+import { Mirror } from "../cluster/mirror.ts";
+import { type Pauses, RunPacer, POLL_MS } from "./pace.ts";
+import { RunRecorder } from "./recorder.ts";
+import { hasTriedToCreate, type RunPlan, type RunRecord, programWrites } from "./run-record.ts";
+import { Samples } from "./samples.ts";
+import { Scenario } from "./scenario.ts";
+import type { RunAccess, StartedProgram, TrialCluster, TrialSetup } from "../setup.ts";
+import { addNamespaceDefaults, mayEnd, simulate, withNamespaceDefaults } from "../simulation/index.ts";
+import { withChangedFields } from "./changed-fields.ts";
+import { namespaceAdvice } from "./sample-namespace.ts";
+
+/** What a run learns from the earlier ones. */
+export interface RunConditions {
+  readonly number: number;
+  readonly slowness: number;
+  /** Which attempt to start the program this is: 1, plus the failed starts directly before this run. */
+  readonly attempt: number;
+  /** Whether to wait for the program's first create, which may come on a timer. False once a run has waited for it without success. */
+  readonly awaitsCreate: boolean;
+  /** Whether to listen after the samples for work that follows a pause. */
+  readonly listens: boolean;
+  /** How long the program must do no work for a step to end, if an earlier run has heard it pause. */
+  readonly pauseMs: number | undefined;
+  /** Returns how long a step waits for the program to correct this outcome. */
+  readonly patienceFor: (outcome: RunFacts) => number;
+  /** The workload types that the program manages itself, so that they get no simulated pods. The simulation of each run adds to it. */
+  readonly managedTypes: Set<string>;
+  readonly onWait: (description: string) => void;
+  /** Gets what there is of a run that ends with an error, or is interrupted. */
+  readonly onBreak: (run: RunRecord) => void;
+}
+
+/** Some programs take long from their first watch to their first reconcile. */
+const FIRST_WRITE_MS = 15_000;
+
+/** Starts the program in a clean cluster or namespace, plays the scenario once, and returns the record. A step ends when writes stop. */
+export async function runOnce(setup: TrialSetup, plan: RunPlan, conditions: RunConditions): Promise<RunRecord> {
+  await using cluster = await setup.openCluster();
+  using run = new TrialRun(setup, plan, conditions, cluster);
+  return await run.play();
+}
+
+function getsDefaults({ hasBareNamespaces }: TrialSetup, { isShared }: TrialCluster): boolean {
+  return !isShared && !hasBareNamespaces;
+}
+
+class TrialRun implements Disposable {
+  readonly #setup: TrialSetup;
+  readonly #plan: RunPlan;
+  readonly #conditions: RunConditions;
+  readonly #cluster: TrialCluster;
+  readonly #stop: AbortController = new AbortController();
+  readonly #api: Api;
+  readonly #mirror: Mirror;
+  readonly #recorder: RunRecorder;
+  readonly #samples: Samples;
+  readonly #pace: RunPacer;
+  readonly #scenario: Scenario;
+  readonly #states: Fact[] = [];
+  readonly #stepEnds: number[] = [];
+  readonly #durations: number[] = [];
+  #samplesAtEnd: Pick<RunRecord, "samples" | "samplesEndedAt"> = { samples: [], samplesEndedAt: 0 };
+  #pauses: Pauses | undefined;
+  #namespaceAdvice: string | undefined;
+  #waitedMs = 0;
+  #hasWaitedForTimer = false;
+  /** The longest wait that has not corrected a state. Later steps do not wait that long again. */
+  #waitedInVainMs = 0;
+
+  constructor(ofTrial: TrialSetup, plan: RunPlan, conditions: RunConditions, cluster: TrialCluster) {
+    const signal = AbortSignal.any([ofTrial.signal, this.#stop.signal]);
+    const setup = { ...ofTrial, signal };
+    const { clock } = setup;
+    const { namespace, isShared } = cluster;
+    const plain = new Api(cluster.transport, clock, signal);
+    const api = getsDefaults(setup, cluster) ? new Api(withNamespaceDefaults(plain), clock, signal) : plain;
+    const mirror = new Mirror(api, isShared ? namespace : undefined, signal);
+    const upstream = isShared ? cluster.transport : withLeaseNamespaces(api);
+    const delay = plan.purpose === "delayed" ? plan.delay : undefined;
+    const recorder = new RunRecorder(upstream, mirror, delay, clock, signal);
+    const ofScenario = new Api(recorder.transportFor("scenario"), clock, signal);
+    const samples = new Samples(ofScenario, cluster, setup.note, setup.installed);
+    const pace = new RunPacer(setup, mirror, recorder, conditions.slowness);
+    const endsPods = plan.scene.name === "ending-pods";
+    if (!isShared) simulate(api, mirror, { endsPods, managedTypes: conditions.managedTypes, clock, signal });
+    this.#setup = setup;
+    this.#plan = plan;
+    this.#conditions = conditions;
+    this.#cluster = cluster;
+    this.#api = api;
+    this.#mirror = mirror;
+    this.#recorder = recorder;
+    this.#samples = samples;
+    this.#pace = pace;
+    this.#scenario = new Scenario({
+      setup,
+      scene: plan.scene,
+      number: conditions.number,
+      namespace,
+      mirror,
+      recorder,
+      samples,
+      pace,
+      step: this.#step.bind(this),
+    });
+  }
+
+  async play(): Promise<RunRecord> {
+    if (getsDefaults(this.#setup, this.#cluster)) await addNamespaceDefaults(this.#api);
+    const recorder = this.#recorder;
+    const access: RunAccess = {
+      transport: recorder.transportFor("program"),
+      namespace: this.#cluster.namespace,
+      onRefusal: (request, message) => recorder.refusals.add({ ...request, headers: {} }, 405, { message }),
+      onRestart: () => recorder.watched.clear(),
+    };
+    await using program = await this.#setup.startProgram(access, { api: this.#api, mirror: this.#mirror });
+    this.#pace.program = program;
+    // A program may wait for its requests before it ends.
+    using _requests = { [Symbol.dispose]: (): void => this.#stop.abort() };
+    try {
+      return this.#record(program, await this.#playToEnd());
+    } catch (error) {
+      this.#conditions.onBreak(this.#record(program, undefined));
+      throw error;
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#stop.abort();
+  }
+
+  #record(program: StartedProgram, problem: RunProblem | undefined): RunRecord {
+    const recorder = this.#recorder;
+    const log = program.log();
+    return {
+      plan: this.#plan,
+      facts: [...findFacts({ ...this.#history(), problem }), ...this.#states],
+      finishedSteps: [...this.#stepEnds.keys()],
+      stepEnds: this.#stepEnds,
+      writes: withChangedFields(recorder.writes, this.#mirror),
+      events: [...recorder.events],
+      refusals: recorder.refusals.all,
+      watched: new Map(recorder.watched),
+      headers: recorder.headers,
+      startMs: this.#pace.startMs,
+      durations: this.#durations,
+      waitedMs: this.#waitedMs,
+      ...this.#samplesAtEnd,
+      pauses: this.#pauses,
+      namespaceAdvice: this.#namespaceAdvice,
+      hasWaitedForTimer: this.#hasWaitedForTimer,
+      hasEndlessTask: !this.#cluster.isShared && [...this.#mirror.entries.values()].some(mayEnd),
+      notTried: [...(program.notTried ?? []), ...this.#scenario.notTried],
+      problem,
+      log,
+      output: program.output(),
+      isEmbedded: this.#cluster.lacks !== undefined,
+      lacks: this.#cluster.lacks?.(log),
+    };
+  }
+
+  async #playToEnd(): Promise<RunProblem | undefined> {
+    try {
+      await this.#pace.awaitStart(this.#conditions.attempt);
+      await this.#scenario.play();
+    } catch (error) {
+      if (error instanceof RunProblemError) return error.problem;
+      throw error;
+    }
+    // With a delay, the states show what the program has failed to do.
+    const isIdle = !this.#recorder.writes.some(({ actor }) => actor === "program");
+    return this.#plan.purpose !== "delayed" && isIdle ? { kind: "idle" } : undefined;
+  }
+
+  async #step(name: string, change: () => Promise<void>, completesSamples: boolean): Promise<void> {
+    const pace = this.#pace;
+    const step = { position: this.#stepEnds.length, name };
+    const changedAt = pace.now();
+    await change();
+    const firstCreateAt = completesSamples ? await this.#awaitWork() : undefined;
+    // The wait for a timer differs between runs, and must not make the next one longer.
+    const startedAt = Math.max(changedAt, firstCreateAt ?? 0);
+    await pace.settle(startedAt + (this.#plan.leastDurations?.[step.position] ?? 0));
+    if (completesSamples || this.#hasCustomSample()) await this.#outlastPauses();
+    const listenedMs = completesSamples ? await this.#listen() : 0;
+    await this.#awaitCorrection(step);
+    if (completesSamples) this.#samplesAtEnd = { samples: sampleStates(this.#history()), samplesEndedAt: pace.now() };
+    this.#states.push(...findFacts(this.#history(), step));
+    this.#stepEnds.push(pace.now());
+    this.#durations.push(pace.now() - startedAt - listenedMs);
+  }
+
+  #hasCustomSample(): boolean {
+    return this.#samples.custom.some(({ uid }) => this.#mirror.entries.get(uid)?.removedAt === undefined);
+  }
+
+  async #outlastPauses(): Promise<void> {
+    const { pauseMs } = this.#conditions;
+    // A delay can add further pauses.
+    if (pauseMs !== undefined)
+      await this.#pace.outlastPauses(pauseMs, 2 * RESUMING_MS, () => this.#scenario.renewTouches());
+  }
+
+  /** Returns how long it has listened. */
+  async #listen(): Promise<number> {
+    if (!this.#conditions.listens) return 0;
+    const from = this.#pace.now();
+    this.#conditions.onWait(`listening for ${formatDuration(LISTEN_MS)}, in case the program continues after a pause`);
+    this.#pauses = await this.#pace.outlastPauses(LISTEN_MS, RESUMING_MS, () => this.#scenario.renewTouches());
+    return this.#pace.now() - from;
+  }
+
+  /** Returns the time of the program's first create, or the end of the wait for it. */
+  async #awaitWork(): Promise<number | undefined> {
+    const pace = this.#pace;
+    const hasTried = (): boolean =>
+      hasTriedToCreate({ writes: this.#recorder.writes, refusals: this.#recorder.refusals.all });
+    await pace.until(() => programWrites(this.#recorder).length > 0 || hasTried(), pace.slowness * FIRST_WRITE_MS);
+    if (!hasTried()) this.#adviseOnNamespace();
+    if (!this.#conditions.awaitsCreate) return undefined;
+    if (!hasTried()) await pace.settle();
+    if (!hasTried()) {
+      this.#conditions.onWait(
+        `nothing is created yet, so waiting up to ${formatDuration(LAST_PATIENCE_MS)} for a timer`,
+      );
+      if (this.#namespaceAdvice !== undefined) this.#setup.note?.(this.#namespaceAdvice);
+      const from = pace.now();
+      this.#hasWaitedForTimer = (await pace.until(hasTried, LAST_PATIENCE_MS)) && pace.now() - from > LISTEN_MS;
+    }
+    return programWrites(this.#recorder).find(({ verb }) => verb === "created")?.sentAt ?? pace.now();
+  }
+
+  #adviseOnNamespace(): void {
+    // In an existing cluster, each sample goes into the namespace of the run.
+    if (this.#cluster.isShared) return;
+    const scope = { namespace: this.#pace.program?.namespace, watched: this.#recorder.watchedNamespaces };
+    this.#namespaceAdvice = namespaceAdvice(this.#samples.custom, this.#cluster.namespace, scope);
+  }
+
+  /** Lifts the delay while the state differs from that of the baseline, and gives the program time to correct it. */
+  async #awaitCorrection(step: RunStep): Promise<void> {
+    const pace = this.#pace;
+    const patienceMs = (): number => this.#conditions.patienceFor(this.#outcomeAtEndOf(step));
+    const limitMs = patienceMs();
+    if (limitMs > 0) {
+      const from = pace.now();
+      this.#recorder.isDelayLifted = true;
+      if (limitMs > Math.max(FIRST_PATIENCE_MS, this.#waitedInVainMs))
+        this.#conditions.onWait(`a state differs, so waiting up to ${formatDuration(limitMs)} for a retry`);
+      const isOver = (): boolean => patienceMs() <= Math.max(pace.now() - from, this.#waitedInVainMs);
+      await pace.until(isOver, LAST_PATIENCE_MS, 5 * POLL_MS);
+      this.#waitedMs = Math.max(this.#waitedMs, pace.now() - from);
+      this.#waitedInVainMs = Math.max(this.#waitedInVainMs, patienceMs());
+      await pace.settle();
+    }
+    this.#recorder.isDelayLifted = false;
+  }
+
+  /** Returns the outcome if the step ended now, without the states of earlier steps. */
+  #outcomeAtEndOf(step: RunStep): RunFacts {
+    const history = this.#history();
+    return { facts: [...findFacts(history), ...findFacts(history, step)], finishedSteps: [step.position] };
+  }
+
+  #history(): RunState {
+    const { namespace } = this.#cluster;
+    return { mirror: this.#mirror, writes: this.#recorder.writes, shortLives: this.#scenario.shortLives, namespace };
+  }
+}

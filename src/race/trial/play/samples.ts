@@ -1,0 +1,186 @@
+import { isRecord, type Json, messageWithoutRemedy, StalewatchError } from "../../../runtime/base/index.ts";
+import { isOfKubernetes } from "../../../runtime/kube/index.ts";
+import {
+  type Api,
+  fieldsAt,
+  isObject,
+  isSuccess,
+  statusMessage,
+  type ApiResource,
+  type ApiResponse,
+  type WholeObject,
+} from "../cluster/api.ts";
+import { type ApiType, pathOf, typeName } from "../cluster/paths.ts";
+import type { SampleFile, TrialCluster } from "../setup.ts";
+
+/** An object of a sample, as it was last applied. */
+export interface AppliedObject {
+  readonly type: ApiResource;
+  readonly draft: Json;
+  readonly path: string;
+  readonly uid: string;
+}
+
+export type Deletable = Pick<AppliedObject, "path"> & { readonly type: ApiType };
+
+/** The statuses with which admission denies a request. */
+const REFUSALS: readonly number[] = [400, 403, 409, 422];
+const TOUCH_ANNOTATION = "stalewatch.dev/touched";
+/** An optional field next to `spec` that means nothing, which a trial adds to each CustomResourceDefinition. */
+export const GENERATION_FIELD = "stalewatchTouch";
+
+/** Applies, copies and deletes the objects of the user's manifests in one run, and touches (patches) them to trigger a reconcile. */
+export class Samples {
+  readonly #api: Api;
+  readonly #cluster: TrialCluster;
+  readonly #note: ((message: string) => void) | undefined;
+  readonly #installed: readonly Json[];
+  /** By `sampleKey`. */
+  readonly #applied: Map<string, AppliedObject> = new Map();
+  /** The last drafts of objects that the samples have only changed, by `sampleKey`. They are not deleted. */
+  readonly #changed: Map<string, Json> = new Map();
+  #touches = 0;
+
+  constructor(api: Api, cluster: TrialCluster, note?: (message: string) => void, installed: readonly Json[] = []) {
+    this.#api = api;
+    this.#cluster = cluster;
+    this.#note = note;
+    this.#installed = installed;
+  }
+
+  get applied(): readonly AppliedObject[] {
+    return [...this.#applied.values()];
+  }
+
+  /** Creates the objects of a file, or patches those that exist already, in any API version. Rejects with `RACE_SAMPLE`. */
+  async apply(sample: SampleFile): Promise<void> {
+    for (const object of sample.objects) {
+      await this.#applyObject(object, sample.name).catch((error: unknown) => {
+        if (!sample.isUnlisted || !(error instanceof StalewatchError) || error.code !== "RACE_SAMPLE") throw error;
+        this.#note?.(`skipping an object that the kustomization does not list: ${messageWithoutRemedy(error)}`);
+      });
+    }
+  }
+
+  /** The applied objects that are custom resources. */
+  get custom(): readonly AppliedObject[] {
+    return this.applied.filter(({ type }) => !isOfKubernetes(type.group));
+  }
+
+  /** Changes an annotation of each object. The value differs between runs, so that nothing that follows from it is compared. */
+  async touch(run: number): Promise<void> {
+    const patch = { metadata: { annotations: { [TOUCH_ANNOTATION]: `${run}.${++this.#touches}` } } };
+    const owners = this.applied.filter(({ type }) => type.kind !== "Namespace");
+    // The program may have deleted it, and a policy may forbid the change.
+    await Promise.all(owners.map(({ path }) => this.#api.send("PATCH", path, patch)));
+  }
+
+  /** Triggers a reconcile even in a program that ignores changes of metadata. Returns whether the object has kept the added field. */
+  async raiseGeneration({ path }: AppliedObject): Promise<boolean> {
+    const { body } = await this.#api.send("PATCH", path, { [GENERATION_FIELD]: ++this.#touches });
+    return GENERATION_FIELD in body;
+  }
+
+  /** Creates a second object with the suffix after its name. */
+  async copy({ type, draft }: AppliedObject, suffix: string): Promise<AppliedObject | { readonly refusal: string }> {
+    const metadata = fieldsAt(draft, "metadata");
+    const { name, namespace } = metadata as { name?: string; namespace?: string };
+    const copy = { ...draft, metadata: { ...metadata, name: name && `${name}${suffix}` } };
+    const answer = await this.#api.send("POST", pathOf(type, namespace), copy);
+    return isObject(answer.body) ? appliedOf(type, copy, answer.body) : { refusal: statusMessage(answer) };
+  }
+
+  /** Deletes an object. Returns the message of a webhook or a policy that has rejected that, if one has. */
+  async delete({ path }: Deletable): Promise<string | undefined> {
+    const body = await this.#api.require("DELETE", path, { propagationPolicy: "Background" }, 404, ...REFUSALS);
+    return REFUSALS.some((status) => status === body["code"]) ? String(body["message"]) : undefined;
+  }
+
+  async #applyObject(object: Json, file: string): Promise<void> {
+    const type = await this.#typeOf(object, file);
+    if (this.#cluster.isShared && type.kind === "Namespace") return;
+    const { name, namespace: written, uid: _, resourceVersion: __, ...others } = fieldsAt(object, "metadata");
+    const namespace = type.namespaced ? await this.#namespaceFor(written) : undefined;
+    const draft = { ...object, metadata: { ...others, name, namespace } };
+    const key = sampleKey(type, namespace, String(name));
+    const answer = await this.#createOrChange(type, draft, key);
+    if (type.kind === "Namespace" && answer.status === 409) return;
+    if (!isSuccess(answer) || !isObject(answer.body)) {
+      const message = `the API server has refused the ${type.kind} in ${file}: ${statusMessage(answer)}`;
+      throw new StalewatchError(
+        "RACE_SAMPLE",
+        message,
+        "correct the sample. Only the webhooks of --install set defaults",
+      );
+    }
+    for (const warning of answer.warnings.filter((text) => text.startsWith("unknown field ")))
+      this.#note?.(`the API server has dropped the ${warning} of the ${type.kind} in ${file}`);
+    if (this.#changed.has(key)) this.#changed.set(key, draft);
+    else this.#applied.set(sampleKey(type, namespace, answer.body.metadata.name), appliedOf(type, draft, answer.body));
+  }
+
+  async #createOrChange(type: ApiResource, draft: Json, key: string): Promise<ApiResponse> {
+    const { name, namespace } = fieldsAt(draft, "metadata") as { name?: string; namespace?: string };
+    const patch = (before: Json): Promise<ApiResponse> =>
+      this.#api.send("PATCH", pathOf(type, namespace, name), mergePatch(before, draft));
+    const before = this.#applied.get(key)?.draft ?? this.#changed.get(key);
+    if (before) return await patch(before);
+    const answer = await this.#api.send("POST", pathOf(type, namespace), draft);
+    const exists = answer.body["reason"] === "AlreadyExists" && name !== undefined;
+    if (!exists || this.#cluster.isShared || type.kind === "Namespace") return answer;
+    // The program may not survive the deletion of its own settings.
+    if (isOfKubernetes(type.group)) this.#changed.set(key, draft);
+    return await patch(this.#installed.find((each) => isSame(each, draft)) ?? {});
+  }
+
+  async #typeOf({ apiVersion, kind }: Json, file: string): Promise<ApiResource> {
+    const [version = "", group = ""] = String(apiVersion).split("/").toReversed();
+    const type = await this.#api.findType(group, version, (served) => served.kind === kind);
+    if (type) return type;
+    const message = `the API server does not serve the ${String(kind)} of ${String(apiVersion)} in ${file}`;
+    const remedy = "pass its CustomResourceDefinition with --crd. The embedded server has only the stored version";
+    throw new StalewatchError("RACE_SAMPLE", message, remedy);
+  }
+
+  async #namespaceFor(written: unknown): Promise<string> {
+    if (this.#cluster.isShared || typeof written !== "string" || written === "") return this.#cluster.namespace;
+    await this.#api.require("POST", "/api/v1/namespaces", { metadata: { name: written } }, 409);
+    return written;
+  }
+}
+
+/** Returns a key without the API version, because all versions of a type have the same objects. */
+function sampleKey(type: ApiResource, namespace: string | undefined, name: string): string {
+  return [typeName(type), namespace, name].join("/");
+}
+
+function isSame(installed: Json, draft: Json): boolean {
+  const { name, namespace } = fieldsAt(draft, "metadata");
+  const metadata = fieldsAt(installed, "metadata");
+  return (
+    installed["kind"] === draft["kind"] &&
+    metadata["name"] === name &&
+    (metadata["namespace"] ?? namespace) === namespace
+  );
+}
+
+function appliedOf(type: ApiResource, draft: Json, { metadata }: WholeObject): AppliedObject {
+  return { type, draft, path: pathOf(type, metadata.namespace, metadata.name), uid: metadata.uid };
+}
+
+/** Returns the merge patch from `before` to `after`. It also removes the fields that only `before` has, as `kubectl apply` does. */
+function mergePatch(before: Json, after: Json): Json {
+  const keys = new Set([...Object.keys(before), ...Object.keys(after)]);
+  const entries = Array.from(keys, (key) => {
+    const old = before[key];
+    const value = after[key];
+    if (old === undefined && value === undefined) return [key, undefined];
+    return [key, hasFields(old) && hasFields(value) ? mergePatch(old, value) : (value ?? null)];
+  });
+  return Object.fromEntries(entries) as Json;
+}
+
+/** A large integer of a manifest is an object too, of `JSON.rawJSON`. */
+function hasFields(value: unknown): value is Json {
+  return isRecord(value) && JSON.stringify(value).startsWith("{");
+}

@@ -1,0 +1,226 @@
+// Plays the changes that a run makes to the cluster, the same with and without a delay: applies the samples, runs the user's script
+// or disturbs the program, and deletes the samples. To touch a sample is to change an annotation, which triggers another reconcile.
+import { compareText, pause } from "../../../runtime/base/index.ts";
+import type { NotTried } from "../result.ts";
+import { COPY_SUFFIXES, type ShortLivedCopy } from "./facts/facts.ts";
+import { RunProblemError, SCENARIO_MS, scenarioFailed } from "./limits.ts";
+import type { MirrorEntry, Mirror } from "../cluster/mirror.ts";
+import type { RunPacer } from "./pace.ts";
+import { pathOf, typeName } from "../cluster/paths.ts";
+import type { RunRecorder, RunWrite } from "./recorder.ts";
+import type { AppliedObject, Deletable, Samples } from "./samples.ts";
+import type { Scene } from "./run-record.ts";
+import type { TrialSetup } from "../setup.ts";
+
+/** The parts of a run that its scenario acts on. */
+export interface RunParts {
+  /** The setup of the trial, with a signal that aborts at the end of the run. */
+  readonly setup: TrialSetup;
+  readonly scene: Scene;
+  readonly number: number;
+  readonly namespace: string;
+  readonly mirror: Mirror;
+  readonly recorder: RunRecorder;
+  readonly samples: Samples;
+  readonly pace: RunPacer;
+  /** Makes the change, waits for its effects, and notes the state. After a change that `completesSamples`, the program must have work. */
+  readonly step: (name: string, change: () => Promise<void>, completesSamples: boolean) => Promise<void>;
+}
+
+/** The time from a write to the touch. A cache that is not delayed has the write by then. */
+const TOUCH_MS = 200;
+/** The limit per step, because a program may answer each touch with a new object. */
+const MAX_TOUCHES = 5;
+/** When the replacement of a deleted child is deleted too: late enough for a healthy cache to have it, and before the step ends. */
+const SUCCESSOR_MS = 1_000;
+
+export class Scenario {
+  readonly shortLives: ShortLivedCopy[] = [];
+  readonly notTried: NotTried[] = [];
+  readonly #parts: RunParts;
+  #finishedSteps = 0;
+  #touchesLeft = 0;
+  #isTouchDue = false;
+  #mayRaiseGeneration = false;
+
+  constructor(parts: RunParts) {
+    this.#parts = parts;
+    parts.recorder.onWrite(({ actor, verb, resource }) => {
+      if (actor !== "program") return;
+      if (verb !== "changed") this.#touchSoon();
+      if (parts.scene.child === undefined || (resource === parts.scene.child && verb !== "changed"))
+        this.#raiseGenerationSoon();
+    });
+  }
+
+  async play(): Promise<void> {
+    const { setup, scene, samples } = this.#parts;
+    const { startScenario } = setup;
+    for (const [index, sample] of setup.samples.entries()) {
+      const isLast = index === setup.samples.length - 1 && !startScenario;
+      this.#mayRaiseGeneration = scene.raisesGeneration === true;
+      await this.#step(sample.name, () => samples.apply(sample), isLast);
+      this.#mayRaiseGeneration = false;
+    }
+    if (scene.name === "competition") {
+      await this.#step("the deletion of a child and its successor", () => this.#deleteChild());
+      return await this.#step("two copies", () => this.#addCopies());
+    }
+    if (startScenario) await this.#step("the scenario", () => this.#runScript(startScenario), true);
+    else await this.#deleteCopiesEarly();
+    const deleted = samples.applied.filter(({ type }) => type.kind !== "Namespace").toReversed();
+    if (deleted.length > 0) await this.#step("the deletion", () => this.#delete(deleted));
+  }
+
+  /** Each step gets its touches, and so does the work after each pause. */
+  renewTouches(): void {
+    this.#touchesLeft = this.#parts.setup.startScenario ? 0 : MAX_TOUCHES;
+  }
+
+  async #step(name: string, change: () => Promise<void>, completesSamples = false): Promise<void> {
+    this.renewTouches();
+    await this.#parts.step(name, change, completesSamples);
+    this.#touchesLeft = 0;
+    this.#finishedSteps++;
+  }
+
+  /** Deletes the objects. Those with a finalizer go first and one by one, because their cleanup may need the others, such as a Secret. */
+  async #delete(objects: readonly AppliedObject[]): Promise<void> {
+    const { samples, pace } = this.#parts;
+    const guarded = objects.filter((applied) => this.#hadFinalizer(applied));
+    const refused: AppliedObject[] = [];
+    for (const applied of new Set([...guarded, ...objects])) {
+      if (await samples.delete(applied)) refused.push(applied);
+      if (guarded.includes(applied)) await pace.settle();
+    }
+    // A webhook may protect an object for as long as another one uses it.
+    for (const applied of refused) {
+      await pace.settle();
+      await this.#deleteOrNote(applied);
+    }
+  }
+
+  async #deleteOrNote(object: Deletable): Promise<void> {
+    const refusal = await this.#parts.samples.delete(object);
+    if (refusal)
+      this.notTried.push({ what: `deleting ${typeName(object.type)}`, reason: `it was refused: ${refusal}` });
+  }
+
+  #hadFinalizer({ uid }: AppliedObject): boolean {
+    return this.#parts.mirror.entries.get(uid)?.hadFinalizer === true;
+  }
+
+  async #runScript(start: NonNullable<TrialSetup["startScenario"]>): Promise<void> {
+    const { recorder, namespace, pace } = this.#parts;
+    this.notTried.push({
+      what: "touching the samples while events are late, and deleting a copy early",
+      reason: "the scenario replaces both, so also run a trial without it",
+    });
+    await using script = await start({ transport: recorder.transportFor("scenario"), namespace });
+    await pace.until(() => script.end !== undefined, SCENARIO_MS);
+    if (!script.end?.isSuccess) throw new RunProblemError(scenarioFailed(script));
+  }
+
+  /** Copies a sample of each kind with a finalizer, and deletes the copy at its first child: a stale cache lets the finalizer go early. */
+  async #deleteCopiesEarly(): Promise<void> {
+    const { recorder, samples, pace } = this.#parts;
+    const guarded = samples.applied.filter((applied) => this.#hadFinalizer(applied));
+    for (const [kind, [original]] of Map.groupBy(guarded, ({ type }) => type.kind)) {
+      const from = recorder.writes.length;
+      const copying = this.#copy(original as AppliedObject, "-brief", `deleting a ${kind} while it gets its children`);
+      let deletion: Promise<void> | undefined;
+      const remove = (): Promise<void> => (deletion ??= copying.then((copy) => copy && this.#deleteOrNote(copy)));
+      recorder.onWrite(({ actor, verb }: RunWrite) =>
+        actor === "program" && verb === "created" && !deletion ? this.#awaitHealthyCache().then(remove) : undefined,
+      );
+      const copy = await copying;
+      // A copy may fight with its original over an object that both name, for as long as it exists.
+      await pace.awaitQuiet();
+      await remove();
+      await pace.settle();
+      this.shortLives.push({ owner: copy?.uid ?? "", from, to: recorder.writes.length });
+    }
+  }
+
+  /** Deletes a child, and then its replacement. Chooses it by name, because the order of creation differs between runs. */
+  async #deleteChild(): Promise<void> {
+    const { setup, scene, mirror, recorder } = this.#parts;
+    const isChild = ({ actor, verb, resource }: RunWrite): boolean =>
+      actor === "program" && verb === "created" && resource === scene.child;
+    const children = recorder.writes.filter(isChild).flatMap(({ uid }) => mirror.entries.get(uid) ?? []);
+    const [child] = children
+      .filter(({ deletedAt }) => deletedAt === undefined)
+      .toSorted((a, b) => compareText(stableName(a), stableName(b)));
+    if (!child)
+      return void this.notTried.push({ what: "deleting a child", reason: "the program keeps none that it watches" });
+    const remove = (name: string): Promise<void> =>
+      this.#deleteOrNote({ type: child.type, path: pathOf(child.type, child.object.metadata.namespace, name) });
+    const until = this.#finishedSteps;
+    let hasSuccessor = false;
+    recorder.onWrite((write) => {
+      if (hasSuccessor || this.#finishedSteps > until || !isChild(write)) return;
+      hasSuccessor = true;
+      const afterMs = Math.min(setup.delayMs / 2, SUCCESSOR_MS);
+      this.#inBackground(async () => (await pause(setup.clock, afterMs, setup.signal)) && remove(write.name));
+    });
+    await remove(child.object.metadata.name);
+  }
+
+  /** Creates two copies of a sample of each custom kind, so close together that a stale cache lacks what the first has taken. */
+  async #addCopies(): Promise<void> {
+    const kinds = Map.groupBy(this.#parts.samples.custom, ({ type }) => type.kind);
+    if (kinds.size === 0) this.notTried.push({ what: "copies that compete", reason: "no sample is of a custom type" });
+    for (const suffix of COPY_SUFFIXES) {
+      for (const [kind, [original]] of kinds)
+        await this.#copy(original as AppliedObject, suffix, `several objects of the kind ${kind}`);
+      await this.#awaitHealthyCache();
+    }
+  }
+
+  /** Returns undefined if the API server refuses the copy, and notes that the `purpose` was not tried. */
+  async #copy(original: AppliedObject, suffix: string, purpose: string): Promise<AppliedObject | undefined> {
+    const copy = await this.#parts.samples.copy(original, suffix);
+    if (!("refusal" in copy)) return copy;
+    this.notTried.push({ what: purpose, reason: `the API server has refused a copy of the sample: ${copy.refusal}` });
+    return undefined;
+  }
+
+  /** Most races need a second reconcile while the cache lacks the write of the first. Runs without a delay get the same touches. */
+  #touchSoon(): void {
+    if (this.#isTouchDue || this.#touchesLeft === 0) return;
+    this.#isTouchDue = true;
+    this.#touchesLeft--;
+    this.#inBackground(async () => {
+      if (await this.#awaitHealthyCache()) await this.#parts.samples.touch(this.#parts.number);
+      this.#isTouchDue = false;
+    });
+  }
+
+  /** Raises the generation once per sample, so that all runs have the same generations: a correct program may act on each, or skip one. */
+  #raiseGenerationSoon(): void {
+    if (!this.#mayRaiseGeneration) return;
+    const { samples } = this.#parts;
+    this.#mayRaiseGeneration = false;
+    this.#inBackground(async () => {
+      for (const applied of (await this.#awaitHealthyCache()) ? samples.custom : []) {
+        if (await samples.raiseGeneration(applied)) continue;
+        const what = `raising the generation of a ${applied.type.kind}`;
+        this.notTried.push({ what, reason: "its definition or a webhook does not allow a further field" });
+      }
+    });
+  }
+
+  #inBackground(work: () => Promise<unknown>): void {
+    work().catch((error: unknown) => (this.#parts.mirror.failure ??= error));
+  }
+
+  /** Waits until a healthy cache has the last write: any sooner, the baseline would race too. Returns false if the run has ended. */
+  #awaitHealthyCache(): Promise<boolean> {
+    const { clock, delayMs, signal } = this.#parts.setup;
+    return pause(clock, Math.min(this.#parts.pace.slowness * TOUCH_MS, delayMs / 2), signal);
+  }
+}
+
+function stableName({ object: { metadata } }: MirrorEntry): string {
+  return metadata.generateName ?? metadata.name;
+}

@@ -1,0 +1,156 @@
+// Builds the parts of the result that say how much a trial proves: what the program has written, and what was not tried, and why.
+import { formatDuration, messageOf, messageWithoutRemedy } from "../../../runtime/base/index.ts";
+import type { Exercised, NotTried, Race, RaceResult } from "../result.ts";
+import {
+  type SceneStatus,
+  isTooSlowForMore,
+  needsBaselineRun,
+  type TrialAssessment,
+  type TrialRules,
+} from "../judge/next-run.ts";
+import { typeAndField, valuesKey } from "../judge/baseline.ts";
+import { factTitle } from "./race.ts";
+import { RESUMING_MS } from "../play/limits.ts";
+import { LATENESSES } from "../delays.ts";
+import type { RunWrite } from "../play/recorder.ts";
+import type { FailedRequest } from "../play/refusals.ts";
+import { type RunRecord, programWrites } from "../play/run-record.ts";
+import { SCENE_TITLES } from "../judge/attempts.ts";
+
+const SKIPPED_FOR_TIMER: NotTried = {
+  what: "other kinds of lateness, and further scenarios",
+  reason: "each run waits for a timer, and --resource TYPE tries them",
+};
+
+/** Returns how many objects of each type the program has created, changed and deleted: the highest count of any baseline run. */
+export function countExercised(scene: SceneStatus): readonly Exercised[] {
+  const runs = baselineRuns(scene).map(programWrites);
+  const types = new Set(runs.flat().map(({ resource }) => resource));
+  return [...types].toSorted().map((resource) => {
+    const count = (verb: RunWrite["verb"]): number => {
+      const matching = runs.map((writes) => writes.filter((one) => one.resource === resource && one.verb === verb));
+      return Math.max(...matching.map((writes) => new Set(writes.map(({ uid }) => uid)).size));
+    };
+    return { resource, created: count("created"), changed: count("changed"), deleted: count("deleted") };
+  });
+}
+
+/** Returns the titles of what differs between runs without a delay, unless it is part of a race. */
+export function unstableTitles(scenes: readonly SceneStatus[], races: readonly Race[]): readonly string[] {
+  const ofRaces = new Set(races.flatMap(({ differences }) => differences.map(({ title }) => title)));
+  const titles = new Set(scenes.flatMap(({ baseline }) => baseline.unstable.map(factTitle)));
+  return [...titles].filter((title) => !ofRaces.has(title));
+}
+
+/** Returns all that the trial has skipped or not compared, each with its reason. `stop` is the error that has ended it early, if any. */
+export function listNotTried(
+  scenes: TrialAssessment["scenes"],
+  rules: TrialRules,
+  { races, delayed }: Pick<RaceResult, "races" | "delayed">,
+  stop: unknown,
+): readonly NotTried[] {
+  const [main] = scenes;
+  const { latenesses = LATENESSES } = rules;
+  const played = scenes.filter((scene) => scene === main || !scene.error);
+  const randomFields = new Set(played.flatMap(({ baseline }) => [...baseline.randomFields]));
+  const racy = latenesses.some((lateness) => lateness !== "late") ? races.map((race) => race.delayed) : [];
+  const unchosen = LATENESSES.filter((lateness) => !latenesses.includes(lateness));
+  const unchanged = main.types.unchanged.filter((type) => !delayed.includes(type));
+  const all = [
+    ...scenes.flatMap((scene) => attemptsNotTried(scene, scene === main, stop)),
+    ...(isTooSlowForMore(main, rules) ? [SKIPPED_FOR_TIMER] : []),
+    ...played.flatMap((scene) => stepsNotTried(baselineRuns(scene))),
+    ...notTriedIfAny(
+      "comparing",
+      unstableTitles(played, races),
+      "runs without a delay differ in that, which can be a race too",
+    ),
+    ...notTriedIfAny("comparing", [...randomFields], "runs without a delay have different values there"),
+    ...notTriedIfAny("further runs for", racy, "its race would show in each"),
+    ...notTriedIfAny("the lateness", unchosen, "another kind was chosen"),
+    ...notTriedIfAny("delaying", unchanged, "they are watched, but had no event"),
+    ...notTriedIfAny("delaying", main.types.unwanted, "another type was chosen"),
+    ...notTriedIfAny(
+      "looking for an early finalizer in",
+      [...new Set(played.flatMap(({ baseline }) => [...baseline.leftChildren]))],
+      "they outlive their owner without a delay too",
+    ),
+    ...notTriedIfAny(
+      "comparing",
+      [...new Set(played.flatMap(skippedFields))],
+      "they differ, but look like times, versions, messages or counts of attempts",
+    ),
+  ];
+  return [...new Map(all.map((entry) => [entry.what, entry])).values()];
+}
+
+/** Returns the skipped fields that differ between runs without a race. Skipping the others hides nothing. */
+function skippedFields({ undelayed, evaluations }: SceneStatus): readonly string[] {
+  const delayed = evaluations.flatMap((evaluation) => (evaluation.state === "cleared" ? evaluation.run : []));
+  const runs = [...undelayed, ...delayed].map(({ facts }) =>
+    Map.groupBy(
+      facts.filter(({ isExcused, field }) => isExcused && field !== undefined),
+      typeAndField,
+    ),
+  );
+  const fields = new Set(runs.flatMap((run) => [...run.keys()]));
+  return [...fields].filter((field) => new Set(runs.map((run) => valuesKey(run.get(field)))).size > 1);
+}
+
+export function endlessTimerIn(runs: readonly RunRecord[]): readonly NotTried[] {
+  const reason = `it still worked after ${formatDuration(RESUMING_MS)}, as on a timer that never ends. --settle sets a longer quiet time`;
+  const isEndless = runs.some(({ pauses }) => pauses?.haveEnded === false);
+  return isEndless ? [{ what: "what the program does after its pauses", reason }] : [];
+}
+
+export function notTriedIfAny(action: string, subjects: readonly string[], reason: string): readonly NotTried[] {
+  return subjects.length > 0 ? [{ what: `${action} ${subjects.join(", ")}`, reason }] : [];
+}
+
+/** Returns what the runs could not play, and the work that may be hidden behind a request that has failed in each of them. */
+function stepsNotTried(baseline: readonly RunRecord[]): readonly NotTried[] {
+  const isInEach = ({ subject }: FailedRequest): boolean =>
+    baseline.every(({ refusals }) => refusals.some((other) => other.subject === subject));
+  const refused = (baseline[0]?.refusals ?? []).filter((refusal) => mayHideWork(refusal) && isInEach(refusal));
+  const afterRefusals = refused.map(({ subject, isCreate, message }) => ({
+    what: `what follows ${isCreate ? "a create of" : "a request for"} ${subject}`,
+    reason: `it was refused: ${message}`,
+  }));
+  return [...baseline.flatMap(({ notTried }) => notTried), ...afterRefusals];
+}
+
+/** Whether a failed request may have kept the program from further work. A 404 for an object or an optional type is ordinary. */
+function mayHideWork({ status, isCreate, isUnserved, isForType }: FailedRequest): boolean {
+  return status !== 404 || isCreate || (isUnserved && !isForType);
+}
+
+function attemptsNotTried(
+  { scene, undelayed, evaluations, leftOut, error }: SceneStatus,
+  isMain: boolean,
+  stop: unknown,
+): readonly NotTried[] {
+  const title = SCENE_TITLES[scene.name];
+  const ended = `the trial has ended early: ${messageOf(stop)}`;
+  if (error && !isMain)
+    return [
+      {
+        what: scene.raisesGeneration ? "raising the generation" : title,
+        reason: `with that, ${messageWithoutRemedy(error)}`,
+      },
+    ];
+  if (needsBaselineRun(undelayed)) return [{ what: title || "delaying any type", reason: ended }];
+  const open = evaluations.filter(({ state }) => state === "open").map(({ delay }) => delay.resource);
+  const action = title ? `${title}, while delaying` : "delaying";
+  return [
+    ...notTriedIfAny(action, [...new Set(open)], ended),
+    ...notTriedIfAny(
+      action,
+      [...new Set(leftOut.map(([, type]) => type))],
+      "that keeps the trial short, and --resource TYPE tries it",
+    ),
+  ];
+}
+
+function baselineRuns({ undelayed }: SceneStatus): readonly RunRecord[] {
+  return undelayed.filter(({ plan }) => plan.purpose === "baseline");
+}

@@ -1,0 +1,74 @@
+// Chooses the advice that the report gives on how to fix a race (its cures), by the program's framework and by the kind of race.
+import type { Deviation } from "../judge/baseline.ts";
+import type { RunRecord } from "../play/run-record.ts";
+import type { GoLibrary } from "../setup.ts";
+import { type Blame, writeBehind } from "./timeline.ts";
+
+const LIVE_READ =
+  "Before an action that cannot be repeated or undone, read the objects from the API server instead of the cache.";
+const LATE_ANSWER =
+  "Objects can change while the program waits for an answer. Note what you expect before you send the write, never let an answer replace a newer object, and try a write again after a conflict.";
+const MERGED_EVENTS =
+  "A reconcile may never see an object that was created and deleted. End an expectation in the event handler, also for a deletion, and let it expire.";
+const FIXED_NAME = "Give each child a fixed name, so that the API server refuses a second one.";
+
+const GO_CURES: Readonly<Record<GoLibrary, readonly string[]>> = {
+  "controller-runtime": [
+    'With controller-runtime 0.20 or later, let the package go/stalewatch skip a reconcile until the cache has its writes (docs/go.md). Create the manager with stalewatch.NewManager("NAME", config, options), add gate := stalewatch.NewGate("CONTROLLER", r), and end the builder with .WithOptions(gate.Options(mgr)).Complete(gate)',
+    "With controller-runtime 0.25, you can let reads wait for the program's own writes instead. Add to ctrl.Options: Client: client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: new(true)}}",
+    "That option is experimental. It does not help if the cache has a list of several namespaces, or if a type is written and read in different forms: typed, unstructured or metadata only.",
+  ],
+  "client-go": [
+    "With client-go alone, keep expectations, as the ReplicaSet controller does: note each create and delete before you send it, and skip the key until its event has arrived.",
+    "With client-go 0.36 alone, keep a consistency store: remember the resourceVersion of each write, and requeue until LastStoreSyncResourceVersion() of that cache has reached it.",
+  ],
+};
+
+/** The advice for other frameworks, by their User-Agent. */
+export const FRAMEWORK_CURES: readonly (readonly [agent: RegExp, cure: string])[] = [
+  [
+    /^stalewatch(?:\/|$)/,
+    "Turn the gate of the controller on, which is its default, and send each write through `write`: see docs/consistency.md.",
+  ],
+  [/^kopf\//, "With kopf, an index is a cache: it may lack what a handler has just written, even to a status."],
+  [
+    /^fabric8-kubernetes-client\//,
+    "With the Java Operator SDK, write through context.resourceOperations(), which since 5.3 puts the result into the cache. Before that, manage the children as dependent resources.",
+  ],
+];
+
+/** The default User-Agent of client-go begins with the name of the program, which may be that of any other framework. */
+const AGENT_OF_CLIENT_GO = / \(\w+\/\w+\) kubernetes\//;
+/** Many programs in Go choose their own User-Agent, but keep what client-go accepts. */
+const ACCEPT_OF_CLIENT_GO = /^application\/(?:json|vnd\.kubernetes\.protobuf), \*\/\*$/;
+
+/** Returns the advice for the program's framework, which `goLibrary` or else the `headers` of one of its requests reveal. */
+export function curesOfFramework(headers: RunRecord["headers"], goLibrary: GoLibrary | undefined): readonly string[] {
+  const { "user-agent": agent = "", accept = "" } = headers ?? {};
+  if (goLibrary) return GO_CURES[goLibrary];
+  if (AGENT_OF_CLIENT_GO.test(agent) || ACCEPT_OF_CLIENT_GO.test(accept)) return Object.values(GO_CURES).flat();
+  return FRAMEWORK_CURES.filter(([pattern]) => pattern.test(agent)).map(([, cure]) => cure);
+}
+
+/** Returns all advice for a race. That of the framework, to wait for own writes, is left out if the cache lacked only changes by others. */
+export function curesFor(
+  deviations: readonly Deviation[],
+  run: RunRecord,
+  blame: Blame | undefined,
+  goLibrary: GoLibrary | undefined,
+): readonly string[] {
+  const unseen = blame?.unseen ?? [];
+  const isForeign = unseen.length > 0 && unseen.every((event) => writeBehind(event, run)?.actor !== "program");
+  const isDuplicate = deviations.some(
+    ({ fact, expected }) => fact.kind === "created" && expected > 0 && fact.name?.endsWith("*"),
+  );
+  const lateness = run.plan.delay?.lateness;
+  if (lateness === "answers") return [LATE_ANSWER];
+  const ofFramework = isForeign ? [] : curesOfFramework(run.headers, goLibrary);
+  return [
+    ...ofFramework,
+    ...(isDuplicate ? [FIXED_NAME] : []),
+    ...(lateness === "together" ? [MERGED_EVENTS] : []),
+    LIVE_READ,
+  ];
+}

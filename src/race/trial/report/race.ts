@@ -1,0 +1,55 @@
+// Turns the deviations of a run into the texts of the report: what differs, how it came about, and how to fix it.
+import type { Race, RaceDifference, SceneName } from "../result.ts";
+import type { Deviation } from "../judge/baseline.ts";
+import { COMPARISONS, FACT_KINDS } from "../play/facts/kinds.ts";
+import { curesFor } from "./cures.ts";
+import type { Fact } from "../play/facts/facts.ts";
+import type { DelayResult } from "../judge/suspects.ts";
+import { linesOnlyIn } from "./log-evidence.ts";
+import { type Delay, describeDelay } from "../delays.ts";
+import type { RunRecord } from "../play/run-record.ts";
+import { SCENE_TITLES } from "../judge/attempts.ts";
+import type { GoLibrary } from "../setup.ts";
+import { findBlame, timelineOf } from "./timeline.ts";
+
+/** Builds the report of a confirmed race. `usual` are the runs without a delay that do not have the race. */
+export function describeRace(
+  { delay, deviations, run, shownIn }: Extract<DelayResult, { state: "race" }>,
+  usual: readonly RunRecord[],
+  goLibrary: GoLibrary | undefined,
+): Race {
+  const sorted = deviations.toSorted((a, b) => FACT_KINDS.indexOf(a.fact.kind) - FACT_KINDS.indexOf(b.fact.kind));
+  const blame = findBlame(sorted, run);
+  const [racyLogs = [], usualLogs = []] = [shownIn, usual].map((runs) => runs.map(({ output }) => output));
+  return {
+    delayed: delay.resource,
+    lateness: delay.lateness,
+    scenario: run.plan.scene.name,
+    differences: sorted.map(differenceOf),
+    timeline: blame ? timelineOf(blame, run) : [],
+    evidence: linesOnlyIn(racyLogs, usualLogs, blame?.write.sentAt ?? 0),
+    cures: curesFor(sorted, run, blame, goLibrary),
+    log: run.problem?.kind === "ended" ? run.log : [],
+  };
+}
+
+export function differenceOf(deviation: Deviation): RaceDifference {
+  const { fact } = deviation;
+  const { expected, actual } = deviation.reported ?? deviation;
+  const { kind, resource = null, name = null, step } = fact;
+  const description = COMPARISONS[kind].describe({ ...deviation, expected, actual }, `${resource}/${name}`);
+  const message = step ? `after ${step.name}, ${description}` : description;
+  return { kind, title: factTitle(fact), message, resource, name, expected, actual };
+}
+
+/** Returns the title by which a user can accept a difference, such as `created pods/a-*` or `value spec.replicas deployments.apps`. */
+export function factTitle({ kind, resource, name, status, field }: Fact): string {
+  const subject = field === undefined ? resource && `${resource}/${name}` : resource;
+  return [kind === "remains" ? "remaining" : kind, status, field, subject].filter(Boolean).join(" ");
+}
+
+/** Describes a delay in a scene, such as `pods delayed by 1s, with pods that end`. */
+export function describeAttempt(delay: Delay | undefined, scene: SceneName): string {
+  const title = SCENE_TITLES[scene];
+  return `${delay ? describeDelay(delay) : "without a delay"}${title && `, with ${title}`}`;
+}
