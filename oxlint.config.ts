@@ -13,6 +13,10 @@ const layers = JSON.parse(readFileSync(new URL("layers.json", import.meta.url), 
 
 const folders = layers.map(({ folder }) => folder);
 
+/** Any file but an index.ts. The linter's regular expressions have no lookahead. */
+const NOT_INDEX = ".*([^x]|[^e]x|[^d]ex|[^n]dex|[^i]ndex|[^/]index)\\.ts$";
+const THROUGH_INDEX = "import another folder through its index.ts";
+
 /** Matches an import of one of the `others` in `folder`. Within a wing, the path does not name the wing. */
 function importOf(folder: string, others: readonly string[], file = ""): string {
   const wing = folder.replace(/[^/]*$/, "");
@@ -23,11 +27,7 @@ function importOf(folder: string, others: readonly string[], file = ""): string 
 function layerRule(folder: string, allowed: readonly string[]): OxlintOverride {
   const forbidden = [...folders, "testing", "examples"].filter((other) => other !== folder && !allowed.includes(other));
   const upwards = { regex: importOf(folder, forbidden), message: "import only from lower layers (layers.json)" };
-  const inside = {
-    // Any file but an index.ts. The linter's regular expressions have no lookahead.
-    regex: importOf(folder, allowed, ".*([^x]|[^e]x|[^d]ex|[^n]dex|[^i]ndex|[^/]index)\\.ts$"),
-    message: "import another folder through its index.ts",
-  };
+  const inside = { regex: importOf(folder, allowed, NOT_INDEX), message: THROUGH_INDEX };
   const secrets = {
     regex: importOf(folder, ["runtime/kube"]),
     importNames: ["loadCluster"],
@@ -37,6 +37,18 @@ function layerRule(folder: string, allowed: readonly string[]): OxlintOverride {
   const throughIndex = allowed.length > 0 && folder !== "runtime/deprecated";
   const patterns = [upwards, ...(throughIndex ? [inside] : []), ...(folder === "cli" ? [secrets] : [])];
   return { files: [`src/${folder}/**`], rules: { "no-restricted-imports": ["error", { patterns }] } };
+}
+
+/** The folders of race/trial/, the top one first. */
+const TRIAL_PARTS = ["report", "judge", "play", "simulation", "cluster"];
+
+/** An override replaces the earlier ones of its rule, so this one repeats what the whole layer may import. */
+function trialPartRule(part: string, level: number): OxlintOverride {
+  const above = [...TRIAL_PARTS.slice(0, level), "local", "cli", "demo", "monitor", "testing"];
+  const upwards = { regex: `^(\\.\\./)+(${above.join("|")})/`, message: "import only from lower folders" };
+  const inside = { regex: `^(\\.\\./)+(runtime|formats)/${NOT_INDEX}`, message: THROUGH_INDEX };
+  const patterns = [upwards, inside];
+  return { files: [`src/race/trial/${part}/**`], rules: { "no-restricted-imports": ["error", { patterns }] } };
 }
 
 const outsideLibrary = {
@@ -56,6 +68,7 @@ const layerRules: OxlintOverride[] = [
       ...(["demo", "race/local"].includes(folder) ? ["testing"] : []),
     ]);
   }),
+  ...TRIAL_PARTS.map(trialPartRule),
   // The embedded API server stands beside the stack.
   layerRule("testing", ["race/trial", "runtime/kube", "runtime/base"]),
   { files: ["src/*.ts"], rules: { "no-restricted-imports": ["error", { patterns: [outsideLibrary] }] } },

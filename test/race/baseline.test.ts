@@ -1,7 +1,7 @@
 // How a run is compared with the runs without a delay.
 import { describe, expect, it } from "vitest";
 import { Baseline } from "../../src/race/trial/judge/baseline.ts";
-import { differenceOf } from "../../src/race/trial/report/race.ts";
+import { differenceOf } from "../../src/race/trial/report/differences.ts";
 import { created, LATER_STEP, record, state, times, write } from "./recorded-runs.ts";
 
 const baselineOf = (...runs) => new Baseline(runs.map((facts) => record({ facts })));

@@ -1,7 +1,7 @@
 // The facts that a trial finds in the objects and the writes of a run.
 import { describe, expect, it } from "vitest";
 import { findFacts } from "../../src/race/trial/play/facts/kinds.ts";
-import { factTitle } from "../../src/race/trial/report/race.ts";
+import { factTitle } from "../../src/race/trial/report/differences.ts";
 import { Mirror } from "../../src/race/trial/cluster/mirror.ts";
 import { STEP, write } from "./recorded-runs.ts";
 

@@ -2,7 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { causesOf } from "../../src/race/trial/report/accepted.ts";
 import { curesFor } from "../../src/race/trial/report/cures.ts";
-import { describeAttempt, describeRace, differenceOf } from "../../src/race/trial/report/race.ts";
+import { describeAttempt, describeRace } from "../../src/race/trial/report/race.ts";
+import { differenceOf } from "../../src/race/trial/report/differences.ts";
 import { linesOnlyIn } from "../../src/race/trial/report/log-evidence.ts";
 import { created, record, state, write } from "./recorded-runs.ts";
 

@@ -1,7 +1,7 @@
 // Which scenes and kinds of lateness a trial plays, and what its result says about the rest.
 import { describe, expect, it } from "vitest";
 import { assess, nextRun } from "../../src/race/trial/judge/next-run.ts";
-import { verdict } from "../../src/race/trial/report/trial-result.ts";
+import { trialResult } from "../../src/race/trial/report/trial-result.ts";
 import { created, FAILED_START, record, state, times, watching, write } from "./recorded-runs.ts";
 
 const POD = created("pods");
@@ -33,7 +33,7 @@ function play(options = {}, each = {}, special = {}) {
     runs,
     labels,
     order: [...new Set(labels)],
-    result: (count, failure) => verdict(runs.slice(0, count), rules, failure),
+    result: (count, failure) => trialResult(runs.slice(0, count), rules, failure),
   };
 }
 

@@ -17,7 +17,7 @@ import {
 } from "./play/run-record.ts";
 import { isSameScene } from "./judge/attempts.ts";
 import type { TrialSetup } from "./setup.ts";
-import { resultSoFar, verdict } from "./report/trial-result.ts";
+import { resultSoFar, trialResult } from "./report/trial-result.ts";
 
 export interface TrialListener {
   /** Called when a run begins, or begins a long wait. */
@@ -64,10 +64,10 @@ export async function runTrial(original: TrialSetup, listener: TrialListener = {
         unfinished: { reason: INTERRUPTED, log: [] },
       });
     if (setup.signal.aborted || !(error instanceof StalewatchError)) throw error;
-    return unfinished(verdict(runs, setup, error), error);
+    return unfinished(trialResult(runs, setup, error), error);
   }
   const { error } = assess(runs, setup);
-  return error ? unfinished(verdict(runs, setup), error) : verdict(runs, setup);
+  return error ? unfinished(trialResult(runs, setup), error) : trialResult(runs, setup);
 }
 
 function unfinished(result: RaceResult, error: StalewatchError): RaceResult {

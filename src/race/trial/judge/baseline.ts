@@ -1,15 +1,8 @@
 import type { FactKind } from "../result.ts";
 import { hasCountedUp } from "../play/facts/contents.ts";
 import { type CountedRun, countsOfReport, exceedsInFull, type ReportedCounts } from "./counts.ts";
-import type { Fact } from "../play/facts/facts.ts";
+import type { Fact, RunFacts } from "../play/facts/facts.ts";
 import { usuallyLeft, withoutUsuallyLeft } from "./left-children.ts";
-
-/** The facts of a run. A run that has crashed or was stopped lacks those of its later steps. */
-export interface RunFacts {
-  readonly facts: readonly Fact[];
-  /** The positions of the steps that the run has finished. Only their states are compared. */
-  readonly finishedSteps: readonly number[];
-}
 
 /** A fact that a run has more or less often than the runs without a delay, or a field with another value. */
 export interface Deviation {

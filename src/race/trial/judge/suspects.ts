@@ -20,61 +20,117 @@ export type DelayResult =
   | ({ readonly state: "cleared" } & DelayEffect);
 
 /** How many runs a deviation needs with the delay, and without it. */
-const PROOF = { delayed: 2, controls: 1 };
+interface Proof {
+  readonly delayed: number;
+  readonly controls: number;
+}
+
+const PROOF: Proof = { delayed: 2, controls: 1 };
 /** The same for a deviation that may be chance: a run without a delay has it too, or it has come and gone with another delay. */
-const STRICT_PROOF = { delayed: 4, controls: 3 };
+const STRICT_PROOF: Proof = { delayed: 4, controls: 3 };
 /** Limits the repetitions for a state that comes and goes, which no run could wait out. */
 const MAX_DELAYED_RUNS = 5;
 /** A timer that has fired at the very end of a delayed run must fire in the control too. */
 const MARGIN_MS = 1_000;
 const MARGIN_SHARE = 0.1;
 
-/** Evaluates a delay from its `runs`, the delayed ones and the controls in their order. `earlier` has the results of other delays. */
+/** The runs of one delay, and how they deviate from the baseline. */
+interface DelayRuns {
+  readonly delayed: readonly RunRecord[];
+  readonly controls: readonly RunRecord[];
+  readonly deviationsIn: (run: RunRecord) => readonly Deviation[];
+}
+
+/** The deviations of the first delayed run that the repetitions have not refuted. */
+interface Suspicion {
+  readonly suspects: readonly Deviation[];
+  /** The delayed runs with one of them. */
+  readonly shownIn: readonly RunRecord[];
+  /** The last of these runs. */
+  readonly witness: RunRecord;
+  /** The suspects that the witness has. */
+  readonly repeated: readonly Deviation[];
+}
+
+type NextRun = Omit<RunPlan, "delay" | "scene">;
+
+/**
+ * Evaluates a delay from its `runs`, the delayed ones and the controls in their order. `earlier` has the results of other delays.
+ * A suspect passes three stages on its way to a race: it is seen, it is repeated, and it is controlled.
+ */
 export function evaluateDelay(
   delay: Delay,
   runs: readonly RunRecord[],
   baseline: Baseline,
   earlier: readonly DelayResult[],
 ): DelayResult {
-  const open = (next: Omit<RunPlan, "delay" | "scene">): DelayResult => ({
-    state: "open",
-    delay,
-    next: { ...next, delay },
-  });
-  const delayed = runs.filter(({ plan }) => plan.purpose === "delayed");
-  const controls = runs.filter(({ plan }) => plan.purpose === "control");
-  const [first, ...repetitions] = delayed;
+  const open = (next: NextRun): DelayResult => ({ state: "open", delay, next: { ...next, delay } });
+  const own = sortRuns(runs, baseline);
+  const [first, ...repetitions] = own.delayed;
   if (!first) return open({ purpose: "delayed" });
 
-  const deviations = new Map(delayed.map((run) => [run, baseline.deviationsOf(run)]));
-  const shows = (run: RunRecord, { key }: Deviation): boolean =>
-    deviations.get(run)?.some((deviation) => deviation.key === key) === true;
-  const seen = deviations.get(first) ?? [];
-  const suspects = seen.filter((one) => repetitions.filter((run) => !shows(run, one)).length <= allowedMisses(one));
-  const repeat = (isPatient: boolean): DelayResult =>
-    open({ purpose: "delayed", suspects: suspects.map(({ key }) => key), isPatient });
+  const seen = own.deviationsIn(first);
   const cleared: DelayResult = { state: "cleared", delay, deviations: unexplained(seen, repetitions), run: first };
-  if (suspects.length === 0) return cleared;
+  const suspicion = suspicionAfter(first, own);
+  if (!suspicion) return cleared;
 
-  const shownIn = delayed.filter((run) => suspects.some((suspect) => shows(run, suspect)));
-  const witness = shownIn.at(-1) ?? first;
-  const repeated = suspects.filter((suspect) => shows(witness, suspect));
-  const mayEndByItself = repeated.every(isState) && !shownIn.some(({ waitedMs }) => waitedMs >= LAST_PATIENCE_MS);
   // The repetition waits a minute for a correction only if all deviations are states: waiting cannot undo an action.
-  if (witness === first || mayEndByItself)
-    return delayed.length < MAX_DELAYED_RUNS ? repeat(repeated.every(isState)) : cleared;
+  if (!isRepeated(suspicion))
+    return own.delayed.length < MAX_DELAYED_RUNS
+      ? open(repetitionOf(suspicion, suspicion.repeated.every(isState)))
+      : cleared;
 
-  const unconfirmed = earlier.flatMap((other) => (other.state === "cleared" ? other.deviations : []));
-  const needed = isClearCut(repeated, unconfirmed) ? PROOF : STRICT_PROOF;
-  const durations = longestDurations(shownIn);
-  if (controls.length < needed.controls || !controls.some((control) => lastsAsLong(control, durations)))
-    return open({ purpose: "control", leastDurations: durations.map((ms) => ms * (1 + MARGIN_SHARE) + MARGIN_MS) });
-  if (shownIn.length < needed.delayed) return repeat(false);
+  const isStrict = !isClearCut(suspicion.repeated, earlier);
+  const next = runToControl(suspicion, own.controls, isStrict ? STRICT_PROOF : PROOF);
+  if (next) return open(next);
 
-  const confirmed = (deviations.get(witness) ?? []).filter(
-    (deviation) => shows(first, deviation) && (needed === STRICT_PROOF || !deviation.isDisputed),
-  );
+  const { witness, shownIn } = suspicion;
+  const confirmed = own.deviationsIn(witness).filter((one) => includes(seen, one) && (isStrict || !one.isDisputed));
   return { state: "race", delay, deviations: confirmed, run: witness, shownIn };
+}
+
+function sortRuns(runs: readonly RunRecord[], baseline: Baseline): DelayRuns {
+  const delayed = runs.filter(({ plan }) => plan.purpose === "delayed");
+  const deviations = new Map(delayed.map((run) => [run, baseline.deviationsOf(run)]));
+  return {
+    delayed,
+    controls: runs.filter(({ plan }) => plan.purpose === "control"),
+    deviationsIn: (run) => deviations.get(run) ?? [],
+  };
+}
+
+/** Returns undefined if nothing was seen, or if the repetitions have refuted all of it. */
+function suspicionAfter(first: RunRecord, { delayed, deviationsIn }: DelayRuns): Suspicion | undefined {
+  const missesOf = (deviation: Deviation): readonly RunRecord[] =>
+    delayed.filter((run) => !includes(deviationsIn(run), deviation));
+  const suspects = deviationsIn(first).filter((deviation) => missesOf(deviation).length <= allowedMisses(deviation));
+  const shownIn = delayed.filter((run) => suspects.some((suspect) => includes(deviationsIn(run), suspect)));
+  const witness = shownIn.at(-1);
+  if (!witness) return undefined;
+  const repeated = suspects.filter((suspect) => includes(deviationsIn(witness), suspect));
+  return { suspects, shownIn, witness, repeated };
+}
+
+/** A state must also have lasted through the long wait, because the program may still correct it. */
+function isRepeated({ shownIn, repeated }: Suspicion): boolean {
+  const hasLasted = shownIn.some(({ waitedMs }) => waitedMs >= LAST_PATIENCE_MS);
+  return shownIn.length > 1 && (hasLasted || !repeated.every(isState));
+}
+
+function repetitionOf({ suspects }: Suspicion, isPatient: boolean): NextRun {
+  return { purpose: "delayed", suspects: suspects.map(({ key }) => key), isPatient };
+}
+
+/** Returns the run that the proof still lacks, if any. */
+function runToControl(suspicion: Suspicion, controls: readonly RunRecord[], needed: Proof): NextRun | undefined {
+  const durations = longestDurations(suspicion.shownIn);
+  if (controls.length < needed.controls || !controls.some((control) => lastsAsLong(control, durations)))
+    return { purpose: "control", leastDurations: durations.map((ms) => ms * (1 + MARGIN_SHARE) + MARGIN_MS) };
+  return suspicion.shownIn.length < needed.delayed ? repetitionOf(suspicion, false) : undefined;
+}
+
+function includes(deviations: readonly Deviation[], { key }: Deviation): boolean {
+  return deviations.some((deviation) => deviation.key === key);
 }
 
 /** Returns how many repetitions may lack a deviation. Some races show in only every second run, but one correction clears a state. */
@@ -82,8 +138,9 @@ function allowedMisses(deviation: Deviation): number {
   return isState(deviation) || deviation.isDisputed ? 0 : 1;
 }
 
-/** Whether a deviation is in no baseline run, and was not `unconfirmed` with another delay. States count only if no action deviates. */
-function isClearCut(deviations: readonly Deviation[], unconfirmed: readonly Deviation[]): boolean {
+/** Whether a deviation is in no baseline run, and was not unconfirmed with another delay. States count only if no action deviates. */
+function isClearCut(deviations: readonly Deviation[], earlier: readonly DelayResult[]): boolean {
+  const unconfirmed = earlier.flatMap((other) => (other.state === "cleared" ? other.deviations : []));
   const actions = deviations.filter((deviation) => !isState(deviation));
   return (actions.length > 0 ? actions : deviations).some(
     ({ key, isDisputed }) => !isDisputed && unconfirmed.every((other) => other.key !== key),

@@ -1,6 +1,6 @@
 // The plan of a run, and its record. Both are plain data, from which the trial decides everything.
 import type { NotTried, SceneName } from "../result.ts";
-import type { RunFacts } from "../judge/baseline.ts";
+import type { RunFacts } from "./facts/facts.ts";
 import type { RunProblem } from "./limits.ts";
 import type { Delay } from "../delays.ts";
 import type { RunEvent, RunWrite } from "./recorder.ts";

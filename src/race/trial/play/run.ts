@@ -1,8 +1,7 @@
 import { formatDuration } from "../../../runtime/base/index.ts";
 import { Api } from "../cluster/api.ts";
-import type { RunFacts } from "../judge/baseline.ts";
+import { type RunFacts, sampleStates, type Fact, type RunState, type RunStep } from "./facts/facts.ts";
 import { findFacts } from "./facts/kinds.ts";
-import { sampleStates, type Fact, type RunState, type RunStep } from "./facts/facts.ts";
 import { withLeaseNamespaces } from "./lease-namespaces.ts";
 import {
   LISTEN_MS,

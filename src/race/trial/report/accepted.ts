@@ -1,10 +1,10 @@
 // Matches races against the patterns with which the user accepts known ones, so that these do not fail the command.
 import type { Race, RaceDifference } from "../result.ts";
-import { COMPARISONS } from "../play/facts/kinds.ts";
+import { KINDS } from "../play/facts/kinds.ts";
 
 /** Returns the differences that patterns must match to accept a race: its actions, or else its states, which follow and vary more. */
 export function causesOf({ differences }: Race): readonly RaceDifference[] {
-  const actions = differences.filter(({ kind }) => !COMPARISONS[kind].isState);
+  const actions = differences.filter(({ kind }) => !KINDS[kind].isState);
   return actions.length > 0 ? actions : differences;
 }
 

@@ -9,7 +9,7 @@ import {
   type TrialRules,
 } from "../judge/next-run.ts";
 import { typeAndField, valuesKey } from "../judge/baseline.ts";
-import { factTitle } from "./race.ts";
+import { factTitle } from "./differences.ts";
 import { RESUMING_MS } from "../play/limits.ts";
 import { LATENESSES } from "../delays.ts";
 import type { RunWrite } from "../play/recorder.ts";

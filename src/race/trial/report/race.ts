@@ -1,9 +1,7 @@
 // Turns the deviations of a run into the texts of the report: what differs, how it came about, and how to fix it.
-import type { Race, RaceDifference, SceneName } from "../result.ts";
-import type { Deviation } from "../judge/baseline.ts";
-import { COMPARISONS, FACT_KINDS } from "../play/facts/kinds.ts";
+import type { Race, SceneName } from "../result.ts";
+import { FACT_KINDS } from "../play/facts/kinds.ts";
 import { curesFor } from "./cures.ts";
-import type { Fact } from "../play/facts/facts.ts";
 import type { DelayResult } from "../judge/suspects.ts";
 import { linesOnlyIn } from "./log-evidence.ts";
 import { type Delay, describeDelay } from "../delays.ts";
@@ -11,6 +9,7 @@ import type { RunRecord } from "../play/run-record.ts";
 import { SCENE_TITLES } from "../judge/attempts.ts";
 import type { GoLibrary } from "../setup.ts";
 import { findBlame, timelineOf } from "./timeline.ts";
+import { differenceOf } from "./differences.ts";
 
 /** Builds the report of a confirmed race. `usual` are the runs without a delay that do not have the race. */
 export function describeRace(
@@ -31,21 +30,6 @@ export function describeRace(
     cures: curesFor(sorted, run, blame, goLibrary),
     log: run.problem?.kind === "ended" ? run.log : [],
   };
-}
-
-export function differenceOf(deviation: Deviation): RaceDifference {
-  const { fact } = deviation;
-  const { expected, actual } = deviation.reported ?? deviation;
-  const { kind, resource = null, name = null, step } = fact;
-  const description = COMPARISONS[kind].describe({ ...deviation, expected, actual }, `${resource}/${name}`);
-  const message = step ? `after ${step.name}, ${description}` : description;
-  return { kind, title: factTitle(fact), message, resource, name, expected, actual };
-}
-
-/** Returns the title by which a user can accept a difference, such as `created pods/a-*` or `value spec.replicas deployments.apps`. */
-export function factTitle({ kind, resource, name, status, field }: Fact): string {
-  const subject = field === undefined ? resource && `${resource}/${name}` : resource;
-  return [kind === "remains" ? "remaining" : kind, status, field, subject].filter(Boolean).join(" ");
 }
 
 /** Describes a delay in a scene, such as `pods delayed by 1s, with pods that end`. */

@@ -2,19 +2,20 @@ import type { RaceResult, SceneName } from "../result.ts";
 import { assess, type TrialRules } from "../judge/next-run.ts";
 import { countExercised, endlessTimerIn, listNotTried, unstableTitles } from "./coverage.ts";
 import type { DelayResult } from "../judge/suspects.ts";
-import { describeAttempt, differenceOf, describeRace } from "./race.ts";
+import { describeAttempt, describeRace } from "./race.ts";
+import { differenceOf } from "./differences.ts";
 import { nothingToDelayError } from "../judge/inconclusive.ts";
 import { describeReach } from "./reach.ts";
 import { hasCreated, pauseToOutlast, type RunRecord } from "../play/run-record.ts";
 import type { TrialSetup } from "../setup.ts";
 
-type VerdictRules = TrialRules & Pick<TrialSetup, "goLibrary">;
+type ResultRules = TrialRules & Pick<TrialSetup, "goLibrary">;
 
 /**
  * Turns the recorded runs of a trial into its result. `failure` is what has ended the trial early, if the runs do not show that.
  * After a failure, it returns the confirmed races, and throws the failure if there are none. It also throws if nothing was delayed.
  */
-export function verdict(runs: readonly RunRecord[], rules: VerdictRules, failure?: unknown): RaceResult {
+export function trialResult(runs: readonly RunRecord[], rules: ResultRules, failure?: unknown): RaceResult {
   const { scenes, error } = assess(runs, rules);
   const stop = failure ?? error;
   const result = resultSoFar(runs, rules, stop);
@@ -24,7 +25,7 @@ export function verdict(runs: readonly RunRecord[], rules: VerdictRules, failure
 }
 
 /** Returns what the runs show, however few they are. `stop` is why no further run follows, unless the trial is complete. */
-export function resultSoFar(runs: readonly RunRecord[], rules: VerdictRules, stop: unknown): RaceResult {
+export function resultSoFar(runs: readonly RunRecord[], rules: ResultRules, stop: unknown): RaceResult {
   const { scenes } = assess(runs, rules);
   const [main] = scenes;
   const races = scenes.flatMap(({ evaluations, undelayed, baseline }) =>

@@ -1,5 +1,5 @@
 // Extracts the facts of a run from its writes and its objects, free of UIDs, times and generated names, so that runs can be compared.
-// Each `find…` function returns one kind of fact for the table in comparisons.ts.
+// Each `find…` function returns one kind of fact for the table in kinds.ts.
 import { recordsIn } from "../../../../runtime/base/index.ts";
 import { isOfKubernetes } from "../../../../runtime/kube/index.ts";
 import { type RecordedSample, stateOf } from "./object-state.ts";
@@ -41,6 +41,13 @@ export interface Fact {
   readonly step?: RunStep;
   /** The write of the program that is most to blame. Not compared. */
   readonly write?: RunWrite | undefined;
+}
+
+/** The facts of a run. A run that has crashed or was stopped lacks those of its later steps. */
+export interface RunFacts {
+  readonly facts: readonly Fact[];
+  /** The positions of the steps that the run has finished. Only their states are compared. */
+  readonly finishedSteps: readonly number[];
 }
 
 export interface LeftChild {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { nextRun } from "../../src/race/trial/judge/next-run.ts";
 import { patienceFor } from "../../src/race/trial/judge/suspects.ts";
-import { verdict } from "../../src/race/trial/report/trial-result.ts";
+import { trialResult } from "../../src/race/trial/report/trial-result.ts";
 import { StalewatchError } from "../../src/runtime/base/index.ts";
 
 const RULES = { delayMs: 1_000, latenesses: ["late"] };
@@ -59,7 +59,7 @@ function play({ without = [{}], delayed = [{}] }, rules = RULES) {
     runs.push(record(plan, script[counts[side]++] ?? script.at(-1)));
   }
   const order = runs.map(({ plan }) => (plan.isPatient ? "D" : plan.purpose[0])).join("");
-  return { runs, order, result: () => verdict(runs, rules) };
+  return { runs, order, result: () => trialResult(runs, rules) };
 }
 
 const USUAL = {};
@@ -158,11 +158,11 @@ describe("a failure after a race", () => {
   it("keeps the race if the cluster fails too", () => {
     const { runs } = play({ without: [{ watched }], delayed: [TWO] });
     const failure = new StalewatchError("RACE_CLUSTER", "etcd has exited", "check it");
-    expect(verdict(runs.slice(0, 5), RULES, failure)).toMatchObject({
+    expect(trialResult(runs.slice(0, 5), RULES, failure)).toMatchObject({
       races: [{ delayed: "pods" }],
       notTried: expect.arrayContaining([later]),
     });
-    expect(() => verdict(runs.slice(0, 4), RULES, failure)).toThrow(failure);
+    expect(() => trialResult(runs.slice(0, 4), RULES, failure)).toThrow(failure);
   });
 });
 
