@@ -1,4 +1,4 @@
-import type { Clock, Transport } from "../runtime/base/index.ts";
+import { type Clock, type Random, seededRandom, type Transport } from "../runtime/base/index.ts";
 import { isOfKubernetes } from "../runtime/kube/index.ts";
 import { parsePath, type TrialCluster, typeName } from "../race/trial/index.ts";
 import { backendOf, EmbeddedCluster } from "./embedded-cluster.ts";
@@ -16,9 +16,16 @@ const NO_MATCH = /no matches for kind \\?"(\w+)\\?" in (?:version|group) \\?"(?:
 /** The same, if discovery lacks the whole group. */
 const NO_GROUP = /no matches for ([\w.-]+)\/v\w+, Resource=/;
 
-/** Starts an embedded API server for one run of a trial. */
-export async function openEmbedded(types: readonly ResourceDefinition[], clock: Clock): Promise<TrialCluster> {
-  const cluster = await EmbeddedCluster.start({ clock, garbageCollector: false });
+/**
+ * Starts an embedded API server for one run of a trial. The runs must share their `random`, and so get different UIDs: a name that is made
+ * of a UID would otherwise look fixed, until one harmless create more has shifted the sequence.
+ */
+export async function openEmbedded(
+  types: readonly ResourceDefinition[],
+  clock: Clock,
+  random: Random = seededRandom(1),
+): Promise<TrialCluster> {
+  const cluster = await EmbeddedCluster.start({ clock, random, garbageCollector: false });
   for (const type of types) cluster.register(type);
   const inner = cluster.transport();
   let lacking: string | undefined;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { renderRace } from "../../src/cli/tables/race.ts";
+import { renderRaces } from "../../src/cli/tables/race.ts";
 import { raceOfRunner } from "../../src/demo/race.ts";
 import { codeBlocks, read } from "./markdown.ts";
 import { pagesWithOutputs, withOutputs } from "./outputs.ts";
@@ -28,9 +28,9 @@ test.each([
 
 test("the README shows the race of the demo, without its cures", async () => {
   const { races, delaySeconds } = await raceOfRunner(false);
-  const reports = races.map((race) => renderRace(race, delaySeconds * 1_000, { color: false }));
+  const reports = races.map((race) => renderRaces([race], delaySeconds * 1_000, { color: false }));
   const shown = codeBlocks(read("README.md")).filter(({ language }) => language === "text");
-  expect(shown.map(({ text }) => text)).toEqual(reports.map((report) => report.split("\n  Cures:")[0]));
+  expect(shown.map(({ text }) => text)).toEqual(reports.map((report) => report.split("\nCures:")[0]));
 });
 
 test("an old output is replaced", async () => {

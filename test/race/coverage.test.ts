@@ -72,10 +72,8 @@ describe("a pass", () => {
     expect(renderTrial(await trial(correct))).toBe(
       [
         "No race found in 3 runs. Delayed by 1s, one at a time: jobs.batch.",
-        "Without a delay, the program:",
-        "- created 1 jobs.batch",
-        "The samples got this far:",
-        "- tasks.example.com/a: no phase and no conditions",
+        "Without a delay, the program created 1 jobs.batch.",
+        "The samples got this far: tasks.example.com/a: no phase and no conditions",
         "Not tried:",
         "- the lateness together, answers: another kind was chosen",
         "- delaying tasks.example.com: another type was chosen",

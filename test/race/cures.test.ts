@@ -5,7 +5,7 @@ const CLIENT_GO = ["client-go alone", "client-go 0.36 alone"];
 const CONTROLLER_RUNTIME = ["controller-runtime 0.20 or later", "controller-runtime 0.25"];
 const GO = [...CONTROLLER_RUNTIME, ...CLIENT_GO];
 
-function frameworksOf(agent: string, accept: string, goLibrary?: "client-go" | "controller-runtime"): string[] {
+function frameworksOf(agent: string, accept: string, goLibrary?): string[] {
   const cures = curesOfFramework({ "user-agent": agent, accept }, goLibrary);
   return cures.flatMap((cure) => /(?<=^With )[^,]+|the gate/.exec(cure) ?? []);
 }
@@ -29,11 +29,18 @@ it.each([
   expect(frameworksOf(agent, "application/json")).toEqual(frameworks);
 });
 
+const built = (name, minorVersion?) => ({ name, minorVersion });
+
 it.each([
   ["application/json, */*", undefined, GO],
   ["application/vnd.kubernetes.protobuf, */*", undefined, GO],
-  ["application/json", "client-go", CLIENT_GO],
-  ["application/json, */*", "controller-runtime", CONTROLLER_RUNTIME],
-] as const)("a program with its own name that accepts %j and is built with %s gets %j", (accept, library, expected) => {
+  ["application/json", built("client-go"), CLIENT_GO],
+  ["application/json", built("client-go", 36), CLIENT_GO],
+  ["application/json", built("client-go", 35), CLIENT_GO.slice(0, 1)],
+  ["application/json, */*", built("controller-runtime"), CONTROLLER_RUNTIME],
+  ["application/json, */*", built("controller-runtime", 25), CONTROLLER_RUNTIME],
+  ["application/json, */*", built("controller-runtime", 20), CONTROLLER_RUNTIME.slice(0, 1)],
+  ["application/json, */*", built("controller-runtime", 19), []],
+])("a program with its own name that accepts %j and is built with %j gets %j", (accept, library, expected) => {
   expect(frameworksOf("java-operator/1.2.0", accept, library)).toEqual(expected);
 });

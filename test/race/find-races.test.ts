@@ -116,7 +116,7 @@ describe("findRaces", () => {
       unstable: [],
       unconfirmed: [],
       alsoTried: expect.arrayContaining([expect.stringMatching(/^the answers to writes of jobs.batch/)]),
-      runs: expect.toSatisfy((runs: number) => runs === 11 || runs === 12),
+      runs: expect.toSatisfy((runs: number) => runs === 15 || runs === 16),
       exercised: expect.arrayContaining([expect.objectContaining({ resource: "jobs.batch" })]),
       samples: [expect.objectContaining({ name: "a", failed: false })],
       lastingErrors: [],
@@ -130,7 +130,7 @@ describe("findRaces", () => {
     const [first] = /a-\w+$/.exec(races[0]?.timeline[0]?.text ?? "") ?? [];
     expect(races[0]?.timeline).toEqual([
       { seconds: 0, text: `the program created jobs.batch/${first}` },
-      { seconds: 0.2, text: "an event set off a reconcile: the scenario changed tasks.example.com/a" },
+      { seconds: 0.2, text: "an event set off a reconcile: the scenario touched tasks.example.com/a" },
       { seconds: 0.2, text: expect.stringMatching(/^with that not yet delivered, the program created jobs.batch\/a-/) },
       { seconds: 3, text: `the watch delivered jobs.batch/${first}` },
     ]);

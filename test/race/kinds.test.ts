@@ -167,9 +167,9 @@ describe("a trial", () => {
   it("explains a late answer", async () => {
     const { races } = await trial(programOf(FAULTS.writeback, false), { samples: [], scenario: grow });
     expect(races[0].timeline.map(({ text }) => text)).toEqual([
-      "the program changed teams.example.com/red",
-      "the watch delivered that the program changed teams.example.com/red",
-      "the watch delivered that the scenario changed teams.example.com/red",
+      "the program changed teams.example.com/red (status.observedGeneration)",
+      "the watch delivered that the program changed teams.example.com/red (status.observedGeneration)",
+      "the watch delivered that the scenario changed teams.example.com/red (spec.size)",
       "the program got the answer to its write",
     ]);
   });
@@ -277,7 +277,7 @@ describe("a correct program", () => {
       onTeam: (team) => "stalewatchTouch" in team && (tools.teams.clear(), onField(tools.teams)),
     });
     const { races, alsoTried, notTried } = await trial(programOf(define, true), { resource: "configmaps" });
-    expect([races, alsoTried.length]).toEqual([[], 3]);
+    expect([races, alsoTried.length]).toEqual([[], 4]);
     expect(notTried[0]).toEqual({ what: "raising the generation", reason: expect.stringMatching(reason) });
   });
 });

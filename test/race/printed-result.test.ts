@@ -12,7 +12,10 @@ const RACE = {
   scenario: "ending-pods",
   differences: [{ kind: "created", title: TITLE, message: TITLE, resource: "pods", name: VALUE }],
   timeline: [{ seconds: 0, text: TITLE }],
+  harm: TITLE,
+  cause: TITLE,
   evidence: [VALUE],
+  logged: [VALUE],
   cures: [],
   log: [],
 };

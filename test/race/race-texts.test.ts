@@ -111,17 +111,17 @@ describe("the evidence", () => {
     ["a word with a digit", "took 12ms", "took v3"],
     ["spaces", "a  b", "a b"],
   ])("lacks a usual line that differs only in %s", (_, racy, usual) => {
-    expect(linesOnlyIn([log(racy, "new")], [log(usual)], 0)).toEqual(["new"]);
+    expect(linesOnlyIn([log(racy, "new")], [log(usual)], 0).evidence).toEqual(["new"]);
   });
 
   it("lacks the frames of a stack, and has 500 characters of a line", () => {
     const lines = log("  at main", "example.com/a.Run()", "z".repeat(501));
-    expect(linesOnlyIn([lines], [], 0)).toEqual(["z".repeat(500)]);
+    expect(linesOnlyIn([lines], [], 0).evidence).toEqual(["z".repeat(500)]);
   });
 
   it("has the five lines nearest to the write that each racy log has", () => {
     const texts = ["g", "h", "i", "j", "k", "l", "m", "n"];
-    expect(linesOnlyIn([log(...texts), log(...texts.with(4, "z"))], [], 4)).toEqual(["h", "i", "j", "l", "m"]);
+    expect(linesOnlyIn([log(...texts), log(...texts.with(4, "z"))], [], 4).evidence).toEqual(["h", "i", "j", "l", "m"]);
   });
 });
 

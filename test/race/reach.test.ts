@@ -76,7 +76,7 @@ describe("an error", () => {
     ["is a conflict", { text: ERROR.replace("no glaze", "the object has been modified") }, false],
   ])("that %s (%j) lasts: %s", (_, more, lasts) => {
     const { lastingErrors } = describeReach([run(more), run(more)]);
-    expect(lastingErrors).toEqual(lasts ? ["Reconciler error: no glaze"] : []);
+    expect(lastingErrors).toEqual(lasts ? ["error: Reconciler error: no glaze"] : []);
   });
 
   it("does not last if one run lacks it", () => {
@@ -128,7 +128,7 @@ it.each([
 ])("the last line says that a sample has failed, with a child: %s", async (hasChild, worth) => {
   const program = programOf(failing(hasChild), true);
   const text = renderTrial(await findRaces({ program, types: [TEAMS], samples: [RED], try: ["late"] }));
-  expect(text).toContain("The samples got this far:\n- teams.example.com/red: phase=Failed (no glaze)\n");
+  expect(text).toContain("The samples got this far: teams.example.com/red: phase=Failed (no glaze)\n");
   expect(text.split("\n").at(-2)).toContain(`teams.example.com/red has failed, so the trial ${worth}.`);
 });
 

@@ -33,6 +33,7 @@ export function record(more = {}) {
     facts,
     finishedSteps: [0, 1],
     writes: facts.flatMap((fact) => fact.write ?? []),
+    conflicts: [],
     events: [],
     refusals: [],
     watched: watching("pods"),

@@ -17,17 +17,25 @@ describe("the lines of a race", () => {
   it("differ by more than times, UIDs and generated names", () => {
     const usual = logOf("10:00:01 created web-bcdfg uid=0a1b-ffff in 3ms");
     const racy = logOf("10:07:33 created web-x7k2p uid=abcd-77e0 in 12ms", "10:07:34 web not found");
-    expect(linesOnlyIn([racy, racy], [usual], 0)).toEqual(["10:07:34 web not found"]);
+    expect(linesOnlyIn([racy, racy], [usual], 0).evidence).toEqual(["10:07:34 web not found"]);
   });
 
   it("are in each run with the race, and are not frames of a stack", () => {
     const both = ["not found", "example.com/web.(*Reconciler).Reconcile", "\t/src/web.go:12"];
-    expect(linesOnlyIn([logOf(...both), logOf("slow disk", ...both)], [], 0)).toEqual(["not found"]);
+    expect(linesOnlyIn([logOf(...both), logOf("slow disk", ...both)], [], 0).evidence).toEqual(["not found"]);
+  });
+
+  it("are warnings and errors before nearer lines, of which three are summarized", () => {
+    const racy = logOf("WARN far", "one", "two", "three", "four", "five");
+    expect(linesOnlyIn([racy], [], 5)).toEqual({
+      evidence: ["WARN far", "two", "three", "four", "five"],
+      logged: ["WARN far", "four", "five"],
+    });
   });
 
   it("are the five nearest to the write, in their order, and each only once", () => {
     const racy = logOf("one", "two", "three", "retry 1", "retry 2", "six", "seven", "eight", "nine");
-    expect(linesOnlyIn([racy], [], 5)).toEqual(["three", "retry 2", "six", "seven", "eight"]);
+    expect(linesOnlyIn([racy], [], 5).evidence).toEqual(["three", "retry 2", "six", "seven", "eight"]);
   });
 });
 
@@ -54,11 +62,12 @@ describe("the output of a process", () => {
 it("--artifacts keeps the log and the writes of a run, and no run of an earlier trial", () => {
   const folder = folderOf({ "run-09.log": "", "notes.txt": "" });
   const writes = [{ sentAt: 1_500, actor: "program", verb: "created", resource: "pods", name: "a", version: "7" }];
+  const conflicts = [{ ...writes[0], sentAt: 1_700, version: undefined, refusal: "AlreadyExists" }];
   const refusals = [{ request: "POST /a", status: 422, count: 2, message: "password=hunter2" }];
   prepareArtifacts(folder);
   saveRun(
     folder,
-    { output: [{ at: 1_000, text: "started" }], writes, refusals },
+    { output: [{ at: 1_000, text: "started" }], writes, conflicts, refusals },
     1,
     "without a delay",
     new SecretValues(),
@@ -67,16 +76,36 @@ it("--artifacts keeps the log and the writes of a run, and no run of an earlier 
   expect(readFileSync(join(folder, "run-01.log"), "utf8")).toBe("# run 1: without a delay\n   0.000s started\n");
   expect(readFileSync(join(folder, "run-01.writes.jsonl"), "utf8").trim().split("\n").map(JSON.parse)).toEqual([
     { seconds: 0.5, actor: "program", verb: "created", resource: "pods", name: "a", resourceVersion: "7" },
+    {
+      seconds: 0.7,
+      actor: "program",
+      verb: "refused",
+      resource: "pods",
+      name: "a",
+      status: 409,
+      reason: "AlreadyExists",
+    },
     { actor: "program", verb: "refused", request: "POST /a", status: 422, count: 2, message: "password=***" },
   ]);
   expect(() => prepareArtifacts(join(folder, "notes.txt"))).toThrow(/--artifacts: cannot write to .*notes.txt/);
 });
 
+const CLIENT = "k8s.io/client-go/rest.Config";
+
 it.each([
   ["", undefined],
-  ["k8s.io/client-go/rest.Config", "client-go"],
-  ["k8s.io/client-go/rest.Config sigs.k8s.io/controller-runtime/pkg/manager.New", "controller-runtime"],
-])("a program whose file has %j is built with %s, and reads the variables that it names", (symbols, goLibrary) => {
+  [CLIENT, { name: "client-go" }],
+  [
+    `${CLIENT}\ndep\tk8s.io/client-go\tv0.35.1\th1:a\ndep\tk8s.io/klog\tv0.4.0\n`,
+    { name: "client-go", minorVersion: 35 },
+  ],
+  [
+    `${CLIENT}\ndep\tk8s.io/client-go\tv12.0.0\n=>\tk8s.io/client-go\tv0.31.2\th1:a\n`,
+    { name: "client-go", minorVersion: 31 },
+  ],
+  [`${CLIENT}\ndep\tk8s.io/client-go\tv0.0.0\n=>\t./staging\t(devel)\n`, { name: "client-go" }],
+  [`${CLIENT} sigs.k8s.io/controller-runtime/pkg/manager.New`, { name: "controller-runtime" }],
+])("a program whose file has %j is built with %j, and reads the variables that it names", (symbols, goLibrary) => {
   const path = join(folderOf({}), "manager");
   writeFileSync(path, `${symbols} ENABLE_WEBHOOKS PATH GOPROXY API_TOKEN`);
   const variables = { ENABLE_WEBHOOKS: "false", PATH: "/bin", GOPROXY: "off", API_TOKEN: "a", OTHER: "a" };

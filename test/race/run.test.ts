@@ -221,3 +221,13 @@ describe("a state that differs", () => {
     expect(run).toMatchObject({ waitedMs, stepEnds: [4_400 + waitedMs, 6_600 + waitedMs], waits });
   });
 });
+
+it.each([
+  [["created"], 13_400],
+  [["created", "deleted"], 61_400],
+])("a control that awaits %j, and creates after 10 s, ends its step of a minute at %i", async (awaited, endsAt) => {
+  const plan = { purpose: "control", leastDurations: [60_000], awaited: [awaited] };
+  const conditions = { awaitsCreate: false, deviationsIn: ({ facts }) => facts.map(({ kind }) => kind) };
+  const { stepEnds } = await play({ 1_100: change, 11_100: create }, { plan, conditions });
+  expect(stepEnds[0]).toBe(endsAt);
+});

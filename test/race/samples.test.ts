@@ -210,6 +210,27 @@ describe("an applied sample", () => {
     });
   });
 
+  const REPEATING = { child: "a", labels: [{ app: "a" }], other: "a-2", image: "a", secretNamespace: "a" };
+  const NAMESAKE = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" } };
+
+  it.each([
+    ["changes the values that repeat its name", [], { ...REPEATING, child: "a-b", labels: [{ app: "a-b" }] }],
+    ["keeps them if another sample has that name", [NAMESAKE], REPEATING],
+  ])("has a copy that %s", async (_, others, spec) => {
+    const { samples } = await open();
+    await samples.apply({ name: "a.yaml", objects: [{ ...TASK, spec: REPEATING }, ...others] });
+    expect((await samples.copy(samples.applied[0], "-b")).draft.spec).toEqual(spec);
+  });
+
+  it("has a copy with its own values if the changed ones are refused", async () => {
+    const { samples } = await open((inner) => (request) => {
+      const isRefused = Buffer.from(request.body ?? "").includes('"child":"a-b"');
+      return answering(isRefused ? "POST" : "none", 422, { message: "no" })(inner)(request);
+    });
+    await samples.apply(fileOf({ ...TASK, spec: REPEATING }));
+    expect((await samples.copy(samples.applied[0], "-b")).draft.spec).toEqual(REPEATING);
+  });
+
   it("with a generated name is copied without the suffix", async () => {
     const { samples } = await open();
     await samples.apply(fileOf({ ...TASK, metadata: { generateName: "a-" } }));

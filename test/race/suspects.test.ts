@@ -54,7 +54,12 @@ describe("an action", () => {
       purpose: "control",
       delay: DELAY,
       leastDurations: [23_000, 6_500],
+      awaited: [["action"], ["action"]],
     });
+  });
+
+  it("lets a step of the control end once it shows the actions and the states of that step", () => {
+    expect(evaluate(times(2, delayed(ACTION, STATE))).next.awaited).toEqual([["action", "state"], ["action"]]);
   });
 
   it("is reported from the last of the runs that have it", () => {
@@ -84,6 +89,36 @@ describe("a state", () => {
     expect([true, false].map((isPatient) => patienceFor({ isPatient, suspects: ["state"] }, [STATE]))).toEqual([
       65_000, 5_000,
     ]);
+  });
+});
+
+describe("a state that has lasted through the wait", () => {
+  const FIRST = waited(5_000, STATE);
+  const AGAIN = waited(65_000, STATE);
+
+  it.each([
+    ["is repeated after a run without it", [FIRST, delayed()], "patient state"],
+    ["is repeated a fourth time", [FIRST, ...times(3, delayed())], "patient state"],
+    ["is then unconfirmed", [FIRST, ...times(4, delayed())], "cleared state"],
+    ["is not repeated if a longer wait has corrected it", [FIRST, waited(9_000)], "cleared"],
+    [
+      "is not repeated if a run without a delay has it",
+      [waited(5_000, { ...STATE, isDisputed: true }), delayed()],
+      "cleared",
+    ],
+    ["needs four controls after one run without it", [FIRST, delayed(), AGAIN, ...times(3, CONTROL)], "control"],
+    ["is a race after these", [FIRST, delayed(), AGAIN, ...times(4, CONTROL)], "race state"],
+    [
+      "needs eight after three runs without it",
+      [FIRST, ...times(3, delayed()), AGAIN, ...times(7, CONTROL)],
+      "control",
+    ],
+  ])("%s", (_, runs, expected) => {
+    expect(outcomeOf(runs)).toBe(expected);
+  });
+
+  it("needs only one control that is as long as the wait", () => {
+    expect(evaluate([FIRST, delayed(), AGAIN, CONTROL]).next).toEqual({ purpose: "control", delay: DELAY });
   });
 });
 

@@ -1,6 +1,7 @@
 // Which write a race is blamed on, and the events that the report shows around it.
 import { describe, expect, it } from "vitest";
-import { findBlame, timelineOf, writeBehind } from "../../src/race/trial/report/timeline.ts";
+import { timelineOf } from "../../src/race/trial/report/timeline.ts";
+import { findBlame, writeBehind } from "../../src/race/trial/report/blame.ts";
 import { record, STEP, write } from "./recorded-runs.ts";
 
 const create = (name, sentAt, more = {}) => write("created", "pods", { name, sentAt, version: `${name}1`, ...more });

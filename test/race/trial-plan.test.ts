@@ -1,6 +1,6 @@
 // Which scenes and kinds of lateness a trial plays, and what its result says about the rest.
 import { describe, expect, it } from "vitest";
-import { assess, nextRun } from "../../src/race/trial/judge/next-run.ts";
+import { assess, nextRun, runsLeft } from "../../src/race/trial/judge/next-run.ts";
 import { trialResult } from "../../src/race/trial/report/trial-result.ts";
 import { created, FAILED_START, record, state, times, watching, write } from "./recorded-runs.ts";
 
@@ -13,7 +13,7 @@ const SCRIPTED = { startScenario: () => {} };
 const BOTH_TYPES = { watched: watching("pods", "tasks") };
 
 function labelOf({ scene, purpose, delay }) {
-  const name = scene.raisesGeneration ? "raising" : scene.name;
+  const name = scene.name === "competition" && scene.raisesGeneration ? "raising" : scene.name;
   return purpose === "delayed" ? `${name} ${delay.lateness} ${delay.resource}` : `${name} ${purpose}`;
 }
 
@@ -38,8 +38,11 @@ function play(options = {}, each = {}, special = {}) {
 }
 
 const notTriedIn = ({ notTried }) => notTried.map(({ what, reason }) => `${what}: ${reason}`);
+const LIFE = "an early touch and a second life";
+const SHORT = "that keeps the trial short, and --resource TYPE tries it";
 const FIRST = ["samples baseline", "samples late pods"];
 const OTHERS = ["samples together pods", "samples answers pods"];
+const LAST = ["second-life baseline", "second-life late pods"];
 const scene = (name) => [`${name} baseline`, `${name} late pods`, `${name} together pods`, `${name} answers pods`];
 
 describe("the runs of a trial", () => {
@@ -48,13 +51,13 @@ describe("the runs of a trial", () => {
   const ENDING = ["ending-pods baseline", "ending-pods late pods"];
 
   it.each([
-    ["have the other kinds of lateness in the competition", {}, {}, [...FIRST, ...scene("raising")]],
+    ["have the other kinds of lateness in the competition", {}, {}, [...FIRST, ...scene("raising"), ...LAST]],
     ["have them in the samples if a script replaces it", SCRIPTED, {}, [...FIRST, ...OTHERS]],
     ["have no further scene with late events alone", LATE, TASK, FIRST],
-    ["let a pod end that may be a task", {}, TASK, [...FIRST, ...ENDING, ...scene("raising")]],
+    ["let a pod end that may be a task", {}, TASK, [...FIRST, ...ENDING, ...scene("raising"), ...LAST]],
     ["have no late events unless chosen", { ...SCRIPTED, latenesses: ["answers"] }, {}, [FIRST[0], OTHERS[1]]],
     ["have nothing further if they wait for a timer", {}, TIMER, FIRST],
-    ["have it all the same for one type", { resource: "pods" }, TIMER, [...FIRST, ...scene("raising")]],
+    ["have it all the same for one type", { resource: "pods" }, TIMER, [...FIRST, ...scene("raising"), ...LAST]],
     ["have it for fewer kinds", { ...SCRIPTED, latenesses: ["late", "answers"] }, TIMER, [...FIRST, OTHERS[1]]],
   ])("%s", (_, rules, each, order) => {
     expect(play(rules, each).order).toEqual(order);
@@ -71,7 +74,7 @@ describe("the runs of a trial", () => {
 
   it("have two baselines per scene, the second as long as the first", () => {
     const { runs, labels } = play();
-    expect(labels.filter((label) => label.endsWith("baseline"))).toHaveLength(4);
+    expect(labels.filter((label) => label.endsWith("baseline"))).toHaveLength(6);
     expect(runs.slice(0, 2).map(({ plan }) => plan.leastDurations)).toEqual([[], [3_000]]);
   });
 
@@ -79,7 +82,26 @@ describe("the runs of a trial", () => {
     const { runs } = play();
     const attemptsAfter = (count) =>
       assess(runs.slice(0, count), { delayMs: 1_000 }).scenes.map(({ evaluations }) => evaluations.length);
-    expect([1, 4, 5].map(attemptsAfter)).toEqual([[0], [1, 0], [1, 3]]);
+    expect([1, 4, 5].map(attemptsAfter)).toEqual([[0], [1, 0, 0], [1, 3, 0]]);
+  });
+
+  it("are estimated once the first baseline is complete", () => {
+    const { runs } = play();
+    const left = runs.map((_, count) => runsLeft(assess(runs.slice(0, count), { delayMs: 1_000 })));
+    expect(left).toEqual([0, 0, 9, 8, 7, 6, 5, 4, 3, 2, 1]);
+  });
+
+  it.each([
+    ["a sample", {}, [write("created", "tasks", { actor: "scenario" })], true],
+    ["the chosen type", { resource: "tasks" }, [], true],
+    ["any other type", {}, [], false],
+  ])("give a second life to %s: %j", (_, rules, writes, isDelayed) => {
+    const { labels } = play(rules, { ...BOTH_TYPES, writes: [...writes, POD.write] });
+    expect(labels.includes("second-life late tasks")).toBe(isDelayed);
+  });
+
+  it("have no second life without late events", () => {
+    expect(play({ latenesses: ["together"] }).order.at(-1)).toBe("raising together pods");
   });
 
   it("do not change their order for what only a control writes", () => {
@@ -120,16 +142,21 @@ describe("the runs of a trial", () => {
       "raising control",
       "raising late tasks",
       "raising together tasks",
+      "second-life baseline",
     ]);
     expect(result().races).toMatchObject([{ delayed: "pods", scenario: "competition" }]);
-    expect(notTriedIn(result())).toEqual(["further runs for pods: its race would show in each"]);
+    expect(notTriedIn(result())).toEqual([
+      `${LIFE}, while delaying tasks: ${SHORT}`,
+      "further runs for pods: its race would show in each",
+    ]);
   });
 
   it("have six attempts in a further scene, and name the types that remain", () => {
     const { result } = play({}, { watched: watching("pods", "x", "y") });
-    expect(result().alsoTried).toHaveLength(6);
+    expect(result().alsoTried.filter((text) => text.endsWith("deleted child"))).toHaveLength(6);
     expect(notTriedIn(result())).toEqual([
-      "copies and a deleted child, while delaying y: that keeps the trial short, and --resource TYPE tries it",
+      `copies and a deleted child, while delaying y: ${SHORT}`,
+      `${LIFE}, while delaying x, y: ${SHORT}`,
     ]);
   });
 });
@@ -143,18 +170,18 @@ describe("a further scene that fails", () => {
     ["stalls", STALLED, "with that, the program has done nothing more, so it may not be able to read the added field"],
   ])("is played without raising the generation if the program %s", (_, run, reason) => {
     const { order, result } = play({}, {}, { "raising baseline": [run] });
-    expect(order).toEqual([...FIRST, "raising baseline", ...scene("competition")]);
+    expect(order).toEqual([...FIRST, "raising baseline", ...scene("competition"), ...LAST]);
     expect(notTriedIn(result())).toEqual([`raising the generation: ${reason}`]);
   });
 
   it("is not one that stalls only in its second run", () => {
-    expect(play({}, {}, { "raising baseline": [{}, STALLED] }).order).toEqual([...FIRST, ...scene("raising")]);
+    expect(play({}, {}, { "raising baseline": [{}, STALLED] }).order).toEqual([...FIRST, ...scene("raising"), ...LAST]);
   });
 
   it("leaves the other kinds of lateness to the samples, and adds nothing of its own to the result", () => {
     const own = { notTried: [{ what: "x", reason: "y" }] };
     const { order, result } = play({}, {}, { "raising baseline": [own, CRASH], "competition baseline": CRASH });
-    expect(order).toEqual([...FIRST, "raising baseline", "competition baseline", ...OTHERS]);
+    expect(order).toEqual([...FIRST, "raising baseline", "competition baseline", ...OTHERS, ...LAST]);
     expect(notTriedIn(result())).toEqual([
       `raising the generation: ${CRASHED}`,
       `copies and a deleted child: ${CRASHED}`,
@@ -317,9 +344,9 @@ describe("the result", () => {
   });
 
   it.each([
-    [5, ["delaying tasks", "copies and a deleted child"]],
-    [7, ["copies and a deleted child"]],
-    [8, ["copies and a deleted child, while delaying tasks"]],
+    [5, ["delaying tasks", "copies and a deleted child", LIFE]],
+    [7, ["copies and a deleted child", LIFE]],
+    [8, ["copies and a deleted child, while delaying tasks", LIFE]],
   ])("names what remains after a failure in run %i", (count, expected) => {
     const { notTried } = play({}, BOTH_TYPES, { "samples late pods": DUPLICATE }).result(count, "no etcd");
     const remaining = notTried.filter(({ reason }) => reason === "the trial has ended early: no etcd");

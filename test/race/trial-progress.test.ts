@@ -72,12 +72,12 @@ it("describes each run, announces a race once, and gives each note once", async 
     "run 1: without a delay",
     "run 2: without a delay, again, because the program did not start",
     "run 3: without a delay, again",
-    "run 4: secrets delayed by 100ms",
-    "run 5: secrets delayed by 100ms, to repeat a difference",
-    "run 6: without a delay, for longer than the delayed runs",
+    "run 4: secrets delayed by 100ms (then about 1 more run)",
+    "run 5: secrets delayed by 100ms, to repeat a difference (then about 1 more run)",
+    "run 6: without a delay, for longer than the delayed runs (then about 1 more run)",
     "run 7: configmaps delayed by 100ms",
   ]);
-  expect(runs).toEqual(progress);
+  expect(runs).toEqual(progress.map((text) => text.split(" (")[0]));
   expect(races).toEqual(["secrets after 6 runs"]);
   expect(notes).toEqual([expect.stringContaining("skipping an object")]);
 });
@@ -101,12 +101,13 @@ it("waits for a first create in each run if it comes on a timer", async () => {
 it("waits for the correction of a state only in a delayed run", async () => {
   const { waits } = await play((api, description) => {
     const data = {
-      late: btoa(String(description.endsWith("secrets delayed by 100ms"))),
+      late: btoa(String(description.includes("secrets delayed by 100ms ("))),
       random: btoa(description),
     };
     return api.send("POST", `${CORE}/secrets`, { metadata: { name: "a" }, data });
   });
-  expect(waits).toEqual(["baseline 0", "baseline 0", "delayed 5000", "delayed 0", "delayed 0"]);
+  // Four repetitions lack the state, and the last run is that of the other type.
+  expect(waits).toEqual(["baseline 0", "baseline 0", "delayed 5000", ...Array.from({ length: 5 }, () => "delayed 0")]);
 });
 
 function interruptIn(run) {

@@ -30,6 +30,7 @@ function record(plan, { pods = 1, isReady = true, ...more } = {}) {
     facts: [...created, ...(isReady ? [ready] : [])],
     finishedSteps: [0],
     writes,
+    conflicts: [],
     events: [],
     refusals: [],
     watched: new Map([["pods", true]]),

@@ -10,7 +10,7 @@ import { withLinesOf } from "../logs.ts";
 import { controllersListing } from "../tables/controllers.ts";
 import { renderJobs } from "../tables/jobs.ts";
 import { renderLag } from "../tables/lag.ts";
-import { renderRace, renderTrial } from "../tables/race.ts";
+import { renderRaces, renderTrial } from "../tables/race.ts";
 import { renderAdvice } from "../tables/tune.ts";
 import type { Terminal } from "../terminal.ts";
 import { waitAround } from "../wait/command/around.ts";
@@ -42,7 +42,7 @@ export const command: Command<DemoSettings> = {
       renderJobs: (answer) => renderJobs({ ...answer, findings: withLinesOf(answer.findings, 0) }, [], terminal),
       renderLag: (answer) => renderLag(answer, terminal),
       renderRaces: (result) =>
-        result.races.map((race) => renderRace(race, result.delaySeconds * 1_000, terminal)).join("") +
+        renderRaces(result.races, result.delaySeconds * 1_000, terminal) +
         renderTrial(result),
       waitAround: (program) => waitAroundProgram(program, terminal),
     });

@@ -6,7 +6,7 @@ import { isAccepted, type Race, type RaceResult, unmatchedPatterns } from "../..
 import { invocation } from "../commands/installation.ts";
 import { EXIT } from "../errors.ts";
 import { print } from "../output.ts";
-import { renderRace, renderTrial, section } from "../tables/race.ts";
+import { renderRaces, renderTrial, section } from "../tables/race.ts";
 import { note, type Terminal } from "../terminal.ts";
 import type { RaceSettings } from "./flags.ts";
 
@@ -45,14 +45,18 @@ export async function printResult(result: RaceResult, place: TrialPlace, started
     accepted: isAccepted(race, settings.accept),
   }));
   const answer = { ...withMaskedTexts(result, secrets), races, cluster: place.kind };
-  const reports = races.filter(({ accepted }) => !accepted).map((race) => renderRace(race, settings.delayMs, terminal));
-  await print(terminal, settings, answer, () => reports.join("") + renderTrial(answer, settings.settleMs));
+  const reports = renderRaces(
+    races.filter(({ accepted }) => !accepted),
+    settings.delayMs,
+    terminal,
+  );
+  await print(terminal, settings, answer, () => reports + renderTrial(answer, settings.settleMs));
   for (const { delayed, differences } of races.filter(({ accepted }) => accepted))
     note(terminal, `accepting a known race with ${delayed} delayed: ${differences[0]?.message}`);
 }
 
 export function endOfLog(log: readonly string[]): string {
-  return section("The end of its log", log);
+  return log.length > 0 ? `\n${section("The end of its log", log)}` : "";
 }
 
 function withMaskedTexts<T>(data: T, secrets: SecretValues): T {

@@ -7,14 +7,19 @@ import {
   describeAttempt,
   type Exercised,
   type Race,
+  type RaceDifference,
   type RaceResult,
 } from "../../race/trial/index.ts";
 import { indented } from "../output.ts";
 import { styled, type Terminal } from "../terminal.ts";
 import { aligned } from "./job.ts";
 
-const MAX_LISTED = 8;
-const MAX_WHAT_LENGTH = 300;
+const MAX_LISTED = 6;
+const MAX_LISTED_AFTER_RACE = 1;
+const MAX_OTHER_DIFFERENCES = 2;
+const MAX_CRASH_LINES = 8;
+const MAX_WHAT_LENGTH = 120;
+const MAX_HARM_LENGTH = 400;
 const MAX_QUOTE_LENGTH = 200;
 /** No request shows that a program waits for a timer, so a result without a race names this gap until the user has chosen a time. */
 const AFTER_PAUSE = `what follows a pause of over ${formatDuration(LISTEN_MS)}: if the program proceeds by RequeueAfter or another timer, set --settle above its interval`;
@@ -27,59 +32,89 @@ export interface ReportedRace extends Race {
   readonly accepted?: boolean;
 }
 
-export function renderRace(race: ReportedRace, delayMs: number, terminal: Pick<Terminal, "color">): string {
-  const { command } = race;
-  const title = `${styled(terminal, ["bold", "red"], "Race")} with ${oneLine(describeAttempt({ lateness: race.lateness, resource: race.delayed, ms: delayMs }, race.scenario))}:\n`;
+/** Prints the races, and after them each cure once. */
+export function renderRaces(
+  races: readonly ReportedRace[],
+  delayMs: number,
+  terminal: Pick<Terminal, "color">,
+): string {
+  const cures = new Set(races.flatMap((race) => race.cures));
+  const reports = races.map((race) => `${renderRace(race, delayMs, terminal)}\n`);
+  return cures.size > 0 ? `${reports.join("")}${indented(listed("Cures", [...cures]), "")}\n` : reports.join("");
+}
+
+/** The first three lines say what went wrong, and why. */
+function renderRace(race: ReportedRace, delayMs: number, terminal: Pick<Terminal, "color">): string {
+  const { harm, cause, command } = race;
+  const attempt = describeAttempt({ lateness: race.lateness, resource: race.delayed, ms: delayMs }, race.scenario);
+  const others = otherDifferences(race);
   const moments = race.timeline.map(({ seconds, text }) => [`${seconds.toFixed(3)}s`, oneLine(text)]);
-  const cures = race.cures.map((cure) => `- ${cure}`);
   const flags = new Set(causesOf(race).map((difference) => `--accept ${shellQuoted(difference.title)}`));
+  const commands = [`Repeat it: ${command}`, `To let it pass until it is fixed: ${[...flags].join(" ")}`];
   return [
-    title,
-    indented(firstOf(race.differences.map(({ message }) => message)), "  "),
-    moments.length > 0 ? `\n  Timeline:\n${aligned(moments, "    ")}` : "",
-    section("Logged only in the runs with this race", race.evidence),
-    section("Log", race.log),
-    section("Repeat it", command === undefined ? [] : [command]),
-    section("Cures", cures),
-    section("To let it pass until it is fixed", command === undefined ? [] : [[...flags].join(" ")]),
-    "\n",
+    `${styled(terminal, ["bold", "red"], "Race")} with ${oneLine(attempt)}:\n`,
+    indented([quoted(harm, MAX_HARM_LENGTH), ...(cause === "" ? [] : [`Cause: ${cause}`])], "  "),
+    indented(
+      firstOf(others, MAX_OTHER_DIFFERENCES).map((message) => `Also: ${message}`),
+      "  ",
+    ),
+    moments.length > 0 ? `  Timeline:\n${aligned(moments, "    ")}` : "",
+    section("Logged only in the runs with this race", race.logged),
+    section("Log", race.log.slice(0, MAX_CRASH_LINES)),
+    indented(command === undefined ? [] : commands, "  "),
   ].join("");
 }
 
-/** Says what the trial covers. `settleMs` is the value of `--settle`. */
+/** Leaves out the harm, and that an extra object remains. A state that lasts through several steps is named once. */
+function otherDifferences({ harm, differences }: Race): readonly string[] {
+  const firstOfEach = Array.from(Map.groupBy(differences, ({ title }) => title).values()).flatMap((same) =>
+    same.some(({ message }) => harm.startsWith(message)) ? [] : same.slice(0, 1),
+  );
+  const follows = ({ kind, resource, name }: RaceDifference): boolean =>
+    kind === "remains" && differences.some(({ title }) => title === `created ${resource}/${name}`);
+  return firstOfEach.filter((difference) => !follows(difference)).map(({ message }) => message);
+}
+
+/** Says what the trial covers, and less of that after the report of a race. `settleMs` is the value of `--settle`. */
 export function renderTrial(
   result: RaceResult & { readonly races: readonly ReportedRace[] },
   settleMs?: number,
 ): string {
-  const { alsoTried, unconfirmed, exercised, samples, lastingErrors, notTried, pauseSeconds } = result;
+  const { unconfirmed, exercised, samples, lastingErrors, notTried, pauseSeconds } = result;
   const races: readonly ReportedRace[] = result.races;
-  const gaps = notTried.map(({ what, reason }) => `${shortened(what)}: ${reason}`);
-  if (races.every((race) => race.accepted) && settleMs === undefined) gaps.push(AFTER_PAUSE);
+  const isPass = races.every((race) => race.accepted);
+  const most = isPass ? MAX_LISTED : MAX_LISTED_AFTER_RACE;
+  const gaps = notTried.map(({ what, reason }) => `${shortened(what)}: ${quoted(reason)}`);
+  if (isPass && settleMs === undefined) gaps.push(AFTER_PAUSE);
+  const deeds = deedsOf(exercised);
   const lines = [
     headlineOf(result),
     ...(pauseSeconds === undefined
       ? []
       : [`The program continues after pauses, so a step ended after ${pauseSeconds}s without work.`]),
-    ...listed("Also tried", alsoTried),
-    ...listed("Seen, but not confirmed", firstOf(unconfirmed)),
-    ...listed("Without a delay, the program", deedsOf(exercised)),
-    ...listed("The samples got this far", firstOf(samples.map(describeSample))),
-    ...listed("Errors that last in each run without a delay", lastingErrors.map(quoted)),
-    ...listed("Not tried", gaps),
+    ...(deeds.length > 0 ? [`Without a delay, the program ${deeds.slice(0, isPass ? undefined : 1).join("; ")}.`] : []),
+    ...listed("The samples got this far", samples.map(describeSample), most),
+    ...listed("Errors that last in each run without a delay", lastingErrors, most),
+    ...listed("Seen, but not confirmed", unconfirmed, most),
+    ...listed("Not tried", gaps, most),
     lastLineOf(result),
   ];
   return indented(lines, "");
 }
 
 function headlineOf(result: RaceResult & { readonly races: readonly ReportedRace[] }): string {
-  const { delayed, delaySeconds, runs, unfinished } = result;
+  const { delayed, delaySeconds, alsoTried, runs, unfinished } = result;
   const races: readonly ReportedRace[] = result.races;
   const accepted = races.filter((race) => race.accepted).length;
   const none = unfinished ? "The trial is unfinished, with no race so far" : "No race found";
   const found = races.length > 0 ? `Found ${pluralize(races.length, "race")}` : none;
   const known = accepted > 0 ? `, ${accepted} accepted,` : "";
   const delays = `Delayed by ${formatDuration(delaySeconds * 1_000)}, one at a time: ${delayed.join(", ")}.`;
-  return `${found}${known} in ${pluralize(runs, "run")}. ${delayed.length > 0 ? delays : "Nothing was delayed."}`;
+  const further =
+    alsoTried.length > 0
+      ? ` Also tried: ${pluralize(alsoTried.length, "delay")} of other kinds or in further scenarios.`
+      : "";
+  return `${found}${known} in ${pluralize(runs, "run")}. ${delayed.length > 0 ? delays : "Nothing was delayed."}${further}`;
 }
 
 /** Says how much the trial is worth. */
@@ -104,8 +139,8 @@ function describeSample({ resource, name, status, message }: SampleState): strin
   return `${resource}/${name}: ${state}${message === "" ? "" : ` (${quoted(message)})`}`;
 }
 
-function quoted(text: string): string {
-  return text.length > MAX_QUOTE_LENGTH ? `${text.slice(0, MAX_QUOTE_LENGTH)}...` : text;
+function quoted(text: string, most: number = MAX_QUOTE_LENGTH): string {
+  return text.length > most ? `${text.slice(0, most)}...` : text;
 }
 
 function deedsOf(exercised: readonly Exercised[]): readonly string[] {
@@ -117,18 +152,22 @@ function deedsOf(exercised: readonly Exercised[]): readonly string[] {
 
 function shortened(text: string): string {
   const end = text.length > MAX_WHAT_LENGTH ? text.lastIndexOf(", ", MAX_WHAT_LENGTH) : -1;
-  return end > 0 ? `${text.slice(0, end)} and more, which -o json has` : text;
+  return end > 0 ? `${text.slice(0, end)} and more` : text;
 }
 
-function listed(title: string, items: readonly string[]): readonly string[] {
-  return items.length > 0 ? [`${title}:`, ...items.map((item) => `- ${item}`)] : [];
+/** A list of at most one item is on the line of its title. */
+function listed(title: string, items: readonly string[], most: number = Infinity): readonly string[] {
+  if (items.length === 0) return [];
+  const shown = firstOf(items, most);
+  return shown.length === 1 ? [`${title}: ${shown[0]}`] : [`${title}:`, ...shown.map((item) => `- ${item}`)];
 }
 
-function firstOf(items: readonly string[]): readonly string[] {
-  const more = items.length - MAX_LISTED;
-  return more > 0 ? [...items.slice(0, MAX_LISTED), `and ${more} more, which -o json has`] : items;
+/** The last one says how many are left out. */
+function firstOf(items: readonly string[], most: number): readonly string[] {
+  const more = items.length - most;
+  return more > 0 ? [...items.slice(0, most - 1), `${items[most - 1]} (and ${more} more, which -o json has)`] : items;
 }
 
 export function section(title: string, lines: readonly string[]): string {
-  return lines.length > 0 ? `\n  ${title}:\n${indented(lines, "    ")}` : "";
+  return lines.length > 0 ? `  ${title}:\n${indented(lines, "    ")}` : "";
 }

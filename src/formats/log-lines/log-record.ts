@@ -36,7 +36,7 @@ export function parseLogLine(line: string): LogRecord {
   const klog = KLOG.exec(line);
   if (klog) return { text: line.slice(klog[0].length), level: levelOf(klog[1]) };
   const text = line.replace(TIME, "");
-  const fields = jsonFields(text) ?? logfmtFields(text);
+  const fields = fieldsOfLine(line);
   if (fields) return fromFields(fields, text);
   const letter = text === line ? undefined : LEVEL_LETTER.exec(text)?.[0];
   const [prefix = ""] = text.slice(0, LEVEL_WITHIN).split(MESSAGE_START, 1);
@@ -49,6 +49,12 @@ function levelOf(word: string = ""): Level | undefined {
 }
 
 export type LineFields = Readonly<Record<string, unknown>>;
+
+/** Returns the fields of a line in JSON or logfmt. */
+export function fieldsOfLine(line: string): LineFields | undefined {
+  const text = line.replace(TIME, "");
+  return jsonFields(text) ?? logfmtFields(text);
+}
 
 function jsonFields(text: string): LineFields | undefined {
   const value = text.startsWith("{") ? parseJson(text) : undefined;
@@ -95,7 +101,7 @@ export function jsonRecordOf(line: string): (LogRecord & { readonly fields: Line
   return record.text === "" || hasLostError ? undefined : { ...record, fields };
 }
 
-function fromFields(fields: LineFields, line: string): LogRecord {
+export function fromFields(fields: LineFields, line: string): LogRecord {
   const message = firstText(fields, MESSAGE_KEYS);
   const error = firstText(fields, ERROR_KEYS);
   const parts = message.includes(error) ? [message] : [message, error];
@@ -103,7 +109,7 @@ function fromFields(fields: LineFields, line: string): LogRecord {
   return { text: parts.filter(Boolean).join(": ") || line, level };
 }
 
-function firstText(fields: LineFields, keys: readonly string[]): string {
+export function firstText(fields: LineFields, keys: readonly string[]): string {
   for (const key of keys) {
     const field = fields[key];
     const value = isRecord(field) ? field["message"] : field;

@@ -26,14 +26,17 @@ export function saveRun(
   const startAt = Math.min(run.output[0]?.at ?? Infinity, run.writes[0]?.sentAt ?? Infinity);
   const secondsAt = (at: number): number => Math.round(at - startAt) / 1_000;
   const log = run.output.map(({ at, text }) => `${secondsAt(at).toFixed(3).padStart(8)}s ${text}`);
-  const writes = run.writes.map(({ sentAt, actor, verb, resource, name, version }) =>
+  const sent = [...run.writes, ...run.conflicts].toSorted((a, b) => a.sentAt - b.sentAt);
+  const writes = sent.map(({ sentAt, actor, verb, resource, name, version, fields, refusal }) =>
     JSON.stringify({
       seconds: secondsAt(sentAt),
       actor,
-      verb,
+      verb: refusal ? "refused" : verb,
       resource,
       name: secrets.mask(name),
       resourceVersion: version,
+      fields: fields?.map((field) => secrets.mask(field)),
+      ...(refusal && { status: 409, reason: refusal }),
     }),
   );
   const refusals = run.refusals.map(({ request, status, count, message }) =>

@@ -1,4 +1,4 @@
-import { type Json, systemClock } from "../../runtime/base/index.ts";
+import { type Json, seededRandom, systemClock } from "../../runtime/base/index.ts";
 import { openEmbedded } from "../../testing/index.ts";
 import { type RaceResult, runTrial, type TrialCluster, type TrialListener, type TrialSetup } from "../trial/index.ts";
 import { prepareArtifacts, saveRun } from "./artifacts.ts";
@@ -48,9 +48,12 @@ export async function runLocalTrial(options: LocalTrialOptions): Promise<RaceRes
   await using existing =
     place.kind === "existing" ? await ExistingCluster.open(place.context, options.note) : undefined;
   for (const message of accessNotes(variables)) options.note(message);
+  const random = seededRandom(1);
   const openCluster = (): Promise<TrialCluster> => {
     signal.throwIfAborted();
-    return (existing ?? controlPlane)?.openRun(types, signal) ?? openEmbedded(types.map(embeddedTypeOf), systemClock);
+    return (
+      (existing ?? controlPlane)?.openRun(types, signal) ?? openEmbedded(types.map(embeddedTypeOf), systemClock, random)
+    );
   };
   const setup: TrialSetup = {
     ...options,

@@ -10,6 +10,11 @@ export interface ProgramTraits {
 }
 
 const MAX_FILE_BYTES = 2 ** 30;
+const MAX_ENTRY_BYTES = 500;
+const MODULES: Readonly<Record<GoLibrary["name"], string>> = {
+  "controller-runtime": "sigs.k8s.io/controller-runtime",
+  "client-go": "k8s.io/client-go",
+};
 /** The names that prove nothing in a file: every runtime has those of a shell or a toolchain, and any binary has a short name. */
 const OF_ANY_PROGRAM =
   /^(?:.{1,3}|PATH|HOME|USER|LOGNAME|SHELL|SHLVL|OLDPWD|HOSTNAME|TERM|LANG|LANGUAGE|LC_\w+|TMPDIR|EDITOR|PAGER|COLUMNS|LINES|MAIL|DISPLAY|GO[A-Z\d]+|SSL_CERT_\w+)$|^[^A-Z]/;
@@ -17,14 +22,24 @@ const OF_ANY_PROGRAM =
 export function readTraits(words: readonly string[], variables: EnvVars): ProgramTraits {
   const files = words.flatMap((word) => contentOf(word) ?? []);
   const mentions = (text: string): boolean => files.some((file) => file.includes(text));
-  const candidates = Object.entries(safeVariables(variables)).filter(([name]) => !OF_ANY_PROGRAM.test(name));
+  const candidates = Object.entries(safeVariables(variables)).filter(([variable]) => !OF_ANY_PROGRAM.test(variable));
   const hasClientGo = mentions("k8s.io/client-go/rest.");
   const hasManager = mentions("sigs.k8s.io/controller-runtime/pkg/manager.");
-  const goLibrary = hasManager ? "controller-runtime" : "client-go";
+  const name = hasManager ? "controller-runtime" : "client-go";
+  const minorVersion = files.map((file) => minorVersionIn(file, MODULES[name])).find(Boolean);
   return {
-    goLibrary: hasClientGo ? goLibrary : undefined,
-    variables: Object.fromEntries(candidates.filter(([name]) => mentions(name))),
+    goLibrary: hasClientGo ? { name, minorVersion } : undefined,
+    variables: Object.fromEntries(candidates.filter(([variable]) => mentions(variable))),
   };
+}
+
+/** Reads the list of modules that Go puts into a binary. The line after that of a module may name its replacement. */
+function minorVersionIn(file: Buffer, module: string): number | undefined {
+  const start = file.indexOf(`\ndep\t${module}\t`);
+  if (start < 0) return undefined;
+  const [, own = "", next = ""] = file.toString("latin1", start, start + MAX_ENTRY_BYTES).split("\n");
+  const minor = /\tv0\.(\d+)\./.exec(next.startsWith("=>") ? next : own)?.[1];
+  return minor === undefined ? undefined : Number(minor);
 }
 
 /** Returns undefined for a word that is not the path of a readable file. */

@@ -17,8 +17,11 @@ export type FactKind =
   | "key"
   | "value";
 
-/** `samples` plays the samples and the script. `ending-pods` lets the pods end that may be tasks. `competition` adds copies and deletes a child. */
-export type SceneName = "samples" | "ending-pods" | "competition";
+/**
+ * `samples` plays the samples and the script. `ending-pods` lets the pods end that may be tasks. `competition` adds copies and deletes a child.
+ * `second-life` touches each sample before a late program has seen it, and creates the samples again after their deletion.
+ */
+export type SceneName = "samples" | "ending-pods" | "competition" | "second-life";
 
 export interface RaceResult {
   /** What a delay has changed in two runs and in no run without one, or in four runs and rarely without one. */
@@ -85,11 +88,18 @@ export interface Race {
   readonly delayed: string;
   readonly lateness: Lateness;
   readonly scenario: SceneName;
+  /** The difference that a user would notice first, with the message of its status. */
+  readonly harm: string;
+  /** The write that has first caused it, and the change that the cache lacked. Empty if no write is to blame. */
+  readonly cause: string;
+  /** The actions come before the states. */
   readonly differences: readonly RaceDifference[];
-  /** What led to the first difference. */
+  /** What led to that write. */
   readonly timeline: readonly RaceMoment[];
-  /** The lines of the log that only the runs with this race have, near the write that is blamed. */
+  /** The lines of the log that only the runs with this race have: warnings and errors, and those near the write that is blamed. */
   readonly evidence: readonly string[];
+  /** The three most telling of these lines, each as its message, its error and its place in the source. */
+  readonly logged: readonly string[];
   readonly cures: readonly string[];
   /** The last lines of the program, if it has crashed. */
   readonly log: readonly string[];

@@ -66,8 +66,12 @@ export interface SampleFile {
   readonly isUnlisted?: boolean;
 }
 
-/** `client-go` means a program without a manager of controller-runtime. */
-export type GoLibrary = "controller-runtime" | "client-go";
+export interface GoLibrary {
+  /** `client-go` means a program without a manager of controller-runtime. */
+  readonly name: "controller-runtime" | "client-go";
+  /** Such as 24 for v0.24.1. Undefined if the binary does not say. */
+  readonly minorVersion: number | undefined;
+}
 
 export interface TrialSetup {
   readonly openCluster: () => Promise<TrialCluster>;

@@ -1,7 +1,7 @@
 // The main loop of a trial: plays the runs that `nextRun` asks for, one at a time, and returns the result.
-import { formatDuration, messageOf, StalewatchError } from "../../runtime/base/index.ts";
+import { formatDuration, messageOf, pluralize, StalewatchError } from "../../runtime/base/index.ts";
 import type { RaceResult } from "./result.ts";
-import { assess, failedStartsInRow, nextRun } from "./judge/next-run.ts";
+import { assess, failedStartsInRow, nextRun, runsLeft } from "./judge/next-run.ts";
 import { describeAttempt } from "./report/race.ts";
 import { patienceFor } from "./judge/suspects.ts";
 import { InconclusiveError } from "./judge/inconclusive.ts";
@@ -42,7 +42,7 @@ export async function runTrial(original: TrialSetup, listener: TrialListener = {
     for (let plan = nextRun(runs, setup); plan; plan = nextRun(runs, setup)) {
       const description = describeRun(plan, runs);
       const report = (text: string): void => listener.onProgress?.(`run ${runs.length + 1}: ${text}`);
-      report(description);
+      report(description + describeRunsLeft(runs, setup));
       const run = await runOnce(setup, plan, {
         ...conditionsAfter(runs, plan, setup),
         managedTypes,
@@ -90,6 +90,7 @@ function conditionsAfter(
     awaitsCreate: first === undefined || hasTriedToCreate(first),
     listens: setup.settleMs === undefined && runs.every(({ pauses }) => pauses === undefined),
     pauseMs: pauseToOutlast(runs),
+    deviationsIn: (outcome) => baseline.deviationsOf(outcome).map(({ key }) => key),
     patienceFor: (outcome) => (plan.purpose === "delayed" ? patienceFor(plan, baseline.deviationsOf(outcome)) : 0),
   };
 }
@@ -102,6 +103,11 @@ function describeRun({ scene, purpose, delay, suspects }: RunPlan, earlier: read
   if (purpose === "control") return `${attempt}, for longer than the delayed runs`;
   if (suspects) return `${attempt}, to repeat a difference`;
   return purpose === "baseline" && last?.plan.scene.name === scene.name ? `${attempt}, again` : attempt;
+}
+
+function describeRunsLeft(earlier: readonly RunRecord[], setup: TrialSetup): string {
+  const afterThis = runsLeft(assess(earlier, setup)) - 1;
+  return afterThis > 0 ? ` (then about ${pluralize(afterThis, "more run")})` : "";
 }
 
 function describePauses(pauseMs: number | undefined): string {

@@ -16,6 +16,7 @@ export const SCENE_TITLES: Readonly<Record<SceneName, string>> = {
   samples: "",
   "ending-pods": "pods that end",
   competition: "copies and a deleted child",
+  "second-life": "an early touch and a second life",
 };
 
 export function isSameScene(first: Scene, second: Scene): boolean {
@@ -43,18 +44,20 @@ export function rankAttempts(
   latenesses: readonly Lateness[],
   child: string | undefined,
 ): readonly Attempt[] {
-  const isSample = (type: string): boolean =>
-    baseline.some(({ writes }) => writes.some((one) => one.resource === type && one.actor === "scenario"));
   const rank = (type: string): number => {
     if (type === child) return 0;
-    if (!hasProgramWritten(baseline, type)) return isSample(type) ? 3 : 4;
-    return isSample(type) ? 1 : 2;
+    if (!hasProgramWritten(baseline, type)) return isTypeOfSample(baseline, type) ? 3 : 4;
+    return isTypeOfSample(baseline, type) ? 1 : 2;
   };
   return changed
     .toSorted((a, b) => rank(a) - rank(b))
     .flatMap((type) => LATENESSES.map((lateness): Attempt => [lateness, type]))
     .filter(([lateness]) => latenesses.includes(lateness))
     .filter(([lateness, type]) => lateness !== "answers" || hasProgramWritten(baseline, type));
+}
+
+export function isTypeOfSample(runs: readonly RunRecord[], type: string): boolean {
+  return runs.some(({ writes }) => writes.some(({ resource, actor }) => resource === type && actor === "scenario"));
 }
 
 /** Whether a run with a raised generation has ignored all that came after it, as one does whose client cannot decode the new field. */

@@ -1,7 +1,7 @@
 import type { FactKind } from "../result.ts";
 import { hasCountedUp } from "../play/facts/contents.ts";
 import { type CountedRun, countsOfReport, exceedsInFull, type ReportedCounts } from "./counts.ts";
-import type { Fact, RunFacts } from "../play/facts/facts.ts";
+import { DUPLICATE_QUOTE, type Fact, type RunFacts } from "../play/facts/facts.ts";
 import { usuallyLeft, withoutUsuallyLeft } from "./left-children.ts";
 
 /** A fact that a run has more or less often than the runs without a delay, or a field with another value. */
@@ -43,12 +43,14 @@ export class Baseline {
   /** One fact for each key of any run. */
   readonly #examples: ReadonlyMap<string, Fact>;
   readonly #stableNames: ReadonlySet<string>;
+  readonly #hasQuotedDuplicate: boolean;
 
   constructor(outcomes: readonly RunFacts[]) {
     // A name is stable if the first two runs have it. Later runs do not count, so that they change no key.
     const [first = [], second] = outcomes.map(({ facts }) => new Set(facts.filter(isCompared).map(objectOf)));
     this.#stableNames = new Set([...first].filter((name) => second?.has(name)));
     this.leftChildren = usuallyLeft(outcomes.map(({ facts }) => facts));
+    this.#hasQuotedDuplicate = outcomes.some(({ facts }) => facts.some(({ status }) => status === DUPLICATE_QUOTE));
     this.#outcomes = outcomes;
     this.#runs = outcomes.map(({ facts }) => this.#group(facts));
     this.#examples = new Map(this.#runs.flatMap(examplesIn));
@@ -60,7 +62,9 @@ export class Baseline {
 
   /** What differs between the runs without a delay, other than their contents. */
   get unstable(): readonly Fact[] {
-    const differing = [...this.#examples].filter(([key]) => !this.#isStable(key)).map(([, fact]) => fact);
+    const differing = [...this.#examples]
+      .filter(([key, { status }]) => status !== DUPLICATE_QUOTE && !this.#isStable(key))
+      .map(([, fact]) => fact);
     const isConsequence = (fact: Fact): boolean =>
       differing.some((other) => other.kind === "remains" && isSameTypeAndStep(other, fact));
     return differing.filter((fact) => fact.field === undefined || (fact.kind === "key" && !isConsequence(fact)));
@@ -103,6 +107,7 @@ export class Baseline {
   #countDeviation(key: string, example: Fact, own: readonly Fact[], all: readonly Fact[]): Deviation | undefined {
     const actual = own.length;
     const counts = this.#countsOf(key);
+    if (example.status === DUPLICATE_QUOTE && this.#hasQuotedDuplicate) return undefined;
     const usual = usualCount(this.#isStable(key) ? [Math.max(...counts)] : counts, actual, example.kind);
     if (!usual || usual.expected === actual) return undefined;
     // Correct programs rewrite a child on their way, but not with a value that is new in each run.

@@ -12,7 +12,15 @@ import {
   type RunRecord,
   type Scene,
 } from "../play/run-record.ts";
-import { type Attempt, chooseChild, hasStalled, isSameScene, MAX_FURTHER_ATTEMPTS, rankAttempts } from "./attempts.ts";
+import {
+  type Attempt,
+  chooseChild,
+  hasStalled,
+  isSameScene,
+  isTypeOfSample,
+  MAX_FURTHER_ATTEMPTS,
+  rankAttempts,
+} from "./attempts.ts";
 import type { TrialSetup } from "../setup.ts";
 import { selectTypes, type TypeSelection } from "./type-selection.ts";
 
@@ -30,6 +38,8 @@ export interface SceneStatus {
   readonly evaluations: readonly DelayResult[];
   /** What the scene leaves out to keep the trial short. */
   readonly leftOut: readonly Attempt[];
+  /** How many delays it will probably try, while its baseline is not complete. */
+  readonly attemptsAhead?: number;
   /** Why the scene cannot continue. */
   readonly error: InconclusiveError | undefined;
 }
@@ -80,10 +90,18 @@ function withFurtherAttempts(
   const child = chooseChild(example);
   const racy = new Set(racyTypes(main));
   const extend = (scene: SceneStatus, kinds: readonly Lateness[]): SceneStatus => {
-    const ranked = rankAttempts(scene.undelayed.slice(0, 2), scene.types, kinds, child);
-    const attempts = needsBaselineRun(scene.undelayed) ? [] : ranked;
+    // Until a scene has its own baseline, that of the first scene says how many attempts to expect.
+    const known = needsBaselineRun(scene.undelayed) ? main : scene;
+    const ranked = rankAttempts(known.undelayed.slice(0, 2), known.types, kinds, child);
+    const mayTell = ([, type]: Attempt): boolean =>
+      scene.scene.name !== "second-life" ||
+      rules.resource !== undefined ||
+      type === child ||
+      isTypeOfSample(main.undelayed, type);
+    const attempts = ranked.filter(mayTell).slice(0, MAX_FURTHER_ATTEMPTS);
+    if (known !== scene) return { ...scene, attemptsAhead: attempts.filter(([, type]) => !racy.has(type)).length };
     const evaluations = [...scene.evaluations];
-    for (const attempt of attempts.slice(0, MAX_FURTHER_ATTEMPTS)) {
+    for (const attempt of attempts) {
       const [, type] = attempt;
       // One race of a type would show in each of its other runs too.
       if (racy.has(type)) continue;
@@ -91,7 +109,11 @@ function withFurtherAttempts(
       if (evaluation.state === "race") racy.add(type);
       evaluations.push(evaluation);
     }
-    return { ...scene, evaluations, leftOut: attempts.slice(MAX_FURTHER_ATTEMPTS) };
+    return {
+      ...scene,
+      evaluations,
+      leftOut: ranked.filter((attempt) => !attempts.includes(attempt) && !racy.has(attempt[1])),
+    };
   };
   // A scene can show nothing new if each of its types has a race.
   const isNeeded = (scene: SceneStatus, types: readonly string[]): boolean =>
@@ -106,6 +128,14 @@ function withFurtherAttempts(
   if (example.hasEndlessTask && isNeeded(ending, [...changed, ...unchanged]))
     scenes.push(extend(ending, latenesses.slice(0, 1)));
   for (const scene of competitions) if (isNeeded(scene, changed)) scenes.push(extend(scene, latenesses));
+  const raisesGeneration = competitions.length === 1;
+  const secondLife = assessBaseline(
+    { name: "second-life", ...(raisesGeneration && { raisesGeneration }) },
+    runs,
+    rules,
+  );
+  if (!rules.startScenario && latenesses.includes("late") && isNeeded(secondLife, changed))
+    scenes.push(extend(secondLife, ["late"]));
   return scenes;
 }
 
@@ -118,6 +148,16 @@ export function nextRun(runs: readonly RunRecord[], rules: TrialRules): RunPlan 
     if (open) return { scene, ...open.next };
   }
   return undefined;
+}
+
+/** Estimates how many runs remain if no difference needs a repetition. Zero until the first baseline shows which types to delay. */
+export function runsLeft({ scenes }: TrialAssessment): number {
+  if (needsBaselineRun(scenes[0].undelayed)) return 0;
+  const counts = scenes.map(({ undelayed, evaluations, attemptsAhead = 0, error }) => {
+    const baselineRuns = needsBaselineRun(undelayed) ? Math.max(1, 2 - undelayed.length) : 0;
+    return error ? 0 : baselineRuns + attemptsAhead + evaluations.filter(({ state }) => state === "open").length;
+  });
+  return counts.reduce((sum, count) => sum + count, 0);
 }
 
 /** Assesses the scene `competition`, which raises the generation of samples. If the program fails with that, adds the scene without it. */

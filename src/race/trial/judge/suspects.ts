@@ -28,8 +28,9 @@ interface Proof {
 const PROOF: Proof = { delayed: 2, controls: 1 };
 /** The same for a deviation that may be chance: a run without a delay has it too, or it has come and gone with another delay. */
 const STRICT_PROOF: Proof = { delayed: 4, controls: 3 };
-/** Limits the repetitions for a state that comes and goes, which no run could wait out. */
+/** Limits the repetitions for a state that only some runs have, or that comes and goes, so that no run could wait it out. */
 const MAX_DELAYED_RUNS = 5;
+const CONTROLS_PER_MISS = 2;
 /** A timer that has fired at the very end of a delayed run must fire in the control too. */
 const MARGIN_MS = 1_000;
 const MARGIN_SHARE = 0.1;
@@ -81,7 +82,7 @@ export function evaluateDelay(
       : cleared;
 
   const isStrict = !isClearCut(suspicion.repeated, earlier);
-  const next = runToControl(suspicion, own.controls, isStrict ? STRICT_PROOF : PROOF);
+  const next = runToControl(suspicion, own, isStrict ? STRICT_PROOF : PROOF);
   if (next) return open(next);
 
   const { witness, shownIn } = suspicion;
@@ -103,7 +104,7 @@ function sortRuns(runs: readonly RunRecord[], baseline: Baseline): DelayRuns {
 function suspicionAfter(first: RunRecord, { delayed, deviationsIn }: DelayRuns): Suspicion | undefined {
   const missesOf = (deviation: Deviation): readonly RunRecord[] =>
     delayed.filter((run) => !includes(deviationsIn(run), deviation));
-  const suspects = deviationsIn(first).filter((deviation) => missesOf(deviation).length <= allowedMisses(deviation));
+  const suspects = deviationsIn(first).filter((deviation) => !isRefuted(deviation, first, missesOf(deviation)));
   const shownIn = delayed.filter((run) => suspects.some((suspect) => includes(deviationsIn(run), suspect)));
   const witness = shownIn.at(-1);
   if (!witness) return undefined;
@@ -122,20 +123,40 @@ function repetitionOf({ suspects }: Suspicion, isPatient: boolean): NextRun {
 }
 
 /** Returns the run that the proof still lacks, if any. */
-function runToControl(suspicion: Suspicion, controls: readonly RunRecord[], needed: Proof): NextRun | undefined {
-  const durations = longestDurations(suspicion.shownIn);
-  if (controls.length < needed.controls || !controls.some((control) => lastsAsLong(control, durations)))
-    return { purpose: "control", leastDurations: durations.map((ms) => ms * (1 + MARGIN_SHARE) + MARGIN_MS) };
-  return suspicion.shownIn.length < needed.delayed ? repetitionOf(suspicion, false) : undefined;
+function runToControl(suspicion: Suspicion, { delayed, controls }: DelayRuns, needed: Proof): NextRun | undefined {
+  const { shownIn, repeated } = suspicion;
+  const durations = longestDurations(shownIn);
+  if (controls.length < needed.controls || !controls.some((control) => lastsAsLong(control, durations))) {
+    return {
+      purpose: "control",
+      leastDurations: durations.map((ms) => ms * (1 + MARGIN_SHARE) + MARGIN_MS),
+      awaited: durations.map((_, position) => keysAt(position, repeated)),
+    };
+  }
+  // A state that only some delayed runs have is as likely to be chance, unless more runs without a delay lack it.
+  const misses = repeated.every(isState) ? delayed.length - shownIn.length : 0;
+  if (misses > 0 && controls.length < CONTROLS_PER_MISS * (misses + 1)) return { purpose: "control" };
+  return shownIn.length < needed.delayed ? repetitionOf(suspicion, false) : undefined;
+}
+
+/** Returns the keys of the actions, and of the states of one step. */
+function keysAt(position: number, deviations: readonly Deviation[]): readonly string[] {
+  return deviations.filter(({ fact }) => (fact.step?.position ?? position) === position).map(({ key }) => key);
 }
 
 function includes(deviations: readonly Deviation[], { key }: Deviation): boolean {
   return deviations.some((deviation) => deviation.key === key);
 }
 
-/** Returns how many repetitions may lack a deviation. Some races show in only every second run, but one correction clears a state. */
-function allowedMisses(deviation: Deviation): number {
-  return isState(deviation) || deviation.isDisputed ? 0 : 1;
+/**
+ * Whether the repetitions that lack a deviation of the `first` run, its `misses`, clear it. Some races show in only every second run, and
+ * a state that has lasted through the wait may be rarer still. One correction clears a state.
+ */
+function isRefuted(deviation: Deviation, first: RunRecord, misses: readonly RunRecord[]): boolean {
+  if (deviation.isDisputed) return misses.length > 0;
+  if (!isState(deviation)) return misses.length > 1;
+  const mayBeRare = first.waitedMs >= FIRST_PATIENCE_MS && !misses.some(hasCorrectedLate);
+  return misses.length > (mayBeRare ? MAX_DELAYED_RUNS - PROOF.delayed : 0);
 }
 
 /** Whether a deviation is in no baseline run, and was not unconfirmed with another delay. States count only if no action deviates. */
@@ -153,10 +174,14 @@ function lastsAsLong({ plan }: RunRecord, durations: readonly number[]): boolean
 
 /** Returns what to report as unconfirmed: not what the baseline has too, nor states that follow from an action or were only late. */
 function unexplained(seen: readonly Deviation[], repetitions: readonly RunRecord[]): readonly Deviation[] {
-  const wasOnlyLate = repetitions.some(({ waitedMs }) => waitedMs > FIRST_PATIENCE_MS && waitedMs < LAST_PATIENCE_MS);
+  const wasOnlyLate = repetitions.some(hasCorrectedLate);
   const undisputed = seen.filter(({ isDisputed }) => !isDisputed);
   const actions = undisputed.filter((deviation) => !isState(deviation));
   return actions.length > 0 || wasOnlyLate ? actions : undisputed;
+}
+
+function hasCorrectedLate({ waitedMs }: RunRecord): boolean {
+  return waitedMs > FIRST_PATIENCE_MS && waitedMs < LAST_PATIENCE_MS;
 }
 
 /** Returns how long a step waits, with the delay lifted, for a state to be corrected: after a conflict, a program may retry much later. */

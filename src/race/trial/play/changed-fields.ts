@@ -37,7 +37,7 @@ export function changedFields(before: Json, after: Json): readonly string[] {
 function differencesAt(path: readonly string[], before: unknown, after: unknown): readonly string[] {
   if (JSON.stringify(before) === JSON.stringify(after)) return [];
   const field = path.join(".");
-  if (field === "status.conditions") return changedConditions(before, after).map((type) => `${field}[${type}]`);
+  if (field === "status.conditions") return changedConditions(before, after);
   const older = before ?? {};
   const newer = after ?? {};
   if (!isRecord(older) || !isRecord(newer)) return [field];
@@ -45,13 +45,18 @@ function differencesAt(path: readonly string[], before: unknown, after: unknown)
   return [...keys].flatMap((key) => differencesAt([...path, key], older[key], newer[key]));
 }
 
+/** A condition that keeps its status has changed only in its reason or its message. */
 function changedConditions(before: unknown, after: unknown): readonly string[] {
   const older = conditionsByType(before);
   const newer = conditionsByType(after);
-  const types = new Set([...older.keys(), ...newer.keys()]);
-  return [...types].filter((type) => older.get(type) !== newer.get(type));
+  const types = [...new Set([...older.keys(), ...newer.keys()])];
+  return types.flatMap((type) => {
+    const path = [`status.conditions[${type}]`];
+    const old = older.get(type);
+    return old?.["status"] === newer.get(type)?.["status"] ? differencesAt(path, old, newer.get(type)) : path;
+  });
 }
 
-function conditionsByType(conditions: unknown): ReadonlyMap<string, string> {
-  return new Map(recordsIn(conditions).map((condition) => [String(condition["type"]), JSON.stringify(condition)]));
+function conditionsByType(conditions: unknown): ReadonlyMap<string, Json> {
+  return new Map(recordsIn(conditions).map((condition) => [String(condition["type"]), condition]));
 }

@@ -20,12 +20,15 @@ import { bodyOf, delayed, EventReader } from "../cluster/streams.ts";
 
 type Actor = "program" | "scenario";
 
-/** A write that the API server has accepted. Times are monotonic. */
+/** A write that the API server has accepted, unless it has a `refusal`. Times are monotonic. */
 export interface RunWrite {
   readonly actor: Actor;
   readonly verb: "created" | "changed" | "deleted";
   readonly resource: string;
   readonly name: string;
+  readonly subresource?: string | undefined;
+  /** Why the API server has answered with 409. Such a write has an empty `uid`. */
+  readonly refusal?: "AlreadyExists" | "Conflict";
   readonly uid: string;
   /** Unknown for most deletions. */
   readonly version: string | undefined;
@@ -56,6 +59,8 @@ const EVENT_VERBS: Readonly<Record<string, RunWrite["verb"]>> = {
 /** Passes the requests of a run to the API server. Records writes, watch events and failures, and delays one type for the program. */
 export class RunRecorder {
   readonly writes: RunWrite[] = [];
+  /** The writes of the program that were refused as a duplicate, or for an old version. */
+  readonly conflicts: RunWrite[] = [];
   readonly events: RunEvent[] = [];
   readonly refusals: FailedRequests = new FailedRequests();
   /** The types that the program watches, and whether a watch has sent a change since `noteChangesFromNow`. */
@@ -170,18 +175,27 @@ export class RunRecorder {
       const answeredAt = this.#clock.monotonic();
       const isLate = actor === "program" && this.#delay && PERTURBATIONS[this.#delay.lateness].delaysAnswers;
       const deliveredAt = answeredAt + (isLate && isSuccess(response) ? this.delayOf(resource) : 0);
-      const common = { actor, verb, resource, sentAt, answeredAt, deliveredAt } as const;
-      for (const subject of isSuccess(response) ? subjectsOf(jsonIn(bytes)) : []) {
-        const write = { ...common, ...subject };
-        this.writes.push(write);
-        if (actor === "program" && verb === "created") this.creates++;
-        for (const listener of this.#listeners) await listener(write);
-      }
+      const common = { actor, verb, resource, subresource: path.subresource, sentAt, answeredAt, deliveredAt } as const;
+      if (actor === "program" && response.status === 409) this.#noteConflict(common, path, jsonIn(bytes));
+      for (const subject of isSuccess(response) ? subjectsOf(jsonIn(bytes)) : [])
+        await this.#noteWrite({ ...common, ...subject });
       if (deliveredAt > answeredAt) await sleep(this.#clock, deliveredAt - answeredAt, this.#signal);
       return { ...response, body: bodyOf(bytes) };
     } finally {
       this.writesInProgress--;
     }
+  }
+
+  async #noteWrite(write: RunWrite): Promise<void> {
+    this.writes.push(write);
+    if (write.actor === "program" && write.verb === "created") this.creates++;
+    for (const listener of this.#listeners) await listener(write);
+  }
+
+  #noteConflict(write: Omit<RunWrite, "name" | "uid" | "version">, path: ApiPath, answer: Json): void {
+    const refusal = answer["reason"] === "AlreadyExists" ? "AlreadyExists" : "Conflict";
+    const name = path.name ?? String(fieldsAt(answer, "details")["name"]);
+    this.conflicts.push({ ...write, name, uid: "", version: undefined, refusal });
   }
 }
 

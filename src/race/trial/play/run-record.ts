@@ -25,6 +25,8 @@ export interface RunPlan {
   readonly delay?: Delay;
   /** The minimum duration of each step, so that a program that polls gets as far as in another run. */
   readonly leastDurations?: readonly number[];
+  /** For each step of a control, the keys of the deviations that end it early once it has them all. */
+  readonly awaited?: readonly (readonly string[])[];
   /** The keys of the deviations that the run tries to repeat. */
   readonly suspects?: readonly string[];
   /** Whether the run gives the program over a minute to correct a suspect state. */
@@ -34,6 +36,8 @@ export interface RunPlan {
 export interface RunRecord extends RunFacts {
   readonly plan: RunPlan;
   readonly writes: readonly RunWrite[];
+  /** The writes of the program that were refused as a duplicate, or for an old version. */
+  readonly conflicts: readonly RunWrite[];
   readonly events: readonly RunEvent[];
   /** The failed requests of the program, the most recent one last. */
   readonly refusals: readonly FailedRequest[];

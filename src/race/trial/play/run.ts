@@ -36,6 +36,8 @@ export interface RunConditions {
   readonly pauseMs: number | undefined;
   /** Returns how long a step waits for the program to correct this outcome. */
   readonly patienceFor: (outcome: RunFacts) => number;
+  /** Returns the keys of the deviations of this outcome from the baseline. */
+  readonly deviationsIn: (outcome: RunFacts) => readonly string[];
   /** The workload types that the program manages itself, so that they get no simulated pods. The simulation of each run adds to it. */
   readonly managedTypes: Set<string>;
   readonly onWait: (description: string) => void;
@@ -152,6 +154,7 @@ class TrialRun implements Disposable {
       finishedSteps: [...this.#stepEnds.keys()],
       stepEnds: this.#stepEnds,
       writes: withChangedFields(recorder.writes, this.#mirror),
+      conflicts: [...recorder.conflicts],
       events: [...recorder.events],
       refusals: recorder.refusals.all,
       watched: new Map(recorder.watched),
@@ -194,14 +197,29 @@ class TrialRun implements Disposable {
     const firstCreateAt = completesSamples ? await this.#awaitWork() : undefined;
     // The wait for a timer differs between runs, and must not make the next one longer.
     const startedAt = Math.max(changedAt, firstCreateAt ?? 0);
-    await pace.settle(startedAt + (this.#plan.leastDurations?.[step.position] ?? 0));
-    if (completesSamples || this.#hasCustomSample()) await this.#outlastPauses();
+    await this.#settle(step, startedAt + (this.#plan.leastDurations?.[step.position] ?? 0), completesSamples);
     const listenedMs = completesSamples ? await this.#listen() : 0;
     await this.#awaitCorrection(step);
     if (completesSamples) this.#samplesAtEnd = { samples: sampleStates(this.#history()), samplesEndedAt: pace.now() };
     this.#states.push(...findFacts(this.#history(), step));
     this.#stepEnds.push(pace.now());
     this.#durations.push(pace.now() - startedAt - listenedMs);
+  }
+
+  /** Waits until the program has finished, and until `notBefore`. A control need not wait for that once it shows its suspects. */
+  async #settle(step: RunStep, notBefore: number, completesSamples: boolean): Promise<void> {
+    const pace = this.#pace;
+    const awaited = this.#plan.awaited?.[step.position] ?? [];
+    const showsAll = (): boolean => {
+      const shown = this.#conditions.deviationsIn(this.#outcomeAtEndOf(step));
+      return awaited.every((key) => shown.includes(key));
+    };
+    for (;;) {
+      await pace.settle(awaited.length > 0 ? 0 : notBefore);
+      if (completesSamples || this.#hasCustomSample()) await this.#outlastPauses();
+      if (pace.now() >= notBefore || showsAll()) return;
+      await pace.until(showsAll, notBefore - pace.now(), 5 * POLL_MS);
+    }
   }
 
   #hasCustomSample(): boolean {

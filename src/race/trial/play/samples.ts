@@ -29,6 +29,11 @@ const TOUCH_ANNOTATION = "stalewatch.dev/touched";
 /** An optional field next to `spec` that means nothing, which a trial adds to each CustomResourceDefinition. */
 export const GENERATION_FIELD = "stalewatchTouch";
 
+/** The fields that the trial changes to trigger a reconcile. */
+export const TOUCH_FIELDS: readonly string[] = [`metadata.annotations.${TOUCH_ANNOTATION}`, GENERATION_FIELD];
+/** A field with such a name refers to something that exists without the sample. */
+const FOREIGN_FIELD = /(?:image|namespace|serviceAccount|class)(?:name)?$/i;
+
 /** Applies, copies and deletes the objects of the user's manifests in one run, and touches (patches) them to trigger a reconcile. */
 export class Samples {
   readonly #api: Api;
@@ -81,19 +86,39 @@ export class Samples {
     return GENERATION_FIELD in body;
   }
 
-  /** Creates a second object with the suffix after its name. */
+  /** Creates a second object with the suffix after its name, also where its content repeats that name. */
   async copy({ type, draft }: AppliedObject, suffix: string): Promise<AppliedObject | { readonly refusal: string }> {
     const metadata = fieldsAt(draft, "metadata");
-    const { name, namespace } = metadata as { name?: string; namespace?: string };
-    const copy = { ...draft, metadata: { ...metadata, name: name && `${name}${suffix}` } };
-    const answer = await this.#api.send("POST", pathOf(type, namespace), copy);
-    return isObject(answer.body) ? appliedOf(type, copy, answer.body) : { refusal: statusMessage(answer) };
+    const { name } = metadata as { name?: string };
+    const plain = { ...draft, metadata: { ...metadata, name: name && `${name}${suffix}` } };
+    // If another sample has the same name, the content more likely refers to that one.
+    const namesakes = this.applied.filter((other) => fieldsAt(other.draft, "metadata")["name"] === name);
+    const renamed = name && namesakes.length === 1 ? withValueReplaced(plain, name, `${name}${suffix}`) : plain;
+    const copy = await this.#create(type, renamed);
+    // The name may also be one of a few words that a field allows.
+    return "refusal" in copy && JSON.stringify(renamed) !== JSON.stringify(plain)
+      ? await this.#create(type, plain)
+      : copy;
+  }
+
+  /** Creates an object that was removed, as it was last applied. Returns why that has failed, if it has. */
+  async createAgain({ type, draft }: AppliedObject): Promise<string | undefined> {
+    const again = await this.#create(type, draft);
+    if ("refusal" in again) return `it was refused: ${again.refusal}`;
+    for (const [key, applied] of this.#applied) if (applied.draft === draft) this.#applied.set(key, again);
+    return undefined;
   }
 
   /** Deletes an object. Returns the message of a webhook or a policy that has rejected that, if one has. */
   async delete({ path }: Deletable): Promise<string | undefined> {
     const body = await this.#api.require("DELETE", path, { propagationPolicy: "Background" }, 404, ...REFUSALS);
     return REFUSALS.some((status) => status === body["code"]) ? String(body["message"]) : undefined;
+  }
+
+  async #create(type: ApiResource, draft: Json): Promise<AppliedObject | { readonly refusal: string }> {
+    const { namespace } = fieldsAt(draft, "metadata") as { namespace?: string };
+    const answer = await this.#api.send("POST", pathOf(type, namespace), draft);
+    return isObject(answer.body) ? appliedOf(type, draft, answer.body) : { refusal: statusMessage(answer) };
   }
 
   async #applyObject(object: Json, file: string): Promise<void> {
@@ -166,6 +191,17 @@ function isSame(installed: Json, draft: Json): boolean {
 
 function appliedOf(type: ApiResource, draft: Json, { metadata }: WholeObject): AppliedObject {
   return { type, draft, path: pathOf(type, metadata.namespace, metadata.name), uid: metadata.uid };
+}
+
+/** A sample often repeats its name, as that of a child or in a selector. A copy that keeps it would fight with its original. */
+function withValueReplaced(record: Json, old: string, value: string): Json {
+  const replaceIn = (item: unknown): unknown => {
+    if (Array.isArray(item)) return item.map(replaceIn);
+    if (hasFields(item)) return withValueReplaced(item, old, value);
+    return item === old ? value : item;
+  };
+  const entries = Object.entries(record).map(([key, item]) => [key, FOREIGN_FIELD.test(key) ? item : replaceIn(item)]);
+  return Object.fromEntries(entries) as Json;
 }
 
 /** Returns the merge patch from `before` to `after`. It also removes the fields that only `before` has, as `kubectl apply` does. */

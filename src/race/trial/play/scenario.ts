@@ -1,6 +1,6 @@
 // Plays the changes that a run makes to the cluster, the same with and without a delay: applies the samples, runs the user's script
 // or disturbs the program, and deletes the samples. To touch a sample is to change an annotation, which triggers another reconcile.
-import { compareText, pause } from "../../../runtime/base/index.ts";
+import { compareText, pause, sleep } from "../../../runtime/base/index.ts";
 import type { NotTried } from "../result.ts";
 import { COPY_SUFFIXES, type ShortLivedCopy } from "./facts/facts.ts";
 import { RunProblemError, SCENARIO_MS, scenarioFailed } from "./limits.ts";
@@ -10,7 +10,7 @@ import { pathOf, typeName } from "../cluster/paths.ts";
 import type { RunRecorder, RunWrite } from "./recorder.ts";
 import type { AppliedObject, Deletable, Samples } from "./samples.ts";
 import type { Scene } from "./run-record.ts";
-import type { TrialSetup } from "../setup.ts";
+import type { SampleFile, TrialSetup } from "../setup.ts";
 
 /** The parts of a run that its scenario acts on. */
 export interface RunParts {
@@ -29,6 +29,8 @@ export interface RunParts {
 
 /** The time from a write to the touch. A cache that is not delayed has the write by then. */
 const TOUCH_MS = 200;
+/** When a new sample is touched, as a share of the delay: a late program has not seen it yet, and a punctual one is done with it. */
+const EARLY_SHARE = 0.8;
 /** The limit per step, because a program may answer each touch with a new object. */
 const MAX_TOUCHES = 5;
 /** When the replacement of a deleted child is deleted too: late enough for a healthy cache to have it, and before the step ends. */
@@ -58,8 +60,8 @@ export class Scenario {
     const { startScenario } = setup;
     for (const [index, sample] of setup.samples.entries()) {
       const isLast = index === setup.samples.length - 1 && !startScenario;
-      this.#mayRaiseGeneration = scene.raisesGeneration === true;
-      await this.#step(sample.name, () => samples.apply(sample), isLast);
+      this.#mayRaiseGeneration = scene.raisesGeneration === true && scene.name !== "second-life";
+      await this.#step(sample.name, () => this.#apply(sample), isLast);
       this.#mayRaiseGeneration = false;
     }
     if (scene.name === "competition") {
@@ -67,9 +69,10 @@ export class Scenario {
       return await this.#step("two copies", () => this.#addCopies());
     }
     if (startScenario) await this.#step("the scenario", () => this.#runScript(startScenario), true);
-    else await this.#deleteCopiesEarly();
+    else if (scene.name !== "second-life") await this.#deleteCopiesEarly();
     const deleted = samples.applied.filter(({ type }) => type.kind !== "Namespace").toReversed();
     if (deleted.length > 0) await this.#step("the deletion", () => this.#delete(deleted));
+    if (scene.name === "second-life") await this.#step("the second life of the samples", () => this.#createAgain());
   }
 
   /** Each step gets its touches, and so does the work after each pause. */
@@ -82,6 +85,26 @@ export class Scenario {
     await this.#parts.step(name, change, completesSamples);
     this.#touchesLeft = 0;
     this.#finishedSteps++;
+  }
+
+  async #apply(sample: SampleFile): Promise<void> {
+    const { setup, scene, samples, number } = this.#parts;
+    await samples.apply(sample);
+    if (scene.name !== "second-life") return;
+    // A touch that follows a write of the program reaches it after that write. Only an earlier one shows it a version without the write.
+    await sleep(setup.clock, EARLY_SHARE * setup.delayMs, setup.signal);
+    await samples.touch(number);
+    if (scene.raisesGeneration) await this.#raiseGeneration();
+  }
+
+  /** Creates all deleted samples at once. By now, a program that starts its caches at the first read has them all. */
+  async #createAgain(): Promise<void> {
+    const { samples, mirror } = this.#parts;
+    for (const applied of samples.applied.filter(({ type }) => type.kind !== "Namespace")) {
+      const isRemoved = mirror.entries.get(applied.uid)?.removedAt !== undefined;
+      const problem = isRemoved ? await samples.createAgain(applied) : "it was not removed";
+      if (problem !== undefined) this.notTried.push({ what: `creating a ${applied.type.kind} again`, reason: problem });
+    }
   }
 
   /** Deletes the objects. Those with a finalizer go first and one by one, because their cleanup may need the others, such as a Secret. */
@@ -199,15 +222,17 @@ export class Scenario {
   /** Raises the generation once per sample, so that all runs have the same generations: a correct program may act on each, or skip one. */
   #raiseGenerationSoon(): void {
     if (!this.#mayRaiseGeneration) return;
-    const { samples } = this.#parts;
     this.#mayRaiseGeneration = false;
-    this.#inBackground(async () => {
-      for (const applied of (await this.#awaitHealthyCache()) ? samples.custom : []) {
-        if (await samples.raiseGeneration(applied)) continue;
-        const what = `raising the generation of a ${applied.type.kind}`;
-        this.notTried.push({ what, reason: "its definition or a webhook does not allow a further field" });
-      }
-    });
+    this.#inBackground(async () => (await this.#awaitHealthyCache()) && this.#raiseGeneration());
+  }
+
+  async #raiseGeneration(): Promise<void> {
+    const { samples } = this.#parts;
+    for (const applied of samples.custom) {
+      if (await samples.raiseGeneration(applied)) continue;
+      const what = `raising the generation of a ${applied.type.kind}`;
+      this.notTried.push({ what, reason: "its definition or a webhook does not allow a further field" });
+    }
   }
 
   #inBackground(work: () => Promise<unknown>): void {

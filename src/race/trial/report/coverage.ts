@@ -134,7 +134,7 @@ function attemptsNotTried(
   if (error && !isMain)
     return [
       {
-        what: scene.raisesGeneration ? "raising the generation" : title,
+        what: scene.name === "competition" && scene.raisesGeneration ? "raising the generation" : title,
         reason: `with that, ${messageWithoutRemedy(error)}`,
       },
     ];

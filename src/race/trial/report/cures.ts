@@ -2,7 +2,7 @@
 import type { Deviation } from "../judge/baseline.ts";
 import type { RunRecord } from "../play/run-record.ts";
 import type { GoLibrary } from "../setup.ts";
-import { type Blame, writeBehind } from "./timeline.ts";
+import { type Blame, writeBehind } from "./blame.ts";
 
 const LIVE_READ =
   "Before an action that cannot be repeated or undone, read the objects from the API server instead of the cache.";
@@ -12,17 +12,35 @@ const MERGED_EVENTS =
   "A reconcile may never see an object that was created and deleted. End an expectation in the event handler, also for a deletion, and let it expire.";
 const FIXED_NAME = "Give each child a fixed name, so that the API server refuses a second one.";
 
-const GO_CURES: Readonly<Record<GoLibrary, readonly string[]>> = {
-  "controller-runtime": [
-    'With controller-runtime 0.20 or later, let the package go/stalewatch skip a reconcile until the cache has its writes (docs/go.md). Create the manager with stalewatch.NewManager("NAME", config, options), add gate := stalewatch.NewGate("CONTROLLER", r), and end the builder with .WithOptions(gate.Options(mgr)).Complete(gate)',
-    "With controller-runtime 0.25, you can let reads wait for the program's own writes instead. Add to ctrl.Options: Client: client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: new(true)}}",
-    "That option is experimental. It does not help if the cache has a list of several namespaces, or if a type is written and read in different forms: typed, unstructured or metadata only.",
-  ],
-  "client-go": [
-    "With client-go alone, keep expectations, as the ReplicaSet controller does: note each create and delete before you send it, and skip the key until its event has arrived.",
-    "With client-go 0.36 alone, keep a consistency store: remember the resourceVersion of each write, and requeue until LastStoreSyncResourceVersion() of that cache has reached it.",
-  ],
-};
+interface GoCure {
+  readonly library: GoLibrary["name"];
+  /** The first minor version with which it works. */
+  readonly since: number;
+  readonly text: string;
+}
+
+const GO_CURES: readonly GoCure[] = [
+  {
+    library: "controller-runtime",
+    since: 20,
+    text: "With controller-runtime 0.20 or later, let the package go/stalewatch skip a reconcile until the cache has its writes. That takes three lines: see docs/go.md.",
+  },
+  {
+    library: "controller-runtime",
+    since: 25,
+    text: "With controller-runtime 0.25, you can instead set the experimental EnableReadYourWritesConsistency in client.CacheOptions. docs/race.md has its limits.",
+  },
+  {
+    library: "client-go",
+    since: 0,
+    text: "With client-go alone, keep expectations, as the ReplicaSet controller does: note each create and delete before you send it, and skip the key until its event has arrived.",
+  },
+  {
+    library: "client-go",
+    since: 36,
+    text: "With client-go 0.36 alone, keep a consistency store: remember the resourceVersion of each write, and requeue until LastStoreSyncResourceVersion() of that cache has reached it.",
+  },
+];
 
 /** The advice for other frameworks, by their User-Agent. */
 export const FRAMEWORK_CURES: readonly (readonly [agent: RegExp, cure: string])[] = [
@@ -45,8 +63,10 @@ const ACCEPT_OF_CLIENT_GO = /^application\/(?:json|vnd\.kubernetes\.protobuf), \
 /** Returns the advice for the program's framework, which `goLibrary` or else the `headers` of one of its requests reveal. */
 export function curesOfFramework(headers: RunRecord["headers"], goLibrary: GoLibrary | undefined): readonly string[] {
   const { "user-agent": agent = "", accept = "" } = headers ?? {};
-  if (goLibrary) return GO_CURES[goLibrary];
-  if (AGENT_OF_CLIENT_GO.test(agent) || ACCEPT_OF_CLIENT_GO.test(accept)) return Object.values(GO_CURES).flat();
+  const fits = ({ library, since }: GoCure): boolean =>
+    !goLibrary || (library === goLibrary.name && since <= (goLibrary.minorVersion ?? Infinity));
+  if (goLibrary || AGENT_OF_CLIENT_GO.test(agent) || ACCEPT_OF_CLIENT_GO.test(accept))
+    return GO_CURES.filter(fits).map(({ text }) => text);
   return FRAMEWORK_CURES.filter(([pattern]) => pattern.test(agent)).map(([, cure]) => cure);
 }
 

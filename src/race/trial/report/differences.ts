@@ -1,6 +1,6 @@
 // Says in one sentence how a run differs from those without a delay.
 import type { Deviation } from "../judge/baseline.ts";
-import type { Fact } from "../play/facts/facts.ts";
+import { DUPLICATE_QUOTE, type Fact } from "../play/facts/facts.ts";
 import { namesCredential } from "../play/facts/field-names.ts";
 import { MAX_CREATES, type RunProblem } from "../play/limits.ts";
 import type { FactKind, RaceDifference } from "../result.ts";
@@ -21,6 +21,7 @@ const DESCRIPTIONS: Readonly<Record<FactKind, (deviation: Deviation, object: str
   key: ({ fact, expected, actual }, object) => `${object} ${actual > expected ? "has" : "lacks"} the ${fact.field}`,
   status(deviation, object) {
     const { fact, expected, actual } = deviation;
+    if (fact.status === DUPLICATE_QUOTE) return `the status of ${object} still quotes a refused duplicate`;
     if (Math.max(expected, actual) > 1) return `${object} with ${fact.status}: ${countText(deviation)}`;
     return `${object} ${actual > expected ? "has" : "lacks"} ${fact.status}`;
   },
@@ -53,7 +54,7 @@ function countText({ actual, expected, reported }: Deviation): string {
   return `${actual} instead of ${expected}${extra.length > 0 ? ` (extra: ${listText(extra)})` : ""}`;
 }
 
-function listText(names: readonly string[]): string {
+export function listText(names: readonly string[]): string {
   const distinct = [...new Set(names)];
   const more = distinct.length > MAX_NAMES ? ` and ${distinct.length - MAX_NAMES} more` : "";
   return `${distinct.slice(0, MAX_NAMES).join(", ")}${more}`;

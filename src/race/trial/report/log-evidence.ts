@@ -1,33 +1,78 @@
-// Picks the lines of the program's log that only the runs with a race have, as evidence for the report.
+// Picks the lines of the program's log that explain a race: those that only its runs have, and the one at the blamed write.
+import { parseLogLine, summarizeLine } from "../../../formats/log-lines/index.ts";
+import type { RunWrite } from "../play/recorder.ts";
+import type { Race } from "../result.ts";
 import type { OutputLine } from "../setup.ts";
 
 const MAX_LINES = 5;
+const MAX_SUMMARIES = 3;
 const MAX_LINE_LENGTH = 500;
+/** A line that is further from a write is not about it. */
+const NEAR_MS = 100;
 /** Generated names, and all words with a digit, such as times, UIDs and versions. */
 const VARYING = /-[bcdfghjklmnpqrstvwxz2-9]{5,10}\b|\b[\da-f]{4,}\b|\b[a-z]*\d\w*/gi;
 
-/** Returns the lines that all `racy` logs have and no `usual` one, ignoring IDs and numbers: those of the last racy log nearest to `at`. */
+type Log = readonly OutputLine[];
+
+/**
+ * Returns the lines that all `racy` logs have and no `usual` one, ignoring IDs and numbers. They come from the last racy log.
+ * Prefers warnings and errors, and then those nearest to `at`.
+ */
 export function linesOnlyIn(
-  racy: readonly (readonly OutputLine[])[],
-  usual: readonly (readonly OutputLine[])[],
+  racy: readonly Log[],
+  usual: readonly Log[],
   at: number,
-): readonly string[] {
+): Pick<Race, "evidence" | "logged"> {
   const racyShapes = racy.map((log) => new Set(log.map(shapeOf)));
   const usualShapes = new Set(usual.flat().map(shapeOf));
   const isTelling = (shape: string): boolean => !usualShapes.has(shape) && racyShapes.every((all) => all.has(shape));
-  const lines = (racy.at(-1) ?? []).filter((line) => !isStackFrame(line) && isTelling(shapeOf(line)));
+  const log = racy.at(-1) ?? [];
+  const lines = log.filter((line) => !isStackFrame(line) && isTelling(shapeOf(line)));
   const nearestFirst = lines.toSorted((a, b) => Math.abs(a.at - at) - Math.abs(b.at - at));
-  const oneOfEachShape = Array.from(Map.groupBy(nearestFirst, shapeOf).values(), ([nearest]) => nearest);
-  const chosen = new Set(oneOfEachShape.slice(0, MAX_LINES));
-  return lines.filter((line) => chosen.has(line)).map(({ text }) => text.slice(0, MAX_LINE_LENGTH));
+  const distinct = firstOfEach(nearestFirst, shapeOf);
+  const bestFirst = [...distinct.filter(isComplaint), ...distinct.filter((line) => !isComplaint(line))];
+  const best = new Set(bestFirst.slice(0, MAX_LINES));
+  // Lines that differ only in their further fields have the same summary.
+  const summarized = new Set(firstOfEach([...best], (line) => summaryOf(line, log)).slice(0, MAX_SUMMARIES));
+  return {
+    evidence: lines.filter((line) => best.has(line)).map(({ text }) => text.slice(0, MAX_LINE_LENGTH)),
+    logged: lines.filter((line) => summarized.has(line)).map((line) => summaryOf(line, log)),
+  };
+}
+
+/** Returns the summary of the last line before a write, or else of the first after it. Its text leads to the code that has sent it. */
+export function lineAt({ sentAt, answeredAt }: RunWrite, log: Log): OutputLine | undefined {
+  const near = log.filter(
+    (line) => line.at >= sentAt - NEAR_MS && line.at <= answeredAt + NEAR_MS && !isStackFrame(line),
+  );
+  // The line and the request arrive on different ways.
+  const before = near.findLast(({ at }) => at <= answeredAt);
+  if (before) return { at: Math.min(before.at, sentAt), text: summaryOf(before, log) };
+  return near[0] && { at: near[0].at, text: summaryOf(near[0], log) };
 }
 
 /** Returns the line without what differs between runs. */
-export function shapeOf({ text }: OutputLine): string {
+export function shapeOf({ text }: Pick<OutputLine, "text">): string {
   return text.replace(VARYING, "").replace(/\s+/g, " ");
+}
+
+function firstOfEach(lines: Log, keyOf: (line: OutputLine) => string): Log {
+  return Array.from(Map.groupBy(lines, keyOf).values(), ([first]) => first as OutputLine);
+}
+
+function summaryOf(line: OutputLine, log: Log): string {
+  const following = log.slice(log.indexOf(line) + 1);
+  const end = following.findIndex((other) => !isStackFrame(other));
+  const stack = following.slice(0, end < 0 ? undefined : end).map(({ text }) => text);
+  return summarizeLine(line.text, stack);
+}
+
+function isComplaint({ text }: OutputLine): boolean {
+  const { level = "info" } = parseLogLine(text);
+  return level !== "info";
 }
 
 /** Go prints each function on a line without a space, and the other languages indent theirs. */
 function isStackFrame({ text }: OutputLine): boolean {
-  return /^\s/.test(text) || /^[\w.-]+\/\S+$/.test(text);
+  return /^\s/.test(text) || /^[\w.-]+\/\S+$|^\w+\.[\w.(*)]+$/.test(text);
 }

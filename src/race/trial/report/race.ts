@@ -8,7 +8,9 @@ import { type Delay, describeDelay } from "../delays.ts";
 import type { RunRecord } from "../play/run-record.ts";
 import { SCENE_TITLES } from "../judge/attempts.ts";
 import type { GoLibrary } from "../setup.ts";
-import { findBlame, timelineOf } from "./timeline.ts";
+import { findBlame } from "./blame.ts";
+import { byHarm, describeHarm } from "./harm.ts";
+import { describeCause, timelineOf } from "./timeline.ts";
 import { differenceOf } from "./differences.ts";
 
 /** Builds the report of a confirmed race. `usual` are the runs without a delay that do not have the race. */
@@ -18,15 +20,19 @@ export function describeRace(
   goLibrary: GoLibrary | undefined,
 ): Race {
   const sorted = deviations.toSorted((a, b) => FACT_KINDS.indexOf(a.fact.kind) - FACT_KINDS.indexOf(b.fact.kind));
-  const blame = findBlame(sorted, run);
-  const [racyLogs = [], usualLogs = []] = [shownIn, usual].map((runs) => runs.map(({ output }) => output));
+  const worstFirst = byHarm(sorted, run);
+  const blame = findBlame(worstFirst, run);
+  const racyLogs = shownIn.map(({ output }) => output);
+  const usualLogs = usual.map(({ output }) => output);
   return {
     delayed: delay.resource,
     lateness: delay.lateness,
     scenario: run.plan.scene.name,
+    harm: worstFirst[0] ? describeHarm(worstFirst[0], run) : "",
+    cause: blame ? describeCause(blame, run) : "",
     differences: sorted.map(differenceOf),
     timeline: blame ? timelineOf(blame, run) : [],
-    evidence: linesOnlyIn(racyLogs, usualLogs, blame?.write.sentAt ?? 0),
+    ...linesOnlyIn(racyLogs, usualLogs, blame?.write.sentAt ?? 0),
     cures: curesFor(sorted, run, blame, goLibrary),
     log: run.problem?.kind === "ended" ? run.log : [],
   };

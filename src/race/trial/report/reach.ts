@@ -1,5 +1,5 @@
 // Says how far the program has got with the samples without a delay. A trial of a program that is stuck proves little.
-import { parseLogLine } from "../../../formats/log-lines/index.ts";
+import { parseLogLine, summarizeLine } from "../../../formats/log-lines/index.ts";
 import { hasEffect } from "../play/changed-fields.ts";
 import { shapeOf } from "./log-evidence.ts";
 import type { RaceResult, SampleState } from "../result.ts";
@@ -19,7 +19,7 @@ export function describeReach(
     const failed = runs.every((run) => run.samples[index]?.failed === true);
     return { ...sample, failed, hasLastingError: errors.some(({ text }) => mentions(text, sample.name)) };
   });
-  const texts = new Set(errors.map(({ text }) => parseLogLine(text).text));
+  const texts = new Set(errors.map(({ text }) => summarizeLine(text)));
   const areAllStuck = samples.length > 0 && samples.every(({ failed, hasLastingError }) => failed || hasLastingError);
   return {
     samples,
@@ -46,8 +46,8 @@ function repeatedShapesIn(run: RunRecord): readonly string[] {
   return [...byShape].filter(([, lines]) => lines.length > 1).map(([shape]) => shape);
 }
 
-function shapeOfError({ at, text }: OutputLine): string {
-  return shapeOf({ at, text: parseLogLine(text).text });
+function shapeOfError({ text }: OutputLine): string {
+  return shapeOf({ text: summarizeLine(text) });
 }
 
 function errorsSince(from: number, { output, samplesEndedAt }: RunRecord): readonly OutputLine[] {

@@ -1,76 +1,34 @@
-// Finds the write of the program that is most to blame for a race, and builds the report's timeline of the events around it.
-import type { RaceMoment } from "../result.ts";
-import type { Deviation } from "../judge/baseline.ts";
+// Tells how the blamed write came about: in one sentence, and as a timeline.
 import type { RunEvent, RunWrite } from "../play/recorder.ts";
 import type { RunRecord } from "../play/run-record.ts";
+import { TOUCH_FIELDS } from "../play/samples.ts";
+import type { RaceMoment } from "../result.ts";
+import { type Blame, lateEventOf, overtakersOf, writeBehind } from "./blame.ts";
+import { listText } from "./differences.ts";
+import { lineAt } from "./log-evidence.ts";
 
 interface Moment {
   readonly at: number;
   readonly text: string;
 }
 
-/** A write of the program, and the changes that its cache lacked at that time. */
-export interface Blame {
-  readonly write: RunWrite;
-  readonly unseen: readonly RunEvent[];
-}
-
 const MAX_UNSEEN = 3;
 
-/** Returns the write to blame, if any. Prefers one that was sent with a stale cache. `deviations` has the causes first. */
-export function findBlame(deviations: readonly Deviation[], run: RunRecord): Blame | undefined {
-  const blame = (write: RunWrite): Blame => ({ write, unseen: unseenBy(write, run) });
-  // A wrong state cannot come from a later step.
-  const until = run.stepEnds[deviations[0]?.fact.step?.position ?? -1] ?? Infinity;
-  const ofProgram = run.writes.filter(({ actor, sentAt }) => actor === "program" && sentAt < until);
-  const overtaken = ofProgram.filter((write) => overtakersOf(write, run).length > 0);
-  // An answer that a newer change has overtaken does more harm than one that is only behind its own event.
-  const [lateAnswer] = overtaken.toSorted((a, b) => overtakersOf(b, run).length - overtakersOf(a, run).length);
-  if (lateAnswer) return blame(lateAnswer);
-  const ofFacts = deviations.flatMap(({ fact }) => fact.write ?? []).map(blame);
-  // A missing thing has no write. Then the program has most likely missed the object that lacks it.
-  const lateCreates = ofProgram.filter((write) => write.verb === "created" && lateEventOf(write, run));
-  const ofSubject = lateCreates.find((write) => deviations.some(({ fact }) => fact.resource === write.resource));
-  const isExplained = ({ unseen }: Blame): boolean => unseen.length > 0;
-  const fallback = ofSubject ? blame(ofSubject) : ofProgram.map(blame).findLast(isExplained);
-  return ofFacts.find(isExplained) ?? fallback ?? lateCreates.map(blame)[0] ?? ofFacts[0];
+/** Names the blamed write, and the change that the cache lacked. */
+export function describeCause(blame: Blame, run: RunRecord): string {
+  const { write } = blame;
+  const action = `the program ${describeAction(write)}`;
+  const overtaker = overtakersOf(write, run).at(-1);
+  if (overtaker)
+    return `${action}, and before it got the answer, its watch had delivered that ${describeChange(overtaker, run)}`;
+  const [lacked] = mostTelling(blame, run);
+  if (lacked) return `${action}, while its cache did not yet show that ${describeChange(lacked, run)}`;
+  return lateEventOf(write, run) ? `${action}, and then its cache did not show that for a while` : action;
 }
 
-/** Returns the changes that the delay still withheld when the write was sent, each once, although several watches may send it. */
-function unseenBy(write: RunWrite, { events }: RunRecord): readonly RunEvent[] {
-  const isOwnResult = ({ uid, version, arrivedAt }: RunEvent): boolean =>
-    uid === write.uid && (version === write.version || arrivedAt >= write.sentAt);
-  const unseen = events
-    .filter(isLate)
-    .filter((event) => event.arrivedAt <= write.answeredAt && event.deliveredAt > write.sentAt && !isOwnResult(event));
-  return [...new Map(unseen.map((event) => [event.version, event])).values()];
-}
-
-/** Returns the changes of its object that the program has got before the late answer to a write. */
-function overtakersOf(write: RunWrite, { events }: RunRecord): readonly RunEvent[] {
-  const isBetween = (at: number): boolean => at >= write.sentAt && at < write.deliveredAt;
-  const all = events.filter(({ uid, deliveredAt }) => uid === write.uid && isBetween(deliveredAt));
-  return write.deliveredAt > write.answeredAt ? all : [];
-}
-
-function isLate({ arrivedAt, deliveredAt }: RunEvent): boolean {
-  return deliveredAt > arrivedAt;
-}
-
-function lateEventOf(write: RunWrite, run: RunRecord): RunEvent | undefined {
-  return run.events.find((event) => isLate(event) && writeBehind(event, run) === write);
-}
-
-/** Returns the write that has caused a watch event, or undefined for a change by the cluster. */
-export function writeBehind(event: RunEvent, { writes }: RunRecord): RunWrite | undefined {
-  const isSame = ({ verb, version }: RunWrite): boolean =>
-    version === event.version || (verb === "deleted" && event.verb === "deleted");
-  return writes.find((write) => write.uid === event.uid && isSame(write));
-}
-
-export function timelineOf({ write, unseen: all }: Blame, run: RunRecord): readonly RaceMoment[] {
-  const own = all.filter((event) => writeBehind(event, run)?.actor === "program");
-  const unseen = (own.length > 0 ? own : all).slice(0, MAX_UNSEEN);
+export function timelineOf(blame: Blame, run: RunRecord): readonly RaceMoment[] {
+  const { write } = blame;
+  const unseen = mostTelling(blame, run).toSorted((a, b) => a.arrivedAt - b.arrivedAt);
   const before = unseen.map((event): Moment => {
     const cause = writeBehind(event, run);
     return { at: Math.min(cause?.sentAt ?? event.arrivedAt, write.sentAt), text: describeChange(event, run) };
@@ -78,9 +36,13 @@ export function timelineOf({ write, unseen: all }: Blame, run: RunRecord): reado
   const lacking = unseen.length > 0 ? `with ${unseen.length > 1 ? "those" : "that"} not yet delivered, ` : "";
   const late = unseen[0] ?? lateEventOf(write, run);
   const overtakers = overtakersOf(write, run).slice(0, MAX_UNSEEN);
+  const refused = refusalBefore(blame, run);
+  const logged = lineAt(write, run.output);
   const moments: Moment[] = [
     ...before,
     ...triggerOf(write, before[0]?.at ?? write.sentAt, run),
+    ...(refused ? [{ at: refused.sentAt, text: `the program ${describeAction(refused)}` }] : []),
+    ...(logged ? [{ at: logged.at, text: `the program logged: ${logged.text}` }] : []),
     { at: write.sentAt, text: `${lacking}the program ${describeAction(write)}` },
     ...(late ? [{ at: late.deliveredAt, text: `the watch delivered ${late.resource}/${late.name}` }] : []),
     ...overtakers.map((event) => ({
@@ -92,6 +54,23 @@ export function timelineOf({ write, unseen: all }: Blame, run: RunRecord): reado
   const startAt = Math.min(...moments.map(({ at }) => at));
   const sorted = moments.toSorted((a, b) => a.at - b.at);
   return sorted.map(({ at, text }) => ({ seconds: Math.round(at - startAt) / 1_000, text }));
+}
+
+/** Returns the unseen changes to show: the program's own if there are any. First comes that of a refused object, then a create or a delete. */
+function mostTelling(blame: Blame, run: RunRecord): readonly RunEvent[] {
+  const own = blame.unseen.filter((event) => writeBehind(event, run)?.actor === "program");
+  const refused = blame.write.refusal ? blame.write : refusalBefore(blame, run);
+  const rank = ({ verb, resource, name }: RunEvent): number =>
+    (resource === refused?.resource && name === refused.name ? 0 : 2) + (verb === "changed" ? 1 : 0);
+  return (own.length > 0 ? own : blame.unseen).toSorted((a, b) => rank(a) - rank(b)).slice(0, MAX_UNSEEN);
+}
+
+/** Returns the last write that the API server has refused while the cache lacked the same changes. The blamed one may react to it. */
+function refusalBefore({ write, unseen }: Blame, { conflicts }: RunRecord): RunWrite | undefined {
+  const since = Math.min(...unseen.map(({ arrivedAt }) => arrivedAt));
+  return conflicts.findLast(
+    (refused) => refused !== write && refused.sentAt >= since && refused.sentAt <= write.sentAt,
+  );
 }
 
 /** The proxy does not see reconciles, so the last event before the write is taken to be what has set this one off. */
@@ -107,6 +86,13 @@ function describeChange(event: RunEvent, run: RunRecord): string {
   return cause ? `the ${cause.actor} ${describeAction(cause)}` : `the cluster ${describeAction(event)}`;
 }
 
-function describeAction({ verb, resource, name }: Pick<RunWrite, "verb" | "resource" | "name">): string {
-  return `${verb} ${resource}/${name}`;
+function describeAction(write: Pick<RunWrite, "verb" | "resource" | "name" | "fields" | "refusal">): string {
+  const { verb, fields = [], refusal } = write;
+  const object = `${write.resource}/${write.name}`;
+  if (refusal === "AlreadyExists") return `tried to create ${object}, which already existed`;
+  if (refusal === "Conflict") return `tried to write an old version of ${object}, and got a conflict`;
+  if (fields.length === 0) return `${verb} ${object}`;
+  return fields.every((field) => TOUCH_FIELDS.includes(field))
+    ? `touched ${object}`
+    : `${verb} ${object} (${listText(fields)})`;
 }

@@ -2,7 +2,7 @@
 // Each `find…` function returns one kind of fact for the table in kinds.ts.
 import { recordsIn } from "../../../../runtime/base/index.ts";
 import { isOfKubernetes } from "../../../../runtime/kube/index.ts";
-import { type RecordedSample, stateOf } from "./object-state.ts";
+import { type ObjectState, type RecordedSample, stateOf } from "./object-state.ts";
 import type { FactKind } from "../../result.ts";
 import { fieldsAt, type WholeObject } from "../../cluster/api.ts";
 import { type LeafValue, leavesOf, metadataKeysOf, regeneratedFields } from "./contents.ts";
@@ -35,6 +35,9 @@ export interface Fact {
   readonly isSecret?: true;
   /** Set if the fact is no sign of a race: a field that is skipped, or a write that any stale controller may send. */
   readonly isExcused?: true;
+  /** For an object that remains: its whole state, and whether the scenario has created it. Not compared. */
+  readonly state?: ObjectState;
+  readonly isSample?: boolean;
   /** The children that were still there when their owner went. */
   readonly children?: readonly LeftChild[];
   readonly problem?: RunProblem;
@@ -85,6 +88,9 @@ export interface RunState {
   readonly problem?: RunProblem | undefined;
 }
 
+/** The `status` of a fact whose object says that a create has failed because its name was taken. */
+export const DUPLICATE_QUOTE = "refused-duplicate";
+
 /** The fields in which programs without conditions say how far an object is. */
 const PHASE_FIELDS: readonly string[] = ["phase", "state"];
 
@@ -106,7 +112,11 @@ function inEachObject(
 }
 
 export function findRemaining(history: RunState): readonly FactBody[] {
-  return inEachObject(history, () => [{}]);
+  const created = history.writes.filter(({ actor, verb }) => actor === "scenario" && verb === "created");
+  const samples = new Set(created.map(({ uid }) => uid));
+  return inEachObject(history, ({ object }) => [
+    { state: stateOf(object), isSample: samples.has(object.metadata.uid) },
+  ]);
 }
 
 export function findStatuses(history: RunState): readonly FactBody[] {
@@ -273,5 +283,7 @@ function statusesOf({ type, object }: MirrorEntry): readonly string[] {
   const phases = PHASE_FIELDS.flatMap((field) =>
     typeof status[field] === "string" ? `${field}=${status[field]}` : [],
   );
-  return [...conditions.map((condition) => `${String(condition["type"])}=True`), ...phases];
+  // A sample that fails in each run may fail for another reason with a delay.
+  const quotes = /" already exists/.test(stateOf(object).message) ? [DUPLICATE_QUOTE] : [];
+  return [...conditions.map((condition) => `${String(condition["type"])}=True`), ...phases, ...quotes];
 }

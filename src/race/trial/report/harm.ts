@@ -1,0 +1,67 @@
+// Chooses the difference that a user would notice first, and says it with the message of the sample.
+import type { Deviation } from "../judge/baseline.ts";
+import type { Fact } from "../play/facts/facts.ts";
+import type { RunRecord } from "../play/run-record.ts";
+import type { FactKind } from "../result.ts";
+import { differenceOf } from "./differences.ts";
+
+/** What a user sees, the worst first. Any other difference comes after these. */
+const HARMS: readonly (FactKind | "failed sample" | "status of a sample" | "value of a sample")[] = [
+  "crashed",
+  "failed sample",
+  "created",
+  "deleted",
+  "owner-first",
+  "replaced",
+  "endless",
+  "status of a sample",
+  "remains",
+  "status",
+  "value of a sample",
+];
+
+/** Returns the deviations, the most harmful first. Of equal ones, that of the earliest step comes first, and then what is too much. */
+export function byHarm(deviations: readonly Deviation[], run: RunRecord): readonly Deviation[] {
+  const rank = (deviation: Deviation): number => {
+    const index = HARMS.indexOf(harmOf(deviation, run));
+    return index < 0 ? HARMS.length : index;
+  };
+  return deviations.toSorted((a, b) => rank(a) - rank(b) || stepOf(a) - stepOf(b) || surplusOf(b) - surplusOf(a));
+}
+
+/** Adds to a difference in a status what the object has instead, and its message. */
+export function describeHarm(deviation: Deviation, run: RunRecord): string {
+  const { message } = differenceOf(deviation);
+  const state = deviation.fact.kind === "status" ? subjectOf(deviation, run)?.state : undefined;
+  if (!state) return message;
+  const instead = state.status.length > 0 ? `, and has ${state.status.join(", ")}` : ", and has no phase or condition";
+  const quote = state.message === "" ? "" : `: ${JSON.stringify(state.message)}`;
+  return `${message}${surplusOf(deviation) > 0 ? "" : instead}${quote}`;
+}
+
+/** Returns the fact that stands for the object with a deviating state in the `run`, if it exists there. */
+export function subjectOf(deviation: Deviation, run: RunRecord): Fact | undefined {
+  const { resource, name, step, status, write } = deviation.fact;
+  const objects = run.facts.filter(
+    (fact) => fact.kind === "remains" && fact.resource === resource && fact.step?.position === step?.position,
+  );
+  if (write) return objects.find((fact) => fact.write?.uid === write.uid);
+  const named = objects.filter((fact) => name === "*" || fact.name === name);
+  return named.find(({ state }) => status === undefined || !state?.status.includes(status));
+}
+
+function harmOf(deviation: Deviation, run: RunRecord): (typeof HARMS)[number] {
+  const { kind } = deviation.fact;
+  const subject = kind === "status" || kind === "value" ? subjectOf(deviation, run) : undefined;
+  if (!subject?.isSample) return kind;
+  if (kind === "value") return "value of a sample";
+  return subject.state?.failed ? "failed sample" : "status of a sample";
+}
+
+function stepOf({ fact }: Deviation): number {
+  return fact.step?.position ?? 0;
+}
+
+function surplusOf({ actual, expected }: Deviation): number {
+  return Math.sign(actual - expected);
+}
