@@ -2,11 +2,12 @@
 import { findRaces } from "stalewatch/testing";
 import { describe, expect, it } from "vitest";
 import { renderTrial } from "../../src/cli/tables/race.ts";
+import { assess } from "../../src/race/trial/judge/next-run.ts";
 import { changedFields } from "../../src/race/trial/play/changed-fields.ts";
 import { stateOf } from "../../src/race/trial/play/facts/object-state.ts";
 import { describeReach } from "../../src/race/trial/report/reach.ts";
 import { namespaceAdvice } from "../../src/race/trial/play/sample-namespace.ts";
-import { record, write } from "./recorded-runs.ts";
+import { record, state, write } from "./recorded-runs.ts";
 import { programOf, RED, TEAMS } from "./teams.ts";
 
 const condition = (type, status, reason?, message?) => ({ conditions: [{ type, status, reason, message }] });
@@ -29,8 +30,8 @@ describe("the state of an object", () => {
     [condition("Ready", "False", "Pending"), "Ready=False", false],
     [condition("Degraded", "False", "ErrorsResolved"), "Degraded=False", false],
   ])("%j reads %j, and has failed: %s", (status, text, failed) => {
-    const state = stateOf({ status });
-    expect([state.status.join(), state.failed]).toEqual([text, failed]);
+    const read = stateOf({ status });
+    expect([read.status.join(), read.failed]).toEqual([text, failed]);
   });
 
   it.each([
@@ -106,6 +107,16 @@ it.each([
   ["the program has created a child", { writes: [APPLY, write("created", "pods", { sentAt: 200 })] }, false],
 ])("a trial in which %s (%j) proves nothing: %s", (_, more, provesNothing) => {
   expect(describeReach([run(more), run(more)]).provesNothing).toBe(provesNothing);
+});
+
+it.each([
+  ["is retried for an error", {}, "status.stage", 0],
+  ["is retried for an error", {}, "spec.size", 1],
+  ["has no error", { times: [] }, "status.stage", 1],
+])("if a sample %s (%j), another value in its %s is %i differences", (_, more, field, count) => {
+  const withValue = (value) => run({ ...more, facts: [state("value", { resource: "teams", field, value })] });
+  const [{ baseline }] = assess([withValue("last"), withValue("last")], { delayMs: 1_000 }).scenes;
+  expect(baseline.deviationsOf(withValue("first"))).toHaveLength(count);
 });
 
 it("a sample that has failed in only one run has not failed", () => {

@@ -38,6 +38,11 @@ export class Baseline {
   readonly randomFields: ReadonlySet<string>;
   /** The types of children that outlive their owner without a delay, such as `configmaps of kilns.example.com`. */
   readonly leftChildren: ReadonlySet<string>;
+  /**
+   * The types of samples that the program retries for an error, also without a delay. Their status only says where the last attempt has
+   * failed, and the backoff until the next can outlast any wait.
+   */
+  readonly retriedTypes: ReadonlySet<string>;
   readonly #outcomes: readonly RunFacts[];
   readonly #runs: readonly FactGroups[];
   /** One fact for each key of any run. */
@@ -45,7 +50,8 @@ export class Baseline {
   readonly #stableNames: ReadonlySet<string>;
   readonly #hasQuotedDuplicate: boolean;
 
-  constructor(outcomes: readonly RunFacts[]) {
+  constructor(outcomes: readonly RunFacts[], retriedTypes: ReadonlySet<string> = new Set()) {
+    this.retriedTypes = retriedTypes;
     // A name is stable if the first two runs have it. Later runs do not count, so that they change no key.
     const [first = [], second] = outcomes.map(({ facts }) => new Set(facts.filter(isCompared).map(objectOf)));
     this.#stableNames = new Set([...first].filter((name) => second?.has(name)));
@@ -94,6 +100,7 @@ export class Baseline {
     const otherObjects = counted.map(([, fact]) => fact).filter(({ kind }) => kind === "remains");
     const ahead = all.filter(isFurtherAlong).map(({ fact }) => fact);
     return all
+      .filter(({ fact }) => !this.#isStatusOfRetry(fact))
       .filter(({ fact }) => fact.field === undefined || !otherObjects.some((other) => isSameTypeAndStep(other, fact)))
       .filter(
         ({ fact }) => !fact.field?.startsWith("status.") || !ahead.some((other) => isSameTypeAndStep(other, fact)),
@@ -102,6 +109,11 @@ export class Baseline {
 
   shows(outcome: RunFacts, { key }: Deviation): boolean {
     return this.deviationsOf(outcome).some((deviation) => deviation.key === key);
+  }
+
+  #isStatusOfRetry({ kind, resource = "", status, field = "" }: Fact): boolean {
+    const isStatus = kind === "status" ? status !== DUPLICATE_QUOTE : field.startsWith("status.");
+    return isStatus && this.retriedTypes.has(resource);
   }
 
   #countDeviation(key: string, example: Fact, own: readonly Fact[], all: readonly Fact[]): Deviation | undefined {

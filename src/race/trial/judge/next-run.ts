@@ -23,6 +23,7 @@ import {
 } from "./attempts.ts";
 import type { TrialSetup } from "../setup.ts";
 import { selectTypes, type TypeSelection } from "./type-selection.ts";
+import { retriedTypesIn } from "./lasting-errors.ts";
 
 /** The choices of the user that decide which runs a trial has. */
 export type TrialRules = Pick<TrialSetup, "delayMs" | "resource" | "latenesses" | "startScenario">;
@@ -188,7 +189,13 @@ function assessBaseline(scene: Scene, all: readonly RunRecord[], { resource }: T
     mayStartAgain: failedStartsInRow(runs) < (all.every(isFailedStart) ? STARTS.first : STARTS.later),
     isComplete: !needsBaselineRun(undelayed),
   });
-  return { scene, undelayed, baseline: new Baseline(undelayed), types, evaluations: [], leftOut: [], error };
+  const baseline = new Baseline(undelayed, retriedTypesIn(firstBaselineRuns(all)));
+  return { scene, undelayed, baseline, types, evaluations: [], leftOut: [], error };
+}
+
+/** Returns the complete runs of the first scene without a delay, also one that has only listened. They show how far the program gets. */
+export function firstBaselineRuns(runs: readonly RunRecord[]): readonly RunRecord[] {
+  return runs.filter(({ plan, problem }) => plan.scene.name === "samples" && plan.purpose === "baseline" && !problem);
 }
 
 function evaluateAttempt(

@@ -59,6 +59,11 @@ export function listNotTried(
   const all = [
     ...scenes.flatMap((scene) => attemptsNotTried(scene, scene === main, stop)),
     ...(isTooSlowForMore(main, rules) ? [SKIPPED_FOR_TIMER] : []),
+    ...notTriedIfAny(
+      "comparing the status of",
+      [...main.baseline.retriedTypes],
+      "it changes with each retry of a lasting error",
+    ),
     ...played.flatMap((scene) => stepsNotTried(baselineRuns(scene))),
     ...notTriedIfAny(
       "comparing",

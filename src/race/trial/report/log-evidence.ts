@@ -1,5 +1,6 @@
 // Picks the lines of the program's log that explain a race: those that only its runs have, and the one at the blamed write.
 import { parseLogLine, summarizeLine } from "../../../formats/log-lines/index.ts";
+import { shapeOf } from "../judge/lasting-errors.ts";
 import type { RunWrite } from "../play/recorder.ts";
 import type { Race } from "../result.ts";
 import type { OutputLine } from "../setup.ts";
@@ -9,8 +10,6 @@ const MAX_SUMMARIES = 3;
 const MAX_LINE_LENGTH = 500;
 /** A line that is further from a write is not about it. */
 const NEAR_MS = 100;
-/** Generated names, and all words with a digit, such as times, UIDs and versions. */
-const VARYING = /-[bcdfghjklmnpqrstvwxz2-9]{5,10}\b|\b[\da-f]{4,}\b|\b[a-z]*\d\w*/gi;
 
 type Log = readonly OutputLine[];
 
@@ -49,11 +48,6 @@ export function lineAt({ sentAt, answeredAt }: RunWrite, log: Log): OutputLine |
   const before = near.findLast(({ at }) => at <= answeredAt);
   if (before) return { at: Math.min(before.at, sentAt), text: summaryOf(before, log) };
   return near[0] && { at: near[0].at, text: summaryOf(near[0], log) };
-}
-
-/** Returns the line without what differs between runs. */
-export function shapeOf({ text }: Pick<OutputLine, "text">): string {
-  return text.replace(VARYING, "").replace(/\s+/g, " ");
 }
 
 function firstOfEach(lines: Log, keyOf: (line: OutputLine) => string): Log {

@@ -1,5 +1,5 @@
 import type { RaceResult, SceneName } from "../result.ts";
-import { assess, type TrialRules } from "../judge/next-run.ts";
+import { firstBaselineRuns, assess, type TrialRules } from "../judge/next-run.ts";
 import { countExercised, endlessTimerIn, listNotTried, unstableTitles } from "./coverage.ts";
 import type { DelayResult } from "../judge/suspects.ts";
 import { describeAttempt, describeRace } from "./race.ts";
@@ -39,9 +39,7 @@ export function resultSoFar(runs: readonly RunRecord[], rules: ResultRules, stop
   const tried = scenes.flatMap(({ scene, evaluations }) =>
     evaluations.filter(({ state }) => state !== "open").map(({ delay }) => ({ delay, scene: scene.name })),
   );
-  const baseline = runs.filter(
-    ({ plan, problem }) => plan.scene.name === "samples" && plan.purpose === "baseline" && !problem,
-  );
+  const baseline = firstBaselineRuns(runs);
   const reach = describeReach(baseline);
   const advice = baseline.some(hasCreated) ? undefined : baseline.at(-1)?.namespaceAdvice;
   const pauseMs = pauseToOutlast(runs);

@@ -1,0 +1,73 @@
+// Finds the errors that keep a program from finishing even without a delay.
+import { parseLogLine, summarizeLine } from "../../../formats/log-lines/index.ts";
+import { getOrCreate } from "../../../runtime/base/index.ts";
+import { hasEffect } from "../play/changed-fields.ts";
+import { programWrites, type RunRecord } from "../play/run-record.ts";
+import type { OutputLine } from "../setup.ts";
+
+/** A healthy program logs these when it has read from its cache. */
+const ORDINARY_ERROR = /the object has been modified|already exists/;
+/** Generated names, and all words with a digit, such as times, UIDs and versions. */
+const VARYING = /-[bcdfghjklmnpqrstvwxz2-9]{5,10}\b|\b[\da-f]{4,}\b|\b[a-z]*\d\w*/gi;
+
+export interface LoggedError extends OutputLine {
+  /** The same for each repetition. */
+  readonly shape: string;
+}
+
+/** Each run is assessed again after each later one, and its log may be long. */
+const errorsOfRuns: WeakMap<RunRecord, readonly LoggedError[]> = new WeakMap();
+
+/** Returns the errors that each run has logged after its last progress with the samples, and that a run has repeated. */
+export function lastingErrorsIn(runs: readonly RunRecord[]): readonly LoggedError[] {
+  const lateErrors = runs.map((run) => {
+    const progressAt = lastProgressOf(run);
+    return errorsIn(run).filter(({ at }) => at >= progressAt);
+  });
+  const lateShapes = lateErrors.map((errors) => new Set(errors.map(({ shape }) => shape)));
+  const repeated = new Set(runs.flatMap(repeatedShapesIn));
+  return (lateErrors.at(-1) ?? []).filter(
+    ({ shape }) => repeated.has(shape) && lateShapes.every((shapes) => shapes.has(shape)),
+  );
+}
+
+/** Whether an error has the whole name, and not a longer one that contains it. */
+export function isNamedIn(errors: readonly OutputLine[], name: string): boolean {
+  return errors.some(({ text }) => text.match(/\w+(?:[.-]+\w+)*/g)?.includes(name) === true);
+}
+
+/** Returns the types of the samples that the program tries again and again, because of a lasting error. */
+export function retriedTypesIn(runs: readonly RunRecord[]): ReadonlySet<string> {
+  const errors = lastingErrorsIn(runs);
+  const samples = (runs.at(-1)?.samples ?? []).filter(({ name }) => isNamedIn(errors, name));
+  return new Set(samples.map(({ resource }) => resource));
+}
+
+/** Returns a line of a log without what differs between runs. */
+export function shapeOf({ text }: Pick<OutputLine, "text">): string {
+  return text.replace(VARYING, "").replace(/\s+/g, " ");
+}
+
+function repeatedShapesIn(run: RunRecord): readonly string[] {
+  const byShape = Map.groupBy(errorsIn(run), ({ shape }) => shape);
+  return [...byShape].filter(([, errors]) => errors.length > 1).map(([shape]) => shape);
+}
+
+/** Returns the errors from the first sample until the program has finished with the last. */
+function errorsIn(run: RunRecord): readonly LoggedError[] {
+  return getOrCreate(errorsOfRuns, run, () => {
+    const from = startOfSamples(run);
+    const during = run.output.filter(({ at }) => at >= from && at <= run.samplesEndedAt);
+    const errors = during.filter(({ text }) => parseLogLine(text).level === "error" && !ORDINARY_ERROR.test(text));
+    return errors.map((line) => ({ ...line, shape: shapeOf({ text: summarizeLine(line.text) }) }));
+  });
+}
+
+function startOfSamples({ writes }: RunRecord): number {
+  return writes.find(({ actor }) => actor === "scenario")?.sentAt ?? 0;
+}
+
+function lastProgressOf(run: RunRecord): number {
+  const progress = programWrites(run).findLast((write) => write.sentAt <= run.samplesEndedAt && hasEffect(write));
+  return progress?.sentAt ?? startOfSamples(run);
+}
