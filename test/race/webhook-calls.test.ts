@@ -128,14 +128,25 @@ describe("a call of the API server", () => {
     const { calls } = (await trialOf(9443, deployment()))();
     const routes = [HOST, CLUSTER_IP, "other.a.svc", "a.example"].map((host) => calls.route({ host, port: 443 }));
     const local = { host: "127.0.0.1", port: 9443 };
-    expect(routes).toEqual([local, local, undefined, { host: "a.example", port: 443 }]);
+    expect(routes).toEqual([
+      local,
+      local,
+      "its Service does not lead to the program",
+      { host: "a.example", port: 443 },
+    ]);
     expect(calls.notTried).toMatchObject([{ what: "calling the webhook at other.a.svc:443" }]);
+  });
+
+  it("for the log of a pod is not taken for a webhook", async () => {
+    const { calls } = (await trialOf(9443, deployment()))();
+    expect(calls.route({ host: "192.0.2.1", port: 10_250 })).toBe("the simulated node has no kubelet");
+    expect(calls.notTried).toEqual([]);
   });
 
   it("passes the router only with its credentials and a route", async () => {
     await using router = await ServiceRouter.start();
     const target = { host: "127.0.0.1", port: await portOf(createPlainServer((socket) => socket.end("hello"))) };
-    router.route = ({ host }) => (host === HOST ? target : undefined);
+    router.route = ({ host }) => (host === HOST ? target : "no route");
     const { port, username, password } = new URL(router.url);
     const call = async (path: string, secret: string): Promise<string> => {
       const headers = { "proxy-authorization": `Basic ${btoa(`${username}:${secret}`)}` };

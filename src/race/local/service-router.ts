@@ -12,8 +12,10 @@ export interface Address {
   readonly port: number;
 }
 
-/** Returns where a call goes, or undefined if it is for a Service that nothing on this machine serves. */
-export type ServiceRoute = (called: Address) => Address | undefined;
+/** Returns where a call goes, or why nothing on this machine serves it. */
+export type ServiceRoute = (called: Address) => Address | string;
+
+export const NO_ROUTE = "its Service does not lead to the program";
 
 /**
  * Does the work of kube-proxy for the API server, which has it as its HTTPS_PROXY. So a webhook reaches the program
@@ -21,7 +23,7 @@ export type ServiceRoute = (called: Address) => Address | undefined;
  */
 export class ServiceRouter implements AsyncDisposable {
   /** Each run sets its own. */
-  route: ServiceRoute = () => undefined;
+  route: ServiceRoute = () => NO_ROUTE;
   readonly #server: Server = createServer((_, outgoing) => outgoing.writeHead(405).end());
   readonly #login: string = `race:${randomBytes(32).toString("hex")}`;
   readonly #clients: Set<Duplex> = new Set();
@@ -53,8 +55,8 @@ export class ServiceRouter implements AsyncDisposable {
     if (hash("sha256", headers["proxy-authorization"] ?? "") !== hash("sha256", `Basic ${btoa(this.#login)}`))
       return refuse("407 Proxy Authentication Required");
     const [, host = "", wanted] = /^\[?(.+?)\]?:(\d+)$/.exec(url) ?? [];
-    const target = Number(wanted) <= MAX_PORT ? this.route({ host, port: Number(wanted) }) : undefined;
-    if (!target) return refuse("502 its Service does not lead to the program");
+    const target = Number(wanted) <= MAX_PORT ? this.route({ host, port: Number(wanted) }) : NO_ROUTE;
+    if (typeof target === "string") return refuse(`502 ${target}`);
     const server = connect(target);
     const onError = (): void => refuse(`502 nothing listens on port ${target.port}`);
     client.once("close", () => server.destroy());

@@ -49,6 +49,6 @@ export {
   type TrialCluster,
   type TrialSetup,
 } from "./setup.ts";
-export { addNode, NODE_NAME } from "./simulation/index.ts";
+export { addNode, NODE_ADDRESS, NODE_NAME } from "./simulation/index.ts";
 export { bodyOf, delayed, EventReader } from "./cluster/streams.ts";
 export { runTrial, type TrialListener } from "./trial.ts";

@@ -1,8 +1,15 @@
 // Leads the API server's calls to the program during a run, and says when the samples can rely on them.
 import { type Clock, type Json, recordsIn } from "../../../runtime/base/index.ts";
-import { type ApiType, type DirectAccess, type NotTried, notTriedIfAny, pathOf } from "../../trial/index.ts";
+import {
+  type ApiType,
+  type DirectAccess,
+  NODE_ADDRESS,
+  type NotTried,
+  notTriedIfAny,
+  pathOf,
+} from "../../trial/index.ts";
 import { DEFINITIONS } from "../custom-types.ts";
-import { type Address, LOOPBACK } from "../service-router.ts";
+import { type Address, LOOPBACK, NO_ROUTE } from "../service-router.ts";
 import { shakeHands } from "./handshake.ts";
 import type { Installation } from "./installation.ts";
 import { liveObjects, namespaceOf, readName, valueAt } from "./objects.ts";
@@ -20,6 +27,8 @@ import {
 
 /** How long the first run waits for a webhook before it doubts that the program will serve it. */
 const DOUBT_MS = 15_000;
+/** Where the API server asks for the log of a pod. */
+const KUBELET_PORT = 10_250;
 
 const ADMISSION = { group: "admissionregistration.k8s.io", version: "v1" };
 export const MUTATING: ApiType = { ...ADMISSION, resource: "mutatingwebhookconfigurations" };
@@ -63,7 +72,9 @@ export class WebhookCalls {
   }
 
   /** The API server calls a Service by its name, or since Kubernetes 1.37 by its IP address. */
-  route(called: Address): Address | undefined {
+  route(called: Address): Address | string {
+    // The node has the address of the Service `kubernetes`.
+    if (called.host === NODE_ADDRESS && called.port === KUBELET_PORT) return "the simulated node has no kubelet";
     const services = this.#services();
     const service = services.find((each) => valueAt(each, "spec", "clusterIP") === called.host);
     const host = service ? `${readName(service)}.${namespaceOf(service, "")}.svc` : called.host;
@@ -71,7 +82,7 @@ export class WebhookCalls {
     if (!host.endsWith(".svc")) return called;
     const target = localTarget({ ...called, host }, services, this.#installation.workload);
     if (!target) this.#unrouted.add(`${host}:${called.port}`);
-    return target && { host: LOOPBACK, port: target.port };
+    return target ? { host: LOOPBACK, port: target.port } : NO_ROUTE;
   }
 
   /** Returns the first webhook of the program that the API server could not call, with the reason. */

@@ -18,7 +18,7 @@ import { COMPLETION, digestOf, isPodOfJob, PODS } from "./pods.ts";
 
 export const NODE_NAME = "stalewatch-race";
 /** It is reserved for documentation. */
-const NODE_ADDRESS = "192.0.2.1";
+export const NODE_ADDRESS = "192.0.2.1";
 const NODE = {
   metadata: { name: NODE_NAME },
   status: {
