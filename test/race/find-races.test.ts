@@ -125,6 +125,15 @@ describe("findRaces", () => {
     });
   });
 
+  it("says of an early finalizer that the trial has deleted its own copy", async () => {
+    const [race] = (await trial(RACES.finalizer, false, { resource: "jobs", try: ["late"] })).races;
+    expect(race?.harm).toContain("a copy of the sample, which the trial has deleted");
+    expect(race?.cause).toMatch(/^the program changed tasks.example.com\/a-brief \(metadata.finalizers\), while/);
+    expect(race?.timeline.map(({ text }) => text)).toContain(
+      "an event set off a reconcile: the scenario deleted tasks.example.com/a-brief",
+    );
+  });
+
   it("reports how it came about, and what helps", async () => {
     const { races } = await trial(RACES.duplicate, false, { resource: "jobs", delayMs: 3_000 });
     const [first] = /a-\w+$/.exec(races[0]?.timeline[0]?.text ?? "") ?? [];

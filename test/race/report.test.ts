@@ -33,6 +33,13 @@ describe("the lines of a race", () => {
     });
   });
 
+  it.each([
+    [5_000, ["WARN early"]],
+    [5_001, []],
+  ])("are not from long before a write at %i", (at, expected) => {
+    expect(linesOnlyIn([logOf("WARN early")], [], at).evidence).toEqual(expected);
+  });
+
   it("are the five nearest to the write, in their order, and each only once", () => {
     const racy = logOf("one", "two", "three", "retry 1", "retry 2", "six", "seven", "eight", "nine");
     expect(linesOnlyIn([racy], [], 5).evidence).toEqual(["three", "retry 2", "six", "seven", "eight"]);

@@ -5,6 +5,7 @@ import type { RunWrite } from "./recorder.ts";
 
 /** The API server raises it for a change of another field. */
 const GENERATION = "metadata.generation";
+const FINALIZERS = "metadata.finalizers";
 
 /** Returns the writes, and each change with its `fields`. A write that has changed nothing, or only times, has none. */
 export function withChangedFields(writes: readonly RunWrite[], mirror: Mirror): readonly RunWrite[] {
@@ -14,7 +15,10 @@ export function withChangedFields(writes: readonly RunWrite[], mirror: Mirror): 
     const isNew = !known.has(write.version);
     known.add(write.version);
     if (write.verb !== "changed") return write;
-    const versions = mirror.entries.get(write.uid)?.versions ?? [];
+    const { versions = [], hadFinalizer, removedAt } = mirror.entries.get(write.uid) ?? {};
+    // No version shows the write that removes the last finalizer, because the object goes with it.
+    if (hadFinalizer && removedAt !== undefined && writes.findLast(({ uid }) => uid === write.uid) === write)
+      return { ...write, fields: [FINALIZERS] };
     const index = versions.findIndex(({ metadata }) => metadata.resourceVersion === write.version);
     const before = versions[index - 1];
     const after = versions[index];

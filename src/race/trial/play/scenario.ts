@@ -2,7 +2,7 @@
 // or disturbs the program, and deletes the samples. To touch a sample is to change an annotation, which triggers another reconcile.
 import { compareText, pause, sleep } from "../../../runtime/base/index.ts";
 import type { NotTried } from "../result.ts";
-import { COPY_SUFFIXES, type ShortLivedCopy } from "./facts/facts.ts";
+import { BRIEF_SUFFIX, COPY_SUFFIXES, type ShortLivedCopy } from "./facts/facts.ts";
 import { RunProblemError, SCENARIO_MS, scenarioFailed } from "./limits.ts";
 import type { MirrorEntry, Mirror } from "../cluster/mirror.ts";
 import type { RunPacer } from "./pace.ts";
@@ -150,7 +150,11 @@ export class Scenario {
     const guarded = samples.applied.filter((applied) => this.#hadFinalizer(applied));
     for (const [kind, [original]] of Map.groupBy(guarded, ({ type }) => type.kind)) {
       const from = recorder.writes.length;
-      const copying = this.#copy(original as AppliedObject, "-brief", `deleting a ${kind} while it gets its children`);
+      const copying = this.#copy(
+        original as AppliedObject,
+        BRIEF_SUFFIX,
+        `deleting a ${kind} while it gets its children`,
+      );
       let deletion: Promise<void> | undefined;
       const remove = (): Promise<void> => (deletion ??= copying.then((copy) => copy && this.#deleteOrNote(copy)));
       recorder.onWrite(({ actor, verb }: RunWrite) =>

@@ -1,6 +1,6 @@
 // Chooses the difference that a user would notice first, and says it with the message of the sample.
 import type { Deviation } from "../judge/baseline.ts";
-import type { Fact } from "../play/facts/facts.ts";
+import { BRIEF_SUFFIX, type Fact } from "../play/facts/facts.ts";
 import type { RunRecord } from "../play/run-record.ts";
 import type { FactKind } from "../result.ts";
 import { differenceOf } from "./differences.ts";
@@ -32,6 +32,8 @@ export function byHarm(deviations: readonly Deviation[], run: RunRecord): readon
 /** Adds to a difference in a status what the object has instead, and its message. */
 export function describeHarm(deviation: Deviation, run: RunRecord): string {
   const { message } = differenceOf(deviation);
+  if (deviation.fact.kind === "owner-first" && deviation.fact.write?.name.endsWith(BRIEF_SUFFIX))
+    return `${message}. The owner is a copy of the sample, which the trial has deleted just after its first child`;
   const state = deviation.fact.kind === "status" ? subjectOf(deviation, run)?.state : undefined;
   if (!state) return message;
   const instead = state.status.length > 0 ? `, and has ${state.status.join(", ")}` : ", and has no phase or condition";

@@ -8,6 +8,8 @@ import type { OutputLine } from "../setup.ts";
 const MAX_LINES = 5;
 const MAX_SUMMARIES = 3;
 const MAX_LINE_LENGTH = 500;
+/** A line that comes earlier than this before the blamed write is about another reconcile. */
+const EARLIER_MS = 5_000;
 /** A line that is further from a write is not about it. */
 const NEAR_MS = 100;
 
@@ -26,7 +28,7 @@ export function linesOnlyIn(
   const usualShapes = new Set(usual.flat().map(shapeOf));
   const isTelling = (shape: string): boolean => !usualShapes.has(shape) && racyShapes.every((all) => all.has(shape));
   const log = racy.at(-1) ?? [];
-  const lines = log.filter((line) => !isStackFrame(line) && isTelling(shapeOf(line)));
+  const lines = log.filter((line) => line.at >= at - EARLIER_MS && !isStackFrame(line) && isTelling(shapeOf(line)));
   const nearestFirst = lines.toSorted((a, b) => Math.abs(a.at - at) - Math.abs(b.at - at));
   const distinct = firstOfEach(nearestFirst, shapeOf);
   const bestFirst = [...distinct.filter(isComplaint), ...distinct.filter((line) => !isComplaint(line))];

@@ -73,11 +73,12 @@ function refusalBefore({ write, unseen }: Blame, { conflicts }: RunRecord): RunW
   );
 }
 
-/** The proxy does not see reconciles, so the last event before the write is taken to be what has set this one off. */
+/** The proxy does not see reconciles. So the deletion of its object, or else the last event before the write, is taken to have set it off. */
 function triggerOf(write: RunWrite, since: number, run: RunRecord): readonly Moment[] {
   const between = run.events.filter(({ deliveredAt }) => deliveredAt > since && deliveredAt <= write.sentAt);
   const others = between.filter((event) => writeBehind(event, run) !== write);
-  const last = others.toSorted((a, b) => a.deliveredAt - b.deliveredAt).at(-1);
+  const deletion = others.find((event) => event.uid === write.uid && writeBehind(event, run)?.verb === "deleted");
+  const last = deletion ?? others.toSorted((a, b) => a.deliveredAt - b.deliveredAt).at(-1);
   return last ? [{ at: last.deliveredAt, text: `an event set off a reconcile: ${describeChange(last, run)}` }] : [];
 }
 

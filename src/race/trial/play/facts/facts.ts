@@ -70,6 +70,8 @@ type FactBody = Omit<Fact, "kind">;
 /** The name endings of the copies of a sample. Copies compete, and either may win, so facts do not tell them apart. */
 export const COPY_SUFFIXES: readonly string[] = ["-copy1", "-copy2"];
 
+export const BRIEF_SUFFIX = "-brief";
+
 /** A copy of a sample that is deleted while the program creates its children. How far it gets is chance, so these are not compared. */
 export interface ShortLivedCopy {
   readonly owner: string;
