@@ -148,12 +148,13 @@ class TrialRun implements Disposable {
   #record(program: StartedProgram, problem: RunProblem | undefined): RunRecord {
     const recorder = this.#recorder;
     const log = program.log();
+    const writes = withChangedFields(recorder.writes, this.#mirror);
     return {
       plan: this.#plan,
-      facts: [...findFacts({ ...this.#history(), problem }), ...this.#states],
+      facts: [...findFacts({ ...this.#history(), writes, problem }), ...this.#states],
       finishedSteps: [...this.#stepEnds.keys()],
       stepEnds: this.#stepEnds,
-      writes: withChangedFields(recorder.writes, this.#mirror),
+      writes,
       conflicts: [...recorder.conflicts],
       events: [...recorder.events],
       refusals: recorder.refusals.all,
