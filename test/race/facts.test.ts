@@ -22,7 +22,7 @@ function factsOf(kind, entries, more = {}) {
   const mirror = new Mirror();
   for (const one of entries) mirror.entries.set(one.object.metadata.uid, one);
   const writes = [...mirror.entries.keys()].map((uid) => written("created", uid));
-  const history = { mirror, writes, shortLives: [], namespace: "default", ...more };
+  const history = { mirror, writes, events: [], shortLives: [], namespace: "default", ...more };
   return [...findFacts(history), ...findFacts(history, STEP)].filter((fact) => fact.kind === kind);
 }
 

@@ -125,6 +125,22 @@ describe("findRaces", () => {
     });
   });
 
+  it.each([
+    [true, 1],
+    [false, 0],
+  ])("for a finalizer that deletes a child, and waits until it is gone (%s), finds %i races", async (waits, races) => {
+    const deleting: Reconcile = async (context) => {
+      const { object, cached, write } = context;
+      if (!object.metadata.deletionTimestamp) return await RACES.finalizer(context);
+      const jobs = cached(resources.jobs).ownedBy(object);
+      for (const { metadata } of jobs)
+        await write.delete(resources.jobs, metadata, { propagationPolicy: "Background" });
+      if (waits && jobs.length > 0) return undefined;
+      return await RACES.finalizer({ ...context, cached: () => ({ ownedBy: () => [] }) });
+    };
+    expect((await trial(deleting, false, { resource: "jobs", try: ["late"] })).races).toHaveLength(races);
+  });
+
   it("says of an early finalizer that the trial has deleted its own copy", async () => {
     const [race] = (await trial(RACES.finalizer, false, { resource: "jobs", try: ["late"] })).races;
     expect(race?.harm).toContain("a copy of the sample, which the trial has deleted");

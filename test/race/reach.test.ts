@@ -77,7 +77,7 @@ describe("an error", () => {
     ["is a conflict", { text: ERROR.replace("no glaze", "the object has been modified") }, false],
   ])("that %s (%j) lasts: %s", (_, more, lasts) => {
     const { lastingErrors } = describeReach([run(more), run(more)]);
-    expect(lastingErrors).toEqual(lasts ? ["error: Reconciler error: no glaze"] : []);
+    expect(lastingErrors).toEqual(lasts ? ["Reconciler error: no glaze"] : []);
   });
 
   it("does not last if one run lacks it", () => {

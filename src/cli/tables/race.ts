@@ -48,6 +48,7 @@ function renderRace(race: ReportedRace, delayMs: number, terminal: Pick<Terminal
   const { harm, cause, command } = race;
   const attempt = describeAttempt({ lateness: race.lateness, resource: race.delayed, ms: delayMs }, race.scenario);
   const others = otherDifferences(race);
+  const logged = race.logged.filter((line) => !race.timeline.some(({ text }) => text.endsWith(line)));
   const moments = race.timeline.map(({ seconds, text }) => [`${seconds.toFixed(3)}s`, oneLine(text)]);
   const flags = new Set(causesOf(race).map((difference) => `--accept ${shellQuoted(difference.title)}`));
   const commands = [`Repeat it: ${command}`, `To let it pass until it is fixed: ${[...flags].join(" ")}`];
@@ -59,7 +60,7 @@ function renderRace(race: ReportedRace, delayMs: number, terminal: Pick<Terminal
       "  ",
     ),
     moments.length > 0 ? `  Timeline:\n${aligned(moments, "    ")}` : "",
-    section("Logged only in the runs with this race", race.logged),
+    section("Logged only in the runs with this race", logged),
     section("Log", race.log.slice(0, MAX_CRASH_LINES)),
     indented(command === undefined ? [] : commands, "  "),
   ].join("");
@@ -87,13 +88,14 @@ export function renderTrial(
   const gaps = notTried.map(({ what, reason }) => `${shortened(what)}: ${quoted(reason)}`);
   if (isPass && settleMs === undefined) gaps.push(AFTER_PAUSE);
   const deeds = deedsOf(exercised);
+  const withStatusFirst = samples.toSorted((a, b) => Math.sign(b.status.length) - Math.sign(a.status.length));
   const lines = [
     headlineOf(result),
     ...(pauseSeconds === undefined
       ? []
       : [`The program continues after pauses, so a step ended after ${pauseSeconds}s without work.`]),
     ...(deeds.length > 0 ? [`Without a delay, the program ${deeds.slice(0, isPass ? undefined : 1).join("; ")}.`] : []),
-    ...listed("The samples got this far", samples.map(describeSample), most),
+    ...listed("The samples got this far", withStatusFirst.map(describeSample), most),
     ...listed("Errors that last in each run without a delay", lastingErrors, most),
     ...listed("Seen, but not confirmed", unconfirmed, most),
     ...listed("Not tried", gaps, most),

@@ -297,6 +297,7 @@ class TrialRun implements Disposable {
 
   #history(): RunState {
     const { namespace } = this.#cluster;
-    return { mirror: this.#mirror, writes: this.#recorder.writes, shortLives: this.#scenario.shortLives, namespace };
+    const { writes, events } = this.#recorder;
+    return { mirror: this.#mirror, writes, events, shortLives: this.#scenario.shortLives, namespace };
   }
 }

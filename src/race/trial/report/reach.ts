@@ -15,7 +15,7 @@ export function describeReach(
     const failed = runs.every((run) => run.samples[index]?.failed === true);
     return { ...sample, failed, hasLastingError: isNamedIn(errors, sample.name) };
   });
-  const oneOfEach = new Map(errors.map(({ shape, text }) => [shape, summarizeLine(text)]));
+  const oneOfEach = new Map(errors.map(({ shape, text }) => [shape, summarizeLine(text).replace(/^error: /, "")]));
   const areAllStuck = samples.length > 0 && samples.every(({ failed, hasLastingError }) => failed || hasLastingError);
   return {
     samples,

@@ -9,7 +9,7 @@ import { type LeafValue, leavesOf, metadataKeysOf, regeneratedFields } from "./c
 import type { RunProblem } from "../limits.ts";
 import type { MirrorEntry, Mirror } from "../../cluster/mirror.ts";
 import { typeName } from "../../cluster/paths.ts";
-import type { RunWrite } from "../recorder.ts";
+import type { RunEvent, RunWrite } from "../recorder.ts";
 import { secretValueTest } from "./copied-secrets.ts";
 import { isFromSimulation, isNeverCompared, isSimulated } from "../../simulation/index.ts";
 
@@ -83,6 +83,7 @@ export interface ShortLivedCopy {
 export interface RunState {
   readonly mirror: Mirror;
   readonly writes: readonly RunWrite[];
+  readonly events: readonly RunEvent[];
   readonly shortLives: readonly ShortLivedCopy[];
   /** The namespace of the run. In an existing cluster it differs between runs, and names may contain it. */
   readonly namespace: string;
@@ -217,6 +218,7 @@ export function endOfRun(problem: RunProblem, writes: readonly RunWrite[]): Fact
 export function findOwnersThatWentFirst(history: RunState): readonly FactBody[] {
   const { mirror, writes, shortLives } = history;
   const entries = [...mirror.entries.values()].filter((one) => !isFromSimulation(one.object) && !isNeverCompared(one));
+  const unawaited = unawaitedTypes(history);
   return entries.flatMap((owner): readonly FactBody[] => {
     const { uid } = owner.object.metadata;
     const write = writes.findLast((each) => each.uid === uid && each.actor === "program");
@@ -229,14 +231,33 @@ export function findOwnersThatWentFirst(history: RunState): readonly FactBody[] 
       mirror.ownersOf(entry).includes(owner) || (isAdopted(entry) && !mirror.ownersOf(entry).some(isAdopted));
     const wasAtWork = ({ createdAt, endedAt }: MirrorEntry): boolean =>
       isBefore(createdAt, owner.removedAt) && !isBefore(endedAt, owner.removedAt);
+    const isCollected = (entry: MirrorEntry): boolean =>
+      unawaited.has(typeName(entry.type)) && mirror.ownersOf(entry).includes(owner) && entry.removedAt !== undefined;
     const children = entries
-      .filter((entry) => entry !== owner && isChild(entry) && wasAtWork(entry))
+      .filter((entry) => entry !== owner && isChild(entry) && wasAtWork(entry) && !isCollected(entry))
       .map((entry) => ({
         ...subjectOf(entry, history),
         isOwned: Boolean(entry.object.metadata.ownerReferences?.length),
       }));
     return children.length > 0 ? [{ ...subjectOf(owner, history), children, write }] : [];
   });
+}
+
+/**
+ * Returns the types of children that the program only deletes, and then lets their owner go before it has seen them go. If it misses such a
+ * child, the garbage collector does just what the program would have done.
+ */
+function unawaitedTypes({ mirror, writes, events }: RunState): ReadonlySet<string> {
+  const ofProgram = writes.filter(({ actor }) => actor === "program");
+  const isUnawaited = (deletion: RunWrite): boolean => {
+    const child = mirror.entries.get(deletion.uid);
+    const seen = events.find(({ uid, verb }) => uid === deletion.uid && verb === "deleted");
+    const gone = child ? mirror.ownersOf(child).filter(({ removedAt }) => removedAt !== undefined) : [];
+    const releases = gone.flatMap(({ object }) => ofProgram.findLast(({ uid }) => uid === object.metadata.uid) ?? []);
+    return releases.some(({ sentAt }) => seen !== undefined && sentAt >= deletion.sentAt && sentAt < seen.deliveredAt);
+  };
+  const deletions = ofProgram.filter(({ verb }) => verb === "deleted");
+  return new Set(deletions.filter(isUnawaited).map(({ resource }) => resource));
 }
 
 /** Returns the objects that the program or the scenario has written, in the order of their first write, without short-lived copies. */
