@@ -116,7 +116,7 @@ describe("the text", () => {
     harm: "harm",
     cause: "cause",
     differences: many(30, (index) => ({ kind: "status", title: `status ${index}`, message: `state ${index}` })),
-    timeline: many(8, (seconds) => ({ seconds, text: "moment" })),
+    timeline: many(9, (seconds) => ({ seconds, text: "moment" })),
     logged: times(3, "line"),
     cures: many(4, (index) => `cure ${index}`),
     log: [],

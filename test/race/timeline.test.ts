@@ -73,6 +73,24 @@ describe("the blame", () => {
   });
 });
 
+it.each([
+  [49, 0],
+  [50, 1],
+])("a change by the cluster at %i, with the first sample at 50, is %i causes", (arrivedAt, count) => {
+  const blamed = create("a", 100);
+  const writes = [create("sample", 50, { actor: "scenario" }), blamed];
+  expect(blameOf([{ write: blamed }], writes, [event("b", arrivedAt, 900)]).unseen).toHaveLength(count);
+});
+
+it.each([
+  [66_001, ["the program sent its last write, and then none for over 1m5s"]],
+  [66_000, []],
+])("a step that ends at %i, with the last write at 1000, has the further moments %j", (endAt, texts) => {
+  const writes = [create("a", 0), change("a", 1_000), change("a", 70_000)];
+  const moments = timelineOf({ write: writes[0], unseen: [] }, record({ writes, stepEnds: [endAt, 80_000] }));
+  expect(moments.slice(1).map(({ text }) => text)).toEqual(texts);
+});
+
 describe("a late answer", () => {
   const deviating = create("z", 0);
   const late = (name) => change(name, 100, { answeredAt: 110, deliveredAt: 900 });

@@ -2,7 +2,7 @@
 import { parseLogLine, summarizeLine } from "../../../formats/log-lines/index.ts";
 import { getOrCreate } from "../../../runtime/base/index.ts";
 import { hasEffect } from "../play/changed-fields.ts";
-import { programWrites, type RunRecord } from "../play/run-record.ts";
+import { startOfSamples, programWrites, type RunRecord } from "../play/run-record.ts";
 import type { OutputLine } from "../setup.ts";
 
 /** A healthy program logs these when it has read from its cache. */
@@ -61,10 +61,6 @@ function errorsIn(run: RunRecord): readonly LoggedError[] {
     const errors = during.filter(({ text }) => parseLogLine(text).level === "error" && !ORDINARY_ERROR.test(text));
     return errors.map((line) => ({ ...line, shape: shapeOf({ text: summarizeLine(line.text) }) }));
   });
-}
-
-function startOfSamples({ writes }: RunRecord): number {
-  return writes.find(({ actor }) => actor === "scenario")?.sentAt ?? 0;
 }
 
 function lastProgressOf(run: RunRecord): number {

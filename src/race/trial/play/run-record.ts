@@ -103,8 +103,12 @@ export function hasCreated(run: Pick<RunRecord, "writes">): boolean {
 
 /** Returns the writes of the program, without those of its start, such as a certificate. */
 export function programWrites({ writes }: Pick<RunRecord, "writes">): readonly RunWrite[] {
-  const from = writes.find(({ actor }) => actor === "scenario")?.sentAt ?? -Infinity;
+  const from = startOfSamples({ writes });
   return writes.filter(({ actor, sentAt }) => actor === "program" && sentAt >= from);
+}
+
+export function startOfSamples({ writes }: Pick<RunRecord, "writes">): number {
+  return writes.find(({ actor }) => actor === "scenario")?.sentAt ?? -Infinity;
 }
 
 export function longestDurations(runs: readonly RunRecord[]): readonly number[] {

@@ -2,7 +2,7 @@
 import type { Deviation } from "../judge/baseline.ts";
 import { DUPLICATE_QUOTE, type Fact } from "../play/facts/facts.ts";
 import type { RunEvent, RunWrite } from "../play/recorder.ts";
-import type { RunRecord } from "../play/run-record.ts";
+import { startOfSamples, type RunRecord } from "../play/run-record.ts";
 import { subjectOf } from "./harm.ts";
 
 /** A write of the program, which the API server may have refused, and the changes that its cache lacked at that time. */
@@ -86,7 +86,10 @@ function lastRefusalFor(fact: Fact, refused: readonly RunWrite[], accepted: read
 }
 
 /** Returns the changes that the delay still withheld when the write was sent, each once, although several watches may send it. */
-function unseenBy(write: RunWrite, { events }: RunRecord): readonly RunEvent[] {
+function unseenBy(write: RunWrite, run: RunRecord): readonly RunEvent[] {
+  // What has changed before the samples, such as the pod of the installation, is no cause.
+  const from = startOfSamples(run);
+  const events = run.events.filter((event) => event.arrivedAt >= from || writeBehind(event, run));
   const isOwnResult = ({ uid, version, arrivedAt }: RunEvent): boolean =>
     uid === write.uid && (version === write.version || arrivedAt >= write.sentAt);
   const unseen = events

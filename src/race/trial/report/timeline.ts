@@ -1,4 +1,6 @@
 // Tells how the blamed write came about: in one sentence, and as a timeline.
+import { formatDuration } from "../../../runtime/base/index.ts";
+import { LAST_PATIENCE_MS } from "../play/limits.ts";
 import type { RunEvent, RunWrite } from "../play/recorder.ts";
 import type { RunRecord } from "../play/run-record.ts";
 import { TOUCH_FIELDS } from "../play/samples.ts";
@@ -49,6 +51,7 @@ export function timelineOf(blame: Blame, run: RunRecord): readonly RaceMoment[] 
       at: event.deliveredAt,
       text: `the watch delivered that ${describeChange(event, run)}`,
     })),
+    ...silenceAfter(write, run),
     ...(overtakers.length > 0 ? [{ at: write.deliveredAt, text: "the program got the answer to its write" }] : []),
   ];
   const startAt = Math.min(...moments.map(({ at }) => at));
@@ -71,6 +74,15 @@ function refusalBefore({ write, unseen }: Blame, { conflicts }: RunRecord): RunW
   return conflicts.findLast(
     (refused) => refused !== write && refused.sentAt >= since && refused.sentAt <= write.sentAt,
   );
+}
+
+/** Says if the program has then sent no write for the whole long wait, which points to a backoff or to a lost retry. */
+function silenceAfter(write: RunWrite, { writes, conflicts, stepEnds }: RunRecord): readonly Moment[] {
+  const endAt = stepEnds.find((at) => at > write.sentAt) ?? write.sentAt;
+  const sent = [...writes, ...conflicts].filter(({ actor, sentAt }) => actor === "program" && sentAt < endAt);
+  const lastAt = Math.max(write.sentAt, ...sent.map(({ sentAt }) => sentAt));
+  const text = `the program sent its last write, and then none for over ${formatDuration(LAST_PATIENCE_MS)}`;
+  return endAt - lastAt > LAST_PATIENCE_MS ? [{ at: lastAt, text }] : [];
 }
 
 /** The proxy does not see reconciles. So the deletion of its object, or else the last event before the write, is taken to have set it off. */
