@@ -68,8 +68,6 @@ export async function findRaces(options: FindRacesOptions): Promise<RaceResult> 
     resource,
     settleMs,
     latenesses: options.try,
-    // A controller of all ConfigMaps must get only the samples, because its test counts what it creates.
-    hasBareNamespaces: true,
     clock,
     signal: new AbortController().signal,
   });

@@ -181,6 +181,29 @@ describe("a pod that is never restarted", () => {
   });
 });
 
+/** Notes in its status that it has seen its Job run, which only a late cache can miss. */
+const notingTheStart = (isSticky) => async (context, api) => {
+  const { object, cached, write } = context;
+  const [job] = cached(resources.jobs).ownedBy(object);
+  if (!job) {
+    const wasRefused = await createJob(context).then(
+      () => false,
+      () => true,
+    );
+    if (wasRefused && isSticky) await write.patchStatus(object, { phase: "Lost" });
+    return;
+  }
+  const { status } = await api.require("GET", "/apis/batch/v1/namespaces/default/jobs/a");
+  if (!object.status && status.active) await write.patchStatus(object, { phase: "Started" });
+};
+
+it.each([
+  ["has only missed that its Job ran", false, 0],
+  ["has also taken its own Job for a duplicate", true, 1],
+])("a late program that %s (%s) has %i races", async (_, isSticky, races) => {
+  expect((await trial(notingTheStart(isSticky), { delayMs: 2_000 })).races).toHaveLength(races);
+});
+
 describe("time", () => {
   it("is given to a first create that comes on a timer", async () => {
     expect((await trial(racyAfter(45_000, onlyStatus))).races).toHaveLength(1);

@@ -36,7 +36,6 @@ async function play(act, { before = () => undefined, signal = new AbortControlle
     delayMs: 100,
     settleMs: 200,
     latenesses: ["late"],
-    hasBareNamespaces: true,
     note: (message) => seen.notes.push(message),
     clock,
     signal,

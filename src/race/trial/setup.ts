@@ -90,8 +90,6 @@ export interface TrialSetup {
   readonly settleMs?: number | undefined;
   /** The Go library that the program's binary contains. It selects the advice for a race. */
   readonly goLibrary?: GoLibrary | undefined;
-  /** Whether namespaces go without the ServiceAccount and the ConfigMap that Kubernetes adds to each. */
-  readonly hasBareNamespaces?: boolean;
   /** Called once with each distinct remark for the user. */
   readonly note?: ((message: string) => void) | undefined;
   readonly clock: Clock;

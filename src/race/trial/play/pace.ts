@@ -131,6 +131,11 @@ export class RunPacer {
     return { longestMs, haveEnded: false };
   }
 
+  /** Whether the program has seen all changes, and has stopped writing. That is so well before the step ends. */
+  hasCaughtUp(): boolean {
+    return this.#isQuietFor((this.#setup.settleMs ?? DEFAULT_SETTLE_MS) / 2);
+  }
+
   /** Polls until `isDone`, or returns false after `limitMs`. Throws if the program has ended or has created too many objects. */
   async until(isDone: () => boolean, limitMs: number, everyMs: number = POLL_MS): Promise<boolean> {
     const deadline = this.now() + limitMs;

@@ -55,8 +55,9 @@ export async function runOnce(setup: TrialSetup, plan: RunPlan, conditions: RunC
   return await run.play();
 }
 
-function getsDefaults({ hasBareNamespaces }: TrialSetup, { isShared }: TrialCluster): boolean {
-  return !isShared && !hasBareNamespaces;
+/** Small programs for the embedded API server often take each ConfigMap for a sample, so its namespaces stay empty. */
+function getsDefaults({ isShared, lacks }: TrialCluster): boolean {
+  return !isShared && lacks === undefined;
 }
 
 class TrialRun implements Disposable {
@@ -88,7 +89,7 @@ class TrialRun implements Disposable {
     const { clock } = setup;
     const { namespace, isShared } = cluster;
     const plain = new Api(cluster.transport, clock, signal);
-    const api = getsDefaults(setup, cluster) ? new Api(withNamespaceDefaults(plain), clock, signal) : plain;
+    const api = getsDefaults(cluster) ? new Api(withNamespaceDefaults(plain), clock, signal) : plain;
     const mirror = new Mirror(api, isShared ? namespace : undefined, signal);
     const upstream = isShared ? cluster.transport : withLeaseNamespaces(api);
     const delay = plan.purpose === "delayed" ? plan.delay : undefined;
@@ -97,7 +98,10 @@ class TrialRun implements Disposable {
     const samples = new Samples(ofScenario, cluster, setup.note, setup.installed);
     const pace = new RunPacer(setup, mirror, recorder, conditions.slowness);
     const endsPods = plan.scene.name === "ending-pods";
-    if (!isShared) simulate(api, mirror, { endsPods, managedTypes: conditions.managedTypes, clock, signal });
+    // A state that differs only because a task has ended before a late program could react to it is no race.
+    const mayEndTasks = (): boolean => plan.isPatient !== true || pace.hasCaughtUp();
+    if (!isShared)
+      simulate(api, mirror, { endsPods, mayEndTasks, managedTypes: conditions.managedTypes, clock, signal });
     this.#setup = setup;
     this.#plan = plan;
     this.#conditions = conditions;
@@ -121,7 +125,7 @@ class TrialRun implements Disposable {
   }
 
   async play(): Promise<RunRecord> {
-    if (getsDefaults(this.#setup, this.#cluster)) await addNamespaceDefaults(this.#api);
+    if (getsDefaults(this.#cluster)) await addNamespaceDefaults(this.#api);
     const recorder = this.#recorder;
     const access: RunAccess = {
       transport: recorder.transportFor("program"),

@@ -11,6 +11,8 @@ export const TASK_MS = 1_000;
 
 export interface SimulatorOptions {
   readonly endsPods: boolean;
+  /** While it returns false, a Job or a pod that is due to end keeps running. */
+  readonly mayEndTasks?: () => boolean;
   /** The types of which the program is the controller. All runs add to one set, because a delayed program comes too late. */
   readonly managedTypes: Set<string>;
   readonly clock: Clock;
@@ -41,6 +43,10 @@ export class Simulation {
   /** Returns false if the run has ended. */
   pause(ms: number): Promise<boolean> {
     return pause(this.options.clock, ms, this.options.signal);
+  }
+
+  mayEndTasks(): boolean {
+    return this.options.mayEndTasks?.() ?? true;
   }
 
   /** Does the work in the background. Its error ends the run. */

@@ -35,7 +35,9 @@ export function kubelet(simulation: Simulation): Controller {
     if (!(await simulation.pause(START_MS)) || !isDue()) return;
     await startPod(simulation, entry.object);
     if (!simulation.options.endsPods || !mayEnd(entry)) return;
-    if ((await simulation.pause(TASK_MS)) && isDue()) await endPod(simulation, entry.object);
+    let isRunning = await simulation.pause(TASK_MS);
+    while (isRunning && !simulation.mayEndTasks()) isRunning = await simulation.pause(START_MS);
+    if (isRunning && isDue()) await endPod(simulation, entry.object);
   };
   return (entry) => {
     if (typeName(entry.type) !== "pods" || entry.endedAt !== undefined) return;
